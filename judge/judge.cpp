@@ -19,6 +19,7 @@
 #include "judge/partition.hpp"
 #include "judge/rebuild.hpp"
 #include "judge/reconnection.hpp"
+#include "judge/routine.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::judge {
@@ -80,6 +81,8 @@ class Judge::State {
   ClientsOfNodes node_clients_;
   StaleSuccessFilter old_successes_;
   MaintenanceStory maintenance_;
+  RoutineWork routine_;
+  NextActions actions_;
 };
 
 /// Updates the nodes' histories, and calls a node `back` only if it was away. While the liveness
@@ -226,8 +229,14 @@ void Judge::State::take(Incident news, const ClusterSnapshot& snapshot) {
   trackers.emplace_back(std::move(news), recent_, snapshot.nodes);
 }
 
+/// Opens an incident for trouble that began with a failure, and has lasted.
 void Judge::State::follow_trouble(const Sample& sample, const ClusterSnapshot& snapshot) {
-  const bool wrong = !trouble_of(sample, clients_ && clients_->is_below()).empty();
+  routine_.follow(snapshot);
+  const bool clients_fail = clients_ && clients_->is_below();
+  // An application's statements also fail for reasons of its own.
+  const bool probe_fails = clients_fail && clients_->figures.source == ClientSource::probe;
+  const bool wrong = !trouble_of(sample, clients_fail).empty() &&
+                     (trouble_since_ || routine_.sees_failure(sample, snapshot, probe_fails));
   trouble_since_ =
       wrong && open() == nullptr ? std::optional{trouble_since_.value_or(sample.at)} : std::nullopt;
   if (!trouble_since_ || sample.at - *trouble_since_ < kTroubleFor) return;
@@ -302,7 +311,7 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   judgement.next = expected_next(snapshot);
   judgement.incident = incident_;
   maintenance_.follow(snapshot);
-  judgement.action = next_action(snapshot);
+  judgement.action = actions_.next(snapshot, routine_.nodes());
 }
 
 void Judge::State::hear(const ClusterEvent& event) {

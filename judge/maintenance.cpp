@@ -134,7 +134,7 @@ bool is_part_of_restart(const StoryLine& line, const MaintenanceView& view) {
   });
 }
 
-/// Returns whether the maintenance is shown before the incident, which each restart causes. An
+/// Returns whether the maintenance is shown before the incident, which a restart may cause. An
 /// incident that concerns other nodes or did harm comes first until a later turn begins.
 bool is_main_story(const MaintenanceView& view, const std::optional<IncidentView>& incident) {
   if (!incident || (incident->closed_at && has_gone_on_since(view, *incident->closed_at)))
@@ -147,16 +147,8 @@ bool is_main_story(const MaintenanceView& view, const std::optional<IncidentView
   return incident->expectations.empty() && std::ranges::all_of(incident->story, is_detail);
 }
 
-/// Retitles an incident of planned restarts, and drops the forecast of new replicas. Without a
-/// fault, the rest of the judge takes a restart for trouble, and expects the node to stay away.
-void mark_as_planned(Judgement& judgement, const MaintenanceView& view) {
-  auto& incident = judgement.incident;
-  const auto is_planned = [&](const StoryLine& line) { return is_part_of_restart(line, view); };
-  if (incident && !incident->has_report && incident->started_at >= view.started_at &&
-      std::ranges::count(incident->story, LineCode::node_gone, &StoryLine::code) > 0 &&
-      std::ranges::all_of(incident->story, is_planned)) {
-    incident->title = "Planned restarts";
-  }
+/// Drops the forecast of new replicas, which expects a node that is restarting to stay away.
+void drop_forecast(Judgement& judgement, const MaintenanceView& view) {
   if (view.ended_at ||
       std::ranges::count(view.nodes, NodeStage::down, &MaintenanceNode::stage) == 0)
     return;
@@ -285,7 +277,7 @@ void MaintenanceStory::follow(ClusterSnapshot& snapshot) {
     return node.began_at.value_or(node.stage > NodeStage::down ? WallTime::min() : WallTime::max());
   });
   view.is_main_story = is_main_story(view, snapshot.judgement.incident);
-  if (view.is_main_story) mark_as_planned(snapshot.judgement, view);
+  if (view.is_main_story) drop_forecast(snapshot.judgement, view);
   describe_maintenance(view, owners_, snapshot);
 }
 

@@ -1,200 +1,123 @@
 #include "judge/next_action.hpp"
 
 #include <algorithm>
-#include <array>
-#include <functional>
+#include <chrono>
+#include <iterator>
 #include <string>
 #include <vector>
 
 #include "common/base/text.hpp"
-#include "common/cluster/identity.hpp"
 #include "common/cluster/membership.hpp"
 #include "common/report/sentences.hpp"
 #include "judge/rebuild.hpp"
+#include "judge/steps.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::judge {
 
 namespace {
 
-using FoundAction = std::optional<NextAction>;
-constexpr auto kAskFirst = "Ask before you stop another node.";
+/// After this long without a new replica, waiting alone is no longer advised.
+constexpr std::chrono::minutes kCopyingStallsAfter{2};
 
 bool is_in_outage(const ClusterSnapshot& snapshot) {
   return snapshot.verdict.state == VerdictState::unavailable;
 }
 
-bool has_open_fault(const ClusterSnapshot& snapshot) {
-  return std::ranges::any_of(snapshot.faults, [](const auto& one) { return is_open(one.state); });
+/// Returns whether tables are silent only because the nodes of their quorum have just returned.
+bool is_outage_ending(const ClusterSnapshot& snapshot) {
+  const auto& checks = snapshot.table_checks;
+  return checks && checks->tables_silent > 0 && checks->disagreement.empty() &&
+         snapshot.healing.catch_up.is_awaited();
 }
 
-bool has_reservation(const NodeView& node, const ClusterSnapshot& snapshot) {
-  return std::ranges::any_of(snapshot.reservations, [&](const Reservation& one) {
-    return std::ranges::count(one.nodes, node.id) > 0;
-  });
-}
-
-std::string action_names(const std::vector<NodeId>& nodes) { return named_nodes(nodes, {}).name; }
-
-/// Returns an action for the members that are gone without a plan and that match, if there are any.
-FoundAction for_lost_nodes(const ClusterSnapshot& snapshot, ActionCode code,
-                           const std::function<bool(const NodeView&)>& matches) {
-  NextAction action{.code = code, .unplanned = true};
-  for (const auto& node : snapshot.nodes) {
-    const auto& status = node.status;
-    const bool is_lost = status.gone || status.code == NodeCode::cut_off;
-    if (!is_member(node) || !is_lost || status.ours || has_reservation(node, snapshot) ||
-        !matches(node))
-      continue;
-    action.nodes.push_back(node.id);
-    if (status.gone_since)
-      action.since = std::min(action.since.value_or(WallTime::max()), *status.gone_since);
+/// Returns the problem of the open faults, if there are any. Not every fault is on a node.
+std::optional<Problem> problem_of_faults(const ClusterSnapshot& snapshot) {
+  std::optional<Problem> problem;
+  for (const auto& fault : snapshot.faults) {
+    if (!is_open(fault.state)) continue;
+    if (!problem) problem = {ProblemCode::fault_open};
+    if (fault.overdue || is_in_outage(snapshot)) problem->code = ProblemCode::fault_must_end;
+    if (fault.node_id && std::ranges::count(problem->nodes, *fault.node_id) == 0)
+      problem->nodes.push_back(*fault.node_id);
   }
-  return action.nodes.empty() ? std::nullopt : FoundAction{action};
+  if (problem) std::ranges::sort(problem->nodes);
+  return problem;
 }
 
-bool has_successor(const NodeView& node, const ClusterSnapshot& snapshot) {
-  return std::ranges::any_of(snapshot.nodes, [&](const NodeView& other) {
-    return has_replaced({other.id, other.address, other.started_at},
-                        {node.id, node.address, node.started_at});
-  });
+/// Returns what is wrong with a cluster that is degraded although no node has a problem.
+Problem problem_of_ranges(const ClusterSnapshot& snapshot) {
+  const bool has_no_margin =
+      snapshot.verdict.can_lose_nodes == 0 && snapshot.cluster.nodes_expected > 1;
+  if (has_no_margin && snapshot.cluster.nodes_expected == 2)
+    return {ProblemCode::no_free_node, {}, "a node"};
+  const bool are_all_up = snapshot.cluster.nodes_up == snapshot.cluster.nodes_expected;
+  if (are_all_up && snapshot.ranges_underreplicated > 0)
+    return {ProblemCode::copying, {}, "", *snapshot.ranges_underreplicated};
+  if (are_all_up && has_no_margin && snapshot.cluster.contents.replicas_min.value_or(3) < 3)
+    return {ProblemCode::few_replicas};
+  if (snapshot.ledger && snapshot.ledger->lost > 0) return {ProblemCode::writes_lost};
+  return {ProblemCode::degraded, {}, sentence(snapshot.verdict.sentence)};
 }
 
-FoundAction when_nothing_answers(const ClusterSnapshot& snapshot) {
-  if (snapshot.verdict.state != VerdictState::unreachable || has_open_fault(snapshot))
-    return std::nullopt;
-  return NextAction{.code = ActionCode::look_closer,
-                    .step = {"Check whether the nodes run",
-                             "If they run and clients work, only Faultline is cut off. Otherwise "
-                             "start all nodes."},
-                    .unplanned = true,
-                    .since = snapshot.verdict.since};
+/// Returns the problems of the nodes together with those of the whole cluster.
+std::vector<Problem> all_problems(const ClusterSnapshot& snapshot) {
+  const auto& verdict = snapshot.verdict;
+  const auto faults = problem_of_faults(snapshot);
+  if (verdict.state == VerdictState::unreachable)
+    return {faults.value_or(Problem{ProblemCode::nothing_answers})};
+  auto problems = snapshot.problems;
+  const auto has_any_up_to = [&](ProblemCode last) {
+    return std::ranges::any_of(problems, [&](const Problem& one) { return one.code <= last; });
+  };
+  if (faults) problems.push_back(*faults);
+  if (std::ranges::any_of(snapshot.cluster.missing_stores, [](auto one) { return !one.node; }))
+    problems.push_back({ProblemCode::store_unclaimed});
+  if (is_in_outage(snapshot) && !is_outage_ending(snapshot) &&
+      (verdict.cannot_serve || !has_any_up_to(ProblemCode::ranges_do_not_serve)))
+    problems.push_back({ProblemCode::ranges_do_not_serve, {}, sentence(verdict.sentence)});
+  if (const auto& catch_up = snapshot.healing.catch_up; catch_up.is_awaited())
+    problems.push_back({ProblemCode::catching_up, catch_up.nodes});
+  if (verdict.state == VerdictState::degraded && !has_any_up_to(ProblemCode::degraded))
+    problems.push_back(problem_of_ranges(snapshot));
+  return problems;
 }
 
-FoundAction when_nodes_are_down(const ClusterSnapshot& snapshot) {
-  auto action = for_lost_nodes(snapshot, ActionCode::start_node, [&](const NodeView& node) {
-    const auto code = node.status.code;
-    const bool is_there = node.process.state == ProcessState::reachable ||
-                          node.process.state == ProcessState::unresponsive;
-    return (code == NodeCode::down || code == NodeCode::dead) && !is_there &&
-           !has_successor(node, snapshot);
-  });
-  if (!action) return action;
-  const bool is_one = action->nodes.size() == 1;
-  action->step = {"Start " + action_names(action->nodes),
-                  std::string{is_one ? "If it runs already, check its network. "
-                                     : "If they run already, check their network. "} +
-                      (is_in_outage(snapshot) ? "Do not restart the other nodes." : kAskFirst)};
-  return action;
-}
-
-FoundAction when_nodes_hang(const ClusterSnapshot& snapshot) {
-  auto action = for_lost_nodes(snapshot, ActionCode::check_node, [](const NodeView& node) {
-    return node.status.code == NodeCode::paused || node.process.state == ProcessState::unresponsive;
-  });
-  if (!action) return action;
-  action->step = {"Check the machine of " + action_names(action->nodes),
-                  "A node that does not answer may be paused, overloaded or behind a firewall. "
-                  "Restart it if it hangs."};
-  return action;
-}
-
-FoundAction when_nodes_are_replaced(const ClusterSnapshot& snapshot) {
-  auto action = for_lost_nodes(snapshot, ActionCode::remove_node,
-                               [&](const NodeView& node) { return has_successor(node, snapshot); });
-  if (!action || is_in_outage(snapshot)) return std::nullopt;
-  action->step = {"Decommission " + action_names(action->nodes),
-                  "A new node has taken the address, so the old one cannot return. `cockroach node "
-                  "decommission` moves its replicas."};
-  return action;
-}
-
-/// While a fault is open, the other nodes' trouble is taken for its effect.
-FoundAction when_a_fault_is_open(const ClusterSnapshot& snapshot) {
-  if (!has_open_fault(snapshot)) return std::nullopt;
-  return NextAction{.step = {"Wait, or heal the fault",
-                             "The fault was injected on purpose, and ends at its deadline. "
-                             "`faultline heal` ends it now."}};
-}
-
-FoundAction when_nodes_are_cut_off(const ClusterSnapshot& snapshot) {
-  auto action = for_lost_nodes(snapshot, ActionCode::mend_network, [](const NodeView& node) {
-    return node.status.code == NodeCode::cut_off;
-  });
-  const auto& cuts = snapshot.connectivity.cuts;
-  if (!action && (snapshot.connectivity.sentence.empty() || cuts.empty())) return action;
-  if (!action) {
-    action =
-        NextAction{.code = ActionCode::mend_network, .unplanned = true, .since = cuts[0].since};
-    for (const auto& cut : cuts) {
-      action->since = std::min(*action->since, cut.since);
-      for (const auto id : {cut.a, cut.b}) {
-        if (std::ranges::count(action->nodes, id) == 0) action->nodes.push_back(id);
-      }
+/// Says whether the problems include a failure, and since when.
+void add_cause(NextAction& action, const std::vector<Problem>& problems,
+               const ClusterSnapshot& snapshot, const std::set<NodeId>& routine) {
+  const auto began = [&](std::optional<WallTime> at) {
+    action.unplanned = true;
+    if (at) action.since = std::min(action.since.value_or(*at), *at);
+  };
+  const bool has_fault = problem_of_faults(snapshot).has_value();
+  for (const auto& problem : problems) {
+    if (!is_failure(problem.code)) continue;
+    if (problem.nodes.empty() && !has_fault) began(snapshot.verdict.since);
+    for (const auto& node : snapshot.nodes) {
+      if (std::ranges::count(problem.nodes, node.id) == 0) continue;
+      if (routine.contains(node.id) && !is_in_outage(snapshot)) continue;
+      began(node.status.gone ? node.status.gone_since : snapshot.verdict.since);
     }
   }
-  const bool is_one_link = cuts.size() == 1;
-  if (is_one_link) action->nodes = {cuts[0].a, cuts[0].b};
-  action->step = {(is_one_link ? "Mend the link between " : "Mend the network of ") +
-                      action_names(action->nodes),
-                  std::string{"Check firewalls, routes and certificates. "} + kAskFirst};
-  return action;
 }
 
-FoundAction when_nodes_are_away_on_purpose(const ClusterSnapshot& snapshot) {
-  NextAction action;
+/// Names the nodes that must keep running in an outage: those that do, and that no step restarts.
+void add_survivors(NextAction& action, const ClusterSnapshot& snapshot) {
+  std::vector<NodeId> survivors;
   for (const auto& node : snapshot.nodes) {
-    const auto code = node.status.code;
-    const bool returns = code == NodeCode::starting || code == NodeCode::restarting;
-    if (is_member(node) && node.status.gone && (returns || has_reservation(node, snapshot)))
-      action.nodes.push_back(node.id);
+    const auto restarts = [&](const ActionStep& step) {
+      return step.code == ActionCode::restart_node && std::ranges::count(step.nodes, node.id) > 0;
+    };
+    if (is_member(node) && !node.status.gone && std::ranges::none_of(*action.steps, restarts))
+      survivors.push_back(node.id);
   }
-  if (action.nodes.empty()) return std::nullopt;
-  action.step = {"Wait until " + named_nodes(action.nodes, {}).with("is", "are") + " back",
-                 kAskFirst};
-  return action;
+  if (survivors.empty()) return;
+  action.leave_alone = {"Leave " + named_nodes(survivors, {}).name + " running",
+                        "A restart gives no range its quorum back, and can make more data "
+                        "unavailable. Decommission no node during the outage."};
+  action.survivors = survivors;
 }
-
-FoundAction when_nodes_are_not_live(const ClusterSnapshot& snapshot) {
-  auto action =
-      for_lost_nodes(snapshot, ActionCode::check_node, [](const NodeView&) { return true; });
-  if (!action) return action;
-  action->step = {"Check " + action_names(action->nodes),
-                  "A node that does not renew its liveness record may have a slow disk, a wrong "
-                  "clock or a broken network."};
-  return action;
-}
-
-FoundAction when_only_metrics_show_trouble(const ClusterSnapshot& snapshot) {
-  const auto& verdict = snapshot.verdict;
-  const auto& catch_up = snapshot.healing.catch_up;
-  if (is_in_outage(snapshot) || !verdict.stuck_nodes.empty()) {
-    return NextAction{.code = ActionCode::look_closer,
-                      .step = {"Find the ranges that do not serve",
-                               "The DB Console's page Problem Ranges lists them."},
-                      .nodes = verdict.stuck_nodes,
-                      .unplanned = true,
-                      .since = verdict.since};
-  }
-  if (catch_up.is_awaited()) {
-    const auto who = catch_up.nodes.empty() ? "all nodes have"
-                                            : named_nodes(catch_up.nodes, {}).with("has", "have");
-    return NextAction{.step = {"Wait until " + who + " caught up", kAskFirst},
-                      .nodes = catch_up.nodes};
-  }
-  if (verdict.state != VerdictState::degraded) return std::nullopt;
-  const auto& healing = snapshot.healing.sentence;
-  return NextAction{.code = ActionCode::look_closer,
-                    .step = {"Ask before you stop any node",
-                             sentence(healing.empty() ? verdict.sentence : healing)},
-                    .since = verdict.since};
-}
-
-/// The first of these rules that applies gives the action.
-constexpr std::array kActionRules{
-    when_nothing_answers,           when_nodes_are_down,     when_nodes_hang,
-    when_nodes_are_replaced,        when_a_fault_is_open,    when_nodes_are_cut_off,
-    when_nodes_are_away_on_purpose, when_nodes_are_not_live, when_only_metrics_show_trouble};
 
 Remark risk_in(const NextAction& action, const ClusterSnapshot& snapshot) {
   const auto& judgement = snapshot.judgement;
@@ -227,13 +150,15 @@ Remark risk_in(const NextAction& action, const ClusterSnapshot& snapshot) {
 void add_outlook(NextAction& action, const ClusterSnapshot& snapshot) {
   const auto& judgement = snapshot.judgement;
   const auto& counts = snapshot.healing.replacement;
-  if (action.code == ActionCode::wait && !judgement.next.empty()) {
+  const bool ends_by_itself =
+      action.code == ActionCode::wait || action.code == ActionCode::heal_fault;
+  if (ends_by_itself && !judgement.next.empty()) {
     action.outlook = {judgement.next.front().sentence};
     action.outlook_at = judgement.next.front().at;
   } else if (judgement.ranges_without_quorum > 0 && action.code != ActionCode::look_closer &&
              action.code != ActionCode::wait) {
     action.outlook = {"The outage goes on", "Ranges without quorum cannot be rebuilt."};
-  } else if (judgement.rebuild && counts && action.unplanned) {
+  } else if (judgement.rebuild && counts && !ends_by_itself) {
     const auto& rebuild = *judgement.rebuild;
     const auto who = named_nodes(rebuild.nodes, {});
     if (rebuild.stage == RebuildStage::waiting) {
@@ -247,8 +172,6 @@ void add_outlook(NextAction& action, const ClusterSnapshot& snapshot) {
     } else if (rebuild.stage == RebuildStage::nowhere || rebuild.stage == RebuildStage::partly) {
       action.outlook = {"The missing copies are not rebuilt"};
     }
-    if (!rebuild.advice.empty())
-      action.outlook.text += (action.outlook.text.empty() ? "" : " ") + rebuild.advice;
   } else if (action.code == ActionCode::mend_network) {
     action.outlook = {"The nodes keep trying to connect", "No replica moves while they are live."};
   }
@@ -256,15 +179,31 @@ void add_outlook(NextAction& action, const ClusterSnapshot& snapshot) {
 
 }  // namespace
 
-std::optional<NextAction> next_action(const ClusterSnapshot& snapshot) {
-  for (const auto rule : kActionRules) {
-    auto action = rule(snapshot);
-    if (!action) continue;
-    action->risk = risk_in(*action, snapshot);
-    add_outlook(*action, snapshot);
-    return action;
-  }
-  return std::nullopt;
+std::optional<NextAction> NextActions::next(const ClusterSnapshot& snapshot,
+                                            const std::set<NodeId>& routine) {
+  auto problems = all_problems(snapshot);
+  if (has_copying_stalled(problems, snapshot)) problems.push_back({ProblemCode::copying_stalled});
+  if (problems.empty()) return std::nullopt;
+  std::ranges::stable_sort(problems, {}, &Problem::code);
+  const auto first = step_for(problems.front());
+  NextAction action{first.code, first.step, first.nodes};
+  std::ranges::transform(problems, std::back_inserter(action.steps.emplace()), step_for);
+  add_cause(action, problems, snapshot, routine);
+  if (is_in_outage(snapshot)) add_survivors(action, snapshot);
+  action.risk = risk_in(action, snapshot);
+  add_outlook(action, snapshot);
+  return action;
+}
+
+bool NextActions::has_copying_stalled(const std::vector<Problem>& problems,
+                                      const ClusterSnapshot& snapshot) {
+  std::int64_t awaited = 0;
+  for (const auto& problem : problems) awaited += problem.replicas;
+  if (awaited != replicas_awaited_ || snapshot.at < copied_at_) copied_at_ = snapshot.at;
+  replicas_awaited_ = awaited;
+  const auto& replacement = snapshot.healing.replacement;
+  return (replacement && replacement->not_taken > 0) ||
+         (awaited > 0 && snapshot.at - copied_at_ >= kCopyingStallsAfter);
 }
 
 }  // namespace faultline::judge

@@ -135,4 +135,10 @@ std::set<NodeId> nodes_out_of_reach(const ClusterSnapshot& snapshot) {
   return nodes;
 }
 
+std::set<NodeId> reserved_nodes(const ClusterSnapshot& snapshot) {
+  std::set<NodeId> nodes;
+  for (const auto& one : snapshot.reservations) nodes.insert(one.nodes.begin(), one.nodes.end());
+  return nodes;
+}
+
 }  // namespace faultline::judge

@@ -13,6 +13,9 @@ namespace faultline::judge {
 /// Returns the nodes whose status says that they are gone or cut off.
 [[nodiscard]] std::set<NodeId> nodes_out_of_reach(const ClusterSnapshot& snapshot);
 
+/// Returns the nodes that somebody has reserved for maintenance.
+[[nodiscard]] std::set<NodeId> reserved_nodes(const ClusterSnapshot& snapshot);
+
 /// Returns whether the cluster counts on the node. Since v23.1, a node that is back serves although
 /// it is suspect for a while.
 [[nodiscard]] bool is_live(const NodeView& node);

@@ -81,13 +81,7 @@ RebuildSample sample_from(const Replacement& counts, const ClusterSnapshot& snap
   if (rebuild.stage == RebuildStage::returned) {
     for (const auto& lost : counts.lost) rebuild.nodes.push_back(lost.node_id);
   } else if (rebuild.stage != RebuildStage::unknown) {
-    // The replicas of a node that is being decommissioned need a place even if it returns.
-    const auto& places = snapshot.healing.places;
-    const bool is_leaving =
-        places &&
-        std::ranges::find_first_of(rebuild.nodes, places->decommissioning) != rebuild.nodes.end();
-    rebuild.advice =
-        advice_on_places(counts, is_leaving ? "" : named_nodes(rebuild.nodes, snapshot.nodes).name);
+    rebuild.advice = advice_on_places(counts);
   }
   return sample;
 }
@@ -197,8 +191,7 @@ std::string more_nodes(const std::vector<NodesNeeded>& needed) {
   return parts.empty() ? "a node" : listed(parts);
 }
 
-std::string advice_on_places(const Replacement& counts, const std::string& down) {
-  const auto bring_back = "Bring " + down + " back";
+std::string advice_on_places(const Replacement& counts) {
   std::string text;
   if (counts.without_quorum > 0)
     return copies(counts.without_quorum) + " cannot be rebuilt without quorum.";
@@ -210,7 +203,7 @@ std::string advice_on_places(const Replacement& counts, const std::string& down)
            (counts.needed_in.empty()
                 ? "the copies of a range must be on different nodes. "
                 : "some ranges seem confined to " + counts.needed_in + kInferredLocality + ". ") +
-           (down.empty() ? "Add " : bring_back + ", or add ") +
+           (is_one ? "To rebuild it, add " : "To rebuild them, add ") +
            nodes_in(counts.nodes_needed, counts.needed_in) + ".";
   }
   if (counts.not_taken > 0) {

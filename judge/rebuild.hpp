@@ -63,7 +63,7 @@ class Rebuilds {
 inline constexpr auto kInferredLocality = " (inferred from where their replicas are)";
 
 /// Says in full sentences which replicas cannot be rebuilt and what would help, or returns an empty
-/// string if all can. `down` names the nodes if their return would help, and is otherwise empty.
-[[nodiscard]] std::string advice_on_places(const Replacement& counts, const std::string& down);
+/// string if all can. What to do about the nodes that are down is left to the next action.
+[[nodiscard]] std::string advice_on_places(const Replacement& counts);
 
 }  // namespace faultline::judge

@@ -182,16 +182,24 @@ std::string action_text(const ClusterSnapshot& state, Paint paint) {
   const auto part = [&](const std::string& label, const Remark& said, const std::string& when,
                         Tone tone) {
     if (said.title.empty()) return std::string{};
-    return paint(tone, label + ": " + said.title + when + ".") + "\n" +
+    return paint(tone, label + ": " + printable(said.title) + when + ".") + "\n" +
            (said.text.empty() ? "" : "  " + printable(said.text) + "\n");
   };
-  auto text = "\n" + part("Next action", action->step, "", Tone::strong);
-  for (const auto& node : state.nodes) {
-    if (std::ranges::count(action->nodes, node.id) == 0) continue;
-    const auto& since = node.status.gone_since;
-    text += "  " + node_name(node.id) + " is at " + printable(node.address) +
-            (since ? ", and has been gone since " + clock_text(*since) : "") + ".\n";
+  std::string text;
+  std::set<NodeId> located;
+  for (const auto& one :
+       action->steps.value_or(std::vector{ActionStep{action->code, action->step, action->nodes}})) {
+    text += text.empty() ? "\n" + part("Next action", one.step, "", Tone::strong)
+                         : part("Also", one.step, "", Tone::strong);
+    for (const auto& node : state.nodes) {
+      if (std::ranges::count(one.nodes, node.id) == 0 || node.address.empty()) continue;
+      if (!located.insert(node.id).second) continue;
+      const auto& since = node.status.gone_since;
+      text += "  " + node_name(node.id) + " is at " + printable(node.address) +
+              (since ? ", and has been gone since " + clock_text(*since) : "") + ".\n";
+    }
   }
+  text += part("Meanwhile", action->leave_alone.value_or(Remark{}), "", Tone::strong);
   return text + part("At risk", action->risk, "", Tone::warning) +
          part("If you do nothing", action->outlook,
               action->outlook_at ? " (" + clock_text(*action->outlook_at) + ")" : "", Tone::plain);

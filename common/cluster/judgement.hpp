@@ -292,20 +292,38 @@ struct Remark {
   bool operator==(const Remark&) const = default;
 };
 
-FAULTLINE_ENUM(ActionCode, wait, start_node, check_node, mend_network, remove_node, look_closer);
+FAULTLINE_ENUM(ActionCode, wait, start_node, check_node, mend_network, remove_node, look_closer,
+               restart_node, add_node, recommission_node, heal_fault, free_space, check_zones,
+               finish_upgrade);
+
+/// Holds one thing for an operator to do, and the nodes that it is about.
+struct ActionStep {
+  ActionCode code = ActionCode::wait;
+  Remark step = {};
+  std::vector<NodeId> nodes = {};
+
+  FAULTLINE_FIELDS(code, step, nodes);
+  bool operator==(const ActionStep&) const = default;
+};
 
 /// Tells an operator what to do while something is wrong, and why.
 struct NextAction {
   ActionCode code = ActionCode::wait;
   Remark step = {};
   std::vector<NodeId> nodes = {};      ///< The nodes that the step is about.
-  bool unplanned = false;              ///< No fault and no reservation explains the trouble.
+  bool unplanned = false;              ///< No fault and no routine work explains the trouble.
   std::optional<WallTime> since = {};  ///< When the trouble began, if that is known.
   Remark risk = {};
   Remark outlook = {};  ///< What happens if nobody acts.
   std::optional<WallTime> outlook_at = {};
+  /// All steps, the most urgent first. The first three fields repeat that one.
+  std::optional<std::vector<ActionStep>> steps = {};
+  std::optional<std::vector<NodeId>> survivors = {};  ///< In an outage, these must keep running.
+  std::optional<Remark> leave_alone = {};             ///< Says that in words.
 
-  FAULTLINE_FIELDS(code, step, nodes, unplanned, since, risk, outlook, outlook_at);
+  static constexpr std::array kLeftOutIfEmpty{"steps", "survivors", "leave_alone"};
+  FAULTLINE_FIELDS(code, step, nodes, unplanned, since, risk, outlook, outlook_at, steps, survivors,
+                   leave_alone);
   bool operator==(const NextAction&) const = default;
 };
 

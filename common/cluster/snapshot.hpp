@@ -16,6 +16,7 @@
 #include "common/cluster/losses.hpp"
 #include "common/cluster/maintenance.hpp"
 #include "common/cluster/names.hpp"
+#include "common/cluster/problems.hpp"
 #include "common/cluster/rebuild.hpp"
 #include "common/cluster/states.hpp"
 #include "common/cluster/table_checks.hpp"
@@ -369,6 +370,8 @@ struct ClusterSnapshot {
   std::vector<DelayedStop> delayed_stops = {};
   std::optional<AlertsView> alerts = {};         ///< Empty without --prometheus.address.
   std::optional<TableChecks> table_checks = {};  ///< Empty without --collector.tables.
+  /// The problems of the nodes. The stream has only their steps, in `judgement.action`.
+  std::vector<Problem> problems = {};
 };
 
 using SnapshotPtr = std::shared_ptr<const ClusterSnapshot>;

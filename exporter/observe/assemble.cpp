@@ -7,6 +7,7 @@
 
 #include "exporter/observe/alerts.hpp"
 #include "exporter/observe/observer_clock.hpp"
+#include "exporter/observe/problems.hpp"
 #include "exporter/observe/verdict/outage.hpp"
 #include "exporter/observe/verdict/verdict.hpp"
 #include "exporter/sql/access.hpp"
@@ -236,6 +237,7 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
 
   move_own_times(snapshot, readings.clock_set_by);
   add_faults(snapshot, readings, previous);
+  note_how_nodes_are_away(basis.nodes, snapshot);
   snapshot.alerts = alerts_of(readings, snapshot, before.previous.get());
   snapshot.outlook = outlook_of(snapshot, basis);
   auto pace =

@@ -8,6 +8,7 @@
 #include "exporter/observe/alerts.hpp"
 #include "exporter/observe/events/log_events.hpp"
 #include "exporter/observe/nodes/connectivity.hpp"
+#include "exporter/observe/problems.hpp"
 #include "exporter/observe/ranges.hpp"
 #include "judge/node_status.hpp"
 
@@ -126,6 +127,7 @@ void Observer::publish(ClusterSnapshot snapshot, std::vector<ClusterEvent> event
     }
   }
   link_causes(events, container_events_);
+  snapshot.problems = find_problems(*board_.basis(), snapshot);
   judge_.see(snapshot);
   if (wiring_.of_alerts != nullptr) wiring_.of_alerts->set_fast(are_alerts_awaited(snapshot));
   roster_.set_out_of_reach(judge::nodes_out_of_reach(snapshot));

@@ -7,6 +7,7 @@
 #include "common/base/text.hpp"
 #include "exporter/safety/remedy.hpp"
 #include "exporter/tables/table_checker.hpp"
+#include "judge/steps.hpp"
 
 namespace faultline::questions {
 
@@ -191,8 +192,9 @@ Checked objection_of(const Inquiry& in, const std::vector<NodeId>& nodes, Condit
     if (!std::ranges::binary_search(nodes, node.id)) continue;
     const auto& seen = node.*observation;
     if (!seen.is_of_cluster) found.nodes.push_back(node.id);
-    if (!seen.advice.empty()) found.wait_for = seen.advice;
   }
+  if (auto advice = advice_on_records(in.basis, nodes, observation); !advice.empty())
+    found.wait_for = std::move(advice);
   return found;
 }
 
@@ -259,7 +261,10 @@ std::optional<Checked> tables_answer(Inquiry& in) {
   const auto& tables = in.basis.tables;
   if (tables.measured.empty()) return std::nullopt;
   if (!tables.silent.empty())
-    return Checked{fails, tables.silent, {}, ReasonCode::unsettled, {}, {}, false};
+    return Checked{fails, tables.silent,
+                   {},    ReasonCode::unsettled,
+                   {},    {},
+                   false, judge::step_text({ProblemCode::ranges_do_not_serve})};
   if (!needs_renewal(in.basis, in.question)) return std::nullopt;
   if (!tables.paused.empty()) return Checked{unknown, tables.paused, {}, ReasonCode::unsettled};
   if (tables.checked_at >= in.question.asked - TableChecker::kFast)
@@ -371,7 +376,7 @@ std::optional<Checked> no_voter_is_arriving(Inquiry& in) {
                    batch,
                    ranges,
                    false,
-                   advice_while_leaving({replaced.begin(), replaced.end()})};
+                   advice_while_leaving(basis, {replaced.begin(), replaced.end()})};
   }
   return Checked{holds, "the ranges that replace a voter can spare the new one"};
 }
@@ -465,7 +470,7 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
   }
   if (is_outage && list.allows_no) {
     list.pending = false;
-    list.wait_for = "Ask again when all ranges have quorum";
+    list.wait_for = with_steps("Ask again when all ranges have quorum", basis, {});
   }
   return list;
 }

@@ -28,7 +28,7 @@ std::string rebuild_sentences(const Impact& impact, const Replacement& places) {
         (places.to_come() < places.total ? report::with_commas(places.to_come()) + " of " : "") +
         its_copies + " on other nodes.";
   }
-  const auto advice = judge::advice_on_places(places, "");
+  const auto advice = judge::advice_on_places(places);
   return advice.empty() ? text : text + " " + advice;
 }
 

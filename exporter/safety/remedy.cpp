@@ -6,9 +6,10 @@
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "common/cluster/identity.hpp"
 #include "exporter/observe/healing/places.hpp"
+#include "exporter/observe/problems.hpp"
 #include "judge/rebuild.hpp"
+#include "judge/steps.hpp"
 
 namespace faultline::questions {
 
@@ -36,20 +37,16 @@ enum class Shortage : std::uint8_t {
 /// Holds what keeps a refusal in place.
 struct Causes {
   std::optional<Shortage> shortage;
-  std::string locality;      ///< Where `Shortage::no_free_node` needs a node; empty: anywhere.
-  std::set<NodeId> needed;   ///< The nodes that are gone and have a voter of such a range.
-  std::set<NodeId> trapped;  ///< Those of them of which such a voter can go to no other node.
+  std::string locality;     ///< Where `Shortage::no_free_node` needs a node; empty: anywhere.
+  std::set<NodeId> needed;  ///< The nodes that are gone and have a voter of such a range.
+  std::set<NodeId> lost;    ///< The nodes that have such a voter and cannot return.
 };
 
 /// Returns the nodes that are there or can return. One whose address another node has taken cannot.
 std::set<NodeId> lasting_nodes(const QuorumRefusal& refusal, const ImpactBasis& basis) {
-  std::vector<AddressClaim> claims;
-  claims.reserve(basis.nodes.size());
-  for (const auto& node : basis.nodes)
-    claims.push_back({node.id, node.address, node.started_at, !node.is_member, {}, node.up});
   auto nodes = refusal.present;
-  for (const auto& claim : claims) {
-    if (claim.id && !claim.decommissioned && !is_replaced(claim, claims)) nodes.insert(*claim.id);
+  for (const auto& node : basis.nodes) {
+    if (!observe::cannot_return(node, basis)) nodes.insert(node.id);
   }
   return nodes;
 }
@@ -72,11 +69,8 @@ class CauseFinder {
     for (std::size_t i = 0; i < groups.size(); ++i) {
       const auto group = groups[i];
       if (!objects_now(group)) continue;
-      if (objects_with_all(group)) {
-        add_shortage(group);
-      } else {
-        add_needed_nodes(group);
-      }
+      if (objects_with_all(group)) add_shortage(group);
+      add_needed_nodes(group);
     }
     return std::move(causes_);
   }
@@ -87,7 +81,8 @@ class CauseFinder {
     const auto free = places_.of_range(group).free_for_voters;
     if (!observe::has_quorum(group, lasts_)) return Shortage::quorum_gone;
     if (voters + free < kVotersToLoseOne) return Shortage::no_free_node;
-    if (voters < std::ssize(group.voters) && free > 0) return Shortage::voter_lost;
+    if (voters < std::ssize(group.voters))
+      return free > 0 ? Shortage::voter_lost : Shortage::no_free_node;
     // CockroachDB keeps one voter or an odd number of them, except while it copies a range.
     if (voters < kVotersToLoseOne && (voters > 1 || group.moving)) return Shortage::being_copied;
     if (voters == 1 && basis_.underreplicated > 0) return Shortage::single_voter;
@@ -99,16 +94,14 @@ class CauseFinder {
     const auto shortage = shortage_of(group);
     if (causes_.shortage && *causes_.shortage <= shortage) return;
     causes_.shortage = shortage;
-    causes_.locality = judge::locality_words(places_.confinement(group));
+    causes_.locality = places_.confinement(group);
   }
 
   void add_needed_nodes(const VoterGroup& group) {
-    const bool has_no_place = places_.of_range(group).voters_without_place > 0;
     for (const auto slot : group.voters) {
       const auto& node = seating_.node(slot);
-      if (!node || lasts_[slot] == 0 || refusal_.present.contains(*node)) continue;
-      causes_.needed.insert(*node);
-      if (has_no_place) causes_.trapped.insert(*node);
+      if (node && !refusal_.present.contains(*node))
+        (lasts_[slot] == 0 ? causes_.lost : causes_.needed).insert(*node);
     }
   }
 
@@ -121,23 +114,33 @@ class CauseFinder {
   Causes causes_;
 };
 
-std::string advice_on(Shortage shortage, const std::string& locality) {
-  const std::string useless{kWaitingIsUseless};
+std::string advice_on(Shortage shortage, const Causes& causes, const ImpactBasis& basis) {
+  const auto only = [](const std::string& why, const Problem& problem) {
+    return std::string{kWaitingIsUseless} + why + ". " + judge::step_text(problem);
+  };
+  if (shortage == Shortage::quorum_gone || shortage == Shortage::no_free_node ||
+      shortage == Shortage::voter_lost) {
+    // The replicas of a missing store count as lost, although a restart may bring them back.
+    if (std::ranges::any_of(basis.nodes, &observe::NodeRecord::lacks_a_store))
+      return with_steps("Ask again when the missing replicas are back", basis, {});
+  }
   switch (shortage) {
     case Shortage::quorum_gone:
-      return useless + "some ranges have lost most of their replicas for good. Restore a backup, " +
-             "or see `cockroach debug recover`";
+      return only("some ranges have lost most of their replicas for good",
+                  {ProblemCode::quorum_gone, {causes.lost.begin(), causes.lost.end()}});
     case Shortage::no_free_node:
-      return useless + "these ranges need more replicas, and no node that is up can take one. " +
-             "Add a node" + (locality.empty() ? "" : " in " + locality);
+      return only("these ranges need more replicas, and no node that is up can take one",
+                  {ProblemCode::no_free_node, {}, judge::more_nodes({{1, causes.locality}})});
     case Shortage::too_few_asked:
-      return useless + "these ranges need more replicas on other nodes. Raise their num_replicas";
+      return only("these ranges need more replicas on other nodes", {ProblemCode::few_replicas});
     case Shortage::too_many_stop: return "Stop them one after another, and ask before each one";
     case Shortage::single_voter:
       return "Some of these ranges have only one replica. Raise their num_replicas to 3, or ask "
              "again in a minute if it is that high already";
     case Shortage::voter_lost:
-      return "Ask again when the replicas that these ranges have lost are rebuilt on other nodes";
+      return with_steps(
+          "Ask again when the replicas that these ranges have lost are rebuilt on other nodes",
+          basis, {});
     case Shortage::being_copied: break;
   }
   return "Ask again in a minute: some of these ranges are being copied";
@@ -146,17 +149,6 @@ std::string advice_on(Shortage shortage, const std::string& locality) {
 std::vector<NodeId> those_in(std::vector<NodeId> nodes, const std::set<NodeId>& wanted) {
   std::erase_if(nodes, [&](NodeId id) { return !wanted.contains(id); });
   return nodes;
-}
-
-std::string recommission_command(const std::vector<NodeId>& nodes) {
-  std::string command = "`cockroach node recommission";
-  for (const auto id : nodes) command += " " + std::to_string(id.value);
-  return command + "`";
-}
-
-/// Zone constraints can stall a decommissioning, and we do not read them.
-std::string way_out_of_decommissioning(const std::vector<NodeId>& nodes) {
-  return ". If the decommissioning has stalled, " + recommission_command(nodes) + " ends it";
 }
 
 std::string ends_of_faults(NodeId node, const ImpactBasis& basis, WallTime now) {
@@ -177,7 +169,7 @@ std::string end_of_absence(ReasonCode code, const std::vector<NodeId>& nodes,
   if (code == ReasonCode::next_in_scenario) return "the scenario has ended";
   if (code == ReasonCode::reserved) return "the reservation of " + node_names(nodes) + " has ended";
   if (code == ReasonCode::decommissioning) return have + " no replicas left";
-  if (code == ReasonCode::draining) return have + " been restarted (only that ends a drain)";
+  if (code == ReasonCode::draining) return have + " been restarted";
   const bool has_one_fault = code == ReasonCode::fault_open && nodes.size() == 1;
   return nodes_with_verb(nodes, "is", "are") + " up again" +
          (has_one_fault ? ends_of_faults(nodes.front(), basis, now) : "");
@@ -186,28 +178,21 @@ std::string end_of_absence(ReasonCode code, const std::vector<NodeId>& nodes,
 std::string advice_on_gone_nodes(const QuorumRefusal& refusal, const Causes& causes,
                                  const ImpactBasis& basis, WallTime now) {
   std::vector<std::string> events;
-  std::string ways_out;
   for (const auto& [code, gone] : refusal.gone) {
     const auto nodes = those_in(gone, causes.needed);
-    if (nodes.empty()) continue;
-    const auto trapped = those_in(nodes, causes.trapped);
-    events.push_back(end_of_absence(code, nodes, basis, now));
-    if (code == ReasonCode::decommissioning && !trapped.empty()) {
-      return "The decommissioning of " + node_names(trapped) +
-             " cannot finish, because no node that is up can take the replicas. Add a node, or "
-             "run " +
-             recommission_command(trapped);
-    }
-    if (code == ReasonCode::decommissioning) ways_out += way_out_of_decommissioning(nodes);
-    if (code != ReasonCode::down) continue;
-    ways_out += ". If " + nodes_with_verb(nodes, "is", "are") + " lost for good, " +
-                (trapped.empty() ? "wait until the replicas are rebuilt on other nodes"
-                                 : "add a node, because no other can take the replicas");
+    if (!nodes.empty()) events.push_back(end_of_absence(code, nodes, basis, now));
   }
-  if (events.empty()) return "Bring back the nodes that are down";
-  const bool is_outage = basis.verdict.state == VerdictState::unavailable;
-  // A range without quorum cannot change its replicas.
-  return "Ask again when " + listed(events) + (is_outage ? "" : ways_out);
+  if (events.empty()) events.emplace_back("the nodes that are down are back");
+  return with_steps("Ask again when " + listed(events), basis, causes.needed);
+}
+
+/// Adds the problem's step, unless it only repeats what the advice waits for.
+void add_step(std::string& advice, const Problem& problem) {
+  const bool only_waits = problem.code == ProblemCode::reserved ||
+                          problem.code == ProblemCode::starting ||
+                          problem.code == ProblemCode::catching_up;
+  if (advice.empty() || !only_waits)
+    advice += (advice.empty() ? "" : ". ") + judge::step_text(problem);
 }
 
 }  // namespace
@@ -215,13 +200,35 @@ std::string advice_on_gone_nodes(const QuorumRefusal& refusal, const Causes& cau
 Remedy remedy_for(const QuorumRefusal& refusal, const ImpactBasis& basis, WallTime now) {
   const auto causes = CauseFinder{refusal, basis}.find();
   if (!causes.shortage) return {advice_on_gone_nodes(refusal, causes, basis, now)};
-  return {advice_on(*causes.shortage, causes.locality),
-          *causes.shortage <= Shortage::too_few_asked};
+  return {advice_on(*causes.shortage, causes, basis), *causes.shortage <= Shortage::too_few_asked};
 }
 
-std::string advice_while_leaving(const std::vector<NodeId>& leaving) {
-  return "Ask again when " + nodes_with_verb(leaving, "has", "have") + " no replicas left" +
-         way_out_of_decommissioning(leaving);
+std::string advice_while_leaving(const ImpactBasis& basis, const std::vector<NodeId>& leaving) {
+  return with_steps(
+      "Ask again when " + nodes_with_verb(leaving, "has", "have") + " no replicas left", basis,
+      {leaving.begin(), leaving.end()});
+}
+
+std::string advice_on_records(const ImpactBasis& basis, const std::vector<NodeId>& nodes,
+                              observe::Observation observe::NodeRecord::*observation) {
+  std::string advice;
+  std::map<ProblemCode, std::vector<NodeId>> problems;
+  for (const auto& node : basis.nodes) {
+    if (!std::ranges::binary_search(nodes, node.id)) continue;
+    const auto& seen = node.*observation;
+    if (!seen.wait_for.empty()) advice = seen.wait_for;
+    for (const auto code : seen.problems) problems[code].push_back(node.id);
+  }
+  for (const auto& [code, those] : problems) add_step(advice, {code, those});
+  return advice;
+}
+
+std::string with_steps(std::string advice, const ImpactBasis& basis,
+                       const std::set<NodeId>& nodes) {
+  for (const auto& problem : observe::find_problems(basis)) {
+    if (nodes.empty() || !those_in(problem.nodes, nodes).empty()) add_step(advice, problem);
+  }
+  return advice;
 }
 
 }  // namespace faultline::questions

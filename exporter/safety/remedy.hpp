@@ -12,7 +12,7 @@
 namespace faultline::questions {
 
 // Says what turns a no into a yes. The advice waits only for what can happen, and only for nodes
-// that the ranges need. All functions are pure.
+// that the ranges need. Its steps are those of the next action. All functions are pure.
 
 /// Returns whether the ranges of a group stand in the way of a yes.
 using GroupTest = std::function<bool(const sources::VoterGroup&)>;
@@ -37,6 +37,17 @@ struct Remedy {
                                 WallTime now);
 
 /// Returns the advice for an answer that waits for the replicas of `leaving` to move.
-[[nodiscard]] std::string advice_while_leaving(const std::vector<NodeId>& leaving);
+[[nodiscard]] std::string advice_while_leaving(const observe::ImpactBasis& basis,
+                                               const std::vector<NodeId>& leaving);
+
+/// Returns the advice for an answer that one observation of these sorted nodes prevents.
+[[nodiscard]] std::string advice_on_records(const observe::ImpactBasis& basis,
+                                            const std::vector<NodeId>& nodes,
+                                            observe::Observation observe::NodeRecord::*observation);
+
+/// Returns `advice`, followed by the steps that the next action has for these nodes, or for all
+/// nodes if none is given.
+[[nodiscard]] std::string with_steps(std::string advice, const observe::ImpactBasis& basis,
+                                     const std::set<NodeId>& nodes);
 
 }  // namespace faultline::questions

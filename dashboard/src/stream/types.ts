@@ -146,6 +146,23 @@ export type DurationSpan = {
    */
   text: string;
 } | null;
+/**
+ * The kind of a step.
+ */
+export type ActionCode =
+  | 'wait'
+  | 'start_node'
+  | 'check_node'
+  | 'mend_network'
+  | 'remove_node'
+  | 'look_closer'
+  | 'restart_node'
+  | 'add_node'
+  | 'recommission_node'
+  | 'heal_fault'
+  | 'free_space'
+  | 'check_zones'
+  | 'finish_upgrade';
 
 /**
  * First frame after the upgrade; a snapshot follows as soon as there is one.
@@ -2131,14 +2148,14 @@ export interface Rebuild {
  * Tells an operator what to do while something is wrong, and why.
  */
 export interface NextAction {
-  code: 'wait' | 'start_node' | 'check_node' | 'mend_network' | 'remove_node' | 'look_closer';
+  code: ActionCode;
   step: Remark;
   /**
    * The nodes that the step is about.
    */
   nodes: number[];
   /**
-   * No fault and no reservation explains the trouble.
+   * No fault and no routine work explains the trouble.
    */
   unplanned: boolean;
   /**
@@ -2151,6 +2168,15 @@ export interface NextAction {
    * When that happens.
    */
   outlook_at_ms: number | null;
+  /**
+   * All steps, the most urgent first. code, step and nodes repeat that one.
+   */
+  steps?: ActionStep[];
+  /**
+   * In an outage, the nodes that must keep running.
+   */
+  survivors?: number[];
+  leave_alone?: Remark4;
 }
 /**
  * What to do.
@@ -2170,6 +2196,31 @@ export interface Remark1 {
  * What happens if nobody acts.
  */
 export interface Remark2 {
+  title: string;
+  text: string;
+}
+/**
+ * One thing for an operator to do.
+ */
+export interface ActionStep {
+  code: ActionCode;
+  step: Remark3;
+  /**
+   * The nodes that the step is about.
+   */
+  nodes: number[];
+}
+/**
+ * What to do.
+ */
+export interface Remark3 {
+  title: string;
+  text: string;
+}
+/**
+ * Says in words that the survivors must keep running.
+ */
+export interface Remark4 {
   title: string;
   text: string;
 }

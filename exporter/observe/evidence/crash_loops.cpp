@@ -63,17 +63,14 @@ std::optional<Observation> CrashLoops::observation_of(NodeId id, WallTime now) c
     return stop.is_crash && last - stop.at <= kLoopTakesMax;
   });
   if (crashes < kStopsOfALoop || now - watch.up_since.value_or(now) >= kProvesItselfIn) {
-    return Observation{ConditionState::assumed, now,
-                       "This answer assumes that {nodes} will stay up, after going down repeatedly "
-                       "in the last quarter of an hour"};
+    return Observation::assuming(
+        now,
+        "This answer assumes that {nodes} will stay up, after going down repeatedly "
+        "in the last quarter of an hour");
   }
   return Observation{
-      ConditionState::fails,
-      now,
-      "{nodes} went down repeatedly in the last minutes",
-      "Look for the cause in the log, and ask again after two minutes without a crash",
-      false,
-      std::prev(watch.stops.end(), kStopsOfALoop)->at};
+      ConditionState::fails,   now,   "{nodes} went down repeatedly in the last minutes",
+      ProblemCode::crash_loop, false, std::prev(watch.stops.end(), kStopsOfALoop)->at};
 }
 
 }  // namespace faultline::observe

@@ -57,15 +57,21 @@ std::chrono::nanoseconds clock_offset_limit(const Readings& readings, WallTime n
   return limit;
 }
 
-std::vector<std::string> signs_in(const sources::NodeVars& vars,
-                                  std::chrono::nanoseconds offset_limit) {
-  std::vector<std::string> signs;
+/// A sign of bad health is a problem and its reason.
+using HealthSign = std::pair<ProblemCode, const char*>;
+
+std::vector<HealthSign> signs_in(const sources::NodeVars& vars,
+                                 std::chrono::nanoseconds offset_limit) {
+  std::vector<HealthSign> signs;
   if (vars.stores_overloaded > 0)
-    signs.emplace_back("the storage of {nodes} is overloaded (admission.io.overload)");
+    signs.emplace_back(ProblemCode::overloaded,
+                       "the storage of {nodes} is overloaded (admission.io.overload)");
   if (vars.clock_offset_nanos >= offset_limit.count())
-    signs.emplace_back("the clock of {nodes} is far off (clock-offset.meannanos)");
+    signs.emplace_back(ProblemCode::clock_off,
+                       "the clock of {nodes} is far off (clock-offset.meannanos)");
   if (vars.files_max > 0 && vars.files_open > *vars.files_max - (*vars.files_max / kLastShare))
-    signs.emplace_back("{nodes} can open hardly any more files (sys.fd.open)");
+    signs.emplace_back(ProblemCode::few_files,
+                       "{nodes} can open hardly any more files (sys.fd.open)");
   return signs;
 }
 
@@ -79,25 +85,30 @@ void NodeHealth::follow(const std::vector<NodeView>& nodes, const Readings& read
     if (!may_be_up(node)) continue;
     auto& watch = watches_[node.id] = std::move(before[node.id]);
     const auto gauges = gauges_of(node.id, readings, now);
-    auto signs = gauges ? signs_in(*gauges->values, offset_limit) : std::vector<std::string>{};
+    auto signs = gauges ? signs_in(*gauges->values, offset_limit) : std::vector<HealthSign>{};
     if (const auto count = gauges ? gauges->values->slow_disk_operations : std::nullopt) {
       if (*count > watch.slow_disk_operations.value_or(*count)) watch.disk_was_slow_at = now;
       watch.slow_disk_operations = count;
     }
     if (watch.disk_was_slow_at > now - kSlowDiskCountsFor)
-      signs.emplace_back("a disk of {nodes} has just stalled for seconds (storage.disk-slow)");
+      signs.emplace_back(ProblemCode::disk_slow,
+                         "a disk of {nodes} has just stalled for seconds (storage.disk-slow)");
     if (has_full_store(node, readings))
-      signs.emplace_back("a disk of {nodes} is almost full (capacity.available)");
+      signs.emplace_back(ProblemCode::disk_full,
+                         "a disk of {nodes} is almost full (capacity.available)");
     const auto at = gauges ? gauges->counted_after : now;
     const auto since = watch.seen.fails_since.value_or(at);
     watch.seen = {ConditionState::holds, at};
     if (signs.empty()) continue;
-    watch.seen = {ConditionState::fails,
-                  at,
-                  listed(signs),
-                  "Ask again when that is mended; if it is harmless, see --catch-up.limit",
-                  false,
-                  since};
+    std::vector<std::string> reasons;
+    for (const auto& [problem, reason] : signs) {
+      watch.seen.problems.push_back(problem);
+      reasons.emplace_back(reason);
+    }
+    watch.seen.state = ConditionState::fails;
+    watch.seen.reason = listed(reasons);
+    watch.seen.wait_for = "Ask again when that is mended; if it is harmless, see --catch-up.limit";
+    watch.seen.fails_since = since;
   }
 }
 

@@ -3,9 +3,11 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/cluster/impact.hpp"
+#include "common/cluster/problems.hpp"
 #include "common/cluster/states.hpp"
 
 namespace faultline::observe {
@@ -13,14 +15,33 @@ namespace faultline::observe {
 /// Stands in a reason for the names of all nodes that have this reason.
 inline constexpr auto kTheseNodes = "{nodes}";
 
-/// Holds one thing that was seen of a node.
+/// Holds one thing that was seen of a node. A reason against a yes can only be given together with
+/// its problem, and so with a step that mends it.
 struct Observation {
-  ConditionState state = ConditionState::unknown;
-  std::optional<WallTime> at = {};  ///< The evidence is no older. Empty: there is none to date.
-  std::string reason = {};          ///< Why it does not hold, or what is assumed in its place.
-  std::string advice = {};          ///< What the user can do while it does not hold.
-  bool is_of_cluster = false;       ///< The evidence does not say which node is at fault.
-  std::optional<WallTime> fails_since = {};  ///< The `at` of the first evidence against it.
+  Observation(ConditionState found = ConditionState::unknown, std::optional<WallTime> when = {})
+      : state(found), at(when) {}
+  Observation(ConditionState found, std::optional<WallTime> when, std::string why,
+              ProblemCode problem, bool of_cluster = false, std::optional<WallTime> since = {})
+      : state(found),
+        at(when),
+        reason(std::move(why)),
+        problems{problem},
+        is_of_cluster(of_cluster),
+        fails_since(since) {}
+  /// Returns an observation that allows a yes, which then names `assumption`.
+  [[nodiscard]] static Observation assuming(std::optional<WallTime> when, std::string assumption) {
+    Observation seen{ConditionState::assumed, when};
+    seen.reason = std::move(assumption);
+    return seen;
+  }
+
+  ConditionState state;
+  std::optional<WallTime> at;         ///< The evidence is no older. Empty: there is none to date.
+  std::string reason;                 ///< Why it does not hold, or what is assumed in its place.
+  std::vector<ProblemCode> problems;  ///< One for each part of a reason against a yes.
+  std::string wait_for;        ///< When to ask again, if the detector knows more than the steps.
+  bool is_of_cluster = false;  ///< The evidence does not say which node is at fault.
+  std::optional<WallTime> fails_since;  ///< The `at` of the first evidence against it.
 
   [[nodiscard]] bool allows_yes() const {
     return state == ConditionState::holds || state == ConditionState::assumed;
@@ -51,6 +72,10 @@ struct NodeRecord {
   std::optional<WallTime> started_at = {};  ///< By the node's own clock.
   bool is_surely_down = false;              ///< It is known to be down, not just unreachable.
   NodeMembership membership = NodeMembership::member;
+  std::optional<ProblemCode> away = {};  ///< Why it is gone or cut off, if it is.
+  bool lacks_a_store =
+      false;             ///< It is known to run without a store, whose replicas count as lost.
+  bool has_cut = false;  ///< One of its links has been cut for a while.
 
   /// When the node last started or returned, or a cut of it ended. While Faultline may have missed
   /// one of these before it began to watch, this is the present.

@@ -13,9 +13,6 @@ namespace faultline::observe {
 namespace {
 
 constexpr sql::ServerVersion kLeaderLeasesSince{25, 2};
-constexpr auto kSeeProblemRanges =
-    "Ask again when all ranges serve requests; the DB Console's page Problem Ranges shows which do "
-    "not";
 
 std::string slow_leases_on(const std::string& nodes) {
   return "requests on " + nodes + " wait for a lease (requests.slow.lease)";
@@ -75,7 +72,12 @@ void RangeService::follow(const std::vector<NodeView>& nodes, const Context& con
 
   of_cluster_.reset();
   const auto blame_all = [&](const std::string& reason, const Sign& sign) {
-    of_cluster_ = {ConditionState::fails, sign.last, reason, kSeeProblemRanges, true, sign.first};
+    of_cluster_ = {ConditionState::fails,
+                   sign.last,
+                   reason,
+                   ProblemCode::ranges_do_not_serve,
+                   true,
+                   sign.first};
   };
   const auto any = [&](bool Watch::*flag) {
     return std::ranges::any_of(watches_, [&](const auto& each) { return each.second.*flag; });
@@ -88,8 +90,8 @@ void RangeService::follow(const std::vector<NodeView>& nodes, const Context& con
     blame_all(refusals_of(refused), *watches_.at(refused.front()).refusals);
   } else if (any(&Watch::is_read_once)) {
     of_cluster_ = {ConditionState::unknown, now,
-                   "only the next reading can show whether replicas still refuse requests", "",
-                   true};
+                   "only the next reading can show whether replicas still refuse requests",
+                   ProblemCode::not_read, true};
   }
 }
 
@@ -97,8 +99,8 @@ std::optional<Observation> RangeService::observation_of(NodeId id) const {
   const auto watch = watches_.find(id);
   if (watch == watches_.end() || !watch->second.slow_leases) return of_cluster_;
   const auto [first, last] = *watch->second.slow_leases;
-  return Observation{ConditionState::fails, last,  slow_leases_on(kTheseNodes),
-                     kSeeProblemRanges,     false, first};
+  return Observation{ConditionState::fails,     last,  slow_leases_on(kTheseNodes),
+                     ProblemCode::writes_stuck, false, first};
 }
 
 // One node's requests may wait for reasons of its own, and a refused request may succeed on another

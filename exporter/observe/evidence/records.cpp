@@ -51,8 +51,9 @@ bool may_have_just_restarted(NodeId node, const Contact& contact, const NodeHist
 Observation observe_readiness(const NodeView& node, const Nodes& nodes) {
   if (!is_up(node) || node.process.ready == false || has_lost_address(node, nodes)) return {};
   if (node.process.ready) return {ConditionState::holds, node.process.read_at};
-  return {ConditionState::assumed, node.liveness.read_at,
-          "A drain may not show yet, because the readiness of {nodes} could not be read"};
+  return Observation::assuming(
+      node.liveness.read_at,
+      "A drain may not show yet, because the readiness of {nodes} could not be read");
 }
 
 Observation observe_stores(const NodeView& node, const Contact& contact, const NodeHistory& history,
@@ -69,36 +70,39 @@ Observation observe_stores(const NodeView& node, const Contact& contact, const N
   if (lists_stores(node.id, placement) ||
       (node.replication.valid && node.replication.ranges_counted))
     return {ConditionState::holds, node.replication.read_at};
-  return {ConditionState::assumed, std::nullopt,
-          "A missing store would not show, because the stores of {nodes} could not be read"};
+  return Observation::assuming(
+      std::nullopt,
+      "A missing store would not show, because the stores of {nodes} could not be read");
 }
 
 /// Returns one of the two findings of the Raft gauges, whose rule is in catch_up.cpp.
-Observation observe_raft(bool is_doubted, bool is_named, const std::string& assumption,
-                         const DoubtedFollowers& followers) {
+Observation observe_raft(ProblemCode problem, bool is_doubted, bool is_named,
+                         const std::string& assumption, const DoubtedFollowers& followers) {
   const auto& catch_up = followers.catch_up;
   if (is_doubted) {
     const bool is_behind = catch_up.state == CatchUpState::behind;
-    return {is_behind ? ConditionState::fails : ConditionState::unknown, followers.counted_after,
-            catch_up.sentence, followers.wait_for, !is_named};
+    Observation seen{is_behind ? ConditionState::fails : ConditionState::unknown,
+                     followers.counted_after, catch_up.sentence, problem, !is_named};
+    seen.wait_for = followers.wait_for;
+    return seen;
   }
-  if (!assumption.empty()) return {ConditionState::assumed, followers.counted_after, assumption};
+  if (!assumption.empty()) return Observation::assuming(followers.counted_after, assumption);
   if (followers.counted_after) return {ConditionState::holds, followers.counted_after};
-  return {ConditionState::unknown, std::nullopt, "the Raft metrics have not been read"};
+  return {ConditionState::unknown, std::nullopt, "the Raft metrics have not been read",
+          ProblemCode::not_read};
 }
 
 Observation observe_writes(const NodeView& node, const Opinions& opinions,
                            const DoubtedFollowers& followers, const RangeService& service) {
-  auto stuck =
-      observe_raft(followers.stuck.contains(node.id), true, followers.unstuck_rests_on, followers);
+  auto stuck = observe_raft(ProblemCode::writes_stuck, followers.stuck.contains(node.id), true,
+                            followers.unstuck_rests_on, followers);
   if (!stuck.allows_yes()) return stuck;
   if (auto refusal = service.observation_of(node.id)) return *std::move(refusal);
   if (opinions.claim != GaugeClaim::unconfirmed || !node.replication.valid ||
       node.replication.ranges_unavailable <= 0)
     return stuck;
   return {ConditionState::fails, node.replication.read_at,
-          "{nodes} reports ranges without quorum (ranges.unavailable)",
-          "Look at the DB Console's page Problem Ranges, or restart that node first"};
+          "{nodes} reports ranges without quorum (ranges.unavailable)", ProblemCode::writes_stuck};
 }
 
 Observation observe_links(NodeId id, const Links& links, const Nodes& nodes) {
@@ -106,8 +110,8 @@ Observation observe_links(NodeId id, const Links& links, const Nodes& nodes) {
   const auto found = links.of_node.find(id);
   const auto evidence = found == links.of_node.end() ? LinkEvidence{} : found->second;
   const auto assume = [&](const std::string& why) {
-    return Observation{ConditionState::assumed, evidence.counted_at,
-                       "The links of {nodes} are assumed to work, because " + why};
+    return Observation::assuming(evidence.counted_at,
+                                 "The links of {nodes} are assumed to work, because " + why);
   };
   constexpr auto kExplained = "the nodes that are down explain their failed connections";
   // The ends of several cuts catch up together, once the last cut has ended.
@@ -125,15 +129,17 @@ Observation observe_links(NodeId id, const Links& links, const Nodes& nodes) {
       return assume("their metrics could not be read and the collector kv_status is off");
     case State::unread:
       return {ConditionState::unknown, evidence.counted_at,
-              "no recent count of connections shows that {nodes} can reach the other nodes"};
+              "no recent count of connections shows that {nodes} can reach the other nodes",
+              ProblemCode::not_read};
     case State::broken: break;
   }
-  std::string advice =
-      "Ask again when the nodes reach each other; the DB Console's page Network shows which do not";
+  Observation seen{ConditionState::fails, evidence.counted_at,
+                   "{nodes} cannot connect to some of the nodes that are up", ProblemCode::cut_off};
+  if (evidence.state == State::broken) seen.fails_since = evidence.since;
+  seen.wait_for = "Ask again when the nodes reach each other";
   if (std::ranges::any_of(nodes.views, awaits_removal))
-    advice += ". If only dead nodes are missing there, decommission them";
-  return {ConditionState::fails, evidence.counted_at,
-          "{nodes} cannot connect to some of the nodes that are up", advice};
+    seen.wait_for += " (dead nodes may be dialled until they are decommissioned)";
+  return seen;
 }
 
 /// Applies the rule that evidence from before a node's last disturbance allows no yes.
@@ -149,7 +155,7 @@ void discard_old_evidence(NodeRecord& record, const EvidenceMemory& memory, Wall
       continue;
     *seen = {ConditionState::unknown, seen->at,
              is_first_look ? look.reason : "the metrics of {nodes} are from before the last return",
-             "Ask again in half a minute", is_first_look};
+             ProblemCode::not_read, is_first_look};
   }
 }
 
@@ -169,6 +175,8 @@ NodeRecord record_of(const NodeView& node, const Contact& contact, const NodeHis
   record.locality = node.locality;
   record.started_at = history.started_at;
   record.is_surely_down = contact.is_surely_down;
+  record.lacks_a_store =
+      std::ranges::count(opinions.missing_stores, std::optional{node.id}, &MissingStore::node) > 0;
   record.membership = node.membership;
   return record;
 }
@@ -190,8 +198,8 @@ std::vector<NodeRecord> make_records(const Nodes& nodes, const Opinions& opinion
     record.in_doubt = !(record.ready.allows_yes() && record.stores.allows_yes()) &&
                       !judge::is_gone(node, opinions.on_hold);
     record.caught_up =
-        observe_raft(followers.doubted.contains(node.id), std::ranges::count(named, node.id) > 0,
-                     followers.rests_on, followers);
+        observe_raft(ProblemCode::catching_up, followers.doubted.contains(node.id),
+                     std::ranges::count(named, node.id) > 0, followers.rests_on, followers);
     record.writes = observe_writes(node, opinions, followers, memory.service);
     record.links = observe_links(node.id, memory.disturbances.links, nodes);
     record.health = memory.health.observation_of(node.id);
@@ -228,7 +236,7 @@ void overrule_lasting_trouble(std::vector<NodeRecord>& records, milliseconds lim
   for (auto& record : records) {
     for (auto* seen : {&record.writes, &record.health}) {
       if (seen->has_failed_for(limit))
-        *seen = {ConditionState::assumed, seen->at, rests_on_limit(limit, seen->reason)};
+        *seen = Observation::assuming(seen->at, rests_on_limit(limit, seen->reason));
     }
   }
 }

@@ -110,3 +110,27 @@ def test_a_large_shared_disk_is_healthy(
         assert store["available_bytes"] < store["capacity_bytes"] / 20
         scene.await_words("Yes", "can-i", "decommission", scene.name(4))
         scene.await_words("All is well", "status")
+
+
+def test_an_outage_ends_with_the_reserved_node_that_status_names(tmp_path: pathlib.Path) -> None:
+    with Scene(tmp_path, "a b c").running() as scene:
+        first, crashed, reserved = map(scene.name, (1, 2, 3))
+        scene.await_words("Yes", "can-i", "stop", reserved, "--reserve", "1h")
+        scene.cluster.kill(3)
+        scene.await_words(f"Wait until {reserved} is back", "status")
+        scene.cluster.kill(2)
+        step = f"Start {reserved} despite the reservation"
+        said = scene.await_words(f"Next action: {step}", "status")
+        assert f"Also: Start {crashed}." in said and f"Leave {first} running" in said
+        scene.await_words(step, "can-i", "stop", first)
+        scene.cluster.restart(3)
+        scene.await_words(f"If {crashed} is lost for good, add a node", "status")
+
+
+def test_an_empty_node_that_is_switched_off_is_not_started(tmp_path: pathlib.Path) -> None:
+    with Scene(tmp_path, "a b c d").running() as scene:
+        scene.decommission(4)
+        step = f"Next action: Finish decommissioning {scene.name(4)}"
+        scene.await_words(step, "status")
+        scene.cluster.kill(4)
+        assert step in scene.await_words("3 of 3 nodes up", "status")

@@ -16,6 +16,7 @@ faultline_test(unit_exporter LABEL unit ONE_THREAD
     observe/old_descriptors_test.cpp observe/quorum_test.cpp observe/range_events_test.cpp observe/ranges_test.cpp
     observe/replica_counts_test.cpp observe/standing_test.cpp observe/stuck_writes_test.cpp observe/timeline_test.cpp
     observe/verdict_test.cpp observe/witness_test.cpp probe/probe_ledger_test.cpp safety/conditions_test.cpp
+    observe/problems_test.cpp
     observe/membership_test.cpp observe/records_test.cpp observe/replacement_test.cpp
     observe/places_test.cpp safety/cut_off_answer_test.cpp safety/remedy_test.cpp
     safety/overview_test.cpp

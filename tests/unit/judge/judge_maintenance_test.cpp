@@ -270,10 +270,6 @@ TEST_F(MaintenanceOfThree, ARestartIsNoTroubleButANodeThatWasDeadBeforeStillIs) 
   pass(1);
   EXPECT_TRUE(told().is_main_story);
   EXPECT_TRUE(state.judgement.next.empty());
-  EXPECT_EQ(incident.title, "");
-  incident.story.pop_back();
-  pass(1);
-  EXPECT_EQ(incident.title, "Planned restarts");
 }
 
 TEST_F(MaintenanceOfThree, ADecommissionedNodeIsNotWaitedFor) {

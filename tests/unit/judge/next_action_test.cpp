@@ -1,6 +1,10 @@
 #include "judge/next_action.hpp"
 
+#include <chrono>
+
 #include <gmock/gmock.h>
+
+#include "judge/steps.hpp"
 
 namespace faultline::judge {
 namespace {
@@ -30,14 +34,17 @@ struct NextActionOf : ::testing::Test {
     cluster.verdict.state = VerdictState::degraded;
     cluster.verdict.can_lose_nodes = 0;
     cluster.ranges_underreplicated = 66;
+    if (cluster.problems.empty()) cluster.problems = {{ProblemCode::stopped}};
+    cluster.problems.front().nodes.push_back(one.id);
     return one;
   }
-  [[nodiscard]] NextAction action() const { return next_action(cluster).value_or(NextAction{}); }
+  [[nodiscard]] NextAction action() { return actions.next(cluster, {}).value_or(NextAction{}); }
 
   ClusterSnapshot cluster;
+  NextActions actions;
 };
 
-TEST_F(NextActionOf, AHealthyClusterIsNone) { EXPECT_FALSE(next_action(cluster)); }
+TEST_F(NextActionOf, AHealthyClusterIsNone) { EXPECT_FALSE(actions.next(cluster, {})); }
 
 TEST_F(NextActionOf, ACrashIsToStartTheNode) {
   crash(2, 5'000);
@@ -59,39 +66,51 @@ TEST_F(NextActionOf, AnOutageNamesAllNodesAndPromisesNoRebuilding) {
   EXPECT_EQ(action().outlook.title, "The outage goes on");
 }
 
-TEST_F(NextActionOf, ANodeThatHangsIsNotToStartIt) {
-  crash(2, 5'000).process.state = ProcessState::unresponsive;
-  EXPECT_EQ(action().code, ActionCode::check_node);
+TEST_F(NextActionOf, OurFaultIsToWaitUnlessItIsOverdueOrRangesNeedItsNode) {
+  auto& fault = cluster.faults.emplace_back();
+  fault.state = FaultState::active;
+  fault.node_id = NodeId{2};
+  EXPECT_EQ(action().code, ActionCode::wait);
+  fault.overdue = true;
+  EXPECT_EQ(action().code, ActionCode::heal_fault);
+  EXPECT_FALSE(action().unplanned);
+  fault.overdue = false;
+  crash(4, 6'000);
+  EXPECT_THAT(action().nodes, ElementsAre(NodeId{4}));
+  cluster.verdict.state = VerdictState::unavailable;
+  EXPECT_EQ(action().step.title, "Heal the fault on n2");
+  EXPECT_EQ(action().steps.value().at(1).step.title, "Start n4");
 }
 
-TEST_F(NextActionOf, AReservedNodeIsToWait) {
-  crash(2, 5'000);
-  cluster.reservations.emplace_back().nodes = {NodeId{2}};
-  EXPECT_EQ(action().step.title, "Wait until n2 is back");
+TEST_F(NextActionOf, ASilentTableIsToFindItsRanges) {
+  cluster.verdict.state = VerdictState::unavailable;
+  cluster.verdict.cannot_serve = true;
+  cluster.verdict.sentence = "bank.cards does not answer";
+  EXPECT_EQ(action().step.title, "Find the ranges that do not serve");
+  EXPECT_THAT(action().step.text, HasSubstr(".cards does not answer"));
+  cluster.table_checks.emplace().tables_silent = 1;
+  cluster.healing.catch_up.state = CatchUpState::checking;
+  EXPECT_EQ(action().code, ActionCode::wait) << "nodes have just returned";
+  cluster.table_checks->disagreement = "bank.cards has quorum, but is silent";
+  EXPECT_EQ(action().code, ActionCode::look_closer);
+}
+
+TEST_F(NextActionOf, NewReplicasIsToWaitOnlyWhileTheyAreMade) {
+  cluster.verdict.state = VerdictState::degraded;
+  for (const int left : {30, 20, 10}) {
+    cluster.ranges_underreplicated = left;
+    EXPECT_EQ(action().code, ActionCode::wait);
+    cluster.at += std::chrono::minutes{2};
+  }
+  EXPECT_EQ(action().code, ActionCode::check_zones);
   EXPECT_FALSE(action().unplanned);
 }
 
-TEST_F(NextActionOf, ACrashBesideOurFaultNamesOnlyTheCrashedNode) {
-  crash(2, 5'000).status.ours = true;
-  cluster.faults.emplace_back().state = FaultState::active;
-  EXPECT_EQ(action().code, ActionCode::wait);
-  crash(4, 6'000);
-  EXPECT_THAT(action().nodes, ElementsAre(NodeId{4}));
-}
-
-TEST_F(NextActionOf, ADeadNodeWithoutReplicasIsNone) {
-  crash(2, 5'000).membership = NodeMembership::dead;
-  cluster.verdict.state = VerdictState::available;
-  EXPECT_FALSE(next_action(cluster));
-}
-
-TEST_F(NextActionOf, OneCutLinkNamesBothEnds) {
-  cluster.verdict.state = VerdictState::degraded;
-  cluster.connectivity.sentence = "n1 and n3 cannot see each other";
-  auto& cut = cluster.connectivity.cuts.emplace_back();
-  cut.a = NodeId{1};
-  cut.b = NodeId{3};
-  EXPECT_EQ(action().step.title, "Mend the link between n1 and n3");
+TEST(Steps, EachHasItsMarksFilled) {
+  for (const auto name : kNames<ProblemCode>) {
+    const auto text = step_text({parse_enum<ProblemCode>(name).value(), {NodeId{2}}, "Detail."});
+    EXPECT_EQ(text.find_first_of("{|}"), std::string::npos) << text;
+  }
 }
 
 TEST_F(NextActionOf, UnknownQuorumIsNotToldAsSafe) {

@@ -129,7 +129,7 @@ TEST_F(NodeLeftDead, SaysFromTheStartThatNoNodeIsFree) {
   set_counts(0, 40);
   EXPECT_EQ(rebuild_at(10).stage, RebuildStage::nowhere);
   EXPECT_THAT(at(10).headline.text, HasSubstr("40 copies have no free node."));
-  EXPECT_THAT(rebuild_at(10).advice, HasSubstr("Bring n2 back, or add a node."));
+  EXPECT_THAT(rebuild_at(10).advice, HasSubstr("To rebuild them, add a node."));
   declare_dead();
   EXPECT_EQ(at(50).headline.title, "n2 is dead, and there is nowhere to rebuild");
   EXPECT_THAT(story_at(50), Contains("No node is free for the copies"));

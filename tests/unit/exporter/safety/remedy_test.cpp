@@ -52,7 +52,7 @@ TEST(Remedy, ANodeIsNotWaitedForIfItsReturnWouldNotBeEnough) {
   EXPECT_THAT(advice(cluster, {1, 2}), StartsWith("Stop them one after another"));
   cluster.add("/Table/107", {1});
   EXPECT_TRUE(stop(cluster, {1}).waiting_is_useless);
-  EXPECT_THAT(advice_of_plan(cluster), HasSubstr("Raise their num_replicas"));
+  EXPECT_THAT(advice_of_plan(cluster), HasSubstr("Raise num_replicas"));
 }
 
 TEST(Remedy, ItSaysWhatHelpsIfANodeStaysDown) {
@@ -99,7 +99,8 @@ TEST(Remedy, ADecommissioningIsWaitedForOnlyIfItCanFinish) {
   EXPECT_THAT(advice(cluster, {1}), StartsWith("Ask again when n3 has no replicas left"));
   cluster.node(4).up = false;
   for (const auto& text : {advice(cluster, {1}), advice_of_plan(cluster)}) {
-    EXPECT_THAT(text, StartsWith("The decommissioning of n3 cannot finish"));
+    EXPECT_THAT(
+        text, HasSubstr("Add a node, or recommission n3. The decommissioning of n3 cannot finish"));
     EXPECT_THAT(text, HasSubstr("`cockroach node recommission 3`"));
   }
 }

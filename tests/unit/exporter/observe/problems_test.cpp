@@ -1,0 +1,200 @@
+#include "exporter/observe/problems.hpp"
+
+#include <gmock/gmock.h>
+
+#include "judge/judge.hpp"
+#include "judge/steps.hpp"
+#include "tests/unit/exporter/observe/loaded_cluster.hpp"
+#include "tests/unit/exporter/safety/laid_out.hpp"
+
+namespace faultline::test::problems {
+namespace {
+
+using testing::Contains;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using State = ToyCluster::State;
+
+/// Shows each snapshot of a toy cluster to a judge, as the observer does.
+struct Advised : LoadedCluster {
+  explicit Advised(int nodes = 3, int voters = 3, int stores = 1) {
+    toy = ToyCluster{nodes, 30, voters, stores};
+    steps_after(5s);
+  }
+
+  std::vector<std::string> steps_after(milliseconds time) {
+    for (; time > 0ms; time -= 1s) {
+      pass(1s);
+      read();
+      state = snapshot();
+      if (!reserved.empty()) state.reservations.emplace_back().nodes = reserved;
+      state.problems = find_problems(toy.basis, state);
+      judge.see(state);
+    }
+    std::vector<std::string> titles;
+    if (!state.judgement.action) return titles;
+    for (const auto& one : action().steps.value()) titles.push_back(one.step.title);
+    return titles;
+  }
+  void drain(int node) {
+    bend_gossip([node](sources::GossipView& view) {
+      view.rows.at(static_cast<std::size_t>(node) - 1).draining = true;
+    });
+  }
+  [[nodiscard]] const NextAction& action() const { return state.judgement.action.value(); }
+  [[nodiscard]] bool is_routine() const { return !action().unplanned && !state.judgement.incident; }
+
+  std::vector<NodeId> reserved;
+  ClusterSnapshot state;
+  judge::Judge judge;
+};
+
+std::vector<std::string> steps_of(LaidOut& cluster) {
+  std::vector<std::string> titles;
+  for (const auto& one : find_problems(cluster.basis()))
+    titles.push_back(judge::step_for(one).step.title);
+  return titles;
+}
+
+TEST(Problems, AReservedNodeIsRoutineUntilAnOutageNeedsIt) {
+  Advised cluster;
+  cluster.reserved = {NodeId{3}};
+  cluster.toy.set(3, State::killed);
+  EXPECT_THAT(cluster.steps_after(20s), ElementsAre("Wait until n3 is back"));
+  EXPECT_TRUE(cluster.is_routine());
+  cluster.toy.set(2, State::killed);
+  EXPECT_THAT(cluster.steps_after(40s),
+              ElementsAre("Start n3 despite the reservation", "Start n2"));
+  EXPECT_EQ(cluster.action().survivors, node_ids({1}));
+  EXPECT_TRUE(cluster.action().unplanned && cluster.state.judgement.incident);
+}
+
+TEST(Problems, InAnOutageEachNodeHasItsOwnStep) {
+  for (const auto& [state, step] : {std::pair{State::paused, "Check the machine of n3"},
+                                    {State::isolated, "Mend the network of n3"}}) {
+    Advised cluster{5};
+    cluster.toy.set(2, State::killed);
+    cluster.toy.set(3, state);
+    EXPECT_THAT(cluster.steps_after(45s), ElementsAre("Start n2", step));
+    EXPECT_THAT(cluster.stop(1).wait_for, HasSubstr(step));
+  }
+}
+
+TEST(Problems, AMissingStoreNeedsARestartWhichComesLastInAnOutage) {
+  Advised cluster{3, 3, 2};
+  cluster.toy.lose_store(23);
+  EXPECT_THAT(cluster.steps_after(40s), ElementsAre("Restart n3 with all its stores"));
+  EXPECT_THAT(cluster.stop(1).wait_for, HasSubstr("Restart n3 with all its stores"));
+  cluster.toy.set(2, State::killed);
+  EXPECT_THAT(cluster.steps_after(30s), ElementsAre("Start n2", "Restart n3 with all its stores"));
+  EXPECT_EQ(cluster.action().survivors, node_ids({1}));
+}
+
+TEST(Problems, ADrainedNodeIsRestartedOnlyIfTheRangesCanSpareIt) {
+  Advised cluster;
+  cluster.drain(3);
+  EXPECT_THAT(cluster.steps_after(20s), ElementsAre("Restart n3 once it has drained"));
+  EXPECT_TRUE(cluster.is_routine());
+  cluster.toy.set(2, State::killed);
+  EXPECT_THAT(
+      cluster.steps_after(20s),
+      ElementsAre("Start n2", "If n2 is lost for good, add a node", "Keep n3 running for now"));
+}
+
+TEST(Problems, OneCutLinkNamesBothEnds) {
+  Advised cluster{5};
+  cluster.toy.cut(1, 3);
+  EXPECT_THAT(cluster.steps_after(40s), ElementsAre("Mend the link between n1 and n3"));
+}
+
+TEST(Problems, EachSignOfBadHealthHasTheSameStepInTheActionAndInARefusal) {
+  Advised cluster;
+  cluster.bend = [](observe::Readings& all) {
+    auto part = *all.placement->part;
+    part.stores[StoreId{13}] = NodeId{3};
+    part.space[StoreId{13}] = {1000, 20, 980};
+    all.placement->part = std::make_shared<const sources::PlacementPart>(std::move(part));
+  };
+  cluster.show([](auto node, Vars& vars) {
+    if (node == 3) vars.files_open = vars.files_max = 1000;
+  });
+  const auto steps = cluster.steps_after(40s);
+  EXPECT_THAT(steps,
+              ElementsAre("Free or add disk space on n3", "Raise the limit of open files on n3"));
+  for (const auto& step : steps) EXPECT_THAT(cluster.stop(1).wait_for, HasSubstr(step));
+}
+
+TEST(Problems, ADecommissioningIsRoutineEvenIfTheEmptyNodeIsSwitchedOff) {
+  Advised cluster{6};
+  cluster.toy.decommission(6, sources::Membership::decommissioning);
+  EXPECT_THAT(cluster.steps_after(5s), ElementsAre("Wait for the decommissioning of n6"));
+  cluster.toy.move_off(6);
+  cluster.steps_after(5s);
+  cluster.toy.set(6, State::killed);
+  for (int i = 0; i < 10; ++i) {
+    EXPECT_THAT(cluster.steps_after(3s), ElementsAre("Finish decommissioning n6"));
+    EXPECT_TRUE(cluster.is_routine());
+  }
+}
+
+TEST(Problems, ADeadNodeThatCannotBeDecommissionedIsNotWaitedFor) {
+  Advised cluster;
+  cluster.toy.decommission(3, sources::Membership::decommissioning);
+  cluster.toy.set(3, State::killed);
+  EXPECT_THAT(cluster.steps_after(6min), ElementsAre("Add a node, or recommission n3"));
+}
+
+TEST(Problems, AHigherReplicationFactorIsRoutine) {
+  Advised cluster{5};
+  cluster.show([](auto /*node*/, Vars& vars) { vars.ranges_underreplicated = 2; });
+  EXPECT_THAT(cluster.steps_after(60s), ElementsAre("Wait until the new replicas are made"));
+  EXPECT_TRUE(cluster.is_routine());
+}
+
+TEST(Problems, AnUpgradeMustBeFinishedAndFinalized) {
+  auto cluster = LaidOut::in_zones(2, 2);
+  ClusterSnapshot state;
+  state.verdict.state = VerdictState::available;
+  state.cluster.upgrade.preserve_downgrade_option = "24.3";
+  state.nodes.resize(2);
+  state.nodes[1].id = NodeId{2};
+  state.nodes[0].version = state.nodes[1].version = "v24.3.9";
+  EXPECT_THAT(find_problems(cluster.basis(), state), IsEmpty());
+  state.nodes[0].version = "v25.2.1";
+  EXPECT_EQ(find_problems(cluster.basis(), state).at(0).nodes, node_ids({2}));
+  state.nodes[1].version = "v25.2.1";
+  EXPECT_EQ(find_problems(cluster.basis(), state).at(0).code, ProblemCode::upgrade_open);
+}
+
+TEST(Problems, RangesWithoutAVoterToSpareGetNewNodesAndAreNotShrunk) {
+  Advised cluster{5, 5};
+  for (const int node : {4, 5}) cluster.toy.set(node, State::killed);
+  const std::string add = "If n4 and n5 are lost for good, add 2 nodes";
+  EXPECT_THAT(cluster.steps_after(20s), ElementsAre("Start n4 and n5", add));
+  EXPECT_THAT(cluster.stop(3).wait_for, HasSubstr(add));
+  cluster.toy.decommission(5, sources::Membership::decommissioning);
+  EXPECT_THAT(cluster.steps_after(2s), Contains("Recommission n5"));
+}
+
+TEST(Problems, AReplacedNodeIsDecommissionedOnlyIfThatIsSafe) {
+  auto cluster = LaidOut::in_zones(5, 5);
+  cluster.add("/Table/106", {1, 2, 3, 4, 5});
+  cluster.node(4).up = false;
+  cluster.node(5).address = cluster.node(4).address;
+  EXPECT_THAT(steps_of(cluster), ElementsAre("Decommission n4"));
+  cluster.node(3).up = false;
+  EXPECT_THAT(steps_of(cluster),
+              ElementsAre("Start n3", "If n3 and n4 are lost for good, add 2 nodes"));
+}
+
+TEST(Problems, ADeadNodeWithoutReplicasHasNone) {
+  auto cluster = LaidOut::in_zones(4, 4);
+  cluster.add("/Table/106", {1, 2, 3});
+  cluster.node(4).up = cluster.node(4).is_member = false;
+  cluster.node(4).membership = NodeMembership::dead;
+  EXPECT_THAT(steps_of(cluster), IsEmpty());
+}
+
+}  // namespace
+}  // namespace faultline::test::problems
