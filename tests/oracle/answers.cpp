@@ -110,7 +110,7 @@ std::int64_t share_of_learner(const World& world, std::string_view gauge, model:
   });
 }
 
-/// What each node said of its stores when it last wrote its status: their ids, no disks, their
+/// What each node said of its stores when it last wrote its status: their ids, roomy disks, their
 /// counts, then these metrics.
 sql::Rows store_rows(const World& world, const model::KvReply& status,
                      std::span<const std::string_view> metrics = {}) {
@@ -121,7 +121,7 @@ sql::Rows store_rows(const World& world, const model::KvReply& status,
       auto& row = rows.emplace_back(
           sql::Row{key.substr(key.find('/') + 1), number_before(json, "store", at)});
       const auto store = std::stoll(row.back().value_or("0"));
-      row.insert(row.end(), 3, "0");
+      row.insert(row.end(), {"100000000000", "90000000000", "1000000000"});
       for (const auto* count : {"replicas", "replicas.leaseholders"})
         row.emplace_back(std::to_string(std::stoll(number_before(json, count, at).value_or("0"))));
       const auto counting = counting_in(key, json);
@@ -200,7 +200,8 @@ class NodeSession final : public sql::Session {
     if (statement == PlacementSource::kReplicasStatement) return sql::Rows{};
     if (statement == sources::ClusterSettings::kStatement) {
       // A node that is back is suspect for 10 s instead of 30, so that runs are short.
-      return sql::Rows{{"server.time_until_store_dead", "5m0s"},
+      return sql::Rows{{"server.time_until_store_dead",
+                        std::to_string(world.history().dead_after.count()) + "s"},
                        {"server.time_after_store_suspect", "10s"}};
     }
     const Error late = test::sql_error("57014: query execution canceled");

@@ -57,6 +57,7 @@ void Asking::check(const Result<Impact>& impact, Findings& findings) const {
   if (!ever_safe_) ++findings.counts[has(Mishap::cut) ? "unsafe beside a cut" : "unsafe"];
   if (answer == "yes" && !ever_safe_) {
     if (names_what_it_missed(impact->conditions, findings)) return;
+    ++findings.counts[kWrongYeses];
     auto& finding = findings.broken.emplace_back("false yes: stopping loses a quorum; " + said);
     for (const auto& one : impact->conditions)
       finding +=
@@ -112,6 +113,7 @@ void Asking::check_plan(Findings& findings) const {
     if (!stopping_loses_quorum(stage_.world(), nodes, cut_shows_within()) ||
         names_what_it_missed(plan.conditions, findings))
       continue;
+    ++findings.counts[kWrongYeses];
     findings.broken.push_back("false plan at " + time_text(stage_.now()) + ": stopping " +
                               node_names(batch.nodes) + " loses a quorum; " + plan.reason + "; " +
                               plan.note);

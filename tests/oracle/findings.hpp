@@ -6,6 +6,8 @@
 
 namespace faultline::oracle {
 
+inline constexpr auto kWrongYeses = "wrong yeses";
+
 /// Collects the results of playing one history.
 struct Findings {
   std::vector<std::string> broken;    ///< One sentence for each invariant that was violated.

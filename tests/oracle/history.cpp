@@ -285,6 +285,42 @@ History make_history_of_two_operators(std::uint64_t seed) {
   return history;
 }
 
+History make_neglected_history(std::uint64_t seed) {
+  using sim::cluster::Release;
+  Dice dice{seed ^ 0xad71U};
+  History history;
+  history.seed = seed;
+  history.release = dice.one_of({Release::v23_1, Release::v24_3, Release::v25_4});
+  history.hosts = dice.one_of({3, 3, 4, 5, 5, 6});
+  history.has_five_replicas = history.hosts >= 5 && dice.one_in(2);
+  history.dead_after = seconds{30};
+  history.follows_advice = true;
+  const auto order = dice.order(history.hosts);
+  const bool shrinks = dice.one_in(3);
+  milliseconds at = kRunBegins;
+  for (const int host : {order[0], order[1]}) {
+    if (shrinks && (host == order[0] || dice.one_in(2))) history.leaving_hosts.push_back(host);
+    if (dice.one_in(shrinks ? 3 : 8)) continue;
+    if (!shrinks && host == order[0] && dice.one_in(5)) {
+      history.restarts.push_back({kFirstQuestion, host});
+      at += seconds{8};
+      continue;
+    }
+    const auto what = shrinks ? kill
+                              : dice.one_of({kill, kill, kill, pause, isolate, drain, decommission,
+                                             lose_store, empty_disk});
+    if (what == lose_store) history.stores = 2;
+    const bool by_chaosd = !shrinks && what <= isolate && dice.one_in(4);
+    history.happenings.push_back({what, at, seconds{60}, host, by_chaosd});
+    if (what == kill && !by_chaosd && dice.one_in(2)) history.lost_hosts.push_back(host);
+    at += dice.seconds(0, 4);
+    if (what == decommission && dice.one_in(2))
+      history.happenings.push_back({kill, at += seconds{1}, seconds{60}, host});
+  }
+  history.questions.push_back({at + seconds{1}, {order[2]}});
+  return history;
+}
+
 History make_history_with_a_past(std::uint64_t seed) {
   using enum FormerNode;
   Dice dice{seed ^ 0x9a57U};
@@ -332,6 +368,9 @@ std::string describe(const History& history) {
             time_text(past->dead_for).substr(1) + " and dialled by the nodes of the bits " +
             std::to_string(past->dialled_by);
   }
+  if (history.has_five_replicas) text += ", with five replicas";
+  for (const int host : history.lost_hosts) text += ", losing host " + std::to_string(host);
+  for (const int host : history.leaving_hosts) text += ", giving up host " + std::to_string(host);
   if (history.rebalances) text += ", rebalancing";
   if (history.wants_more) text += ", with a zone that wants more replicas";
   if (history.scan_takes.count() > 0) text += ", with a slow scan";

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -15,7 +16,7 @@ namespace faultline::oracle {
 /// Names what can happen to the cluster, to the probe's table, or to the exporter.
 FAULTLINE_ENUM(Mishap, kill, pause, isolate, drain, decommission, replace, lose_store, wipe,
                delete_newest_row, delete_all_rows, drop_table, exporter_killed, exporter_frozen,
-               exporter_cut_off, clock_back, clock_forward, cut);
+               exporter_cut_off, clock_back, clock_forward, cut, empty_disk);
 
 /// Schedules one mishap. Times count from the first start of the exporter, and hosts from 1.
 struct Happening {
@@ -45,7 +46,7 @@ struct Restart {
   milliseconds at{0};
   int host = 0;
   milliseconds hesitates{0};  ///< The delay between the yes and the stop.
-  milliseconds down{0};
+  milliseconds down{0};       ///< If 0, the host is left down.
 };
 
 FAULTLINE_ENUM(BlindSource, health, pages, gossip, descriptors, node_status, store_status, metrics);
@@ -89,6 +90,11 @@ struct History {
   bool rebalances = false;                 ///< A learner is always receiving a snapshot.
   bool wants_more = false;     ///< The zone of one range asks for replicas that no node may take.
   milliseconds scan_takes{0};  ///< How long a read of the range descriptors takes.
+  std::chrono::seconds dead_after{300};  ///< The setting server.time_until_store_dead.
+  bool has_five_replicas = false;  ///< The user's ranges want five voters, as the system's do.
+  bool follows_advice = false;     ///< At the end, somebody carries out the next actions.
+  std::vector<int> lost_hosts;     ///< That person cannot start these hosts again.
+  std::vector<int> leaving_hosts;  ///< That person first asks `can-i decommission` for these.
   std::optional<Blindness> blindness;
   std::optional<Past> past;
   std::vector<Happening> happenings;
@@ -115,6 +121,8 @@ struct History {
 /// Returns a history in which two operators, unaware of each other, each restart a node while the
 /// exporter has mishaps.
 [[nodiscard]] History make_history_of_two_operators(std::uint64_t seed);
+/// Returns a history with up to two mishaps that last until somebody follows the advice.
+[[nodiscard]] History make_neglected_history(std::uint64_t seed);
 /// Returns one of the other kinds of history, in a cluster with a past.
 [[nodiscard]] History make_history_with_a_past(std::uint64_t seed);
 [[nodiscard]] std::string describe(const History& history);

@@ -15,7 +15,7 @@ void Operator::act(Findings& findings) {
   if (!stops_at_) ask(findings);
   if (stops_at_ == now) stop_node(findings);
   if (stops_at_ == now - restart_.down) {
-    stage_.world().start(restart_.host);
+    if (restart_.down.count() > 0) stage_.world().start(restart_.host);
     done_ = true;
   } else if (!stops_at_ && now > restart_.at + kYesWithin) {
     findings.broken.push_back("no yes for host " + std::to_string(restart_.host) + " until " +
@@ -56,6 +56,7 @@ void Operator::stop_node(Findings& findings) {
   ++findings.counts["reserved stop"];
   if (boot_ != stage_.boots()) ++findings.counts["reserved stop, after the exporter's restart"];
   if (stopping_loses_quorum(world, {world.node_on(restart_.host)})) {
+    ++findings.counts[kWrongYeses];
     findings.broken.push_back("a reserved yes was not kept: stopping host " +
                               std::to_string(restart_.host) + " at " + time_text(stage_.now()) +
                               " loses a quorum");

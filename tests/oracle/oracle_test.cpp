@@ -11,6 +11,7 @@
 
 #include "tests/oracle/asking.hpp"
 #include "tests/oracle/headline_check.hpp"
+#include "tests/oracle/on_call.hpp"
 #include "tests/oracle/operator.hpp"
 #include "tests/oracle/run_checks.hpp"
 #include "tests/oracle/seeds.hpp"
@@ -97,6 +98,7 @@ Findings play(const History& history) {
   if (history.past) ++findings.counts["beside " + std::string{to_string(history.past->node)}];
   findings.counts["non-voters"] += history.non_voters ? 1 : 0;
   findings.counts["behind one address"] += history.one_address ? 1 : 0;
+  if (history.follows_advice) follow_advice(stage, findings);
   if (!findings.broken.empty()) findings.broken.push_back("what happened:\n" + course_of(stage));
   return findings;
 }
@@ -116,6 +118,7 @@ std::vector<std::string> must_occur() {
                          "an operator waits for another"});
   all.emplace_back("span compared");
   all.insert(all.end(), kNames<Mishap>.begin(), kNames<Mishap>.end());
+  std::erase(all, to_string(Mishap::empty_disk));  // Only a neglected cluster has it.
   for (const std::string name :
        {"ranges_without_quorum", "writes_lost", "clients_back_within_s", "healed_within_s"}) {
     all.push_back(name + " broken");
@@ -157,8 +160,21 @@ void play_and_report(const History& history, std::map<std::string, int>& counts)
                 << " FAULTLINE_ORACLE_HISTORIES=1";
 }
 
+/// Following the advice takes longer than most histories, so by default only some seeds do it.
+History with_advice(History history) {
+  const auto every = number_from("FAULTLINE_ORACLE_ADVICE_EVERY", 7);
+  history.follows_advice = every > 0 && history.seed % every == 0;
+  return history;
+}
+
+/// Also prints the counts that must be zero.
+void print_counts(std::map<std::string, int>& counts) {
+  for (const auto* what : {kWrongYeses, kHarmfulSteps, kNeverWhole, kRefused}) counts[what] += 0;
+  for (const auto& [what, count] : counts) std::printf("%7d %s\n", count, what.c_str());
+}
+
 void play_histories_of(std::uint64_t seed, std::map<std::string, int>& counts) {
-  const auto check = [&](const History& history) { play_and_report(history, counts); };
+  const auto check = [&](const History& history) { play_and_report(with_advice(history), counts); };
   check(make_history(seed));
   if (seed % 5 == 0) check(make_loaded_history(seed));
   if (seed % 10 == 0) check(make_sly_history(seed));
@@ -172,11 +188,28 @@ TEST(Oracle, NoFalseYesBesideAnySetOfCuts) {
   const auto histories = number_from("FAULTLINE_ORACLE_HISTORIES", kUsual);
   std::map<std::string, int> counts;
   for (auto seed = first; seed < first + histories; ++seed)
-    play_and_report(make_cut_history(seed), counts);
-  for (const auto& [what, count] : counts) std::printf("%7d %s\n", count, what.c_str());
+    play_and_report(with_advice(make_cut_history(seed)), counts);
+  print_counts(counts);
   check_refusals(counts);
   if (histories < kUsual) return;
   for (const auto* what : {"unsafe beside a cut", "can-i yes", "behind one address"})
+    EXPECT_GT(counts[what], 0) << what;
+}
+
+TEST(Oracle, TheAdviceMakesANeglectedClusterWhole) {
+  constexpr std::uint64_t kUsual = 40;
+  const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);
+  const auto histories = number_from("FAULTLINE_ORACLE_HISTORIES", kUsual);
+  std::map<std::string, int> counts;
+  for (auto seed = first; seed < first + histories; ++seed)
+    play_and_report(make_neglected_history(seed), counts);
+  print_counts(counts);
+  check_refusals(counts);
+  if (histories < kUsual) return;
+  for (const auto* what :
+       {"step wait", "step start_node", "step check_node", "step mend_network", "step restart_node",
+        "step remove_node", "step add_node", "step heal_fault", "can-i decommission yes",
+        "can-i decommission no", "empty_disk", "reserved stop"})
     EXPECT_GT(counts[what], 0) << what;
 }
 
@@ -186,8 +219,8 @@ TEST(Oracle, ThePastOfAClusterChangesNoAnswerAndNoRun) {
   const auto histories = number_from("FAULTLINE_ORACLE_HISTORIES", kUsual);
   std::map<std::string, int> counts;
   for (auto seed = first; seed < first + histories; ++seed)
-    play_and_report(make_history_with_a_past(seed), counts);
-  for (const auto& [what, count] : counts) std::printf("%7d %s\n", count, what.c_str());
+    play_and_report(with_advice(make_history_with_a_past(seed)), counts);
+  print_counts(counts);
   check_refusals(counts);
   if (histories < kUsual) return;
   for (const auto node : kNames<FormerNode>) EXPECT_GT(counts["beside " + std::string{node}], 0);
@@ -218,7 +251,7 @@ TEST(Oracle, NoFalseYesAndNoFalsePassInRandomHistories) {
               std::to_string(first).c_str(), std::to_string(histories).c_str());
   std::map<std::string, int> counts;
   for (auto seed = first; seed < first + histories; ++seed) play_histories_of(seed, counts);
-  for (const auto& [what, count] : counts) std::printf("%7d %s\n", count, what.c_str());
+  print_counts(counts);
   check_refusals(counts);
   if (histories < kUsual) return;
   for (const auto& what : must_occur()) EXPECT_GT(counts[what], 0) << "never occurred: " << what;

@@ -29,7 +29,7 @@ void Stage::advance() {
   if (history_.blindness && now_ >= history_.blindness->from)
     way_.blinding.blindness = history_.blindness;
   if (history_.run_begins == now_) begin_run();
-  for (const auto& each : history_.happenings) {
+  for (const auto& each : happenings_) {
     if (each.at == now_) begin(each);
     if (each.at == now_ && each.by_chaosd) open_fault(each);
     if (end_of(each) == now_) end(each);
@@ -45,6 +45,19 @@ void Stage::advance() {
 
 void Stage::observe() {
   if (exporter() != nullptr) exporter_->step();
+}
+
+void Stage::stop_mending() {
+  std::erase_if(happenings_, [&](const Happening& each) {
+    return each.at > now_ || (each.host != 0 && !each.by_chaosd);
+  });
+  world_.non_voters_leave = true;
+}
+
+void Stage::heal() {
+  for (auto& each : happenings_) {
+    if (each.by_chaosd && end_of(each) > now_) each.lasts = now_ + history_.step - each.at;
+  }
 }
 
 milliseconds Stage::since_start(model::Time time) const {
@@ -65,8 +78,9 @@ void Stage::begin(const Happening& happening) {
     case Mishap::drain: return world_.awake(host)->start_draining(world_.now());
     case Mishap::decommission: return world_.set_membership(host, "decommissioning");
     case Mishap::replace:
+    case Mishap::empty_disk:
       world_.kill(host);
-      world_.set_membership(host, "decommissioning");
+      if (happening.what == Mishap::replace) world_.set_membership(host, "decommissioning");
       world_.erase(host);
       return world_.start(host);
     case Mishap::lose_store: world_.kill(host); return world_.start(host, true);

@@ -33,6 +33,10 @@ class Stage {
   void advance();
   /// Steps the exporter, unless it is dead or frozen.
   void observe();
+  /// From now on no mishap begins, and only those of chaosd and of the exporter end.
+  void stop_mending();
+  /// Does what `faultline heal` does.
+  void heal();
 
   [[nodiscard]] milliseconds now() const { return now_; }
   /// Converts a time of the simulator to the time since the history began.
@@ -59,6 +63,7 @@ class Stage {
   void list_targets();
 
   const History& history_;
+  std::vector<Happening> happenings_ = history_.happenings;
   World world_;
   const model::Time start_;
   milliseconds now_{0};

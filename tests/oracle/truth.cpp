@@ -137,4 +137,43 @@ bool has_liveness_lapsed(const World& world, int gateway) {
   });
 }
 
+bool has_voters(const World& world, model::NodeNumber node) {
+  return std::ranges::any_of(world.ranges(),
+                             [&](const auto& range) { return range.second.store_on(node) != 0; });
+}
+
+bool needs_nobody(const World& world) {
+  const auto is_well = [&](const auto& each) {
+    const auto& host = each.second;
+    return !host.node || !has_voters(world, host.node->self()) ||
+           (host.cut_from.empty() && !is_about_to_go(host.node.get()));
+  };
+  return is_truly_whole(world) && std::ranges::all_of(world.hosts(), is_well) &&
+         world.nodes_that_are("decommissioning").empty();
+}
+
+bool is_beyond_repair(const World& world, bool with_restarts) {
+  return std::ranges::any_of(world.ranges(), [&](const auto& range) {
+    const auto left = std::ranges::count_if(world.hosts(), [&](const auto& each) {
+      const auto& [number, host] = each;
+      const auto store = range.second.store_on(world.node_on(number));
+      return store != 0 && std::ranges::count(world.history().lost_hosts, number) == 0 &&
+             (with_restarts || !host.node || std::ranges::count(host.node->store_ids(), store) > 0);
+    });
+    return !is_majority(static_cast<std::size_t>(left), range.second);
+  });
+}
+
+bool shrinks_without_spare(const World& world, const std::set<model::NodeNumber>& nodes) {
+  auto staying = world.nodes_that_are("active");
+  if (std::erase_if(staying, [&](auto node) { return nodes.contains(node); }) == 0) return false;
+  return std::ranges::any_of(world.ranges(), [&](const auto& each) {
+    const auto& range = each.second;
+    const auto wanted =
+        std::max<std::int64_t>(3, model::needed_voters(range.factor, std::ssize(staying)));
+    const auto running = running_voters(world, range).size();
+    return wanted < std::ssize(range.replicas) && running <= (range.replicas.size() / 2) + 1;
+  });
+}
+
 }  // namespace faultline::oracle

@@ -42,4 +42,21 @@ namespace faultline::oracle {
 /// Returns whether a node drains or is being decommissioned.
 [[nodiscard]] bool some_node_is_about_to_go(const World& world);
 
+/// Returns whether some range has a voter on the node.
+[[nodiscard]] bool has_voters(const World& world, model::NodeNumber node);
+
+/// Returns whether the cluster is whole, no node is cut off, hangs or drains, and no
+/// decommissioning is unfinished.
+[[nodiscard]] bool needs_nobody(const World& world);
+
+/// Returns whether some range has lost most of its voters with their disks or machines. Unless
+/// `with_restarts`, a store is lost too while its node runs without it.
+[[nodiscard]] bool is_beyond_repair(const World& world, bool with_restarts = true);
+
+/// Returns whether decommissioning `nodes` makes a range want fewer voters while it needs all that
+/// run. CockroachDB may then remove one of those (cockroach#155734), which the simulator never
+/// does.
+[[nodiscard]] bool shrinks_without_spare(const World& world,
+                                         const std::set<model::NodeNumber>& nodes);
+
 }  // namespace faultline::oracle

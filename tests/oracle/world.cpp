@@ -53,6 +53,10 @@ World::World(const History& history) : history_(history) {
     awake(1)->hear("setting/crdbsim.load.follower_delay.seconds",
                    std::to_string(static_cast<double>(history.follower_delay.count()) / 1000));
   }
+  if (history.dead_after != History{}.dead_after) {
+    awake(1)->hear("setting/server.time_until_store_dead.seconds",
+                   std::to_string(history.dead_after.count()));
+  }
   if (history.wants_more) {
     awake(1)->hear(model::row_key("zone", model::kFirstUserRange + 1),
                    model::encode_zone({5, {"zone=elsewhere"}}));
@@ -68,6 +72,7 @@ void World::found() {
   ranges_.clear();
   model::Rows meta;
   for (auto& range : few_ranges()) {
+    if (history_.has_five_replicas) range.factor = 5;
     const auto voters = model::needed_voters(range.factor, history_.hosts);
     for (const int host : dice.order(history_.hosts)) {
       if (std::ssize(range.replicas) == voters) break;
@@ -232,6 +237,25 @@ void World::set_membership(model::NodeNumber node, const std::string& membership
   }
 }
 
+void World::drop_constraints() {
+  for (const auto& [number, host] : hosts_) {
+    if (auto* node = awake(number))
+      node->hear(model::row_key("zone", model::kFirstUserRange + 1), model::encode_zone({3, {}}));
+  }
+}
+
+std::set<model::NodeNumber> World::nodes_that_are(const std::string& membership) const {
+  std::set<model::NodeNumber> found;
+  for (const auto& [number, host] : hosts_) {
+    if (awake(number) == nullptr || !host.node->live_now()) continue;
+    for (const auto& [id, record] : host.node->livenesses()) {
+      if (record.membership == membership) found.insert(id);
+    }
+    break;
+  }
+  return found;
+}
+
 void World::erase(int host) {
   for (int which = 0; which < history_.stores; ++which) stores_.at({host, which}).saved = {};
 }
@@ -253,6 +277,7 @@ std::vector<model::StoreNumber> World::non_voters(const model::Descriptor& range
   if (!history_.non_voters || range.table_id < kFirstUserTable) return found;
   for (int host = 1; host <= history_.hosts; ++host) {
     const auto& saved = stores_.at({host, 0}).saved;
+    if (non_voters_leave && !nodes_that_are("active").contains(host)) continue;
     if (saved.node == host && range.store_on(host) == 0) found.push_back(saved.store);
   }
   return found;

@@ -70,6 +70,10 @@ class World {
   void mend(int host, int peer);
   /// Does what `cockroach node decommission` or `recommission` does, through any working node.
   void set_membership(model::NodeNumber node, const std::string& membership);
+  /// Returns the nodes with this membership, as the first node that is live knows them.
+  [[nodiscard]] std::set<model::NodeNumber> nodes_that_are(const std::string& membership) const;
+  /// Mends the zone configuration of `History::wants_more`.
+  void drop_constraints();
   /// Deletes the stores of a host that is down, so that the host joins again as a new node.
   void erase(int host);
   /// Deletes all stores, and begins a cluster with another id.
@@ -101,6 +105,7 @@ class World {
 
   /// The voters that the meta range last listed. It learns of each move separately, and a bit late.
   Voters listed;
+  bool non_voters_leave = false;  ///< A node that is being decommissioned has no non-voters.
 
  private:
   /// A node saves each change before it acts on it, so `kill` takes the replicas from its memory.

@@ -1,0 +1,257 @@
+#include "tests/oracle/on_call.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "common/base/text.hpp"
+#include "exporter/safety/decommission.hpp"
+#include "tests/oracle/past.hpp"
+#include "tests/oracle/truth.hpp"
+
+namespace faultline::oracle {
+
+namespace {
+
+/// A person reads a step for this long before carrying it out, and again before repeating it.
+constexpr std::chrono::seconds kStepIsReadFor{3};
+/// A new node takes a while to show, so nobody adds the next one sooner.
+constexpr std::chrono::seconds kNewNodeShowsIn{40};
+/// No wait may take longer than this, beyond the time until a store counts as dead.
+constexpr std::chrono::minutes kWaitEndsWithin{4};
+
+class OnCall {
+ public:
+  OnCall(Stage& stage, Findings& findings)
+      : stage_(stage), world_(stage.world()), history_(world_.history()), findings_(findings) {}
+
+  void work() {
+    stage_.stop_mending();
+    wait_for_the_page();
+    const auto deletes_data = [](const Happening& each) {
+      return each.what >= Mishap::wipe && each.what <= Mishap::drop_table;
+    };
+    if (is_beyond_repair(world_) || std::ranges::any_of(history_.happenings, deletes_data)) {
+      ++findings_.counts["beyond repair"];
+      return;
+    }
+    ++findings_.counts["advice followed"];
+    if (!history_.leaving_hosts.empty() && !try_to_decommission()) return;
+    for (const auto end = deadline(); stage_.now() < end; pass_time()) {
+      const auto step = first_possible_step();
+      if (!step && needs_nobody(world_)) return;
+      if (step && has_read(*step) && !carry_out(*step)) return;
+    }
+    const auto& action = state().judgement.action;
+    fail(kNeverWhole, "the next action is " + (action ? action->step.title : "none"));
+  }
+
+ private:
+  [[nodiscard]] const ClusterSnapshot& state() const { return *stage_.published().back().snapshot; }
+  [[nodiscard]] milliseconds deadline() const {
+    return stage_.now() + history_.dead_after + kWaitEndsWithin;
+  }
+  [[nodiscard]] bool is_lost(int host) const {
+    return std::ranges::count(history_.lost_hosts, host) > 0;
+  }
+  /// Returns the hosts of those of the nodes on which somebody can still do something.
+  [[nodiscard]] std::vector<int> hosts_of(const std::vector<NodeId>& nodes) const {
+    std::vector<int> hosts;
+    for (const auto& [host, unused] : world_.hosts()) {
+      if (!is_lost(host) && std::ranges::count(nodes, NodeId{world_.node_on(host)}) > 0)
+        hosts.push_back(host);
+    }
+    return hosts;
+  }
+
+  bool fail(const char* kind, const std::string& detail) {
+    ++findings_.counts[kind];
+    findings_.broken.push_back(kind + (" at " + time_text(stage_.now())) + ": " + detail + done_);
+    return false;
+  }
+
+  /// Also goes on with each `cockroach node decommission`, which ends when its node is empty.
+  void pass_time() {
+    stage_.advance();
+    stage_.observe();
+    for (const auto node : removals_)
+      world_.set_membership(node, has_voters(world_, node) ? "decommissioning" : "decommissioned");
+  }
+
+  /// Waits until the exporter runs, and until the manual's window for the last mishap has passed.
+  void wait_for_the_page() {
+    const std::chrono::seconds window{history_.one_address ? 37 : 14};
+    milliseconds last{0};
+    for (const auto& each : history_.happenings) {
+      if (each.at <= stage_.now()) last = std::max(last, each.at);
+    }
+    while (stage_.now() < last + window || stage_.moments().back().blind) pass_time();
+  }
+
+  /// Asks `can-i decommission`, and after a yes does it and nothing else. Returns false if the yes
+  /// was wrong.
+  bool try_to_decommission() {
+    questions::ImpactQuestion question;
+    for (const int host : history_.leaving_hosts) question.nodes.push_back(NodeId{host});
+    std::ranges::sort(question.nodes);
+    question.asked = stage_.clock().steady() + history_.step;
+    Decommission answer;
+    for (answer.pending = true; answer.pending && question.waited < kAnswerWithin;) {
+      stage_.exporter()->read_again(question.asked);
+      pass_time();
+      question.waited = std::chrono::floor<milliseconds>(stage_.clock().steady() - question.asked);
+      const auto basis = stage_.exporter()->board().basis();
+      if (auto said = questions::decommission(*basis, question, stage_.clock().wall()))
+        answer = *said;
+    }
+    ++findings_.counts["can-i decommission " + std::string{to_string(answer.answer)}];
+    if (answer.answer != AdviceAnswer::yes) return true;
+    if (!decommission(question.nodes))
+      return fail(kWrongYeses, "a range shrinks without a voter to spare; " + answer.reason);
+    const auto is_left = [&](NodeId id) { return has_voters(world_, id.value); };
+    for (const auto end = deadline(); std::ranges::any_of(question.nodes, is_left); pass_time()) {
+      if (stage_.now() > end)
+        return fail(kWrongYeses, "the decommissioning does not finish; " + answer.reason);
+    }
+    return true;
+  }
+
+  /// Begins to decommission the nodes, unless that may cost a quorum.
+  bool decommission(const std::vector<NodeId>& nodes) {
+    std::set<model::NodeNumber> leaving;
+    for (const auto id : nodes) leaving.insert(id.value);
+    if (shrinks_without_spare(world_, leaving)) return false;
+    removals_.merge(leaving);
+    return true;
+  }
+
+  /// Skips steps on machines that are lost, and on the former node, which exists only in answers.
+  [[nodiscard]] std::optional<ActionStep> first_possible_step() const {
+    const auto& action = state().judgement.action;
+    if (!action) return std::nullopt;
+    for (const auto& step : action->steps.value()) {
+      const bool is_on_machine =
+          step.code == ActionCode::start_node || step.code == ActionCode::check_node;
+      if (is_on_machine && hosts_of(step.nodes).empty()) continue;
+      if (step.nodes != std::vector{NodeId{kFormerNode}}) return step;
+    }
+    return std::nullopt;
+  }
+
+  bool has_read(const ActionStep& step) {
+    const bool is_same = step.code == shown_.code && step.nodes == shown_.nodes &&
+                         stage_.now() == shown_at_ + history_.step;
+    shown_ = step;
+    shown_at_ = stage_.now();
+    if (is_same && stage_.now() < read_at_) return false;
+    read_at_ = stage_.now() + kStepIsReadFor;
+    return is_same;
+  }
+
+  /// Returns false if the step does harm.
+  bool carry_out(const ActionStep& step) {
+    const std::string code{to_string(step.code)};
+    findings_.counts["step " + code] = 1;
+    if (!done_.ends_with(step.step.title))
+      done_ += "\n  " + time_text(stage_.now()) + " " + code + ": " + step.step.title;
+    const auto hosts = hosts_of(step.nodes);
+    switch (step.code) {
+      case ActionCode::wait: finish_maintenance(hosts); break;
+      case ActionCode::start_node:
+        for (const int host : hosts) history_.one_address ? repair(host) : world_.start(host);
+        break;
+      case ActionCode::check_node:
+        for (const int host : hosts) repair(host);
+        break;
+      case ActionCode::mend_network:
+        for (const int host : hosts) mend_network(host);
+        break;
+      case ActionCode::restart_node: return restart(hosts);
+      case ActionCode::remove_node:
+        return decommission(step.nodes) ||
+               fail(kHarmfulSteps, "a range shrinks without a voter to spare");
+      case ActionCode::recommission_node:
+        for (const auto id : step.nodes) world_.set_membership(id.value, "active");
+        break;
+      case ActionCode::add_node: add_node(); break;
+      case ActionCode::heal_fault: stage_.heal(); break;
+      case ActionCode::check_zones: world_.drop_constraints(); break;
+      case ActionCode::look_closer: look_at_all_machines(); break;
+      case ActionCode::free_space:
+      case ActionCode::finish_upgrade: return fail(kNeverWhole, "no history needs this step");
+    }
+    return true;
+  }
+
+  /// Whoever has reserved a node starts it again, but does not know of an outage and takes too
+  /// long.
+  void finish_maintenance(const std::vector<int>& hosts) {
+    for (const int host : hosts) {
+      const bool is_reserved = std::ranges::count(history_.restarts, host, &Restart::host) > 0;
+      if (is_reserved && stage_.moments().back().without_quorum == 0) world_.start(host);
+    }
+  }
+
+  /// Mends what a look at the machine shows. Behind one address, no step can say what that is.
+  void repair(int host) {
+    world_.start(host);
+    world_.pause(host, false);
+    mend_network(host);
+  }
+
+  void mend_network(int host) {
+    const auto& here = world_.hosts().at(host);
+    if (here.isolated) world_.isolate(host, false);
+    for (const auto& [peer, there] : world_.hosts()) {
+      if (here.cut_from.contains(peer) || there.cut_from.contains(host)) world_.mend(host, peer);
+    }
+  }
+
+  /// An action may name no node only while no node that is live answers the exporter.
+  void look_at_all_machines() {
+    if (stage_.exporter()->board().basis()->liveness_known) return;
+    for (const auto& [host, unused] : world_.hosts()) {
+      if (!is_lost(host)) repair(host);
+    }
+  }
+
+  /// A node gets a missing store back only by a restart, so in an outage there may be no other way.
+  bool restart(const std::vector<int>& hosts) {
+    const auto before = truly_without_quorum(world_);
+    const bool is_only_way = !before.empty() && is_beyond_repair(world_, false);
+    for (const int host : hosts) world_.kill(host);
+    const bool costs_quorum = !std::ranges::includes(before, truly_without_quorum(world_));
+    pass_time();
+    for (const int host : hosts) world_.start(host);
+    if (costs_quorum && is_only_way) ++findings_.counts["a restart is the only way out"];
+    return !costs_quorum || is_only_way || fail(kHarmfulSteps, "the restart costs a quorum");
+  }
+
+  void add_node() {
+    const auto host = static_cast<int>(world_.hosts().size()) + 1;
+    if (stage_.now() < may_add_at_ || host == kFormerNode) return;
+    may_add_at_ = stage_.now() + kNewNodeShowsIn;
+    world_.start(host);
+  }
+
+  Stage& stage_;
+  World& world_;
+  const History& history_;
+  Findings& findings_;
+  std::set<model::NodeNumber> removals_;
+  ActionStep shown_;
+  milliseconds shown_at_{0};
+  milliseconds read_at_{0};
+  milliseconds may_add_at_{0};
+  std::string done_;  ///< The steps so far, one on each line.
+};
+
+}  // namespace
+
+void follow_advice(Stage& stage, Findings& findings) { OnCall{stage, findings}.work(); }
+
+}  // namespace faultline::oracle
