@@ -58,6 +58,15 @@ test('an unplanned failure shows the next action, its machine and since when', a
       code: 'start_node',
       step: { title: 'Start n2', text: 'Run `<b>start</b>`.' },
       nodes: [2],
+      steps: [
+        {
+          code: 'start_node',
+          step: { title: 'Start n2', text: 'Run `<b>start</b>`.' },
+          nodes: [2],
+        },
+        { code: 'check_node', step: { title: 'Check n3', text: '' }, nodes: [3] },
+      ],
+      leave_alone: { title: 'Leave n1 running', text: '' },
       unplanned: true,
       since_ms: snapshot.timestamp - 5_000,
       risk: { title: '66 ranges lack a replica', text: '' },
@@ -67,7 +76,13 @@ test('an unplanned failure shows the next action, its machine and since when', a
   });
   await open(snapshot);
   const said = screen.getByTestId('next-action').textContent;
-  for (const part of ['Start n2', '<b>start</b>', node(snapshot, 2).address])
+  for (const part of [
+    'Start n2',
+    'Check n3',
+    'Leave n1 running',
+    '<b>start</b>',
+    node(snapshot, 2).address,
+  ])
     expect(said).toContain(part);
   expect(screen.getByTestId('detail').textContent).toMatch(/^Unplanned, since \d\d:\d\d:\d\d\./);
   expect(screen.queryByText('If you do nothing')).toBeNull();

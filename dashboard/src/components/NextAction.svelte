@@ -11,14 +11,17 @@
   interface Props {
     action: NextAction;
     scene: Scene;
-    /** Stands right under the step, where it is seen without scrolling. */
+    /** Stands right under the steps, where it is seen without scrolling. */
     children: Snippet;
   }
   const { action, scene, children }: Props = $props();
   const kMachinesMax = 3;
-  const machines = $derived(
-    scene.snapshot.nodes.filter((node) => node.address && action.nodes.includes(node.node_id)),
-  );
+  /** Earlier releases gave only one step. */
+  const steps = $derived(action.steps?.length ? action.steps : [action]);
+  const machinesOf = (ids: number[]) =>
+    scene.snapshot.nodes
+      .filter((node) => node.address && ids.includes(node.node_id))
+      .slice(0, kMachinesMax);
   const due = $derived((action.outlook_at_ms ?? 0) > scene.now ? action.outlook_at_ms : null);
 </script>
 
@@ -37,14 +40,24 @@
 
 <section class={['step', action.unplanned ? 'hurt' : 'plain']} data-testid="next-action">
   <h2 class="cap">Next action</h2>
-  <h3>{action.step.title}</h3>
-  <p class="quiet small"><WithCode text={action.step.text} /></p>
-  {#each machines.slice(0, kMachinesMax) as node (node.node_id)}
-    <p class="row small machine">
-      <b>n{node.node_id}</b><code>{node.address}</code><span class="quiet end">{zoneOf(node)}</span>
-      <NodeSwitch id={node.node_id} onlyStart />
-    </p>
+  {#each steps as { code, step, nodes }, index (index)}
+    <h3 class={{ first: index === 0 }}>{step.title}</h3>
+    <p class="quiet small"><WithCode text={step.text} /></p>
+    {#each machinesOf(nodes) as node (node.node_id)}
+      <p class="row small machine">
+        <b>n{node.node_id}</b><code>{node.address}</code><span class="quiet end"
+          >{zoneOf(node)}</span
+        >
+        {#if code !== 'remove_node'}<NodeSwitch id={node.node_id} onlyStart />{/if}
+      </p>
+    {/each}
   {/each}
+  {#if action.leave_alone?.title}
+    <p class="small">
+      <b>{action.leave_alone.title}.</b>
+      <span class="quiet"><WithCode text={action.leave_alone.text} /></span>
+    </p>
+  {/if}
 </section>
 {@render children()}
 {@render part('At risk', action.risk, '')}
@@ -59,11 +72,11 @@
     background: var(--card);
     box-shadow: inset 3px 0 var(--tone);
   }
-  .step h3 {
+  .first {
     font-size: var(--head);
     letter-spacing: -0.02em;
   }
-  .hurt h3 {
+  .hurt .first {
     color: var(--tone);
   }
   .machine {

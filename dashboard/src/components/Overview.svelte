@@ -37,10 +37,10 @@
   </section>
 {:else if scene}
   {#if tab !== 'operate' && hasTableNews}<TableList {scene} />{/if}
-  {#if desk.action}{#if later.parts}<later.parts.NextAction action={desk.action} {scene}
-        ><Story {scene} /></later.parts.NextAction
-      >{/if}
-  {:else if tab === 'operate' && !scene.past}
+  {#if desk.action && later.parts}
+    <later.parts.NextAction action={desk.action} {scene}><Story {scene} /></later.parts.NextAction>
+  {/if}
+  {#if tab === 'operate' && !scene.past && !desk.action?.unplanned}
     <section>
       <h2 class="cap">Can I stop it?</h2>
       <AskPanel />
