@@ -96,7 +96,10 @@ def test_they_end_as_they_say(cli, tmp_path):
     cut = runs[names.index("cut-off-minority")]["report"]
     assert {one["name"]: one["met"] for one in cut["expectations"]}["stale_reads"] is True
     assert cut["reads"]["checked"] > 0 and all(fault["simulated"] for fault in cut["faults"])
-    assert [[1, 2, 3], [4, 5]] in [[side["nodes"] for side in one["sides"]] for one in cut["partitions"]]
+    # Node ids follow the order of joining, which varies.
+    regions = [[node["node_id"] for node in cut["layout"]["nodes"] if f"region={name}," in node["locality"]] for name in ("eu", "us")]
+    assert [len(nodes) for nodes in regions] == [3, 2]
+    assert regions in [[side["nodes"] for side in one["sides"]] for one in cut["partitions"]]
     suites = xml.etree.ElementTree.parse(tmp_path / "out.xml").getroot().findall("testsuite")
     assert len(suites) == len(names) and [suite.find("testcase/failure") is not None for suite in suites] == [bool(LOCAL[name]) for name in names]
     assert "<html" in (tmp_path / "out.html").read_text()
