@@ -18,9 +18,13 @@
   const kMachinesMax = 3;
   /** Earlier releases gave only one step. */
   const steps = $derived(action.steps?.length ? action.steps : [action]);
-  const machinesOf = (ids: number[]) =>
+  /** Returns the nodes of a step, without those that an earlier step has shown. */
+  const machinesOf = (index: number) =>
     scene.snapshot.nodes
-      .filter((node) => node.address && ids.includes(node.node_id))
+      .filter(
+        (node) =>
+          node.address && steps.findIndex(({ nodes }) => nodes.includes(node.node_id)) === index,
+      )
       .slice(0, kMachinesMax);
   const due = $derived((action.outlook_at_ms ?? 0) > scene.now ? action.outlook_at_ms : null);
 </script>
@@ -40,10 +44,10 @@
 
 <section class={['step', action.unplanned ? 'hurt' : 'plain']} data-testid="next-action">
   <h2 class="cap">Next action</h2>
-  {#each steps as { code, step, nodes }, index (index)}
+  {#each steps as { code, step }, index (index)}
     <h3 class={{ first: index === 0 }}>{step.title}</h3>
     <p class="quiet small"><WithCode text={step.text} /></p>
-    {#each machinesOf(nodes) as node (node.node_id)}
+    {#each machinesOf(index) as node (node.node_id)}
       <p class="row small machine">
         <b>n{node.node_id}</b><code>{node.address}</code><span class="quiet end"
           >{zoneOf(node)}</span
