@@ -345,14 +345,17 @@ std::map<StoreNumber, StoreCount> Allocator::count() {
     StoreCount& found = all[replica->descriptor().store_on(host_.self())];
     ++found.replicas;
     found.bytes += replica->bytes();
-    if (replica->leads()) ++found.leaders;
-    const bool holds = replica->serves();
-    if (holds) {
+    // With leader leases, a leader without support steps down (published of v26.4: none in 22 s).
+    const bool has_leader_leases = host_.timing().profile().leader_leases();
+    const bool can_lead = !has_leader_leases || replica->has_support();
+    if (replica->leads() && can_lead) ++found.leaders;
+    if (replica->serves()) {
       ++found.leaseholders;
       ++(replica->lease().epoch == 0 ? found.expiration_leases : found.epoch_leases);
     }
     // Counted by the live leaseholder, otherwise by the first live replica. A node that does not
     // see itself as live counts nothing, so the metric is 0 although ranges are unavailable.
+    // The lease is the last one that this replica knows, even if it has expired (calcRangeCounter).
     const auto& replicas = replica->descriptor().replicas;
     std::int64_t live = 0;
     NodeNumber first_live = 0;
@@ -361,16 +364,16 @@ std::map<StoreNumber, StoreCount> Allocator::count() {
       ++live;
       if (first_live == 0) first_live = node;
     }
-    const NodeNumber holder = replica->lease().holder;
+    const NodeNumber holder = replica->applied_holder();
     const bool holder_live = replica->descriptor().store_on(holder) != 0 && host_.live(holder);
-    if (!self_live || (holder_live ? !holds : first_live != host_.self())) continue;
+    if (!self_live || (holder_live ? holder : first_live) != host_.self()) continue;
     ++found.ranges;
     const auto needed = this->needed(*replica, host_.zone(range));
     const auto size = static_cast<std::int64_t>(replicas.size());
     if (live * 2 <= size) ++found.unavailable;
     // With leader leases an idle range elects a leader too (#138834). Here it does so on first use.
-    const bool is_idle = !replica->leads() && !replica->waiting();
-    if (host_.timing().profile().leader_leases() && is_idle && live * 2 > size) ++found.leaders;
+    const bool is_idle = !replica->leads() && !replica->waiting() && !replica->awaits_snapshot();
+    if (has_leader_leases && is_idle && can_lead && live * 2 > size) ++found.leaders;
     if (live < needed) ++found.underreplicated;
     if (size > needed) ++found.overreplicated;
   }

@@ -155,6 +155,11 @@ void Node::metrics_tick() {
     if (own.id != 0) count_store(own, found[own.id]);
   }
   gauges_.set("requests.slow.distsender", 0, static_cast<double>(router_.slow_count()));
+  // From v25.1, a bulk job uses up the flow tokens, and each leader queues the rest (#133860).
+  const auto queued = setting("crdbsim.load.send_queue_bytes", "0");
+  if (profile().since(Release::v25_2))
+    gauges_.set("kvflowcontrol.send_queue.bytes", 0,
+                std::fmax(std::strtod(queued.c_str(), nullptr), 0));
   publish_stores(true);
   if (!decommissioned()) write_status();
   publish_alerts();

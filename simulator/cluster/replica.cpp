@@ -503,10 +503,12 @@ bool Replica::lease_valid(const Lease& lease) const {
 // A leader lease is valid while a majority of the replicas supports the leader. This does not need
 // the liveness range. The leader stops relying on support before the others withdraw it.
 bool Replica::leader_lease_valid(const Lease& lease) const {
+  if (lease.holder == host_.self()) return has_support();
+  return host_.supports(lease.holder, descriptor().store_on(lease.holder));
+}
+
+bool Replica::has_support() const {
   const Descriptor& range = descriptor();
-  if (lease.holder != host_.self()) {
-    return host_.supports(lease.holder, range.store_on(lease.holder));
-  }
   const auto& replicas = range.replicas;
   const auto support = std::ranges::count_if(
       replicas, [&](NodeNumber node) { return host_.supported_by(node, range.store_on(node)); });
@@ -746,6 +748,7 @@ std::int64_t Replica::carry_load(const RangeLoad& load) {
 }
 
 bool Replica::must_await_snapshot(const Accept& message) {
+  holder_before_snapshot_ = applied_holder();
   awaits_snapshot_ = message.snapshot_takes != 0 && is_beyond_log(copy_.index, message.index) &&
                      !(message.whole && host_.snapshots().has_arrived(
                                             message.range, message.snapshot_takes, host_.now()));

@@ -103,6 +103,14 @@ class Replica {
   [[nodiscard]] bool lease_valid(const Lease& lease) const;
   [[nodiscard]] bool leads() const { return role_ == Role::leader; }
   [[nodiscard]] bool serves() const;
+  /// Returns whether a majority of the replicas' stores supports this one in store liveness.
+  [[nodiscard]] bool has_support() const;
+  [[nodiscard]] bool awaits_snapshot() const { return awaits_snapshot_; }
+  /// Returns the holder of the last lease that this replica has applied. While it awaits a
+  /// snapshot, `lease()` is newer, and only serves to redirect requests.
+  [[nodiscard]] NodeNumber applied_holder() const {
+    return awaits_snapshot_ ? holder_before_snapshot_ : lease().holder;
+  }
   [[nodiscard]] bool waiting() const { return !parked_.empty() || wants_lease_; }
   [[nodiscard]] Time waiting_since() const { return waiting_since_; }
   [[nodiscard]] bool tripped() const { return tripped_at_ != 0; }
@@ -181,6 +189,7 @@ class Replica {
   RangeLoad load_;
   std::uint64_t carried_index_ = 0;
   bool awaits_snapshot_ = false;
+  NodeNumber holder_before_snapshot_ = 0;
   /// What the leader knows of another replica.
   struct Progress {
     std::uint64_t match = 0;  ///< The last change that it has confirmed.

@@ -22,18 +22,9 @@ std::vector<Setting> with_versions(std::vector<Setting> others) {
   return others;
 }
 
-const std::vector<Setting>& all_settings() {
-  static const std::vector<Setting> kSettings = with_versions({
-      {"admission.kv.enabled", "true", 'b', true,
-       "when true, work performed by the KV layer is subject to admission control"},
-      {"admission.kv_slot_adjuster.overload_threshold", "32", 'i', false,
-       "when the number of runnable goroutines per CPU is greater than this threshold, the slot "
-       "adjuster considers the cpu to be overloaded"},
-      {"cluster.auto_upgrade.enabled", "true", 'b', true,
-       "whether a major upgrade finalizes itself; the simulator only stores it", Release::v24_3},
-      {"cluster.organization", "", 's', true, "organization name"},
-      {"cluster.preserve_downgrade_option", "", 's', true,
-       "the version from which no upgrade is finalized; the simulator only stores it"},
+/// Adds the settings that only the simulator has, where their prefix belongs in the order.
+std::vector<Setting> with_own_settings(std::vector<Setting> others) {
+  const std::vector<Setting> own{
       {"crdbsim.hurry.until", "0", 'i', false,
        "only in the simulator, for the start of a demo: until this Unix time replicas and leases "
        "move much faster than in a real cluster"},
@@ -44,6 +35,8 @@ const std::vector<Setting>& all_settings() {
        "only in the simulator: the Raft log entries of each busy range"},
       {"crdbsim.load.follower_delay", "50ms", 'd', false,
        "only in the simulator: how far behind the gauges show a follower that keeps pace"},
+      {"crdbsim.load.send_queue_bytes", "0", 'i', false,
+       "only in the simulator: the bytes that a bulk job keeps in each node's send queues"},
       {"crdbsim.range_scan.delay", "0s", 'd', false,
        "only in the simulator: how much longer a read of crdb_internal.ranges_no_leases takes"},
       {"crdbsim.replica_scanner.enabled", "false", 'b', false,
@@ -54,6 +47,25 @@ const std::vector<Setting>& all_settings() {
       {"crdbsim.unsafe_reads.enabled", "false", 'b', false,
        "only in the simulator, to test checks for stale reads: a replica answers reads of tables "
        "without the lease"},
+  };
+  const auto next = std::ranges::find_if(
+      others, [](const Setting& each) { return std::string_view{each.name} > "crdbsim"; });
+  others.insert(next, own.begin(), own.end());
+  return others;
+}
+
+const std::vector<Setting>& all_settings() {
+  static const std::vector<Setting> kSettings = with_versions(with_own_settings({
+      {"admission.kv.enabled", "true", 'b', true,
+       "when true, work performed by the KV layer is subject to admission control"},
+      {"admission.kv_slot_adjuster.overload_threshold", "32", 'i', false,
+       "when the number of runnable goroutines per CPU is greater than this threshold, the slot "
+       "adjuster considers the cpu to be overloaded"},
+      {"cluster.auto_upgrade.enabled", "true", 'b', true,
+       "whether a major upgrade finalizes itself; the simulator only stores it", Release::v24_3},
+      {"cluster.organization", "", 's', true, "organization name"},
+      {"cluster.preserve_downgrade_option", "", 's', true,
+       "the version from which no upgrade is finalized; the simulator only stores it"},
       {"kv.allocator.load_based_lease_rebalancing.enabled", "true", 'b', true,
        "set to enable rebalancing of range leases based on load and latency"},
       {"kv.replica_circuit_breaker.slow_replication_threshold", "0s", 'd', true,
@@ -89,7 +101,7 @@ const std::vector<Setting>& all_settings() {
        Release::v23_1, Release::v23_1},
       {"sql.stats.automatic_collection.enabled", "true", 'b', true,
        "automatic statistics collection mode"},
-  });
+  }));
   return kSettings;
 }
 

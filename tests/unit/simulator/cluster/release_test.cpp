@@ -252,6 +252,17 @@ TEST_F(Breaker, IsOffInTheRecordedRelease) {
   EXPECT_FALSE(ask_failing_fast(cluster, KvOp::read, 150)) << "hangs for ever";
 }
 
+// Published of v26.4.1: the last node of three counts no leader within 22 s.
+TEST(Profiles, WithLeaderLeasesNoLeaderOutlastsItsQuorum) {
+  SmallCluster cluster(3, 77, Release::v26_1);
+  cluster.run(40);
+  ASSERT_GT(value(cluster, 1, "replicas.leaders"), 0);
+  cluster.kill(2);
+  cluster.kill(3);
+  cluster.run(22);
+  EXPECT_EQ(value(cluster, 1, "replicas.leaders"), 0);
+}
+
 TEST(Users, AreKnownForOneToFiveMinutesWithoutQuorum) {
   SmallCluster cluster(3);
   cluster.run(30);
