@@ -145,14 +145,15 @@ jobs:
       - run: make current-linux
         if: github.event_name != 'pull_request'
 
-  # The official image: the oldest and the newest release line that we claim, and compose's default. The part `compose`
-  # includes the scenario lose-node-for-good on six nodes. It takes hours, so it does not run for pull requests.
+  # The official image: the oldest release that we claim, compose's default, the last one that we checked by reading,
+  # and the newest. The part `compose` includes the scenario lose-node-for-good on six nodes. The job takes hours, so
+  # it does not run for pull requests.
   cockroachdb:
     if: github.event_name != 'pull_request'
     strategy:
       fail-fast: false
       matrix:
-        version: [v22.2.19, v25.4.11, v26.2.1]
+        version: [v22.2.19, v25.4.11, v26.2.1, v26.4.1]
         part: [compose, states, scenarios]
     runs-on: ubuntu-24.04
     timeout-minutes: 240

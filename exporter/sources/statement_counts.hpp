@@ -17,7 +17,7 @@ class Latencies {
   [[nodiscard]] std::optional<double> quantile(double share) const;
 
  private:
-  static constexpr std::size_t kBuckets = 128;  ///< 0.1 ms to 18 s.
+  static constexpr std::size_t kBuckets = 160;  ///< 0.1 ms to 380 s; those of v26.4 end at 300 s.
   std::array<std::int64_t, kBuckets> counts_{};
 };
 

@@ -13,7 +13,7 @@
 namespace faultline::sql {
 
 // All SQL that depends on the server's version or on what a user may see. What the sources ask
-// otherwise is made of columns that v22.1 to v26.x have in common. An empty version: not known.
+// otherwise is made of columns that v22.1 to v26.2 have in common. An empty version: not known.
 
 /// A CockroachDB release; alphas and betas count as the release that they lead to.
 struct ServerVersion {

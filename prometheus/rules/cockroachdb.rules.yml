@@ -224,13 +224,16 @@ groups:
           description: The limit of 5 % is ours. Set your own, from what your applications promise.
           runbook_url: '{{ $externalLabels.runbooks }}/CockroachStatementsFail.md'
 
-      # 1 % of fewer than 100 statements is less than one.
+      # 1 % of fewer than 100 statements is less than one. An upgrade may change the buckets, and the
+      # quantile is wrong for as long as the window has buckets that the node no longer exports.
       - alert: CockroachStatementsSlow
         expr: >-
           histogram_quantile(0.99, sum by (cluster, instance, le) (rate(sql_service_latency_bucket{database="",application_name=""}[5m])
           or ignoring (database, application_name) rate(sql_service_latency_bucket[5m]))) / 1e9 > 1
           and sum by (cluster, instance) (increase(sql_service_latency_bucket{le="+Inf",database="",application_name=""}[5m])
           or ignoring (database, application_name) increase(sql_service_latency_bucket{le="+Inf"}[5m])) > 100
+          unless on (cluster, instance) (last_over_time(sql_service_latency_bucket[5m])
+          unless on (cluster, instance, le) sql_service_latency_bucket)
         for: 10m
         keep_firing_for: 5m
         labels:

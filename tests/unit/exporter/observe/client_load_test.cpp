@@ -29,7 +29,15 @@ TEST(Latencies, ExtremeDurationsAreCountedInTheFirstAndTheLastBucket) {
   latencies.add(0);
   EXPECT_LT(*latencies.quantile(1), 0.11);
   latencies.add(1e12);
-  EXPECT_GT(*latencies.quantile(1), 15'000.0);
+  EXPECT_GT(*latencies.quantile(1), 300'000.0);
+}
+
+TEST(Latencies, ReachAsFarAsTheBucketsOfCurrentReleases) {
+  for (const double ms : {30'000.0, 300'000.0}) {
+    Latencies latencies;
+    latencies.add(ms);
+    EXPECT_NEAR(latencies.quantile(1).value(), ms, ms / 20);
+  }
 }
 
 /// Metrics of nodes as they are read one after the other.
