@@ -11,6 +11,7 @@ faultline_library(faultline_exporter_observe
     observe/evidence/catch_up.cpp observe/evidence/catch_up_words.cpp observe/evidence/crash_loops.cpp observe/evidence/first_look.cpp
     observe/evidence/links.cpp observe/evidence/node_health.cpp observe/evidence/node_record.cpp observe/evidence/raft_backlog.cpp
     observe/evidence/range_service.cpp observe/evidence/records.cpp observe/evidence/disturbances.cpp observe/evidence/store_gauges.cpp
+    observe/evidence/send_queues.cpp
     observe/evidence/gauge_times.cpp observe/evidence/stuck_writes.cpp observe/evidence/usual_backlog.cpp
     observe/healing/places.cpp observe/healing/healing.cpp observe/healing/replacement.cpp
     observe/nodes/connectivity.cpp observe/nodes/inventory.cpp observe/nodes/liveness.cpp observe/nodes/lost_peers.cpp

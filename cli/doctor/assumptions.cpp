@@ -245,8 +245,8 @@ Tested test_breakers(const Answers& answers) {
 
 Tested test_leaders(const Answers& answers) {
   const auto& [snapshot, basis, readings] = answers.now;
-  const auto count =
-      observe::count_leaders(snapshot->nodes, readings, snapshot->at - readings.clock_set_by);
+  const auto count = observe::count_leaders(snapshot->nodes, snapshot->healing.catch_up.nodes,
+                                            readings, snapshot->at - readings.clock_set_by);
   if (!count) {
     return {Outcome::cannot_be_tested,
             "that needs leader leases, which came with v25.2, and the metrics of every node"};

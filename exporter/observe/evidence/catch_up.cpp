@@ -43,6 +43,7 @@ void begin_anew(CatchUpMemory& memory, WallTime now) {
   if (memory.wait.behind_at != WallTime{}) memory.wait.behind_at = now;
   memory.usual.interrupt();
   memory.progress.clear();
+  memory.queues = {};
   memory.stuck.restart_waits(now);
 }
 
@@ -53,6 +54,11 @@ CatchUpFindings read_raft_gauges(CatchUpMemory& memory, const Disturbances& seen
                         seen.any_down};
   if (found.backlog.unread.empty()) memory.all_read_at = now;
   found.stays_unread = now - std::max(memory.all_read_at, seen.returned_at) >= kCountArrives;
+  const bool follows_return = std::ranges::any_of(seen.present, [&](NodeId id) {
+    const auto& away = seen.histories.at(id).away;
+    return away && away->needs_proof;
+  });
+  memory.queues.follow(found.backlog, follows_return);
   return found;
 }
 
@@ -79,7 +85,6 @@ std::int64_t entries_in_flight(const CatchUpMemory& memory, const Disturbances& 
 /// so that a first look at a healthy cluster gets its yes at once.
 void compare_with_usual(CatchUpFindings& found, const CatchUpMemory& memory,
                         const Disturbances& seen) {
-  constexpr std::int64_t kHeldBytesMax = 16 << 20;  // The flow tokens of one stream.
   constexpr std::int64_t kManyEntries = 10'000;  // 25,000 a second, to two followers 200 ms away.
   constexpr std::int64_t kManySnapshots = 2;     // A store has two queues that move a range each.
   constexpr std::int64_t kManyStalled = 5;  // After a split, followers are probed for a round trip.
@@ -88,9 +93,7 @@ void compare_with_usual(CatchUpFindings& found, const CatchUpMemory& memory,
   found.in_flight = entries_in_flight(memory, seen);
   found.lags = sum.entries > usual.entries + std::max(found.in_flight, usual.entries / 2);
   found.probes = sum.probed > usual.probed;
-  found.holds_back = found.backlog.held_bytes >= kHeldBytesMax;
-  if (found.holds_back)
-    found.alarmed.insert(found.backlog.holding.begin(), found.backlog.holding.end());
+  found.alarmed = found.holding = memory.queues.holding();
   for (const auto& [id, stores, leases, own] : found.backlog.leaders) {
     const bool is_far_behind = found.lags && sum.entries > 2 * usual.entries &&
                                own.entries > (kManyEntries * stores) + (2 * leases);
@@ -128,7 +131,7 @@ void begin_doubts(CatchUpMemory& memory, Disturbances& seen, const CatchUpFindin
 
 /// Returns whether a follower lacks writes, by the gauges that a down node does not distort.
 bool is_held_up(const CatchUpFindings& found) {
-  return found.backlog.sum.snapshots > 0 || found.backlog.sum.paused > 0 || found.holds_back;
+  return found.backlog.sum.snapshots > 0 || found.backlog.sum.paused > 0 || !found.holding.empty();
 }
 
 /// Applies steps 2 and 4 to one node or, if `id` is empty, to a backlog that no return explains.
@@ -284,7 +287,7 @@ CaughtUp follow_catch_up(CatchUpMemory& memory, Disturbances& seen, const Nodes&
   if (!seen.present.empty()) {
     memory.first_look =
         follow_first_look(memory.first_look, found.backlog, seen.any_down && opinions.quorum,
-                          seen.watched_since, now);
+                          memory.queues.is_undecided(), seen.watched_since, now);
   }
   follow_stuck_writes(memory, seen, found, readings, now);
   const auto& stuck = memory.stuck.nodes();

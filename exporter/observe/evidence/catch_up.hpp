@@ -7,6 +7,7 @@
 
 #include "exporter/observe/evidence/disturbances.hpp"
 #include "exporter/observe/evidence/first_look.hpp"
+#include "exporter/observe/evidence/send_queues.hpp"
 #include "exporter/observe/evidence/stuck_writes.hpp"
 #include "exporter/observe/evidence/usual_backlog.hpp"
 
@@ -31,6 +32,7 @@ struct CatchUpMemory {
   ProgressByFollower progress;
   WallTime all_read_at;  ///< When the gauges of all nodes were last available.
   UsualBacklog usual;
+  SendQueues queues;
   FirstLook first_look;
   CatchUpWait wait;
   StuckWrites stuck;
@@ -56,7 +58,7 @@ struct CatchUpFindings {
   std::int64_t in_flight = 0;     ///< Up to this many entries are normal at this load.
   bool lags = false;              ///< There are more entries than usual.
   bool probes = false;            ///< More followers are probed than usual.
-  bool holds_back = false;        ///< The send queues are long.
+  std::set<NodeId> holding = {};  ///< Leaders whose send queues are too long.
   bool is_masked = false;         ///< Replicas that are down may explain what the gauges show.
   bool stays_unread = false;      ///< The missing gauges are overdue.
   std::set<NodeId> alarmed = {};  ///< Leaders whose backlog alone is enough for a doubt.

@@ -29,9 +29,9 @@ std::string backlog_words(const CatchUp& catch_up, const CatchUpFindings& found,
       "replicas take no writes");
   add(found.lags ? catch_up.entries_behind.value_or(0) : 0, wait.entries_most,
       "Raft log entry is outstanding", "Raft log entries are outstanding");
-  if (found.holds_back)
+  if (!found.holding.empty())
     parts.push_back("flow control holds writes back (kvflowcontrol.send_queue.bytes on " +
-                    few_node_names(backlog.holding) + ")");
+                    few_node_names({found.holding.begin(), found.holding.end()}) + ")");
   if (const auto& nodes = backlog.overloaded; !nodes.empty())
     parts.push_back("the storage of " + few_node_names({nodes.begin(), nodes.end()}) +
                     " is overloaded (admission.io.overload)");

@@ -5,12 +5,12 @@
 namespace faultline::observe {
 
 FirstLook follow_first_look(FirstLook look, const RaftBacklog& backlog, bool any_down,
-                            WallTime watched_since, WallTime now) {
+                            bool has_long_queue, WallTime watched_since, WallTime now) {
   // The first pages may arrive before gossip has named the nodes.
   constexpr milliseconds kPagesComeEarlier{2'000};
   if (look.is_over) return look;
   const auto& sum = backlog.sum;
-  const bool has_signs = sum.snapshots > 0 || sum.paused > 0 ||
+  const bool has_signs = sum.snapshots > 0 || sum.paused > 0 || has_long_queue ||
                          (!any_down && (sum.probed > 0 || backlog.underreplicated > 0));
   const bool is_own = !backlog.uses_status && backlog.unread.empty() &&
                       backlog.reported_at >= watched_since - kPagesComeEarlier;
@@ -18,9 +18,9 @@ FirstLook follow_first_look(FirstLook look, const RaftBacklog& backlog, bool any
   const bool is_newer = backlog.counted_after >= watched_since &&
                         (backlog.has_every_node || watched >= kCountArrives);
   // A status may not show who receives a snapshot, so nobody would be doubted for it.
-  const bool awaits_receiver =
-      backlog.uses_status && sum.snapshots > 0 && watched < kCatchUpWithoutEvidence;
-  look.is_over = (is_own && !has_signs) || (is_newer && !awaits_receiver);
+  const bool awaits_receiver = backlog.uses_status && sum.snapshots > 0;
+  const bool awaits_more = (awaits_receiver || has_long_queue) && watched < kCatchUpWithoutEvidence;
+  look.is_over = (is_own && !has_signs) || (is_newer && !awaits_more);
   look.saw_signs = look.saw_signs || has_signs;
   look.reason =
       has_signs ? "Faultline has just begun to watch, and waits for newer Raft metrics, because "

@@ -17,8 +17,10 @@ struct FirstLook {
 };
 
 /// Returns the first look one run later. A node that is down (`any_down`) explains ranges that lack
-/// a replica, and followers that are probed. Pure.
+/// a replica, and followers that are probed. A long send queue (`has_long_queue`) may have been
+/// long before we began, so it must first be decided. Pure.
 [[nodiscard]] FirstLook follow_first_look(FirstLook look, const RaftBacklog& backlog, bool any_down,
-                                          WallTime watched_since, WallTime now);
+                                          bool has_long_queue, WallTime watched_since,
+                                          WallTime now);
 
 }  // namespace faultline::observe

@@ -42,20 +42,21 @@ FollowerProgress next_progress(const FollowerProgress* before, const StoreGauges
   return follower;
 }
 
-void add_leader(RaftBacklog& backlog, NodeId id, const sources::NodeVars& vars) {
+void add_leader(RaftBacklog& backlog, NodeId id, const StoreGauges& gauges) {
+  const auto& vars = *gauges.values;
+  const auto stores = std::max<std::int64_t>(std::ssize(vars.stores), 1);
   const FollowerGauges own{bounded(vars.entries_behind),
                            bounded(std::max(vars.followers_in_snapshot, vars.snapshots_queued)),
                            bounded(vars.followers_probed), bounded(vars.followers_paused)};
   if (vars.entries_behind || vars.followers_in_snapshot || vars.snapshots_queued) {
-    backlog.leaders.push_back(
-        {id, std::max<std::int64_t>(std::ssize(vars.stores), 1), bounded(vars.leaseholders), own});
+    backlog.leaders.push_back({id, stores, bounded(vars.leaseholders), own});
   }
   backlog.sum.entries += own.entries;
   backlog.sum.snapshots += own.snapshots;
   backlog.sum.probed += own.probed;
   backlog.sum.paused += own.paused;
-  backlog.held_bytes += bounded(vars.bytes_held_back);
-  if (vars.bytes_held_back > 0) backlog.holding.push_back(id);
+  if (vars.bytes_held_back > 0)
+    backlog.queues.push_back({id, stores, bounded(vars.bytes_held_back), gauges.reported_at()});
   backlog.underreplicated += bounded(vars.ranges_underreplicated);
   backlog.has_flow_states = backlog.has_flow_states && vars.followers_in_snapshot;
 }
@@ -111,7 +112,7 @@ RaftBacklog measure_backlog(const std::vector<NodeView>& nodes, const std::set<N
     backlog.counted_after = std::min(backlog.counted_after, gauges->counted_after);
     backlog.reported_at = std::min(backlog.reported_at, gauges->reported_at());
     backlog.uses_status = backlog.uses_status || gauges->is_from_status;
-    add_leader(backlog, id, vars);
+    add_leader(backlog, id, *gauges);
     moves += add_follower(backlog, id, vars, progress.at(id));
   }
   // Only the flow-state gauges count learners, either as waiting for a snapshot or as probed.

@@ -49,15 +49,22 @@ struct LeaderGauges {
   FollowerGauges followers;
 };
 
+/// Says how many bytes one leader has queued for all of its followers.
+struct SendQueue {
+  NodeId leader;
+  std::int64_t stores = 1;
+  std::int64_t bytes = 0;
+  WallTime reported_at;
+};
+
 /// Holds what the Raft gauges of all nodes show. catch_up.cpp decides what that means.
 struct RaftBacklog {
   std::vector<LeaderGauges> leaders;
-  FollowerGauges sum;           ///< Excludes the learners whose snapshots are seen to arrive.
-  std::int64_t held_bytes = 0;  ///< The bytes in the leaders' send queues.
-  std::set<NodeId> receivers;   ///< Nodes that receive a snapshot not known to be for a learner.
-  std::set<NodeId> queueing;    ///< Nodes with queued snapshots, whose purpose is not known yet.
+  FollowerGauges sum;          ///< Excludes the learners whose snapshots are seen to arrive.
+  std::set<NodeId> receivers;  ///< Nodes that receive a snapshot not known to be for a learner.
+  std::set<NodeId> queueing;   ///< Nodes with queued snapshots, whose purpose is not known yet.
   std::set<NodeId> overloaded;
-  std::vector<NodeId> holding;         ///< Leaders whose send queues are not empty.
+  std::vector<SendQueue> queues;       ///< Those that are not empty.
   std::vector<NodeId> unread;          ///< Nodes with some or all Raft gauges unknown.
   std::set<std::string_view> missing;  ///< Gauges that a node lacks although it reports others.
   bool has_every_node = true;          ///< False if some node has given no gauges at all.

@@ -26,7 +26,9 @@ std::string refusals_of(const std::vector<NodeId>& nodes) {
 }  // namespace
 
 std::optional<LeaderCount> count_leaders(const std::vector<NodeView>& nodes,
+                                         const std::vector<NodeId>& catching_up,
                                          const Readings& readings, WallTime now) {
+  const auto* placement = last_good(readings.placement);
   LeaderCount count;
   for (const auto& node : nodes) {
     if (!may_be_up(node)) continue;
@@ -36,10 +38,13 @@ std::optional<LeaderCount> count_leaders(const std::vector<NodeView>& nodes,
     if (!vars.ranges || !vars.leaders || vars.epoch_leases != 0 ||
         sql::parse_build_tag(node.version) < kLeaderLeasesSince)
       return std::nullopt;
-    count.ranges += std::min(*vars.ranges, sources::VoterGroups::kRangesMax);
+    const bool is_discounted = placement == nullptr && std::ranges::count(catching_up, node.id) > 0;
+    count.ranges +=
+        std::min(is_discounted ? *vars.leaders : *vars.ranges, sources::VoterGroups::kRangesMax);
     count.leaders += std::min(*vars.leaders, sources::VoterGroups::kRangesMax);
     count.counted_after = std::min(count.counted_after, gauges->counted_after);
   }
+  if (placement != nullptr) count.ranges = std::min(count.ranges, placement->groups.ranges());
   return count.ranges > 0 ? std::optional{count} : std::nullopt;
 }
 
@@ -65,7 +70,7 @@ void RangeService::follow(const std::vector<NodeView>& nodes, const Context& con
     watch.refused = vars.requests_refused;
     watch.refused_at = at;
   }
-  count_ = count_leaders(nodes, readings, now).value_or(LeaderCount{});
+  count_ = count_leaders(nodes, context.catching_up, readings, now).value_or(LeaderCount{});
   follow_sign(leaderless_,
               count_.lacks_leaders() && count_.counted_after >= context.explained_until,
               count_.counted_after);

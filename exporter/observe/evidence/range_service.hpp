@@ -27,8 +27,13 @@ struct LeaderCount {
 ///
 /// A range with an epoch-based lease sleeps while it is idle, and does not replace a lost leader
 /// (recorded: 34 leaders in 50 ranges). With leader leases, the default from v25.2 on, a range
-/// never sleeps without one (cockroach#136232, #138834). Pure.
+/// never sleeps without one (cockroach#136232, #138834).
+///
+/// A node counts each range whose lease it last knew as its own, so after a crash its former ranges
+/// count twice until it has caught up (`calcRangeCounter`). The descriptors therefore limit the
+/// sum. Without them, a node that is catching up counts only the ranges that it leads. Pure.
 [[nodiscard]] std::optional<LeaderCount> count_leaders(const std::vector<NodeView>& nodes,
+                                                       const std::vector<NodeId>& catching_up,
                                                        const Readings& readings, WallTime now);
 
 /// Finds ranges that serve no requests although their voters are live. `ranges_unavailable` misses
@@ -40,6 +45,7 @@ class RangeService {
  public:
   struct Context {
     std::set<NodeId> present;  ///< The nodes whose gauges count.
+    std::vector<NodeId> catching_up;
     WallTime explained_until;  ///< An outage or an absence explains gauges that are older.
     bool has_cuts = false;  ///< A cut between nodes may explain the signs, and has its own alarm.
   };

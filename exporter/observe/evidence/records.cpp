@@ -251,6 +251,7 @@ Evidence gather_evidence(EvidenceMemory memory, const Nodes& nodes, const Opinio
       follow_catch_up(memory.catch_up, seen, nodes, opinions, readings, limit, now);
   const RangeService::Context context{
       .present = seen.present,
+      .catching_up = followers.catch_up.nodes,
       .explained_until = std::max(seen.outage_at, seen.returned_at),
       .has_cuts = !seen.links.cut.empty() || !nodes.connectivity.cuts.empty()};
   memory.service.follow(nodes.views, context, readings, now);

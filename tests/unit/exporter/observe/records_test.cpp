@@ -143,6 +143,57 @@ TEST_F(Trouble, WritesThatAreHeldBackFromAFollowerPreventAYes) {
   EXPECT_NE(headline().code, HeadlineCode::all_well);
 }
 
+TEST_F(Trouble, TheShortQueuesOfABulkJobAreHealthy) {
+  cluster.show([&](auto node, Vars& vars) {
+    const bool has_burst = node == 1 && cluster.second() % 30 < 10;
+    vars.bytes_held_back = std::int64_t{has_burst ? 24 : 6} << 20U;
+  });
+  for (int reading = 0; reading < 50; ++reading) {
+    watch(2s);
+    ASSERT_EQ(headline().code, HeadlineCode::all_well) << reading;
+  }
+  EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
+}
+
+TEST_F(Trouble, AQueueThatStaysLongGetsNoYesFromANewExporterEither) {
+  cluster.show([](auto node, Vars& vars) { vars.bytes_held_back = node == 1 ? 20'000'000 : 0; });
+  cluster.toy.memory = {};
+  for (int reading = 0; reading < 12; ++reading) {
+    watch(2s);
+    ASSERT_NE(cluster.stop(3).answer, ImpactAnswer::yes) << reading;
+  }
+  EXPECT_THAT(cluster.stop(3).answer_sentence, HasSubstr("send_queue.bytes on n1)"));
+}
+
+TEST_F(Trouble, ShortQueuesThatKeepGrowingPreventAYes) {
+  cluster.show([&, from = cluster.second()](auto, Vars& vars) {
+    vars.bytes_held_back = (cluster.second() - from) * 250'000;
+  });
+  watch(40s);
+  EXPECT_THAT(cluster.stop(3).answer_sentence, HasSubstr("flow control holds writes back"));
+}
+
+TEST_F(Trouble, RangesThatANodeCountsTwiceWhileItCatchesUpLackNoLeader) {
+  lead(15);
+  cluster.toy.bend_gauges = [release = cluster.toy.bend_gauges](Vars& vars) {
+    release(vars);
+    const bool is_behind = vars.node_id == NodeId{2};
+    vars.ranges = is_behind ? 10 : 15;
+    vars.leaders = is_behind ? 0 : 15;
+    vars.followers_in_snapshot = is_behind ? 0 : 5;
+  };
+  crash_n2();
+  watch(30s);
+  EXPECT_EQ(cluster.snapshot().verdict.state, VerdictState::degraded);
+  EXPECT_THAT(cluster.stop(3).answer_sentence, HasSubstr("still catching up"));
+  cluster.bend = [release = cluster.bend](observe::Readings& all) {
+    release(all);
+    all.placement.reset();
+  };
+  watch(30s);
+  EXPECT_FALSE(cluster.snapshot().verdict.cannot_serve) << "without descriptors";
+}
+
 TEST_F(Trouble, RangesWithoutALeaderAreAnOutage) {
   lead(10);
   watch(20s);
