@@ -75,6 +75,7 @@ class Judge::State {
   std::optional<IncidentView> incident_;
   Headlines headlines_;
   PartitionMeter partitions_;
+  LinkTracker old_links_;  ///< For snapshots of releases that kept no records of links.
   Reconnection reconnection_;
   Rebuilds rebuilds_;
   NodeHistories histories_;
@@ -256,6 +257,7 @@ void Judge::State::put_away() {
 }
 
 void Judge::State::see(ClusterSnapshot& snapshot) {
+  old_links_.complete(snapshot);
   for (auto& node : snapshot.nodes) node.status = status_of(node, snapshot);
   const Sides sides = sides_of(snapshot);
   mark_cut_off(snapshot, sides);

@@ -18,42 +18,18 @@ namespace faultline::judge {
 
 namespace {
 
-using CutPairs = std::set<std::pair<NodeId, NodeId>>;
-
 /// A side's state uses this many periods, because a statement that hangs fails only after 2 s.
 constexpr std::size_t kPeriodsOfState = 3;
 
-/// Adds the cuts of active faults at once. A one-way cut counts too: a connection needs both ways.
-void add_cuts_of_faults(const ClusterSnapshot& snapshot, CutPairs& cuts) {
+/// Returns the links that are cut. Those of an active fault count before the nodes notice them.
+std::set<LinkPair> dividing_links(const ClusterSnapshot& snapshot) {
+  std::set<LinkPair> cuts;
   for (const auto& fault : snapshot.faults) {
-    if (!cuts_connections(fault) || fault.state != FaultState::active ||
-        !ends_as_planned(fault, snapshot)) {
-      continue;
-    }
-    const auto target = std::ranges::find_if(
-        snapshot.nodes, [&](const NodeView& node) { return is_on(fault, node); });
-    if (target == snapshot.nodes.end()) continue;
-    for (const auto& node : snapshot.nodes) {
-      const bool is_cut =
-          row_of(fault.kind).share == Share::isolation || names_as_peer(fault, node);
-      if (is_cut && node.id != target->id) cuts.insert(std::minmax(node.id, target->id));
-    }
+    if (fault.state == FaultState::active && ends_as_planned(fault, snapshot))
+      cuts.merge(links_cut_by(fault, snapshot.nodes));
   }
-}
-
-/// Adds the cuts that the nodes' gauges show. The gauges also show one after a restart and just
-/// after a fault, so a cut counts only when it has lasted, and no fault that cuts has just ended.
-void add_measured_cuts(const ClusterSnapshot& snapshot, CutPairs& cuts) {
-  constexpr std::chrono::seconds kLasted{10};
-  const bool just_ended = std::ranges::any_of(snapshot.faults, [&](const FaultView& fault) {
-    const bool ending = fault.state == FaultState::reverting ||
-                        (fault.ended_at && snapshot.at - *fault.ended_at < kGaugesShowCutFor);
-    return cuts_connections(fault) && fault.active_at && ending;
-  });
-  if (just_ended) return;
-  for (const auto& cut : snapshot.connectivity.cuts) {
-    if (snapshot.at - cut.since >= kLasted) cuts.insert(std::minmax(cut.a, cut.b));
-  }
+  for (const auto& cut : real_cuts(snapshot)) cuts.emplace(cut.a, cut.b);
+  return cuts;
 }
 
 /// Describes one side. With leader leases a minority serves the ranges of which it has most
@@ -102,9 +78,7 @@ bool is_majority(const std::vector<NodeId>& side, const ClusterSnapshot& snapsho
 }
 
 Sides sides_of(const ClusterSnapshot& snapshot) {
-  CutPairs cuts;
-  add_cuts_of_faults(snapshot, cuts);
-  add_measured_cuts(snapshot, cuts);
+  const auto cuts = dividing_links(snapshot);
   if (cuts.empty()) return {};
   Sides sides;
   for (const auto& node : snapshot.nodes) {
@@ -121,10 +95,6 @@ Sides sides_of(const ClusterSnapshot& snapshot) {
   }
   std::ranges::stable_sort(sides, [](const auto& a, const auto& b) { return a.size() > b.size(); });
   return sides.size() < 2 ? Sides{} : sides;
-}
-
-bool names_as_peer(const FaultView& fault, const NodeView& node) {
-  return fault.peers && std::ranges::count(*fault.peers, node.container.name.value_or("")) > 0;
 }
 
 void mark_cut_off(NodeView& node) {

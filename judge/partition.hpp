@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "common/cluster/timings.hpp"
+#include "judge/links.hpp"
 #include "judge/sample.hpp"
 
 namespace faultline::judge {
@@ -16,18 +17,12 @@ namespace faultline::judge {
 /// Lists the nodes on each side of a partition.
 using Sides = std::vector<std::vector<NodeId>>;
 
-/// The nodes' gauges may still show a cut for up to this long after it has ended.
-inline constexpr milliseconds kGaugesShowCutFor = 2 * timings::kGaugesCountedEvery;
-
 /// Returns whether `side` has more than half of the cluster's nodes.
 [[nodiscard]] bool is_majority(const std::vector<NodeId>& side, const ClusterSnapshot& snapshot);
 
 /// Returns the sides into which the running nodes are split, largest first. It is empty if they are
 /// not split, or if nodes within a side cannot reach each other. Needs node statuses. Pure.
 [[nodiscard]] Sides sides_of(const ClusterSnapshot& snapshot);
-
-/// Returns whether the fault lists the node's container among the peers to cut off.
-[[nodiscard]] bool names_as_peer(const FaultView& fault, const NodeView& node);
 
 void mark_cut_off(NodeView& node);
 /// Sets the status of each node on a side without a majority to `cut_off`.

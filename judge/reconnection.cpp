@@ -12,6 +12,10 @@ namespace faultline::judge {
 
 namespace {
 
+/// Liveness and the stores' counts of ranges may show a node as away for this long after its
+/// return.
+constexpr milliseconds kRangeGaugesLag = 2 * timings::kGaugesCountedEvery;
+
 bool is_one_of(NodeId node, const std::vector<NodeId>& nodes) {
   return std::ranges::find(nodes, node) != nodes.end();
 }
@@ -25,6 +29,7 @@ bool a_cut_is_ending(const ClusterSnapshot& snapshot) {
   });
 }
 
+/// Returns the status of a node that is seen to work, whatever its connections still count.
 NodeStatus status_without_cuts(NodeView node, const ClusterSnapshot& snapshot) {
   node.connectivity = {};
   return status_of(node, snapshot);
@@ -58,7 +63,7 @@ void Reconnection::follow(ClusterSnapshot& snapshot, const Sides& sides) {
   }
   for (auto& node : snapshot.nodes) {
     if (!is_one_of(node.id, cut_.cut_off)) continue;
-    if (is_back(node, snapshot.at)) std::erase(cut_.awaited, node.id);
+    if (is_back(node, snapshot)) std::erase(cut_.awaited, node.id);
     if (is_one_of(node.id, cut_.awaited)) {
       mark_cut_off(node);
     } else if (node.up == true) {
@@ -68,7 +73,7 @@ void Reconnection::follow(ClusterSnapshot& snapshot, const Sides& sides) {
 }
 
 bool Reconnection::goes_on(const ClusterSnapshot& snapshot) const {
-  if (snapshot.at < cut_.seen_at || snapshot.at - cut_.seen_at >= kGaugesShowCutFor) return false;
+  if (snapshot.at < cut_.seen_at || snapshot.at - cut_.seen_at >= kRangeGaugesLag) return false;
   const auto side_of = [&](NodeId id) {
     return std::ranges::find_if(cut_.sides, [&](const auto& side) { return is_one_of(id, side); });
   };
@@ -87,21 +92,24 @@ bool Reconnection::goes_on(const ClusterSnapshot& snapshot) const {
   const bool end_was_seen =
       snapshot.at != cut_.ended_at || is_ending || snapshot.connectivity.valid;
   return end_was_seen && std::ranges::none_of(snapshot.nodes, has_stopped) &&
-         std::ranges::none_of(snapshot.connectivity.cuts, is_new) &&
+         std::ranges::none_of(possible_cuts(snapshot), is_new) &&
          std::ranges::none_of(snapshot.faults, is_trouble);
 }
 
 /// Returns whether the node is live and the probe's writes through it have succeeded since the cut
 /// ended. Without the probe, or if they keep failing for another reason, its gauges must show its
 /// connections.
-bool Reconnection::is_back(const NodeView& node, WallTime now) const {
+bool Reconnection::is_back(const NodeView& node, const ClusterSnapshot& snapshot) const {
   constexpr std::chrono::seconds kWritesShowWithin{5};
   if (node.up != true) return false;
   const auto& writes = node.clients;
   if (writes.valid && writes.at >= cut_.ended_at && writes.rate > 0 && writes.errors == 0)
     return true;
-  return node.status.code != NodeCode::cut_off &&
-         (!writes.valid || now - *cut_.ended_at >= kWritesShowWithin);
+  const auto failing = std::ranges::count_if(snapshot.connectivity.cuts, [&](const Cut& cut) {
+    return cut.a == node.id || cut.b == node.id;
+  });
+  return node.status.code != NodeCode::cut_off && failing * 2 < snapshot.cluster.nodes_expected &&
+         (!writes.valid || snapshot.at - *cut_.ended_at >= kWritesShowWithin);
 }
 
 void Reconnection::keep_known(ClusterSnapshot& snapshot, const Sample& sample,
@@ -158,7 +166,6 @@ std::vector<NodeId> Reconnection::back_from_stop(const ClusterSnapshot& snapshot
   const Count lost = computed.ranges_unavailable;
   const bool agrees = sample.quorum == Quorum::settling || sample.without_quorum == lost;
   if (!agrees || !computed.valid || !lost || !certain_lost_ || lost > certain_lost_) return {};
-  std::set<NodeId> stopped;
   std::vector<NodeId> back;
   for (const auto& node : snapshot.nodes) {
     const auto& status = node.status;
@@ -166,19 +173,14 @@ std::vector<NodeId> Reconnection::back_from_stop(const ClusterSnapshot& snapshot
     const bool is_explained = !is_member(node) || (certain_gone_.contains(node.id) &&
                                                    (status.gone || lost == certain_lost_));
     if ((status.gone || status.unsure) && !is_explained) return {};
-    if (histories.at(node.id).stopped_at <= snapshot.at - kGaugesShowCutFor) continue;
-    stopped.insert(node.id);
-    if (!status.gone) back.push_back(node.id);
+    if (!status.gone && histories.at(node.id).stopped_at > snapshot.at - kRangeGaugesLag)
+      back.push_back(node.id);
   }
-  const auto is_old = [&](const Cut& cut) {
-    return stopped.contains(cut.a) || stopped.contains(cut.b);
-  };
   const auto only_stops = [](const FaultView& fault) {
     return !is_open(fault.state) || spares_node(fault.kind) ||
            row_of(fault.kind).effect == NodeEffect::stops;
   };
-  const bool is_all = !snapshot.judgement.partition &&
-                      std::ranges::all_of(snapshot.connectivity.cuts, is_old) &&
+  const bool is_all = !snapshot.judgement.partition && possible_cuts(snapshot).empty() &&
                       std::ranges::all_of(snapshot.faults, only_stops);
   return is_all ? back : std::vector<NodeId>{};
 }

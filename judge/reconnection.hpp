@@ -41,7 +41,7 @@ class Reconnection {
   };
 
   [[nodiscard]] bool goes_on(const ClusterSnapshot& snapshot) const;
-  [[nodiscard]] bool is_back(const NodeView& node, WallTime now) const;
+  [[nodiscard]] bool is_back(const NodeView& node, const ClusterSnapshot& snapshot) const;
   [[nodiscard]] bool commits_after_cut(const ClusterSnapshot& snapshot, const Sample& sample,
                                        Count lost) const;
   [[nodiscard]] std::vector<NodeId> back_from_stop(const ClusterSnapshot& snapshot,

@@ -158,11 +158,21 @@ void visit_fields(const Cut&, const Visit& field) {
 }
 
 template <class Visit>
+void visit_fields(const LinkRecord&, const Visit& field) {
+  field("nodes", [](const LinkRecord& link) { return std::vector{link.a, link.b}; });
+  field("state", &LinkRecord::state);
+  field("since_ms", &LinkRecord::since);
+  field("fails", &LinkRecord::fails);
+  field("has_lasted", &LinkRecord::has_lasted);
+}
+
+template <class Visit>
 void visit_fields(const Connectivity&, const Visit& field) {
   field("valid", &Connectivity::valid);
   field("reason", &Connectivity::reason, kCanWait);
   field("cuts", &Connectivity::cuts, kCanWait);
   field("sentence", &Connectivity::sentence);
+  field("links", &Connectivity::links, kCanWait);
 }
 
 template <class Visit>

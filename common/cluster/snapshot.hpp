@@ -162,12 +162,28 @@ struct Cut {
   WallTime since;
 };
 
+/// The state of the link between two running nodes. judge/links.cpp has the transitions.
+FAULTLINE_ENUM(LinkPhase, whole, suspected, cut, reconnecting, unknown);
+
+/// The record of the link between two running nodes; a < b.
+struct LinkRecord {
+  NodeId a;
+  NodeId b;
+  LinkPhase state = LinkPhase::whole;
+  WallTime since = {};      ///< When its connections began to fail.
+  bool fails = false;       ///< The latest counts show that they fail.
+  bool has_lasted = false;  ///< They have failed for too long to be left over from a restart.
+  bool operator==(const LinkRecord&) const = default;
+};
+
 /// Which nodes can connect to each other; `valid` when every node that answers has reported.
 struct Connectivity {
   bool valid = false;
   std::string reason = "never read";
   std::vector<Cut> cuts;  ///< By a, then b; a < b.
   std::string sentence;   ///< What has been cut for a while, for people; else empty.
+  /// The links that are not whole, which say what `cuts` means. Older releases have none.
+  std::optional<std::vector<LinkRecord>> links = {};
 };
 
 /// Statements of SQL clients during one period: how many, how many failed, and how long they took.

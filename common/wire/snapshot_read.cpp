@@ -35,11 +35,16 @@ void take_rest(const json& from, NodeProbe& probe) {
   }
 }
 
-void take_rest(const json& from, Cut& cut) {
+template <class T>
+void take_ends(const json& from, T& link) {
   std::vector<NodeId> nodes;
   take_field(from, "nodes", nodes);
-  if (nodes.size() == 2) cut = {nodes.front(), nodes.back(), cut.since};
+  if (nodes.size() != 2) return;
+  link.a = nodes.front();
+  link.b = nodes.back();
 }
+void take_rest(const json& from, Cut& cut) { take_ends(from, cut); }
+void take_rest(const json& from, LinkRecord& link) { take_ends(from, link); }
 
 void take_rest(const json& from, std::optional<LedgerCounts>& ledger) {
   bool is_on = false;

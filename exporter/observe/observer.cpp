@@ -7,7 +7,6 @@
 #include "common/cluster/fields.hpp"
 #include "exporter/observe/alerts.hpp"
 #include "exporter/observe/events/log_events.hpp"
-#include "exporter/observe/nodes/connectivity.hpp"
 #include "exporter/observe/problems.hpp"
 #include "exporter/observe/ranges.hpp"
 #include "judge/node_status.hpp"
@@ -158,9 +157,10 @@ bool Observer::unsettled(const ClusterSnapshot& snapshot) const {
         return is_open(fault.state) && snapshot.at < fault.expires_at + kOutageWatch;
       });
   // A cut is reported as soon as it has lasted, if it is still there.
-  const auto& cuts = snapshot.connectivity.cuts;
-  const bool cut_lately = std::any_of(
-      cuts.begin(), cuts.end(), [&](const Cut& cut) { return snapshot.at - cut.since < kCutHold; });
+  const auto& links = snapshot.connectivity.links;
+  const bool cut_lately = links && std::ranges::any_of(*links, [](const LinkRecord& link) {
+                            return link.fails && !link.has_lasted;
+                          });
   const bool is_back = snapshot.healing.catch_up.state == CatchUpState::checking;
   const bool event_lately = cut_lately || is_back ||
                             (last_event_at_ && clock_.steady() - *last_event_at_ < kUnsettledFor);

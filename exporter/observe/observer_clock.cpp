@@ -31,6 +31,9 @@ void move_own_times(ClusterSnapshot& snapshot, milliseconds by) {
   snapshot.verdict.since += by;
   shift(snapshot.verdict.native.read_at, snapshot.verdict.computed.read_at, snapshot.traffic.at);
   for (auto& cut : snapshot.connectivity.cuts) cut.since += by;
+  if (auto& links = snapshot.connectivity.links) {
+    for (auto& link : *links) link.since += by;
+  }
   for (auto& source : snapshot.sources) {
     if (source.name != "probe") shift(source.read_at);
   }

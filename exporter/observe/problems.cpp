@@ -13,6 +13,7 @@
 #include "exporter/observe/healing/places.hpp"
 #include "exporter/observe/verdict/verdict.hpp"
 #include "exporter/sql/dialect.hpp"
+#include "judge/links.hpp"
 #include "judge/node_status.hpp"
 #include "judge/rebuild.hpp"
 
@@ -287,7 +288,7 @@ std::optional<Problem> problem_of_upgrade(const ClusterSnapshot& snapshot) {
 }  // namespace
 
 void note_how_nodes_are_away(std::vector<NodeRecord>& records, const ClusterSnapshot& snapshot) {
-  const auto& cuts = snapshot.connectivity.cuts;
+  const auto cuts = judge::real_cuts(snapshot);
   for (auto& record : records) {
     const auto node = std::ranges::lower_bound(snapshot.nodes, record.id, {}, &NodeView::id);
     record.away = why_away(*node, judge::status_of(*node, snapshot));

@@ -741,7 +741,14 @@ export interface Connectivity {
    * Why it is not valid; empty when it is.
    */
   reason: string;
+  /**
+   * The pairs whose connections are counted as failed, for whatever reason. links says which of them are really cut.
+   */
   cuts: Cut[];
+  /**
+   * The links between running nodes that have failed and were not seen to work since. The others are whole if valid is true.
+   */
+  links?: LinkRecord[] | null;
   /**
    * Connections that have been lost for at least 10 s, as text, such as "n2 and n4 cannot see each other"; else empty.
    */
@@ -754,6 +761,29 @@ export interface Cut {
    */
   nodes: [number, number];
   since_ms: number;
+}
+export interface LinkRecord {
+  /**
+   * @minItems 2
+   * @maxItems 2
+   */
+  nodes: [number, number];
+  /**
+   * A link that fails is suspected, and cut after 10 s. It is reconnecting if one of its nodes has just returned, or its fault has just ended. It is unknown if the counts are missing, or may mean another link.
+   */
+  state: 'whole' | 'suspected' | 'cut' | 'reconnecting' | 'unknown';
+  /**
+   * When its connections began to fail.
+   */
+  since_ms: number;
+  /**
+   * The latest counts show that its connections fail.
+   */
+  fails: boolean;
+  /**
+   * They have failed for at least 10 s.
+   */
+  has_lasted: boolean;
 }
 export interface Source {
   name:

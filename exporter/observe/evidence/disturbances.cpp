@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "exporter/observe/evidence/store_gauges.hpp"
-#include "exporter/observe/nodes/connectivity.hpp"
 #include "exporter/observe/nodes/liveness.hpp"
 #include "exporter/observe/nodes/node_fields.hpp"
 #include "judge/node_status.hpp"
@@ -18,17 +17,23 @@ namespace {
 /// A shorter absence is no reason to expect a backlog: a busy node may miss one of our probes.
 constexpr milliseconds kBriefAbsence{2'000};
 
-/// Returns the end of each broken link that has lost more peers, or both ends in a tie.
-std::set<NodeId> cut_off_nodes(const Connectivity& connectivity) {
-  std::map<NodeId, int> cuts;
-  for (const auto& cut : connectivity.cuts) {
-    ++cuts[cut.a];
-    ++cuts[cut.b];
+/// Returns the end of each failing link that has lost more peers, or both ends in a tie. Only a
+/// broken link begins an absence, but any link that fails prolongs one.
+std::set<NodeId> cut_off_nodes(const Connectivity& connectivity, const NodeHistories& histories) {
+  auto links = connectivity.links.value_or(std::vector<LinkRecord>{});
+  std::erase_if(links, [](const LinkRecord& link) { return !link.fails; });
+  std::map<NodeId, int> lost;
+  for (const auto& link : links) {
+    ++lost[link.a];
+    ++lost[link.b];
   }
   std::set<NodeId> nodes;
-  for (const auto& cut : connectivity.cuts) {
-    if (cuts[cut.a] >= cuts[cut.b]) nodes.insert(cut.a);
-    if (cuts[cut.b] >= cuts[cut.a]) nodes.insert(cut.b);
+  for (const auto& link : links) {
+    for (const auto id : {link.a, link.b}) {
+      const bool was_away = histories.contains(id) && histories.at(id).away;
+      if (lost[id] == std::max(lost[link.a], lost[link.b]) && (judge::is_broken(link) || was_away))
+        nodes.insert(id);
+    }
   }
   return nodes;
 }
@@ -82,19 +87,13 @@ NodeHistory follow_gossip(NodeHistory history, NodeId id, const Readings& readin
 /// Returns the histories, updated with the latest starts and absences of `nodes`.
 NodeHistories follow_returns(NodeHistories histories, const Nodes& nodes, const Opinions& opinions,
                              const Readings& readings, WallTime now) {
-  const auto cut_off = cut_off_nodes(nodes.connectivity);
-  // Connections to a node that is back stay broken for some seconds, which looks like new cuts.
-  const bool reconnects = std::ranges::any_of(histories, [&](const auto& each) {
-    const auto& away = each.second.away;
-    return away && now - away->until < kCutHold && !cut_off.contains(each.first);
-  });
+  const auto cut_off = cut_off_nodes(nodes.connectivity, histories);
   for (const auto& node : nodes.views) {
     auto& history = histories[node.id];
     history = follow_gossip(history, node.id, readings, now);
     if (is_being_decommissioned(node, readings)) history.leaving_at = now;
     if (history.leaving_at < now - kReturnIsRecentFor) history.leaving_at.reset();
-    const bool is_cut_off = cut_off.contains(node.id) && (!reconnects || history.away);
-    const bool is_away = is_gone_or_silent(node, nodes, opinions) || is_cut_off ||
+    const bool is_away = is_gone_or_silent(node, nodes, opinions) || cut_off.contains(node.id) ||
                          is_blocked_by_fault(node, readings, now);
     auto time = history.away.value_or(TimeAway{});
     const bool was_away = std::exchange(time.goes_on, is_away);

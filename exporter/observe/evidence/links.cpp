@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "exporter/observe/evidence/store_gauges.hpp"
-#include "exporter/observe/nodes/connectivity.hpp"
 #include "exporter/observe/nodes/liveness.hpp"
 #include "exporter/observe/nodes/nodes.hpp"
 
@@ -13,7 +12,7 @@ namespace faultline::observe {
 
 namespace {
 
-using Link = LinkEvidence::State;
+using CountShows = LinkEvidence::State;
 
 /// Returns how old a count may be: a status is written, waits for its turn, and is read.
 milliseconds count_age_max(std::size_t nodes, const Readings& readings) {
@@ -66,29 +65,30 @@ bool is_on_larger_side(NodeId node, const Nodes& nodes) {
 
 /// Interprets a node's count. `down` has a result of `shows_as_down_from` for each node that is
 /// down. Returns nothing if the count fits both a cut and a node that has just gone down.
-std::optional<Link> interpret(const NodeView& node, const StoreGauges& count, const Nodes& nodes,
-                              const std::vector<WallTime>& down) {
+std::optional<CountShows> interpret(const NodeView& node, const StoreGauges& count,
+                                    const Nodes& nodes, const std::vector<WallTime>& down) {
   const auto& vars = *count.values;
   if (!vars.connections_good || !vars.connections_bad) {
     const auto release = sql::parse_build_tag(node.version);
-    return release && *release < sources::kCountsConnectionsSince ? Link::not_counted
-                                                                  : Link::unread;
+    return release && *release < sources::kCountsConnectionsSince ? CountShows::not_counted
+                                                                  : CountShows::unread;
   }
-  if (vars.connections_bad == 0 || is_on_larger_side(node.id, nodes)) return Link::whole;
+  if (vars.connections_bad == 0 || is_on_larger_side(node.id, nodes)) return CountShows::whole;
   if (!vars.bad_by_peer.empty()) {
     const bool has_lost_one = std::ranges::any_of(vars.bad_by_peer, [&](const auto& each) {
       const auto* peer = find_node(nodes.views, each.first);
       return each.second > 0 && (peer == nullptr || may_be_up(*peer));
     });
-    return has_lost_one ? Link::broken : Link::whole;
+    return has_lost_one ? CountShows::broken : CountShows::whole;
   }
   const auto lost = nodes.kept.peers.members_lost(node, vars, count.reported_at());
-  if (lost.most + lost.non_members == 0) return Link::whole;
-  if (lost.least > std::ssize(down)) return Link::broken;
+  if (lost.most + lost.non_members == 0) return CountShows::whole;
+  const auto in_doubt = std::ranges::count(down, WallTime::max());
+  if (lost.least > lost.down + in_doubt) return CountShows::broken;
   const auto shown =
       std::ranges::count_if(down, [&](auto at) { return at <= count.reported_at(); });
   if (lost.least > shown) return std::nullopt;
-  return lost.most > shown ? Link::may_be_explained : Link::explained;
+  return lost.most > shown ? CountShows::may_be_explained : CountShows::explained;
 }
 
 /// Finds the cuts that have ended. Counts from before `settled_at` may only show a node that came
@@ -100,15 +100,16 @@ void follow_cuts(Links& links, const Links& before, WallTime settled_at, WallTim
   links.mended_by = before.mended_by;
   bool goes_on = false;
   for (const auto& [id, evidence] : links.of_node) {
-    if (evidence.state == Link::broken && evidence.counted_at >= settled_at) links.cut.insert(id);
-    goes_on = goes_on || (links.cut.contains(id) && evidence.state == Link::broken);
+    if (evidence.state == CountShows::broken && evidence.counted_at >= settled_at)
+      links.cut.insert(id);
+    goes_on = goes_on || (links.cut.contains(id) && evidence.state == CountShows::broken);
   }
   if (goes_on) return;
   links.mended = std::exchange(links.cut, {});
   for (const auto id : links.mended) {
     const auto one = links.of_node.contains(id) ? links.of_node.at(id) : LinkEvidence{};
     links.mended_by =
-        std::max(links.mended_by, one.state == Link::whole ? std::min(one.since, now) : now);
+        std::max(links.mended_by, one.state == CountShows::whole ? std::min(one.since, now) : now);
   }
 }
 
@@ -116,9 +117,8 @@ void follow_cuts(Links& links, const Links& before, WallTime settled_at, WallTim
 
 Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories& histories,
                    const Readings& readings, WallTime now) {
-  const auto offset = clock_offset(readings).value_or(milliseconds{0});
   std::vector<WallTime> down;
-  WallTime settled_at;
+  auto settled_at = nodes.kept.links.settled_at();
   for (const auto& node : nodes.views) {
     if (!is_member(node)) continue;
     if (!may_be_up(node)) {
@@ -128,10 +128,8 @@ Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories&
     }
     // Its peers may notice that a node has gone before we are sure of it.
     if (!is_up(node) && is_silent(node.process)) down.push_back(WallTime::max());
-    auto came_at = node.started_at ? *node.started_at + offset : now;
-    if (histories.contains(node.id) && histories.at(node.id).away)
-      came_at = std::max(came_at, histories.at(node.id).away->until);
-    settled_at = std::max(settled_at, came_at + kCutHold);
+    const auto& away = histories.at(node.id).away;
+    if (!node.started_at || (away && away->goes_on)) settled_at = WallTime::max();
   }
   const auto age_max = count_age_max(nodes.views.size(), readings);
   const bool reads_status =
@@ -150,7 +148,7 @@ Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories&
     }
     if (evidence.counted_at >= now - age_max) continue;
     const bool has_source = reads_status || (readings.metrics && !is_silent(node.process));
-    evidence = {has_source ? Link::unread : Link::out_of_reach};
+    evidence = {has_source ? CountShows::unread : CountShows::out_of_reach};
   }
   follow_cuts(links, before, settled_at, now);
   return links;

@@ -18,9 +18,9 @@ struct Readings;
 struct LinkEvidence {
   enum class State : std::uint8_t {
     unread,            ///< There is no recent count that can be interpreted.
-    broken,            ///< It has lost more peers than are down.
+    broken,            ///< It has lost peers that the nodes which are down do not explain.
     whole,             ///< It reaches every node that could be part of a quorum with it.
-    explained,         ///< It has lost no more peers than are down, so they are taken for those.
+    explained,         ///< Its lost peers fit the nodes that are down, in number and in age.
     may_be_explained,  ///< The same by one reading of its counts, but they also fit more peers.
     not_counted,       ///< Its release has no such count.
     out_of_reach,      ///< Its metrics cannot be reached, and the status tables are not read.

@@ -28,7 +28,6 @@ struct Reports {
 Reports read_reports(std::vector<NodeView>& nodes, const PeerCounter& counter,
                      const Readings& readings, WallTime now) {
   Reports reports;
-  const auto gone = std::count_if(nodes.begin(), nodes.end(), is_gone);
   for (auto& node : nodes) {
     if (!is_member(node) || is_gone(node)) continue;
     const auto* page = page_of(node.id, readings, now);
@@ -50,11 +49,9 @@ Reports read_reports(std::vector<NodeView>& nodes, const PeerCounter& counter,
     node.connectivity.peers_lost = lost;
     node.connectivity.source = page->http.empty() ? "node_metrics" : "/_status/vars";
     node.connectivity.read_at = page->read_at;
-    // Some nodes go on dialling a peer that is down, others do not (recorded: of two survivors one
-    // counted its dead peer), so it may be in the count or not.
-    reports.lost[node.id] = std::max<std::int64_t>(lost - gone, 0);
+    reports.lost[node.id] = std::max<std::int64_t>(lost - counted.down, 0);
     // The time of connections to a node that is down would be in the average.
-    if (gone + counted.non_members == 0 && vars.connections_bad_nanos &&
+    if (counted.down + counted.non_members == 0 && vars.connections_bad_nanos &&
         *vars.connections_bad > 0) {
       const std::chrono::nanoseconds each{*vars.connections_bad_nanos / *vars.connections_bad};
       reports.bad_since[node.id] = page->read_at - std::chrono::floor<milliseconds>(each);
@@ -82,31 +79,15 @@ std::optional<std::vector<LinkPair>> explain(const Reports& reports,
   return between(not_live, live, reports.lost);
 }
 
-/// Pages are read rarely at rest, so a cut may have lasted its hold when it is first seen: it is as
-/// old as both ends say. What they count from before a node changed its state is no cut.
-WallTime since_when(const LinkPair& pair, const Connectivity* before, const Reports& reports,
-                    const std::vector<NodeView>& nodes, WallTime now) {
-  if (before == nullptr) return now;
-  for (const auto& cut : before->cuts) {
-    if (cut.a == pair.first && cut.b == pair.second) return cut.since;
-  }
+/// Returns since when both ends say that their connections have failed.
+std::optional<WallTime> reported_since(const LinkPair& pair, const Reports& reports) {
   const auto& bad_since = reports.bad_since;
-  if (!bad_since.contains(pair.first) || !bad_since.contains(pair.second)) return now;
-  auto since = std::max(bad_since.at(pair.first), bad_since.at(pair.second));
-  for (const auto& node : nodes) {
-    since = std::max({since, node.liveness.since.value_or(now), node.process.since.value_or(now)});
-  }
-  return std::min(since, now);
-}
-
-/// Returns whether the node's process has just begun to answer. Connections that failed while it
-/// was away are still counted for some seconds, and look like cuts.
-bool may_be_reconnecting(const NodeView& node, WallTime now) {
-  return node.process.state == ProcessState::reachable && node.process.since > now - kCutHold;
+  if (!bad_since.contains(pair.first) || !bad_since.contains(pair.second)) return std::nullopt;
+  return std::max(bad_since.at(pair.first), bad_since.at(pair.second));
 }
 
 void fill_row(NodeView& node, const std::vector<NodeView>& nodes, const NodeStatuses& statuses,
-              const std::vector<LinkPair>& cuts, bool clear, WallTime now) {
+              const judge::LinkTracker& links, bool clear) {
   const bool whole = nodes.size() <= kWholeRowsMax;
   for (const auto& peer : nodes) {
     if (peer.id == node.id || !is_member(peer)) continue;
@@ -114,8 +95,8 @@ void fill_row(NodeView& node, const std::vector<NodeView>& nodes, const NodeStat
     PeerLink link{peer.id, LinkState::unknown, {}};
     if (is_gone(peer)) {
       link.state = LinkState::down;
-    } else if (std::find(cuts.begin(), cuts.end(), pair) != cuts.end()) {
-      if (!may_be_reconnecting(node, now) && !may_be_reconnecting(peer, now))
+    } else if (const auto* record = links.find(pair)) {
+      if (judge::is_broken(*record) || (record->fails && record->has_lasted))
         link.state = LinkState::cut;
     } else if (node.connectivity.peers_lost && (clear || *node.connectivity.peers_lost == 0)) {
       link.state = LinkState::connected;
@@ -130,18 +111,22 @@ void fill_row(NodeView& node, const std::vector<NodeView>& nodes, const NodeStat
 }
 
 /// The cuts that have lasted between nodes that the cluster counts on: one that is not live is
-/// reported as such.
-std::string words_of_cuts(const std::vector<Cut>& cuts, const std::vector<NodeView>& nodes,
-                          WallTime now) {
+/// reported as such. Only the counts of a link's own ends can end these words.
+std::string words_of_cuts(const std::vector<LinkRecord>& links, const Reports& reports,
+                          const std::vector<NodeView>& nodes) {
   const auto serves = [&](NodeId id) {
     const auto* node = find_node(nodes, id);
     return node != nullptr && node->liveness.state != Liveness::suspect &&
            node->liveness.state != Liveness::dead;
   };
+  const auto misses_one = [&](NodeId id) {
+    return reports.lost.contains(id) && reports.lost.at(id) > 0;
+  };
   std::vector<LinkPair> lasting;
-  for (const auto& cut : cuts) {
-    if (now - cut.since < kCutHold || !serves(cut.a) || !serves(cut.b)) continue;
-    lasting.emplace_back(cut.a, cut.b);
+  for (const auto& link : links) {
+    const bool goes_on = link.fails || (misses_one(link.a) && misses_one(link.b));
+    if (goes_on && link.has_lasted && serves(link.a) && serves(link.b))
+      lasting.emplace_back(link.a, link.b);
   }
   return words_for(lasting);
 }
@@ -156,7 +141,7 @@ auto settled(const std::map<NodeId, std::int64_t>& lost) {
 }  // namespace
 
 Connectivity fill_connectivity(std::vector<NodeView>& nodes, const PeerCounter& counter,
-                               const Readings& readings, const Connectivity* before, WallTime now) {
+                               const Readings& readings, judge::LinkTracker& links, WallTime now) {
   const auto reports = read_reports(nodes, counter, readings, now);
   std::vector<LinkPair> cuts(reports.named.begin(), reports.named.end());
   std::erase_if(cuts, [&](const LinkPair& pair) {
@@ -177,14 +162,20 @@ Connectivity fill_connectivity(std::vector<NodeView>& nodes, const PeerCounter& 
   connectivity.valid = clear && !reports.lost.empty();
   for (const auto& pair : cuts) {
     connectivity.cuts.push_back(
-        {pair.first, pair.second, since_when(pair, before, reports, nodes, now)});
+        {pair.first, pair.second,
+         links.fails_since(pair, reported_since(pair, reports), nodes, now)});
   }
+  const std::vector<FaultView> no_faults;
+  const auto* chaos = fresh(readings.containers, now, kContainersAgeMax);
+  connectivity.links =
+      links.follow(connectivity, nodes, chaos != nullptr ? chaos->faults : no_faults,
+                   {.of_nodes = counter.offset(), .of_faults = -readings.clock_set_by}, now);
   NodeStatuses statuses;
   if (const auto* part = fresh(readings.kv_status, now, kKvStatusAgeMax)) {
     for (const auto& status : part->nodes) statuses.emplace(status.node, &status);
   }
-  for (auto& node : nodes) fill_row(node, nodes, statuses, cuts, clear, now);
-  connectivity.sentence = words_of_cuts(connectivity.cuts, nodes, now);
+  for (auto& node : nodes) fill_row(node, nodes, statuses, links, clear);
+  connectivity.sentence = words_of_cuts(*connectivity.links, reports, nodes);
   return connectivity;
 }
 

@@ -8,25 +8,21 @@
 #include <vector>
 
 #include "common/cluster/snapshot.hpp"
-#include "common/cluster/timings.hpp"
 #include "exporter/observe/nodes/lost_peers.hpp"
 #include "exporter/observe/readings.hpp"
+#include "judge/links.hpp"
 
 namespace faultline::observe {
 
-/// A cut is reported after this long: connections are made again after a restart, and those to a
-/// dead node fail before it is known to be dead.
-inline constexpr milliseconds kCutHold = timings::kRecordExpiredAfter;
-
 /// Which nodes can connect to each other. Fills the row of each node, which has its process,
-/// liveness and standing already. `before` may be null.
+/// liveness and standing already, and updates `links`.
 [[nodiscard]] Connectivity fill_connectivity(std::vector<NodeView>& nodes,
                                              const PeerCounter& counter, const Readings& readings,
-                                             const Connectivity* before, WallTime now);
+                                             judge::LinkTracker& links, WallTime now);
 
 // The arithmetic behind it. All pure.
 
-using LinkPair = std::pair<NodeId, NodeId>;  ///< The smaller id first.
+using judge::LinkPair;
 
 /// The pairs that explain how many peers each node has lost, if only one set of pairs does (as for
 /// one pair, or for one node that lost all): the gauges count peers and do not name them.

@@ -11,6 +11,7 @@
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/evidence/store_gauges.hpp"
 #include "exporter/observe/nodes/liveness.hpp"
+#include "exporter/observe/nodes/standing.hpp"
 
 namespace faultline::observe {
 
@@ -46,13 +47,17 @@ std::optional<LostPeers> fit(const ConnectionModel& model, std::int64_t good, st
   return found;
 }
 
-/// Returns when a non-member that its peers may still dial went down, by the cluster's clock.
-std::optional<WallTime> down_since(const NodeView& node, const Readings& readings) {
+/// Returns whether the node is down, and its peers may still dial it.
+bool may_be_dialled_in_vain(const NodeView& node) {
+  if (is_member(node)) return !may_be_up(node);
   // Nobody has the address of a node that never got as far as to gossip it.
-  if (!awaits_removal(node) ||
-      (node.membership == NodeMembership::never_joined && node.address.empty()))
-    return std::nullopt;
-  auto at = node.started_at;
+  return awaits_removal(node) &&
+         (node.membership != NodeMembership::never_joined || !node.address.empty());
+}
+
+/// Returns when the node's liveness record expires, by the cluster's clock.
+std::optional<WallTime> expiration_of(const NodeView& node, const Readings& readings) {
+  auto at = node.liveness.expires_at;
   for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
     const auto* view = last_good(*reading);
     if (const auto* row = view == nullptr ? nullptr : row_of(*view, node.id))
@@ -90,22 +95,36 @@ LostPeers peers_lost(std::int64_t good, std::int64_t bad, std::int64_t peers, st
 
 void PeerCounter::follow(const std::vector<NodeView>& nodes, const Readings& readings,
                          WallTime now) {
-  members_ = std::ranges::count_if(nodes, is_member);
   offset_ = clock_offset(readings).value_or(offset_);
-  std::vector<WallTime> down_at;
+  running_ = dialled_ = 0;
+  absences_.clear();
+  const auto dead_before = std::exchange(dead_, {});
   for (const auto& node : nodes) {
-    if (const auto at = down_since(node, readings)) down_at.push_back(*at);
+    if (is_member(node) && node.process.state == ProcessState::reachable)
+      answered_at_[node.id] = now - offset_;
+    if (is_member(node) && may_be_up(node)) ++running_;
+    if (!may_be_dialled_in_vain(node)) continue;
+    const auto has_its_address = [&](const NodeView& other) {
+      return may_be_up(other) && other.address == node.address;
+    };
+    if (is_member(node) && std::ranges::none_of(nodes, has_its_address)) ++dialled_;
+    const auto expired_at = expiration_of(node, readings).value_or(WallTime{});
+    const auto down_at =
+        std::max({expired_at, node.started_at.value_or(WallTime{}), answered_at_[node.id]});
+    absences_.push_back({expired_at, down_at, is_member(node)});
+    if (!is_member(node) || node.liveness.state == Liveness::dead) dead_.emplace(down_at, node.id);
   }
-  std::ranges::sort(down_at, std::greater{});
-  if (down_at != down_at_) fewest_.clear();
-  down_at_ = std::move(down_at);
-  if (down_at_.empty()) return;
+  dialled_ += running_;
+  std::ranges::sort(absences_, std::greater{}, &Absence::down_at);
+  if (dead_ != dead_before) fewest_.clear();
+  if (dead_.empty()) return;
   for (const auto& node : nodes) {
     const auto count = latest_connections(node.id, readings, now);
     if (!count || !count->values->connections_good || !count->values->connections_bad) continue;
     const auto known = fewest_.find(node.id);
     if (known != fewest_.end() && known->second.started_at != node.started_at) fewest_.erase(known);
-    if (!node.started_at || count->reported_at() < shows_since(node, down_at_.front())) continue;
+    if (!node.started_at || count->reported_at() < shows_since(node, dead_.rbegin()->first))
+      continue;
     const auto lost = all_lost(*count->values).least;
     auto& fewest = fewest_.try_emplace(node.id, Fewest{node.started_at, lost}).first->second;
     fewest.lost = std::min(fewest.lost, lost);
@@ -114,31 +133,67 @@ void PeerCounter::follow(const std::vector<NodeView>& nodes, const Readings& rea
 
 LostPeers PeerCounter::members_lost(const NodeView& node, const sources::NodeVars& vars,
                                     WallTime at) const {
-  // A connection of some class may have been dialled later than the others.
-  constexpr double kShareOfAgeLeast = 0.75;
-  using Seconds = std::chrono::duration<double>;
   auto lost = all_lost(vars);
-  auto most = std::min<std::int64_t>(lost.least, std::ssize(down_at_));
+  if (lost.least == 0) return lost;
+  auto dead = std::ssize(dead_);
   if (const auto fewest = fewest_.find(node.id); fewest != fewest_.end())
-    most = std::min(most, fewest->second.lost);
-  const Seconds failed_for = std::chrono::nanoseconds{vars.connections_bad_nanos.value_or(0)};
-  Seconds expected{0};
-  for (const auto down_at : down_at_) {
-    if (lost.non_members == most) break;
-    const auto each =
-        static_cast<double>(vars.connections_bad.value_or(0)) / static_cast<double>(lost.least);
-    expected += each * std::max(milliseconds{0}, at - shows_since(node, down_at));
-    if (failed_for.count() > 0 && failed_for < kShareOfAgeLeast * expected) break;
-    ++lost.non_members;
-  }
+    dead = std::min(dead, fewest->second.lost);
+  const auto explained = std::min(explained_by(absences_, node, vars, at),
+                                  std::ssize(absences_) - std::ssize(dead_) + dead);
+  auto former = absences_;
+  std::erase_if(former, [](const Absence& one) { return one.is_member; });
+  lost.non_members = std::min({explained_by(former, node, vars, at), dead, explained});
+  lost.down = explained - lost.non_members;
   lost.least -= lost.non_members;
   lost.most -= lost.non_members;
   return lost;
 }
 
+/// Returns how many of the node's lost peers can be among `absences`, by the age of its failures.
+///
+/// The gauge is the sum of their ages. It may fall short by a quarter if a connection was first
+/// dialled after the peer had gone, as a rangefeed's or a new process's may be. But an old cut
+/// would pass for that too, so the age must fit exactly if the node also has too few healthy
+/// connections.
+std::int64_t PeerCounter::explained_by(const std::vector<Absence>& absences, const NodeView& node,
+                                       const sources::NodeVars& vars, WallTime at) const {
+  constexpr double kShareOfAgeLeast = 0.75;
+  constexpr sql::ServerVersion kCurrentModelSince{24, 3};
+  using Seconds = std::chrono::duration<double>;
+  const auto lost = all_lost(vars).least;
+  auto most = std::min(lost, std::ssize(absences));
+  const Seconds failed_for = std::chrono::nanoseconds{vars.connections_bad_nanos.value_or(0)};
+  if (most == 0 || failed_for.count() <= 0) return most;
+
+  const auto& model = sql::parse_build_tag(node.version) < kCurrentModelSince
+                          ? kConnectionModels.back()
+                          : kConnectionModels.front();
+  const bool has_too_few =
+      vars.connections_good < model.own_least + (model.each_least * (running_ - 1));
+  const auto bad = static_cast<double>(vars.connections_bad.value_or(0));
+  const auto first_gone_at = std::ranges::min(absences, {}, &Absence::expired_at).expired_at +
+                             offset_ - timings::kRecordExpiredAfter;
+  if (has_too_few && failed_for / bad > at - first_gone_at) most = std::min(most, lost - 1);
+
+  const auto each = bad / static_cast<double>(lost);
+  Seconds expected{0};
+  std::int64_t explained = 0;
+  for (const auto& absence : absences) {
+    const auto were_open =
+        static_cast<double>(node.started_at < absence.down_at ? model.each_least : 0);
+    const auto as_old =
+        has_too_few && lost == 1 ? each : std::clamp(were_open, kShareOfAgeLeast * each, each);
+    expected += as_old * std::max(milliseconds{0}, at - shows_since(node, absence.down_at));
+    if (explained == most || failed_for < expected) break;
+    ++explained;
+  }
+  return explained;
+}
+
 LostPeers PeerCounter::all_lost(const sources::NodeVars& vars) const {
   return peers_lost(vars.connections_good.value_or(0), vars.connections_bad.value_or(0),
-                    std::max<std::int64_t>(members_ - 1, 0), std::ssize(down_at_));
+                    std::max<std::int64_t>(dialled_ - 1, 0),
+                    running_ + std::ssize(absences_) - dialled_);
 }
 
 /// Returns since when, by our clock, `node` counts a peer that it dials and that went down then.

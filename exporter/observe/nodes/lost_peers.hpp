@@ -3,6 +3,8 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
+#include <utility>
 #include <vector>
 
 #include "common/cluster/snapshot.hpp"
@@ -16,6 +18,7 @@ struct LostPeers {
   std::int64_t least = 0;
   std::int64_t most = 0;
   std::int64_t non_members = 0;  ///< Further lost peers, which are taken for non-members.
+  std::int64_t down = 0;         ///< How many of `least` are taken for members that are down.
 };
 
 /// Returns the numbers of lost peers that fit these counts of good and failed connections. The node
@@ -25,10 +28,10 @@ struct LostPeers {
 
 /// Works out how many members each node has lost.
 ///
-/// A node that is no member is still dialled until it is fully decommissioned, by each peer that
-/// has not restarted since and by some that have. So it may or may not be in a node's count. It
-/// explains only failures that are as old as its absence: their age must fit, and the same process
-/// must not have counted fewer lost peers in the meantime.
+/// A node that is down, member or not, may or may not be in a peer's count: that depends on the
+/// release, on restarts, and on who has its address now. So it explains only failures that are as
+/// old as its absence. Once it is dead, the same process must also not have counted fewer lost
+/// peers in the meantime.
 ///
 /// It is a plain value, which the observer keeps between its runs.
 class PeerCounter {
@@ -40,20 +43,35 @@ class PeerCounter {
   [[nodiscard]] LostPeers members_lost(const NodeView& node, const sources::NodeVars& vars,
                                        WallTime at) const;
 
+  /// Returns what to add to a time of the cluster's clock, to get one of ours.
+  [[nodiscard]] milliseconds offset() const { return offset_; }
+
  private:
+  /// Describes a node that is down and may still be dialled. Times are by the cluster's clock.
+  struct Absence {
+    WallTime expired_at;  ///< When its liveness record expired.
+    WallTime down_at;     ///< The same, or when it was last known to run if that is later.
+    bool is_member = false;
+  };
   struct Fewest {
     std::optional<WallTime> started_at;  ///< The start of the process that counted.
     std::int64_t lost = 0;
   };
 
   [[nodiscard]] LostPeers all_lost(const sources::NodeVars& vars) const;
+  [[nodiscard]] std::int64_t explained_by(const std::vector<Absence>& absences,
+                                          const NodeView& node, const sources::NodeVars& vars,
+                                          WallTime at) const;
   [[nodiscard]] WallTime shows_since(const NodeView& node, WallTime down_at) const;
 
-  std::int64_t members_ = 0;
-  milliseconds offset_{0};  ///< From the cluster's clock to ours.
-  /// When each non-member that may be dialled went down, by the cluster's clock, the latest first.
-  std::vector<WallTime> down_at_;
-  /// The fewest peers that each node has lost at once, since all of those non-members showed.
+  std::int64_t running_ = 0;  ///< The members that may be up.
+  std::int64_t dialled_ = 0;  ///< The members that have an address of their own.
+  milliseconds offset_{0};    ///< From the cluster's clock to ours.
+  std::map<NodeId, WallTime>
+      answered_at_;                ///< When each member last answered, by the cluster's clock.
+  std::vector<Absence> absences_;  ///< The latest comes first.
+  std::set<std::pair<WallTime, NodeId>> dead_;  ///< The dead ones among them, with `down_at`.
+  /// The fewest peers that each node has lost at once, since all of the dead nodes showed.
   std::map<NodeId, Fewest> fewest_;
 };
 

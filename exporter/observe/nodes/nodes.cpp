@@ -201,9 +201,8 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
   }
   kept.peers = before.peers;
   kept.peers.follow(nodes.views, readings, now);
-  nodes.connectivity =
-      fill_connectivity(nodes.views, kept.peers, readings,
-                        previous == nullptr ? nullptr : &previous->connectivity, now);
+  kept.links = before.links;
+  nodes.connectivity = fill_connectivity(nodes.views, kept.peers, readings, kept.links, now);
   nodes.counts = inventory.named ? count_nodes(nodes.views, sight.heard, readings, now)
                                  : count_seeds(readings, seeds, nodes.views.size(), now);
   nodes.counts.unseen = count_unseen(nodes);

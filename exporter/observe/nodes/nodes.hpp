@@ -9,6 +9,7 @@
 #include "exporter/observe/nodes/liveness.hpp"
 #include "exporter/observe/nodes/lost_peers.hpp"
 #include "exporter/observe/nodes/standing.hpp"
+#include "judge/links.hpp"
 
 namespace faultline::observe {
 
@@ -18,6 +19,7 @@ struct NodeMemory {
   std::string chaosd;                    ///< Which run of chaosd reported the containers.
   std::optional<WallTime> witnessed_at;  ///< When gossip could last be trusted.
   PeerCounter peers;
+  judge::LinkTracker links;
 };
 
 /// How many nodes there are, and how many of them count as what.

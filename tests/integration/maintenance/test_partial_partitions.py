@@ -2,12 +2,16 @@
 
 import contextlib
 import json
+import pathlib
 import re
+import shutil
 
 import pytest
 
+import picture
+import truth
 import wire
-from cluster import HOST, OPERATOR, Cluster, chaosd, free_ports, is_simulated, until
+from cluster import HOST, OPERATOR, Cluster, chaosd, exporter, free_ports, is_simulated, until
 from faultline_cli import faultline
 
 pytestmark = pytest.mark.skipif(not is_simulated(), reason="only the simulator has these faults")
@@ -48,3 +52,46 @@ def test_the_yes_ends_with_the_links_and_returns_with_them(tmp_path, nodes, cuts
         until(lambda: line.search(faultline(*question, "--explain", code=None)), 60, "it says why")
         api.post("heal", {})
         until(lambda: ask() == ("yes", "holds"), 180, "the yes is back")
+
+
+def test_a_replaced_node_that_still_has_replicas_hides_no_cut(tmp_path: pathlib.Path) -> None:
+    cluster = Cluster(tmp_path, 4, profile="24.3", localities=[f"zone={zone}" for zone in "abcc"])
+    daemon, watcher = chaosd(tmp_path, cluster.nodes), exporter(tmp_path, cluster.nodes)
+    third = cluster.node(3).address
+
+    def links_by(source: str) -> list[str]:
+        said = faultline("can-i", "stop", third, source, "--output=json", code=None)
+        answer = json.loads(said)
+        assert answer["answer"] != "yes", said
+        return [one["state"] for one in answer["conditions"] if one["name"] == "voters_connected"]
+
+    def is_replaced() -> bool:
+        states = [node["liveness"]["state"] for node in wire.state(watcher)["nodes"]]
+        return sorted(states) == ["dead", "live", "live", "live", "live"]
+
+    with contextlib.ExitStack() as stack:
+        for end in (cluster.close, daemon.kill, watcher.kill):
+            stack.callback(end)
+        cluster.start()
+        watcher.start(ready="/-/ready")
+        truth.ask(cluster.node(1), "SET CLUSTER SETTING server.time_until_store_dead = '25s'")
+        until(lambda: wire.state(watcher)["judgement"]["healed"], 180, "the cluster is whole")
+        cluster.kill(4)
+        shutil.rmtree(cluster.node(4).store)
+        cluster.restart(4)
+        until(is_replaced, 120, "the old node is dead")
+        assert wire.state(watcher)["connectivity"]["links"] == []
+        api = wire.Chaos(daemon.start(ready="/-/ready").url, OPERATOR)
+        cut = {"kind": "net.partition", "target": "crdb-1", "peers": ["crdb-2"], "duration_s": 300}
+        assert api.post_accepting(cut).status == 202
+        until(
+            lambda: "cannot see each other" in wire.state(watcher)["verdict"]["sentence"],
+            90,
+            "the verdict names the cut",
+        )
+        state = wire.state(watcher)
+        picture.assert_valid(state, "Snapshot")
+        assert [link["state"] for link in state["connectivity"]["links"]] == ["cut"]
+        assert {node["membership"] for node in state["nodes"]} == {"member"}
+        assert links_by(f"--url=postgresql://root@{third}?sslmode=disable") == ["fails"]
+        assert links_by(f"--exporter={watcher.url}") == ["fails"]

@@ -48,6 +48,8 @@ class Player {
       int b = 0;
       words >> a >> b;
       verb == "cut" ? cluster_->cut(a, b) : cluster_->mend(a, b);
+    } else if (verb == "links") {
+      return links();
     } else if (verb == "container") {
       int node = 0;
       std::string state;
@@ -80,6 +82,20 @@ class Player {
       lines += time + std::string{to_string(event.kind)} + ": " + event.sentence + "\n";
     }
     return lines;
+  }
+
+  /// Lists the links that are not whole, each with the state that its first node's row shows.
+  std::string links() {
+    const auto& snapshot = *cluster_->memory.previous;
+    std::string lines;
+    for (const auto& link : snapshot.connectivity.links.value()) {
+      const auto& row = observe::find_node(snapshot.nodes, link.a)->connectivity.peers;
+      lines += "n" + std::to_string(link.a.value) + "-n" + std::to_string(link.b.value) + " " +
+               std::string{to_string(link.state)} + ", shown as " +
+               std::string{to_string(std::ranges::find(row, link.b, &PeerLink::peer)->state)} +
+               "\n";
+    }
+    return lines.empty() ? "all whole\n" : lines;
   }
 
   std::string summary() {
@@ -150,8 +166,11 @@ std::string name_of(const testing::TestParamInfo<std::string>& info) {
 INSTANTIATE_TEST_SUITE_P(Journeys, Scenario,
                          testing::Values("all-paused.txt", "blip-after-a-kill.txt",
                                          "cut-off-from-each-other.txt", "five-nodes-two-killed.txt",
-                                         "isolated-node.txt", "one-killed-and-back.txt",
-                                         "stop-with-container.txt", "two-of-three-killed.txt",
+                                         "isolated-node.txt", "links-after-a-restart.txt",
+                                         "links-in-a-crash-loop.txt", "links-of-a-healed-cut.txt",
+                                         "links-of-a-restart-beside-a-cut.txt",
+                                         "one-killed-and-back.txt", "stop-with-container.txt",
+                                         "two-of-three-killed.txt",
                                          "two-that-cannot-see-each-other.txt"),
                          name_of);
 

@@ -108,6 +108,16 @@ TEST(Problems, OneCutLinkNamesBothEnds) {
   EXPECT_THAT(cluster.steps_after(40s), ElementsAre("Mend the link between n1 and n3"));
 }
 
+TEST(Problems, ANodeThatRestartsBesideACutIsNoEndOfIt) {
+  Advised cluster{5};
+  cluster.toy.cut(1, 3);
+  EXPECT_THAT(cluster.steps_after(40s), ElementsAre("Mend the link between n1 and n3"));
+  cluster.toy.set(5, State::killed);
+  cluster.toy.set(5, State::up);
+  cluster.toy.cut(1, 5);
+  EXPECT_THAT(cluster.steps_after(4s), testing::Contains("Mend the link between n1 and n3"));
+}
+
 TEST(Problems, EachSignOfBadHealthHasTheSameStepInTheActionAndInARefusal) {
   Advised cluster;
   cluster.bend = [](observe::Readings& all) {
