@@ -214,7 +214,6 @@ void visit_fields(const Healing&, const Visit& field) {
   field("done_at_ms", &Healing::done_at, kCanWait);
   field("catch_up", &Healing::catch_up);
   field("replacement", &Healing::replacement);
-  field("places", &Healing::places);
 }
 
 template <class Visit>

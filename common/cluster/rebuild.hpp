@@ -68,19 +68,7 @@ struct Replacement {
 struct NodesNeeded {
   std::int64_t nodes = 0;
   std::string locality;  ///< Its tiers, such as "region=eu", which are inferred. Empty: anywhere.
-  FAULTLINE_FIELDS(nodes, locality);
   bool operator==(const NodesNeeded&) const = default;
-};
-
-/// Says whether the replicas of the nodes that are down or being decommissioned can go elsewhere.
-struct Places {
-  std::vector<NodeId> decommissioning;  ///< Their decommissioning has begun. They may be down.
-  std::vector<NodeId> stranded;         ///< They have a replica that no other node can take.
-  std::vector<NodesNeeded> needed;      ///< These new nodes would give every replica a place.
-  std::vector<NodeId> removable;  ///< Their decommissioning risks no quorum, and has enough nodes.
-  std::vector<NodeId> full;       ///< They take no replicas only because their stores are full.
-  FAULTLINE_FIELDS(decommissioning, stranded, needed, removable, full);
-  bool operator==(const Places&) const = default;
 };
 
 /// Says how far the replicas of the lost nodes are rebuilt. judge/README.md explains the stages.

@@ -270,7 +270,6 @@ struct Healing {
   std::optional<WallTime> done_at;     ///< The forecast.
   CatchUp catch_up = {};
   std::optional<Replacement> replacement = {};  ///< Empty: no node that held replicas is down.
-  std::optional<Places> places = {};  ///< Empty: no node is down or leaving, or it is not known.
 };
 
 /// What is unavailable: the tables that are silent, and what the ranges without quorum belong to.

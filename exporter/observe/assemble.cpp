@@ -243,16 +243,12 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   auto pace =
       add_healing(snapshot, basis, inventory, replacement, before.pace, readings.clock_set_by);
   snapshot.healing = with_catch_up(std::move(snapshot.healing), opinions.catch_up);
-  const bool is_placed = snapshot.ranges_total && snapshot.verdict.computed.valid;
-  auto places = is_placed ? follow_places(before.places, basis) : PlacesMemory{};
-  snapshot.healing.places = places.places;
-  return {
-      std::move(snapshot),
-      {before.previous, std::move(inventory), std::move(nodes.kept), std::move(opinions.kept),
-       std::move(load), std::move(pace), std::move(places), std::move(evidence.kept),
-       std::move(contents), std::move(replacement), readings.clock_set_by, std::move(tables.kept)},
-      std::move(basis),
-      opinions.descriptors_wanted};
+  return {std::move(snapshot),
+          {before.previous, std::move(inventory), std::move(nodes.kept), std::move(opinions.kept),
+           std::move(load), std::move(pace), std::move(evidence.kept), std::move(contents),
+           std::move(replacement), readings.clock_set_by, std::move(tables.kept)},
+          std::move(basis),
+          opinions.descriptors_wanted};
 }
 
 }  // namespace faultline::observe

@@ -21,7 +21,6 @@ struct Memory {
   OpinionMemory opinions;
   LoadMemory load;
   CopyPace pace = {};
-  PlacesMemory places = {};
   EvidenceMemory evidence = {};
   CountedContents contents = {};
   ReplacementMemory replacement = {};

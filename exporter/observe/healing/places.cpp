@@ -63,13 +63,6 @@ std::vector<NodesNeeded> fewest_nodes(const std::map<std::string, std::int64_t>&
   return all;
 }
 
-/// Returns whether a node's own replicas can leave it, and no range shrinks unsafely without it.
-bool is_removable(NodeId node, const ImpactBasis& basis, const NodeRoles& roles) {
-  const ReplicaPlaces places{basis, {.decommissioned = {node}}};
-  return places.of_nodes({node}).can_all_leave() &&
-         (roles.leaving.contains(node) || places.of_nodes(roles.leaving).shrink_unsafely == 0);
-}
-
 }  // namespace
 
 // As in CockroachDB's FractionUsed, other programs' files are no part of the store's disk, unless
@@ -359,33 +352,6 @@ Replacement find_places(const ImpactBasis& basis, const std::set<NodeId>& lost) 
   for (const auto& one : found.needed) counts.nodes_needed += one.nodes;
   counts.needed_in = judge::localities_of(found.needed);
   return counts;
-}
-
-PlacesMemory follow_places(const PlacesMemory& memory, const ImpactBasis& basis) {
-  // Trying a node visits every group of ranges, so a very large cluster has only its first tried.
-  constexpr std::size_t kVisitsMax = 4'000'000;
-  if (basis.absences.empty() && std::ranges::all_of(basis.nodes, &NodeRecord::up)) return {};
-  auto roles = roles_of(basis);
-  auto going = roles.leaving;
-  for (const auto& node : basis.nodes) {
-    if (!node.up && node.membership != NodeMembership::decommissioned) going.insert(node.id);
-  }
-  if (going.empty()) return {};
-  if (memory.placement.lock() == basis.placement && memory.stores == basis.stores &&
-      memory.roles == roles && memory.not_replaced == basis.not_replaced)
-    return memory;
-  const auto found = ReplicaPlaces{basis}.of_nodes(going);
-  Places places{{roles.leaving.begin(), roles.leaving.end()},
-                {found.stranded.begin(), found.stranded.end()},
-                found.needed,
-                {},
-                {roles.full.begin(), roles.full.end()}};
-  std::size_t visits = 0;
-  for (const auto id : going) {
-    if (visits < kVisitsMax && is_removable(id, basis, roles)) places.removable.push_back(id);
-    visits += basis.placement->groups.size();
-  }
-  return {basis.placement, basis.stores, std::move(roles), basis.not_replaced, std::move(places)};
 }
 
 }  // namespace faultline::observe

@@ -3,8 +3,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <memory>
-#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -153,17 +151,5 @@ class ReplicaPlaces {
 /// while these nodes are down. The other fields keep their defaults. `basis` must have range
 /// descriptors. Pure.
 [[nodiscard]] Replacement find_places(const ImpactBasis& basis, const std::set<NodeId>& lost);
-
-/// Caches the `Places` of the snapshot with all that they depend on, as they visit every range.
-struct PlacesMemory {
-  std::weak_ptr<const sources::PlacementPart> placement;
-  StoreOwners stores;
-  NodeRoles roles;
-  std::set<NodeId> not_replaced;
-  std::optional<Places> places = {};
-};
-
-/// Returns `memory` one run of the observer later. `basis` must have range descriptors. Pure.
-[[nodiscard]] PlacesMemory follow_places(const PlacesMemory& memory, const ImpactBasis& basis);
 
 }  // namespace faultline::observe

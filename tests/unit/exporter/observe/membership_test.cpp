@@ -159,7 +159,7 @@ TEST(LeavingNode, ThatDiesIsAMemberWhileADescriptorNamesIt) {
     const auto& snapshot = *cluster.toy.memory.previous;
     EXPECT_EQ(snapshot.cluster.nodes_expected, 3);
     EXPECT_EQ(snapshot.nodes.at(2).liveness.state, Liveness::dead) << "FaultlineNodeDown reads it";
-    EXPECT_EQ(snapshot.healing.places, (Places{{NodeId{3}}, {NodeId{3}}, {{1, ""}}, {}, {}}));
+    EXPECT_EQ(observe::find_places(cluster.toy.basis, {NodeId{3}}).nodes_needed, 1);
     EXPECT_THAT(cluster.ask({NodeId{1}}).wait_for, HasSubstr("recommission"));
   }
 }

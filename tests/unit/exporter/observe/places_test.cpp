@@ -8,12 +8,21 @@
 namespace faultline::test::places {
 namespace {
 
+using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-Places places_without(LaidOut& cluster, const std::vector<int>& down) {
-  for (const int node : down) cluster.node(node).up = false;
-  return observe::follow_places({}, cluster.basis()).places.value_or(Places{});
+observe::NodePlaces places_without(LaidOut& cluster, const std::vector<int>& down) {
+  std::set<NodeId> lost;
+  for (const int node : down) {
+    cluster.node(node).up = false;
+    lost.insert(NodeId{node});
+  }
+  return observe::ReplicaPlaces{cluster.basis()}.of_nodes(lost);
+}
+
+bool can_leave(LaidOut& cluster, int node) {
+  return observe::if_decommissioned(cluster.basis(), {NodeId{node}}).can_all_leave();
 }
 
 /// Returns a database that survives zone failures: its voters are in eu, and each other region has
@@ -35,7 +44,7 @@ TEST(ReplicaPlaces, AVoterStaysInTheRegionOfTheVoters) {
 TEST(ReplicaPlaces, ANonVoterStaysInItsOwnRegion) {
   auto cluster = multi_region();
   const auto places = places_without(cluster, {3, 4, 6});
-  EXPECT_EQ(places.stranded, node_ids({3, 6}));
+  EXPECT_THAT(places.stranded, ElementsAre(NodeId{3}, NodeId{6}));
   EXPECT_EQ(judge::more_nodes(places.needed), "a node in region ap and a node in region eu");
 }
 
@@ -54,7 +63,7 @@ TEST(ReplicaPlaces, ANonVoterThatIsNoLongerWantedIsPromoted) {
 TEST(ReplicaPlaces, FiveVotersNeedNoNewNodeOnceOneOfFiveNodesLeaves) {
   auto cluster = LaidOut::in_zones(5, 5);
   cluster.add("/Min", {1, 2, 3, 4, 5});
-  EXPECT_EQ(places_without(cluster, {5}).stranded, node_ids({5}));
+  EXPECT_THAT(places_without(cluster, {5}).stranded, ElementsAre(NodeId{5}));
   cluster.known.absences = {{NodeId{5}, ReasonCode::decommissioning}};
   EXPECT_THAT(places_without(cluster, {5}).needed, IsEmpty());
 }
@@ -62,18 +71,23 @@ TEST(ReplicaPlaces, FiveVotersNeedNoNewNodeOnceOneOfFiveNodesLeaves) {
 TEST(ReplicaPlaces, AVoterThatIsDownOrBehindIsNoneToSpare) {
   auto cluster = LaidOut::in_zones(5, 5);
   cluster.add("/Min", {1, 2, 3, 4, 5});
-  EXPECT_EQ(places_without(cluster, {5}).removable, node_ids({5}));
+  cluster.node(5).up = false;
+  EXPECT_TRUE(can_leave(cluster, 5));
   cluster.node(4).caught_up.state = ConditionState::fails;
-  EXPECT_THAT(places_without(cluster, {5}).removable, IsEmpty());
-  EXPECT_THAT(places_without(cluster, {4, 5}).removable, IsEmpty());
+  EXPECT_FALSE(can_leave(cluster, 5));
+  cluster.node(4).up = false;
+  EXPECT_FALSE(can_leave(cluster, 4));
+  EXPECT_FALSE(can_leave(cluster, 5));
 }
 
 TEST(ReplicaPlaces, EvenAnEmptyNodeStaysIfRangesWouldShrinkWithoutIt) {
   auto cluster = LaidOut::in_zones(6, 6);
   cluster.add("/Min", {1, 2, 3, 4, 5});
-  EXPECT_EQ(places_without(cluster, {4, 5, 6}).removable, node_ids({6}));
+  for (const int node : {4, 5, 6}) cluster.node(node).up = false;
+  EXPECT_TRUE(can_leave(cluster, 6));
+  EXPECT_FALSE(can_leave(cluster, 5));
   cluster.known.absences = {{NodeId{5}, ReasonCode::decommissioning}};
-  EXPECT_THAT(places_without(cluster, {}).removable, IsEmpty());
+  EXPECT_FALSE(can_leave(cluster, 6));
 }
 
 TEST(ReplicaPlaces, FilesOfOtherProgramsDoNotMakeAStoreFull) {
@@ -82,7 +96,7 @@ TEST(ReplicaPlaces, FilesOfOtherProgramsDoNotMakeAStoreFull) {
   cluster.part.space[StoreId{4}] = {1'800 * LaidOut::kGiB, 65 * LaidOut::kGiB, LaidOut::kGiB};
   EXPECT_THAT(places_without(cluster, {3}).stranded, IsEmpty());
   cluster.use(4, 96);
-  EXPECT_EQ(places_without(cluster, {3}).full, node_ids({4}));
+  EXPECT_THAT(observe::roles_of(cluster.basis()).full, ElementsAre(NodeId{4}));
 }
 
 }  // namespace
