@@ -105,6 +105,8 @@ constexpr auto kStepsForOpenWork = std::to_array<StepRow>({
     {ProblemCode::no_free_node, ActionCode::add_node, kRoutine, "Add {detail}",
      "A range needs three voters on different nodes to lose one. Decommission no node until the "
      "new replicas are made."},
+    {ProblemCode::no_room_to_leave, ActionCode::add_node, kRoutine, "Add {detail}",
+     "Wait until no range lacks a replica, and then ask again."},
     {ProblemCode::decommissioning_stuck, ActionCode::add_node, kRoutine,
      "Add {detail}, or recommission {nodes}",
      "The decommissioning of {nodes} cannot finish, because no node that is up can take the "

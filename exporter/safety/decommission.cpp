@@ -8,7 +8,9 @@
 #include "common/cluster/node_names.hpp"
 #include "exporter/observe/healing/places.hpp"
 #include "exporter/safety/conditions.hpp"
+#include "exporter/safety/remedy.hpp"
 #include "judge/rebuild.hpp"
+#include "judge/steps.hpp"
 
 namespace faultline::questions {
 
@@ -134,20 +136,25 @@ struct Conclusion {
   std::string wait_for = {};
 };
 
+std::string step_to_add(const std::string& what) {
+  return judge::step_text({ProblemCode::no_room_to_leave, {}, what});
+}
+
 /// Says how to give every replica a place. Lowering num_replicas is not offered, because it shrinks
 /// ranges with the same risk as a decommissioning (cockroach#152604).
 std::string how_to_make_room(const observe::NodePlaces& found, const observe::NodeRoles& roles) {
-  auto text = "Add " + judge::more_nodes(found.needed);
+  auto text = judge::more_nodes(found.needed);
   if (!roles.full.empty())
     text += ", or disk space on " + node_names({roles.full.begin(), roles.full.end()});
   if (std::ssize(roles.takers) + std::ssize(roles.full) < roles.counted)
     text += ", or bring the other nodes back into service";
-  return text;
+  return step_to_add(text);
 }
 
 /// Returns a conclusion if nodes are or may be too few; nothing if every replica has a place.
-std::optional<Conclusion> by_count(const observe::NodePlaces& found, const Moves& moves,
-                                   const observe::NodeRoles& roles, const std::string& names) {
+std::optional<Conclusion> by_count(const ImpactBasis& basis, const observe::NodePlaces& found,
+                                   const Moves& moves, const observe::NodeRoles& roles,
+                                   const std::string& names) {
   const auto left = counted(std::ssize(moves.takers), "node") + " would be left to take replicas";
   const auto add = how_to_make_room(found, roles);
   const auto full =
@@ -159,14 +166,14 @@ std::optional<Conclusion> by_count(const observe::NodePlaces& found, const Moves
     return Conclusion{
         AdviceAnswer::no,
         "there is no quorum to move " + counted(found.without_quorum, "range") + " off " + names,
-        "Bring back the nodes that are down"};
+        with_steps("Ask again when all ranges have quorum", basis, {})};
   }
   if (found.shrink_unsafely > 0) {
     return Conclusion{AdviceAnswer::no,
                       counted(found.shrink_unsafely, "range") +
                           " would shrink with no live voter to spare, and would lose quorum if "
                           "CockroachDB removed a live voter first",
-                      add + ". Wait until no range lacks a replica, and then ask again"};
+                      add};
   }
   if (moves.too_few_nodes > 0) {
     return Conclusion{AdviceAnswer::no,
@@ -194,7 +201,7 @@ std::optional<Conclusion> by_count(const observe::NodePlaces& found, const Moves
                       "the cluster does not use the nodes that are free for " +
                           counted(found.in_doubt, "range") +
                           ", so a zone constraint may rule them out",
-                      "Add a node with the locality of " + names + ". " + kDryRun};
+                      step_to_add("a node with the locality of " + names) + ". " + kDryRun};
   }
   if (std::ssize(roles.takers) + std::ssize(roles.full) >= observe::kVotersLeast)
     return std::nullopt;
@@ -218,7 +225,7 @@ Conclusion by_space(const Moves& moves, const std::string& replicas, const std::
     if (taker.forced > taker.room) overfull.push_back(id);
     if (taker.expected > taker.room) tight.push_back(id);
   }
-  const auto* add = "Add a node or disk space";
+  const auto add = step_to_add("a node or disk space");
   if (moves.copied > moves.room) {
     return {AdviceAnswer::no, load + " do not fit: the other nodes have " + free, add};
   }
@@ -280,7 +287,7 @@ Result<Decommission> decommission(const ImpactBasis& basis, const ImpactQuestion
   auto conclusion =
       placed.replicas == 0
           ? Conclusion{AdviceAnswer::yes, "no replica is on " + names}
-          : by_count(placed, moves, places.roles(), names)
+          : by_count(basis, placed, moves, places.roles(), names)
                 .value_or(by_space(moves, counted(placed.replicas, "replica"), names));
   found.answer = conclusion.answer;
   found.reason = std::move(conclusion.reason);

@@ -133,7 +133,9 @@ TEST(Decommission, TheDataMustFitWhereItCanGo) {
   EXPECT_THAT(said_of(five, {3}), StartsWith("yes"));
   five.use(5, 99);
   EXPECT_THAT(said_of(five, {3}), testing::MatchesRegex("no: .*n4 and n5 are full"));
-  EXPECT_EQ(removal_of(five, {3}).wait_for, "Add a node, or disk space on n4 and n5");
+  EXPECT_EQ(removal_of(five, {3}).wait_for,
+            "Add a node, or disk space on n4 and n5. Wait until no range lacks a replica, and then "
+            "ask again");
 }
 
 TEST(Decommission, WhatIsNotKnownIsNoYes) {
