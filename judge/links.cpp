@@ -38,6 +38,10 @@ std::vector<Cut> cuts_that(const ClusterSnapshot& snapshot, bool (*fits)(LinkPha
 
 }  // namespace
 
+bool may_still_reconnect(WallTime cut_until, WallTime now) {
+  return now - cut_until < kReconnectsWithin;
+}
+
 // Only a count makes a link whole. A return excuses no failure that has lasted, so a node in a
 // crash loop cannot hide a cut between two others.
 LinkRecord next_link(LinkRecord link, const LinkSigns& signs, WallTime now) {
@@ -48,7 +52,7 @@ LinkRecord next_link(LinkRecord link, const LinkSigns& signs, WallTime now) {
   }
   link.state = [&] {
     if (!link.fails) return signs.works ? LinkPhase::whole : LinkPhase::unknown;
-    if (!signs.has_fault && signs.healed_at > now - kReconnectsWithin)
+    if (!signs.has_fault && signs.healed_at && may_still_reconnect(*signs.healed_at, now))
       return LinkPhase::reconnecting;
     if (link.has_lasted) return LinkPhase::cut;
     if (signs.has_fault) return LinkPhase::suspected;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/cluster/snapshot.hpp"
+#include "common/cluster/timings.hpp"
 
 namespace faultline::judge {
 
@@ -14,6 +15,12 @@ namespace faultline::judge {
 // or a fault. This module tells those apart, and has the only timers for that.
 
 using LinkPair = std::pair<NodeId, NodeId>;  ///< The smaller id comes first.
+
+/// Failed connections that name no peer stay with their node, and count as a cut after this time.
+inline constexpr milliseconds kUnnamedCutHold = timings::kGaugesCountedEvery * 3 / 2;
+
+/// Returns whether links that were cut until that time may fail only because they reconnect.
+[[nodiscard]] bool may_still_reconnect(WallTime cut_until, WallTime now);
 
 /// Holds the evidence about one link at one moment.
 struct LinkSigns {

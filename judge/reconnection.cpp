@@ -73,7 +73,7 @@ void Reconnection::follow(ClusterSnapshot& snapshot, const Sides& sides) {
 }
 
 bool Reconnection::goes_on(const ClusterSnapshot& snapshot) const {
-  if (snapshot.at < cut_.seen_at || snapshot.at - cut_.seen_at >= kRangeGaugesLag) return false;
+  if (snapshot.at < cut_.seen_at || !may_still_reconnect(cut_.seen_at, snapshot.at)) return false;
   const auto side_of = [&](NodeId id) {
     return std::ranges::find_if(cut_.sides, [&](const auto& side) { return is_one_of(id, side); });
   };

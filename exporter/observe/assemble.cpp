@@ -11,6 +11,7 @@
 #include "exporter/observe/verdict/outage.hpp"
 #include "exporter/observe/verdict/verdict.hpp"
 #include "exporter/sql/access.hpp"
+#include "judge/links.hpp"
 #include "judge/node_status.hpp"
 
 namespace faultline::observe {
@@ -168,6 +169,16 @@ ClusterSnapshot compose(const Inventory& inventory, const Nodes& nodes, const Op
   return snapshot;
 }
 
+/// Says which links are cut, or else which nodes have lasting failures whose peers are not known.
+std::string lasting_cuts(const Connectivity& connectivity, const std::vector<NodeRecord>& records) {
+  std::vector<NodeId> ends;
+  for (const auto& node : records) {
+    if (node.up && node.links.has_failed_for(judge::kUnnamedCutHold)) ends.push_back(node.id);
+  }
+  if (!connectivity.sentence.empty() || ends.empty()) return connectivity.sentence;
+  return "some connections of " + few_node_names(ends) + " keep failing";
+}
+
 CopyPace moved(CopyPace pace, milliseconds by) {
   for (auto* time : {&pace.began_at, &pace.moved_at, &pace.read_at}) *time += by;
   if (pace.first_move) pace.first_move->first += by;
@@ -217,8 +228,8 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   opinions.catch_up = std::move(evidence.catch_up);
   auto tables = measure_tables(before.tables, readings, opinions, evidence.records, now);
   opinions.silent_tables = tables.evidence.silent;
-  auto verdict =
-      judge(nodes.counts, opinions, nodes.connectivity.sentence, nodes.remarks, last_verdict, now);
+  auto verdict = judge(nodes.counts, opinions, lasting_cuts(nodes.connectivity, evidence.records),
+                       nodes.remarks, last_verdict, now);
   auto basis =
       basis_of(std::move(evidence.records), evidence.times, nodes, opinions, readings, now);
 

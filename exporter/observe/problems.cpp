@@ -295,7 +295,7 @@ void note_how_nodes_are_away(std::vector<NodeRecord>& records, const ClusterSnap
     // Counts of failed connections may not show which pairs of nodes they belong to.
     const auto is_end = [&](const Cut& cut) { return cut.a == record.id || cut.b == record.id; };
     record.has_cut = cuts.empty() || snapshot.connectivity.sentence.empty()
-                         ? record.links.has_failed_for(kHold)
+                         ? record.links.has_failed_for(judge::kUnnamedCutHold)
                          : std::ranges::any_of(cuts, is_end);
   }
 }
