@@ -102,9 +102,10 @@ Status Guard::confirm_back(const FaultView& fault, std::optional<WallTime> since
   if (node->decommissioned) return kDone;
   for (const auto& other : state->nodes) {
     if (other.address != node->address || other.started_at <= node->started_at) continue;
-    return Error{ErrorCode::not_found, fault.target + " came back as " + node_name(other.id) +
-                                           ", without the data of " + name +
-                                           "; restore its store, or decommission " + name};
+    return Error{ErrorCode::not_found,
+                 fault.target + " came back as " + node_name(other.id) + ", without the data of " +
+                     name + "; restore its store, or ask `faultline can-i decommission " + name +
+                     "`"};
   }
   if (state->down.contains(node->id) || (since && node->started_at.value_or(*since) < *since)) {
     return Error{ErrorCode::conflict, name + " has not been seen to run again"};

@@ -43,7 +43,7 @@ Check check_cluster(const ClusterSnapshot& state) {
 /// What to do about a node with a status that does not pass by itself; else empty.
 std::string remedy_for(NodeCode status, const std::string& name) {
   if (status == NodeCode::down || status == NodeCode::dead)
-    return "start " + name + ", or decommission it";
+    return "start " + name + "; if it is lost for good, follow the steps of `faultline status`";
   if (status == NodeCode::paused) return "unpause its container";
   // One that accepts connections runs: starting it again would not help.
   if (status == NodeCode::silent) return "look at its disk and CPU, or restart " + name;

@@ -12,11 +12,14 @@ namespace faultline::cli {
 
 namespace {
 
+/// Decommissioning a node that is down can cost a quorum, so it is never advised without asking.
+constexpr auto kIfLost = ". If a node is lost for good, ask `faultline can-i decommission`";
+
 std::string advice_without_restart(const RestartTracker::Node& node) {
   const auto name = node_name(node.course.id);
   if (node.is_drained()) return {};  // `what_is_left` reports a drained node.
   if (!node.seen.is_serving) {
-    return "Start " + name + ", or decommission it if it has lost its store";
+    return "Start " + name + kIfLost;
   }
   if (node.course.sign == RestartEvidence::too_early) {
     return name + " restarted only before its command ended, so leave out --reboot if the " +
@@ -109,8 +112,7 @@ Obstacle obstacle_to_asking(const RestartTracker& tracker, const std::vector<Res
   }
   if (const auto reserved = nodes_in_both(left, held); !reserved.empty()) {
     return {because(reserved, "its", "their") + " batch is not back from the earlier run",
-            RestartResult::failed, perhaps,
-            "Start the nodes that are down, or decommission those that have lost their stores"};
+            RestartResult::failed, perhaps, std::string{"Start the nodes that are down"} + kIfLost};
   }
   const auto watched = nodes_in_both(left, tracker.all_that([&](const Node& node) {
     return node.can_restart() && !node.seen.is_serving && now < node.left_alone_until;
@@ -138,7 +140,7 @@ Obstacle obstacle_to_asking(const RestartTracker& tracker, const std::vector<Res
   const auto names = node_names(down);
   return {because(down, "it is", "they are") + " down", RestartResult::failed,
           stay_away ? for_good : perhaps,
-          "Start or decommission " + names +
+          "Start " + names + kIfLost +
               (naming_helps ? ". A node that is down gets its command only if you name it" : "")};
 }
 

@@ -112,7 +112,8 @@ TEST_F(RollingRestartTest, ANodeThatIsLeftOutIsAFailure) {
   const auto summary = run();
   EXPECT_EQ(summary.result, RestartResult::failed);
   EXPECT_EQ(summary.reason,
-            "n2 cannot be restarted now, because it is down. Start or decommission n2. A node that "
+            "n2 cannot be restarted now, because it is down. Start n2. If a node is lost for good, "
+            "ask `faultline can-i decommission`. A node that "
             "is down gets its command only if you name it");
   EXPECT_THAT(touched, ElementsAre(1, 4, 5, 3, 6));
 }
