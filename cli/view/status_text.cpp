@@ -76,7 +76,10 @@ std::string table_checks_text(const ClusterSnapshot& state, Paint paint) {
   for (const auto& one : checks.tables) {
     const bool is_unavailable = std::ranges::count(unavailable, one.name) > 0;
     const bool is_silent = one.state == TableState::silent;
-    Cell measured{one.state == TableState::answers ? "answers" : "unknown"};
+    // While many tables hang, the turn of one that has answered may be long ago.
+    Cell measured{"unknown"};
+    if (one.state == TableState::answers && checks.checked_at)
+      measured = {"answered up to " + duration_text(state.at - *checks.checked_at) + " ago"};
     if (one.silence && (is_silent || one.state == TableState::paused)) {
       measured = {(is_silent ? "no answer for " : "paused for ") +
                       duration_text(state.at - one.silence->since),
