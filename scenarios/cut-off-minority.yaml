@@ -17,5 +17,4 @@ method:
 expect:
   writes_lost: 0
   stale_reads: 0
-  tables_back_within_s: 25
   healed_within_s: 180

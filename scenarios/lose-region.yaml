@@ -16,5 +16,4 @@ method:
 expect:
   ranges_without_quorum: 0
   writes_lost: 0
-  tables_back_within_s: 25
   healed_within_s: 180

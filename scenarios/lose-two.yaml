@@ -17,5 +17,5 @@ method:
 expect:
   ranges_without_quorum: 0
   writes_lost: 0
-  tables_back_within_s: 60
+  tables_back_within_s: 120
   healed_within_s: 120

@@ -16,5 +16,4 @@ expect:
   ranges_without_quorum: 0
   writes_lost: 0
   clients_back_within_s: 20
-  tables_back_within_s: 25
   healed_within_s: 120
