@@ -1134,10 +1134,6 @@ export interface Healing {
   done_at_ms: number | null;
   catch_up?: CatchUp;
   /**
-   * Omitted or null: no node is down or being decommissioned, or the range descriptors are not known.
-   */
-  places?: Places | null;
-  /**
    * Omitted or null: no node that held replicas is down, or the range descriptors are not known.
    */
   replacement?: Replacement | null;
@@ -1166,38 +1162,6 @@ export interface CatchUp {
    * Raft log entries that all followers together are behind. null: unknown, or nothing is waited for.
    */
   entries_behind: number | null;
-}
-/**
- * Says whether the replicas of the nodes that are down or being decommissioned can go elsewhere. Zone configurations are not read.
- */
-export interface Places {
-  /**
-   * The nodes whose decommissioning has begun and is not finished. They may be down.
-   */
-  decommissioning?: number[];
-  /**
-   * The nodes with a replica that no other node can take.
-   */
-  stranded?: number[];
-  /**
-   * The new nodes that would give every replica a place.
-   */
-  needed?: NodesNeeded[];
-  /**
-   * The nodes whose decommissioning risks no quorum, and leaves enough nodes for their replicas.
-   */
-  removable?: number[];
-  /**
-   * The nodes that take no replicas only because their stores are full.
-   */
-  full?: number[];
-}
-export interface NodesNeeded {
-  nodes?: number;
-  /**
-   * Tiers such as region=eu, inferred from where the replicas are. Empty: anywhere.
-   */
-  locality?: string;
 }
 /**
  * Counts the replicas of nodes that are down: those that the cluster has replaced, and those that it cannot replace. It stays for 15 s after the last of these nodes has returned, if any replica was replaced.

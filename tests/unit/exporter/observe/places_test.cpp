@@ -38,7 +38,7 @@ TEST(ReplicaPlaces, AVoterStaysInTheRegionOfTheVoters) {
   auto cluster = multi_region();
   const auto counts = observe::find_places(cluster.basis(), {NodeId{3}});
   EXPECT_EQ(counts.to_come(), 0);
-  EXPECT_THAT(judge::advice_on_places(counts, ""), HasSubstr("region eu (inferred"));
+  EXPECT_THAT(judge::advice_on_places(counts), HasSubstr("region eu (inferred"));
 }
 
 TEST(ReplicaPlaces, ANonVoterStaysInItsOwnRegion) {

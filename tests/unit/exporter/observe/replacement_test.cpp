@@ -200,7 +200,7 @@ TEST_F(ReplacementTest, FindsNoFreeNodeForTheSystemRangesAmongFiveNodes) {
   EXPECT_EQ(impact.rebuild,
             "If n2 stays down for 45 s, the cluster declares it dead and rebuilds 1 of its 2 "
             "copies on other nodes. 1 copy of system ranges has no free node, because the copies "
-            "of a range must be on different nodes. To rebuild them, add a node.");
+            "of a range must be on different nodes. To rebuild it, add a node.");
   asked.valid = false;
   EXPECT_EQ(questions::with_rebuild_forecast(asked, basis).without_free_node, std::nullopt);
 }
