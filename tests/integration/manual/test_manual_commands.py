@@ -71,9 +71,7 @@ class Reader:
         match shlex.split(line):
             case ["make", *words]:
                 subprocess.run(["make", "--dry-run", *words], cwd=ROOT, check=True, timeout=60)
-            case ["faultline" | "faultline-*-linux-amd64/bin/faultline", "demo"]:
-                self.start_demo(5)
-            case ["faultline", "demo", "--nodes", count]:
+            case ["faultline" | "faultline-*-linux-amd64/bin/faultline", "demo", "--nodes", count]:
                 self.start_demo(int(count))
             case ["faultline", "up", *flags]:
                 self.watch_the_demo(flags)
@@ -97,7 +95,7 @@ class Reader:
         assert any(f"localhost:{self.demo.ports['sql-port']}" in flag for flag in flags), flags
         up = Launched(self.folder / "up", "up", *flags, HOME=self.folder)
         self.started.append(up)
-        up.start().await_line("It sees 5 nodes")
+        up.start().await_line("It sees 6 nodes")
         assert up.stop() == 0
 
     def shell(self, line):
