@@ -101,6 +101,17 @@ bool faults_may_cost_quorum(const ClusterSnapshot& snapshot, bool has_sides) {
   return !all_planned && hindered > snapshot.verdict.can_lose_nodes.value_or(0);
 }
 
+/// Returns whether most members may be running although none answers. Then the exporter may be the
+/// one that is cut off, and its count of ranges without quorum shows no outage.
+bool may_run_unseen(const ClusterSnapshot& snapshot) {
+  const auto running = std::ranges::count_if(snapshot.nodes, [](const NodeView& node) {
+    const auto state = node.container.state;
+    return is_member(node) && node.liveness.state != Liveness::dead &&
+           (state == ContainerState::running || state == ContainerState::unknown);
+  });
+  return running * 2 > snapshot.cluster.nodes_expected;
+}
+
 Quorum quorum_of(const ClusterSnapshot& snapshot, bool quorum_computed, bool has_sides) {
   const auto& verdict = snapshot.verdict;
   if (verdict.cannot_serve) return Quorum::suspected;
@@ -119,7 +130,8 @@ Quorum quorum_of(const ClusterSnapshot& snapshot, bool quorum_computed, bool has
   if (only_probe || (!count && verdict.state == VerdictState::unavailable)) {
     return Quorum::suspected;
   }
-  const bool blind = verdict.state == VerdictState::unreachable && count == 0;
+  const bool blind =
+      verdict.state == VerdictState::unreachable && (count == 0 || may_run_unseen(snapshot));
   return count && !blind ? Quorum::counted : Quorum::unseen;
 }
 

@@ -243,6 +243,10 @@ TEST(Oracle, ARunPassesBesideEveryKindOfFormerNodeWhicheverNodeIsKilled) {
   }
 }
 
+TEST(Oracle, AnExporterThatIsCutOffBesideAFaultReportsNoOutage) {
+  EXPECT_EQ(play(make_history_with_a_past(400388893)).broken, std::vector<std::string>{});
+}
+
 TEST(Oracle, NoFalseYesAndNoFalsePassInRandomHistories) {
   constexpr std::uint64_t kUsual = 200;
   const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);
