@@ -69,6 +69,11 @@ def on_pages(**gauges):
     return lambda cluster: cluster.http[1].gauges.update(gauges)
 
 
+def without_leaders(cluster):
+    for relay in cluster.http:
+        relay.gauges["replicas_leaders"] = 1
+
+
 def with_expiration(moved):
     def change(cells):
         return [*cells[:2], f"{moved(float(cells[2].split(',')[0])):.6f},0", *cells[3:]]
@@ -80,7 +85,8 @@ def with_expiration(moved):
 def relayed(cluster):
     yield cluster
     in_rows("", lambda cells: cells)(cluster)
-    cluster.http[1].gauges.clear()
+    for relay in cluster.http:
+        relay.gauges.clear()
 
 
 BREAKS = {
@@ -124,7 +130,7 @@ BREAKS = {
         "breakers",
         "counts a tripped breaker",
     ),
-    "ranges lack leaders": (on_pages(ranges=500), "raft_leaders", "leaders in"),
+    "ranges lack leaders": (without_leaders, "raft_leaders", "leaders in"),
     "a setting is gone": (
         in_rows("cluster_settings", lambda cells: None if "auto_upgrade" in cells[0] else cells),
         "finalization_settings",
