@@ -72,7 +72,7 @@ async function filmRebuilding(page) {
   /** Takes a picture at every step for as long as a stage lasts, and shows each for less time. */
   const filmStage = async (stage, stepMs) => {
     const end = Date.now() + 2 * kSettleMs;
-    while ((await stageOf(page)) === stage && Date.now() < end)
+    while ([stage, "unknown"].includes(await stageOf(page)) && Date.now() < end)
       await Promise.all([film(300), pause(stepMs)]);
   };
   await page.tab.setViewportSize({ width: 1280, height: 720 });
