@@ -24,7 +24,7 @@ faultline_library(faultline_cli
     proxy/client_tls.cpp proxy/repeat_line.cpp proxy/survey.cpp proxy/variables.cpp
     restart/node_state.cpp restart/obstacles.cpp restart/placeholders.cpp restart/restart_process.cpp restart/restart_progress.cpp
     restart/batch_choice.cpp restart/restart_tracker.cpp restart/rolling_restart.cpp restart/run_reservations.cpp
-    scenario/scenario_file.cpp
+    scenario/mistakes.cpp scenario/scenario_file.cpp
     view/advice_text.cpp view/plan_text.cpp view/report_text.cpp view/restart_text.cpp view/status_text.cpp view/table.cpp view/words.cpp
     workload/check_attempts.cpp workload/command.cpp workload/definition.cpp workload/history.cpp workload/keeper.cpp
     workload/secret_forms.cpp workload/sql_access.cpp workload/trial.cpp

@@ -1050,6 +1050,11 @@ components:
           type: integer
           minimum: 1
           description: The fault is reverted after this time, which chaosd's --fault.max-duration limits. For a restart, the node must run again by then.
+        after_s:
+          type: [integer, "null"]
+          minimum: 0
+          maximum: 3600
+          description: Only in a step. The fault begins this long after the step, or some seconds later if its plan waits for evidence. The default is 0.
         grace_s:
           type: [integer, "null"]
           minimum: 0
@@ -1175,6 +1180,10 @@ components:
                 The grade of the forecast in the exporter's report. Begins with "as forecast", "better", "worse" or "unknown"
                 (no forecast, no grade, or no reports from the exporter for more than five seconds); "so far" while it is active. Null:
                 the fault is not in effect.
+            parameters:
+              type: object
+              additionalProperties: {type: [string, integer]}
+              description: The parameters with which a request would repeat the fault, apart from its peers. Left out if there are none.
     KeptForecast:
       type: object
       required: [lease_lost, quorum_lost, quorum_lost_already, under_replicated, can_lose_nodes_after, sentence]

@@ -1,6 +1,7 @@
 #include "chaosd/experiments/experiment_runner.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <set>
 #include <string>
 #include <utility>
@@ -43,6 +44,10 @@ std::string ended_early(const std::vector<FaultRecord>& faults, const Experiment
     return view.id.value + " ended before its deadline: " + view.reason;
   }
   return "";
+}
+
+std::string not_accepted(const Plan& plan) {
+  return "the plan is not one that was accepted: " + joined(plan.guard.reasons);
 }
 
 bool all_over(const ExperimentRun& run) {
@@ -214,16 +219,12 @@ void ExperimentRunner::inject(Experiment& experiment) {
   order.experiment = {experiment.id, run.number, static_cast<std::int64_t>(run.step) + 1};
   const std::string& accepted = experiment.accepted[run.step];
   if (!accepted.empty()) order.accept_plan = accepted;
-  const auto done = guard_.inject(order);
-  if (done && done->faults.empty() && rest && waits_for_evidence(experiment, *rest, done->plan))
-    return;
+  const auto refusal = begin_step(progress_of(experiment), order);
+  const auto unaccepted = refusal ? *refusal : std::nullopt;
+  if (unaccepted && rest && waits_for_evidence(experiment, *rest, *unaccepted)) return;
   progress_of(experiment).rebuild = {};
-  std::string why_not;
-  if (!done) {
-    why_not = done.error().message;
-  } else if (done->faults.empty()) {
-    why_not = "the plan is not one that was accepted: " + joined(done->plan.guard.reasons);
-  }
+  std::string why_not = refusal ? "" : refusal.error().message;
+  if (unaccepted) why_not = not_accepted(*unaccepted);
   (void)refresh(run, experiment.id, ledger_);
   if (!why_not.empty()) {
     const bool nothing_done = run.records.empty();
@@ -234,6 +235,52 @@ void ExperimentRunner::inject(Experiment& experiment) {
   // A request to stop that came while the guard was busy did not see these faults.
   const auto now = book_.find(experiment.id);
   if (now && !now->wanted) stop(experiment, ExperimentState::stopped, now->stop_reason);
+}
+
+/// Faults that begin at different times are first planned as if they were all in effect at once,
+/// because that is the plan which was accepted.
+Result<std::optional<Plan>> ExperimentRunner::begin_step(Progress& progress, InjectOrder order) {
+  if (std::ranges::all_of(order.faults, [](const auto& one) { return one.after_s == 0; })) {
+    const auto done = guard_.inject(order);
+    if (!done) return done.error();
+    return done->faults.empty() ? std::optional{done->plan} : std::nullopt;
+  }
+  const auto whole = guard_.plan(order);
+  if (!whole) return whole.error();
+  if (whole->guard.verdict == GuardVerdict::refuse)
+    return Error{ErrorCode::conflict, joined(whole->guard.reasons)};
+  if (whole->guard.verdict == GuardVerdict::needs_acceptance) {
+    if (order.accept_plan != whole->plan_hash) return std::optional{*whole};
+    order.part_of = *whole;
+  }
+  progress.delayed = std::move(order);
+  progress.step_began = clock_.now().steady;
+  return std::optional<Plan>{};
+}
+
+/// Injects the next faults of the step when they are due. The cluster may still be reacting to the
+/// faults before them, so an obstacle or a new risk ends the run only after kLateMost.
+void ExperimentRunner::inject_delayed(Experiment& experiment) {
+  Progress& progress = progress_of(experiment);
+  InjectOrder order = progress.delayed;
+  const std::chrono::seconds after{
+      std::ranges::min_element(order.faults, {}, &FaultRequest::after_s)->after_s};
+  const SteadyTime due = progress.step_began + after;
+  if (clock_.now().steady < due) return;
+  const auto is_due = [&](const FaultRequest& one) { return one.after_s == after.count(); };
+  std::erase_if(order.faults, std::not_fn(is_due));
+  const auto done = guard_.inject(order);
+  ExperimentRun& run = experiment.runs.back();
+  (void)refresh(run, experiment.id, ledger_);
+  if (done && !done->faults.empty()) {
+    std::erase_if(progress.delayed.faults, is_due);
+    progress.step_began = clock_.now().steady - after;
+    return keep(experiment);
+  }
+  const bool may_pass = done || done.error().code == ErrorCode::conflict;
+  if (may_pass && clock_.now().steady - due < kLateMost) return;
+  stop(experiment, run.records.empty() ? ExperimentState::refused : ExperimentState::aborted,
+       at_step(experiment, run.step) + (done ? not_accepted(done->plan) : done.error().message));
 }
 
 /// It takes some seconds to see whether the nodes of the step before have caught up. The run stays
@@ -275,6 +322,7 @@ void ExperimentRunner::advance(Experiment experiment) {
   }
   const std::string why = why_abort(experiment);
   if (!why.empty()) return stop(experiment, ExperimentState::aborted, why);
+  if (!progress_of(experiment).delayed.faults.empty()) return inject_delayed(experiment);
   if (!all_over(run)) return revert_if_rebuilt(experiment);
   if (!has_rested(experiment)) return;
   if (run.step + 1 == experiment.steps.size()) {

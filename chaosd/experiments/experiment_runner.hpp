@@ -76,11 +76,17 @@ class ExperimentRunner {
     std::optional<SteadyTime> lost_since;  ///< An open fault is missing in the ledger.
     RebuildWatch rebuild = {};             ///< Of the current step.
     std::optional<SteadyTime> rebuild_looked_at = {};
+    InjectOrder delayed = {};  ///< The faults of the current step that wait for their `after_s`.
+    SteadyTime step_began =
+        {};  ///< Moves on if faults begin late, so that later ones keep their distance.
   };
 
   void begin(Experiment experiment);
   void advance(Experiment experiment);
   void inject(Experiment& experiment);
+  /// Begins a step. Returns the plan that keeps it from beginning, if there is one.
+  [[nodiscard]] Result<std::optional<Plan>> begin_step(Progress& progress, InjectOrder order);
+  void inject_delayed(Experiment& experiment);
   void revert_if_rebuilt(const Experiment& experiment);
   [[nodiscard]] bool waits_for_evidence(Experiment& experiment, Rest rest, const Plan& plan);
   /// Whether the step's pause is over, and the cluster has healed if it waits for that.

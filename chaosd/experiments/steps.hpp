@@ -15,7 +15,7 @@ FAULTLINE_ENUM(ForEach, node, zone);
 /// What ends the faults of a step before their deadline.
 FAULTLINE_ENUM(RevertWhen, rebuilt);
 
-/// Describes one step of an experiment: faults that are injected together, a pause after the last
+/// Describes one step of an experiment: faults that are planned together, a pause after the last
 /// fault has ended, and a wait for the cluster to heal. Any of the three may be missing.
 struct ExperimentStep {
   std::vector<FaultRequest> faults;

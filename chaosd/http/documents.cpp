@@ -35,6 +35,20 @@ api::ExperimentRun run_document(const ExperimentRun& run) {
           .step = static_cast<std::int64_t>(run.step) + 1};
 }
 
+/// Returns the parameters with which a request would repeat a fault, without default words.
+json parameters_of(const FaultRecord& record) {
+  const FaultRow& row = row_of(record.view.kind);
+  json parameters(record.params.numbers);
+  const json words = wire::to_json(record.params);
+  for (const auto& choice : row.choices) {
+    const auto word = wire::text_at(words, choice.name);
+    if (!word.empty() && word != choice.words.front()) parameters[std::string{choice.name}] = word;
+  }
+  if (row.drains)
+    parameters["grace_s"] = std::chrono::ceil<std::chrono::seconds>(record.grace).count();
+  return parameters;
+}
+
 void add_targets_of_turn(wire::RawJson& written, const FaultRequest& expanded) {
   auto fault = wire::parse_json(written.json_text).value();
   if (expanded.node_id) fault["node_id"] = expanded.node_id->value;
@@ -83,6 +97,8 @@ api::Fault document_of(const FaultView& fault) { return with_fields_of<api::Faul
 
 api::FaultRecord document_of(const FaultRecord& record, WallTime now) {
   api::FaultRecord document{document_of(record.view), {}, {}, {}};
+  if (const auto given = parameters_of(record); !given.empty())
+    document.parameters = wire::RawJson{wire::dump(given)};
   if (record.plan && record.plan->quorum_lost) document.forecast = *record.plan;
   if (const auto& seen = record.outcome) {
     document.outcome = api::Outcome{.ranges_unavailable = seen->ranges_unavailable,

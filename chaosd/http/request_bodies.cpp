@@ -45,10 +45,10 @@ Status check_body(const json& body, const std::string& name, const std::string& 
     const auto text = openapi_document();
     return schema_from(input::parse_yaml(text.substr(text.find("\ncomponents:\n"))).value());
   }();
-  const auto mistake = wire::find_mistake(schemas, body, wire::Checked::request,
-                                          "/components/schemas/" + name, path);
-  if (mistake) return Error{ErrorCode::invalid, mistake->sentence, mistake->pointer};
-  return kDone;
+  const auto mistakes = wire::find_mistakes(schemas, body, wire::Checked::request,
+                                            "/components/schemas/" + name, path);
+  if (mistakes.empty()) return kDone;
+  return Error{ErrorCode::invalid, mistakes.front().sentence, mistakes.front().pointer};
 }
 
 Result<json> parse_body(std::string_view body, const std::string& example) {
@@ -123,6 +123,7 @@ Result<FaultRequest> read_fault(const json& object, const std::string& path) {
   for (const char* const name : kOnlyInProxy) {
     if (has(object, name)) return wrong(path, name, kNeedsProxy);
   }
+  request.after_s = field<std::int64_t>(object, "after_s");
   auto& params = request.params;
   params.direction = maybe<std::string>(object, "direction");
   params.on_restart = maybe<std::string>(object, "on_restart");
@@ -217,6 +218,8 @@ Result<InjectOrder> read_inject_order(std::string_view body) {
   if (!document) return document.error();
   const auto read_checked = [](const json& fault, const std::string& path) -> Result<FaultRequest> {
     if (auto valid = check_body(fault, "FaultRequest", path); !valid) return valid.error();
+    if (has(fault, "after_s"))
+      return wrong(path, "after_s", "is only for the faults of a scenario's step");
     return read_fault(fault, path);
   };
   InjectOrder order{{}, has(*document, "faults"), maybe<std::string>(*document, "accept_plan")};

@@ -217,6 +217,7 @@ Result<Draft> ChaosService::draft(const FaultRequest& request, const TargetInfo&
 
 Result<std::vector<Draft>> ChaosService::resolve(const InjectOrder& order) const {
   std::vector<Draft> drafts;
+  std::vector<const FaultRequest*> requests;  // The request of each draft.
   for (std::size_t i = 0; i < order.faults.size(); ++i) {
     const std::string at = order.as_list ? "/faults/" + std::to_string(i) : "";
     const auto in_place = [&](Error error) {
@@ -237,8 +238,10 @@ Result<std::vector<Draft>> ChaosService::resolve(const InjectOrder& order) const
       auto drafted = draft(request, target);
       if (!drafted) return in_place(drafted.error());
       Draft one = std::move(drafted).value();
-      for (const auto& other : drafts) {
-        if (auto together = overlap(other.record, one.record); !together) {
+      for (std::size_t other = 0; other < drafts.size(); ++other) {
+        if (request.ends_before(*requests[other]) || requests[other]->ends_before(request))
+          continue;
+        if (auto together = overlap(drafts[other].record, one.record); !together) {
           return in_place({ErrorCode::invalid, together.error().message, one.field});
         }
       }
@@ -246,6 +249,7 @@ Result<std::vector<Draft>> ChaosService::resolve(const InjectOrder& order) const
       one.at = at;
       one.record.view.experiment = order.experiment;
       drafts.push_back(std::move(one));
+      requests.push_back(&order.faults[i]);
     }
   }
   return drafts;

@@ -23,6 +23,11 @@ struct FaultRequest {
   std::optional<std::int64_t> grace_s;  ///< Stop and restart only.
   std::optional<Selector> select = {};
   ParamRequest params = {};
+  std::int64_t after_s = 0;  ///< In a step: the time from its start until this fault begins.
+
+  [[nodiscard]] bool ends_before(const FaultRequest& other) const {
+    return after_s + duration_s <= other.after_s;
+  }
 };
 
 /// Faults that are injected together, or not at all.
@@ -31,6 +36,8 @@ struct InjectOrder {
   bool as_list = false;  ///< From a list "faults": the pointers in errors have an index.
   std::optional<std::string> accept_plan = {};    ///< Hash of the plan whose risks are accepted.
   std::optional<ExperimentMark> experiment = {};  ///< The experiment that they belong to.
+  /// The accepted plan of a step whose faults begin at different times, if these are some of them.
+  std::optional<api::Plan> part_of = {};
 };
 
 /// One fault on one target that is not recorded yet and has no id.

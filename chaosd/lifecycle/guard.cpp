@@ -12,6 +12,29 @@ PlanNote note_of(const Plan& plan, bool accepted) {
           accepted};
 }
 
+/// Returns the risks that were accepted for `part` with the plan of the `whole` step. There are
+/// none if a target or an open fault is not in that plan, or if system ranges are newly at risk.
+/// Whoever accepts a loss of quorum also accepts that it cannot be ruled out.
+std::set<Risk> risks_accepted_with(const api::Plan& whole, const Plan& part, const Ledger& ledger) {
+  const auto is_planned = [&](const auto& one) {
+    return std::ranges::count(whole.targets, one.target, &api::PlannedTarget::target) > 0;
+  };
+  const auto hits_system = [](const api::Plan& plan) {
+    return plan.forecast && !plan.forecast->system_ranges.empty();
+  };
+  if (!std::ranges::all_of(part.targets, is_planned) ||
+      !std::ranges::all_of(ledger.faults(true), is_planned) ||
+      (hits_system(part) && !hits_system(whole))) {
+    return {};
+  }
+  std::set<Risk> risks;
+  for (const auto& risk : whole.risks) {
+    if (const auto kind = risk.kind.known()) risks.insert(*kind);
+  }
+  if (risks.contains(Risk::quorum_loss)) risks.insert(Risk::unknown_impact);
+  return risks;
+}
+
 }  // namespace
 
 /// Signs of life take up to seconds for each question, and those of now say nothing about a later
@@ -204,14 +227,18 @@ Result<Injection> Guard::inject(const InjectOrder& asked) {
   }
   if (mode_ != GuardMode::off) {
     injection.plan = plan_of(*drafts, std::nullopt);
-    const bool accepted = order->accept_plan == injection.plan.plan_hash;
+    const auto agreed = order->part_of
+                            ? risks_accepted_with(*order->part_of, injection.plan, ledger_)
+                            : std::set<Risk>{};
+    const bool accepted = order->accept_plan == injection.plan.plan_hash ||
+                          (!agreed.empty() && new_risks(injection.plan, agreed).empty());
     if (injection.plan.guard.verdict == GuardVerdict::needs_acceptance && !accepted) {
       asked_to_accept_ += 1;
       return injection;
     }
     note = note_of(injection.plan, accepted);
     if (mode_ == GuardMode::enforce) {
-      ticket = GuardTicket{clock_.now().steady, {}};
+      ticket = GuardTicket{clock_.now().steady, agreed};
       if (accepted) {
         for (const auto& risk : injection.plan.risks) ticket->accepted.insert(*risk.kind.known());
       }

@@ -43,6 +43,17 @@ Error unknown_pod(const std::vector<NodeView>& nodes, const std::string& name) {
           "unknown node " + name + "; the cluster has " + (known.empty() ? "none" : listed(known))};
 }
 
+/// Returns what --locality needs for the place that `name` means, such as "region=eu", or "".
+std::string locality_named(const std::vector<NodeView>& nodes, const std::string& name) {
+  for (const auto& node : nodes) {
+    for (const auto tier : split(node.locality, ',')) {
+      auto meant = contains(name, "=") ? name : std::string{split(tier, '=').front()} + "=" + name;
+      if (has_tiers(node.locality, {meant})) return meant;
+    }
+  }
+  return "";
+}
+
 }  // namespace
 
 std::vector<NamedNode> named_targets(const std::vector<api::Target>& targets) {
@@ -74,6 +85,11 @@ Result<std::vector<NodeId>> choose_nodes(const ClusterSnapshot& state,
   for (const auto& name : names) {
     const auto found = find_named(named, name);
     if (!found && found.error().code == ErrorCode::not_found) {
+      if (const auto place = locality_named(nodes, name); !place.empty()) {
+        return Error{
+            ErrorCode::invalid,
+            "unknown node " + name + "; for the nodes of that place, use --locality " + place};
+      }
       return contains(name, "/") ? unknown_pod(nodes, name) : unknown(named, name);
     }
     if (!found) return Error{ErrorCode::invalid, found.error().message};

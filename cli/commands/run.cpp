@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <cstdio>
 #include <filesystem>
 #include <memory>
 #include <vector>
@@ -80,8 +81,15 @@ json write_not_run(const RunRequest& request, ExitCode code, const std::string& 
   return runs_json(runs);
 }
 
+PlanOrder planner_of(Session& session) {
+  return [&session](const json& order) -> Status {
+    const auto plan = session.chaosd().plan_experiment(order, /*with_forecast=*/false);
+    return plan ? Status{kDone} : plan.error();
+  };
+}
+
 /// All files are read before anything is broken.
-Result<std::vector<Scenario>> read_all(const RunRequest& request) {
+Result<std::vector<Scenario>> read_all(Session& session, const RunRequest& request) {
   RunRequest earlier = request;
   for (auto* path : {&earlier.report, &earlier.junit}) {
     if (auto usable = check_output(request, *path); !usable) return usable.error();
@@ -96,7 +104,8 @@ Result<std::vector<Scenario>> read_all(const RunRequest& request) {
   std::vector<Scenario> scenarios;
   for (const auto& file : request.files) {
     const auto path = scenario_path(file, Installation::of_this_program());
-    auto scenario = path ? read_scenario(*path) : path.error();
+    auto scenario =
+        path ? read_scenario(*path, ErrorPlace::shown, planner_of(session)) : path.error();
     if (!scenario) return scenario.error();
     if (auto moved = move_to(*scenario, request.locality); !moved) return moved.error();
     scenarios.push_back(std::move(scenario).value());
@@ -143,7 +152,8 @@ Result<std::vector<std::string>> check_all(Session& session, ScenarioRunner& run
   for (const auto& scenario : scenarios) {
     const auto known = runner.check(scenario);
     reasons.push_back(request.skip_unsupported ? why_unsupported(session, scenario, known) : "");
-    if (!known && reasons.back().empty()) return known.error();
+    if (!known && reasons.back().empty())
+      return with_other_mistakes(scenario, known.error(), planner_of(session));
   }
   return reasons;
 }
@@ -185,11 +195,13 @@ void say_how_it_ended(const Session& session, const RunEnd& end) {
 
 int run_all(Session& session, const RunRequest& request) {
   Interrupt interrupt;
-  const auto give_up = [&](const Error& error) {
+  const auto give_up = [&](const Error& error) -> int {
     session.print("", write_not_run(request, exit_code_of(error), error.message));
-    return fail(error);
+    if (error.field != kListOfMistakes) return fail(error);
+    std::fprintf(stderr, "faultline: %s\n", error.message.c_str());
+    return exit_code_of(error);
   };
-  const auto scenarios = read_all(request);
+  const auto scenarios = read_all(session, request);
   if (!scenarios) return give_up(scenarios.error());
   auto options = request.options;
   if (std::ranges::any_of(*scenarios, [](const auto& one) { return !one.application.empty(); })) {

@@ -1,3 +1,4 @@
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -8,6 +9,7 @@
 #include "cli/scenario/scenario_file.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/url_secrets.hpp"
+#include "common/input/text.hpp"
 #include "common/wire/json_write.hpp"
 
 namespace faultline::cli {
@@ -73,15 +75,35 @@ int list_scenarios(Session& session) {
   return kOk;
 }
 
+int show_scenario(const Session& session, const std::string& name) {
+  const auto path = scenario_path(name, Installation::of_this_program());
+  if (!path) return fail(path.error());
+  const auto file = input::read_text_file(*path);
+  if (!file) return fail(kUsage, "scenario " + *path + ": " + file.error().message);
+  // The line for editors has a relative path, which is wrong in a copy.
+  const auto text =
+      file->substr(file->starts_with("# yaml-language-server:") ? file->find('\n') + 1 : 0);
+  session.print(text, {{"file", *path}, {"text", text}});
+  return kOk;
+}
+
 }  // namespace
 
 void add_scenarios(Program& program) {
-  program.add("scenarios", "List the shipped scenarios, and which can run here", list_scenarios)
-      .footer(
-          "Nothing is broken. To write your own, copy one: --output json has their files.\n"
-          "--output json: {scenarios: [{name, file, title, can_run, reason}], trouble}; can_run "
-          "is\n"
-          "null if the daemons do not answer.");
+  auto& command = program.add("scenarios", "List the shipped scenarios, and which can run here",
+                              list_scenarios);
+  command.require_subcommand(0, 1);
+  const auto name = std::make_shared<std::string>();
+  auto& show = program.add(
+      "show", "Print a shipped scenario, as a file to start from",
+      [name](Session& session) { return show_scenario(session, *name); }, &command);
+  show.add_option("NAME", *name, "A name from `faultline scenarios`, as lose-one-node")->required();
+  show.footer("--output json: {file, text}.");
+  command.footer(
+      "Nothing is broken. To write your own, start from `faultline scenarios show NAME`.\n"
+      "--output json: {scenarios: [{name, file, title, can_run, reason}], trouble}; can_run "
+      "is\n"
+      "null if the daemons do not answer.");
 }
 
 }  // namespace faultline::cli

@@ -56,6 +56,7 @@ constexpr auto kGuides = std::to_array<Guide>({
      "run lose-one-node --report report.html\nrun lose-region --locality region=eu\nrun "
      "my-scenario.yaml --junit results.xml"},
     {"scenarios", kTest, "scenarios"},
+    {"scenarios show", kTest, "scenarios show lose-one-node > my-scenario.yaml"},
     {"proxy", kTest, "proxy --url \"$URL\" --each-commit -- pytest"},
     {"record", kTest, "record incident.ndjson --last 10m"},
     {"report", kTest, "report f-1a2b3c4d\nreport incident.ndjson --format html > report.html"},

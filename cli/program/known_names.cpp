@@ -36,7 +36,7 @@ std::vector<Candidate> known_names(
   if (name == "KIND") {
     for (const auto kind : fault_kinds()) names.push_back({std::string{to_string(kind)}, ""});
   }
-  const bool is_of_scenarios = command.get_name() == "run" || command.get_name() == "scenarios";
+  const bool is_of_scenarios = command.get_name() == "run" || command.get_name() == "show";
   if (is_of_scenarios && option.get_positional()) {
     if (const auto shipped = shipped_scenarios(Installation::of_this_program())) {
       for (const auto& one : *shipped) names.push_back({one.name, ""});

@@ -1,6 +1,7 @@
 #include "cli/program/program.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cstdio>
 #include <sstream>
 #include <utility>
@@ -72,6 +73,12 @@ std::string usage_error(const CLI::App& app, const CLI::ParseError& error,
                                              : "unexpected argument ";
     if (command.get_parent() == nullptr && parse_enum<FaultKind>(word))
       return word + " is a kind of fault; use it as in `faultline fault " + word + " n2 --for 30s`";
+    const auto ends_fault =
+        std::to_array<std::string_view>({"start", "resume", "unpause", "revert", "undo"});
+    if (command.get_parent() == nullptr && std::ranges::count(ends_fault, word) > 0)
+      return what + word +
+             "; to end a fault and bring its node back, use `faultline heal`, as in `faultline "
+             "heal n3`";
     const auto close = suggestion(word.substr(0, word.find('=')), words_like(command, word));
     // The value of a misspelt flag may be a password.
     const auto shown = word.starts_with('-') ? word.substr(0, word.find('=')) : word;
@@ -161,7 +168,8 @@ CLI::App& Program::add_group(const std::string& name, const std::string& summary
 CLI::App& Program::add(const std::string& name, const std::string& summary, Run run,
                        CLI::App* parent) {
   auto* command = (parent == nullptr ? &app_ : parent)->add_subcommand(name, summary);
-  command->callback([this, run = std::move(run)] {
+  command->callback([this, command, run = std::move(run)] {
+    if (!command->get_subcommands().empty()) return;  // The command below it was chosen.
     chosen_ = [this, run] {
       if (!settings_read_)
         return give_up(exit_code_of(settings_read_.error()), settings_read_.error().message);

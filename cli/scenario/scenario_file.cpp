@@ -12,6 +12,7 @@
 #include "common/api/codec.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
+#include "common/base/url_secrets.hpp"
 #include "common/cluster/node_names.hpp"
 #include "common/config/options.hpp"
 #include "common/input/text.hpp"
@@ -59,7 +60,7 @@ std::optional<std::int64_t> duration_in(std::string_view text, std::int64_t unit
     after_digit_and_space = false;
     append_utf8(tight, code);
   }
-  const auto duration = config::parse_duration(tight);
+  const auto duration = config::parse_duration(lower(tight));
   if (!duration || duration->count() % unit_ms != 0) return std::nullopt;
   return duration->count() / unit_ms;
 }
@@ -94,6 +95,40 @@ std::optional<double> percent_in(std::string_view text) {
 class ScenarioValues {
  public:
   explicit ScenarioValues(const json& schema) : schema_(schema) {}
+
+  /// Returns `value` with its keys spelled as in the schema. Another letter case is no mistake. A
+  /// misspelled key is one, and is corrected so that its value is checked too.
+  [[nodiscard]] input::Yaml respelled(const input::Yaml& value, const json& given,
+                                      const std::string& pointer,
+                                      std::vector<wire::Mistake>& mistakes) const {
+    using Kind = input::Yaml::Kind;
+    const json& rule = resolved(given);
+    const json& known = wire::at(rule, "properties");
+    if (!value.is_list() && (!value.is_map() || known.is_null())) return value;
+    input::Yaml::Value copy{value.is_list() ? Kind::list : Kind::map, false, value.line()};
+    const auto below = pointer + "/";
+    for (const auto& item : value.items()) {
+      copy.items.push_back(respelled(item, wire::at(rule, "items"),
+                                     below + std::to_string(copy.items.size()), mistakes));
+    }
+    std::set<std::string> taken;
+    for (const auto& [key, item] : value.entries()) taken.insert(key.text());
+    for (const auto& [key, item] : value.entries()) {
+      if (mistakes.size() >= wire::kMistakesMax) break;
+      auto name = lower(key.text());
+      const bool is_known = known.contains(name);
+      if (!is_known) name = meant_key(name, known);
+      if (name.empty() || !taken.insert(name).second) {
+        name = key.text();
+      } else if (!is_known) {
+        mistakes.push_back({below + name, "unknown key " + key.text() + suggestion(name, {name})});
+      }
+      copy.entries.emplace_back(
+          input::Yaml{input::Yaml::Value{Kind::text, true, key.line(), name}},
+          known.contains(name) ? respelled(item, known[name], below + name, mistakes) : item);
+    }
+    return input::Yaml{std::move(copy)};
+  }
 
   /// Converts `value` by the schema rule `given`. `key` names the value, or the list that it is in.
   [[nodiscard]] json of(const input::Yaml& value, const json& given, std::string_view key) const {
@@ -135,6 +170,9 @@ class ScenarioValues {
                              std::string_view key) const {
     const auto text = input::without_blanks_around(written);
     const json& type = wire::at(rule, "type");
+    for (const json& word : wire::list_at(rule, "enum")) {
+      if (word == lower(text)) return word;
+    }
     if (type == "array") {
       const json& each = resolved(wire::at(rule, "items"));
       if (wire::at(each, "type") == "object") return text;
@@ -185,32 +223,78 @@ Error at_line(const Scenario& scenario, const std::string& pointer, std::string 
           scenario.path + ":" + std::to_string(line_of(scenario.written, pointer)) + ": " + what};
 }
 
+/// Returns one error that lists the mistakes in the order of their lines. A single mistake takes
+/// one line, as other errors do.
+Error listed_mistakes(const Scenario& scenario, std::vector<wire::Mistake> mistakes) {
+  std::ranges::stable_sort(mistakes, {},
+                           [&](const auto& one) { return line_of(scenario.written, one.pointer); });
+  std::string text;
+  for (const auto& one : mistakes) {
+    text += printable(without_secrets(at_line(scenario, one.pointer, one.sentence).message));
+    if (mistakes.size() == 1) {
+      text.append(" (for example: ").append(example_for(one)).append(")");
+      return {ErrorCode::invalid, text, kListOfMistakes};
+    }
+    text.append("\n  for example: ").append(example_for(one)).append("\n");
+  }
+  text += mistakes.size() < wire::kMistakesMax ? "Found " : "Stopped after ";
+  text += counted(std::ssize(mistakes), "mistake") +
+          ". `faultline scenarios show lose-one-node` prints a file to start from.";
+  return {ErrorCode::invalid, text, kListOfMistakes};
+}
+
+/// Returns the JSON pointer in the file for one in the order, or "" if the file has no such part.
+std::string pointer_in_file(const std::string& in_order) {
+  for (const auto& [key, field] : kFields) {
+    const std::string prefix = "/" + std::string{field};
+    if (in_order == prefix || in_order.starts_with(prefix + "/"))
+      return "/" + std::string{key} + in_order.substr(prefix.size());
+  }
+  return "";
+}
+
 }  // namespace
 
-Result<Scenario> read_scenario(const std::string& path, ErrorPlace place) {
+Result<Scenario> read_scenario(const std::string& path, ErrorPlace place, const PlanOrder& plan) {
   Scenario scenario;
   scenario.path = path;
   scenario.error_place = place;
   const auto root = input::read_yaml(path);
   if (!root) return Error{ErrorCode::invalid, "scenario " + path + ": " + root.error().message};
-  scenario.written = *root;
   const json schema = json::parse(scenario_schema());
-  const json read = ScenarioValues{schema}.of(*root, schema, "");
-  if (const auto mistake = wire::find_mistake(schema, read)) {
-    return at_line(scenario, mistake->pointer, mistake->sentence);
-  }
+  const ScenarioValues values{schema};
+  std::vector<wire::Mistake> misspelled;
+  scenario.written = values.respelled(*root, schema, "", misspelled);
+  if (misspelled.size() >= wire::kMistakesMax) return listed_mistakes(scenario, misspelled);
+  const json read = values.of(scenario.written, schema, "");
+  auto mistakes = wire::find_mistakes(schema, read);
   for (const auto& [key, field] : kFields) {
     const auto part = read.find(key);
     if (part != read.end()) scenario.order[std::string{field}] = *part;
   }
-  scenario.experiment = api::decode<api::ExperimentOrder>(scenario.order);
-  scenario.accept = wire::read_leniently<WrittenConsent>(read, wire::Texts::verbatim).accept;
   std::error_code ignored;
   const auto folder = std::filesystem::absolute(path, ignored).parent_path();
-  auto own = workload::read_definition(*root, read, folder);
-  if (!own) return at_line(scenario, own.error().field, own.error().message);
-  scenario.application = std::move(own).value();
+  scenario.application = workload::read_definition(scenario.written, read, folder, mistakes);
+  if (!mistakes.empty() || !misspelled.empty()) {
+    if (plan) add_chaosd_mistakes(scenario.order, plan, mistakes);
+    mistakes.insert(mistakes.begin(), misspelled.begin(), misspelled.end());
+    return listed_mistakes(scenario, mistakes);
+  }
+  scenario.experiment = api::decode<api::ExperimentOrder>(scenario.order);
+  scenario.accept = wire::read_leniently<WrittenConsent>(read, wire::Texts::verbatim).accept;
   return scenario;
+}
+
+Error with_other_mistakes(const Scenario& scenario, const Error& first, const PlanOrder& plan) {
+  const auto pointer = pointer_in_file(first.field);
+  const auto place = at_line(scenario, pointer, "").message;
+  const bool is_mistake = first.code == ErrorCode::invalid || first.code == ErrorCode::not_found;
+  if (!is_mistake || pointer.empty() || !first.message.starts_with(place)) return first;
+  std::vector<wire::Mistake> mistakes{{pointer, first.message.substr(place.size())}};
+  add_chaosd_mistakes(scenario.order, plan, mistakes);
+  Error all = listed_mistakes(scenario, mistakes);
+  all.code = first.code;
+  return all;
 }
 
 Status check_application(const Scenario& scenario, bool may_run_commands) {
@@ -225,16 +309,8 @@ Status check_application(const Scenario& scenario, bool may_run_commands) {
 }
 
 Error in_terms_of_file(const Scenario& scenario, Error error) {
-  if (error.field.empty()) return error;
-  for (const auto& [key, field] : kFields) {
-    const std::string prefix = "/" + std::string{field};
-    if (error.field != prefix && !error.field.starts_with(prefix + "/")) continue;
-    const std::string pointer = "/" + std::string{key} + error.field.substr(prefix.size());
-    Error moved = at_line(scenario, pointer, error.message);
-    moved.code = error.code;
-    moved.field = error.field;
-    return moved;
-  }
+  const auto pointer = pointer_in_file(error.field);
+  if (!pointer.empty()) error.message = at_line(scenario, pointer, error.message).message;
   return error;
 }
 
@@ -261,7 +337,7 @@ Result<std::string> scenario_path(const std::string& word, const Installation& i
   const auto shipped = shipped_scenarios(installation);
   std::vector<std::string> names;
   for (const auto& one : shipped ? *shipped : std::vector<ShippedScenario>{}) {
-    if (word == one.name || word == one.name + ".yaml") return one.path;
+    if (lower(word) == one.name || word == one.name + ".yaml") return one.path;
     names.push_back(one.name);
   }
   if (exists || contains(word, ".")) return word;

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/program/installation.hpp"
+#include "cli/scenario/mistakes.hpp"
 #include "cli/workload/definition.hpp"
 #include "common/api/experiments.hpp"
 #include "common/base/result.hpp"
@@ -32,9 +33,20 @@ struct Scenario {
   }
 };
 
-/// Fails with `invalid`, the file, the line and what would do.
+/// The `field` of an error that lists a file's mistakes. Its message is printable, apart from its
+/// line ends.
+inline constexpr const char* kListOfMistakes = "mistakes";
+
+/// Reads a scenario. Fails with `invalid` and all mistakes, each with its line and an example. If
+/// there are any, `plan` is asked for those that only chaosd knows.
 [[nodiscard]] Result<Scenario> read_scenario(const std::string& path,
-                                             ErrorPlace place = ErrorPlace::shown);
+                                             ErrorPlace place = ErrorPlace::shown,
+                                             const PlanOrder& plan = {});
+
+/// Turns an error of `in_terms_of_file` into a list of all mistakes that chaosd finds in the
+/// scenario. An error that is no mistake in the file is returned as it is.
+[[nodiscard]] Error with_other_mistakes(const Scenario& scenario, const Error& first,
+                                        const PlanOrder& plan);
 
 /// Makes the scenario break `locality` in place of the one that its faults select. Fails unless
 /// they select exactly one. An empty `locality` changes nothing.

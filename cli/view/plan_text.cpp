@@ -46,6 +46,7 @@ std::string step_title(const api::ExpandedStep& step, std::size_t number) {
   std::string parts;
   for (const auto& fault : step.faults) {
     append_part(parts, " and ", fault.kind.spelling + " for " + duration_text(fault.duration));
+    if (fault.after) parts += " after " + duration_text(*fault.after);
   }
   if (step.revert_when) parts += ", or until the replicas are " + *step.revert_when;
   if (step.wait.count() > 0) append_part(parts, ", then ", "wait " + duration_text(step.wait));

@@ -1,6 +1,7 @@
 #include "cli/workload/definition.hpp"
 
 #include <filesystem>
+#include <set>
 #include <tuple>
 #include <utility>
 
@@ -10,6 +11,7 @@
 #include "common/base/text.hpp"
 #include "common/base/url_secrets.hpp"
 #include "common/wire/json_lenient.hpp"
+#include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
 
 namespace faultline::cli::workload {
@@ -44,12 +46,6 @@ struct WrittenCheck {
   std::optional<std::chrono::seconds> timeout;
   FAULTLINE_FIELDS(name, sql, equals, http, status, ca_file, command, when, max_gap, every,
                    timeout);
-};
-
-struct WrittenApplication {
-  std::optional<WrittenWorkload> workload;
-  std::vector<WrittenCheck> checks;
-  FAULTLINE_FIELDS(workload, checks);
 };
 
 template <auto Member>
@@ -186,27 +182,36 @@ std::string WorkloadAndChecks::first_command() const {
   return check_pointer(static_cast<std::size_t>(found - checks.begin())) + "/command";
 }
 
-Result<WorkloadAndChecks> read_definition(const input::Yaml& written, const json& values,
-                                          std::string folder) {
+WorkloadAndChecks read_definition(const input::Yaml& written, const json& values,
+                                  std::string folder, std::vector<wire::Mistake>& mistakes) {
   WorkloadAndChecks definition{std::move(folder)};
-  const auto read = wire::read_leniently<WrittenApplication>(values, wire::Texts::verbatim);
-  if (read.workload) {
-    const auto workload =
-        read_workload(as_typed<&WrittenApplication::workload>(written), *read.workload);
-    if (!workload) return workload.error();
-    definition.workload = *workload;
+  const auto is_readable = [&](const std::string& part) {
+    return mistakes.size() < wire::kMistakesMax && !wire::has_mistake_in(mistakes, part);
+  };
+  if (values.contains("workload") && is_readable("/workload")) {
+    const auto workload = read_workload(
+        written["workload"],
+        wire::read_leniently<WrittenWorkload>(values["workload"], wire::Texts::verbatim));
+    if (workload) definition.workload = *workload;
+    if (!workload) mistakes.push_back({workload.error().field, workload.error().message});
   }
-  const auto checks = as_typed<&WrittenApplication::checks>(written);
-  for (std::size_t i = 0; i < read.checks.size(); ++i) {
+  const json& checks = wire::list_at(values, "checks");
+  std::set<std::string> names;
+  if (definition.workload) names.insert("workload");
+  for (std::size_t i = 0; i < checks.size(); ++i) {
+    if (!is_readable(check_pointer(i))) continue;
     const auto check =
-        read_check(checks.items().at(i), read.checks[i], check_pointer(i), definition.folder);
-    if (!check) return check.error();
-    if (std::ranges::count(definition.checks, check->name, &Check::name) > 0 ||
-        (definition.workload && check->name == "workload")) {
-      return wrong_key(check_pointer(i) + "/name",
-                       "the name \"" + check->name + "\" is taken; give each check its own");
+        read_check(written["checks"].items().at(i),
+                   wire::read_leniently<WrittenCheck>(checks[i], wire::Texts::verbatim),
+                   check_pointer(i), definition.folder);
+    if (!check) {
+      mistakes.push_back({check.error().field, check.error().message});
+    } else if (!names.insert(check->name).second) {
+      mistakes.push_back({check_pointer(i) + "/name",
+                          "the name \"" + check->name + "\" is taken; give each check its own"});
+    } else {
+      definition.checks.push_back(*check);
     }
-    definition.checks.push_back(*check);
   }
   return definition;
 }

@@ -12,6 +12,7 @@
 #include "common/base/result.hpp"
 #include "common/input/yaml.hpp"
 #include "common/report/report.hpp"
+#include "common/wire/schema_check.hpp"
 
 namespace faultline::cli::workload {
 
@@ -61,11 +62,12 @@ struct WorkloadAndChecks {
   [[nodiscard]] std::string first_command() const;
 };
 
-/// Reads the workload and the checks of a scenario. `values` is `written` as JSON, and must agree
-/// with the schema. Fails with `invalid` and a JSON pointer. Pure.
-[[nodiscard]] Result<WorkloadAndChecks> read_definition(const input::Yaml& written,
-                                                        const nlohmann::json& values,
-                                                        std::string folder);
+/// Reads the workload and the checks of a scenario. `values` is `written` as JSON, and `mistakes`
+/// has all that the schema does not allow in it. Those parts are left out, and further mistakes are
+/// added.
+[[nodiscard]] WorkloadAndChecks read_definition(const input::Yaml& written,
+                                                const nlohmann::json& values, std::string folder,
+                                                std::vector<wire::Mistake>& mistakes);
 
 /// Checks that the programs and certificates exist. Fails with `invalid` and a JSON pointer.
 [[nodiscard]] Status check_files(const WorkloadAndChecks& definition);

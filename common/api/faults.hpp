@@ -23,8 +23,9 @@ struct FaultRequest {
   std::optional<NodeId> node_id = {};
   std::chrono::seconds duration{0};
   std::optional<std::chrono::seconds> grace = {};
-  static constexpr std::array kLeftOutIfEmpty{"target", "node_id", "grace_s"};
-  FAULTLINE_FIELDS(kind, target, node_id, duration, grace);
+  std::optional<std::chrono::seconds> after = {};
+  static constexpr std::array kLeftOutIfEmpty{"target", "node_id", "grace_s", "after_s"};
+  FAULTLINE_FIELDS(kind, target, node_id, duration, grace, after);
 };
 
 using Fault = BasicFault<wire::OpenEnum<FaultKind>, wire::OpenEnum<FaultState>>;
@@ -54,10 +55,11 @@ struct FaultRecord : Fault {
   std::optional<KeptForecast> forecast;  ///< Replaces the shorter forecast in Fault.
   std::optional<Outcome> outcome;
   std::optional<std::string> score;
-  static constexpr std::array kLeftOutIfEmpty{"detail",      "experiment", "degraded",
-                                              "peers",       "simulated",  "killed",
-                                              "unconfirmed", "hits",       "delay_ms"};
-  FAULTLINE_FIELDS(forecast, outcome, score);
+  std::optional<wire::RawJson> parameters = {};  ///< As a request for the same fault has them.
+  static constexpr std::array kLeftOutIfEmpty{"detail",    "experiment", "degraded",    "peers",
+                                              "simulated", "killed",     "unconfirmed", "hits",
+                                              "delay_ms",  "parameters"};
+  FAULTLINE_FIELDS(forecast, outcome, score, parameters);
 };
 
 struct FaultList {

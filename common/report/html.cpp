@@ -71,7 +71,7 @@ figcaption { margin-top: 10px; color: var(--quiet) }
 .finding { font-weight: 600; overflow-wrap: anywhere }
 .figures small { position: absolute; top: 0; font-size: 13px }
 .figures tr { display: flex; flex-wrap: wrap }
-.figures td { flex: 1 1 0; min-width: min-content; position: relative; padding: 16px 14px 14px 0; vertical-align: top; color: var(--quiet); font-size: 13px; line-height: 1.3 }
+.figures td { flex: 1 1 0; min-width: min-content; position: relative; padding: 16px 32px 14px 0; vertical-align: top; color: var(--quiet); font-size: 13px; line-height: 1.3 }
 .figures b { display: block; color: #18181c; color: var(--ink); font-size: 28px; line-height: 1.15; white-space: nowrap }
 .phases { display: flex; flex-wrap: wrap; gap: 8px 18px; margin: 0 0 16px; padding: 0; list-style: none; font-size: 13px }
 .phases li { flex: 1 1 96px; padding-top: 4px; border-top: 3px solid #d8d8d4; border-color: var(--line) }
@@ -103,7 +103,7 @@ footer { margin-top: 28px; font-size: 13px }
 @media (max-width: 560px) {
   main { padding: 18px 14px 24px }
   h1 { font-size: 26px } .lead { font-size: 16px } figure { padding: 12px } .losses { font-size: 14px } .losses th, .losses td { padding-right: 4px }
-  .figures td { flex-basis: 40% }
+  .figures td { flex-basis: 35% }
   .charts th { width: 112px; font-size: 12px; white-space: nowrap }
   .charts small { font-size: 11px }
   .frame { padding: 10px 8px 2px }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <optional>
+#include <utility>
 #include <vector>
 
 #include <nlohmann/json.hpp>
@@ -66,7 +68,7 @@ std::vector<std::string> words_of(const json& schema) {
 }
 
 std::string instead(const std::string& word, const std::vector<std::string>& known) {
-  const auto close = suggestion(word, known);
+  const auto close = suggestion(lower(word), known);
   return close.empty() ? "; use one of " + listed(known) : close;
 }
 
@@ -74,24 +76,29 @@ class Checker {
  public:
   Checker(const json& root, Checked what) : root_(root), is_file_(what == Checked::file) {}
 
-  [[nodiscard]] Found check(const json& given, const json& value, const std::string& at) const {
+  [[nodiscard]] const std::vector<Mistake>& mistakes() const { return mistakes_; }
+
+  void check(const json& given, const json& value, const std::string& at) {
+    if (mistakes_.size() == kMistakesMax) return;
     const json& schema = resolved(given);
-    for (const json& part : list_at(schema, "allOf")) {
-      if (auto wrong = check(part, value, at)) return wrong;
-    }
+    for (const json& part : list_at(schema, "allOf")) check(part, value, at);
     if (const json& choices = list_at(schema, "oneOf"); !choices.empty()) {
       const auto fits = std::find_if(choices.begin(), choices.end(), [&](const json& one) {
         return !check_type(resolved(one), value, at);
       });
       return check(fits == choices.end() ? choices.front() : *fits, value, at);
     }
-    if (auto wrong = check_type(schema, value, at)) return wrong;
+    if (auto wrong = check_type(schema, value, at)) return add(wrong);
     if (value.is_object()) return check_object(schema, value, at);
     if (value.is_array()) return check_array(schema, value, at);
-    return check_scalar(schema, value, at);
+    add(check_scalar(schema, value, at));
   }
 
  private:
+  void add(Found mistake) {
+    if (mistake && mistakes_.size() < kMistakesMax) mistakes_.push_back(std::move(*mistake));
+  }
+
   [[nodiscard]] const json& resolved(const json& schema) const {
     const std::string reference = text_at(schema, "$ref");
     return reference.empty() ? schema : root_.at(json::json_pointer{reference.substr(1)});
@@ -126,48 +133,45 @@ class Checker {
     return Mistake{at, name_of(at) + shown(value) + "; use " + wanted_for(schema, name_of(at))};
   }
 
-  [[nodiscard]] Found check_object(const json& schema, const json& value,
-                                   const std::string& at) const {
+  void check_object(const json& schema, const json& value, const std::string& at) {
     const json& known = wire::at(schema, "properties");
     const json others = schema.value("additionalProperties", json(true));
     for (const auto& [key, item] : value.items()) {
       if (known.contains(key) || others != json(false)) continue;
-      if (!is_file_) return Mistake{at, "unknown field; use " + listed(keys_of(known))};
-      return Mistake{at + "/" + key, "unknown key " + key + instead(key, keys_of(known))};
+      if (mistakes_.size() == kMistakesMax) return;
+      add(is_file_ ? Mistake{at + "/" + key,
+                             "unknown key " + key + "; use one of " + listed(keys_of(known))}
+                   : Mistake{at, "unknown field; use " + listed(keys_of(known))});
     }
     for (const std::string key : list_at(schema, "required")) {
       if (value.contains(key)) continue;
-      if (is_file_) return Mistake{at, key + " is missing in " + name_of(at)};
       const json& rule = resolved(known.at(key));
       const auto wanted =
           rule.contains("enum") ? "one of " + listed(words_of(rule)) : wanted_for(rule, key);
-      return Mistake{at + "/" + key, key + " is missing; give " + wanted};
+      add(is_file_ ? Mistake{at, key + " is missing in " + name_of(at), key}
+                   : Mistake{at + "/" + key, key + " is missing; give " + wanted});
     }
     for (const auto& [key, item] : value.items()) {
       const json& rule = known.contains(key) ? known[key] : others;
       if (!rule.is_object()) continue;
       const bool is_named = is_file_ || known.contains(key);
-      if (auto wrong = check(rule, item, is_named ? at + "/" + key : at)) return wrong;
+      check(rule, item, is_named ? at + "/" + key : at);
     }
     const auto size = static_cast<std::int64_t>(value.size());
-    return check_limits(schema, "minProperties", "maxProperties", size, at,
-                        " has " + counted(size, "key"));
+    add(check_limits(schema, "minProperties", "maxProperties", size, at,
+                     " has " + counted(size, "key")));
   }
 
-  [[nodiscard]] Found check_array(const json& schema, const json& value,
-                                  const std::string& at) const {
+  void check_array(const json& schema, const json& value, const std::string& at) {
     const auto size = static_cast<std::int64_t>(value.size());
-    if (auto wrong = check_limits(schema, "minItems", "maxItems", size, at,
-                                  " has " + counted(size, "item"))) {
-      return wrong;
-    }
-    if (!schema.contains("items")) return {};
+    add(check_limits(schema, "minItems", "maxItems", size, at, " has " + counted(size, "item")));
+    if (!schema.contains("items")) return;
     for (std::size_t i = 0; i < value.size(); ++i) {
-      auto wrong = check(schema["items"], value[i], at + "/" + std::to_string(i));
-      if (wrong && !is_file_ && !value[i].is_object()) wrong->pointer = at;
-      if (wrong) return wrong;
+      auto next = mistakes_.size();
+      check(schema["items"], value[i], at + "/" + std::to_string(i));
+      if (is_file_ || value[i].is_object()) continue;
+      for (; next < mistakes_.size(); ++next) mistakes_[next].pointer = at;
     }
-    return {};
   }
 
   [[nodiscard]] Found check_scalar(const json& schema, const json& value,
@@ -206,13 +210,21 @@ class Checker {
 
   const json& root_;
   const bool is_file_;
+  std::vector<Mistake> mistakes_;
 };
 
 }  // namespace
 
-std::optional<Mistake> find_mistake(const json& root, const json& document, Checked what,
-                                    const std::string& part, const std::string& at) {
-  return Checker{root, what}.check(root.at(json::json_pointer{part}), document, at);
+bool has_mistake_in(const std::vector<Mistake>& mistakes, const std::string& part) {
+  return std::ranges::any_of(
+      mistakes, [&](const Mistake& one) { return (one.pointer + "/").starts_with(part + "/"); });
+}
+
+std::vector<Mistake> find_mistakes(const json& root, const json& document, Checked what,
+                                   const std::string& part, const std::string& at) {
+  Checker checker{root, what};
+  checker.check(root.at(json::json_pointer{part}), document, at);
+  return checker.mistakes();
 }
 
 }  // namespace faultline::wire

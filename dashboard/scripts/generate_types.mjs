@@ -23,7 +23,7 @@ const kChaosDocuments = [
   'Acceptance',
   'Capabilities',
   'ExperimentList',
-  'ExperimentRecord',
+  'ExperimentRecord', 'ExperimentPlan', 'FaultRecord',
   'Lesson',
   'LessonOrder',
   'PlanNotAccepted',

@@ -5,6 +5,8 @@ export type ChaosDocument =
   | Capabilities
   | ExperimentList
   | ExperimentRecord
+  | ExperimentPlan
+  | FaultRecord
   | Lesson
   | LessonOrder
   | PlanNotAccepted;
@@ -77,6 +79,31 @@ export type ExperimentRecord = Experiment & {
  */
 export type FaultState =
   'queued' | 'injecting' | 'active' | 'reverting' | 'reverted' | 'failed' | 'revert_failed';
+export type FaultRecord = Fault & {
+  /**
+   * Of the plan under which it was injected. Null: no forecast was recorded.
+   */
+  forecast: KeptForecast | null;
+  /**
+   * The state of the cluster during the fault and once after it, as reported by the exporter. Null: no report yet, or no
+   * exporter.
+   *
+   */
+  outcome: Outcome | null;
+  /**
+   * The grade of the forecast in the exporter's report. Begins with "as forecast", "better", "worse" or "unknown"
+   * (no forecast, no grade, or no reports from the exporter for more than five seconds); "so far" while it is active. Null:
+   * the fault is not in effect.
+   *
+   */
+  score: string | null;
+  /**
+   * The parameters with which a request would repeat the fault, apart from its peers. Left out if there are none.
+   */
+  parameters?: {
+    [k: string]: string | number;
+  };
+};
 /**
  * The problem with the code `plan_not_accepted`.
  */
@@ -338,6 +365,10 @@ export interface FaultRequest {
    * The fault is reverted after this time, which chaosd's --fault.max-duration limits. For a restart, the node must run again by then.
    */
   duration_s: number;
+  /**
+   * Only in a step. The fault begins this long after the step, or some seconds later if its plan waits for evidence. The default is 0.
+   */
+  after_s?: number | null;
   /**
    * Only for stop and restart. The time from SIGTERM to SIGKILL, less than duration_s. The default is 30 or half of duration_s, whichever is less.
    */
@@ -667,73 +698,17 @@ export interface FaultForecast {
   lease_lost: number | null;
   under_replicated: number | null;
 }
-export interface Lesson {
+export interface ExperimentPlan {
   /**
-   * It grows with each change.
+   * Hash over all plans. Send it as accept_plan.
    */
-  revision: number;
-  /**
-   * From 1 to 5, and 6 once the lesson is over.
-   */
-  step: number;
-  /**
-   * The table that the lesson follows, or an empty text.
-   */
-  table: string;
-  /**
-   * The nodes whose faults belong to this step.
-   */
-  nodes: number[];
-  changed_at_ms: number | null;
-}
-export interface LessonOrder {
-  /**
-   * The revision that the caller has read.
-   */
-  revision: number;
-  step: number;
-  table?: string;
-  /**
-   * @maxItems 64
-   */
-  nodes?: number[];
-  duration_s: number;
-}
-/**
- * RFC 9457.
- */
-export interface Problem {
-  /**
-   * As in X-Request-Id, the log and the audit log.
-   */
-  request_id?: string;
-  type: string;
-  title: string;
-  status: number;
-  detail: string;
-  code:
-    | 'malformed'
-    | 'invalid'
-    | 'unauthorized'
-    | 'forbidden'
-    | 'not_found'
-    | 'method_not_allowed'
-    | 'conflict'
-    | 'plan_not_accepted'
-    | 'too_large'
-    | 'unsupported_media_type'
-    | 'unsupported'
-    | 'unavailable'
-    | 'timeout'
-    | 'upstream'
-    | 'internal';
-  errors?: {
+  plan_hash: string;
+  steps: (ExpandedStep & {
     /**
-     * JSON pointer into the body, or / and the name of a parameter.
+     * Null: the step only waits.
      */
-    pointer: string;
-    detail: string;
-  }[];
+    plan: Plan | null;
+  })[];
 }
 export interface Plan {
   /**
@@ -836,4 +811,114 @@ export interface Forecast {
    * One sentence on what happens if these nodes stay down. Empty: unknown.
    */
   rebuild?: string;
+}
+export interface KeptForecast {
+  lease_lost: number | null;
+  quorum_lost: number;
+  quorum_lost_already: number | null;
+  under_replicated: number | null;
+  can_lose_nodes_after: number | null;
+  sentence: string;
+}
+/**
+ * For the whole cluster, whatever the cause, as the exporter reports it. Null means unknown, not zero.
+ */
+export interface Outcome {
+  /**
+   * The fault's forecast.actual in the exporter's report.
+   */
+  ranges_unavailable: number | null;
+  /**
+   * The maximum in that report.
+   */
+  under_replicated: number | null;
+  /**
+   * The minimum.
+   */
+  can_lose_nodes: number | null;
+  /**
+   * All verdicts that occurred, in the order of their first occurrence.
+   */
+  verdicts: ('available' | 'degraded' | 'settling' | 'unavailable' | 'unreachable' | 'unknown')[];
+  watched_ms: number;
+  /**
+   * The time in effect that the report does not cover.
+   */
+  unwatched_ms: number;
+  /**
+   * Why the last report was not valid. Empty if it was.
+   */
+  blind: string;
+  /**
+   * Faults that were active at the same time.
+   */
+  together_with: string[];
+}
+export interface Lesson {
+  /**
+   * It grows with each change.
+   */
+  revision: number;
+  /**
+   * From 1 to 5, and 6 once the lesson is over.
+   */
+  step: number;
+  /**
+   * The table that the lesson follows, or an empty text.
+   */
+  table: string;
+  /**
+   * The nodes whose faults belong to this step.
+   */
+  nodes: number[];
+  changed_at_ms: number | null;
+}
+export interface LessonOrder {
+  /**
+   * The revision that the caller has read.
+   */
+  revision: number;
+  step: number;
+  table?: string;
+  /**
+   * @maxItems 64
+   */
+  nodes?: number[];
+  duration_s: number;
+}
+/**
+ * RFC 9457.
+ */
+export interface Problem {
+  /**
+   * As in X-Request-Id, the log and the audit log.
+   */
+  request_id?: string;
+  type: string;
+  title: string;
+  status: number;
+  detail: string;
+  code:
+    | 'malformed'
+    | 'invalid'
+    | 'unauthorized'
+    | 'forbidden'
+    | 'not_found'
+    | 'method_not_allowed'
+    | 'conflict'
+    | 'plan_not_accepted'
+    | 'too_large'
+    | 'unsupported_media_type'
+    | 'unsupported'
+    | 'unavailable'
+    | 'timeout'
+    | 'upstream'
+    | 'internal';
+  errors?: {
+    /**
+     * JSON pointer into the body, or / and the name of a parameter.
+     */
+    pointer: string;
+    detail: string;
+  }[];
 }

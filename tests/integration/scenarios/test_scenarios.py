@@ -119,6 +119,21 @@ def test_what_is_wrong_in_a_file_is_named_before_anything_is_broken(cli, stand):
     assert stand.api.faults() == []
 
 
+def test_the_mistakes_that_only_chaosd_knows_are_listed_with_the_others(cli, stand):
+    text = (ONE + "      - {kind: kill, duration_s: 5}\n      - {kind: kill, node_id: 1, duration_s: 5, latency_ms: 9}\n"
+            "    timeout_s: 60\nabort: [{for_s: 1}]\n")
+    for more, lines in [("", "5678"), ("expct: {}\n", "56789")]:
+        _, errors = cli.run(cli.scenario(text + more), code=2)
+        assert re.findall(r"yaml:(\d+): .*\n  for example: ", errors) == list(lines), errors
+    assert stand.api.faults() == []
+
+
+def test_a_shipped_scenario_is_printed_as_a_file_to_start_from(cli):
+    text = subprocess.check_output([BIN / "faultline", "scenarios", "show", "lose-one-node"], env=cli.env, text=True)
+    out, _ = cli.run(cli.scenario(text), "--dry-run", code=0)
+    assert "Step 1: kill for 30 s" in out
+
+
 def test_what_cannot_run_is_3(cli, stand):
     _, errors = cli.run(cli.scenario(ONE + "steady-state: {nodes_up: 6}\n"), "--steady-timeout=1s", code=3)
     assert ":5: the steady state does not hold: nodes_up is 5" in errors

@@ -62,6 +62,50 @@ class ExperimentSteps : public ExperimentTest {
   ClusterState cluster = FakeExporter::calm();
 };
 
+/// n1 is killed for 20 s. Meanwhile n2 is paused twice.
+constexpr const char* kStaggered = R"({"faults":[{"kind":"kill","target":"n1","duration_s":20},
+  {"kind":"pause","target":"n2","after_s":5,"duration_s":3},
+  {"kind":"pause","target":"n2","after_s":12,"duration_s":3}]})";
+
+class StaggeredStep : public ExperimentSteps {
+ protected:
+  std::string create_accepted() {
+    return create(body(kStaggered, R"("accept_plan":")" + ask(body(kStaggered))->hash + "\""));
+  }
+};
+
+TEST_F(StaggeredStep, BeginsEachFaultAtItsTimeUnderTheAcceptedPlan) {
+  exporter.impact_answer = FakeExporter::losing_quorum();
+  const auto id = create_accepted();
+  pass(4s);
+  EXPECT_THAT(targets(id), ElementsAre("n1"));
+  pass(3s);
+  EXPECT_EQ(container("n2"), ContainerState::paused);
+  pass(4s);
+  EXPECT_EQ(container("n2"), ContainerState::running);
+  pass(20s);
+  EXPECT_THAT(targets(id), ElementsAre("n1", "n2", "n2"));
+  EXPECT_EQ(state(id), ExperimentState::done);
+}
+
+TEST_F(StaggeredStep, EndsAtARiskThatWasNotAccepted) {
+  const auto id = create_accepted();
+  pass(2s);
+  exporter.impact_answer = FakeExporter::losing_quorum();
+  pass(40s);
+  EXPECT_THAT(targets(id), ElementsAre("n1"));
+  EXPECT_EQ(state(id), ExperimentState::aborted);
+}
+
+TEST_F(StaggeredStep, BeginsNoFaultAfterItWasStopped) {
+  const auto id = create_accepted();
+  pass(2s);
+  ASSERT_TRUE(service->stop(id, "enough"));
+  pass(20s);
+  EXPECT_THAT(targets(id), ElementsAre("n1"));
+  EXPECT_EQ(state(id), ExperimentState::stopped);
+}
+
 Impact still_checking() {
   auto impact = FakeExporter::harmless();
   impact.answer = ImpactAnswer::cannot_tell;

@@ -84,6 +84,7 @@ TEST(NodeChoice, WhatNobodyIsCalledIsInvalid) {
   const auto state = client::read_state(fixture("snapshot.json"));
   EXPECT_EQ(choose_nodes(state, {"n9"}, {}).error().message,
             "unknown node n9; the cluster has n1, n2 and n3");
+  EXPECT_THAT(choose_nodes(state, {"eu"}, {}).error().message, HasSubstr("--locality region=eu"));
   EXPECT_THAT(choose_nodes(state, {"crbd-3"}, {}).error().message,
               HasSubstr("did you mean crdb-3?"));
   EXPECT_THAT(choose_nodes(state, {}, {"zone=x"}).error().message, HasSubstr("region=eu,zone=a"));

@@ -5,6 +5,8 @@
 
 #include <gmock/gmock.h>
 
+#include "common/base/text.hpp"
+
 namespace faultline::cli {
 namespace {
 
@@ -97,6 +99,67 @@ expect: {healed_within_s: 2m}
     {"kind":"pause","duration_s":5,
      "select":{"locality":"region=eu,zone=b","labels":{"tier":"1"},"mode":"all"}}]}]})"));
   EXPECT_EQ(scenario->accept, std::vector<std::string>{"quorum_loss"});
+}
+
+TEST_F(ScenarioFile, TakesKnownWordsInAnyLetterCase) {
+  const auto scenario = read(R"(Title: KILL
+ACCEPT: Quorum_Loss
+Method:
+  - Faults: [{Kind: KILL, select: {Labels: {Tier: DB}, mode: All}, Duration_S: 30S}]
+    revert_when: REBUILT
+Checks: [{Name: A, Command: [./Check], When: AFTER}]
+)");
+  ASSERT_TRUE(scenario) << scenario.error().message;
+  EXPECT_EQ(scenario->order, json::parse(R"({"name":"KILL","steps":[{"revert_when":"rebuilt",
+    "faults":[{"kind":"kill","select":{"labels":{"Tier":"DB"},"mode":"all"},"duration_s":30}]}]})"));
+  EXPECT_THAT(scenario->accept, testing::ElementsAre("quorum_loss"));
+  EXPECT_THAT(scenario->application.checks.at(0).command, testing::ElementsAre("./Check"));
+  EXPECT_FALSE(read("title: a\nTitle: b\nmethod: [{wait_s: 1}]"));
+}
+
+TEST_F(ScenarioFile, ReportsAllMistakesInTheOrderOfTheirLines) {
+  const auto scenario = read(R"(steps:
+  - faults:
+      - kind: kil
+        node_id: 2
+        for: 10s
+checks:
+  - {name: a}
+  - {name: b, command: []}
+)");
+  ASSERT_FALSE(scenario);
+  const auto lines = split(scenario.error().message, '\n');
+  EXPECT_THAT(std::vector<std::string>(lines.begin(), lines.end()),
+              testing::ElementsAre(HasSubstr(":1: unknown key steps; did you mean method?"),
+                                   HasSubstr("example: method: ["),
+                                   HasSubstr(":1: title is missing"), HasSubstr("example: title: "),
+                                   HasSubstr(":3: kind is kil"), HasSubstr("kind: kill"),
+                                   HasSubstr(":5: unknown key for; did you mean duration_s?"),
+                                   HasSubstr("duration_s: 30"), HasSubstr(":7: a check needs"),
+                                   HasSubstr("sql: "), HasSubstr(":8: command has 0 items"),
+                                   HasSubstr("command: ["), HasSubstr("6 mistakes")));
+}
+
+TEST_F(ScenarioFile, ExamplesAreCorrectAndShowEveryKey) {
+  std::string all;
+  for (const auto& [part, yaml] : scenario_examples()) {
+    auto file =
+        json::parse(R"({"title":"x","method":[{"faults":[{"kind":"kill","duration_s":1}]}]})");
+    // JSON is YAML, so the example takes the place of a mark.
+    const auto key_end = part.empty() ? yaml.find(':') : 0;
+    file[json::json_pointer{part.empty() ? "/" + std::string{yaml.substr(0, key_end)}
+                                         : std::string{part}}] = "@";
+    auto text = file.dump(1);
+    const auto scenario =
+        read(text.replace(text.find(R"("@")"), 3, yaml.substr(part.empty() ? key_end + 1 : 0)));
+    EXPECT_TRUE(scenario) << scenario.error().message;
+    all += yaml;
+  }
+  const auto schema = json::parse(scenario_schema());
+  for (const auto& part : schema["$defs"]) {
+    const auto keys = part.value("properties", json::object());
+    for (const auto& one : keys.items()) EXPECT_THAT(all, HasSubstr(one.key() + ":"));
+  }
 }
 
 struct Wrong {
