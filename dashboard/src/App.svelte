@@ -41,11 +41,13 @@
 
   // The address keeps the view. A moment of the past is loaded once the server's time is known.
   untrack(() => desk.show(readAddress(location.search)));
+  let addressedTab = untrack(() => desk.view.tab);
   let isAtHome = !choosesTab(location.search);
   $effect.pre(() => {
     if (!isAtHome || !desk.cluster.snapshot) return;
     isAtHome = false;
     if (desk.view.tab === 'cluster') desk.show({ tab: desk.homeTab });
+    addressedTab = desk.view.tab;
   });
   let wanted = untrack(() => desk.view.at);
   $effect(() => {
@@ -58,9 +60,19 @@
     const moment = replay.playing ? readAddress(location.search).at : replay.at;
     const at = replay.tape && replay.source === '' ? moment : null;
     const address = writeAddress({ ...desk.view, at: wanted ?? at }, location.search, desk.homeTab);
-    if (feed && address !== location.search)
-      history.replaceState(null, '', `${location.pathname}${address}`);
+    // Each tab that the user opens is an entry of the browser's history.
+    const write = desk.view.tab === addressedTab ? 'replaceState' : 'pushState';
+    addressedTab = desk.view.tab;
+    if (feed && address !== location.search) history[write](null, '', `${location.pathname}${address}`);
   });
+
+  /** Follows the browser's Back and Forward. A replay keeps its moment. */
+  function followAddress(): void {
+    if (!feed) return;
+    const view = readAddress(location.search);
+    addressedTab = choosesTab(location.search) ? view.tab : desk.homeTab;
+    desk.show({ ...view, tab: addressedTab, at: desk.view.at, span: desk.view.span });
+  }
 
   // The document's head and root are outside of this component.
   $effect(() => {
@@ -84,6 +96,7 @@
   ononline={() => feed?.retryNow()}
   onkeydown={(event) => act(event, desk, () => side?.focusPanel())}
   ondragover={(event) => event.preventDefault()}
+  onpopstate={followAddress}
   ondrop={drop}
 />
 
@@ -94,7 +107,7 @@
     {#if desk.view.tab === 'operate'}<OperateView />
     {:else if desk.view.tab === 'tests' && !desk.offline}{#if later.parts}<later.parts.TestsView />{/if}
     {:else}<Picture />{/if}
-    <div class="time"><TimeAxis /><TimeBar /></div>
+    {#if desk.view.tab !== 'tests' || desk.testRun || desk.isPast}<div class="time"><TimeAxis /><TimeBar /></div>{/if}
   </main>
   <Side bind:this={side} />
 </div>

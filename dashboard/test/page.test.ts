@@ -352,6 +352,19 @@ test.each([['/', 3], ['/?watch=1', 0]])('at %s, %i cards have Stop or Start', as
   expect(screen.queryAllByRole('button', { name: /^(Stop|Start) n/ })).toHaveLength(amount);
 });
 
+test('only a change of tab adds to the history of the browser, and Back returns to the tab', async () => {
+  const { desk } = open(healthySnapshot());
+  const before = history.length;
+  for (const change of [() => desk.openTab('operate'), () => desk.open('help'), () => desk.openTab('tests')]) {
+    change();
+    await tick();
+  }
+  history.replaceState(null, '', '/?tab=operate');
+  dispatchEvent(new PopStateEvent('popstate'));
+  await tick();
+  expect([desk.view.tab, history.length]).toEqual(['operate', before + 2]);
+});
+
 test('Tests begins with the loss of one node', async () => {
   open(healthySnapshot()).desk.openTab('tests');
   await tick();

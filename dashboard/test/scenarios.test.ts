@@ -1,8 +1,10 @@
 // @vitest-environment node
 import { expect, test } from 'vitest';
 import { readScenario } from '../scripts/scenarios.mjs';
-import { shortNamesOf, sizeOf } from '../src/view/expectations';
-import { whyNotHere } from '../src/view/scenarios';
+import { sizeOf } from '../src/view/expectations';
+import { yamlOf } from '../src/view/scenario_file';
+import { expectedRows } from '../src/view/scenario_rows';
+import { kScenarios, whyNotHere } from '../src/view/scenarios';
 
 const text = `# The node with the most leases dies for 30 s.
 #
@@ -32,13 +34,21 @@ test('a scenario of `faultline run` becomes an experiment with what it teaches',
     expect: { ranges_without_quorum: 0, clients_back_within_s: 20 },
   });
   expect(sizeOf(order.steps)).toBe('1 step, 1 min');
-  expect(shortNamesOf(order.expect)).toEqual(['quorum kept', 'clients back within 20 s']);
+  expect(expectedRows(order).map((row) => row.text)).toEqual(['Every range keeps its quorum', 'Clients back within 20 s']);
 });
 
 test('a scenario with a workload or checks is left to the command line', () => {
   expect(whyNotHere(readScenario(text), null)).toBeNull();
   for (const more of ['workload: {command: [./load.sh]}', 'checks: [{name: x, sql: SELECT 1}]']) {
     expect(whyNotHere(readScenario(text + more), null)).toContain('only on the command line');
+  }
+});
+
+test.each(kScenarios)('the file that is shown of $title reads as the same scenario', (one) => {
+  for (const name of [one.title, 'null', '12', 'a: "b", #c\n']) {
+    const order = { ...one.order, name };
+    const read = readScenario(yamlOf({ ...one, order }));
+    expect([read.order, read.accept]).toEqual([order, one.accept]);
   }
 });
 

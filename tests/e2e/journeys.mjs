@@ -244,10 +244,12 @@ journey(
     await page.button("Run Rolling restart").click();
     const planned = page.tab.getByTestId("bars").locator(".planned");
     await page.untilText(planned.nth(1), /^Stop n3/);
+    await page.openTab("Cluster");
     await page.untilText(page.tab.getByTestId("axis-checks"), /quorum kept/);
-    await page.untilText(page.tab.getByTestId("steps"), /1\. Stop n1 ends in/);
+    await page.tab.goBack();
+    await page.untilText(page.tab.getByTestId("steps"), /Stop n1 \d+ s of/);
     await noFindings(page, "scenario");
-    await page.button("Stop and revert").click();
+    await page.button("End the run").click();
     await page.tab.getByText(/^Rolling restart was stopped/).waitFor();
     await healthy(page);
     const verdict = page.tab.getByRole("region", { name: "Verdict" });
@@ -256,6 +258,7 @@ journey(
     const word = await page.text(verdict.getByTestId("result"));
     await beginsWithVerdict(page, await link.evaluate((one) => one.href), word);
     await page.openTab("Tests");
+    await page.button("All reports").click();
     const reports = page.tab.getByTestId("reports");
     await until(
       "there is a report",

@@ -176,7 +176,7 @@ async function verdicts(page, stage) {
     if (!answer.ok) throw new Error(await answer.text());
     await page.untilWord(2, "Down");
     if (state === "verdict") await pictures(page, "scenario");
-    if (state === "verdict-unsure") await page.button("Stop and revert").click();
+    if (state === "verdict-unsure") await page.button("End the run").click();
     await stage.closedIncident(kSettleMs);
     await page.untilText(page.tab.getByTestId("result"), word, kSettleMs);
     await pause(2_000); // The time axis follows later.

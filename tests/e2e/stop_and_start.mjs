@@ -10,7 +10,7 @@ function listed({ tab }, name) {
 }
 
 /** Presses Stop twice at once, and accepts what is asked. Returns the questions. */
-async function stop(page, id) {
+export async function stop(page, id) {
   const dialog = page.tab.getByRole('dialog');
   const questions = [];
   await page

@@ -5,9 +5,11 @@ import type {
   Capabilities,
   ExperimentList,
   ExperimentOrder,
+  ExperimentPlan,
   ExperimentRecord,
   ExperimentStep,
   FaultKind,
+  FaultRecord,
   FaultRequest,
   Lesson,
   LessonOrder,
@@ -62,6 +64,10 @@ export class ChaosApi {
     return this.#call({ method: 'POST', url: `${kRoot}/faults`, body: order, deadlineMs: kPlanMs });
   }
 
+  fault(id: string): Promise<Outcome<FaultRecord>> {
+    return this.#call({ url: `${kRoot}/faults/${encodeURIComponent(id)}` }, json());
+  }
+
   undo(faultId: string): Promise<Outcome<unknown>> {
     return this.#call({
       method: 'DELETE',
@@ -87,6 +93,11 @@ export class ChaosApi {
 
   experiments(): Promise<Outcome<ExperimentList>> {
     return this.#call({ url: `${kRoot}/experiments?state=all` }, json(hasList('experiments')));
+  }
+
+  planExperiment(order: ExperimentOrder): Promise<Outcome<ExperimentPlan>> {
+    const url = `${kRoot}/experiment-plans`;
+    return this.#call({ method: 'POST', url, body: order, deadlineMs: kPlanMs }, json(hasList('steps')));
   }
 
   run(order: ExperimentOrder): Promise<Outcome<unknown>> {

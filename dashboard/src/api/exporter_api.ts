@@ -74,8 +74,18 @@ export interface ReportEntry {
 }
 
 /** As in schema/report.schema.json, without what the page does not use. */
-export interface Report {
+export interface Report extends Pick<Incident, 'healed_at_ms' | 'downtime'> {
+  closed_at_ms?: number;
+  unseen?: Incident['unseen'];
+  times: { clients_back_ms: number | null };
+  ranges: { without_quorum_max: number | null };
+  writes: { acknowledged: number; lost: number; read_back?: boolean } | null;
+  reads?: { stale: number };
   faults: {
+    id: string;
+    ended_at_ms: number | null;
+    /** Why the fault says nothing about the cluster. */
+    doubt?: string;
     kind: FaultKind;
     node_id: number | null;
     started_at_ms: number;

@@ -33,7 +33,7 @@
           type="button"
           onclick={() =>
             faults.order('Stopping the run', () => faults.api.stopExperiment(experiment.id))}
-          >Stop and revert</button
+          >End the run</button
         >
       {/if}
     </div>

@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { Peak } from '../view/lanes';
-  import type { PlacedLane } from './axis_plot';
+  import type { Drawing, PlacedLane } from './axis_plot';
   import { heightOf, textWidth, type AxisScale } from './axis_scale';
 
   /** Writes each lane's peak beside its curve, and marks the lane's value at one moment. */
@@ -11,23 +11,48 @@
     /** The time under the pointer. The values are of that time, or else of now. */
     hovered: number | null;
     values: (number | null)[];
+    table: Drawing['table'] | undefined;
   }
-  const { lanes, scale, now, hovered, values }: Props = $props();
+  interface Place {
+    left: number;
+    top: number;
+  }
+  const { lanes, scale, now, hovered, values, table }: Props = $props();
   const { x, width, em } = $derived(scale);
 
-  /** Returns the first place with room: inside the peak, after it, right of now, or before it. */
-  function placeOf(lane: PlacedLane, peak: Peak): { left: number; top: number } {
+  /** Returns whether the curve of a lane stays out of a text of `size` pixels at this place. */
+  function isClear(lane: PlacedLane, { left, top }: Place, size: number): boolean {
+    const [times = [], ...curves] = table ?? [];
+    const curve = curves[lanes.indexOf(lane)] ?? [];
+    const heights = times.flatMap((at, row) => {
+      const value = curve[row] ?? null;
+      const isBeside = x(at) <= left + size - em / 2 && x(times[row + 1] ?? at) >= left + em / 2;
+      return value !== null && isBeside ? heightOf(lane, value) : [];
+    });
+    return heights.every((y) => y < top) || heights.every((y) => y > top + em * 1.2);
+  }
+
+  /** Returns the first clear place: inside the peak, after it, right of now, or before it. */
+  function placeOf(lane: PlacedLane, peak: Peak): Place {
     const [from, to, size] = [x(peak.from), x(peak.to), textWidth(peak.text, em)];
     const y = heightOf(lane, peak.value);
-    if (peak.isCalm) return { left: -em * 0.6, top: Math.max(lane.top - em * 0.6, y - em * 1.35) };
-    const flat = x(peak.plateau.from);
-    if (x(peak.plateau.to) - flat > size && lane.base - y > em * 1.7)
-      return { left: flat, top: y + em * 0.3 };
+    const highest = lane.top - em * 0.5;
     const top = Math.min(y, lane.base - em * 1.45);
-    const edge = x(now) >= to ? x(now) : width;
-    if (to + size <= edge) return { left: to, top };
-    if (edge + size <= width) return { left: edge, top };
-    return { left: from >= size ? from - size : Math.max(0, Math.min(to, width - size)), top };
+    const flat = x(peak.plateau.from);
+    const places = [to, x(now), from - size].flatMap((left) => [
+      { left, top },
+      { left, top: highest },
+    ]);
+    if (peak.isCalm) places.unshift({ left: -em * 0.6, top: Math.max(highest, y - em * 1.35) });
+    else if (x(peak.plateau.to) - flat > size && lane.base - y > em * 1.7)
+      places.unshift({ left: flat, top: y + em * 0.3 });
+    const fitting = places.filter(
+      ({ left }) => left > -em && left + size <= (left < x(now) ? Math.min(x(now), width) : width),
+    );
+    return (
+      fitting.find((place) => isClear(lane, place, size)) ??
+      fitting[0] ?? { left: Math.max(0, Math.min(to, width - size)), top }
+    );
   }
 </script>
 
@@ -67,11 +92,9 @@
   .peak {
     margin-left: 0.45em;
     padding-inline: 0.15em;
-    /* Lines that cross the text end just before its letters. */
-    text-shadow:
-      1px 0 1px var(--page),
-      -1px 0 1px var(--page),
-      0 0 2px var(--page);
+    /* A line that cannot be avoided passes behind the text. */
+    border-radius: 0.25em;
+    background: var(--page);
   }
   i {
     width: 0.6em;

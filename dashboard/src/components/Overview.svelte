@@ -10,7 +10,6 @@
   import Mesh from './Mesh.svelte';
   import Reservations from './Reservations.svelte';
   import Story from './Story.svelte';
-  import Suggestions from './Suggestions.svelte';
   import TableList from './TableList.svelte';
 
   /** The sections of the side column while no panel is open. */
@@ -55,6 +54,6 @@
   {#if scene.run}<section><ExperimentSteps run={scene.run} {scene} /></section>{/if}
   {#if tab !== 'operate' && hasUndrawnCut}<section><Mesh snapshot={scene.snapshot} /></section>{/if}
   {#if !desk.action}<Story {scene} />{/if}
-  {#if tab === 'cluster' && isCalm}<Suggestions />{/if}
+  {#if tab === 'cluster' && isCalm && later.parts}<later.parts.Suggestions />{/if}
   {#if !hasTableNews}<TableList {scene} />{/if}
 {/if}

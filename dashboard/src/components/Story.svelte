@@ -97,6 +97,9 @@
           >
         {/if}
       {/if}
+      {#if incident?.has_report && !scene.run && desk.canAct}
+        <button class="chip" type="button" onclick={() => desk.saveAsScenario()}>Save as scenario</button>
+      {/if}
     {:else if all.length === 0}
       <p class="quiet small">
         {scene.snapshot.judgement
@@ -163,7 +166,8 @@
   :global(.wall) li button {
     display: none;
   }
-  a {
+  a,
+  .chip {
     align-self: start;
     padding-block: 0.1875rem;
   }

@@ -3,7 +3,7 @@
   import type { FaultKind } from '../api/chaos_api';
   import { lengthOf } from '../view/expectations';
   import { duration } from '../view/format';
-  import { inOrder, kScenarios } from '../view/scenarios';
+  import { scenariosOf, whyNotOn } from '../state/scenario_choice';
   import Legend from './Legend.svelte';
 
   /** Where to begin, for a reader who has never broken anything. Each opens its plan first. */
@@ -17,8 +17,8 @@
 
   const kScenariosMax = 4;
   const scenarios = $derived(
-    inOrder(kScenarios, desk.whyNotHere)
-      .filter((one) => desk.whyNotHere(one) === null)
+    scenariosOf(desk)
+      .filter((one) => whyNotOn(desk, one) === null)
       .slice(0, kScenariosMax),
   );
 
@@ -46,7 +46,7 @@
     {#if scenarios.length > 0}
       <h2 class="cap">Or run a scenario</h2>
       {#each scenarios as one (one.title)}
-        <button type="button" onclick={() => {desk.tests.chosen = one.order.name; desk.openTab('tests');}}
+        <button type="button" onclick={() => {desk.tests.choose(one.order.name); desk.openTab('tests');}}
           >{one.title}<span class="quiet">{duration(lengthOf(one.order.steps) * 1_000)}</span
           ></button
         >

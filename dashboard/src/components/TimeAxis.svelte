@@ -153,8 +153,9 @@
         {#if rows === 0}<p class="none quiet">None in this time</p>{/if}
         <FaultBars {bars} now={scene.now} {scale} />
         {#if restarts.length > 0}<RestartBars bars={restarts} {scale} />{/if}
-        <LaneNotes {lanes} {scale} now={scene.now} {hovered} {values} />
-        {#if scene.incident && (scene.past || isActive(scene))}
+        <LaneNotes {lanes} {scale} now={scene.now} {hovered} {values} table={drawing?.table} />
+        <!-- Tests lists the expectations itself, and on a narrow axis they would cover the curves. -->
+        {#if scene.incident && desk.view.tab !== 'tests' && width > em * 40 && (scene.past || isActive(scene))}
           <AxisChecks checks={scene.incident.expectations} {lanes} {scale} />
         {/if}
       </div>

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { watchLinkOf } from '../view/watch_link';
+  import { isLocalHost, watchLinkOf } from '../view/watch_link';
 
   /** Copies the link for watching only when it appears, and shows it for copying by hand. */
   const link = watchLinkOf(location);
@@ -25,6 +25,11 @@
     value={link}
     onfocus={(event) => event.currentTarget.select()}
   />
+  {#if isLocalHost(location.hostname)}
+    <p class="t risk">
+      This link works only on this computer. Others need an address of it that they can reach.
+    </p>
+  {/if}
 </div>
 
 <style>

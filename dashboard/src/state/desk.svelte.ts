@@ -11,7 +11,7 @@ import { isSame, kNoMarks, type Marks } from '../view/marks';
 import { membersOf } from '../view/node_state';
 import { situationOf } from '../view/operate';
 import { pageTitle, type PageTone } from '../view/page_title';
-import { inOrder, kScenarios, whyNotHere, type Scenario } from '../view/scenarios';
+import { isRunning, type Run } from '../view/run';
 import { isActive, isWatchOnly, sceneOf, whyNoFaults, type Scene } from '../view/scene';
 import { isWatchLink } from '../view/watch_link';
 import { Announcer } from './announcer.svelte';
@@ -115,11 +115,6 @@ export class Desk {
       : whyNoFaults(this.cluster.snapshot, this.faults.capabilities);
   });
 
-  /** Says why a scenario cannot run here; null if it can. */
-  readonly whyNotHere = (scenario: Scenario): string | null =>
-    whyNotHere(scenario, this.faults.capabilities, this.#readsAlerts);
-  readonly #readsAlerts = $derived.by(() => Boolean(this.cluster.snapshot?.alerts));
-
   /** The tab that an address without one opens. */
   readonly homeTab: Tab = $derived.by(() =>
     this.monitors && !this.offline ? 'operate' : 'cluster',
@@ -141,12 +136,13 @@ export class Desk {
       ? (this.scene?.snapshot.judgement?.action ?? null)
       : null,
   );
-  /** The scenario that the tab Tests offers; null: it shows the run that goes on or has just ended. */
-  readonly scenario: Scenario | null = $derived.by(() => {
-    const { chosen, saved } = this.tests;
-    if (this.scene?.run && (chosen === null || this.faults.isRunning)) return null;
-    const all = inOrder([...kScenarios, ...saved], this.whyNotHere);
-    return all.find((one) => one.order.name === chosen) ?? all[0] ?? null;
+  /** The run that the tab Tests shows: one that goes on, or the last one until the user chooses. */
+  readonly testRun: Run | null = $derived.by(() => {
+    const { scene, tests } = this;
+    if (!scene?.run || tests.pane !== 'scenario') return null;
+    const { experiment } = scene.run;
+    const goesOn = isRunning(experiment) || isActive(scene);
+    return tests.chosen === null || (goesOn && tests.chosen === experiment.name) ? scene.run : null;
   });
   readonly fitsMap: boolean = $derived.by(() => {
     const nodes = membersOf(this.followed.snapshot?.nodes ?? []).length;
@@ -203,6 +199,12 @@ export class Desk {
   /** Shows a tab with its own side column. A report has no server, and so no tab Tests. */
   openTab(tab: Tab): void {
     if (tab !== 'tests' || !this.offline) this.show({ tab, panel: 'story', nodes: [] });
+  }
+
+  saveAsScenario(): void {
+    this.tests.pane = 'by_hand';
+    this.tests.wantsFile = true;
+    this.openTab('tests');
   }
 
   /** The same again closes it. */

@@ -1,18 +1,29 @@
-import type { ChaosApi } from '../api/chaos_api';
+import type { ChaosApi, ExperimentOrder } from '../api/chaos_api';
 import type { ExporterApi, ReportEntry } from '../api/exporter_api';
-import { kScenarios, type Scenario } from '../view/scenarios';
+import { asksForReports } from '../view/address';
+import type { Scenario } from '../view/scenarios';
 
 const kSavedMax = 10;
+
+function scenarioOf(order: ExperimentOrder): Scenario {
+  return { title: order.name, teaches: order.hypothesis ?? '', order };
+}
 
 /** What the tab Tests shows: the scenarios, their reports, and which scenario is chosen. */
 export class Tests {
   /** The latest first; null: not read yet. */
   reports = $state.raw<ReportEntry[] | null>(null);
   problem = $state.raw<string | null>(null);
-  /** The scenarios that chaosd has run, apart from those that ship with Faultline. */
+  /** The scenarios that chaosd has run. */
   saved = $state.raw<Scenario[]>([]);
   /** The name of the scenario that the user chose. */
   chosen = $state.raw<string | null>(null);
+  /** What the main area shows. */
+  pane = $state.raw<'scenario' | 'reports' | 'by_hand'>(
+    asksForReports(location.search) ? 'reports' : 'scenario',
+  );
+  /** The faults that were made by hand are to be downloaded as soon as their scenario is complete. */
+  wantsFile = $state.raw(false);
   readonly #exporter: ExporterApi;
   readonly #chaos: ChaosApi;
 
@@ -35,12 +46,23 @@ export class Tests {
     );
     const orders = records.flatMap((record) => (record.ok && record.value.definition) || []);
     this.saved = orders
-      .filter(({ name }) => !kScenarios.some((one) => one.order.name === name))
       .filter((order) => order === orders.findLast(({ name }) => name === order.name))
-      .map((order) => ({ title: order.name, teaches: order.hypothesis ?? '', order }));
+      .map(scenarioOf);
   }
 
-  lastReportOf({ order }: Scenario): ReportEntry | undefined {
-    return this.reports?.find((report) => report.experiment === order.name);
+  /** Shows the scenario of this name. */
+  choose(name: string): void {
+    this.chosen = name;
+    this.pane = 'scenario';
+  }
+
+  /** Shows the scenario of a run that was just ordered, before the stream tells of that run. */
+  follow(order: ExperimentOrder): void {
+    this.saved = [...this.saved.filter(({ title }) => title !== order.name), scenarioOf(order)];
+    this.choose(order.name);
+  }
+
+  reportsOf({ order }: Scenario): ReportEntry[] {
+    return this.reports?.filter((report) => report.experiment === order.name) ?? [];
   }
 }

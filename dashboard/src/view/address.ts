@@ -61,6 +61,11 @@ export function choosesTab(search: string): boolean {
   return isOld || ['tab', 'view', 'follow', 'mode', 'at'].some((name) => query.has(name));
 }
 
+/** Returns whether the address is that of the former panel of reports. */
+export function asksForReports(search: string): boolean {
+  return new URLSearchParams(search).get('panel') === 'reports';
+}
+
 /** The query for `view`; other parameters of the address stay. `home` is the page's default tab. */
 export function writeAddress(view: View, search: string, home: Tab = 'cluster'): string {
   const query = new URLSearchParams(search);

@@ -1,7 +1,6 @@
-import type { ExperimentOrder, StepOrder } from '../api/chaos_api';
+import type { StepOrder } from '../api/chaos_api';
 import type { ReportEntry } from '../api/exporter_api';
 import type { Check, Expectations, Incident } from '../stream/types';
-import { alertPromise } from './alerts';
 import { duration, plural } from './format';
 import type { Colour } from './words';
 
@@ -35,9 +34,9 @@ export function lookOf({ outcome, result }: ReportEntry): Look | null {
 }
 
 /** The expectations that are one number. */
-type Limit = Exclude<keyof Expectations, 'alerts'>;
+export type Limit = Exclude<keyof Expectations, 'alerts'>;
 
-const kShortNames: Record<Limit, (limit: number) => string> = {
+export const kShortNames: Record<Limit, (limit: number) => string> = {
   ranges_without_quorum: (most) =>
     most === 0 ? 'quorum kept' : `${plural(most, 'range')} without quorum`,
   writes_lost: (most) => (most === 0 ? 'no write lost' : `${plural(most, 'write')} lost`),
@@ -56,19 +55,11 @@ export function shortNameOf({ name, title, expected, expected_exact: exact }: Ch
   return title ?? kShortNames[name as Limit](exact ?? expected);
 }
 
-export function shortNamesOf(expect: ExperimentOrder['expect']): string[] {
-  const limits = (Object.keys(kShortNames) as Limit[]).flatMap((name) => {
-    const limit = expect?.[name] ?? null;
-    return limit === null ? [] : kShortNames[name](limit);
-  });
-  return [...limits, ...(expect?.alerts ?? []).map(alertPromise)];
-}
-
 /** How long its faults and pauses take, in seconds; with `for_each`, for one node or zone. */
 export function lengthOf(steps: StepOrder[]): number {
   return steps.reduce(
     (sum, { faults, wait_s: wait }) =>
-      sum + (wait ?? 0) + Math.max(0, ...(faults ?? []).map((fault) => fault.duration_s)),
+      sum + (wait ?? 0) + Math.max(0, ...(faults ?? []).map((fault) => (fault.after_s ?? 0) + fault.duration_s)),
     0,
   );
 }

@@ -4,7 +4,7 @@ import { nodeNames, since } from './format';
 import type { IconName } from './icons';
 import { membersOf } from './node_state';
 import { isCounted } from './operate';
-import { isActive, type Scene } from './scene';
+import { isActive, isWatchOnly, type Scene } from './scene';
 import { momentOf } from './span';
 import { stop, type Colour, type Tone } from './words';
 
@@ -50,6 +50,8 @@ export function forOperator(headline: Headline, { snapshot, now }: Scene): Headl
 export function forTester(headline: Headline, scene: Scene): Headline {
   const drill = drillOf(scene.incident);
   const isCalm = isActive(scene) ? headline.tone !== 'hurt' : headline.colour === 'good';
+  const isIdle = !scene.incident && scene.snapshot.judgement?.headline.code === 'all_well';
+  if (isIdle && isCalm && !isWatchOnly(scene.snapshot)) return { ...headline, text: 'That is computed. Run a scenario to test it.' };
   if (!drill || !isCalm) return headline;
   const { title, text, outcome } = drill;
   const colour = outcome === 'missed' ? 'hurt' : outcome === 'fired' ? 'did' : 'risk';

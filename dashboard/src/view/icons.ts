@@ -12,6 +12,9 @@ export const kIcons = {
   eye: 'M1.5 8Q4 3.8 8 3.8T14.5 8Q12 12.2 8 12.2T1.5 8M8 6.5a1.5 1.5 0 1 0 .01 0',
   more: 'M3 8h.2M8 8h.2M13 8h.2',
   clock: 'M8 2.5a5.5 5.5 0 1 0 .01 0M8 5v3.2l2 1.2',
+  open: 'M8 3a5 5 0 1 0 .01 0',
+  copy: 'M6 6h7.5v7.5H6zM3.5 10h-1V2.5H10v1',
+  save: 'M8 2.5V10M5 7l3 3 3-3M3 13.5h10',
   play: 'M5.5 3.5v9l7-4.5z',
   pause: 'M5.5 4v8M10.5 4v8',
 } as const;

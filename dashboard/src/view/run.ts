@@ -2,6 +2,7 @@ import type { ExperimentOrder, FaultOrder, StepOrder } from '../api/chaos_api';
 import type { History } from '../stream/history';
 import type { Experiment, Snapshot } from '../stream/types';
 import { entryOf } from './catalogue';
+import { lengthOf } from './expectations';
 import { duration, list } from './format';
 import { placeName } from './locality';
 import { faultNameIn, placeNames } from './places';
@@ -71,7 +72,7 @@ export function runOf(known: Known, definition: ExperimentOrder | null): Run | n
       step = { number, name: waitName(order), state, from, to: from, onlyWaits: true };
     } else if (order && experiment.state === 'running' && number >= experiment.step) {
       const from = Math.max(now, next);
-      const to = from + 1_000 * Math.max(...faults.map((fault) => fault.duration_s));
+      const to = from + 1_000 * lengthOf([{ faults }]);
       step = { number, name: faultsName(faults, snapshot), state: 'planned', from, to };
     } else continue;
     steps.push(step);
@@ -87,19 +88,7 @@ function faultsName(faults: FaultOrder[], snapshot: Snapshot): string {
   );
 }
 
-/** Names a step of a scenario that has not run yet. */
-export function stepName(step: StepOrder, snapshot: Snapshot): string {
-  const faults = step.faults ?? [];
-  if (faults.length === 0) return waitName(step);
-  const names = faults.map((one) => entryOf(one.kind).word);
-  const what = step.for_each
-    ? `${list(names)} each ${step.for_each}`
-    : faultsName(faults, snapshot);
-  if (step.revert_when) return `${what} until the replicas are rebuilt`;
-  return `${what} for ${duration(1_000 * Math.max(...faults.map((one) => one.duration_s)))}`;
-}
-
-function waitName({ wait_s: wait, until }: StepOrder): string {
+export function waitName({ wait_s: wait, until }: StepOrder): string {
   const parts = [wait ? duration(wait * 1_000) : '', until ? 'until healed' : ''];
   return `Wait ${parts.filter(Boolean).join(', then ')}`;
 }
@@ -111,9 +100,10 @@ export function stepsNear({ experiment, steps }: Run): Step[] {
   return steps.slice(first, first + kShownMax);
 }
 
-function whom({ node_id: id, target, select }: FaultOrder, snapshot: Snapshot): string {
+export function whom({ node_id: id, target, select }: FaultOrder, snapshot: Snapshot): string {
   const ids = id ? [id] : select?.node_ids;
   if (ids) return placeNames(snapshot.nodes, ids);
+  if (select?.role === 'most_leases') return 'the node with the most leases';
   if (select?.locality) return placeName(String(select.locality));
   if (select?.mode === 'all' && Object.values(select).filter(Boolean).length === 1)
     return 'all nodes';

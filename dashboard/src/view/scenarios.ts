@@ -7,6 +7,12 @@ import { isOpenEnded, lengthOf } from './expectations';
 export interface Scenario {
   title: string;
   teaches: string;
+  /** What happens, in a sentence. */
+  summary?: string;
+  /** The name by which `faultline run` knows a shipped scenario. */
+  shippedAs?: string;
+  /** The risks that its file accepts. */
+  accept?: string[];
   order: ExperimentOrder & { workload?: unknown; checks?: unknown };
 }
 
@@ -43,6 +49,13 @@ export function inOrder(all: Scenario[], whyNot: (one: Scenario) => string | nul
   return [...all].sort(
     (a, b) => rank(a) - rank(b) || lengthOf(a.order.steps) - lengthOf(b.order.steps),
   );
+}
+
+/** Returns whether two orders have the same steps and expectations, in any order of their keys. */
+export function isSameTest(one: ExperimentOrder, other: ExperimentOrder): boolean {
+  const sorted = (_: string, value: unknown) => value && typeof value === 'object' && !Array.isArray(value) ? Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)) : value;
+  const text = ({ steps, expect }: ExperimentOrder) => JSON.stringify([steps, expect], sorted);
+  return text(one) === text(other);
 }
 
 function localitiesOf({ steps }: ExperimentOrder): string[] {

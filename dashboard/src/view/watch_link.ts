@@ -8,3 +8,8 @@ export function isWatchLink(search: string): boolean {
 export function watchLinkOf({ origin, pathname }: Pick<URL, 'origin' | 'pathname'>): string {
   return `${origin}${pathname}?watch=1`;
 }
+
+/** Returns whether a link to this host opens only on the machine where it was copied. */
+export function isLocalHost(hostname: string): boolean {
+  return /^((.+\.)?localhost\.?|127(\.\d+){3}|0\.0\.0\.0|\[::1?\])$/.test(hostname);
+}

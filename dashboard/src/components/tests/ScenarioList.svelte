@@ -1,16 +1,17 @@
 <script lang="ts">
-  import { reportUrl } from '../api/exporter_api';
-  import { useDesk } from '../state/context';
-  import { lookOf } from '../view/expectations';
-  import { plural, since } from '../view/format';
-  import { isRunning } from '../view/run';
-  import { inOrder, kScenarios, placesFor, type Scenario } from '../view/scenarios';
+  import { useDesk } from '../../state/context';
+  import { scenariosOf, shownScenario, whyNotOn } from '../../state/scenario_choice';
+  import { lookOf } from '../../view/expectations';
+  import { plural, since } from '../../view/format';
+  import { isRunning } from '../../view/run';
+  import { placesFor, type Scenario } from '../../view/scenarios';
 
-  /** Lists the scenarios, each with its last result and report. A title chooses the scenario. */
+  /** Lists the scenarios, each with its last result. A title chooses the scenario. */
   const desk = useDesk();
   const { tests, cluster } = desk;
-  const all = $derived(inOrder([...kScenarios, ...tests.saved], desk.whyNotHere));
-  const impossible = $derived(all.filter((one) => desk.whyNotHere(one) !== null));
+  const all = $derived(scenariosOf(desk));
+  const shown = $derived(shownScenario(desk)?.title);
+  const impossible = $derived(all.filter((one) => whyNotOn(desk, one) !== null));
   const nodes = $derived(cluster.snapshot?.nodes ?? []);
   const running = $derived(cluster.snapshot?.experiments?.find(isRunning));
 </script>
@@ -18,18 +19,19 @@
 {#snippet rows(scenarios: Scenario[])}
   <ul>
     {#each scenarios as one (one.title)}
-      {@const report = tests.lastReportOf(one)}
+      {@const [report] = tests.reportsOf(one)}
       {@const look = report && lookOf(report)}
-      <li class={{ chosen: desk.scenario === one }}>
+      <li class={{ chosen: shown === one.title }}>
         <button
           class="bare"
           type="button"
-          aria-pressed={desk.scenario === one}
-          onclick={() => (tests.chosen = one.order.name)}>{one.title}</button
+          aria-pressed={shown === one.title}
+          onclick={() => tests.choose(one.order.name)}>{one.title}</button
         >
         <p class="quiet small">
           {#if running?.name === one.order.name}
-            <span class="say did">Running, step {running.step} of {running.steps_total}</span>
+            <span class="say did">Running</span>
+          {:else if report?.state === 'running'}<span class="say did">Waiting until healed</span>
           {:else if report}
             {#if look}<span class={['say', look.tone]}>{look.sign} {look.word}</span>{/if}
             {since(report.started_at_ms, cluster.serverNow)}
@@ -40,21 +42,28 @@
             {/if}
           {:else if tests.reports}No report yet{/if}
         </p>
-        {#if report}
-          <a
-            class="quiet small"
-            href=".{reportUrl(report.id, 'html')}"
-            target="_blank"
-            rel="noopener"
-            aria-label="Report of {one.title}">Report</a
-          >
-        {/if}
       </li>
     {/each}
   </ul>
 {/snippet}
 
-<h2 class="cap">Scenarios</h2>
+<div class="cap">
+  <h2>Scenarios</h2>
+  <button
+    class="bare"
+    type="button"
+    aria-pressed={tests.pane === 'reports'}
+    onclick={() => (tests.pane = tests.pane === 'reports' ? 'scenario' : 'reports')}
+    >All reports</button
+  >
+</div>
+{#if desk.canAct && tests.reports?.some((one) => !one.experiment)}
+  <button
+    type="button"
+    aria-pressed={tests.pane === 'by_hand'}
+    onclick={() => (tests.pane = 'by_hand')}>Faults made by hand</button
+  >
+{/if}
 {@render rows(all.filter((one) => !impossible.includes(one)))}
 {#if impossible.length > 0}
   <details>
@@ -66,9 +75,7 @@
 
 <style>
   li {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr) auto;
-    align-items: center;
+    position: relative;
     margin-inline: -0.75rem;
     padding: 0.375rem 0.75rem;
     border: 1px solid transparent;
@@ -79,7 +86,7 @@
     background: var(--card);
     box-shadow: var(--shadow);
   }
-  button.bare {
+  li button.bare {
     justify-content: start;
     height: auto;
     min-height: 1.5rem;
@@ -89,11 +96,10 @@
     text-align: left;
     white-space: normal;
   }
-  p {
-    grid-column: 1;
-  }
-  a {
-    grid-area: 1 / 2 / 3;
-    padding: 0.25rem 0 0.25rem 0.5rem;
+  /* The whole row chooses its scenario. */
+  li button::after {
+    content: '';
+    position: absolute;
+    inset: 0;
   }
 </style>

@@ -1,8 +1,8 @@
 <script lang="ts">
-  import { reportUrl, type ReportEntry } from '../api/exporter_api';
-  import { useDesk } from '../state/context';
-  import { lookOf } from '../view/expectations';
-  import { dayAndTime } from '../view/format';
+  import { reportUrl, type ReportEntry } from '../../api/exporter_api';
+  import { useDesk } from '../../state/context';
+  import { lookOf } from '../../view/expectations';
+  import { dayAndTime } from '../../view/format';
 
   /** What each fault and each run did to the cluster. */
   const desk = useDesk();
@@ -29,7 +29,7 @@
     if (id.startsWith('e-')) {
       const run = await faults.api.experiment(id.replace(/\..*/, ''));
       const order = run.ok ? run.value.definition : null;
-      if (order) await faults.run(order, () => (tests.chosen = null));
+      if (order) await faults.run(order, () => tests.follow(order));
       else
         tests.problem = `It cannot run again: ${run.ok ? 'chaosd has not kept it' : run.sentence}.`;
       return;

@@ -1,0 +1,87 @@
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { useDesk } from '../../state/context';
+  import { draftOf, type ScenarioDraft } from '../../state/scenario_draft';
+  import { seriesOf } from '../../view/by_hand';
+  import { timeOfDay } from '../../view/format';
+  import { download } from '../../view/scenario_file';
+  import type { Scene } from '../../view/scene';
+  import { capital, stop } from '../../view/words';
+  import ScenarioCard from './ScenarioCard.svelte';
+
+  /** Shows the latest faults that were made by hand as a scenario, and downloads it when asked. */
+  const { scene }: { scene: Scene } = $props();
+  const desk = useDesk();
+  const { tests } = desk;
+  const kAgainMs = 5_000;
+  let leftOut = $state.raw<string[]>([]);
+  let draft = $state.raw<ScenarioDraft | string | null>(null);
+
+  const series = $derived(seriesOf(tests.reports ?? []));
+
+  /** Writes the draft anew. Returns whether that must be repeated, because it is not complete. */
+  async function write(signal: AbortSignal): Promise<boolean> {
+    await tests.loadReports();
+    const ids = series.map(({ id }) => id).filter((id) => !leftOut.includes(id));
+    const next =
+      tests.problem ?? (await draftOf(desk, ids, desk.cluster.snapshot ?? scene.snapshot));
+    if (signal.aborted) return false;
+    draft = next;
+    if (typeof next === 'string' || !next.isComplete) return true;
+    if (tests.wantsFile) download(next.scenario);
+    tests.wantsFile = false;
+    return false;
+  }
+
+  $effect(() => {
+    void leftOut;
+    const end = new AbortController();
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const repeat = async () => {
+      if (await write(end.signal)) timer = setTimeout(repeat, kAgainMs);
+    };
+    void untrack(repeat);
+    return () => {
+      end.abort();
+      clearTimeout(timer);
+    };
+  });
+
+  function toggle(id: string): void {
+    leftOut = leftOut.includes(id) ? leftOut.filter((one) => one !== id) : [...leftOut, id];
+    draft = null;
+  }
+</script>
+
+{#if series.length > 1}
+  <div role="group" aria-label="Faults to include">
+    {#each series as { id, title, started_at_ms: at } (id)}
+      <label class="row small"
+        ><input type="checkbox" checked={!leftOut.includes(id)} onchange={() => toggle(id)} /><span
+          class="quiet num">{timeOfDay(at)}</span
+        >{title}</label
+      >
+    {/each}
+  </div>
+{/if}
+{#if draft === null}
+  <p class="quiet" role="status">Writing the scenario, and checking its plan…</p>
+{:else if typeof draft === 'string'}
+  <p role="alert">There is no scenario to save. {stop(capital(draft))}</p>
+{:else}
+  <ScenarioCard scenario={draft.scenario} {scene}>
+    {#if !draft.isComplete}
+      <p class="t did" role="status">
+        It gets its expectations{tests.wantsFile ? ', and is downloaded,' : ''} when the faults have ended
+        and the cluster has healed.
+      </p>
+    {/if}
+    {#each draft.warnings as warning (warning)}<p class="t risk">{warning}</p>{/each}
+  </ScenarioCard>
+{/if}
+
+<style>
+  label {
+    min-height: 1.625rem;
+  }
+</style>

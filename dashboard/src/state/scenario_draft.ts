@@ -1,0 +1,80 @@
+import type { Outcome } from '../api/call';
+import type { ExperimentOrder } from '../api/chaos_api';
+import type { Snapshot } from '../stream/types';
+import { expectationsOf, stepsOf } from '../view/by_hand';
+import { entryOf } from '../view/catalogue';
+import { whom } from '../view/run';
+import type { Scenario } from '../view/scenarios';
+import { capital, stop } from '../view/words';
+import type { Desk } from './desk.svelte';
+
+const kTitleMax = 100;
+
+/** A scenario of faults that were made by hand. */
+export interface ScenarioDraft {
+  scenario: Scenario;
+  /** All its reports are closed, so it has its expectations. */
+  isComplete: boolean;
+  /** Why a run of it may not pass. */
+  warnings: string[];
+}
+
+async function valuesOf<T>(calls: Promise<Outcome<T>>[]): Promise<T[] | string> {
+  const outcomes = await Promise.all(calls);
+  return (
+    outcomes.find((one) => !one.ok)?.sentence ??
+    outcomes.flatMap((one) => (one.ok ? [one.value] : []))
+  );
+}
+
+/** Returns the scenario that repeats the faults of these reports, or why there is none. */
+export async function draftOf(
+  { exporter, faults: { api } }: Desk,
+  reportIds: string[],
+  snapshot: Snapshot,
+): Promise<ScenarioDraft | string> {
+  const reports = await valuesOf(reportIds.map((id) => exporter.report(id)));
+  if (typeof reports === 'string') return reports;
+  const reported = reports.flatMap((one) => one.faults);
+  const faults = await valuesOf(
+    [...new Set(reported.map(({ id }) => id))].map((id) => api.fault(id)),
+  );
+  if (typeof faults === 'string') return faults;
+  const steps = stepsOf(faults, snapshot);
+  if (steps.length === 0) return 'no fault has taken effect';
+
+  const names = steps
+    .flatMap((step) => step.faults ?? [])
+    .map((one) => `${entryOf(one.kind).word} ${whom(one, snapshot)}`);
+  const whole = capital(
+    names.map((one) => one.charAt(0).toLowerCase() + one.slice(1)).join(', then '),
+  );
+  const title = whole.length <= kTitleMax ? whole : `${names.length} faults made by hand`;
+  const order: ExperimentOrder = {
+    name: title,
+    steady_state: { ranges_underreplicated: 0 },
+    steps,
+  };
+  const scenario: Scenario = {
+    title,
+    teaches: '',
+    summary: 'These faults were made by hand.',
+    order,
+  };
+  if (reports.some((one) => !one.closed_at_ms))
+    return { scenario, isComplete: false, warnings: [] };
+
+  const plan = await api.planExperiment(order);
+  const risks = plan.ok ? plan.value.steps.flatMap((step) => step.plan?.risks ?? []) : [];
+  const accept = new Set(risks.filter((one) => one.needs_acceptance).map((one) => one.kind));
+  accept.delete('unknown_impact');
+  if (reports.some(({ ranges }) => ranges.without_quorum_max)) accept.add('quorum_loss');
+  scenario.accept = [...accept];
+  order.expect = expectationsOf(reports, steps, accept.has('quorum_loss'));
+  scenario.summary += ' The cluster met these expectations, and the times have a margin.';
+  const warnings = reported.flatMap(({ doubt }) =>
+    doubt ? `A run may end with “cannot tell”: ${doubt}` : [],
+  );
+  if (!plan.ok) warnings.push(`chaosd cannot plan it now: ${plan.sentence}`);
+  return { scenario, isComplete: true, warnings: [...new Set(warnings)].map(stop) };
+}

@@ -1,0 +1,92 @@
+import { expect, test } from 'vitest';
+import type { FaultRecord } from '../src/api/chaos_types';
+import type { Report, ReportEntry } from '../src/api/exporter_api';
+import { expectationsOf, seriesOf, stepsOf } from '../src/view/by_hand';
+import { healthySnapshot } from './fixtures';
+
+function fault(kind: string, id: number, fromS: number, toS: number, more = {}): FaultRecord {
+  const times = {
+    created_at_ms: fromS * 1_000,
+    active_at_ms: fromS * 1_000,
+    ended_at_ms: toS * 1_000,
+    expires_at_ms: (fromS + 300) * 1_000,
+  };
+  return { kind, node_id: id, target: `db${id}`, ...times, ...more } as FaultRecord;
+}
+
+const seen: Report = {
+  healed_at_ms: 50_000,
+  closed_at_ms: 60_000,
+  unseen: [],
+  times: { clients_back_ms: 6_000 },
+  ranges: { without_quorum_max: 0 },
+  writes: { acknowledged: 9, lost: 0, read_back: true },
+  faults: [
+    {
+      id: 'f-1',
+      kind: 'kill',
+      node_id: 1,
+      started_at_ms: 0,
+      planned_end_ms: 300_000,
+      ended_at_ms: 20_000,
+    },
+  ],
+};
+
+test('faults keep their order, their overlap, their parameters and the time that they lasted', () => {
+  const parameters = { latency_ms: 100 };
+  const faults = [
+    fault('restart', 1, 90, 95),
+    fault('stop', 1, 0, 20, { parameters: { grace_s: 30 } }),
+    fault('net.latency', 2, 8, 40, { parameters }),
+    fault('net.latency', 3, 8, 40, { parameters }),
+    fault('kill', 2, 50, 51, { active_at_ms: null }),
+  ];
+  expect(stepsOf(faults, healthySnapshot())).toEqual([
+    {
+      faults: [
+        { kind: 'stop', node_id: 1, duration_s: 20, grace_s: 19 },
+        {
+          kind: 'net.latency',
+          select: { node_ids: [2, 3], mode: 'all' },
+          after_s: 8,
+          duration_s: 32,
+          latency_ms: 100,
+        },
+      ],
+      until: 'healed',
+    },
+    { faults: [{ kind: 'restart', node_id: 1, duration_s: 300 }] },
+  ]);
+});
+
+test('what was met is expected, with a margin', () => {
+  expect(expectationsOf([seen], [], false)).toEqual({
+    ranges_without_quorum: 0,
+    writes_lost: 0,
+    clients_back_within_s: 40,
+    healed_within_s: 120,
+  });
+});
+
+test('what one report did not meet, or did not see, is not expected', () => {
+  const unmet = {
+    ...seen,
+    healed_at_ms: null,
+    writes: null,
+    times: { clients_back_ms: null },
+    ranges: { without_quorum_max: 3 },
+  };
+  const unseen: Report = {
+    ...seen,
+    unseen: [{ what: 'everything', from_ms: 0, to_ms: 9, sentence: '' }],
+  };
+  for (const other of [unmet, unseen]) expect(expectationsOf([seen, other], [], false)).toEqual({});
+});
+
+test('a run of a scenario or a long pause ends a series of faults', () => {
+  const at = (minute: number, experiment?: string) =>
+    ({ started_at_ms: minute * 60_000, ended_at_ms: minute * 60_000, experiment }) as ReportEntry;
+  expect(seriesOf([at(50, 'run'), at(40), at(30), at(5)])).toEqual([at(30), at(40)]);
+  expect(seriesOf([at(40), at(39, 'run'), at(38)])).toEqual([at(40)]);
+});
