@@ -34,7 +34,7 @@ std::vector<std::string> choices_of(const CLI::Option& option) {
 std::string commands_below(const CLI::App& command) {
   std::string text;
   for (const auto* one : command.get_subcommands({})) {
-    if (one->get_subcommands({}).empty()) {
+    if (one->get_require_subcommand_min() == 0) {
       text += ".SS " + troff(full_name(*one)) + "\n" + troff(one->get_description()) + ".\n" +
               troff_options(*one);
       if (const auto footer = one->get_footer(); !footer.empty()) {

@@ -61,7 +61,7 @@ test('faults keep their order, their overlap, their parameters and the time that
 });
 
 test('what was met is expected, with a margin', () => {
-  expect(expectationsOf([seen], [], false)).toEqual({
+  expect(expectationsOf([{ ...seen, healed_at_ms: null }, seen], [], false)).toEqual({
     ranges_without_quorum: 0,
     writes_lost: 0,
     clients_back_within_s: 40,

@@ -330,6 +330,7 @@ journey(
       await page.tab.goto(`${home}some/folder/`);
       await healthy(page);
       await page.openTab("Tests");
+      await page.button("All reports").click();
       const link = page.tab.locator("a[href$='format=html']").first();
       await page.tab.goto(await link.evaluate((element) => element.href));
       await page.tab.getByRole("heading", { level: 1 }).waitFor();

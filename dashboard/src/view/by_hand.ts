@@ -131,7 +131,8 @@ export function expectationsOf(
     ),
     stale_reads: none('writes', ({ reads }) => reads?.stale === 0),
     clients_back_within_s: saw('clients') ? withMargin(waits, 20) : null,
-    healed_within_s: saw('everything') ? withMargin(reports.map(healingOf), 60) : null,
+    // Healing counts from the last fault, which may have begun before earlier ones had healed.
+    healed_within_s: saw('everything') ? withMargin(reports.slice(-1).map(healingOf), 60) : null,
   };
   return Object.fromEntries(Object.entries(limits).filter(([, limit]) => limit !== null));
 }
