@@ -8,6 +8,7 @@
 
 #include "common/base/text.hpp"
 #include "common/cluster/membership.hpp"
+#include "common/cluster/timings.hpp"
 #include "common/report/sentences.hpp"
 #include "judge/rebuild.hpp"
 #include "judge/steps.hpp"
@@ -54,8 +55,13 @@ Problem problem_of_ranges(const ClusterSnapshot& snapshot) {
   const bool are_all_up = snapshot.cluster.nodes_up == snapshot.cluster.nodes_expected;
   if (are_all_up && snapshot.ranges_underreplicated > 0)
     return {ProblemCode::copying, {}, "", *snapshot.ranges_underreplicated};
-  if (are_all_up && has_no_margin && snapshot.cluster.contents.replicas_min.value_or(3) < 3)
-    return {ProblemCode::few_replicas};
+  if (are_all_up && has_no_margin && snapshot.cluster.contents.replicas_min.value_or(3) < 3) {
+    // The nodes of a new cluster have not yet counted the replicas that its ranges want.
+    const bool is_new = std::ranges::any_of(snapshot.nodes, [&](const NodeView& node) {
+      return node.started_at > snapshot.at - (2 * timings::kGaugesCountedEvery);
+    });
+    return {is_new ? ProblemCode::not_read : ProblemCode::few_replicas};
+  }
   if (snapshot.ledger && snapshot.ledger->lost > 0) return {ProblemCode::writes_lost};
   return {ProblemCode::degraded, {}, sentence(snapshot.verdict.sentence)};
 }

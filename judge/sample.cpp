@@ -183,17 +183,6 @@ std::shared_ptr<const AlertsView> shifted(AlertsView view, milliseconds shift) {
   return std::make_shared<const AlertsView>(std::move(view));
 }
 
-std::shared_ptr<const TableChecks> shifted(TableChecks checks, milliseconds shift) {
-  if (checks.checked_at) *checks.checked_at += shift;
-  for (auto& table : checks.tables) {
-    if (!table.silence) continue;
-    auto& silence = *table.silence;
-    for (auto* at : {&silence.answered_at, &silence.since, &silence.failed_at}) *at += shift;
-    if (silence.back_at) *silence.back_at += shift;
-  }
-  return std::make_shared<const TableChecks>(std::move(checks));
-}
-
 }  // namespace
 
 bool shows_effect(const Sample& sample, const FaultView& fault,
@@ -220,7 +209,8 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift, bool has_s
   sample.ranges = snapshot.ranges_total;
   sample.losses = snapshot.cluster.losses;
   if (snapshot.alerts) sample.alerts = shifted(*snapshot.alerts, shift);
-  if (snapshot.table_checks) sample.checks = shifted(*snapshot.table_checks, shift);
+  if (snapshot.table_checks)
+    sample.checks = std::make_shared<const TableChecks>(shifted(*snapshot.table_checks, shift));
   sample.underreplicated = snapshot.ranges_underreplicated;
   for (const auto& node : snapshot.nodes) {
     if (!is_member(node)) continue;

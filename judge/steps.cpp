@@ -52,7 +52,8 @@ constexpr auto kStepsForQuorum = std::to_array<StepRow>({
      "{It is|They are} starting."},
     {ProblemCode::not_live, ActionCode::check_node, kFailure, "Check {nodes}",
      "A node that does not renew its liveness record may have a slow disk, a wrong clock or a "
-     "broken network."},
+     "broken network. If it was restarted, compare its --store flags with its mounted disks, and "
+     "restart it with any store that it lacks."},
     {ProblemCode::shrinks_unsafely, ActionCode::recommission_node, kFailure, "Recommission {nodes}",
      "The decommissioning shrinks ranges that have no live voter to spare, which can cost their "
      "quorum. Run `cockroach node recommission {ids}`, and decommission only once the replicas are "
@@ -94,6 +95,9 @@ constexpr auto kStepsForHealth = std::to_array<StepRow>({
      "Find the ranges that are stuck on {nodes}",
      "The DB Console's page Problem Ranges lists them. If they stay stuck, restart that node after "
      "a yes of `faultline can-i stop`."},
+    {ProblemCode::links_unseen, ActionCode::mend_network, kFailure, "Check the network of {nodes}",
+     "Reads of {its|their} status keep timing out, as they do in a partial partition or under "
+     "overload. The DB Console's page Network shows which connections fail."},
 });
 
 constexpr auto kStepsForOpenWork = std::to_array<StepRow>({
@@ -208,8 +212,9 @@ ActionStep step_for(const Problem& problem) {
           problem.nodes};
 }
 
-std::string step_text(const Problem& problem) {
-  const auto step = step_for(problem).step;
+std::string step_text(const Problem& problem) { return running_text(step_for(problem).step); }
+
+std::string running_text(const Remark& step) {
   auto text = step.title + ". " + step.text;
   return text.erase(text.find_last_not_of(". ") + 1);
 }

@@ -7,14 +7,15 @@
 
 namespace faultline::judge {
 
-// This is the one table of what to do about each problem. `status`, the web UI and the answers of
-// `can-i` all quote it. All functions are pure.
+// This is the one table of what to do about each problem. `status`, `doctor`, the web UI and the
+// answers of `can-i` all quote it. All functions are pure.
 
 /// Returns the step that mends the problem.
 [[nodiscard]] ActionStep step_for(const Problem& problem);
 
 /// Returns that step as running text, without a full stop at its end.
 [[nodiscard]] std::string step_text(const Problem& problem);
+[[nodiscard]] std::string running_text(const Remark& step);
 
 /// Returns whether the problem means that something has failed, and is not just work in progress.
 [[nodiscard]] bool is_failure(ProblemCode code);

@@ -15,6 +15,7 @@
 #include "exporter/sources/placement.hpp"
 #include "exporter/sql/access.hpp"
 #include "exporter/sql/dialect.hpp"
+#include "judge/steps.hpp"
 
 namespace faultline::cli {
 
@@ -40,17 +41,14 @@ Check check_cluster(const ClusterSnapshot& state) {
   return {Finding::ok, "the cluster runs " + version, ""};
 }
 
-/// What to do about a node with a status that does not pass by itself; else empty.
-std::string remedy_for(NodeCode status, const std::string& name) {
-  if (status == NodeCode::down || status == NodeCode::dead)
-    return "start " + name + "; if it is lost for good, follow the steps of `faultline status`";
-  if (status == NodeCode::paused) return "unpause its container";
-  // One that accepts connections runs: starting it again would not help.
-  if (status == NodeCode::silent) return "look at its disk and CPU, or restart " + name;
-  if (status == NodeCode::cut_off)
-    return "check the network between " + name + " and the other nodes";
-  if (status == NodeCode::suspect) return "read the log of " + name;
-  return "";
+/// Returns the first step of `faultline status` that names the node, if any does.
+std::optional<ActionStep> step_naming(NodeId node, const ClusterSnapshot& state) {
+  const auto& action = state.judgement.action;
+  if (!action || !action->steps) return std::nullopt;
+  for (const auto& step : *action->steps) {
+    if (std::ranges::count(step.nodes, node) > 0) return step;
+  }
+  return std::nullopt;
 }
 
 /// The status is the judge's. Whether the exporter reaches the node is another question.
@@ -93,11 +91,16 @@ Check check_node(const ClusterSnapshot& state, const NodeView& node, const Setup
     return {Finding::problem, seen,
             "check the network first; if the way to the cluster is slow, give a longer --timeout"};
   }
-  const auto remedy = remedy_for(status, name);
-  if (remedy.empty()) {
-    return {Finding::warning, seen, "wait some seconds; if it stays, read the log of " + name};
-  }
-  return {node.status.gone ? Finding::problem : Finding::warning, seen, remedy};
+  const bool has_failed =
+      node.status.gone &&
+      (status == NodeCode::down || status == NodeCode::dead || status == NodeCode::paused ||
+       status == NodeCode::silent || status == NodeCode::cut_off || status == NodeCode::suspect);
+  const auto finding = has_failed ? Finding::problem : Finding::warning;
+  if (const auto step = step_naming(node.id, state))
+    return {finding, seen, judge::running_text(step->step)};
+  return {finding, seen,
+          has_failed ? "follow the steps of `faultline status`"
+                     : "wait some seconds; if it stays, read the log of " + name};
 }
 
 std::vector<Check> check_versions(const ClusterSnapshot& state) {

@@ -14,11 +14,11 @@ namespace faultline {
 FAULTLINE_ENUM(ProblemCode, nothing_answers, reserved_but_needed, fault_must_end, stopped, hangs,
                fault_open, cut_off, link_cut, reserved, starting, not_live, shrinks_unsafely,
                store_missing, quorum_gone, ranges_do_not_serve, disk_full, clock_off, crash_loop,
-               few_files, disk_slow, overloaded, writes_stuck, drained, replaced, no_free_node,
-               no_room_to_leave, decommissioning_stuck, decommissioning_done, lost_without_place,
-               store_unclaimed, copying_stalled, catching_up, decommissioning, lost_with_place,
-               restart_unsafe, copying, few_replicas, writes_lost, not_read, degraded,
-               versions_differ, upgrade_open);
+               few_files, disk_slow, overloaded, writes_stuck, links_unseen, drained, replaced,
+               no_free_node, no_room_to_leave, decommissioning_stuck, decommissioning_done,
+               lost_without_place, store_unclaimed, copying_stalled, catching_up, decommissioning,
+               lost_with_place, restart_unsafe, copying, few_replicas, writes_lost, not_read,
+               degraded, versions_differ, upgrade_open);
 
 /// Holds one problem, and the nodes that have it.
 struct Problem {

@@ -63,4 +63,16 @@ struct TableChecks {
   bool operator==(const TableChecks&) const = default;
 };
 
+/// Returns the checks with all their times moved by `shift`.
+[[nodiscard]] inline TableChecks shifted(TableChecks checks, milliseconds shift) {
+  if (checks.checked_at) *checks.checked_at += shift;
+  for (auto& table : checks.tables) {
+    if (!table.silence) continue;
+    auto& silence = *table.silence;
+    for (auto* at : {&silence.answered_at, &silence.since, &silence.failed_at}) *at += shift;
+    if (silence.back_at) *silence.back_at += shift;
+  }
+  return checks;
+}
+
 }  // namespace faultline

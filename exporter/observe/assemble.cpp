@@ -169,14 +169,19 @@ ClusterSnapshot compose(const Inventory& inventory, const Nodes& nodes, const Op
   return snapshot;
 }
 
-/// Says which links are cut, or else which nodes have lasting failures whose peers are not known.
+/// Says which links are cut, or else which nodes have lasting failures whose peers are not known,
+/// or else whose links the cluster does not show.
 std::string lasting_cuts(const Connectivity& connectivity, const std::vector<NodeRecord>& records) {
   std::vector<NodeId> ends;
+  std::vector<NodeId> unseen;
   for (const auto& node : records) {
     if (node.up && node.links.has_failed_for(judge::kUnnamedCutHold)) ends.push_back(node.id);
+    if (node.has_unseen_links()) unseen.push_back(node.id);
   }
-  if (!connectivity.sentence.empty() || ends.empty()) return connectivity.sentence;
-  return "some connections of " + few_node_names(ends) + " keep failing";
+  if (!connectivity.sentence.empty()) return connectivity.sentence;
+  if (!ends.empty()) return "some connections of " + few_node_names(ends) + " keep failing";
+  if (unseen.empty()) return {};
+  return "reads of the status of " + few_node_names(unseen) + " keep timing out";
 }
 
 CopyPace moved(CopyPace pace, milliseconds by) {

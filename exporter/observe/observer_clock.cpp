@@ -44,14 +44,7 @@ void move_own_times(ClusterSnapshot& snapshot, milliseconds by) {
     shift(node.process.since, node.process.read_at, node.container.read_at, node.ready_since);
     shift(node.replication.read_at, node.connectivity.read_at, node.traffic.at);
   }
-  if (!snapshot.table_checks) return;
-  shift(snapshot.table_checks->checked_at);
-  for (auto& table : snapshot.table_checks->tables) {
-    auto& silence = table.silence;
-    if (!silence) continue;
-    for (auto* time : {&silence->answered_at, &silence->since, &silence->failed_at}) *time += by;
-    shift(silence->back_at);
-  }
+  if (auto& checks = snapshot.table_checks) checks = shifted(*checks, by);
 }
 
 }  // namespace faultline::observe

@@ -55,7 +55,11 @@ class ProblemFinder {
         add(ProblemCode::decommissioning_done, {node.id});
     }
     add_cuts();
-    if (!is_outage_) add_replicas_to_move();
+    if (is_outage_) {
+      add_unfinished_starts();
+    } else {
+      add_replicas_to_move();
+    }
     std::ranges::sort(problems_, {}, &Problem::code);
     return std::move(problems_);
   }
@@ -123,7 +127,7 @@ class ProblemFinder {
     const bool is_explained = !lacking_.empty() && seating_->is_known();
     if (is_explained && !lacking_.contains(node.id)) return;
     if (cannot_return(node, basis_)) {
-      replaced_.insert(node.id);
+      (node.is_banned ? lost_ : replaced_).insert(node.id);
       if (is_outage_) add(ProblemCode::quorum_gone, {node.id});
     } else if (is(ReasonCode::reserved, node) && !is_outage_) {
       add(ProblemCode::reserved, {node.id});
@@ -145,6 +149,8 @@ class ProblemFinder {
                           (node.writes.state == ConditionState::fails && !node.writes.fails_since);
     if (is_stuck && !is_outage_ && !has_network_fault_ && !node.has_cut) add_all(node.writes);
     if (node.health.has_failed_for(kHold)) add_all(node.health);
+    // A known loss of quorum explains why the status tables do not answer.
+    if (node.has_unseen_links() && lacking_.empty() && !has_network_fault_) add_all(node.links);
     if (node.lacks_a_store) {
       add_restart(ProblemCode::store_missing, node);
     } else if (is(ReasonCode::draining, node)) {
@@ -157,7 +163,10 @@ class ProblemFinder {
   }
 
   void add_restart(ProblemCode code, const NodeRecord& node) {
-    const bool gives_quorum = node.lacks_a_store && lacking_.contains(std::nullopt);
+    // If no node is live, the descriptors cannot show which replicas the outage needs.
+    const bool is_unexplained = is_outage_ && lacking_.empty() && !basis_.liveness_known;
+    const bool gives_quorum =
+        node.lacks_a_store && (is_unexplained || lacking_.contains(std::nullopt));
     if (has_restart_ || (!gives_quorum && (is_outage_ || is_needed_for_now(node)))) {
       add(ProblemCode::restart_unsafe, {node.id});
       return;
@@ -210,6 +219,19 @@ class ProblemFinder {
     if (ends.size() == 2) std::erase_if(problems_, is_cut_off);
     if (std::ranges::none_of(problems_, is_cut_off))
       add(ends.size() == 2 ? ProblemCode::link_cut : ProblemCode::cut_off, ends);
+  }
+
+  /// A node cannot finish starting while system ranges lack a quorum, so it cannot report a missing
+  /// store either. Names such nodes if nothing else explains the outage.
+  void add_unfinished_starts() {
+    const auto explains = [](const Problem& one) { return one.code <= ProblemCode::quorum_gone; };
+    if (std::ranges::any_of(problems_, explains) || absent_.contains(ReasonCode::fault_open) ||
+        std::ranges::none_of(basis_.nodes, &NodeRecord::gives_metrics))
+      return;
+    for (const auto& node : basis_.nodes) {
+      if (node.is_member && node.in_doubt && !node.gives_metrics)
+        add(ProblemCode::not_live, {node.id});
+    }
   }
 
   /// Adds what becomes of the replicas on nodes that leave, were replaced, or may never return.
@@ -304,9 +326,10 @@ bool cannot_return(const NodeRecord& node, const ImpactBasis& basis) {
   const auto claim = [](const NodeRecord& one) {
     return AddressClaim{one.id, one.address, one.started_at, !one.is_member, {}, one.up};
   };
-  return !node.is_member || std::ranges::any_of(basis.nodes, [&](const NodeRecord& other) {
-    return has_replaced(claim(other), claim(node));
-  });
+  return !node.is_member || node.is_banned ||
+         std::ranges::any_of(basis.nodes, [&](const NodeRecord& other) {
+           return has_replaced(claim(other), claim(node));
+         });
 }
 
 std::vector<Problem> find_problems(const ImpactBasis& basis) {

@@ -11,7 +11,7 @@ namespace faultline::observe {
 /// faults.
 void note_how_nodes_are_away(std::vector<NodeRecord>& records, const ClusterSnapshot& snapshot);
 
-/// Returns whether the node is no member, or another has taken its address. Pure.
+/// Returns whether the node is no member, is decommissioned, or has lost its address. Pure.
 [[nodiscard]] bool cannot_return(const NodeRecord& node, const ImpactBasis& basis);
 
 /// Returns the problems of the nodes, the most urgent first. The next action and the remedies of

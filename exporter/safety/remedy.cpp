@@ -19,8 +19,6 @@ using observe::ImpactBasis;
 using sources::VoterGroup;
 
 constexpr std::string_view kWaitingIsUseless = "This does not change by waiting: ";
-/// A range needs so many voters to lose one, and CockroachDB does not reduce it to fewer by itself.
-constexpr std::int64_t kVotersToLoseOne = 3;
 
 /// Says why ranges stand in the way even when all nodes are back. The worst comes first,
 /// and waiting mends none of the first three.
@@ -80,11 +78,12 @@ class CauseFinder {
     const auto voters = observe::voters_up(group, lasts_);
     const auto free = places_.of_range(group).free_for_voters;
     if (!observe::has_quorum(group, lasts_)) return Shortage::quorum_gone;
-    if (voters + free < kVotersToLoseOne) return Shortage::no_free_node;
+    if (voters + free < observe::kVotersLeast) return Shortage::no_free_node;
     if (voters < std::ssize(group.voters))
       return free > 0 ? Shortage::voter_lost : Shortage::no_free_node;
     // CockroachDB keeps one voter or an odd number of them, except while it copies a range.
-    if (voters < kVotersToLoseOne && (voters > 1 || group.moving)) return Shortage::being_copied;
+    if (voters < observe::kVotersLeast && (voters > 1 || group.moving))
+      return Shortage::being_copied;
     if (voters == 1 && basis_.underreplicated > 0) return Shortage::single_voter;
     return voters > 1 && refusal_.stopping.size() > 1 ? Shortage::too_many_stop
                                                       : Shortage::too_few_asked;

@@ -46,11 +46,31 @@ class OnCall {
       if (!step && needs_nobody(world_)) return;
       if (step && has_read(*step) && !carry_out(*step)) return;
     }
+    if (has_only_uncounted_cuts()) {
+      ++findings_.counts["known limit: a cut on v23.1 gets no step"];
+      return;
+    }
     const auto& action = state().judgement.action;
-    fail(kNeverWhole, "the next action is " + (action ? action->step.title : "none"));
+    fail(kNeverWhole, "the next action is " + (action ? action->step.title : "none") + doubts());
   }
 
  private:
+  /// Lists the sources that fail, and what the exporter holds against each node.
+  [[nodiscard]] std::string doubts() const {
+    std::string text;
+    for (const auto& source : state().sources) {
+      if (!source.ok) text += "\n  source " + source.name + ": " + source.error;
+    }
+    const auto basis = stage_.exporter()->board().basis();
+    for (const auto& node : basis->nodes) {
+      text += "\n  " + node_name(node.id) + " " + std::string{to_string(node.membership)};
+      for (const auto* seen : {&node.stores, &node.caught_up, &node.writes, &node.links}) {
+        if (!seen->problems.empty()) text += "; " + seen->reason;
+      }
+    }
+    return text;
+  }
+
   [[nodiscard]] const ClusterSnapshot& state() const { return *stage_.published().back().snapshot; }
   [[nodiscard]] milliseconds deadline() const {
     return stage_.now() + history_.dead_after + kWaitEndsWithin;
@@ -166,7 +186,8 @@ class OnCall {
         break;
       case ActionCode::check_node:
         for (const int host : hosts) repair(host);
-        break;
+        return step.step.text.find("--store") == std::string::npos ||
+               restart_one_without_store(hosts);
       case ActionCode::mend_network:
         for (const int host : hosts) mend_network(host);
         break;
@@ -229,6 +250,22 @@ class OnCall {
     for (const int host : hosts) world_.start(host);
     if (costs_quorum && is_only_way) ++findings_.counts["a restart is the only way out"];
     return !costs_quorum || is_only_way || fail(kHarmfulSteps, "the restart costs a quorum");
+  }
+
+  bool restart_one_without_store(const std::vector<int>& hosts) {
+    const auto host = std::ranges::find_if(hosts, [&](int one) {
+      return std::ssize(world_.hosts().at(one).node->store_ids()) < history_.stores;
+    });
+    return host == hosts.end() || restart({*host});
+  }
+
+  /// Returns whether nothing is left but cuts, in a release that counts no failed connections.
+  bool has_only_uncounted_cuts() {
+    if (history_.release != model::Release::v23_1 || first_possible_step() ||
+        !is_truly_whole(world_))
+      return false;
+    for (const auto& [host, unused] : world_.hosts()) mend_network(host);
+    return needs_nobody(world_);
   }
 
   void add_node() {

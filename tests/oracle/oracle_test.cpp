@@ -247,6 +247,20 @@ TEST(Oracle, AnExporterThatIsCutOffBesideAFaultReportsNoOutage) {
   EXPECT_EQ(play(make_history_with_a_past(400388893)).broken, std::vector<std::string>{});
 }
 
+TEST(Oracle, ACutThatHidesTheStatusBehindOneAddressGetsAStep) {
+  auto history = make_cut_history(400389216);
+  history.follows_advice = true;
+  const auto findings = play(history);
+  EXPECT_EQ(findings.broken, std::vector<std::string>{});
+  EXPECT_TRUE(findings.counts.contains("step mend_network"));
+}
+
+TEST(Oracle, NodesThatCannotFinishStartingWithoutTheirStoresAreNamed) {
+  const auto findings = play(make_neglected_history(400389562));
+  EXPECT_EQ(findings.broken, std::vector<std::string>{});
+  EXPECT_TRUE(findings.counts.contains("step check_node"));
+}
+
 TEST(Oracle, NoFalseYesAndNoFalsePassInRandomHistories) {
   constexpr std::uint64_t kUsual = 200;
   const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);

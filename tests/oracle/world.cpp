@@ -228,6 +228,8 @@ void World::mend(int host, int peer) {
 void World::set_membership(model::NodeNumber node, const std::string& membership) {
   for (auto& [number, host] : hosts_) {
     if (!host.node || host.paused || host.isolated || host.node->self() == node) continue;
+    // A node that has just joined may not have heard of a dead one.
+    if (!host.node->liveness(node)) continue;
     // The first try fails if the node has renewed its record since gossip told of it.
     for (int tries = 0; tries < 2; ++tries) {
       host.node->change_membership(node, membership);

@@ -24,6 +24,10 @@ milliseconds count_age_max(std::size_t nodes, const Readings& readings) {
   return timings::kStatusWrittenEvery + every + kReadTakes;
 }
 
+bool has_timed_out(const poll::ReadHealth& health) {
+  return !health.ok && (health.code == ErrorCode::timeout || health.sqlstate == "57014");
+}
+
 /// Returns from when on the counts of its peers show a node that is down. In an earlier count, a
 /// lost peer may be another one.
 WallTime shows_as_down_from(const NodeView& node, const Nodes& nodes, const Readings& readings,
@@ -135,6 +139,10 @@ Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories&
   const bool reads_status =
       readings.kv_status && nodes.views.size() <= sources::StatusTables::kTooManyNodes;
   Links links;
+  if (reads_status && now >= settled_at && has_timed_out(readings.kv_status->health))
+    links.status_hangs_since = before.status_hangs_since.value_or(now);
+  const bool is_unanswered = now - links.status_hangs_since.value_or(now) >= age_max;
+  const auto unread = is_unanswered ? CountShows::unanswered : CountShows::unread;
   for (const auto& node : nodes.views) {
     if (!may_be_up(node)) continue;
     auto& evidence = links.of_node[node.id];
@@ -148,7 +156,7 @@ Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories&
     }
     if (evidence.counted_at >= now - age_max) continue;
     const bool has_source = reads_status || (readings.metrics && !is_silent(node.process));
-    evidence = {has_source ? CountShows::unread : CountShows::out_of_reach};
+    evidence = {has_source ? unread : CountShows::out_of_reach};
   }
   follow_cuts(links, before, settled_at, now);
   return links;

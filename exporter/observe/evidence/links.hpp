@@ -18,6 +18,7 @@ struct Readings;
 struct LinkEvidence {
   enum class State : std::uint8_t {
     unread,            ///< There is no recent count that can be interpreted.
+    unanswered,        ///< The same, and reads of the status tables have long been timing out.
     broken,            ///< It has lost peers that the nodes which are down do not explain.
     whole,             ///< It reaches every node that could be part of a quorum with it.
     explained,         ///< Its lost peers fit the nodes that are down, in number and in age.
@@ -41,6 +42,8 @@ struct Links {
   /// The nodes whose cuts have ended in this run. They may lack writes, like nodes that return.
   std::set<NodeId> mended;
   WallTime mended_by = {};  ///< When all ends of the last cut had healthy connections again.
+  /// Since when reads of the status tables have timed out, while no node came or went.
+  std::optional<WallTime> status_hangs_since = {};
 };
 
 /// Returns the links after one run of the observer. Pure.

@@ -76,6 +76,8 @@ struct NodeRecord {
   bool lacks_a_store =
       false;             ///< It is known to run without a store, whose replicas count as lost.
   bool has_cut = false;  ///< One of its links has been cut for a while.
+  bool gives_metrics = false;  ///< Its metrics page answers, so it has finished starting.
+  bool is_banned = false;      ///< It is marked as decommissioned, so it cannot return.
 
   /// When the node last started or returned, or a cut of it ended. While Faultline may have missed
   /// one of these before it began to watch, this is the present.
@@ -87,6 +89,10 @@ struct NodeRecord {
   Observation links = {};      ///< It reaches the nodes with which it may form a quorum.
   Observation health = {};     ///< Nothing shows that it is overloaded, or about to fail.
 
+  /// Returns whether the node is up, but the cluster keeps failing to say whether its links work.
+  [[nodiscard]] bool has_unseen_links() const {
+    return up && !links.problems.empty() && links.problems.front() == ProblemCode::links_unseen;
+  }
   /// Returns whether the node does its part in a quorum now, whatever its `health` says.
   [[nodiscard]] bool is_working() const {
     return up && !in_doubt && caught_up.allows_yes() && writes.allows_yes() && links.allows_yes();

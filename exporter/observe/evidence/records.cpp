@@ -8,6 +8,8 @@
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/evidence/catch_up_words.hpp"
 #include "exporter/observe/evidence/gauge_times.hpp"
+#include "exporter/observe/evidence/store_gauges.hpp"
+#include "exporter/observe/nodes/membership.hpp"
 #include "exporter/observe/verdict/verdict.hpp"
 #include "judge/node_status.hpp"
 
@@ -128,9 +130,10 @@ Observation observe_links(NodeId id, const Links& links, const Nodes& nodes) {
     case State::out_of_reach:
       return assume("their metrics could not be read and the collector kv_status is off");
     case State::unread:
+    case State::unanswered:
       return {ConditionState::unknown, evidence.counted_at,
               "no recent count of connections shows that {nodes} can reach the other nodes",
-              ProblemCode::not_read};
+              evidence.state == State::unread ? ProblemCode::not_read : ProblemCode::links_unseen};
     case State::broken: break;
   }
   Observation seen{ConditionState::fails, evidence.counted_at,
@@ -178,6 +181,7 @@ NodeRecord record_of(const NodeView& node, const Contact& contact, const NodeHis
   record.lacks_a_store =
       std::ranges::count(opinions.missing_stores, std::optional{node.id}, &MissingStore::node) > 0;
   record.membership = node.membership;
+  record.is_banned = node.liveness.reason == kMarkedButNamed;
   return record;
 }
 
@@ -193,6 +197,7 @@ std::vector<NodeRecord> make_records(const Nodes& nodes, const Opinions& opinion
     const auto& history = memory.disturbances.histories.at(node.id);
     auto& record = records.emplace_back(record_of(node, contact, history, opinions));
     if (!may_be_up(node) && !record.up) continue;
+    record.gives_metrics = gauges_on_page(node.id, readings, now).has_value();
     record.ready = observe_readiness(node, nodes);
     record.stores = observe_stores(node, contact, history, opinions, readings);
     record.in_doubt = !(record.ready.allows_yes() && record.stores.allows_yes()) &&

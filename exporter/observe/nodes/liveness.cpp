@@ -311,6 +311,11 @@ void fill_liveness(NodeView& node, const NodeView* before, const SelfReport& rep
     liveness = before->liveness;
     node.is_live = before->is_live;
   }
+  if (liveness.state == Liveness::decommissioned && before != nullptr &&
+      is_named_despite_its_mark(*before, inventory.directory, readings)) {
+    liveness.state = Liveness::dead;
+    liveness.reason = kMarkedButNamed;
+  }
   // DB Console calls such a node decommissioned even while ranges wait for it.
   if (liveness.state == Liveness::dead &&
       membership_of(node.id, readings) == sources::Membership::decommissioning &&

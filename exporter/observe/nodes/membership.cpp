@@ -45,6 +45,16 @@ bool has_ended_empty(NodeId id, const NodeLiveness& liveness, const Directory& d
          were_read_after_its_end(liveness, readings);
 }
 
+// Descriptors from before the mark prove nothing, because they name any node that has left since.
+bool is_named_despite_its_mark(const NodeView& before, const Directory& directory,
+                               const Readings& readings) {
+  if (holds_replicas(before.id, directory, readings) != true) return false;
+  const auto& liveness = before.liveness;
+  if (liveness.state != Liveness::decommissioned) return liveness.reason == kMarkedButNamed;
+  const auto& health = readings.placement->health;
+  return liveness.since && health.read_at > *liveness.since + time_taken(health);
+}
+
 NodeMembership decide_membership(const NodeView& node, const NodeView* before,
                                  const Directory& directory, const Readings& readings) {
   const auto& liveness = node.liveness;
@@ -53,7 +63,7 @@ NodeMembership decide_membership(const NodeView& node, const NodeView* before,
   if (liveness.state == Liveness::decommissioned)
     return is_marked ? NodeMembership::decommissioned : NodeMembership::decommissioning;
   const auto last = before == nullptr ? NodeMembership::member : before->membership;
-  if (last == NodeMembership::decommissioned) return last;
+  if (last == NodeMembership::decommissioned && liveness.reason != kMarkedButNamed) return last;
   if (holds_replicas(node.id, directory, readings) == true) return NodeMembership::member;
   if (liveness.epoch == 0) return NodeMembership::never_joined;
   const bool is_dead = liveness.state == Liveness::dead;

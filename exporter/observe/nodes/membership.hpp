@@ -21,4 +21,12 @@ namespace faultline::observe {
                                                const Directory& directory,
                                                const Readings& readings);
 
+inline constexpr auto kMarkedButNamed =
+    "it is marked as decommissioned, but ranges still have replicas on it";
+
+/// Returns whether descriptors name a node that was marked as decommissioned before they were read,
+/// as after `cockroach debug recover`. `before` is the node in the previous snapshot.
+[[nodiscard]] bool is_named_despite_its_mark(const NodeView& before, const Directory& directory,
+                                             const Readings& readings);
+
 }  // namespace faultline::observe

@@ -13,12 +13,13 @@ namespace faultline::observe {
 
 namespace {
 
-/// Returns the report of each node that is up and has listed its stores since its last start.
+/// Returns the report of each node that may be up and has listed its stores since its last start.
 std::map<NodeId, StoreGauges> reported_stores(const std::vector<NodeView>& nodes,
                                               const Readings& readings, WallTime now) {
   std::map<NodeId, StoreGauges> reported;
   for (const auto& node : nodes) {
-    const auto gauges = is_up(node) ? gauges_of(node.id, readings, now) : std::nullopt;
+    if (!may_be_up(node)) continue;
+    const auto gauges = (is_up(node) ? gauges_of : gauges_on_page)(node.id, readings, now);
     if (gauges && has_restarted(gauges->written_at, node.started_at)) continue;
     if (gauges && !gauges->values->stores.empty()) reported[node.id] = *gauges;
   }

@@ -47,7 +47,10 @@ class Scene:
         return f"n{self.node(number)['node_id']}"
 
     def decommission(self, number: int) -> None:
-        command = ["node", "decommission", str(self.node(number)["node_id"]), "--wait=none"]
+        self.command("decommission", number, "--wait=none")
+
+    def command(self, verb: str, number: int, *flags: str) -> None:
+        command = ["node", verb, str(self.node(number)["node_id"]), *flags]
         host = f"--host={self.cluster.node(1).address}"
         subprocess.run([BIN / "crdbsim", *command, "--insecure", host], timeout=60, check=True)
 
@@ -88,6 +91,15 @@ def test_a_leaving_node_that_dies_stays_a_member(tmp_path: pathlib.Path) -> None
         scene.cluster.kill(3)
         until(lambda: scene.node(3)["liveness"]["state"] == "dead", 90, "it is dead", every=1)
         assert "add a node" in scene.await_words("2 of 3 nodes up", "status").lower()
+        for command in ("status", "doctor"):
+            scene.await_words(f"Add a node, or recommission {scene.name(3)}", command)
+
+
+def test_a_drained_node_is_restarted(tmp_path: pathlib.Path) -> None:
+    with Scene(tmp_path, "a b c").running() as scene:
+        scene.command("drain", 3)
+        for command in ("status", "doctor"):
+            scene.await_words(f"Restart {scene.name(3)} once it has drained", command)
 
 
 def test_a_table_in_one_region_needs_a_free_node_there(tmp_path: pathlib.Path) -> None:

@@ -106,6 +106,17 @@ TEST_F(NextActionOf, NewReplicasIsToWaitOnlyWhileTheyAreMade) {
   EXPECT_FALSE(action().unplanned);
 }
 
+TEST_F(NextActionOf, SingleReplicasIsToRaiseTheirNumberUnlessTheClusterIsNew) {
+  cluster.verdict.state = VerdictState::degraded;
+  cluster.verdict.can_lose_nodes = 0;
+  cluster.cluster.nodes_up = cluster.cluster.nodes_expected = 5;
+  cluster.cluster.contents.replicas_min = 1;
+  cluster.nodes.back().started_at = cluster.at;
+  EXPECT_EQ(action().code, ActionCode::wait);
+  cluster.at += std::chrono::seconds{20};
+  EXPECT_EQ(action().step.title, "Raise num_replicas");
+}
+
 TEST(Steps, EachHasItsMarksFilled) {
   for (const auto name : kNames<ProblemCode>) {
     const auto text = step_text({parse_enum<ProblemCode>(name).value(), {NodeId{2}}, "Detail."});

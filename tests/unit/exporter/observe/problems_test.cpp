@@ -155,6 +155,22 @@ TEST(Problems, ADeadNodeThatCannotBeDecommissionedIsNotWaitedFor) {
   EXPECT_THAT(cluster.steps_after(6min), ElementsAre("Add a node, or recommission n3"));
 }
 
+TEST(Problems, ANodeThatIsMarkedAsDecommissionedIsAMemberWhileRangesNameIt) {
+  Advised cluster{4};
+  cluster.toy.set(4, State::killed);
+  cluster.steps_after(20s);
+  cluster.bend_gossip([](sources::GossipView& view) {
+    view.rows.at(3).membership = sources::Membership::decommissioned;
+  });
+  EXPECT_THAT(cluster.steps_after(30s),
+              ElementsAre("If n4 is lost for good, wait until the replicas are rebuilt"));
+  EXPECT_EQ(cluster.state.cluster.nodes_expected, 4);
+  EXPECT_EQ(cluster.state.nodes.at(3).liveness.state, Liveness::dead);
+  cluster.toy.move_off(4);
+  EXPECT_THAT(cluster.steps_after(30s), IsEmpty());
+  EXPECT_EQ(cluster.state.cluster.nodes_expected, 3);
+}
+
 TEST(Problems, AHigherReplicationFactorIsRoutine) {
   Advised cluster{5};
   cluster.show([](auto /*node*/, Vars& vars) { vars.ranges_underreplicated = 2; });
