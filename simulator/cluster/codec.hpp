@@ -14,9 +14,9 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Descriptor, range, start_key, start_pretty, e
                                    generation)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Lease, holder, epoch, expiration, sequence)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Liveness, node, epoch, expiration, draining, membership)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RangeState, descriptor, lease, rows)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Change, sets_lease, lease, sets_descriptor, descriptor, puts,
-                                   erases)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(RangeState, descriptor, lease, rows, written_at)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Change, at, sets_lease, lease, sets_descriptor,
+                                                descriptor, puts, erases)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Copy, promised, accepted, index, state)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeDescriptor, node, address, sql_address, http_address,
                                    locality, started_at, build_tag, server_version)

@@ -63,10 +63,18 @@ struct Info {
 struct GossipInfos {
   std::vector<Info> infos;
 };
+/// A leaseholder's promise that no change after `index` has a time up to `time`.
+struct ClosedTime {
+  RangeNumber range = 0;
+  Ballot ballot;
+  std::uint64_t index = 0;
+  Time time = 0;
+};
 struct Ping {
   Time sent_at = 0;
   bool reply = false;
   std::vector<StoreNumber> stores;  ///< The sender's running stores.
+  std::vector<ClosedTime> closed = {};
 };
 /// The first message on every connection. Node 0: not in a cluster yet.
 struct Hello {

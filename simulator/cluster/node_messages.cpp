@@ -42,6 +42,10 @@ void Node::on(const std::string& from, const Hello& message) {
 }
 
 void Node::on(const std::string& from, const Ping& message) {
+  for (const ClosedTime& closed : message.closed) {
+    const auto found = replicas_.find(closed.range);
+    if (found != replicas_.end()) found->second->receive(closed);
+  }
   if (!message.reply) {
     const auto stores = disk_stalled_ ? std::vector<StoreNumber>{} : store_ids();
     outbox_.push_back({from, Ping{message.sent_at, true, stores}});

@@ -28,7 +28,13 @@ void Node::link_changed(const std::string& address, LinkState state, Time now) {
 
 void Node::step_links() {
   const bool ping = now_ >= ping_at_;
-  if (ping) ping_at_ = now_ + timing_.ping_interval();
+  std::vector<ClosedTime> closed;
+  if (ping) {
+    ping_at_ = now_ + timing_.ping_interval();
+    for (auto& [range, replica] : replicas_) {
+      if (const auto one = replica->close_time()) closed.push_back(*one);
+    }
+  }
   for (auto& [address, peer] : peers_) {
     peer.rpc.step(now_, timing_, {peer.state == LinkState::up, peer.heard_at});
     step_support(peer, ping);
@@ -37,7 +43,7 @@ void Node::step_links() {
       outbox_.push_back({address, Hello{self_, cluster_id_, config_.address}});
       peer.greeted = true;
     }
-    if (ping) outbox_.push_back({address, Ping{now_, false, {}}});
+    if (ping) outbox_.push_back({address, Ping{now_, false, {}, closed}});
   }
 }
 

@@ -5,6 +5,8 @@
 #include <cstdio>
 #include <utility>
 
+#include "simulator/cluster/history.hpp"
+#include "simulator/cluster/layout.hpp"
 #include "simulator/cluster/node.hpp"
 
 namespace faultline::sim::cluster {
@@ -59,6 +61,20 @@ std::string span_text(const Descriptor& descriptor) {
 
 }  // namespace
 
+Replica::Replica(Node& host, Copy copy) : host_(host), copy_(std::move(copy)) {
+  copy_.state.history = {copy_.state.written_at != 0 ? copy_.state.written_at : host_.now()};
+}
+
+std::optional<ClosedTime> Replica::close_time() {
+  if (descriptor().range < kFirstUserRange || inflight_ || lapsed_ || !serves()) return {};
+  closed_ = host_.now() - host_.timing().of(3);  // kv.closed_timestamp.target_duration
+  return ClosedTime{descriptor().range, ballot_, copy_.index, closed_};
+}
+
+void Replica::receive(const ClosedTime& closed) {
+  if (copy_.accepted == closed.ballot && copy_.index >= closed.index) closed_ = closed.time;
+}
+
 std::int64_t Replica::bytes() const {
   std::int64_t sum = 0;
   for (const auto& [key, value] : copy_.state.rows) {
@@ -68,6 +84,7 @@ std::int64_t Replica::bytes() const {
 }
 
 void Replica::request(const KvRequest& request) {
+  if (can_read_at(request.as_of)) return serve_read(request);
   if (tripped()) return fail_fast(request, false);
   if (serves()) return serve(request);
   if (lease().holder != host_.self() && lease_valid(lease())) {
@@ -122,7 +139,7 @@ void Replica::serve(const KvRequest& request) {
     case KvOp::read:
     case KvOp::lease:
     case KvOp::scatter:
-      if (inflight_) return park(request);
+      if (inflight_ || request.as_of > host_.now()) return park(request);
       if (!lapsed_) return serve_read(request);
       park(request);
       return propose({});
@@ -144,8 +161,11 @@ void Replica::serve_read(const KvRequest& request) {
   KvReply answer;
   answer.id = request.id;
   answer.hint = host_.self();
-  const Rows& rows = copy_.state.rows;
-  if (request.op != KvOp::read) {
+  const Rows old = request.as_of == 0 ? Rows{} : rows_at(copy_.state, request.as_of);
+  const Rows& rows = request.as_of == 0 ? copy_.state.rows : old;
+  if (request.as_of != 0 && request.as_of < copy_.state.history.known_from) {
+    answer.number = 1;
+  } else if (request.op != KvOp::read) {
     answer.number = bytes();
     answer.store = descriptor().store_on(host_.self());
   } else if (!request.keys.empty()) {
@@ -181,6 +201,7 @@ void Replica::serve_write(const KvRequest& request) {
   for (const std::string& key : request.erases) {
     if (copy_.state.rows.contains(key)) proposal.change.erases.push_back(key);
   }
+  if (descriptor().range >= kFirstUserRange) proposal.change.at = host_.now() + 1;
   answer.number = static_cast<std::int64_t>(proposal.change.erases.size());
   proposal.reply = answer;
   proposal.origin = request;
@@ -252,6 +273,7 @@ void Replica::propose(Proposal proposal) {
 
 void Replica::apply(const Change& change) {
   unsettled_descriptor_ = change.sets_descriptor;
+  if (change.at != 0) remember_rows(copy_.state, change);
   apply_change(copy_.state, change);
 }
 

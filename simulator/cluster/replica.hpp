@@ -69,13 +69,21 @@ class Node;
 /// calls it under its lock.
 class Replica {
  public:
-  Replica(Node& host, Copy copy) : host_(host), copy_(std::move(copy)) {}
+  Replica(Node& host, Copy copy);
 
   void receive(NodeNumber from, const Prepare& message);
   void receive(NodeNumber from, const Promise& message);
   void receive(NodeNumber from, const Accept& message);
   void receive(NodeNumber from, const Accepted& message);
   void receive(NodeNumber from, const TakeLease& message);
+  void receive(const ClosedTime& closed);
+
+  /// Closes a time that has just passed, if this replica has the lease and no change under way.
+  [[nodiscard]] std::optional<ClosedTime> close_time();
+  /// Returns whether this replica can answer a read of old data without the leaseholder.
+  [[nodiscard]] bool can_read_at(Time time) const {
+    return time != 0 && time <= closed_ && time >= copy_.state.history.known_from;
+  }
 
   /// A request from this or another node, which is answered with a KvReply. A request that waits
   /// too long for a lease is dropped, and its sender repeats it. A proposed write can still be
@@ -168,6 +176,7 @@ class Replica {
   Node& host_;
   Copy copy_;
   Role role_ = Role::follower;
+  Time closed_ = 0;  ///< This copy has every change up to this time, and all are committed.
 
   Ballot ballot_;  ///< This node's own ballot, as candidate or leader.
   std::set<NodeNumber> votes_;

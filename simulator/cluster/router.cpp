@@ -103,9 +103,11 @@ void Router::attempt(Call& call) {
     if (call.request.range != 1) refresh({});
     return;
   }
-  call.target = choose_forwarder(call, it->second);
+  const Replica* local = call.request.as_of == 0 ? nullptr : host_.replica(call.request.range);
+  const bool is_local = local != nullptr && local->can_read_at(call.request.as_of);
+  call.target = is_local ? 0 : choose_forwarder(call, it->second);
   call.request.forward_to = call.target == 0 ? 0 : it->second.holder;
-  if (call.target == 0) call.target = choose(call, it->second);
+  if (call.target == 0) call.target = is_local ? host_.self() : choose(call, it->second);
   if (call.target == 0) {
     // All replicas were tried. Later the list may have changed.
     call.tried.clear();
@@ -151,7 +153,7 @@ void Router::receive(NodeNumber from, const KvReply& reply) {
       [[fallthrough]];
     case KvStatus::done:
     case KvStatus::conflict: {
-      if (call.request.forward_to == 0) route.holder = from;
+      if (call.request.forward_to == 0 && call.request.as_of == 0) route.holder = from;
       const Done done = std::move(call.done);
       const KvReply answer = reply;
       calls_.erase(it);

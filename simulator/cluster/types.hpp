@@ -66,10 +66,25 @@ struct Liveness {
   std::string membership = "active";
 };
 
+/// The value that a row had until a change. It is empty if there was no such row.
+struct OldRow {
+  Time until = 0;
+  std::string key, value;
+};
+
+/// The recent past of a range's rows, for AS OF SYSTEM TIME. It is not stored on disk.
+struct History {
+  Time known_from = 0;
+  std::vector<OldRow> replaced = {};  ///< The oldest comes first.
+  std::size_t bytes = 0;
+};
+
 struct RangeState {
   Descriptor descriptor;
   Lease lease;
   Rows rows;
+  Time written_at = 0;  ///< When the rows last changed; 0 if that is not known.
+  History history = {};
 };
 
 /// A committed change of a range.
@@ -80,9 +95,11 @@ struct Change {
   Descriptor descriptor;
   std::vector<std::pair<std::string, std::string>> puts;
   std::vector<std::string> erases;
+  Time at = 0;  ///< When a change of users' rows was proposed; 0 for any other change.
 };
 
 inline void apply_change(RangeState& state, const Change& change) {
+  if (change.at != 0) state.written_at = change.at;
   if (change.sets_lease) state.lease = change.lease;
   if (change.sets_descriptor) state.descriptor = change.descriptor;
   for (const auto& [key, value] : change.puts) state.rows[key] = value;
@@ -125,6 +142,7 @@ struct KvRequest {
   std::int64_t amount = 0;
   NodeNumber target = 0;
   NodeNumber forward_to = 0;  ///< The leaseholder, if the sender cannot reach it itself.
+  Time as_of = 0;             ///< A read wants the rows of this time; 0: the current ones.
 };
 
 [[nodiscard]] inline KvRequest write_request(RangeNumber range, std::vector<ConditionalPut> puts) {
@@ -132,8 +150,8 @@ struct KvRequest {
 }
 
 enum class KvStatus : std::uint8_t {
-  done,
-  conflict,         ///< A condition failed, see `conflict_key` and `actual`.
+  done,      ///< After a read, `number` 1 means that the history does not reach back to `as_of`.
+  conflict,  ///< A condition failed, see `conflict_key` and `actual`.
   not_leaseholder,  ///< The leaseholder may be `hint`.
   not_here,         ///< No replica on this node.
   unavailable,      ///< A circuit breaker's error, in `actual`. `number` 1: the write may have

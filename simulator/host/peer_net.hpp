@@ -21,7 +21,7 @@
 namespace faultline::sim::host {
 
 /// First bytes of a connection on the shared port; a PostgreSQL client's first is 0.
-inline constexpr std::string_view kPeerMagic = "FLSIMP2\n";
+inline constexpr std::string_view kPeerMagic = "FLSIMP3\n";
 inline constexpr std::string_view kControlMagic = "FLSIMC1\n";
 
 /// The TCP connections of a node, and its clock. Each node connects to every other one and

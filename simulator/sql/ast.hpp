@@ -81,6 +81,7 @@ struct Select {
   std::vector<Expr> group_by = {};
   std::vector<Order> order_by = {};
   std::optional<Expr> limit = {};
+  std::optional<Expr> as_of = {};  ///< AS OF SYSTEM TIME.
 };
 
 struct Insert {

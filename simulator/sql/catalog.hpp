@@ -107,6 +107,7 @@ struct Context {
   std::vector<std::string> range_ids = {};
   /// With `first_key`: WHERE allows no other primary key; empty: it does.
   Row whole_key = {};
+  std::optional<Micros> as_of = {};  ///< The time of AS OF SYSTEM TIME.
 };
 
 /// What a transaction did to the row with one key. Empty: there is no such row.

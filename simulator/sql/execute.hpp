@@ -27,6 +27,7 @@ struct Runtime {
   Micros now;
   Pending* pending = nullptr;        ///< Null outside of a transaction.
   Parameters* parameters = nullptr;  ///< Null in a simple query.
+  bool is_in_block = false;          ///< The statement follows a BEGIN.
 
   [[nodiscard]] bool only_describes() const {
     return parameters != nullptr && parameters->is_described;

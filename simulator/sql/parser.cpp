@@ -451,6 +451,7 @@ Select Grammar::select() {
   Select made;
   made.items = select_items();
   if (take_word("from")) joined_sources(made.from);
+  if (take_words({"as", "of", "system", "time"})) made.as_of = expression();
   if (take_word("where")) made.where = expression();
   if (take_words({"group", "by"})) made.group_by = expressions();
   if (take_words({"order", "by"})) {
@@ -519,6 +520,7 @@ Source Grammar::source() {
   } else {
     made.path = dotted_name();
   }
+  if (sees_word("as") && sees_word("of", 1)) return made;
   if (take_word("as") || sees_identifier()) made.alias = identifier();
   return made;
 }

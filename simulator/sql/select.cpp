@@ -228,6 +228,19 @@ class Selection {
   std::vector<Key> order_by_;
 };
 
+/// Makes the statement read the rows of the time that `expr` names.
+void read_as_of(Runtime& runtime, const Expr& expr) {
+  if (expr.kind != ExprKind::string || expr.text.find('-', 1) == std::string::npos)
+    throw unsupported("AS OF SYSTEM TIME without a timestamp such as '2026-01-31 12:00:00'");
+  if (runtime.is_in_block) throw unsupported("AS OF SYSTEM TIME in a transaction");
+  const auto time = std::get<Micros>(from_text(expr.text, Type::timestamptz));
+  if (time > runtime.now)
+    throw failure("22023", "AS OF SYSTEM TIME: cannot specify timestamp in the future");
+  if (time.value <= 0) throw unsupported("AS OF SYSTEM TIME before 1970");
+  runtime.context.as_of = runtime.now = time;
+  runtime.pending = nullptr;
+}
+
 }  // namespace
 
 Outcome returned(Runtime& runtime, const std::vector<Select::Item>& items, Fields fields,
@@ -237,6 +250,7 @@ Outcome returned(Runtime& runtime, const std::vector<Select::Item>& items, Field
 }
 
 Outcome execute(Runtime& runtime, const Select& select) {
+  if (select.as_of) read_as_of(runtime, *select.as_of);
   try {
     return Selection(runtime, select, relation(runtime, select.from, select.where)).run();
   } catch (const Failure& thrown) {

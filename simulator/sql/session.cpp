@@ -146,9 +146,13 @@ Context Session::new_context() const {
 }
 
 Outcome Session::evaluate(const Statement& statement, Context context, Parameters* parameters) {
-  Runtime runtime{
-      catalog_,  settings_, std::move(context), wall_clock(), pending_ ? &*pending_ : nullptr,
-      parameters};
+  Runtime runtime{catalog_,
+                  settings_,
+                  std::move(context),
+                  wall_clock(),
+                  pending_ ? &*pending_ : nullptr,
+                  parameters,
+                  status_ != TransactionStatus::idle};
   return std::visit(
       [&runtime](const auto& each) -> Outcome {
         using Kind = std::decay_t<decltype(each)>;

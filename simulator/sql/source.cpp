@@ -134,6 +134,8 @@ Relation table_relation(const Runtime& runtime, const Source& source,
   Located found = locate(runtime, source.path);
   check_unsafe(runtime, found);
   check_virtual_cluster(runtime, found);
+  if (runtime.context.as_of && !found.table->is_writable())
+    throw unsupported("AS OF SYSTEM TIME for a system table");
   if (where) limit_keys(found.table->schema(), *where, found.context);
   if (where) found.context.range_ids = range_ids_in(*where);
   return {fields_of(found.table->schema(), source.path.back()), [found] {
@@ -143,6 +145,7 @@ Relation table_relation(const Runtime& runtime, const Source& source,
 }
 
 Relation one_source(Runtime& runtime, const Source& source, const std::optional<Expr>& where = {}) {
+  if (source.show && runtime.context.as_of) throw unsupported("AS OF SYSTEM TIME for SHOW");
   Relation made =
       source.show ? relation(runtime, *source.show) : table_relation(runtime, source, where);
   if (source.alias.empty()) return made;

@@ -11,6 +11,7 @@
 
 #include "simulator/cluster/layout.hpp"
 #include "simulator/sql/datum.hpp"
+#include "simulator/sql/failure.hpp"
 
 namespace faultline::sim::tables {
 namespace {
@@ -230,6 +231,7 @@ Rows UserTable::read(const Context& context) {
   const std::string rows_key = record.rows_key();
   std::vector<Row> rows;
   cluster::KvRequest request;
+  if (context.as_of) request.as_of = context.as_of->value * 1000;
   if (context.first_key && !context.whole_key.empty()) {
     request.keys = {kSplitsKey, rows_key};
     for (const Value& value : context.whole_key) request.keys.back() += key_part(value);
@@ -237,6 +239,8 @@ Rows UserTable::read(const Context& context) {
   for (const cluster::RangeNumber range : record.ranges(prefix)) {
     request.range = range;
     const auto reply = ask_range(engine_, context, request);
+    if (reply.number != 0)
+      throw sql::unsupported("AS OF SYSTEM TIME before the history that is kept");
     for (const auto& [key, text] : reply.rows) {
       if (key == kSplitsKey && text != "0" && record.splits.empty() && !record.shares_range) {
         await_split(context, record);

@@ -263,7 +263,7 @@ def test_sigterm_drains(three):
 @pytest.mark.skipif(not is_simulated(), reason="about the simulator's own port")
 def test_only_on_the_simulator_garbage_on_the_shared_port_does_no_harm(three):
     node = three.cluster.node(1)
-    for garbage in (b"FLSIMP2\n\xff\xff\xff\xff", b"FLSIMP2\n\x00\x00\x00\x02{]", b"FLSIMX1\n", b"FLSIMC1\nnonsense\n",
+    for garbage in (b"FLSIMP3\n\xff\xff\xff\xff", b"FLSIMP3\n\x00\x00\x00\x02{]", b"FLSIMX1\n", b"FLSIMC1\nnonsense\n",
                     b"FLSIMC1\n" + b"x" * 100_000, b"FLSIMP1\n\x00\x00\x00\x1e" + b'{"m":"prepare","b":{"range":1}'):
         with socket.create_connection(("127.0.0.1", node.sql_port), timeout=3) as connection:
             connection.sendall(garbage)
