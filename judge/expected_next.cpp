@@ -28,7 +28,7 @@ void add_rebuilding(std::vector<StoryLine>& lines, const Rebuild& rebuild,
   if (counts.done_at > snapshot.at) {
     const bool is_whole = counts.rebuilt + counts.to_come() == counts.total;
     lines.push_back({*counts.done_at, LineCode::rebuilt, Tone::none,
-                     is_whole ? "Full strength expected" : "The last possible copy is expected"});
+                     is_whole ? "Full strength expected" : "Rebuilding will stall"});
   }
 }
 

@@ -529,6 +529,29 @@ Headline as_held(Headline held, const Headline& now, const Facts& facts) {
   return held;
 }
 
+/// Gives `held` the one title of a recovery. Its text keeps what clients still suffer `now`.
+Headline as_recovery(Headline held, const Headline& now, const std::vector<NodeId>& nodes,
+                     const Facts& facts) {
+  const auto& catch_up = facts.sample.catch_up;
+  std::string state = availability_words(facts);
+  if (facts.snapshot.judgement.tables_with_quorum == Availability::one_side) {
+    state = "the majority goes on";
+  } else if (now.code == Code::leases_moving) {
+    state = "clients may wait";
+  } else if (now.tone == Tone::hurt) {
+    state = now.title;
+  }
+  if (now.code >= Code::quorum_suspected) state = now.title;
+  held.title = "Recovering";
+  held.text = sentence(named_nodes(nodes, facts.snapshot.nodes).with("is", "are") + " rejoining") +
+              " " + (state == now.title ? state + "." : sentence(state));
+  if (catch_up.state == CatchUpState::behind) held.text += " " + sentence(catch_up.sentence);
+  held.text += " Another node may not be safe to stop now.";
+  if (held.tone != Tone::hurt) held.tone = Tone::risk;
+  held.unsure = true;
+  return held;
+}
+
 /// Returns whether a held headline is wrong by now: it has an old count of an ongoing outage, calls
 /// tables available while that is unknown, or calls a node down that is back.
 bool is_refuted(const Headline& held, const Facts& facts) {
@@ -592,7 +615,10 @@ Headline Headlines::next(const ClusterSnapshot& snapshot, const Sample& sample,
   shown_ = std::max_element(recent_.rbegin(), recent_.rend(), [](const auto& a, const auto& b) {
              return std::tie(a.headline.code, a.weight) < std::tie(b.headline.code, b.weight);
            })->headline;
-  return with_loss(as_held(shown_, found, facts), sample);
+  const auto rejoining = recovery_.next(snapshot, shown_, reconnection);
+  return with_loss(rejoining.empty() ? as_held(shown_, found, facts)
+                                     : as_recovery(shown_, found, rejoining, facts),
+                   sample);
 }
 
 }  // namespace faultline::judge

@@ -4,6 +4,7 @@
 
 #include "common/cluster/snapshot.hpp"
 #include "judge/reconnection.hpp"
+#include "judge/recovery.hpp"
 #include "judge/sample.hpp"
 
 namespace faultline::judge {
@@ -24,6 +25,7 @@ class Headlines {
   };
   std::deque<Candidate> recent_;
   Headline shown_;
+  Recovery recovery_;
   bool knows_ = false;         ///< Some headline was other than `not_known`.
   bool awaits_nodes_ = false;  ///< Nodes were catching up in the previous snapshot.
 };

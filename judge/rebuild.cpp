@@ -31,8 +31,8 @@ bool will_be_dead(const LostNode& lost, const NodeView& node, const ClusterSnaps
   return !is_reserved && snapshot.at - lost.down_since >= timings::kRecordExpiredAfter;
 }
 
-/// Returns whether the cluster has declared the node dead. Its liveness may show that some seconds
-/// after the copying has begun.
+/// Returns whether the cluster has declared the node dead. A moved replica alone does not prove
+/// that, but the liveness may be read a moment after its time has run out.
 bool is_given_up(const LostNode& lost, const NodeView& node, WallTime now) {
   const bool has_begun = lost.left < lost.replicas;
   return node.liveness.state == Liveness::dead ||
@@ -114,7 +114,8 @@ void Rebuilds::follow(const RebuildSample& sample, const ClusterSnapshot& snapsh
   if (is_new) progress_ = Progress{snapshot.boot, sample.began_at, snapshot.ledger};
   Progress& progress = *progress_;
   const auto stage = sample.rebuild.stage;
-  if (stage == RebuildStage::copying) {
+  const bool has_begun_early = stage == RebuildStage::waiting && sample.counts.rebuilt > 0;
+  if (stage == RebuildStage::copying || has_begun_early) {
     if (!progress.copying_since) progress.copying_since = snapshot.at;
     progress.done_at.reset();
     progress.evidence.clear();
@@ -142,6 +143,10 @@ std::string Rebuilds::outlook_of(const RebuildSample& sample) const {
   switch (sample.rebuild.stage) {
     case RebuildStage::unknown: return "";
     case RebuildStage::waiting:
+      if (counts.rebuilt > 0) {
+        return report::with_commas(counts.rebuilt) + " of " + copies(counts.total) +
+               " rebuilt already";
+      }
       return "then it rebuilds " +
              (counts.to_come() < counts.total ? report::with_commas(counts.to_come()) + " of "
                                               : "") +

@@ -42,8 +42,11 @@ std::optional<Headline> rebuild_headline(const RebuildSample& sample,
   switch (rebuild.stage) {
     case RebuildStage::waiting: return headline(Tone::risk, is_down, lacking + placeless);
     case RebuildStage::copying:
-      return headline(Tone::risk, "The cluster is rebuilding the copies of " + nodes.name,
-                      tables_work + placeless);
+      return headline(
+          Tone::risk,
+          "The cluster is rebuilding the copies of " +
+              named_nodes({sample.dead.begin(), sample.dead.end()}, snapshot.nodes).name,
+          tables_work + placeless);
     case RebuildStage::rebuilt:
       if (snapshot.ranges_underreplicated != 0) return std::nullopt;
       return headline(Tone::none, "Full strength again, without " + nodes.name, "");
@@ -55,9 +58,9 @@ std::optional<Headline> rebuild_headline(const RebuildSample& sample,
                       tables_work);
     case RebuildStage::nowhere:
       if (sample.dead.size() < rebuild.nodes.size()) {
-        const auto* help = counts.nodes_needed > 1 ? " Rebuilding takes more nodes."
-                                                   : " Rebuilding takes another node.";
-        return headline(Tone::risk, is_down, placeless + help);
+        return headline(Tone::risk, is_down,
+                        "Bring " + nodes.name + " back: no other node is free for " +
+                            (nodes.is_one ? "its" : "their") + " copies.");
       }
       return headline(Tone::risk,
                       capital(nodes.with("is", "are")) + " dead, and there is nowhere to rebuild",

@@ -42,6 +42,7 @@ std::vector<StoryLine> RebuildStory::lines_for(const Sample& sample,
   const Replacement& counts = sample.rebuild->counts;
   const Rebuild& rebuild = sample.rebuild->rebuild;
 
+  if (rebuild.stage == RebuildStage::waiting && counts.rebuilt == 0) written_.clear();
   std::vector<NodeId> newly_dead;
   std::ranges::copy_if(sample.rebuild->dead, std::back_inserter(newly_dead),
                        [&](NodeId id) { return dead_.insert(id).second; });
@@ -58,7 +59,7 @@ std::vector<StoryLine> RebuildStory::lines_for(const Sample& sample,
   const auto left = counts.total - counts.rebuilt;
   const auto are_rebuilt = report::count(counts.rebuilt, "copy is", "copies are") + " rebuilt";
   const auto stage = rebuild.stage;
-  if (stage == RebuildStage::copying && counts.rebuilt > 0) {
+  if ((stage == RebuildStage::waiting || stage == RebuildStage::copying) && counts.rebuilt > 0) {
     write(LineCode::copying, Tone::none, counts.rebuilt, "The first copy is rebuilt");
   } else if (stage == RebuildStage::rebuilt) {
     write(LineCode::rebuilt, Tone::none, counts.rebuilt,
@@ -101,8 +102,10 @@ std::string RebuildStory::summary(WallTime started_at) const {
   std::vector<NodeId> dead;
   NodeRecord sum;
   bool is_done = true;
+  bool were_dead = true;
   for (const auto& [id, record] : records_) {
-    if (!record.was_dead) continue;
+    if (!record.was_dead && !record.result.done_at) continue;
+    were_dead = were_dead && record.was_dead;
     dead.push_back(id);
     sum.replicas += record.replicas;
     sum.rebuilt += record.rebuilt;
@@ -112,7 +115,8 @@ std::string RebuildStory::summary(WallTime started_at) const {
   if (dead.empty()) return "";
   const auto who = named_nodes(dead, {});
   const std::string its = who.is_one ? " its " : " their ";
-  const std::string text = " " + who.with("was", "were") + " declared dead, and the cluster ";
+  const std::string text = " " + who.with("was", "were") +
+                           (were_dead ? " declared dead" : " down") + ", and the cluster ";
   if (!is_done) {
     return text + "rebuilt " + (sum.rebuilt > 0 ? report::with_commas(sum.rebuilt) : "none") +
            " of" + its + copies(sum.replicas) + ".";

@@ -88,7 +88,9 @@ SteadyTime Observer::step() {
     next_publish_ = now + leeway + (at_rest(snapshot, fast) ? kPublishAtRest : kPublishEvery);
     publish(std::move(snapshot), std::move(events));
   }
-  if (!copying && !may_begin_to_copy(memory_.replacement, clock_.wall() + readings.clock_set_by))
+  if (awaits_refill(memory_.replacement)) refill_until_ = now + kRefillFollowedFor;
+  if (!copying && now >= refill_until_ &&
+      !may_begin_to_copy(memory_.replacement, clock_.wall() + readings.clock_set_by))
     return next_publish_;
   return std::min(next_publish_, follow_copies(readings));
 }

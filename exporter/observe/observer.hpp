@@ -93,6 +93,7 @@ class Observer {
   std::int64_t seq_ = 0;
   std::int64_t last_event_id_ = 0;
   SteadyTime next_publish_;
+  SteadyTime refill_until_;  ///< Until then, replicas may be moving back to a node that returned.
   SteadyTime copies_asked_at_;  ///< When `follow_copies` last had the descriptors read.
   std::optional<SteadyTime> last_event_at_;
   ContainerEvents container_events_;

@@ -1234,7 +1234,7 @@ export interface LostNode {
    */
   left: number;
   /**
-   * The end of its liveness record plus server.time_until_store_dead, or when the copying began if that was up to 19 s earlier. null: unknown.
+   * The end of its liveness record plus server.time_until_store_dead. The copying can begin up to 19 s earlier. null: unknown.
    */
   dead_at_ms: number | null;
   /**

@@ -108,14 +108,26 @@ void compare_ranges(ReplacementMemory& memory, const ImpactBasis& basis) {
   memory.rebuilt_on = std::make_shared<const NodesByRange>(std::move(rebuilt_on));
 }
 
+/// Returns whether replicas that have left the lost nodes were only rebalanced. The cluster goes on
+/// with that until it notices a loss, and the descriptors may show it later still.
+bool is_too_soon_to_rebuild(const ReplacementMemory& memory, WallTime now) {
+  return std::ranges::all_of(memory.lost, [&](const auto& entry) {
+    const LostNode& node = entry.second;
+    return node.back_at || (node.dead_at > now + kCopiesBeforeDeadMax &&
+                            now - node.down_since < kCopiesBeforeDeadMax);
+  });
+}
+
 /// Takes the counts from descriptors that were just read.
-void count_descriptors(ReplacementMemory& memory, const ImpactBasis& basis) {
+void count_descriptors(ReplacementMemory& memory, const ImpactBasis& basis, WallTime now) {
+  const bool is_too_soon = is_too_soon_to_rebuild(memory, now);
   const bool by_range = !is_large(*basis.placement) && !is_large(*memory.counted);
-  if (by_range) compare_ranges(memory, basis);
+  if (by_range && !is_too_soon) compare_ranges(memory, basis);
   auto replicas = replicas_by_node(basis);
   for (auto& [id, node] : memory.lost) {
     if (node.back_at) continue;
-    const auto removed = by_range ? 0 : std::max<std::int64_t>(0, node.left - replicas[id]);
+    const auto removed =
+        by_range || is_too_soon ? 0 : std::max<std::int64_t>(0, node.left - replicas[id]);
     const auto rebuilt = rebuilt_of(node) + removed;
     node.left = replicas[id];
     node.replicas = rebuilt + node.left;
@@ -152,16 +164,6 @@ void begin_new_count(ReplacementMemory& memory) {
   }
 }
 
-/// Sets when the node is declared dead: at `by_liveness`, or when the copying began shortly before.
-void set_dead_at(LostNode& node, WallTime by_liveness, WallTime now) {
-  const auto is_shortly_before = [&](WallTime at) {
-    return at < by_liveness && by_liveness - at <= kCopiesBeforeDeadMax;
-  };
-  const bool has_begun = rebuilt_of(node) > 0;
-  if (has_begun && node.dead_at && is_shortly_before(*node.dead_at)) return;
-  node.dead_at = has_begun && is_shortly_before(now) ? now : by_liveness;
-}
-
 /// Adds the nodes that have just gone down, and sets when each lost node is declared dead.
 void follow_losses(ReplacementMemory& memory, const ClusterSnapshot& snapshot,
                    const ImpactBasis& basis, const std::set<NodeId>& up) {
@@ -177,7 +179,7 @@ void follow_losses(ReplacementMemory& memory, const ClusterSnapshot& snapshot,
       memory.lost[view.id] = {view.id, held, held, {}, snapshot.at, {}};
     }
     if (liveness.expires_at && dead_after)
-      set_dead_at(memory.lost.at(view.id), *liveness.expires_at + *dead_after, snapshot.at);
+      memory.lost.at(view.id).dead_at = *liveness.expires_at + *dead_after;
   }
 }
 
@@ -234,7 +236,7 @@ ReplacementMemory follow_replacement(ReplacementMemory memory, const ClusterSnap
   const auto up = up_nodes(basis);
   if (memory.lost.empty() && up.size() == basis.nodes.size()) return {};
   const bool is_new_read = memory.counted != basis.placement;
-  if (is_new_read && memory.counted != nullptr) count_descriptors(memory, basis);
+  if (is_new_read && memory.counted != nullptr) count_descriptors(memory, basis, snapshot.at);
   follow_returns(memory, snapshot);
   follow_losses(memory, snapshot, basis, up);
   if (memory.lost.empty()) return {};
@@ -257,6 +259,10 @@ bool may_begin_to_copy(const ReplacementMemory& memory, WallTime now) {
            return !node.back_at && node.dead_at > now &&
                   *node.dead_at - now <= kCopiesBeforeDeadMax;
          });
+}
+
+bool awaits_refill(const ReplacementMemory& memory) {
+  return !memory.lost.empty() && still_down(memory).empty();
 }
 
 std::optional<Replacement> replacement_of(const ReplacementMemory& memory,

@@ -19,6 +19,9 @@ namespace faultline::observe {
 inline constexpr milliseconds kCopiesBeforeDeadMax =
     timings::kRecordHoldsMax + timings::kGaugesCountedEvery;
 
+/// After a node has returned without its replicas, the descriptors are read often for this long.
+inline constexpr milliseconds kRefillFollowedFor{100'000};
+
 /// Holds what has been counted since nodes that held replicas went down. It is empty otherwise.
 struct ReplacementMemory {
   /// The lost nodes. Their `left` is by the range descriptors alone.
@@ -56,5 +59,8 @@ struct ReplacementMemory {
 /// nothing if no node is lost, or if the descriptors are of no use now. Pure.
 [[nodiscard]] std::optional<Replacement> replacement_of(const ReplacementMemory& memory,
                                                         const ClusterSnapshot& snapshot);
+
+/// Returns whether a node has just returned after some of its replicas were replaced. Pure.
+[[nodiscard]] bool awaits_refill(const ReplacementMemory& memory);
 
 }  // namespace faultline::observe

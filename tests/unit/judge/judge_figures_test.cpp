@@ -109,7 +109,9 @@ TEST_F(RegionCutOff, AfterTheEndTheMajorityGoesOnAndTheOthersMustBeSeenToWork) {
   end_cut();
   const auto ended = at(13);
   EXPECT_EQ(ended.partition, std::nullopt);
-  EXPECT_EQ(ended.headline.title, "Region us is reconnecting");
+  EXPECT_EQ(ended.headline.title, "Recovering");
+  EXPECT_THAT(ended.headline.text,
+              ::testing::StartsWith("Region us is rejoining. The majority goes on."));
   EXPECT_EQ(ended.tables_with_quorum, Availability::one_side);
   EXPECT_EQ(ended.writes.value().at(0).with_quorum, WriteOutcome::commits);
   EXPECT_EQ(ended.all_clients, (AllClientsNow{0.4, "all in region us"}));
@@ -121,7 +123,8 @@ TEST_F(RegionCutOff, AfterTheEndTheMajorityGoesOnAndTheOthersMustBeSeenToWork) {
   bring_back();
   const auto back = snapshot_at(15);
   EXPECT_EQ(back.judgement.tables_with_quorum, Availability::available);
-  EXPECT_EQ(back.judgement.headline.title, "Region us is back; every table is available");
+  EXPECT_EQ(back.judgement.headline.title, "Recovering");
+  EXPECT_THAT(back.judgement.headline.text, ::testing::HasSubstr("Every table is available."));
   EXPECT_EQ(back.nodes[3].status.code, NodeCode::live);
   EXPECT_EQ(back.judgement.healed, false);
 }

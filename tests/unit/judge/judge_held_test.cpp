@@ -67,7 +67,40 @@ TEST(HeldHeadline, DoesNotCallANodeDownThatIsSeenToBeBack) {
   EXPECT_EQ(held_at(script.skip(0), 2).title, "n2 is down; every table is available");
   set_down(script, 2, false);
   script.more["healing"]["catch_up"] = {{"state", "checking"}, {"nodes", {2}}};
-  EXPECT_EQ(held_at(script, 3).title, "n2 is back; every table is available");
+  EXPECT_THAT(held_at(script, 3).text,
+              ::testing::StartsWith("n2 is rejoining. Every table is available."));
+}
+
+/// n2 and n3 were down, and have returned at second 2. Nine ranges still have no quorum.
+Script after_two_returns() {
+  Script script;
+  for (const std::size_t node : {2U, 3U}) set_down(script, node, true);
+  set_lost(script, 9);
+  script.skip(0).run(2);
+  for (const std::size_t node : {2U, 3U}) set_down(script, node, false);
+  set_lost(script, 9);
+  return script;
+}
+
+TEST(HeadlineOfARecovery, IsOneUntilAllIsWellAndHidesNoOutage) {
+  auto script = after_two_returns();
+  const auto first = held_at(script, 3);
+  EXPECT_EQ(first.code, HeadlineCode::quorum_lost);
+  EXPECT_THAT(first.text, ::testing::HasSubstr("9 ranges have no quorum"));
+  set_lost(script, 0);
+  script.more["healing"]["catch_up"] = {{"state", "checking"}, {"nodes", {2}}};
+  for (int second = 4; second < 12; ++second)
+    EXPECT_EQ(held_at(script, second).title, "Recovering");
+  script.more.erase("healing");
+  EXPECT_EQ(held_at(script, 16).code, HeadlineCode::all_well);
+}
+
+TEST(HeadlineOfARecovery, EndsWithANewLossOrWhenItTakesTooLong) {
+  auto slow = after_two_returns();
+  EXPECT_EQ(held_at(slow, 40).title, "9 ranges have no quorum");
+  auto again = after_two_returns();
+  set_down(again.run(4), 3, true);
+  EXPECT_NE(held_at(again, 5).title, "Recovering");
 }
 
 }  // namespace

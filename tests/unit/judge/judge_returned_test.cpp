@@ -30,7 +30,8 @@ TEST_F(TwoNodesReturn, TablesAreAvailableButTheClusterHasNotHealed) {
   cut(1, 2);
   EXPECT_EQ(at(6).tables_with_quorum, Availability::available);
   const auto now = at(10);
-  EXPECT_EQ(now.headline.title, "n2 and n3 are back; every table is available");
+  EXPECT_EQ(now.headline.title, "Recovering");
+  EXPECT_TRUE(now.headline.text.starts_with("n2 and n3 are rejoining. Every table is available."));
   EXPECT_EQ(now.ranges_without_quorum, 0);
   EXPECT_EQ(now.healed, false);
 }

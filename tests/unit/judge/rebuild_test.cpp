@@ -111,6 +111,15 @@ TEST_F(NodeLeftDead, IsAwaitedThenRebuiltUntilTheClusterHasFullStrength) {
                                           "0 of 1,650 acknowledged writes were lost"}));
 }
 
+TEST_F(NodeLeftDead, IsNotDeclaredDeadByAnEarlyCopy) {
+  kill_for(300);
+  script.run(35);
+  set_counts(3);
+  EXPECT_EQ(rebuild_at(38).stage, RebuildStage::waiting);
+  EXPECT_EQ(rebuild_at(38).outlook, "3 of 40 copies rebuilt already");
+  EXPECT_THAT(story_at(38), ::testing::Not(::testing::Contains("n2 is declared dead")));
+}
+
 TEST_F(NodeLeftDead, IsNotExpectedToDieIfItsFaultEndsEarlier) {
   kill_for(30);
   EXPECT_FALSE(rebuild_at(20).stays_down);
@@ -128,7 +137,7 @@ TEST_F(NodeLeftDead, SaysFromTheStartThatNoNodeIsFree) {
   kill_for(300);
   set_counts(0, 40);
   EXPECT_EQ(rebuild_at(10).stage, RebuildStage::nowhere);
-  EXPECT_THAT(at(10).headline.text, HasSubstr("40 copies have no free node."));
+  EXPECT_THAT(at(10).headline.text, HasSubstr("Bring n2 back: no other node is free"));
   EXPECT_THAT(rebuild_at(10).advice, HasSubstr("To rebuild them, add a node."));
   declare_dead();
   EXPECT_EQ(at(50).headline.title, "n2 is dead, and there is nowhere to rebuild");

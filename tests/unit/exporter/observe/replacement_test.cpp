@@ -81,6 +81,7 @@ TEST_F(ReplacementTest, CountsAReplicaWhenANewOneHasTakenItsPlace) {
   EXPECT_EQ(down.to_come(), 2);
   EXPECT_EQ(down.lost.at(0).dead_at, WallTime{} + seconds{45});
 
+  snapshot.at += seconds{45};
   read({{{1, 2, 3}, {5}}, {{2, 3, 4}}, {{1, 3, 5}}});
   EXPECT_EQ(look().rebuilt, 0) << "a learner is no copy yet, and r3 was only rebalanced";
   read({{{1, 3, 5}}, {{2, 3, 4}}, {{1, 3, 5}}});
@@ -91,7 +92,7 @@ TEST_F(ReplacementTest, CountsAReplicaWhenANewOneHasTakenItsPlace) {
   EXPECT_THAT(*memory.rebuilt_on, ElementsAre(Pair(1, ElementsAre(NodeId{5}))));
 }
 
-TEST_F(ReplacementTest, TakesTheFirstCopyAsTheDeathOnlyShortlyBeforeThatIsDue) {
+TEST_F(ReplacementTest, DoesNotTakeAnEarlyCopyAsTheDeath) {
   add_nodes(5);
   snapshot.cluster.time_until_store_dead = seconds{45};
   read({{{1, 2, 3}}, {{1, 2, 3}}});
@@ -101,8 +102,21 @@ TEST_F(ReplacementTest, TakesTheFirstCopyAsTheDeathOnlyShortlyBeforeThatIsDue) {
   snapshot.at += seconds{34};
   EXPECT_TRUE(may_begin_to_copy(memory, snapshot.at));
   read({{{1, 4, 3}}, {{1, 2, 3}}});
-  EXPECT_EQ(look().lost.at(0).dead_at, WallTime{} + seconds{36});
-  EXPECT_EQ(look().lost.at(0).dead_at, WallTime{} + seconds{36});
+  EXPECT_EQ(look().rebuilt, 1);
+  EXPECT_EQ(look().lost.at(0).dead_at, WallTime{} + seconds{45});
+}
+
+TEST_F(ReplacementTest, DoesNotCountAReplicaThatWasRebalancedAsItsNodeWentDown) {
+  add_nodes(5);
+  snapshot.cluster.time_until_store_dead = seconds{45};
+  read({{{1, 2, 3}}, {{1, 2, 3}}});
+  set_up(2, false);
+  look();
+  read({{{1, 4, 3}}, {{1, 2, 3}}});
+  const auto counts = look();
+  EXPECT_EQ(counts.rebuilt, 0);
+  EXPECT_EQ(counts.total, 1);
+  EXPECT_THAT(counts.gained, IsEmpty());
 }
 
 TEST_F(ReplacementTest, HasNoCountdownWithoutTheClustersSetting) {
