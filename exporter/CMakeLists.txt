@@ -18,6 +18,7 @@ faultline_library(faultline_exporter_observe
     observe/nodes/membership.cpp observe/nodes/node_fields.cpp observe/nodes/nodes.cpp observe/nodes/standing.cpp
     observe/quorum/descriptors.cpp observe/quorum/lost_stores.cpp observe/quorum/opinions.cpp observe/quorum/quorum.cpp
     observe/verdict/outage.cpp observe/verdict/verdict.cpp observe/verdict/measured_tables.cpp
+    probe/counter.cpp
     probe/probe.cpp probe/probe_ledger.cpp probe/probe_table.cpp
     questions/ask.cpp
     reservations/reservation_store.cpp reservations/reservation_table.cpp reservations/reservations.cpp

@@ -125,8 +125,9 @@ struct Collectors {
   }
 
   /// Sessions that may write. They go where clients go, also in a virtualised cluster.
-  sql::AsyncFactory dial_async(milliseconds statement_timeout) {
+  sql::AsyncFactory dial_async(milliseconds statement_timeout, const std::string& database = {}) {
     auto options = options_with(statement_timeout);
+    options.users_database = database;
     options.read_only = false;
     options.limits = sql::kSmallAnswers;
     return [this, options](const std::string& address) {
@@ -229,6 +230,10 @@ struct Collectors {
                        {roster, dial_async(collect.probe_timeout * 7 / 8),
                         dial_async(kPatientStatement), clock, [this] { news.ring(); }},
                        make_logger(logs + ".probe")};
+
+  sources::Counter counter{
+      {roster, dial_async(sources::Counter::kStatementTimeout, sources::ProbeTable::kDatabase),
+       dial_async(kPatientStatement), clock, [this] { return probe.has_table(); }}};
 
   sources::TableChecker tables{
       cluster.included_tables,

@@ -61,6 +61,7 @@ observe::Observer::Wiring wiring_of(Collectors& collectors, questions::Reservati
 WatchedCluster::WatchedCluster(const std::string& name, ClusterConfig config, const Shared& shared,
                                const WatchedCluster* replaced)
     : config_(std::move(config)),
+      has_counter_(name.empty() && shared.collect.has_counter),
       clock_(shared.clock),
       boot_(fmt::format("b-{:08x}", std::random_device{}())),
       roster_(config_.sql, config_.http),
@@ -95,6 +96,10 @@ sources::RangeLeasesPtr WatchedCluster::range_leases(bool read) {
 
 void WatchedCluster::follow_ranges(const sources::FollowedRanges& ranges) {
   collectors_->lease_watch.follow(ranges);
+}
+
+sources::Counter* WatchedCluster::counter() {
+  return has_counter_ ? &collectors_->counter : nullptr;
 }
 
 observe::Readings WatchedCluster::readings() const { return collectors_->readings(); }
@@ -144,6 +149,7 @@ void WatchedCluster::start() {
   observer_.start();
   for (auto* collector : collectors_->links.all) collector->start();
   if (config_.collect_probe) collectors_->probe.start();
+  if (has_counter_) collectors_->counter.start();
   if (config_.collect_tables) collectors_->tables.start();
   collectors_->lease_desk.start();
 }
@@ -157,6 +163,7 @@ void WatchedCluster::stop() {
   for (auto* collector : collectors_->links.all) collector->request_stop();
   collectors_->stop.ring();
   collectors_->probe.request_stop();
+  collectors_->counter.request_stop();
   collectors_->tables.request_stop();
   collectors_->lease_desk.request_stop();
   observer_.stop();

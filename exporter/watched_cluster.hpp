@@ -74,9 +74,11 @@ class WatchedCluster final : public stream::Cluster {
   [[nodiscard]] std::optional<AlertsView> alerts(const AlertLabels& match) const override;
   [[nodiscard]] sources::RangeLeasesPtr range_leases(bool read) override;
   void follow_ranges(const sources::FollowedRanges& ranges) override;
+  [[nodiscard]] sources::Counter* counter() override;
 
  private:
   const ClusterConfig config_;
+  const bool has_counter_;
   const Clock& clock_;
   const std::string boot_;
   sources::Roster roster_;

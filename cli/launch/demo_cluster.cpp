@@ -168,7 +168,8 @@ std::string DemoCluster::process_file() const {
 
 std::vector<std::string> DemoCluster::exporter_arguments() const {
   // The cluster's log is off by default, because of the privilege that it needs. root has it.
-  std::vector<std::string> arguments{"--collector.cluster-log", "--collector.probe"};
+  std::vector<std::string> arguments{"--collector.cluster-log", "--collector.probe",
+                                     "--web.enable-counter"};
   // Answering the probe is most of what the nodes do at rest.
   constexpr int kWritesPerSecond = 10;
   if (!own_variable("FAULTLINE_PROBE_RATE") && !own_variable("FAULTLINE_PROBE_INTERVAL")) {

@@ -55,6 +55,9 @@ void add_web_flags(config::Options& options, Config& to, std::vector<std::string
               is_readable_file());
   options.add_switch("web.enable-lifecycle", to.web.enable_lifecycle,
                      "Answer POST /-/reload; SIGHUP reloads always");
+  options.add_switch("web.enable-counter", to.collect.has_counter,
+                     "Let the web UI increase and read a counter in the probe's database through "
+                     "any node, to try both sides of a partition; needs --collector.probe");
 }
 
 void add_collector_flags(config::Options& options, CollectorConfig& to) {
@@ -221,6 +224,10 @@ std::optional<int> parse_config(int argc, const char* const* argv, Config& to) {
   to.watch_main = wants_main(options, to);
   if (const auto status = to.watch_main ? complete(to.main, options) : Status{kDone}; !status) {
     return complain(status.error());
+  }
+  if (to.collect.has_counter && !(to.watch_main && to.main.collect_probe)) {
+    std::fputs("--web.enable-counter has no effect without --collector.probe\n", stderr);
+    to.collect.has_counter = false;
   }
   if (const auto status = complete_kubernetes(to); !status) return complain(status.error());
   if (to.targets_file.empty()) return std::nullopt;

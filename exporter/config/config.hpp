@@ -40,6 +40,7 @@ struct CollectorConfig {
   std::int64_t probe_rate = 4;
   milliseconds probe_interval{0};  ///< Deprecated; replaces the rate unless it is 0.
   milliseconds probe_timeout{2000};
+  bool has_counter = false;  ///< Only the main cluster gets one.
   /// For `doctor`: the descriptors are read only if they are known to be few, and the status
   /// always has the Raft gauges.
   bool is_examination = false;

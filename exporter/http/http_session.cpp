@@ -58,6 +58,7 @@ class HttpSession final : public HttpConnection {
  private:
   void on_request() override {
     const auto& request = parser_->get();
+    resume_ = {};
     const bool is_ours = request[http::field::user_agent] == "faultline";
     waiting_ = {std::chrono::steady_clock::now(), is_ours ? kEvidenceMostOfOurs : kEvidenceMost};
     const std::string_view authorization = request[http::field::authorization];
@@ -111,8 +112,20 @@ class HttpSession final : public HttpConnection {
     if (Routes::is_history(path)) return serve_aside(page);
     if (path == api::kOverviewPath) return serve_in_turn(context_.overviews, page);
     if (caller_) return change_reservations(page, *caller_);
-    Reply reply = context_.routes.answer(page);
+    if (path == kCounterPath && !only_reads() && !resume_) {
+      if (const auto refusal = refusal_of_counter(page)) return refuse(*refusal);
+    }
+    Reply reply = resume_ ? resume_() : context_.routes.answer(page);
+    if (reply.resume) resume_ = reply.resume;
     reply.is_pending ? serve_soon() : answer(std::move(reply));
+  }
+
+  [[nodiscard]] std::optional<Reply> refusal_of_counter(const Request& page) const {
+    if (!is_origin_allowed(page)) return foreign_origin();
+    if (!context_.options.tokens) return std::nullopt;
+    const auto gate = context_.web.current()->gate;
+    return refusal_of(identify(*gate, parser_->get()[http::field::authorization]),
+                      "use the counter");
   }
 
   [[nodiscard]] bool has_body() const {
@@ -248,8 +261,9 @@ class HttpSession final : public HttpConnection {
     HttpConnection::send(std::move(reply), keep_alive);
   }
 
-  Waiting waiting_;               ///< Of this request.
-  std::optional<Caller> caller_;  ///< Only while a request would change the reservations.
+  Waiting waiting_;                ///< Of this request.
+  std::optional<Caller> caller_;   ///< Only while a request would change the reservations.
+  std::function<Reply()> resume_;  ///< As in Reply, for this request.
   asio::ip::address peer_;
   HttpContext& context_;
   std::shared_ptr<const int> upload_;  ///< Until the connection ends, which it does after a POST.

@@ -156,6 +156,31 @@ Reply leaseholders_page(const Clusters& clusters, Query& query) {
   return reply;
 }
 
+Reply counter_page(Cluster& cluster, bool sends, Query& query) {
+  auto* counter = cluster.counter();
+  if (counter == nullptr || !query.all("target").empty()) {
+    return problem(404, "not_found",
+                   "there is no counter; --web.enable-counter gives the main cluster one");
+  }
+  const SnapshotPtr latest = cluster.board().latest();
+  if (!latest) return not_yet("nothing has been read from the cluster yet");
+  const auto& cut = latest->judgement.partition;
+  if (!sends) return json_page(wire::to_json(counter->state(cut)));
+  const NodeId node{query.number("node", 0, 1, INT32_MAX)};
+  const auto action = query.choice<sources::CounterAction>("action");
+  if (node.value == 0) query.fail("node", "is missing; say which, as node=1");
+  if (!action) query.fail("action", "is missing; use " + names_in_words<sources::CounterAction>());
+  if (query.error()) return problem(*query.error());
+  const auto sent = counter->send(node, *action, cut);
+  if (!sent && sent.error().code == ErrorCode::conflict)
+    return problem(429, "too_many_requests", sent.error().message, {{"Retry-After", "1"}});
+  if (!sent) return problem(sent.error());
+  return {.is_pending = true, .resume = [result = *sent] {
+            const bool has_ended = result.wait_for(milliseconds{0}) == std::future_status::ready;
+            return has_ended ? json_page(wire::to_json(result.get())) : Reply{.is_pending = true};
+          }};
+}
+
 Reply targets_page(const Targets& targets, std::string_view host) {
   if (host.empty()) {
     return problem(400, "invalid",

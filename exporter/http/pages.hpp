@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -23,6 +24,7 @@ inline constexpr std::string_view kTimelinePath = "/api/v1/timeline";
 inline constexpr std::string_view kRecordingPath = "/api/v1/recording";
 inline constexpr std::string_view kJudgementPath = "/api/v1/judgement";
 inline constexpr std::string_view kReportsPath = "/api/v1/reports";
+inline constexpr std::string_view kCounterPath = "/api/v1/counter";
 inline constexpr std::string_view kHealthyPath = "/-/healthy";
 inline constexpr std::string_view kReadyPath = "/-/ready";
 inline constexpr std::string_view kReloadPath = "/-/reload";
@@ -38,6 +40,8 @@ struct Reply {
   std::string body = {};
   ReplyHeaders headers = {};
   bool is_pending = false;  ///< This is no reply yet: ask again in a moment.
+  /// If a pending request has had its effect, this is asked in its place.
+  std::function<Reply()> resume = {};
 };
 
 [[nodiscard]] Reply json_page(const nlohmann::json& body);
@@ -83,6 +87,9 @@ using ClusterPage = Reply (*)(const Subject& subject, Query& query);
 /// address is unknown is left out, one that is decommissioned as well. Those of a target have its
 /// name in the label `cluster`, by which the alerts tell clusters apart.
 [[nodiscard]] Reply nodes_page(const Subject& subject, Query& query);
+
+/// Returns the counter's state. With `sends`, ?node=&action= sends one of its statements instead.
+[[nodiscard]] Reply counter_page(Cluster& cluster, bool sends, Query& query);
 
 /// ?table=database.schema.table: which nodes have its leases.
 [[nodiscard]] Reply leaseholders_page(const Clusters& clusters, Query& query);

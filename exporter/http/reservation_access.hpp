@@ -21,8 +21,10 @@ struct Caller {
 /// Returns the token of the Cookie or Authorization header; empty if neither has one. Pure.
 [[nodiscard]] std::string presented_token(std::string_view authorization, std::string_view cookies);
 
-/// Returns the 401 or 403 reply if the caller's token may not change reservations. Pure.
-[[nodiscard]] std::optional<Reply> refusal_of(const Caller& caller);
+/// Returns the 401 or 403 reply if the caller's token may change nothing. `purpose` follows "a
+/// token is needed to". Pure.
+[[nodiscard]] std::optional<Reply> refusal_of(
+    const Caller& caller, const std::string& purpose = "reserve or release nodes");
 
 /// Returns the log line for a request to `target` and its uncompressed reply. The line is empty for
 /// a renewal that only extends a reservation. Pure.

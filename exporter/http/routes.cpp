@@ -35,8 +35,8 @@ bool is_at_or_below(std::string_view path, std::string_view top) {
 /// All but "/" and the metrics, whose path is an option.
 bool is_page(std::string_view path) {
   constexpr std::array pages{
-      kStreamPath,  kStatePath, kLeaseholdersPath,          kTargetsPath,          kProbePath,
-      kHealthyPath, kReadyPath, api::ExporterAccess::kPath, api::GateStatus::kPath};
+      kStreamPath,  kStatePath, kLeaseholdersPath,          kTargetsPath,           kProbePath,
+      kHealthyPath, kReadyPath, api::ExporterAccess::kPath, api::GateStatus::kPath, kCounterPath};
   return Routes::is_history(path) || Routes::is_reservation(path) ||
          cluster_page(path) != nullptr ||
          std::find(pages.begin(), pages.end(), path) != pages.end();
@@ -134,6 +134,7 @@ Reply Routes::page(const Request& request) {
   const auto& path = request.path;
   if (path == kReloadPath) return reload(request.method);
   if (is_reservation(path)) return reservations(request);
+  if (path == kCounterPath) return counter(request);
   if (path == kJudgementPath) {
     return request.method == "POST" ? judgement_page(request.body) : use_methods("POST");
   }
@@ -257,6 +258,14 @@ Reply Routes::reservations(const Request& request) const {
   return request.method == "POST" ? renew_page(*subject, id, query) : release_page(*subject, id);
 }
 
+Reply Routes::counter(const Request& request) const {
+  const bool sends = request.method == "POST";
+  if (!sends && request.method != "GET" && request.method != "HEAD")
+    return use_methods("GET", "POST");
+  Query query{request.query};
+  return counter_page(clusters_.main, sends, query);
+}
+
 Reply Routes::reload(std::string_view method) const {
   if (method != "POST" && method != "PUT") return use_methods("POST", "PUT");
   if (!options_.enable_lifecycle || !reload_) {
@@ -319,6 +328,8 @@ Reply Routes::landing() const {
     body += link_to(kReportsPath,
                     "a report for each fault: <code>/ID?format=json|md|junit|html</code>");
   }
+  if (clusters_.main.counter() != nullptr)
+    body += link_to(kCounterPath, "the counter for trying both sides of a partition");
   const auto all = targets();  // Held: a reload may put others in their place.
   for (const auto& [name, target] : *all) {
     // Names are of letters, digits, dots, dashes and underscores: nothing to escape.

@@ -80,6 +80,7 @@ class Probe {
   SteadyTime step();
 
   [[nodiscard]] poll::Reading<ProbePart> latest() const;  ///< Never blocks long; any thread.
+  [[nodiscard]] bool has_table() const { return table_.is_there(); }  ///< Any thread.
 
  private:
   /// Something regular.

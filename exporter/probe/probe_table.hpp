@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <optional>
 #include <string>
@@ -33,7 +34,7 @@ class ProbeTable {
   void scatter_soon();
   /// Puts that off, if it is due: a cluster in trouble is not given more to do.
   void delay_scatter();
-  [[nodiscard]] bool is_there() const { return there_; }
+  [[nodiscard]] bool is_there() const { return there_; }  ///< Any thread.
   /// How many statements it has open through the node at `address`.
   [[nodiscard]] std::size_t open_through(const std::string& address) const {
     return session_ && session_->address() == address ? session_->open() : 0;
@@ -67,7 +68,7 @@ class ProbeTable {
   Step step_ = Step::end;
   SteadyTime due_;
   std::optional<SteadyTime> scatter_due_;
-  bool there_ = false;
+  std::atomic<bool> there_ = false;
   bool created_ = false;              ///< By the current steps.
   bool scatters_ = false;             ///< They end with that.
   int tries_ = 0;                     ///< Of these, that were not finished in time.

@@ -10,6 +10,7 @@
 #include "common/base/result.hpp"
 #include "common/cluster/ranges.hpp"
 #include "exporter/observe/ranges.hpp"
+#include "exporter/probe/counter.hpp"
 #include "exporter/questions/ask.hpp"
 
 namespace faultline::stream {
@@ -39,6 +40,8 @@ class Cluster : public questions::Cluster {
   [[nodiscard]] virtual sources::RangeLeasesPtr range_leases(bool read) = 0;
   /// Keeps the leaseholders of these current, for as long as it is called. The same thread.
   virtual void follow_ranges(const sources::FollowedRanges& ranges) = 0;
+  /// Returns the counter, or null if it is off.
+  [[nodiscard]] virtual sources::Counter* counter() { return nullptr; }
   /// Always on the same thread.
   [[nodiscard]] Result<Overview> overview() { return recent_overview_.of(*this); }
 

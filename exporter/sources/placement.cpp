@@ -246,7 +246,8 @@ std::string PlacementPart::table_name(std::int64_t table) const {
 }
 
 bool PlacementPart::is_of_probe(std::int64_t table) const {
-  return database_of(table) == sql::kProbeDatabase;
+  return database_of(table) == sql::kProbeDatabase &&
+         !table_name(table).ends_with(sql::kCounterTable);
 }
 
 std::vector<UsersTable> PlacementPart::users_tables() const {

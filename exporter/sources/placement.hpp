@@ -57,7 +57,7 @@ struct PlacementPart {
   [[nodiscard]] std::string database_of(std::int64_t table) const;
   /// "database.table", or "table 106" where the name is not known.
   [[nodiscard]] std::string table_name(std::int64_t table) const;
-  /// Whether it is the probe's, which is no table of the user.
+  /// Whether the probe writes to it. It is no table of the user.
   [[nodiscard]] bool is_of_probe(std::int64_t table) const;
   /// The tables with the most ranges, `kTablesMax` at most.
   [[nodiscard]] std::vector<std::int64_t> largest_tables() const;

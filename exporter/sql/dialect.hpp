@@ -69,6 +69,7 @@ inline constexpr std::array kPrivileges{kSeesNodes, kSeesRanges, kSeesSettings};
 
 /// The database that the probe makes for itself; all else is only read.
 inline constexpr std::string_view kProbeDatabase = "faultline_probe";
+inline constexpr std::string_view kCounterTable = "counter";  ///< In the probe's database.
 
 /// The statement that gives `user` what `statement` needs. `message`: what the server said to it.
 [[nodiscard]] std::string grant_for(const std::string& statement, const std::string& message,

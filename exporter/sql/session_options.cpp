@@ -4,6 +4,8 @@
 #include <cctype>
 #include <string_view>
 
+#include "exporter/sql/dialect.hpp"
+
 namespace faultline::sql {
 
 std::string check_session_setting(const std::string& text) {
@@ -18,7 +20,8 @@ std::string check_session_setting(const std::string& text) {
 
 Parameters session_parameters(const SessionOptions& options, const net::Endpoint& to,
                               const std::string& numeric) {
-  const bool is_users = !options.users_database.empty();
+  const auto& database = options.users_database;
+  const bool is_users = !database.empty() && database != kProbeDatabase;
   // v26.1 closes crdb_internal by default; older servers ignore what they do not know. Ours come
   // after those of a URL, which was written for an application, and so take precedence.
   // With follower reads, which a role may have, now() lies seconds back and nothing can be written.
@@ -33,7 +36,7 @@ Parameters session_parameters(const SessionOptions& options, const net::Endpoint
   return {{"host", to.host},
           {"hostaddr", numeric},
           {"port", to.port},
-          {"dbname", is_users ? options.users_database : "system"},
+          {"dbname", database.empty() ? "system" : database},
           {"application_name", is_users ? "faultline-run" : "faultline-exporter"},
           {"gssencmode", "disable"},
           {"keepalives", "1"},

@@ -113,7 +113,7 @@ class Stage:
             if process.name == "fleet":
                 process.kill()
         what, *size = what.split() if what.startswith("fleet") else [what]
-        left_out = {"alone": ("--chaosd.", "--collector.probe"), "fleet": ("--chaosd.", "--collector.", "--cockroach.")}.get(what, ())
+        left_out = {"alone": ("--chaosd.", "--collector.probe", "--web.enable-counter"), "fleet": ("--chaosd.", "--collector.", "--cockroach.", "--web.enable-counter")}.get(what, ())
         argv = [flag for flag in self.demo_argv if not flag.startswith(left_out)]
         if what == "fleet":
             argv += self.start_fleet(*map(int, size))

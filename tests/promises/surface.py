@@ -75,6 +75,7 @@ def served(items: set[Item]) -> set[Item]:
         address = f"{cluster.HOST}:{no_node.getsockname()[1]}"
         flags = [f"--cockroach.sql={address}", f"--cockroach.http={address}"]
         flags += [f"--web.listen-address={cluster.HOST}:{port}", "--web.enable-lifecycle"]
+        flags += ["--collector.probe", "--web.enable-counter"]
         exporter = cluster.Daemon(
             "exporter", folder, [cluster.BIN / "faultline-exporter", *flags], port
         )
