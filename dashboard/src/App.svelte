@@ -33,6 +33,13 @@
     feed?.start();
     return () => feed?.stop();
   });
+  $effect(() => {
+    const { parts } = later;
+    if (parts && !desk.offline) untrack(() => desk.addLesson(parts.Lesson));
+  });
+  const clients = $derived(desk.fitsMap && !desk.isPast ? desk.lesson?.clients : null);
+  $effect(() => clients?.observe());
+  $effect(() => clients?.poll());
   $effect(() => feed?.follow(desk.fitsMap && !desk.isPast ? desk.followed.range?.id : undefined));
   $effect(() => {
     const timer = setInterval(() => desk.tick(), replay.playing ? kReplayTickMs : kTickMs);
@@ -167,7 +174,7 @@
       padding-bottom: 3.75rem;
     }
     .page:has(:global(.lesson)) {
-      padding-bottom: 11rem;
+      padding-bottom: 18rem;
     }
   }
 </style>

@@ -1,6 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import type { LessonRecord } from '../src/api/chaos_api';
-import type { Lesson } from '../src/state/lesson.svelte';
+import type { Counter, CounterResult } from '../src/api/exporter_api';
+import { Lesson } from '../src/state/lesson.svelte';
 import type { Rebuild, Snapshot } from '../src/stream/types';
 import { capabilities, deskWith, json, kFirstStep, node } from './fixtures';
 import { accounts, five, split } from './map_scenes';
@@ -24,6 +25,7 @@ afterEach(() => {
 class Chaosd {
   record: LessonRecord = kFirstStep;
   orders: string[] = [];
+  counter: Counter | null = null;
   /** The status of the calls that begin with such a text, such as "POST faults". */
   refusals: Record<string, number> = {};
 
@@ -40,6 +42,7 @@ class Chaosd {
     const call = `${method} ${url.split('/v1/')[1]}`;
     const refusal = Object.entries(this.refusals).find(([start]) => call.startsWith(start));
     if (refusal) return json(refusal[1], { detail: 'not allowed' });
+    if (call === 'GET counter') return json(this.counter ? 200 : 404, this.counter);
     if (call === 'GET capabilities') return capabilities();
     if (call.startsWith('POST plans')) return json(200, kPlan);
     if (call === 'PUT lesson') {
@@ -57,10 +60,11 @@ class Chaosd {
 async function browser(chaosd: Chaosd, snapshot = five(), ranges = accounts()) {
   const { desk } = deskWith(snapshot, chaosd.fetch as typeof fetch);
   desk.listener.ranges(ranges);
-  stops.push(desk.lesson.show());
-  const isLoaded = () => desk.faults.capabilities !== null && textOf(desk.lesson) !== '';
+  const lesson = desk.addLesson(Lesson);
+  stops.push(lesson.show());
+  const isLoaded = () => desk.faults.capabilities !== null && textOf(lesson) !== '';
   await vi.waitFor(() => expect(isLoaded()).toBe(true), kWaitMs);
-  return { desk, lesson: desk.lesson };
+  return { desk, lesson };
 }
 
 const textOf = (lesson: Lesson) => lesson.page.text.join('');
@@ -151,6 +155,10 @@ test('it says that writes go on only when the banner no longer says that they wa
   expect(textOf(lesson)).toContain('Another copy must take over');
   desk.listener.snapshot(n2Killed('waiting', () => {}, 2));
   expect(textOf(lesson)).toMatch(/^n4 took over the lease.* writes go on/);
+  desk.listener.snapshot(n2Killed('waiting', hurt, 3));
+  expect(textOf(lesson), 'one bad reading').toMatch(/^n4 took over/);
+  desk.listener.snapshot(n2Killed('waiting', (it) => (hurt(it), down(it, 3)), 4));
+  expect(textOf(lesson), 'another loss').not.toContain('writes go on');
 });
 
 test('"Leave it dead" begins on a click, and Back leaves the node down', async () => {
@@ -211,9 +219,10 @@ test('if its table has kept its majority, it explains one that has not', async (
   const twoKilled = n2Killed('no_quorum', (it) => {
     it.faults.push(kill(3, 0, 300));
     down(it, 3);
+    Object.assign(it.judgement?.headline ?? {}, { tone: 'hurt' });
   });
   const { lesson } = await browser(new Chaosd({ step: 4, nodes: [2, 3] }), twoKilled, both);
-  expect(textOf(lesson)).toContain('So cards waits instead of guessing');
+  expect(textOf(lesson)).toContain('So the table cards stops answering');
 });
 
 test('it stays at its step if its fault cannot be ended', async () => {
@@ -224,15 +233,60 @@ test('it stays at its step if its fault cannot be ended', async () => {
   expect(lesson.problem).toContain('Try again');
 });
 
-test('a partition is explained, and can be healed, while the leaseholder is not known', async () => {
+type Press = [node: number, action: CounterResult['action'], value: number | null];
+
+/** Returns the lesson in a cut after these presses. Without any list, there is no counter. */
+async function inCut(presses?: Press[]) {
   const cut = five((it) => {
     split(it);
     it.faults = [4, 5].map((id) => ({ ...kill(id, 0, 300), kind: 'net.partition' }));
   }, 1);
   const ranges = accounts({ state: 'underreplicated', leaseholder: null });
-  const { lesson } = await browser(new Chaosd({ step: 5, nodes: [4, 5] }), cut, ranges);
-  expect(textOf(lesson)).toContain('It chooses to be correct');
-  expect(lesson.page.action).toEqual({ does: 'end', step: 6 });
+  const chaosd = new Chaosd({ step: 5, nodes: [4, 5] });
+  const results = presses?.map(([id, action, value], index): CounterResult => {
+    const times = { sent_at_ms: 10 * index, took_ms: 1, cut_since_ms: 0 };
+    const outcome = value === null ? 'no_answer' : 'answered';
+    return { node_id: id, action, value, outcome, statement: '', error: '', ...times };
+  });
+  if (results) chaosd.counter = { problem: '', value: 41, statements: [], results };
+  const { lesson } = await browser(chaosd, cut, ranges);
+  lesson.clients.observe();
+  await lesson.clients.read();
+  return lesson;
+}
+
+const kWrites: Press[] = [
+  [1, 'add', 42],
+  [1, 'read', 42],
+  [4, 'add', null],
+];
+
+test('without a counter or a known leaseholder, a partition is explained and can be healed', async () => {
+  const { page } = await inCut();
+  expect([page.title, page.action]).toEqual(['That is the CAP theorem', { does: 'end', step: 6 }]);
+});
+
+test('the clients wait for the guess', async () => {
+  const lesson = await inCut([]);
+  expect(lesson.page).toMatchObject({ title: 'Guess first', locksClients: true });
+  await next(lesson);
+  expect(lesson.page.action).toEqual({ does: 'press', node: 1, action: 'add' });
+});
+
+test('a read of the minority counts only after the majority has written', async () => {
+  const { page } = await inCut([[4, 'read', 41], ...kWrites]);
+  expect(page.action).toEqual({ does: 'press', node: 4, action: 'read' });
+});
+
+test('it stays true if the read of old data hangs', async () => {
+  const { page } = await inCut([...kWrites, [4, 'read', null], [4, 'read_old', null]]);
+  expect(page.points?.[1]?.[2]).toContain('did not even return old data');
+});
+
+test('it does not call consistency kept after a stale read', async () => {
+  const lesson = await inCut([...kWrites, [4, 'read', 41], [4, 'read_old', 41]]);
+  expect(textOf(lesson)).toContain('missed a confirmed write');
+  expect([lesson.page.points, lesson.page.finding]).toEqual([undefined, undefined]);
 });
 
 test('it says nothing of another table that the reader follows', async () => {

@@ -4,4 +4,5 @@ afterEach(() => {
   vi.useRealTimers();
   // Tests without a page have none.
   globalThis.localStorage?.clear();
+  globalThis.sessionStorage?.clear();
 });

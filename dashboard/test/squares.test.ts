@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Ranges, Snapshot } from '../src/stream/types';
 import { layoutOf } from '../src/view/map_layout';
 import { kNoMarks } from '../src/view/marks';
-import { cardStateOf, hindranceOf, toneOf } from '../src/view/node_card';
+import { hindranceOf, toneOf } from '../src/view/node_card';
 import { stateOf } from '../src/view/node_state';
 import { keyOf, squaresOf, type Squares } from '../src/view/squares';
 import { node } from './fixtures';
@@ -129,12 +129,8 @@ describe('a card', () => {
     expect(stateOf(one).word).toBe('Dead');
   });
 
-  test('says Dead from the first copy on, even if the liveness lags', () => {
-    const wordAt = (rebuilt: number) => {
-      const snapshot = rebuilding('copying', rebuilt);
-      return cardStateOf(node(snapshot, 2), drawn(snapshot, rangesWith(rebuilt)).nodes.get(2)).word;
-    };
-    expect([wordAt(0), wordAt(1)]).toEqual(['Down', 'Dead']);
+  test('does not take a moved replica for a death', () => {
+    expect(stateOf(node(rebuilding('waiting', 1), 2)).word).toBe('Down');
   });
 
   test('names a delay, or without one the fault', () => {

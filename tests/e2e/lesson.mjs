@@ -28,6 +28,8 @@ function look(page) {
       counts: texts('count'),
       stage: body.querySelector('[data-testid=rebuild]')?.dataset.stage,
       figure: texts('rebuild-figure')[0] ?? '',
+      bar: texts('rebuild')[0] ?? '',
+      points: texts('points')[0] ?? '',
       table: tables?.value,
       states: [...(tables?.options ?? [])].map((one) => [one.value, one.dataset.state]),
     };
@@ -95,6 +97,7 @@ class Play {
     const shown = await untilShown(page, 'another node leads', (one) =>
       pattern.test(one.text) ? agrees(one, pattern.exec(one.text)) : /step 3/.test(one.step),
     );
+    this.table = shown.table;
     [this.fault] = await openFaults(stage);
     assert.equal(await clients.ask(this.fault.node_id, 'SELECT 1'), null, 'the node is down');
     for (const node of this.without([this.fault.node_id])) await clients.commits(node, shown.table);
@@ -107,10 +110,12 @@ class Play {
   /** Looks at the page several times a second until the step ends, so that it misses nothing. */
   async leaveDead() {
     const { page, stage } = this;
-    const figures = { waiting: new Set(), copying: new Set() };
+    const [waiting, rebuilt] = [new Set(), new Set()];
     const title = kEndings[process.env['FAULTLINE_E2E_NODES']] ?? 'It healed itself';
     await untilShown(page, `the lesson says "${title}"`, (shown) => {
-      figures[shown.stage]?.add(shown.figure);
+      if (shown.stage === 'waiting') waiting.add(shown.figure);
+      const [, copies] = /(\d+) of \d+ copies rebuilt/.exec(shown.bar) ?? [];
+      if (copies && shown.title !== title) rebuilt.add(Number(copies));
       return shown.title === title;
     });
     if (process.env['FAULTLINE_E2E_NODES'] in kEndings) return;
@@ -118,9 +123,9 @@ class Play {
     await page.untilText(page.number('ranges'), /^0\b/, kStepMs);
     const seconds = Math.round((Date.now() - this.fault.created_at_ms) / 1_000);
     console.log(`        no range lacks a copy after ${seconds} s; the goal is ${kRebuiltGoalS} s`);
-    const countdown = [...figures.waiting].filter((one) => /^\d+:\d\d$/.test(one));
+    const countdown = [...waiting].filter((one) => /^\d+:\d\d$/.test(one));
     assert.ok(countdown.length > 1 && countdown[0] > countdown.at(-1), `countdown: ${countdown}`);
-    const counts = [...figures.copying].map((one) => Number.parseInt(one));
+    const counts = [...rebuilt];
     assert.ok(counts.length > 1 && counts[0] < counts.at(-1), `copies rebuilt: ${counts}`);
 
     const dead = this.fault.node_id;
@@ -185,14 +190,21 @@ class Play {
   async loseMajority() {
     const { page, stage, clients, viewer } = this;
     await lessonNext(page, 'Next: (lose the majority|start n)');
-    await lessonSays(viewer, /needs a whole cluster|What if two of the three/);
+    if (this.nodes.length > 3) {
+      const counts = new Set();
+      await untilShown(page, 'the node is refilled', ({ title, figure, text }) => {
+        if (title === 'Watch it refill') counts.add(Number(figure));
+        return /What if two of the three/.test(text);
+      });
+      assert.ok(counts.size > 1, `copies on the returned node: ${[...counts]}`);
+    }
+    await lessonSays(viewer, /needs a whole cluster|moves copies back|What if two of the three/);
     assert.deepEqual([...new Set(this.viewerCalls)], ['GET']);
     assert.deepEqual(viewer.complaints, []);
     await this.closeViewer();
 
     await lessonNext(page, 'Kill n\\d and n\\d');
     const workingLeast = this.nodes.length === 3 ? 0 : 1;
-    // The node that has returned still takes replicas, and the page reads them every few seconds.
     const agrees = async ({ tone, counts, table, states }) => {
       const alive = this.without((await openFaults(stage)).map((fault) => fault.node_id));
       if (tone !== 'hurt' || !/^1 of 3 copies answers: .* waits/.test(counts[0])) return false;
@@ -206,35 +218,94 @@ class Play {
       ]);
       return waits.every(Boolean) && having('available', 'degraded').length >= workingLeast;
     };
-    await lessonSays(page, /waits instead of guessing/, agrees);
+    await lessonSays(page, /stops answering until a second copy returns/, agrees);
+  }
+
+  /** Returns the number that a SQL client of our own reads through the node. */
+  async counterAt(node, statement = 'SELECT n FROM counter') {
+    const read = () =>
+      this.clients.ask(node, statement.replace('counter', 'faultline_probe.counter'));
+    return Number(/\d+/.exec(await until(`n${node} reads the counter`, read))[0]);
+  }
+
+  /** Presses a client's button once the lesson asks for it, and returns what then stands beside it. */
+  async press(side, action) {
+    const row = this.page.tab.getByTestId(side).getByTestId(action);
+    await row.locator('button.breaks[aria-disabled=false]').click({ timeout: kStepMs });
+    const figure = await this.page.text(row.locator('.result b'));
+    return { figure, statement: await this.page.text(row.locator('code')) };
   }
 
   async cutOff() {
-    const { page, stage, clients } = this;
+    const { page, stage, clients, table } = this;
     await lessonNext(page, 'Next: cut a region off');
     await lessonNext(page, 'Cut the network');
-    const goesOn = ({ counts }) => counts.some((one) => /copies answer: .* commits/.test(one));
-    const shown = await lessonSays(page, /chooses to be correct/, goesOn);
-    assert.match(shown.counts.join(), /of 3 copies answers?: [\w ]+ waits/);
-    await page.untilHeadline(/cut off/, kStepMs);
+    const before = Number(
+      (await lessonSays(page, /A counter is at (\d+).*What will Read answer/)).match[1],
+    );
+    const ready = page.tab.getByTestId('side-clients').locator('button[aria-disabled=false]');
+    assert.equal(await ready.count(), 0, 'the buttons wait for the guess');
+    await page.button(`${before}, the old value`).click();
+    await lessonSays(page, /Press Add 1/);
     const small = (await openFaults(stage)).map((fault) => fault.node_id);
-    for (const node of this.without(small)) await clients.commits(node, shown.table);
+    const [large] = this.without(small);
+    assert.equal(await this.counterAt(large), before);
+
+    this.raised = before + 1;
+    assert.equal((await this.press('majority', 'add')).figure, String(this.raised));
+    assert.equal(await this.counterAt(large), this.raised);
+    assert.equal((await this.press('majority', 'read')).figure, String(this.raised));
+    assert.equal((await this.press('minority', 'add')).figure, 'no answer');
+    await page.tab.reload();
+    assert.equal((await this.press('minority', 'read')).figure, 'no answer');
+    assert.equal((await look(page)).points, '', 'the explanation comes last');
+    const old = await this.press('minority', 'read_old');
+    const through = Number(await page.tab.getByTestId('minority').getAttribute('data-through'));
+    assert.ok(small.includes(through));
+    assert.deepEqual(
+      [Number(old.figure), await this.counterAt(through, old.statement)],
+      [before, before],
+    );
+    const { points } = await lessonSays(
+      page,
+      /You guessed \d+, the old value, but region \w+ gave no answer/,
+    );
+    assert.match(
+      points,
+      /Consistency.*Kept.*Availability.*only if you ask for old data.*Partition/,
+    );
+
+    await page.untilHeadline(/cut off/, kStepMs);
+    for (const node of this.without(small)) await clients.commits(node, table);
     const refusals = small.flatMap((node) => [
-      clients.writeWaits(node, shown.table),
-      clients.readWaits(node, shown.table),
+      clients.writeWaits(node, table),
+      clients.readWaits(node, 'faultline_probe.counter'),
     ]);
-    assert.ok(small.length > 0 && (await Promise.all(refusals)).every(Boolean));
+    assert.ok((await Promise.all(refusals)).every(Boolean));
     await noFindings(page, 'cut');
   }
 
+  async watchClients() {
+    const viewer = await this.page.another();
+    await viewer.tab.goto(`${this.stage.url}/?watch=1`);
+    const both = viewer.tab.getByTestId('side-clients');
+    await viewer.untilText(both, /no answer/);
+    assert.equal(await both.getByRole('button').count(), 0);
+    await viewer.tab.close();
+  }
+
   async heal() {
-    const { page, clients } = this;
-    await lessonNext(page, 'Finish: heal the network');
-    const { table } = await lessonSays(page, /catch up by themselves.* 0 were lost/);
+    const { page, clients, table } = this;
+    for (const key of ['n', 'Enter']) await page.tab.keyboard.press(key);
+    const { match, points } = await lessonSays(page, /both clients read (\d+).* 0 were lost/);
+    assert.equal(Number(match[1]), this.raised);
+    assert.match(points, /Two nodes down stopped \d+ table.*refused to guess/);
+    for (const node of this.nodes) assert.equal(await this.counterAt(node), this.raised);
     for (const node of this.nodes) await clients.commits(node, table);
     for (const node of this.nodes) assert.deepEqual(await clients.missing(node, table), []);
-    await lessonNext(page, 'Close the lesson');
-    await page.tab.getByTestId('lesson').waitFor({ state: 'detached' });
+    await noFindings(page, 'recap');
+    await page.button('Start over').click();
+    await untilShown(page, 'the lesson begins again', (shown) => /step 1/.test(shown.step));
     const { step } = await (await fetch(`${this.stage.url}/api/chaos/v1/lesson`)).json();
     assert.equal(step, 1);
     assert.deepEqual(page.complaints, []);
@@ -256,7 +327,8 @@ export async function lessonOn(page, stage) {
     ['the lesson survives a reload', () => play.reload()],
     ['a second browser follows, and its link changes nothing', () => play.secondBrowser()],
     ['without a majority, writes wait', () => play.loseMajority()],
-    ['the smaller side of a partition refuses', () => play.cutOff()],
+    ['the majority counts on, and the minority has only old data', () => play.cutOff()],
+    ['the link for watching shows the results, and no buttons', () => play.watchClients()],
     ['after healing, no write is lost', () => play.heal()],
   ];
   return { play, steps };

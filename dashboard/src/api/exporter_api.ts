@@ -93,6 +93,28 @@ export interface Report extends Pick<Incident, 'healed_at_ms' | 'downtime'> {
   }[];
 }
 
+export type CounterAction = 'add' | 'read' | 'read_old';
+
+/** Describes a statement that was sent to the counter, as in docs/API.md. */
+export interface CounterResult {
+  node_id: number;
+  action: CounterAction;
+  statement: string;
+  sent_at_ms: number;
+  took_ms: number;
+  outcome: 'answered' | 'no_answer' | 'failed' | 'not_sent';
+  value: number | null;
+  error: string;
+  cut_since_ms: number | null;
+}
+
+export interface Counter {
+  problem: string;
+  value: number | null;
+  statements: string[];
+  results: CounterResult[];
+}
+
 /** The calls to the exporter, apart from the stream. */
 export class ExporterApi {
   readonly #fetch: typeof fetch;
@@ -113,6 +135,16 @@ export class ExporterApi {
   /** The answers that the exporter's evidence at hand gives. They cost the cluster nothing. */
   overview(): Promise<Outcome<Overview>> {
     return this.#get('/api/v1/overview', json<Overview>(hasList('nodes')));
+  }
+
+  /** Fails with status 404 if the exporter has no counter. */
+  counter(): Promise<Outcome<Counter>> {
+    return this.#get('/api/v1/counter', json<Counter>(hasList('results')));
+  }
+
+  sendToCounter(node: number, action: CounterAction): Promise<Outcome<CounterResult>> {
+    const url = `/api/v1/counter?node=${node}&action=${action}`;
+    return call(this.#fetch, { method: 'POST', url, program: 'the exporter' }, json());
   }
 
   /** The recording as NDJSON, with at least `stepMs` from one snapshot to the next. */

@@ -20,6 +20,7 @@
   let stage = $state.raw<HTMLElement>();
   let width = $state.raw(0);
   let height = $state.raw(0);
+  let footHeight = $state.raw(0);
   let menu = $state.raw<{ place: Place; anchor: HTMLElement } | null>(null);
 
   const { snapshot, regions, order, squares, latencies } = $derived(desk.followed);
@@ -35,7 +36,13 @@
       ({ nodes }, index) => nodes.length + Number(!!empty && index === regions.length - 1),
     ),
   );
-  const layout = $derived(layoutOf(sizes, squares ?? { room: 1, most: 0 }, room));
+  const cut = $derived(desk.showsClients ? desk.lesson?.clients.cut : null);
+  const layout = $derived.by(() => {
+    const { most, room: places } = squares ?? { room: 1, most: 0 };
+    // The clients take the room that the cards keep for copies to come.
+    if (cut) return layoutOf(sizes, { most, room: most }, { ...room, footHeight });
+    return layoutOf(sizes, { most, room: places }, room);
+  });
   const { isWrapped, isDense } = $derived(layout);
   /** The empty place belongs under the name of a region only if the cluster has no other. */
   const spare = $derived(empty && regions.length > 1 ? layout.cardWidth + layout.cardGap : 0);
@@ -45,8 +52,9 @@
   const cuts = $derived(isWrapped ? [] : cracks.map(([a, b]) => (middle(a) + middle(b)) / 2));
 
   const bar = $derived.by(() => {
+    if (desk.hasLesson && desk.lesson?.refillBar) return desk.lesson.refillBar;
     const staysDown = snapshot?.judgement?.rebuild?.stays_down;
-    const wanted = (desk.hasLesson && desk.lesson.picture) || (staysDown ? 'bar' : 'path');
+    const wanted = (desk.hasLesson && desk.lesson?.picture) || (staysDown ? 'bar' : 'path');
     return wanted === 'bar' && desk.scene
       ? rebuildBarOf(desk.scene.snapshot, desk.scene.now)
       : null;
@@ -136,7 +144,7 @@
       {#if cuts.length > 0}
         <!-- The line of a single cut goes on between the paths of its two sides. -->
         <svg
-          class={{ long: cuts.length === 1 && !bar }}
+          class={{ long: cuts.length === 1 && !bar && !cut }}
           role="img"
           aria-label="The network is cut"
           data-testid="cut"
@@ -150,8 +158,14 @@
         </svg>
       {/if}
     </div>
-    <div class="foot">
-      {#if bar}<RebuildBar {bar} />{:else}<MapPath {layout} em={room.em} {cuts} />{/if}
+    <div class={['foot', { grown: cut }]} bind:offsetHeight={footHeight}>
+      {#if cut && desk.lesson && later.parts}
+        <later.parts.SideClients
+          lesson={desk.lesson}
+          {cut}
+          cracks={cuts.map((x) => x / room.width)}
+        />
+      {:else if bar}<RebuildBar {bar} />{:else}<MapPath {layout} em={room.em} {cuts} />{/if}
     </div>
   </div>
   {#if menu && later.parts}
@@ -265,6 +279,15 @@
     flex: none;
     display: grid;
     height: var(--foot-height);
+  }
+  .grown {
+    height: auto;
+  }
+  /* Many clients, or a long error, may need more room than there is. */
+  .stage:has(.grown) {
+    justify-content: safe center;
+    overflow: hidden auto;
+    scrollbar-width: thin;
   }
 
   /* On a phone each region has its own rows, and the count or the bar comes first. */

@@ -13,7 +13,7 @@
   const desk = useDesk();
   const kIconOf = { good: 'ok', risk: 'warn', hurt: 'no', plain: 'unsure' } as const;
 
-  const { snapshot, ranges, tables, table, squares } = $derived(desk.followed);
+  const { snapshot, ranges, tables, choices, table, squares } = $derived(desk.followed);
   const summary = $derived(snapshot && tables.length > 0 ? summaryOf(tables, snapshot) : null);
   const entry = $derived(ranges?.tables.find(({ name }) => name === table?.name));
   const size = $derived(entry ? withSharedRange(entry).ranges : 0);
@@ -41,7 +41,7 @@
       value={table.name}
       onchange={({ currentTarget }) => desk.show({ follow: currentTarget.value })}
     >
-      {#each tables as { name, short, state, meaning } (name)}
+      {#each choices as { name, short, state, meaning } (name)}
         <option value={name} data-state={state}
           >{short}{state === 'available' ? '' : `: ${meaning}`}</option
         >

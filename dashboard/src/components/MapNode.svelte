@@ -3,8 +3,8 @@
   import type { Node, Snapshot } from '../stream/types';
   import { count } from '../view/format';
   import type { Layout } from '../view/map_layout';
-  import { amountOf, cardStateOf, containerOf, hindranceOf, toneOf } from '../view/node_card';
-  import { versionsDiffer } from '../view/node_state';
+  import { amountOf, containerOf, hindranceOf, toneOf } from '../view/node_card';
+  import { stateOf, versionsDiffer } from '../view/node_state';
   import Icon from './Icon.svelte';
   import NodeSwitch from './NodeSwitch.svelte';
   import Square from './Square.svelte';
@@ -26,7 +26,7 @@
   const id = $derived(node.node_id);
   const tone = $derived(toneOf(node, snapshot));
   const holding = $derived(followed.squares?.nodes.get(id));
-  const status = $derived(cardStateOf(node, holding));
+  const status = $derived(stateOf(node));
   const replicas = $derived(holding?.replicas ?? null);
   const container = $derived(containerOf(node));
   const hindrance = $derived(hindranceOf(node, snapshot));

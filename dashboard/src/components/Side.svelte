@@ -4,7 +4,6 @@
   import AskPanel from './AskPanel.svelte';
   import HelpPanel from './HelpPanel.svelte';
   import { later } from './later.svelte';
-  import LessonCard from './LessonCard.svelte';
   import NodePanel from './NodePanel.svelte';
   import Overview from './Overview.svelte';
 
@@ -43,7 +42,7 @@
   }
   /** In a maintenance or an outage, the lesson would invite somebody to kill another node. */
   const isIllTimed = $derived(
-    (desk.scene?.maintenance?.ended_at_ms === null || desk.followed.unavailable !== null) && !desk.lesson.hasBegun,
+    (desk.scene?.maintenance?.ended_at_ms === null || desk.followed.unavailable !== null) && !desk.lesson?.hasBegun,
   );
   const isTaught = $derived(
     desk.hasLesson &&
@@ -62,8 +61,8 @@
   {:else if !replay.tape && desk.whyNoFaults && !desk.watchOnly && cluster.snapshot}
     <p class="notice t plain" id="why-not" data-testid="why-not">{desk.whyNoFaults}</p>
   {/if}
-  {#if isTaught && desk.view.tab === 'cluster'}
-    <LessonCard onclose={() => details?.focus({ preventScroll: true })} />
+  {#if isTaught && desk.view.tab === 'cluster' && later.parts && desk.lesson}
+    <later.parts.LessonCard lesson={desk.lesson} onclose={() => details?.focus({ preventScroll: true })} />
   {/if}
   <!-- It scrolls, so the keyboard must reach it. -->
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->

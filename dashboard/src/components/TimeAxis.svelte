@@ -57,9 +57,13 @@
     if (nodeId !== null && !desk.offline) void desk.recorded.loadNodes();
   });
 
+  /** In a low window, the clients of a cut take the room of all lanes but two. */
+  let windowHeight = $state.raw(0);
+  const isLow = $derived(desk.showsClients && !hasAll && windowHeight < 860);
+
   const lanes = $derived.by((): PlacedLane[] => {
     if (!scene || !span) return [];
-    const all = lanesOf(scene, span, nodeId, hasAll);
+    const all = lanesOf(scene, span, nodeId, hasAll).slice(0, isLow ? 2 : undefined);
     let bottom = rowTop(Math.max(1, rows), em);
     const unit = (floor - bottom) / all.reduce((sum, lane) => sum + lane.share, 0);
     return all.map((lane) => {
@@ -118,10 +122,13 @@
   });
 </script>
 
+<svelte:window bind:innerHeight={windowHeight} />
+
 <section
   aria-labelledby="time-title"
   style:--more-lanes={hasAll && nodeId === null ? 3 : 0}
-  style:--least={scene?.snapshot.table_checks ? '10.5rem' : '8.75rem'}
+  style:--axis={desk.showsClients ? '0rem' : undefined}
+  style:--least={isLow ? '6.75rem' : scene?.snapshot.table_checks ? '10.5rem' : '8.75rem'}
   style:--more-rows={Math.min(kRowsMax, Math.max(1, rows)) - 1}
 >
   <h2 id="time-title" class="sr-only">Faults and their effects on one time axis</h2>

@@ -18,7 +18,7 @@ import { Announcer } from './announcer.svelte';
 import { ClusterState } from './cluster_state.svelte';
 import { FaultDesk } from './fault_desk.svelte';
 import { Followed } from './followed.svelte';
-import { Lesson } from './lesson.svelte';
+import type { Lesson } from './lesson.svelte';
 import { LiveHistory } from './live_history.svelte';
 import { NodeSwitches } from './node_switches.svelte';
 import { Preferences } from './preferences.svelte';
@@ -44,7 +44,8 @@ export class Desk {
     () => this.marked,
   );
   readonly switches: NodeSwitches = new NodeSwitches(this);
-  readonly lesson: Lesson;
+  /** null until the second script has arrived, and always in a report. */
+  lesson = $state.raw<Lesson | null>(null);
   readonly tests: Tests;
   readonly exporter: ExporterApi;
   /** There is no server, only a recording. */
@@ -54,7 +55,7 @@ export class Desk {
   readonly #hasSnapshot = $derived.by(() => this.cluster.snapshot !== null);
   #onRanges = () => {};
   view = $state.raw<View>(kStartView);
-  readonly #follow: string | null = $derived.by(() => this.view.follow ?? this.lesson.table);
+  readonly #follow: string | null = $derived.by(() => this.view.follow ?? (this.isPast ? null : this.lesson?.followedTable) ?? null);
   readonly #operates: boolean = $derived.by(() => this.monitors || this.view.tab === 'operate');
   /** The ranges that would lose their quorum if what is being planned happened. */
   marked = $state.raw<Marks>(kNoMarks);
@@ -73,8 +74,6 @@ export class Desk {
     this.replay = new Replay(exporter);
     this.faults = new FaultDesk(chaos, (sentence) => this.announcer.say(sentence));
     this.tests = new Tests(exporter, chaos);
-    const follow = (table: string | null) => this.show({ follow: table });
-    this.lesson = new Lesson({ faults: this.faults, exporter, followed: this.followed, follow });
   }
 
   /** What the page shows: live, or the moment that is replayed. null: nothing is known yet. */
@@ -211,6 +210,18 @@ export class Desk {
   toggle(panel: Panel): void {
     this.open(this.view.panel === panel ? 'story' : panel);
   }
+
+  /** Makes the lesson from its class, which the second script brings. */
+  addLesson(Made: typeof Lesson): Lesson {
+    const { faults, exporter, followed } = this;
+    const follow = (table: string | null) => this.show({ follow: table });
+    return (this.lesson ??= new Made({ faults, exporter, followed, follow }));
+  }
+
+  /** The map shows a client on each side of a cut. */
+  readonly showsClients: boolean = $derived.by(
+    () => this.showsMap && !this.isPast && this.view.tab === 'cluster' && !!this.lesson?.clients.cut,
+  );
 
   openLesson(): void {
     this.preferences.showLesson(true);

@@ -34,8 +34,15 @@ export class Followed {
     return Boolean(this.unavailable || checks?.problem || checks?.disagreement);
   });
 
+  /** The tables that can be followed: `tables`, and the chosen one even if it is the probe's. */
+  readonly choices: TableLook[] = $derived.by(() => {
+    const { snapshot, ranges, tables } = this;
+    const isChosen = ({ name }: { name: string }) => name === this.#chosen();
+    if (!snapshot || !ranges || tables.some(isChosen)) return tables;
+    return [...tables, ...looksOf(snapshot, ranges, ranges.tables.filter(isChosen))];
+  });
   readonly table: TableLook | null = $derived.by(() => {
-    const named = (name: string | null) => this.tables.find((one) => one.name === name);
+    const named = (name: string | null) => this.choices.find((one) => one.name === name);
     if (!this.snapshot) return null;
     return named(this.#chosen()) ?? named(tellingTable(this.snapshot, this.ranges)) ?? null;
   });

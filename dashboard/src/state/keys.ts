@@ -1,3 +1,4 @@
+import { tick } from 'svelte';
 import type { Tab } from '../view/address';
 import type { Desk } from './desk.svelte';
 
@@ -29,6 +30,16 @@ const kKeys: Key[] = [
     does: 'Heal everything',
     live: true,
     run: (desk) => void desk.heal(),
+  },
+  {
+    keys: ['n'],
+    name: 'N',
+    does: 'Go to the lesson’s next button',
+    live: true,
+    run: (desk) => {
+      if (desk.hasLesson) desk.openLesson();
+      void tick().then(() => document.getElementById('lesson-next')?.focus());
+    },
   },
   { keys: ['c'], name: 'C', does: 'Cluster', run: (desk) => desk.openTab('cluster') },
   { keys: ['o'], name: 'O', does: 'Operate', run: (desk) => toggleTab(desk, 'operate') },

@@ -5,17 +5,25 @@ import type { ExporterApi } from '../api/exporter_api';
 import type { Snapshot } from '../stream/types';
 import { nodeNames } from '../view/format';
 import { leaveDeadOf } from '../view/leave_dead';
-import { pageOf, type Page } from '../view/lesson';
+import { leavingPage, pageOf } from '../view/lesson';
+import { clientsToRead } from '../view/lesson_cap';
+import { ForwardOnly, type Notes, type Page, type Seen } from '../view/lesson_page';
+import { refillBarOf, RefillWatch, type Refill } from '../view/lesson_refill';
 import { backOf, kStep, progressOf, type Action, type Progress } from '../view/lesson_steps';
 import type { Place } from '../view/places';
-import { votersOf, worstRange } from '../view/tables';
+import type { RebuildBar } from '../view/rebuild_bar';
+import { kCounterTable, votersOf, worstRange } from '../view/tables';
 import { isOpen } from '../view/words';
+import { CutClients } from './cut_clients.svelte';
 import type { FaultDesk } from './fault_desk.svelte';
 import type { Followed } from './followed.svelte';
 import { SharedStep, type Position } from './shared_step.svelte';
+import { TabMemory } from './tab_memory.svelte';
 
 /** The faults of the later steps last long enough to read and discuss them. */
 const kFaultS = 300;
+/** The cut lasts for a guess and five statements. */
+const kCutS = 1_200;
 /** chaosd keeps a step this much longer than its fault, and then begins the lesson anew. */
 const kKeepS = 600;
 const kKeepSMax = 86_400;
@@ -30,21 +38,30 @@ interface Parts {
 
 /**
  * Runs the lesson for a first visit. chaosd keeps the step and the stream has the faults, so a
- * browser holds no state that a reload could lose. Each click first changes chaosd's record, which
+ * browser holds only its reader's guesses and recap. Each click first changes chaosd's record, which
  * only one of several clicks can do, and then injects or ends faults. On a cluster that is not
  * simulated, each fault shows its plan and asks first.
  */
 export class Lesson {
   readonly #parts: Parts;
   readonly #shared: SharedStep;
-  #isShown = $state.raw(false);
+  readonly #notes = new TabMemory<Notes>('lesson');
+  readonly #forward = new ForwardOnly();
+  readonly #refills = new RefillWatch();
+  /** They also serve a cut that the lesson has not made. */
+  readonly clients: CutClients;
+  /** The page that stays while a click is carried out. */
+  #leaving = $state.raw<Page | null>(null);
+  isShown = $state.raw(false);
   /** A click of this browser is being carried out. */
-  busy = $state.raw(false);
+  readonly busy: boolean = $derived(this.#leaving !== null);
   problem = $state.raw<string | null>(null);
 
   constructor(parts: Parts) {
     this.#parts = parts;
     this.#shared = new SharedStep(parts.faults.api);
+    const keepsClients = () => this.isShown && this.step === kStep.healed;
+    this.clients = new CutClients(parts.exporter, parts.followed, keepsClients);
   }
 
   readonly #progress: Progress | null = $derived.by(() => {
@@ -60,16 +77,18 @@ export class Lesson {
   readonly hasBegun: boolean = $derived(this.step > kStep.write);
   /** The table that the lesson is about; null before it has begun and while it is not shown. */
   readonly table: string | null = $derived.by(() => {
-    const name = this.#isShown && this.#shared.record?.table;
+    const name = this.isShown && this.#shared.record?.table;
     if (!name || this.step !== kStep.majority || this.#progress?.phase !== 'held')
       return name || null;
+    const [range, { nodes }] = [worstRange(this.#parts.followed.ranges, name), this.#progress];
+    if (range && nodes.every((id) => votersOf(range).includes(id))) return name;
     // The cluster may have moved a copy just before the kills. Then another table shows the point.
     const stopped = this.#parts.followed.tables.filter(({ state }) => state === 'unavailable');
     return (stopped.find((one) => one.name === name) ?? stopped[0])?.name ?? name;
   });
   /** What the lesson wants under the nodes: a write's path or the rebuilding. null: no wish. */
   readonly picture: 'path' | 'bar' | null = $derived.by(() => {
-    if (!this.#isShown || !this.hasBegun) return null;
+    if (!this.isShown || !this.hasBegun) return null;
     return this.step === kStep.dead ? 'bar' : 'path';
   });
   readonly back: Action | null = $derived.by(() => {
@@ -77,48 +96,124 @@ export class Lesson {
     return this.#progress && snapshot && backOf(this.#progress, snapshot);
   });
 
-  readonly page: Page = $derived.by(() => {
+  /** The table that the map follows unless the reader chooses another. */
+  readonly followedTable: string | null = $derived.by(() =>
+    this.clients.cut && this.clients.voters.length > 0 ? kCounterTable : this.table,
+  );
+
+  readonly #refill: Refill | null = $derived.by(() => {
+    const { snapshot, ranges } = this.#parts.followed;
+    const [{ emptied }, beganMs] = [this.#notes.value, this.#shared.record?.changed_at_ms];
+    const offersFault =
+      this.#progress?.phase === 'none' && (this.step === kStep.majority || this.step === kStep.cut);
+    if (!this.isShown || !offersFault || !emptied || !snapshot || !ranges || !beganMs) return null;
+    return this.#refills.follow(emptied, ranges, beganMs, snapshot.timestamp);
+  });
+  readonly refillBar: RebuildBar | null = $derived(this.#refill && refillBarOf(this.#refill));
+
+  /** What the step explains, or a text that says why that is not known. */
+  readonly #seen: Seen | string = $derived.by(() => {
     const { followed, faults } = this.#parts;
     const { snapshot, table, tables, writes } = followed;
     const [progress, { failure }] = [this.#progress, this.#shared];
-    if (failure !== null) return pageOf(this.step, `Its step cannot be read: ${failure}.`);
-    if (!progress || !snapshot) return pageOf(this.step, '');
+    if (failure !== null) return `Its step cannot be read: ${failure}.`;
+    if (!progress || !snapshot) return '';
     const [write] = writes;
-    if (!table || !write) return pageOf(this.step, 'It is not known where the replicas are.');
+    if (!table || !write) return 'It is not known where the replicas are.';
+    const { counter, cut, results, isRefused } = this.clients;
     const facts = {
       subject: tables.find(({ name }) => name === this.table) ?? null,
       canCut: faults.supports('net.partition'),
       leaveDead: this.#leaveDead(snapshot, progress.nodes),
+      refill: this.#refill,
+      counter: isRefused || counter?.problem ? null : counter,
     };
-    return pageOf(this.step, { ...progress, ...facts, snapshot, table, write, writes });
+    return {
+      ...this.#notes.value,
+      ...progress,
+      ...facts,
+      snapshot,
+      table,
+      write,
+      writes,
+      cut,
+      results,
+    };
   });
+
+  readonly page: Page = $derived.by(() => {
+    if (this.#leaving) return this.#leaving;
+    const [seen, page] = [this.#seen, pageOf(this.step, this.#seen)];
+    if (typeof seen === 'string') return page;
+    const down = seen.snapshot.nodes.filter((node) => node.status?.code === 'down').length;
+    const situation = [this.#shared.record?.revision, seen.step, this.#openCount, down].join();
+    return this.#forward.follow(page, situation, seen.snapshot.timestamp);
+  });
+
+  /** Notes what later steps need of this one. Call it in an effect. */
+  takeNotes(): void {
+    const [seen, { finding }, notes] = [this.#seen, this.page, this.#notes.value];
+    if (typeof seen === 'string' || this.busy) return;
+    const { step, phase, nodes, snapshot } = seen;
+    if (step === kStep.write) return this.#notes.set({});
+    const [findings, guesses] = [{ ...notes.findings }, { ...notes.guesses }];
+    if (finding) findings[step] = finding;
+    if (findings[kStep.kill])
+      findings[kStep.write] = ['A write needs a majority.', 'Two of three copies were enough.'];
+    // A step that is taken again asks again.
+    if (phase === 'none') delete guesses[step];
+    let emptied = notes.emptied ?? null;
+    if (phase === 'held') {
+      const lost =
+        snapshot.healing?.replacement?.lost.filter(
+          (one) => nodes.includes(one.node_id) && one.left < one.replicas,
+        ) ?? [];
+      const had = lost.reduce((sum, one) => sum + one.replicas, 0);
+      emptied = had > 0 ? { nodes: lost.map((one) => one.node_id), had } : null;
+    }
+    this.#notes.set({ findings, guesses, emptied });
+  }
+
+  /** Has both clients read once the cut has healed. Call it in an effect. */
+  readAfterHealing(): void {
+    const seen = this.#seen;
+    if (typeof seen === 'string' || this.clients.problem) return;
+    for (const { node } of clientsToRead(seen))
+      void untrack(() => this.clients.press(node, 'read'));
+  }
 
   /** Follows chaosd's step while the card is shown. Call it in an effect. */
   show(): () => void {
     // A fault that begins or ends often means a new step, so the effect reads again at once.
     void this.#openCount;
-    this.#isShown = true;
+    this.isShown = true;
     const stop = untrack(() => this.#shared.poll());
     return () => {
       stop();
-      this.#isShown = false;
+      this.isShown = false;
     };
   }
 
   /** Returns whether the lesson has done what `action` says, or asks for consent to do it. */
   async act(action: Action): Promise<boolean> {
     const { record } = this.#shared;
+    const notes = this.#notes.value;
     if (action.does === 'follow') this.#parts.follow(null);
-    if (action.does === 'follow' || this.busy || !record) return false;
-    this.problem = null;
-    this.busy = true;
-    try {
-      if (action.does === 'kill') await this.#kill(record, action.step, action.nodes);
-      else if (action.does === 'cut') await this.#cut(record);
-      else if (action.does === 'keep') await this.#move(record, { ...record, step: action.step });
-      else await this.#endFaults(record, action.does === 'end' ? action.step : kStep.write);
-    } finally {
-      this.busy = false;
+    else if (action.does === 'press') await this.clients.press(action.node, action.action);
+    else if (action.does === 'guess')
+      this.#notes.set({ ...notes, guesses: { ...notes.guesses, [this.step]: action.choice } });
+    else if (this.busy || !record) return false;
+    else {
+      this.problem = null;
+      this.#leaving = leavingPage(this.page, action);
+      try {
+        if (action.does === 'kill') await this.#kill(record, action.step, action.nodes);
+        else if (action.does === 'cut') await this.#cut(record);
+        else if (action.does === 'keep') await this.#move(record, { ...record, step: action.step });
+        else await this.#endFaults(record, action.step);
+      } finally {
+        this.#leaving = null;
+      }
     }
     return this.problem === null;
   }
@@ -130,7 +225,8 @@ export class Lesson {
   /** Returns the new record, or null. That another browser was faster is no problem. */
   async #move({ revision }: LessonRecord, to: Position): Promise<LessonRecord | null> {
     const { snapshot } = this.#parts.followed;
-    const faultS = snapshot ? this.#leaveDead(snapshot, to.nodes).durationS : kFaultS;
+    const faultS =
+      snapshot && to.step !== kStep.cut ? this.#leaveDead(snapshot, to.nodes).durationS : kCutS;
     const outcome = await this.#shared.move(revision, to, Math.min(faultS + kKeepS, kKeepSMax));
     if (outcome.ok) return outcome.value;
     if (outcome.status !== kConflict)
@@ -170,7 +266,7 @@ export class Lesson {
     }
     const { name, nodes, table } = place;
     const peers = this.#parts.followed.order.filter((id) => !nodes.includes(id));
-    const fault = { kind: 'net.partition', peers, duration_s: kFaultS } as const;
+    const fault = { kind: 'net.partition', peers, duration_s: kCutS } as const;
     await this.#inject(`Cut off ${name}`, fault, record, { step: kStep.cut, table, nodes });
   }
 
@@ -188,6 +284,10 @@ export class Lesson {
         .map(({ name, nodes }) => ({ name: `region ${name}`, nodes })),
       ...(followed.writes[0]?.voters ?? []).map((id) => ({ name: `n${id}`, nodes: [id] })),
     ];
+    // The clients need a copy of the counter on the smaller side, and its majority on the other.
+    const suits = ({ nodes }: Place) =>
+      this.clients.voters.filter((id) => nodes.includes(id)).length === 1;
+    places.sort((a, b) => Number(suits(b)) - Number(suits(a)));
     for (const place of places) {
       const outcome = await exporter.impact({ nodes: place.nodes, from: [], forecast: true });
       if (!outcome.ok || outcome.value.system_ranges?.includes('liveness')) continue;

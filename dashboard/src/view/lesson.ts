@@ -1,62 +1,33 @@
 import type { Snapshot } from '../stream/types';
-import { count, nodeNames } from './format';
-import type { LeaveDead } from './leave_dead';
-import { kStep, type Action, type Progress } from './lesson_steps';
-import { goneNodes, membersOf } from './node_state';
-import type { TableLook } from './tables';
+import { count, duration, nodeNames, plural } from './format';
+import { duringCut, recap } from './lesson_cap';
+import { isCalm, type Page, type Said, type Seen, type Text } from './lesson_page';
+import { kStep, type Action } from './lesson_steps';
+import { goneNodes, membersOf, nodesAt } from './node_state';
 import { isOpen } from './words';
-import type { Write } from './write';
-
-/** Holds the state of the cluster and of the lesson that a step explains. */
-export interface Seen extends Progress {
-  snapshot: Snapshot;
-  table: TableLook;
-  /** One write for each side of a partition, and the first of them. */
-  writes: Write[];
-  write: Write;
-  canCut: boolean;
-  leaveDead: LeaveDead;
-  /** The table that the lesson is about; null before its first click. */
-  subject: TableLook | null;
-}
-
-/** A text, with the words that matter most in the middle. */
-type Text = [before: string, point?: string, after?: string];
-
-/** The content of one step. It has no action until the map shows what the step teaches. */
-export interface Page {
-  title: string;
-  text: Text;
-  button: string;
-  action: Action | null;
-}
-
-/** What a step says. Its title and its button are the usual ones unless they are given. */
-type Said = Pick<Page, 'text'> & Partial<Page>;
 
 const kUsual: Record<number, Pick<Page, 'title' | 'button'>> = {
   [kStep.write]: { title: 'Follow a write', button: 'Next: kill a node' },
   [kStep.kill]: { title: 'Kill a node', button: 'Next: leave it dead' },
   [kStep.dead]: { title: 'Leave it dead', button: 'Next: lose the majority' },
   [kStep.majority]: { title: 'Lose the majority', button: 'Next: cut a region off' },
-  [kStep.cut]: { title: 'Cut a region off', button: 'Finish: heal the network' },
-  [kStep.healed]: { title: 'The cluster heals', button: 'Close the lesson' },
+  [kStep.cut]: { title: 'Cut a region off', button: 'Next: heal the cut' },
+  [kStep.healed]: { title: 'The cluster heals', button: 'Next: what you saw' },
 };
 const kToMajority: Action = { does: 'end', step: kStep.majority };
+const kFromOthers = 'The other copies';
 const kToHealed: Action = { does: 'end', step: kStep.healed };
-
-/** While the banner says that clients suffer, or may, the lesson gives no good news. */
-function isCalm({ judgement }: Snapshot): boolean {
-  return judgement !== undefined && judgement?.headline.tone !== 'hurt';
-}
 
 /** Says that a fault is open, a replica is missing or clients suffer; null if none of it is so. */
 function whyNotWhole({ snapshot, step }: Seen): Text | null {
-  const isAvailable = snapshot.verdict.state === 'available';
+  const isAvailable =
+    snapshot.verdict.state === 'available' &&
+    nodesAt('catching_up', snapshot).length === 0 &&
+    !snapshot.judgement?.headline.unsure;
   if (isAvailable && isCalm(snapshot) && !snapshot.faults.some(isOpen)) return null;
   return step === kStep.write
     ? ['The lesson begins when all is well.']
-    : ['This step needs a whole cluster. So first ', 'every node returns', ' and catches up.'];
+    : ['This step needs a whole cluster. So first ', 'every node returns', '. While its card says “Catching up”, Faultline checks that it has the writes that it missed.'];
 }
 
 /** Says why the lesson cannot kill a copy of the followed table now; null if it can. */
@@ -76,9 +47,9 @@ function whyNotReady(seen: Seen): Text | null {
 function killLeaseholder(seen: Seen, step: number, text: Text): Said {
   const [{ leaseholder }, why] = [seen.write, whyNotReady(seen)];
   const verb = step === seen.step ? 'Kill' : 'Next: kill';
-  if (why || leaseholder === null) return { text: why ?? text, button: `${verb} a node` };
+  if (why || leaseholder === null) return { text: why ?? text, button: `${verb} a node`, rank: 0 };
   const action: Action = { does: 'kill', step, nodes: [leaseholder] };
-  return { text, button: `${verb} n${leaseholder}`, action };
+  return { text, button: `${verb} n${leaseholder}`, action, rank: 1 };
 }
 
 function followWrite(seen: Seen): Said {
@@ -89,15 +60,17 @@ function followWrite(seen: Seen): Said {
   ]);
 }
 
-function killOne({ snapshot, nodes, table, write }: Seen): Said {
+function killOne({ snapshot, nodes, table, write, faults, findings }: Seen): Said {
   const { leaseholder, outcome, answering } = write;
   const isTakenOver = leaseholder !== null && !answering.some((id) => nodes.includes(id));
   if (!isTakenOver || outcome !== 'commits' || !isCalm(snapshot)) {
     const before = `${nodeNames(nodes)} led ${table.short} and other ranges. `;
     return {
       text: [before, 'Another copy must take over', ' each of them, and writes wait for that.'],
+      rank: 0,
     };
   }
+  const within = duration(snapshot.timestamp - (faults[0]?.created_at_ms ?? 0) + 999);
   return {
     text: [
       `n${leaseholder} took over the lease. `,
@@ -105,7 +78,60 @@ function killOne({ snapshot, nodes, table, write }: Seen): Said {
       ', so writes go on.',
     ],
     action: { does: 'keep', step: kStep.dead },
+    finding: findings?.[kStep.kill] ?? [
+      'One node can fail.',
+      `n${leaseholder} took over the lease within ${within}.`,
+    ],
+    rank: 1,
   };
+}
+
+/** Fills the countdown with a question, which the rebuilding then answers. */
+function awaitDeath({ snapshot, guesses }: Seen, names: string): Said {
+  if (snapshot.healing?.replacement?.rebuilt) {
+    const after = `. The cluster times that from the last report of ${names}, so it can begin before the countdown ends.`;
+    return {
+      title: 'Watch it rebuild',
+      text: ['The squares with a plus are ', 'new copies', after],
+      rank: 2,
+    };
+  }
+  const before = `${names} might only be restarting, so the cluster `;
+  const point = 'waits before it copies anything';
+  if (guesses?.[kStep.dead] !== undefined)
+    return {
+      text: [before, point, '. Watch the hollow squares as the countdown nears its end.'],
+      rank: 1,
+    };
+  const text: Text = [before, point, '. Guess: where can new copies come from?'];
+  return { text, choices: ['A backup', kFromOthers, `The disk of ${names}`], rank: 1 };
+}
+
+function rebuilding({ snapshot, guesses }: Seen, ids: number[]): Said {
+  const lost = snapshot.healing?.replacement?.lost ?? [];
+  const isAwaited = (id: number) =>
+    lost.some((one) => one.node_id === id && Number(one.dead_at_ms) > snapshot.timestamp);
+  const dead = ids.filter((id) => !isAwaited(id));
+  const before = `The cluster has given up on ${nodeNames(dead.length > 0 ? dead : ids)}. Each square with a plus is `;
+  const after = `, from one of the other copies${guesses?.[kStep.dead] === kFromOthers ? ', as you guessed' : ''}.`;
+  return {
+    title: 'Watch it rebuild',
+    text: [before, 'a new copy that it made by itself', after],
+    rank: 3,
+  };
+}
+
+/** Returns the recap's line about a rebuilding that has ended. */
+function rebuildFinding({ snapshot, faults, findings }: Seen): NonNullable<Page['finding']> {
+  const { rebuilt = 0, total = 0 } = snapshot.healing?.replacement ?? {};
+  const within = duration(snapshot.timestamp - (faults[0]?.created_at_ms ?? 0) + 999);
+  const copies = `${count(rebuilt)}${rebuilt < total ? ` of ${count(total)}` : ''} copies`;
+  return (
+    findings?.[kStep.dead] ?? [
+      'The cluster heals itself.',
+      `It rebuilt ${copies} within ${within}.`,
+    ]
+  );
 }
 
 /** The step "Leave it dead", whose words follow the judge's stage of the rebuilding. */
@@ -126,25 +152,34 @@ function leaveDead(seen: Seen): Said {
     case 'waiting': {
       const { fits, caveat } = seen.leaveDead;
       if (!fits) return { text: [caveat], action: kToMajority };
-      const comfort = isCalm(snapshot) ? ' Two copies are enough to go on.' : '';
-      const before = `${names} might only be restarting, so the cluster `;
-      return { text: [before, 'waits before it copies anything', `.${comfort}`], action: early };
+      return { ...awaitDeath(seen, names), action: early };
     }
-    case 'copying': {
-      const before = `The cluster has given up on ${names}. Each square with a plus is `;
-      const text: Text = [before, 'a new copy that it made by itself', '.'];
-      return { title: 'Watch it rebuild', text, action: early };
-    }
+    case 'copying':
+      return { ...rebuilding(seen, rebuild.nodes), action: early };
     case 'rebuilt': {
       const before = `The other nodes now hold every copy that ${names} had, and `;
-      const text: Text = [before, 'nobody had to help', `.${margin(snapshot)}`];
-      return { title: 'It healed itself', text, action: kToMajority };
+      const text: Text = [before, 'nobody had to help', '.'];
+      return {
+        title: 'It healed itself',
+        text,
+        action: kToMajority,
+        finding: rebuildFinding(seen),
+        rank: 4,
+      };
     }
     case 'partly':
-      return { title: 'It healed what it could', text: partly(snapshot), action: kToMajority };
+      return {
+        title: 'It healed what it could',
+        text: partly(snapshot),
+        action: kToMajority,
+        finding: rebuildFinding(seen),
+        rank: 4,
+      };
     case 'nowhere':
       return {
         ...nowhere(snapshot),
+        finding: ['Healing needs a free node.', `None could take the copies of ${names}.`],
+        rank: 1,
         button: `Next: start ${nodeNames(seen.nodes)}`,
         action: kToMajority,
       };
@@ -159,22 +194,21 @@ function leaveDead(seen: Seen): Said {
     default:
       return {
         text: [`It is not known yet what becomes of the copies on ${names}.`],
+        rank: 0,
         action: kToMajority,
       };
   }
-}
-
-function margin(snapshot: Snapshot): string {
-  const canLose = isCalm(snapshot) && (snapshot.verdict.can_lose_nodes ?? 0) > 0;
-  return canLose ? ' So another node may fail.' : '';
 }
 
 function partly(snapshot: Snapshot): Text {
   const { only_system_ranges: isSystem, not_taken: refused } = snapshot.healing?.replacement ?? {};
   if (!isSystem || refused)
     return ['Some copies are rebuilt, but ', 'no node has taken the others', '.'];
-  const before = 'The tables have all their copies again. The system ranges keep more copies, and ';
-  return [before, 'no node is free for theirs', `.${margin(snapshot)}`];
+  return [
+    '',
+    'Your tables have all their copies again',
+    '. Internal data keeps more copies, and needs another node for them.',
+  ];
 }
 
 function nowhere(snapshot: Snapshot): Said {
@@ -203,7 +237,7 @@ function returned({ snapshot, nodes }: Seen): Said {
       ? [
           `${names} came back after the copying had begun. `,
           'The new copies stay',
-          ', and its other copies count again.',
+          ', and the cluster refills it bit by bit.',
         ]
       : [
           `${names} is back, and `,
@@ -221,7 +255,7 @@ function loseMajority(seen: Seen): Said {
       button: 'Begin this step again',
       action: kToMajority,
     };
-  if (phase !== 'held') return offerTwoKills(seen);
+  if (phase !== 'held') return afterRefill(seen, offerTwoKills(seen));
   const next: Partial<Page> = canCut
     ? { action: { does: 'end', step: kStep.cut } }
     : { button: 'Finish: start both nodes', action: kToHealed };
@@ -230,16 +264,44 @@ function loseMajority(seen: Seen): Said {
       text: [`Most copies of ${table.short} are on other nodes, so it keeps its majority.`],
       ...next,
     };
-  if (write.outcome !== 'waits')
+  if (write.outcome !== 'waits' || isCalm(seen.snapshot))
     return {
       text: [`${nodeNames(nodes)} are killed. The cluster needs some seconds to notice.`],
       ...next,
       action: null,
+      rank: 0,
     };
-  const before = `One copy cannot know whether it is the newest. So ${table.short} `;
+  const stopped = plural(seen.snapshot.outage?.tables_unavailable || 1, 'table');
   return {
-    text: [before, 'waits instead of guessing', ', and cannot be rebuilt.'],
+    text: [
+      `One copy cannot know whether it is the newest. So the table ${table.short} `,
+      'stops answering',
+      ' until a second copy returns.',
+    ],
     ...next,
+    finding: ['No majority, no answer.', `Two nodes down stopped ${stopped}.`],
+    rank: 1,
+  };
+}
+
+/** Shows returned nodes being refilled. A real cluster takes long, so its reader need not wait. */
+function afterRefill({ refill, snapshot }: Seen, offer: Said): Said {
+  if (!refill) return { ...offer, rank: offer.action ? 2 : 1 };
+  const [names, returns] = [
+    nodeNames(refill.nodes),
+    refill.nodes.length > 1 ? 'return' : 'returns',
+  ];
+  return {
+    title: 'Watch it refill',
+    text: [
+      `${names} ${returns} without the copies that were rebuilt elsewhere. The cluster `,
+      'moves copies back',
+      ' to spread the load.',
+    ],
+    ...(offer.action && !snapshot.cluster.simulated
+      ? { action: offer.action, button: offer.button ?? '' }
+      : { button: 'Wait for the copies' }),
+    rank: 0,
   };
 }
 
@@ -250,7 +312,7 @@ function offerTwoKills(seen: Seen): Said {
   const nodes = voters.slice(1);
   return {
     text: [
-      `${seen.table.short} has its copies on ${nodeNames(voters)}. What if `,
+      `The table ${seen.table.short} has its copies on ${nodeNames(voters)}. What if `,
       'two of the three',
       ' fail at once?',
     ],
@@ -260,18 +322,9 @@ function offerTwoKills(seen: Seen): Said {
 }
 
 function cutOff(seen: Seen): Said {
-  const { nodes, writes } = seen;
-  if (seen.phase === 'none' || seen.faults.length === 0) return offerCut(seen);
-  const small = writes.find(({ side }) => side?.majority === false);
-  const text: Text =
-    small?.outcome === 'waits'
-      ? [
-          'A side without a majority cannot be both correct and available. It ',
-          'chooses to be correct',
-          '. That is the CAP theorem.',
-        ]
-      : [`The network to ${nodeNames(nodes)} is cut. Watch which side can still write.`];
-  return { text, action: kToHealed };
+  return seen.phase === 'none' || seen.faults.length === 0
+    ? afterRefill(seen, offerCut(seen))
+    : duringCut(seen);
 }
 
 function offerCut(seen: Seen): Said {
@@ -288,39 +341,31 @@ function offerCut(seen: Seen): Said {
   return { text, button, action: { does: 'cut' } };
 }
 
-/** Returns the last page without waiting for the verdict, which can lag by up to 10 s of gauges. */
-function healed({ snapshot, table, write }: Seen): Said {
-  const action: Action = { does: 'finish' };
-  const isAway =
-    snapshot.faults.some(isOpen) || membersOf(snapshot.nodes).some((node) => node.status?.gone);
-  if (isAway || !isCalm(snapshot) || write.outcome !== 'commits')
-    return { text: ['The nodes must find each other again, and catch up.'], action };
-  const { lost = null, read_back: checked = null } = snapshot.ledger ?? {};
-  const proof =
-    lost === null || !checked
-      ? ''
-      : ` Of ${count(checked)} checked writes, ${count(lost)} were lost.`;
-  const text: Text = [
-    'Copies that fell behind ',
-    'catch up by themselves',
-    `, and writes to ${table.short} commit.${proof}`,
-  ];
-  return { text, action };
-}
-
 function say(step: number, seen: Seen): Said {
   const { subject, table, nodes } = seen;
-  if (subject && subject.name !== table.name) {
+  if (step < kStep.cut && subject && subject.name !== table.name) {
     const text: Text = [`You follow ${table.short} now. The lesson is about ${subject.short}.`];
     return { text, button: 'Back to the lesson', action: { does: 'follow' } };
   }
   if (seen.phase === 'starting')
     return { text: [`${step === kStep.cut ? 'Cutting off' : 'Killing'} ${nodeNames(nodes)}…`] };
-  return ([followWrite, killOne, leaveDead, loseMajority, cutOff][step - 1] ?? healed)(seen);
+  return ([followWrite, killOne, leaveDead, loseMajority, cutOff][step - 1] ?? recap)(seen);
 }
 
 /** Returns the page for one of `kStep`. A text in place of `seen` says why there is no more. */
 export function pageOf(step: number, seen: Seen | string): Page {
   const said: Said = typeof seen === 'string' ? { text: [seen] } : say(step, seen);
   return { title: '', button: '', action: null, ...kUsual[step], ...said };
+}
+
+/** Returns what `page` becomes while its click is carried out. A plan takes some seconds. */
+export function leavingPage(page: Page, action: Action): Page {
+  if (action.does !== 'kill' && action.does !== 'cut') return { ...page, button: 'Wait a moment…' };
+  const what = action.does === 'kill' ? `killing ${nodeNames(action.nodes)}` : 'the cut';
+  const text: Text = [
+    'Before each fault, Faultline asks the cluster ',
+    `what ${what} would do`,
+    '.',
+  ];
+  return { title: page.title, text, button: 'Checking…', action: null };
 }

@@ -1,4 +1,5 @@
 import type { LessonRecord } from '../api/chaos_api';
+import type { CounterAction } from '../api/exporter_api';
 import type { Fault, Snapshot } from '../stream/types';
 import { isOpen } from './words';
 
@@ -14,8 +15,11 @@ export type Action =
   | { does: 'kill'; step: number; nodes: number[] }
   | { does: 'keep' | 'end'; step: number }
   | { does: 'cut' }
-  | { does: 'finish' }
+  | { does: 'guess'; choice: string }
+  | { does: 'press'; node: number; action: CounterAction }
   | { does: 'follow' };
+
+export const kStartOver: Action = { does: 'end', step: kStep.write };
 
 /** Where the lesson stands, by chaosd's record and the faults in the stream. */
 export interface Progress {
@@ -60,5 +64,5 @@ export function backOf({ step, nodes, phase }: Progress, snapshot: Snapshot): Ac
   if (step === kStep.write || phase === 'starting') return null;
   if (step !== kStep.dead) return { does: 'end', step: step - 1 };
   const isWaiting = phase === 'held' && !isDead(nodes, snapshot);
-  return isWaiting ? { does: 'keep', step: kStep.kill } : { does: 'end', step: kStep.write };
+  return isWaiting ? { does: 'keep', step: kStep.kill } : kStartOver;
 }

@@ -13,6 +13,8 @@ export interface Room {
   width: number;
   height: number;
   em: number;
+  /** The height of what stands under the cards, if that has a height of its own. */
+  footHeight?: number;
 }
 
 /** Where the cards are, and how their squares are arranged. Lengths are in pixels. */
@@ -102,7 +104,8 @@ export function layoutOf(regions: number[], squares: Amounts, room: Room): Layou
   if (width < kPhoneEm * em || cardWidth < 3.4 * em) return wrappedLayout(regions, squares, room);
 
   const cardPadding = Math.min(em, (isWide ? 0.08 : 0.1) * cardWidth);
-  const footHeight = Math.min(kFootEm.most * em, Math.max(kFootEm.least * em, 0.3 * height));
+  const footHeight =
+    room.footHeight ?? Math.min(kFootEm.most * em, Math.max(kFootEm.least * em, 0.3 * height));
   const spare = height - footHeight - kAroundSquaresEm[isWide ? 'wide' : 'dense'] * em;
   const heightMax = Math.max(3 * em, Math.min(spare, 0.36 * height));
   const grid = gridOf(

@@ -1,8 +1,7 @@
 import type { Fault, Node, Snapshot } from '../stream/types';
 import { entryOf } from './catalogue';
 import { count, kUnknown, plural } from './format';
-import { kNodeWords, openFaultsOf, stateOf } from './node_state';
-import type { Holding } from './squares';
+import { openFaultsOf, stateOf } from './node_state';
 import { isOpen, type Colour } from './words';
 
 /** A node needs some seconds to return after its fault has ended. It has not failed by itself. */
@@ -16,13 +15,6 @@ function isOurDoing(node: Node, { faults, timestamp }: Snapshot): boolean {
   const explains = (fault: Fault) =>
     fault.node_id === node.node_id || (code === 'cut_off' && cuts(fault));
   return ours || faults.some((fault) => isRecent(fault) && explains(fault));
-}
-
-/** Returns a card's state. Replicas are replaced some seconds before the liveness says dead. */
-export function cardStateOf(node: Node, holding?: Holding): ReturnType<typeof stateOf> {
-  const state = stateOf(node);
-  const [sign, word, meaning] = kNodeWords.dead;
-  return state.code === 'down' && holding?.replaced ? { ...state, sign, word, meaning } : state;
 }
 
 /** Returns a card's colour: violet if we did it, red if it failed by itself, amber if in doubt. */

@@ -22,6 +22,8 @@ const kTableLooks: Record<TableLook['state'], Pick<TableLook, 'sign' | 'meaning'
 };
 const kWorstFirst: Range['state'][] = ['unavailable', 'underreplicated', 'moving', 'healthy'];
 const kProbe = 'faultline_probe.';
+/** The table that the clients on the sides of a cut use. */
+export const kCounterTable = `${kProbe}counter`;
 
 /** Returns the tables with rows in `range`. The table in which the range begins comes first. */
 export function tablesIn(ranges: Ranges | null, range: Range): string[] {
@@ -51,9 +53,12 @@ function stateOf(table: TableRanges, snapshot: Snapshot, ranges: Ranges): TableL
 }
 
 /** Returns how each table is shown in the row above the map. */
-export function looksOf(snapshot: Snapshot, ranges: Ranges | null): TableLook[] {
+export function looksOf(
+  snapshot: Snapshot,
+  ranges: Ranges | null,
+  tables = tablesOf(ranges),
+): TableLook[] {
   if (!ranges) return [];
-  const tables = tablesOf(ranges);
   const databases = new Set(tables.map(({ name }) => name.split('.')[0]));
   return tables.map((table) => {
     const { name } = table;

@@ -1,38 +1,70 @@
 <script lang="ts">
-  import { useDesk } from '../state/context';
-  import { kStep, kStepsCount, type Action } from '../view/lesson_steps';
-  import WatchLink from './WatchLink.svelte';
+  import { useDesk } from '../../state/context';
+  import type { Lesson } from '../../state/lesson.svelte';
+  import { kStartOver, kStep, kStepsCount, type Action } from '../../view/lesson_steps';
+  import WatchLink from '../WatchLink.svelte';
+  import Letter from './Letter.svelte';
+  import OwnCluster from './OwnCluster.svelte';
 
   /** Shows the lesson's current step, which explains the map. The buttons change the step. */
-  const { onclose }: { onclose: () => void } = $props();
+  const { lesson, onclose }: { lesson: Lesson; onclose: () => void } = $props();
   const desk = useDesk();
-  const { lesson, faults } = desk;
   const { page, step, back } = $derived(lesson);
   const [before, point, after] = $derived(page.text);
-  const isIdle = $derived(!lesson.busy && !faults.busy && !desk.isOld);
+  const isIdle = $derived(!lesson.busy && !desk.faults.busy && !desk.isOld);
+  const isRecap = $derived(step === kStep.healed && page.points !== undefined);
   let isShared = $state.raw(false);
+  let next = $state.raw<HTMLElement>();
 
   $effect(() => lesson.show());
+  $effect(() => lesson.takeNotes());
+  $effect(() => {
+    if (desk.canAct) lesson.readAfterHealing();
+  });
 
   function allows(action: Action | null): action is Action {
     if (action === null || !isIdle) return false;
+    if (action.does === 'press' && lesson.clients.waiting[action.node]) return false;
     const breaks = action.does === 'kill' || action.does === 'cut';
     return action.does === 'follow' || (!desk.watchOnly && (!breaks || desk.whyNoFaults === null));
   }
 
+  function press(action: Action | null): void {
+    if (!allows(action)) return;
+    // The button of a guess goes away, and would take the focus with it.
+    if (action.does === 'guess') next?.focus({ preventScroll: true });
+    void lesson.act(action);
+  }
+
   function close(): void {
+    if (step === kStep.healed) press(kStartOver);
     onclose();
     desk.closeLesson();
   }
-
-  async function press(action: Action | null): Promise<void> {
-    if (allows(action) && (await lesson.act(action)) && action.does === 'finish') close();
-  }
 </script>
 
-<section class="lesson" aria-label="Lesson">
+{#snippet startOver(isBare: boolean)}
+  {#if !desk.watchOnly}
+    <button
+      class={{ bare: isBare }}
+      type="button"
+      aria-disabled={!allows(kStartOver)}
+      onclick={() => press(kStartOver)}>Start over</button
+    >
+  {/if}
+{/snippet}
+
+<section
+  class={['lesson', { recap: isRecap, long: page.points ?? page.choices }]}
+  aria-label="Lesson"
+>
   <div class="cap">
-    <h2>{step === kStep.healed ? 'Lesson, the end' : `Lesson, step ${step} of ${kStepsCount}`}</h2>
+    <h2>
+      {isRecap
+        ? 'Lesson complete'
+        : `Lesson, step ${Math.min(step, kStepsCount)} of ${kStepsCount}`}
+    </h2>
+    {#if lesson.hasBegun && !isRecap}<span class="narrow">{@render startOver(true)}</span>{/if}
     <button
       class="bare"
       type="button"
@@ -43,32 +75,61 @@
     <button class="bare" type="button" aria-label="Close the lesson" onclick={close}>Close</button>
   </div>
   {#if isShared}<WatchLink />{/if}
-  <div class="steps" aria-hidden="true">
+  <div class="steps wide">
     {#each { length: kStepsCount }, index (index)}<i class={{ on: index < step }}></i>{/each}
+    {#if lesson.hasBegun && !isRecap}{@render startOver(true)}{/if}
   </div>
   <h3>{page.title}</h3>
   <!-- The last page has a count that changes every second, which is not read aloud. -->
-  <p class="text" data-testid="lesson" aria-live={step === kStep.healed ? 'off' : 'polite'}>
+  <p class="text" data-testid="lesson" aria-live={isRecap ? 'off' : 'polite'}>
     {#if desk.isOld}The lesson waits for current data.{:else}{before}<b>{point}</b>{after}{/if}
   </p>
+  {#if page.points}
+    <ul data-testid="points">
+      {#each page.points as [mark, claim, evidence] (mark)}
+        <li><Letter {mark} isQuiet={isRecap} /> <span><b>{claim}</b> {evidence}</span></li>
+      {/each}
+    </ul>
+  {/if}
+  {#if page.choices && !desk.watchOnly}
+    <div class="choices" role="group" aria-label="Your guess">
+      {#each page.choices as choice (choice)}
+        <button class="breaks" type="button" onclick={() => press({ does: 'guess', choice })}
+          >{choice}</button
+        >
+      {/each}
+    </div>
+  {/if}
   {#if lesson.problem}<p class="problem" role="alert">{lesson.problem}</p>{/if}
-  {#if desk.watchOnly && page.action?.does !== 'follow'}
+  {#if isRecap}
+    <OwnCluster isDemo={desk.followed.snapshot?.cluster.simulated === true}
+      >{@render startOver(false)}</OwnCluster
+    >
+  {:else if desk.watchOnly && page.action?.does !== 'follow'}
     <p class="quiet small">You are watching. Somebody else leads the lesson.</p>
   {:else}
     <div class="moves">
       <button type="button" aria-disabled={!allows(back)} onclick={() => press(back)}>Back</button>
       <button
-        class="go"
+        class={['next', { go: page.action?.does !== 'guess' }]}
         type="button"
+        id="lesson-next"
+        title="The key N leads here"
         aria-disabled={!allows(page.action)}
         data-testid="lesson-next"
-        onclick={() => press(page.action)}>{lesson.busy ? 'Wait a moment…' : page.button}</button
+        bind:this={next}
+        onclick={() => press(page.action)}>{page.button}</button
       >
     </div>
   {/if}
 </section>
 
 <style>
+  .lesson {
+    max-height: 100%;
+    overflow-y: auto;
+    scrollbar-width: thin;
+  }
   .cap {
     gap: 1rem;
   }
@@ -78,7 +139,12 @@
   .steps {
     display: flex;
     gap: 0.25rem;
-    margin: 0.5rem 0 clamp(0.75rem, 2vh, 1.125rem);
+    align-items: center;
+    height: 1.5rem;
+    margin-bottom: 0.25rem;
+  }
+  .steps button {
+    margin-left: 0.5rem;
   }
   i {
     flex: 1;
@@ -101,6 +167,28 @@
     color: var(--ink);
     font-weight: 500;
   }
+  .long .text {
+    min-height: 0;
+  }
+  ul,
+  .choices {
+    display: grid;
+    gap: 0.375rem;
+    margin-bottom: 0.75rem;
+  }
+  li {
+    display: flex;
+    gap: 0.625rem;
+    color: var(--quiet);
+  }
+  li,
+  .recap .text {
+    font-size: var(--small);
+    line-height: 1.4;
+  }
+  .recap li b {
+    display: block;
+  }
   .problem {
     margin-bottom: 0.75rem;
     color: var(--hurt);
@@ -109,17 +197,18 @@
     display: flex;
     gap: 0.5rem;
   }
+  .choices button,
   .moves button {
     height: 2.25rem;
   }
-  .go {
+  .next {
     flex: 1;
     padding: 0;
     font-size: var(--text);
   }
   /* On a phone the card replaces the two main buttons, so that it is seen together with the nodes. */
   @media (max-width: 700px) {
-    section.lesson {
+    section.lesson:not(.recap) {
       position: fixed;
       inset: auto 0 0;
       z-index: 5;
@@ -129,9 +218,8 @@
       background: var(--card);
       box-shadow: 0 -6px 20px #0002;
     }
-    :global(body:has(section.lesson) header .acts),
-    .steps,
-    h3 {
+    :global(body:has(section.lesson:not(.recap)) header .acts),
+    .lesson:not(:has(ul)) h3 {
       display: none;
     }
     .text {
@@ -139,6 +227,15 @@
       margin: 0.125rem 0 0.625rem;
       line-height: 1.4;
     }
+    .choices {
+      grid-auto-flow: column;
+      margin-bottom: 0.5rem;
+    }
+    .choices button {
+      padding: 0 0.375rem;
+      white-space: normal;
+    }
+    .choices button,
     .moves button {
       height: 2.75rem;
     }

@@ -1,0 +1,26 @@
+<script lang="ts">
+  /** Draws C, A, P or a number in a circle. */
+  const { mark, isQuiet = false }: { mark: string; isQuiet?: boolean } = $props();
+</script>
+
+<i class={{ soft: isQuiet }} data-testid="letter">{mark}</i>
+
+<style>
+  i {
+    flex: none;
+    display: inline-grid;
+    place-items: center;
+    width: 1.125rem;
+    height: 1.125rem;
+    border-radius: 50%;
+    color: var(--page);
+    background: var(--ink);
+    font: 600 var(--tiny) / 1 var(--sans);
+  }
+  @media (forced-colors: none) {
+    .soft {
+      color: var(--ink);
+      background: var(--line);
+    }
+  }
+</style>
