@@ -12,9 +12,9 @@ std::vector<NodeId> Recovery::next(const ClusterSnapshot& snapshot, const Headli
   for (const auto& node : snapshot.nodes) {
     const auto code = node.status.code;
     // A process that has just been started may refuse connections for a moment.
-    const bool is_starting = code == NodeCode::starting ||
-                             (code == NodeCode::down && rejoining_.contains(node.id) &&
-                              node.container.state == ContainerState::running);
+    const bool is_starting =
+        code == NodeCode::starting || (code == NodeCode::down && rejoining_.contains(node.id) &&
+                                       node.container.state == ContainerState::running);
     const bool returns = is_starting || code == NodeCode::back || code == NodeCode::live ||
                          std::ranges::count(reconnection.nodes(), node.id) > 0;
     // Healthy nodes are suspect while the liveness range recovers.
@@ -39,8 +39,9 @@ bool Recovery::is_over(const ClusterSnapshot& snapshot, const Headline& shown) c
   if (std::chrono::abs(snapshot.at - since_) > kRecoveryMax ||
       std::ranges::any_of(snapshot.faults, is_new))
     return true;
+  // The fault that has caused the loss stays open until its node is live.
   if (shown.code == HeadlineCode::fault_open)
-    return std::ranges::count(snapshot.faults, FaultState::reverting, &FaultView::state) == 0;
+    return std::ranges::count(snapshot.faults, FaultState::active, &FaultView::state) > 0;
   // The cluster is at full strength without some other node.
   if (shown.code == HeadlineCode::node_down && shown.tone == Tone::none)
     return std::ranges::none_of(shown.nodes, [&](NodeId id) { return rejoining_.contains(id); });

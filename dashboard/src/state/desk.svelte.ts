@@ -96,7 +96,7 @@ export class Desk {
     if (!scene || cluster.stale) return contactHeadline(cluster);
     if (scene.snapshot.nodes.length === 0) return withoutNodes(scene.snapshot);
     if (this.view.tab === 'tests') return forTester(headlineOf(scene), scene);
-    return this.#operates ? forOperator(headlineOf(scene), scene) : headlineOf(scene);
+    return this.#operates ? forOperator(headlineOf(scene), scene) : { ...headlineOf(scene), ...this.lesson?.banner };
   });
   readonly tone: PageTone = $derived.by(() =>
     this.scene && (this.scene.past || !this.cluster.stale) ? this.headline.tone : 'unknown',

@@ -150,6 +150,16 @@ export class Lesson {
     return this.#forward.follow(page, situation, seen.snapshot.timestamp);
   });
 
+  /** Replaces the banner's sentence about the lesson's cut, which would give the answer away. */
+  readonly banner: { text: string } | null = $derived.by(() => {
+    const { headline, partition } = this.#parts.followed.snapshot?.judgement ?? {};
+    const isAsking = this.isShown && this.step === kStep.cut && this.clients.cut !== null;
+    if (!isAsking || !partition || headline?.text !== partition.sentence) return null;
+    return {
+      text: `${nodeNames(partition.sides.at(-1)?.nodes ?? [])} cannot reach the other nodes.`,
+    };
+  });
+
   /** Notes what later steps need of this one. Call it in an effect. */
   takeNotes(): void {
     const [seen, { finding }, notes] = [this.#seen, this.page, this.#notes.value];

@@ -70,7 +70,7 @@ export function resultWords(result: CounterResult): {
     return { figure: count(value), rest: `, in ${took}`, tone: 'good', error };
   if (outcome !== 'no_answer')
     return { figure: outcome === 'not_sent' ? 'not sent' : 'error', rest: '', tone: 'hurt', error };
-  const rest = ` after ${took}${action === 'add' ? '; may still commit' : ''}`;
+  const rest = ` after ${took}${action === 'add' ? '; outcome unknown' : ''}`;
   return { figure: 'no answer', rest, tone: 'hurt', error: error.startsWith('57014') ? '' : error };
 }
 

@@ -27,7 +27,11 @@ function whyNotWhole({ snapshot, step }: Seen): Text | null {
   if (isAvailable && isCalm(snapshot) && !snapshot.faults.some(isOpen)) return null;
   return step === kStep.write
     ? ['The lesson begins when all is well.']
-    : ['This step needs a whole cluster. So first ', 'every node returns', '. While its card says “Catching up”, Faultline checks that it has the writes that it missed.'];
+    : [
+        'This step needs a whole cluster. So first ',
+        'every node returns',
+        '. While its card says “Catching up”, Faultline checks that it has the writes that it missed.',
+      ];
 }
 
 /** Says why the lesson cannot kill a copy of the followed table now; null if it can. */
@@ -56,7 +60,7 @@ function followWrite(seen: Seen): Said {
   return killLeaseholder(seen, kStep.kill, [
     'Any node takes a write and passes it to the leaseholder ★. It commits once ',
     'two of three copies',
-    ' have it.',
+    ' have it. Now break a node, and watch CockroachDB heal.',
   ]);
 }
 

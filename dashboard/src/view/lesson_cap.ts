@@ -104,7 +104,7 @@ function tryBothSides(seen: Seen, large: CutClient, small: CutClient): Said {
     return ask(
       small,
       'read',
-      `The write got ${answerWords(write)}. Can ${small.name} at least read?`,
+      `The write got ${answerWords(write)}${write.outcome === 'no_answer' ? ', and may still commit later' : ''}. Can ${small.name} at least read?`,
     );
   if (resultsOf(seen.results, small, 'read_old').length === 0)
     return ask(

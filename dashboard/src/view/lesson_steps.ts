@@ -48,14 +48,20 @@ export function progressOf(record: LessonRecord, snapshot: Snapshot): Progress {
   if (nodes.length === 0) phase = 'none';
   else if (faults.length >= nodes.length) phase = 'held';
   else if (isNew && own.length === faults.length) phase = 'starting';
-  // "Leave it dead" begins without a click once the node is declared dead, or has returned.
-  const isPast = record.step === kStep.kill && (phase === 'over' || isDead(nodes, snapshot));
+  // "Leave it dead" begins without a click once the node is being replaced, or has returned.
+  const isPast =
+    record.step === kStep.kill && (phase === 'over' || isBeingReplaced(nodes, snapshot));
   return { step: isPast ? kStep.dead : record.step, nodes, faults, phase };
 }
 
 /** Returns whether the cluster has declared one of these nodes dead, or replaces its copies. */
-function isDead(ids: number[], { nodes, judgement }: Snapshot): boolean {
-  if (['copying', 'rebuilt', 'partly'].includes(judgement?.rebuild?.stage ?? '')) return true;
+function isBeingReplaced(ids: number[], { nodes, healing }: Snapshot): boolean {
+  if (
+    healing?.replacement?.lost.some(
+      (one) => ids.includes(one.node_id) && !one.back_at_ms && one.left < one.replicas,
+    )
+  )
+    return true;
   return nodes.some((node) => ids.includes(node.node_id) && node.liveness.state === 'dead');
 }
 
@@ -63,6 +69,6 @@ function isDead(ids: number[], { nodes, judgement }: Snapshot): boolean {
 export function backOf({ step, nodes, phase }: Progress, snapshot: Snapshot): Action | null {
   if (step === kStep.write || phase === 'starting') return null;
   if (step !== kStep.dead) return { does: 'end', step: step - 1 };
-  const isWaiting = phase === 'held' && !isDead(nodes, snapshot);
+  const isWaiting = phase === 'held' && !isBeingReplaced(nodes, snapshot);
   return isWaiting ? { does: 'keep', step: kStep.kill } : kStartOver;
 }

@@ -68,7 +68,10 @@ export function rebuildBarOf(snapshot: Snapshot, now: number): RebuildBar | null
     }
     case 'copying':
       // The copies of a node that is not dead yet wait for that, however fast the others are made.
-      if (rebuild.nodes.length > 1 && replacement?.lost.some((one) => !one.back_at_ms && Number(one.dead_at_ms) > now))
+      if (
+        rebuild.nodes.length > 1 &&
+        replacement?.lost.some((one) => !one.back_at_ms && Number(one.dead_at_ms) > now)
+      )
         return { ...bar, share: bar.share ?? 0, outlook: 'some wait until their node is dead' };
       return { ...bar, share: bar.share ?? 0, outlook: doneAt ? timeLeft(doneAt - now) : outlook };
     case 'rebuilt':

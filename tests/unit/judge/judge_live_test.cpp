@@ -74,10 +74,10 @@ TEST(Headline, KillingOneNodeGivesFourAtMostAndNoGoodNewsBeforeTheBad) {
   script.run(32);
   script.verdict = "available";
   script.underreplicated = 0;
-  EXPECT_THAT(
-      titles_of(script.run(45).text),
-      ElementsAre("All is well: any one node can fail", "n2 is down: clients may wait",
-                  "n2 is down; every table is available", "All is well: any one node can fail"));
+  EXPECT_THAT(titles_of(script.run(45).text),
+              ElementsAre("All is well: any one node can fail", "n2 is down: clients may wait",
+                          "n2 is down; every table is available", "Recovering",
+                          "All is well: any one node can fail"));
 }
 
 TEST(Headline, ARecordingOfAnEarlierReleaseGetsItsHeadlinesAndItsStory) {
@@ -88,8 +88,7 @@ TEST(Headline, ARecordingOfAnEarlierReleaseGetsItsHeadlinesAndItsStory) {
   const auto killed = std::find(titles.begin(), titles.end(), "n3 is down: clients may wait");
   ASSERT_NE(killed, titles.end());
   EXPECT_THAT(std::vector(killed, titles.end()),
-              ElementsAre(*killed, "n3 is down; every table is available",
-                          "Some of the probe's writes failed just now",
+              ElementsAre(*killed, "n3 is down; every table is available", "Recovering",
                           "All is well: any one node can fail"));
   const auto incident = judged(text).back().judgement.incident.value_or(IncidentView{});
   ASSERT_FALSE(incident.story.empty());

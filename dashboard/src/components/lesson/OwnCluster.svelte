@@ -1,31 +1,19 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import CodeBox from '../tests/CodeBox.svelte';
 
   /** Ends the lesson with the command for the reader's own cluster. `children` is a button. */
   const { isDemo, children }: { isDemo: boolean; children: Snippet } = $props();
   const kCommand = 'faultline up --url "$DB_URL"';
   let isExplained = $state.raw(false);
-  let isCopied = $state.raw(false);
-
-  async function copy(): Promise<void> {
-    await navigator.clipboard.writeText(kCommand);
-    isCopied = true;
-  }
 </script>
 
 <div class="own">
   <h3>Now your own cluster</h3>
   <p class="quiet small">
-    {isDemo ? 'Stop the demo, and see' : 'See'} what yours would survive. This command only watches.
+    {isDemo ? 'Stop the demo, and see' : 'See'} what yours would survive.
   </p>
-  <p class="row command">
-    <code>{kCommand}</code>
-    {#if navigator.clipboard}
-      <button class="bare end" type="button" onclick={() => copy().catch(() => {})}
-        >{isCopied ? 'Copied' : 'Copy'}</button
-      >
-    {/if}
-  </p>
+  <CodeBox title="This command only watches" text={kCommand} />
   <div class="row">
     {@render children()}
     <button
@@ -55,12 +43,6 @@
   }
   .row {
     gap: 0.5rem;
-  }
-  .command {
-    padding: 0.25rem 0.5rem;
-    border: 1px solid var(--line);
-    border-radius: 0.5rem;
-    background: var(--card);
   }
   code {
     font-size: 0.72rem;

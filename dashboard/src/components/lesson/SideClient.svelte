@@ -74,7 +74,7 @@
                 <span><b class="t">{figure}</b>{rest}</span>
                 {#if result === page?.evidence?.kept}<Letter mark="C" /> kept{/if}
                 {#if result === page?.evidence?.givenUp}<Letter mark="A" /> given up{/if}
-                <time class="quiet end">{stopwatch(result.sent_at_ms - startMs)}</time>
+                <time class="quiet end wide">{stopwatch(result.sent_at_ms - startMs)}</time>
               </p>
               {#if error}<details><summary>{error}</summary></details>{/if}
             {/if}

@@ -17,6 +17,13 @@
   const hasLine = $derived(cracks.length === 1 && cut.clients.length === 2);
   const from = $derived(100 * (cracks[0] ?? 0));
 
+  const isExplained = $derived(lesson.isShown && lesson.page.evidence !== undefined);
+  let both = $state.raw<HTMLElement>();
+  // On a phone, the lesson's explanation would cover its own evidence.
+  $effect(() => {
+    if (isExplained) both?.scrollIntoView({ block: 'nearest' });
+  });
+
   const note = $derived.by(() => {
     if (counter?.problem) return `The counter cannot be used: ${counter.problem}`;
     const lacks = (side: number[]) => !side.some((id) => voters.includes(id));
@@ -28,14 +35,14 @@
   });
 </script>
 
-<div class="both" data-testid="side-clients">
+<div class="both" bind:this={both} data-testid="side-clients">
   <div class={['sides', { cut: isCut, two: cut.clients.length === 2 }]}>
     {#each cut.clients as client (client.node)}<SideClient {lesson} {cut} {client} />{/each}
     {#if hasLine}
       <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
         <path d="M{from} 3L{(from + 100) / 3} 6L50 10l-.3 20 .6 18-.6 20 .6 16-.6 14" />
       </svg>
-      {#if lesson.isShown && lesson.page.evidence}<span><Letter mark="P" /></span>{/if}
+      {#if isExplained}<span><Letter mark="P" /></span>{/if}
     {/if}
   </div>
   <p class={problem ? 't hurt' : 'quiet'} role="status">{stop(capital(note))}</p>
@@ -77,6 +84,9 @@
     min-height: 1.4em;
   }
   @media (max-width: 700px) {
+    .both {
+      scroll-margin-bottom: 7rem;
+    }
     .sides {
       grid-template-columns: minmax(0, 1fr);
       padding-top: 0;

@@ -1,6 +1,7 @@
 <script lang="ts">
   import { useDesk } from '../../state/context';
-  import { amountOf, cardStateOf, containerOf, hindranceOf, toneOf } from '../../view/node_card';
+  import { amountOf, containerOf, hindranceOf, toneOf } from '../../view/node_card';
+  import { stateOf } from '../../view/node_state';
   import Square from '../Square.svelte';
 
   /** Draws the nodes by region, without buttons. A cluster too large for the map has no squares. */
@@ -17,7 +18,7 @@
           {@const node = snapshot?.nodes.find((one) => one.node_id === id)}
           {#if node && snapshot}
             {@const holding = desk.fitsMap ? squares?.nodes.get(id) : undefined}
-            {@const { word } = cardStateOf(node, holding)}
+            {@const { word } = stateOf(node)}
             {@const hindrance = hindranceOf(node, snapshot)}
             <div
               class={['card', toneOf(node, snapshot)]}
