@@ -16,8 +16,6 @@ namespace {
 constexpr milliseconds kCounterReadEvery{5'000};
 /// A follower answers only for times that its leaseholder has closed, which trail by about 4 s.
 constexpr milliseconds kOldDataAge{6'000};
-/// A partition that no fault announces is noticed within this time.
-constexpr milliseconds kCutNoticedWithin{60'000};
 constexpr std::size_t kCounterResultsMax = 200;
 
 std::string counter_statement(CounterAction action, WallTime old) {
@@ -106,8 +104,7 @@ WallTime Counter::old_time(const std::optional<Partition>& cut) const {
     const bool is_cut_off = std::ranges::any_of(cut->sides, [id = node](const Side& side) {
       return !side.majority && std::ranges::count(side.nodes, id) > 0;
     });
-    if (is_cut_off && cut->since - at < kCutNoticedWithin)
-      connected_at = std::min(connected_at, at);
+    if (is_cut_off) connected_at = std::min(connected_at, at);
   }
   return connected_at - kOldDataAge;
 }

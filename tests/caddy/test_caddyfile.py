@@ -307,7 +307,7 @@ def test_over_https_reserving_and_releasing_need_a_password(start_site, chaosd_s
     bare = start_site(**public)
     assert over_tls(bare.port, "/api/v1/reservations")[0] == 200
     guarded = start_site(**public, FAULTLINE_USER="ops", FAULTLINE_PASSWORD_HASH=PASSWORD_HASH)
-    for method, path in (("POST", "/api/v1/reservations?nodes=1"), ("DELETE", "/api/v1/reservations/r-1")):
+    for method, path in (("POST", "/api/v1/reservations?nodes=1"), ("POST", "/api/v1/counter"), ("DELETE", "/api/v1/reservations/r-1")):
         status, _, body = over_tls(bare.port, path, method=method)
         assert status == 403 and "read-only" in json.loads(body)["detail"]
         assert over_tls(guarded.port, path, method=method)[0] == 401

@@ -306,6 +306,7 @@ class Play {
     await noFindings(page, 'recap');
     await page.button('Start over').click();
     await untilShown(page, 'the lesson begins again', (shown) => /step 1/.test(shown.step));
+    await lessonSays(page, /passes it to the leaseholder/, ({ counts }) => counts.length === 1);
     const { step } = await (await fetch(`${this.stage.url}/api/chaos/v1/lesson`)).json();
     assert.equal(step, 1);
     assert.deepEqual(page.complaints, []);

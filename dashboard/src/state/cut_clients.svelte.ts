@@ -16,7 +16,7 @@ const kStayMs = 60_000;
 export class CutClients {
   readonly #exporter: ExporterApi;
   readonly #followed: Followed;
-  readonly #isKept: () => boolean;
+  readonly #isKept: () => boolean | null;
   readonly #last = new TabMemory<{ cut: Cut; boot: string; endedMs: number }>('cut');
   #readsCount = 0;
   /** undefined until the exporter has answered; null if it has no counter. */
@@ -27,8 +27,8 @@ export class CutClients {
   /** The exporter does not let this browser send statements. */
   isRefused = $state.raw(false);
 
-  /** `isKept` says whether the lesson wants the clients of a cut that has ended. */
-  constructor(exporter: ExporterApi, followed: Followed, isKept: () => boolean) {
+  /** `isKept` says whether the lesson wants the clients after their cut; null if it has no wish. */
+  constructor(exporter: ExporterApi, followed: Followed, isKept: () => boolean | null) {
     this.#exporter = exporter;
     this.#followed = followed;
     this.#isKept = isKept;
@@ -50,7 +50,7 @@ export class CutClients {
     if (!snapshot || boot !== snapshot.boot) return false;
     if (this.isCut) return true;
     if (snapshot.faults.some((one) => one.created_at_ms > endedMs)) return false;
-    return this.#isKept() || (this.results.length > 0 && snapshot.timestamp - endedMs < kStayMs);
+    return this.#isKept() ?? (this.results.length > 0 && snapshot.timestamp - endedMs < kStayMs);
   });
   /** The cut whose clients are shown, or null. */
   readonly cut: Cut | null = $derived.by(

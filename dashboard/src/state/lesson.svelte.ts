@@ -60,7 +60,12 @@ export class Lesson {
   constructor(parts: Parts) {
     this.#parts = parts;
     this.#shared = new SharedStep(parts.faults.api);
-    const keepsClients = () => this.isShown && this.step === kStep.healed;
+    const keepsClients = () => {
+      if (!this.isShown) return null;
+      // Once the cluster has recovered, the other steps need the map for their own table.
+      const isRecovering = parts.followed.snapshot?.judgement?.headline.unsure;
+      return this.step === kStep.healed || (isRecovering ? null : false);
+    };
     this.clients = new CutClients(parts.exporter, parts.followed, keepsClients);
   }
 
