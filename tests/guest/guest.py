@@ -11,7 +11,7 @@ import time
 
 import netns
 from bench import engine_api
-from support.cluster import BIN, until
+from support.cluster import BIN, await_fault, until
 from test_network_faults import PORT, NetBench
 
 ENGINE = "unix:///var/run/docker.sock"
@@ -59,12 +59,8 @@ class UsersBench(NetBench):
         )
 
     def await_fault(self, fault_id, state, seconds=90):
-        ends = state, "failed", "reverted"
-        until(
-            lambda: self.fault(fault_id).get("state") in ends, seconds, f"it is {state}", every=0.3
-        )
-        assert (found := self.fault(fault_id))["state"] == state, found
-        return found
+        ends = "failed", "reverted"
+        return await_fault(self.fault, fault_id, state, seconds, fail_on=ends, every=0.3)
 
     @contextlib.contextmanager
     def during(self, kind, target, duration_s=300, **more):

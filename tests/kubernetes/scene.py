@@ -6,7 +6,7 @@ import os
 import chaos_mesh
 import kube
 import wire
-from cluster import BIN, HOST, Daemon, free_ports, until
+from cluster import BIN, HOST, Daemon, await_fault, free_ports, until
 
 TARGET = "cockroachdb-1"
 
@@ -44,7 +44,7 @@ class Scene:
         return self
 
     def until_fault(self, fault_id, state, seconds=60):
-        return until(lambda: (lambda f: f if f["state"] == state else None)(self.api.fault(fault_id)), seconds, f"the fault is {state}")
+        return await_fault(self.api.fault, fault_id, state, seconds)
 
     def left(self):
         """Objects of Chaos Mesh that exist, by name."""

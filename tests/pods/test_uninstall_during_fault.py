@@ -4,7 +4,7 @@ Chaos Mesh does not run: the test calls each object injected, and gives it a fin
 import pytest
 
 import wire
-from cluster import until
+from cluster import await_fault, until
 from kube import GROUP, KINDS, LABEL
 from namespace import Namespace, api, run
 
@@ -54,7 +54,7 @@ def fault(nodes, release):
         "status": {"conditions": [{"type": "AllInjected", "status": "True"}]},
     }
     until(lambda: api("PATCH", path, injected)[0] == 200, 120, "the object exists")
-    until(lambda: chaosd.fault(name)["state"] == "active", 120, "the fault is active")
+    await_fault(chaosd.fault, name, "active", 120)
     yield path
     api("PATCH", path, {"metadata": {"finalizers": None}})
 

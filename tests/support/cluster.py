@@ -62,6 +62,24 @@ def until(true, seconds, sentence, every=0.1):
     return answer
 
 
+def await_fault(read_fault, fault_id, state, seconds, *, fail_on=(), every=0.1):
+    """Waits until `read_fault(fault_id)` has `state`, and returns that record.
+
+    Any other state in `fail_on` fails at once. An answer without a state is waited out, because a
+    chaosd that has lost its journal knows a fault only once it has found its mark."""
+    seconds = patience(seconds)
+    fault = {}
+
+    def is_decided():
+        nonlocal fault
+        fault = read_fault(fault_id)
+        return fault.get("state") in (state, *fail_on)
+
+    assert wait_until(is_decided, seconds, every), f"not within {seconds} s: fault {fault_id} is {state}; last answer: {fault}"
+    assert fault["state"] == state, f"fault {fault_id} is {fault['state']} instead of {state}: {fault}"
+    return fault
+
+
 def until_it_can_tell(ask):
     """The first answer of a command that is not "cannot tell" (exit code 3), which is right while evidence is late."""
     done = None

@@ -9,7 +9,7 @@ import threading
 import pytest
 
 import wire
-from cluster import OPERATOR, Sleeper, chaosd, free_ports, until
+from cluster import OPERATOR, Sleeper, await_fault, chaosd, free_ports, until
 from local.processes import Process, http_status, port_is_free
 from test_chaos_faults import BROKEN
 
@@ -83,7 +83,7 @@ def test_every_fault_is_undone_while_more_connections_are_held_than_files_may_be
         until(lambda: http_status(daemon.url + "/-/healthy") == 200, 20, "chaosd answers again")
         assert sleepers[-1].pid != pid
         for kind, fault in faults.items():
-            until(lambda: api.fault(fault["id"])["state"] == "reverted", 10, f"{kind} is reverted")
+            await_fault(api.fault, fault["id"], "reverted", 10)
         assert [sleeper.state() for sleeper in sleepers] == ["running"] * len(sleepers)
         assert wire.metrics(daemon).value("faultline_chaosd_http_refused_connections_total") > 0
         log = daemon.log.read_text()

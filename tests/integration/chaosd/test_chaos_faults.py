@@ -10,7 +10,7 @@ import pytest
 
 import picture
 import wire
-from cluster import ADMIN, OPERATOR, VIEWER, Sleeper, Stand, chaosd, until
+from cluster import ADMIN, OPERATOR, VIEWER, Sleeper, Stand, await_fault, chaosd, until
 
 BROKEN = {"stop": "exited", "kill": "exited", "pause": "paused"}
 
@@ -28,8 +28,7 @@ class Scene:
         return self.sleepers[number - 1]
 
     def until_fault(self, fault_id, state, seconds=20):
-        return until(lambda: (lambda f: f if f["state"] == state else None)(self.api.fault(fault_id)), seconds,
-                     f"fault {fault_id} is {state}; it is {self.api.fault(fault_id)}")
+        return await_fault(self.api.fault, fault_id, state, seconds)
 
     def until_undone_at_deadline(self, fault):
         """Of sleeper-1: not earlier, and within the 15 s that chaosd promises."""
@@ -114,7 +113,7 @@ def test_with_a_wrong_process_file_a_target_is_unknown_and_the_difference_is_nam
 def test_a_restart_gives_another_process_and_is_over_by_itself(scene):
     before = scene.sleeper(1).pid
     fault = scene.api.inject("restart", "sleeper-1", 60)
-    until(lambda: scene.api.fault(fault["id"])["state"] == "reverted", 15, "the restart is over")
+    scene.until_fault(fault["id"], "reverted", 15)
     assert scene.sleeper(1).state() == "running" and scene.sleeper(1).pid != before
 
 

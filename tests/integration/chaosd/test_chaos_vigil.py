@@ -7,7 +7,7 @@ import pytest
 import picture
 import truth
 import wire
-from cluster import until
+from cluster import await_fault, until
 from watched import Watched
 
 
@@ -39,7 +39,7 @@ def safe_pause(stand, number, duration_s=120):
 
     # The exporter reads the range descriptors some seconds after the start.
     fault = until(let_in, 60, f"the pause of {name} is judged safe", every=0.5)
-    until(lambda: stand.api.fault(fault["id"])["state"] == "active", 20, "it is active")
+    await_fault(stand.api.fault, fault["id"], "active", 20)
     plan = stand.api.get(f"faults/{fault['id']}/plan").json["plan"]
     assert plan["verdict"] == "allow" and plan["quorum_lost"] == 0, plan
     return fault["id"]

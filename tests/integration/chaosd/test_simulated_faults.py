@@ -7,7 +7,7 @@ import pytest
 
 import truth
 import wire
-from cluster import OPERATOR, Cluster, Sleeper, chaosd, is_simulated, until
+from cluster import OPERATOR, Cluster, Sleeper, await_fault, chaosd, is_simulated, until
 
 pytestmark = pytest.mark.skipif(not is_simulated(), reason="only the simulator has these faults")
 
@@ -26,12 +26,7 @@ class Lab:
         return answer.json["id"]
 
     def await_state(self, fault, state):
-        def reached():
-            now = self.api.fault(fault)
-            assert now["state"] != "failed" or state == "failed", now
-            return now["state"] == state and now
-
-        return until(reached, 60, f"{fault} is {state}")
+        return await_fault(self.api.fault, fault, state, 60, fail_on=["failed"])
 
     def heal(self):
         for fault in self.api.faults():

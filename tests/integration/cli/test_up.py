@@ -7,7 +7,7 @@ import signal
 import pytest
 
 import wire
-from cluster import BIN, HOST, Daemon, Sleeper, free_ports, until
+from cluster import BIN, HOST, Daemon, Sleeper, await_fault, free_ports, until
 from launched import launcher, still_running
 from local import parts
 from local.processes import http_status
@@ -97,7 +97,7 @@ def test_the_next_start_reverts_what_a_killed_chaosd_left(launch, tmp_path):
         api = wire.Chaos(chaosd.url)
         fault = api.inject("pause", sleeper.name, 1800)["id"]
         # One that was still being injected would be reverted by chaosd before `up` asks.
-        until(lambda: api.fault(fault)["state"] == "active", 30, "the pause is active")
+        await_fault(api.fault, fault, "active", 30)
         chaosd.kill()
 
         note.write_text(json.dumps({"arguments": ["--runtime=process", "--process.file=/gone"]}))

@@ -8,7 +8,7 @@ import sys
 import pytest
 
 import wire
-from cluster import BIN, ROOT, until
+from cluster import BIN, ROOT, await_fault, until
 from launched import launcher, still_running
 
 NEWER_CALLS = "pidfd_open,pidfd_send_signal,close_range"
@@ -26,16 +26,11 @@ def active(demo, kind, **more):
     until(lambda: api.post("plans", order).json["answer"] == "yes", 120, f"{kind} is safe")
     answer = api.post_accepting(order)
     assert answer.status == 202, answer
-
-    def state():
-        fault = api.fault(answer.json["id"])
-        assert fault["state"] != "failed", fault
-        return fault["state"]
-
-    until(lambda: state() == "active", 120, f"{kind} is active")
+    fault = answer.json["id"]
+    await_fault(api.fault, fault, "active", 120, fail_on=["failed"])
     yield
-    api.delete(f"faults/{answer.json['id']}")
-    until(lambda: state() == "reverted", 120, f"{kind} is reverted")
+    api.delete(f"faults/{fault}")
+    await_fault(api.fault, fault, "reverted", 120, fail_on=["failed"])
 
 
 def state_of(pid):

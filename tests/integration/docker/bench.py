@@ -8,7 +8,7 @@ import subprocess
 from docker import APIClient
 
 from support import wire
-from support.cluster import BIN, HOST, Daemon, free_ports, until
+from support.cluster import BIN, HOST, Daemon, await_fault, free_ports, until
 
 API = "/api/chaos/v1"
 IMAGE = os.environ.get("FAULTLINE_TEST_IMAGE", "debian:bookworm-slim")
@@ -95,8 +95,7 @@ class Bench:
         return self.call(f"/faults/{fault_id}").json
 
     def await_fault(self, fault_id, state, seconds=30):
-        """Without its journal, chaosd does not know the fault until it has found its mark."""
-        return until(lambda: (f := self.fault(fault_id)).get("state") == state and f, seconds, f"the fault is {state}")
+        return await_fault(self.fault, fault_id, state, seconds)
 
     def await_container(self, name, status, seconds=30):
         return until(lambda: (s := look(name))["Status"] == status and s, seconds, f"{name} is {status}")

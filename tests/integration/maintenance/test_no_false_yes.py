@@ -10,7 +10,7 @@ import pytest
 import picture
 import truth
 import wire
-from cluster import BIN, until
+from cluster import BIN, await_fault, until
 from watched import Watched
 
 
@@ -118,7 +118,7 @@ def test_a_node_that_was_just_cut_off_is_not_relied_on_without_word_from_chaosd(
     order = {"kind": "net.isolate", "target": stand.cluster.node(2).name, "duration_s": 120}
     fault = stand.api.post_accepting(order).json["id"]
     try:
-        until(lambda: stand.api.fault(fault)["state"] == "active", 30, "it is cut off", every=0.02)
+        await_fault(stand.api.fault, fault, "active", 30, every=0.02)
         first = stand.cluster.node(1).address
         answer = can_i(str(third), f"--cockroach.sql={first}", "--timeout=5s")
     finally:

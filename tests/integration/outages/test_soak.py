@@ -14,7 +14,7 @@ import pytest
 
 import picture
 import wire
-from cluster import OPERATOR, Stand, until
+from cluster import OPERATOR, Stand, await_fault, until
 
 SECONDS = int(os.environ.get("FAULTLINE_SOAK_SECONDS", "60"))
 SEED = int(os.environ.get("FAULTLINE_SOAK_SEED", "1"))
@@ -90,8 +90,10 @@ class Trial:
         self.state[number] = "up"
 
     def fault_becomes(self, fault, state):
-        url = f"{self.stand.chaosd.url}/api/chaos/v1/faults/{fault}"
-        until(lambda: wire.call(url, token=OPERATOR).json["state"] == state, 30, f"the fault is {state}; {self.summary()}")
+        try:
+            await_fault(wire.Chaos(self.stand.chaosd.url, OPERATOR).fault, fault, state, 30)
+        except AssertionError as error:
+            raise AssertionError(f"{error}; {self.summary()}") from None
 
     def agree(self):
         """The verdict becomes the true one and raises no other alarm; clients experience what it says."""
