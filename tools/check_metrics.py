@@ -25,8 +25,8 @@ def catalogue():
 
 
 def not_metrics():
-    """CMake functions and a cookie that have the same prefix."""
-    return set(re.findall(r"faultline_[a-z_]+", (ROOT / "cmake/targets.cmake").read_text())) | {"faultline_token"}
+    """CMake functions, a cookie and the probe's database, which have the same prefix."""
+    return set(re.findall(r"faultline_[a-z_]+", (ROOT / "cmake/targets.cmake").read_text())) | {"faultline_token", "faultline_probe"}
 
 
 def texts():
