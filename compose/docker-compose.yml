@@ -1,5 +1,5 @@
 # Three CockroachDB nodes and Faultline. Works with docker-compose 1.29 and Compose v2, so it has no top-level
-# name, no start_interval and no inline configs. For settings see compose/README.md.
+# name, no start_interval and no inline configs. For settings see docs/reference/compose.md.
 #
 #   docker compose -f compose/docker-compose.yml up -d           then http://localhost:8088
 #   … --profile five --profile observability up -d               five nodes; Prometheus, Alertmanager, Grafana
@@ -8,7 +8,7 @@
 #   … --profile wal-failover up -d                               one more node, with a second disk
 
 x-node: &node
-  image: ${COCKROACH_IMAGE:-cockroachdb/cockroach:v25.4.11}  # Without a licence it is limited from the 7th day on: see README.md.
+  image: ${COCKROACH_IMAGE:-cockroachdb/cockroach:v25.4.11}  # Without a licence it is limited from the 7th day on: see docs/reference/compose.md.
   # "no", because otherwise Docker restarts a killed node and ends the fault early.
   restart: "no"
   stop_grace_period: 60s  # Enough time to drain.

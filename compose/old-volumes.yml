@@ -1,5 +1,5 @@
 # The nodes on the volumes without a release line in their names. COCKROACH_IMAGE must be the image that wrote them: see
-# compose/README.md.
+# docs/reference/compose.md.
 #
 #   COCKROACH_IMAGE=… docker compose -f compose/docker-compose.yml -f compose/old-volumes.yml up -d
 

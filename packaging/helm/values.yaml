@@ -34,7 +34,7 @@ exporter:
   tokens: false
   # The same with a Secret of your own, which has lines "operator TOKEN" under the key `tokens`.
   tokensSecret: ""
-  # Secret with a web config under the key `web.yml`, for a login or TLS. README.md has an example.
+  # Secret with a web config under the key `web.yml`, for a login or TLS. See docs/reference/helm.md.
   webConfigSecret: ""
   # If that has a login: Secret with the `username` and `password` for chaosd and the ServiceMonitor.
   loginSecret: ""

@@ -58,7 +58,7 @@ def text_problems(rule):
 
 def jobs_without_cluster():
     """Scrape jobs in the documentation and the examples that do not set the label that all rules need."""
-    for path in [*ROOT.glob("*.md"), *ROOT.glob("docs/*.md"), *ROOT.glob("prometheus/*.yml"), *ROOT.glob("compose/**/*.yml")]:
+    for path in [*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("prometheus/*.yml"), *ROOT.glob("compose/**/*.yml")]:
         for job in path.read_text().split("job_name:")[1:]:
             if not re.search(r"\bcluster: \S|target_label: cluster", job.split("```")[0]):
                 yield f"{path.relative_to(ROOT)}: the scrape job {job.split()[0]} does not set the label cluster"

@@ -1,4 +1,4 @@
-"""The gate's table in exporter/admission/README.md, asked through the API server.
+"""The gate's table in docs/reference/kubernetes.md, asked through the API server.
 The tests share a database and run in this order; the last ones ruin it."""
 
 import concurrent.futures

@@ -13,6 +13,12 @@ def tracked(*patterns):
     return [ROOT / name for name in listed.split("\0") if (ROOT / name).is_file()]
 
 
+def indexed_pages():
+    """Returns the guides and reference pages. COST.md only forwards a released link."""
+    pages = tracked(":(glob)docs/*.md", "docs/reference/*.md")
+    return set(pages) - {ROOT / "docs/README.md", ROOT / "docs/COST.md"}
+
+
 def anchors(page):
     """Returns the anchors that GitHub makes of the page's headings."""
     headings = re.findall(r"^#+ (.*)$", FENCED.sub("", page.read_text()), re.M)
@@ -28,15 +34,12 @@ def links(page):
             yield (page.parent / path).resolve() if path else page, anchor
 
 
+def leads_somewhere(target, anchor):
+    return target.exists() and (not anchor or target.suffix != ".md" or anchor in anchors(target))
+
+
 def broken_links(page):
-    return [
-        f"{target}#{anchor}"
-        for target, anchor in links(page)
-        if not target.exists()
-        or anchor
-        and target.suffix == ".md"
-        and anchor not in anchors(target)
-    ]
+    return [f"{to}#{anchor}" for to, anchor in links(page) if not leads_somewhere(to, anchor)]
 
 
 def rows(page):

@@ -8,9 +8,10 @@ import subprocess
 import pytest
 
 from cluster import BUILD, ROOT
-from manual_pages import broken_links, links, rows, tracked
+from manual_pages import broken_links, indexed_pages, leads_somewhere, links, rows, tracked
 
 DOCS = ROOT / "docs"
+PAGE = re.compile(r"\bdocs/[\w/-]+\.md(?:#[\w-]+)?")
 
 
 def manual(*arguments):
@@ -53,8 +54,12 @@ def test_a_missing_file_and_a_missing_heading_are_broken_links(tmp_path):
     assert broken_links(page) == [f"{page}#c", f"{tmp_path}/other.md#"]
 
 
-def test_the_readme_links_to_every_page():
-    pages = set(tracked(":(glob)docs/*.md")) - {DOCS / "README.md"}
+def test_the_index_links_to_every_page():
+    assert indexed_pages() - {target for target, _ in links(DOCS / "README.md")} == set()
+
+
+def test_the_readme_links_to_every_page_beside_the_index():
+    pages = {page for page in indexed_pages() if page.parent == DOCS}
     assert pages - {target for target, _ in links(ROOT / "README.md")} == set()
 
 
@@ -63,11 +68,35 @@ def test_runbooks_link_only_to_each_other_because_they_are_served_alone():
     assert folders == {DOCS / "runbooks"}
 
 
+def text_of(*patterns):
+    return "\n".join(path.read_text(errors="replace") for path in tracked(*patterns))
+
+
+def broken(named):
+    parts = [link.partition("#") for link in named]
+    return {path + mark + to for path, mark, to in parts if not leads_somewhere(ROOT / path, to)}
+
+
+def promised_links():
+    return set(re.findall(r"^\w.*", text_of("tests/promises/links.txt"), re.M))
+
+
 def test_code_and_configuration_name_only_pages_that_exist():
-    files = tracked(":!*.webp", ":!tests/promises/fixtures")
-    text = "".join(path.read_text(errors="replace") for path in files)
-    named = set(re.findall(r"\bdocs/([A-Z_]+\.md)", text))
-    assert named and {name for name in named if not (DOCS / name).exists()} == set()
+    named = PAGE.findall(text_of(":!*.webp", ":!tests/promises/fixtures"))
+    assert named and broken(named) == set()
+
+
+def test_every_link_that_a_release_has_printed_still_works():
+    assert promised_links() and broken(promised_links()) == set()
+
+
+def test_every_link_that_the_product_prints_is_promised():
+    programs = text_of("*.cpp", "*.hpp", "dashboard/src", ":!tests")
+    files = text_of("packaging/helm/templates", "prometheus/rules", "grafana/dashboards")
+    text = re.sub(r"^\s*(//|#).*", "", f"{programs}\n{files}", flags=re.M)
+    printed = set(PAGE.findall(text.replace("{{ $externalLabels.runbooks }}", "docs/runbooks")))
+    assert {"docs/KUBERNETES.md", "docs/runbooks/CockroachDiskFull.md"} <= printed
+    assert printed - promised_links() == set(), "add them to tests/promises/links.txt"
 
 
 def test_a_flag_that_commands_share_is_described_once():

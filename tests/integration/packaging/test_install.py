@@ -10,7 +10,7 @@ import pytest
 
 from cluster import BUILD, ROOT
 from licence_checks import COMPILED_IN, IN_THE_PAGE, NOTICES, check_copyright_file
-from manual_pages import broken_links, links
+from manual_pages import broken_links, indexed_pages, links
 from other_machine import OtherMachine, needs_root, try_the_demo
 
 
@@ -59,8 +59,8 @@ def test_the_installed_manual_has_an_index_and_no_dead_link(tmp_path):
     assert (done.returncode, done.stderr) == (0, "")
     share = tmp_path / "my programs/share"
     index = share / "doc/faultline/README.md"
-    pages = {index.with_name(page.name) for page in ROOT.glob("docs/*.md")}
-    assert pages - {target for target, _ in links(index)} == {index}
+    pages = {index.parent / page.relative_to(ROOT / "docs") for page in indexed_pages()}
+    assert pages - {target for target, _ in links(index)} == set()
     assert [link for page in share.rglob("*.md") for link in broken_links(page)] == []
     assert (share / "faultline/compose/tutorial.yml", "") in links(index.with_name("TUTORIAL.md"))
     assert (index.parent / "details/judge.md").exists()
