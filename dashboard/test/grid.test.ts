@@ -145,7 +145,8 @@ describe('a fault that is being put together', () => {
     const { properties } = api.components.schemas.FaultRequest;
     const fields = kFaults.flatMap((entry) => entry.fields);
     const choices = kFaults.flatMap((entry) => entry.choices);
-    const own = ['kind', 'target', 'node_id', 'select', 'duration_s', 'peers'];
+    // The form orders no steps, which alone have after_s.
+    const own = ['kind', 'target', 'node_id', 'select', 'duration_s', 'peers', 'after_s'];
     expect(new Set([...own, ...[...fields, ...choices].map((one) => one.name)])).toEqual(
       new Set(Object.keys(properties)),
     );
