@@ -95,6 +95,7 @@ void add_fault_flags(check::Options& options, RawFlags& raw) {
   raw.exporter.add_to(options, "host:port or URL of faultline-exporter, for node ids and plans");
   raw.prometheus.add_to(options,
                         "URL of Prometheus, for abort conditions of experiments in PromQL");
+  raw.prometheus.add_header_flags_to(options);
   options.add("guard", raw.guard,
               "For faults that would lose quorum or have an unknown impact: off, warn or enforce "
               "(refused until the plan is accepted). Default: enforce with --exporter.address, "

@@ -16,6 +16,7 @@ faultline_library(faultline_cli
     containers/wiring.cpp
     doctor/assumptions.cpp doctor/checks.cpp doctor/from_here.cpp
     faults/fault_order.cpp faults/manifests.cpp faults/node_ids.cpp
+    launch/rule_files.cpp
     launch/child.cpp launch/cluster_access.cpp launch/demo_cluster.cpp launch/demo_prometheus.cpp launch/folders.cpp
     launch/left_faults.cpp launch/ports.cpp launch/readiness.cpp launch/run_record.cpp launch/state_folder.cpp launch/supervisor.cpp launch/wiring.cpp
     maintenance/steady_yes.cpp maintenance/stop_answer.cpp

@@ -27,6 +27,7 @@ faultline_library(faultline_exporter_observe
     sources/cluster_log.cpp sources/containers.cpp sources/drains.cpp sources/gateway_session.cpp sources/gossip.cpp sources/kv_status.cpp
     sources/lease_watch.cpp sources/leaseholder_desk.cpp sources/leaseholders.cpp sources/node_http.cpp sources/node_metrics.cpp
     sources/node_pages.cpp sources/placement.cpp sources/process.cpp sources/roster.cpp sources/statement_counts.cpp sources/table_names.cpp
+    sources/promql.cpp sources/rule_sight.cpp
     sources/alerts.cpp sources/label_matcher.cpp sources/vars_text.cpp sources/voter_groups.cpp
     sql/access.cpp sql/cells.cpp sql/connection_url.cpp sql/dialect.cpp sql/keys.cpp sql/login.cpp sql/open_connections.cpp
     sql/pqxx_connection.cpp sql/pqxx_session.cpp sql/session_options.cpp sql/session_pool.cpp sql/system_cluster.cpp

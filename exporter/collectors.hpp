@@ -209,6 +209,7 @@ struct Collectors {
   sources::AlertsSource alerts_source{
       {cluster.prometheus.value_or(net::HttpService{}), http_client},
       cluster.alert_matchers,
+      cluster.evaluation_delay,
       observer_clock};
   Collector<sources::AlertsPart> alerts{links, "alerts", alerts_source, kAlerts,
                                         cluster.prometheus.has_value()};

@@ -87,7 +87,10 @@ Result<TableLeases> WatchedCluster::leaseholders(const std::string& table) {
 }
 
 std::optional<AlertsView> WatchedCluster::alerts(const AlertLabels& match) const {
-  return observe::select_alerts(readings(), {match});
+  const auto last = readings();
+  // chaosd asks this before each run that expects alerts.
+  collectors_->alerts_source.expect(observe::queries_of(last, match));
+  return observe::select_alerts(last, {match});
 }
 
 sources::RangeLeasesPtr WatchedCluster::range_leases(bool read) {

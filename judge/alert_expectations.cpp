@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/base/text.hpp"
 #include "common/report/sentences.hpp"
 #include "judge/words.hpp"
 
@@ -48,6 +49,42 @@ const AlertSelection* selection_in(const AlertsView* view, const AlertLabels& ma
   return found == view->selections.end() ? nullptr : &*found;
 }
 
+/// Leaves out the pages that were firing before the faults. A rule that was active before them
+/// also starts anew for a node whose series return after the faults, which says just as little.
+AlertSelection without_earlier_pages(AlertSelection selection, Watch& watch) {
+  const auto was_firing = [&](const ActiveAlert& alert) {
+    return alert.state == AlertState::firing && alert.fires_at < watch.track.start();
+  };
+  auto earlier = watch.left_out;
+  for (const auto& alert : selection.active) {
+    if (alert.active_at < watch.track.start()) earlier.insert(alert.name);
+    if (was_firing(alert) && watch.left_out.size() < AlertTrack::kAlertsMax)
+      watch.left_out.insert(alert.name);
+  }
+  std::erase_if(selection.active, [&](const ActiveAlert& alert) {
+    return was_firing(alert) || (earlier.contains(alert.name) &&
+                                 alert.active_at > watch.faults_ended_at.value_or(WallTime::max()));
+  });
+  return selection;
+}
+
+void follow_alerts(Watch& watch, const Sample& sample) {
+  /// Series that a fault brings about have been scraped and looked up by then.
+  constexpr std::chrono::seconds kSeriesAppearWithin{30};
+  auto& track = watch.track;
+  const auto* view = sample.alerts.get();
+  const auto* selection = selection_in(view, watch.expected.selected());
+  AlertSelection pages;
+  if (selection != nullptr && watch.expected.pages == true) {
+    pages = without_earlier_pages(*selection, watch);
+    selection = &pages;
+  }
+  (void)track.add(view, selection, sample.at);
+  if (selection != nullptr && selection->blind && selection->blind->count >= selection->rules &&
+      track.alerts().empty() && track.has_evaluated(track.start() + kSeriesAppearWithin))
+    watch.hopeless = selection->blind->sentence;
+}
+
 const AlertHistory* first_fired(const AlertTrack& track) {
   const AlertHistory* first = nullptr;
   for (const auto& alert : track.alerts()) {
@@ -82,12 +119,48 @@ std::string changed_words(const AlertTrack& track) {
   return track.have_rules_changed() ? "the rules were changed during the run" : "";
 }
 
+std::string left_out_words(const Watch& watch) {
+  if (watch.left_out.empty()) return "";
+  return first_names({watch.left_out.begin(), watch.left_out.end()}, 3) +
+         (watch.left_out.size() == 1 ? " was" : " were") + " firing before the fault";
+}
+
+/// Names the rules without series if the result depends on them: there are no others, or one of
+/// them could have fired for a fault that lasts for `time`.
+std::string blind_words(const Watch& watch, milliseconds time) {
+  const auto& rules = watch.track.rules();
+  if (!rules || !rules->blind) return watch.hopeless;
+  const bool matters = rules->blind->count >= rules->rules || rules->blind->needs <= time;
+  return matters ? rules->blind->sentence : watch.hopeless;
+}
+
+/// Says when the alerts that were only pending would have fired, the earliest first.
+std::string only_pending_words(const Watch& watch) {
+  const auto& track = watch.track;
+  constexpr std::size_t kNamedMax = 3;
+  std::multimap<milliseconds, const AlertHistory*> by_time;
+  for (const auto& alert : track.alerts()) {
+    if (!fired_at(alert)) by_time.emplace(track.would_fire_after(alert), &alert);
+  }
+  std::string text;
+  std::size_t named = 0;
+  for (const auto& [after, alert] : by_time) {
+    if (++named > kNamedMax) break;
+    // A metric that is frozen in an outage can show it only when the nodes return.
+    const bool is_late = track.start() + after - alert->hold + AlertTrack::kPauseMax >=
+                         watch.faults_ended_at.value_or(WallTime::max());
+    text += (text.empty() ? "" : "; ") + alert->name + " was " + track.pending_words(*alert) +
+            (is_late ? " from the end of the fault" : "") + ", and would have fired " +
+            duration(after) + " after the fault";
+  }
+  return text;
+}
+
 /// Says why no alert fired, as far as Prometheus shows it.
 std::string why_not_fired(const Watch& watch) {
   const auto& track = watch.track;
   if (!track.failure().empty()) return "the rule " + track.failure();
-  if (const auto* alert = track.closest())
-    return alert->name + " was " + track.pending_words(*alert);
+  if (track.closest() != nullptr) return only_pending_words(watch);
   if (!track.rules()) return "none was seen to fire";
   return first_of({why_no_rule(watch.expected, *track.rules()), "it never became pending"});
 }
@@ -96,7 +169,9 @@ Finding finding_for(const Watch& watch, const char* name, std::chrono::seconds l
                     const std::string& what) {
   Finding finding{{name, limit.count(), {}, {}, ""}};
   auto subject = alert_words(watch.expected.match);
-  if (!watch.expected.match.contains("alertname")) {
+  if (watch.expected.pages == true) {
+    subject = limit.count() > 0 ? "A page" : "No page";
+  } else if (!watch.expected.match.contains("alertname")) {
     subject.replace(0, 2, limit.count() > 0 ? "An" : "No");
   }
   const auto& step = watch.expected.step;
@@ -120,9 +195,9 @@ Finding fires(const Watch& watch, std::chrono::seconds limit) {
   finding.is_seen = at && *at <= due;
   if (finding.is_seen) return finding;
   const bool is_late = at || track.seen_until() >= due + kShownWithin;
-  finding.lacks =
-      first_of({track.gap_in({track.start(), due}), earlier_words(track), changed_words(track),
-                is_late ? "" : cut_words(watch, "that time was over")});
+  finding.lacks = first_of({track.gap_in({track.start(), due}), earlier_words(track),
+                            changed_words(track), left_out_words(watch), blind_words(watch, limit),
+                            is_late ? "" : cut_words(watch, "that time was over")});
   finding.broken = finding.lacks.empty();
   return finding;
 }
@@ -171,7 +246,7 @@ Finding resolves(const Watch& watch, std::chrono::seconds limit) {
 
 Finding stays_silent(const Watch& watch) {
   const auto& track = watch.track;
-  const bool has_name = watch.expected.match.contains("alertname");
+  const bool has_name = watch.expected.pages != true && watch.expected.match.contains("alertname");
   auto finding = finding_for(watch, "alerts.silent", {}, has_name ? " does not fire" : " fires");
   auto& one = finding.expectation;
   if (const auto* alert = first_fired(track)) {
@@ -182,13 +257,17 @@ Finding stays_silent(const Watch& watch) {
     return finding;
   }
   one.sentence = "none fired";
-  if (const auto* alert = track.closest())
-    one.sentence += "; " + alert->name + " was " + track.pending_words(*alert);
+  if (track.closest() != nullptr) one.sentence += "; " + only_pending_words(watch);
+  const bool is_none_left = track.rules() && std::ssize(watch.left_out) >= track.rules()->rules;
+  if (!watch.left_out.empty() && !is_none_left)
+    one.sentence += "; " + left_out_words(watch) + ", which does not count";
+  const auto lasted = watch.ended_at.value_or(track.seen_until()) + track.lag() - track.start();
   finding.is_seen = has_settled(watch);
   finding.lacks =
       first_of({track.gap_in({track.start(), WallTime::max()}), changed_words(track),
                 track.rules() ? why_no_rule(watch.expected, *track.rules()) : "",
                 track.failure().empty() ? "" : "the rule " + track.failure(), earlier_words(track),
+                is_none_left ? left_out_words(watch) : "", blind_words(watch, lasted),
                 finding.is_seen ? "" : cut_words(watch, "Prometheus had decided on every alert")});
   return finding;
 }
@@ -196,7 +275,7 @@ Finding stays_silent(const Watch& watch) {
 bool awaits(const Watch& watch, WallTime now) {
   const auto& expected = watch.expected;
   const auto& track = watch.track;
-  if (watch.is_cut_off) return false;
+  if (watch.is_cut_off || (!watch.hopeless.empty() && track.alerts().empty())) return false;
   const bool has_fired = first_fired(track) != nullptr;
   const auto is_before = [&](WallTime due) {
     return track.seen_until() < due + kShownWithin && now < due + kAwaitedFor;
@@ -214,9 +293,30 @@ bool awaits(const Watch& watch, WallTime now) {
   return now < since + kAwaitedFor;
 }
 
+/// The faults have served once an alert has fired, or none can fire in time any more. Silence has
+/// no such time, because an alert may stay pending after the faults.
+bool needs_faults(const Watch& watch) {
+  const auto& track = watch.track;
+  if (first_fired(track) != nullptr || !watch.hopeless.empty()) return false;
+  if (!watch.expected.fires_within || watch.expected.resolves_within || !track.rules()) return true;
+  const auto limit = *watch.expected.fires_within;
+  const auto too_slow =
+      std::ranges::count_if(track.alerts(), [&](auto& alert) { return alert.hold > limit; });
+  return too_slow < track.rules()->rules &&
+         track.seen_until() < track.start() + limit + kShownWithin;
+}
+
+/// An alert that has fired gets some time to resolve, so that it can fire for the next step too.
+bool needs_time(const Watch& watch, WallTime now) {
+  if (!watch.ended_at || awaits(watch, now)) return true;
+  return (!has_settled(watch) || watch.track.has(AlertState::firing)) &&
+         now < *watch.ended_at + watch.track.lag() + kAwaitedFor;
+}
+
 }  // namespace
 
 void AlertExpectations::add(const Sample& sample, const Incident& incident) {
+  now_ = sample.at;
   for (const auto& run : incident.runs) {
     for (std::size_t i = 0; run.expect.alerts && i < run.expect.alerts->size(); ++i) {
       const auto& expected = (*run.expect.alerts)[i];
@@ -233,8 +333,7 @@ void AlertExpectations::add(const Sample& sample, const Incident& incident) {
       watch.ended_at = !scope.end     ? std::nullopt
                        : outage_lasts ? std::optional{sample.at}
                                       : std::max(watch.ended_at, scope.end);
-      const auto* view = sample.alerts.get();
-      (void)watch.track.add(view, selection_in(view, expected.match), sample.at);
+      follow_alerts(watch, sample);
     }
   }
 }
@@ -258,6 +357,33 @@ std::vector<Finding> AlertExpectations::findings_of(const ExperimentView& run) c
       all[j].lacks = "its faults were not injected";
   }
   return all;
+}
+
+std::string AlertExpectations::notes_on(const ExperimentView& run) const {
+  std::string text;
+  const auto note = [&](const std::string& sentence) {
+    if (!contains(text, sentence)) text.append(text.empty() ? "" : " ").append(sentence);
+  };
+  for (const auto& [key, watch] : watches_) {
+    const auto& rules = watch.track.rules();
+    if (key.first != id_of(run) || !rules) continue;
+    note(rules->pages);
+    if (rules->blind) note("Note that " + rules->blind->sentence + ".");
+    if (rules->unchecked && watch.ended_at)
+      note("Prometheus did not say whether " + counted(*rules->unchecked, "rule") +
+           " can see any series.");
+  }
+  return text;
+}
+
+std::optional<std::vector<AlertProgress>> AlertExpectations::progress() const {
+  std::vector<AlertProgress> all;
+  for (const auto& [key, watch] : watches_) {
+    if (watch.expected.step && !watch.is_cut_off)
+      all.push_back(
+          {key.first, *watch.expected.step, needs_faults(watch), needs_time(watch, now_)});
+  }
+  return all.empty() ? std::nullopt : std::optional{all};
 }
 
 }  // namespace faultline::judge

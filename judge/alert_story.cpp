@@ -111,7 +111,10 @@ std::string AlertStory::sentence_of(const AlertHistory& alert, bool is_over) con
   // A number that grows would put the whole list of alerts into every frame of the stream.
   if (!fired && !is_over && !alert.spans.empty() && !alert.spans.back().to)
     return "pending, and needs " + hold_words(alert);
-  if (!fired) return track_.pending_words(alert);
+  if (!fired) {
+    return track_.pending_words(alert) + "; it would have fired at " +
+           report::offset_text(track_.would_fire_after(alert));
+  }
   auto text = "fired at " + report::offset_text(*fired - track_.start());
   for (const auto& outage : outages_) {
     if (outage.from <= *fired && *fired <= outage.to)
@@ -211,7 +214,7 @@ std::string AlertStory::remarks(bool has_fired) const {
   return text;
 }
 
-std::optional<AlertFindings> AlertStory::findings(bool is_over) const {
+std::optional<AlertFindings> AlertStory::findings(bool is_over, const std::string& notes) const {
   if (!is_on_) return std::nullopt;
   AlertFindings findings{.outages = times_.sure(), .alerts = track_.alerts()};
   if (track_.rules()) findings.read_until = track_.seen_until();
@@ -225,6 +228,10 @@ std::optional<AlertFindings> AlertStory::findings(bool is_over) const {
   if (findings.outcome == AlertOutcome::cannot_tell && findings.unseen.empty())
     findings.text = "The report ends before Prometheus had evaluated its rules.";
   add_sentence(findings.text, remarks(findings.outcome == AlertOutcome::fired));
+  add_sentence(findings.text, notes);
+  const auto& rules = track_.rules();
+  if (notes.empty() && findings.outcome != AlertOutcome::fired && rules && rules->blind)
+    add_sentence(findings.text, "Note that " + rules->blind->sentence);
   return findings;
 }
 

@@ -22,8 +22,9 @@ class AlertStory {
   void set_outages(const OutageTimes& outages);
   /// Returns whether the report must wait, because Prometheus may not have noticed all yet.
   [[nodiscard]] bool is_awaited(WallTime now) const;
-  /// Returns nothing if the exporter reads no alerts. `is_over`: no sample will follow.
-  [[nodiscard]] std::optional<AlertFindings> findings(bool is_over) const;
+  /// Returns nothing if the exporter reads no alerts. `is_over`: no sample will follow. `notes` is
+  /// what a run says of the rules that it is about.
+  [[nodiscard]] std::optional<AlertFindings> findings(bool is_over, const std::string& notes) const;
 
  private:
   /// Returns the spans in which alerts that count were firing, by their start.

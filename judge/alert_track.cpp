@@ -62,6 +62,7 @@ std::vector<AlertTrack::Change> AlertTrack::add(const AlertsView* view,
   std::ranges::stable_sort(changes, {}, &Change::at);
   seen_until_ = until;
   scrape_interval_ = view->scrape_interval;
+  evaluation_delay_ = view->evaluation_delay.value_or(milliseconds{0});
   rules_ = *selection;
   rules_->active.clear();
   return changes;
@@ -143,7 +144,8 @@ bool AlertTrack::has(AlertState state) const {
 
 milliseconds AlertTrack::lag() const {
   if (!rules_) return {};
-  return std::min(scrape_interval_.value_or(rules_->interval), kScrapeMax) + 2 * rules_->interval;
+  return std::min(scrape_interval_.value_or(rules_->interval), kScrapeMax) + 2 * rules_->interval +
+         evaluation_delay_;
 }
 
 bool AlertTrack::has_evaluated(WallTime at) const {
@@ -161,6 +163,13 @@ milliseconds AlertTrack::longest_pending(const AlertHistory& alert) const {
 std::string AlertTrack::pending_words(const AlertHistory& alert) const {
   const auto whole = std::chrono::floor<std::chrono::seconds>(longest_pending(alert));
   return "pending for " + report::duration(whole) + " of its " + hold_words(alert);
+}
+
+milliseconds AlertTrack::would_fire_after(const AlertHistory& alert) const {
+  const auto longest = std::ranges::max_element(alert.spans, {}, [&](const AlertSpan& span) {
+    return span.to.value_or(seen_until_) - span.from;
+  });
+  return (longest == alert.spans.end() ? start_ : longest->from) + alert.hold - start_;
 }
 
 const AlertHistory* AlertTrack::closest() const {

@@ -54,12 +54,15 @@ class AlertTrack {
   /// Returns whether an alert is in this state now.
   [[nodiscard]] bool has(AlertState state) const;
   /// Returns the time that Prometheus needs to scrape a change and to evaluate its rules on it. Two
-  /// evaluations are allowed for, because an alert may depend on a recording rule.
+  /// evaluations are allowed for, because an alert may depend on a recording rule. It includes the
+  /// evaluation delay.
   [[nodiscard]] milliseconds lag() const;
   /// Returns whether the rules were evaluated on all that happened until `at`.
   [[nodiscard]] bool has_evaluated(WallTime at) const;
   /// Says how close an alert came that never fired: "pending for 94 s of its 10 min".
   [[nodiscard]] std::string pending_words(const AlertHistory& alert) const;
+  /// Returns how long after the start such an alert would have fired, had it stayed pending.
+  [[nodiscard]] milliseconds would_fire_after(const AlertHistory& alert) const;
   /// Returns the alert that came closest to firing among those that never did, or null.
   [[nodiscard]] const AlertHistory* closest() const;
 
@@ -74,6 +77,7 @@ class AlertTrack {
   WallTime seen_until_;
   std::optional<AlertSelection> rules_;
   std::optional<milliseconds> scrape_interval_;
+  milliseconds evaluation_delay_{0};
   std::vector<AlertHistory> alerts_;
   bool has_more_ = false;
   std::set<std::string> earlier_;

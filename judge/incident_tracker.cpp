@@ -353,7 +353,7 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
   all.writes = write_check_.writes();
   consistency_.write_to(all);
   all.story = story_.lines();
-  all.alerts = alerts_.findings(!is_open());
+  all.alerts = alerts_.findings(!is_open(), run != nullptr ? expected_alerts_.notes_on(*run) : "");
   if (!incident_.faults.empty()) all.phases = phases_.of(all, effect_);
   const auto any_end = incident_.faults_ended_at();
   const auto own_end = run != nullptr ? last_end_of(*run, incident_) : std::nullopt;
@@ -400,7 +400,8 @@ IncidentView IncidentTracker::view() const {
       std::move(all.clients.all),
       std::move(all.alerts),
       std::move(all.downtime),
-      std::move(note)};
+      std::move(note),
+      expected_alerts_.progress()};
 }
 
 std::vector<std::string> IncidentTracker::notes() const {

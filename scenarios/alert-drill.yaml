@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../schema/scenario.schema.json
-# One node dies, which must page nobody. Then two die and data is unavailable, which must page.
+# One node is away for two minutes, which must page nobody. Then a quorum is lost, which must page within two minutes.
 #
-# Watch: how long data is unavailable before the first alert fires. Try it with `faultline demo --alert-rules demo`.
-# Learn: a rule can look right and miss a real outage. Here an alert pages if its severity is critical or page.
+# Watch: how long data is unavailable before the first page. Try it with `faultline demo --alert-rules demo`.
+# Learn: a rule can look right, and yet page for a restart or miss a real outage.
 title: Alert drill
 accept: [quorum_loss, majority_of_nodes]
 
@@ -11,12 +11,14 @@ steady-state:
 
 method:
   - faults:
-      - {kind: kill, node_id: 3, duration_s: 20}
+      - {kind: kill, select: {role: most_leases, mode: one}, duration_s: 120}
+    revert_when: alerts_decided
     until: healed
   - faults:
-      - {kind: kill, select: {node_ids: [2, 3], mode: all}, duration_s: 40}
+      - {kind: kill, select: {role: quorum, mode: all}, duration_s: 120}
+    revert_when: alerts_decided
 
 expect:
   alerts:
-    - {match: {severity: critical|page}, step: 1, silent: true}
-    - {match: {severity: critical|page}, step: 2, fires_within_s: 40, resolves_within_s: 120}
+    - {pages: true, step: 1, silent: true}
+    - {pages: true, step: 2, fires_within_s: 120}

@@ -1229,10 +1229,11 @@ components:
             - {type: "null"}
         role:
           type: [string, "null"]
-          enum: [most_leases, gateway, leaseholder, null]
+          enum: [most_leases, gateway, leaseholder, quorum, null]
           description: |
             most_leases: the match with the most leases. gateway: the node that the exporter currently reads from. leaseholder: nodes
-            with leases of `table`; mode one selects the one with the most, then the lowest node id. If the exporter does not know, the
+            with leases of `table`; mode one selects the one with the most, then the lowest node id. quorum: just enough nodes for
+            a range to lose its quorum, in any mode; they are chosen again when the fault begins. If the exporter does not know, the
             fault is refused (409).
         table:
           type: [string, "null"]
@@ -1411,6 +1412,7 @@ components:
           maxProperties: 16
           additionalProperties: {type: string, minLength: 1, maxLength: 200}
           description: "Labels that the alert must have, such as alertname and severity. A value may list several, separated by vertical bars. Without any label, it is every alert whose severity is not info or none."
+        pages: {type: [boolean, "null"], description: "True: it is about the alerts that page somebody. Without match, Faultline chooses them by their severity. Alerts that are firing already are left out."}
         fires_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: The time from the first fault until such an alert fires.}
         resolves_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "The time from the end of the last fault until none of them fires any more. One must have fired."}
         silent: {type: [boolean, "null"], description: "True: no such alert may fire."}
@@ -1427,8 +1429,8 @@ components:
         faults: {type: [array, "null"], minItems: 1, maxItems: 16, items: {$ref: "#/components/schemas/FaultRequest"}}
         revert_when:
           type: [string, "null"]
-          enum: [rebuilt, null]
-          description: "Reverts the step's faults 5 s after the replicas of its nodes are rebuilt on other nodes, or at the latest after duration_s. Needs the exporter."
+          enum: [rebuilt, alerts_decided, null]
+          description: "Reverts the step's faults before duration_s is over. rebuilt: 5 s after the replicas of its nodes are rebuilt on other nodes. alerts_decided: once the expected alerts that name this step no longer depend on them; the next step then waits for Prometheus. Needs the exporter."
         wait_s:
           type: [integer, "null"]
           minimum: 0
@@ -1451,7 +1453,7 @@ components:
         written_as: {type: integer, description: "The step of the request that it comes from, from 1."}
         turn: {type: string, description: "The node (n3) or the zone (region=eu,zone=a) of for_each; else empty."}
         faults: {type: array, items: {$ref: "#/components/schemas/FaultRequest"}, description: With their targets. Empty if the step only waits.}
-        revert_when: {type: string, enum: [rebuilt], description: Omitted if the faults last until their deadline.}
+        revert_when: {type: string, enum: [rebuilt, alerts_decided], description: Omitted if the faults last until their deadline.}
         wait_s: {type: integer}
         until: {type: [string, "null"], enum: [healed, null]}
         timeout_s: {type: [integer, "null"]}

@@ -1,6 +1,7 @@
 #include "chaosd/experiments/expected_alerts.hpp"
 
 #include <algorithm>
+#include <set>
 #include <string>
 
 namespace faultline::chaos {
@@ -24,9 +25,13 @@ std::string mistake_in(const AlertExpectation& one, const std::vector<Experiment
 }
 
 std::string obstacle_to(const AlertExpectation& one, const AlertSelection& selection) {
-  const auto firing = std::ranges::find(selection.active, AlertState::firing, &ActiveAlert::state);
-  if (firing != selection.active.end())
-    return firing->name + " is firing already, so the run would prove nothing about it";
+  std::set<std::string> firing;
+  for (const auto& alert : selection.active) {
+    if (alert.state == AlertState::firing) firing.insert(alert.name);
+  }
+  // Pages that are firing are left out, for as long as another one remains.
+  if (!firing.empty() && (one.pages != true || std::ssize(firing) >= selection.rules))
+    return *firing.begin() + " is firing already, so the run would prove nothing about it";
   if (!selection.stall.empty()) return "the rule " + selection.stall;
   return one.silent == true && !selection.failure.empty() ? "the rule " + selection.failure : "";
 }
@@ -39,7 +44,27 @@ Status validate_expected_alerts(const Expectations& expect,
     if (auto mistake = mistake_in((*expect.alerts)[i], written); !mistake.empty())
       return Error{ErrorCode::invalid, mistake, field_of(i)};
   }
+  for (std::size_t i = 0; i < written.size(); ++i) {
+    const auto number = static_cast<std::int64_t>(i) + 1;
+    const auto names_it = [&](const AlertExpectation& one) { return one.step == number; };
+    if (written[i].revert_when != RevertWhen::alerts_decided ||
+        (expect.alerts && std::ranges::any_of(*expect.alerts, names_it)))
+      continue;
+    return Error{
+        ErrorCode::invalid,
+        "alerts_decided needs an entry of expect.alerts with step: " + std::to_string(number),
+        "/steps/" + std::to_string(i) + "/revert_when"};
+  }
   return kDone;
+}
+
+AlertProgress progress_of_step(const std::string& run, std::int64_t step,
+                               const Result<ClusterState>& state) {
+  if (!state) return {run, step};
+  auto entries = state->alert_progress;
+  std::erase_if(entries, [&](const auto& one) { return one.run != run || one.step != step; });
+  return {run, step, entries.empty() || std::ranges::any_of(entries, &AlertProgress::needs_faults),
+          std::ranges::any_of(entries, &AlertProgress::needs_time)};
 }
 
 Status check_expected_alerts(const Expectations& expect, Exporter* exporter) {
@@ -51,7 +76,7 @@ Status check_expected_alerts(const Expectations& expect, Exporter* exporter) {
     };
     if (exporter == nullptr)
       return refusal(ErrorCode::unsupported, "start chaosd with --exporter.address");
-    const auto view = exporter->alerts(one.match);
+    const auto view = exporter->alerts(one.selected());
     if (!view && view.error().code == ErrorCode::unsupported) {
       return refusal(ErrorCode::unsupported,
                      "the exporter reads no alerts; give it or `faultline up` "
@@ -62,7 +87,8 @@ Status check_expected_alerts(const Expectations& expect, Exporter* exporter) {
       return refusal(ErrorCode::conflict, view->error);
     const auto& selection = view->selections.front();
     if (const auto why = why_no_rule(one, selection); !why.empty())
-      return refusal(ErrorCode::unsupported, why + "; use the labels of your rules in match");
+      return refusal(ErrorCode::unsupported, why + "; use the labels of your rules in " +
+                                                 (one.pages == true ? "--pages" : "match"));
     if (const auto why = obstacle_to(one, selection); !why.empty() && passing)
       passing = refusal(ErrorCode::conflict, why);
   }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <string>
 #include <vector>
 
 #include "chaosd/experiments/steps.hpp"
@@ -17,5 +18,10 @@ namespace faultline::chaos {
 /// error is `unsupported` if no alerts are read or no rule matches, and `conflict` if the obstacle
 /// may pass: Prometheus does not answer, a rule is not healthy, or an alert is firing already.
 [[nodiscard]] Status check_expected_alerts(const Expectations& expect, Exporter* exporter);
+
+/// Combines what the exporter says of the entries that name a step. If it does not answer, the
+/// step needs both its faults and time. If it knows no such entry, waiting would not help. Pure.
+[[nodiscard]] AlertProgress progress_of_step(const std::string& run, std::int64_t step,
+                                             const Result<ClusterState>& state);
 
 }  // namespace faultline::chaos

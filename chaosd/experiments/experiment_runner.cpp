@@ -223,6 +223,7 @@ void ExperimentRunner::inject(Experiment& experiment) {
   const auto unaccepted = refusal ? *refusal : std::nullopt;
   if (unaccepted && rest && waits_for_evidence(experiment, *rest, *unaccepted)) return;
   progress_of(experiment).rebuild = {};
+  progress_of(experiment).is_step_reverted = false;
   std::string why_not = refusal ? "" : refusal.error().message;
   if (unaccepted) why_not = not_accepted(*unaccepted);
   (void)refresh(run, experiment.id, ledger_);
@@ -303,7 +304,7 @@ std::string ExperimentRunner::why_abort(const Experiment& experiment) {
   const ExperimentRun& run = experiment.runs.back();
   Progress& progress = progress_of(experiment);
   const std::string early = ended_early(ledger_.records_of_run(experiment.id, run.number), run,
-                                        progress.rebuild.is_done(), now);
+                                        progress.is_step_reverted, now);
   if (!early.empty()) return early;
   if (experiment.spec.abort.empty() ||
       (progress.looked_at && now.steady - *progress.looked_at < kLookEvery)) {
@@ -323,7 +324,7 @@ void ExperimentRunner::advance(Experiment experiment) {
   const std::string why = why_abort(experiment);
   if (!why.empty()) return stop(experiment, ExperimentState::aborted, why);
   if (!progress_of(experiment).delayed.faults.empty()) return inject_delayed(experiment);
-  if (!all_over(run)) return revert_if_rebuilt(experiment);
+  if (!all_over(run)) return revert_if_served(experiment);
   if (!has_rested(experiment)) return;
   if (run.step + 1 == experiment.steps.size()) {
     say_waits_for(experiment, "");
@@ -335,22 +336,60 @@ void ExperimentRunner::advance(Experiment experiment) {
 }
 
 /// This only ever shortens a fault. Its deadline in the journal holds whatever the exporter says.
-void ExperimentRunner::revert_if_rebuilt(const Experiment& experiment) {
-  const ExperimentRun& run = experiment.runs.back();
+void ExperimentRunner::revert_if_served(const Experiment& experiment) {
+  const auto when = experiment.steps[experiment.runs.back().step].revert_when;
   Progress& progress = progress_of(experiment);
-  if (!experiment.steps[run.step].revert_when || progress.rebuild.is_done()) return;
+  if (!when || progress.is_step_reverted) return;
+  const SteadyTime now = clock_.now().steady;
+  if (progress.step_looked_at && now - *progress.step_looked_at < kLookEvery) return;
+  progress.step_looked_at = now;
+  const bool rebuilds = when == RevertWhen::rebuilt;
+  progress.is_step_reverted =
+      rebuilds ? is_rebuilt(experiment) : !alerts_of_step(experiment).needs_faults;
+  if (!progress.is_step_reverted) return;
+  (void)ledger_.request_undo_of(experiment.id, rebuilds ? "the replicas are rebuilt on other nodes"
+                                                        : "the expected alerts are decided");
+}
+
+bool ExperimentRunner::is_rebuilt(const Experiment& experiment) {
+  const ExperimentRun& run = experiment.runs.back();
   std::set<NodeId> nodes;
   for (const FaultView& fault : run.records) {
     if (!is_of_current_step(fault, run) || !keeps_node_down(fault.kind)) continue;
-    if (fault.state != FaultState::active || !fault.node_id) return;
+    if (fault.state != FaultState::active || !fault.node_id) return false;
     nodes.insert(*fault.node_id);
   }
+  RebuildWatch& watch = progress_of(experiment).rebuild;
   const SteadyTime now = clock_.now().steady;
-  if (progress.rebuild_looked_at && now - *progress.rebuild_looked_at < kLookEvery) return;
-  progress.rebuild_looked_at = now;
-  progress.rebuild.observe(nodes, cluster(), now);
-  if (!progress.rebuild.is_done()) return;
-  (void)ledger_.request_undo_of(experiment.id, "the replicas are rebuilt on other nodes");
+  watch.observe(nodes, cluster(), now);
+  return watch.is_done();
+}
+
+AlertProgress ExperimentRunner::alerts_of_step(const Experiment& experiment) {
+  const ExperimentRun& run = experiment.runs.back();
+  return progress_of_step(experiment.id + "." + std::to_string(run.number),
+                          static_cast<std::int64_t>(run.step) + 1, cluster());
+}
+
+/// After the last step, it is the report that waits.
+bool ExperimentRunner::waits_for_alerts(Experiment& experiment, Rest& rest) {
+  const std::size_t step = experiment.runs.back().step;
+  if (experiment.steps[step].revert_when != RevertWhen::alerts_decided ||
+      step + 1 == experiment.steps.size() || rest.alerts_decided_at)
+    return false;
+  const SteadyTime now = clock_.now().steady;
+  if (rest.looked_at && now - *rest.looked_at < kLookEvery) return true;
+  rest.looked_at = now;
+  if (now - rest.since >= kAlertsAwaitedMax || !alerts_of_step(experiment).needs_time) {
+    rest.alerts_decided_at = now;
+    return false;
+  }
+  if (const std::string reason = "waiting for the alerts of Prometheus";
+      experiment.reason != reason) {
+    say_waits_for(experiment, reason);
+    keep(experiment);
+  }
+  return true;
 }
 
 bool ExperimentRunner::has_rested(Experiment& experiment) {
@@ -364,9 +403,9 @@ bool ExperimentRunner::has_rested(Experiment& experiment) {
     }
     keep(experiment);
   }
-  if (now - rest->since < step.wait) return false;
-  return !step.heal_timeout ||
-         has_healed(experiment, *rest, rest->since + step.wait + *step.heal_timeout);
+  if (now - rest->since < step.wait || waits_for_alerts(experiment, *rest)) return false;
+  const auto waited_until = rest->alerts_decided_at.value_or(rest->since + step.wait);
+  return !step.heal_timeout || has_healed(experiment, *rest, waited_until + *step.heal_timeout);
 }
 
 /// Not knowing is not healed. A cluster that has healed by the deadline gets the time to prove it.

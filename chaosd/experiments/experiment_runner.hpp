@@ -67,6 +67,7 @@ class ExperimentRunner {
     std::optional<SteadyTime> told_at = {};
     std::optional<SteadyTime> healed_since = {};
     std::optional<SteadyTime> held_since = {};  ///< The next step waits for evidence.
+    std::optional<SteadyTime> alerts_decided_at = {};
   };
   /// Of a run that was begun since chaosd started.
   struct Progress {
@@ -75,7 +76,8 @@ class ExperimentRunner {
     std::optional<Rest> rest;
     std::optional<SteadyTime> lost_since;  ///< An open fault is missing in the ledger.
     RebuildWatch rebuild = {};             ///< Of the current step.
-    std::optional<SteadyTime> rebuild_looked_at = {};
+    bool is_step_reverted = false;         ///< Its `revert_when` has ended its faults.
+    std::optional<SteadyTime> step_looked_at = {};
     InjectOrder delayed = {};  ///< The faults of the current step that wait for their `after_s`.
     SteadyTime step_began =
         {};  ///< Moves on if faults begin late, so that later ones keep their distance.
@@ -87,7 +89,10 @@ class ExperimentRunner {
   /// Begins a step. Returns the plan that keeps it from beginning, if there is one.
   [[nodiscard]] Result<std::optional<Plan>> begin_step(Progress& progress, InjectOrder order);
   void inject_delayed(Experiment& experiment);
-  void revert_if_rebuilt(const Experiment& experiment);
+  void revert_if_served(const Experiment& experiment);
+  [[nodiscard]] bool is_rebuilt(const Experiment& experiment);
+  [[nodiscard]] AlertProgress alerts_of_step(const Experiment& experiment);
+  [[nodiscard]] bool waits_for_alerts(Experiment& experiment, Rest& rest);
   [[nodiscard]] bool waits_for_evidence(Experiment& experiment, Rest rest, const Plan& plan);
   /// Whether the step's pause is over, and the cluster has healed if it waits for that.
   [[nodiscard]] bool has_rested(Experiment& experiment);

@@ -35,7 +35,8 @@ std::optional<std::chrono::seconds> time_down(const ExperimentStep& step) {
 
 Result<Outage> outage_of(const ExperimentStep& step, const Plan& plan) {
   Outage outage{{}, "", time_down(step).value_or(std::chrono::seconds{0}), kExpectationField};
-  if (step.revert_when) outage.field = fmt::format("/steps/{}/revert_when", step.written_as);
+  if (step.revert_when == RevertWhen::rebuilt)
+    outage.field = fmt::format("/steps/{}/revert_when", step.written_as);
   for (const auto& target : plan.targets) {
     const auto kind = target.kind.known();
     if (!kind || !keeps_node_down(*kind)) continue;
@@ -130,8 +131,8 @@ bool keeps_node_down(FaultKind kind) {
 // about the steps that keep a node down for longest.
 Status check_rebuilding(const Expectations& expect, const std::vector<ExperimentStep>& steps,
                         std::vector<std::optional<Plan>>& plans, Exporter* exporter) {
-  const bool has_revert_when =
-      std::ranges::any_of(steps, [](const auto& step) { return step.revert_when.has_value(); });
+  const bool has_revert_when = std::ranges::any_of(
+      steps, [](const auto& step) { return step.revert_when == RevertWhen::rebuilt; });
   if (!has_revert_when && !expect.rebuilt_within) return kDone;
   std::optional<std::chrono::seconds> longest_down;
   for (const auto& step : steps) longest_down = std::max(longest_down, time_down(step));
@@ -146,8 +147,8 @@ Status check_rebuilding(const Expectations& expect, const std::vector<Experiment
                  expect.rebuilt_within ? kExpectationField : "/steps"};
   }
   for (std::size_t i = 0; i < steps.size(); ++i) {
-    const bool must_rebuild =
-        has_revert_when ? steps[i].revert_when.has_value() : time_down(steps[i]) == longest_down;
+    const bool must_rebuild = has_revert_when ? steps[i].revert_when == RevertWhen::rebuilt
+                                              : time_down(steps[i]) == longest_down;
     auto& plan = plans[i];
     if (!must_rebuild || !plan) continue;
     const auto outage = outage_of(steps[i], *plan);

@@ -113,6 +113,7 @@ std::vector<ExperimentStep> expand(const std::vector<ExperimentStep>& written,
 std::chrono::seconds longest(const ExperimentStep& step) {
   std::int64_t most = 0;
   for (const auto& fault : step.faults) most = std::max(most, fault.after_s + fault.duration_s);
+  if (step.revert_when == RevertWhen::alerts_decided) most += kAlertsAwaitedMax.count();
   return std::chrono::seconds{most} + step.wait +
          step.heal_timeout.value_or(std::chrono::seconds{0});
 }

@@ -166,7 +166,8 @@ Result<ExperimentStep> read_step(const json& object, const std::string& path) {
   };
   if (auto read = read_each(object, path, "faults", step.faults, read_one); !read)
     return read.error();
-  if (step.revert_when && std::ranges::none_of(step.faults, keeps_node_down, &FaultRequest::kind))
+  if (step.revert_when == RevertWhen::rebuilt &&
+      std::ranges::none_of(step.faults, keeps_node_down, &FaultRequest::kind))
     return wrong(path, "revert_when", std::string{kNeedsNodeDown});
   if (!step.faults.empty()) return step;
   if (step.for_each)

@@ -247,6 +247,7 @@ Result<std::vector<Draft>> ChaosService::resolve(const InjectOrder& order) const
       }
       one.field = at + one.field;
       one.at = at;
+      one.is_of_quorum = request.select && request.select->role == NodeRole::quorum;
       one.record.view.experiment = order.experiment;
       drafts.push_back(std::move(one));
       requests.push_back(&order.faults[i]);

@@ -49,6 +49,7 @@ struct Draft {
   // The guard adds these. A fault with an obstacle is not rehearsed.
   Status free = kDone;
   Rehearsal rehearsal = {};
+  bool is_of_quorum = false;  ///< The role quorum has selected the target.
 };
 
 struct StartOutcome {

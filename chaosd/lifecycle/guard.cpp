@@ -35,6 +35,16 @@ std::set<Risk> risks_accepted_with(const api::Plan& whole, const Plan& part, con
   return risks;
 }
 
+/// The counts that the exporter has are enough for a choice. The plan then waits for evidence.
+Result<bool> costs_quorum(Exporter& exporter, const std::set<NodeId>& nodes) {
+  auto impact = exporter.impact({nodes, ImpactFault::kill, {}, true}, false);
+  if (impact && !impact->valid && impact->pending)
+    impact = exporter.impact({nodes, ImpactFault::kill, {}}, true);
+  if (!impact) return impact.error();
+  if (!impact->valid) return Error{ErrorCode::conflict, impact->reason};
+  return impact->quorum_lost > 0;
+}
+
 }  // namespace
 
 /// Signs of life take up to seconds for each question, and those of now say nothing about a later
@@ -64,6 +74,7 @@ Plan Guard::plan_of(const std::vector<Draft>& drafts, const std::optional<FaultI
   if (const auto begin = service_.may_begin(); !begin) input.refusal = begin.error().message;
   for (const auto& draft : drafts) {
     const auto& view = draft.record.view;
+    if (draft.is_of_quorum) input.of_quorum.insert(draft.record.target_id);
     const std::string obstacle = draft.free ? "" : draft.free.error().message;
     input.targets.push_back({view.kind, view.target, draft.record.target_id, view.node_id,
                              draft.target.state, obstacle, view.detail,
@@ -172,9 +183,11 @@ Result<std::vector<Draft>> Guard::drafts_of(const InjectOrder& order) const {
   return drafts;
 }
 
-Result<InjectOrder> Guard::with_leaseholders(InjectOrder order) const {
+Result<InjectOrder> Guard::with_roles(InjectOrder order) const {
   for (std::size_t i = 0; i < order.faults.size(); ++i) {
     auto& select = order.faults[i].select;
+    if (select && select->role == NodeRole::quorum && exporter_ != nullptr)
+      select->costs_quorum = [this](const auto& nodes) { return costs_quorum(*exporter_, nodes); };
     if (!select || select->role != NodeRole::leaseholder || select->table.empty()) continue;
     const std::string field =
         (order.as_list ? "/faults/" + std::to_string(i) : std::string{}) + "/select/table";
@@ -197,7 +210,7 @@ Result<InjectOrder> Guard::with_leaseholders(InjectOrder order) const {
 }
 
 Result<Plan> Guard::plan_order(const InjectOrder& asked, Forecast forecast) const {
-  const auto order = with_leaseholders(asked);
+  const auto order = with_roles(asked);
   if (!order) return order.error();
   const auto drafts = drafts_of(*order);
   if (!drafts) return drafts.error();
@@ -213,7 +226,7 @@ Result<Plan> Guard::plan(const InjectOrder& order, const Plan* before) const {
 
 Result<Injection> Guard::inject(const InjectOrder& asked) {
   if (auto begin = service_.may_begin(); !begin) return begin.error();
-  const auto order = with_leaseholders(asked);
+  const auto order = with_roles(asked);
   if (!order) return order.error();
   std::unique_lock one_order(one_order_, std::defer_lock);
   if (mode_ != GuardMode::off) one_order.lock();

@@ -91,8 +91,8 @@ class Guard {
   [[nodiscard]] Plan checked_plan(const PlanInput& input, Forecast forecast) const;
   /// Resolves an order, and rehearses each fault whose target could have it now.
   [[nodiscard]] Result<std::vector<Draft>> drafts_of(const InjectOrder& order) const;
-  /// Looks up the leaseholders for selections that need them.
-  [[nodiscard]] Result<InjectOrder> with_leaseholders(InjectOrder order) const;
+  /// Gives each selection what its role needs from the exporter.
+  [[nodiscard]] Result<InjectOrder> with_roles(InjectOrder order) const;
   /// `itself`: the fault, if it is open already and only its plan is made again.
   [[nodiscard]] Plan plan_of(const std::vector<Draft>& drafts, const std::optional<FaultId>& itself,
                              Forecast forecast = Forecast::with_evidence) const;

@@ -110,6 +110,8 @@ Result<ClusterState> state_of(const client::Received<ClusterSnapshot>& snapshot)
       rebuild && rebuild->stage == RebuildStage::rebuilt) {
     state.rebuilt = {rebuild->nodes.begin(), rebuild->nodes.end()};
   }
+  if (const auto& incident = snapshot.judgement.incident; incident && incident->alert_progress)
+    state.alert_progress = *incident->alert_progress;
   const auto gateway = gateway_among(snapshot.nodes);
   for (const auto& node : snapshot.nodes) take_node(state, node, node.id == gateway);
   for (const auto& cut : snapshot.connectivity.cuts) {

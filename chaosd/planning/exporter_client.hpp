@@ -40,6 +40,7 @@ struct ClusterState {
   std::optional<bool> healed = {};  ///< Empty: an exporter of an earlier release does not say.
   std::string not_healed = {};      ///< What is missing for that.
   std::set<NodeId> rebuilt = {};    ///< Dead nodes whose replicas are all rebuilt on other nodes.
+  std::vector<AlertProgress> alert_progress = {};
 };
 
 /// "What would happen if these nodes failed, or were cut off from those?"

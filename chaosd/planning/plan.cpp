@@ -117,16 +117,23 @@ std::string forecast_sentence(const PlanInput& input, const Impact& impact) {
 std::string fingerprint(const PlanInput& input, const Plan& plan) {
   std::set<std::string> lines;
   for (const auto& target : input.targets) {
-    lines.insert("target " + std::string{to_string(target.kind)} + " " + target.id + " " +
-                 target.details);
+    const auto id = input.of_quorum.contains(target.id)
+                        ? "one of " + std::to_string(input.of_quorum.size())
+                        : target.id;
+    lines.insert("target " + std::string{to_string(target.kind)} + " " + id + " " + target.details);
   }
   for (const NodeId node : input.broken_already) {
     lines.insert("broken " + std::to_string(node.value));
   }
+  // The metrics of DB Console move like any table, so any choice of the role quorum may hit them.
+  const auto is_own_risk = [&](const std::string& system_range) {
+    return input.of_quorum.empty() || system_range != "timeseries";
+  };
   for (const auto& risk : plan.risks) {
     // The others change with every lease that moves, and need no acceptance.
     if (risk.needs_acceptance) lines.insert("risk " + risk.kind.spelling);
-    if (risk.kind == Risk::quorum_loss && !plan.forecast->system_ranges.empty()) {
+    if (risk.kind == Risk::quorum_loss &&
+        std::ranges::any_of(plan.forecast->system_ranges, is_own_risk)) {
       lines.insert("risk of system ranges");
     }
   }

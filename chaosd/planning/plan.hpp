@@ -41,6 +41,9 @@ struct PlanInput {
   /// Why no new fault is accepted at all (lever, mode); empty: faults are accepted.
   std::string refusal;
   GuardMode mode = GuardMode::off;
+  /// The ids of the targets that the role quorum has selected. Replicas may move before the fault
+  /// begins, so the plan's hash covers how many they are, and not which.
+  std::set<std::string> of_quorum = {};
 };
 
 /// What a fault would do, before it is injected. `plan_hash` is of kinds, targets, what is broken

@@ -119,8 +119,38 @@ Status keep_leaseholders(const Selector& selector, std::vector<Candidate>& match
   return kDone;
 }
 
+/// Keeps nodes whose loss costs a quorum, and none that is not needed for that. It adds nodes until
+/// they are enough, and then tries without each. It begins with the last name, because clients and
+/// join lists tend to use the first.
+Status keep_quorum(const Selector& selector, std::vector<Candidate>& matching) {
+  const auto refusal = [](ErrorCode code, const std::string& why) {
+    return Error{code, "cannot choose nodes that cost a quorum: " + why, "/select/role"};
+  };
+  if (!selector.costs_quorum)
+    return refusal(ErrorCode::unsupported, "start chaosd with --exporter.address");
+  std::set<NodeId> nodes;
+  Result<bool> costs = false;
+  for (auto one = matching.rbegin(); one != matching.rend() && costs && !*costs; ++one) {
+    if (!one->node_id || one->target.state != ContainerState::running) continue;
+    nodes.insert(*one->node_id);
+    costs = selector.costs_quorum(nodes);
+  }
+  if (costs && !*costs)
+    return refusal(ErrorCode::conflict, "every range survives the loss of all matching targets");
+  for (const NodeId node : std::set{nodes}) {
+    if (!costs || nodes.size() == 1) break;
+    nodes.erase(node);
+    costs = selector.costs_quorum(nodes);
+    if (costs && !*costs) nodes.insert(node);
+  }
+  if (!costs) return refusal(ErrorCode::conflict, costs.error().message);
+  std::erase_if(matching, [&](auto& one) { return !one.node_id || !nodes.contains(*one.node_id); });
+  return kDone;
+}
+
 /// Keeps the targets with the role.
 Status keep_role(const Selector& selector, std::vector<Candidate>& matching) {
+  if (selector.role == NodeRole::quorum) return keep_quorum(selector, matching);
   if (selector.role == NodeRole::leaseholder) return keep_leaseholders(selector, matching);
   if (selector.role == NodeRole::gateway) {
     std::erase_if(matching, [](const auto& one) { return !one.is_gateway; });
@@ -163,7 +193,7 @@ void shuffle(std::vector<Candidate>& candidates, std::uint64_t seed) {
 }
 
 Result<std::vector<TargetInfo>> choose(const Selector& selector, std::vector<Candidate> matching) {
-  if (selector.mode != SelectMode::all) {
+  if (selector.mode != SelectMode::all && selector.role != NodeRole::quorum) {
     std::erase_if(matching,
                   [](const auto& one) { return one.target.state != ContainerState::running; });
     if (matching.empty()) {

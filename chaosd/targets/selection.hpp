@@ -1,8 +1,10 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -16,7 +18,7 @@ namespace faultline::chaos {
 /// How many of the matching targets are chosen.
 FAULTLINE_ENUM(SelectMode, one, all, random, percent);
 /// A node's current role, as the exporter reports it.
-FAULTLINE_ENUM(NodeRole, most_leases, gateway, leaseholder);
+FAULTLINE_ENUM(NodeRole, most_leases, gateway, leaseholder, quorum);
 
 /// Selects targets. Every criterion that is set must match, and at least one must be set: an empty
 /// selector never means "all".
@@ -33,6 +35,9 @@ struct Selector {
   std::int64_t count = 0;             ///< For `random`.
   std::int64_t percent = 0;           ///< For `percent`; rounded up, so it is at least one target.
   std::optional<std::uint64_t> seed;  ///< For every mode but `all`; makes the choice repeatable.
+  /// For the role quorum: says whether a range would lose its quorum without these nodes. The guard
+  /// sets it, and asks the exporter.
+  std::function<Result<bool>(const std::set<NodeId>&)> costs_quorum = {};
 };
 
 /// A target with what the exporter reports of its node; empty if it reports nothing.

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <cctype>
 #include <csignal>
 #include <memory>
 #include <optional>
@@ -29,6 +30,7 @@ struct DemoFlags {
   launch::PortRequest http_port{8081, "HTTP of the nodes", ""};
   launch::PortRequest prometheus_port{9090, "Prometheus", ""};
   std::vector<std::string> alert_rules;
+  launch::ScrapeNames scrape_names;
   int nodes_count = 5;
   std::string action = "start";
   std::string enter_with;  ///< The command that runs others in the demo's container, if it has one.
@@ -56,6 +58,8 @@ Status start_demo(launch::Supervisor& supervisor, launch::DemoCluster& cluster,
       daemon->argv.push_back("--prometheus.address=" + launch::on_loopback(prometheus->port));
       daemon->not_inherited.emplace_back("FAULTLINE_PROMETHEUS_");
     }
+    exporter.argv.push_back(
+        fmt::format("--prometheus.evaluation-delay={}ms", prometheus->query_offset().count()));
     if (auto started = prometheus->start(supervisor, cluster, wiring); !started) return started;
   }
   auto status = cluster.start(supervisor, [&] {
@@ -109,7 +113,9 @@ std::string demo_tour(const launch::DemoCluster& cluster, const launch::Wiring& 
 std::string alerts_tour(const launch::DemoPrometheus& prometheus,
                         const launch::DemoCluster& cluster, const std::string& command) {
   return "  Alerts:   Prometheus evaluates the rules at http://" +
-         launch::on_loopback(prometheus.port) + "\n  Drill:    " + command +
+         launch::on_loopback(prometheus.port) + "\n            The nodes are its job " +
+         prometheus.names.job +
+         "; see --job, --label and --metric-prefix.\n  Drill:    " + command +
          " run alert-drill --report report.html\n" +
          prometheus.warnings(launch::LocalClient{}.page(cluster.http_port, "/_status/vars"));
 }
@@ -128,6 +134,7 @@ Status run_demo(DemoFlags& flags) {
     auto found = launch::DemoPrometheus::create(installation, flags.alert_rules);
     if (!found) return found.error();
     prometheus = std::move(found).value();
+    prometheus->names = flags.scrape_names;
   }
 
   const auto opened = launch::Supervisor::open(flags.run(), flags.shared.dir.empty());
@@ -146,6 +153,8 @@ Status run_demo(DemoFlags& flags) {
   const auto release = launch::own_variable("CRDBSIM_PROFILE").value_or("25.4");
   launch::DemoCluster cluster{*simulator,        run.folder,           release,
                               flags.nodes_count, flags.sql_port.first, flags.http_port.first};
+  // A drill keeps CockroachDB's default, or the rules would take a restart for a dead node.
+  if (prometheus) cluster.dead_after = std::chrono::minutes{5};
   status = start_demo(supervisor, cluster, *wiring, prometheus);
   if (!status) return supervisor.interrupt().seen() ? kDone : status;
 
@@ -199,6 +208,48 @@ Status stop_demo(const DemoFlags& flags) {
   return folder ? Status{kDone} : folder.error();
 }
 
+bool is_prometheus_name(const std::string& name) {
+  const auto fits = [](unsigned char one) { return std::isalnum(one) != 0 || one == '_'; };
+  return !name.empty() && name.front() > '9' && !name.starts_with("__") &&
+         std::ranges::all_of(name, fits);
+}
+
+void add_drill_flags(CLI::App& command, DemoFlags& flags) {
+  auto* rules =
+      command
+          .add_option(
+              "--alert-rules", flags.alert_rules,
+              "Start Prometheus with these rules, and compare their alerts with each outage; "
+              "`demo` means Faultline's own rules. Can be repeated")
+          ->type_name("FILE")
+          ->allow_extra_args(false);
+  auto& names = flags.scrape_names;
+  command
+      .add_option("--job", names.job, "The job of the nodes, as your rules select it (cockroachdb)")
+      ->type_name("NAME")
+      ->needs(rules);
+  command
+      .add_option("--label", names.labels,
+                  "A label of all series, such as namespace=db. Can be repeated")
+      ->type_name("NAME=VALUE")
+      ->allow_extra_args(false)
+      ->delimiter(',')
+      ->needs(rules)
+      ->check([](const std::string& label) -> std::string {
+        const bool fits = contains(label, "=") && !contains(label, "\"") &&
+                          is_prometheus_name(label.substr(0, label.find('=')));
+        return fits ? "" : "use NAME=VALUE without quotes, such as namespace=db";
+      });
+  command
+      .add_option("--metric-prefix", names.metric_prefix,
+                  "What your Prometheus puts before the nodes' metrics, such as cockroachdb_")
+      ->type_name("TEXT")
+      ->needs(rules)
+      ->check([](const std::string& prefix) -> std::string {
+        return is_prometheus_name(prefix) ? "" : "use letters, digits and _, such as cockroachdb_";
+      });
+}
+
 }  // namespace
 
 void add_demo(Program& program) {
@@ -218,12 +269,7 @@ void add_demo(Program& program) {
   flags->shared.add_to(command, "Keep state and logs there, and not in a temporary folder");
   add_port_flag(command, "sql-port", flags->sql_port);
   add_port_flag(command, "http-port", flags->http_port);
-  command
-      .add_option("--alert-rules", flags->alert_rules,
-                  "Start Prometheus with these rules, and compare their alerts with each outage; "
-                  "`demo` means Faultline's own rules. Can be repeated")
-      ->type_name("FILE")
-      ->allow_extra_args(false);
+  add_drill_flags(command, *flags);
   add_port_flag(command, "prometheus-port", flags->prometheus_port);
   command
       .add_option("--enter-with", flags->enter_with,
@@ -234,7 +280,8 @@ void add_demo(Program& program) {
       "This starts simulated CockroachDB nodes, the exporter, chaosd and the web UI on this\n"
       "machine, where other commands find them without flags. It needs neither root nor Docker.\n"
       "A daemon that dies is restarted, but a node is not. The cluster declares a node dead after\n"
-      "45 s. With six nodes or more, all its replicas are then rebuilt on the others.\n"
+      "45 s, or after 5 minutes with --alert-rules. With six nodes or more, all its replicas are\n"
+      "then rebuilt on the others.\n"
       "It exits with 0 when you stop it, and with 1 if it could not start.");
 }
 

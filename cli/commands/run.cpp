@@ -28,6 +28,7 @@ struct RunRequest {
   std::string junit;
   std::string report;
   std::vector<std::string> locality;
+  std::vector<std::string> pages;
   int repeat = 1;
   bool allow_commands = false;
   bool dry_run = false;
@@ -108,6 +109,7 @@ Result<std::vector<Scenario>> read_all(Session& session, const RunRequest& reque
         path ? read_scenario(*path, ErrorPlace::shown, planner_of(session)) : path.error();
     if (!scenario) return scenario.error();
     if (auto moved = move_to(*scenario, request.locality); !moved) return moved.error();
+    if (auto chosen = choose_pages(*scenario, request.pages); !chosen) return chosen.error();
     scenarios.push_back(std::move(scenario).value());
   }
   for (const auto& scenario : scenarios) {
@@ -261,6 +263,13 @@ void add_run(Program& program) {
       ->check(CLI::Range(1, 1000));
   add_locality(command, request->locality,
                "Break this zone or region in place of the scenario's, such as region=eu");
+  command
+      .add_option("--pages", request->pages,
+                  "In an alert drill: the alerts that page somebody, such as severity=warning. Can "
+                  "be repeated")
+      ->type_name("LABEL=VALUE")
+      ->delimiter(',')
+      ->allow_extra_args(false);
   command.add_flag("--yes", request->options.yes, "Do not ask, even if ranges lose their quorum");
   command.add_flag("--allow-commands", request->allow_commands,
                    "Let scenarios run their workload and commands on this machine");

@@ -103,6 +103,17 @@ bool warn_of_rebuilding(Session& session, const Scenario& scenario) {
   return true;
 }
 
+/// Says which alerts the scenario takes for pages, if it expects any.
+void tell_pages(Session& session, const Scenario& scenario) {
+  const auto& all = scenario.experiment.expect.alerts;
+  if (!all) return;
+  const auto first = std::ranges::find_if(*all, [](const auto& one) { return one.pages == true; });
+  if (first == all->end()) return;
+  const auto view = session.exporter().alerts(first->selected(), 3s);
+  if (view && !view->selections.empty() && !view->selections.front().pages.empty())
+    session.say(view->selections.front().pages + " To choose others, use --pages LABEL=VALUE.");
+}
+
 }  // namespace
 
 RunEnd ScenarioRunner::dry_run(const Scenario& scenario) {
@@ -111,6 +122,7 @@ RunEnd ScenarioRunner::dry_run(const Scenario& scenario) {
   const auto plan = plans_from(session_, scenario);
   if (!plan) return {exit_code_of(plan.error()), scenario.path, plan.error().message};
   end.plan = plan->document;
+  tell_pages(session_, scenario);
   std::string text = workload::definition_text(scenario.application);
   if (!scenario.application.first_command().empty()) text += "Commands need --allow-commands.\n";
   std::size_t number = 0;
@@ -275,6 +287,7 @@ Result<client::Received<api::ExperimentRecord>> ScenarioRunner::begin(
 
 RunEnd ScenarioRunner::run(const Scenario& scenario) {
   session_.say("Running " + scenario.path + ": " + scenario.experiment.name);
+  tell_pages(session_, scenario);
   auto access = options_.sql;
   Status ready = kDone;
   if (!scenario.application.empty()) {

@@ -12,7 +12,11 @@ namespace faultline::cli::launch {
 
 namespace {
 
-constexpr std::string_view kMatch = "--prometheus.match=";  ///< Only the exporter has this flag.
+/// Returns whether the argument says how to reach Prometheus. Only the exporter reads alerts.
+bool is_for_both_daemons(std::string_view argument) {
+  return argument.starts_with("--prometheus.") && !argument.starts_with("--prometheus.match=") &&
+         !argument.starts_with("--prometheus.evaluation-delay=");
+}
 
 }  // namespace
 
@@ -39,7 +43,7 @@ void give_prometheus(Child& daemon, const std::vector<std::string>& arguments) {
     if (argument.starts_with(kAddress)) {
       // The URL may have a password, which other users could read among the arguments.
       daemon.variables["FAULTLINE_PROMETHEUS_ADDRESS"] = argument.substr(kAddress.size());
-    } else if (argument.starts_with("--prometheus.") && !argument.starts_with(kMatch)) {
+    } else if (is_for_both_daemons(argument)) {
       daemon.argv.push_back(argument);
     }
   }
@@ -54,7 +58,7 @@ void give_cluster(Child& exporter, const std::vector<std::string>& arguments) {
   });
   give_prometheus(exporter, arguments);
   for (const auto& argument : arguments) {
-    if (argument.starts_with("--prometheus.") && !argument.starts_with(kMatch)) continue;
+    if (is_for_both_daemons(argument)) continue;
     if (!has_password || !is_address(argument)) {
       exporter.argv.push_back(argument);
       continue;

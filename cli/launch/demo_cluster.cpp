@@ -211,7 +211,7 @@ Status DemoCluster::start(Supervisor& supervisor, const std::function<Status()>&
   // Before other nodes join this takes no time, because no range needs a second replica yet.
   if (status) status = supervisor.run(bank_maker(*this));
   if (status) status = supervisor.run(placer_of(*this));
-  if (status) status = shorten_time_until_dead(supervisor, *this);
+  if (status && dead_after.count() == 0) status = shorten_time_until_dead(supervisor, *this);
   if (status) status = beside();
   // The nodes start one after another, because node ids are assigned in the order of joining.
   for (int number = 2; status && number <= nodes_count; ++number) {

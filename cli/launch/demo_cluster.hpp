@@ -22,7 +22,7 @@ struct DemoCluster {
   int nodes_count = 0;
   int sql_port = 0;  ///< The first node's port; the other nodes use the next ports.
   int http_port = 0;
-  /// The cluster's `server.time_until_store_dead`, which start() sets.
+  /// The cluster's `server.time_until_store_dead`, which start() shortens if it is 0.
   std::chrono::seconds dead_after{0};
 
   [[nodiscard]] Child node(int number) const;

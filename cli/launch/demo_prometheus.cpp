@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -13,8 +14,10 @@
 #include "common/base/printable.hpp"
 #include "common/base/simulated_metrics.hpp"
 #include "common/base/text.hpp"
+#include "common/config/options.hpp"
 #include "common/input/text.hpp"
 #include "common/wire/json_write.hpp"
+#include "exporter/sources/promql.hpp"
 
 namespace faultline::cli::launch {
 
@@ -22,43 +25,35 @@ namespace {
 
 constexpr const char* kName = "prometheus";
 
-Result<RuleFile> read_rule_file(const std::string& path) {
-  const auto wrong = [&](const std::string& what) {
-    return Error{ErrorCode::invalid, "--alert-rules " + path + ": " + what};
-  };
-  const auto text = input::read_text_file(path);
-  const auto root = text ? input::parse_yaml(*text) : text.error();
-  if (!root) return wrong(root.error().message);
-  if ((*root)["spec"]["groups"])
-    return wrong("this is a PrometheusRule of Kubernetes; give a file with what is under its spec");
-  const auto groups = (*root)["groups"].items();
-  const auto has_alert = [](const input::Yaml& group) { return !group["rules"].items().empty(); };
-  if (std::ranges::none_of(groups, has_alert))
-    return wrong("it has no rules; a rule file of Prometheus has groups, each with name and rules");
-  return RuleFile{path, *text, *root};
-}
-
 std::string copy_name(std::size_t index) { return fmt::format("rules-{}.yml", index + 1); }
 
-/// The jobs are named as in Cockroach Labs' configuration and in prometheus/prometheus.yml.
-std::string configuration_of(std::size_t files_count, const DemoCluster& cluster,
-                             const Wiring& wiring) {
+/// By default the jobs are named as in Cockroach Labs' configuration and in
+/// prometheus/prometheus.yml.
+std::string configuration_of(std::size_t files_count, const ScrapeNames& names,
+                             const DemoCluster& cluster, const Wiring& wiring) {
   std::vector<std::string> files;
   while (files.size() < files_count) files.push_back(copy_name(files.size()));
   std::vector<std::string> nodes;
   while (std::ssize(nodes) < cluster.nodes_count)
     nodes.push_back(on_loopback(cluster.http_port + static_cast<int>(nodes.size())));
+  std::map<std::string, std::string> labels{{"cluster", "demo"}, {"job", names.job}};
+  for (const auto& label : names.labels)
+    labels[label.substr(0, label.find('='))] = label.substr(label.find('=') + 1);
+  const auto of_nodes = wire::dump(labels);
+  labels.erase("job");
   return fmt::format(R"(global: {{scrape_interval: 5s, evaluation_interval: 2s}}
 rule_files: {}
 scrape_configs:
   - job_name: faultline
     scrape_interval: 2s
-    static_configs: [{{targets: ["{}"], labels: {{cluster: demo}}}}]
+    static_configs: [{{targets: ["{}"], labels: {}}}]
   - job_name: cockroachdb
     metrics_path: /_status/vars
-    static_configs: [{{targets: {}, labels: {{cluster: demo}}}}]
+    static_configs: [{{targets: {}, labels: {}}}]
+    metric_relabel_configs: [{{source_labels: [__name__], target_label: __name__, replacement: {}}}]
 )",
-                     wire::dump(files), on_loopback(wiring.exporter_port), wire::dump(nodes));
+                     wire::dump(files), on_loopback(wiring.exporter_port), wire::dump(labels),
+                     wire::dump(nodes), of_nodes, wire::dump(names.metric_prefix + "$1"));
 }
 
 /// Returns the first error in Prometheus' log, or an empty string.
@@ -81,18 +76,11 @@ bool is_of_name(char letter) {
   return std::isalnum(static_cast<unsigned char>(letter)) != 0 || letter == '_' || letter == ':';
 }
 
-/// Returns the words of a PromQL expression outside of its label matchers.
-std::set<std::string> names_in(const std::string& expression) {
+/// Returns the metrics of a PromQL expression, by the names that they have on a node.
+std::set<std::string> names_in(const std::string& expression, const std::string& prefix) {
   std::set<std::string> names;
-  std::string name;
-  bool is_in_braces = false;
-  for (const char letter : expression + " ") {
-    if (is_of_name(letter) && !is_in_braces) {
-      name += letter;
-    } else if (!name.empty()) {
-      names.insert(std::exchange(name, {}));
-    }
-    if (letter == '{' || letter == '}') is_in_braces = letter == '{';
+  for (const auto& selector : sources::selectors_in(expression)) {
+    if (selector.metric.starts_with(prefix)) names.insert(selector.metric.substr(prefix.size()));
   }
   return names;
 }
@@ -123,9 +111,12 @@ Result<DemoPrometheus> DemoPrometheus::create(const Installation& installation,
     std::error_code ignored;
     const bool is_shipped = given == "demo" && !std::filesystem::is_regular_file(given, ignored);
     const auto path = is_shipped ? installation.shared("demo.rules.yml") : given;
-    auto file = path ? read_rule_file(*path) : path.error();
-    if (!file) return file.error();
-    prometheus.files.push_back(std::move(file).value());
+    if (!path) return path.error();
+    const auto text = input::read_text_file(*path);
+    const auto found = text ? rules_in(*path, *text) : text.error();
+    if (!found)
+      return Error{ErrorCode::invalid, "--alert-rules " + *path + ": " + found.error().message};
+    prometheus.files.insert(prometheus.files.end(), found->begin(), found->end());
   }
   if (!prometheus.program.empty()) return prometheus;
   return Error{ErrorCode::not_found,
@@ -145,7 +136,8 @@ Status DemoPrometheus::start(Supervisor& supervisor, const DemoCluster& cluster,
     status = write_private_file(folder + "/" + copy_name(i), files[i].text);
   const std::string configuration = folder + "/prometheus.yml";
   if (status)
-    status = write_private_file(configuration, configuration_of(files.size(), cluster, wiring));
+    status =
+        write_private_file(configuration, configuration_of(files.size(), names, cluster, wiring));
   if (!status) return status;
   status = supervisor.start(
       {kName,
@@ -164,15 +156,26 @@ Status DemoPrometheus::start(Supervisor& supervisor, const DemoCluster& cluster,
   return Error{ErrorCode::invalid, "Prometheus cannot start: " + error};
 }
 
+milliseconds DemoPrometheus::query_offset() const {
+  milliseconds longest{0};
+  for (const auto& file : files) {
+    for (const auto& group : file.groups.items()) {
+      if (const auto offset = config::parse_duration(group["query_offset"].text()))
+        longest = std::max(longest, *offset);
+    }
+  }
+  return longest;
+}
+
 std::string DemoPrometheus::warnings(std::string_view node_page) const {
   constexpr std::size_t kLinesMax = 8;
   const auto constant = constant_metrics_on(node_page);
   std::vector<std::string> lines;
   for (const auto& file : files) {
-    for (const auto& group : file.root["groups"].items()) {
+    for (const auto& group : file.groups.items()) {
       for (const auto& rule : group["rules"].items()) {
         std::vector<std::string> used;
-        std::ranges::set_intersection(names_in(rule["expr"].text()), constant,
+        std::ranges::set_intersection(names_in(rule["expr"].text(), names.metric_prefix), constant,
                                       std::back_inserter(used));
         const auto name = rule["alert"].text() + rule["record"].text();
         if (!used.empty()) lines.push_back("    " + printable(name) + ": " + listed(used) + "\n");

@@ -5,16 +5,16 @@
 #include <vector>
 
 #include "cli/launch/demo_cluster.hpp"
+#include "cli/launch/rule_files.hpp"
 #include "cli/launch/wiring.hpp"
-#include "common/input/yaml.hpp"
 
 namespace faultline::cli::launch {
 
-/// Holds a file of Prometheus rules that the user has given.
-struct RuleFile {
-  std::string path;
-  std::string text;  ///< In UTF-8, however it was saved.
-  input::Yaml root;
+/// Says how the user's own Prometheus names the series of the nodes.
+struct ScrapeNames {
+  std::string job = "cockroachdb";
+  std::vector<std::string> labels = {};  ///< Each as NAME=VALUE. The exporter gets them too.
+  std::string metric_prefix = {};
 };
 
 /// The Prometheus of `faultline demo --alert-rules`. It scrapes the simulated nodes and the
@@ -23,6 +23,7 @@ struct DemoPrometheus {
   std::string program;
   std::vector<RuleFile> files;
   int port = 0;
+  ScrapeNames names = {};
 
   /// Finds Prometheus and reads the files. The word "demo" stands for the shipped rules.
   [[nodiscard]] static Result<DemoPrometheus> create(const Installation& installation,
@@ -31,6 +32,8 @@ struct DemoPrometheus {
   /// Starts it and waits until it has loaded the rules. An error has Prometheus' own reason.
   [[nodiscard]] Status start(Supervisor& supervisor, const DemoCluster& cluster,
                              const Wiring& wiring) const;
+  /// Returns the longest `query_offset` of a group, which the API of Prometheus does not show.
+  [[nodiscard]] milliseconds query_offset() const;
   /// Returns a line for each rule over metrics that never change on `node_page`, the /_status/vars
   /// of a simulated node. Pure.
   [[nodiscard]] std::string warnings(std::string_view node_page) const;

@@ -62,6 +62,7 @@ constexpr auto kScenarioExamples = std::to_array<ScenarioExample>({
     {"/expect", "{alerts: [{fires_within_s: 60}]}"},
     {"/expect/alerts/0", "{match: {severity: page}, fires_within_s: 60, resolves_within_s: 120}"},
     {"/expect/alerts/0", "{step: 1, silent: true}"},
+    {"/expect/alerts/0", "{pages: true, fires_within_s: 120}"},
     {"/abort/0", "{verdict: unavailable, for_s: 10}"},
     {"/abort/0", "{ranges_unavailable: 1}"},
     {"/abort/0", "{promql: up == 0}"},

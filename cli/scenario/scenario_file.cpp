@@ -366,4 +366,34 @@ Status move_to(Scenario& scenario, const std::vector<std::string>& locality) {
                    (written.empty() ? " names none" : " names several")};
 }
 
+Status choose_pages(Scenario& scenario, const std::vector<std::string>& labels) {
+  if (labels.empty()) return kDone;
+  AlertLabels match;
+  for (auto label : labels) {
+    std::erase(label, '"');
+    const auto parts = split(label, '=');
+    const std::string name{trimmed(parts.front())};
+    const auto value = trimmed(parts.back());
+    if (parts.size() != 2 || name.empty() || value.empty() || name.ends_with('!') ||
+        value.starts_with('~')) {
+      return Error{ErrorCode::invalid,
+                   "--pages needs LABEL=VALUE, such as severity=warning or 'alertname=A|B'"};
+    }
+    auto& values = match[name];
+    values.append(values.empty() ? "" : "|").append(value);
+  }
+  bool has_pages = false;
+  auto& expected = scenario.experiment.expect.alerts;
+  for (std::size_t i = 0; expected && i < expected->size(); ++i) {
+    if ((*expected)[i].pages != true) continue;
+    has_pages = true;
+    (*expected)[i].match = match;
+    scenario.order["expect"]["alerts"][i]["match"] = match;
+  }
+  if (has_pages) return kDone;
+  return Error{ErrorCode::invalid,
+               "--pages needs a scenario that expects alerts with pages: true, and " +
+                   scenario.path + " does not"};
+}
+
 }  // namespace faultline::cli

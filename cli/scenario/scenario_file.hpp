@@ -52,6 +52,10 @@ inline constexpr const char* kListOfMistakes = "mistakes";
 /// they select exactly one. An empty `locality` changes nothing.
 [[nodiscard]] Status move_to(Scenario& scenario, const std::vector<std::string>& locality);
 
+/// Makes the alerts with these labels, each as LABEL=VALUE, the scenario's pages. Fails unless it
+/// expects something of pages. An empty `labels` changes nothing.
+[[nodiscard]] Status choose_pages(Scenario& scenario, const std::vector<std::string>& labels);
+
 /// Whether its programs and certificates are there, and may be run. Fails as `read_scenario` does.
 [[nodiscard]] Status check_application(const Scenario& scenario, bool may_run_commands);
 

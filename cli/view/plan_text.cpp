@@ -48,7 +48,8 @@ std::string step_title(const api::ExpandedStep& step, std::size_t number) {
     append_part(parts, " and ", fault.kind.spelling + " for " + duration_text(fault.duration));
     if (fault.after) parts += " after " + duration_text(*fault.after);
   }
-  if (step.revert_when) parts += ", or until the replicas are " + *step.revert_when;
+  if (step.revert_when == "rebuilt") parts += ", or until the replicas are rebuilt";
+  if (step.revert_when == "alerts_decided") parts += ", or until the alerts are decided";
   if (step.wait.count() > 0) append_part(parts, ", then ", "wait " + duration_text(step.wait));
   if (step.until) append_part(parts, ", then ", "wait until " + *step.until);
   if (step.until && step.timeout) parts += ", at most " + duration_text(*step.timeout);

@@ -39,7 +39,8 @@ Result<json> document_of(int status, std::string_view body, const std::string& w
   if (status == 401 || status == 403) {
     return Error{ErrorCode::upstream,
                  "Prometheus answered " + std::to_string(status) +
-                     "; check --prometheus.user and --prometheus.password-file"};
+                     "; check --prometheus.user and --prometheus.password-file, or "
+                     "--prometheus.token-file and --prometheus.headers-file"};
   }
   auto document = json::parse(body, keeps, false);
   const auto outcome = wire::text_at(document, "status");
@@ -108,6 +109,8 @@ class RulesReader {
 
   void take_rule(const json& listed) {
     auto alerts = std::exchange(alerts_, {});
+    if (wire::text_at(listed, "type") == "recording")
+      to_.recorded.emplace(wire::text_at(listed, "name"), wire::text_at(listed, "query"));
     if (wire::text_at(listed, "type") != "alerting" || error_) return;
     AlertRule rule{line_at(listed, "name"), wire::text_at(listed, "query"), labels_of(listed),
                    seconds_at(listed, "duration")};
@@ -126,6 +129,7 @@ class RulesReader {
     const auto interval = seconds_at(group, "interval");
     for (; first_of_group_ < to_.rules.size(); ++first_of_group_)
       to_.rules[first_of_group_].interval = interval;
+    to_.delay = std::max(to_.delay, seconds_at(group, "eval_delay"));
     const auto began = read_time(wire::text_at(group, "lastEvaluation"));
     if (began && (!to_.last_evaluation || *began > to_.last_evaluation->from))
       to_.last_evaluation = {*began, *began + seconds_at(group, "evaluationTime")};
@@ -188,24 +192,26 @@ std::vector<Result<std::int64_t>> PrometheusClient::count_series(
   for (const auto& answer : http_.call_all(requests, deadline)) {
     counts.push_back(answer ? read_series_count(answer->status, answer->body)
                             : no_answer(answer.error()));
+    if (!counts.back()) counts.back() = service_.redacted(counts.back().error());
   }
   return counts;
 }
 
 /// Prometheus 3 answers in pages only if it is asked to. It is not asked to, because pages need not
 /// be consistent with each other. A server that pages by itself is followed to its last page.
-Result<AlertRules> PrometheusClient::alert_rules(Deadline deadline) const {
+Result<AlertRules> PrometheusClient::rules(const std::string& type, Deadline deadline) const {
+  const std::string target = "/api/v1/rules?type=" + type;
   AlertRules all;
   std::size_t bytes_left = kRulesMegabytesMax << 20U;
   for (std::string page;;) {
-    auto request = service_.request("/api/v1/rules?type=alert" + page);
+    auto request = service_.request(target + page);
     request.response_limit = bytes_left;
     const auto answer = http_.call(request, deadline);
     if (!answer && answer.error().code == ErrorCode::too_large)
       return too_many(kRulesMegabytesMax, "MiB of rules and alerts");
     if (!answer) return no_answer(answer.error());
     const auto token = read_rules_page(answer->status, answer->body, all);
-    if (!token) return token.error();
+    if (!token) return service_.redacted(token.error());
     all.date = date_of(*answer);
     if (token->empty()) return all;
     bytes_left -= std::min(bytes_left, answer->body.size());
@@ -214,18 +220,39 @@ Result<AlertRules> PrometheusClient::alert_rules(Deadline deadline) const {
   }
 }
 
-std::optional<milliseconds> PrometheusClient::scrape_interval(Deadline deadline) const {
-  constexpr std::string_view kKey = "scrape_interval: ";
+PrometheusTimes PrometheusClient::times(Deadline deadline) const {
   const auto answer = http_.call(service_.request("/api/v1/status/config"), deadline);
   const auto document = answer ? document_of(answer->status, answer->body, "") : answer.error();
   const auto text = document ? wire::text_at(*document, "data/yaml") : "";
-  std::optional<milliseconds> longest;
-  for (const auto line : split(text, '\n')) {
-    if (!trimmed(line).starts_with(kKey)) continue;
-    if (const auto interval = config::parse_duration(trimmed(line).substr(kKey.size())))
-      longest = std::max(longest.value_or(*interval), *interval);
-  }
-  return longest;
+  const auto longest_of = [&](std::string_view key) {
+    std::optional<milliseconds> longest;
+    for (const auto line : split(text, '\n')) {
+      if (!trimmed(line).starts_with(key)) continue;
+      if (const auto time = config::parse_duration(trimmed(line).substr(key.size())))
+        longest = std::max(longest.value_or(*time), *time);
+    }
+    return longest;
+  };
+  return {longest_of("scrape_interval: "), longest_of("rule_query_offset: ")};
+}
+
+Result<std::vector<std::string>> PrometheusClient::label_values(const std::string& label,
+                                                                const std::string& selector,
+                                                                WallTime since,
+                                                                Deadline deadline) const {
+  auto request =
+      service_.request("/api/v1/label/" + percent_encoded(label) +
+                       "/values?limit=100&start=" + std::to_string(to_ms(since) / 1'000) +
+                       "&match%5B%5D=" + percent_encoded(selector));
+  request.response_limit = kQueryBytesMax;
+  const auto answer = http_.call(request, deadline);
+  if (!answer) return no_answer(answer.error());
+  const std::string what = "the values of a label";
+  const auto document = document_of(answer->status, answer->body, what);
+  if (!document) return service_.redacted(document.error());
+  const auto& values = wire::at(*document, "data");
+  if (!values.is_array() && !values.is_null()) return lacks(answer->status, what);
+  return wire::read_leniently<std::vector<std::string>>(values, wire::Texts::printable);
 }
 
 }  // namespace faultline::client

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -41,6 +42,14 @@ struct AlertRules {
   std::optional<WallTime> date = {};  ///< The header Date, which has whole seconds.
   /// The start and the end of the evaluation of a group that began last.
   std::optional<TimeSpan> last_evaluation = {};
+  milliseconds delay{0};  ///< The longest `eval_delay` of a group, which vmalert shows.
+  std::multimap<std::string, std::string> recorded = {};  ///< Recording rules' queries, by metric.
+};
+
+/// Holds the times in the configuration of a server, as far as it shows them.
+struct PrometheusTimes {
+  std::optional<milliseconds> scrape_interval = {};  ///< The longest one.
+  std::optional<milliseconds> query_offset = {};
 };
 
 /// Returns the number of series in an answer of GET /api/v1/query. The error is `invalid`, with
@@ -66,9 +75,15 @@ class PrometheusClient {
   /// Evaluates the queries at the same time, and returns the number of series of each.
   [[nodiscard]] std::vector<Result<std::int64_t>> count_series(
       const std::vector<std::string>& queries, Deadline deadline) const;
-  [[nodiscard]] Result<AlertRules> alert_rules(Deadline deadline) const;
-  /// Returns the longest `scrape_interval` of the configuration, if the server shows that.
-  [[nodiscard]] std::optional<milliseconds> scrape_interval(Deadline deadline) const;
+  /// Returns the rules of one type, which is "alert" or "record".
+  [[nodiscard]] Result<AlertRules> rules(const std::string& type, Deadline deadline) const;
+  [[nodiscard]] PrometheusTimes times(Deadline deadline) const;
+  /// Returns the values of a label among the series of `selector`. The server reads only its index
+  /// for that, and may include series that ended some hours before `since`.
+  [[nodiscard]] Result<std::vector<std::string>> label_values(const std::string& label,
+                                                              const std::string& selector,
+                                                              WallTime since,
+                                                              Deadline deadline) const;
 
   [[nodiscard]] const std::string& endpoint() const { return service_.endpoint; }
 

@@ -4,6 +4,20 @@
 
 namespace faultline {
 
+AlertLabels AlertExpectation::selected() const {
+  AlertLabels labels = match;
+  if (pages == true) labels[kPagesLabel] = "true";
+  return labels;
+}
+
+std::string first_names(std::vector<std::string> names, std::size_t most) {
+  if (const auto count = names.size(); count > most) {
+    names.resize(most);
+    names.push_back(std::to_string(count - most) + " more");
+  }
+  return listed(names);
+}
+
 bool is_informational(const std::string& severity) {
   const auto word = lower(severity);
   return word == "info" || word == "none";
@@ -23,6 +37,8 @@ std::string alert_words(const AlertLabels& match) {
 }
 
 std::string why_no_rule(const AlertExpectation& expected, const AlertSelection& selection) {
+  if (selection.rules == 0 && expected.pages == true && expected.match.empty())
+    return "Prometheus has no rule that could page for an outage";
   if (selection.rules == 0) return "Prometheus has no rule for " + alert_words(expected.match);
   if (expected.silent != true || selection.unsure_label.empty()) return "";
   return "no rule for " + alert_words(expected.match) + " is known to give its alerts the label " +

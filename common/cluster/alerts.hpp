@@ -18,6 +18,9 @@ namespace faultline {
 
 using AlertLabels = std::map<std::string, std::string>;
 
+/// A match with this label asks for pages. No alert has it, because Prometheus reserves such names.
+inline constexpr const char* kPagesLabel = "__pages__";
+
 /// Says what a scenario expects of the alerts that have all labels of `match`.
 struct AlertExpectation {
   AlertLabels match = {};
@@ -25,9 +28,12 @@ struct AlertExpectation {
   std::optional<std::chrono::seconds> resolves_within = {};  ///< After the last fault has ended.
   std::optional<bool> silent = {};
   std::optional<std::int64_t> step = {};  ///< Only this step's faults count. It counts from 1.
+  std::optional<bool> pages = {};         ///< It is about the alerts that page somebody.
   static constexpr std::array kLeftOutIfEmpty{"fires_within_s", "resolves_within_s", "silent",
-                                              "step"};
-  FAULTLINE_FIELDS(match, fires_within, resolves_within, silent, step);
+                                              "step", "pages"};
+  FAULTLINE_FIELDS(match, fires_within, resolves_within, silent, step, pages);
+  /// Returns the match of its AlertSelection.
+  [[nodiscard]] AlertLabels selected() const;
   bool operator==(const AlertExpectation&) const = default;
 };
 
@@ -46,6 +52,15 @@ struct ActiveAlert {
   bool operator==(const ActiveAlert&) const = default;
 };
 
+/// Describes the rules of a selection that cannot fire, because their selectors have no series.
+struct BlindRules {
+  std::int64_t count = 0;
+  milliseconds needs{0};      ///< With series, none of them would fire for a shorter fault.
+  std::string sentence = {};  ///< Names the first of them, and the labels that do exist.
+  FAULTLINE_FIELDS(count, needs, sentence);
+  bool operator==(const BlindRules&) const = default;
+};
+
 /// Holds the alerts that have some labels, and the health of the rules that can produce them.
 struct AlertSelection {
   AlertLabels match = {};
@@ -58,8 +73,12 @@ struct AlertSelection {
   std::string stall = {};                     ///< Names a rule that is not being evaluated.
   std::vector<ActiveAlert> active = {};       ///< The newest first.
   std::optional<WallTime> cut_at = {};        ///< Alerts that are not newer may be left out.
+  std::string pages = {};                     ///< Says which rules were taken for pages.
+  std::optional<BlindRules> blind = {};
+  std::optional<std::int64_t> unchecked = {};  ///< Counts the rules that may be blind as well.
+  static constexpr std::array kLeftOutIfEmpty{"pages", "blind", "unchecked"};
   FAULTLINE_FIELDS(match, rules, unsure_label, digest, evaluated_at, interval, failure, stall,
-                   active, cut_at);
+                   active, cut_at, pages, blind, unchecked);
   bool operator==(const AlertSelection&) const = default;
 };
 
@@ -70,8 +89,10 @@ struct AlertsView {
   std::string error = {};                ///< Why the last read failed; empty if it did not.
   std::optional<milliseconds> scrape_interval = {};
   AlertSelection all = {};
-  std::vector<AlertSelection> selections = {};  ///< One for each match that a run expects.
-  FAULTLINE_FIELDS(read_at, error, scrape_interval, all, selections);
+  std::vector<AlertSelection> selections = {};        ///< One for each match that a run expects.
+  std::optional<milliseconds> evaluation_delay = {};  ///< How far the rules look into the past.
+  static constexpr std::array kLeftOutIfEmpty{"evaluation_delay_ms"};
+  FAULTLINE_FIELDS(read_at, error, scrape_interval, all, selections, evaluation_delay);
   bool operator==(const AlertsView&) const = default;
 };
 
@@ -121,6 +142,19 @@ struct AlertFindings {
   FAULTLINE_FIELDS(outcome, title, text, delay, unalerted, outages, alerts, unseen, read_until);
   bool operator==(const AlertFindings&) const = default;
 };
+
+/// Says how far one entry of `expect.alerts` that names a step is decided. chaosd acts on it.
+struct AlertProgress {
+  std::string run;  ///< The id of the run's report.
+  std::int64_t step = 0;
+  bool needs_faults = true;  ///< The result may still depend on how long the faults last.
+  bool needs_time = true;    ///< The next step would disturb the result, or inherit an alert.
+  FAULTLINE_FIELDS(run, step, needs_faults, needs_time);
+  bool operator==(const AlertProgress&) const = default;
+};
+
+/// Lists the first `most` names, and counts the others: "A, B and 3 more".
+[[nodiscard]] std::string first_names(std::vector<std::string> names, std::size_t most);
 
 /// Returns whether alerts of this severity are meant to reach nobody, as `info` and `none` are.
 [[nodiscard]] bool is_informational(const std::string& severity);

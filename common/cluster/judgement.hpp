@@ -273,13 +273,14 @@ struct IncidentView {
   std::optional<AlertFindings> alerts = {};    ///< Empty if the exporter reads no alerts.
   std::optional<Downtime> downtime = {};
   std::string result_note = {};  ///< Explains a pass in spite of an outage.
-  static constexpr std::array kLeftOutIfEmpty{"phases", "all_clients", "alerts", "downtime",
-                                              "result_note"};
+  std::optional<std::vector<AlertProgress>> alert_progress = {};
+  static constexpr std::array kLeftOutIfEmpty{"phases",   "all_clients", "alerts",
+                                              "downtime", "result_note", "alert_progress"};
   FAULTLINE_FIELDS(id, has_report, started_at, healed_at, closed_at, title, summary,
                    clients_affected, clients_back, failed_share_max, p99_before_ms, without_quorum,
                    without_quorum_max, writes_lost, at_least, result, expectations, unseen, story,
                    reads_checked, stale_reads, writes_checked, all_clients, phases, alerts,
-                   downtime, result_note);
+                   downtime, result_note, alert_progress);
   bool operator==(const IncidentView&) const = default;
 };
 

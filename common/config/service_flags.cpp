@@ -1,7 +1,12 @@
 #include "common/config/service_flags.hpp"
 
+#include <algorithm>
+#include <cctype>
 #include <cstdlib>
+#include <set>
 
+#include "common/base/text.hpp"
+#include "common/input/text.hpp"
 #include "common/net/address_book.hpp"
 
 namespace faultline::config {
@@ -13,6 +18,39 @@ bool is_from_variable(const std::string& flag, const std::string& value) {
   return variable != nullptr && value == variable;
 }
 
+using Headers = net::HttpService::Headers;
+
+/// Reads lines of the form "Name: value". `taken` has the names, in lower case, that are sent
+/// anyway. An error is meant to follow the file's name, and never quotes the file.
+Result<Headers> read_headers(const std::string& path, std::set<std::string> taken) {
+  const auto text = input::read_text_file(path);
+  if (!text) return text.error();
+  const auto fits_name = [](unsigned char one) {
+    return std::isalnum(one) != 0 || one == '-' || one == '_' || one == '.';
+  };
+  const auto fits_value = [](unsigned char one) { return one >= ' ' && one <= '~'; };
+  Headers headers;
+  int number = 0;
+  for (const auto written : split(*text, '\n')) {
+    const auto place = " in line " + std::to_string(++number);
+    const auto line = input::without_blanks_around(written);
+    if (line.empty() || line.starts_with('#')) continue;
+    const auto colon = std::min(line.find(':'), line.size() - 1);
+    const auto name = input::without_blanks_after(line.substr(0, colon));
+    const auto value = input::without_blanks_around(line.substr(colon + 1));
+    if (name.empty() || value.empty() || !std::ranges::all_of(name, fits_name) ||
+        !std::ranges::all_of(value, fits_value)) {
+      return Error{ErrorCode::invalid,
+                   "has no header" + place + "; write it in ASCII, as X-Scope-OrgID: tenant"};
+    }
+    if (!taken.insert(lower(name)).second)
+      return Error{ErrorCode::invalid, "has a header" + place + " that is set already; remove it"};
+    headers.emplace_back(name, Secret{std::string{value}});
+  }
+  if (!headers.empty()) return headers;
+  return Error{ErrorCode::invalid, "is empty; write a header in each line, as Name: value"};
+}
+
 }  // namespace
 
 void ServiceFlags::add_to(Options& options, const std::string& address_help) {
@@ -22,6 +60,35 @@ void ServiceFlags::add_to(Options& options, const std::string& address_help) {
   options.add(flag("ca-file"), tls_.authority, "Certificates that an https URL is checked with");
   options.add(flag("cert-file"), tls_.certificate, "Client certificate for an https URL");
   options.add(flag("key-file"), tls_.key, "Key of that certificate");
+}
+
+void ServiceFlags::add_header_flags_to(Options& options) {
+  options.add(flag("token-file"), token_file_, "File with a bearer token for --" + flag("address"));
+  options.add(flag("headers-file"), headers_file_,
+              "File with further headers, one in each line, such as X-Scope-OrgID: tenant");
+}
+
+std::string ServiceFlags::read_headers_into(net::HttpService& service) const {
+  if (!token_file_.empty()) {
+    if (service.has_login()) return "give either --" + flag("token-file") + " or a login, not both";
+    auto token = RenewedSecret::from_file(flag("token-file"), token_file_);
+    if (!token) return token.error().message;
+    service.token = std::move(token).value();
+  }
+  if (headers_file_.empty()) return "";
+  std::set<std::string> taken{"host",       "accept",         "user-agent",
+                              "connection", "content-length", "transfer-encoding"};
+  if (service.has_login() || !token_file_.empty()) taken.insert("authorization");
+  auto headers = Renewed<Headers>::create(
+      {headers_file_},
+      [name = flag("headers-file"), path = headers_file_, taken]() -> Result<Headers> {
+        auto read = read_headers(path, taken);
+        if (read) return read;
+        return Error{ErrorCode::invalid, "--" + name + ": " + path + " " + read.error().message};
+      });
+  if (!headers) return headers.error().message;
+  service.headers = std::move(headers).value();
+  return "";
 }
 
 Result<net::HttpService> ServiceFlags::service_at(const std::string& address) const {
@@ -56,6 +123,7 @@ std::string ServiceFlags::read_into(std::optional<net::HttpService>& service) co
   if (service->user.empty() != service->password.empty()) {
     return "a login needs both --" + flag("user") + " and --" + flag("password-file");
   }
+  if (auto wrong = read_headers_into(*service); !wrong.empty()) return wrong;
   if (tls_.certificate.empty() != tls_.key.empty()) {
     return "--" + flag("cert-file") + " and --" + flag("key-file") + " belong together; give both";
   }

@@ -38,23 +38,24 @@ class YamlBuilder {
   YamlBuilder(const YamlBuilder&) = delete;
   YamlBuilder& operator=(const YamlBuilder&) = delete;
 
-  /// Throws an Error, which `parse_yaml` catches.
-  Yaml read_stream() {
-    Yaml root{Yaml::Value{.kind = Yaml::Kind::null}};
+  /// Returns a list of the documents that are not empty. Throws an Error.
+  Yaml read_stream(bool allows_several) {
+    Yaml::Value all{.kind = Yaml::Kind::list};
     advance();
     while (advance() == YAML_DOCUMENT_START_EVENT) {
       const auto begins = event_.start_mark.line;
       advance();
-      if (!root.is_null() && !is_null_event()) {
+      if (!allows_several && !all.items.empty() && !is_null_event()) {
         throw mistake_in_line(begins,
                               "the file has more than one document; remove the --- or ... "
                               "before line " +
                                   std::to_string(line()) + ", or use a file for each");
       }
-      if (auto value = read_value(0, 0).yaml; !value.is_null()) root = std::move(value);
+      if (auto value = read_value(0, 0).yaml; !value.is_null())
+        all.items.push_back(std::move(value));
       advance();
     }
-    return root;
+    return Yaml{std::move(all)};
   }
 
  private:
@@ -230,6 +231,26 @@ class YamlBuilder {
   bool has_aliases_ = false;
 };
 
+Result<Yaml> parse_stream(std::string_view text, bool allows_several) {
+  const auto line_at = [](std::string_view all, std::size_t at) {
+    return static_cast<std::size_t>(std::ranges::count(all.substr(0, at), '\n'));
+  };
+  if (const auto zero = text.find('\0'); zero != std::string_view::npos) {
+    return mistake_in_line(line_at(text, zero),
+                           "the file has a NUL byte and is not text; save it as UTF-8");
+  }
+  const std::string source = for_libyaml(text);
+  // Refuse %TAG early: libyaml compares each with all earlier ones, which takes quadratic time.
+  if (const auto tag = ("\n" + source).find("\n%TAG"); tag != std::string::npos) {
+    return mistake_in_line(line_at(source, tag), "tags are not supported; remove %TAG");
+  }
+  try {
+    return YamlBuilder{source}.read_stream(allows_several);
+  } catch (const Error& error) {
+    return error;
+  }
+}
+
 }  // namespace
 
 const Yaml::Value& Yaml::value() const {
@@ -252,23 +273,13 @@ std::optional<bool> Yaml::truth() const {
 }
 
 Result<Yaml> parse_yaml(std::string_view text) {
-  const auto line_at = [](std::string_view all, std::size_t at) {
-    return static_cast<std::size_t>(std::ranges::count(all.substr(0, at), '\n'));
-  };
-  if (const auto zero = text.find('\0'); zero != std::string_view::npos) {
-    return mistake_in_line(line_at(text, zero),
-                           "the file has a NUL byte and is not text; save it as UTF-8");
-  }
-  const std::string source = for_libyaml(text);
-  // Refuse %TAG early: libyaml compares each with all earlier ones, which takes quadratic time.
-  if (const auto tag = ("\n" + source).find("\n%TAG"); tag != std::string::npos) {
-    return mistake_in_line(line_at(source, tag), "tags are not supported; remove %TAG");
-  }
-  try {
-    return YamlBuilder{source}.read_stream();
-  } catch (const Error& error) {
-    return error;
-  }
+  const auto all = parse_stream(text, /*allows_several=*/false);
+  if (!all) return all.error();
+  return all->items().empty() ? Yaml{Yaml::Value{.kind = Yaml::Kind::null}} : all->items().front();
+}
+
+Result<Yaml> parse_yaml_documents(std::string_view text) {
+  return parse_stream(text, /*allows_several=*/true);
 }
 
 Result<Yaml> read_yaml(const std::string& path) {

@@ -65,6 +65,8 @@ class Yaml {
 /// refuses input rather than drop any of it. Fails with `malformed` or `too_large` and "line N:
 /// cause", which may name a key but never a value. Time and memory grow linearly. Pure.
 [[nodiscard]] Result<Yaml> parse_yaml(std::string_view text);
+/// Parses a text with any number of documents in the same way, and returns them as a list.
+[[nodiscard]] Result<Yaml> parse_yaml_documents(std::string_view text);
 
 /// Reads a file and parses it with `parse_yaml`. An error message is meant to follow "PATH: ".
 [[nodiscard]] Result<Yaml> read_yaml(const std::string& path);

@@ -53,7 +53,24 @@ HttpRequest HttpService::request(const std::string& target) const {
     made.headers.emplace_back("Authorization",
                               "Basic " + base64(user + ":" + password.current().reveal()));
   }
+  if (!token.empty())
+    made.headers.emplace_back("Authorization", "Bearer " + token.current().reveal());
+  const auto more = headers.current();
+  for (const auto& [name, value] : *more) made.headers.emplace_back(name, value.reveal());
   return made;
+}
+
+Error HttpService::redacted(Error error) const {
+  constexpr std::size_t kSecretBytesMin = 4;  // A tenant "1" must not garble a status code.
+  constexpr std::string_view kMask = "***";
+  auto& text = error.message;
+  for (const auto& [name, value] : request("/").headers) {
+    const auto secret = value.substr(value.rfind(' ') + 1);  // It may follow a scheme.
+    if (name == "Accept" || secret.size() < kSecretBytesMin) continue;
+    for (auto at = text.find(secret); at != std::string::npos; at = text.find(secret, at))
+      text.replace(at, secret.size(), kMask);
+  }
+  return error;
 }
 
 std::string find_system_ca_file(const std::string& root) {

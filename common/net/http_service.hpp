@@ -3,6 +3,8 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "common/base/renewed.hpp"
 #include "common/base/result.hpp"
@@ -22,6 +24,9 @@ struct HttpService {
   std::string user = {};
   RenewedSecret password = {};
   std::shared_ptr<const TlsTrust> trust = {};  ///< Must be set if `is_https`.
+  RenewedSecret token = {};                    ///< A bearer token, in place of a login.
+  using Headers = std::vector<std::pair<std::string, Secret>>;
+  Renewed<Headers> headers = Renewed<Headers>{};  ///< They are sent with every request.
 
   /// Parses http[s]://[USER[:PASSWORD]@]HOST[:PORT][/PATH]. Fails with `invalid` and a message that
   /// says what is allowed and never quotes `text`.
@@ -29,9 +34,11 @@ struct HttpService {
                                                     const std::string& example);
 
   [[nodiscard]] bool has_login() const { return !user.empty() && !password.empty(); }
-  /// Returns a GET request for JSON, with basic authentication if there is a login. `target` must
+  /// Returns a GET request for JSON, with the login or the token, and the headers. `target` must
   /// begin with a slash.
   [[nodiscard]] HttpRequest request(const std::string& target) const;
+  /// Returns `error` without the secrets of a request, which a server may quote in its answer.
+  [[nodiscard]] Error redacted(Error error) const;
 };
 
 /// Returns the path of the system's CA file under `root`, wherever the distribution keeps it. If

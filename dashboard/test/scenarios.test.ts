@@ -56,5 +56,6 @@ test('no length is promised where it depends on the cluster', () => {
   expect(sizeOf([{ wait_s: 30 }])).toBe('1 step, 30 s');
   expect(sizeOf([{ wait_s: 30 }, { until: 'healed' }])).toBe('2 steps, until it has healed');
   expect(sizeOf([{ revert_when: 'rebuilt' }])).toBe('1 step, until the replicas are rebuilt');
+  expect(sizeOf([{ revert_when: 'alerts_decided' }])).toBe('1 step, until the alerts are decided');
   expect(sizeOf([{ for_each: 'zone', faults: [] }])).toBe('one zone after the other');
 });

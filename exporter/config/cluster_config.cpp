@@ -187,7 +187,7 @@ bool ClusterConfig::operator==(const ClusterConfig& other) const {
   const auto parts = [](const ClusterConfig& one) {  // The token follows its file.
     return std::tie(one.sql, one.http, one.login, one.session_settings, one.chaosd_address,
                     one.collect_probe, one.collect_tables, one.included_tables, one.catch_up_limit,
-                    one.given);
+                    one.evaluation_delay, one.given);
   };
   return parts(*this) == parts(other);
 }
@@ -221,6 +221,10 @@ void add_cluster_flags(config::Options& options, ClusterConfig& to) {
               is_readable_file());
   to.given.prometheus.add_to(options,
                              "URL of the Prometheus whose alerts are compared with outages");
+  to.given.prometheus.add_header_flags_to(options);
+  options.add_duration("prometheus.evaluation-delay", to.evaluation_delay,
+                       "How far the server's rules look into the past, such as 1m for Mimir",
+                       milliseconds{0}, std::chrono::minutes{5});
   options.add("prometheus.match", to.given.alert_match,
               "Labels of this cluster's alerts in a shared Prometheus, such as cluster=\"prod\"",
               [](const std::string& text) {
@@ -267,7 +271,10 @@ const std::vector<ClusterFlag>& cluster_flags() {
                                                {"prometheus.password-file", true},
                                                {"prometheus.ca-file", true},
                                                {"prometheus.cert-file", true},
-                                               {"prometheus.key-file", true}};
+                                               {"prometheus.key-file", true},
+                                               {"prometheus.token-file", true},
+                                               {"prometheus.headers-file", true},
+                                               {"prometheus.evaluation-delay"}};
   return kFlags;
 }
 

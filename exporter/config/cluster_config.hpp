@@ -37,6 +37,7 @@ struct ClusterConfig {
   std::optional<net::HttpService> prometheus;  ///< Empty: no alerts are read.
   bool is_prometheus_optional = false;
   std::vector<sources::LabelMatcher> alert_matchers;
+  milliseconds evaluation_delay{0};
   bool collect_tables = false;
   std::vector<std::string> included_tables;
   GivenAccess given;

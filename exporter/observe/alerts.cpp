@@ -4,6 +4,7 @@
 #include <array>
 #include <functional>
 #include <map>
+#include <set>
 #include <tuple>
 #include <utility>
 
@@ -23,6 +24,7 @@ using Rules = std::vector<const AlertRule*>;
 /// How many firing alerts a selection lists, and how many pending ones.
 constexpr std::size_t kListedOfAll = 100;
 constexpr std::size_t kListedOfMatch = 20;
+constexpr std::size_t kSeverityBytesMax = 40;
 
 std::string value_in(const AlertLabels& labels, const std::string& label) {
   const auto found = labels.find(label);
@@ -66,6 +68,125 @@ bool may_produce(const AlertRule& rule, const AlertLabels& match, const AlertsPa
          std::ranges::any_of(rule.alerts, [&](auto& one) { return has_labels(one.labels, match); });
 }
 
+/// Says how likely alerts of a severity are to page somebody. `unstated` includes unknown words.
+enum class Urgency : unsigned char { none, low, unstated, high };
+
+Urgency urgency_of(const std::string& severity) {
+  const auto word = lower(severity);
+  if (is_among(word, "critical|crit|page|pager|paging|emergency|fatal|disaster|p0|p1|sev0|sev1"))
+    return Urgency::high;
+  if (is_among(word, "warning|warn|ticket|notice|minor|low|medium|p3|p4|p5|sev3|sev4|sev5"))
+    return Urgency::low;
+  return is_informational(word) ? Urgency::none : Urgency::unstated;
+}
+
+/// Holds the rules of a match, and says which of their alerts belong to it.
+struct ChosenRules {
+  Rules rules = {};
+  std::optional<AlertLabels> labels = {};  ///< Empty for all alerts.
+  Urgency urgency_min = Urgency::none;
+  std::string pages = {};
+
+  [[nodiscard]] bool has(const client::RuleAlert& alert) const {
+    return !labels || (has_labels(alert.labels, *labels) &&
+                       urgency_of(value_in(alert.labels, "severity")) >= urgency_min);
+  }
+};
+
+std::string rule_names(const Rules& rules, std::size_t most) {
+  std::set<std::string> names;
+  for (const auto* rule : rules) names.insert(rule->name);
+  return first_names({names.begin(), names.end()}, most);
+}
+
+/// Keeps the rules of the highest urgency, and describes their alerts. A rule whose severity is a
+/// template stays, and each of its alerts is judged by the severity that it gets.
+std::string keep_most_urgent(ChosenRules& chosen) {
+  const auto severity_of = [](const AlertRule* rule) { return value_in(rule->labels, "severity"); };
+  for (const auto* rule : chosen.rules) {
+    const auto severity = severity_of(rule);
+    const bool may_page = contains(severity, "critical") || contains(severity, "page");
+    const auto of_template = may_page ? Urgency::high : Urgency::low;
+    chosen.urgency_min =
+        std::max(chosen.urgency_min, contains(severity, "{{") ? of_template : urgency_of(severity));
+  }
+  std::erase_if(chosen.rules, [&](const AlertRule* rule) {
+    return !contains(severity_of(rule), "{{") && urgency_of(severity_of(rule)) < chosen.urgency_min;
+  });
+  std::set<std::string> kinds;
+  for (const auto* rule : chosen.rules) {
+    const auto severity = printable(severity_of(rule).substr(0, kSeverityBytesMax));
+    kinds.insert(severity.empty()           ? "without a severity"
+                 : contains(severity, "{{") ? "with a computed severity"
+                                            : "with the severity " + severity);
+  }
+  return (chosen.urgency_min == Urgency::high ? "Alerts " : "No rule is critical, so alerts ") +
+         first_names({kinds.begin(), kinds.end()}, 4);
+}
+
+/// A rule without any selector, such as vector(1), is a heartbeat, and no page.
+ChosenRules choose_rules(const AlertsPart& part, AlertLabels match) {
+  constexpr std::size_t kPagesNamedMax = 20;
+  const bool wants_pages = match.erase(kPagesLabel) > 0;
+  ChosenRules chosen{.labels = match};
+  Rules heartbeats;
+  for (const auto& rule : part.rules) {
+    if (!may_produce(rule, match, part)) continue;
+    const bool is_heartbeat = wants_pages && sources::selectors_in(rule.query).empty();
+    (is_heartbeat ? heartbeats : chosen.rules).push_back(&rule);
+  }
+  if (!wants_pages || chosen.rules.empty()) return chosen;
+  chosen.pages = match.empty() ? keep_most_urgent(chosen) : "The alerts that you chose";
+  chosen.pages += " count as pages: " + rule_names(chosen.rules, kPagesNamedMax) + ".";
+  if (!heartbeats.empty())
+    chosen.pages +=
+        " Heartbeats, which read no metric, are left out: " + rule_names(heartbeats, 3) + ".";
+  return chosen;
+}
+
+/// Returns how long a fault must last for the rule to fire, if it had series. No fault changes when
+/// a certificate or a license expires, and an insecure cluster has no such series.
+milliseconds fault_needed(const AlertRule& rule, const sources::Sight& sight) {
+  const auto is_expiry = [](const auto& selector) {
+    const auto text = selector.text();
+    return contains(text, "expir") && (contains(text, "cert") || contains(text, "license"));
+  };
+  if (std::ranges::all_of(sources::selectors_in(rule.query), is_expiry))
+    return std::chrono::years{1};
+  return std::max(rule.hold - sight.window, milliseconds{0});
+}
+
+/// Names the rules without series. Those that would fire soonest come first.
+void note_blind(AlertSelection& to, const Rules& rules, const AlertsPart& part) {
+  constexpr std::size_t kExplainedMax = 3;
+  std::multimap<milliseconds, const AlertRule*> by_need;
+  BlindRules blind;
+  for (const auto* rule : rules) {
+    const auto found = part.sights.find(rule->query);
+    if (found == part.sights.end() || found->second.state == sources::Sight::State::unknown) {
+      to.unchecked = to.unchecked.value_or(0) + 1;
+    } else if (found->second.is_blind()) {
+      by_need.emplace(fault_needed(*rule, found->second), rule);
+      blind.count += found->second.is_partial ? 0 : 1;
+    }
+  }
+  if (by_need.empty()) return;
+  blind.needs = by_need.begin()->first;
+  Rules others;
+  std::size_t explained = 0;
+  for (const auto& [need, rule] : by_need) {
+    if (++explained > kExplainedMax) {
+      others.push_back(rule);
+      continue;
+    }
+    const auto& sight = part.sights.at(rule->query);
+    blind.sentence.append(explained > 1 ? "; " : "").append(sight.is_partial ? "a part of " : "");
+    blind.sentence += rule->name + " can see nothing, because " + sight.reason;
+  }
+  if (!others.empty()) blind.sentence += "; series are also missing for " + rule_names(others, 10);
+  to.blind = std::move(blind);
+}
+
 /// Says why the rule counts as not being evaluated, or returns an empty string.
 std::string stall_of(const AlertRule& rule, const AlertsPart& part) {
   constexpr std::chrono::seconds kLateMax{5};
@@ -75,17 +196,16 @@ std::string stall_of(const AlertRule& rule, const AlertsPart& part) {
   return rule.name + " was not evaluated every " + report::duration(rule.interval);
 }
 
-/// Lists the newest `most` alerts of each state. `match` is null for all alerts.
-void list_active(AlertSelection& to, const Rules& rules, const AlertLabels* match, std::size_t most,
+/// Lists the newest `most` alerts of each state.
+void list_active(AlertSelection& to, const ChosenRules& chosen, std::size_t most,
                  milliseconds shift) {
-  constexpr std::size_t kSeverityBytesMax = 40;
   std::map<std::tuple<WallTime, std::string, std::string, AlertState>, ActiveAlert, std::greater<>>
       newest;
-  for (const auto* rule : rules) {
+  for (const auto* rule : chosen.rules) {
     const auto step = std::max(rule->interval, milliseconds{1});
     const auto wait = step * ((rule->hold + step - milliseconds{1}) / step);
     for (const auto& alert : rule->alerts) {
-      if (match != nullptr && !has_labels(alert.labels, *match)) continue;
+      if (!chosen.has(alert)) continue;
       const auto since = alert.active_at + shift;
       const auto severity =
           printable(value_in(alert.labels, "severity").substr(0, kSeverityBytesMax));
@@ -114,12 +234,13 @@ std::string failure_of(const Rules& rules) {
 
 /// An expectation depends on each of its rules, so the slowest one counts.
 AlertSelection selection_of(const AlertsPart& part, const AlertLabels& match, milliseconds shift) {
-  Rules rules;
-  for (const auto& rule : part.rules) {
-    if (may_produce(rule, match, part)) rules.push_back(&rule);
-  }
-  AlertSelection selection{
-      .match = match, .rules = std::ssize(rules), .failure = failure_of(rules)};
+  const auto chosen = choose_rules(part, match);
+  const Rules& rules = chosen.rules;
+  AlertSelection selection{.match = match,
+                           .rules = std::ssize(rules),
+                           .failure = failure_of(rules),
+                           .pages = chosen.pages};
+  note_blind(selection, rules, part);
   std::size_t digest = 0;
   std::optional<WallTime> oldest = WallTime::max();
   for (const auto* rule : rules) {
@@ -129,11 +250,11 @@ AlertSelection selection_of(const AlertsPart& part, const AlertLabels& match, mi
     selection.interval = std::max(selection.interval, rule->interval);
     if (selection.stall.empty()) selection.stall = stall_of(*rule, part);
     if (rule == rules.front() || !selection.unsure_label.empty())
-      selection.unsure_label = unsure_label(*rule, match, part);
+      selection.unsure_label = unsure_label(*rule, chosen.labels.value_or(match), part);
   }
   selection.digest = std::to_string(digest);
   if (oldest && !rules.empty()) selection.evaluated_at = *oldest + shift;
-  list_active(selection, rules, &match, kListedOfMatch, shift);
+  list_active(selection, chosen, kListedOfMatch, shift);
   return selection;
 }
 
@@ -144,7 +265,8 @@ AlertSelection selection_of_all(const AlertsPart& part, milliseconds shift) {
   for (const auto& rule : part.rules) rules.push_back(&rule);
   AlertSelection selection{.rules = std::ssize(rules), .failure = failure_of(rules)};
   if (rules.empty()) return selection;
-  list_active(selection, rules, nullptr, kListedOfAll, shift);
+  note_blind(selection, rules, part);
+  list_active(selection, {rules}, kListedOfAll, shift);
   const auto* last = std::ranges::max(rules, {}, &AlertRule::evaluated_at);
   if (last->evaluated_at) selection.evaluated_at = *last->evaluated_at + shift;
   selection.stall = stall_of(*last, part);
@@ -174,9 +296,18 @@ std::optional<AlertsView> select_alerts(const Readings& readings,
   const auto shift = readings.clock_set_by - part->clock_ahead;
   view.read_at = readings.alerts->health.read_at.value_or(part->asked_at) + readings.clock_set_by;
   view.scrape_interval = part->scrape_interval;
+  if (part->evaluation_delay.count() > 0) view.evaluation_delay = part->evaluation_delay;
   view.all = selection_of_all(*part, shift);
   for (const auto& match : matches) view.selections.push_back(selection_of(*part, match, shift));
   return view;
+}
+
+std::vector<std::string> queries_of(const Readings& readings, const AlertLabels& match) {
+  const auto* part = last_good(readings.alerts);
+  std::vector<std::string> queries;
+  if (part == nullptr) return queries;
+  for (const auto* rule : choose_rules(*part, match).rules) queries.push_back(rule->query);
+  return queries;
 }
 
 std::optional<AlertsView> alerts_of(const Readings& readings, const ClusterSnapshot& snapshot,
@@ -190,7 +321,7 @@ std::optional<AlertsView> alerts_of(const Readings& readings, const ClusterSnaps
   };
   for (const auto& run : snapshot.experiments) {
     if (!run.expect.alerts) continue;
-    for (const auto& expected : *run.expect.alerts) add(expected.match);
+    for (const auto& expected : *run.expect.alerts) add(expected.selected());
   }
   if (previous == nullptr || !previous->alerts) return select_alerts(readings, matches);
   AlertsView view = *previous->alerts;

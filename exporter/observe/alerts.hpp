@@ -1,6 +1,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "common/cluster/snapshot.hpp"
@@ -14,6 +15,10 @@ namespace faultline::observe {
 /// Returns the view with a selection for each of `matches`, or nothing if alerts are not read.
 [[nodiscard]] std::optional<AlertsView> select_alerts(const Readings& readings,
                                                       const std::vector<AlertLabels>& matches);
+
+/// Returns the queries of the rules that belong to `match`.
+[[nodiscard]] std::vector<std::string> queries_of(const Readings& readings,
+                                                  const AlertLabels& match);
 
 /// Returns the view for `snapshot`, with the matches that its runs expect. A match stays until its
 /// incident is closed, because chaosd soon stops listing a run. `previous` may be null.

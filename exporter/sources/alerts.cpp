@@ -1,6 +1,7 @@
 #include "exporter/sources/alerts.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "common/base/text.hpp"
 
@@ -79,6 +80,24 @@ Status AlertsSource::check_matchers(const std::vector<AlertRule>& rules, Deadlin
                                        "; check --prometheus.match, which sees no external labels"};
 }
 
+void AlertsSource::expect(const std::vector<std::string>& queries) {
+  constexpr std::size_t kExpectedMax = 1'000;
+  const std::set<std::string> added{queries.begin(), queries.end()};
+  const std::lock_guard lock(expected_mutex_);
+  std::erase_if(expected_, [&](const std::string& one) { return added.contains(one); });
+  expected_.insert(expected_.begin(), added.begin(), added.end());
+  expected_.resize(std::min(expected_.size(), kExpectedMax));
+}
+
+std::vector<std::string> AlertsSource::queries_to_check(const std::vector<AlertRule>& rules) {
+  constexpr std::size_t kFewRules = 200;
+  const std::lock_guard lock(expected_mutex_);
+  auto queries = expected_;
+  if (rules.size() > kFewRules) return queries;
+  for (const auto& rule : rules) queries.push_back(rule.query);
+  return queries;
+}
+
 Result<AlertsPart> AlertsSource::read(Deadline deadline) {
   constexpr int kTimesTheRead = 3;
   constexpr milliseconds kPauseMax{3'000};
@@ -86,7 +105,7 @@ Result<AlertsPart> AlertsSource::read(Deadline deadline) {
   const WallTime now = clock_.wall();
   const auto asked_before = std::exchange(asked_at_, now);
   pause_ = {};
-  auto answer = prometheus_.alert_rules(deadline);
+  auto answer = prometheus_.rules("alert", deadline);
   if (!answer) return answer.error();
   const WallTime answered_at = clock_.wall();
   pause_ = std::min(kTimesTheRead * (answered_at - now), kPauseMax);
@@ -95,16 +114,26 @@ Result<AlertsPart> AlertsSource::read(Deadline deadline) {
     if (auto checked = check_matchers(answer->rules, deadline); !checked) return checked.error();
     are_matchers_checked_ = true;
   }
-  // Reads follow each other quickly only in an incident, and only that needs the interval.
-  if (asked_before > now - kQuickly && now >= configuration_due_) {
-    scrape_interval_ =
-        prometheus_.scrape_interval(std::min(deadline, clock_.steady() + std::chrono::seconds{1}));
-    configuration_due_ = now + std::chrono::seconds{scrape_interval_ ? 300 : 30};
+  // Reads follow each other quickly only in an incident, and only that needs more than the rules.
+  const bool is_in_incident = asked_before > now - kQuickly;
+  if (is_in_incident && now >= configuration_due_) {
+    const auto times =
+        prometheus_.times(std::min(deadline, clock_.steady() + std::chrono::seconds{1}));
+    if (times.scrape_interval) times_ = times;
+    configuration_due_ = now + std::chrono::seconds{times.scrape_interval ? 300 : 30};
   }
-  AlertsPart part{std::move(answer->rules), now, ahead, scrape_interval_};
+  AlertsPart part{std::move(answer->rules), now, ahead, times_.scrape_interval};
   for (const auto& matcher : matchers_) {
     keep_matching(part.rules, matcher);
     part.matched_labels.push_back(matcher.label);
+  }
+  part.evaluation_delay =
+      std::max({evaluation_delay_, answer->delay, times_.query_offset.value_or(milliseconds{0})});
+  if (is_in_incident) checks_until_ = now + 3 * kQuickly;  // One slow read does not end it.
+  if (now < checks_until_) {
+    part.sights = checker_.check(queries_to_check(part.rules), now + ahead, deadline);
+  } else {
+    checker_.forget();
   }
   return part;
 }

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <map>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <utility>
@@ -8,6 +10,7 @@
 #include "common/client/prometheus_client.hpp"
 #include "common/poll/poller.hpp"
 #include "exporter/sources/label_matcher.hpp"
+#include "exporter/sources/rule_sight.hpp"
 
 namespace faultline::sources {
 
@@ -18,6 +21,8 @@ struct AlertsPart {
   milliseconds clock_ahead{0};  ///< How far Prometheus' clock is ahead of ours.
   std::optional<milliseconds> scrape_interval = {};
   std::vector<std::string> matched_labels = {};  ///< The labels of --prometheus.match.
+  milliseconds evaluation_delay{0};
+  std::map<std::string, Sight> sights = {};  ///< By query. It is empty outside of incidents.
 };
 
 /// Returns the value that all alerts of the rule have for the label. It is empty if the value comes
@@ -49,28 +54,41 @@ class AlertsSource final : public poll::Source<AlertsPart> {
  public:
   /// `clock` outlives this.
   AlertsSource(client::PrometheusClient prometheus, std::vector<LabelMatcher> matchers,
-               const Clock& clock)
-      : prometheus_(std::move(prometheus)), matchers_(std::move(matchers)), clock_(clock) {}
+               milliseconds evaluation_delay, const Clock& clock)
+      : prometheus_(std::move(prometheus)),
+        matchers_(std::move(matchers)),
+        evaluation_delay_(evaluation_delay),
+        clock_(clock) {}
 
   [[nodiscard]] Result<AlertsPart> read(Deadline deadline) override;
   [[nodiscard]] std::optional<std::string> gateway() const override {
     return prometheus_.endpoint();
   }
   [[nodiscard]] milliseconds pause_least() const override { return pause_; }
+  /// Notes the queries of the rules that a run is about to depend on. Their series are looked up
+  /// first, and also in a Prometheus that has too many rules to look up all. Any thread.
+  void expect(const std::vector<std::string>& queries);
 
  private:
+  [[nodiscard]] std::vector<std::string> queries_to_check(
+      const std::vector<client::AlertRule>& rules);
   [[nodiscard]] Status check_matchers(const std::vector<client::AlertRule>& rules,
                                       Deadline deadline);
 
   const client::PrometheusClient prometheus_;
   const std::vector<LabelMatcher> matchers_;
+  const milliseconds evaluation_delay_;
   const Clock& clock_;
   bool are_matchers_checked_ = false;
   ClockDifference difference_;
   milliseconds pause_{0};
   std::optional<WallTime> asked_at_;
   WallTime configuration_due_;
-  std::optional<milliseconds> scrape_interval_;
+  client::PrometheusTimes times_;
+  SightChecker checker_{prometheus_, clock_};
+  WallTime checks_until_;
+  std::mutex expected_mutex_;          ///< It guards `expected_`.
+  std::vector<std::string> expected_;  ///< The newest first.
 };
 
 }  // namespace faultline::sources

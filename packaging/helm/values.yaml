@@ -110,6 +110,11 @@ prometheus:
   match: ""
   # Secret with its `username` and `password`.
   loginSecret: ""
+  # Secret with a bearer token under the key `token`, and one with lines of headers under `headers`.
+  tokenSecret: ""
+  headersSecret: ""
+  # How far its rules look into the past, such as 1m for Mimir. Default: what the server shows.
+  evaluationDelay: ""
   # For https: Secret with its CA under the key ca.crt, and one with a client's tls.crt and tls.key.
   caSecret: ""
   certSecret: ""

@@ -168,6 +168,17 @@ def test_a_url_comes_from_a_secret_and_no_flag_contradicts_it():
     assert not [flag for flag in container["args"] if flag.startswith("--cockroach.")]
 
 
+def test_the_token_and_headers_for_prometheus_are_mounted():
+    values = ["address=http://mimir", "tokenSecret=a", "headersSecret=b", "evaluationDelay=1m"]
+    pod = template_of(rendered(*[f"prometheus.{one}" for one in values]), "exporter")["spec"]
+    [container] = pod["containers"]
+    assert "--prometheus.evaluation-delay=1m" in container["args"]
+    mounts = {one["mountPath"]: one["name"] for one in container["volumeMounts"]}
+    for part in ["token", "headers"]:
+        assert f"--prometheus.{part}-file=/run/prometheus/{part}/{part}" in container["args"]
+        assert mounts[f"/run/prometheus/{part}"] in [one["name"] for one in pod["volumes"]]
+
+
 def test_with_secrets_of_ones_own_every_rendering_is_the_same():
     own = ["exporter.tokensSecret=a", "chaosd.tokensSecret=b", "page.loginSecret=c"]
     objects = rendered(*USUAL, *MONITORING, *own)

@@ -1,5 +1,6 @@
 """Reads the alerts of a report, and compares them with Prometheus' own series ALERTS."""
 
+import textwrap
 from typing import Any
 from urllib.parse import urlencode
 
@@ -8,6 +9,12 @@ import wire
 
 def get(url: str, **options: Any) -> Any:
     return wire.call(url, **options)  # type: ignore[no-untyped-call]
+
+
+def as_manifests(rules: str) -> str:
+    """Returns a rule file as a PrometheusRule between two other documents, four lines further down."""
+    spec = textwrap.indent(rules, "  ")
+    return f"kind: Service\n---\nkind: PrometheusRule\nspec:\n{spec}\n---\nkind: ServiceMonitor\n"
 
 
 def assert_agrees_with_prometheus(

@@ -55,7 +55,7 @@ step(rules COMPUTES IDLE NEEDS packages npm AFTER conda-tools release-build COMM
 step(plain-cmake COMPUTES LOAD 9 NEEDS basic-packages npm COMMAND sh -c
   "cmake -B build/plain && cmake --build build/plain && ctest --test-dir build/plain --output-on-failure -L contract")
 pytest_steps(OPTIONS ${integration} FILES integration/outages/test_soak.py integration/packaging/test_publish.py
-  integration/alerts/test_prometheus_trouble.py)
+  integration/alerts/test_prometheus_trouble.py integration/alerts/test_whole_drills.py)
 pytest_steps(OPTIONS ${docker} FILES
   integration/docker/test_ssh_restart.py integration/docker/test_package_unit.py integration/docker/test_archive_image.py
   integration/docker/test_random_life.py)

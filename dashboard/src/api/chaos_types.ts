@@ -250,6 +250,10 @@ export interface AlertExpectation {
     [k: string]: string;
   } | null;
   /**
+   * True: it is about the alerts that page somebody. Without match, Faultline chooses them by their severity. Alerts that are firing already are left out.
+   */
+  pages?: boolean | null;
+  /**
    * The time from the first fault until such an alert fires.
    */
   fires_within_s?: number | null;
@@ -327,9 +331,9 @@ export interface ExperimentStep {
    */
   faults?: FaultRequest[] | null;
   /**
-   * Reverts the step's faults 5 s after the replicas of its nodes are rebuilt on other nodes, or at the latest after duration_s. Needs the exporter.
+   * Reverts the step's faults before duration_s is over. rebuilt: 5 s after the replicas of its nodes are rebuilt on other nodes. alerts_decided: once the expected alerts that name this step no longer depend on them; the next step then waits for Prometheus. Needs the exporter.
    */
-  revert_when?: 'rebuilt' | null;
+  revert_when?: 'rebuilt' | 'alerts_decided' | null;
   /**
    * The pause after the last fault of the step has ended. Abort conditions still apply. The default is 0.
    */
@@ -478,11 +482,12 @@ export interface Selector {
   locality?: string | string[] | null;
   /**
    * most_leases: the match with the most leases. gateway: the node that the exporter currently reads from. leaseholder: nodes
-   * with leases of `table`; mode one selects the one with the most, then the lowest node id. If the exporter does not know, the
+   * with leases of `table`; mode one selects the one with the most, then the lowest node id. quorum: just enough nodes for
+   * a range to lose its quorum, in any mode; they are chosen again when the fault begins. If the exporter does not know, the
    * fault is refused (409).
    *
    */
-  role?: 'most_leases' | 'gateway' | 'leaseholder' | null;
+  role?: 'most_leases' | 'gateway' | 'leaseholder' | 'quorum' | null;
   /**
    * For the role leaseholder: database.table or database.schema.table with at most 1000 ranges. Quote names that contain dots.
    */
@@ -597,7 +602,7 @@ export interface ExpandedStep {
   /**
    * Omitted if the faults last until their deadline.
    */
-  revert_when?: 'rebuilt';
+  revert_when?: 'rebuilt' | 'alerts_decided';
   wait_s: number;
   until: 'healed' | null;
   timeout_s: number | null;

@@ -22,6 +22,10 @@ export type Alerts = {
    */
   error: string;
   /**
+   * How far the rules look into the past. Omitted if 0.
+   */
+  evaluation_delay_ms?: number;
+  /**
    * The longest in Prometheus' configuration. It is read during an incident.
    */
   scrape_interval_ms: number | null;
@@ -1326,6 +1330,7 @@ export interface AlertExpectation {
   fires_within_s?: number;
   resolves_within_s?: number;
   silent?: boolean;
+  pages?: boolean;
   step?: number;
 }
 /**
@@ -1431,6 +1436,28 @@ export interface AlertSelection {
   };
   rules: number;
   /**
+   * Says which rules were taken for pages. Omitted unless match has the label __pages__.
+   */
+  pages?: string;
+  /**
+   * The rules whose selectors have no series. Omitted if none is known.
+   */
+  blind?: {
+    /**
+     * Those that lack series in every operand of `or`.
+     */
+    count: number;
+    /**
+     * With series, none of them would fire for a shorter fault.
+     */
+    needs_ms: number;
+    sentence: string;
+  };
+  /**
+   * The rules whose series were not looked up, which happens only in incidents. Omitted if 0.
+   */
+  unchecked?: number;
+  /**
    * A label of match that none of the rules is known to give.
    */
   unsure_label: string;
@@ -1486,6 +1513,28 @@ export interface AlertSelection1 {
     [k: string]: string;
   };
   rules: number;
+  /**
+   * Says which rules were taken for pages. Omitted unless match has the label __pages__.
+   */
+  pages?: string;
+  /**
+   * The rules whose selectors have no series. Omitted if none is known.
+   */
+  blind?: {
+    /**
+     * Those that lack series in every operand of `or`.
+     */
+    count: number;
+    /**
+     * With series, none of them would fire for a shorter fault.
+     */
+    needs_ms: number;
+    sentence: string;
+  };
+  /**
+   * The rules whose series were not looked up, which happens only in incidents. Omitted if 0.
+   */
+  unchecked?: number;
   /**
    * A label of match that none of the rules is known to give.
    */
@@ -1747,6 +1796,24 @@ export interface Incident {
   unseen: Unseen[];
   alerts?: AlertFindings;
   downtime?: Downtime;
+  /**
+   * For chaosd: how far each expectation of alerts is decided that names the current step. Omitted without one.
+   */
+  alert_progress?: {
+    /**
+     * The id of the run's report.
+     */
+    run: string;
+    step: number;
+    /**
+     * The result may still depend on how long the faults last.
+     */
+    needs_faults: boolean;
+    /**
+     * The next step would disturb the result, or inherit an alert.
+     */
+    needs_time: boolean;
+  }[];
   /**
    * Explains a pass in spite of an outage. Omitted otherwise.
    */

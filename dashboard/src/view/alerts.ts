@@ -58,7 +58,8 @@ export function drillOf(incident: Incident | null): AlertFindings {
 export function alertPromise(expected: AlertExpectation): string {
   const { alertname, ...others } = expected.match ?? {};
   const labels = Object.entries(others).map(([label, value]) => `${label}="${value}"`);
-  const subject = [alertname ?? 'an alert', labels.join(' and ')].filter(Boolean).join(' with ');
+  const kind = expected.pages ? 'a page' : 'an alert';
+  const subject = [alertname ?? kind, labels.join(' and ')].filter(Boolean).join(' with ');
   const within = (verb: string, limit?: number | null) =>
     limit ? [`${verb} within ${duration(limit * 1_000)}`] : [];
   const what = expected.silent

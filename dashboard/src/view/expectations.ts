@@ -73,6 +73,8 @@ export function isOpenEnded(steps: StepOrder[]): boolean {
 export function sizeOf(steps: StepOrder[]): string {
   const each = steps.find((step) => step.for_each)?.for_each;
   if (each) return `one ${each} after the other`;
+  if (steps.some((step) => step.revert_when === 'alerts_decided'))
+    return `${plural(steps.length, 'step')}, until the alerts are decided`;
   if (steps.some((step) => step.revert_when))
     return `${plural(steps.length, 'step')}, until the replicas are rebuilt`;
   if (isOpenEnded(steps)) return `${plural(steps.length, 'step')}, until it has healed`;

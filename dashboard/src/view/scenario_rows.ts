@@ -33,9 +33,11 @@ function steadyRows({ steady_state: steady }: ExperimentOrder): Row[] {
 function stepText(step: StepOrder, snapshot: Snapshot): string {
   const parts = (step.faults ?? []).map((one) => {
     const target = step.for_each ? `each ${step.for_each} in turn` : whom(one, snapshot);
-    const end = step.revert_when
-      ? 'until the replicas are rebuilt'
-      : `${one.kind === 'restart' ? 'within' : 'for'} ${duration(one.duration_s * 1_000)}`;
+    const limit = step.revert_when ? 'for up to' : 'for';
+    const end =
+      step.revert_when === 'rebuilt'
+        ? 'until the replicas are rebuilt'
+        : `${one.kind === 'restart' ? 'within' : limit} ${duration(one.duration_s * 1_000)}`;
     const start = one.after_s ? `, starting ${duration(one.after_s * 1_000)} into the step` : '';
     return `${entryOf(one.kind).word} ${target} ${end}${start}`;
   });

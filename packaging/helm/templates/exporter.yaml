@@ -102,6 +102,15 @@ spec:
             {{- if $prometheus.loginSecret }}
             - --prometheus.password-file=/run/prometheus/login/password
             {{- end }}
+            {{- if $prometheus.tokenSecret }}
+            - --prometheus.token-file=/run/prometheus/token/token
+            {{- end }}
+            {{- if $prometheus.headersSecret }}
+            - --prometheus.headers-file=/run/prometheus/headers/headers
+            {{- end }}
+            {{- with $prometheus.evaluationDelay }}
+            - {{ printf "--prometheus.evaluation-delay=%s" . | quote }}
+            {{- end }}
             {{- if $prometheus.caSecret }}
             - --prometheus.ca-file=/run/prometheus/ca/ca.crt
             {{- end }}
@@ -192,7 +201,7 @@ spec:
             {{- if $gate }}
             - {name: faultline-gate, mountPath: /run/exporter/gate, readOnly: true}
             {{- end }}
-            {{- range list "login" "ca" "cert" }}
+            {{- range list "login" "token" "headers" "ca" "cert" }}
             {{- if get $prometheus (print . "Secret") }}
             - {name: faultline-prometheus-{{ . }}, mountPath: /run/prometheus/{{ . }}, readOnly: true}
             {{- end }}
@@ -250,6 +259,12 @@ spec:
         {{- end }}
         {{- with $prometheus.loginSecret }}
         {{- include "faultline.secret-volume" (list "faultline-prometheus-login" . "password") | nindent 8 }}
+        {{- end }}
+        {{- with $prometheus.tokenSecret }}
+        {{- include "faultline.secret-volume" (list "faultline-prometheus-token" . "token") | nindent 8 }}
+        {{- end }}
+        {{- with $prometheus.headersSecret }}
+        {{- include "faultline.secret-volume" (list "faultline-prometheus-headers" . "headers") | nindent 8 }}
         {{- end }}
         {{- with $prometheus.caSecret }}
         {{- include "faultline.secret-volume" (list "faultline-prometheus-ca" . "ca.crt") | nindent 8 }}

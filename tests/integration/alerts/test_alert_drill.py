@@ -11,7 +11,7 @@ import jsonschema
 import pytest
 
 from cluster import BIN, ROOT, free_ports
-from drills import get
+from drills import as_manifests, get
 from launched import launcher
 
 RUN = [BIN / "faultline", "run", "--steady-timeout=3m"]
@@ -64,19 +64,26 @@ def test_the_shipped_rules_pass_the_shipped_drill(launch: Any, tmp_path: pathlib
     jsonschema.validate(demo.state(), {"$defs": parts, "$ref": "#/$defs/Snapshot"})
     assert report["alerts"]["outcome"] == "fired"
     cases = [one.attrib["name"] for one in xml.etree.ElementTree.parse(junit).iter("testcase")]
-    assert sum('severity="critical|page"' in name for name in cases) == 3, cases
+    assert sum(" page fires" in name for name in cases) == 2, cases
+    assert "count as pages: FaultlineClusterNotMonitored" in report["alerts"]["text"]
+    assert report["faults"][-1]["ended_at_ms"] < report["faults"][-1]["planned_end_ms"]
 
 
 def test_a_starter_rule_misses_a_lost_quorum(launch: Any, tmp_path: pathlib.Path) -> None:
     rules, scenario = tmp_path / "starter [1].yml", tmp_path / "scenario.yaml"
-    rules.write_text(STARTER_RULES, encoding="utf-16")
+    rules.write_text(as_manifests(STARTER_RULES), encoding="utf-16")
     demo = start(launch, rules)
     assert "ClockOffset: clock_offset_meannanos" in demo.said()
     assert "UnavailableRanges" not in demo.said()
 
-    refused = demo.run(*RUN, "alert-drill", seconds=300)
+    plan = [*RUN, "alert-drill", "--dry-run"]
+    said = demo.run(*plan, seconds=300).stdout
+    assert "severity count as pages: ClockOffset, InstanceDown and UnavailableRanges." in said
+    said = demo.run(*plan, "--pages=alertname=InstanceDown", seconds=300).stdout
+    assert "count as pages: InstanceDown." in said
+    refused = demo.run(*RUN, "alert-drill", "--pages=severity=page", seconds=300)
     assert refused.returncode == 3, refused
-    assert 'Prometheus has no rule for an alert with severity="critical|page"' in refused.stderr
+    assert 'Prometheus has no rule for an alert with severity="page"' in refused.stderr
     assert get(demo.url + "/api/chaos/v1/faults?state=all").json["faults"] == []
 
     scenario.write_text(LOSE_QUORUM)
@@ -95,6 +102,7 @@ def test_what_is_missing_or_wrong_gets_one_sentence(launch: Any, tmp_path: pathl
     for text, words in [
         ("", "it has no rules"),
         (STARTER_RULES.replace("> 0", ">"), f"{rules}: 5:"),
+        (as_manifests(STARTER_RULES.replace("> 0", ">")), f"{rules}: 9:"),
     ]:
         rules.write_text(text)
         demo = launch(f"--alert-rules={rules}", f"--prometheus-port={port}")

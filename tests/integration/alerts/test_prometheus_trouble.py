@@ -97,6 +97,7 @@ class Relay(ThreadingHTTPServer):
         self.origin = f"http://127.0.0.1:{prometheus.port}"
         self.ahead = datetime.timedelta()
         self.has_pages = False
+        self.required: dict[str, str] = {}  # Headers for which it logs in, as a gateway does.
         self.asked_at: list[float] = []
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
@@ -112,6 +113,16 @@ class RelayHandler(BaseHTTPRequestHandler):
         relay.asked_at.append(time.monotonic())
         with contextlib.suppress(OSError):
             login = {"Authorization": self.headers.get("Authorization", "")}
+            if relay.required:
+                login = LOGIN
+                sent = {name: self.headers.get(name) for name in relay.required}
+                if sent != relay.required:
+                    self.send_response_only(400)
+                    self.end_headers()
+                    self.wfile.write(
+                        json.dumps({"status": "error", "error": f"rejected {sent}"}).encode()
+                    )
+                    return
             answer = get(relay.origin + self.path.partition("&group_")[0], headers=login)
             text = answer.text
             if relay.ahead:
@@ -263,6 +274,35 @@ def test_a_wrong_address_login_or_matcher_gets_one_sentence(drill: Drill) -> Non
     argv = [right[0], f"--prometheus.address={drill.address}", "--prometheus.match=ours"]
     done = subprocess.run(argv, capture_output=True, text=True, timeout=60, check=False)
     assert done.returncode == 2 and "use label matchers as in PromQL" in done.stderr
+
+
+def test_a_token_and_headers_follow_their_files_and_stay_secret(
+    drill: Drill, tmp_path: pathlib.Path
+) -> None:
+    token, headers = tmp_path / "bearer", tmp_path / "headers"
+    token.write_text("old-secret\n")
+    headers.write_text("# Mimir\r\nX-Scope-OrgID: secret-tenant \r\n", encoding="utf-16")
+    drill.relay.required = {"Authorization": "Bearer new-secret", "X-Scope-OrgID": "secret-tenant"}
+    exporter = drill.stand.exporter
+    exporter.stop()
+    exporter.argv = [str(one).replace("drill:secret@", "") for one in exporter.argv]
+    exporter.argv += [
+        f"--prometheus.token-file={token}",
+        f"--prometheus.headers-file={headers}",
+        "--prometheus.evaluation-delay=1m",
+    ]
+    exporter.start(ready="/-/ready", seconds=30)
+    until(lambda: "rejected" in drill.state()["alerts"]["error"], 60, "the old token is rejected")
+    assert "secret" not in json.dumps(drill.state())
+    token.write_text("new-secret\n")
+    until(lambda: drill.state()["alerts"]["all"]["rules"] == 2, 120, "the new token is sent")
+    assert drill.state()["alerts"]["evaluation_delay_ms"] == 60_000
+    for text in ["secret", "A: secret\na: secret", "Authorization: secret", "A: sec\0ret"]:
+        headers.write_text(text)
+        done = subprocess.run(
+            exporter.argv, capture_output=True, text=True, timeout=60, check=False
+        )
+        assert done.returncode == 2 and "in line" in done.stderr and "secret" not in done.stderr
 
 
 def test_up_passes_the_flags_on_and_hides_the_password(

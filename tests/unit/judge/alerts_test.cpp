@@ -51,9 +51,10 @@ class Drill : public ::testing::Test {
       set_lost(script, now >= 5 && now < 31 ? 4 : 0);
       AlertSelection rules{
           .rules = 1, .evaluated_at = second(now), .interval = 1s, .active = active(now)};
+      if (expected.contains("pages")) rules.match[kPagesLabel] = "true";
       meddle(now, rules);
       const bool hangs = now >= hang.first && now < hang.second;
-      if (!hangs) view = {second(now), "", scrape_interval, rules, {rules}};
+      if (!hangs) view = {second(now), "", scrape_interval, rules, {rules}, delay};
       view.error = hangs ? "Prometheus does not answer" : "";
       script.more["alerts"] = wire::to_json(view);
       beside(now, script);
@@ -73,6 +74,7 @@ class Drill : public ::testing::Test {
 
   std::string severity = "critical";
   milliseconds scrape_interval = 1s;
+  std::optional<milliseconds> delay;
   std::pair<int, int> hang;
   std::function<std::vector<ActiveAlert>(int)> active = [](int) {
     return std::vector<ActiveAlert>{};
@@ -208,6 +210,60 @@ TEST_F(Drill, AStepDoesNotAnswerForTheAlertsOfALaterOne) {
   EXPECT_EQ(result_of(R"({"silent": true, "step": 1})").state, State::met);
   EXPECT_EQ(result_of(R"({"fires_within_s": 100, "step": 1})").state, State::cannot_tell);
   EXPECT_EQ(result_of(R"({"fires_within_s": 10, "step": 2})").actual, 5);
+}
+
+TEST_F(Drill, SaysWhenAnAlertThatWasOnlyPendingWouldHaveFired) {
+  set_active(7, 35, 40s);
+  for (const char* expected : {kFires, kSilent})
+    EXPECT_THAT(result_of(expected).sentence, HasSubstr("would have fired 47 s after the fault"));
+  EXPECT_THAT(findings().alerts.at(0).sentence, HasSubstr("would have fired at +47 s"));
+}
+
+TEST_F(Drill, SilenceWaitsForRulesThatLookIntoThePast) {
+  set_active(67, 95, 0s);
+  EXPECT_EQ(result_of(kSilent).state, State::met);
+  delay = 60s;
+  EXPECT_EQ(result_of(kSilent).state, State::not_met);
+}
+
+TEST_F(Drill, ARuleWithoutSeriesLeavesOpenWhatItCouldHaveDecided) {
+  BlindRules blind{1, 10s, "Shop can see nothing"};
+  meddle = [&](int, AlertSelection& rules) {
+    rules.rules = 2;
+    rules.blind = blind;
+  };
+  EXPECT_THAT(findings().text, HasSubstr("Shop can see nothing"));
+  for (const char* expected : {kFires, kSilent})
+    EXPECT_THAT(result_of(expected).sentence, HasSubstr("cannot tell: Shop can see nothing"));
+  blind.needs = 600s;
+  EXPECT_EQ(result_of(kSilent).state, State::met);
+  EXPECT_EQ(result_of(kFires).state, State::not_met);
+  blind.count = 2;
+  EXPECT_EQ(result_of(kSilent).state, State::cannot_tell);
+  blind = {1, 0s, "Shop can see nothing"};
+  set_active(7, 35, 0s);
+  EXPECT_EQ(result_of(kFires).state, State::met);
+  EXPECT_EQ(result_of(kSilent).state, State::not_met);
+}
+
+TEST_F(Drill, APageThatWasFiringIsLeftOutButNotOneThatWasPending) {
+  constexpr const char* kNoPage = R"({"silent": true, "pages": true})";
+  set_active(-50, 300, 0s);
+  EXPECT_EQ(result_of(kNoPage).state, State::cannot_tell);  // It is the only rule.
+  meddle = [](int, AlertSelection& rules) { rules.rules = 2; };
+  EXPECT_EQ(result_of(kNoPage).state, State::met);
+  EXPECT_THAT(result_of(kNoPage).sentence, HasSubstr("Down was firing before the fault"));
+  EXPECT_EQ(result_of(R"({"fires_within_s": 20, "pages": true})").state, State::cannot_tell);
+  set_active(-2, 40, 10s);
+  EXPECT_EQ(result_of(kNoPage).state, State::cannot_tell);
+}
+
+TEST_F(Drill, APageThatWasPendingAndReturnsWithItsNodeIsNotWaitedFor) {
+  set_active(32, 900, 600s);
+  meddle = [](int, AlertSelection& rules) {
+    rules.active.push_back({"Down", "", "", AlertState::pending, second(-9), second(591), 600s});
+  };
+  EXPECT_EQ(result_of(R"({"silent": true, "pages": true})").state, State::met);
 }
 
 TEST_F(Drill, AStormOfPendingAlertsDoesNotHideOneThatFires) {

@@ -1,4 +1,5 @@
-// Runs that are refused, because their expectations of alerts could prove nothing.
+// Runs that are refused, because their expectations of alerts could prove nothing, and steps that
+// follow the alerts.
 #include "chaosd/experiments/expected_alerts.hpp"
 
 #include <gmock/gmock.h>
@@ -50,6 +51,33 @@ TEST_F(ExpectedAlerts, NeedAHealthyRuleThatIsNotFiring) {
   EXPECT_THAT(silence_with({.rules = 1, .stall = "Down is late"}), HasSubstr("Down is late"));
   EXPECT_THAT(silence_with({.rules = 1, .active = {firing}}), HasSubstr("is firing already"));
   EXPECT_EQ(silence_with({.rules = 1}), "");
+}
+
+TEST_F(ExpectedAlerts, APageThatIsFiringIsNoObstacleWhileAnotherRemains) {
+  const ActiveAlert firing{"Always", "", "", AlertState::firing, {}, {}};
+  exporter.alerts_view = AlertsView{.selections = {{.rules = 1, .active = {firing}}}};
+  EXPECT_THAT(refusal(R"({"pages":true,"silent":true})"), HasSubstr("is firing already"));
+  exporter.alerts_view->selections[0].rules = 2;
+  EXPECT_EQ(refusal(R"({"pages":true,"silent":true})"), "");
+}
+
+TEST_F(ExpectedAlerts, EndTheFaultsOfTheirStepAndHoldTheNextOneBack) {
+  const auto steps = R"({"revert_when":"alerts_decided","faults":[)" + fault("kill", "n1", 40) +
+                     "]}," + step_of(fault("kill", "n2", 20));
+  EXPECT_EQ(read_experiment(body(steps)).error().field, "/steps/0/revert_when");
+  exporter.alerts_view = AlertsView{.selections = {{.rules = 1}}};
+  const auto id = create(body(steps, R"("expect":{"alerts":[{"step":1,"silent":true}]})"));
+  auto& progress = exporter.state_answer->alert_progress;
+  progress = {{"another.1", 1, false, false}};
+  pass(5s);
+  EXPECT_EQ(container("n1"), ContainerState::exited);
+  progress = {{id + ".1", 1, false, true}};
+  pass(20s);
+  EXPECT_EQ(container("n1"), ContainerState::running);
+  EXPECT_EQ(container("n2"), ContainerState::running);
+  progress[0].needs_time = false;
+  pass(2s);
+  EXPECT_EQ(container("n2"), ContainerState::exited);
 }
 
 }  // namespace

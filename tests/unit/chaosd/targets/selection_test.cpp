@@ -48,6 +48,21 @@ std::vector<std::string> chosen_by(auto change) {
   return names_of(select_targets(all_of(change), five()));
 }
 
+TEST(Selection, TheRoleQuorumTakesOnlyTheNodesThatARangeCannotLose) {
+  const auto chosen_for = [](const std::set<std::int64_t>& voters) {
+    return chosen_by([&](Selector& selector) {
+      selector.role = NodeRole::quorum;
+      selector.costs_quorum = [&](const std::set<NodeId>& nodes) -> Result<bool> {
+        const auto is_voter = [&](NodeId node) { return voters.contains(node.value); };
+        return 2 * std::ranges::count_if(nodes, is_voter) >= std::ssize(voters);
+      };
+    });
+  };
+  EXPECT_THAT(chosen_for({1, 2, 4}), ElementsAre("n2", "n4"));
+  EXPECT_THAT(chosen_for({1, 2, 3, 4, 5}), ElementsAre("n3", "n4", "n5"));
+  EXPECT_THAT(chosen_for({5, 6, 7}), ElementsAre("error: /select/role"));
+}
+
 TEST(Selection, EveryCriterionMustMatch) {
   EXPECT_THAT(chosen_by([](auto& s) { s.names = {"n5", "n1"}; }), ElementsAre("n1", "n5"));
   EXPECT_THAT(chosen_by([](auto& s) { s.node_ids = {NodeId{2}}; }), ElementsAre("n2"));

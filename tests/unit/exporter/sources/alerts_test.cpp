@@ -1,7 +1,9 @@
-// Label matchers, Prometheus' clock, and which rules belong to a match.
+// Label matchers, Prometheus' clock, which rules belong to a match, and which have series.
 #include "exporter/observe/alerts.hpp"
 
 #include <gmock/gmock.h>
+
+#include <set>
 
 namespace faultline::sources {
 namespace {
@@ -94,6 +96,103 @@ TEST(AlertSelection, ListsTheNewestOfManyAlertsAndWhenTheyFire) {
   ASSERT_EQ(all.active.size(), 100U);
   EXPECT_EQ(all.active.front().fires_at, kReadAt + 12s);
   EXPECT_EQ(all.cut_at, kReadAt - 100s);
+}
+
+std::string pages_among(std::vector<client::AlertRule> rules, AlertLabels match = {}) {
+  match[kPagesLabel] = "true";
+  return view_of(std::move(rules), match).selections.at(0).pages;
+}
+
+TEST(Pages, AreTheMostUrgentAlertsThatThereAre) {
+  const auto critical = rule("C", {{"severity", "Critical"}});
+  const auto warning = rule("W", {{"severity", "warning"}});
+  const auto info = rule("I", {{"severity", "info"}});
+  EXPECT_EQ(pages_among({critical, warning, rule("N")}),
+            "Alerts with the severity Critical count as pages: C.");
+  EXPECT_THAT(pages_among({rule("E", {{"severity", "error"}}), warning, rule("N")}),
+              HasSubstr("pages: E and N."));
+  EXPECT_THAT(pages_among({warning, info}), HasSubstr("pages: W."));
+  EXPECT_EQ(pages_among({info}), "");
+  EXPECT_THAT(pages_among({critical, warning}, {{"severity", "warning"}}), HasSubstr("pages: W."));
+}
+
+TEST(Pages, LeaveOutAHeartbeatAndNameIt) {
+  auto heartbeat = rule("Watchdog", {{"severity", "critical"}});
+  heartbeat.query = "vector(1)";
+  EXPECT_EQ(pages_among({heartbeat, rule("N")}),
+            "No rule is critical, so alerts without a severity count as pages: N. Heartbeats, "
+            "which read no metric, are left out: Watchdog.");
+}
+
+TEST(PromQl, SelectorsAreToldFromFunctionsLabelsNumbersAndTexts) {
+  std::vector<std::string> found;
+  for (const auto& one :
+       selectors_in(R"(SUM BY (x) (rate(a{l = "},\"", m!~'or'}[5m] offset 1h)) # no
+      > bool 1.5e3 * on (y) group_left () label_replace(:b:c, "d", "e", "", "") or {__name__="f"}
+      unless max_over_time((g - Inf)[1h:5m]) and absent(h @ end()))"))
+    found.push_back(one.text());
+  EXPECT_THAT(found, ::testing::ElementsAre(R"(a{l="},\"",m!~'or'})", ":b:c", R"({__name__="f"})",
+                                            "g", "h"));
+}
+
+/// Returns the sight of a query in a Prometheus with three metrics of the job db.
+Sight sight_in_db(const std::string& query) {
+  using Texts = std::vector<std::string>;
+  std::set<std::string> selectors;
+  for (const std::string metric : {"up", "ranges", "requests_total"})
+    selectors.insert({metric, metric + R"({job="db"})"});
+  std::map<std::string, Texts> recorded{
+      {"db:down", {"up == 0"}}, {"db:typo", {"rangez"}}, {"db:loop", {"db:loop or up"}}};
+  const auto values = [&](const std::string& label, const std::string& selector) {
+    const bool has_it = selectors.contains(selector) && (label == "job" || label == "__name__");
+    return has_it ? Texts{"db"} : Texts{};
+  };
+  return sight_of_rule(query,
+                       {values, [&](const std::string& metric) { return recorded[metric]; }});
+}
+
+TEST(RuleSight, NamesTheSelectorWithoutSeriesAndWhatExists) {
+  const std::map<std::string, std::string> reasons{
+      {R"(up{job="shop-db"} == 0)", R"(up{job="shop-db"} has no series (up has job="db"))"},
+      {R"(ranges > 0 or up{app="x"} == 0)", "up has no label app"},
+      {R"(crdb_ranges{job="x"} > 0)", R"((ranges has job="db"))"},
+      {R"(rate(sql_errors_total{job="x"}[1m]))", R"(up has job="db")"},
+      {R"(db:down{job="x"})", R"(up has job="db")"},
+      {"(sum(rangez) or vector(0)) > 0", "there is no such metric"},
+      {"up and db:typo", "rangez has no series"}};
+  for (const auto& [query, reason] : reasons) {
+    EXPECT_TRUE(sight_in_db(query).is_blind()) << query;
+    EXPECT_THAT(sight_in_db(query).reason, HasSubstr(reason));
+  }
+  EXPECT_EQ(sight_in_db("resets(uptime[10m])").window, 10min);
+}
+
+TEST(RuleSight, AllowsForSeriesThatExistOnlyInTrouble) {
+  for (const char* query : {"absent(gone)", "absent_over_time(gone[5m])", "up unless maintenance",
+                            "old_ranges or ranges", R"(rate(sql_errors_total{job="db"}[1m]))",
+                            R"(requests_total{job="db",code="500"})", R"(ALERTS{alertname="A"})",
+                            R"(up{job=""})", "db:down", "db:loop", "vector(1)"})
+    EXPECT_LE(sight_in_db(query).state, Sight::State::sees) << query;
+}
+
+TEST(RuleSight, SaysHowLongAFaultMustLastToMatterToABlindRule) {
+  const auto needs = [](const std::string& query) {
+    AlertsPart part{{rule("A")}, kReadAt};
+    part.rules[0].query = query;
+    part.sights[query] = sight_in_db(query);
+    observe::Readings readings{};
+    readings.alerts.emplace().part = std::make_shared<AlertsPart>(part);
+    const auto view = observe::select_alerts(readings, {}).value_or(AlertsView{});
+    return view.all.blind.value_or(BlindRules{}).needs;
+  };
+  EXPECT_EQ(needs("gone > 0"), 10s);
+  EXPECT_EQ(needs("resets(gone[4s]) > 0"), 6s);
+  EXPECT_GT(needs("security_certificate_expiration_ca - time() < 9"), 24h);
+}
+
+TEST(RuleSight, IsUnknownIfPrometheusDoesNotSay) {
+  const auto nothing = [](const auto&...) { return SeriesIndex::Texts{}; };
+  EXPECT_EQ(sight_of_rule("up", {nothing, nothing}).state, Sight::State::unknown);
 }
 
 }  // namespace
