@@ -193,6 +193,8 @@ int start(const host::StartOptions& options) {
       [&stores] { return stores->written(); }, {options.time_scale, std::random_device{}()},
       make_logger("crdbsim.peers"));
   wakes = &peers;
+  // A store that has a cluster already refuses this.
+  if (options.is_single_node) (void)host::answer_control(engine, R"({"verb": "init"})");
   tables::ClusterCatalog catalog(engine);
   Shutdown shutdown(io, engine, options.time_scale);
 

@@ -218,7 +218,7 @@ Result<Verb> verb_of(const std::vector<std::string>& arguments, std::size_t& use
   const std::string& verb = arguments.front();
   if (verb == "help" || verb == "--help" || verb == "-h") return Verb::help;
   if (verb == "version" || verb == "--version") return Verb::version;
-  if (verb == "start") return Verb::start;
+  if (verb == "start" || verb == "start-single-node") return Verb::start;
   if (verb == "init") return Verb::init;
   for (const auto& [word, found] : {std::pair("status", Verb::node_status),
                                     {"decommission", Verb::decommission},
@@ -288,6 +288,9 @@ Result<Options> parse(const std::vector<std::string>& given) {
     return wrong("node " + arguments[1], "must be the id of a node, such as 3");
   }
   if (options.verb == Verb::start) {
+    options.start.is_single_node = arguments.front() == "start-single-node";
+    if (options.start.is_single_node && !options.start.join.empty())
+      return wrong("--join", "is not for start-single-node; use start");
     if (const auto error = finish_start(draft, options.start)) return *error;
   }
   return options;
@@ -300,6 +303,7 @@ std::string usage() {
                 --listen-addr=HOST:PORT
                 --http-addr=HOST:PORT --join=HOST:PORT,... [--advertise-addr=] [--sql-addr=] [--locality=]
                 [--pid-file=] [--time-scale=1] [--log-level=info] [--profile=22.1]
+  crdbsim start-single-node, with the flags of start except --join; it needs no init
   crdbsim init --insecure --host=HOST:PORT
   crdbsim node status --insecure --host=HOST:PORT
   crdbsim node decommission ID... [--wait=all|none] --insecure --host=HOST:PORT

@@ -144,7 +144,15 @@ struct ScatterTable {
 };
 
 /// The last three are about the savepoint cockroach_restart, the only one that is simulated.
-enum class Transaction : std::uint8_t { begin, commit, rollback, savepoint, release, restart };
+enum class Transaction : std::uint8_t {
+  begin,
+  begin_read_only,
+  commit,
+  rollback,
+  savepoint,
+  release,
+  restart
+};
 
 using Statement = std::variant<Select, Show, Insert, Update, Delete, CreateDatabase, CreateTable,
                                SetVariable, SetClusterSetting, Transaction, RoleChange, ZoneChange,

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "common/base/text.hpp"
+#include "simulator/sql/constraints.hpp"
 #include "simulator/sql/datum.hpp"
 #include "simulator/sql/failure.hpp"
 #include "simulator/sql/lexer.hpp"
@@ -17,6 +18,7 @@ namespace faultline::sim::sql {
 namespace {
 
 constexpr int kDepthMax = 150;
+constexpr int kOperatorsMax = 1000;
 
 // Words that cannot be a name without quotes.
 constexpr auto kReserved = std::to_array<std::string_view>(
@@ -36,36 +38,6 @@ constexpr auto kUnsupported = std::to_array<std::string_view>(
 template <class List>
 bool has(const List& list, const std::string& text) {
   return std::find(list.begin(), list.end(), text) != list.end();
-}
-
-constexpr int kOperatorsMax = 1000;
-
-// "[+region=eu, +zone=a]": the tiers that every replica needs. "{+region=eu: 2, +region=us: 1}":
-// those that so many need, returned as "region=eu:2". Other constraints of a real server are not
-// supported.
-std::vector<std::string> required_tiers(const std::string& text) {
-  const auto bad = [&text] {
-    return failure("22023", "constraints \"" + text +
-                                "\": the simulated server takes a list of required tiers, as "
-                                "[+region=eu, +zone=a], or a count for each, as "
-                                "{+region=eu: 2, +region=us: 1}");
-  };
-  std::vector<std::string> tiers;
-  const bool is_counted = text.starts_with('{') && text.ends_with('}');
-  if (!is_counted && !(text.starts_with('[') && text.ends_with(']'))) throw bad();
-  std::string rest = text.substr(1, text.size() - 2);
-  while (!rest.empty()) {
-    const auto comma = rest.find(',');
-    std::string tier = rest.substr(0, comma);
-    rest = comma == std::string::npos ? "" : rest.substr(comma + 1);
-    std::erase_if(tier, [](char one) { return one == ' ' || one == '"'; });
-    const auto colon = tier.find(':');
-    const bool has_count = colon + 2 == tier.size() && tier.back() >= '1' && tier.back() <= '9';
-    if (is_counted != (colon != std::string::npos) || (is_counted && !has_count)) throw bad();
-    if (!tier.starts_with('+') || tier.find('=') == std::string::npos) throw bad();
-    tiers.push_back(tier.substr(1));
-  }
-  return tiers;
 }
 
 }  // namespace
@@ -139,6 +111,9 @@ class Grammar {
 
   // Statements; the first word is consumed.
   Statement set();
+  /// Reads the modes of a transaction, and returns whether they make it read-only, if they say.
+  std::optional<bool> transaction_modes();
+  bool take_retry_savepoint(std::initializer_list<std::string_view> words_before);
   Insert insert(bool upsert);
   std::vector<std::vector<Expr>> value_rows();
   Update update();
@@ -539,6 +514,8 @@ Show Grammar::show() {
     need_word("table");
     made.path = dotted_name();
     made.options = range_options();
+  } else if (take_words({"transaction", "isolation", "level"})) {
+    made.name = "transaction_isolation";
   } else if (take_word("databases")) {
     made.topic = Show::Topic::databases;
   } else if (take_word("tables")) {
@@ -635,18 +612,52 @@ Statement Grammar::statement() {
   if (take_word("revoke")) return grant(RoleChange::Act::revoke);
   if (take_words({"alter", "user"}) || take_words({"alter", "role"})) return alter_role();
   if (take_word("alter")) return alter();
-  if (take_words({"begin", "read", "write"}) || take_word("begin")) return Transaction::begin;
+  if (take_word("begin") || take_words({"start", "transaction"}))
+    return transaction_modes().value_or(false) ? Transaction::begin_read_only : Transaction::begin;
   if (take_word("commit")) return Transaction::commit;
-  if (take_words({"savepoint", "cockroach_restart"})) return Transaction::savepoint;
-  if (take_words({"release", "savepoint", "cockroach_restart"})) return Transaction::release;
-  if (take_words({"rollback", "to", "savepoint", "cockroach_restart"})) return Transaction::restart;
+  if (take_retry_savepoint({"savepoint"})) return Transaction::savepoint;
+  if (take_retry_savepoint({"release"})) return Transaction::release;
+  if (take_retry_savepoint({"rollback", "to"})) return Transaction::restart;
   if (take_word("rollback")) return Transaction::rollback;
   if (take_words({"deallocate", "all"})) return Deallocate{};
   if (take_word("deallocate")) return Deallocate{identifier()};
   fail();
 }
 
+bool Grammar::take_retry_savepoint(std::initializer_list<std::string_view> words_before) {
+  const auto begin = at_;
+  if (!take_words(words_before)) return false;
+  take_word("savepoint");
+  const bool is_there = sees_identifier() && identifier().starts_with("cockroach_restart");
+  if (!is_there) at_ = begin;
+  return is_there;
+}
+
+std::optional<bool> Grammar::transaction_modes() {
+  take_word("transaction");
+  for (std::optional<bool> is_read_only;; take_symbol(",")) {
+    if (take_words({"isolation", "level"})) {
+      if (!take_words({"read", "committed"}) && !take_words({"read", "uncommitted"}) &&
+          !take_words({"repeatable", "read"}) && !take_word("snapshot"))
+        need_word("serializable");
+    } else if (take_word("read")) {
+      is_read_only = !take_word("write");
+      if (*is_read_only) need_word("only");
+    } else if (!take_words({"not", "deferrable"})) {
+      return is_read_only;
+    }
+  }
+}
+
 Statement Grammar::set() {
+  take_word("session");
+  const bool is_default = take_words({"characteristics", "as"});
+  if (sees_word("transaction")) {
+    const std::string prefix = is_default ? "default_transaction_" : "transaction_";
+    if (const auto is_read_only = transaction_modes())
+      return SetVariable{prefix + "read_only", *is_read_only ? "on" : "off"};
+    return SetVariable{prefix + "isolation", "serializable"};
+  }
   const bool cluster = take_words({"cluster", "setting"});
   std::string name = setting_name();
   if (!take_symbol("=")) need_word("to");

@@ -12,13 +12,15 @@ namespace faultline::sim::sql {
 namespace {
 
 // What clients read or set when they connect. Only database, statement_timeout,
-// allow_unsafe_internals and multiple_active_portals_enabled change what the simulator does.
+// transaction_read_only, allow_unsafe_internals and multiple_active_portals_enabled change what the
+// simulator does.
 const std::map<std::string, std::string, std::less<>>& initial_values() {
   static const std::map<std::string, std::string, std::less<>> kValues{
       {"application_name", ""},
       {"client_encoding", "UTF8"},
       {"client_min_messages", "notice"},
       {"datestyle", "ISO, MDY"},
+      {"default_transaction_isolation", "serializable"},
       {"default_transaction_read_only", "off"},
       {"extra_float_digits", "0"},
       {"integer_datetimes", "on"},
@@ -30,7 +32,9 @@ const std::map<std::string, std::string, std::less<>>& initial_values() {
       {"server_version", "13.0.0"},
       {"standard_conforming_strings", "on"},
       {"statement_timeout", "0"},
-      {"timezone", "UTC"}};
+      {"timezone", "UTC"},
+      {"transaction_isolation", "serializable"},
+      {"transaction_read_only", "off"}};
   return kValues;
 }
 
@@ -59,7 +63,9 @@ std::string milliseconds(const std::string& name, const std::string& value) {
 
 std::string normalized(const std::string& name, const std::string& value) {
   if (name == "statement_timeout") return milliseconds(name, value);
-  if (name == "allow_unsafe_internals" || name == "default_transaction_read_only" ||
+  // A server upgrades the weaker levels unless they are enabled.
+  if (name.ends_with("transaction_isolation")) return "serializable";
+  if (name == "allow_unsafe_internals" || name.ends_with("transaction_read_only") ||
       name == "multiple_active_portals_enabled") {
     const std::string word = lower(value);
     return word == "true" || word == "on" || word == "yes" || word == "1" ? "on" : "off";

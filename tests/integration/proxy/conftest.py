@@ -21,17 +21,13 @@ def simulated(tmp_path):
     flags = [
         f"--listen-addr={sql}",
         f"--http-addr={http}",
-        f"--join={sql}",
         f"--store={tmp_path}/n1",
     ]
     url = f"postgresql://root@{sql}/defaultdb?sslmode=disable"
-    with subprocess.Popen([BIN / "crdbsim", "start", "--insecure", *flags]) as node:
+    with subprocess.Popen([BIN / "crdbsim", "start-single-node", "--insecure", *flags]) as node:
         try:
-            for step in (
-                [BIN / "crdbsim", "init", "--insecure", f"--host={sql}"],
-                ["psql", url, "-c", "CREATE TABLE t (id INT8 PRIMARY KEY, a INT8)"],
-            ):
-                until(lambda step=step: subprocess.call(step) == 0, 60, "the node has started")
+            create = ["psql", url, "-c", "CREATE TABLE t (id INT8 PRIMARY KEY, a INT8)"]
+            until(lambda: subprocess.call(create) == 0, 60, "the node has started")
             yield url
         finally:
             node.kill()

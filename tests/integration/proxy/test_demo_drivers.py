@@ -79,3 +79,16 @@ def test_a_suspended_portal_allows_only_more_rows_or_a_commit(url):
         await link.close()
 
     asyncio.run(use())
+
+
+def test_the_statements_about_isolation_are_taken(simulated: str) -> None:
+    with psycopg.connect(simulated) as link:
+        link.isolation_level = psycopg.IsolationLevel.SERIALIZABLE
+        link.execute("SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL READ COMMITTED")
+        link.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ WRITE")
+        assert link.execute("SHOW TRANSACTION ISOLATION LEVEL").fetchone() == ("serializable",)
+        link.execute("INSERT INTO t VALUES (1, 1)")
+        link.commit()
+        link.read_only = True
+        with pytest.raises(psycopg.errors.ReadOnlySqlTransaction):
+            link.execute("DELETE FROM t")
