@@ -1146,6 +1146,7 @@ components:
             connections: {type: integer}
             commits: {type: integer, description: "They took effect, and their replies were lost."}
             idle: {type: integer, description: "Those connections that had sent nothing for 5 seconds, and whose client did not connect again. Omitted if 0."}
+            bypassed: {type: integer, description: "Connections of clients that reached the node past the relay of client.ambiguous. They are reset, so that their clients connect again. Omitted if there are none."}
             unread: {type: integer, description: "Connections whose application could not be read. If they may be Faultline's own, or passed with TLS, they do not count as hit. Omitted if 0."}
             applications: {type: array, items: {type: string}, description: "Each application_name that was hit, up to 16. Omitted if none is known."}
         experiment: {$ref: "#/components/schemas/ExperimentMark"}

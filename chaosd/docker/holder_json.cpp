@@ -134,6 +134,7 @@ Result<ClientHits> read_hits(const std::string& line) {
   ClientHits hits{value_of(line, "connections"), value_of(line, "commits")};
   if (const auto idle = value_of(line, "idle")) hits.idle = idle;
   if (const auto unread = value_of(line, "unread")) hits.unread = unread;
+  if (const auto bypassed = value_of(line, "bypassed")) hits.bypassed = bypassed;
   for (const auto word : split(line, ' ')) {
     if (word.starts_with("application="))
       hits.applications.push_back(percent_decoded(split(word, '=').back()).value_or(""));

@@ -23,6 +23,8 @@ using chaos::NetRules;
 using relay::Relay;
 
 constexpr int kPursueEveryMs = 50;
+constexpr auto kBypassLookEvery = 1s;
+constexpr auto kSilentLookEvery = 10s;  // Asking a client that does not answer takes a second.
 
 bool has(const auto& list, const auto& item) { return std::ranges::count(list, item) > 0; }
 
@@ -129,7 +131,8 @@ class ClientsHeld final : public Held {
 
   [[nodiscard]] Status tend() override {
     note_logins();
-    return std::chrono::steady_clock::now() >= due_ ? strike() : pursue();
+    if (std::chrono::steady_clock::now() < due_) return pursue();
+    return relay_ ? catch_bypasses() : strike();
   }
 
   [[nodiscard]] Status remove() override {
@@ -153,7 +156,8 @@ class ClientsHeld final : public Held {
     auto words = " connections=" + std::to_string(hits.connections) +
                  " commits=" + std::to_string(hits.commits) +
                  " idle=" + std::to_string(hits.idle.value_or(0)) +
-                 " unread=" + std::to_string(hits.unread.value_or(0));
+                 " unread=" + std::to_string(hits.unread.value_or(0)) +
+                 " bypassed=" + std::to_string(bypassed_);
     for (const auto& name : hits.applications) words += " application=" + percent_encoded(name);
     return words;
   }
@@ -175,15 +179,36 @@ class ClientsHeld final : public Held {
     due_ = rules_.every_s > 0
                ? std::chrono::steady_clock::now() + std::chrono::seconds{rules_.every_s}
                : SteadyTime::max();
+    if (relay_) due_ = std::chrono::steady_clock::now() + kBypassLookEvery;
+    const auto chosen = choose_clients();
+    return chosen ? table_.replace(chains()) : chosen;
+  }
+
+  /// Counts the clients that are connected past the relay, and makes them connect again.
+  [[nodiscard]] Status catch_bypasses() {
+    const auto known = hit_.size();
+    auto chosen = choose_clients();
+    due_ = std::chrono::steady_clock::now() + kBypassLookEvery;
+    bypassed_ += hit_.size() - known;
+    return chosen && hit_.size() > known ? table_.replace(chains()) : chosen;
+  }
+
+  /// Adds the clients that are connected to the node itself to `hit_`.
+  [[nodiscard]] Status choose_clients() {
     auto open = list_sockets().links;
     auto spared = rules_.exempt;  // A node may have joined since the fault began.
     for (const auto& [local, remote] : open) {
       if (has(asked_.ports, remote.port())) spared.push_back(remote.address().to_string());
     }
     std::erase_if(applications_, [&](const auto& one) { return !open.contains(one.first); });
+    std::erase_if(next_look_, [&](const auto& one) { return !open.contains(one.first); });
+    const auto now = std::chrono::steady_clock::now();
     std::erase_if(open, [&](const Link& link) {
-      return hit_.contains(link) || !has(rules_.ports, link.local.port());
+      return hit_.contains(link) || !has(rules_.ports, link.local.port()) ||
+             (relay_ && now < next_look_[link]);
     });
+    if (open.empty()) return kDone;
+    for (const Link& link : open) next_look_[link] = now + kSilentLookEvery;
     const auto marks = marks_among(std::move(open));
     if (!marks) return marks.error();
     note_logins();
@@ -193,8 +218,9 @@ class ClientsHeld final : public Held {
                              });
     for (const auto& [link, is_marked] : *marks) {
       if (!is_marked && !has(spared, link.remote.address().to_string())) hit(link, may_be_ours);
+      next_look_[link] = SteadyTime::max();
     }
-    return table_.replace(chains());
+    return kDone;
   }
 
   void hit(const Link& link, bool may_be_ours) {
@@ -244,6 +270,8 @@ class ClientsHeld final : public Held {
   std::map<Link, std::string> applications_;
   std::unique_ptr<Relay> relay_;
   std::set<Link> hit_;
+  std::map<Link, SteadyTime> next_look_;  ///< With a relay: when to ask whose a connection is.
+  std::size_t bypassed_ = 0;
   SteadyTime due_;
 };
 

@@ -20,9 +20,11 @@ struct ClientHits {
   /// that passed without a hit, are not among `connections`.
   std::optional<std::int64_t> unread = {};
   std::vector<std::string> applications = {};  ///< Each application_name that was hit, up to 16.
-  static constexpr std::array kLeftOutIfEmpty{"idle", "unread", "applications"};
+  /// Connections that reached the node past the relay, although it was in place.
+  std::optional<std::int64_t> bypassed = {};
+  static constexpr std::array kLeftOutIfEmpty{"idle", "unread", "applications", "bypassed"};
   static constexpr bool kLeavesOutEmptyLists = true;
-  FAULTLINE_FIELDS(connections, commits, idle, unread, applications);
+  FAULTLINE_FIELDS(connections, commits, idle, unread, applications, bypassed);
   bool operator==(const ClientHits&) const = default;
 };
 

@@ -118,6 +118,8 @@ std::string describe(const ClientHits& hits) {
   if (hits.idle) text += " (" + std::to_string(*hits.idle) + " idle)";
   if (hits.unread)
     text += "; " + count(*hits.unread, "connection", "connections") + " could not be read";
+  if (hits.bypassed)
+    text += "; " + count(*hits.bypassed, "connection", "connections") + " bypassed the relay";
   return text;
 }
 

@@ -924,6 +924,10 @@ export interface Fault {
      */
     idle?: number;
     /**
+     * Connections of clients that reached the node past the relay of client.ambiguous. They are reset, so that their clients connect again. Omitted if there are none.
+     */
+    bypassed?: number;
+    /**
      * Connections whose application could not be read. If they may be Faultline's own, or passed with TLS, they do not count as hit. Omitted if 0.
      */
     unread?: number;

@@ -172,6 +172,22 @@ def test_each_ambiguous_commit_is_a_duplicate_row(shop, driver, way, reply, tmp_
     assert shop.ask(f"{ways} HAVING count(*) > 1) AS twice") == 4
 
 
+def test_a_connection_that_bypasses_the_relay_is_counted_and_reset(shop):
+    """An earlier rule translates the port to itself, so the redirect never sees the connection."""
+    fault = shop.inject("client.ambiguous", percent=100)
+    chain = "type nat hook prerouting priority -190; tcp dport 5432 redirect to :5432;"
+    with netns.inside(shop.name):
+        subprocess.run(["nft", f"table ip past {{ chain first {{ {chain} }}; }}"], check=True)
+    try:
+        direct = shop.connect()
+    finally:
+        with netns.inside(shop.name):
+            subprocess.run(["nft", "delete table ip past"], check=True)
+    relayed = shop.connect()
+    until(lambda: not works(direct), 60, "the connection is reset")
+    assert works(relayed) and shop.end(fault)["bypassed"] == 1
+
+
 @pytest.mark.parametrize("driver", DRIVERS)
 @pytest.mark.parametrize("kind", ["client.reset", "client.silence"])
 def test_a_driver_with_timeouts_goes_on_with_new_connections(shop, driver, kind, tmp_path):

@@ -12,7 +12,11 @@ for order in itertools.takewhile(lambda _: not pathlib.Path(stop).exists(), iter
     while True:
         try:
             link = link or psycopg.connect(
-                url, tcp_user_timeout=2000, keepalives_idle=1, keepalives_interval=1
+                url,
+                connect_timeout=10,
+                tcp_user_timeout=2000,
+                keepalives_idle=1,
+                keepalives_interval=1,
             )
             link.autocommit = order % 2 == 0
             if order % 4 < 2:
