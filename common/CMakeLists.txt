@@ -13,7 +13,7 @@ faultline_library(faultline_common
     input/secret.cpp input/text.cpp input/token_book.cpp
     net/address_book.cpp net/allowed_host.cpp net/names_file.cpp net/tcp_socket.cpp
     pgwire/client_fault.cpp pgwire/commit_hits.cpp pgwire/commit_watch.cpp pgwire/reading_words.cpp
-    pgwire/statements.cpp pgwire/transaction.cpp
+    pgwire/generated_names.cpp pgwire/statements.cpp pgwire/transaction.cpp
     poll/wakeup.cpp
     recording/line_reader.cpp recording/recording.cpp recording/summary.cpp
     report/answer.cpp report/answer_html.cpp report/chart.cpp report/checks.cpp report/formats.cpp report/html.cpp report/sentences.cpp report/tables.cpp

@@ -95,8 +95,8 @@ def measure_switching(proxy: Proxy, host: str) -> Figure:
 def measure_sweep(build: pathlib.Path, url: str) -> Figure:
     """The command makes ten commits, each on a new connection, so every try does all the work."""
     write = f'{BINARIES}/psql -qc "INSERT INTO pgbench_history DEFAULT VALUES" "$DATABASE_URL"'
-    # Two runs without faults, and five tries for each of the first two commits.
-    command, runs = ["sh", "-c", f"{write};" * 10 + "true"], 12
+    # Two runs without faults, five tries for each of the first two commits, and one that recurs.
+    command, runs = ["sh", "-c", f"{write};" * 10 + "true"], 13
     variables = {**os.environ, "DATABASE_URL": url}
 
     def time_of(words: list[str]) -> float:

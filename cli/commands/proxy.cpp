@@ -25,6 +25,7 @@ struct ProxyFlags {
   std::string kind;
   std::vector<std::string> parameters;
   bool each_commit = false;
+  bool as_try = false;
 };
 
 /// Checks the flags, completes `flags.order`, and returns the fault that --fault names.
@@ -33,11 +34,13 @@ Result<std::optional<ProxyFault>> read_proxy_flags(ProxyFlags& flags) {
   auto& commands = flags.order.commands;
   auto& words = flags.order.words;
   const auto& junit = flags.order.junit;
+  flags.as_try = flags.as_try || (flags.order.requires_retry && flags.kind == "client.retry");
   if (commands.url.empty()) return wrong("name the database with --url, or in DATABASE_URL");
   if (!commands.command.empty()) {
     if (auto found = workload::find_program(commands.command.front(), ""); !found)
       return found.error();
-  } else if (flags.each_commit || !(commands.before + commands.check + commands.rival).empty() ||
+  } else if (flags.each_commit || flags.as_try ||
+             !(commands.before + commands.check + commands.rival).empty() ||
              commands.timeout.count() > 0) {
     return wrong("the command is missing; put it after --");
   }
@@ -46,9 +49,10 @@ Result<std::optional<ProxyFault>> read_proxy_flags(ProxyFlags& flags) {
   for (const auto& parameter : flags.parameters) {
     const auto name = parameter.substr(0, parameter.find('='));
     if (name == parameter) return wrong("--set " + name + ": use NAME=VALUE, such as count=1");
-    if (flags.each_commit && name != "match" && name != "reply")
-      return wrong("--each-commit takes only the parameters match and reply");
-    words[name] = parameter.substr(name.size() + 1);
+    if (flags.each_commit && name != "match" && name != "exclude" && name != "reply")
+      return wrong("--each-commit takes only the parameters match, exclude and reply");
+    const bool adds = name == "exclude" && words.contains(name);
+    words[name] = (adds ? words[name] + "\n" : "") + parameter.substr(name.size() + 1);
   }
   const bool has_40001 =
       flags.each_commit ? !words.contains("reply") : flags.kind == "client.retry";
@@ -57,8 +61,8 @@ Result<std::optional<ProxyFault>> read_proxy_flags(ProxyFlags& flags) {
                  " needs error 40001, which comes with --fault client.retry, or with "
                  "--each-commit and no --set reply");
   }
-  if (flags.each_commit) {
-    flags.kind = "client.ambiguous";
+  if (flags.each_commit) flags.kind = "client.ambiguous";
+  if (flags.each_commit || flags.as_try) {
     commands.uses_terminal = false;
     if (commands.timeout.count() == 0) commands.timeout = std::chrono::minutes{1};
   }
@@ -71,6 +75,8 @@ Result<std::optional<ProxyFault>> read_proxy_flags(ProxyFlags& flags) {
     fault = proxy::read_proxy_fault(flags.kind, words);
   }
   if (!fault) return fault.error();
+  if (flags.as_try && !fault->order.hits_transactions())
+    return wrong("--as-try needs --fault client.ambiguous or client.retry");
   return std::optional{*fault};
 }
 
@@ -109,7 +115,8 @@ int run_proxy(ProxyFlags& flags) {
                                          !commands.before.empty());
   if (!made) return interrupt.seen() ? kInterrupted : fail(made.error());
   auto& proxy = **made;
-  if (flags.each_commit) return proxy::sweep(proxy, flags.order, interrupt);
+  if (flags.as_try) flags.order.only_kind = flags.kind;
+  if (flags.each_commit || flags.as_try) return proxy::sweep(proxy, flags.order, interrupt);
   if (commands.command.empty()) return serve_until_interrupted(proxy, *fault, interrupt);
   const auto ran = proxy::attempt(proxy, commands, *fault, interrupt.descriptor());
   if (interrupt.seen()) return kInterrupted;
@@ -119,6 +126,8 @@ int run_proxy(ProxyFlags& flags) {
                 "DATABASE_URL, and what skip and match leave");
   }
   if (*fault && proxy.fault()) tell_hits(*proxy.fault());
+  if (ran.command_code != 0 && proxy.has_missed() && proxy.lacks_cockroachdb())
+    std::fprintf(stderr, "faultline: %s\n", proxy::kNeedsCockroachdb);
   if (ran.has_hung && proxy.fault() && !proxy.has_missed())
     return fail(kNo, "after the fault had hit, " + ran.sentence);
   return ran.code ? *ran.code : fail(kCouldNotRun, ran.sentence);
@@ -137,13 +146,16 @@ CLI::Option* add_sweep_flags(CLI::App& command, ProxyFlags& flags) {
         ->capture_default_str()
         ->needs(sweeps);
   };
-  add_number("--occurrences", flags.order.occurrences,
-             "How many occurrences of a transaction with the same statements are tried");
+  add_number(
+      "--occurrences", flags.order.occurrences,
+      "How many occurrences of a transaction with the same statements and effects are tried");
   add_number("--max-tries", flags.order.tries_max,
-             "The most tries of a sweep, five or six for each transaction");
+             "The most tries of a sweep; up to six of each transaction count");
+  command.add_flag("--require-retry", flags.order.requires_retry,
+                   "Fail a try in which the application does not retry after error 40001");
   command
-      .add_flag("--require-retry", flags.order.requires_retry,
-                "Fail a try in which the application does not retry after error 40001")
+      .add_flag("--each-try", flags.order.shows_each_try,
+                "Print the result of each try, in place of a summary by transaction")
       ->needs(sweeps);
   command.add_option("--junit", flags.order.junit, "Write the sweep's results as JUnit XML")
       ->type_name("FILE")
@@ -186,6 +198,11 @@ void add_proxy(Program& program) {
   add_duration(command, "--timeout", commands.timeout,
                "How long each command may take; 1m with --each-commit");
   add_sweep_flags(command, *flags)->excludes(kind);
+  command
+      .add_flag(
+          "--as-try", flags->as_try,
+          "Judge --fault as one try of a sweep, with its exit codes; --require-retry implies it")
+      ->needs(kind);
   command
       .add_option("--port", flags->order.port,
                   "The proxy's port on 127.0.0.1; by default a free one")

@@ -84,7 +84,8 @@ Attempt attempt(Proxy& proxy, const Commands& commands, const std::optional<Prox
   const bool keeps_log = armed && armed->order.keeps_log;
   if (!keeps_log) proxy.disarm();
   const bool is_settled = (commands.check.empty() && !keeps_log) || proxy.settle();
-  proxy.disarm();
+  if (armed) armed->disarm();
+  proxy.go_on();
   rival_thread.join();
   if (rival.code != 0) return in_vain(rival);
   if (ran.code && !is_settled)

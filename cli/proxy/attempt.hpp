@@ -31,7 +31,7 @@ struct Attempt {
 };
 
 /// Runs `before`, the command with the fault, and `check`; `rival` runs before each error 40001.
-/// They end when `interrupt` is readable.
+/// They end when `interrupt` is readable. A fault that keeps a log goes on doing so afterwards.
 [[nodiscard]] Attempt attempt(Proxy& proxy, const Commands& commands,
                               const std::optional<ProxyFault>& fault, int interrupt);
 

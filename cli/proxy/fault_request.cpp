@@ -38,16 +38,20 @@ FaultRow proxy_row(const Kind& kind) {
                      {{"count", 1, kMany}, {"skip", 0, kMany}, {"duration_s", 1, 86'400}});
   if (kind.row != FaultKind::client_ambiguous) return row;
   row.numbers.push_back({"seed", 0, UINT32_MAX});
+  row.numbers.push_back({"outcome", 0, UINT32_MAX});
+  row.numbers.push_back({"within_s", 1, 86'400});
+  if (kind.effect == Effect::retry) row.numbers.push_back({"repeat", 0, kMany});
   row.choices.push_back({"committed", {"true", "false"}});
   if (kind.effect == Effect::retry) row.choices = {{"at", {"commit", "statement"}}};
   return row;
 }
 
 Status check_word(const Kind& kind, const std::string& name, const std::string& value) {
-  if (name == "match")
-    return value.empty() ? refusal("match is empty; give a part of a statement") : Status{kDone};
   const FaultRow row = proxy_row(kind);
   std::vector<std::string> known{"match"};
+  if (kind.row == FaultKind::client_ambiguous) known = {"match", "exclude", "generated"};
+  if (std::ranges::count(known, name) > 0)
+    return value.empty() ? refusal(name + " is empty; give a part of a statement") : Status{kDone};
   if (kind.row == FaultKind::client_ambiguous && known.emplace_back("transaction") == name) {
     if (pg::TransactionId::parse(value)) return kDone;
     return refusal("transaction must be an id as a sweep prints it, such as 5d41402a-bc4b2a76");
@@ -99,6 +103,18 @@ Result<ProxyFault> read_proxy_fault(const std::string& kind, const FaultWords& w
   order.seed = static_cast<std::uint32_t>(number("seed", order.seed));
   order.match = word("match");
   order.transaction = pg::TransactionId::parse(word("transaction"));
+  const auto excluded = word("exclude");
+  for (const auto text : split(excluded, '\n')) {
+    if (!text.empty()) order.exclude.emplace_back(text);
+  }
+  order.outcome = parse_integer(word("outcome"));
+  order.repeat = number("repeat", 0);
+  order.within = std::chrono::seconds{number("within_s", 0)};
+  order.generated = pg::GeneratedNames{word("generated")};
+  if (words.contains("repeat") && !order.names_place())
+    return refusal("repeat needs transaction and at=statement, as a sweep prints them");
+  if (order.outcome && order.at_statement)
+    return refusal("outcome is known only at the commit; leave out at=statement");
   return ProxyFault{order, std::chrono::seconds{number("duration_s", 0)}};
 }
 

@@ -18,7 +18,7 @@ struct ProxyFault {
   milliseconds duration{0};  ///< 0: it lasts until it is disarmed.
 };
 
-/// The parameters of a fault by name, as the user wrote them.
+/// The parameters of a fault by name, as the user wrote them. Each line of `exclude` is a text.
 using FaultWords = std::map<std::string, std::string>;
 
 /// Checks a kind and its parameters. Fails with `invalid` for any that it could not honour. Pure.

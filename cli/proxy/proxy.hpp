@@ -16,6 +16,13 @@
 
 namespace faultline::cli::proxy {
 
+/// What the user is told when Proxy::lacks_cockroachdb().
+inline constexpr const char* kNeedsCockroachdb =
+    "this server is not CockroachDB, and the command stopped after asking for its version or for "
+    "something that it lacks. An adapter such as django-cockroachdb or TypeORM's cockroachdb "
+    "driver "
+    "needs CockroachDB; here, use the one for PostgreSQL";
+
 /// A new connection to the proxy, while it logs in or makes its request.
 struct Caller {
   Descriptor socket;
@@ -61,6 +68,11 @@ class Proxy {
   [[nodiscard]] std::shared_ptr<const ClientFault> fault() const;
   /// Returns whether faults were armed, and none of them has hit anything.
   [[nodiscard]] bool has_missed() const;
+  [[nodiscard]] bool is_cockroachdb() const { return is_cockroachdb_; }
+  /// Returns whether the clients of the last fault seem to have stopped for want of CockroachDB.
+  [[nodiscard]] bool lacks_cockroachdb() const {
+    return !is_cockroachdb_ && fault() && fault()->may_need_cockroachdb();
+  }
   /// Waits until the server has finished what clients have asked. Returns whether it has in time.
   [[nodiscard]] bool settle() { return relay_.settle(kLoginLimit); }
   /// Sends the errors that the fault has released.

@@ -18,7 +18,7 @@ bool is_chosen(const Transaction& one) { return one.is_commit() && one.matches; 
 
 bool changes_rows(const Transaction& one) {
   return is_chosen(one) && std::ranges::any_of(one.writes, [](const Transaction::Write& write) {
-           return write.has_effect && !write.is_command;
+           return write.has_effect() && !write.is_command;
          });
 }
 
@@ -26,15 +26,15 @@ std::string times(std::int64_t count) {
   return count == 1 ? "once" : count == 2 ? "twice" : counted(count, "time");
 }
 
-/// Returns the parameters that choose a transaction, which `earlier` has come before.
-FaultWords words_for(const TransactionId& id, std::span<const Transaction> earlier,
-                     bool is_statement) {
-  const auto skip = std::ranges::count_if(earlier, [&](const Transaction& one) {
-    if (!is_statement) return is_chosen(one) && id.names(one.id);
-    return one.is_block &&
-           std::ranges::any_of(one.writes, [&](const auto& write) { return id.names(write.id); });
-  });
+FaultWords words_for(const TransactionId& id, std::int64_t skip) {
   return {{"transaction", id.text()}, {"skip", std::to_string(skip)}, {"count", "1"}};
+}
+
+/// Returns the parameters that let error 40001 outlast a bounded loop, such as the 50 retries of
+/// cockroach-go. A loop without a bound must still end in time, even if it doubles its pauses.
+FaultWords recurring(milliseconds timeout) {
+  const auto seconds = std::chrono::floor<std::chrono::seconds>(timeout / 6).count();
+  return {{"count", "60"}, {"within_s", std::to_string(std::clamp<std::int64_t>(seconds, 1, 600))}};
 }
 
 }  // namespace
@@ -51,54 +51,88 @@ std::string listed_labels(const std::set<std::string>& labels) {
   return text;
 }
 
-Survey::Survey(const Log& first, Log second, FaultWords words, std::int64_t occurrences)
-    : usual_(std::move(second)), words_(std::move(words)), effects_(effects_of(usual_)) {
-  std::set<TransactionId> first_ids;
-  std::map<TransactionId, std::int64_t> total;
-  for (const Transaction& one : first) {
-    if (is_chosen(one)) first_ids.insert(one.id);
-    if (is_chosen(one)) first_kinds_.insert(one.id.with_any_values());
+Survey::Survey(Log first, Log second, SweepOrder order, bool is_cockroachdb)
+    : first_(std::move(first)),
+      usual_(std::move(second)),
+      order_(std::move(order)),
+      is_cockroachdb_(is_cockroachdb),
+      first_places_(places_of(first_)),
+      places_(places_of(usual_)),
+      effects_(effects_of(usual_)) {
+  for (const Transaction& one : first_) {
+    if (is_chosen(one)) first_ids_.insert({one.id, one.id.with_any_values()});
   }
-  for (const Transaction& one : usual_) total[one.id.with_any_values()] += is_chosen(one) ? 1 : 0;
-  std::map<TransactionId, std::int64_t> seen;
-  std::set<std::string> repeated;
+  plan();
   std::set<std::string> unmatched;
+  std::set<std::string> implicit;
+  for (const Transaction& one : usual_) {
+    if (one.is_commit() && !one.matches) unmatched.insert(one.label());
+    if (is_chosen(one) && !one.is_block && is_cockroachdb_) implicit.insert(one.label());
+  }
+  const auto& words = order_.words;
+  const std::string by = !words.contains("exclude") ? "match"
+                         : words.contains("match")  ? "match or exclude"
+                                                    : "exclude";
+  add_limit("Not tried, because " + by + " leaves them out", unmatched);
+  add_limit("Not tried with error 40001, because CockroachDB retries implicit transactions itself",
+            implicit);
+  if (words.contains("reply"))
+    limits_.emplace_back("Not tried, because reply is set: the other reply, and error 40001.");
+  if (std::ranges::any_of(usual_,
+                          [](const auto& one) { return one.is_block && one.writes.empty(); }))
+    limits_.emplace_back("Not tried: the transactions that only read.");
+  if (std::ranges::any_of(usual_, &Transaction::is_released)) {
+    limits_.emplace_back(
+        "RELEASE SAVEPOINT cockroach_restart stood for the commit, as on CockroachDB. On "
+        "PostgreSQL "
+        "itself, ignoring an error of the COMMIT after it loses writes.");
+  }
+  compare_runs();
+}
+
+void Survey::add_limit(const std::string& reason, const std::set<std::string>& labels) {
+  if (!labels.empty()) limits_.push_back(reason + ": " + listed_labels(labels) + ".");
+}
+
+/// Occurrences count by their outcome, so that idle polls leave room for one that finds work.
+void Survey::plan() {
+  using Counts = std::map<std::pair<TransactionId, std::uint32_t>, std::int64_t>;
+  const auto most = order_.occurrences;
+  Counts total;
+  for (const Transaction& one : usual_)
+    total[{one.id.with_any_values(), one.outcome()}] += is_chosen(one) ? 1 : 0;
+  Counts seen;
+  std::map<TransactionId, std::int64_t> seen_of_kind;
+  std::set<std::string> repeated;
   for (std::size_t i = 0; i < usual_.size(); ++i) {
     const Transaction& one = usual_[i];
-    if (one.is_commit() && !one.matches) unmatched.insert(one.label());
-    if (!is_chosen(one)) continue;
+    if (!is_chosen(one) || one.is_late) continue;
     commits_ += 1;
     const auto kind = one.id.with_any_values();
     kinds_.insert(kind);
-    const auto occurrence = ++seen[kind];
-    if (occurrence <= occurrences) add_tries(i, total[kind] > 1 && first_ids.contains(one.id));
-    if (occurrence == occurrences + 1)
-      repeated.insert(one.label() + " (" + times(total[kind]) + ")");
+    if (!one.is_idle()) busy_kinds_.insert(kind);
+    const auto occurrence = ++seen[{kind, one.outcome()}];
+    const bool is_counted = ++seen_of_kind[kind] <= most;
+    if (occurrence <= most) add_tries(i, occurrence, is_counted);
+    if (occurrence == most + 1)
+      repeated.insert(one.label() + (one.is_idle() ? " (idle, " : " (") +
+                      times(total[{kind, one.outcome()}]) + ")");
   }
-  if (!repeated.empty()) {
-    limits_.push_back(
-        "Of a transaction that repeats with the same statements, only the first " +
-        (occurrences == 1 ? "occurrence is" : counted(occurrences, "occurrence") + " are") +
-        " tried (--occurrences): " + listed_labels(repeated) + ".");
-  }
-  if (!unmatched.empty())
-    limits_.push_back("Not tried, because match leaves them out: " + listed_labels(unmatched) +
-                      ".");
-  if (words_.contains("reply"))
-    limits_.emplace_back("Not tried, because reply is set: the other reply, and error 40001.");
-  compare_runs(first);
+  add_limit("Of a transaction that repeats, only the first " +
+                (most == 1 ? "occurrence is" : counted(most, "occurrence") + " are") +
+                " tried (--occurrences)",
+            repeated);
 }
 
 /// Finds what only the first run has done, as an application does that records a migration.
-void Survey::compare_runs(const Log& first) {
-  const auto first_effects = effects_of(first);
+void Survey::compare_runs() {
+  const auto first_effects = effects_of(first_);
   std::set<std::string> once;
-  for (const Transaction& one : first) {
-    if (is_chosen(one) && !kinds_.contains(one.id.with_any_values())) once.insert(one.label());
+  for (const Transaction& one : first_) {
+    if (is_chosen(one) && !one.is_late && !kinds_.contains(one.id.with_any_values()))
+      once.insert(one.label());
   }
-  if (!once.empty())
-    limits_.push_back("Not tried, because only the first run made them: " + listed_labels(once) +
-                      ".");
+  add_limit("Not tried, because only the first run made them", once);
   std::set<std::string> idle;
   for (const auto& [shape, effect] : effects_) {
     const auto earlier = first_effects.find(shape);
@@ -106,43 +140,96 @@ void Survey::compare_runs(const Log& first) {
     if (count != effect.count) unsteady_.insert(shape);
     if (count > 0 && effect.count == 0) idle.insert(effect.label);
   }
-  if (!idle.empty()) {
-    limits_.push_back(
-        "Tried without their effect, because they changed rows only in the first run: " +
-        listed_labels(idle) + ".");
-  }
+  add_limit("Tried without their effect, because they changed rows only in the first run", idle);
   has_spent_state_ =
-      std::ranges::any_of(first, changes_rows) && std::ranges::none_of(usual_, changes_rows);
+      std::ranges::any_of(first_, changes_rows) && std::ranges::none_of(usual_, changes_rows);
 }
 
-void Survey::add_tries(std::size_t index, bool has_stable_values) {
-  const Transaction& one = usual_[index];
-  const auto earlier = std::span{usual_}.first(index);
-  const auto add = [&](const std::string& what, const char* kind, FaultWords words) {
-    const bool is_statement = words.contains("at");
-    const auto id = is_statement ? one.writes.back().id : one.id;
-    words.insert(words_.begin(), words_.end());
-    auto any = words_for(id.with_any_values(), earlier, is_statement);
-    auto exact = has_stable_values ? words_for(id, earlier, is_statement) : any;
-    any.insert(words.begin(), words.end());
-    exact.insert(words.begin(), words.end());
-    tries_.push_back(
-        {"commit " + std::to_string(commits_) + " (" + printable(one.label()) + ") " + what, kind,
-         std::move(exact), std::move(any)});
-  };
-  for (const bool committed : {true, false}) {
-    for (const std::string reply : {"close", "error"}) {
-      if (words_.contains("reply") && words_.at("reply") != reply) continue;
-      add(std::string{committed ? "takes effect" : "is rolled back"} +
-              (reply == "close" ? ", and the connection closes" : ", and gets error 40003"),
-          "client.ambiguous", {{"committed", committed ? "true" : "false"}, {"reply", reply}});
+Survey::Places Survey::places_of(const Log& run) {
+  Places all;
+  for (const Transaction& one : run) {
+    for (const auto& place : one.places) {
+      if (place.is_in_block) all[{place.id.with_any_values(), place.repeat}].push_back(place);
     }
   }
-  if (words_.contains("reply")) return;
+  return all;
+}
+
+std::vector<FaultWords> Survey::words_for_commit(std::size_t index) const {
+  const Transaction& one = usual_[index];
+  const auto any = one.id.with_any_values();
+  const auto by = [&](const TransactionId& id) {
+    auto words = words_for(
+        id, std::ranges::count_if(std::span{usual_}.first(index), [&](const Transaction& other) {
+          return is_chosen(other) && id.names(other.id) && other.outcome() == one.outcome();
+        }));
+    words["outcome"] = std::to_string(one.outcome());
+    return words;
+  };
+  // The number of idle polls depends on the time, so at last any poll will do for one.
+  return {by(first_ids_.contains(one.id) ? one.id : any), by(any),
+          one.is_idle() ? words_for(any, 0) : by(any)};
+}
+
+/// Returns nothing for a place that cannot be found again, such as the end of a loop that varies.
+std::vector<FaultWords> Survey::words_for_place(const Transaction::Place& place,
+                                                std::int64_t occurrence) const {
+  const auto any = place.id.with_any_values();
+  const auto in_first = first_places_.find({any, place.repeat});
+  const bool is_in_first = in_first != first_places_.end();
+  if (!place.is_in_block || (place.repeat > 0 && !is_in_first)) return {};
+  const auto by = [&](const TransactionId& id) {
+    return words_for(id,
+                     std::ranges::count_if(places_.at({any, place.repeat}), [&](const auto& other) {
+                       return id.names(other.id) && other.reached_at < place.reached_at;
+                     }));
+  };
+  const bool is_steady =
+      is_in_first && std::ranges::count(in_first->second, place.id, &Transaction::Place::id) > 0;
+  // Idle polls may begin with the same statements, and their number depends on the time.
+  return {by(is_steady ? place.id : any), by(any), words_for(any, occurrence - 1)};
+}
+
+void Survey::add_tries(std::size_t index, std::int64_t occurrence, bool is_counted) {
+  const Transaction& one = usual_[index];
+  const auto& chosen = order_.words;
+  const auto add = [&](const std::string& what, std::vector<FaultWords> all, const FaultWords& more,
+                       bool counts) {
+    for (auto& words : all) {
+      words.insert(chosen.begin(), chosen.end());
+      for (const auto& [name, value] : more) words[name] = value;
+    }
+    const auto label = printable(one.label());
+    tries_.push_back({"commit " + std::to_string(commits_) + " (" + label + ") " + what,
+                      more.contains("reply") ? "client.ambiguous" : "client.retry", std::move(all),
+                      label, counts});
+  };
+  const auto at_commit = words_for_commit(index);
+  for (const bool committed : {true, false}) {
+    for (const std::string reply : {"close", "error"}) {
+      if (chosen.contains("reply") && chosen.at("reply") != reply) continue;
+      add(std::string{committed ? "takes effect" : "is rolled back"} +
+              (reply == "close" ? ", and the connection closes" : ", and gets error 40003"),
+          at_commit, {{"committed", committed ? "true" : "false"}, {"reply", reply}}, is_counted);
+    }
+  }
+  if (chosen.contains("reply") || (is_cockroachdb_ && !one.is_block)) return;
+  for (const auto& place : one.places) {
+    auto at_place = words_for_place(place, occurrence);
+    if (at_place.empty()) continue;
+    FaultWords more{{"at", "statement"}};
+    if (place.repeat > 0) more["repeat"] = std::to_string(place.repeat);
+    add("gets error 40001 at statement " + std::to_string(place.number) + " (" +
+            printable(place.label) + ")",
+        std::move(at_place), more, is_counted && &place == &one.places.back());
+  }
   // A statement outside a block is its own commit.
-  if (one.is_block)
-    add("gets error 40001 at its last write", "client.retry", {{"at", "statement"}});
-  add(one.is_block ? "gets error 40001 at COMMIT" : "gets error 40001", "client.retry", {});
+  add(one.is_block ? "gets error 40001 at COMMIT" : "gets error 40001", at_commit, {}, is_counted);
+  // A retry may have other values.
+  if (occurrence == 1 && std::ranges::any_of(one.writes, &Transaction::Write::has_effect)) {
+    add("gets error 40001 again and again", {at_commit[1], at_commit[1], at_commit[2]},
+        recurring(order_.commands.timeout), false);
+  }
 }
 
 std::set<std::string> Survey::strangers(const Log& run, bool after_hit) const {
@@ -151,48 +238,20 @@ std::set<std::string> Survey::strangers(const Log& run, bool after_hit) const {
   for (const Transaction& one : run) {
     was_hit = was_hit || one.was_hit;
     const auto kind = one.id.with_any_values();
-    if (is_chosen(one) && !kinds_.contains(kind) &&
-        after_hit == (was_hit && !first_kinds_.contains(kind)))
+    if (is_chosen(one) && !(one.is_idle() ? kinds_ : busy_kinds_).contains(kind) &&
+        after_hit == (was_hit && (kinds_.contains(kind) || !first_ids_.contains(kind))))
       labels.insert(one.label());
   }
   return labels;
-}
-
-/// A retry begins as the transaction that was hit began, so a run with one has more such beginnings
-/// than usual. That also holds if the retry reads other values, and then writes nothing.
-Reaction Survey::reaction(const Log& run, int exit_code) const {
-  const auto hit = std::ranges::find_if(run, &Transaction::was_hit);
-  const auto has_more = [&](const TransactionId& opening) {
-    const auto is_like = [&](const Transaction& one) { return opening.names(one.opening); };
-    return std::any_of(std::next(hit), run.end(), is_like) &&
-           std::ranges::count_if(run, is_like) >
-               std::max<std::ptrdiff_t>(1, std::ranges::count_if(usual_, is_like));
-  };
-  if (hit != run.end() && (has_more(hit->opening) || has_more(hit->opening.with_any_values())))
-    return Reaction::retried;
-  // An application may also make its write again by other statements.
-  const auto effects = effects_of(run);
-  const auto is_made_up = [&](const Transaction::Write& write) {
-    const auto sum = [&](const Effects& all) {
-      std::int64_t count = 0;
-      for (const auto& [shape, effect] : all)
-        count += effect.label == write.label ? effect.count : 0;
-      return count;
-    };
-    return sum(effects_) > 0 && sum(effects) >= sum(effects_);
-  };
-  if (hit != run.end() && !hit->is_committed && std::ranges::any_of(hit->writes, is_made_up))
-    return Reaction::retried;
-  return exit_code == 0 ? Reaction::went_on : Reaction::gave_up;
 }
 
 Survey::Effects Survey::effects_of(const Log& run) {
   Effects all;
   for (const Transaction& one : run) {
     for (const auto& write : one.writes) {
-      Effect& effect = all[write.id.write];
+      Effect& effect = all[write.shape];
       effect.label = write.label;
-      effect.count += one.is_committed && write.has_effect ? 1 : 0;
+      effect.count += one.is_committed && write.has_effect() ? 1 : 0;
     }
   }
   return all;

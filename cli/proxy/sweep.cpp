@@ -1,13 +1,17 @@
 #include "cli/proxy/sweep.hpp"
 
 #include <algorithm>
+#include <cstdio>
 #include <optional>
 #include <utility>
 #include <vector>
 
+#include <unistd.h>
+
 #include "cli/launch/folders.hpp"
 #include "cli/program/session.hpp"
 #include "cli/proxy/repeat_line.hpp"
+#include "cli/proxy/summary.hpp"
 #include "cli/proxy/survey.hpp"
 #include "common/base/standard_output.hpp"
 #include "common/base/text.hpp"
@@ -19,144 +23,213 @@ namespace {
 
 using report::TestCase;
 
-// JUnit's elements for the two results.
-constexpr std::string_view kFailed = "failure";
-constexpr std::string_view kCannotTell = "error";
-
 constexpr const char* kFirstCase = "the run without faults";
 constexpr const char* kResetState = "; --before must reset all that a run changes";
 
-void print_indented(const std::string& text, const std::string& indent = "    ") {
-  for (const auto line : split(text, '\n')) {
-    if (!line.empty()) print_out(indent + std::string{line} + "\n");
-  }
-}
+constexpr const char* kTooMany =
+    "; raise --max-tries, or choose commits with --set match=TEXT or exclude=TEXT";
 
 /// One run of the commands, with the transactions that went through the proxy.
 struct Run {
   Attempt ended;
-  Log log;
+  Log log = {};
+  pg::Names names = {};
 
   [[nodiscard]] bool has_passed() const { return ended.code == 0 && ended.command_code == 0; }
-  [[nodiscard]] bool was_hit() const { return std::ranges::any_of(log, &pg::Transaction::was_hit); }
-  void print_output() const {
-    if (!ended.command_output.empty()) print_indented("The command's output ends with:");
-    print_indented(ended.command_output, "      ");
-    if (!ended.output.empty()) print_indented("The output of " + ended.last + " ends with:");
-    print_indented(ended.output, "      ");
+  [[nodiscard]] std::ptrdiff_t hits() const {
+    return std::ranges::count_if(log, &pg::Transaction::was_hit);
   }
+  void print_output() const { print_out(output_of(ended)); }
 };
 
-std::string in_words(Reaction reaction, bool is_committed) {
-  if (reaction == Reaction::retried) return "the application retried";
-  if (reaction == Reaction::gave_up) return "the application gave up";
-  return is_committed ? "the application went on" : "the application went on without its write";
+/// Removes the idle polls that follow the command's end. A function may write and return nothing,
+/// so it counts as a poll only if it repeats.
+void drop_late_polls(Log& log) {
+  std::map<pg::TransactionId, std::int64_t> counts;
+  for (const auto& one : log) counts[one.id.with_any_values()] += 1;
+  std::erase_if(log, [&](const pg::Transaction& one) {
+    return one.is_late && !one.was_hit && one.is_idle() &&
+           (counts[one.id.with_any_values()] > 1 ||
+            std::ranges::none_of(one.writes, &pg::Transaction::Write::has_effect));
+  });
 }
 
-std::string in_tries(const std::vector<std::string>& numbers) {
+std::string in_tries(std::vector<std::string> numbers) {
+  constexpr std::size_t kNumbersMax = 5;
+  if (const auto count = numbers.size(); count > kNumbersMax) {
+    numbers.resize(kNumbersMax);
+    numbers.push_back(std::to_string(count - kNumbersMax) + " more");
+  }
   return (numbers.size() == 1 ? "In try " : "In tries ") + listed(numbers) + ", ";
+}
+
+/// Replaces the last line of a terminal.
+void show_sweep_progress(const std::string& text) {
+  if (::isatty(STDERR_FILENO) == 1) std::fprintf(stderr, "\r%-20s\r", text.c_str());
 }
 
 class Sweep {
  public:
-  Sweep(Proxy& proxy, const SweepOrder& order, const Interrupt& interrupt)
-      : proxy_(proxy), order_(order), interrupt_(interrupt) {}
+  Sweep(Proxy& proxy, SweepOrder order, const Interrupt& interrupt)
+      : proxy_(proxy), order_(std::move(order)), interrupt_(interrupt) {
+    if (order_.only_kind.empty()) return;
+    only_ = {{"the fault", order_.only_kind, {order_.words}}};
+    order_.shows_each_try = true;
+    std::erase_if(order_.words, [](const auto& word) { return word.first != "generated"; });
+  }
 
   /// Returns the result of the runs without faults and of each try, and one for what was left out.
   std::vector<TestCase> run() {
     if (const auto problem = take_survey(); !problem.empty())
       return {{kFirstCase, kCannotTell, problem}};
-    const auto& tries = survey_->tries();
-    const auto most = std::min(tries.size(), static_cast<std::size_t>(order_.tries_max));
-    const std::string advice = "; raise --max-tries, or choose commits with --set match=TEXT";
-    print_out(
-        "Without faults, the command passes with " + counted(survey_->commits(), "commit") +
-        ".\nThe sweep needs " + std::to_string(tries.size()) + " tries" +
-        (most < tries.size() ? ", so it cannot pass with " + std::to_string(most) + advice : "") +
-        ".\n");
+    auto doubt = run_tries(only_.empty() ? survey_->tries() : only_);
+    if (!order_.shows_each_try) print_out(summary_by_transaction(tried_));
+    if (doubt.empty() && only_.empty()) doubt = what_was_missed();
     std::vector<TestCase> all{{kFirstCase}};
-    for (; done_ < most && !interrupt_.seen(); ++done_) {
-      print_out("[" + std::to_string(done_ + 1) + "/" + std::to_string(tries.size()) + "] ");
-      all.push_back(run_try(tries[done_]));
-    }
-    const auto doubt = confirm_answers();
-    if (done_ < tries.size()) {
-      all.push_back({"every commit is tried", kCannotTell,
-                     "only " + std::to_string(done_) + " of " + std::to_string(tries.size()) +
-                         " tries ran" + (interrupt_.seen() ? "" : advice)});
-    } else if (!left_out_.empty()) {
-      all.push_back({"every commit is tried", kCannotTell,
-                     "the runs differ, so commits that only some of them make were not tried: " +
-                         listed_labels(left_out_)});
-    } else if (!doubt.empty()) {
-      all.push_back({"every commit is tried", kCannotTell, doubt});
-    }
+    for (const Tried& one : tried_) all.push_back(one.result);
+    if (!doubt.empty()) all.push_back({"every commit is tried", kCannotTell, doubt});
     return all;
   }
 
-  [[nodiscard]] std::size_t tries_done() const { return done_; }
+  [[nodiscard]] std::size_t tries_done() const { return tried_.size(); }
 
   /// Returns the sentences that say what the verdict does not cover.
   [[nodiscard]] std::string limits() const {
-    if (!survey_ || done_ == 0) return {};
+    constexpr std::size_t kEffectsMax = 3;
+    if (!survey_ || tried_.empty() || !only_.empty()) return {};
     std::string text;
     for (const auto& sentence : survey_->limits()) text += sentence + "\n";
     if (!answers_.empty())
       text += "Not tried, because they only follow a fault: " + listed_labels(answers_) + ".\n";
     if (!unretried_.empty()) {
-      text += in_tries(unretried_) +
-              "the application did not retry after error 40001; --require-retry fails that.\n";
+      text += in_tries(unretried_) + "the application did not retry after error 40001 (" +
+              listed_labels(unretried_labels_) + "); --require-retry fails that.\n";
+    }
+    if (!unchecked_.empty()) {
+      text +=
+          in_tries(unchecked_) +
+          "the application rightly gave up, but --check allows no failure and so did not count; "
+          "let it read FAULTLINE_COMMAND_EXIT_CODE.\n";
     }
     if (!order_.commands.check.empty()) return text;
     text += "Nothing checked the data, so only the command's exit code counted; add --check.\n";
-    for (const auto& [sentence, numbers] : changed_effects_)
+    for (std::size_t shown = 0; const auto& [sentence, numbers] : changed_effects_) {
+      if (shown++ == kEffectsMax && !order_.shows_each_try)
+        return text + "--each-try shows more such changes.\n";
       text += in_tries(numbers) + sentence + ".\n";
+    }
     return text;
   }
 
  private:
-  Run run_with(const std::string& kind, const FaultWords& words) {
+  /// Runs the commands, and then listens for late commits for the time `linger`.
+  Run run_with(const std::string& kind, const FaultWords& words, bool has_rival,
+               milliseconds linger = {}) {
     auto fault = read_proxy_fault(kind, words).value();
     fault.order.keeps_log = true;
+    auto commands = order_.commands;
+    if (!has_rival) commands.rival.clear();
     const auto earlier = proxy_.fault();
-    Run run{attempt(proxy_, order_.commands, fault, interrupt_.descriptor()), {}};
+    Run run{attempt(proxy_, commands, fault, interrupt_.descriptor())};
     if (proxy_.fault() == earlier) return run;  // --before has failed.
+    if (run.has_passed() && linger.count() > 0) interrupt_.wait(linger);
+    proxy_.disarm();
     run.log = proxy_.fault()->log();
+    run.names = proxy_.fault()->names();
     if (!proxy_.fault()->order.keeps_log) {
       run.ended = {std::nullopt, 0, "the command has armed a fault of its own"};
     } else if (run.log.size() >= ClientFault::kLogMax) {
       run.ended = {std::nullopt, 0, "the command made more than 100,000 transactions that write"};
     }
+    drop_late_polls(run.log);
     return run;
   }
 
-  Run run_without_fault() {
+  Run run_without_fault(milliseconds linger = {}) {
     auto words = order_.words;
     words["percent"] = "0";
-    return run_with("client.ambiguous", words);
+    return run_with("client.ambiguous", words, false, linger);
+  }
+
+  /// Only a process outside the command needs --port, and only such a one can commit late.
+  [[nodiscard]] bool has_outsider() const { return order_.port != 0; }
+
+  Run run_for_survey() {
+    constexpr milliseconds kLinger{2'000};
+    return run_without_fault(has_outsider() ? kLinger : milliseconds{});
+  }
+
+  /// If a third run shows that the command makes up names, both runs are made again without those.
+  void allow_for_generated_names(Run& first, Run& second) {
+    if (order_.words.contains("generated") || !second.has_passed() ||
+        std::ranges::includes(first.names, second.names) ||
+        std::ranges::includes(second.names, first.names))
+      return;
+    const auto list =
+        pg::GeneratedNames::learn({first.names, second.names, run_for_survey().names});
+    if (list.empty()) return;
+    order_.words["generated"] = list;
+    for (Try& one : only_) one.words.front()["generated"] = list;
+    auto earliest = std::exchange(first, run_for_survey()).log;
+    second = first.has_passed() ? run_for_survey() : first;
+    // What only the very first run has done must still be told.
+    const pg::GeneratedNames generated{list};
+    std::set<std::string> labels;
+    for (const auto& one : first.log) labels.insert(one.label());
+    for (auto& one : earliest) {
+      for (auto& write : one.writes) write.label = generated.masked(write.label);
+      if (!labels.contains(one.label())) first.log.push_back(std::move(one));
+    }
   }
 
   /// Runs the commands twice without a fault. Returns why no sweep can follow, or nothing.
   std::string take_survey() {
-    const auto first = run_without_fault();
+    auto first = run_for_survey();
     if (!first.has_passed()) {
       first.print_output();
-      return std::string{kFirstCase} + " must pass, but " + first.ended.sentence;
+      const bool lacks = first.ended.command_code != 0 && proxy_.lacks_cockroachdb();
+      return std::string{kFirstCase} + " must pass, but " + first.ended.sentence +
+             (lacks ? std::string{"; "} + kNeedsCockroachdb : "");
     }
-    auto second = run_without_fault();
+    auto second = run_for_survey();
+    allow_for_generated_names(first, second);
     if (!second.has_passed()) {
       second.print_output();
       return "the first run without faults passed, but in the second " + second.ended.sentence +
              (interrupt_.seen() ? "" : std::string{". State may outlive a run"} + kResetState);
     }
-    survey_.emplace(first.log, std::move(second.log), order_.words, order_.occurrences);
+    note_late(first);
+    note_late(second);
+    survey_.emplace(std::move(first.log), std::move(second.log), order_, proxy_.is_cockroachdb());
     if (survey_->has_spent_state()) {
       return std::string{"only the first of two runs changed any row, so state outlives a run"} +
              kResetState;
     }
     if (survey_->commits() > 0) return {};
+    if (!late_.empty()) return what_was_missed();
+    if (order_.words.contains("exclude")) return "exclude leaves no commit of the command to try";
     return std::string{"the command committed no write through the proxy"} +
            (order_.words.contains("match") ? " that matches" : "; it must connect to DATABASE_URL");
+  }
+
+  void note_late(const Run& run) {
+    for (const auto& one : run.log) {
+      if (one.is_late && one.is_commit() && one.matches) late_.insert(one.label());
+    }
+  }
+
+  /// Returns why the tries have not covered all commits, or nothing.
+  std::string what_was_missed() {
+    if (!late_.empty()) {
+      answers_.clear();
+      return "these commits came after the command had ended, and were not tried: " +
+             listed_labels(late_) +
+             ". Wait for them inside the command, or leave them out with --set exclude=TEXT";
+    }
+    auto doubt = confirm_answers();
+    if (left_out_.empty()) return doubt;
+    return "the runs differ, so commits that only some of them make were not tried: " +
+           listed_labels(left_out_);
   }
 
   void note_strangers(const Run& run) {
@@ -181,25 +254,59 @@ class Sweep {
     return {};
   }
 
+  /// Returns why not all tries have run, or nothing.
+  std::string run_tries(const std::vector<Try>& tries) {
+    const auto total = std::to_string(tries.size());
+    auto left = order_.tries_max;
+    const bool fits = std::ranges::count_if(tries, &Try::is_counted) <= left;
+    print_out("Without faults, the command passes with " + counted(survey_->commits(), "commit") +
+              ".\n");
+    if (only_.empty()) {
+      print_out("The sweep needs " + total + " tries" +
+                (fits ? "" : ", so it cannot pass with " + std::to_string(left) + kTooMany) +
+                ".\n");
+    }
+    for (const Try& wanted : tries) {
+      auto so_far = "only " + std::to_string(tried_.size()) + " of " + total + " tries ran";
+      if (interrupt_.seen()) return so_far;
+      if (wanted.is_counted && left-- == 0) return so_far + kTooMany;
+      if (const auto why = why_to_stop(); !why.empty()) return so_far + why;
+      const auto number = "[" + std::to_string(tried_.size() + 1) + "/" + total + "]";
+      show_sweep_progress(number);
+      tried_.push_back(run_try(wanted, number));
+      show_sweep_progress("");
+      if (order_.shows_each_try) print_out(lines_of(tried_.back()));
+    }
+    return {};
+  }
+
+  /// A try may leave the application broken, as when a worker outside the command has exited. All
+  /// later tries would then fail in vain. Returns what a run without faults shows of that.
+  std::string why_to_stop() {
+    if (!std::exchange(may_be_broken_, false)) return {};
+    const auto run = run_without_fault();
+    if (run.has_passed() || interrupt_.seen()) return {};
+    return ", because runs now fail before any fault has hit: " + run.ended.sentence +
+           (has_outsider() ? "; start a worker that exits inside the command" : kResetState);
+  }
+
   /// Runs the commands until the fault hits. A run that misses its transaction was one without a
   /// fault, as happens when a background job does not come round.
   std::pair<Run, const FaultWords*> run_until_hit(const Try& wanted) {
-    constexpr int kRunsMax = 3;
-    const auto* words = &wanted.words;
-    for (int runs = 1;; ++runs, words = &wanted.with_any_values) {
-      auto run = run_with(wanted.kind, *words);
+    for (auto words = wanted.words.begin();; ++words) {
+      auto run = run_with(wanted.kind, *words, meets_rival(wanted.kind, *words));
       note_strangers(run);
-      if (run.was_hit() || !run.has_passed() || runs == kRunsMax) return {std::move(run), words};
+      if (run.hits() > 0 || !run.has_passed() || std::next(words) == wanted.words.end())
+        return {std::move(run), &*words};
     }
   }
 
-  TestCase run_try(const Try& wanted) {
+  Tried run_try(const Try& wanted, const std::string& number) {
     const auto [run, words] = run_until_hit(wanted);
-    const auto hit = std::ranges::find_if(run.log, &pg::Transaction::was_hit);
     const auto& ended = run.ended;
-    TestCase result{wanted.name, kCannotTell, ended.sentence};
-    std::string remark;
-    if (hit == run.log.end()) {
+    Tried tried{{wanted.name, kCannotTell, ended.sentence}, wanted.label, number, ended};
+    TestCase& result = tried.result;
+    if (run.hits() == 0) {
       if (ended.code) {
         result.message = run.has_passed() ? "this run did not reach that commit"
                                           : "before any fault had hit, " + ended.sentence;
@@ -207,43 +314,83 @@ class Sweep {
     } else if (ended.has_hung) {
       result = {wanted.name, kFailed, "after the fault had hit, " + ended.sentence};
     } else if (ended.code) {
-      const auto reaction = survey_->reaction(run.log, ended.command_code);
-      remark = in_words(reaction, hit->is_committed);
-      result.problem = ended.code == 0 ? "" : kFailed;
-      if (ended.code == 0 && wanted.kind == "client.retry" && reaction != Reaction::retried) {
-        if (order_.requires_retry) {
-          result = {wanted.name, kFailed, "--require-retry asks for a retry, but " + remark};
-        } else {
-          unretried_.push_back(std::to_string(done_ + 1));
-        }
-      }
-      for (const auto& sentence : survey_->changed_effects(run.log))
-        changed_effects_[sentence].push_back(std::to_string(done_ + 1));
+      judge(run, wanted.kind, *words, tried);
     }
-    const bool has_passed = result.problem.empty();
-    print_out(result.name +
-              (has_passed                  ? ": passed"
-               : result.problem == kFailed ? ": FAILED"
-                                           : ": cannot tell") +
-              (remark.empty() ? "" : " (" + remark + ")") + "\n");
-    if (has_passed) return {result.name};
-    const auto repeat =
-        "To repeat it: " + repeat_line(order_, proxy_.secrets(), wanted.kind, *words);
-    print_indented(result.message);
-    run.print_output();
-    print_out("    " + repeat + "\n");
-    result.output = (remark.empty() ? "" : remark + "\n") + repeat;
-    return result;
+    may_be_broken_ = !run.has_passed() && (run.hits() == 0 || has_outsider());
+    if (result.problem.empty()) return {{wanted.name}, wanted.label, number, {}, tried.remark};
+    // By itself, a single fault returns the exit code of the check or the command.
+    const bool has_own_code = ended.code && (ended.code != 1 || result.problem != kFailed);
+    const bool needs_retry = order_.requires_retry && wanted.kind == "client.retry";
+    tried.repeat = "To repeat it: " + repeat_line(order_, proxy_.secrets(), wanted.kind, *words,
+                                                  needs_retry    ? "--require-retry"
+                                                  : has_own_code ? "--as-try"
+                                                                 : "");
+    result.output = (tried.remark.empty() ? "" : tried.remark + "\n") + tried.repeat;
+    return tried;
+  }
+
+  /// Judges a run that was hit and has ended by itself.
+  void judge(const Run& run, const std::string& kind, const FaultWords& words, Tried& tried) {
+    const auto number = std::to_string(tried_.size() + 1);
+    const auto reaction = reaction_to(run, kind, words);
+    const bool has_recurred = kind == "client.retry" && run.hits() > 1;
+    tried.remark =
+        in_words(reaction) + (has_recurred ? " after " + counted(run.hits(), "error") : "");
+    tried.result.problem = run.ended.code == 0 ? "" : kFailed;
+    if (has_recurred && run.ended.command_code != 0) {
+      if (run.ended.code != 0 && !check_allows_failure(run.ended.command_code)) {
+        tried.result.problem = "";
+        if (!order_.commands.check.empty()) unchecked_.push_back(number);
+      }
+      return;
+    }
+    for (const auto& sentence : survey_->changed_effects(run.log))
+      changed_effects_[sentence].push_back(number);
+    if (run.ended.code != 0 || kind != "client.retry" || recurs(words) ||
+        reaction == Reaction::retried || reaction == Reaction::went_on)
+      return;
+    if (order_.requires_retry) {
+      tried.result.problem = kFailed;
+      tried.result.message = "--require-retry asks for a retry, but " + tried.remark;
+    } else {
+      unretried_.push_back(number);
+      unretried_labels_.insert(tried.label);
+    }
+  }
+
+  /// After the rival's change, a retry may rightly write something else, or nothing. A run without
+  /// the rival then shows whether the application retries.
+  Reaction reaction_to(const Run& run, const std::string& kind, const FaultWords& words) {
+    const auto reaction = survey_->reaction(run.log, run.ended.command_code);
+    if (reaction == Reaction::retried || order_.commands.rival.empty() ||
+        !meets_rival(kind, words) || run.log.back().was_hit)
+      return reaction;
+    const auto alone = run_with(kind, words, false);
+    return alone.hits() > 0 ? survey_->reaction(alone.log, alone.ended.command_code) : reaction;
+  }
+
+  /// Returns whether there is a check, and it accepts a command that fails without doing anything.
+  /// Only such a check can judge an application that has rightly given up.
+  bool check_allows_failure(int exit_code) {
+    auto commands = order_.commands;
+    commands.command = {"/bin/sh", "-c", "exit " + std::to_string(exit_code)};
+    return !commands.check.empty() &&
+           attempt(proxy_, commands, std::nullopt, interrupt_.descriptor()).code.value_or(0) == 0;
   }
 
   Proxy& proxy_;
-  const SweepOrder& order_;
+  SweepOrder order_;
   const Interrupt& interrupt_;
+  std::vector<Try> only_;  ///< The try that takes the place of the survey's, if there is one.
   std::optional<Survey> survey_;
-  std::size_t done_ = 0;
+  std::vector<Tried> tried_;
+  bool may_be_broken_ = false;      ///< The last try may have left the application unable to pass.
+  std::set<std::string> late_;      ///< Commits that came after the command's end.
   std::set<std::string> left_out_;  ///< Commits that need no fault, and that the survey has missed.
   std::set<std::string> answers_;   ///< Commits that were seen only after a hit.
   std::vector<std::string> unretried_;  ///< The tries that passed without a retry after 40001.
+  std::set<std::string> unretried_labels_;
+  std::vector<std::string> unchecked_;  ///< The tries in which the check could not count.
   std::map<std::string, std::vector<std::string>> changed_effects_;  ///< With their tries.
 };
 
@@ -257,12 +404,17 @@ int sweep(Proxy& proxy, const SweepOrder& order, const Interrupt& interrupt) {
       std::ranges::find(results.rbegin(), results.rend(), kCannotTell, &TestCase::problem);
   const bool has_doubt = doubt != results.rend();
   std::string summary;
-  if (failed > 0)
-    summary = "Failed: " + std::to_string(failed) + " of the tries broke the application.\n";
+  if (failed > 0) {
+    summary =
+        "Failed: " + std::to_string(failed) + " of the tries broke the application." +
+        (failed > 1 && !order.shows_each_try ? " --each-try and --junit list them all.\n" : "\n");
+  }
   if (has_doubt)
     summary += (failed > 0 ? "There may be more: " : "Cannot tell: ") + doubt->message + ".\n";
+  if (summary.empty() && !order.only_kind.empty())
+    summary = "Passed: the application survived this try.\n";
   if (summary.empty()) {
-    summary = (order.commands.check.empty() ? "Passed: the command succeeded in all "
+    summary = (order.commands.check.empty() ? "Passed: the command ended as it should in all "
                                             : "Passed: the application survived all ") +
               std::to_string(all.tries_done()) + " tries.\n";
   }

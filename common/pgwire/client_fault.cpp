@@ -1,6 +1,7 @@
 #include "common/pgwire/client_fault.hpp"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include <linux/filter.h>
@@ -69,6 +70,13 @@ bool ClientFault::matches(std::string_view text) const {
   return order.match.empty() || contains(lower(text), lower(order.match));
 }
 
+bool ClientFault::excludes(const pg::Statement& statement) const {
+  return std::ranges::any_of(order.exclude, [&](const std::string& text) {
+    return contains(lower(statement.text), lower(text)) ||
+           contains(lower(statement.label), lower(text));
+  });
+}
+
 bool ClientFault::takes(const std::string& label, bool can_be_hit) {
   const std::lock_guard lock(mutex_);
   const bool is_hit = can_be_hit && is_due();
@@ -76,6 +84,11 @@ bool ClientFault::takes(const std::string& label, bool can_be_hit) {
   seen_ += 1;
   if (candidates_.size() < kCandidatesKept) candidates_.push_back({label, is_hit});
   if (is_hit) left_ -= 1;
+  if (is_hit && order.within.count() > 0) {
+    const auto now = std::chrono::steady_clock::now();
+    if (!first_hit_at_) first_hit_at_ = now;
+    if (now - *first_hit_at_ >= order.within) left_ = 0;
+  }
   if (is_hit && order.hits_transactions()) settled_.commits += 1;
   return is_hit;
 }
@@ -123,9 +136,33 @@ void ClientFault::doubt(const std::string& address) {
 
 void ClientFault::note_end(pg::Transaction ended) {
   const std::lock_guard lock(mutex_);
-  // Reads only help to recognise a retry, so they must not use up the room for writes.
+  ended.is_late = is_disarmed_;
+  // Reads only help to find a statement again, so they must not use up the room for writes.
   if (log_.size() < (ended.writes.empty() ? kLogMax / 2 : kLogMax))
     log_.push_back(std::move(ended));
+}
+
+void ClientFault::note_names(const pg::Statement& statement) {
+  const std::lock_guard lock(mutex_);
+  if (names_.size() < kLogMax) names_.insert(statement.names.begin(), statement.names.end());
+}
+
+void ClientFault::note_dialect(const pg::Statement& statement, bool has_failed) {
+  constexpr std::array kOwnWords{"crdb_", "unique_rowid", "as of system time", "[show ",
+                                 "upsert into"};
+  if (statement.touches_data()) may_need_cockroachdb_ = false;
+  if (!has_failed && (statement.touches_data() || statement.label != "SELECT")) return;
+  const auto has = [text = lower(statement.text)](const char* word) {
+    return contains(text, word);
+  };
+  const bool is_setting = statement.label == "SET" || statement.label == "SHOW";
+  if (has_failed ? is_setting || std::ranges::any_of(kOwnWords, has) : has(" version()"))
+    may_need_cockroachdb_ = true;
+}
+
+pg::Names ClientFault::names() const {
+  const std::lock_guard lock(mutex_);
+  return names_;
 }
 
 std::int64_t ClientFault::note_rollback() {

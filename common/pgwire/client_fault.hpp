@@ -37,7 +37,7 @@ class ClientFault {
  public:
   enum class Effect : std::uint8_t { reset, silence, ambiguous, retry, drain };
 
-  /// The parameters of a fault, which docs/PROXY.md explains.
+  /// The parameters of a fault, which docs/reference/proxy.md explains.
   struct Order {
     Effect effect = Effect::ambiguous;
     std::chrono::seconds every{0};  ///< The time between resets; 0: there is one.
@@ -50,6 +50,11 @@ class ClientFault {
     std::uint32_t seed = std::random_device{}();
     std::string match = {};
     std::optional<pg::TransactionId> transaction = {};
+    std::vector<std::string> exclude = {};
+    std::optional<std::int64_t> outcome = {};
+    std::int64_t repeat = 0;
+    std::chrono::seconds within{0};  ///< It hits for so long after its first hit; 0: for ever.
+    pg::GeneratedNames generated = {};
     bool keeps_log = false;     ///< Every transaction that ends is kept for `log`.
     bool awaits_rival = false;  ///< Error 40001 waits for `release`.
 
@@ -59,8 +64,12 @@ class ClientFault {
     }
     /// Returns whether it counts all that may have written, and not only what is known to have.
     [[nodiscard]] bool counts_possible_writes() const {
-      return effect == Effect::retry || transaction || keeps_log;
+      return effect == Effect::retry || is_of_sweep();
     }
+    /// Returns whether it has to tell transactions apart, which takes more reading.
+    [[nodiscard]] bool is_of_sweep() const { return transaction || outcome || keeps_log; }
+    /// Returns whether it is after one statement of a block, and so after no commit.
+    [[nodiscard]] bool names_place() const { return at_statement && transaction; }
   };
 
   /// A commit or a statement that the fault could have hit.
@@ -88,6 +97,8 @@ class ClientFault {
   void disarm();
   /// Returns whether a statement contains `match`, whatever the case.
   [[nodiscard]] bool matches(std::string_view text) const;
+  /// Returns whether a statement or its label contains a text of `exclude`.
+  [[nodiscard]] bool excludes(const pg::Statement& statement) const;
   /// Counts a candidate, and decides whether it is hit.
   [[nodiscard]] bool takes(const std::string& label, bool can_be_hit = true);
 
@@ -102,6 +113,10 @@ class ClientFault {
 
   /// Keeps a transaction that has ended, up to kLogMax of them.
   void note_end(pg::Transaction ended);
+  /// Keeps the names in a statement, for `names`.
+  void note_names(const pg::Statement& statement);
+  /// Takes note of a statement that has run or failed, for `may_need_cockroachdb`.
+  void note_dialect(const pg::Statement& statement, bool has_failed);
   /// Takes note that a transaction was rolled back for error 40001, and returns its number.
   [[nodiscard]] std::int64_t note_rollback();
   /// Waits for the rollback with this number. Returns false if the fault is disarmed first.
@@ -115,6 +130,10 @@ class ClientFault {
   [[nodiscard]] std::vector<Candidate> candidates() const;
   /// Returns the transactions in the order in which they have ended.
   [[nodiscard]] std::vector<pg::Transaction> log() const;
+  [[nodiscard]] pg::Names names() const;
+  /// Returns whether the clients have touched no data since they asked for the server's version, or
+  /// since the server refused a setting or SQL that only CockroachDB has.
+  [[nodiscard]] bool may_need_cockroachdb() const { return may_need_cockroachdb_; }
 
   static constexpr std::size_t kCandidatesKept = 10'000;
   static constexpr std::size_t kLogMax = 200'000;
@@ -129,11 +148,14 @@ class ClientFault {
   std::atomic<std::int64_t> seen_{0};
   std::atomic<bool> is_chosen_{false};  ///< What `percent` says about the next candidate.
   std::atomic<std::int64_t> released_{0};
+  std::atomic<bool> may_need_cockroachdb_{false};
   std::condition_variable rolled_back_;
   mutable std::mutex mutex_;  // Guards all that follows.
   std::mt19937 random_;
   std::vector<Candidate> candidates_;
   std::vector<pg::Transaction> log_;
+  pg::Names names_;
+  std::optional<SteadyTime> first_hit_at_;
   std::int64_t rollbacks_ = 0;
   bool is_disarmed_ = false;
   ClientHits settled_;

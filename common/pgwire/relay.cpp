@@ -96,7 +96,7 @@ class Relay::Connection : public std::enable_shared_from_this<Connection> {
   void strike(ClientFault& fault) {
     if (!watch_ || !watch_->is_users() || up_.ended || !fault.takes({})) return;
     fault.note_hit({watch_->application()});
-    if (fault.order.effect == ClientFault::Effect::drain) return pass(watch_->end_in_order());
+    if (fault.order.effect == ClientFault::Effect::drain) return end_in_order();
     suffer(fault);
   }
 
@@ -148,6 +148,17 @@ class Relay::Connection : public std::enable_shared_from_this<Connection> {
       flow->from.set_option(tcp::socket::linger{true, 0}, ignored);
       flow->from.close(ignored);  // The socket's own destructor would lift that option.
     }
+  }
+
+  /// Ends the session as a draining node does, which waits so long for an open transaction.
+  void end_in_order() {
+    constexpr auto kDrainWait = 11s;
+    if (watch_) pass(watch_->drain(false, relay_.fault_.get()));
+    const auto timer = std::make_shared<asio::steady_timer>(relay_.io_, kDrainWait);
+    timer->async_wait([this, timer, alive = weak_from_this()](error_code) {
+      if (const auto self = alive.lock(); self && watch_)
+        pass(watch_->drain(true, relay_.fault_.get()));
+    });
   }
 
   void suffer(const ClientFault& fault) {
@@ -208,7 +219,10 @@ class Relay::Connection : public std::enable_shared_from_this<Connection> {
 
   void pass_end(Flow& flow) {
     flow.ended = true;
-    if (watch_ && &flow == &down_) pass({"", watch_->rest()});
+    if (watch_ && &flow == &down_) {
+      watch_->note_closed(relay_.fault_.get());
+      pass({"", watch_->rest()});
+    }
     push(flow, {});
   }
 

@@ -133,6 +133,12 @@ bool is_query(std::string_view verb, Tokens rest) {
   return is_word(token, {"TO"});
 }
 
+/// CockroachDB takes every name with this prefix for its retry savepoint.
+bool is_retry_savepoint(std::string_view name) {
+  constexpr std::string_view kPrefix = "COCKROACH_RESTART";
+  return is_word(name.substr(name.starts_with('"') ? 1 : 0, kPrefix.size()), {kPrefix});
+}
+
 /// Returns what the first words of a statement say.
 Statement read_beginning(std::string_view verb, Tokens rest) {
   using enum Statement::Role;
@@ -148,14 +154,20 @@ Statement read_beginning(std::string_view verb, Tokens rest) {
   } else if (is_word(verb, {"COMMIT", "END"})) {
     one.role = is_word(second, {"PREPARED"}) ? commits_prepared : commits;
   } else if (is_word(verb, {"RELEASE"})) {
-    if (is_word(second, {"COCKROACH_RESTART", "\"COCKROACH_RESTART\""})) one.role = commits;
+    one.needs_block = true;
+    if (is_retry_savepoint(second)) one.role = commits;
   } else if (is_word(verb, {"ROLLBACK", "ABORT"})) {
-    if (!is_word(second, {"TO"})) one.role = rolls_back;
-  } else if (is_word(verb, {"SELECT", "SHOW", "SET", "SAVEPOINT", "PREPARE", "DEALLOCATE"})) {
+    one.needs_block = is_word(second, {"TO"});
+    if (!one.needs_block) one.role = rolls_back;
+  } else if (is_word(verb, {"SAVEPOINT"})) {
+    one.needs_block = true;
+    if (is_retry_savepoint(second)) one.retry_savepoint = second;
+  } else if (is_word(verb, {"SELECT", "SHOW", "SET", "PREPARE", "DEALLOCATE"})) {
     one.writes = never;
   } else if (queries || is_word(verb, {"FETCH", "MOVE", "CLOSE", "LOCK", "LISTEN", "UNLISTEN",
                                        "DISCARD", "RESET", "USE", "VACUUM", "ANALYZE"})) {
     one.writes = if_matched;
+    one.reads_table = is_word(verb, {"FETCH", "MOVE", "LOCK", "TABLE", "COPY"});
   } else if (changes_rows(verb) || is_word(verb, {"COPY", "EXECUTE"})) {
     one.writes = by_tag;
   } else if (is_word(verb, {"CALL", "DO"})) {
@@ -180,28 +192,42 @@ bool is_value(std::string_view token) {
                             is_word(token, {"NULL", "TRUE", "FALSE", "DEFAULT"}));
 }
 
+/// Adds a word to the shape. Many digits in a name are left out, because they may be a time, which
+/// two runs can share.
+void add_to_shape(std::string_view word, const GeneratedNames* generated, Statement& one) {
+  constexpr std::ptrdiff_t kDigitsOfATime = 6;
+  if (generated != nullptr && is_name(word)) {
+    auto& name = one.names.emplace_back(lower(word));
+    std::erase(name, '"');
+    if (const auto pattern = generated->pattern_of(name); !pattern.empty()) word = pattern;
+  }
+  const auto is_digit = [](char letter) { return letter >= '0' && letter <= '9'; };
+  const bool has_time = std::ranges::count_if(word, is_digit) >= kDigitsOfATime;
+  for (const char letter : word) {
+    const char shown = capital(letter);
+    if (!has_time || !is_digit(letter)) one.shape = hashed(one.shape, {&shown, 1});
+  }
+}
+
 /// Adds a token to the shape or to the values. The shape is the same for other values, for more of
 /// them in a list, and with the casts and signs that drivers write around them.
-void add_to_hashes(const Recent& recent, Statement& one) {
+void add_to_hashes(const Recent& recent, const GeneratedNames* generated, Statement& one) {
   const auto token = recent[0];
   const bool is_sign =
       token == "-" && !is_name(recent[1]) && !is_value(recent[1]) && recent[1] != ")";
   if (is_sign || is_value(token)) {
     one.values = hashed(hashed(one.values, token), " ");
   } else if (recent[1] != ":" && !is_word(token, {",", "(", ")", "[", "]", ".", ":", "ARRAY"})) {
-    for (const char letter : token) {
-      const char shown = capital(letter);
-      one.shape = hashed(one.shape, {&shown, 1});
-    }
+    add_to_shape(token, generated, one);
   }
 }
 
 /// Adds the words of a block of code in dollar quotes, which are statements and not a value.
-void add_code_to_hashes(std::string_view quoted, Statement& one) {
+void add_code_to_hashes(std::string_view quoted, const GeneratedNames* generated, Statement& one) {
   Tokens code{quoted.substr(quoted.find('$', 1) + 1)};
   for (Recent recent{code.next()}; !recent[0].empty();
        recent = {code.next(), recent[0], recent[1], recent[2]})
-    add_to_hashes(recent, one);
+    add_to_hashes(recent, generated, one);
 }
 
 /// Returns the name before the parenthesis in `recent`, if it is that of a function that may write.
@@ -237,12 +263,14 @@ void read_query_token(const Recent& recent, const Tokens& rest, int depth, State
 }
 
 /// Reads to the end of a statement.
-void read_rest(std::string_view verb, Tokens& tokens, Statement& one) {
+void read_rest(std::string_view verb, Tokens& tokens, const GeneratedNames* generated,
+               Statement& one) {
   const bool queries = is_query(verb, tokens);
+  const bool fetches = is_word(verb, {"FETCH", "MOVE"});
   bool reads_catalog = false;
   int depth = verb == "(" ? 1 : 0;
   Recent recent{verb};
-  add_to_hashes(recent, one);
+  add_to_hashes(recent, generated, one);
   for (auto token = tokens.next(); !token.empty() && (token != ";" || depth > 0);
        token = tokens.next()) {
     recent = {token, recent[0], recent[1], recent[2]};
@@ -252,12 +280,13 @@ void read_rest(std::string_view verb, Tokens& tokens, Statement& one) {
       ++depth;
     if (is_word(token, {")", "END"})) --depth;
     // Drivers make up the names of cursors.
-    if (!is_word(recent[1], {"DECLARE"})) add_to_hashes(recent, one);
-    if (token.front() == '$' && is_word(verb, {"DO"})) add_code_to_hashes(token, one);
+    if (!fetches && !is_word(recent[1], {"DECLARE"})) add_to_hashes(recent, generated, one);
+    if (token.front() == '$' && is_word(verb, {"DO"})) add_code_to_hashes(token, generated, one);
     if (!queries) continue;
     read_query_token(recent, tokens, depth, one);
     if (is_word(token, {"FROM"})) one.reads_table = true;
-    if (is_word(token.substr(0, 3), {"PG_"}) || is_word(token, {"INFORMATION_SCHEMA"}))
+    if ((is_word(token.substr(0, 3), {"PG_"}) || is_word(token, {"INFORMATION_SCHEMA"})) &&
+        (is_word(recent[1], {"FROM", "JOIN"}) || Tokens{tokens}.next() != "("))
       reads_catalog = true;
   }
   if (reads_catalog) one.reads_table = false;
@@ -273,7 +302,8 @@ std::uint32_t hashed(std::uint32_t hash, std::string_view bytes) {
   return hash;
 }
 
-std::vector<Statement> read_statements(std::string_view sql, std::size_t text_bytes) {
+std::vector<Statement> read_statements(std::string_view sql, std::size_t text_bytes,
+                                       const GeneratedNames* generated) {
   constexpr std::size_t kStatementsMax = 20'000;
   std::vector<Statement> all;
   for (Tokens tokens{sql}; all.size() < kStatementsMax;) {
@@ -281,7 +311,8 @@ std::vector<Statement> read_statements(std::string_view sql, std::size_t text_by
     const auto verb = tokens.next_after({";"});
     if (verb.empty()) break;
     auto& one = all.emplace_back(read_beginning(verb, tokens));
-    read_rest(verb, tokens, one);
+    read_rest(verb, tokens, generated, one);
+    if (generated != nullptr) one.label = generated->masked(one.label);
     one.end = tokens.offset();
     one.text = sql.substr(begin, std::min(one.end - begin, text_bytes));
   }

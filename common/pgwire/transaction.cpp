@@ -6,12 +6,14 @@
 #include <cstdio>
 
 #include "common/base/text.hpp"
+#include "common/pgwire/messages.hpp"
 
 namespace faultline::pg {
 
 namespace {
 
 constexpr std::size_t kDigits = 8;
+constexpr std::size_t kShapesMax = 1'000;
 
 std::string hexadecimal(std::uint32_t number) {
   std::array<char, kDigits + 1> digits{};
@@ -42,20 +44,82 @@ std::optional<TransactionId> TransactionId::parse(std::string_view text) {
   return id.text() == text ? std::optional{id} : std::nullopt;
 }
 
-void Transaction::add(const Statement& statement, std::uint32_t bound, bool has_effect) {
-  constexpr std::size_t kShapesMax = 1'000;
+Yield yield_of_row(std::string_view body) {
+  using namespace std::string_view_literals;
+  constexpr std::size_t kNull = UINT32_MAX;
+  bool has_blank = false;
+  bool has_value = false;
+  for (std::size_t at = 2; at + kLengthBytes <= body.size();) {
+    const auto size = number_at(body, at);
+    const auto value = body.substr(at + kLengthBytes, size == kNull ? 0 : size);
+    at += kLengthBytes + value.size();
+    const auto has_only = [&](std::string_view bytes) {
+      return !value.empty() && value.find_first_not_of(bytes) == value.npos;
+    };
+    // An empty value is the result of a function that returns nothing, and so says nothing.
+    const bool is_blank = size == kNull || value == "f" || value == "-1" || value == "null" ||
+                          has_only("0(),[]{}") || has_only("\0"sv) || has_only("\xff");
+    (is_blank ? has_blank : has_value) = true;
+  }
+  return !has_blank ? Yield::full : has_value ? Yield::partly_blank : Yield::blank;
+}
+
+std::int64_t Transaction::runs_of(std::uint32_t shape) const {
+  const auto found = std::ranges::find(runs_, shape, &Runs::shape);
+  return found == runs_.end() ? 0 : found->count;
+}
+
+Transaction::Place Transaction::place_of(const Statement& statement, std::uint32_t bound) const {
+  const auto repeat = runs_of(statement.shape);
+  return {
+      {statement.shape, repeat > 0 ? id.statements : with_number(id.statements, statement.shape),
+       with_number(with_number(id.values, statement.values), bound)},
+      repeat,
+      with_number(statement.values, bound),
+      statement.label,
+      is_block,
+      std::chrono::steady_clock::now(),
+      places.empty() ? 1 : places.back().number + 1};
+}
+
+void Transaction::keep(Place place) {
+  constexpr std::int64_t kFirstKept = 3;
+  if (runs_.size() == kShapesMax) return;
+  std::erase_if(places, [&](const Place& one) {
+    return one.id.write == place.id.write && one.repeat >= kFirstKept;
+  });
+  places.push_back(std::move(place));
+}
+
+void Transaction::add(const Statement& statement, std::uint32_t bound, Yield yield) {
   if (statement.role == Statement::Role::begins) is_block = true;
-  const bool may_write = has_effect || statement.writes >= Statement::Writes::maybe;
+  const bool may_write = yield != Yield::unchanged || statement.writes >= Statement::Writes::maybe;
   if (!may_write && !statement.reads_table) return;
   id.values = with_number(with_number(id.values, statement.values), bound);
-  if (shapes_.size() < kShapesMax && std::ranges::count(shapes_, statement.shape) == 0) {
-    shapes_.push_back(statement.shape);
+  if (const auto known = std::ranges::find(runs_, statement.shape, &Runs::shape);
+      known != runs_.end()) {
+    known->count += 1;
+  } else if (runs_.size() < kShapesMax) {
+    runs_.push_back({statement.shape, 1});
     id.statements = with_number(id.statements, statement.shape);
     if (may_write) id.write = statement.shape;
-    if (may_write) writes.push_back({id, statement.label, statement.is_command});
-    if (shapes_.size() == 1) opening = id;
+    if (may_write) writes.push_back({statement.shape, statement.label, statement.is_command});
   }
-  for (Write& one : writes) one.has_effect |= has_effect && one.id.write == statement.shape;
+  for (Write& one : writes) {
+    if (one.shape == statement.shape) one.yield = std::max(one.yield, yield);
+  }
+}
+
+std::uint32_t Transaction::outcome() const {
+  // A schema change outside a block is hit before it has a reply.
+  if (!is_block && std::ranges::any_of(writes, &Write::is_command)) return 0;
+  std::uint32_t hash = 0;
+  for (const Write& one : writes) hash = with_number(hash, static_cast<std::uint32_t>(one.yield));
+  return hash;
+}
+
+bool Transaction::is_idle() const {
+  return std::ranges::all_of(writes, [](const Write& one) { return one.yield <= Yield::blank; });
 }
 
 std::string Transaction::label() const {

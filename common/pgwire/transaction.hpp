@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "common/base/clock.hpp"
 #include "common/pgwire/statements.hpp"
 
 namespace faultline::pg {
@@ -13,7 +14,7 @@ namespace faultline::pg {
 /// Names a transaction by hashes of its statements so far, so that another run finds it again.
 /// A statement that repeats within the transaction counts once.
 struct TransactionId {
-  std::uint32_t write = 0;       ///< The shape of its last write.
+  std::uint32_t write = 0;       ///< The shape of its last write, or of the statement at a place.
   std::uint32_t statements = 0;  ///< The shapes of all its statements.
   std::uint32_t values = 0;      ///< Their values; 0 stands for any.
 
@@ -28,33 +29,75 @@ struct TransactionId {
   auto operator<=>(const TransactionId&) const = default;
 };
 
+/// What the reply to a statement shows of its effect. No tag counts what a function or a WITH
+/// clause has written, so there the result tells an idle poll from one that has found work.
+enum class Yield : std::uint8_t {
+  unchanged,     ///< It has changed no row.
+  blank,         ///< Its result has no row, or only values such as NULL, 0 and false.
+  partly_blank,  ///< Its first row has some such values.
+  full,
+};
+
+/// Returns what the body of a DataRow shows.
+[[nodiscard]] Yield yield_of_row(std::string_view body);
+
 /// What is known of one transaction. It holds no value of a statement.
 class Transaction {
  public:
   /// A statement that may have written, however often the transaction has repeated it.
   struct Write {
-    TransactionId id;  ///< That of the transaction once this statement had first run.
+    std::uint32_t shape = 0;
     std::string label;
-    bool is_command = false;  ///< It changes the schema, or the like.
-    bool has_effect = false;  ///< False if its replies say that it changed no row.
+    bool is_command = false;         ///< It changes the schema, or the like.
+    Yield yield = Yield::unchanged;  ///< The most that one of its replies has shown.
+
+    [[nodiscard]] bool has_effect() const { return yield != Yield::unchanged; }
   };
 
-  /// Adds a statement that has run. `bound` is the hash of its parameters.
-  void add(const Statement& statement, std::uint32_t bound, bool has_effect);
+  /// One execution of a statement that touches data, which error 40001 can replace.
+  struct Place {
+    TransactionId id;          ///< That of the transaction up to and with this statement.
+    std::int64_t repeat = 0;   ///< How often the transaction has run the statement before.
+    std::uint32_t values = 0;  ///< The hash of the statement's own values.
+    std::string label = {};
+    bool is_in_block = false;
+    SteadyTime reached_at = {};
+    std::int64_t number = 1;  ///< Its position among such statements of the transaction.
+  };
+
+  /// Returns the place that a statement would have next. `bound` is the hash of its parameters.
+  [[nodiscard]] Place place_of(const Statement& statement, std::uint32_t bound) const;
+  /// Keeps a place. Of a statement that repeats, the first three places and the last one stay.
+  void keep(Place place);
+  /// Adds a statement that has run.
+  void add(const Statement& statement, std::uint32_t bound, Yield yield);
+  /// Returns how often it has run a statement.
+  [[nodiscard]] std::int64_t runs_of(std::uint32_t shape) const;
   /// Returns the verbs and tables of its first writes, such as "INSERT orders, UPDATE stock".
   [[nodiscard]] std::string label() const;
+  /// Returns the hash of what each of its writes has yielded.
+  [[nodiscard]] std::uint32_t outcome() const;
+  /// Returns whether none of its writes shows an effect.
+  [[nodiscard]] bool is_idle() const;
   [[nodiscard]] bool is_commit() const { return is_committed && !writes.empty(); }
 
   TransactionId id;
-  TransactionId opening;  ///< Its id after its first statement.
   std::vector<Write> writes;
-  bool is_block = false;  ///< The client has begun it explicitly.
+  std::vector<Place> places;  ///< They are kept only for a sweep.
+  bool is_block = false;      ///< The client has begun it explicitly.
   bool is_committed = false;
-  bool matches = false;  ///< One of its statements contains the fault's `match`.
+  bool is_released = false;  ///< PostgreSQL has released CockroachDB's retry savepoint in it.
+  bool matches = false;      ///< The fault's `match` and `exclude` choose it.
   bool was_hit = false;
+  bool is_cut_short = false;  ///< It was hit at a statement, and so never reached its commit.
+  bool is_late = false;       ///< It has ended after the fault was disarmed.
 
  private:
-  std::vector<std::uint32_t> shapes_;
+  struct Runs {
+    std::uint32_t shape = 0;
+    std::int64_t count = 0;
+  };
+  std::vector<Runs> runs_;
 };
 
 }  // namespace faultline::pg

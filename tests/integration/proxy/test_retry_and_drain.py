@@ -100,6 +100,39 @@ def test_a_session_that_is_not_hit_stays_as_it_would_have_been(postgres, proxy, 
     assert postgres.ask("SELECT count(*) FROM t WHERE id < 0") == [0]
 
 
+@pytest.mark.parametrize("prepare", [False, True])
+@pytest.mark.parametrize("committed", [False, True])
+def test_error_40003_at_a_release_aborts_the_block(proxy, simulated, committed, prepare):
+    with Proxy(simulated) as other:
+        for one in (proxy, other):
+            with connect(one.url) as link:
+                link.execute(f"BEGIN; SAVEPOINT cockroach_restart_1; {ADD % 1}")
+                one.arm(committed=committed, reply="error")
+                with pytest.raises(errors.StatementCompletionUnknown):
+                    link.execute("RELEASE SAVEPOINT cockroach_restart_1", prepare=prepare)
+                assert link.info.transaction_status == TransactionStatus.INERROR
+                link.execute("ROLLBACK")
+                assert link.execute(COUNT).fetchone() == (committed,)
+
+
+def test_the_retry_savepoint_restarts_in_the_extended_protocol(postgres, proxy):
+    with connect(proxy.url) as link:
+        link.execute("BEGIN; SAVEPOINT cockroach_restart")
+        proxy.arm("client.retry", at="statement")
+        with pytest.raises(errors.SerializationFailure, match="could not serialize access"):
+            link.execute(ADD, [1])
+        link.execute("SAVEPOINT cockroach_restart", prepare=True)
+        link.execute(f"{ADD % 2}; COMMIT")
+    assert postgres.ask("SELECT id FROM t") == [2]
+
+
+def test_a_drain_does_not_wait_for_ever(proxy):
+    with connect(proxy.url, sslmode="disable") as link:
+        link.execute("BEGIN")
+        proxy.arm("client.drain")
+        assert b"57P01" in last_bytes(link)
+
+
 def last_bytes(link):
     """Reads the socket, because libpq may drop an error that the end of the connection follows."""
     assert select.select([link], [], [], 60)[0]
@@ -110,7 +143,7 @@ def test_a_drain_ends_a_session_once_its_transaction_is_over(postgres, proxy):
     with connect(proxy.url, sslmode="disable") as idle, connect(proxy.url) as busy:
         busy.execute("BEGIN")
         proxy.arm("client.drain")
-        assert b"57P01" in last_bytes(idle)
+        assert b"VERROR\0C57P01" in last_bytes(idle)
         busy.execute(ADD, [1])
         busy.execute("COMMIT")
         with pytest.raises(psycopg.OperationalError):

@@ -21,8 +21,8 @@ EMPTY = "psql -c 'DELETE FROM t'"
 SEATS = f"{sys.executable} {pathlib.Path(__file__).parent}/seats.py"
 RIVAL = "--rival", "psql -c 'INSERT INTO t (a) SELECT count(*) + 1 FROM t'"
 F = "failure"
-# That is enough for the two first runs and the five tries of one statement.
-RUNS_AT_MOST_7 = "echo >> $0/runs; test $(wc -l < $0/runs) -le 7"
+# That is enough for the two first runs and the six tries of one statement.
+RUNS_AT_MOST_8 = "echo >> $0/runs; test $(wc -l < $0/runs) -le 8"
 
 
 def run(url, *command):
@@ -37,7 +37,9 @@ def sweep(postgres, tmp_path):
 
     def swept(*words, url=postgres.urls["password"]):
         junit = tmp_path / "results.xml"
-        done = run(url, "faultline", "proxy", "--each-commit", f"--junit={junit}", *words)
+        done = run(
+            url, "faultline", "proxy", "--each-commit", "--each-try", f"--junit={junit}", *words
+        )
         assert PASSWORD not in done.stdout + done.stderr + junit.read_text()
         cases = ElementTree.parse(junit).iter("testcase")
         return done.returncode, done.stdout, [case[0].tag if len(case) else "" for case in cases]
@@ -55,8 +57,8 @@ def book(sweep, tmp_path, monkeypatch):
 
 def test_a_blind_retry_fails_and_the_printed_command_repeats_it(sweep, postgres):
     code, said, cases = sweep(*AROUND, "--", "./blind.py", "2")
-    assert (code, cases) == (1, [""] + [F, F, "", "", "", ""] * 2), said
-    assert "[7/12] commit 2 (INSERT example_payments) takes effect" in said
+    assert (code, cases) == (1, [""] + [F, F] + [""] * 5 + [F, F] + [""] * 4), said
+    assert "[8/13] commit 2 (INSERT example_payments) takes effect" in said
     again = run(postgres.urls["password"], "sh", "-c", re.findall("To repeat it: (.*)", said)[-1])
     assert again.returncode == 1 and "made twice" in again.stderr
     assert postgres.ask("SELECT paid FROM example_payments ORDER BY 1") == [1, 2, 2]
@@ -73,19 +75,19 @@ def test_the_line_that_repeats_a_try_names_no_other_database_and_no_password(pos
 def test_the_careful_client_passes_on_both_servers(sweep, postgres, simulated):
     for url in (postgres.urls["certificate"], simulated):
         code, said, cases = sweep(*AROUND, "--require-retry", "--", "./careful.py", "2", url=url)
-        assert (code, cases) == (0, [""] * 13), said
+        assert (code, cases) == (0, [""] * 14), said
 
 
 @pytest.mark.parametrize(
     ("name", "flags", "expected"),
     [
-        ("class_40", [], ["", F, "", "", "", ""]),
-        ("function", [], [""] * 5 + [F, F, "", "", ""]),
-        ("hopeful", [], ["", "", F, "", ""]),
-        ("no_retry_at_commit", ["--require-retry"], [""] * 5 + [F]),
-        ("stale", [], [""] * 6),
-        ("stale", RIVAL, [""] * 4 + [F, F]),
-        ("fresh", [*RIVAL, "--require-retry"], [""] * 6),
+        ("class_40", [], ["", F] + [""] * 5),
+        ("function", [], [""] * 6 + [F, F, "", "", "", ""]),
+        ("hopeful", [], ["", "", F, "", "", ""]),
+        ("no_retry_at_commit", ["--require-retry"], [""] * 5 + [F, ""]),
+        ("stale", [], [""] * 8),
+        ("stale", RIVAL, [""] * 5 + [F, F, ""]),
+        ("fresh", [*RIVAL, "--require-retry"], [""] * 8),
     ],
 )
 def test_each_flaw_fails_its_own_tries(book, name, flags, expected):
@@ -95,7 +97,7 @@ def test_each_flaw_fails_its_own_tries(book, name, flags, expected):
 
 def test_a_try_says_what_the_application_did(book):
     code, said, _ = book("no_retry_at_commit")
-    assert code == 0 and "at its last write: passed (the application retried)" in said
+    assert code == 0 and "at statement 1 (INSERT t): passed (the application retried)" in said
     assert "at COMMIT: passed (the application gave up)" in said
     assert "In try 6, the application did not retry after error 40001" in said
     assert "closes: FAILED (the application went on without its write)" in book("hopeful")[1]
@@ -105,7 +107,7 @@ def test_a_try_says_what_the_application_did(book):
 def test_threads_get_the_same_verdict_each_time(book, sweeps):
     for _ in range(sweeps):
         code, said, cases = book("threads")
-        assert (code, len(cases)) == (0, 11) and "only the first 2 occurrences" in said, said
+        assert (code, len(cases)) == (0, 12) and "only the first 2 occurrences" in said, said
         code, said, cases = book("flawed_threads")
         assert (code, cases.count(F), cases.count("error")) == (1, 2, 0), said
 
@@ -132,7 +134,10 @@ def test_the_check_decides_and_learns_the_exit_code(sweep, tmp_path):
     assert code == 1 and "result is ambiguous" in said, "the command's output is shown"
     check = f"echo $FAULTLINE_COMMAND_EXIT_CODE $FAULTLINE_RIVAL_RUNS >>{tmp_path}/codes"
     assert sweep("--check", check, "--rival=true", "--", "sh", "-c", f"{ADD} || exit 9")[0] == 0
-    assert (tmp_path / "codes").read_text().splitlines() == ["0 0"] * 2 + ["9 0"] * 4 + ["9 1"]
+    assert (tmp_path / "codes").read_text().splitlines() == ["0 0"] * 2 + ["9 0"] * 4 + [
+        "9 1",
+        "9 0",
+    ]
 
 
 def test_without_a_check_the_verdict_says_so_and_names_the_double_write(sweep):
@@ -145,6 +150,11 @@ def test_a_commit_of_the_first_start_alone_is_named_and_passes(sweep, tmp_path):
     script = f"! mkdir $0/once || psql -c 'UPDATE t SET a = 2'; {ADD}"
     code, said, _ = sweep("--check=true", "--", "sh", "-c", script, tmp_path)
     assert code == 0 and "only the first run made them: UPDATE t." in said, said
+
+
+def test_a_rival_that_fails_is_no_pass(sweep):
+    code, said, cases = sweep("--rival=false", "--", "sh", "-c", f"{ADD}; true")
+    assert (code, cases[5]) == (3, "error") and "--rival ended" in said, said
 
 
 def test_a_hang_after_a_hit_is_a_failure(sweep):
@@ -178,7 +188,8 @@ def test_a_server_outside_the_command_keeps_its_connection(sweep, postgres):
             f"--port={port}", *around, "--", *command, url=postgres.urls["plain"]
         )
         server.shutdown()
-    assert (code, cases[1:]) == (1, [F, F, "", "", ""]), said
+    assert (code, cases[1:]) == (1, [F, F, "", "", "", ""]), said
+    assert "rightly gave up, but --check allows no failure" in said
 
 
 @pytest.mark.parametrize(
@@ -187,14 +198,13 @@ def test_a_server_outside_the_command_keeps_its_connection(sweep, postgres):
         ([], "true", "committed no write"),
         ([], "exit 5", "must pass, but the command ended with exit code 5"),
         (["--before=false"], ADD, "--before ended"),
-        (["--rival=false"], f"{ADD}; true", "--rival ended"),
         (["--timeout=1s"], "sleep 600", "did not end within"),
-        (["--max-tries=1"], f"{ADD}; true", "needs 5 tries, so it cannot pass with 1"),
+        (["--max-tries=1"], f"{ADD}; true", "needs 6 tries, so it cannot pass with 1"),
         ([], f"mkdir $0/once && {ADD}", "State may outlive a run"),
         ([], f"! mkdir $0/once || {ADD}", "only the first of two runs changed any row"),
         ([], f"! {{ mkdir $0/1 || mkdir $0/2; }} || {ADD}", "did not reach that commit"),
         ([], f"{ADD}; mkdir $0/1 || mkdir $0/2 || {EMPTY}; true", "were not tried: DELETE t"),
-        ([], f"{RUNS_AT_MOST_7} || exit 4; {ADD} || {EMPTY}", "may not need a fault: DELETE t"),
+        ([], f"{RUNS_AT_MOST_8} || exit 4; {ADD} || {EMPTY}", "may not need a fault: DELETE t"),
     ],
 )
 def test_what_was_not_tried_is_no_pass(sweep, tmp_path, flags, script, why):

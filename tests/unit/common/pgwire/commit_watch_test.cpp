@@ -131,12 +131,16 @@ Turn open_write() {
   return {query("BEGIN; INSERT INTO t"), tag("BEGIN") + tag("INSERT 0 1") + ready("T")};
 }
 
-TEST(CommitWatch, HitsTheReleaseOfTheRetrySavepointAndNotWhatFollows) {
+TEST(CommitWatch, HitsTheReleaseOfTheRetrySavepointAndAbortsItsBlock) {
   expect_turns({login(),
                 open_write(),
-                {query("RELEASE SAVEPOINT cockroach_restart"), tag("COMMIT") + ready("T"),
-                 ambiguous() + ready("T")},
-                {query("ROLLBACK"), tag("COMMIT") + ready()}},
+                {query("RELEASE SAVEPOINT cockroach_restart"),
+                 tag("COMMIT") + ready("T") + tag("COMMIT") + ready() + tag("BEGIN") + ready("T") +
+                     message('E', "C42601\0\0"s) + ready("E"),
+                 ambiguous() + ready("E"),
+                 query("RELEASE SAVEPOINT cockroach_restart") + query("COMMIT") + query("BEGIN") +
+                     query("Faultline has aborted this transaction")},
+                {query("ROLLBACK"), tag("ROLLBACK") + ready()}},
                1);
 }
 

@@ -65,6 +65,21 @@ TEST(Statements, TheShapeIgnoresValuesAndHowTheyAreWritten) {
   EXPECT_NE(only("DO $$ BEGIN PERFORM book(1); END $$").shape, block);
 }
 
+TEST(Statements, TheShapeIgnoresGeneratedNamesAndNoOthers) {
+  const auto list = GeneratedNames::learn(
+      {Names{"test_ab", "test_log"}, Names{"test_7_c", "test_log"}, Names{"test_de", "test_log"}});
+  ASSERT_EQ(list, "test_*,!test_log");
+  const GeneratedNames generated{list};
+  const auto shape = [&](const std::string& table) {
+    return read_statements("DELETE FROM " + table, 0, &generated).at(0).shape;
+  };
+  EXPECT_EQ(shape("test_x.t"), shape("Test_y.t"));
+  EXPECT_NE(shape("test_x"), shape("test_log"));
+  EXPECT_EQ(shape("run_1798889061"), shape("run_1798889062"));
+  EXPECT_NE(shape("t1"), shape("t2"));
+  EXPECT_EQ(GeneratedNames::learn({Names{"migration"}, Names{"a"}, Names{"a"}}), "");
+}
+
 TEST(Statements, OnlyTheRetrySavepointCommits) {
   EXPECT_TRUE(only("release cockroach_restart").is_commit());
   EXPECT_FALSE(only("RELEASE SAVEPOINT s1").ends_transaction());
