@@ -6,7 +6,7 @@ faultline_library(faultline_exporter_observe
   SOURCES
     observe/assemble.cpp observe/client_load.cpp observe/impact_basis.cpp observe/observer.cpp observe/observer_clock.cpp observe/ranges.cpp
     observe/alerts.cpp observe/snapshot_board.cpp
-    observe/problems.cpp
+    observe/problems.cpp observe/nodes/explaining_faults.cpp
     observe/events/diff.cpp observe/events/log_events.cpp
     observe/evidence/catch_up.cpp observe/evidence/catch_up_words.cpp observe/evidence/crash_loops.cpp observe/evidence/first_look.cpp
     observe/evidence/links.cpp observe/evidence/node_health.cpp observe/evidence/node_record.cpp observe/evidence/raft_backlog.cpp

@@ -10,15 +10,13 @@
 #include "common/cluster/impact.hpp"
 #include "common/cluster/node_history.hpp"
 #include "common/cluster/snapshot.hpp"
+#include "exporter/observe/evidence/gauge_times.hpp"
 #include "exporter/observe/evidence/node_record.hpp"
 #include "exporter/observe/quorum/quorum.hpp"
+#include "exporter/observe/verdict/measured_tables.hpp"
 #include "exporter/sources/placement.hpp"
 
 namespace faultline::observe {
-
-struct Nodes;
-struct Opinions;
-struct Readings;
 
 /// A node that counts as gone, even if it still serves.
 struct Absence {
@@ -55,26 +53,6 @@ struct ReadingTimes {
     return ranges < asked || ranges_stale ||
            (are_replicas_missing && ranges <= now - std::chrono::seconds{1});
   }
-};
-
-/// Says when the nodes' gauges are worth reading again.
-struct GaugeTimes {
-  /// The two sources of gauges are good for questions that were asked up to these times.
-  SteadyTime pages_until = SteadyTime::max();
-  SteadyTime status_until = SteadyTime::max();
-  bool first_pages_due = false;
-  bool link_may_break = false;  ///< Some node has counted its first failed connection.
-  /// Set while a doubt waits for the nodes' status. By this time, they will have written it.
-  std::optional<WallTime> status_due = {};
-  WallTime returned_at = {};  ///< The last return of any node.
-};
-
-/// Holds what the table checks mean for a safety answer. A text is empty if it concerns no table.
-struct TableEvidence {
-  std::string measured = {};  ///< Says how many tables are measured.
-  std::string paused = {};    ///< Says which tables did not answer their last check.
-  std::string silent = {};    ///< "bank.accounts does not answer through n1 and n4".
-  SteadyTime checked_at = SteadyTime::max();  ///< As in `TableChecks`, but by the steady clock.
 };
 
 /// Holds some nodes for each range id.
@@ -133,9 +111,6 @@ struct ImpactBasis {
 /// Returns why answers computed from `basis` cannot be trusted, or an empty string if they can.
 /// `stores_known` says whether every replica is on a store whose node is known.
 [[nodiscard]] std::string doubt(const ImpactBasis& basis, bool stores_known, WallTime now);
-
-/// The reason that is given for withholding anything that depends on which nodes are up.
-inline constexpr auto kStatusUnknown = "no node reports itself live, so node status is unknown";
 
 /// Returns the kind of the range whose start_pretty is `name`: meta, liveness, timeseries, system
 /// (other system keys) or system_tables. Returns an empty string for a user's range.

@@ -11,7 +11,7 @@
 #include "common/cluster/identity.hpp"
 #include "common/cluster/membership.hpp"
 #include "exporter/observe/healing/places.hpp"
-#include "exporter/observe/verdict/verdict.hpp"
+#include "exporter/observe/readings.hpp"
 #include "exporter/sql/dialect.hpp"
 #include "judge/links.hpp"
 #include "judge/node_status.hpp"

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "common/cluster/fault.hpp"
+#include "common/cluster/timings.hpp"
 #include "common/poll/poller.hpp"
 #include "exporter/probe/probe.hpp"
 #include "exporter/sources/alerts.hpp"
@@ -34,6 +35,11 @@ struct Readings {
   std::optional<poll::Reading<sources::AlertsPart>> alerts = std::nullopt;
   std::optional<poll::Reading<sources::TablesPart>> tables = std::nullopt;
 };
+
+/// Alarms wait this long for what the cluster may sort out by itself: after one death the survivors
+/// may count no live node for 8 s, after a split the majority may report every range unavailable
+/// for one metrics tick of 10 s.
+inline constexpr milliseconds kHold = timings::kGaugesCountedEvery * 3 / 2;
 
 // How old a part may be and still count as current. Placement is kept past its limit through an
 // outage, where it is all there is: see descriptors.hpp.

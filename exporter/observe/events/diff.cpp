@@ -18,8 +18,6 @@ std::string with_reason(std::string sentence, const std::string& reason) {
   return reason.empty() ? sentence : sentence + ": " + reason;
 }
 
-constexpr milliseconds kComingBackTakes{60'000};
-
 /// Whether a container's state may explain an event of this kind.
 bool is_of_node(EventKind kind) {
   return kind == EventKind::process_state || kind == EventKind::liveness_state ||
@@ -33,11 +31,6 @@ bool is_bad(const ClusterEvent& event) {
 bool explains(const ClusterEvent& before, const ClusterEvent& event) {
   if (is_bad(before) != is_bad(event) || event.at < before.at) return false;
   return is_bad(event) || event.at - before.at <= kComingBackTakes;
-}
-
-bool lasting(const FaultView& fault, WallTime now) {
-  constexpr milliseconds kEffectsLast{15'000};
-  return is_open(fault.state) || (fault.ended_at && now - *fault.ended_at <= kEffectsLast);
 }
 
 /// Collects the events of one step.
@@ -239,27 +232,6 @@ void add_sources(EventList& list, const ClusterSnapshot& before, const ClusterSn
 }
 
 }  // namespace
-
-const FaultView* fault_behind(const ClusterSnapshot& snapshot, NodeId id) {
-  const FaultView* found = nullptr;
-  for (const auto& fault : snapshot.faults) {
-    if (fault.node_id != id || spares_node(fault.kind) || !lasting(fault, snapshot.at)) continue;
-    if (found == nullptr || found->created_at < fault.created_at) found = &fault;
-  }
-  return found;
-}
-
-const FaultView* only_fault(const ClusterSnapshot& snapshot, Severity severity) {
-  const FaultView* found = nullptr;
-  for (const auto& fault : snapshot.faults) {
-    const bool may_explain =
-        severity == Severity::info ? lasting(fault, snapshot.at) : is_open(fault.state);
-    if (!may_explain || spares_node(fault.kind)) continue;
-    if (found != nullptr) return nullptr;
-    found = &fault;
-  }
-  return found;
-}
 
 std::string words_of(const FaultView& fault) {
   return std::string{to_string(fault.kind)} + " of " + fault.target;

@@ -7,6 +7,7 @@
 #include "common/cluster/node_history.hpp"
 #include "common/cluster/snapshot.hpp"
 #include "common/cluster/states.hpp"
+#include "exporter/observe/nodes/explaining_faults.hpp"
 
 namespace faultline::observe {
 
@@ -27,12 +28,6 @@ struct RangeCounts {
 [[nodiscard]] std::vector<ClusterEvent> range_events(RangeCounts& last,
                                                      const ClusterSnapshot& snapshot);
 
-/// The fault on that node that is open, or ended so recently that its effects last; the newest
-/// of them. Null when there is none.
-[[nodiscard]] const FaultView* fault_behind(const ClusterSnapshot& snapshot, NodeId id);
-/// For what happens to the cluster: the fault that explains an event of this severity, if there is
-/// just one. A fault that has ended lately explains good news only.
-[[nodiscard]] const FaultView* only_fault(const ClusterSnapshot& snapshot, Severity severity);
 /// "kill of crdb-2".
 [[nodiscard]] std::string words_of(const FaultView& fault);
 

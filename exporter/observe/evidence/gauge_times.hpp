@@ -1,10 +1,23 @@
 #pragma once
 
+#include <optional>
+
 #include "exporter/observe/evidence/disturbances.hpp"
 #include "exporter/observe/evidence/raft_backlog.hpp"
-#include "exporter/observe/impact_basis.hpp"
 
 namespace faultline::observe {
+
+/// Says when the nodes' gauges are worth reading again.
+struct GaugeTimes {
+  /// The two sources of gauges are good for questions that were asked up to these times.
+  SteadyTime pages_until = SteadyTime::max();
+  SteadyTime status_until = SteadyTime::max();
+  bool first_pages_due = false;
+  bool link_may_break = false;  ///< Some node has counted its first failed connection.
+  /// Set while a doubt waits for the nodes' status. By this time, they will have written it.
+  std::optional<WallTime> status_due = {};
+  WallTime returned_at = {};  ///< The last return of any node.
+};
 
 /// Returns when the nodes' gauges are worth reading again. `is_doubted` says that some node may
 /// lack writes, and `is_first_look` that the gauges cannot be believed yet. Pure.

@@ -8,7 +8,6 @@
 #include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/evidence/store_gauges.hpp"
-#include "exporter/observe/healing/places.hpp"
 #include "exporter/observe/nodes/standing.hpp"
 
 namespace faultline::observe {

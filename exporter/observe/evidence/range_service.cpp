@@ -6,7 +6,7 @@
 #include "common/base/text.hpp"
 #include "exporter/observe/evidence/store_gauges.hpp"
 #include "exporter/observe/nodes/standing.hpp"
-#include "exporter/observe/verdict/verdict.hpp"
+#include "exporter/observe/readings.hpp"
 
 namespace faultline::observe {
 

@@ -10,7 +10,7 @@
 #include "exporter/observe/evidence/gauge_times.hpp"
 #include "exporter/observe/evidence/store_gauges.hpp"
 #include "exporter/observe/nodes/membership.hpp"
-#include "exporter/observe/verdict/verdict.hpp"
+#include "exporter/observe/readings.hpp"
 #include "judge/node_status.hpp"
 
 namespace faultline::observe {

@@ -4,10 +4,10 @@
 
 #include "exporter/observe/evidence/catch_up.hpp"
 #include "exporter/observe/evidence/crash_loops.hpp"
+#include "exporter/observe/evidence/gauge_times.hpp"
 #include "exporter/observe/evidence/node_health.hpp"
 #include "exporter/observe/evidence/node_record.hpp"
 #include "exporter/observe/evidence/range_service.hpp"
-#include "exporter/observe/impact_basis.hpp"
 
 namespace faultline::observe {
 

@@ -47,6 +47,17 @@ std::optional<StoreGauges> latest_connections(NodeId id, const Readings& reading
   });
 }
 
+// As in CockroachDB's FractionUsed, other programs' files are no part of the store's disk, unless
+// the size of the store's own data is not known.
+double room_on(const sources::StoreSpace& space) {
+  // The default of `kv.allocator.max_disk_utilization_threshold`.
+  constexpr double kStoreFullAt = 0.95;
+  const auto available = static_cast<double>(space.available);
+  const auto size = space.used > 0 ? static_cast<double>(space.used) + available
+                                   : static_cast<double>(space.capacity);
+  return std::max(0.0, available - ((1 - kStoreFullAt) * size));
+}
+
 WantedReplicas follow_wanted_replicas(WantedReplicas wanted, std::int64_t computed,
                                       const std::vector<NodeView>& nodes, const Readings& readings,
                                       WallTime now) {

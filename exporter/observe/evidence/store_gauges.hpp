@@ -53,6 +53,9 @@ struct StoreGauges {
 [[nodiscard]] std::optional<StoreGauges> latest_connections(NodeId id, const Readings& readings,
                                                             WallTime now);
 
+/// Returns how many more bytes a store takes before the allocator calls it full, or 0 if it is.
+[[nodiscard]] double room_on(const sources::StoreSpace& space);
+
 /// Tracks the ranges that have fewer replicas than their zone configuration wants. Descriptors list
 /// only existing replicas; only the gauge `ranges_underreplicated` knows the wanted ones.
 struct WantedReplicas {

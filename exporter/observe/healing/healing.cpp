@@ -9,8 +9,8 @@
 
 #include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
-#include "exporter/observe/events/diff.hpp"
 #include "exporter/observe/healing/places.hpp"
+#include "exporter/observe/nodes/explaining_faults.hpp"
 #include "judge/node_status.hpp"
 
 namespace faultline::observe {

@@ -12,9 +12,6 @@ namespace faultline::observe {
 
 namespace {
 
-/// The default of `kv.allocator.max_disk_utilization_threshold`.
-constexpr double kStoreFullAt = 0.95;
-
 std::int64_t count_in(std::span<const sources::Slot> slots, const Attendance& attendance) {
   return std::ranges::count_if(slots, [&](sources::Slot slot) { return attendance[slot] != 0; });
 }
@@ -64,15 +61,6 @@ std::vector<NodesNeeded> fewest_nodes(const std::map<std::string, std::int64_t>&
 }
 
 }  // namespace
-
-// As in CockroachDB's FractionUsed, other programs' files are no part of the store's disk, unless
-// the size of the store's own data is not known.
-double room_on(const sources::StoreSpace& space) {
-  const auto available = static_cast<double>(space.available);
-  const auto size = space.used > 0 ? static_cast<double>(space.used) + available
-                                   : static_cast<double>(space.capacity);
-  return std::max(0.0, available - ((1 - kStoreFullAt) * size));
-}
 
 std::map<NodeId, double> room_by_node(const ImpactBasis& basis) {
   std::map<NodeId, double> room;

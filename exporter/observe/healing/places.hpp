@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "common/cluster/rebuild.hpp"
+#include "exporter/observe/evidence/store_gauges.hpp"
 #include "exporter/observe/impact_basis.hpp"
 
 namespace faultline::observe {
@@ -16,9 +17,7 @@ namespace faultline::observe {
 /// CockroachDB does not reduce a range to fewer voters by itself.
 inline constexpr std::int64_t kVotersLeast = 3;
 
-/// Returns how many more bytes a store takes before the allocator calls it full, or 0 if it is.
-[[nodiscard]] double room_on(const sources::StoreSpace& space);
-/// Returns the same for each node whose space is known. `basis` must have range descriptors.
+/// Returns `room_on` for each node whose space is known. `basis` must have range descriptors.
 [[nodiscard]] std::map<NodeId, double> room_by_node(const ImpactBasis& basis);
 
 /// Holds what a question supposes, on top of what is so already.

@@ -8,7 +8,7 @@
 #include "exporter/observe/nodes/connectivity.hpp"
 #include "exporter/observe/nodes/membership.hpp"
 #include "exporter/observe/nodes/node_fields.hpp"
-#include "exporter/observe/verdict/verdict.hpp"
+#include "exporter/observe/readings.hpp"
 
 namespace faultline::observe {
 

@@ -6,8 +6,7 @@
 #include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/evidence/store_gauges.hpp"
-#include "exporter/observe/impact_basis.hpp"
-#include "exporter/observe/verdict/verdict.hpp"
+#include "exporter/observe/readings.hpp"
 
 namespace faultline::observe {
 

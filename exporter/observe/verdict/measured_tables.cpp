@@ -7,8 +7,7 @@
 
 #include "common/base/text.hpp"
 #include "common/report/sentences.hpp"
-#include "exporter/observe/verdict/outage.hpp"
-#include "exporter/observe/verdict/verdict.hpp"
+#include "exporter/observe/readings.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::observe {
@@ -192,6 +191,21 @@ void sum_up_tables(const sources::KeyChoice& choice, const std::vector<JudgedKey
 }
 
 }  // namespace
+
+Attendance counted_attendance(const Opinion& computed, const sources::PlacementPart& placement,
+                              const StoreOwners& stores, const std::vector<NodeRecord>& nodes) {
+  std::set<NodeId> up;
+  std::set<NodeId> may_be_up;
+  for (const auto& node : nodes) {
+    if (node.up) up.insert(node.id);
+    if (node.up || node.in_doubt) may_be_up.insert(node.id);
+  }
+  const auto may_run = [&](NodeId id) { return may_be_up.contains(id); };
+  const bool spares_them =
+      may_be_up != up &&
+      count_quorum(placement, stores, may_run).without_quorum == computed.ranges_unavailable;
+  return Seating{placement.groups, stores}.attendance(spares_them ? may_be_up : up);
+}
 
 MeasuredTables measure_tables(const TableMemory& before, const Readings& readings,
                               const Opinions& opinions, const std::vector<NodeRecord>& nodes,

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "common/cluster/table_checks.hpp"
-#include "exporter/observe/impact_basis.hpp"
+#include "exporter/observe/evidence/node_record.hpp"
 #include "exporter/observe/quorum/opinions.hpp"
 
 namespace faultline::observe {
@@ -18,6 +18,14 @@ struct KeyMemory {
 };
 using TableMemory = std::map<std::string, KeyMemory>;
 
+/// Holds what the table checks mean for a safety answer. A text is empty if it concerns no table.
+struct TableEvidence {
+  std::string measured = {};  ///< Says how many tables are measured.
+  std::string paused = {};    ///< Says which tables did not answer their last check.
+  std::string silent = {};    ///< "bank.accounts does not answer through n1 and n4".
+  SteadyTime checked_at = SteadyTime::max();  ///< As in `TableChecks`, but by the steady clock.
+};
+
 /// Holds the meaning of the table checks.
 struct MeasuredTables {
   std::optional<TableChecks> checks = {};  ///< Empty if the source is off.
@@ -25,6 +33,12 @@ struct MeasuredTables {
   TableEvidence evidence = {};
   TableMemory kept = {};
 };
+
+/// Returns which stores were up in the count of `computed`. Pure.
+[[nodiscard]] Attendance counted_attendance(const Opinion& computed,
+                                            const sources::PlacementPart& placement,
+                                            const StoreOwners& stores,
+                                            const std::vector<NodeRecord>& nodes);
 
 /// Decides which tables answer, pause or are silent, and compares that with the computed quorum.
 /// `now` and the times of the result are by the observer's clock. Pure.

@@ -64,21 +64,6 @@ Outage computed_outage(const ClusterSnapshot& snapshot, const ImpactBasis& basis
 }  // namespace
 
 // The nodes in doubt are up, unless the verdict's count has needed them to be down.
-Attendance counted_attendance(const Opinion& computed, const sources::PlacementPart& placement,
-                              const StoreOwners& stores, const std::vector<NodeRecord>& nodes) {
-  std::set<NodeId> up;
-  std::set<NodeId> may_be_up;
-  for (const auto& node : nodes) {
-    if (node.up) up.insert(node.id);
-    if (node.up || node.in_doubt) may_be_up.insert(node.id);
-  }
-  const auto may_run = [&](NodeId id) { return may_be_up.contains(id); };
-  const bool spares_them =
-      may_be_up != up &&
-      count_quorum(placement, stores, may_run).without_quorum == computed.ranges_unavailable;
-  return Seating{placement.groups, stores}.attendance(spares_them ? may_be_up : up);
-}
-
 Outage outage_of(const ClusterSnapshot& snapshot, const ImpactBasis& basis,
                  const std::vector<std::string>& silent) {
   constexpr std::size_t kNamedMax = 20;

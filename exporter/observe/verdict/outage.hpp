@@ -8,12 +8,6 @@
 
 namespace faultline::observe {
 
-/// Returns which stores were up in the count of `computed`. Pure.
-[[nodiscard]] Attendance counted_attendance(const Opinion& computed,
-                                            const sources::PlacementPart& placement,
-                                            const StoreOwners& stores,
-                                            const std::vector<NodeRecord>& nodes);
-
 /// Returns the tables and system functions that the ranges without quorum belong to, and also the
 /// `silent` tables, whose names are sorted. Pure.
 [[nodiscard]] Outage outage_of(const ClusterSnapshot& snapshot, const ImpactBasis& basis,

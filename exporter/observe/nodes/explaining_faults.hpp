@@ -1,0 +1,17 @@
+#pragma once
+
+#include "common/cluster/snapshot.hpp"
+
+namespace faultline::observe {
+
+/// A fault or a container explains good news for this long after its end.
+inline constexpr milliseconds kComingBackTakes{60'000};
+
+/// The fault on that node that is open, or ended so recently that its effects last; the newest
+/// of them. Null when there is none.
+[[nodiscard]] const FaultView* fault_behind(const ClusterSnapshot& snapshot, NodeId id);
+/// For what happens to the cluster: the fault that explains an event of this severity, if there is
+/// just one. A fault that has ended lately explains good news only.
+[[nodiscard]] const FaultView* only_fault(const ClusterSnapshot& snapshot, Severity severity);
+
+}  // namespace faultline::observe
