@@ -28,14 +28,15 @@ const std::string MetricsSource::kRuntimeStatement =
 
 // All names of all versions: those that a version lacks have no rows.
 const std::string MetricsSource::kGaugesStatement = [] {
-  std::string statement =
-      "SELECT store_id, name, value FROM crdb_internal.node_metrics WHERE name IN"
-      " ('replicas', 'leases.leader', 'liveness.livenodes',"
-      " 'sql.query.started.count', 'sql.failure.count'";
-  for (const bool of_node : {true, false}) {
-    for (const auto name : status_gauges(of_node)) statement.append(", '").append(name) += "'";
+  std::string names;
+  for (const auto status : {InStatus::no, InStatus::node, InStatus::store}) {
+    for (const auto& gauge : kWantedGauges) {
+      if (gauge.status == status)
+        names += (names.empty() ? "" : ", ") + std::string{"'"}.append(gauge.name) + "'";
+    }
   }
-  return statement + ")";
+  return "SELECT store_id, name, value FROM crdb_internal.node_metrics WHERE name IN (" + names +
+         ")";
 }();
 
 Result<NodeVars> parse_node_metrics(NodeId id, const sql::Rows& rows) {

@@ -21,95 +21,60 @@ constexpr std::size_t kVarsLineMax = 64U << 10U;
 /// Metrics times stores times virtual clusters; and peers.
 constexpr std::size_t kVarsSeriesMax = 4096;
 
-struct Wanted {
-  std::string_view name;
-  std::optional<std::int64_t> NodeVars::*field;
-  /// Clients of all virtual clusters count. The state of the node is the system's to report.
-  bool of_all_tenants = false;
-};
-
-constexpr std::array<Wanted, 37> kWanted{{
-    {"liveness_livenodes", &NodeVars::live_nodes},
-    {"ranges", &NodeVars::ranges},
-    {"ranges_unavailable", &NodeVars::ranges_unavailable},
-    {"ranges_underreplicated", &NodeVars::ranges_underreplicated},
-    {"replicas", &NodeVars::replicas},
-    {"replicas_leaseholders", &NodeVars::leaseholders},
-    {"leases_leader", &NodeVars::leader_leases},
-    {"replicas_leaders", &NodeVars::leaders},
-    {"leases_epoch", &NodeVars::epoch_leases},
-    {"storage_disk_slow", &NodeVars::slow_disk_operations},
-    {"clock_offset_meannanos", &NodeVars::clock_offset_nanos},
-    {"sys_fd_open", &NodeVars::files_open},
-    {"sys_fd_softlimit", &NodeVars::files_max},
-    {"raftlog_behind", &NodeVars::entries_behind},
-    {"queue_raftsnapshot_pending", &NodeVars::snapshots_queued},
-    {"raft_flows_state_snapshot", &NodeVars::followers_in_snapshot},
-    {"raft_flows_state_probe", &NodeVars::followers_probed},
-    {"admission_raft_paused_replicas", &NodeVars::followers_paused},
-    {"range_snapshots_recv_in_progress", &NodeVars::snapshots_arriving},
-    {"range_snapshots_recv_queue", &NodeVars::snapshots_waiting},
-    {"range_snapshots_rcvd_bytes", &NodeVars::snapshot_bytes},
-    {"range_snapshots_recovery_rcvd_bytes", &NodeVars::recovery_bytes},
-    {"raft_commandsapplied", &NodeVars::commands_applied},
-    {"admission_io_overload", &NodeVars::stores_overloaded},
-    {"kvflowcontrol_send_queue_bytes", &NodeVars::bytes_held_back},
-    {"requests_slow_raft", &NodeVars::writes_stuck},
-    {"requests_slow_lease", &NodeVars::leases_stuck},
-    {"kv_replica_circuit_breaker_num_tripped_replicas", &NodeVars::breakers_tripped},
-    {"kv_replica_circuit_breaker_num_tripped_events", &NodeVars::breaker_trips},
-    {"distsender_rpc_err_replicaunavailableerrtype", &NodeVars::requests_refused, true},
-    {"rpc_heartbeats_nominal", &NodeVars::connections_good},
-    {"rpc_heartbeats_initializing", &NodeVars::connections_bad},
-    {"rpc_connection_healthy", &NodeVars::connections_good},
-    {"rpc_connection_unhealthy", &NodeVars::connections_bad},
-    {"rpc_connection_unhealthy_nanos", &NodeVars::connections_bad_nanos},
-    {"sql_query_started_count", &NodeVars::statements, true},
-    {"sql_failure_count", &NodeVars::statements_failed, true},
-}};
 constexpr std::string_view kLatency = "sql_service_latency_bucket";
 
+using Wanted = WantedGauge;
+
+constexpr char as_on_page(char letter) { return letter == '.' || letter == '-' ? '_' : letter; }
+
+/// Takes a name as in SQL or as on the page.
 const Wanted* find_wanted(std::string_view name) {
-  const auto* found = std::find_if(kWanted.begin(), kWanted.end(),
-                                   [&](const Wanted& item) { return item.name == name; });
-  return found == kWanted.end() ? nullptr : found;
+  const auto* found = std::ranges::find_if(kWantedGauges, [&](const Wanted& item) {
+    return item.name.size() == name.size() &&
+           std::ranges::equal(name, item.name, {}, as_on_page, as_on_page);
+  });
+  return found == kWantedGauges.end() ? nullptr : found;
 }
 
-const Wanted* find_wanted_in_sql(std::string_view name) {
-  const auto is_same = [](char in_sql, char on_page) {
-    return (in_sql == '.' || in_sql == '-' ? '_' : in_sql) == on_page;
+/// Holds one letter in a tree of all names that are read. The links are indexes, and 0 is none.
+struct NameLetter {
+  char letter = 0;
+  std::uint16_t next = 0;   ///< The first letter that may follow it.
+  std::uint16_t other = 0;  ///< Another letter that may stand in its place.
+};
+
+/// Each name ends with a space. The tree does not compile if it needs more letters than it has.
+constexpr auto kNameTree = [] {
+  std::array<NameLetter, 2048> tree{};
+  std::uint16_t used = 0;
+  const auto add = [&](std::string_view name) {
+    auto* link = &tree.front().next;
+    for (std::size_t i = 0; i <= name.size(); ++i) {
+      const char letter = i < name.size() ? as_on_page(name[i]) : ' ';
+      while (*link != 0 && tree.at(*link).letter != letter) link = &tree.at(*link).other;
+      if (*link == 0) tree.at(*link = ++used).letter = letter;
+      link = &tree.at(*link).next;
+    }
   };
-  const auto* found = std::find_if(kWanted.begin(), kWanted.end(), [&](const Wanted& item) {
-    return item.name.size() == name.size() && std::ranges::equal(name, item.name, is_same);
-  });
-  return found == kWanted.end() ? nullptr : found;
-}
+  for (const auto& gauge : kWantedGauges) add(gauge.name);
+  add(kLatency);
+  add("node_id");
+  return tree;
+}();
 
 /// The first letters rule out nearly all of a page's 15,000 lines. Plain pointers, because the
 /// demo runs this without optimisation.
 bool may_be_wanted(const char* line, std::size_t size) {
-  const auto begins = [=](const char* with, std::size_t count) {
-    return size >= count && std::memcmp(line, with, count) == 0;
-  };
-  switch (size == 0 ? '#' : *line) {
-    case 'a': return begins("admission_raft_p", 16) || begins("admission_io_o", 14);
-    case 'c': return begins("clock_offset_me", 15);
-    case 'd': return begins("distsender_rpc_err_replicau", 27);
-    case 'k': return begins("kv_replica_c", 12) || begins("kvflowcontrol_send_queue_b", 26);
-    case 'l': return begins("liveness_l", 10) || begins("leases_le", 9) || begins("leases_ep", 9);
-    case 'n': return begins("node_id", 7);
-    case 'q': return begins("queue_raftsnapshot_pe", 21);
-    case 'r':
-      return begins("ranges", 6) || begins("replicas", 8) || begins("rpc_c", 5) ||
-             begins("rpc_h", 5) || begins("raftlog_b", 9) || begins("raft_flows_s", 12) ||
-             begins("range_snapshots_r", 17) || begins("raft_commandsa", 14) ||
-             begins("requests_slow_", 14);
-    case 's':
-      return begins("sql_query_s", 11) || begins("sql_fai", 7) ||
-             begins("sql_service_latency_b", 21) || begins("sys_fd_", 7) ||
-             begins("storage_disk_sl", 15);
-    default: return false;
+  if (size == 0 || *line == '#') return false;
+  constexpr const NameLetter* kTree = kNameTree.data();
+  std::uint16_t at = 0;
+  for (std::size_t i = 0; i < size; ++i) {
+    const char letter = line[i] == '{' ? ' ' : line[i];
+    at = kTree[at].next;
+    while (at != 0 && kTree[at].letter != letter) at = kTree[at].other;
+    if (at == 0 || letter == ' ') break;
   }
+  return at != 0;
 }
 
 /// One line. Label values are as on the page, with their escapes.
@@ -186,12 +151,9 @@ bool is_system_tenant(std::string_view tenant) { return tenant.empty() || tenant
 
 std::vector<std::string_view> status_gauges(bool of_node) {
   std::vector<std::string_view> names;
-  const auto add = [&](const CatchUpGauge& gauge) {
-    if (gauge.is_of_node == of_node) names.push_back(gauge.name);
-  };
-  std::ranges::for_each(kCatchUpGauges, add);
-  if (of_node) names.insert(names.end(), kConnectionGauges.begin(), kConnectionGauges.end());
-  std::ranges::for_each(kTroubleGauges, add);
+  for (const auto& gauge : kWantedGauges) {
+    if (gauge.status == (of_node ? InStatus::node : InStatus::store)) names.push_back(gauge.name);
+  }
   return names;
 }
 
@@ -356,25 +318,16 @@ Result<NodeVars> VarsReader::finish() {
 
 void add_gauge(NodeVars& vars, std::string_view name, std::optional<StoreId> store,
                std::string_view value) {
-  const auto* wanted = find_wanted_in_sql(name);
+  const auto* wanted = find_wanted(name);
   const auto count = count_of(value, wanted);
   if (wanted != nullptr && count) add_wanted(vars, *wanted, store, *count);
 }
 
 std::vector<std::string_view> missing_gauges(const NodeVars& vars,
                                              const std::optional<sql::ServerVersion>& release) {
-  // The observer asks this for every node, several times a second.
-  static const auto kFields = [] {
-    std::array<decltype(Wanted::field), kCatchUpGauges.size()> fields{};
-    std::ranges::transform(kCatchUpGauges, fields.begin(), [](const CatchUpGauge& gauge) {
-      return find_wanted_in_sql(gauge.name)->field;
-    });
-    return fields;
-  }();
   std::vector<std::string_view> missing;
-  for (std::size_t i = 0; i < kFields.size(); ++i) {
-    const auto& gauge = kCatchUpGauges.at(i);
-    if (!(vars.*kFields.at(i)) && (!release || *release >= gauge.since))
+  for (const auto& gauge : kWantedGauges) {
+    if (gauge.needed_since && !(vars.*gauge.field) && (!release || release >= gauge.needed_since))
       missing.push_back(gauge.name);
   }
   return missing;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <array>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -60,7 +61,7 @@ struct NodeVars {
   std::optional<std::int64_t> commands_applied;
   std::optional<std::int64_t> snapshot_bytes;
   std::optional<std::int64_t> recovery_bytes;
-  /// The `kTroubleGauges`.
+  /// These can show trouble. Each prevents a yes only where it is read.
   std::optional<std::int64_t> leaders;
   std::optional<std::int64_t> epoch_leases;
   std::optional<std::int64_t> slow_disk_operations;  ///< Since the node's start.
@@ -69,59 +70,80 @@ struct NodeVars {
   std::optional<std::int64_t> files_max;
 };
 
-/// A metric that the rule for catching up reads.
-struct CatchUpGauge {
-  std::string_view name;     ///< As in SQL.
-  sql::ServerVersion since;  ///< Every release from this one on has it. Some earlier ones do too.
-  bool is_of_node = false;   ///< It is in kv_node_status. The others are in kv_store_status.
+/// Says whether a gauge is also read from kv_node_status or kv_store_status, which serve behind a
+/// load balancer.
+enum class InStatus : std::uint8_t { no, node, store };
+
+/// Describes one of CockroachDB's metrics that Faultline reads.
+struct WantedGauge {
+  std::string_view name;  ///< As in SQL. The metrics page has "_" for "." and "-".
+  std::optional<std::int64_t> NodeVars::*field;
+  InStatus status;
+  /// Set if the rule for catching up needs it. Every release from this one on has it.
+  std::optional<sql::ServerVersion> needed_since = {};
+  /// Clients of all virtual clusters count. The state of the node is the system's to report.
+  bool of_all_tenants = false;
 };
 
-inline constexpr auto kCatchUpGauges = std::to_array<CatchUpGauge>({
-    {"ranges.unavailable", {22, 1}},
-    {"ranges.underreplicated", {22, 1}},
-    {"replicas.leaseholders", {22, 1}},
-    {"raftlog.behind", {22, 1}},
-    {"queue.raftsnapshot.pending", {22, 1}},
-    {"raft.commandsapplied", {22, 1}},
-    {"requests.slow.raft", {22, 1}},
-    {"requests.slow.lease", {22, 1}},
-    {"kv.replica_circuit_breaker.num_tripped_replicas", {22, 1}},
-    {"kv.replica_circuit_breaker.num_tripped_events", {22, 1}},
-    {"admission.raft.paused_replicas", {23, 1}},
-    {"admission.io.overload", {23, 1}},
-    {"range.snapshots.recv-in-progress", {23, 1}},
-    {"range.snapshots.recv-queue", {23, 1}},
-    {"range.snapshots.rcvd-bytes", {23, 1}},
-    {"range.snapshots.recovery.rcvd-bytes", {23, 1}},
-    {"raft.flows.state_snapshot", {25, 1}},
-    {"raft.flows.state_probe", {25, 1}},
-    {"kvflowcontrol.send_queue.bytes", {24, 3}, true},
-    {"distsender.rpc.err.replicaunavailableerrtype", {25, 4}, true},
-});
-
-/// Further metrics that can show trouble. Each prevents a yes only where it is read.
-inline constexpr auto kTroubleGauges = std::to_array<CatchUpGauge>({
-    {"ranges", {22, 1}},
-    {"replicas.leaders", {22, 1}},
-    {"leases.epoch", {22, 1}},
-    {"storage.disk-slow", {22, 1}},
-    {"clock-offset.meannanos", {22, 1}, true},
-    {"sys.fd.open", {22, 1}, true},
-    {"sys.fd.softlimit", {22, 1}, true},
+/// Lists every gauge once. The page's filter and all statements are derived from it. Add new rows
+/// at the end, because captures hold the status columns in this order.
+inline constexpr auto kWantedGauges = std::to_array<WantedGauge>({
+    {"replicas", &NodeVars::replicas, InStatus::no},
+    {"leases.leader", &NodeVars::leader_leases, InStatus::no},
+    {"liveness.livenodes", &NodeVars::live_nodes, InStatus::no},
+    {"sql.query.started.count", &NodeVars::statements, InStatus::no, {}, true},
+    {"sql.failure.count", &NodeVars::statements_failed, InStatus::no, {}, true},
+    {"ranges.unavailable", &NodeVars::ranges_unavailable, InStatus::store, {{22, 1}}},
+    {"ranges.underreplicated", &NodeVars::ranges_underreplicated, InStatus::store, {{22, 1}}},
+    {"replicas.leaseholders", &NodeVars::leaseholders, InStatus::store, {{22, 1}}},
+    {"raftlog.behind", &NodeVars::entries_behind, InStatus::store, {{22, 1}}},
+    {"queue.raftsnapshot.pending", &NodeVars::snapshots_queued, InStatus::store, {{22, 1}}},
+    {"raft.commandsapplied", &NodeVars::commands_applied, InStatus::store, {{22, 1}}},
+    {"requests.slow.raft", &NodeVars::writes_stuck, InStatus::store, {{22, 1}}},
+    {"requests.slow.lease", &NodeVars::leases_stuck, InStatus::store, {{22, 1}}},
+    {"kv.replica_circuit_breaker.num_tripped_replicas",
+     &NodeVars::breakers_tripped,
+     InStatus::store,
+     {{22, 1}}},
+    {"kv.replica_circuit_breaker.num_tripped_events",
+     &NodeVars::breaker_trips,
+     InStatus::store,
+     {{22, 1}}},
+    {"admission.raft.paused_replicas", &NodeVars::followers_paused, InStatus::store, {{23, 1}}},
+    {"admission.io.overload", &NodeVars::stores_overloaded, InStatus::store, {{23, 1}}},
+    {"range.snapshots.recv-in-progress", &NodeVars::snapshots_arriving, InStatus::store, {{23, 1}}},
+    {"range.snapshots.recv-queue", &NodeVars::snapshots_waiting, InStatus::store, {{23, 1}}},
+    {"range.snapshots.rcvd-bytes", &NodeVars::snapshot_bytes, InStatus::store, {{23, 1}}},
+    {"range.snapshots.recovery.rcvd-bytes", &NodeVars::recovery_bytes, InStatus::store, {{23, 1}}},
+    {"raft.flows.state_snapshot", &NodeVars::followers_in_snapshot, InStatus::store, {{25, 1}}},
+    {"raft.flows.state_probe", &NodeVars::followers_probed, InStatus::store, {{25, 1}}},
+    {"kvflowcontrol.send_queue.bytes", &NodeVars::bytes_held_back, InStatus::node, {{24, 3}}},
+    {"distsender.rpc.err.replicaunavailableerrtype",
+     &NodeVars::requests_refused,
+     InStatus::node,
+     {{25, 4}},
+     true},
+    {"rpc.heartbeats.nominal", &NodeVars::connections_good, InStatus::node},
+    {"rpc.heartbeats.initializing", &NodeVars::connections_bad, InStatus::node},
+    {"rpc.connection.healthy", &NodeVars::connections_good, InStatus::node},
+    {"rpc.connection.unhealthy", &NodeVars::connections_bad, InStatus::node},
+    {"rpc.connection.unhealthy_nanos", &NodeVars::connections_bad_nanos, InStatus::node},
+    {"ranges", &NodeVars::ranges, InStatus::store},
+    {"replicas.leaders", &NodeVars::leaders, InStatus::store},
+    {"leases.epoch", &NodeVars::epoch_leases, InStatus::store},
+    {"storage.disk-slow", &NodeVars::slow_disk_operations, InStatus::store},
+    {"clock-offset.meannanos", &NodeVars::clock_offset_nanos, InStatus::node},
+    {"sys.fd.open", &NodeVars::files_open, InStatus::node},
+    {"sys.fd.softlimit", &NodeVars::files_max, InStatus::node},
 });
 
 /// Returns the metrics that are read from a node's status, or else from a store's, in their order.
 [[nodiscard]] std::vector<std::string_view> status_gauges(bool of_node);
 
-/// The metrics that count a node's good and failed connections, before and from v23.2, and say for
-/// how long those have failed.
-inline constexpr std::array<std::string_view, 5> kConnectionGauges{
-    "rpc.heartbeats.nominal", "rpc.heartbeats.initializing", "rpc.connection.healthy",
-    "rpc.connection.unhealthy", "rpc.connection.unhealthy_nanos"};
-/// Every release from this one on has both counts. v23.1 counts only its good connections.
+/// Every release from this one on counts good and failed connections. v23.1 counts only good ones.
 inline constexpr sql::ServerVersion kCountsConnectionsSince{23, 2};
 
-/// Returns the names of the `kCatchUpGauges` that `release` has and `vars` lacks. A release that is
+/// Returns the names of the needed gauges that `release` has and `vars` lacks. A release that is
 /// not known must have them all.
 [[nodiscard]] std::vector<std::string_view> missing_gauges(
     const NodeVars& vars, const std::optional<sql::ServerVersion>& release);

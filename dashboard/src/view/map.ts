@@ -56,13 +56,19 @@ export interface Clients {
   short: string;
 }
 
+/** Says what each fault of clients does. A new kind does not compile without its words. */
+const HIT_WORDS: Record<Extract<Fault['kind'], `client.${string}`>, string> = {
+  'client.reset': 'reset',
+  'client.silence': 'silenced',
+  'client.ambiguous': 'replies lost',
+};
+
 /** Returns the label for clients under a fault, such as "3 replies lost". */
 function clientsHitBy({ kind, hits }: Fault): Clients {
   const number = hits?.connections
     ? count(kind === 'client.ambiguous' ? hits.commits : hits.connections)
     : '';
-  const word =
-    { 'client.reset': 'reset', 'client.silence': 'silenced' }[kind as string] ?? 'replies lost';
+  const word = (HIT_WORDS as Partial<Record<string, string>>)[kind] ?? 'hit';
   if (!number) return { state: 'did', text: 'none hit yet', short: '0 hit' };
   const text = `${number} ${number === '1' ? word.replace('replies', 'reply') : word}`;
   return { state: 'did', text, short: `${number} hit` };

@@ -11,7 +11,7 @@ faultline_library(faultline_toy_cluster SOURCES toy_cluster.cpp LINKS faultline_
 faultline_test(unit_exporter LABEL unit ONE_THREAD
   SOURCES
     config/options_test.cpp metrics/metrics_test.cpp observe/assemble_test.cpp observe/catch_up_test.cpp observe/client_load_test.cpp
-    observe/lost_peers_test.cpp
+    observe/lost_peers_test.cpp observe/observer_clock_test.cpp
     observe/connectivity_test.cpp observe/departures_test.cpp observe/diff_test.cpp observe/directory_test.cpp observe/doubt_test.cpp
     observe/healing_test.cpp observe/liveness_test.cpp observe/lost_stores_test.cpp observe/node_gauges_test.cpp observe/observer_test.cpp
     observe/old_descriptors_test.cpp observe/quorum_test.cpp observe/range_events_test.cpp observe/ranges_test.cpp

@@ -1,5 +1,6 @@
 #include "common/recording/summary.hpp"
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -103,6 +104,23 @@ TEST(Summary, StaysWithinItsMemoryAndKeepsTheNewest) {
   for (std::int64_t s = 0; s < 600; ++s) summary.add(outage_at(s));
   EXPECT_LE(summary.bytes(), kBytesMax);
   EXPECT_EQ(ReadSummary{summary}.seconds.back(), 599);
+}
+
+TEST(Summary, HasEachFieldOfTheSnapshotThatIsNotLeftOutOnPurpose) {
+  const std::set<std::string> left_out{"alerts",        "clients", "clients_balanced",
+                                       "delayed_stops", "healing", "ledger",
+                                       "outage",        "outlook", "reservations"};
+  const auto whole = snapshot_at(0, 0);
+  Summary summary{kKeep};
+  summary.add(whole);
+  Replay replay;
+  each_line(summary.read(from_ms(0), from_ms(1'000)),
+            [&](std::string_view line) { ASSERT_TRUE(replay.feed(line)); });
+  for (const auto& field : whole.items()) {
+    EXPECT_NE(replay.snapshot().contains(field.key()), left_out.contains(field.key()))
+        << "If a chart shows " << field.key()
+        << ", add it to Summary::entry_of in common/recording/summary.cpp. Otherwise list it here.";
+  }
 }
 
 }  // namespace

@@ -319,7 +319,8 @@ TEST(CatchingUp, AHealthyReturnHasOneSentenceAlthoughItsFirstPageIsLate) {
 }
 
 TEST(CatchingUp, AnyGaugeThatTheReleaseHasAndANodeLacksDelaysAYesAndIsNamed) {
-  for (const auto& gauge : sources::kCatchUpGauges) {
+  for (const auto& gauge : sources::kWantedGauges) {
+    if (!gauge.needed_since) continue;
     LoadedCluster cluster;
     cluster.run_current_release(gauge.name);
     cluster.restart_n2();

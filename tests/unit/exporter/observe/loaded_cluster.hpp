@@ -41,7 +41,8 @@ struct LoadedCluster : AskedCluster {
     });
     show([=](auto node, Vars& vars) {
       Vars shown{.node_id = vars.node_id, .live_nodes = vars.live_nodes, .stores = vars.stores};
-      for (const auto& gauge : sources::kCatchUpGauges) {
+      for (const auto& gauge : sources::kWantedGauges) {
+        if (!gauge.needed_since) continue;
         if (node != 1 || gauge.name != left_out) add_gauge(shown, gauge.name, {}, "0");
       }
       shown.connections_good = vars.connections_good;

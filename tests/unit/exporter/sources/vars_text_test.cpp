@@ -148,5 +148,15 @@ TEST(VarsInPieces, StoresWithoutEndAreRefused) {
   EXPECT_EQ(parse_vars(page).error().code, ErrorCode::too_large);
 }
 
+TEST(WantedGauges, EachIsReadFromAPage) {
+  for (const auto& gauge : kWantedGauges) {
+    std::string name{gauge.name};
+    std::ranges::replace(name, '.', '_');
+    std::ranges::replace(name, '-', '_');
+    for (const auto* rest : {" 1\n", "{store=\"1\"} 1\n"})
+      EXPECT_EQ(parse_vars("node_id 1\n" + name + rest).value().*gauge.field, 1) << name << rest;
+  }
+}
+
 }  // namespace
 }  // namespace faultline::sources
