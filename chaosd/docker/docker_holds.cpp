@@ -289,16 +289,19 @@ Status DockerHolds::clean_up(const Hold& hold, Deadline deadline) {
 
 Result<std::string> DockerHolds::create_anew(const std::string& name, const HolderSpec& spec,
                                              Deadline deadline) {
+  std::optional<Error> conflict;
   while (true) {
-    if (auto removed = remove(name, deadline); !removed) return removed.error();
-    auto id = create(name, spec, deadline);
+    const auto removed = remove(name, deadline);
+    auto id = removed ? create(name, spec, deadline) : Result<std::string>{removed.error()};
     // The Engine may still be making the one that an earlier run asked for, or still be
     // removing it: the name is taken, and yet there was nothing to remove.
-    const bool taken = !id && id.error().code == ErrorCode::conflict;
+    const bool taken = removed && !id && id.error().code == ErrorCode::conflict;
     // Not asked once more when there is no time left for an answer: the error would hide the
     // conflict.
     const auto again = std::chrono::steady_clock::now() + milliseconds{kNameTakenMs};
+    if (!id && conflict && again >= deadline) return *conflict;
     if (!taken || again >= deadline) return id;
+    conflict = id.error();
     (void)::poll(nullptr, 0, kNameTakenMs);
   }
 }

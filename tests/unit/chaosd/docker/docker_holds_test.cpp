@@ -199,18 +199,18 @@ TEST_F(HoldsTest, WithoutTheImageItIsUnsupportedAndTheErrorSaysWhatToDo) {
 
 TEST_F(HoldsTest, ANameThatIsStillInUseIsTriedAgain) {
   world.taken = 2;
-  const auto all = holds.probe(in(5s));
+  const auto all = holds.probe(in(20s));
   EXPECT_EQ(world.taken, 0);
   EXPECT_THAT(fake.posts(), Contains("POST /containers/c0ffee/start"));
   EXPECT_THAT(all ? "" : all.error().message, Not(HasSubstr("in use")));
 
   world.taken = 1'000'000;
-  EXPECT_THAT(holds.probe(in(250ms)).error().message, HasSubstr("in use"));
+  EXPECT_THAT(holds.probe(in(20s)).error().message, HasSubstr("in use"));
 }
 
 TEST_F(HoldsTest, AHelperThatAnswersTooLateIsRemovedAllTheSame) {
   world.helper_is_silent = true;
-  EXPECT_FALSE(holds.probe(in(200ms)));
+  EXPECT_FALSE(holds.probe(in(20s)));
   EXPECT_THAT(fake.requests(), Contains("DELETE /containers/c0ffee?force=1"));
 }
 

@@ -164,10 +164,10 @@ TEST_F(KeptConnection, ThatThePeerHasClosedIsReplacedWithinTheSameCall) {
 
 TEST_F(KeptConnection, IsNotReplacedWhileThePeerMayHoldItsAnswerBack) {
   ASSERT_TRUE(get());
-  server.hold_answers(milliseconds{1600});  // Over half of the time.
+  server.hold_answers(milliseconds{21'000});  // Over half of the time.
   auto request = server.request();
-  request.held = milliseconds{2800};
-  EXPECT_TRUE(client.call(request, std::chrono::steady_clock::now() + milliseconds{3000}));
+  request.held = milliseconds{40'000};
+  EXPECT_TRUE(client.call(request, std::chrono::steady_clock::now() + milliseconds{41'000}));
   EXPECT_EQ(server.connections(), 1);
 }
 

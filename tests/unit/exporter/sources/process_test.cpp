@@ -162,10 +162,12 @@ TEST(Process, AddressesThatAnswerComeFirst) {
   const test::SilentListener silent;
   FakeNode node;
   net::AddressBook book;
-  const auto until = std::chrono::steady_clock::now() + milliseconds{500};
-  const std::vector<std::string> given{silent.address(), "127.0.0.1:1", node.address()};
-  const std::vector<std::string> ordered{node.address(), silent.address(), "127.0.0.1:1"};
-  EXPECT_EQ(answering_first(given, book, until), ordered);
+  const test::ClosedPort closed;
+  const auto after = [](milliseconds time) { return std::chrono::steady_clock::now() + time; };
+  EXPECT_EQ(answering_first({closed.address(), node.address()}, book, after(milliseconds{20'000})),
+            (std::vector{node.address(), closed.address()}));
+  const std::vector no_answer{closed.address(), silent.address()};
+  EXPECT_EQ(answering_first(no_answer, book, after(milliseconds{200})), no_answer);
 }
 
 TEST(Process, TheEndOfAProcessBringsTheNextReadForward) {
