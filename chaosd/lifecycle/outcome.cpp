@@ -1,6 +1,7 @@
 #include "chaosd/lifecycle/outcome.hpp"
 
 #include <algorithm>
+#include "common/base/duration_text.hpp"
 
 namespace faultline::chaos {
 
@@ -10,8 +11,6 @@ milliseconds in_effect(const FaultRecord& record, WallTime now) {
   if (!record.view.active_at) return milliseconds{0};
   return std::max(milliseconds{0}, record.view.ended_at.value_or(now) - *record.view.active_at);
 }
-
-std::string seconds(milliseconds time) { return std::to_string(time.count() / 1000) + " s"; }
 
 std::string others(const Outcome& outcome) {
   std::string text;
@@ -67,8 +66,9 @@ std::string score(const FaultRecord& record, WallTime now) {
       std::to_string(*record.plan->quorum_lost) + " forecast" + others(outcome) + ")";
   // The last report may be old.
   if (grade != "worse" && unwatched(record, now) > kUnwatchedMost) {
-    return "unknown: the exporter reported during " + seconds(outcome.watched) + " of " +
-           seconds(in_effect(record, now));
+    return "unknown: the exporter reported during " +
+           duration_text(outcome.watched, DurationForm::seconds) + " of " +
+           duration_text(in_effect(record, now), DurationForm::seconds);
   }
   if (grade.empty() || grade == "unknown") return "unknown: the report has no grade" + both;
   const std::string so_far = is_open(record.view.state) ? " so far" : "";

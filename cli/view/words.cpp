@@ -6,17 +6,6 @@
 
 namespace faultline::cli {
 
-std::string duration_text(milliseconds duration) {
-  const auto seconds = std::max<std::int64_t>(0, (duration.count() + 500) / 1000);
-  const auto with_rest = [](std::int64_t whole, const char* unit, std::int64_t rest,
-                            const char* smaller) {
-    return std::to_string(whole) + unit + (rest > 0 ? " " + std::to_string(rest) + smaller : "");
-  };
-  if (seconds < 60) return std::to_string(seconds) + " s";
-  if (seconds < 3600) return with_rest(seconds / 60, " min", seconds % 60, " s");
-  return with_rest(seconds / 3600, " h", seconds % 3600 / 60, " min");
-}
-
 std::string clock_text(WallTime time) {
   const std::time_t seconds = to_ms(time) / 1000;
   std::tm local{};

@@ -7,13 +7,12 @@
 #include <vector>
 
 #include "common/base/clock.hpp"
+#include "common/base/duration_text.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/text.hpp"
 
 namespace faultline::cli {
 
-/// "43 s", "3 min 10 s", "2 h 5 min".
-[[nodiscard]] std::string duration_text(milliseconds duration);
 /// "12:30:05" in the time zone of this machine.
 [[nodiscard]] std::string clock_text(WallTime time);
 /// "n3 (crdb-3)", or the target's name alone when its node is unknown.

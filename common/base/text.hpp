@@ -50,13 +50,19 @@ inline std::string counted(std::int64_t count, std::string_view noun) {
 }
 
 /// "a", "a and b", "a, b and c".
-inline std::string listed(const std::vector<std::string>& words) {
+inline std::string listed(const std::vector<std::string>& words, const char* last = " and ") {
   std::string text;
   for (std::size_t i = 0; i < words.size(); ++i) {
-    if (i > 0) text += i + 1 == words.size() ? " and " : ", ";
+    if (i > 0) text += i + 1 == words.size() ? last : ", ";
     text += words[i];
   }
   return text;
+}
+
+/// Appends an item to a list in words, after `separator` unless it is the first.
+inline void add_item(std::string& list, std::string_view separator, std::string_view item) {
+  if (!list.empty()) list += separator;
+  list += item;
 }
 
 /// "n3".

@@ -14,6 +14,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "common/base/duration_text.hpp"
 #include "common/base/standard_output.hpp"
 #include "common/base/text.hpp"
 #include "common/base/url_secrets.hpp"
@@ -52,13 +53,6 @@ std::string strip_prefix(const std::string& text, std::initializer_list<std::str
     if (text.starts_with(prefix)) return text.substr(prefix.size());
   }
   return text;
-}
-
-std::string duration_text(milliseconds value) {
-  if (value.count() % 3'600'000 == 0) return std::to_string(value.count() / 3'600'000) + "h";
-  if (value.count() % 60000 == 0) return std::to_string(value.count() / 60000) + "m";
-  if (value.count() % 1000 == 0) return std::to_string(value.count() / 1000) + "s";
-  return std::to_string(value.count()) + "ms";
 }
 
 constexpr std::array<std::pair<std::string_view, unsigned>, 3> kUnits{
@@ -221,7 +215,9 @@ void Options::add_switch(const std::string& flag, bool& value, const std::string
 
 void Options::add_duration(const std::string& flag, milliseconds& value, const std::string& help,
                            milliseconds least, milliseconds most) {
-  impl_->add_amount(flag, value, help, least, most, parse_duration, duration_text);
+  impl_->add_amount(
+      flag, value, help, least, most, parse_duration,
+      +[](milliseconds time) { return duration_text(time, DurationForm::flag); });
 }
 
 void Options::add_bytes(const std::string& flag, std::size_t& value, const std::string& help,
@@ -333,11 +329,7 @@ Check is_host(std::string example) {
 Check is_one_of(std::vector<std::string> words) {
   return [words = std::move(words)](const std::string& text) -> std::string {
     if (std::find(words.begin(), words.end(), text) != words.end()) return "";
-    std::string sentence = "use ";
-    for (std::size_t i = 0; i < words.size(); ++i) {
-      sentence += (i == 0 ? "" : i + 1 == words.size() ? " or " : ", ") + words[i];
-    }
-    return sentence;
+    return "use " + listed(words, " or ");
   };
 }
 

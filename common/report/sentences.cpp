@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <ctime>
 
+#include "common/base/duration_text.hpp"
 #include "common/base/text.hpp"
 
 namespace faultline::report {
@@ -61,16 +62,7 @@ std::string percent(double share) {
   return formatted("%.0f", share < 1 ? std::min(rounded, 99.0) : rounded, " %");
 }
 
-std::string duration(milliseconds time) {
-  const auto seconds = static_cast<double>(time.count()) / 1'000;
-  if (time < std::chrono::seconds{10} && time.count() % 1'000 >= 50) {
-    return formatted("%.1f", seconds, " s");
-  }
-  const auto whole = static_cast<std::int64_t>(std::round(seconds));
-  if (whole < 120) return std::to_string(whole) + " s";
-  const std::string rest = whole % 60 == 0 ? "" : " " + std::to_string(whole % 60) + " s";
-  return std::to_string(whole / 60) + " min" + rest;
-}
+std::string duration(milliseconds time) { return duration_text(time, DurationForm::measured); }
 
 std::string short_number(double number) {
   return number < 10 ? formatted("%.1f", number, "") : with_commas(std::llround(number));

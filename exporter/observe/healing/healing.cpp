@@ -5,8 +5,7 @@
 #include <cmath>
 #include <utility>
 
-#include <spdlog/fmt/fmt.h>
-
+#include "common/base/duration_text.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/healing/places.hpp"
@@ -153,13 +152,6 @@ void note_move(CopyPace& pace, std::int64_t left, WallTime at) {
       std::max((at - since) / std::max<std::int64_t>(1, before - left), milliseconds{1});
 }
 
-/// "3:10", "1:02:10".
-std::string clock_text(milliseconds left) {
-  const auto seconds = std::max<std::int64_t>(0, left.count() / 1000);
-  if (seconds < 3600) return fmt::format("{}:{:02}", seconds / 60, seconds % 60);
-  return fmt::format("{}:{:02}:{:02}", seconds / 3600, seconds / 60 % 60, seconds % 60);
-}
-
 /// By a fault that is still open.
 bool is_held_down(const Remedied& some, const ClusterSnapshot& snapshot) {
   return std::any_of(some.nodes.begin(), some.nodes.end(), [&](NodeId id) {
@@ -177,7 +169,9 @@ std::string clause(Remedy remedy, const Remedied& some, const ClusterSnapshot& s
   const auto ranges =
       one && some.range ? "r" + std::to_string(*some.range) : counted(some.ranges, "range");
   const auto nodes = node_names({some.nodes.begin(), some.nodes.end()});
-  const auto in = [&] { return *some.at > now ? " in " + clock_text(*some.at - now) : ""; };
+  const auto in = [&] {
+    return *some.at > now ? " in " + duration_text(*some.at - now, DurationForm::clock) : "";
+  };
   switch (remedy) {
     case Remedy::node_returns:
       if (!is_held_down(some, snapshot)) return nodes + (one_node ? " is" : " are") + " starting";
@@ -189,7 +183,8 @@ std::string clause(Remedy remedy, const Remedied& some, const ClusterSnapshot& s
                (one ? " is" : " are") + " copied";
       }
       return ranges + (one ? " is" : " are") + " being copied" +
-             (done_at ? ", about " + clock_text(*done_at - now) + " left" : "");
+             (done_at ? ", about " + duration_text(*done_at - now, DurationForm::clock) + " left"
+                      : "");
     case Remedy::unknown:
       return "it is not known when " + ranges + (one ? " gets" : " get") + " new replicas";
     case Remedy::wants_more:

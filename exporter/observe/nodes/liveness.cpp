@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "common/base/duration_text.hpp"
 #include "common/base/result.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
@@ -29,20 +30,14 @@ std::string why_not(const sources::GossipView& view, const std::map<NodeId, Self
   return {};
 }
 
-std::string seconds_text(milliseconds duration) {
-  const auto seconds = duration.count() / 1000;
-  if (seconds < 120) return std::to_string(seconds) + " s";
-  return std::to_string(seconds / 60) + " min";
-}
-
 std::string expired_text(milliseconds ago) {
   if (ago < milliseconds{1000}) return "its liveness record has just expired";
-  return "its liveness record expired " + seconds_text(ago) + " ago";
+  return "its liveness record expired " + duration_text(ago, DurationForm::age) + " ago";
 }
 
 std::string expires_text(milliseconds left) {
   if (left < milliseconds{1000}) return "its liveness record is about to expire";
-  return "its liveness record expires in " + seconds_text(left);
+  return "its liveness record expires in " + duration_text(left, DurationForm::age);
 }
 
 /// The higher, the more it needs attention.
@@ -375,7 +370,8 @@ NodeLiveness with_return(NodeLiveness liveness, const NodeLiveness* before,
   liveness.state = Liveness::suspect;
   liveness.next_state = Liveness::live;
   liveness.next_at = still ? *before->next_at : now + suspect_for;
-  liveness.reason = "it is back, and gets no leases for " + seconds_text(suspect_for);
+  liveness.reason =
+      "it is back, and gets no leases for " + duration_text(suspect_for, DurationForm::age);
   return liveness;
 }
 
