@@ -19,10 +19,11 @@ set(CMAKE_UNITY_BUILD OFF)
 add_library(test_main tests/support/test_main.cpp)
 add_executable(reads_answer answer_test.cpp)
 target_link_libraries(reads_answer test_main gmock gtest)
-add_custom_target(tests DEPENDS reads_answer)
+add_custom_target(quick_tests DEPENDS reads_answer)
+add_custom_target(tests_of_judge)
 add_test(NAME reads_answer COMMAND reads_answer answer_test.cpp WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 set_tests_properties(reads_answer PROPERTIES LABELS reads_answer)
-add_test(NAME script COMMAND true)
+add_test(NAME tests/unit/judge/script COMMAND true)
 """
 STEPS = """
 step(tools COMMAND ${pytest} tests/tools)
@@ -157,6 +158,17 @@ def test_a_skip_of_googletest_fails_in_ci(project):
 def test_a_file_without_tests_does_not_pass(project):
     run_step(project, "unit", ci=True)
     assert subprocess.run([project / "build/dev/reads_answer", "other_test.cpp"]).returncode == 2
+
+
+def test_a_change_to_one_part_runs_only_its_tests_except_in_ci(project):
+    (project / "answer.txt").write_text("yes\n\n")
+    assert run_step(project, "unit", ci=False)[0] == 0
+    (project / "judge").mkdir()
+    (project / "judge/rule.cpp").write_text("int rule;\n")
+    code, _, log = run_step(project, "unit", ci=False)
+    assert code == 0 and "Only the tests of judge run" in log and "out of 1" in log
+    (project / "judge/rule.cpp").write_text("int other_rule;\n")
+    assert "out of 2" in run_step(project, "unit", ci=True)[2]
 
 
 def test_a_compiled_test_runs_again_only_when_its_data_or_its_code_changes(project):
