@@ -25,7 +25,7 @@ struct Outages {
 };
 
 /// Finds the bounds of an incident's outages, from the computed losses of quorum and from the table
-/// checks. Data is unavailable while either says so. README.md has the rules.
+/// checks. Data is unavailable while either says so. docs/reference/reports.md has the rules.
 class DowntimeMeter {
  public:
   /// Takes a sample from before the incident, which can bound the start of an outage.

@@ -38,8 +38,8 @@ std::string control_address(const ProcessSpec& spec) {
   return found == spec.addresses.end() ? "" : *found;
 }
 
-/// Sends one request to the node's control port; simulator/host/README.md has the protocol. Fails
-/// with `not_found` if the node does not run or listen, and so holds no fault. Fails with
+/// Sends one request to the node's control port; docs/reference/simulator.md has the protocol.
+/// Fails with `not_found` if the node does not run or listen, and so holds no fault. Fails with
 /// `conflict` if the node is paused; `for_later` still sends the request, to be read on resuming.
 Result<SimulatorAnswer> ask_simulator(const ProcessSpec& spec, json request, Deadline deadline,
                                       bool for_later = false) {

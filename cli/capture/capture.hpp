@@ -30,7 +30,7 @@ inline constexpr std::array kCauseNames{
 static_assert(kCauseNames.size() == static_cast<std::size_t>(ErrorCause::no_other_node) + 1);
 
 /// Records what the sources ask and what the nodes answer, in the format that
-/// tests/captures/README.md describes. It keeps the lines redacted and compressed in memory, and
+/// docs/reference/captures.md describes. It keeps the lines redacted and compressed in memory, and
 /// sends nothing itself. Any thread may call it.
 class Capture final : public sources::Transport {
  public:

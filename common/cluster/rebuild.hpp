@@ -71,7 +71,8 @@ struct NodesNeeded {
   bool operator==(const NodesNeeded&) const = default;
 };
 
-/// Says how far the replicas of the lost nodes are rebuilt. judge/README.md explains the stages.
+/// Says how far the replicas of the lost nodes are rebuilt. docs/reference/status.md explains the
+/// stages.
 FAULTLINE_ENUM(RebuildStage, unknown, waiting, copying, rebuilt, partly, nowhere, no_quorum,
                returned);
 

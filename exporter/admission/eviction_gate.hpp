@@ -23,7 +23,8 @@ class KubernetesView {
 };
 
 /// Decides whether Kubernetes may stop a pod now. It has no quorum rule of its own: it finds the
-/// pod's node, and asks and reserves as `can-i --reserve` does. README.md lists the cases.
+/// pod's node, and asks and reserves as `can-i --reserve` does. docs/reference/kubernetes.md lists
+/// the cases.
 ///
 /// For each review, call `look` repeatedly, and `ask` whenever `look` leaves a request, until
 /// either returns a finding. `conclude` turns the finding into the answer. Only `ask` can wait for

@@ -131,7 +131,7 @@ bool Asking::has(Mishap what) const {
   return std::ranges::count(history_.happenings, what, &Happening::what) > 0;
 }
 
-// docs/MAINTENANCE.md states these two windows.
+// docs/reference/can-i.md states these two windows.
 milliseconds Asking::cut_shows_within() const {
   const bool has_new_counts =
       !history_.one_address && !history_.blindness && !has(Mishap::kill) && !has(Mishap::pause);

@@ -28,7 +28,7 @@ namespace faultline::observe {
 // 5. A node whose writes are stuck is doubted for as long as they are (stuck_writes.hpp).
 // 6. The operator may limit every wait with --catch-up.limit, and a yes says so too.
 //
-// docs/MAINTENANCE.md and exporter/safety/README.md repeat the numbers.
+// docs/reference/can-i.md repeats the numbers.
 
 namespace {
 
