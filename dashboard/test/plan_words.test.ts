@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Plan } from '../src/api/chaos_api';
 import type { Draft } from '../src/view/catalogue';
-import { planWords } from '../src/view/plan';
+import { noteBeside, planWords } from '../src/view/plan';
 
 function wordsWith(answer: string | null, risks: Plan['risks'] = [], kind = 'kill') {
   const plan: Plan = {
@@ -53,4 +53,12 @@ test("the plan of a slow link says what it does, and then chaosd's forecast", ()
 
 test.each([null, 'probably'])('the answer %s is not taken for yes', (answer) => {
   expect(wordsWith(answer).title).toBe('Cannot tell whether this is safe');
+});
+
+test('a note leaves its assumptions to the list of conditions', () => {
+  const evidence = 'The links of n1 are assumed to work';
+  const conditions = [{ state: 'assumed', evidence }] as Plan['conditions'];
+  const note = `Drain it first. ${evidence}`;
+  expect(noteBeside(note, conditions)).toBe('Drain it first');
+  expect(noteBeside(note)).toBe(note);
 });

@@ -4,7 +4,7 @@
   import { ImpactWatch } from '../state/impact_watch.svelte';
   import { timeOfDay } from '../view/format';
   import { kNoMarks, marksOf, marksSentence } from '../view/marks';
-  import { kChecking } from '../view/plan';
+  import { kChecking, noteBeside } from '../view/plan';
   import { capital, stop } from '../view/words';
   import Answer from './Answer.svelte';
   import Conditions from './Conditions.svelte';
@@ -52,7 +52,7 @@
   <Answer title={capital(kChecking)} tone="none">{stop(capital(impact.sentence))}</Answer>
 {:else if impact}
   <Answer title={kTitles[impact.answer]} tone={impact.answer === 'yes' ? 'good' : 'risk'}>
-    {[impact.answer_sentence, impact.wait_for, impact.note].map(capital).map(stop).join(' ')}
+    {[impact.answer_sentence, impact.wait_for, noteBeside(impact.note, impact.conditions)].map(capital).map(stop).join(' ')}
     {desk.showsMap ? '' : marksSentence(desk.marked, impact.quorum_lost)}
   </Answer>
   {@render again(`As of ${timeOfDay(impact.at_ms)}. Ask again right before you stop it.`)}

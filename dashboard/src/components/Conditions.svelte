@@ -41,7 +41,7 @@
               >{isSkipped ? 'Not checked' : capital(one.state)}:</b
             >
             {stop(capital(one.claim))}
-            {#if showsAll || (one.state !== 'holds' && !isSkipped)}
+            {#if showsAll || (one.state !== 'holds' && one.state !== 'assumed' && !isSkipped)}
               <span class="quiet">
                 {stop(capital(one.evidence))}
                 {one.age_ms === null ? '' : `Seen ${ago(one.age_ms)}.`}

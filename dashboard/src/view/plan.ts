@@ -11,6 +11,17 @@ export type Planned =
 
 export const kChecking = 'checking that the other nodes are live';
 
+/** Returns an answer's note without the assumptions, which the list of conditions shows below it. */
+export function noteBeside(note: string, conditions: Plan['conditions'] = []): string {
+  const assumed = conditions
+    .filter(({ state }) => state === 'assumed')
+    .flatMap(({ evidence }) => evidence.split('. '));
+  return note
+    .split('. ')
+    .filter((sentence) => !assumed.includes(sentence))
+    .join('. ');
+}
+
 export interface PlanWords {
   title: string;
   text: string;
