@@ -149,9 +149,10 @@ std::string only_pending_words(const Watch& watch) {
     // A metric that is frozen in an outage can show it only when the nodes return.
     const bool is_late = track.start() + after - alert->hold + AlertTrack::kPauseMax >=
                          watch.faults_ended_at.value_or(WallTime::max());
-    text += (text.empty() ? "" : "; ") + alert->name + " was " + track.pending_words(*alert) +
-            (is_late ? " from the end of the fault" : "") + ", and would have fired " +
-            duration(after) + " after the fault";
+    add_item(text, "; ",
+             alert->name + " was " + track.pending_words(*alert) +
+                 (is_late ? " from the end of the fault" : "") + ", and would have fired " +
+                 duration(after) + " after the fault");
   }
   return text;
 }
@@ -362,7 +363,7 @@ std::vector<Finding> AlertExpectations::findings_of(const ExperimentView& run) c
 std::string AlertExpectations::notes_on(const ExperimentView& run) const {
   std::string text;
   const auto note = [&](const std::string& sentence) {
-    if (!contains(text, sentence)) text.append(text.empty() ? "" : " ").append(sentence);
+    if (!contains(text, sentence)) add_item(text, " ", sentence);
   };
   for (const auto& [key, watch] : watches_) {
     const auto& rules = watch.track.rules();

@@ -27,7 +27,7 @@ StoryLine line_about(const AlertTrack::Change& change) {
 }
 
 void add_sentence(std::string& text, const std::string& more) {
-  if (!more.empty()) text += (text.empty() ? "" : " ") + more + (more.ends_with('.') ? "" : ".");
+  if (!more.empty()) add_item(text, " ", more + (more.ends_with('.') ? "" : "."));
 }
 
 WallTime latest_end(const OutagePeriod& outage) { return outage.ended_by.value_or(outage.to); }

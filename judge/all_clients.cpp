@@ -99,8 +99,7 @@ std::optional<AllClients> AllClientsMeter::result() const {
   all.sides = sides_;
   std::ranges::stable_sort(all.sides, std::greater{}, &SideAffected::affected);
   for (const auto& side : all.sides) {
-    all.sentence +=
-        (all.sentence.empty() ? "" : ", ") + report::duration(side.affected) + " " + side.where;
+    add_item(all.sentence, ", ", report::duration(side.affected) + " " + side.where);
   }
   return all;
 }

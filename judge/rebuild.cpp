@@ -176,7 +176,7 @@ std::string no_free_node_words(std::int64_t number) {
 
 std::string locality_words(const std::string& tiers) {
   std::string words;
-  for (const auto tier : split(tiers, ',')) words.append(words.empty() ? "" : ", ").append(tier);
+  for (const auto tier : split(tiers, ',')) add_item(words, ", ", tier);
   std::ranges::replace(words, '=', ' ');
   return words;
 }

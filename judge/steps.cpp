@@ -185,7 +185,7 @@ std::string value_of_mark(std::string_view mark, const Problem& problem) {
   if (mark == "nodes") return nodes.empty() ? "the nodes" : named_nodes(nodes, {}).name;
   if (mark == "ids") {
     std::string ids;
-    for (const auto id : nodes) ids += (ids.empty() ? "" : " ") + std::to_string(id.value);
+    for (const auto id : nodes) add_item(ids, " ", std::to_string(id.value));
     return ids;
   }
   const auto bar = mark.find('|');

@@ -73,7 +73,7 @@ NamedNodes named_nodes(const std::vector<NodeId>& nodes, const std::vector<NodeV
 std::string gone_words(const std::map<NodeId, NodeCode>& gone, const std::vector<NodeView>& all) {
   std::string text;
   for (const auto& [word, nodes] : nodes_by_word(gone)) {
-    text += (text.empty() ? "" : ", ") + named_nodes(nodes, all).with("is", "are") + " " + word;
+    add_item(text, ", ", named_nodes(nodes, all).with("is", "are") + " " + word);
   }
   return text;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <utility>
+#include "common/base/text.hpp"
 
 namespace faultline::chaos {
 
@@ -32,7 +33,7 @@ void set_turns(Experiment& experiment, ForEachTargets turns) {
 
 std::string joined(const std::vector<std::string>& reasons) {
   std::string text;
-  for (const auto& reason : reasons) text += (text.empty() ? "" : "; ") + reason;
+  for (const auto& reason : reasons) add_item(text, "; ", reason);
   return text;
 }
 

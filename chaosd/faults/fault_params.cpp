@@ -1,18 +1,19 @@
 #include "chaosd/faults/fault_params.hpp"
 
 #include <algorithm>
+#include "common/base/text.hpp"
 
 namespace faultline::chaos {
 
 std::string describe(const FaultParams& params, FaultKind kind) {
   const FaultRow& row = row_of(kind);
   std::string text;
-  const auto add = [&](const std::string& part) { text += (text.empty() ? "" : "; ") + part; };
+  const auto add = [&](const std::string& part) { add_item(text, "; ", part); };
   if (params.path == NetPath::sql) {
     add("with its SQL clients");
   } else if (!params.peers.empty()) {
     std::string names;
-    for (const auto& peer : params.peers) names += (names.empty() ? "" : ", ") + peer.name;
+    for (const auto& peer : params.peers) add_item(names, ", ", peer.name);
     add("with " + names);
   } else if (row.peers == PeerRule::optional) {
     add("with everybody");

@@ -1,4 +1,5 @@
 #include "chaosd/faults/net_change.hpp"
+#include "common/base/text.hpp"
 
 namespace faultline::chaos {
 
@@ -20,7 +21,7 @@ std::string joined(const Addresses& addresses, const std::map<std::string, std::
   std::string text;
   for (const auto& address : addresses) {
     const auto name = names.find(address);
-    text += (text.empty() ? "" : ", ") + address;
+    add_item(text, ", ", address);
     if (name != names.end()) text += " (" + name->second + ")";
   }
   return text;
@@ -31,7 +32,7 @@ std::string describe_change(const NetRules& before, const NetRules& now,
   std::string text;
   const auto say = [&](const std::string& what, const Addresses& addresses) {
     if (addresses.empty()) return;
-    text += (text.empty() ? "" : "; ") + what + joined(addresses, picture.names);
+    add_item(text, "; ", what + joined(addresses, picture.names));
   };
   say("added ", without(now.peers, before.peers));
   say("removed ", without(before.peers, now.peers));

@@ -82,7 +82,7 @@ Reply injection_reply(const InjectOrder& order, const Injection& injection) {
   const auto& faults = injection.faults;
   if (!order.as_list && !order.faults.front().select) return fault_reply(faults.front());
   std::string sentence;
-  for (const auto& fault : faults) sentence += (sentence.empty() ? "" : ", ") + sentence_of(fault);
+  for (const auto& fault : faults) add_item(sentence, ", ", sentence_of(fault));
   api::Injected injected{{documents_of(faults)}, std::nullopt};
   if (!injection.plan.plan_hash.empty()) injected.plan_hash = injection.plan.plan_hash;
   Reply reply = json_reply(202, api::encode(injected), sentence);

@@ -89,7 +89,7 @@ std::optional<Router::Match> Router::find(const std::string& method,
 std::string Router::allowed_methods(const std::string& path) const {
   std::string allowed;
   for (const auto& method : state_->methods) {
-    if (find(method, path)) allowed += (allowed.empty() ? "" : ", ") + method;
+    if (find(method, path)) add_item(allowed, ", ", method);
   }
   return allowed;
 }

@@ -4,6 +4,7 @@
 #include "chaosd/faults/held_fault.hpp"
 #include "chaosd/kubernetes/chaos_mesh.hpp"
 #include "chaosd/runtime/text.hpp"
+#include "common/base/text.hpp"
 
 namespace faultline::chaos {
 
@@ -131,7 +132,7 @@ Result<std::string> PodFault::save(Runtime& /*runtime*/, const FaultOrder& order
   const auto found = looked_up(order, deadline);
   if (!found) return found.error();
   std::string all;
-  for (const auto& one : *found) all += (all.empty() ? "" : " ") + one;
+  for (const auto& one : *found) add_item(all, " ", one);
   return all;
 }
 

@@ -1,6 +1,7 @@
 #include "chaosd/lifecycle/chaos_service.hpp"
 
 #include <algorithm>
+#include "common/base/text.hpp"
 
 namespace faultline::chaos {
 
@@ -136,7 +137,7 @@ Result<TargetInfo> ChaosService::find_target(const std::string& name) const {
   if (found || found.error().code != ErrorCode::not_found) return found;
   if (auto complete = board_.complete(); !complete) return complete.error();
   std::string known;
-  for (const auto& target : board_.targets()) known += (known.empty() ? "" : ", ") + target.name;
+  for (const auto& target : board_.targets()) add_item(known, ", ", target.name);
   return Error{ErrorCode::not_found,
                "no target is named \"" + name +
                    "\"; known targets: " + (known.empty() ? "none" : known) + limits_.how_to_add,

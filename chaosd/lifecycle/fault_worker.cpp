@@ -6,6 +6,7 @@
 #include "chaosd/faults/fault.hpp"
 #include "chaosd/lifecycle/reconcile.hpp"
 #include "chaosd/runtime/fault_point.hpp"
+#include "common/base/text.hpp"
 
 namespace faultline::chaos {
 
@@ -39,7 +40,7 @@ constexpr milliseconds kCannotTellAfter = 5s;  ///< If the database is in no sta
 constexpr milliseconds kMarkLimit{5000};
 
 void add_reason(FaultView& view, const std::string& reason) {
-  if (!contains(view.reason, reason)) view.reason += (view.reason.empty() ? "" : "; ") + reason;
+  if (!contains(view.reason, reason)) add_item(view.reason, "; ", reason);
 }
 
 /// CockroachDB exits with a code of its own after a drain. A signal's means that it was killed: by

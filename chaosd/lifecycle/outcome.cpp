@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include "common/base/duration_text.hpp"
+#include "common/base/text.hpp"
 
 namespace faultline::chaos {
 
@@ -14,7 +15,7 @@ milliseconds in_effect(const FaultRecord& record, WallTime now) {
 
 std::string others(const Outcome& outcome) {
   std::string text;
-  for (const auto& id : outcome.together_with) text += (text.empty() ? "" : ", ") + id.value;
+  for (const auto& id : outcome.together_with) add_item(text, ", ", id.value);
   return text.empty() ? "" : "; active at the same time: " + text;
 }
 

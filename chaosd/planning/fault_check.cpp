@@ -1,6 +1,7 @@
 #include "chaosd/planning/fault_check.hpp"
 
 #include <algorithm>
+#include "common/base/text.hpp"
 
 namespace faultline::chaos {
 
@@ -35,7 +36,7 @@ Status check_numbers(const ParamRequest& request, FaultKind kind) {
     const std::string name{number.name};
     if (number.required && !request.numbers.contains(name))
       return refused(name, missing + range(number));
-    names += (names.empty() ? "" : " or ") + name;
+    add_item(names, " or ", name);
   }
   if (taken.size() < 2 || !request.numbers.empty()) return kDone;
   return refused(std::string{taken.front().name}, missing + names);
@@ -52,7 +53,7 @@ Status choose(const std::string& name, const std::optional<std::string>& asked, 
   value = parse_enum<Enum>(word).value_or(value);
   if (std::ranges::count(taken->words, word) > 0) return kDone;
   std::string words;
-  for (const auto one : taken->words) words.append(words.empty() ? "" : " or ").append(one);
+  for (const auto one : taken->words) add_item(words, " or ", one);
   return refused(name, "is \"" + word + "\"; " + std::string{to_string(kind)} + " takes " + words);
 }
 

@@ -236,7 +236,7 @@ std::string new_risks(const Plan& plan, const std::set<Risk>& accepted) {
   std::string text;
   for (const auto& risk : plan.risks) {
     if (!risk.needs_acceptance || accepted.contains(*risk.kind.known())) continue;
-    text += (text.empty() ? "" : "; ") + risk.sentence;
+    add_item(text, "; ", risk.sentence);
   }
   return text;
 }

@@ -24,7 +24,7 @@ std::string missing_in(const std::vector<std::string>& others,
   std::string text;
   for (std::size_t i = 1; i < words.size(); ++i) {
     if (std::find(others.begin(), others.end(), words[i]) != others.end()) continue;
-    text += (text.empty() ? "" : " ") + words[i];
+    add_item(text, " ", words[i]);
   }
   return text;
 }

@@ -2,6 +2,7 @@
 
 #include <array>
 #include <cstdint>
+#include "common/base/text.hpp"
 
 namespace faultline::chaos {
 
@@ -31,7 +32,7 @@ std::string limits_within(std::int64_t wait_s, const DiskThrottle& throttle) {
     const auto ours = throttle.ours[limit.which];
     const auto least = limit.backlog / wait_s;
     if (ours == throttle.before[limit.which] || ours >= least * limit.unit) continue;
-    advice.append(advice.empty() ? "" : " and ").append(limit.parameter);
+    add_item(advice, " and ", limit.parameter);
     advice.append(" of ").append(std::to_string(least)).append(" or more");
   }
   return advice;

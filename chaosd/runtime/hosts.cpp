@@ -1,4 +1,5 @@
 #include "chaosd/runtime/hosts.hpp"
+#include "common/base/text.hpp"
 
 namespace faultline::chaos {
 
@@ -29,8 +30,8 @@ FaultSupport common_support(const std::map<std::string, FaultSupport>& by_host) 
     }
     if (here.support == Support::supported) continue;
     all.support = Support::degraded;
-    all.reason += (all.reason.empty() ? "" : "; ") +
-                  std::string{lacks ? "not on host " : "on host "} + host + ": " + here.reason;
+    add_item(all.reason, "; ",
+             std::string{lacks ? "not on host " : "on host "} + host + ": " + here.reason);
   }
   if (!possible) all.support = Support::unsupported;
   return all;

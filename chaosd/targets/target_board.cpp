@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "common/cluster/identity.hpp"
 
 namespace faultline::chaos {
@@ -45,7 +46,7 @@ FaultSupport of_kind(const std::vector<FaultSupport>& all, FaultKind kind) {
 
 std::string names_or_none(const std::vector<std::string>& names) {
   std::string text;
-  for (const auto& name : names) text += (text.empty() ? "" : ", ") + name;
+  for (const auto& name : names) add_item(text, ", ", name);
   return text.empty() ? "none" : text;
 }
 

@@ -7,6 +7,7 @@
 #include <cstdio>
 
 #include "cli/view/plan_text.hpp"
+#include "common/base/text.hpp"
 
 namespace faultline::cli {
 
@@ -31,7 +32,7 @@ Status consent(const std::vector<api::Plan>& plans, Paint paint, const Interrupt
   std::string text;
   for (const auto& plan : plans) {
     const auto more = dangers_text(plan);
-    if (dangers.find(more) == std::string::npos) dangers += (dangers.empty() ? "" : "; ") + more;
+    if (dangers.find(more) == std::string::npos) add_item(dangers, "; ", more);
     text += plan_text(plan, needs_consent(plan), paint);
   }
   if (dangers.empty()) dangers = "chaosd does not say that it is allowed";

@@ -117,7 +117,7 @@ std::string without_published_ports(std::string argument, const Discovery& found
 
 std::string closed_list_argument(const Discovery& found) {
   std::string ids;
-  for (const auto& node : found.nodes) ids += (ids.empty() ? "" : ",") + node.container.id;
+  for (const auto& node : found.nodes) add_item(ids, ",", node.container.id);
   return "--docker.containers=" + ids;
 }
 

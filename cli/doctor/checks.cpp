@@ -10,6 +10,7 @@
 #include "cli/view/status_text.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
+#include "common/base/text.hpp"
 #include "common/cluster/membership.hpp"
 #include "common/cluster/node_names.hpp"
 #include "exporter/sources/placement.hpp"
@@ -419,7 +420,7 @@ std::vector<Check> check_grants(const ClusterSnapshot& state,
         privilege == nullptr ? "" : "; not known without it: " + std::string{privilege->needed_for};
     checks.push_back({Finding::problem, each.refused + lost, ""});
     if (name.starts_with(kSystem)) {
-      system += (system.empty() ? "" : ", ") + name.substr(kSystem.size());
+      add_item(system, ", ", name.substr(kSystem.size()));
     } else {
       others.append(" GRANT ").append(name).append(kTo).append(user).append(";");
     }

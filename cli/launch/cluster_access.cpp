@@ -69,7 +69,7 @@ void give_cluster(Child& exporter, const std::vector<std::string>& arguments) {
     // Addresses in libpq's keyword=value form cannot be joined with commas, so they become URLs.
     const auto address = argument.substr(equals + 1);
     const auto url = sql::url_of_keywords(address);
-    value += (value.empty() ? "" : ",") + (sql::has_keywords(address) && url ? *url : address);
+    add_item(value, ",", (sql::has_keywords(address) && url ? *url : address));
   }
   // A flag would have overridden these variables, so the exporter must not inherit them.
   if (has_password) {

@@ -4,6 +4,7 @@
 #include "cli/view/status_text.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
+#include "common/base/text.hpp"
 
 namespace faultline::cli {
 
@@ -33,7 +34,7 @@ CanIAnswer answer_of(const client::Received<api::Reserved>& reserved) {
   auto answer = answer_of(client::Received<Impact>{reserved.impact, {}});
   answer.details = reserved.document;
   answer.reservation = reserved.reservation;
-  if (!reserved.note.empty()) answer.note += (answer.note.empty() ? "" : ". ") + reserved.note;
+  if (!reserved.note.empty()) add_item(answer.note, ". ", reserved.note);
   return answer;
 }
 

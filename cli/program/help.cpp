@@ -139,7 +139,7 @@ std::string fault_kinds_text() {
   for (const auto kind : fault_kinds()) {
     const auto& row = row_of(kind);
     std::string names;
-    const auto add = [&](const std::string& one) { names += (names.empty() ? "" : ", ") + one; };
+    const auto add = [&](const std::string& one) { add_item(names, ", ", one); };
     for (const auto& number : row.numbers) {
       add(std::string{number.name} + (number.required ? "*=" : "=") + std::to_string(number.least) +
           ".." + std::to_string(number.most));
@@ -148,7 +148,7 @@ std::string fault_kinds_text() {
     if (row.peers != PeerRule::none) add("peers=NODES");
     for (const auto& choice : row.choices) {
       std::string words;
-      for (const auto word : choice.words) words.append(words.empty() ? "" : "|").append(word);
+      for (const auto word : choice.words) add_item(words, "|", word);
       add(std::string{choice.name} + "=" + words);
     }
     rows.push_back({{"  " + std::string{to_string(kind)}}, {names.empty() ? "none" : names}});

@@ -350,7 +350,7 @@ Result<std::string> scenario_path(const std::string& word, const Installation& i
 Status move_to(Scenario& scenario, const std::vector<std::string>& locality) {
   if (locality.empty()) return kDone;
   std::string tiers;
-  for (const auto& tier : locality) tiers += (tiers.empty() ? "" : ",") + tier;
+  for (const auto& tier : locality) add_item(tiers, ",", tier);
   std::set<std::string> written;
   for (auto& step : scenario.order["steps"]) {
     if (!step.contains("faults")) continue;
@@ -380,7 +380,7 @@ Status choose_pages(Scenario& scenario, const std::vector<std::string>& labels) 
                    "--pages needs LABEL=VALUE, such as severity=warning or 'alertname=A|B'"};
     }
     auto& values = match[name];
-    values.append(values.empty() ? "" : "|").append(value);
+    add_item(values, "|", value);
   }
   bool has_pages = false;
   auto& expected = scenario.experiment.expect.alerts;

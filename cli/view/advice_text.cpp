@@ -7,6 +7,7 @@
 
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
+#include "common/base/text.hpp"
 #include "common/cluster/node_names.hpp"
 
 namespace faultline::cli {
@@ -21,7 +22,7 @@ Tone tone_of_answer(AdviceAnswer word) {
 /// Returns a list such as "n1,n4", which can be passed to can-i as it is.
 std::string node_list(const std::vector<NodeId>& ids) {
   std::string text;
-  for (const auto id : ids) text += (text.empty() ? "" : ",") + node_name(id);
+  for (const auto id : ids) add_item(text, ",", node_name(id));
   return text;
 }
 

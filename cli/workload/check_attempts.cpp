@@ -87,7 +87,7 @@ Attempt judge_rows(const sql::Rows& rows, const std::optional<Expected>& expecte
   Attempt attempt{Attempt::End::passed, "returned " + counted(std::ssize(rows), "row")};
   for (const auto& row : rows) {
     std::string line;
-    for (const auto& cell : row) line += (line.empty() ? "" : " | ") + cell.value_or("NULL");
+    for (const auto& cell : row) add_item(line, " | ", cell.value_or("NULL"));
     keep_end(attempt.output, line + "\n");
   }
   const bool is_one = rows.size() == 1 && rows.front().size() == 1;

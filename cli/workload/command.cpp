@@ -229,7 +229,7 @@ std::string shown_output(std::string_view kept, const std::vector<std::string>& 
   std::string shown;
   for (auto at = lines.size() - std::min(lines.size(), kOutputShownLines); at < lines.size();
        ++at) {
-    shown += (shown.empty() ? "" : "\n") + printable(without_secrets(lines[at]));
+    add_item(shown, "\n", printable(without_secrets(lines[at])));
   }
   if (shown.size() <= kOutputShownBytes) return shown;
   auto begin = shown.size() - kOutputShownBytes;

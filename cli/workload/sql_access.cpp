@@ -102,7 +102,7 @@ std::map<std::string, std::string> SqlAccess::variables() const {
   std::string urls;
   for (const auto& one : given.empty() ? found : given) {
     const auto address = address_for_commands(one);
-    hosts += (hosts.empty() ? "" : ",") + address;
+    add_item(hosts, ",", address);
     urls.append(urls.empty() ? "" : " ").append(front).append(address).append(back);
   }
   return {{"FAULTLINE_SQL_ADDRESSES", hosts},

@@ -11,7 +11,7 @@ std::string why_no_members(const std::vector<NodeView>& nodes) {
     for (const auto& node : nodes) {
       if (node.membership == membership) ids.push_back(node.id);
     }
-    if (!ids.empty()) text += (text.empty() ? "" : "; ") + nodes_with_verb(ids, of_one, of_many);
+    if (!ids.empty()) add_item(text, "; ", nodes_with_verb(ids, of_one, of_many));
   };
   add(NodeMembership::dead, "is dead and holds no replicas", "are dead and hold no replicas");
   add(NodeMembership::never_joined, "has never joined the cluster",

@@ -212,7 +212,7 @@ Result<std::size_t> find_named(const std::vector<NamedNode>& nodes, std::string_
   if (found.size() == 1) return found.front();
   std::string candidates;
   for (const auto one : found) {
-    candidates += (candidates.empty() ? "" : ", ") + candidate_text(nodes[one]);
+    add_item(candidates, ", ", candidate_text(nodes[one]));
   }
   return Error{ErrorCode::conflict, shown + " may be " + candidates + "; name one of them"};
 }
@@ -227,7 +227,7 @@ std::string place_name(std::string_view tiers) {
     values.push_back(value);
   }
   std::string name;
-  for (const auto value : values) name.append(name.empty() ? "" : "-").append(value);
+  for (const auto value : values) add_item(name, "-", value);
   return name;
 }
 
@@ -241,7 +241,7 @@ bool has_tiers(std::string_view locality, const std::vector<std::string>& tiers)
   std::string so_far;
   for (const auto untrimmed : split(locality, ',')) {
     const auto tier = trimmed(untrimmed);
-    so_far.append(so_far.empty() ? "" : ",").append(tier);
+    add_item(so_far, ",", tier);
     spellings.emplace_back(tier);
     spellings.push_back(place_tier(so_far));
   }

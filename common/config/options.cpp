@@ -179,7 +179,7 @@ void Options::add_list(const std::string& flag, std::vector<std::string>& values
 void Options::add_list(const std::string& flag, std::vector<std::string>& values,
                        const std::string& help, Check check, Split split) {
   std::string fallback;
-  for (const auto& value : values) fallback += (fallback.empty() ? "" : ",") + value;
+  for (const auto& value : values) add_item(fallback, ",", value);
   auto* option = impl_->add_option(flag, help + "; repeatable or a comma list", fallback);
   option->expected(1)->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
   const auto take = [&values, check, split](const std::vector<std::string>& texts) {

@@ -65,7 +65,7 @@ std::string GeneratedNames::learn(const std::array<Names, 3>& runs) {
     if (is_new(name)) patterns.insert(name_pattern(name, steady_parts));
   }
   std::string list;
-  for (const auto& pattern : patterns) list += (list.empty() ? "" : ",") + pattern;
+  for (const auto& pattern : patterns) add_item(list, ",", pattern);
   const GeneratedNames found{list};
   for (const auto& name : later) {
     if (!is_new(name) && !found.pattern_of(name).empty() && !contains(name, ","))

@@ -262,7 +262,7 @@ void add_losses(Answer& answer, const Report& report, const std::vector<NodeSet>
   for (const auto level : {SurvivalLevel::node, SurvivalLevel::zone, SurvivalLevel::region}) {
     for (const auto& place :
          add_computed(answer, level, report, is_clear ? tested : std::vector<NodeSet>{}))
-      fatal += (fatal.empty() ? "" : " or ") + place;
+      add_item(fatal, " or ", place);
   }
   if (!fatal.empty()) answer.warning = "The cluster would not survive the loss of " + fatal + ".";
 }

@@ -73,8 +73,8 @@ TestCase reverted(const Report& report) {
   for (const auto& fault : report.faults) {
     if (!is_open(fault.state)) continue;
     test.problem = "failure";
-    test.message += (test.message.empty() ? "" : "; ") + label(fault) + " (" + fault.id + ") is " +
-                    std::string{to_string(fault.state)};
+    add_item(test.message, "; ",
+             label(fault) + " (" + fault.id + ") is " + std::string{to_string(fault.state)});
     if (!fault.reason.empty()) test.message += ": " + fault.reason;
   }
   return test;

@@ -75,8 +75,9 @@ Table alert_table(const Report& report) {
     std::string text;
     for (const auto& span : alert.spans) {
       if (span.state != state) continue;
-      text += (text.empty() ? "" : ", ") + offset_text(span.from - report.started_at) + " to " +
-              (span.to ? offset_text(*span.to - report.started_at) : "the end");
+      add_item(text, ", ",
+               offset_text(span.from - report.started_at) + " to " +
+                   (span.to ? offset_text(*span.to - report.started_at) : "the end"));
     }
     return text;
   };
@@ -270,7 +271,7 @@ std::string offset_text(milliseconds since) {
 std::string phases_line(const std::optional<std::vector<RecoveryPhase>>& phases) {
   std::string line;
   if (!phases) return line;
-  for (const auto& one : *phases) line += (line.empty() ? "" : "; ") + one.name + ": " + one.text;
+  for (const auto& one : *phases) add_item(line, "; ", one.name + ": " + one.text);
   return line;
 }
 

@@ -119,8 +119,7 @@ class Checker {
   [[nodiscard]] std::string wanted_for(const json& schema, const std::string& name) const {
     std::string wanted;
     for (const auto& type : wire::at(schema, "type")) {  // A single type iterates over itself.
-      if (type != "null")
-        wanted += (wanted.empty() ? "" : " or ") + words_for(type, name, is_file_);
+      if (type != "null") add_item(wanted, " or ", words_for(type, name, is_file_));
     }
     return wanted;
   }

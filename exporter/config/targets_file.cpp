@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "common/base/text.hpp"
 #include "common/input/text.hpp"
 #include "common/input/yaml.hpp"
 
@@ -29,7 +30,7 @@ bool is_name(const std::string& text) {
 
 std::string known_keys() {
   std::string text;
-  for (const auto& flag : cluster_flags()) text.append(text.empty() ? "" : ", ").append(flag.name);
+  for (const auto& flag : cluster_flags()) add_item(text, ", ", flag.name);
   return text;
 }
 

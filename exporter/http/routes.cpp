@@ -6,6 +6,7 @@
 
 #include "common/api/codec.hpp"
 #include "common/api/exporter.hpp"
+#include "common/base/text.hpp"
 #include "common/cluster/identity.hpp"
 #include "common/net/address_book.hpp"
 #include "common/net/allowed_host.hpp"
@@ -47,7 +48,7 @@ Status check_collectors(const Collect& collect, Cluster& cluster) {
   const SnapshotPtr latest = cluster.board().latest();
   if (!latest) return kDone;
   std::string names;
-  for (const auto& source : latest->sources) names += (names.empty() ? "" : ", ") + source.name;
+  for (const auto& source : latest->sources) add_item(names, ", ", source.name);
   for (const auto& name : collect) {
     if (std::ranges::count(latest->sources, name, &SourceHealth::name) > 0) continue;
     return Error{ErrorCode::invalid,
@@ -193,7 +194,7 @@ Result<Subject> Routes::subject_of(std::string_view path, Query& query) const {
   const auto found = all->find(name.value_or(""));
   if (found != all->end()) return Subject{found->second, *name};
   std::string names;
-  for (const auto& [each, cluster] : *all) names += (names.empty() ? "" : ", ") + each;
+  for (const auto& [each, cluster] : *all) add_item(names, ", ", each);
   if (name && !name->empty()) {
     return Error{ErrorCode::not_found, "unknown target \"" + *name + "\"; use " + names};
   }

@@ -90,7 +90,7 @@ struct Inquiry {
 };
 
 void add_sentence(std::string& text, const std::string& more) {
-  if (!contains(text, more)) text += (text.empty() ? "" : ". ") + more;
+  if (!contains(text, more)) add_item(text, ". ", more);
 }
 
 /// Adds what is assumed, in place of this observation, of the nodes that are still relied on.
@@ -187,7 +187,7 @@ Checked objection_of(const Inquiry& in, const std::vector<NodeId>& nodes, Condit
                      Observation NodeRecord::*observation) {
   Checked found{state, ""};
   for (const auto& reason : reasons_of(in.basis.nodes, nodes, observation))
-    found.evidence += (found.evidence.empty() ? "" : "; ") + reason;
+    add_item(found.evidence, "; ", reason);
   for (const auto& node : in.basis.nodes) {
     if (!std::ranges::binary_search(nodes, node.id)) continue;
     const auto& seen = node.*observation;
@@ -488,9 +488,8 @@ std::optional<Checklist> begin_advice(Advice& advice, const ImpactBasis& basis,
   }
   advice.conditions = list.conditions;
   for (const auto& [code, gone] : list.nodes.gone)
-    advice.note += (advice.note.empty() ? "" : "; ") + gone_sentence(code, gone, basis);
-  if (!basis.looks.chaosd_error.empty())
-    advice.note += (advice.note.empty() ? "" : "; ") + chaosd_unknown(basis.looks);
+    add_item(advice.note, "; ", gone_sentence(code, gone, basis));
+  if (!basis.looks.chaosd_error.empty()) add_item(advice.note, "; ", chaosd_unknown(basis.looks));
   return list;
 }
 

@@ -294,13 +294,14 @@ Result<Decommission> decommission(const ImpactBasis& basis, const ImpactQuestion
   found.wait_for = std::move(conclusion.wait_for);
   if (found.answer == AdviceAnswer::yes) confirm_advice(found, *list);
   if (found.answer == AdviceAnswer::yes && moves.users_reduced > 0) {
-    found.note += (found.note.empty() ? "" : "; ") + counted(moves.users_reduced, "range") +
-                  " of your tables would go on with fewer replicas: only " +
-                  std::to_string(moves.reduced_to) + ", whatever num_replicas says";
+    add_item(found.note, "; ",
+             counted(moves.users_reduced, "range") +
+                 " of your tables would go on with fewer replicas: only " +
+                 std::to_string(moves.reduced_to) + ", whatever num_replicas says");
   }
   if (found.answer == AdviceAnswer::yes && moves.reduced > 0) {
-    found.note += (found.note.empty() ? "" : "; ") + counted(moves.reduced, "system range") +
-                  " would go on with fewer replicas";
+    add_item(found.note, "; ",
+             counted(moves.reduced, "system range") + " would go on with fewer replicas");
   }
   found.replicas_to_move = placed.replicas;
   found.ranges_without_place =

@@ -294,7 +294,7 @@ Impact with_answer(Impact impact, const ImpactBasis& basis, const ImpactQuestion
     if (impact.can_lose_nodes_after == 0)
       impact.note =
           "Stop no other node until " + nodes_with_verb(impact.nodes, "is", "are") + " back";
-    if (!list.note.empty()) impact.note += (impact.note.empty() ? "" : ". ") + list.note;
+    if (!list.note.empty()) add_item(impact.note, ". ", list.note);
   } else if (list.obstacle->code == ReasonCode::quorum_lost &&
              *impact.quorum_lost + *impact.quorum_lost_already > 0) {
     impact.answer = ImpactAnswer::no;

@@ -190,8 +190,7 @@ void add_step(std::string& advice, const Problem& problem) {
   const bool only_waits = problem.code == ProblemCode::reserved ||
                           problem.code == ProblemCode::starting ||
                           problem.code == ProblemCode::catching_up;
-  if (advice.empty() || !only_waits)
-    advice += (advice.empty() ? "" : ". ") + judge::step_text(problem);
+  if (advice.empty() || !only_waits) add_item(advice, ". ", judge::step_text(problem));
 }
 
 }  // namespace

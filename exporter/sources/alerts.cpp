@@ -68,8 +68,7 @@ Status AlertsSource::check_matchers(const std::vector<AlertRule>& rules, Deadlin
       return (value && matcher.accepts(*value)) ||
              std::ranges::any_of(rule.alerts, [&](auto& alert) { return accepts(matcher, alert); });
     };
-    if (std::ranges::none_of(rules, shows_it))
-      unseen += (unseen.empty() ? "" : ",") + matcher.promql;
+    if (std::ranges::none_of(rules, shows_it)) add_item(unseen, ",", matcher.promql);
   }
   if (unseen.empty()) return kDone;
   const auto targets = prometheus_.count_series({"count(up{" + unseen + "})"}, deadline).front();

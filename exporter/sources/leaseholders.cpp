@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "common/base/text.hpp"
 #include "exporter/sources/gossip.hpp"
 #include "exporter/sql/cells.hpp"
 #include "exporter/sql/dialect.hpp"
@@ -85,7 +86,7 @@ std::string in_sql(const TableName& name) {
 
 std::string in_sql(const RangeIds& ranges) {
   std::string ids;
-  for (const auto id : ranges) ids += (ids.empty() ? "" : ", ") + std::to_string(id);
+  for (const auto id : ranges) add_item(ids, ", ", std::to_string(id));
   return ids;
 }
 
@@ -124,7 +125,7 @@ Result<LeaseholdersPart> LeaseholdersSource::read(const TableName& table, Deadli
   auto part = parse_leaseholders(*rows);
   if (!part || rows->empty() || rows->front().size() > 1) return part;
   std::string ids;  // The parser has found them to be numbers, and few enough.
-  for (const auto& row : *rows) ids += (ids.empty() ? "" : ", ") + row.front().value_or("");
+  for (const auto& row : *rows) add_item(ids, ", ", row.front().value_or(""));
   const auto leases = session_.query_here(leases_statement(ids), deadline);
   return leases ? parse_leaseholders(*leases) : leases.error();
 }

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "common/net/address_book.hpp"
 #include "exporter/sources/gossip.hpp"
 #include "exporter/sql/cells.hpp"
@@ -31,8 +32,7 @@ const std::string MetricsSource::kGaugesStatement = [] {
   std::string names;
   for (const auto status : {InStatus::no, InStatus::node, InStatus::store}) {
     for (const auto& gauge : kWantedGauges) {
-      if (gauge.status == status)
-        names += (names.empty() ? "" : ", ") + std::string{"'"}.append(gauge.name) + "'";
+      if (gauge.status == status) add_item(names, ", ", std::string{"'"}.append(gauge.name) + "'");
     }
   }
   return "SELECT store_id, name, value FROM crdb_internal.node_metrics WHERE name IN (" + names +

@@ -73,7 +73,7 @@ std::optional<ServerVersion> parse_build_tag(std::string_view tag) {
 
 std::string grant_all(const std::string& user) {
   std::string names;
-  for (const auto& each : kPrivileges) names.append(names.empty() ? "" : ", ").append(each.name);
+  for (const auto& each : kPrivileges) add_item(names, ", ", each.name);
   return "GRANT SYSTEM " + names + " TO " + identifier(user) + ";";
 }
 

@@ -12,6 +12,7 @@
 #include <cstring>
 #include <filesystem>
 #include <memory>
+#include "common/base/text.hpp"
 
 namespace faultline::sim::client {
 namespace {
@@ -149,7 +150,7 @@ Status create_signed(const CertOptions& options, const std::string& file, const 
   std::string alternatives;
   for (const auto& each : options.names) {
     const bool number = each.find_first_not_of("0123456789.") == std::string::npos;
-    alternatives += (alternatives.empty() ? "" : ",") + std::string(number ? "IP:" : "DNS:") + each;
+    add_item(alternatives, ",", std::string(number ? "IP:" : "DNS:") + each);
   }
   const Key key{::EVP_EC_gen("P-256")};
   const auto made = draft(name, key.get(), kOthersDays);

@@ -1,6 +1,7 @@
 #include "simulator/cluster/profile.hpp"
 
 #include "common/base/result.hpp"
+#include "common/base/text.hpp"
 
 namespace faultline::sim::cluster {
 
@@ -35,8 +36,7 @@ const Profile* find_profile(std::string_view name) {
 
 std::string profile_names() {
   std::string names;
-  for (const Profile& each : profiles())
-    names += (names.empty() ? "" : ", ") + std::string(each.name);
+  for (const Profile& each : profiles()) add_item(names, ", ", std::string(each.name));
   return names;
 }
 

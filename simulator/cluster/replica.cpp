@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "simulator/cluster/history.hpp"
 #include "simulator/cluster/layout.hpp"
 #include "simulator/cluster/node.hpp"
@@ -482,11 +483,11 @@ std::string Replica::unavailable_text(bool ambiguous) const {
   std::string all, down, self = "?";
   for (std::size_t at = 0; at < replicas.size(); ++at) {
     const std::string shown = replica_text(descriptor(), at);
-    all += (all.empty() ? "" : ", ") + shown;
+    add_item(all, ", ", shown);
     const auto record = host_.liveness(replicas[at]);
     const bool live = replicas[at] == host_.self() ||
                       (record && record->expiration > host_.now() && host_.reachable(replicas[at]));
-    if (!live) down += (down.empty() ? "" : ",") + shown;
+    if (!live) add_item(down, ",", shown);
     if (replicas[at] == host_.self()) self = shown;
   }
   const std::string number = std::to_string(host_.self());

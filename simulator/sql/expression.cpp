@@ -280,7 +280,7 @@ class Binder {
       const Type parameter = at < parameters.size() ? parameters[at] : Type::unknown;
       Bound argument = bind(expr.children[at], parameter);
       matches = matches && takes(parameter, argument.field.type);
-      given += (given.empty() ? "" : ", ") + short_name(argument.field.type);
+      add_item(given, ", ", short_name(argument.field.type));
       arguments.push_back(std::move(argument.run));
     }
     if (!matches) throw undefined_function(name + "(" + given + ")");

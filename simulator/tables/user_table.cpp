@@ -9,6 +9,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "common/base/text.hpp"
 #include "simulator/cluster/layout.hpp"
 #include "simulator/sql/datum.hpp"
 #include "simulator/sql/failure.hpp"
@@ -198,8 +199,8 @@ sql::Failure UserTable::duplicate(const std::vector<Row>& rows, const std::strin
     std::string names;
     std::string values;
     for (const std::size_t column : record_.schema.primary_key) {
-      names += (names.empty() ? "" : ", ") + record_.schema.columns[column].name;
-      values += (values.empty() ? "" : ", ") + shown(row[column]);
+      add_item(names, ", ", record_.schema.columns[column].name);
+      add_item(values, ", ", shown(row[column]));
     }
     error.detail = "Key (" + names + ")=(" + values + ") already exists.";
     break;

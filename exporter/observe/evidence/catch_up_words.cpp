@@ -105,7 +105,7 @@ std::string leftovers_sentence(const StuckWrites& stuck) {
 std::string what_a_yes_rests_on(const CatchUpFindings& found, bool is_awaited) {
   const auto& backlog = found.backlog;
   std::string text;
-  const auto add = [&](const std::string& more) { text += (text.empty() ? "" : ". ") + more; };
+  const auto add = [&](const std::string& more) { add_item(text, ". ", more); };
   if (const auto why = why_gauges_cannot_tell(found, true); !why.empty()) {
     add("It is not certain that all replicas have caught up, because " + why +
         "; this answer rests on liveness, and on waiting for a minute after a node has returned");
@@ -151,12 +151,11 @@ void describe_catch_up(DoubtedFollowers& followers, const CatchUpFindings& found
   auto& unstuck = followers.unstuck_rests_on;
   if (!backlog.unread.empty())
     unstuck = "Stuck writes may not show, because " + why_gauges_cannot_tell(found, true);
-  if (!stuck.leftovers().empty())
-    unstuck += (unstuck.empty() ? "" : ". ") + leftovers_sentence(stuck);
+  if (!stuck.leftovers().empty()) add_item(unstuck, ". ", leftovers_sentence(stuck));
   if (const auto& nodes = stuck.nodes(); !nodes.empty()) {
-    catch_up.sentence += (catch_up.sentence.empty() ? "" : "; ") + few_node_names(nodes) +
-                         (nodes.size() == 1 ? " reports" : " report") +
-                         " stuck writes (slow Raft requests or tripped circuit breakers)";
+    add_item(catch_up.sentence, "; ",
+             few_node_names(nodes) + (nodes.size() == 1 ? " reports" : " report") +
+                 " stuck writes (slow Raft requests or tripped circuit breakers)");
   }
   if (!catch_up.sentence.empty()) followers.wait_for = advice_while_waiting(catch_up, found, stuck);
 }

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "common/cluster/identity.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/evidence/catch_up_words.hpp"
@@ -226,8 +227,7 @@ Stalls with_lasting_trouble(Stalls stalls, const std::vector<NodeRecord>& record
   auto reasons = reasons_of(records, stuck, &NodeRecord::writes);
   for (auto& reason : reasons_of(records, stalls.failing_nodes, &NodeRecord::health))
     reasons.push_back(std::move(reason));
-  for (const auto& reason : reasons)
-    stalls.sentence += (stalls.sentence.empty() ? "" : "; ") + reason;
+  for (const auto& reason : reasons) add_item(stalls.sentence, "; ", reason);
   stalls.stuck_nodes.insert(stalls.stuck_nodes.end(), stuck.begin(), stuck.end());
   std::ranges::sort(stalls.stuck_nodes);
   stalls.outage = service.outage();

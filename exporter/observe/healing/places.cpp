@@ -122,7 +122,7 @@ ReplicaPlaces::ReplicaPlaces(const ImpactBasis& basis, const Supposed& supposed)
     std::string tiers;
     for (const auto tier : split(node.locality, ',')) {
       if (tier.empty()) continue;
-      tiers.append(tiers.empty() ? "" : ",").append(tier);
+      add_item(tiers, ",", tier);
       const auto [known, is_new] = index_of.try_emplace(tiers, localities_.size());
       if (is_new) localities_.push_back({tiers, path.size()});
       path.push_back(known->second);
