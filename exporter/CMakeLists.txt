@@ -4,31 +4,24 @@ add_compile_options($<$<CONFIG:Release>:-O2>)
 # What reads and judges a cluster.
 faultline_library(faultline_exporter_observe
   SOURCES
-    observe/assemble.cpp observe/client_load.cpp observe/impact_basis.cpp observe/observer.cpp observe/observer_clock.cpp observe/ranges.cpp
-    observe/alerts.cpp observe/snapshot_board.cpp
-    observe/problems.cpp observe/nodes/explaining_faults.cpp
-    observe/events/diff.cpp observe/events/log_events.cpp
-    observe/evidence/catch_up.cpp observe/evidence/catch_up_words.cpp observe/evidence/crash_loops.cpp observe/evidence/first_look.cpp
-    observe/evidence/links.cpp observe/evidence/node_health.cpp observe/evidence/node_record.cpp observe/evidence/raft_backlog.cpp
-    observe/evidence/range_service.cpp observe/evidence/records.cpp observe/evidence/disturbances.cpp observe/evidence/store_gauges.cpp
-    observe/evidence/send_queues.cpp
-    observe/evidence/gauge_times.cpp observe/evidence/stuck_writes.cpp observe/evidence/usual_backlog.cpp
-    observe/healing/places.cpp observe/healing/healing.cpp observe/healing/replacement.cpp
-    observe/nodes/connectivity.cpp observe/nodes/inventory.cpp observe/nodes/liveness.cpp observe/nodes/lost_peers.cpp
-    observe/nodes/membership.cpp observe/nodes/node_fields.cpp observe/nodes/nodes.cpp observe/nodes/standing.cpp
-    observe/quorum/descriptors.cpp observe/quorum/lost_stores.cpp observe/quorum/opinions.cpp observe/quorum/quorum.cpp
-    observe/verdict/outage.cpp observe/verdict/verdict.cpp observe/verdict/measured_tables.cpp
-    probe/counter.cpp
-    probe/probe.cpp probe/probe_ledger.cpp probe/probe_table.cpp
-    questions/ask.cpp
-    reservations/reservation_store.cpp reservations/reservation_table.cpp reservations/reservations.cpp
-    safety/conditions.cpp safety/decommission.cpp safety/evidence.cpp safety/impact.cpp safety/restart_plan.cpp safety/survival.cpp
-    safety/overview.cpp safety/rebuild_forecast.cpp safety/remedy.cpp
+    observe/assemble.cpp observe/client_load.cpp observe/basis/impact_basis.cpp observe/observer.cpp observe/observer_clock.cpp
+    observe/basis/ranges.cpp observe/alerts.cpp observe/snapshot_board.cpp observe/problems.cpp observe/nodes/explaining_faults.cpp
+    observe/events/diff.cpp observe/events/log_events.cpp observe/evidence/catch_up.cpp observe/evidence/catch_up_words.cpp
+    observe/evidence/crash_loops.cpp observe/evidence/first_look.cpp observe/evidence/links.cpp observe/evidence/node_health.cpp
+    observe/evidence/node_record.cpp observe/evidence/raft_backlog.cpp observe/evidence/range_service.cpp observe/evidence/records.cpp
+    observe/evidence/disturbances.cpp observe/nodes/store_gauges.cpp observe/evidence/send_queues.cpp observe/evidence/gauge_times.cpp
+    observe/evidence/stuck_writes.cpp observe/evidence/usual_backlog.cpp observe/healing/places.cpp observe/healing/healing.cpp
+    observe/healing/replacement.cpp observe/nodes/connectivity.cpp observe/nodes/inventory.cpp observe/nodes/liveness.cpp
+    observe/nodes/lost_peers.cpp observe/nodes/membership.cpp observe/nodes/node_fields.cpp observe/nodes/nodes.cpp
+    observe/nodes/standing.cpp observe/quorum/descriptors.cpp observe/quorum/lost_stores.cpp observe/quorum/opinions.cpp
+    observe/quorum/quorum.cpp observe/basis/outage.cpp observe/verdict/verdict.cpp observe/verdict/measured_tables.cpp probe/counter.cpp
+    probe/probe.cpp probe/probe_ledger.cpp probe/probe_table.cpp questions/ask.cpp reservations/reservation_store.cpp
+    reservations/reservation_table.cpp reservations/reservations.cpp safety/conditions.cpp safety/decommission.cpp safety/evidence.cpp
+    safety/impact.cpp safety/restart_plan.cpp safety/survival.cpp safety/overview.cpp safety/rebuild_forecast.cpp safety/remedy.cpp
     sources/cluster_log.cpp sources/containers.cpp sources/drains.cpp sources/gateway_session.cpp sources/gossip.cpp sources/kv_status.cpp
     sources/lease_watch.cpp sources/leaseholder_desk.cpp sources/leaseholders.cpp sources/node_http.cpp sources/node_metrics.cpp
     sources/node_pages.cpp sources/placement.cpp sources/process.cpp sources/roster.cpp sources/statement_counts.cpp sources/table_names.cpp
-    sources/promql.cpp sources/rule_sight.cpp
-    sources/alerts.cpp sources/label_matcher.cpp sources/vars_text.cpp sources/voter_groups.cpp
+    sources/promql.cpp sources/rule_sight.cpp sources/alerts.cpp sources/label_matcher.cpp sources/vars_text.cpp sources/voter_groups.cpp
     sql/access.cpp sql/cells.cpp sql/connection_url.cpp sql/dialect.cpp sql/keys.cpp sql/login.cpp sql/open_connections.cpp
     sql/pqxx_connection.cpp sql/pqxx_session.cpp sql/session_options.cpp sql/session_pool.cpp sql/system_cluster.cpp
     tables/check_gateways.cpp tables/table_checker.cpp tables/table_keys.cpp
@@ -36,18 +29,13 @@ faultline_library(faultline_exporter_observe
 
 faultline_library(faultline_exporter
   SOURCES
-    targets.cpp watched_cluster.cpp
-    admission/eviction_gate.cpp admission/gate_history.cpp admission/gate_server.cpp admission/pods.cpp admission/replica_notes.cpp
-    admission/review.cpp
-    config/cluster_config.cpp config/config.cpp config/targets_file.cpp
-    http/gate.cpp http/http_connection.cpp http/http_session.cpp http/listener.cpp http/pages.cpp http/query.cpp http/question_pages.cpp
-    http/reservation_access.cpp http/routes.cpp http/stream_server.cpp http/tls_pump.cpp http/web.cpp http/web_config.cpp
-    metrics/page.cpp metrics/self_stats.cpp
-    recorder/recorder.cpp recorder/segment_files.cpp
-    reports/reports.cpp reports/shelf.cpp
-    reservations/reservation_config_map.cpp reservations/reservation_files.cpp
-    websocket/hub.cpp websocket/outbox.cpp websocket/publication.cpp websocket/ranges_news.cpp websocket/ws_client.cpp
-    websocket/ws_frame.cpp websocket/ws_upgrade.cpp
+    targets.cpp watched_cluster.cpp admission/eviction_gate.cpp admission/gate_history.cpp admission/gate_server.cpp admission/pods.cpp
+    admission/replica_notes.cpp admission/review.cpp config/cluster_config.cpp config/config.cpp config/targets_file.cpp http/gate.cpp
+    http/http_connection.cpp http/http_session.cpp http/listener.cpp http/pages.cpp http/query.cpp http/question_pages.cpp
+    http/reservation_access.cpp http/routes.cpp http/stream_server.cpp http/tls_pump.cpp http/web.cpp http/web_config.cpp metrics/page.cpp
+    metrics/self_stats.cpp recorder/recorder.cpp recorder/segment_files.cpp reports/reports.cpp reports/shelf.cpp
+    reservations/reservation_config_map.cpp reservations/reservation_files.cpp websocket/hub.cpp websocket/outbox.cpp
+    websocket/publication.cpp websocket/ranges_news.cpp websocket/ws_client.cpp websocket/ws_frame.cpp websocket/ws_upgrade.cpp
   LINKS faultline_exporter_observe prometheus-cpp::core faultline_kubernetes crypt)
 
 faultline_program(exporter OUTPUT faultline-exporter SOURCES main.cpp LINKS faultline_exporter)

@@ -5,7 +5,7 @@
 #include "exporter/collectors.hpp"
 #include "exporter/metrics/page.hpp"
 #include "exporter/observe/alerts.hpp"
-#include "exporter/observe/ranges.hpp"
+#include "exporter/observe/basis/ranges.hpp"
 #include "exporter/reservations/reservation_config_map.hpp"
 #include "exporter/reservations/reservation_files.hpp"
 

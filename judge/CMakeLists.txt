@@ -2,11 +2,11 @@ add_compile_options($<$<CONFIG:Release>:-O2>)  # As exporter/.
 
 faultline_library(faultline_judge
   SOURCES
-    alert_expectations.cpp alert_story.cpp alert_track.cpp
-    downtime.cpp outage_times.cpp
-    all_clients.cpp clients.cpp consistency.cpp coverage.cpp effect.cpp expectations.cpp expected_next.cpp headline.cpp incident.cpp
-    incident_tracker.cpp judge.cpp maintenance.cpp next_action.cpp node_clients.cpp node_status.cpp other_causes.cpp partition.cpp phases.cpp
-    links.cpp
-    rebuild.cpp rebuild_headline.cpp rebuild_story.cpp reconnection.cpp recovery.cpp recorded.cpp sample.cpp series.cpp story.cpp titles.cpp window.cpp words.cpp
-    routine.cpp steps.cpp
+    alerts/alert_expectations.cpp alerts/alert_story.cpp alerts/alert_track.cpp incidents/downtime.cpp incidents/outage_times.cpp
+    clients/all_clients.cpp clients/clients.cpp incidents/consistency.cpp incidents/coverage.cpp incidents/effect.cpp
+    incidents/expectations.cpp headline/expected_next.cpp headline/headline.cpp incidents/incident.cpp incidents/incident_tracker.cpp
+    judge.cpp nodes/maintenance.cpp advice/next_action.cpp clients/node_clients.cpp nodes/node_status.cpp incidents/other_causes.cpp
+    nodes/partition.cpp incidents/phases.cpp nodes/links.cpp headline/rebuild.cpp headline/rebuild_headline.cpp incidents/rebuild_story.cpp
+    nodes/reconnection.cpp headline/recovery.cpp recorded.cpp sample.cpp incidents/series.cpp incidents/story.cpp incidents/titles.cpp
+    incidents/window.cpp words.cpp nodes/routine.cpp advice/steps.cpp
   LINKS faultline_common)

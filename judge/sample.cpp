@@ -5,8 +5,8 @@
 #include "common/cluster/membership.hpp"
 #include "common/cluster/node_history.hpp"
 #include "common/cluster/timings.hpp"
-#include "judge/node_status.hpp"
-#include "judge/partition.hpp"
+#include "judge/nodes/node_status.hpp"
+#include "judge/nodes/partition.hpp"
 
 namespace faultline::judge {
 

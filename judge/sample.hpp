@@ -10,7 +10,7 @@
 
 #include "common/cluster/snapshot.hpp"
 #include "common/report/report.hpp"
-#include "judge/rebuild.hpp"
+#include "judge/headline/rebuild.hpp"
 
 namespace faultline::judge {
 

@@ -12,10 +12,10 @@
 #include "common/base/printable.hpp"
 #include "common/report/sentences.hpp"
 #include "exporter/observe/evidence/range_service.hpp"
-#include "exporter/observe/evidence/store_gauges.hpp"
 #include "exporter/observe/nodes/liveness.hpp"
 #include "exporter/observe/nodes/node_fields.hpp"
 #include "exporter/observe/nodes/standing.hpp"
+#include "exporter/observe/nodes/store_gauges.hpp"
 
 namespace faultline::cli {
 

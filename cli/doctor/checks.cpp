@@ -16,7 +16,7 @@
 #include "exporter/sources/placement.hpp"
 #include "exporter/sql/access.hpp"
 #include "exporter/sql/dialect.hpp"
-#include "judge/steps.hpp"
+#include "judge/advice/steps.hpp"
 
 namespace faultline::cli {
 

@@ -10,7 +10,7 @@
 namespace faultline {
 
 /// Names a thing that somebody must mend, finish or wait for, the most urgent first.
-/// judge/steps.cpp has the step for each, and does not compile without it.
+/// judge/advice/steps.cpp has the step for each, and does not compile without it.
 FAULTLINE_ENUM(ProblemCode, nothing_answers, reserved_but_needed, fault_must_end, stopped, hangs,
                fault_open, cut_off, link_cut, reserved, starting, not_live, shrinks_unsafely,
                store_missing, quorum_gone, ranges_do_not_serve, disk_full, clock_off, crash_loop,

@@ -162,7 +162,7 @@ struct Cut {
   WallTime since;
 };
 
-/// The state of the link between two running nodes. judge/links.cpp has the transitions.
+/// The state of the link between two running nodes. judge/nodes/links.cpp has the transitions.
 FAULTLINE_ENUM(LinkPhase, whole, suspected, cut, reconnecting, unknown);
 
 /// The record of the link between two running nodes; a < b.

@@ -6,16 +6,16 @@
   import { act } from './state/keys';
   import { choosesTab, readAddress, writeAddress } from './view/address';
   import { kFavicon } from './view/page_title';
-  import Announcements from './components/Announcements.svelte';
-  import Banner from './components/Banner.svelte';
+  import Announcements from './components/frame/Announcements.svelte';
+  import Banner from './components/frame/Banner.svelte';
   import { later } from './components/later.svelte';
-  import OperateView from './components/OperateView.svelte';
-  import Picture from './components/Picture.svelte';
-  import Question from './components/Question.svelte';
-  import Side from './components/Side.svelte';
-  import TimeAxis from './components/TimeAxis.svelte';
-  import TimeBar from './components/TimeBar.svelte';
-  import TopBar from './components/TopBar.svelte';
+  import OperateView from './components/operate/OperateView.svelte';
+  import Picture from './components/cluster/Picture.svelte';
+  import Question from './components/frame/Question.svelte';
+  import Side from './components/frame/Side.svelte';
+  import TimeAxis from './components/axis/TimeAxis.svelte';
+  import TimeBar from './components/axis/TimeBar.svelte';
+  import TopBar from './components/frame/TopBar.svelte';
 
   const kTickMs = 250;
   const kReplayTickMs = 100;

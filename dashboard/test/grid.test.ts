@@ -3,7 +3,7 @@ import { load } from 'js-yaml';
 import { describe, expect, test } from 'vitest';
 import { fieldProblem, kFaults, orderOf, type Draft } from '../src/view/catalogue';
 import { kStartView, readAddress, writeAddress } from '../src/view/address';
-import { shortened } from '../src/components/grid_paint';
+import { shortened } from '../src/components/cluster/grid_paint';
 import { countsOf, gridOf, rowsOf } from '../src/view/grid';
 import { kNoMarks } from '../src/view/marks';
 import { placeNames, placesOf, toggled } from '../src/view/places';

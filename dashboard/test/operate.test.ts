@@ -10,7 +10,7 @@ import { deskWith, fakeFetch, healthySnapshot, idleFeed, node } from './fixtures
 
 await secondScript.load();
 
-vi.mock('../src/components/axis_plot', () => ({
+vi.mock('../src/components/axis/axis_plot', () => ({
   AxisPlot: class {
     draw() {}
     destroy() {}

@@ -20,7 +20,7 @@ import { at, incident, kZero, measured, outage } from './scenes';
 await secondScript.load();
 
 // happy-dom has no canvas. What is drawn is checked in tests/e2e.
-vi.mock('../src/components/axis_plot', () => ({
+vi.mock('../src/components/axis/axis_plot', () => ({
   AxisPlot: class {
     draw() {}
     destroy() {}

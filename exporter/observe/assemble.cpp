@@ -6,13 +6,13 @@
 #include <utility>
 
 #include "exporter/observe/alerts.hpp"
+#include "exporter/observe/basis/outage.hpp"
 #include "exporter/observe/observer_clock.hpp"
 #include "exporter/observe/problems.hpp"
-#include "exporter/observe/verdict/outage.hpp"
 #include "exporter/observe/verdict/verdict.hpp"
 #include "exporter/sql/access.hpp"
-#include "judge/links.hpp"
-#include "judge/node_status.hpp"
+#include "judge/nodes/links.hpp"
+#include "judge/nodes/node_status.hpp"
 
 namespace faultline::observe {
 

@@ -1,11 +1,11 @@
 #pragma once
 
 #include "common/cluster/snapshot.hpp"
+#include "exporter/observe/basis/impact_basis.hpp"
 #include "exporter/observe/client_load.hpp"
 #include "exporter/observe/evidence/records.hpp"
 #include "exporter/observe/healing/healing.hpp"
 #include "exporter/observe/healing/replacement.hpp"
-#include "exporter/observe/impact_basis.hpp"
 #include "exporter/observe/nodes/inventory.hpp"
 #include "exporter/observe/nodes/nodes.hpp"
 #include "exporter/observe/quorum/opinions.hpp"

@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "common/cluster/snapshot.hpp"
-#include "exporter/observe/readings.hpp"
+#include "exporter/observe/readings/readings.hpp"
 
 namespace faultline::observe {
 

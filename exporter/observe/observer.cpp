@@ -6,10 +6,10 @@
 #include "common/base/result.hpp"
 #include "common/cluster/fields.hpp"
 #include "exporter/observe/alerts.hpp"
+#include "exporter/observe/basis/ranges.hpp"
 #include "exporter/observe/events/log_events.hpp"
 #include "exporter/observe/problems.hpp"
-#include "exporter/observe/ranges.hpp"
-#include "judge/node_status.hpp"
+#include "judge/nodes/node_status.hpp"
 
 namespace faultline::observe {
 

@@ -11,11 +11,11 @@
 #include "common/cluster/identity.hpp"
 #include "common/cluster/membership.hpp"
 #include "exporter/observe/healing/places.hpp"
-#include "exporter/observe/readings.hpp"
+#include "exporter/observe/readings/readings.hpp"
 #include "exporter/sql/dialect.hpp"
-#include "judge/links.hpp"
-#include "judge/node_status.hpp"
-#include "judge/rebuild.hpp"
+#include "judge/headline/rebuild.hpp"
+#include "judge/nodes/links.hpp"
+#include "judge/nodes/node_status.hpp"
 
 namespace faultline::observe {
 

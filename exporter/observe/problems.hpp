@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "common/cluster/problems.hpp"
-#include "exporter/observe/impact_basis.hpp"
+#include "exporter/observe/basis/impact_basis.hpp"
 
 namespace faultline::observe {
 

@@ -10,7 +10,7 @@
 
 #include "common/cluster/snapshot.hpp"
 #include "common/cluster/states.hpp"
-#include "exporter/observe/impact_basis.hpp"
+#include "exporter/observe/basis/impact_basis.hpp"
 
 namespace faultline::observe {
 

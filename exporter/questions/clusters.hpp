@@ -9,7 +9,7 @@
 #include "common/api/exporter.hpp"
 #include "common/base/result.hpp"
 #include "common/cluster/ranges.hpp"
-#include "exporter/observe/ranges.hpp"
+#include "exporter/observe/basis/ranges.hpp"
 #include "exporter/probe/counter.hpp"
 #include "exporter/questions/ask.hpp"
 

@@ -6,8 +6,8 @@
 
 #include "common/report/formats.hpp"
 #include "common/wire/snapshot_read.hpp"
+#include "judge/incidents/window.hpp"
 #include "judge/recorded.hpp"
-#include "judge/window.hpp"
 
 namespace faultline::reports {
 

@@ -7,7 +7,7 @@
 #include "common/base/text.hpp"
 #include "exporter/safety/remedy.hpp"
 #include "exporter/tables/table_checker.hpp"
-#include "judge/steps.hpp"
+#include "judge/advice/steps.hpp"
 
 namespace faultline::questions {
 

@@ -9,8 +9,8 @@
 #include "exporter/observe/healing/places.hpp"
 #include "exporter/safety/conditions.hpp"
 #include "exporter/safety/remedy.hpp"
-#include "judge/rebuild.hpp"
-#include "judge/steps.hpp"
+#include "judge/advice/steps.hpp"
+#include "judge/headline/rebuild.hpp"
 
 namespace faultline::questions {
 

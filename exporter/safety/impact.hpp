@@ -4,7 +4,7 @@
 
 #include "common/base/result.hpp"
 #include "common/cluster/impact.hpp"
-#include "exporter/observe/impact_basis.hpp"
+#include "exporter/observe/basis/impact_basis.hpp"
 
 namespace faultline::questions {
 

@@ -6,7 +6,7 @@
 #include "common/report/sentences.hpp"
 #include "exporter/observe/healing/healing.hpp"
 #include "exporter/observe/healing/places.hpp"
-#include "judge/rebuild.hpp"
+#include "judge/headline/rebuild.hpp"
 
 namespace faultline::questions {
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "common/cluster/impact.hpp"
-#include "exporter/observe/impact_basis.hpp"
+#include "exporter/observe/basis/impact_basis.hpp"
 
 namespace faultline::questions {
 

@@ -8,8 +8,8 @@
 #include "common/base/text.hpp"
 #include "exporter/observe/healing/places.hpp"
 #include "exporter/observe/problems.hpp"
-#include "judge/rebuild.hpp"
-#include "judge/steps.hpp"
+#include "judge/advice/steps.hpp"
+#include "judge/headline/rebuild.hpp"
 
 namespace faultline::questions {
 

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "exporter/observe/impact_basis.hpp"
+#include "exporter/observe/basis/impact_basis.hpp"
 
 namespace faultline::questions {
 

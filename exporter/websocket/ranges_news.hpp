@@ -8,7 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/wire/frame_json.hpp"
-#include "exporter/observe/ranges.hpp"
+#include "exporter/observe/basis/ranges.hpp"
 #include "exporter/websocket/ws_frame.hpp"
 
 namespace faultline::stream {

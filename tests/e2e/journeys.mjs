@@ -98,7 +98,7 @@ journey(
     await healthy(page);
     assert.notEqual(await stage.pidOfNode(2), pid);
     // On a busy machine writes fail at any time, and that must be said at once. Such headlines are
-    // counted in tests/unit/judge/judge_live_test.cpp, on a recording.
+    // counted in tests/unit/judge/headline/judge_live_test.cpp, on a recording.
     const shown = (await headlines())
       .filter((one) => !one.includes("writes fail"))
       .filter((one, index, all) => one !== all[index - 1]);

@@ -1,4 +1,4 @@
-import { readPalette, type Palette } from '../components/palette';
+import { readPalette, type Palette } from '../components/shared/palette';
 import { isWatchLink } from '../view/watch_link';
 
 export type Theme = 'auto' | 'light' | 'dark';

@@ -9,7 +9,7 @@
 
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/evidence/catch_up_words.hpp"
-#include "exporter/observe/evidence/store_gauges.hpp"
+#include "exporter/observe/nodes/store_gauges.hpp"
 
 namespace faultline::observe {
 

@@ -6,7 +6,7 @@
 
 #include "common/cluster/node_history.hpp"
 #include "common/cluster/timings.hpp"
-#include "judge/node_status.hpp"
+#include "judge/nodes/node_status.hpp"
 
 namespace faultline::observe {
 

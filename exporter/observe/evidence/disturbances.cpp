@@ -5,10 +5,10 @@
 #include <set>
 #include <utility>
 
-#include "exporter/observe/evidence/store_gauges.hpp"
 #include "exporter/observe/nodes/liveness.hpp"
 #include "exporter/observe/nodes/node_fields.hpp"
-#include "judge/node_status.hpp"
+#include "exporter/observe/nodes/store_gauges.hpp"
+#include "judge/nodes/node_status.hpp"
 
 namespace faultline::observe {
 

@@ -1,6 +1,6 @@
 #include "exporter/observe/evidence/first_look.hpp"
 
-#include "exporter/observe/evidence/store_gauges.hpp"
+#include "exporter/observe/nodes/store_gauges.hpp"
 
 namespace faultline::observe {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "exporter/observe/evidence/store_gauges.hpp"
 #include "exporter/observe/nodes/node_fields.hpp"
+#include "exporter/observe/nodes/store_gauges.hpp"
 
 namespace faultline::observe {
 

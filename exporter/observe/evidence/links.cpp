@@ -4,9 +4,9 @@
 #include <utility>
 #include <vector>
 
-#include "exporter/observe/evidence/store_gauges.hpp"
 #include "exporter/observe/nodes/liveness.hpp"
 #include "exporter/observe/nodes/nodes.hpp"
+#include "exporter/observe/nodes/store_gauges.hpp"
 
 namespace faultline::observe {
 

@@ -5,7 +5,7 @@
 #include <iterator>
 
 #include "common/cluster/timings.hpp"
-#include "exporter/observe/evidence/store_gauges.hpp"
+#include "exporter/observe/nodes/store_gauges.hpp"
 
 namespace faultline::observe {
 

@@ -9,7 +9,7 @@
 
 #include "common/base/clock.hpp"
 #include "common/cluster/snapshot.hpp"
-#include "exporter/observe/readings.hpp"
+#include "exporter/observe/readings/readings.hpp"
 
 namespace faultline::observe {
 

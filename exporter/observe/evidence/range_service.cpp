@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "exporter/observe/evidence/store_gauges.hpp"
 #include "exporter/observe/nodes/standing.hpp"
-#include "exporter/observe/readings.hpp"
+#include "exporter/observe/nodes/store_gauges.hpp"
+#include "exporter/observe/readings/readings.hpp"
 
 namespace faultline::observe {
 

@@ -9,10 +9,10 @@
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/evidence/catch_up_words.hpp"
 #include "exporter/observe/evidence/gauge_times.hpp"
-#include "exporter/observe/evidence/store_gauges.hpp"
 #include "exporter/observe/nodes/membership.hpp"
-#include "exporter/observe/readings.hpp"
-#include "judge/node_status.hpp"
+#include "exporter/observe/nodes/store_gauges.hpp"
+#include "exporter/observe/readings/readings.hpp"
+#include "judge/nodes/node_status.hpp"
 
 namespace faultline::observe {
 

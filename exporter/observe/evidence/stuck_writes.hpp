@@ -7,7 +7,7 @@
 #include <set>
 #include <vector>
 
-#include "exporter/observe/readings.hpp"
+#include "exporter/observe/readings/readings.hpp"
 
 namespace faultline::observe {
 

@@ -10,7 +10,7 @@
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/healing/places.hpp"
 #include "exporter/observe/nodes/explaining_faults.hpp"
-#include "judge/node_status.hpp"
+#include "judge/nodes/node_status.hpp"
 
 namespace faultline::observe {
 

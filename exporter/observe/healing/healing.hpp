@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "common/cluster/snapshot.hpp"
-#include "exporter/observe/impact_basis.hpp"
+#include "exporter/observe/basis/impact_basis.hpp"
 
 namespace faultline::observe {
 

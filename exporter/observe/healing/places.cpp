@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "judge/rebuild.hpp"
+#include "judge/headline/rebuild.hpp"
 
 namespace faultline::observe {
 

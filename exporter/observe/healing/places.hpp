@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "common/cluster/rebuild.hpp"
-#include "exporter/observe/evidence/store_gauges.hpp"
-#include "exporter/observe/impact_basis.hpp"
+#include "exporter/observe/basis/impact_basis.hpp"
+#include "exporter/observe/nodes/store_gauges.hpp"
 
 namespace faultline::observe {
 

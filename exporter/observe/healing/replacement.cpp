@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "common/cluster/timings.hpp"
-#include "exporter/observe/evidence/store_gauges.hpp"
+#include "exporter/observe/basis/ranges.hpp"
 #include "exporter/observe/nodes/standing.hpp"
-#include "exporter/observe/ranges.hpp"
+#include "exporter/observe/nodes/store_gauges.hpp"
 
 namespace faultline::observe {
 

@@ -8,9 +8,9 @@
 
 #include "common/cluster/snapshot.hpp"
 #include "common/cluster/timings.hpp"
+#include "exporter/observe/basis/impact_basis.hpp"
 #include "exporter/observe/healing/places.hpp"
-#include "exporter/observe/impact_basis.hpp"
-#include "exporter/observe/readings.hpp"
+#include "exporter/observe/readings/readings.hpp"
 
 namespace faultline::observe {
 

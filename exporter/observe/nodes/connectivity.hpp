@@ -9,8 +9,8 @@
 
 #include "common/cluster/snapshot.hpp"
 #include "exporter/observe/nodes/lost_peers.hpp"
-#include "exporter/observe/readings.hpp"
-#include "judge/links.hpp"
+#include "exporter/observe/readings/readings.hpp"
+#include "judge/nodes/links.hpp"
 
 namespace faultline::observe {
 

@@ -10,7 +10,7 @@
 #include "exporter/observe/nodes/membership.hpp"
 #include "exporter/observe/nodes/standing.hpp"
 #include "exporter/sql/dialect.hpp"
-#include "judge/node_status.hpp"
+#include "judge/nodes/node_status.hpp"
 
 namespace faultline::observe {
 

@@ -9,9 +9,9 @@
 
 #include "common/cluster/membership.hpp"
 #include "common/cluster/timings.hpp"
-#include "exporter/observe/evidence/store_gauges.hpp"
 #include "exporter/observe/nodes/liveness.hpp"
 #include "exporter/observe/nodes/standing.hpp"
+#include "exporter/observe/nodes/store_gauges.hpp"
 
 namespace faultline::observe {
 

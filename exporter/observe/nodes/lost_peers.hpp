@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "common/cluster/snapshot.hpp"
-#include "exporter/observe/readings.hpp"
+#include "exporter/observe/readings/readings.hpp"
 
 namespace faultline::observe {
 

@@ -4,11 +4,11 @@
 #include <set>
 
 #include "common/base/text.hpp"
-#include "exporter/observe/evidence/store_gauges.hpp"
 #include "exporter/observe/nodes/connectivity.hpp"
 #include "exporter/observe/nodes/membership.hpp"
 #include "exporter/observe/nodes/node_fields.hpp"
-#include "exporter/observe/readings.hpp"
+#include "exporter/observe/nodes/store_gauges.hpp"
+#include "exporter/observe/readings/readings.hpp"
 
 namespace faultline::observe {
 

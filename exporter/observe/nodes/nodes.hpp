@@ -9,7 +9,7 @@
 #include "exporter/observe/nodes/liveness.hpp"
 #include "exporter/observe/nodes/lost_peers.hpp"
 #include "exporter/observe/nodes/standing.hpp"
-#include "judge/links.hpp"
+#include "judge/nodes/links.hpp"
 
 namespace faultline::observe {
 

@@ -5,7 +5,7 @@
 #include "exporter/observe/nodes/liveness.hpp"
 #include "exporter/observe/nodes/node_fields.hpp"
 #include "exporter/observe/nodes/standing.hpp"
-#include "exporter/observe/readings.hpp"
+#include "exporter/observe/readings/readings.hpp"
 
 namespace faultline::observe {
 

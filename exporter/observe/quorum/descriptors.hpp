@@ -9,7 +9,7 @@
 
 #include "common/cluster/snapshot.hpp"
 #include "exporter/observe/quorum/quorum.hpp"
-#include "exporter/observe/readings.hpp"
+#include "exporter/observe/readings/readings.hpp"
 
 namespace faultline::observe {
 

@@ -6,8 +6,8 @@
 
 #include "common/base/text.hpp"
 #include "common/cluster/node_history.hpp"
-#include "exporter/observe/evidence/store_gauges.hpp"
 #include "exporter/observe/nodes/standing.hpp"
+#include "exporter/observe/nodes/store_gauges.hpp"
 
 namespace faultline::observe {
 

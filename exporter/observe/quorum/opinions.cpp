@@ -5,8 +5,8 @@
 
 #include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
-#include "exporter/observe/evidence/store_gauges.hpp"
-#include "exporter/observe/readings.hpp"
+#include "exporter/observe/nodes/store_gauges.hpp"
+#include "exporter/observe/readings/readings.hpp"
 
 namespace faultline::observe {
 

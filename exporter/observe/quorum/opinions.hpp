@@ -1,7 +1,7 @@
 #pragma once
 
-#include "exporter/observe/evidence/store_gauges.hpp"
 #include "exporter/observe/nodes/nodes.hpp"
+#include "exporter/observe/nodes/store_gauges.hpp"
 #include "exporter/observe/quorum/descriptors.hpp"
 #include "exporter/observe/quorum/lost_stores.hpp"
 

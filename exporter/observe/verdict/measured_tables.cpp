@@ -7,7 +7,7 @@
 
 #include "common/base/text.hpp"
 #include "common/report/sentences.hpp"
-#include "exporter/observe/readings.hpp"
+#include "exporter/observe/readings/readings.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::observe {

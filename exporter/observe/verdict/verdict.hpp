@@ -3,7 +3,7 @@
 #include <string>
 
 #include "common/cluster/snapshot.hpp"
-#include "exporter/observe/readings.hpp"
+#include "exporter/observe/readings/readings.hpp"
 
 namespace faultline::observe {
 

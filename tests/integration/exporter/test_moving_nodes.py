@@ -1,6 +1,6 @@
 """An exporter that was given one address follows nodes that move, and believes no stranger.
 
-tests/unit/exporter/observe/directory_test.cpp has the rules."""
+tests/unit/exporter/observe/nodes/directory_test.cpp has the rules."""
 
 import contextlib
 import shutil

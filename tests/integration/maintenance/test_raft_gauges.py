@@ -1,6 +1,6 @@
 """What Faultline makes of Raft gauges that a relay in front of each node changes.
 
-tests/unit/exporter/observe/catch_up_test.cpp has the long waits, in virtual time."""
+tests/unit/exporter/observe/evidence/catch_up_test.cpp has the long waits, in virtual time."""
 
 import contextlib
 import time

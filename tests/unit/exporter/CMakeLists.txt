@@ -10,30 +10,27 @@ faultline_library(faultline_toy_cluster SOURCES toy_cluster.cpp LINKS faultline_
 
 faultline_test(unit_exporter LABEL unit ONE_THREAD
   SOURCES
-    config/options_test.cpp metrics/metrics_test.cpp observe/assemble_test.cpp observe/catch_up_test.cpp observe/client_load_test.cpp
-    observe/lost_peers_test.cpp observe/observer_clock_test.cpp
-    observe/connectivity_test.cpp observe/departures_test.cpp observe/diff_test.cpp observe/directory_test.cpp observe/doubt_test.cpp
-    observe/healing_test.cpp observe/liveness_test.cpp observe/lost_stores_test.cpp observe/node_gauges_test.cpp observe/observer_test.cpp
-    observe/old_descriptors_test.cpp observe/quorum_test.cpp observe/range_events_test.cpp observe/ranges_test.cpp
-    observe/replica_counts_test.cpp observe/standing_test.cpp observe/stuck_writes_test.cpp observe/timeline_test.cpp
-    observe/verdict_test.cpp observe/witness_test.cpp probe/probe_ledger_test.cpp safety/conditions_test.cpp
-    observe/problems_test.cpp
-    observe/membership_test.cpp observe/records_test.cpp observe/replacement_test.cpp
-    observe/places_test.cpp safety/cut_off_answer_test.cpp safety/remedy_test.cpp
-    safety/overview_test.cpp
-    safety/decommission_test.cpp safety/impact_answer_test.cpp safety/impact_test.cpp safety/restart_plan_test.cpp
-    safety/shared_ranges_test.cpp safety/survival_test.cpp sources/balancers_test.cpp sources/cluster_log_test.cpp
-    sources/followed_range_test.cpp sources/kv_status_test.cpp sources/kv_tier_test.cpp sources/leaseholders_test.cpp
-    sources/placement_cost_test.cpp sources/vars_text_test.cpp sql/access_test.cpp sql/cells_test.cpp sql/connection_url_test.cpp
-    sources/alerts_test.cpp sql/keys_test.cpp
-    tables/table_checker_test.cpp tables/table_keys_test.cpp
+    config/options_test.cpp metrics/metrics_test.cpp observe/assemble_test.cpp observe/evidence/catch_up_test.cpp
+    observe/client_load_test.cpp observe/nodes/lost_peers_test.cpp observe/observer_clock_test.cpp observe/nodes/connectivity_test.cpp
+    observe/quorum/departures_test.cpp observe/events/diff_test.cpp observe/nodes/directory_test.cpp observe/quorum/doubt_test.cpp
+    observe/healing/healing_test.cpp observe/nodes/liveness_test.cpp observe/quorum/lost_stores_test.cpp observe/nodes/node_gauges_test.cpp
+    observe/observer_test.cpp observe/quorum/old_descriptors_test.cpp observe/quorum/quorum_test.cpp observe/events/range_events_test.cpp
+    observe/basis/ranges_test.cpp observe/nodes/replica_counts_test.cpp observe/nodes/standing_test.cpp
+    observe/evidence/stuck_writes_test.cpp observe/events/timeline_test.cpp observe/verdict/verdict_test.cpp observe/nodes/witness_test.cpp
+    probe/probe_ledger_test.cpp safety/conditions_test.cpp observe/problems_test.cpp observe/nodes/membership_test.cpp
+    observe/evidence/records_test.cpp observe/healing/replacement_test.cpp observe/healing/places_test.cpp safety/cut_off_answer_test.cpp
+    safety/remedy_test.cpp safety/overview_test.cpp safety/decommission_test.cpp safety/impact_answer_test.cpp safety/impact_test.cpp
+    safety/restart_plan_test.cpp safety/shared_ranges_test.cpp safety/survival_test.cpp sources/balancers_test.cpp
+    sources/cluster_log_test.cpp sources/followed_range_test.cpp sources/kv_status_test.cpp sources/kv_tier_test.cpp
+    sources/leaseholders_test.cpp sources/placement_cost_test.cpp sources/vars_text_test.cpp sql/access_test.cpp sql/cells_test.cpp
+    sql/connection_url_test.cpp sources/alerts_test.cpp sql/keys_test.cpp tables/table_checker_test.cpp tables/table_keys_test.cpp
   LINKS faultline_toy_cluster faultline_exporter)
 
 # What waits for peers, with threads and deadlines.
 faultline_test(unit_exporter_sources LABEL unit
   SOURCES
-    admission/eviction_gate_test.cpp probe/probe_proof_test.cpp probe/probe_stale_test.cpp probe/probe_test.cpp
-    questions/ask_test.cpp reservations/reservations_test.cpp sources/dialling_test.cpp sources/drains_test.cpp sources/gateway_session_test.cpp
+    admission/eviction_gate_test.cpp probe/probe_proof_test.cpp probe/probe_stale_test.cpp probe/probe_test.cpp questions/ask_test.cpp
+    reservations/reservations_test.cpp sources/dialling_test.cpp sources/drains_test.cpp sources/gateway_session_test.cpp
     sources/many_nodes_test.cpp sources/node_pages_test.cpp sources/process_test.cpp sources/source_reads_test.cpp sql/new_login_test.cpp
     sql/sql_answers_test.cpp sql/sql_test.cpp targets_test.cpp
   LINKS faultline_toy_cluster faultline_exporter)

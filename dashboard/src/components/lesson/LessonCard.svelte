@@ -2,7 +2,7 @@
   import { useDesk } from '../../state/context';
   import type { Lesson } from '../../state/lesson.svelte';
   import { kStartOver, kStep, kStepsCount, type Action } from '../../view/lesson_steps';
-  import WatchLink from '../WatchLink.svelte';
+  import WatchLink from './WatchLink.svelte';
   import Letter from './Letter.svelte';
   import OwnCluster from './OwnCluster.svelte';
 

@@ -10,7 +10,7 @@
     type CutClient,
   } from '../../view/cut_clients';
   import { stopwatch } from '../../view/format';
-  import Square from '../Square.svelte';
+  import Square from '../shared/Square.svelte';
   import Letter from './Letter.svelte';
 
   /** Shows the client on one side of a cut: three buttons, each with its statement and result. */

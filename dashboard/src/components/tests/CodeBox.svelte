@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import Icon from '../Icon.svelte';
+  import Icon from '../shared/Icon.svelte';
 
   /** Shows a file or a command, with a button that copies it. `children` are further buttons. */
   const { title, text, children }: { title: string; text: string; children?: Snippet } = $props();

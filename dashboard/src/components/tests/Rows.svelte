@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { Row } from '../../view/scenario_rows';
-  import Icon from '../Icon.svelte';
+  import Icon from '../shared/Icon.svelte';
 
   /** Lists the steps or the expectations of a scenario, each with its number or its state. */
   const { title, rows, id }: { title: string; rows: Row[]; id: string } = $props();

@@ -11,8 +11,8 @@
   import { isSameTest, movedTo, placesFor, type Scenario } from '../../view/scenarios';
   import type { Scene } from '../../view/scene';
   import { capital, stop } from '../../view/words';
-  import Icon from '../Icon.svelte';
-  import Verdict from '../Verdict.svelte';
+  import Icon from '../shared/Icon.svelte';
+  import Verdict from './Verdict.svelte';
   import CodeBox from './CodeBox.svelte';
   import EarlierRuns from './EarlierRuns.svelte';
   import Rows from './Rows.svelte';

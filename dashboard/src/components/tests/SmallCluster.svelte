@@ -2,7 +2,7 @@
   import { useDesk } from '../../state/context';
   import { amountOf, containerOf, hindranceOf, toneOf } from '../../view/node_card';
   import { stateOf } from '../../view/node_state';
-  import Square from '../Square.svelte';
+  import Square from '../shared/Square.svelte';
 
   /** Draws the nodes by region, without buttons. A cluster too large for the map has no squares. */
   const desk = useDesk();

@@ -2,8 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include "judge/advice/steps.hpp"
 #include "judge/judge.hpp"
-#include "judge/steps.hpp"
 #include "tests/unit/exporter/observe/loaded_cluster.hpp"
 #include "tests/unit/exporter/safety/laid_out.hpp"
 

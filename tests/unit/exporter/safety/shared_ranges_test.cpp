@@ -4,9 +4,9 @@
 
 #include <gmock/gmock.h>
 
-#include "exporter/observe/impact_basis.hpp"
-#include "exporter/observe/ranges.hpp"
-#include "exporter/observe/verdict/outage.hpp"
+#include "exporter/observe/basis/impact_basis.hpp"
+#include "exporter/observe/basis/outage.hpp"
+#include "exporter/observe/basis/ranges.hpp"
 #include "exporter/safety/survival.hpp"
 #include "tests/unit/exporter/safety/laid_out.hpp"
 #include "tests/unit/exporter/sources/fake_sources.hpp"

@@ -4,7 +4,7 @@
 
 #include <gmock/gmock.h>
 
-#include "exporter/observe/ranges.hpp"
+#include "exporter/observe/basis/ranges.hpp"
 #include "exporter/sources/lease_watch.hpp"
 #include "exporter/sources/roster.hpp"
 #include "tests/unit/exporter/stepped_clock.hpp"

@@ -1,0 +1,219 @@
+#include "exporter/observe/basis/impact_basis.hpp"
+
+#include <algorithm>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "common/cluster/timings.hpp"
+#include "exporter/observe/quorum/opinions.hpp"
+#include "exporter/observe/verdict/verdict.hpp"
+#include "exporter/sql/keys.hpp"
+#include "judge/nodes/node_status.hpp"
+
+namespace faultline::observe {
+
+namespace {
+
+/// Returns whether the read will keep failing until the user changes something.
+bool is_final_refusal(const poll::ReadHealth& health) {
+  return !health.ok &&
+         (health.code == ErrorCode::unauthorized || health.code == ErrorCode::forbidden ||
+          health.code == ErrorCode::too_large || health.cause == ErrorCause::virtual_cluster);
+}
+
+void add_absences(std::vector<Absence>& all, const NodeView& node, const Readings& readings) {
+  if (!is_member(node)) return;
+  const auto* chaos = last_good(readings.containers);
+  const auto state = node.liveness.state;
+  if (state == Liveness::draining) all.push_back({node.id, ReasonCode::draining});
+  if (is_being_decommissioned(node, readings))
+    all.push_back({node.id, ReasonCode::decommissioning});
+  if (chaos == nullptr) return;
+  for (const auto& fault : chaos->faults) {
+    if (!is_open(fault.state) || !judge::is_on(fault, node)) continue;
+    all.push_back({node.id, ReasonCode::fault_open, fault.kind, fault.expires_at});
+  }
+}
+
+ReadingTimes looks_of(const Readings& readings, bool is_whole) {
+  // If gossip is read this fast, a node that accepts connections and does not answer is hanging.
+  constexpr milliseconds kShortWay{400};
+  ReadingTimes looks;
+  if (readings.gossip) looks.gossip = SteadyTime{};
+  for (const auto* gossip : {&readings.gossip, &readings.second_gossip}) {
+    if (!*gossip) continue;
+    const auto& health = (*gossip)->health;
+    looks.gossip = std::max(looks.gossip, health.began);
+    looks.is_refused = looks.is_refused || is_final_refusal(health);
+    if (!readings.process || !health.ok || time_taken(health) >= kShortWay) continue;
+    looks.hangs = readings.process->health.began + time_taken(readings.process->health);
+  }
+  if (readings.process) looks.processes = readings.process->health.began;
+  if (const auto* part = last_good(readings.process)) {
+    looks.nothing_listens = part->probes.size() == 1 && part->probes.front().refused;
+  }
+  if (const auto& chaosd = readings.containers; chaosd && chaosd->reads > 0 && !chaosd->health.ok) {
+    looks.chaosd_error = chaosd->health.error;
+    looks.chaosd_answers = chaosd->health.code == ErrorCode::upstream;
+  }
+  looks.has_chaosd = readings.containers.has_value();
+  if (looks.has_chaosd) looks.chaosd_read_at = readings.containers->health.read_at;
+  const auto& metrics = readings.metrics;
+  looks.pages_missing = metrics && metrics->health.ok && metrics->part->in_turns;
+  const auto& placement = readings.placement;
+  looks.ranges_refused = !placement || is_final_refusal(placement->health);
+  // The first node that was asked may be cut off. Trying again costs only a read of gossip.
+  looks.ranges_stale = !looks.ranges_refused && !placement->part && !placement->health.off.empty();
+  if (!placement || !placement->part ||
+      placement->part->groups.ranges() >= sources::PlacementSource::kManyRanges) {
+    return looks;
+  }
+  if (placement->health.ok && placement->health.off.empty()) {
+    // Questions cost the cluster a twentieth of one session at most.
+    const auto took = time_taken(placement->health);
+    looks.ranges =
+        placement->health.began + took + 20 * std::min(took, placement->part->previous_took);
+    looks.are_replicas_missing = !is_whole;
+  } else {
+    looks.ranges_stale = !is_whole;
+  }
+  return looks;
+}
+
+/// Replicas move to a node that returns, so once it has had time for that, descriptors from before
+/// serve no later question.
+bool predate_a_return(const poll::ReadHealth& placement, WallTime returned_at, WallTime now) {
+  const auto settled_at = returned_at + (timings::kGaugesCountedEvery / 2);
+  return placement.read_at && now >= settled_at &&
+         *placement.read_at - time_taken(placement) < settled_at;
+}
+
+void move_times(ImpactBasis& basis, milliseconds by) {
+  const auto shift = [by](std::optional<WallTime>& time) {
+    if (time) *time += by;
+  };
+  shift(basis.placement_read_at);
+  shift(basis.looks.chaosd_read_at);
+  for (auto& node : basis.nodes) {
+    shift(node.disturbed_at);
+    for (auto* seen :
+         {&node.ready, &node.stores, &node.caught_up, &node.writes, &node.links, &node.health}) {
+      shift(seen->at);
+      shift(seen->fails_since);
+    }
+  }
+}
+
+}  // namespace
+
+ImpactBasis basis_of(std::vector<NodeRecord> records, const GaugeTimes& gauges, const Nodes& nodes,
+                     const Opinions& opinions, const Readings& readings, WallTime now) {
+  ImpactBasis basis;
+  basis.nodes = std::move(records);
+  basis.gauges = gauges;
+  basis.anything_read = nodes.counts.anything_read;
+  basis.liveness_known = nodes.counts.confirmed;
+  basis.placement_on = readings.placement.has_value();
+  if (readings.placement && readings.placement->part) {
+    basis.placement = readings.placement->part;
+    basis.placement_read_at = readings.placement->health.read_at;
+  }
+  basis.placement_age_max = placement_age_max(readings);
+  basis.departed = opinions.departed;
+  basis.lost_early = opinions.lost_early > 0;
+  basis.stores = opinions.owners;
+  basis.verdict = judge(nodes.counts, opinions, "", "", nullptr, {});
+  basis.underreplicated = opinions.underreplicated.value_or(0);
+  const bool lacks_a_store = std::ranges::any_of(nodes.views, [&](const NodeView& node) {
+    return lacks_store(node.id, basis.placement.get(), opinions.owners);
+  });
+  basis.looks = looks_of(
+      readings, basis.underreplicated == 0 && !lacks_a_store && !opinions.kept.descriptors.expired);
+  for (const auto& node : nodes.views) {
+    add_absences(basis.absences, node, readings);
+    const bool answers = node.process.state == ProcessState::reachable;
+    const bool is_unread = !node.replication.read_at || (node.http_address && !node.process.ready);
+    if (readings.metrics && answers && is_unread) basis.looks.pages_missing = true;
+  }
+  if (basis.looks.ranges != SteadyTime::max() &&
+      predate_a_return(readings.placement->health, gauges.returned_at, now))
+    basis.looks.ranges = readings.placement->health.began;
+  move_times(basis, readings.clock_set_by);
+  return basis;
+}
+
+bool ImpactBasis::awaits_gauges() const {
+  return gauges.link_may_break || std::ranges::any_of(nodes, [](const NodeRecord& node) {
+           return node.up &&
+                  (!node.links.allows_yes() || node.caught_up.state == ConditionState::unknown ||
+                   node.writes.state == ConditionState::unknown);
+         });
+}
+
+std::string doubt(const ImpactBasis& basis, bool stores_known, WallTime now) {
+  if (!basis.placement_on) return "the placement collector is off";
+  if (basis.placement == nullptr) return "the range descriptors were never read";
+  if (!basis.liveness_known) return kStatusUnknown;
+  if (!stores_known) return "some replicas are on stores of unknown nodes";
+  if (now - basis.placement_read_at.value_or(WallTime{}) > basis.placement_age_max) {
+    return "the range descriptors are older than " +
+           std::to_string(basis.placement_age_max.count() / 1000) + " s";
+  }
+  if (!basis.departed.empty()) {
+    return basis.departed + " left after the range descriptors were read";
+  }
+  return "";
+}
+
+std::set<NodeId> up_nodes(const ImpactBasis& basis) {
+  std::set<NodeId> up;
+  for (const auto& node : basis.nodes) {
+    if (node.up) up.insert(node.id);
+  }
+  return up;
+}
+
+std::string system_range(const std::string& name) {
+  const auto begins = [&](const char* text) { return name.starts_with(text); };
+  if (begins("/Min") || begins("/Meta")) return "meta";
+  if (name == "/System/NodeLiveness") return "liveness";
+  if (begins("/System/tsd")) return "timeseries";
+  if (begins("/System")) return "system";
+  if (begins("/NamespaceTable") || begins("/Table/SystemConfigSpan")) return "system_tables";
+  const auto key = sources::key_prefix(name);
+  return !key.tenant && key.table && *key.table <= sources::kSystemTableMax ? "system_tables" : "";
+}
+
+CountedContents count_contents(const CountedContents& before,
+                               const std::shared_ptr<const sources::PlacementPart>& placement) {
+  if (!placement) return {};
+  if (before.placement.lock() == placement) return before;
+  Contents contents;
+  const auto add_replicas = [&](std::size_t index) {
+    const auto group = placement->groups[index];
+    // A range that is moving has an extra replica for a moment.
+    if (group.moving) return;
+    const std::int64_t replicas = std::ssize(group.voters) + std::ssize(group.others);
+    contents.replicas_min = std::min(contents.replicas_min.value_or(replicas), replicas);
+    contents.replicas_max = std::max(contents.replicas_max.value_or(replicas), replicas);
+  };
+  const auto tables = placement->users_tables();
+  std::set<std::string> databases;
+  bool all_named = placement->names_known >= sources::NamesKnown::of_users;
+  for (const auto& [id, own, shared] : tables) {
+    all_named = all_named && placement->names->contains(id);
+    databases.insert(placement->database_of(id));
+    if (shared != nullptr) add_replicas(shared->group);
+    if (own == nullptr) continue;
+    for (const auto& share : own->shares) add_replicas(share.group);
+  }
+  if (all_named) {
+    contents.tables = std::ssize(tables);
+    contents.databases = std::ssize(databases);
+    if (databases.size() == 1) contents.database = *databases.begin();
+  }
+  return {placement, contents};
+}
+
+}  // namespace faultline::observe

@@ -1,0 +1,119 @@
+#include "exporter/observe/basis/outage.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+#include <utility>
+
+#include "exporter/probe/probe_table.hpp"
+#include "judge/nodes/node_status.hpp"
+
+namespace faultline::observe {
+
+namespace {
+
+/// Returns what stops working when a system range of this kind is unavailable.
+std::string stopped_by(const std::string& system) {
+  if (system == "liveness") return "node liveness (which can stop every table)";
+  if (system == "meta") return "range lookups (which can stop every table)";
+  if (system == "timeseries") return "the metrics of DB Console";
+  if (system == "system") return "the joining of nodes";
+  return "some logins, jobs or schema changes";
+}
+
+/// Returns whether a range that the probe writes to has no quorum. Once the probe has split its
+/// table, it writes neither to the range at the table's start nor to the last range.
+bool stops_probe(const sources::VoterGroups& groups, std::int64_t id, const Attendance& up) {
+  const auto& table = groups.tables().at(id);
+  const auto is_lost = [&](const auto& some) { return !has_quorum(groups[some.group], up); };
+  std::int64_t lost = 0;
+  for (const auto& share : table.shares) lost += is_lost(share) ? share.ranges : 0;
+  const bool has_own_start = groups.shared_range(id) == nullptr;
+  const auto inner = table.ranges - (has_own_start ? 2 : 1);
+  if (std::cmp_less(inner, sources::ProbeTable::kParts)) return lost > 0;
+  if (has_own_start && is_lost(table.shares.front())) --lost;
+  if (is_lost(groups.last_range(id))) --lost;
+  return lost > 0;
+}
+
+/// Returns what the ranges without quorum belong to, with the names of all those tables.
+Outage computed_outage(const ClusterSnapshot& snapshot, const ImpactBasis& basis) {
+  const auto& computed = snapshot.verdict.computed;
+  if (!basis.placement || !computed.valid || computed.ranges_unavailable == 0) return {};
+  const auto& placement = *basis.placement;
+  const auto& groups = placement.groups;
+  const auto up = counted_attendance(computed, placement, basis.stores, basis.nodes);
+  const auto is_lost = [&](const auto& some) { return !has_quorum(groups[some.group], up); };
+  std::set<std::string> system;
+  for (const auto& range : groups.named()) {
+    const auto kind =
+        range.table == sources::kSystemRanges && is_lost(range) ? system_range(range.name) : "";
+    if (!kind.empty()) system.insert(stopped_by(kind));
+  }
+  // If the liveness range is lost, the other system ranges do not matter.
+  if (system.contains(stopped_by("liveness"))) system = {stopped_by("liveness")};
+  const auto lost =
+      placement.tables_in([&](std::size_t group) { return !has_quorum(groups[group], up); });
+  Outage outage{lost.total, std::ssize(lost.names), lost.names, {system.begin(), system.end()}};
+  for (const auto& [id, table] : groups.tables()) {
+    if (placement.is_of_probe(id)) outage.probe_table |= stops_probe(groups, id, up);
+  }
+  return outage;
+}
+
+}  // namespace
+
+// The nodes in doubt are up, unless the verdict's count has needed them to be down.
+Outage outage_of(const ClusterSnapshot& snapshot, const ImpactBasis& basis,
+                 const std::vector<std::string>& silent) {
+  constexpr std::size_t kNamedMax = 20;
+  auto outage = computed_outage(snapshot, basis);
+  const auto computed = std::exchange(outage.tables, {});
+  if (computed.empty() && !silent.empty()) outage.tables_total = snapshot.cluster.contents.tables;
+  std::ranges::set_union(computed, silent, std::back_inserter(outage.tables));
+  outage.tables_unavailable = std::ssize(outage.tables);
+  outage.tables.resize(std::min(outage.tables.size(), kNamedMax));
+  return outage;
+}
+
+std::vector<Outlook> outlook_of(const ClusterSnapshot& snapshot, const ImpactBasis& basis) {
+  constexpr std::size_t kStepsMax = 8;
+  constexpr milliseconds kEndTogether{1'000};
+  std::vector<FaultView> open;
+  for (const auto& fault : snapshot.faults) {
+    if (is_open(fault.state) && judge::ends_as_planned(fault, snapshot)) open.push_back(fault);
+  }
+  if (open.empty() || !basis.placement || !snapshot.verdict.computed.valid) return {};
+  std::ranges::stable_sort(open, {}, &FaultView::expires_at);
+  std::vector<Outlook> steps;
+  for (const auto& fault : open) {
+    if (steps.empty() || fault.expires_at - steps.back().at >= kEndTogether) steps.emplace_back();
+    steps.back().at = fault.expires_at;
+    steps.back().faults.push_back(fault.id);
+  }
+  steps.resize(std::min(steps.size(), kStepsMax));
+  const auto up_now = up_nodes(basis);
+  for (auto& step : steps) {
+    auto up = up_now;
+    for (const auto& node : snapshot.nodes) {
+      bool ends = false;
+      bool stays = false;
+      for (const auto& fault : snapshot.faults) {
+        if (!is_open(fault.state) || !judge::is_on(fault, node)) continue;
+        (fault.expires_at <= step.at && judge::ends_as_planned(fault, snapshot) ? ends : stays) =
+            true;
+      }
+      // Without a majority, the surviving nodes are not live either. They return with the others.
+      const bool runs = node.process.state == ProcessState::reachable ||
+                        node.container.state == ContainerState::running;
+      if (!stays && (ends || runs)) up.insert(node.id);
+    }
+    const auto quorum =
+        count_quorum(*basis.placement, basis.stores, [&](NodeId id) { return up.contains(id); });
+    step.ranges_unavailable = quorum.without_quorum;
+    step.ranges_underreplicated = quorum.underreplicated;
+  }
+  return steps;
+}
+
+}  // namespace faultline::observe

@@ -1,0 +1,215 @@
+#include "judge/advice/next_action.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <iterator>
+#include <string>
+#include <vector>
+
+#include "common/base/text.hpp"
+#include "common/cluster/membership.hpp"
+#include "common/cluster/timings.hpp"
+#include "common/report/sentences.hpp"
+#include "judge/advice/steps.hpp"
+#include "judge/headline/rebuild.hpp"
+#include "judge/words.hpp"
+
+namespace faultline::judge {
+
+namespace {
+
+/// After this long without a new replica, waiting alone is no longer advised.
+constexpr std::chrono::minutes kCopyingStallsAfter{2};
+
+bool is_in_outage(const ClusterSnapshot& snapshot) {
+  return snapshot.verdict.state == VerdictState::unavailable;
+}
+
+/// Returns whether tables are silent only because the nodes of their quorum have just returned.
+bool is_outage_ending(const ClusterSnapshot& snapshot) {
+  const auto& checks = snapshot.table_checks;
+  return checks && checks->tables_silent > 0 && checks->disagreement.empty() &&
+         snapshot.healing.catch_up.is_awaited();
+}
+
+/// Returns the problem of the open faults, if there are any. Not every fault is on a node.
+std::optional<Problem> problem_of_faults(const ClusterSnapshot& snapshot) {
+  std::optional<Problem> problem;
+  for (const auto& fault : snapshot.faults) {
+    if (!is_open(fault.state)) continue;
+    if (!problem) problem = {ProblemCode::fault_open};
+    if (fault.overdue || is_in_outage(snapshot)) problem->code = ProblemCode::fault_must_end;
+    if (fault.node_id && std::ranges::count(problem->nodes, *fault.node_id) == 0)
+      problem->nodes.push_back(*fault.node_id);
+  }
+  if (problem) std::ranges::sort(problem->nodes);
+  return problem;
+}
+
+/// Returns what is wrong with a cluster that is degraded although no node has a problem.
+Problem problem_of_ranges(const ClusterSnapshot& snapshot) {
+  const bool has_no_margin =
+      snapshot.verdict.can_lose_nodes == 0 && snapshot.cluster.nodes_expected > 1;
+  if (has_no_margin && snapshot.cluster.nodes_expected == 2)
+    return {ProblemCode::no_free_node, {}, "a node"};
+  const bool are_all_up = snapshot.cluster.nodes_up == snapshot.cluster.nodes_expected;
+  if (are_all_up && snapshot.ranges_underreplicated > 0)
+    return {ProblemCode::copying, {}, "", *snapshot.ranges_underreplicated};
+  if (are_all_up && has_no_margin && snapshot.cluster.contents.replicas_min.value_or(3) < 3) {
+    // The nodes of a new cluster have not yet counted the replicas that its ranges want.
+    const bool is_new = std::ranges::any_of(snapshot.nodes, [&](const NodeView& node) {
+      return node.started_at > snapshot.at - (2 * timings::kGaugesCountedEvery);
+    });
+    return {is_new ? ProblemCode::not_read : ProblemCode::few_replicas};
+  }
+  if (snapshot.ledger && snapshot.ledger->lost > 0) return {ProblemCode::writes_lost};
+  return {ProblemCode::degraded, {}, sentence(snapshot.verdict.sentence)};
+}
+
+/// Returns the problems of the nodes together with those of the whole cluster.
+std::vector<Problem> all_problems(const ClusterSnapshot& snapshot) {
+  const auto& verdict = snapshot.verdict;
+  const auto faults = problem_of_faults(snapshot);
+  if (verdict.state == VerdictState::unreachable)
+    return {faults.value_or(Problem{ProblemCode::nothing_answers})};
+  auto problems = snapshot.problems;
+  const auto has_any_up_to = [&](ProblemCode last) {
+    return std::ranges::any_of(problems, [&](const Problem& one) { return one.code <= last; });
+  };
+  if (faults) problems.push_back(*faults);
+  if (std::ranges::any_of(snapshot.cluster.missing_stores, [](auto one) { return !one.node; }))
+    problems.push_back({ProblemCode::store_unclaimed});
+  if (is_in_outage(snapshot) && !is_outage_ending(snapshot) &&
+      (verdict.cannot_serve || !has_any_up_to(ProblemCode::ranges_do_not_serve)))
+    problems.push_back({ProblemCode::ranges_do_not_serve, {}, sentence(verdict.sentence)});
+  if (const auto& catch_up = snapshot.healing.catch_up; catch_up.is_awaited())
+    problems.push_back({ProblemCode::catching_up, catch_up.nodes});
+  if (verdict.state == VerdictState::degraded && !has_any_up_to(ProblemCode::degraded))
+    problems.push_back(problem_of_ranges(snapshot));
+  return problems;
+}
+
+/// Says whether the problems include a failure, and since when.
+void add_cause(NextAction& action, const std::vector<Problem>& problems,
+               const ClusterSnapshot& snapshot, const std::set<NodeId>& routine) {
+  const auto began = [&](std::optional<WallTime> at) {
+    action.unplanned = true;
+    if (at) action.since = std::min(action.since.value_or(*at), *at);
+  };
+  const bool has_fault = problem_of_faults(snapshot).has_value();
+  for (const auto& problem : problems) {
+    if (!is_failure(problem.code)) continue;
+    if (problem.nodes.empty() && !has_fault) began(snapshot.verdict.since);
+    for (const auto& node : snapshot.nodes) {
+      if (std::ranges::count(problem.nodes, node.id) == 0) continue;
+      if (routine.contains(node.id) && !is_in_outage(snapshot)) continue;
+      began(node.status.gone ? node.status.gone_since : snapshot.verdict.since);
+    }
+  }
+}
+
+/// Names the nodes that must keep running in an outage: those that do, and that no step restarts.
+void add_survivors(NextAction& action, const ClusterSnapshot& snapshot) {
+  std::vector<NodeId> survivors;
+  for (const auto& node : snapshot.nodes) {
+    const auto restarts = [&](const ActionStep& step) {
+      return step.code == ActionCode::restart_node && std::ranges::count(step.nodes, node.id) > 0;
+    };
+    if (is_member(node) && !node.status.gone && std::ranges::none_of(*action.steps, restarts))
+      survivors.push_back(node.id);
+  }
+  if (survivors.empty()) return;
+  action.leave_alone = {"Leave " + named_nodes(survivors, {}).name + " running",
+                        "A restart gives no range its quorum back, and can make more data "
+                        "unavailable. Decommission no node during the outage."};
+  action.survivors = survivors;
+}
+
+Remark risk_in(const NextAction& action, const ClusterSnapshot& snapshot) {
+  const auto& judgement = snapshot.judgement;
+  const auto lost = judgement.ranges_without_quorum;
+  if (snapshot.verdict.cannot_serve) return {"Some ranges cannot serve requests"};
+  if (!lost) return {"It is not known whether every range has quorum"};
+  if (*lost > 0) {
+    const auto& outage = snapshot.outage;
+    auto text = table_words(outage.tables, outage.tables_unavailable);
+    if (!text.empty())
+      text += outage.tables_unavailable == 1 ? " is unavailable. " : " are unavailable. ";
+    if (!outage.system.empty()) text += "This stops " + listed(outage.system) + ".";
+    return {(judgement.at_least ? "At least " : "") +
+                report::count(*lost, "range has", "ranges have") + " no quorum",
+            std::string{trimmed(text)}};
+  }
+  const auto lacking = snapshot.ranges_underreplicated.value_or(0);
+  if (lacking == 0 && action.code == ActionCode::mend_network) {
+    return {"Clients of these nodes may get errors",
+            "Some ranges may lose their quorum if another node fails."};
+  }
+  if (lacking == 0) return {};
+  Remark risk{report::count(lacking, "range lacks", "ranges lack") + " a replica"};
+  if (snapshot.verdict.can_lose_nodes == 0)
+    risk.text = "No redundancy is left. If one more node fails, data can become unavailable.";
+  return risk;
+}
+
+/// Says what the cluster does by itself. It promises only the copies that have a free node.
+void add_outlook(NextAction& action, const ClusterSnapshot& snapshot) {
+  const auto& judgement = snapshot.judgement;
+  const auto& counts = snapshot.healing.replacement;
+  const bool ends_by_itself =
+      action.code == ActionCode::wait || action.code == ActionCode::heal_fault;
+  if (ends_by_itself && !judgement.next.empty()) {
+    action.outlook = {judgement.next.front().sentence};
+    action.outlook_at = judgement.next.front().at;
+  } else if (judgement.ranges_without_quorum > 0 && action.code != ActionCode::look_closer &&
+             action.code != ActionCode::wait) {
+    action.outlook = {"The outage goes on", "Ranges without quorum cannot be rebuilt."};
+  } else if (judgement.rebuild && counts && !ends_by_itself) {
+    const auto& rebuild = *judgement.rebuild;
+    const auto who = named_nodes(rebuild.nodes, {});
+    if (rebuild.stage == RebuildStage::waiting) {
+      action.outlook = {
+          capital(who.name) + " will be declared dead",
+          "The cluster then rebuilds " + copies(counts->to_come()) + " on other nodes."};
+      action.outlook_at = rebuild.dead_at;
+    } else if (rebuild.stage == RebuildStage::copying) {
+      action.outlook = {"The cluster rebuilds " + copies(counts->to_come())};
+      action.outlook_at = counts->done_at;
+    } else if (rebuild.stage == RebuildStage::nowhere || rebuild.stage == RebuildStage::partly) {
+      action.outlook = {"The missing copies are not rebuilt"};
+    }
+  } else if (action.code == ActionCode::mend_network) {
+    action.outlook = {"The nodes keep trying to connect", "No replica moves while they are live."};
+  }
+}
+
+}  // namespace
+
+std::optional<NextAction> NextActions::next(const ClusterSnapshot& snapshot,
+                                            const std::set<NodeId>& routine) {
+  auto problems = all_problems(snapshot);
+  if (has_copying_stalled(problems, snapshot)) problems.push_back({ProblemCode::copying_stalled});
+  if (problems.empty()) return std::nullopt;
+  std::ranges::stable_sort(problems, {}, &Problem::code);
+  const auto first = step_for(problems.front());
+  NextAction action{first.code, first.step, first.nodes};
+  std::ranges::transform(problems, std::back_inserter(action.steps.emplace()), step_for);
+  add_cause(action, problems, snapshot, routine);
+  if (is_in_outage(snapshot)) add_survivors(action, snapshot);
+  action.risk = risk_in(action, snapshot);
+  add_outlook(action, snapshot);
+  return action;
+}
+
+bool NextActions::has_copying_stalled(const std::vector<Problem>& problems,
+                                      const ClusterSnapshot& snapshot) {
+  std::int64_t awaited = 0;
+  for (const auto& problem : problems) awaited += problem.replicas;
+  if (awaited != replicas_awaited_ || snapshot.at < copied_at_) copied_at_ = snapshot.at;
+  replicas_awaited_ = awaited;
+  const auto& replacement = snapshot.healing.replacement;
+  return (replacement && replacement->not_taken > 0) ||
+         (awaited > 0 && snapshot.at - copied_at_ >= kCopyingStallsAfter);
+}
+
+}  // namespace faultline::judge

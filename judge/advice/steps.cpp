@@ -1,0 +1,224 @@
+#include "judge/advice/steps.hpp"
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+
+#include "common/base/text.hpp"
+#include "judge/words.hpp"
+
+namespace faultline::judge {
+
+namespace {
+
+/// Holds the step for one problem. In its words, {nodes} and {ids} stand for the problem's nodes,
+/// {detail} for its detail, and {is|are} for the singular or the plural.
+struct StepRow {
+  ProblemCode problem;
+  ActionCode action;
+  bool is_failure;
+  std::string_view title;
+  std::string_view text;
+};
+
+constexpr bool kFailure = true;
+constexpr bool kRoutine = false;
+
+constexpr auto kStepsForQuorum = std::to_array<StepRow>({
+    {ProblemCode::nothing_answers, ActionCode::look_closer, kFailure, "Check whether the nodes run",
+     "If they run and clients work, only Faultline is cut off. Otherwise start all nodes, and "
+     "check the network between them."},
+    {ProblemCode::reserved_but_needed, ActionCode::start_node, kRoutine,
+     "Start {nodes} despite the reservation",
+     "Ranges need {it|them} for their quorum, so the maintenance must wait. Tell whoever holds the "
+     "reservation."},
+    {ProblemCode::fault_must_end, ActionCode::heal_fault, kRoutine, "Heal the fault on {nodes}",
+     "The fault was injected on purpose. `faultline heal` ends it now."},
+    {ProblemCode::stopped, ActionCode::start_node, kFailure, "Start {nodes}",
+     "If {it runs|they run} already, check {its|their} machine and network."},
+    {ProblemCode::hangs, ActionCode::check_node, kFailure, "Check the machine of {nodes}",
+     "A node that does not answer may be paused, overloaded or behind a firewall. Restart it if it "
+     "hangs."},
+    {ProblemCode::fault_open, ActionCode::wait, kRoutine, "Wait, or heal the fault",
+     "The fault was injected on purpose, and ends at its deadline. `faultline heal` ends it now."},
+    {ProblemCode::cut_off, ActionCode::mend_network, kFailure, "Mend the network of {nodes}",
+     "Check firewalls, routes and certificates. The DB Console's page Network shows which "
+     "connections fail."},
+    {ProblemCode::link_cut, ActionCode::mend_network, kFailure, "Mend the link between {nodes}",
+     "Check firewalls, routes and certificates, in both directions."},
+    {ProblemCode::reserved, ActionCode::wait, kRoutine, "Wait until {nodes} {is|are} back",
+     "Whoever holds the reservation must start {it|them} again."},
+    {ProblemCode::starting, ActionCode::wait, kRoutine, "Wait until {nodes} {is|are} back",
+     "{It is|They are} starting."},
+    {ProblemCode::not_live, ActionCode::check_node, kFailure, "Check {nodes}",
+     "A node that does not renew its liveness record may have a slow disk, a wrong clock or a "
+     "broken network. If it was restarted, compare its --store flags with its mounted disks, and "
+     "restart it with any store that it lacks."},
+    {ProblemCode::shrinks_unsafely, ActionCode::recommission_node, kFailure, "Recommission {nodes}",
+     "The decommissioning shrinks ranges that have no live voter to spare, which can cost their "
+     "quorum. Run `cockroach node recommission {ids}`, and decommission only once the replicas are "
+     "back or rebuilt."},
+    {ProblemCode::store_missing, ActionCode::restart_node, kFailure,
+     "Restart {nodes} with all its stores",
+     "Compare its --store flags with its mounted disks first. {detail} If the disk is lost, leave "
+     "the node running: the cluster rebuilds the replicas where there is room."},
+    {ProblemCode::quorum_gone, ActionCode::look_closer, kFailure, "Find the old store of {nodes}",
+     "A node cannot return without its store. Restore a backup, or see `cockroach debug recover`, "
+     "only if no node can give these ranges their quorum back."},
+    {ProblemCode::ranges_do_not_serve, ActionCode::look_closer, kFailure,
+     "Find the ranges that do not serve",
+     "{detail} The DB Console's page Problem Ranges lists them. Check the disks and the network of "
+     "the nodes that hold them."},
+});
+
+constexpr auto kStepsForHealth = std::to_array<StepRow>({
+    {ProblemCode::disk_full, ActionCode::free_space, kFailure, "Free or add disk space on {nodes}",
+     "A node stops when its disk is full. Remove old logs and other files that are not the "
+     "store's, or enlarge the disk."},
+    {ProblemCode::clock_off, ActionCode::check_node, kFailure, "Correct the clock of {nodes}",
+     "Check the time synchronization on every node, because one wrong clock also shows on the "
+     "others. A node stops when its clock is too far off."},
+    {ProblemCode::crash_loop, ActionCode::check_node, kFailure,
+     "Find out why {nodes} {keeps|keep} crashing",
+     "The log of the node or of its service names the cause, such as a lack of memory. A node is "
+     "trusted again after two minutes without a crash."},
+    {ProblemCode::few_files, ActionCode::check_node, kFailure,
+     "Raise the limit of open files on {nodes}",
+     "`prlimit` does that without a restart, and LimitNOFILE for the next start. Also look for "
+     "clients that do not close their connections."},
+    {ProblemCode::disk_slow, ActionCode::check_node, kFailure, "Check the disk of {nodes}",
+     "Look for errors or throttling in `dmesg` and in the provider's console. A node stops when a "
+     "write takes 20 s."},
+    {ProblemCode::overloaded, ActionCode::check_node, kFailure, "Reduce the write load on {nodes}",
+     "Pause bulk jobs such as imports and index builds, or give the disk more throughput."},
+    {ProblemCode::writes_stuck, ActionCode::check_node, kFailure,
+     "Find the ranges that are stuck on {nodes}",
+     "The DB Console's page Problem Ranges lists them. If they stay stuck, restart that node after "
+     "a yes of `faultline can-i stop`."},
+    {ProblemCode::links_unseen, ActionCode::mend_network, kFailure, "Check the network of {nodes}",
+     "Reads of {its|their} status keep timing out, as they do in a partial partition or under "
+     "overload. The DB Console's page Network shows which connections fail."},
+});
+
+constexpr auto kStepsForOpenWork = std::to_array<StepRow>({
+    {ProblemCode::drained, ActionCode::restart_node, kRoutine,
+     "Restart {nodes} once it has drained", "Only a restart ends a drain. {detail}"},
+    {ProblemCode::replaced, ActionCode::remove_node, kFailure, "Decommission {nodes}",
+     "A new node has taken the address, so the old one cannot return. `cockroach node decommission "
+     "{ids}` moves its replicas."},
+    {ProblemCode::no_free_node, ActionCode::add_node, kRoutine, "Add {detail}",
+     "A range needs three voters on different nodes to lose one. Decommission no node until the "
+     "new replicas are made."},
+    {ProblemCode::no_room_to_leave, ActionCode::add_node, kRoutine, "Add {detail}",
+     "Wait until no range lacks a replica, and then ask again."},
+    {ProblemCode::decommissioning_stuck, ActionCode::add_node, kRoutine,
+     "Add {detail}, or recommission {nodes}",
+     "The decommissioning of {nodes} cannot finish, because no node that is up can take the "
+     "replicas. To keep {it|them}, run `cockroach node recommission {ids}`, and start {it if it "
+     "is|those that are} down."},
+    {ProblemCode::decommissioning_done, ActionCode::remove_node, kRoutine,
+     "Finish decommissioning {nodes}",
+     "{It holds|They hold} no replicas any more. Run `cockroach node decommission {ids}`."},
+    {ProblemCode::lost_without_place, ActionCode::add_node, kRoutine,
+     "If {nodes} {is|are} lost for good, add {detail}",
+     "No other node can take some of the replicas. Wait until they are rebuilt before you "
+     "decommission {it|them}."},
+    {ProblemCode::store_unclaimed, ActionCode::look_closer, kFailure,
+     "Find the node that runs without one of its stores",
+     "Compare each node's --store flags with its mounted disks. Restart that node with all stores "
+     "after a yes of `faultline can-i stop`."},
+    {ProblemCode::copying_stalled, ActionCode::check_zones, kRoutine,
+     "Check the zone configurations",
+     "Replicas are due to be copied, but none has been lately. Compare SHOW ALL ZONE "
+     "CONFIGURATIONS with the localities and the free space of the nodes, and add a node where one "
+     "is lacking."},
+    {ProblemCode::catching_up, ActionCode::wait, kRoutine,
+     "Wait until {nodes} {has|have} caught up", "Ask before you stop another node."},
+    {ProblemCode::decommissioning, ActionCode::wait, kRoutine,
+     "Wait for the decommissioning of {nodes}",
+     "{Its|Their} replicas are moving to other nodes. If that has stalled, `cockroach node "
+     "recommission {ids}` ends it."},
+    {ProblemCode::lost_with_place, ActionCode::wait, kRoutine,
+     "If {nodes} {is|are} lost for good, wait until the replicas are rebuilt",
+     "Other nodes take them once {it counts|they count} as dead."},
+    {ProblemCode::restart_unsafe, ActionCode::wait, kRoutine, "Keep {nodes} running for now",
+     "{It needs|They need} a restart, but ranges may lose their quorum without {it|them} until the "
+     "other nodes are well."},
+    {ProblemCode::copying, ActionCode::wait, kRoutine, "Wait until the new replicas are made",
+     "Ranges get more replicas after a node has joined or num_replicas was raised."},
+    {ProblemCode::few_replicas, ActionCode::check_zones, kRoutine, "Raise num_replicas",
+     "A range needs three voters to lose one. SHOW ALL ZONE CONFIGURATIONS shows which zones ask "
+     "for fewer."},
+    {ProblemCode::writes_lost, ActionCode::look_closer, kFailure, "Find out why writes were lost",
+     "Somebody may have changed or restored the probe's table. If not, keep the disks and logs of "
+     "the nodes as they are, and check your own data."},
+    {ProblemCode::not_read, ActionCode::wait, kRoutine, "Ask again in half a minute",
+     "If that does not help, run `faultline doctor`."},
+    {ProblemCode::degraded, ActionCode::look_closer, kRoutine,
+     "Run `faultline doctor` before you stop any node", "{detail}"},
+    {ProblemCode::versions_differ, ActionCode::finish_upgrade, kRoutine,
+     "Finish the upgrade on {nodes}",
+     "{It runs|They run} an older version than other nodes. Restart one node at a time, each after "
+     "a yes of `faultline can-i stop`."},
+    {ProblemCode::upgrade_open, ActionCode::finish_upgrade, kRoutine,
+     "Finalize the upgrade, or roll it back",
+     "All nodes run the new version. RESET CLUSTER SETTING cluster.preserve_downgrade_option "
+     "finalizes it, which cannot be undone."},
+});
+
+constexpr auto kStepRows = [] {
+  std::array<StepRow, kStepsForQuorum.size() + kStepsForHealth.size() + kStepsForOpenWork.size()>
+      rows{};
+  auto* next = std::ranges::copy(kStepsForQuorum, rows.data()).out;
+  std::ranges::copy(kStepsForOpenWork, std::ranges::copy(kStepsForHealth, next).out);
+  return rows;
+}();
+static_assert(std::ranges::equal(kStepRows, kNames<ProblemCode>, {},
+                                 [](const StepRow& row) { return to_string(row.problem); }),
+              "every ProblemCode needs its step here, in the same order");
+
+const StepRow& step_row(ProblemCode code) { return kStepRows.at(static_cast<std::size_t>(code)); }
+
+std::string value_of_mark(std::string_view mark, const Problem& problem) {
+  const auto& nodes = problem.nodes;
+  if (mark == "detail") return problem.detail;
+  if (mark == "nodes") return nodes.empty() ? "the nodes" : named_nodes(nodes, {}).name;
+  if (mark == "ids") {
+    std::string ids;
+    for (const auto id : nodes) add_item(ids, " ", std::to_string(id.value));
+    return ids;
+  }
+  const auto bar = mark.find('|');
+  return std::string{nodes.size() == 1 ? mark.substr(0, bar) : mark.substr(bar + 1)};
+}
+
+std::string with_marks_filled(std::string_view words, const Problem& problem) {
+  std::string text;
+  for (auto open = words.find('{'); open != std::string_view::npos; open = words.find('{')) {
+    const auto close = words.find('}');
+    text += words.substr(0, open);
+    text += value_of_mark(words.substr(open + 1, close - open - 1), problem);
+    words.remove_prefix(close + 1);
+  }
+  return std::string{trimmed(text += words)};
+}
+
+}  // namespace
+
+ActionStep step_for(const Problem& problem) {
+  const auto& row = step_row(problem.code);
+  return {row.action,
+          {with_marks_filled(row.title, problem), with_marks_filled(row.text, problem)},
+          problem.nodes};
+}
+
+std::string step_text(const Problem& problem) { return running_text(step_for(problem).step); }
+
+std::string running_text(const Remark& step) {
+  auto text = step.title + ". " + step.text;
+  return text.erase(text.find_last_not_of(". ") + 1);
+}
+
+bool is_failure(ProblemCode code) { return step_row(code).is_failure; }
+
+}  // namespace faultline::judge

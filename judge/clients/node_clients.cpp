@@ -1,0 +1,89 @@
+#include "judge/clients/node_clients.hpp"
+
+#include <chrono>
+#include <numeric>
+
+#include "judge/clients/clients.hpp"
+
+namespace faultline::judge {
+
+namespace {
+
+ClientsCode code_of_clients(const NodeView& node, bool measured, std::optional<double> failed) {
+  const auto code = node.status.code;
+  if (code == NodeCode::paused || code == NodeCode::silent) return ClientsCode::wait;
+  if (code == NodeCode::down || node.process.state == ProcessState::unreachable) {
+    return ClientsCode::not_connected;
+  }
+  if (!failed) return measured ? ClientsCode::idle : ClientsCode::unknown;
+  if (*failed >= 1) return ClientsCode::all_fail;
+  return *failed > 0 ? ClientsCode::some_fail : ClientsCode::succeed;
+}
+
+ClientsOfNode clients_of_node(const NodeView& node, bool measured, const NodeShare& share) {
+  const auto code = code_of_clients(node, measured, share.failed);
+  const bool suffer =
+      code == ClientsCode::wait || code == ClientsCode::some_fail || code == ClientsCode::all_fail;
+  return {code, share.failed, suffer && !share.counted};
+}
+
+std::optional<double> mean_share(const std::vector<double>& shares) {
+  if (shares.empty()) return std::nullopt;
+  const double sum = std::accumulate(shares.begin(), shares.end(), 0.0);
+  return round_to(sum / static_cast<double>(shares.size()), 3);
+}
+
+}  // namespace
+
+void ClientsOfNodes::remember(const ClientRow& row) {
+  constexpr std::chrono::seconds kLately{4};
+  // If nothing is known of the last period, the earlier ones are out of date too.
+  if (!row.all_failed_share && row.nodes.empty()) recent_.clear();
+  // The same period is in several snapshots, and the clock may have been set back.
+  std::erase_if(recent_, [&](const ClientRow& one) {
+    return one.at >= row.at || one.at + kLately <= row.at;
+  });
+  recent_.push_back(row);
+}
+
+std::optional<double> ClientsOfNodes::failed_share(NodeId node, bool counted) const {
+  std::vector<double> shares;
+  for (const auto& row : recent_) {
+    const auto own = row.nodes.find(node);
+    if (own == row.nodes.end() || (counted && !own->second.counted)) continue;
+    if (const auto failed = own->second.failed) shares.push_back(*failed);
+  }
+  return mean_share(shares);
+}
+
+void ClientsOfNodes::judge(ClusterSnapshot& snapshot, const ClientRow& row) {
+  remember(row);
+  const auto source = snapshot.judgement.clients.source;
+  for (auto& node : snapshot.nodes) {
+    const bool counted = source != ClientSource::probe || !is_avoided(node, snapshot.nodes);
+    const auto own = row.nodes.find(node.id);
+    const bool measured = own != row.nodes.end();
+    const auto now = measured ? own->second : NodeShare{{}, counted};
+    const auto lately = measured ? failed_share(node.id, now.counted) : std::nullopt;
+    node.status.clients_now = clients_of_node(node, measured, now);
+    node.status.clients = clients_of_node(node, measured, {lately, now.counted});
+    if (node.status.clients->code != ClientsCode::not_connected) continue;
+    // A node that is down has no clients, so these failures must not show after its return.
+    for (auto& period : recent_) period.nodes.erase(node.id);
+  }
+}
+
+RecentClients ClientsOfNodes::recent(const ClusterSnapshot& snapshot) const {
+  std::vector<double> shares;
+  for (const auto& row : recent_) {
+    if (row.all_failed_share) shares.push_back(*row.all_failed_share);
+  }
+  const bool is_known = !recent_.empty() && recent_.back().all_failed_share;
+  const auto& judgement = snapshot.judgement;
+  const bool in_outage = snapshot.outage.tables_unavailable > 0 ||
+                         judgement.ranges_without_quorum > 0 ||
+                         judgement.headline.code == HeadlineCode::quorum_lost;
+  return {is_known ? mean_share(shares) : std::nullopt, in_outage};
+}
+
+}  // namespace faultline::judge

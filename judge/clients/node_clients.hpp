@@ -1,0 +1,31 @@
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "common/cluster/snapshot.hpp"
+#include "judge/clients/clients.hpp"
+
+namespace faultline::judge {
+
+/// Judges how the clients of each node are doing: in the last period, and over the last few
+/// seconds, which is steadier. The figure of all clients covers the same seconds.
+class ClientsOfNodes {
+ public:
+  /// Writes `clients` and `clients_now` in each node's status. `row` is the last period. Call it
+  /// once for each snapshot, after the statuses and the judgement's `clients` are set.
+  void judge(ClusterSnapshot& snapshot, const ClientRow& row);
+
+  /// Returns the figure of all clients. Call it after `judge`, once the headline is set.
+  [[nodiscard]] RecentClients recent(const ClusterSnapshot& snapshot) const;
+
+ private:
+  void remember(const ClientRow& row);
+  /// Returns the node's failed share over the last seconds, or nothing if no statement has ended.
+  /// A node that is `counted` omits the periods in which it was not, as the figure of all does.
+  [[nodiscard]] std::optional<double> failed_share(NodeId node, bool counted) const;
+
+  std::vector<ClientRow> recent_;  ///< The periods of the last seconds, oldest first.
+};
+
+}  // namespace faultline::judge

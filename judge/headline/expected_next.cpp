@@ -1,0 +1,79 @@
+#include "judge/headline/expected_next.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "common/report/sentences.hpp"
+#include "judge/nodes/node_status.hpp"
+#include "judge/words.hpp"
+
+namespace faultline::judge {
+
+namespace {
+
+/// Adds the death of the nodes, and the end of the copying once its rate has been measured.
+void add_rebuilding(std::vector<StoryLine>& lines, const Rebuild& rebuild,
+                    const ClusterSnapshot& snapshot) {
+  if (!snapshot.healing.replacement) return;
+  const Replacement& counts = *snapshot.healing.replacement;
+  if (rebuild.dead_at > snapshot.at) {
+    std::vector<NodeId> nodes;
+    for (const auto& lost : counts.lost) {
+      if (!lost.back_at && lost.dead_at > snapshot.at) nodes.push_back(lost.node_id);
+    }
+    const auto who = capital(named_nodes(nodes, snapshot.nodes).name);
+    lines.push_back(
+        {*rebuild.dead_at, LineCode::node_dead, Tone::none, who + " will be declared dead", nodes});
+  }
+  if (counts.done_at > snapshot.at) {
+    const bool is_whole = counts.rebuilt + counts.to_come() == counts.total;
+    lines.push_back({*counts.done_at, LineCode::rebuilt, Tone::none,
+                     is_whole ? "Full strength expected" : "Rebuilding will stall"});
+  }
+}
+
+}  // namespace
+
+std::vector<StoryLine> expected_next(const ClusterSnapshot& snapshot) {
+  std::vector<StoryLine> lines;
+  FaultGroup open;
+  for (const auto& fault : snapshot.faults) {
+    if (is_open(fault.state)) open.push_back(&fault);
+  }
+  std::ranges::stable_sort(open, {}, &FaultView::expires_at);
+  auto lost = snapshot.ranges_unavailable.value_or(0);
+  for (const auto& group : groups_of(open)) {
+    const auto& last = *group.back();
+    auto line = line_of(group, LineCode::fault_ended, last.expires_at, snapshot.nodes);
+    // "Is connected again" would read as if that had happened.
+    if (cuts_connections(last))
+      line.sentence = "The " + std::string{row_of(last.kind).words.noun} + " ends";
+    if (!ends_as_planned(last, snapshot)) {
+      line.code = LineCode::fault_overdue;
+      line.tone = Tone::risk;
+      line.sentence = "Cannot tell when the " + report::describe(last) +
+                      " ends: " + (last.reason.empty() ? "chaosd does not answer" : last.reason);
+    }
+    for (const auto& step : snapshot.outlook) {
+      const bool is_its = std::count(step.faults.begin(), step.faults.end(), last.id) > 0;
+      if (!is_its || step.ranges_unavailable >= lost) continue;
+      lost = step.ranges_unavailable;
+      line.count = lost;
+      line.sentence +=
+          lost == 0 ? ", quorum expected"
+                    : ", " + report::count(lost, "range", "ranges") + " still without quorum";
+    }
+    lines.push_back(std::move(line));
+  }
+  const auto& healing = snapshot.healing;
+  if (const auto& rebuild = snapshot.judgement.rebuild; rebuild && rebuild->stays_down) {
+    add_rebuilding(lines, *rebuild, snapshot);
+  } else if (healing.state != HealingState::healed && healing.done_at > snapshot.at) {
+    lines.push_back(
+        {*healing.done_at, LineCode::replicas_back, Tone::none, "All replicas expected"});
+  }
+  std::ranges::stable_sort(lines, {}, &StoryLine::at);
+  return lines;
+}
+
+}  // namespace faultline::judge

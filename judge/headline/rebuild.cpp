@@ -1,0 +1,221 @@
+#include "judge/headline/rebuild.hpp"
+
+#include <algorithm>
+
+#include "common/base/text.hpp"
+#include "common/cluster/timings.hpp"
+#include "common/report/sentences.hpp"
+#include "judge/nodes/node_status.hpp"
+#include "judge/words.hpp"
+
+namespace faultline::judge {
+
+namespace {
+
+/// Returns whether a node that is down and not dead yet is expected to be declared dead. It is not
+/// if its faults end before that, or if it is reserved for a restart. A node without a fault must
+/// have been down for longer than a liveness record holds.
+bool will_be_dead(const LostNode& lost, const NodeView& node, const ClusterSnapshot& snapshot) {
+  if (!node.status.gone || node.status.code == NodeCode::starting) return false;
+  const auto dead_at = lost.dead_at.value_or(
+      lost.down_since + snapshot.cluster.time_until_store_dead.value_or(timings::kStoreDeadAfter));
+  std::optional<WallTime> back_at;
+  for (const auto& fault : snapshot.faults) {
+    if (is_open(fault.state) && is_on(fault, node) && ends_as_planned(fault, snapshot))
+      back_at = std::max(back_at, std::optional{fault.expires_at});
+  }
+  if (back_at) return *back_at > dead_at;
+  const bool is_reserved = std::ranges::any_of(snapshot.reservations, [&](const Reservation& one) {
+    return std::ranges::count(one.nodes, node.id) > 0;
+  });
+  return !is_reserved && snapshot.at - lost.down_since >= timings::kRecordExpiredAfter;
+}
+
+/// Returns whether the cluster has declared the node dead. A moved replica alone does not prove
+/// that, but the liveness may be read a moment after its time has run out.
+bool is_given_up(const LostNode& lost, const NodeView& node, WallTime now) {
+  const bool has_begun = lost.left < lost.replicas;
+  return node.liveness.state == Liveness::dead ||
+         (has_begun && lost.dead_at && *lost.dead_at <= now);
+}
+
+/// Returns the stage. `awaits_death` says whether the copying waits for a node to be declared dead.
+RebuildStage stage_of(const Replacement& counts, bool any_down, bool awaits_death,
+                      const ClusterSnapshot& snapshot) {
+  if (!any_down) return RebuildStage::returned;
+  if (!snapshot.verdict.computed.valid) return RebuildStage::unknown;
+  if (counts.to_come() > 0 || !counts.confirmed) {
+    return awaits_death ? RebuildStage::waiting : RebuildStage::copying;
+  }
+  if (counts.without_quorum > 0) return RebuildStage::no_quorum;
+  if (counts.rebuilt > 0) {
+    return counts.rebuilt == counts.total ? RebuildStage::rebuilt : RebuildStage::partly;
+  }
+  // The cluster can also drop replicas without replacing them, if fewer are asked for by now.
+  return counts.total > 0 ? RebuildStage::nowhere : RebuildStage::unknown;
+}
+
+RebuildSample sample_from(const Replacement& counts, const ClusterSnapshot& snapshot,
+                          bool is_partitioned) {
+  RebuildSample sample{counts, {}, {}, WallTime::max()};
+  Rebuild& rebuild = sample.rebuild;
+  std::optional<WallTime> next_dead_at;
+  for (const auto& lost : counts.lost) {
+    sample.began_at = std::min(sample.began_at, lost.down_since);
+    const auto node = std::ranges::find(snapshot.nodes, lost.node_id, &NodeView::id);
+    if (lost.back_at || node == snapshot.nodes.end()) continue;
+    rebuild.nodes.push_back(lost.node_id);
+    const bool is_dead = is_given_up(lost, *node, snapshot.at);
+    if (is_dead) sample.dead.insert(lost.node_id);
+    rebuild.stays_down = rebuild.stays_down || is_dead || will_be_dead(lost, *node, snapshot);
+    if (!lost.dead_at) continue;
+    rebuild.dead_at = std::min(rebuild.dead_at.value_or(*lost.dead_at), *lost.dead_at);
+    if (!is_dead) next_dead_at = std::min(next_dead_at.value_or(*lost.dead_at), *lost.dead_at);
+  }
+  const bool awaits_death =
+      sample.dead.size() < rebuild.nodes.size() && (sample.dead.empty() || counts.rebuilt == 0);
+  rebuild.stage = stage_of(counts, !rebuild.nodes.empty(), awaits_death, snapshot);
+  if (rebuild.stage == RebuildStage::waiting) rebuild.dead_at = next_dead_at;
+  // Nodes that are cut off still run, and the sides of their partition are the story.
+  if (is_partitioned) rebuild.stays_down = false;
+  if (rebuild.stage == RebuildStage::returned) {
+    for (const auto& lost : counts.lost) rebuild.nodes.push_back(lost.node_id);
+  } else if (rebuild.stage != RebuildStage::unknown) {
+    rebuild.advice = advice_on_places(counts);
+  }
+  return sample;
+}
+
+std::string nodes_in(std::int64_t nodes, const std::string& place) {
+  return (nodes > 1 ? std::to_string(nodes) + " nodes" : "a node") +
+         (place.empty() ? "" : " in " + place);
+}
+
+}  // namespace
+
+std::optional<RebuildSample> Rebuilds::next(const ClusterSnapshot& snapshot, bool is_partitioned) {
+  if (!snapshot.healing.replacement) {
+    progress_.reset();
+    return std::nullopt;
+  }
+  auto sample = sample_from(*snapshot.healing.replacement, snapshot, is_partitioned);
+  follow(sample, snapshot);
+  sample.rebuild.outlook = outlook_of(sample);
+  sample.rebuild.evidence = progress_->evidence;
+  return sample;
+}
+
+/// Notes when the copying begins and ends. The probe's writes count as checked once a read that
+/// began after the end has looked for every write since the loss.
+void Rebuilds::follow(const RebuildSample& sample, const ClusterSnapshot& snapshot) {
+  const bool is_new = !progress_ || progress_->boot != snapshot.boot ||
+                      progress_->began_at != sample.began_at ||
+                      (progress_->done_at && sample.counts.rebuilt == 0);
+  if (is_new) progress_ = Progress{snapshot.boot, sample.began_at, snapshot.ledger};
+  Progress& progress = *progress_;
+  const auto stage = sample.rebuild.stage;
+  const bool has_begun_early = stage == RebuildStage::waiting && sample.counts.rebuilt > 0;
+  if (stage == RebuildStage::copying || has_begun_early) {
+    if (!progress.copying_since) progress.copying_since = snapshot.at;
+    progress.done_at.reset();
+    progress.evidence.clear();
+  }
+  if ((stage == RebuildStage::rebuilt || stage == RebuildStage::partly) && !progress.done_at) {
+    progress.done_at = snapshot.at;
+    progress.ledger_when_done = snapshot.ledger;
+  }
+  const auto& ledger = snapshot.ledger;
+  if (!progress.done_at || !progress.ledger_before || !progress.ledger_when_done || !ledger) return;
+  const auto written =
+      progress.ledger_when_done->acknowledged - progress.ledger_before->acknowledged;
+  const bool is_checked = ledger->checked_from && ledger->checked_from <= sample.began_at &&
+                          ledger->checked_until >= progress.done_at;
+  const auto lost = ledger->lost - progress.ledger_before->lost;
+  if (written <= 0 || (!is_checked && lost == 0)) return;
+  progress.evidence = report::with_commas(lost) + " of " +
+                      report::count(written, "acknowledged write", "acknowledged writes") +
+                      (lost == 1 ? " was lost" : " were lost");
+}
+
+std::string Rebuilds::outlook_of(const RebuildSample& sample) const {
+  const Replacement& counts = sample.counts;
+  const auto nodes = named_nodes(sample.rebuild.nodes, {});
+  switch (sample.rebuild.stage) {
+    case RebuildStage::unknown: return "";
+    case RebuildStage::waiting:
+      if (counts.rebuilt > 0) {
+        return report::with_commas(counts.rebuilt) + " of " + copies(counts.total) +
+               " rebuilt already";
+      }
+      return "then it rebuilds " +
+             (counts.to_come() < counts.total ? report::with_commas(counts.to_come()) + " of "
+                                              : "") +
+             copies(counts.total);
+    case RebuildStage::copying:
+      return counts.to_come() == 0 ? "waits for the range descriptors to confirm that" : "";
+    case RebuildStage::rebuilt:
+      return progress_->copying_since && progress_->done_at > progress_->copying_since
+                 ? "done in " + report::duration(*progress_->done_at - *progress_->copying_since)
+                 : "done";
+    case RebuildStage::partly:
+      return report::count(counts.total - counts.rebuilt, "has", "have") + " no free node";
+    case RebuildStage::nowhere:
+      return "waits until " + nodes.with("returns", "return") +
+             (counts.nodes_needed > 1 ? " or nodes are added" : " or a node is added");
+    case RebuildStage::no_quorum: return "waits until a node returns";
+    case RebuildStage::returned: return nodes.with("is", "are") + " back";
+  }
+  return "";
+}
+
+std::string copies(std::int64_t number) { return report::count(number, "copy", "copies"); }
+
+std::string no_free_node_words(std::int64_t number) {
+  return report::count(number, "copy has", "copies have") + " no free node";
+}
+
+std::string locality_words(const std::string& tiers) {
+  std::string words;
+  for (const auto tier : split(tiers, ',')) add_item(words, ", ", tier);
+  std::ranges::replace(words, '=', ' ');
+  return words;
+}
+
+std::string localities_of(const std::vector<NodesNeeded>& needed) {
+  std::vector<std::string> names;
+  for (const auto& one : needed) {
+    if (!one.locality.empty()) names.push_back(locality_words(one.locality));
+  }
+  return listed(names);
+}
+
+std::string more_nodes(const std::vector<NodesNeeded>& needed) {
+  std::vector<std::string> parts;
+  parts.reserve(needed.size());
+  for (const auto& one : needed) parts.push_back(nodes_in(one.nodes, locality_words(one.locality)));
+  return parts.empty() ? "a node" : listed(parts);
+}
+
+std::string advice_on_places(const Replacement& counts) {
+  std::string text;
+  if (counts.without_quorum > 0)
+    return copies(counts.without_quorum) + " cannot be rebuilt without quorum.";
+  if (counts.without_free_node > 0) {
+    const bool is_one = counts.without_free_node == 1;
+    text = copies(counts.without_free_node) +
+           (counts.only_system_ranges ? " of system ranges" : "") + (is_one ? " has" : " have") +
+           " no free node, because " +
+           (counts.needed_in.empty()
+                ? "the copies of a range must be on different nodes. "
+                : "some ranges seem confined to " + counts.needed_in + kInferredLocality + ". ") +
+           (is_one ? "To rebuild it, add " : "To rebuild them, add ") +
+           nodes_in(counts.nodes_needed, counts.needed_in) + ".";
+  }
+  if (counts.not_taken > 0) {
+    text += " The cluster does not rebuild " + copies(counts.not_taken) +
+            ", although nodes are free. Check whether a zone configuration rules these nodes out.";
+  }
+  return std::string{trimmed(text)};
+}
+
+}  // namespace faultline::judge

@@ -1,0 +1,30 @@
+#pragma once
+
+#include <set>
+#include <vector>
+
+#include "common/cluster/snapshot.hpp"
+#include "judge/nodes/reconnection.hpp"
+
+namespace faultline::judge {
+
+/// Tracks the seconds in which nodes rejoin after a stop or a partition. Liveness, leases, clients
+/// and gauges recover one after another then, and each would otherwise get a headline of its own.
+class Recovery {
+ public:
+  /// Returns the nodes that are rejoining, or none. `shown` is the headline by the other rules.
+  ///
+  /// A recovery begins when a node returns and no other member is away. It ends when the headline
+  /// reports no more trouble, when there is a new fault or loss, or when it takes unusually long.
+  [[nodiscard]] std::vector<NodeId> next(const ClusterSnapshot& snapshot, const Headline& shown,
+                                         const Reconnection& reconnection);
+
+ private:
+  [[nodiscard]] bool is_over(const ClusterSnapshot& snapshot, const Headline& shown) const;
+
+  std::set<NodeId> away_;
+  std::set<NodeId> rejoining_;
+  WallTime since_;  ///< When the last of `rejoining_` returned.
+};
+
+}  // namespace faultline::judge

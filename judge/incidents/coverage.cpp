@@ -1,0 +1,161 @@
+#include "judge/incidents/coverage.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "common/cluster/timings.hpp"
+#include "common/report/sentences.hpp"
+
+namespace faultline::judge {
+
+namespace {
+
+/// During an incident there is a snapshot every second, so a pause longer than this is a gap.
+constexpr milliseconds kGapWhileBusy{5'000};
+/// Figures come once a second, so a pause this short does not count as unseen.
+constexpr milliseconds kBetweenLooks{2'000};
+/// If no node is live for longer than this, the liveness range may have lost its quorum in a
+/// partition that nobody has reported.
+constexpr milliseconds kLapseMax = timings::kLivenessLapseMax;
+
+/// Returns why the time between two samples is a gap, or an empty string if it is not.
+std::string why_gap(const Sample& before, const Sample& sample, const Incident& incident) {
+  if (before.boot != sample.boot) return "the exporter was restarted";
+  const auto& id = sample.cluster.cluster_id;
+  if (id && before.cluster.cluster_id.value_or(*id) != id)
+    return "a cluster with another id answers";
+  if (sample.set_back) return "the clock was set back";
+  const auto pause = sample.at - before.at;
+  if (sample.damaged && pause > kBetweenLooks) return "the recording is damaged";
+  // Without the probe, an idle exporter publishes rarely until a fault begins.
+  WallTime busy = before.calm && !before.ledger ? sample.at : before.at;
+  bool missed = false;
+  for (const auto& fault : incident.faults) {
+    if (fault.created_at <= before.at || fault.created_at > sample.at) continue;
+    busy = std::min(busy, fault.created_at);
+    missed |= fault.active_at && fault.ended_at && *fault.ended_at <= sample.at;
+  }
+  const auto blind = sample.at - std::max(busy, incident.started_at);
+  const bool gap = pause > kGap || blind > kGapWhileBusy ||
+                   (before.ledger && blind >= kStoodStill) || (missed && pause > kBetweenLooks);
+  return gap ? "the exporter recorded nothing" : "";
+}
+
+}  // namespace
+
+bool is_gap(const Sample& before, const Sample& sample) {
+  return !why_gap(before, sample, Incident{}).empty();
+}
+
+bool is_partly_seen(const std::vector<UnseenPeriod>& unseen) {
+  return std::any_of(unseen.begin(), unseen.end(),
+                     [](const UnseenPeriod& one) { return one.what != UnseenPart::writes; });
+}
+
+bool Coverage::add(const Sample* before, const Sample& sample, const Incident& incident) {
+  const std::string why = before != nullptr ? why_gap(*before, sample, incident)
+                          : incident.faults.empty()
+                              ? "the recording begins after the start of the run"
+                              : "the recording begins after the first fault";
+  if (!why.empty()) {
+    const WallTime from = before != nullptr ? std::max(before->at, started_) : started_;
+    end_doubt(from);
+    add(from, sample.at, UnseenPart::everything, why);
+    clients_until_ = std::max(clients_until_, sample.at);
+  }
+  // If the doubt ends in a count of ranges without quorum, it was the start of that outage.
+  if (sample.without_quorum > 0) doubt_since_.reset();
+  const bool lapses = sample.quorum == Quorum::settling && sample.none_live;
+  lapse_since_ = lapses ? std::optional{lapse_since_.value_or(sample.at)} : std::nullopt;
+  const bool is_long_lapse = lapses && sample.at - *lapse_since_ >= kLapseMax;
+  // Tables answer some seconds after their quorum is back, which casts no doubt on that quorum.
+  is_in_outage_ = sample.without_quorum > 0 || (is_in_outage_ && sample.has_outage());
+  const bool is_suspected =
+      sample.quorum == Quorum::suspected && !(is_in_outage_ && sample.quorum_computed);
+  if (sample.quorum == Quorum::unseen || is_suspected) {
+    had_silence_ = (doubt_since_ && had_silence_) || sample.tables_silent() > 0;
+    suspected_ = (doubt_since_ && suspected_) || is_suspected;
+    const bool began_in_doubt =
+        why.empty() && before->at <= started_ && before->quorum == Quorum::unseen;
+    if (!doubt_since_) doubt_since_ = began_in_doubt ? started_ : sample.at;
+  } else if (is_long_lapse) {
+    suspected_ = doubt_since_ && suspected_;
+    if (!doubt_since_) doubt_since_ = lapse_since_;
+  } else {
+    end_doubt(sample.at);
+  }
+  follow_stray(sample, incident);
+  return !why.empty();
+}
+
+/// Marks quorum as unseen if a node without a fault stays not live while others are live. When the
+/// lease of the liveness range moves, all records expire within 3 s of each other, so such a node
+/// has another cause. It may have been cut off since its last renewal, while it counted as up.
+/// The same holds if it is still not live when the longest such lapse would be over.
+void Coverage::follow_stray(const Sample& sample, const Incident& incident) {
+  constexpr milliseconds kAloneMax{4'000};
+  if (std::exchange(had_witness_, sample.has_witness) && !sample.has_witness && !unwitnessed_since_)
+    unwitnessed_since_ = sample.at;
+  if (sample.has_witness && !sample.has_stray) unwitnessed_since_.reset();
+  if (!sample.has_stray) return stray_.reset();
+  if (!stray_) stray_ = Stray{sample.at, sample.at};
+  if (sample.up.empty()) stray_->others_live_since = sample.at;
+  const bool outlasts_lapse = sample.at - unwitnessed_since_.value_or(sample.at) > kLapseMax;
+  if (stray_->is_told || (sample.at - stray_->others_live_since <= kAloneMax && !outlasts_lapse))
+    return;
+  stray_->is_told = true;
+  // A lapse hides which record expired for another cause.
+  const WallTime expired_at = std::min(stray_->since, unwitnessed_since_.value_or(stray_->since));
+  const WallTime from = std::max(expired_at - timings::kRecordHoldsMax, started_);
+  const auto was_open = [&](const FaultView& fault) {
+    return fault.ended_at.value_or(sample.at) > from;
+  };
+  if (std::ranges::none_of(incident.faults, was_open)) return;
+  add(from, sample.at, UnseenPart::quorum, "a node without a fault may have been cut off");
+}
+
+void Coverage::add(const ClientRow& row) {
+  if (!row.figures.failed_share) return;
+  if (row.from - clients_until_ > kBetweenLooks) {
+    add(clients_until_, row.from, UnseenPart::clients, "there were no figures");
+  }
+  clients_until_ = std::max(clients_until_, row.at);
+}
+
+void Coverage::finish(WallTime to, WallTime healed, ClientSource source) {
+  end_doubt(to);
+  if (source != ClientSource::none && healed - clients_until_ > kBetweenLooks) {
+    add(clients_until_, healed, UnseenPart::clients, "there were no figures");
+  }
+}
+
+void Coverage::end_doubt(WallTime to) {
+  if (doubt_since_ && (suspected_ || to - *doubt_since_ > kBetweenLooks)) {
+    add(*doubt_since_, to, UnseenPart::quorum,
+        suspected_ && had_silence_ ? "tables did not answer, but no loss of quorum was computed"
+        : suspected_               ? "there may have been an outage in that time"
+                     : "it was not known which nodes were up, or where the replicas were");
+  }
+  doubt_since_.reset();
+}
+
+void Coverage::add(WallTime from, WallTime to, UnseenPart what, const std::string& why) {
+  const auto same = std::ranges::count(unseen_, what, &UnseenPeriod::what);
+  if (static_cast<std::size_t>(same) >= kUnseenMax) return;
+  constexpr std::array kSubjects{"nothing was seen", "there was no data on quorum",
+                                 "clients were not measured", "writes were not read back"};
+  const auto after = [&](WallTime at) { return "+" + report::duration(at - started_); };
+  const auto when =
+      after(from) == after(to) ? " at " + after(to) : " from " + after(from) + " to " + after(to);
+  unseen_.push_back(
+      {from, to, what, kSubjects.at(static_cast<std::size_t>(what)) + when + ": " + why});
+}
+
+const UnseenPeriod* Coverage::first(UnseenPart what) const {
+  const auto found = std::find_if(unseen_.begin(), unseen_.end(), [&](const UnseenPeriod& one) {
+    return one.what == what || one.what == UnseenPart::everything;
+  });
+  return found == unseen_.end() ? nullptr : &*found;
+}
+
+}  // namespace faultline::judge

@@ -1,0 +1,65 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "judge/clients/clients.hpp"
+#include "judge/incidents/incident.hpp"
+
+namespace faultline::judge {
+
+/// While all is well there is a snapshot every ten seconds; a longer pause is a gap.
+inline constexpr milliseconds kGap{12'000};
+
+/// Only so many unseen periods of one kind are kept.
+inline constexpr std::size_t kUnseenMax = 50;
+
+/// Returns whether the time between two samples was not seen, whatever began in it.
+[[nodiscard]] bool is_gap(const Sample& before, const Sample& sample);
+/// Returns whether anything but writes went unseen, which makes durations and peaks lower bounds.
+[[nodiscard]] bool is_partly_seen(const std::vector<UnseenPeriod>& unseen);
+
+/// Tracks which seconds of an incident were not seen.
+class Coverage {
+ public:
+  explicit Coverage(WallTime started) : started_(started), clients_until_(started) {}
+
+  /// Adds a sample, and returns whether a gap lies between it and `before`, which may be null.
+  bool add(const Sample* before, const Sample& sample, const Incident& incident);
+  /// Adds a period of client figures, and marks a long pause before it as unseen.
+  void add(const ClientRow& row);
+  /// Ends the tracking at `to`. Figures of clients were needed only until `healed`.
+  void finish(WallTime to, WallTime healed, ClientSource source);
+  /// Records that `what` was not seen between `from` and `to`.
+  void add(WallTime from, WallTime to, UnseenPart what, const std::string& why);
+
+  [[nodiscard]] const std::vector<UnseenPeriod>& unseen() const { return unseen_; }
+  /// Returns the first period in which `what`, or everything, was not seen, or else null.
+  [[nodiscard]] const UnseenPeriod* first(UnseenPart what) const;
+
+ private:
+  /// Tracks a node that may run but is not live, although no fault explains that.
+  struct Stray {
+    WallTime since;
+    WallTime others_live_since;
+    bool is_told = false;
+  };
+
+  void follow_stray(const Sample& sample, const Incident& incident);
+  void end_doubt(WallTime to);
+
+  WallTime started_;
+  WallTime clients_until_;
+  std::optional<WallTime> doubt_since_;  ///< Since when quorum has been unknown.
+  bool suspected_ = false;               ///< A loss of quorum was suspected in that time.
+  bool had_silence_ = false;             ///< A table was silent in that time.
+  bool is_in_outage_ = false;            ///< Quorum is lost, or a table has been silent ever since.
+  std::optional<WallTime> lapse_since_;  ///< Since when the verdict settles with no node live.
+  std::optional<WallTime> unwitnessed_since_;  ///< The start of a lapse, until all nodes are live.
+  bool had_witness_ = false;
+  std::optional<Stray> stray_;
+  std::vector<UnseenPeriod> unseen_;
+};
+
+}  // namespace faultline::judge

@@ -1,0 +1,60 @@
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+
+#include "judge/clients/all_clients.hpp"
+#include "judge/clients/clients.hpp"
+
+namespace faultline::judge {
+
+/// Adds up how clients and ranges were affected over a span of time.
+class Effect {
+ public:
+  static constexpr std::size_t kTablesMax = 20;
+
+  /// Adds a sample. If `after_gap`, the time since the previous sample was unseen and is left out.
+  void add(const Sample& sample, bool after_gap);
+  void add(const ClientRow& row);
+
+  /// Returns the mean failed share of the periods with failures, or nothing if it is unknown.
+  [[nodiscard]] std::optional<double> failed_share() const;
+  /// Returns how long ranges were counted to have no quorum. `DowntimeMeter` has the bounds.
+  [[nodiscard]] milliseconds without_quorum() const;
+
+  std::optional<double> failed_share_max;  ///< The failed share of the worst period.
+  std::optional<double> p99_max_ms;
+  milliseconds affected{0};  ///< How long some statements failed.
+  std::int64_t tried = 0;    ///< The number of statements.
+  std::int64_t failed = 0;
+  milliseconds without_p99{0};  ///< How long no statement succeeded, so no latency is known.
+  Count without_quorum_max;
+  Count ranges_at_peak;       ///< The total number of ranges at that peak.
+  bool count_varied = false;  ///< The count changed, so the peak did not last the whole time.
+  bool at_least = false;      ///< The peak is a lower bound.
+  bool uncounted = false;     ///< Some count was a lower bound, so the true peak may be higher.
+  Count underreplicated_max;
+  /// Since when all ranges have had quorum, and all replicas. Empty if they do not, or if unknown.
+  std::optional<WallTime> quorum_since;
+  std::optional<WallTime> replicated_since;
+  std::set<std::string> tables;       ///< Tables that were unavailable, up to `kTablesMax`.
+  std::int64_t tables_max = 0;        ///< The most tables that were unavailable at once.
+  std::optional<WallTime> silent_at;  ///< When a table was last silent.
+  bool is_silent = false;
+  std::set<std::string> system;
+  AllClientsMeter all_clients;
+
+ private:
+  void add_loss(const Sample& sample);
+
+  double failed_ms_ = 0;
+  WallTime last_;
+  milliseconds lost_before_{0};
+  std::optional<WallTime> lost_since_;
+  /// Since when the range descriptors have shown quorum while the nodes' gauges lag behind. If the
+  /// gauges come to agree, quorum counts as back from this time.
+  std::optional<WallTime> seems_back_;
+};
+
+}  // namespace faultline::judge

@@ -1,0 +1,324 @@
+#include "judge/incidents/expectations.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+#include "common/cluster/measured.hpp"
+#include "common/report/checks.hpp"
+#include "common/report/sentences.hpp"
+#include "common/report/tables.hpp"
+#include "judge/incidents/phases.hpp"
+#include "judge/nodes/partition.hpp"
+#include "judge/words.hpp"
+
+namespace faultline::judge {
+
+using report::count;
+using report::duration;
+using report::Report;
+
+namespace {
+
+std::string unseen(const Evidence& evidence, UnseenPart what) {
+  const auto* first = evidence.coverage.first(what);
+  return first == nullptr ? "" : first->sentence;
+}
+
+/// Returns why the run did not measure what the expectation needs, or an empty string if it did.
+std::string unmeasured(std::string_view name, const Report& report) {
+  const auto source = report.clients.source;
+  const auto* need = unmet_need(name, {.ledger = report.writes.has_value(),
+                                       .probe_writes = source == ClientSource::probe,
+                                       .clients = source != ClientSource::none});
+  return need == nullptr ? "" : need->in_report;
+}
+
+Finding at_most(const char* name, std::int64_t most, Count actual, const std::string& found) {
+  Finding finding{{name, most, {}, {}, ""}, actual > most};
+  if (!actual) return finding;
+  finding.expectation.actual = static_cast<double>(*actual);
+  finding.expectation.sentence = found + "; expected at most " + report::with_commas(most);
+  return finding;
+}
+
+Finding quorum_kept(std::int64_t most, const Report& report, const Evidence& evidence) {
+  const auto actual = report.ranges.without_quorum_max;
+  auto finding = at_most("ranges_without_quorum", most, actual,
+                         count(actual.value_or(0), "range", "ranges") + " without quorum");
+  finding.is_seen = evidence.last_end.has_value();
+  finding.lacks = actual ? unseen(evidence, UnseenPart::quorum)
+                         : "the number of ranges without quorum is unknown";
+  if (finding.lacks.empty() && evidence.effect.uncounted) {
+    finding.lacks = "the range descriptors were not read, so more ranges may have had no quorum";
+  }
+  return finding;
+}
+
+Finding writes_kept(std::int64_t most, const Report& report, const Evidence& evidence) {
+  const auto& writes = report.writes;
+  const auto actual = writes ? Count{writes->lost} : std::nullopt;
+  auto finding =
+      at_most("writes_lost", most, actual,
+              count(actual.value_or(0), "acknowledged write", "acknowledged writes") + " lost");
+  finding.is_seen = evidence.last_end && writes && writes->read_back == true;
+  finding.lacks = writes && writes->acknowledged == 0 ? "no write was acknowledged"
+                                                      : unseen(evidence, UnseenPart::writes);
+  return finding;
+}
+
+/// Checks `stale_reads`. A read that misses a write is known to be stale only once a later read
+/// finds that write, so all writes must have been read back.
+Finding reads_fresh(std::int64_t most, const Report& report, const Evidence& evidence) {
+  const auto& reads = report.reads;
+  auto finding = at_most("stale_reads", most, reads ? Count{reads->stale} : std::nullopt,
+                         reads ? stale_words(reads->stale, reads->checked) : "");
+  finding.lacks = !reads ? "no acknowledged write was read through another node"
+                         : unseen(evidence, UnseenPart::writes);
+  return finding;
+}
+
+/// Checks a time limit. `time` is how long the event took, or how long it has been awaited so far.
+Finding within(const char* name, std::chrono::seconds limit, milliseconds time, bool happened,
+               const std::string& what, const std::string& since) {
+  Finding finding{{name, limit.count(), {}, {}, ""}, time > limit};
+  if (happened) finding.expectation.actual = in_seconds(time);
+  const bool has_time = happened || finding.broken;
+  finding.expectation.sentence = (happened ? "" : "not ") + what + " " +
+                                 (has_time ? duration(time) + since : "yet") +
+                                 "; expected within " + duration(limit);
+  finding.is_seen = happened;
+  if (!happened) finding.lacks = "the report ends before that time is over";
+  return finding;
+}
+
+Finding clients_back(std::chrono::seconds limit, const Report& report, const Evidence& evidence) {
+  constexpr auto kName = "clients_back_within_s";
+  if (!report.clients.rate_before || !evidence.dip) {
+    return {{kName, limit.count(), {}, {}, ""},
+            false,
+            "there are no client figures from before and after the first fault"};
+  }
+  const auto& [time, open_since] = *evidence.dip;
+  std::string since = " after a fault";
+  const auto in_full = time_of(PhaseCode::clients_back, report);
+  const bool one_step =
+      report.faults.empty() || report.faults.back().started_at - report.started_at < kTogether;
+  if (!report.clients.all && one_step && in_full > time && duration(*in_full) != duration(time)) {
+    since += ", and in full at " + report::offset_text(*in_full);
+  }
+  auto finding = within(kName, limit, time, !open_since, "back at 80 % of their rate", since);
+  // A dip may not have begun yet.
+  finding.is_seen = !open_since && (time.count() > 0 || report.to - report.started_at > limit);
+  if (open_since) finding.expectation.due = *open_since + limit;
+  if (finding.lacks.empty()) finding.lacks = unseen(evidence, UnseenPart::clients);
+  if (report.clients.source != ClientSource::probe) return finding;
+  finding.expectation.sentence.insert(0, "the probe's writes are ");
+  if (time.count() == 0 && !open_since && report.clients.failed_share_max <= 1 - kBackAt) {
+    finding.expectation.sentence =
+        "the probe's writes never fell below 80 % of their rate; expected back within " +
+        duration(limit);
+  }
+  if (report.clients.all) finding.expectation.sentence.insert(0, "behind a load balancer, ");
+  const auto outage = evidence.outages.of_tables.longest();
+  if (finding.lacks.empty() && (!outage.at_most || outage.at_most > limit))
+    finding.lacks = "tables that the probe does not write to were unavailable for " + outage.text;
+  return finding;
+}
+
+/// Checks `tables_back_within_s`. It is met by the upper end of the longest wait, and broken by the
+/// lower end. A limit between the two cannot be decided.
+Finding tables_back(std::chrono::seconds limit, const Report& report, const Evidence& evidence) {
+  const Outages& outages = evidence.outages;
+  const DurationSpan& wait = outages.longest_wait;
+  Finding finding{{"tables_back_within_s", limit.count(), {}, {}, ""}, wait.at_least > limit};
+  const auto deciding = finding.broken ? wait.at_least : wait.at_most;
+  if (deciding) finding.expectation.actual = in_seconds(*deciding);
+  finding.expectation.sentence =
+      (outages.downtime.tables.empty() ? "no table was seen to stop, but one may have for "
+                                       : "the longest wait for a table was ") +
+      wait.text + (outages.all_measured ? "" : " (not all ranges were measured)") +
+      "; expected within " + duration(limit);
+  finding.is_seen = evidence.last_end.has_value();
+  finding.lacks = unseen(evidence, UnseenPart::everything);
+  if (!finding.lacks.empty()) return finding;
+  if (!report.ranges.without_quorum_max || report.unseen.size() >= kUnseenMax) {
+    finding.lacks = "too little is known of the ranges' quorum";
+  } else if (!wait.at_most) {
+    finding.lacks = "the start or the end of an outage was not seen";
+  } else if (wait.at_most > limit) {
+    finding.lacks = "the wait may have been shorter or longer than the limit";
+  }
+  return finding;
+}
+
+/// Names the phase that healing waited for, so that a reader sees that both times are the same.
+std::string last_phase_words(const Report& report, std::optional<WallTime> healed_at) {
+  const auto is_then = [&](PhaseCode code) {
+    const auto time = time_of(code, report);
+    return time && healed_at == report.started_at + *time;
+  };
+  const char* const what = is_then(PhaseCode::trusted_again) ? "node was trusted again"
+                           : is_then(PhaseCode::caught_up)   ? "replica had caught up"
+                                                             : nullptr;
+  if (what == nullptr) return "";
+  return " (at " + report::offset_text(*healed_at - report.started_at) + ", when every " + what +
+         ")";
+}
+
+Finding healed(std::chrono::seconds limit, const Report& report, const Evidence& evidence) {
+  const auto& window = evidence.window;
+  const WallTime end = evidence.last_end.value_or(window.to);
+  const auto since = evidence.waited ? window.fine_since : window.well_since;
+  auto finding = within("healed_within_s", limit, std::max(since.value_or(window.to), end) - end,
+                        since.has_value(), "healed",
+                        " after the last fault ended" + last_phase_words(report, since));
+  finding.is_seen = finding.is_seen && evidence.last_end;
+  if (evidence.last_end) finding.expectation.due = end + limit;
+  if (evidence.overlapped && finding.broken) {
+    finding.broken = false;
+    finding.lacks = "a fault that is not of this run ended later";
+  }
+  if (const auto gap = unseen(evidence, UnseenPart::everything); !gap.empty()) {
+    finding.broken = finding.broken && window.wrong_at > end + limit;
+    finding.lacks = gap;
+  }
+  return finding;
+}
+
+/// Checks `rebuilt_within_s`. A node that returns before the limit has not given the cluster that
+/// time, so the expectation is broken only by replicas that are seen to be missing after the limit.
+Finding rebuilt(std::chrono::seconds limit, const Report& report, const Evidence& evidence) {
+  const auto& [done_at, unfinished_at] = evidence.rebuild;
+  const WallTime start = report.started_at;
+  auto finding =
+      within("rebuilt_within_s", limit, done_at.value_or(unfinished_at.value_or(start)) - start,
+             done_at.has_value(), "rebuilt", " after the first fault");
+  finding.expectation.sentence.insert(0, "the copies are ");
+  finding.expectation.due = start + limit;
+  if (!done_at) {
+    finding.lacks = unfinished_at ? "the node returned before its copies were rebuilt"
+                                  : "no node with replicas was seen to be down";
+  }
+  if (const auto gap = unseen(evidence, UnseenPart::everything); !gap.empty()) finding.lacks = gap;
+  // A rebuilding that was first seen after the limit may have ended before it.
+  if (finding.broken && unfinished_at <= start + limit) {
+    finding.broken = false;
+    finding.lacks = "the range descriptors were not read between the limit and the end";
+  }
+  return finding;
+}
+
+/// Checks `p99_ms`. A second without a successful write has no latency, so it cannot pass.
+Finding fast_enough(milliseconds limit, const Report& report, const Evidence& evidence) {
+  Finding finding{{"p99_ms", limit.count(), {}, {}, ""}};
+  if (!unmeasured(finding.expectation.name, report).empty()) return finding;
+  const Effect& effect = evidence.effect;
+  finding.lacks = effect.without_p99.count() > 0
+                      ? "no write succeeded for " + duration(effect.without_p99)
+                  : !effect.p99_max_ms ? "no write was measured after the first fault"
+                                       : unseen(evidence, UnseenPart::clients);
+  if (!effect.p99_max_ms) return finding;
+  finding.broken = *effect.p99_max_ms > static_cast<double>(limit.count());
+  finding.is_seen = evidence.last_end.has_value();
+  finding.expectation.actual = effect.p99_max_ms;
+  finding.expectation.sentence = "p99 of " + report::decimal(*effect.p99_max_ms) +
+                                 " ms in the worst second; expected at most " +
+                                 std::to_string(limit.count()) + " ms";
+  return finding;
+}
+
+/// Checks `writes_failed_percent`. Later or unseen writes may lower the share, so only a limit of 0
+/// can be broken before the whole run is known.
+Finding few_failed(double most, const Report& report, const Evidence& evidence) {
+  const auto whole = static_cast<std::int64_t>(std::ceil(most));
+  Finding finding{{"writes_failed_percent", whole, {}, {}, ""}};
+  if (static_cast<double>(whole) > most) finding.expectation.expected_exact = most;
+  if (!unmeasured(finding.expectation.name, report).empty()) return finding;
+  const Effect& effect = evidence.effect;
+  finding.lacks = effect.tried <= 0 ? "no write was measured after the first fault"
+                                    : unseen(evidence, UnseenPart::clients);
+  if (effect.tried <= 0) return finding;
+  const double percent =
+      100 * static_cast<double>(effect.failed) / static_cast<double>(effect.tried);
+  const bool is_final = report.state != report::State::running && finding.lacks.empty() &&
+                        report::cut_short(report).empty();
+  finding.broken = percent > most && (is_final || most <= 0);
+  finding.is_seen = evidence.last_end && percent <= most;
+  finding.expectation.actual = round_to(percent, 3);
+  finding.expectation.sentence = report::with_commas(effect.failed) + " of " +
+                                 count(effect.tried, "write", "writes") + " of the probe failed (" +
+                                 report::decimal(round_to(percent, 3)) + " %); expected at most " +
+                                 report::decimal(most) + " %";
+  return finding;
+}
+
+Expectation decide(Finding finding, const Report& report) {
+  Expectation& one = finding.expectation;
+  auto cut = report::cut_short(report);
+  // A long reason is not repeated for each expectation. The notes have it.
+  constexpr std::size_t kRepeatedMax = 100;
+  if (cut.size() > kRepeatedMax) cut = "the run was " + report.experiment->state;
+  const std::string lacks = cut.empty() ? finding.lacks : cut;
+  const bool is_open = report.state == report::State::running;
+  one.state = finding.broken   ? ExpectationState::not_met
+              : is_open        ? ExpectationState::open
+              : !lacks.empty() ? ExpectationState::cannot_tell
+                               : ExpectationState::met;
+  if (one.sentence.empty()) {
+    one.sentence = "cannot be checked: " + lacks;
+  } else if (one.state == ExpectationState::open) {
+    one.sentence += "; the run is not over";
+    if (finding.is_seen && lacks.empty()) one.met_so_far = true;
+  } else if (one.state == ExpectationState::cannot_tell) {
+    one.sentence = "cannot tell: " + lacks + "; as far as seen, " + one.sentence;
+  } else {
+    one.met = !finding.broken;
+  }
+  return std::move(one);
+}
+
+RunResult result_by_expectations(const Report& report) {
+  const auto& all = report.expectations;
+  const auto any = [&](ExpectationState state) {
+    return std::any_of(all.begin(), all.end(), [&](const auto& one) { return one.state == state; });
+  };
+  // A lost write or a stale read fails a run, unless the run allows it.
+  const auto allows = [&](const char* name) {
+    return std::any_of(all.begin(), all.end(), [&](const auto& one) { return one.name == name; });
+  };
+  const bool lost = report.writes && report.writes->lost > 0 && !allows("writes_lost");
+  const bool stale = report.reads && report.reads->stale > 0 && !allows("stale_reads");
+  if (lost || stale || any(ExpectationState::not_met)) return RunResult::failed;
+  if (report.state == report::State::running) return RunResult::open;
+  if (report.experiment && !report::doubt_in(report).empty()) return RunResult::cannot_tell;
+  if (all.empty()) return RunResult::nothing_checked;
+  return any(ExpectationState::cannot_tell) ? RunResult::cannot_tell : RunResult::passed;
+}
+
+}  // namespace
+
+void check_expectations(Report& report, const Expectations& expect, const Evidence& evidence) {
+  const auto add = [&](Finding finding) {
+    if (auto why = unmeasured(finding.expectation.name, report); !why.empty()) {
+      finding.lacks = std::move(why);
+    }
+    if (auto doubt = report::doubt_in(report); finding.lacks.empty())
+      finding.lacks = std::move(doubt);
+    if (report.faults.empty()) finding.lacks = "no fault was injected";
+    report.expectations.push_back(decide(std::move(finding), report));
+  };
+  if (const auto most = expect.ranges_without_quorum) add(quorum_kept(*most, report, evidence));
+  if (const auto most = expect.writes_lost) add(writes_kept(*most, report, evidence));
+  if (const auto most = expect.stale_reads) add(reads_fresh(*most, report, evidence));
+  if (const auto time = expect.clients_back_within) add(clients_back(*time, report, evidence));
+  if (const auto time = expect.tables_back_within) add(tables_back(*time, report, evidence));
+  if (const auto time = expect.healed_within) add(healed(*time, report, evidence));
+  if (const auto time = expect.rebuilt_within) add(rebuilt(*time, report, evidence));
+  if (const auto most = expect.p99) add(fast_enough(*most, report, evidence));
+  if (const auto most = expect.writes_failed_percent) add(few_failed(*most, report, evidence));
+  for (const auto& finding : evidence.alerts) add(finding);
+  report::set_result(report, result_by_expectations(report));
+}
+
+}  // namespace faultline::judge

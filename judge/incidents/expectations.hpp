@@ -1,0 +1,42 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "judge/incidents/coverage.hpp"
+#include "judge/incidents/downtime.hpp"
+#include "judge/incidents/effect.hpp"
+#include "judge/incidents/rebuild_story.hpp"
+#include "judge/incidents/window.hpp"
+
+namespace faultline::judge {
+
+/// Holds what was measured for one expectation, before its state is decided.
+struct Finding {
+  Expectation expectation;
+  bool broken = false;
+  std::string lacks = {};  ///< Why it cannot be called met; empty if it can.
+  bool is_seen = false;    ///< What it waits for has happened, although the run may go on.
+};
+
+/// Holds the facts that expectations need and that the report does not contain.
+struct Evidence {
+  const Coverage& coverage;
+  const Window& window;
+  std::optional<Dips::Longest> dip;
+  std::optional<WallTime> last_end;  ///< When the last fault ended; empty if it has not.
+  bool waited = false;               ///< The run went on after its last fault.
+  const Effect& effect;
+  const Outages& outages;
+  bool overlapped = false;  ///< A fault that is not part of the run ended later.
+  RebuildResult rebuild = {};
+  std::vector<Finding> alerts = {};
+};
+
+/// Sets the report's `expectations`, `result` and `outcome` from its other fields. An expectation
+/// is broken as soon as that is seen. It is met only when the run is over and was seen in full.
+void check_expectations(report::Report& report, const Expectations& expect,
+                        const Evidence& evidence);
+
+}  // namespace faultline::judge

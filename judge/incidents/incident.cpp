@@ -1,0 +1,122 @@
+#include "judge/incidents/incident.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace faultline::judge {
+
+namespace {
+
+/// Returns the end time on the judge's axis. An end that was already `seen` does not move.
+std::optional<WallTime> end_of(const std::optional<WallTime>& listed,
+                               const std::optional<WallTime>& seen, WallTime began, JudgeTime now) {
+  if (!listed) return std::nullopt;
+  if (seen) return seen;
+  return *listed < began ? now.at : now.local(*listed);
+}
+
+bool is_over(const ExperimentView& run) {
+  return run.state != "running" && run.state != "stopping";
+}
+
+}  // namespace
+
+bool belongs_to(const FaultView& fault, const ExperimentView& run) {
+  return fault.experiment && fault.experiment->id == run.id && fault.experiment->run == run.run;
+}
+
+bool is_beside(const FaultView& fault, const ExperimentView& run, const Incident& incident) {
+  const auto is_own = [&](const FaultView& one) { return belongs_to(one, run); };
+  return !is_own(fault) && std::ranges::any_of(incident.faults, is_own);
+}
+
+std::string id_of(const ExperimentView& run) { return run.id + "." + std::to_string(run.run); }
+
+FaultView as_of(FaultView fault, JudgeTime now) {
+  const WallTime began = now.local_start(fault.created_at);
+  fault.expires_at += began - fault.created_at;
+  if (fault.active_at) *fault.active_at += began - fault.created_at;
+  fault.created_at = began;
+  fault.ended_at = end_of(fault.ended_at, {}, began, now);
+  return fault;
+}
+
+ExperimentView as_of(ExperimentView run, JudgeTime now) {
+  run.started_at = now.local_start(run.started_at.value_or(now.at));
+  run.ended_at = end_of(run.ended_at, {}, *run.started_at, now);
+  return run;
+}
+
+std::string Incident::id() const {
+  if (!runs.empty()) return id_of(runs.front());
+  return faults.empty() ? "i-" + std::to_string(to_ms(started_at)) : faults.front().id.value;
+}
+
+bool Incident::has(std::string_view id) const {
+  return std::ranges::count(runs, id, id_of) > 0 ||
+         std::ranges::count(faults, FaultId{std::string{id}}, &FaultView::id) > 0;
+}
+
+std::optional<WallTime> Incident::ended_at() const {
+  std::optional<WallTime> last = started_at;
+  const auto add = [&](const std::optional<WallTime>& end) {
+    last = last && end ? std::max(last, end) : std::nullopt;
+  };
+  for (const auto& fault : faults) add(fault.ended_at);
+  for (const auto& run : runs) add(run.ended_at);
+  return last;
+}
+
+std::optional<WallTime> Incident::faults_ended_at() const {
+  constexpr milliseconds kEndsWithFault{
+      2'000};  // A run that does not wait ends with its last fault.
+  const auto end = ended_at();
+  if (!end || faults.empty()) return end;
+  const auto last = std::ranges::max(changes());
+  return *end - last > kEndsWithFault ? last : end;
+}
+
+std::vector<WallTime> Incident::changes() const {
+  std::vector<WallTime> times;
+  for (const auto& fault : faults) {
+    times.push_back(fault.created_at);
+    if (fault.ended_at) times.push_back(*fault.ended_at);
+  }
+  return times;
+}
+
+void Incident::update(const ClusterSnapshot& snapshot, JudgeTime now) {
+  for (auto& kept : faults) {
+    const auto listed = std::ranges::find(snapshot.faults, kept.id, &FaultView::id);
+    if (listed == snapshot.faults.end()) {
+      if (!kept.ended_at) kept.ended_at = std::max(now.at, kept.expires_at);
+      continue;
+    }
+    FaultView fault = *listed;
+    // An exporter that has just started does not know the target's node yet.
+    if (!fault.node_id) fault.node_id = kept.node_id;
+    fault.expires_at += kept.created_at - fault.created_at;
+    if (fault.active_at) *fault.active_at += kept.created_at - fault.created_at;
+    fault.created_at = kept.created_at;
+    const auto seen = is_open(kept.state) ? std::nullopt : kept.ended_at;
+    fault.ended_at = end_of(fault.ended_at, seen, fault.created_at, now);
+    kept = std::move(fault);
+  }
+  const auto& all = snapshot.experiments;
+  for (auto& kept : runs) {
+    const auto listed = std::find_if(all.begin(), all.end(), [&](const ExperimentView& run) {
+      return run.id == kept.id && run.run == kept.run;
+    });
+    if (listed == all.end()) {
+      if (!kept.ended_at) kept.ended_at = now.at;
+      continue;
+    }
+    ExperimentView run = *listed;
+    run.started_at = kept.started_at;
+    const auto seen = is_over(kept) ? kept.ended_at : std::nullopt;
+    run.ended_at = end_of(run.ended_at, seen, kept.started_at.value_or(now.at), now);
+    kept = std::move(run);
+  }
+}
+
+}  // namespace faultline::judge

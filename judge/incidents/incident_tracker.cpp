@@ -1,0 +1,470 @@
+#include "judge/incidents/incident_tracker.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "common/cluster/membership.hpp"
+#include "common/cluster/timings.hpp"
+#include "common/report/checks.hpp"
+#include "common/report/sentences.hpp"
+#include "judge/incidents/expectations.hpp"
+#include "judge/incidents/titles.hpp"
+#include "judge/words.hpp"
+
+namespace faultline::judge {
+
+namespace {
+
+constexpr std::size_t kEventsMax = 300;
+
+/// Returns the start of the next fault that did not begin together with `fault`.
+WallTime next_after(const FaultView& fault, const Incident& incident) {
+  for (const auto& other : incident.faults) {
+    if (other.created_at > fault.created_at + kTogether) return other.created_at;
+  }
+  return WallTime::max();
+}
+
+/// Returns the latest end of the run's faults, or nothing if none has ended.
+std::optional<WallTime> last_end_of(const ExperimentView& run, const Incident& incident) {
+  std::optional<WallTime> last;
+  for (const auto& fault : incident.faults) {
+    if (belongs_to(fault, run)) last = std::max(last, fault.ended_at);
+  }
+  return last;
+}
+
+/// Grades a forecast, which counts only the additional ranges that lose quorum. Faults that begin
+/// together have one effect, so a mismatch is "unknown" if their forecasts differ.
+std::string grade(const FaultView& fault, const report::Forecast& score, const Incident& incident) {
+  if (!score.expected || !score.actual || fault.state == FaultState::failed) return "unknown";
+  if (score.actual == score.expected) return "as forecast";
+  const bool mixed = std::any_of(incident.faults.begin(), incident.faults.end(), [&](auto& other) {
+    return std::chrono::abs(other.created_at - fault.created_at) <= 2 * kTogether &&
+           (!other.forecast || other.forecast->quorum_lost != score.expected);
+  });
+  return mixed ? "unknown" : (score.actual > score.expected ? "worse" : "better");
+}
+
+/// Returns why a fault that is over says nothing about the cluster, or an empty string.
+std::string doubt_about(const FaultView& fault, const Incident& incident, bool was_shown) {
+  if (!fault.active_at || !fault.ended_at) return "";
+  const FaultRow& row = row_of(fault.kind);
+  const auto name = "the " + report::describe(fault);
+  const auto planned = fault.expires_at - fault.created_at;
+  const auto left = std::max(fault.expires_at - *fault.active_at, milliseconds{0});
+  // A drain is part of its fault, although the fault is active only after it.
+  if (!row.drains && left * 3 < planned) {
+    return name + " took so long to inject that it was active for only " + report::duration(left) +
+           " of its " + report::duration(planned);
+  }
+  // An application need not use every node, so one hit counts for all faults of the kind. A
+  // session that was not in use, such as a forgotten psql, shows nothing about the application.
+  const auto has_hit = [&](const FaultView& one) {
+    return one.kind == fault.kind && one.hits && one.hits->connections > one.hits->idle.value_or(0);
+  };
+  if (spares_node(fault.kind) && std::ranges::none_of(incident.faults, has_hit))
+    return "no " + std::string{to_string(fault.kind)} +
+           " was seen to hit a client of the application";
+  // A stall need not show before the liveness record of the node has expired.
+  const bool must_show = row.effect == NodeEffect::stops || row.effect == NodeEffect::cuts ||
+                         (row.effect == NodeEffect::stalls && left > timings::kRecordExpiredAfter);
+  if (was_shown || !must_show) return "";
+  return name +
+         " had no effect that the database showed: the node stayed live, and neither lost a "
+         "connection nor failed a write";
+}
+
+/// Returns the cluster as it was at `sample`. `nodes` may be from a moment later.
+report::Layout layout_of(const Sample& sample, const std::vector<NodeView>& nodes) {
+  report::Layout layout{{}, sample.losses};
+  for (const auto& node : nodes) {
+    if (is_member(node))
+      layout.nodes.push_back({node.id, node.locality, node.ranges, !sample.gone.contains(node.id)});
+  }
+  return layout;
+}
+
+}  // namespace
+
+IncidentTracker::IncidentTracker(Incident incident, const std::deque<SampleWithEvents>& recent,
+                                 const std::vector<NodeView>& nodes)
+    : incident_(std::move(incident)),
+      coverage_(incident_.started_at),
+      write_check_(incident_.has_report()) {
+  const WallTime started = incident_.started_at;
+  window_.from = window_.to = std::max(started - kBefore, recent.front().sample.at);
+  // `first` gives the state at the window's start. Its load and events are older, so are skipped.
+  auto first = recent.begin();
+  while (first + 1 != recent.end() && (first + 1)->sample.at <= window_.from) ++first;
+  std::vector<const Sample*> before;
+  for (auto moment = first + 1; moment != recent.end(); ++moment) {
+    const auto& load = moment->sample.load;
+    if (load && load->at <= started) before.push_back(&moment->sample);
+  }
+  // An application's load may drop at any time, so without a fault only the probe has a baseline.
+  const bool by_probe = !before.empty() && before.back()->load->source == ClientSource::probe;
+  if (incident_.has_report() || by_probe) baseline_ = baseline_of(before);
+  Sample oldest = first->sample;
+  oldest.load.reset();
+  add(oldest, nodes);
+  for (auto moment = first + 1; moment != recent.end(); ++moment) {
+    add(moment->sample, nodes);
+    for (const auto& event : moment->events) add(event);
+  }
+}
+
+void IncidentTracker::add(const Sample& sample, const std::vector<NodeView>& nodes) {
+  if (is_closed()) return;
+  if (is_open()) window_.check_end(sample, incident_);
+  write_check_.add(last_ ? &*last_ : nullptr, sample, incident_.started_at, is_open());
+  if (is_open()) measure(sample, nodes);
+  if (write_check_.writes()) story_.add_losses(sample.at, write_check_.writes()->lost);
+  auto stale = consistency_.add(last_ ? &*last_ : nullptr, sample, incident_.started_at, is_open());
+  if (stale) story_.append(std::move(*stale));
+  last_ = sample;
+  if (!is_open() && write_check_.is_done(window_.to, sample.at)) close(sample.at);
+}
+
+void IncidentTracker::add(const report::Event& event) {
+  if (!is_open() || !incident_.has_report()) return;
+  if (++events_seen_ <= static_cast<std::int64_t>(kEventsMax)) events_.push_back(event);
+}
+
+void IncidentTracker::interrupt(WallTime at) {
+  if (is_open()) {
+    window_.end(std::max({at, incident_.started_at, window_.to}),
+                "another fault began before everything had healed");
+  }
+}
+
+bool IncidentTracker::has_findings() const {
+  const auto all = figures(nullptr);
+  const auto is_of_clients = [](const UnseenPeriod& one) {
+    return one.what == UnseenPart::clients;
+  };
+  return (all.writes && all.writes->lost > 0) || (all.reads && all.reads->stale > 0) ||
+         report::has_outage(all) || !std::ranges::all_of(all.unseen, is_of_clients);
+}
+
+void IncidentTracker::measure(const Sample& sample, const std::vector<NodeView>& nodes) {
+  const WallTime started = incident_.started_at;
+  const bool begun = sample.at > started || (sample.at == started && !incident_.has_report());
+  const bool after_gap = begun && coverage_.add(last_ ? &*last_ : nullptr, sample, incident_);
+  damaged_ |= sample.damaged;
+  if (sample.cluster.nodes > 0) cluster_ = sample.cluster;
+  if (sample.ranges) ranges_ = sample.ranges;
+  if (after_gap || (clients_ && sample.at - clients_->at > kGap)) clients_.reset();
+  if (sample.load) clients_ = compare(*sample.load, baseline_);
+  // The probe is always a client. The nodes' own counts matter only if they show real clients.
+  const bool has_clients = sample.load && (sample.load->source == ClientSource::probe ||
+                                           baseline_.total || clients_->is_below());
+  if (has_clients) source_ = sample.load->source;
+  if (incident_.has_report()) {
+    charts_.add(sample, after_gap || (last_ && sample.at - last_->at > kGap));
+    if (sample.load) charts_.add(*clients_);
+  }
+  if (!begun) {
+    at_start_ = sample;
+    downtime_.add_earlier(sample);
+    if (sample.without_quorum) lost_ = sample.without_quorum;
+    window_.add(sample, incident_, false, false);
+    return;
+  }
+  if (layout_.nodes.empty()) layout_ = layout_of(at_start_.value_or(sample), nodes);
+  // No client was affected before the start, although the period began earlier.
+  if (sample.load && clients_->at > started) clients_->from = std::max(clients_->from, started);
+  const ClientRow* row = has_clients && sample.load->at > started ? &*clients_ : nullptr;
+  effect_.add(sample, after_gap);
+  if (row != nullptr) {
+    coverage_.add(*row);
+    effect_.add(*row);
+    dips_.add(*row);
+    phases_.add(*row, incident_);
+    const auto ended = incident_.ended_at();
+    node_meter_.add(*sample.load, !ended || row->at <= *ended);
+  }
+  measure_faults(sample, row, after_gap);
+  for (const auto& fault : incident_.faults) {
+    const auto until = fault.ended_at.value_or(sample.at) + timings::kGaugesCountedEvery;
+    if (sample.at >= fault.created_at && sample.at <= until && shows_effect(sample, fault, nodes))
+      shown_.insert(fault.id.value);
+  }
+  tell(sample, nodes);
+  downtime_.add(sample, incident_, after_gap, other_causes_.since().has_value());
+  outages_ = downtime_.result(coverage_.unseen());
+  for (auto& line : alerts_.add(sample, incident_, outages_.of_data))
+    story_.append(std::move(line));
+  expected_alerts_.add(sample, incident_);
+  // Nothing more can be learnt of a run that has ended early.
+  const bool is_cut_short = std::ranges::any_of(incident_.runs, [](const ExperimentView& run) {
+    return run.ended_at && run.state != "done";
+  });
+  window_.awaits_alerts =
+      alerts_.is_awaited(sample.at) || (!is_cut_short && expected_alerts_.is_awaited(sample.at));
+  window_.add(sample, incident_, clients_ && clients_->is_below(), after_gap);
+}
+
+void IncidentTracker::tell(const Sample& sample, const std::vector<NodeView>& nodes) {
+  if (at_start_ && last_->at == at_start_->at) {
+    story_.begin_after(*at_start_);
+    phases_.begin_after(*at_start_);
+    rebuild_.begin_after(*at_start_);
+  }
+  phases_.add(sample);
+  story_.add_faults(incident_, sample.at, nodes);
+  story_.add_unseen(coverage_.unseen());
+  if (incident_.faults.empty() && incident_.has_report()) return;
+  if (incident_.has_report()) {
+    for (auto& line : other_causes_.add(last_ ? &*last_ : nullptr, sample, incident_)) {
+      story_.append(std::move(line));
+    }
+  }
+  const bool has_row = clients_ && clients_->at > incident_.started_at;
+  story_.add(sample, effect_, has_row ? &*clients_ : nullptr, nodes);
+  if (has_row) story_.add_slowness(*clients_, baseline_, incident_);
+  for (auto& line : rebuild_.add(sample, nodes)) story_.append(std::move(line));
+  std::vector<NodeId> targets;
+  targets.reserve(incident_.faults.size());
+  for (const auto& fault : incident_.faults) targets.push_back(fault.node_id.value_or(NodeId{}));
+  if (nodes.empty() || targets.size() < 2) return;
+  const auto subject = named_nodes(targets, nodes);
+  place_ = subject.is_one && std::ranges::count(targets, NodeId{}) == 0 ? subject.name : "";
+}
+
+void IncidentTracker::measure_faults(const Sample& sample, const ClientRow* row, bool after_gap) {
+  if (at_start_) {
+    const bool ranges_hit = sample.underreplicated > at_start_->underreplicated.value_or(0) ||
+                            sample.without_quorum > at_start_->without_quorum.value_or(0);
+    if (!ranges_hit_at_ && ranges_hit) ranges_hit_at_ = sample.at;
+    if (!not_live_at_ && sample.not_live > at_start_->not_live) not_live_at_ = sample.at;
+  }
+  for (const auto& fault : incident_.faults) {
+    if (sample.at < fault.created_at || sample.at > next_after(fault, incident_)) continue;
+    auto& own =
+        fault_effects_.try_emplace(fault.id.value, FaultEffect{{}, lost_, {}}).first->second;
+    own.until_next.add(sample, after_gap);
+    if (row != nullptr && row->at > fault.created_at) own.until_next.add(*row);
+    if (!fault.ended_at || sample.at <= *fault.ended_at) {
+      own.lost_most = std::max(own.lost_most, sample.without_quorum);
+    }
+  }
+  if (sample.without_quorum) lost_ = sample.without_quorum;
+}
+
+void IncidentTracker::close(WallTime at) {
+  closed_at_ = at;
+  coverage_.finish(window_.to, window_.well_since.value_or(window_.to), source_);
+  outages_ = downtime_.result(coverage_.unseen());
+  alerts_.set_outages(outages_.of_data);
+  write_check_.finish(incident_.started_at, window_.to, coverage_);
+  story_.add_unseen(coverage_.unseen());
+  const auto& writes = write_check_.writes();
+  if (writes && writes->read_back == true && writes->lost == 0 && writes->acknowledged > 0) {
+    story_.append(line_with_count(window_.to, LineCode::writes_proven, Tone::none,
+                                  writes->acknowledged,
+                                  "No acknowledged write of the probe was lost"));
+  }
+}
+
+report::Fault IncidentTracker::fault_of(const FaultView& view) const {
+  const auto known = fault_effects_.find(view.id.value);
+  const FaultEffect own = known == fault_effects_.end() ? FaultEffect{} : known->second;
+  report::Forecast score;
+  if (view.forecast) score.expected = view.forecast->quorum_lost;
+  if (own.lost_most) {
+    score.actual = std::max<std::int64_t>(0, *own.lost_most - own.lost_before.value_or(0));
+  }
+  const bool partly = is_partly_seen(coverage_.unseen());
+  score.result = grade(view, score, incident_);
+  if (partly && score.result != "worse") score.result = "unknown";
+  // The forecast could not know of another cause, so it is not graded as worse.
+  const auto other = other_causes_.since();
+  if (other && *other <= view.ended_at.value_or(*other) && score.result == "worse") {
+    score.result = "unknown";
+  }
+  // A fault whose end was never seen is still open as far as the recording shows.
+  const auto ended = faultline::is_open(view.state) ? std::nullopt : view.ended_at;
+  auto outages = outages_.of_data;
+  outages.remove({WallTime::min(), view.created_at});
+  outages.remove({next_after(view, incident_), WallTime::max()});
+  return {view.id.value,
+          view.kind,
+          view.target,
+          view.node_id,
+          view.created_at,
+          view.expires_at,
+          ended,
+          view.state,
+          view.reason,
+          view.hits ? report::describe(*view.hits)
+                    : effect_text(own.until_next, outages, source_, partly),
+          score,
+          view.simulated,
+          is_open() ? "" : doubt_about(view, incident_, partly || shown_.contains(view.id.value)),
+          view.hits};
+}
+
+report::Report IncidentTracker::figures(const ExperimentView* run) const {
+  const WallTime started = incident_.started_at;
+  const auto after = [&](const std::optional<WallTime>& at, bool ever) {
+    return at ? std::optional{ever ? *at - started : milliseconds{0}} : std::nullopt;
+  };
+  report::Report all;
+  all.id = run != nullptr ? id_of(*run) : incident_.id();
+  all.state = is_closed() ? window_.state : report::State::running;
+  all.reason = is_open() || is_closed() ? window_.reason : "reading back the probe's writes";
+  all.cluster = cluster_;
+  all.from = window_.from;
+  all.to = std::max(window_.to, window_.from);
+  all.started_at = started;
+  if (!is_open()) all.healed_at = window_.well_since;
+  all.closed_at = closed_at_;
+  if (run != nullptr) {
+    all.experiment = report::Run{run->id, run->name, run->run, run->state, run->reason};
+  }
+  for (const auto& fault : incident_.faults) all.faults.push_back(fault_of(fault));
+  all.unseen = coverage_.unseen();
+  // A time of 0 says that nothing went wrong, which needs the whole incident to have been seen.
+  const bool partly = is_partly_seen(all.unseen);
+  const auto dip = baseline_.total ? dips_.longest(started, incident_.changes()) : std::nullopt;
+  // The exporter counts a node's replicas as missing before the cluster calls the node not live.
+  all.times.detected = after(not_live_at_ ? not_live_at_ : ranges_hit_at_, true);
+  if (dip && !dip->open_since && !partly) all.times.clients_back = dip->time;
+  if (!partly || effect_.without_quorum_max > 0) {
+    all.times.quorum = after(effect_.quorum_since, effect_.without_quorum_max > 0);
+  }
+  if (!partly || effect_.underreplicated_max > 0) {
+    all.times.replicated = after(effect_.replicated_since, effect_.underreplicated_max > 0);
+  }
+  all.clients = {source_, effect_.failed_share(), effect_.failed_share_max, {},
+                 {},      baseline_.p99_ms,       effect_.p99_max_ms,       {}};
+  if (effect_.failed_share()) all.clients.affected = effect_.affected;
+  all.clients.all = effect_.all_clients.result();
+  if (baseline_.total) all.clients.rate_before = round_to(*baseline_.total, 1);
+  all.ranges = {effect_.ranges_at_peak ? effect_.ranges_at_peak : ranges_,
+                effect_.without_quorum_max,
+                effect_.underreplicated_max,
+                {},
+                {effect_.tables.begin(), effect_.tables.end()},
+                {effect_.system.begin(), effect_.system.end()}};
+  if (effect_.without_quorum_max) all.ranges.without_quorum = effect_.without_quorum();
+  all.downtime = outages_.downtime;
+  all.writes = write_check_.writes();
+  consistency_.write_to(all);
+  all.story = story_.lines();
+  all.alerts = alerts_.findings(!is_open(), run != nullptr ? expected_alerts_.notes_on(*run) : "");
+  if (!incident_.faults.empty()) all.phases = phases_.of(all, effect_);
+  const auto any_end = incident_.faults_ended_at();
+  const auto own_end = run != nullptr ? last_end_of(*run, incident_) : std::nullopt;
+  const bool overlapped = any_end && own_end && own_end < std::ranges::max(incident_.changes());
+  const auto last_end = overlapped ? own_end : any_end;
+  check_expectations(
+      all, run != nullptr ? run->expect : Expectations{},
+      {coverage_, window_, dip, last_end, last_end != incident_.ended_at(), effect_, outages_,
+       overlapped, rebuild_.result_for(incident_, run),
+       run != nullptr ? expected_alerts_.findings_of(*run) : std::vector<Finding>{}});
+  write_title(all, {incident_, run, other_causes_, place_}, effect_, outages_);
+  all.summary += rebuild_.summary(started);
+  return all;
+}
+
+IncidentView IncidentTracker::view() const {
+  auto all = figures(incident_.runs.empty() ? nullptr : &incident_.runs.front());
+  auto note = report::result_note(all);
+  if (all.downtime) all.downtime->tables.clear();
+  return {
+      all.id,
+      incident_.has_report(),
+      all.started_at,
+      window_.well_since,
+      closed_at_,
+      all.title,
+      all.summary,
+      all.clients.affected,
+      all.times.clients_back,
+      all.clients.failed_share_max,
+      all.clients.p99_before_ms,
+      all.ranges.without_quorum,
+      all.ranges.without_quorum_max,
+      all.writes ? Count{all.writes->lost} : std::nullopt,
+      is_partly_seen(all.unseen) || effect_.at_least,
+      report::result_of(all),
+      std::move(all.expectations),
+      std::move(all.unseen),
+      std::move(all.story),
+      all.writes ? Count{all.reads.value_or(report::Reads{}).checked} : std::nullopt,
+      all.reads ? Count{all.reads->stale} : std::nullopt,
+      all.writes && all.writes->read_back == true ? Count{all.writes->acknowledged} : std::nullopt,
+      std::move(all.phases),
+      std::move(all.clients.all),
+      std::move(all.alerts),
+      std::move(all.downtime),
+      std::move(note),
+      expected_alerts_.progress()};
+}
+
+std::vector<std::string> IncidentTracker::notes() const {
+  std::vector<std::string> all;
+  for (const auto& unseen : coverage_.unseen()) all.push_back(sentence(unseen.sentence));
+  if (damaged_) all.emplace_back("A part of the recording is damaged and was left out.");
+  for (const auto& fault : incident_.faults) {
+    const auto name = report::describe(fault);
+    const auto simulated = spares_node(fault.kind) ? "The faults of clients were simulated."
+                                                   : "The " + name + " was simulated.";
+    if (fault.simulated == true && std::ranges::count(all, simulated) == 0)
+      all.push_back(simulated);
+    if (!fault.degraded.empty())
+      all.push_back(sentence("the " + name + " was degraded: " + fault.degraded));
+    if (fault.ended_at && !fault.unconfirmed.empty())
+      all.push_back(sentence("after the " + name + ": " + fault.unconfirmed));
+    if (fault.ended_at && faultline::is_open(fault.state)) {
+      all.push_back("The recording does not show how the " + name + " ended.");
+    }
+  }
+  if (events_seen_ > std::ssize(events_)) {
+    all.push_back("Only the first " + std::to_string(kEventsMax) + " of " +
+                  report::with_commas(events_seen_) + " events are listed.");
+  }
+  return all;
+}
+
+std::vector<const ExperimentView*> IncidentTracker::runs() const {
+  std::vector<const ExperimentView*> all;
+  all.reserve(incident_.runs.size());
+  for (const auto& run : incident_.runs) all.push_back(&run);
+  if (all.empty() && incident_.has_report()) all.push_back(nullptr);
+  return all;
+}
+
+std::vector<report::Report> IncidentTracker::reports() const {
+  std::vector<report::Report> all;
+  for (const auto* run : runs()) all.push_back(report(run));
+  return all;
+}
+
+report::Report IncidentTracker::report_of(std::string_view id) const {
+  const auto named = std::ranges::find(incident_.runs, id, id_of);
+  return report(named != incident_.runs.end() ? &*named : runs().front());
+}
+
+std::vector<report::Entry> IncidentTracker::entries() const {
+  std::vector<report::Entry> all;
+  for (const auto* run : runs()) all.push_back(report::entry_of(figures(run)));
+  return all;
+}
+
+report::Report IncidentTracker::report(const ExperimentView* run) const {
+  auto all = figures(run);
+  all.clients.nodes = node_meter_.nodes(baseline_);
+  all.series = charts_.series();
+  all.events = events_;
+  std::ranges::stable_sort(all.events, {}, &report::Event::at);
+  all.notes = notes();
+  all.layout = layout_;
+  if (other_causes_.since()) all.layout->other_causes = other_causes_.words();
+  if (const auto cut = report::cut_short(all); !cut.empty()) all.notes.push_back(sentence(cut));
+  return all;
+}
+
+}  // namespace faultline::judge

@@ -1,0 +1,121 @@
+#pragma once
+
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "common/report/formats.hpp"
+#include "judge/alerts/alert_expectations.hpp"
+#include "judge/alerts/alert_story.hpp"
+#include "judge/incidents/consistency.hpp"
+#include "judge/incidents/downtime.hpp"
+#include "judge/incidents/effect.hpp"
+#include "judge/incidents/other_causes.hpp"
+#include "judge/incidents/phases.hpp"
+#include "judge/incidents/rebuild_story.hpp"
+#include "judge/incidents/series.hpp"
+#include "judge/incidents/story.hpp"
+#include "judge/incidents/window.hpp"
+
+namespace faultline::judge {
+
+/// Holds a sample and the events that came with it.
+struct SampleWithEvents {
+  Sample sample;
+  std::vector<report::Event> events = {};
+};
+
+/// Follows one incident until it has healed and the probe has read back its writes.
+class IncidentTracker {
+ public:
+  /// Starts by replaying `recent`, the latest samples, which may begin long before the incident.
+  /// Here and below, `nodes` are all nodes of the cluster.
+  IncidentTracker(Incident incident, const std::deque<SampleWithEvents>& recent,
+                  const std::vector<NodeView>& nodes);
+
+  void add(const Sample& sample, const std::vector<NodeView>& nodes);
+  void add(const report::Event& event);
+  /// Ends the report's window early, because another incident begins at `at`.
+  void interrupt(WallTime at);
+
+  [[nodiscard]] Incident& incident() { return incident_; }
+  [[nodiscard]] const Incident& incident() const { return incident_; }
+  [[nodiscard]] const Baseline& baseline() const { return baseline_; }
+  /// Returns whether the report's window has not ended yet.
+  [[nodiscard]] bool is_open() const { return window_.is_open(); }
+  /// Returns whether the incident's results are final.
+  [[nodiscard]] bool is_closed() const { return closed_at_.has_value(); }
+
+  /// Returns whether writes were lost, reads were stale or data was unavailable, or that is unseen.
+  [[nodiscard]] bool has_findings() const;
+
+  /// Returns the incident as a snapshot's judgement shows it.
+  [[nodiscard]] IncidentView view() const;
+  /// Returns a report for each run, with that run's expectations. The incident's own comes first.
+  [[nodiscard]] std::vector<report::Report> reports() const;
+  /// Returns the report for the fault or run `id`, which must be part of the incident.
+  [[nodiscard]] report::Report report_of(std::string_view id) const;
+  /// Returns the list entry of each report.
+  [[nodiscard]] std::vector<report::Entry> entries() const;
+
+ private:
+  /// Holds a fault's effect until the next fault began. `lost_most` also stops at the fault's end.
+  struct FaultEffect {
+    Effect until_next;
+    Count lost_before;  ///< Ranges without quorum before the fault.
+    Count lost_most;
+  };
+
+  void measure(const Sample& sample, const std::vector<NodeView>& nodes);
+  void measure_faults(const Sample& sample, const ClientRow* row, bool after_gap);
+  void tell(const Sample& sample, const std::vector<NodeView>& nodes);
+  void close(WallTime at);
+  /// Returns the run of each report, which is null for a report without a run.
+  [[nodiscard]] std::vector<const ExperimentView*> runs() const;
+  /// Returns the report without its long lists. `run` is null if there is no run.
+  [[nodiscard]] report::Report figures(const ExperimentView* run) const;
+  [[nodiscard]] report::Report report(const ExperimentView* run) const;
+  [[nodiscard]] report::Fault fault_of(const FaultView& view) const;
+  [[nodiscard]] std::vector<std::string> notes() const;
+
+  Incident incident_;
+  Window window_;
+  Baseline baseline_;
+  ClientSource source_ = ClientSource::none;
+  std::optional<Sample> last_;
+  std::optional<Sample> at_start_;  ///< The last sample before the first fault.
+  std::optional<ClientRow> clients_;
+  Count lost_;  ///< Ranges without quorum, when they were last counted.
+  std::optional<WallTime> not_live_at_;
+  std::optional<WallTime> ranges_hit_at_;
+  Coverage coverage_;
+  Effect effect_;
+  DowntimeMeter downtime_;
+  Outages outages_;  ///< The result of `downtime_` as of the last sample.
+  std::map<std::string, FaultEffect> fault_effects_;
+  std::set<std::string> shown_;  ///< The faults whose effect the database has shown.
+  Dips dips_;
+  NodeMeter node_meter_;
+  WriteCheck write_check_;
+  Consistency consistency_;
+  Story story_;
+  Phases phases_;
+  RebuildStory rebuild_;
+  OtherCauses other_causes_;
+  AlertStory alerts_{incident_.started_at};
+  AlertExpectations expected_alerts_;
+  std::string place_;  ///< See `Causes::place`.
+  Charts charts_;
+  std::vector<report::Event> events_;
+  std::int64_t events_seen_ = 0;
+  bool damaged_ = false;
+  report::Cluster cluster_;
+  report::Layout layout_;
+  Count ranges_;
+  std::optional<WallTime> closed_at_;
+};
+
+}  // namespace faultline::judge

@@ -1,0 +1,107 @@
+#include "judge/incidents/other_causes.hpp"
+
+#include <algorithm>
+
+#include "common/cluster/timings.hpp"
+#include "judge/nodes/node_status.hpp"
+#include "judge/words.hpp"
+
+namespace faultline::judge {
+
+namespace {
+
+/// The exporter may see the effect of a fault up to this long before it hears of the fault.
+constexpr milliseconds kFaultIsHeardWithin{3'000};
+/// A liveness record may expire this long after the end of the fault that blocked its renewal.
+constexpr milliseconds kEffectShowsWithin = timings::kRecordExpiredAfter;
+
+/// Returns whether the code is observed on the process. Other codes are the cluster's opinion.
+bool is_of_process(NodeCode code) {
+  return code == NodeCode::paused || code == NodeCode::down || code == NodeCode::silent ||
+         code == NodeCode::restarting || code == NodeCode::draining;
+}
+
+StoryLine cause_line(WallTime at, LineCode code, const std::string& what) {
+  return {at, code, Tone::risk, "Another cause, which no fault of this run explains: " + what};
+}
+
+}  // namespace
+
+/// Returns whether the fault explains the absence. A fault on an unknown node may be on any node.
+bool OtherCauses::explains(const FaultView& fault, NodeId node, const Absence& absence) {
+  const bool is_paused = absence.code == NodeCode::paused;
+  const auto shows_within = is_paused ? kTogether : kEffectShowsWithin;
+  if (spares_node(fault.kind) || fault.created_at > absence.since + kFaultIsHeardWithin)
+    return false;
+  if (fault.ended_at && *fault.ended_at + shows_within < absence.well_at) return false;
+  if (fault.node_id.value_or(node) == node) return !is_paused || !cuts_connections(fault);
+  return row_of(fault.kind).share == Share::cut && !is_of_process(absence.code);
+}
+
+/// Updates `absent_`. While the liveness range has no leaseholder, no node is live. So the
+/// cluster's opinion of a node counts only when it has lasted while other nodes were up.
+void OtherCauses::follow_nodes(const Sample* before, const Sample& sample, WallTime started) {
+  auto away = sample.gone;
+  for (const auto& node : sample.out_of_service) {
+    if (node.second == NodeCode::draining) away.insert(node);
+  }
+  std::erase_if(absent_, [&](const auto& node) {
+    const bool is_owed = node.second.is_own && !node.second.is_settled;
+    return !is_owed && !away.contains(node.first) &&
+           std::ranges::binary_search(sample.up, node.first);
+  });
+  for (const auto& [id, code] : away) {
+    const Absence first{before != nullptr ? before->at : started, sample.at, sample.at};
+    const auto [kept, is_new] = absent_.try_emplace(id, first);
+    Absence& absence = kept->second;
+    // A node that was lost long ago has no replicas any more.
+    absence.is_settled |= is_new && before != nullptr && before->gone.contains(id) &&
+                          before->underreplicated == 0 && before->without_quorum == 0;
+    if (sample.up.empty()) absence.alone_since = sample.at;
+    if (!is_of_process(absence.code) || code == NodeCode::paused) absence.code = code;
+    absence.is_own |=
+        is_of_process(code) || sample.at - absence.alone_since >= timings::kLivenessLapseMax;
+  }
+}
+
+/// Blames a link only if all faults stop nodes, because any other fault may break connections.
+bool OtherCauses::finds_broken_link(const Sample& sample, const Incident& incident) {
+  const bool is_broken = !sample.cuts.value_or("").empty() && nodes_.empty() &&
+                         std::ranges::all_of(incident.faults, stops_node, &FaultView::kind);
+  link_broken_since_ =
+      is_broken ? std::optional{link_broken_since_.value_or(sample.at)} : std::nullopt;
+  return is_broken && sample.at - *link_broken_since_ > kEffectShowsWithin;
+}
+
+std::vector<StoryLine> OtherCauses::add(const Sample* before, const Sample& sample,
+                                        const Incident& incident) {
+  follow_nodes(before, sample, incident.started_at);
+  std::vector<StoryLine> lines;
+  for (auto& node : absent_) {
+    Absence& absence = node.second;
+    if (absence.is_settled || !absence.is_own) continue;
+    absence.is_settled = std::ranges::any_of(incident.faults, [&](const FaultView& fault) {
+      return explains(fault, node.first, absence);
+    });
+    if (absence.is_settled || sample.at - absence.since < kFaultIsHeardWithin) continue;
+    absence.is_settled = true;
+    nodes_.try_emplace(node.first, absence.code);
+    lines.push_back(cause_line(absence.since, LineCode::node_gone,
+                               past_gone_words({{node.first, absence.code}})));
+    lines.back().nodes = {node.first};
+  }
+  if (!has_broken_link_ && finds_broken_link(sample, incident)) {
+    has_broken_link_ = true;
+    lines.push_back(cause_line(*link_broken_since_, LineCode::cut, *sample.cuts));
+  }
+  for (const auto& line : lines) since_ = std::min(since_.value_or(line.at), line.at);
+  return lines;
+}
+
+std::string OtherCauses::words() const {
+  std::string text = past_gone_words(nodes_);
+  if (!has_broken_link_) return text;
+  return text + (text.empty() ? "" : " and ") + "a link between nodes was broken";
+}
+
+}  // namespace faultline::judge

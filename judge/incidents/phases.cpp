@@ -1,0 +1,202 @@
+#include "judge/incidents/phases.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "common/cluster/fault_kinds.hpp"
+#include "common/report/sentences.hpp"
+#include "common/report/tables.hpp"
+#include "judge/words.hpp"
+
+namespace faultline::judge {
+
+namespace {
+
+RecoveryPhase new_phase(PhaseCode code, std::string name, std::string if_not_needed,
+                        std::string meaning) {
+  return {code,
+          PhaseState::not_needed,
+          {},
+          std::move(name),
+          std::move(if_not_needed),
+          std::move(meaning)};
+}
+
+RecoveryPhase as_not_seen(const RecoveryPhase& phase, std::string why) {
+  return {phase.code, PhaseState::not_seen, {}, phase.name, "not seen", std::move(why)};
+}
+
+/// Returns an unseen period between `from` and `to` in which the phase may lie, or else null.
+const UnseenPeriod* gap_of(PhaseCode code, const report::Report& report, WallTime from,
+                           WallTime to) {
+  const auto found = std::ranges::find_if(report.unseen, [&](const UnseenPeriod& one) {
+    const bool matters = one.what == UnseenPart::everything ||
+                         (one.what == UnseenPart::clients && code == PhaseCode::clients_back);
+    return matters && one.to > from && one.from < to;
+  });
+  return found == report.unseen.end() ? nullptr : &*found;
+}
+
+}  // namespace
+
+void Phases::Condition::add(WallTime at, bool wrong, bool fine) {
+  if (wrong) {
+    if (!wrong_at || (fine_since && at - *fine_since >= kGoodNewsAfter)) ++times;
+    wrong_at = at;
+    fine_since.reset();
+  } else if (fine && wrong_at && !fine_since) {
+    fine_since = at;
+  }
+}
+
+RecoveryPhase Phases::Condition::date(RecoveryPhase phase, const report::Report& report) const {
+  const bool running = report.state == report::State::running;
+  const WallTime last = wrong_at.value_or(report.started_at);
+  if (const auto* gap = gap_of(phase.code, report, last, WallTime::max())) {
+    return as_not_seen(phase, gap->sentence);
+  }
+  if (fine_since && (!running || report.to - *fine_since >= kGoodNewsAfter)) {
+    phase.state = PhaseState::reached;
+    phase.after = *fine_since - report.started_at;
+    phase.text = report::offset_text(*phase.after);
+    if (times > 1) phase.text += " (last of " + std::to_string(times) + " times)";
+  } else if (running) {
+    phase.state = PhaseState::not_yet;
+    phase.text = wrong_at ? "not yet" : phase.text + " so far";
+  } else if (wrong_at) {
+    phase.state = PhaseState::not_reached;
+    phase.text = "not by " + report::offset_text(report.to - report.started_at);
+  }
+  return phase;
+}
+
+void Phases::begin_after(const Sample& before) {
+  for (const auto* some : {&before.gone, &before.out_of_service}) {
+    for (const auto& node : *some) away_before_.insert(node.first);
+  }
+}
+
+void Phases::add(const Sample& sample) {
+  const auto is_back = [&](NodeId id) {
+    return std::ranges::binary_search(sample.up, id) && !sample.out_of_service.contains(id);
+  };
+  std::erase_if(away_before_, is_back);
+  std::erase_if(away_, is_back);
+  for (const auto& node : sample.gone) {
+    if (!away_before_.contains(node.first)) away_.insert(node.first);
+  }
+  ever_away_.insert(away_.begin(), away_.end());
+  const auto old = std::ranges::count_if(
+      away_before_, [&](NodeId id) { return sample.out_of_service.contains(id); });
+  if (!noticed_at_ && std::ssize(sample.out_of_service) > old) noticed_at_ = sample.at;
+  nodes_.add(sample.at, !away_.empty(), true);
+  const bool behind = !away_.empty() || sample.underreplicated > 0 || sample.without_quorum > 0 ||
+                      sample.catch_up.is_awaited();
+  replicas_.add(sample.at, behind, sample.underreplicated == 0);
+  catch_up_seen_ = !behind && (catch_up_seen_ || sample.catch_up.state == CatchUpState::caught_up);
+  const bool suspect = (noticed_at_ || nodes_.wrong_at) && sample.not_live > old;
+  trust_.add(sample.at, suspect || (trust_.wrong_at && !away_.empty()), true);
+}
+
+/// Ignores a single bad second, unless a fault has just begun.
+void Phases::add(const ClientRow& row, const Incident& incident) {
+  constexpr milliseconds kOnePeriodMax{1'500};
+  constexpr milliseconds kFaultShowsWithin{5'000};
+  if (row.all_failed_share == 0 && clients_.wrong_at) clients_.fine_since = clients_.wrong_at;
+  if (row.all_failed_share.value_or(0) <= 0) return;
+  if (!failing_since_ || row.from - failing_until_ >= kGoodNewsAfter) failing_since_ = row.from;
+  failing_until_ = row.at;
+  const bool follows_fault = std::ranges::any_of(incident.faults, [&](const FaultView& fault) {
+    return fault.created_at < row.at && row.from - fault.created_at < kFaultShowsWithin;
+  });
+  if (!follows_fault && row.at - *failing_since_ < kOnePeriodMax) return;
+  clients_.add(row.from, true, false);
+  clients_.wrong_at = row.at;
+}
+
+RecoveryPhase Phases::noticed(const report::Report& report) const {
+  auto phase = new_phase(
+      PhaseCode::noticed, "Noticed", "all nodes stayed live",
+      "when the cluster first stopped counting a node as live; its leases may move earlier");
+  const WallTime until = noticed_at_.value_or(WallTime::max());
+  if (const auto* gap = gap_of(phase.code, report, report.started_at, until)) {
+    return as_not_seen(phase, gap->sentence);
+  }
+  if (noticed_at_) {
+    phase.state = PhaseState::reached;
+    phase.after = *noticed_at_ - report.started_at;
+    phase.text = report::offset_text(*phase.after);
+  } else if (report.state == report::State::running) {
+    phase.state = PhaseState::not_yet;
+    phase.text = "not yet";
+  } else if (nodes_.wrong_at) {
+    return as_not_seen(phase, "no liveness record was seen to expire");
+  }
+  return phase;
+}
+
+/// The probe sees only its own ranges, so clients are not back while any data is unavailable.
+RecoveryPhase Phases::clients_back(const report::Report& report, const Effect& effect) const {
+  auto phase = new_phase(PhaseCode::clients_back, "Clients back", "none failed",
+                         "when " + client_words(report.clients.source) + " stopped failing");
+  if (!report.clients.failed_share) return as_not_seen(phase, "clients were not measured");
+  if (std::ranges::any_of(report.faults, spares_node, &report::Fault::kind))
+    phase.text = "none failed, apart from those that the faults hit";
+  if (report.clients.all) phase.meaning += " on every side";
+  if (failing_since_) phase.text = "only single seconds had failures";
+  Condition all = clients_;
+  if (effect.without_quorum_max > 0) {
+    phase.meaning += " and every range had quorum";
+    const bool is_fine = effect.quorum_since && (all.fine_since || !all.wrong_at);
+    all.fine_since = is_fine ? std::max(all.fine_since, effect.quorum_since) : std::nullopt;
+    all.wrong_at = all.wrong_at.value_or(report.started_at);
+  }
+  if (effect.silent_at) {
+    phase.meaning += " and no table was silent";
+    const bool is_fine = !effect.is_silent && (all.fine_since || !all.wrong_at);
+    all.fine_since = is_fine ? std::max(all.fine_since, effect.silent_at) : std::nullopt;
+    all.wrong_at = all.wrong_at.value_or(report.started_at);
+  }
+  if (all.fine_since && failing_until_ > *all.fine_since) {
+    phase.meaning += ", apart from single seconds, the last at " +
+                     report::offset_text(failing_until_ - report.started_at);
+  }
+  phase = all.date(std::move(phase), report);
+  const auto& cut = report.clients.all;
+  const bool is_one_cut = cut && cut->sides.size() == 2 && all.times == 1;
+  if (phase.after && is_one_cut && effect.without_quorum_max == 0 && !effect.silent_at &&
+      cut->sides.front().affected - cut->sides.back().affected > kGoodNewsAfter) {
+    phase.text += " " + cut->sides.front().where;
+  }
+  return phase;
+}
+
+RecoveryPhase Phases::caught_up(const report::Report& report) const {
+  auto phase = replicas_.date(
+      new_phase(PhaseCode::caught_up, "Caught up", "no replica fell behind",
+                "when the Raft metrics showed that every replica had the writes that it missed"),
+      report);
+  if (catch_up_seen_ || (!phase.after && phase.state != PhaseState::not_needed)) return phase;
+  return as_not_seen(phase, "the Raft metrics did not show whether replicas were behind");
+}
+
+std::vector<RecoveryPhase> Phases::of(const report::Report& report, const Effect& effect) const {
+  const auto who = ever_away_.empty() ? NamedNodes{"every node"}
+                                      : named_nodes({ever_away_.begin(), ever_away_.end()}, {});
+  return {noticed(report), clients_back(report, effect),
+          nodes_.date(new_phase(PhaseCode::node_back, who.is_one ? "Node back" : "Nodes back",
+                                "none was down", "when " + who.with("was", "were") + " up again"),
+                      report),
+          caught_up(report),
+          trust_.date(new_phase(PhaseCode::trusted_again, "Trusted again", "no node was suspect",
+                                "when no node was suspect any more; a suspect node gets no leases"),
+                      report)};
+}
+
+std::optional<milliseconds> time_of(PhaseCode code, const report::Report& report) {
+  if (!report.phases) return std::nullopt;
+  const auto found = std::ranges::find(*report.phases, code, &RecoveryPhase::code);
+  return found == report.phases->end() ? std::nullopt : found->after;
+}
+
+}  // namespace faultline::judge

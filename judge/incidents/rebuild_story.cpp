@@ -1,0 +1,128 @@
+#include "judge/incidents/rebuild_story.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include "common/report/sentences.hpp"
+#include "common/report/tables.hpp"
+#include "judge/words.hpp"
+
+namespace faultline::judge {
+
+void RebuildStory::begin_after(const Sample& before) {
+  (void)lines_for(before, {});
+  dead_before_ = dead_;
+}
+
+std::vector<StoryLine> RebuildStory::add(const Sample& sample, const std::vector<NodeView>& nodes) {
+  if (sample.rebuild && sample.rebuild->rebuild.stage != RebuildStage::unknown) {
+    const Replacement& counts = sample.rebuild->counts;
+    for (const auto& lost : counts.lost) {
+      if (lost.back_at || dead_before_.contains(lost.node_id)) continue;
+      NodeRecord& record = records_[lost.node_id];
+      const auto rebuilt = lost.replicas - lost.left;
+      record.was_dead = record.was_dead || sample.rebuild->dead.contains(lost.node_id);
+      if (lost.left == 0 && rebuilt > 0 && counts.confirmed) {
+        if (!record.result.done_at) record.result.done_at = sample.at;
+      } else {
+        record.result = {std::nullopt, lost.left > 0 ? sample.at : record.result.unfinished_at};
+      }
+      record.replicas = std::max(record.replicas, lost.replicas);
+      record.rebuilt = std::max(record.rebuilt, rebuilt);
+    }
+  }
+  return lines_for(sample, nodes);
+}
+
+std::vector<StoryLine> RebuildStory::lines_for(const Sample& sample,
+                                               const std::vector<NodeView>& nodes) {
+  std::vector<StoryLine> lines;
+  for (const auto id : sample.up) dead_.erase(id);
+  if (!sample.rebuild || sample.rebuild->rebuild.stage == RebuildStage::unknown) return lines;
+  const Replacement& counts = sample.rebuild->counts;
+  const Rebuild& rebuild = sample.rebuild->rebuild;
+
+  if (rebuild.stage == RebuildStage::waiting && counts.rebuilt == 0) written_.clear();
+  std::vector<NodeId> newly_dead;
+  std::ranges::copy_if(sample.rebuild->dead, std::back_inserter(newly_dead),
+                       [&](NodeId id) { return dead_.insert(id).second; });
+  if (!newly_dead.empty()) {
+    if (counts.rebuilt == 0) written_.clear();
+    const auto who = capital(named_nodes(newly_dead, nodes).with("is", "are"));
+    lines.push_back(
+        {sample.at, LineCode::node_dead, Tone::none, who + " declared dead", newly_dead});
+  }
+  const auto write = [&](LineCode code, Tone tone, std::int64_t count, std::string sentence) {
+    if (!written_.insert(sentence).second) return;
+    lines.push_back({sample.at, code, tone, std::move(sentence), rebuild.nodes, {}, count});
+  };
+  const auto left = counts.total - counts.rebuilt;
+  const auto are_rebuilt = report::count(counts.rebuilt, "copy is", "copies are") + " rebuilt";
+  const auto stage = rebuild.stage;
+  if ((stage == RebuildStage::waiting || stage == RebuildStage::copying) && counts.rebuilt > 0) {
+    write(LineCode::copying, Tone::none, counts.rebuilt, "The first copy is rebuilt");
+  } else if (stage == RebuildStage::rebuilt) {
+    write(LineCode::rebuilt, Tone::none, counts.rebuilt,
+          (counts.rebuilt > 1 ? "All " : "") + are_rebuilt);
+  } else if (stage == RebuildStage::partly) {
+    write(LineCode::rebuilt, Tone::none, counts.rebuilt, are_rebuilt);
+    write(LineCode::no_free_node, Tone::risk, left, no_free_node_words(left));
+  } else if (stage == RebuildStage::nowhere && !sample.rebuild->dead.empty()) {
+    write(LineCode::no_free_node, Tone::risk, left, "No node is free for the copies");
+  } else if (stage == RebuildStage::returned && left > 0) {
+    write(LineCode::copying, Tone::none, counts.rebuilt,
+          "The rebuilding ends after " + report::with_commas(counts.rebuilt) + " of " +
+              copies(counts.total) + ", because " + rebuild.outlook);
+  }
+  if (!rebuild.evidence.empty() && sample.ledger && sample.ledger->lost == 0)
+    write(LineCode::writes_proven, Tone::none, 0, rebuild.evidence);
+  return lines;
+}
+
+RebuildResult RebuildStory::result_for(const Incident& incident, const ExperimentView* run) const {
+  RebuildResult all;
+  std::optional<WallTime> last_down_at;
+  bool any_unfinished = false;
+  for (const auto& fault : incident.faults) {
+    const auto found = records_.find(fault.node_id.value_or(NodeId{}));
+    if (found == records_.end() || (run != nullptr && !belongs_to(fault, *run))) continue;
+    const NodeRecord& record = found->second;
+    last_down_at = std::max(last_down_at, record.result.unfinished_at);
+    if (!record.was_dead && record.rebuilt == 0) continue;
+    all.done_at = std::max(all.done_at, record.result.done_at);
+    all.unfinished_at = std::max(all.unfinished_at, record.result.unfinished_at);
+    any_unfinished = any_unfinished || !record.result.done_at;
+  }
+  if (any_unfinished) all.done_at.reset();
+  if (!all.unfinished_at) all.unfinished_at = last_down_at;
+  return all;
+}
+
+std::string RebuildStory::summary(WallTime started_at) const {
+  std::vector<NodeId> dead;
+  NodeRecord sum;
+  bool is_done = true;
+  bool were_dead = true;
+  for (const auto& [id, record] : records_) {
+    if (!record.was_dead && !record.result.done_at) continue;
+    were_dead = were_dead && record.was_dead;
+    dead.push_back(id);
+    sum.replicas += record.replicas;
+    sum.rebuilt += record.rebuilt;
+    sum.result.done_at = std::max(sum.result.done_at, record.result.done_at);
+    is_done = is_done && record.result.done_at;
+  }
+  if (dead.empty()) return "";
+  const auto who = named_nodes(dead, {});
+  const std::string its = who.is_one ? " its " : " their ";
+  const std::string text = " " + who.with("was", "were") +
+                           (were_dead ? " declared dead" : " down") + ", and the cluster ";
+  if (!is_done) {
+    return text + "rebuilt " + (sum.rebuilt > 0 ? report::with_commas(sum.rebuilt) : "none") +
+           " of" + its + copies(sum.replicas) + ".";
+  }
+  return text + "had rebuilt" + its + copies(sum.rebuilt) + " on other nodes at " +
+         report::offset_text(*sum.result.done_at - started_at) + ".";
+}
+
+}  // namespace faultline::judge

@@ -1,0 +1,286 @@
+#include "judge/incidents/titles.hpp"
+
+#include <algorithm>
+#include <array>
+#include <set>
+
+#include "common/base/text.hpp"
+#include "common/report/sentences.hpp"
+#include "judge/incidents/coverage.hpp"
+#include "judge/incidents/phases.hpp"
+#include "judge/nodes/node_status.hpp"
+#include "judge/words.hpp"
+
+namespace faultline::judge {
+
+using report::count;
+using report::duration;
+using report::Report;
+using report::with_commas;
+
+namespace {
+
+std::string number_word(std::size_t number) {
+  constexpr std::array<std::string_view, 10> kWords{"no",   "one", "two",   "three", "four",
+                                                    "five", "six", "seven", "eight", "nine"};
+  return number < kWords.size() ? std::string{kWords.at(number)} : std::to_string(number);
+}
+
+/// Returns whether there was a moment at which all of the faults were in effect.
+bool all_at_once(const FaultGroup& faults) {
+  const WallTime last_start = faults.back()->created_at;
+  return std::ranges::all_of(faults, [&](const FaultView* fault) {
+    return !fault->ended_at || *fault->ended_at > last_start;
+  });
+}
+
+std::string both_causes(const std::string& first, const std::string& second) {
+  return first + " and " + lower(second.substr(0, 1)) + second.substr(1);
+}
+
+std::string one_cause(const FaultView& fault) {
+  return std::string{row_of(fault.kind).words.subject} + " " + report::node_name(fault) +
+         (fault.killed == true ? ", which ended as a kill," : "");
+}
+
+/// Names faults as a title's subject: "Killing n2", "Losing two nodes", "Partitioning region us".
+std::string faults_as_cause(const FaultGroup& faults, const std::string& place) {
+  std::set<std::string> nodes;
+  for (const auto* fault : faults) nodes.insert(report::node_name(*fault));
+  const FaultView& first = *faults.front();
+  const bool same = std::ranges::count(faults, first.kind, &FaultView::kind) == std::ssize(faults);
+  if (faults.size() == 1) return one_cause(first);
+  if (same && nodes.size() == 1) {
+    return one_cause(first) + " " +
+           (faults.size() == 2 ? "twice" : number_word(faults.size()) + " times");
+  }
+  if (!same && faults.size() == 2) return both_causes(one_cause(first), one_cause(*faults.back()));
+  const bool at_once = all_at_once(faults);
+  const std::string many = at_once && !place.empty() ? place : number_word(nodes.size()) + " nodes";
+  const bool down = std::ranges::all_of(faults, stops_node, &FaultView::kind);
+  if (down && nodes.size() > 1 && at_once) return "Losing " + many;
+  if (!same) return capital(number_word(faults.size())) + " faults";
+  return std::string{row_of(first.kind).words.subject} + " " + many + (at_once ? "" : " in turn");
+}
+
+/// Returns the faults of the report's run or, if `beside`, the faults that are not part of it.
+FaultGroup faults_in(const Causes& causes, bool beside) {
+  FaultGroup some;
+  for (const auto& fault : causes.incident.faults) {
+    if (beside == (causes.run != nullptr && is_beside(fault, *causes.run, causes.incident))) {
+      some.push_back(&fault);
+    }
+  }
+  return some;
+}
+
+/// Returns the start of a title: "Killing n2 and pausing n1", "Killing n2 while n1 was paused".
+std::string cause_of(const Causes& causes) {
+  const Incident& incident = causes.incident;
+  if (!incident.has_report()) return "An unplanned failure";
+  if (incident.faults.empty()) return "Scenario " + incident.runs.front().name;
+  const auto beside = faults_in(causes, true);
+  std::string text = faults_as_cause(faults_in(causes, false), beside.empty() ? causes.place : "");
+  if (!beside.empty()) text = both_causes(text, faults_as_cause(beside, ""));
+  const auto since = causes.others.since();
+  if (!since) return text;
+  const bool overlaps = std::ranges::any_of(incident.faults, [&](const FaultView& fault) {
+    return fault.ended_at.value_or(*since) + kTogether > *since;
+  });
+  return overlaps ? text + " while " + causes.others.words()
+                  : text + " (after which " + causes.others.words() + ")";
+}
+
+std::string other_causes_sentence(const Causes& causes) {
+  std::string text;
+  if (const auto beside = faults_in(causes, true); !beside.empty()) {
+    text = " This run did not inject " +
+           (beside.size() == 1 ? "the " + report::describe(*beside.front())
+                               : number_word(beside.size()) + " of the faults") +
+           ".";
+  }
+  if (causes.others.since()) {
+    text += " No fault of this run explains why " + causes.others.words() + ".";
+  }
+  return text.empty() ? text : text + " The figures show the effect of all causes together.";
+}
+
+std::string lasted(milliseconds time, bool partly) {
+  return (partly ? " for at least " : " for ") + duration(time);
+}
+
+/// Returns how long some clients failed, on whichever side of a partition.
+milliseconds failed_for(const Effect& effect) {
+  const auto all = effect.all_clients.result();
+  return all ? all->affected : effect.affected;
+}
+
+/// Says what share failed while there were failures, such as "50 % of the probe's writes".
+std::string share_words(const Effect& effect, ClientSource source) {
+  const std::string of_all = " of " + client_words(source);
+  if (const auto all = effect.all_clients.result())
+    return report::percent(all->failed_share) + of_all;
+  const auto mean = report::percent(effect.failed_share().value_or(0));
+  const bool even = mean == report::percent(effect.failed_share_max.value_or(0));
+  return (even ? "" : "on average ") + mean + of_all;
+}
+
+/// Returns " in all" if a sum of seconds could be mistaken for the time until clients were back.
+std::string spread_words(const Report& report, milliseconds sum) {
+  constexpr milliseconds kOnePeriod{1'050};
+  const auto back = time_of(PhaseCode::clients_back, report);
+  return back && (sum > *back || *back - sum > kOnePeriod) ? " in all" : "";
+}
+
+/// Counts the ranges without quorum. `time` is " for 29 to 33 s", or empty.
+std::string quorum_words(const Effect& effect, const std::string& time) {
+  const auto most = effect.without_quorum_max.value_or(0);
+  const std::string least = effect.at_least ? "at least " : "";
+  if (!effect.count_varied) {
+    return least + count(most, "range", "ranges") + " without quorum" + time;
+  }
+  return "some ranges without quorum" + time + " (" + least + with_commas(most) + " at the worst)";
+}
+
+/// Says what the faults did, as a sentence without its subject. The user's tables come first.
+std::string did(const Report& report, const Effect& effect, bool partly) {
+  const auto& clients = report.clients;
+  const auto* span = report::outage_span(report);
+  const auto outage = span != nullptr ? " for " + span->text : "";
+  if (const auto& tables = report.ranges.tables; !tables.empty()) {
+    const bool may_be_more = tables.size() == Effect::kTablesMax && effect.count_varied;
+    const auto number = std::max(effect.tables_max, std::ssize(tables));
+    return (may_be_more ? "made at least " : "made ") + table_words(tables, number) +
+           " unavailable" + outage +
+           (effect.without_quorum_max > 0 ? ", with " + quorum_words(effect, "") : "");
+  }
+  if (effect.without_quorum_max > 0) return "left " + quorum_words(effect, outage);
+  if (span != nullptr) return "made data unavailable" + outage;
+  if (const auto time = failed_for(effect); time.count() > 0) {
+    return "stopped " + share_words(effect, clients.source) + lasted(time, partly) +
+           spread_words(report, time);
+  }
+  ClientHits hits;
+  for (const auto& fault : report.faults) {
+    hits.connections += fault.hits.value_or(ClientHits{}).connections;
+    hits.commits += fault.hits.value_or(ClientHits{}).commits;
+  }
+  if (hits.connections > 0) return report::describe(hits);
+  if (partly) return "was not seen in full";
+  if (report.downtime && report.downtime->paused)
+    return "paused tables for " + report.downtime->paused->text;
+  if (!report::doubt_in(report).empty()) return "tested nothing, as far as the database shows";
+  constexpr double kSlower = 2;
+  constexpr double kLeastMs = 10;  // Below this latency, a ratio is noise.
+  if (clients.p99_before_ms &&
+      clients.p99_max_ms >= std::max(kLeastMs, kSlower * *clients.p99_before_ms)) {
+    return "raised the p99 latency of " + client_words(clients.source) + " from " +
+           report::latency(*clients.p99_before_ms) + " to " + report::latency(*clients.p99_max_ms);
+  }
+  if (clients.failed_share && effect.without_quorum_max) return "did not affect clients";
+  if (effect.without_quorum_max) return "cost no range its quorum";
+  return "was recorded, but its effect is unknown";
+}
+
+std::string now_sentence(const Report& report) {
+  if (report.state == report::State::running) return "In progress: " + report.reason + ".";
+  if (report.state == report::State::incomplete) return "Incomplete: " + report.reason + ".";
+  const auto& system = report.ranges.system;
+  return (system.empty() ? "" : "The loss of quorum stopped " + listed(system) + ". ") +
+         "Every range has quorum and all its replicas again.";
+}
+
+std::string doubt_sentence(const Report& report) {
+  const auto doubt = report::doubt_in(report);
+  return doubt.empty() ? "" : " " + sentence(doubt);
+}
+
+std::string sides_sentence(const Report& report) {
+  const auto& all = report.clients.all;
+  if (!all || all->affected.count() == 0 || report.state == report::State::running) return "";
+  std::string text = " The probe's writes failed for " + all->sentence + ".";
+  if (report.partitions.empty()) return text;
+  const Side& side = report.partitions.front().sides.back();
+  const auto failed = side.writes_failed.value_or(0);
+  if (side.majority || failed == 0) return text;
+  return text + " During the cut, " + with_commas(failed) + " of " +
+         count(failed + side.writes_succeeded.value_or(0), "write", "writes") +
+         " of the probe through " + side.name + " failed.";
+}
+
+/// Waits until the times are final, so that a summary does not change with every second.
+std::string outage_sentence(const Report& report, const Downtime& downtime) {
+  const auto goes_on = [](const auto& span) { return span && !span->at_most; };
+  const bool waits = report.state == report::State::running &&
+                     (goes_on(downtime.unavailable) || goes_on(downtime.paused));
+  return waits || downtime.sentence.empty() ? "" : " " + downtime.sentence;
+}
+
+std::string probe_limit_sentence(const Report& report, const Effect& effect,
+                                 const Outages& outages) {
+  if (std::ranges::any_of(report.faults, spares_node, &report::Fault::kind))
+    return " Faults of clients spare the probe, so only your checks show what they did.";
+  const bool understates = report.clients.source == ClientSource::probe &&
+                           outages.of_tables.total().at_least > failed_for(effect) + kGoodNewsAfter;
+  return understates
+             ? " The probe writes only to its own table, so it did not see the whole outage."
+             : "";
+}
+
+std::string loss_sentence(const Report& report) {
+  const auto& writes = report.writes;
+  if (!writes) return " Whether writes were lost is unknown: the probe was off.";
+  if (writes->lost > 0) {
+    return " " +
+           count(writes->lost, "acknowledged write of the probe was",
+                 "acknowledged writes of the probe were") +
+           " lost.";
+  }
+  if (report.state == report::State::running) return "";
+  if (writes->acknowledged == 0) return " No write was acknowledged.";
+  if (writes->read_back != true) return " Cannot tell whether writes were lost.";
+  return " None of " + with_commas(writes->acknowledged) +
+         " acknowledged writes of the probe was lost.";
+}
+
+}  // namespace
+
+std::string effect_text(const Effect& effect, const OutageTimes& outages, ClientSource source,
+                        bool partly) {
+  std::string text;
+  if (const auto time = failed_for(effect); time.count() > 0) {
+    text = share_words(effect, source) + " failed" + lasted(time, partly);
+  } else if (effect.failed_share()) {
+    // Clients avoid a node that is down, so writes through it do not count.
+    text = source == ClientSource::probe ? "none of the probe's writes through other nodes failed"
+                                         : "no statements failed";
+  }
+  if (effect.without_quorum_max || effect.silent_at) {
+    const auto time = " for " + outages.total().text;
+    text += text.empty() ? "" : "; ";
+    text += effect.without_quorum_max > 0 ? quorum_words(effect, time)
+            : effect.silent_at            ? "tables did not answer" + time
+                                          : "every range had quorum";
+  }
+  if (text.empty()) return "unknown";
+  return partly ? "as far as seen, " + text : text;
+}
+
+void write_title(Report& report, const Causes& causes, const Effect& effect,
+                 const Outages& outages) {
+  const Incident& incident = causes.incident;
+  report.summary = now_sentence(report) + outage_sentence(report, outages.downtime) +
+                   doubt_sentence(report) + other_causes_sentence(causes) + sides_sentence(report) +
+                   probe_limit_sentence(report, effect, outages) + loss_sentence(report);
+  if (report.state == report::State::running) {
+    report.title = cause_of(causes) + ": in progress";
+  } else if (incident.faults.empty() && incident.has_report()) {
+    const auto& run = incident.runs.front();
+    report.title = cause_of(causes) + " injected no fault";
+    report.summary = run.reason.empty() ? "Its state is " + run.state + "." : run.reason + ".";
+  } else {
+    report.title = cause_of(causes) + " " + did(report, effect, is_partly_seen(report.unseen));
+  }
+}
+
+}  // namespace faultline::judge

@@ -1,0 +1,109 @@
+#include "judge/incidents/window.hpp"
+
+#include <algorithm>
+
+#include "common/cluster/membership.hpp"
+#include "common/report/sentences.hpp"
+
+namespace faultline::judge {
+
+using report::count;
+
+namespace {
+
+std::string still_open(const Incident& incident, WallTime at) {
+  for (const auto& fault : incident.faults) {
+    if (!fault.ended_at || *fault.ended_at > at) {
+      return report::describe(fault) + " is " + std::string{to_string(fault.state)};
+    }
+  }
+  return "the scenario is running";
+}
+
+}  // namespace
+
+std::string trouble_of(const Sample& sample, bool clients_below) {
+  if (sample.without_quorum > 0) {
+    return count(*sample.without_quorum, "range has", "ranges have") + " no quorum";
+  }
+  if (sample.tables_silent() > 0)
+    return count(sample.tables_silent(), "table does", "tables do") + " not answer";
+  if (sample.quorum == Quorum::suspected) return "at least one range seems to have no quorum";
+  if (clients_below) return "clients have less than 80 % of their rate before";
+  if (sample.underreplicated > 0) {
+    return count(*sample.underreplicated, "range is", "ranges are") + " under-replicated";
+  }
+  if (sample.catch_up.state == CatchUpState::behind) return sample.catch_up.sentence;
+  if (sample.not_live > 0) {
+    return count(sample.not_live, "node is", "nodes are") + " suspect, draining or dead";
+  }
+  return "";
+}
+
+std::string why_not_healed(const Sample& sample, const ClusterSnapshot& snapshot) {
+  for (const auto& fault : snapshot.faults) {
+    if (!fault.ended_at)
+      return report::describe(fault) + " is " + std::string{to_string(fault.state)};
+  }
+  if (auto trouble = trouble_of(sample, false); !trouble.empty()) return trouble;
+  for (const auto& node : snapshot.nodes) {
+    const auto& status = node.status;
+    if (!is_member(node) || (!status.gone && !status.unsure)) continue;
+    return "n" + std::to_string(node.id.value) + " is not known to be up";
+  }
+  if (sample.cuts && !sample.cuts->empty()) return *sample.cuts;
+  if (sample.catch_up.is_awaited()) return sample.catch_up.sentence;
+  if (!sample.available) {
+    return "the exporter does not call the cluster available (" + snapshot.verdict.sentence + ")";
+  }
+  if (sample.without_quorum == 0 && sample.underreplicated == 0) return "";
+  return "it is not known whether every range has all its replicas";
+}
+
+void Window::check_end(const Sample& sample, const Incident& incident) {
+  const auto ended = incident.ended_at();
+  if (!ended) return;
+  const bool stays_well = well_since && !sample.set_back && sample.at - to < kWellFor / 2 &&
+                          sample.available && !sample.catch_up.is_awaited() &&
+                          trouble_of(sample, false).empty();
+  if (stays_well && !awaits_alerts && sample.at > *well_since + kWellFor) {
+    end(std::max(to, *well_since + kWellFor), "");
+  } else if (incident.has_report() && sample.at > *ended + kLimit) {
+    end(*ended + kLimit, "not healed 10 minutes after the last fault ended");
+  }
+}
+
+void Window::add(const Sample& sample, const Incident& incident, bool clients_below,
+                 bool after_gap) {
+  constexpr std::size_t kKept = 32;
+  to = sample.at;
+  const auto ended = incident.ended_at();
+  const bool is_over = ended && sample.at >= *ended;
+  reason = trouble_of(sample, clients_below);
+  if (!reason.empty() && is_over) wrong_at = sample.at;
+  if (reason.empty()) reason = sample.catch_up.sentence;
+  if (reason.empty() && !sample.available && (incident.has_report() || !sample.without_quorum)) {
+    reason = "the exporter does not call the cluster available";
+  }
+  if (!reason.empty() || after_gap) well_but_open.clear();
+  if (!reason.empty() || after_gap || !is_over) well_since.reset();
+  if (reason.empty() && well_but_open.empty()) fine_since = sample.at;
+  if (!reason.empty()) fine_since.reset();
+  if (reason.empty()) well_but_open.push_back(sample.at);
+  if (well_but_open.size() > kKept) well_but_open.pop_front();
+  if (!is_over) reason = still_open(incident, sample.at);
+  if (!reason.empty()) return;
+  if (!well_since)
+    well_since = *std::lower_bound(well_but_open.begin(), well_but_open.end(), *ended);
+  reason = awaits_alerts ? "healed; waiting for the alerts of Prometheus"
+                         : "healed just now; waiting 10 s to be sure";
+  if (!awaits_alerts && sample.at - *well_since >= kWellFor) end(sample.at, "");
+}
+
+void Window::end(WallTime at, const std::string& why) {
+  to = at;
+  state = well_since ? report::State::complete : report::State::incomplete;
+  reason = well_since ? "" : why + ": " + reason;
+}
+
+}  // namespace faultline::judge

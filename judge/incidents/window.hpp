@@ -1,0 +1,47 @@
+#pragma once
+
+#include <chrono>
+#include <deque>
+#include <optional>
+#include <string>
+
+#include "judge/incidents/incident.hpp"
+#include "judge/sample.hpp"
+
+namespace faultline::judge {
+
+inline constexpr std::chrono::seconds kBefore{30};  ///< A report starts this long before its fault.
+/// A report ends this long after its last fault at the latest, even if the cluster has not healed.
+inline constexpr std::chrono::minutes kLimit{10};
+
+/// Returns what is known to be wrong, or an empty string if nothing is.
+[[nodiscard]] std::string trouble_of(const Sample& sample, bool clients_below);
+
+/// Returns why the cluster does not count as healed in this sample, or an empty string if it does.
+[[nodiscard]] std::string why_not_healed(const Sample& sample, const ClusterSnapshot& snapshot);
+
+/// Tracks the span of time that a report covers, and when everything had healed.
+struct Window {
+  WallTime from = {};
+  WallTime to = {};
+  report::State state = report::State::running;
+  std::string reason = {};  ///< Why the report is not complete.
+  /// Since when nothing has been wrong and all faults and runs have been over.
+  std::optional<WallTime> well_since = {};
+  /// Since when nothing has been wrong, even if a fault was open or a run went on.
+  std::optional<WallTime> fine_since = {};
+  std::optional<WallTime> wrong_at = {};  ///< When something was last seen to be wrong.
+  /// The times of the last healthy samples, even with a fault open: a fault's end is reported late.
+  std::deque<WallTime> well_but_open = {};
+  bool awaits_alerts = false;  ///< The window stays open although the cluster may have healed.
+
+  [[nodiscard]] bool is_open() const { return state == report::State::running; }
+  /// Ends the window if `sample` comes too long after the last fault, or after all was well.
+  void check_end(const Sample& sample, const Incident& incident);
+  /// Extends the window to `sample`, and ends it once the cluster has been healed for long enough.
+  void add(const Sample& sample, const Incident& incident, bool clients_below, bool after_gap);
+  /// Ends the window at `at`. If the cluster has not healed, the report is incomplete with `why`.
+  void end(WallTime at, const std::string& why);
+};
+
+}  // namespace faultline::judge

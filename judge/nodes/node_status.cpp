@@ -1,0 +1,144 @@
+#include "judge/nodes/node_status.hpp"
+
+#include <algorithm>
+
+#include "common/cluster/timings.hpp"
+
+namespace faultline::judge {
+
+namespace {
+
+bool has_fault(const NodeView& node, const ClusterSnapshot& snapshot, Share share, bool open) {
+  return std::any_of(snapshot.faults.begin(), snapshot.faults.end(), [&](const FaultView& fault) {
+    return row_of(fault.kind).share == share && is_on(fault, node) &&
+           (!open || fault.state == FaultState::active);
+  });
+}
+
+/// Returns whether the node is isolated by a fault, or cannot connect to most other nodes.
+bool is_cut_off(const NodeView& node, const ClusterSnapshot& snapshot) {
+  const auto lost = std::ranges::count(node.connectivity.peers, LinkState::cut, &PeerLink::state);
+  return (lost > 0 && lost * 2 >= snapshot.cluster.nodes_expected) ||
+         has_fault(node, snapshot, Share::isolation, true);
+}
+
+/// Returns whether the node's process is new. A node that was paused still has its old process.
+bool has_just_started(const NodeView& node, const ClusterSnapshot& snapshot) {
+  const auto& container = node.container;
+  return container.state == ContainerState::running && container.since &&
+         snapshot.at - *container.since < timings::kReturnTakesMax &&
+         !has_fault(node, snapshot, Share::freeze, false);
+}
+
+/// Returns whether the current process has been live. The liveness record that the old process left
+/// expires soon, so a record that expired later was renewed by the current process.
+bool was_live_since_start(const NodeView& node, WallTime now) {
+  const auto& liveness = node.liveness;
+  const WallTime start = node.container.since.value_or(WallTime{});
+  return (liveness.epoch && liveness.since > start) ||
+         (liveness.expires_at > start + timings::kRecordHoldsMax && liveness.expires_at <= now);
+}
+
+NodeCode code_by_liveness(const NodeView& node) {
+  switch (node.liveness.state) {
+    case Liveness::dead: return NodeCode::dead;
+    case Liveness::draining: return NodeCode::draining;
+    case Liveness::decommissioning: return NodeCode::leaving;
+    case Liveness::decommissioned: return NodeCode::decommissioned;
+    case Liveness::unknown: return NodeCode::unknown;
+    case Liveness::suspect: return is_live(node) ? NodeCode::back : NodeCode::suspect;
+    case Liveness::live: return NodeCode::live;
+  }
+  return NodeCode::unknown;
+}
+
+NodeCode code_of(const NodeView& node, const ClusterSnapshot& snapshot) {
+  const auto by_liveness = code_by_liveness(node);
+  if (by_liveness == NodeCode::decommissioned) return by_liveness;
+  // A node that is up although its container has ended was matched to the wrong container.
+  const auto container = node.up == true ? ContainerState::unknown : node.container.state;
+  if (container == ContainerState::paused) return NodeCode::paused;
+  if (container == ContainerState::restarting) return NodeCode::restarting;
+  if (container == ContainerState::exited || container == ContainerState::removed) {
+    return NodeCode::down;
+  }
+  if (is_cut_off(node, snapshot)) return NodeCode::cut_off;
+  if (node.up == true) return by_liveness;
+  if (has_just_started(node, snapshot) && node.process.state != ProcessState::unknown &&
+      !was_live_since_start(node, snapshot.at)) {
+    return NodeCode::starting;
+  }
+  if (by_liveness == NodeCode::dead) return by_liveness;
+  if (node.process.state == ProcessState::unresponsive) return NodeCode::silent;
+  if (node.process.state == ProcessState::unreachable && node.up == false) return NodeCode::down;
+  return by_liveness;
+}
+
+/// Returns when a node that is gone went. Its liveness record tells that even if it was before our
+/// start, but only to within some seconds, so we prefer what we saw in those seconds.
+std::optional<WallTime> time_of_loss(const NodeView& node, WallTime now) {
+  const auto& expires_at = node.liveness.expires_at;
+  if (!expires_at || node.liveness.epoch == 0) return std::nullopt;
+  auto since = std::min(*expires_at, now);
+  const auto consider = [&](bool has_ended, const std::optional<WallTime>& at) {
+    if (has_ended && at >= *expires_at - timings::kRecordExpiredAfter) since = std::min(since, *at);
+  };
+  consider(node.process.state != ProcessState::reachable, node.process.since);
+  consider(node.container.state != ContainerState::running, node.container.since);
+  return since;
+}
+
+}  // namespace
+
+bool is_live(const NodeView& node) {
+  const auto& liveness = node.liveness;
+  return liveness.state == Liveness::live ||
+         (liveness.state == Liveness::suspect && liveness.next_state == Liveness::live);
+}
+
+bool is_gone(const NodeView& node, bool is_settling) {
+  const auto by_liveness = code_by_liveness(node);
+  const bool given_up = by_liveness == NodeCode::suspect || by_liveness == NodeCode::dead;
+  return node.up == false || (!node.up && given_up && !is_settling);
+}
+
+bool is_on(const FaultView& fault, const NodeView& node) {
+  if (spares_node(fault.kind)) return false;
+  return fault.node_id ? fault.node_id == node.id : fault.target == node.container.name;
+}
+
+bool ends_as_planned(const FaultView& fault, const ClusterSnapshot& snapshot) {
+  const auto& sources = snapshot.sources;
+  const bool silent = std::any_of(sources.begin(), sources.end(), [](const SourceHealth& source) {
+    return source.name == "containers" && (!source.ok || source.stale);
+  });
+  return !silent && !fault.overdue && fault.state != FaultState::revert_failed;
+}
+
+NodeStatus status_of(const NodeView& node, const ClusterSnapshot& snapshot) {
+  NodeStatus status;
+  status.code = code_of(node, snapshot);
+  status.ours = std::any_of(
+      snapshot.faults.begin(), snapshot.faults.end(),
+      [&](const FaultView& fault) { return is_open(fault.state) && is_on(fault, node); });
+  status.gone = is_gone(node, snapshot.verdict.state == VerdictState::settling);
+  if (status.gone) status.gone_since = time_of_loss(node, snapshot.at);
+  status.unsure = !status.gone && (!node.up || status.code == NodeCode::cut_off);
+  return status;
+}
+
+std::set<NodeId> nodes_out_of_reach(const ClusterSnapshot& snapshot) {
+  std::set<NodeId> nodes;
+  for (const auto& node : snapshot.nodes) {
+    if (node.status.gone || node.status.code == NodeCode::cut_off) nodes.insert(node.id);
+  }
+  return nodes;
+}
+
+std::set<NodeId> reserved_nodes(const ClusterSnapshot& snapshot) {
+  std::set<NodeId> nodes;
+  for (const auto& one : snapshot.reservations) nodes.insert(one.nodes.begin(), one.nodes.end());
+  return nodes;
+}
+
+}  // namespace faultline::judge

@@ -1,0 +1,244 @@
+#include "judge/nodes/partition.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cmath>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "common/cluster/membership.hpp"
+#include "common/cluster/node_history.hpp"
+#include "common/report/sentences.hpp"
+#include "judge/clients/clients.hpp"
+#include "judge/nodes/node_status.hpp"
+#include "judge/words.hpp"
+
+namespace faultline::judge {
+
+namespace {
+
+/// A side's state uses this many periods, because a statement that hangs fails only after 2 s.
+constexpr std::size_t kPeriodsOfState = 3;
+
+/// Returns the links that are cut. Those of an active fault count before the nodes notice them.
+std::set<LinkPair> dividing_links(const ClusterSnapshot& snapshot) {
+  std::set<LinkPair> cuts;
+  for (const auto& fault : snapshot.faults) {
+    if (fault.state == FaultState::active && ends_as_planned(fault, snapshot))
+      cuts.merge(links_cut_by(fault, snapshot.nodes));
+  }
+  for (const auto& cut : real_cuts(snapshot)) cuts.emplace(cut.a, cut.b);
+  return cuts;
+}
+
+/// Describes one side. With leader leases a minority serves the ranges of which it has most
+/// replicas. "Instead of answering with old data" is said only if none of its reads was stale.
+std::string sentence_of_side(const Side& side, const NamedNodes& subject, bool answers_reads) {
+  const auto verb = [&](const char* one, const char* many) {
+    return std::string{subject.is_one ? one : many};
+  };
+  std::string text = subject.with("is", "are") + (side.majority ? " the majority" : " cut off");
+  if (side.stale_reads > 0) {
+    text += " and " + verb("has", "have") + " answered with old data";
+  } else if (side.state == SideState::serves) {
+    text += " and " + verb("goes", "go") + " on";
+  } else if (side.state == SideState::partly) {
+    text +=
+        side.majority
+            ? " and " + verb("goes", "go") + " on, but some writes fail"
+            : " and " + verb("serves", "serve") +
+                  " only some statements, refusing the others instead of answering with old data";
+  } else if (side.state == SideState::refuses) {
+    text += answers_reads || side.majority
+                ? ", and no write succeeds there"
+                : " and " + verb("refuses", "refuse") + " instead of answering with old data";
+  }
+  return sentence(text);
+}
+
+/// Returns whether a range that is listed with quorum really has it. That list also counts nodes
+/// that are in doubt, and nodes that cannot reach each other but form no sides.
+bool quorum_is_certain(const ClusterSnapshot& snapshot) {
+  const bool in_doubt = std::ranges::any_of(
+      snapshot.nodes, [](const NodeView& node) { return node.status.unsure && is_member(node); });
+  const bool is_cut = !snapshot.connectivity.cuts.empty() ||
+                      std::ranges::any_of(snapshot.faults, [](const FaultView& fault) {
+                        return is_open(fault.state) && cuts_connections(fault);
+                      });
+  const auto& judgement = snapshot.judgement;
+  return judgement.ranges_without_quorum.has_value() && !in_doubt &&
+         (!is_cut || judgement.partition.has_value());
+}
+
+}  // namespace
+
+bool is_majority(const std::vector<NodeId>& side, const ClusterSnapshot& snapshot) {
+  return std::ssize(side) * 2 > std::ranges::count_if(snapshot.nodes, is_member);
+}
+
+Sides sides_of(const ClusterSnapshot& snapshot) {
+  const auto cuts = dividing_links(snapshot);
+  if (cuts.empty()) return {};
+  Sides sides;
+  for (const auto& node : snapshot.nodes) {
+    if (!may_be_running(node)) continue;
+    const auto reaches = [&](NodeId other) { return !cuts.contains(std::minmax(node.id, other)); };
+    std::vector<NodeId>* own = nullptr;
+    for (auto& side : sides) {
+      const auto reached = std::ranges::count_if(side, reaches);
+      if (reached == 0) continue;
+      if (own != nullptr || reached < std::ssize(side)) return {};
+      own = &side;
+    }
+    (own != nullptr ? *own : sides.emplace_back()).push_back(node.id);
+  }
+  std::ranges::stable_sort(sides, [](const auto& a, const auto& b) { return a.size() > b.size(); });
+  return sides.size() < 2 ? Sides{} : sides;
+}
+
+void mark_cut_off(NodeView& node) {
+  node.status.code = NodeCode::cut_off;
+  node.status.unsure = !node.status.gone;
+}
+
+void mark_cut_off(ClusterSnapshot& snapshot, const Sides& sides) {
+  for (const auto& side : sides) {
+    if (is_majority(side, snapshot)) continue;
+    for (auto& node : snapshot.nodes) {
+      if (std::ranges::find(side, node.id) != side.end()) mark_cut_off(node);
+    }
+  }
+}
+
+/// Quorum is counted on the majority side. A range with quorum there has none on another side. A
+/// range without quorum there may have it on a side that still serves some statements.
+std::vector<WriteOutcomes> write_outcomes(const ClusterSnapshot& snapshot) {
+  const bool certain = quorum_is_certain(snapshot);
+  const WriteOutcomes of_majority{certain ? WriteOutcome::commits : WriteOutcome::unsure,
+                                  WriteOutcome::waits};
+  const auto& partition = snapshot.judgement.partition;
+  if (!partition) return {of_majority};
+  const bool majority_commits = certain && std::ranges::any_of(partition->sides, &Side::majority);
+  std::vector<WriteOutcomes> all;
+  for (const auto& side : partition->sides) {
+    const auto own = side.state == SideState::refuses ? WriteOutcome::waits : WriteOutcome::unsure;
+    const WriteOutcomes of_minority{majority_commits ? WriteOutcome::waits : own, own};
+    all.push_back(side.majority ? of_majority : of_minority);
+  }
+  return all;
+}
+
+Availability availability_by(const std::vector<WriteOutcomes>& sides) {
+  const auto commit = std::ranges::count(sides, WriteOutcome::commits, &WriteOutcomes::with_quorum);
+  if (commit == 0) return Availability::unknown;
+  return commit == std::ssize(sides) ? Availability::available : Availability::one_side;
+}
+
+std::string stale_words(std::int64_t stale, std::int64_t checked) {
+  return report::with_commas(stale) + " of " + report::count(checked, "read", "reads") +
+         (stale == 1 || checked == 1 ? " was stale" : " were stale");
+}
+
+std::optional<Partition> PartitionMeter::next(const ClusterSnapshot& snapshot, const Sample& sample,
+                                              const Sides& sides) {
+  if (sides != sides_) {
+    sides_ = sides;
+    since_ = sample.at;
+    tracks_.assign(sides.size(), {});
+    reads_before_.clear();
+  }
+  if (sides.empty()) return std::nullopt;
+  count_reads(snapshot);
+  // A period that began before the cut includes writes that the cut did not affect.
+  if (sample.load && sample.load->from >= since_) count_writes(*sample.load);
+  if (!snapshot.clients.valid && !snapshot.traffic.valid) {
+    for (auto& track : tracks_) track = {track.all, {}, {}, {}};
+  }
+  Partition partition;
+  partition.since = since_;
+  for (std::size_t i = 0; i < sides.size(); ++i) {
+    const Side& side = partition.sides.emplace_back(side_at(i, snapshot));
+    partition.sentence += (i == 0 ? "" : " ") + side.sentence;
+    if (!side.reads_checked) continue;
+    partition.reads_checked = partition.reads_checked.value_or(0) + *side.reads_checked;
+    partition.stale_reads = partition.stale_reads.value_or(0) + side.stale_reads.value_or(0);
+  }
+  if (const auto checked = partition.reads_checked.value_or(0); checked > 0) {
+    partition.evidence = stale_words(partition.stale_reads.value_or(0), checked);
+  }
+  return partition;
+}
+
+void PartitionMeter::count_reads(const ClusterSnapshot& snapshot) {
+  for (std::size_t i = 0; i < sides_.size(); ++i) {
+    for (const auto& node : snapshot.nodes) {
+      if (!node.probe.read_at || std::ranges::find(sides_[i], node.id) == sides_[i].end()) continue;
+      const Counts now{0, 0, node.probe.reads_checked, node.probe.stale_reads};
+      const Counts before =
+          std::exchange(reads_before_.try_emplace(node.id, now).first->second, now);
+      // The counters begin at 0 with each start of the exporter.
+      const auto reads = std::max<std::int64_t>(0, now.reads - before.reads);
+      tracks_[i].all.reads += reads;
+      tracks_[i].pending.reads += reads;
+      tracks_[i].all.stale += std::max<std::int64_t>(0, now.stale - before.stale);
+    }
+  }
+}
+
+void PartitionMeter::count_writes(const LoadRow& row) {
+  const double seconds = std::chrono::duration<double>(row.at - row.from).count();
+  for (std::size_t i = 0; i < sides_.size(); ++i) {
+    Track& track = tracks_[i];
+    std::optional<Load> sum;
+    for (const auto& node : row.nodes) {
+      if (std::ranges::find(sides_[i], node.node_id) == sides_[i].end()) continue;
+      const Load before = sum.value_or(Load{});
+      sum = Load{before.rate + node.load.rate, before.errors + node.load.errors,
+                 std::max(before.p99_ms, node.load.p99_ms)};
+    }
+    const Load load = sum.value_or(Load{});
+    track.clients =
+        sum ? ClientsNow{row.source, {}, round_to(load.succeeded(), 1), {}} : ClientsNow{};
+    if (load.rate > 0) track.clients.failed_share = round_to(load.errors / load.rate, 3);
+    if (load.p99_ms) track.clients.p99_ms = round_to(*load.p99_ms, 1);
+    if (row.source != ClientSource::probe) continue;
+    track.recent.push_back({load.succeeded() * seconds, load.errors * seconds,
+                            std::exchange(track.pending, {}).reads, 0});
+    track.all.succeeded += track.recent.back().succeeded;
+    track.all.failed += track.recent.back().failed;
+    if (track.recent.size() > kPeriodsOfState) track.recent.pop_front();
+  }
+}
+
+Side PartitionMeter::side_at(std::size_t index, const ClusterSnapshot& snapshot) const {
+  const Track& track = tracks_[index];
+  Side side;
+  side.nodes = sides_[index];
+  const NamedNodes subject = named_nodes(side.nodes, snapshot.nodes);
+  side.name = subject.name;
+  side.majority = is_majority(side.nodes, snapshot);
+  side.clients = track.clients;
+  const auto any = [&](auto Counts::*count) {
+    return std::ranges::any_of(track.recent, [&](const Counts& one) { return one.*count * 2 > 1; });
+  };
+  const bool fails = any(&Counts::failed);
+  if (any(&Counts::succeeded)) {
+    side.state = fails ? SideState::partly : SideState::serves;
+  } else if (fails) {
+    side.state = SideState::refuses;
+  }
+  // Until they time out, the first writes that hang are counted nowhere.
+  if (side.state == SideState::serves && track.recent.size() < kPeriodsOfState)
+    side.state = SideState::unknown;
+  if (snapshot.ledger) {
+    side.writes_succeeded = std::llround(track.all.succeeded);
+    side.writes_failed = std::llround(track.all.failed);
+    side.reads_checked = std::max(track.all.reads, track.all.stale);
+    side.stale_reads = track.all.stale;
+  }
+  side.sentence = sentence_of_side(side, subject, any(&Counts::reads));
+  return side;
+}
+
+}  // namespace faultline::judge

@@ -1,0 +1,74 @@
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/cluster/timings.hpp"
+#include "judge/nodes/links.hpp"
+#include "judge/sample.hpp"
+
+namespace faultline::judge {
+
+/// Lists the nodes on each side of a partition.
+using Sides = std::vector<std::vector<NodeId>>;
+
+/// Returns whether `side` has more than half of the cluster's nodes.
+[[nodiscard]] bool is_majority(const std::vector<NodeId>& side, const ClusterSnapshot& snapshot);
+
+/// Returns the sides into which the running nodes are split, largest first. It is empty if they are
+/// not split, or if nodes within a side cannot reach each other. Needs node statuses. Pure.
+[[nodiscard]] Sides sides_of(const ClusterSnapshot& snapshot);
+
+void mark_cut_off(NodeView& node);
+/// Sets the status of each node on a side without a majority to `cut_off`.
+void mark_cut_off(ClusterSnapshot& snapshot, const Sides& sides);
+
+/// Returns what becomes of a write on each side, or in the whole cluster if it is not split. Needs
+/// node statuses, and the judgement's `partition` and `ranges_without_quorum`. Pure.
+[[nodiscard]] std::vector<WriteOutcomes> write_outcomes(const ClusterSnapshot& snapshot);
+
+/// Returns the availability of a table whose ranges all have quorum.
+[[nodiscard]] Availability availability_by(const std::vector<WriteOutcomes>& sides);
+
+/// Says how many reads were stale, such as "0 of 1,204 reads were stale".
+[[nodiscard]] std::string stale_words(std::int64_t stale, std::int64_t checked);
+
+/// Tracks the writes and reads of the clients on each side of a partition.
+class PartitionMeter {
+ public:
+  /// Returns the current partition, if any. When the sides change, a new partition begins. Call it
+  /// once for each snapshot.
+  std::optional<Partition> next(const ClusterSnapshot& snapshot, const Sample& sample,
+                                const Sides& sides);
+
+ private:
+  /// Counts the probe's writes and reads through the nodes of one side.
+  struct Counts {
+    double succeeded = 0;
+    double failed = 0;
+    std::int64_t reads = 0;
+    std::int64_t stale = 0;
+  };
+  struct Track {
+    Counts all;
+    std::deque<Counts> recent;  ///< One entry for each of the last periods.
+    Counts pending;             ///< Reads since the last period.
+    ClientsNow clients;
+  };
+
+  void count_reads(const ClusterSnapshot& snapshot);
+  void count_writes(const LoadRow& row);
+  [[nodiscard]] Side side_at(std::size_t index, const ClusterSnapshot& snapshot) const;
+
+  Sides sides_;
+  WallTime since_;
+  std::vector<Track> tracks_;
+  std::map<NodeId, Counts> reads_before_;  ///< Each node's counts in the previous snapshot.
+};
+
+}  // namespace faultline::judge

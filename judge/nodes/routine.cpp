@@ -1,0 +1,33 @@
+#include "judge/nodes/routine.hpp"
+
+#include <algorithm>
+
+#include "common/cluster/membership.hpp"
+#include "judge/nodes/node_status.hpp"
+
+namespace faultline::judge {
+
+void RoutineWork::follow(const ClusterSnapshot& snapshot) {
+  const auto reserved = reserved_nodes(snapshot);
+  for (const auto& node : snapshot.nodes) {
+    const auto state = node.liveness.state;
+    const bool is_at_work = reserved.contains(node.id) || state == Liveness::draining ||
+                            state == Liveness::decommissioning;
+    if (is_at_work && is_member(node)) {
+      nodes_.insert(node.id);
+    } else if (!is_member(node) || state == Liveness::dead || (node.up == true && is_live(node))) {
+      nodes_.erase(node.id);
+    }
+  }
+}
+
+bool RoutineWork::sees_failure(const Sample& sample, const ClusterSnapshot& snapshot,
+                               bool probe_fails) const {
+  const auto has_failed = [&](const auto& gone) { return !nodes_.contains(gone.first); };
+  return sample.without_quorum > 0 || sample.quorum == Quorum::suspected ||
+         std::ranges::any_of(sample.gone, has_failed) || !snapshot.connectivity.sentence.empty() ||
+         !snapshot.cluster.missing_stores.empty() || !snapshot.verdict.stuck_nodes.empty() ||
+         (probe_fails && nodes_.empty());
+}
+
+}  // namespace faultline::judge

@@ -1,0 +1,103 @@
+#include "exporter/observe/healing/places.hpp"
+
+#include <gmock/gmock.h>
+
+#include "judge/headline/rebuild.hpp"
+#include "tests/unit/exporter/safety/laid_out.hpp"
+
+namespace faultline::test::places {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+observe::NodePlaces places_without(LaidOut& cluster, const std::vector<int>& down) {
+  std::set<NodeId> lost;
+  for (const int node : down) {
+    cluster.node(node).up = false;
+    lost.insert(NodeId{node});
+  }
+  return observe::ReplicaPlaces{cluster.basis()}.of_nodes(lost);
+}
+
+bool can_leave(LaidOut& cluster, int node) {
+  return observe::if_decommissioned(cluster.basis(), {NodeId{node}}).can_all_leave();
+}
+
+/// Returns a database that survives zone failures: its voters are in eu, and each other region has
+/// a non-voter.
+LaidOut multi_region() {
+  LaidOut cluster{{"region=eu,zone=a", "region=eu,zone=b", "region=eu,zone=c", "region=us,zone=a",
+                   "region=us,zone=b", "region=ap,zone=a"}};
+  cluster.add("/Table/106", {1, 2, 3}, {4, 6});
+  return cluster;
+}
+
+TEST(ReplicaPlaces, AVoterStaysInTheRegionOfTheVoters) {
+  auto cluster = multi_region();
+  const auto counts = observe::find_places(cluster.basis(), {NodeId{3}});
+  EXPECT_EQ(counts.to_come(), 0);
+  EXPECT_THAT(judge::advice_on_places(counts), HasSubstr("region eu (inferred"));
+}
+
+TEST(ReplicaPlaces, ANonVoterStaysInItsOwnRegion) {
+  auto cluster = multi_region();
+  const auto places = places_without(cluster, {3, 4, 6});
+  EXPECT_THAT(places.stranded, ElementsAre(NodeId{3}, NodeId{6}));
+  EXPECT_EQ(judge::more_nodes(places.needed), "a node in region ap and a node in region eu");
+}
+
+TEST(ReplicaPlaces, ANodeForOneRegionAlsoServesRangesThatMayGoAnywhere) {
+  auto cluster = multi_region();
+  cluster.add("/Min", {1, 2, 3, 4, 6});
+  EXPECT_EQ(judge::more_nodes(places_without(cluster, {3, 5}).needed), "a node in region eu");
+}
+
+TEST(ReplicaPlaces, ANonVoterThatIsNoLongerWantedIsPromoted) {
+  auto cluster = LaidOut::in_zones(4, 4);
+  cluster.add("/Table/106", {1, 2, 3}, {4});
+  EXPECT_TRUE(observe::if_decommissioned(cluster.basis(), {NodeId{3}}).can_all_leave());
+}
+
+TEST(ReplicaPlaces, FiveVotersNeedNoNewNodeOnceOneOfFiveNodesLeaves) {
+  auto cluster = LaidOut::in_zones(5, 5);
+  cluster.add("/Min", {1, 2, 3, 4, 5});
+  EXPECT_THAT(places_without(cluster, {5}).stranded, ElementsAre(NodeId{5}));
+  cluster.known.absences = {{NodeId{5}, ReasonCode::decommissioning}};
+  EXPECT_THAT(places_without(cluster, {5}).needed, IsEmpty());
+}
+
+TEST(ReplicaPlaces, AVoterThatIsDownOrBehindIsNoneToSpare) {
+  auto cluster = LaidOut::in_zones(5, 5);
+  cluster.add("/Min", {1, 2, 3, 4, 5});
+  cluster.node(5).up = false;
+  EXPECT_TRUE(can_leave(cluster, 5));
+  cluster.node(4).caught_up.state = ConditionState::fails;
+  EXPECT_FALSE(can_leave(cluster, 5));
+  cluster.node(4).up = false;
+  EXPECT_FALSE(can_leave(cluster, 4));
+  EXPECT_FALSE(can_leave(cluster, 5));
+}
+
+TEST(ReplicaPlaces, EvenAnEmptyNodeStaysIfRangesWouldShrinkWithoutIt) {
+  auto cluster = LaidOut::in_zones(6, 6);
+  cluster.add("/Min", {1, 2, 3, 4, 5});
+  for (const int node : {4, 5, 6}) cluster.node(node).up = false;
+  EXPECT_TRUE(can_leave(cluster, 6));
+  EXPECT_FALSE(can_leave(cluster, 5));
+  cluster.known.absences = {{NodeId{5}, ReasonCode::decommissioning}};
+  EXPECT_FALSE(can_leave(cluster, 6));
+}
+
+TEST(ReplicaPlaces, FilesOfOtherProgramsDoNotMakeAStoreFull) {
+  auto cluster = LaidOut::in_zones(4, 4);
+  cluster.add("/Table/106", {1, 2, 3});
+  cluster.part.space[StoreId{4}] = {1'800 * LaidOut::kGiB, 65 * LaidOut::kGiB, LaidOut::kGiB};
+  EXPECT_THAT(places_without(cluster, {3}).stranded, IsEmpty());
+  cluster.use(4, 96);
+  EXPECT_THAT(observe::roles_of(cluster.basis()).full, ElementsAre(NodeId{4}));
+}
+
+}  // namespace
+}  // namespace faultline::test::places

@@ -1,0 +1,134 @@
+#include "judge/advice/next_action.hpp"
+
+#include <chrono>
+
+#include <gmock/gmock.h>
+
+#include "judge/advice/steps.hpp"
+
+namespace faultline::judge {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+
+struct NextActionOf : ::testing::Test {
+  NextActionOf() {
+    for (int id = 1; id <= 5; ++id) {
+      auto& one = cluster.nodes.emplace_back();
+      one.id = NodeId{id};
+      one.address = "db" + std::to_string(id) + ":26257";
+      one.status.code = NodeCode::live;
+      one.process.state = ProcessState::reachable;
+    }
+    cluster.verdict.state = VerdictState::available;
+    cluster.judgement.ranges_without_quorum = 0;
+  }
+
+  NodeView& crash(std::size_t id, std::int64_t at_ms) {
+    auto& one = cluster.nodes.at(id - 1);
+    one.status.code = NodeCode::down;
+    one.status.gone = true;
+    one.status.gone_since = from_ms(at_ms);
+    one.process.state = ProcessState::unknown;
+    cluster.verdict.state = VerdictState::degraded;
+    cluster.verdict.can_lose_nodes = 0;
+    cluster.ranges_underreplicated = 66;
+    if (cluster.problems.empty()) cluster.problems = {{ProblemCode::stopped}};
+    cluster.problems.front().nodes.push_back(one.id);
+    return one;
+  }
+  [[nodiscard]] NextAction action() { return actions.next(cluster, {}).value_or(NextAction{}); }
+
+  ClusterSnapshot cluster;
+  NextActions actions;
+};
+
+TEST_F(NextActionOf, AHealthyClusterIsNone) { EXPECT_FALSE(actions.next(cluster, {})); }
+
+TEST_F(NextActionOf, ACrashIsToStartTheNode) {
+  crash(2, 5'000);
+  EXPECT_EQ(action().step.title, "Start n2");
+  EXPECT_TRUE(action().unplanned);
+  EXPECT_EQ(action().since, from_ms(5'000));
+  EXPECT_EQ(action().risk.title, "66 ranges lack a replica");
+  EXPECT_THAT(action().risk.text, HasSubstr("No redundancy is left"));
+}
+
+TEST_F(NextActionOf, AnOutageNamesAllNodesAndPromisesNoRebuilding) {
+  crash(2, 5'000);
+  crash(3, 4'000);
+  cluster.verdict.state = VerdictState::unavailable;
+  cluster.judgement.ranges_without_quorum = 20;
+  EXPECT_EQ(action().step.title, "Start n2 and n3");
+  EXPECT_EQ(action().since, from_ms(4'000));
+  EXPECT_EQ(action().risk.title, "20 ranges have no quorum");
+  EXPECT_EQ(action().outlook.title, "The outage goes on");
+}
+
+TEST_F(NextActionOf, OurFaultIsToWaitUnlessItIsOverdueOrRangesNeedItsNode) {
+  auto& fault = cluster.faults.emplace_back();
+  fault.state = FaultState::active;
+  fault.node_id = NodeId{2};
+  EXPECT_EQ(action().code, ActionCode::wait);
+  fault.overdue = true;
+  EXPECT_EQ(action().code, ActionCode::heal_fault);
+  EXPECT_FALSE(action().unplanned);
+  fault.overdue = false;
+  crash(4, 6'000);
+  EXPECT_THAT(action().nodes, ElementsAre(NodeId{4}));
+  cluster.verdict.state = VerdictState::unavailable;
+  EXPECT_EQ(action().step.title, "Heal the fault on n2");
+  EXPECT_EQ(action().steps.value().at(1).step.title, "Start n4");
+}
+
+TEST_F(NextActionOf, ASilentTableIsToFindItsRanges) {
+  cluster.verdict.state = VerdictState::unavailable;
+  cluster.verdict.cannot_serve = true;
+  cluster.verdict.sentence = "bank.cards does not answer";
+  EXPECT_EQ(action().step.title, "Find the ranges that do not serve");
+  EXPECT_THAT(action().step.text, HasSubstr(".cards does not answer"));
+  cluster.table_checks.emplace().tables_silent = 1;
+  cluster.healing.catch_up.state = CatchUpState::checking;
+  EXPECT_EQ(action().code, ActionCode::wait) << "nodes have just returned";
+  cluster.table_checks->disagreement = "bank.cards has quorum, but is silent";
+  EXPECT_EQ(action().code, ActionCode::look_closer);
+}
+
+TEST_F(NextActionOf, NewReplicasIsToWaitOnlyWhileTheyAreMade) {
+  cluster.verdict.state = VerdictState::degraded;
+  for (const int left : {30, 20, 10}) {
+    cluster.ranges_underreplicated = left;
+    EXPECT_EQ(action().code, ActionCode::wait);
+    cluster.at += std::chrono::minutes{2};
+  }
+  EXPECT_EQ(action().code, ActionCode::check_zones);
+  EXPECT_FALSE(action().unplanned);
+}
+
+TEST_F(NextActionOf, SingleReplicasIsToRaiseTheirNumberUnlessTheClusterIsNew) {
+  cluster.verdict.state = VerdictState::degraded;
+  cluster.verdict.can_lose_nodes = 0;
+  cluster.cluster.nodes_up = cluster.cluster.nodes_expected = 5;
+  cluster.cluster.contents.replicas_min = 1;
+  cluster.nodes.back().started_at = cluster.at;
+  EXPECT_EQ(action().code, ActionCode::wait);
+  cluster.at += std::chrono::seconds{20};
+  EXPECT_EQ(action().step.title, "Raise num_replicas");
+}
+
+TEST(Steps, EachHasItsMarksFilled) {
+  for (const auto name : kNames<ProblemCode>) {
+    const auto text = step_text({parse_enum<ProblemCode>(name).value(), {NodeId{2}}, "Detail."});
+    EXPECT_EQ(text.find_first_of("{|}"), std::string::npos) << text;
+  }
+}
+
+TEST_F(NextActionOf, UnknownQuorumIsNotToldAsSafe) {
+  crash(2, 5'000);
+  cluster.judgement.ranges_without_quorum.reset();
+  EXPECT_THAT(action().risk.title, HasSubstr("not known"));
+}
+
+}  // namespace
+}  // namespace faultline::judge

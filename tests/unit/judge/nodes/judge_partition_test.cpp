@@ -1,0 +1,265 @@
+// The sides of a partition, and stale reads.
+#include <string>
+#include <vector>
+
+#include <gmock/gmock.h>
+
+#include "common/report/formats.hpp"
+#include "judge/nodes/partition.hpp"
+#include "tests/unit/judge/judged.hpp"
+
+namespace faultline::judge {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+
+/// Five nodes, of which n4 and n5 are region us. Each has one read a second checked.
+class FiveNodes : public ::testing::Test {
+ protected:
+  FiveNodes() {
+    script.nodes.resize(5);
+    for (std::size_t i = 0; i < 5; ++i) {
+      script.nodes[i].more = {{"locality", i < 3 ? "region=eu" : "region=us"},
+                              {"container", {{"name", "crdb-" + std::to_string(i + 1)}}}};
+    }
+    run(0);
+  }
+  void cut(int node, const std::vector<std::string>& peers) {
+    auto& fault = script.fault("f-" + std::to_string(node), "net.partition", node, 0, 30);
+    fault["peers"] = peers;
+    if (!script.experiments.empty()) fault["experiment"] = {{"id", "e-3"}, {"run", 1}, {"step", 1}};
+  }
+  void cut_off_us() {
+    for (const int node : {4, 5}) cut(node, {"crdb-1", "crdb-2", "crdb-3"});
+    script.nodes[3].errors = script.nodes[4].errors = 10;
+    answers[3] = answers[4] = false;
+  }
+  void heal(int when) {
+    for (std::size_t i = 0; i < script.faults.size(); ++i) script.end_fault(i, when);
+    for (auto& node : script.nodes) node.errors = 0;
+    for (auto& experiment : script.experiments) {
+      experiment.update({{"state", "done"}, {"ended_at_ms", Script::at(when)}});
+    }
+  }
+  void run(int until) {
+    for (; second <= until; ++second) {
+      std::int64_t all = 0;
+      for (std::size_t i = 0; i < 5; ++i) {
+        all += reads[i] += answers[i] ? 1 : 0;
+        script.nodes[i].more["probe"] = {{"read_at_ms", Script::at(second)},
+                                         {"reads_checked", reads[i]},
+                                         {"stale_reads", i == 4 ? stale : 0}};
+      }
+      script.more["ledger"].update({{"reads_checked", all}, {"stale_reads", stale}});
+      script.run(second);
+    }
+  }
+  ClusterSnapshot at(int until) {
+    run(until);
+    return judged(script.text).back();
+  }
+  Partition partition_at(int until) { return at(until).judgement.partition.value_or(Partition{}); }
+  report::Report report_of_run() {
+    run(30);
+    heal(30);
+    run(50);
+    return make_report(script.text).value();
+  }
+
+  Script script;
+  int second = -31;
+  std::vector<bool> answers = std::vector<bool>(5, true);
+  std::vector<std::int64_t> reads = std::vector<std::int64_t>(5, 0);
+  std::int64_t stale = 0;
+};
+
+TEST_F(FiveNodes, TheMajorityGoesOnAndTheMinorityRefuses) {
+  cut_off_us();
+  EXPECT_EQ(partition_at(1).sentence, "Region eu is the majority. Region us is cut off.");
+  const auto partition = partition_at(11);
+  EXPECT_EQ(partition.sentence,
+            "Region eu is the majority and goes on. Region us is cut off and refuses instead of "
+            "answering with old data.");
+  EXPECT_EQ(at(11).judgement.headline.title, "Region us is cut off: only region eu can write");
+  EXPECT_EQ(partition.evidence, "0 of 30 reads were stale");
+  ASSERT_EQ(partition.sides.size(), 2U);
+  EXPECT_EQ(partition.sides[0].writes_succeeded, 300);
+  EXPECT_EQ(partition.sides[0].clients.failed_share, 0);
+  EXPECT_EQ(partition.sides[1].writes_failed, 200);
+  EXPECT_EQ(partition.sides[1].clients.failed_share, 1);
+  EXPECT_EQ(at(11).nodes[3].status.code, NodeCode::cut_off);
+  EXPECT_EQ(at(11).nodes[0].status.code, NodeCode::live);
+  heal(11);
+  EXPECT_EQ(at(12).judgement.partition, std::nullopt);
+  EXPECT_THAT(at(40).judgement.incident.value().summary,
+              ::testing::HasSubstr("200 of 200 writes of the probe through region us failed"));
+}
+
+TEST_F(FiveNodes, AWriteCommitsOnlyThroughTheMajorityAndOnlyOnceTheOthersAreGivenUp) {
+  using enum WriteOutcome;
+  const auto writes_at = [&](int until) { return at(until).judgement.writes.value(); };
+  EXPECT_THAT(writes_at(0), ElementsAre(WriteOutcomes{commits, waits}));
+  EXPECT_EQ(at(0).judgement.tables_with_quorum, Availability::available);
+  cut_off_us();
+  script.nodes[4].errors = 5;  // With leader leases it serves some ranges.
+  EXPECT_THAT(writes_at(3),
+              ElementsAre(WriteOutcomes{unsure, waits}, WriteOutcomes{unsure, unsure}));
+  EXPECT_EQ(at(3).judgement.tables_with_quorum, Availability::unknown);
+  for (const std::size_t node : {4U, 5U}) {
+    set_down(script, node, true);  // In the cluster's view; the process runs.
+    script.nodes[node - 1].more["process"] = {{"state", "reachable"}, {"ready", false}};
+  }
+  script.nodes[4].errors = 5;
+  EXPECT_THAT(writes_at(8),
+              ElementsAre(WriteOutcomes{commits, waits}, WriteOutcomes{waits, unsure}));
+  EXPECT_EQ(at(8).judgement.tables_with_quorum, Availability::one_side);
+  script.nodes[3].errors = script.nodes[4].errors = 10;
+  EXPECT_THAT(writes_at(14),
+              ElementsAre(WriteOutcomes{commits, waits}, WriteOutcomes{waits, waits}));
+}
+
+TEST_F(FiveNodes, ANoteNamesASimulatedFaultInPlainWords) {
+  cut_off_us();
+  script.faults[0]["simulated"] = true;
+  EXPECT_THAT(report_of_run().notes, ::testing::Contains("The partition of n4 was simulated."));
+}
+
+TEST_F(FiveNodes, NoWriteIsSureToCommitWhileACutFormsNoSides) {
+  cut(2, {"crdb-3"});
+  EXPECT_THAT(at(3).judgement.writes.value(),
+              ElementsAre(WriteOutcomes{WriteOutcome::unsure, WriteOutcome::waits}));
+}
+
+TEST(WhereWritesCommit, NoneIsSureToCommitWhileQuorumIsNotJudgedOrANodeIsInDoubt) {
+  ClusterSnapshot snapshot;
+  snapshot.nodes.resize(1);
+  const auto outcome = [&] { return write_outcomes(snapshot).at(0).with_quorum; };
+  snapshot.nodes[0].status = {NodeCode::live, false, false, false};
+  EXPECT_EQ(outcome(), WriteOutcome::unsure);
+  snapshot.judgement.ranges_without_quorum = 0;
+  EXPECT_EQ(outcome(), WriteOutcome::commits);
+  snapshot.nodes[0].status = {NodeCode::silent, false, true, false};
+  EXPECT_EQ(outcome(), WriteOutcome::unsure);
+}
+
+TEST_F(FiveNodes, TheStorySaysThroughWhichSideWritesSucceedAgain) {
+  cut_off_us();
+  script.nodes[0].errors = 5;
+  run(3);
+  script.nodes[0].errors = 0;
+  for (const std::size_t node : {4U, 5U}) {
+    set_down(script, node, true);  // In the cluster's view; the process runs.
+    script.nodes[node - 1].more["process"] = {{"state", "reachable"}, {"ready", false}};
+  }
+  std::vector<std::string> said;
+  const auto snapshot = at(20);
+  for (const auto& line : snapshot.judgement.incident.value().story) said.push_back(line.sentence);
+  EXPECT_THAT(
+      said, ::testing::Contains("The probe's writes succeed again through region eu (since +3 s)"));
+}
+
+TEST_F(FiveNodes, TitleSummaryStoryAndPhasesCountTheSideThatIsCutOff) {
+  cut_off_us();
+  for (auto& fault : script.faults) fault["forecast"] = {{"quorum_lost", 0}};
+  script.nodes[0].errors = 5;
+  run(5);
+  script.nodes[0].errors = 0;
+  for (const std::size_t i : {3U, 4U}) script.nodes[i].more["process"] = {{"ready", false}};
+  const auto made = report_of_run();
+  EXPECT_EQ(made.title, "Partitioning region us stopped 40 % of the probe's writes for 30 s");
+  EXPECT_THAT(made.summary, ::testing::HasSubstr("for 30 s in region us, 5 s in region eu."));
+  EXPECT_EQ(made.phases.value().at(1).text, "+30 s in region us");
+  const auto text = report::to_markdown(made);
+  for (const char* part : {"**40 %** of the probe's", "**30 s** clients affected",
+                           "+5 s | The probe's writes succeed again through region eu",
+                           "+30 s | The probe's writes succeed again through every node"}) {
+    EXPECT_THAT(text, ::testing::HasSubstr(part));
+  }
+}
+
+TEST_F(FiveNodes, FaultsOfOneOrderAreOneLineEvenIfTheyArriveApart) {
+  cut(4, {"crdb-1", "crdb-2", "crdb-3"});
+  script.underreplicated = 5;  // A line of its own comes between.
+  run(1);
+  cut(5, {"crdb-1", "crdb-2", "crdb-3"});
+  const auto story = at(2).judgement.incident.value().story;
+  EXPECT_EQ(story.at(0).sentence, "Partition region us");
+  EXPECT_EQ(std::ranges::count(story, LineCode::fault_began, &StoryLine::code), 1);
+}
+
+TEST_F(FiveNodes, ASideThatAnswersReadsIsNotSaidToRefuse) {
+  cut_off_us();
+  answers[4] = true;
+  EXPECT_THAT(partition_at(5).sentence, HasSubstr("us is cut off, and no write succeeds there."));
+  stale = 1;
+  EXPECT_THAT(partition_at(6).sentence, HasSubstr("us is cut off and has answered with old data"));
+}
+
+TEST_F(FiveNodes, ACutBetweenTwoNodesHasNoSides) {
+  cut(1, {"crdb-2"});
+  EXPECT_EQ(at(5).judgement.partition, std::nullopt);
+}
+
+TEST_F(FiveNodes, ANodeThatIsDownIsOnNoSideAndCountsForTheMajority) {
+  cut_off_us();
+  set_down(script, 1, true);
+  const auto sides = partition_at(5).sides;
+  ASSERT_EQ(sides.size(), 2U);
+  EXPECT_THAT(sides[0].nodes, ElementsAre(NodeId{2}, NodeId{3}));
+  EXPECT_FALSE(sides[0].majority);
+}
+
+TEST_F(FiveNodes, CutsThatNoFaultMadeCountWhenTheyHaveLasted) {
+  for (int node = 1; node <= 4; ++node) {
+    script.more["connectivity"]["cuts"].push_back(
+        {{"nodes", {node, 5}}, {"since_ms", Script::at(0)}});
+  }
+  EXPECT_EQ(at(9).judgement.partition, std::nullopt);
+  EXPECT_THAT(partition_at(10).sentence, HasSubstr("n5 is cut off"));
+}
+
+TEST_F(FiveNodes, NoStaleReadIsMetWithTheNumberThatWasChecked) {
+  script.experiment({{"stale_reads", 0}});
+  cut_off_us();
+  const auto report = report_of_run();
+  EXPECT_EQ(report.result, RunResult::passed);
+  EXPECT_THAT(report.expectations.at(0).sentence, HasSubstr("0 of 1"));
+  ASSERT_EQ(report.partitions.size(), 1U);
+  EXPECT_EQ(report.partitions[0].until, from_ms(Script::at(31)));
+  EXPECT_EQ(report.partitions[0].sides.at(1).state, SideState::refuses);
+}
+
+TEST_F(FiveNodes, WithoutAReadInTheWindowItCannotTell) {
+  script.experiment({{"stale_reads", 0}});
+  cut_off_us();
+  answers.assign(5, false);
+  const auto report = report_of_run();
+  EXPECT_EQ(report.result, RunResult::cannot_tell);
+  EXPECT_THAT(report.expectations.at(0).sentence, HasSubstr("read through another node"));
+}
+
+TEST_F(FiveNodes, AStaleReadFailsARunAlsoIfItWasNotAskedFor) {
+  script.experiment({{"writes_lost", 0}});
+  cut_off_us();
+  run(10);
+  stale = 2;
+  script.more["ledger"]["stale_at_ms"] = Script::at(11);
+  EXPECT_EQ(at(11).judgement.headline.code, HeadlineCode::stale_reads);
+  const auto report = report_of_run();
+  EXPECT_EQ(report.result, RunResult::failed);
+  EXPECT_EQ(report.reads.value_or(report::Reads{}).stale, 2);
+}
+
+TEST_F(FiveNodes, AStaleReadBeforeTheRunIsNotHeldAgainstIt) {
+  stale = 1;
+  run(5);
+  script.experiment({{"stale_reads", 0}})["started_at_ms"] = Script::at(5.5);
+  cut(1, {"crdb-2"});
+  script.faults[0]["created_at_ms"] = script.faults[0]["active_at_ms"] = Script::at(5.5);
+  script.nodes[0].more["connectivity"]["peers_lost"] = 1;
+  EXPECT_EQ(report_of_run().result, RunResult::passed);
+}
+
+}  // namespace
+}  // namespace faultline::judge
