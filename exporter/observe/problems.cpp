@@ -222,13 +222,14 @@ class ProblemFinder {
   }
 
   /// A node cannot finish starting while system ranges lack a quorum, so it cannot report a missing
-  /// store either. Names such nodes if nothing else explains the outage.
+  /// store either. Names such nodes if nothing else explains the outage, or if that has lasted.
   void add_unfinished_starts() {
     const auto explains = [](const Problem& one) { return one.code <= ProblemCode::quorum_gone; };
-    if (std::ranges::any_of(problems_, explains) || absent_.contains(ReasonCode::fault_open) ||
-        std::ranges::none_of(basis_.nodes, &NodeRecord::gives_metrics))
-      return;
+    const bool is_explained =
+        std::ranges::any_of(problems_, explains) || absent_.contains(ReasonCode::fault_open);
+    if (std::ranges::none_of(basis_.nodes, &NodeRecord::gives_metrics)) return;
     for (const auto& node : basis_.nodes) {
+      if (is_away(node) || (is_explained && !node.has_unseen_links())) continue;
       if (node.is_member && node.in_doubt && !node.gives_metrics)
         add(ProblemCode::not_live, {node.id});
     }

@@ -20,6 +20,7 @@ ClusterSnapshot with_every_part() {
   node.id = NodeId{1};
   node.stores.emplace().emplace_back();
   node.connectivity.peers.emplace_back();
+  snapshot.ledger.emplace();
   snapshot.sources.emplace_back();
   snapshot.connectivity.cuts.emplace_back();
   snapshot.connectivity.links.emplace().emplace_back();
@@ -29,6 +30,10 @@ ClusterSnapshot with_every_part() {
 
 TEST(ObserverClock, EachTimeOfTheSnapshotIsMovedOrBelongsToAnotherClock) {
   const std::set<std::string> of_other_clocks{"/clients/at_ms",
+                                              "/ledger/checked_until_ms",
+                                              "/ledger/stale_at_ms",
+                                              "/nodes/0/probe/failing_since_ms",
+                                              "/nodes/0/probe/read_at_ms",
                                               "/clients_balanced/at_ms",
                                               "/nodes/0/clients/at_ms",
                                               "/nodes/0/container/since_ms",

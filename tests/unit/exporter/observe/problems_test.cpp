@@ -167,6 +167,8 @@ TEST(Problems, ANodeThatIsMarkedAsDecommissionedIsAMemberWhileRangesNameIt) {
   EXPECT_EQ(cluster.state.cluster.nodes_expected, 4);
   EXPECT_EQ(cluster.state.nodes.at(3).liveness.state, Liveness::dead);
   cluster.toy.move_off(4);
+  // Unlike the toy, real nodes stop dialling one that is decommissioned.
+  cluster.show([](auto /*node*/, Vars& vars) { vars.connections_bad = 0; });
   EXPECT_THAT(cluster.steps_after(30s), IsEmpty());
   EXPECT_EQ(cluster.state.cluster.nodes_expected, 3);
 }
