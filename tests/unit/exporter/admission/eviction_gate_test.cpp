@@ -235,7 +235,11 @@ TEST_F(GatedCluster, IfNoNodeNamesItsPodNoPodGoesAndTheGateSaysWhy) {
 }
 
 TEST_F(GatedCluster, ThePodOfADecommissionedNodePasses) {
+  const auto now = nodes.toy.now;
+  nodes.toy = ToyCluster{4, 12};  // The fourth node takes its replicas.
+  nodes.toy.advance(now - nodes.toy.now);
   nodes.toy.decommission(3, sources::Membership::decommissioned);
+  nodes.toy.move_off(3);
   nodes.toy.set(3, ToyCluster::State::isolated);  // The others refuse it.
   watch(15s);
   EXPECT_EQ(evict("db-3"), passed);
