@@ -38,7 +38,7 @@ step(page LOAD 4 NEEDS npm AFTER ctest-build COMMAND tools/changed_tests page)
 
 # This tier is defined before `submission`, which takes every file of tests that is left.
 set(tier release)
-step(e2e-saved-scenario GROUP e2e STARTS demo LOAD 3 COMMAND tools/with_node node tests/e2e/run_saved_scenario.mjs)
+step(e2e-saved-scenario GROUP e2e STARTS demo LOAD 3 COMMAND tools/with_node npm --prefix tests/e2e run saved-scenario)
 compile_step(asan-build asan tests NEEDS packages npm AFTER release-build)
 step(asan COMPUTES LOAD 9 NEEDS asan-build COMMAND ${ctest} build/asan -LE oracle)
 step(asan-oracle IDLE NEEDS asan-build COMMAND ${ctest} build/asan/tests/oracle --parallel 1)
