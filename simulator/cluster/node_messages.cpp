@@ -35,7 +35,10 @@ void Node::on(const std::string& from, const Hello& message) {
     return;
   }
   strangers_.erase(from);
-  if (const NodeNumber before = node_at(from); before != self_) addresses_.erase(before);
+  const NodeNumber before = node_at(from);
+  if (before != self_) addresses_.erase(before);
+  // A new node has none of the gossip that was sent to the former node at its address.
+  if (before != 0 && before != message.node) gossip_.forget_peer(from);
   peers_[from];
   ping_at_ = 0;  // Its link to this node is up, so it can answer now.
   if (message.node != 0 && message.node != self_) addresses_[message.node] = from;

@@ -408,6 +408,7 @@ void Replica::propose_next() {
 void Replica::step() {
   const Time now = host_.now();
   const Time resend = host_.timing().of(kResendSeconds);
+  if (role_ == Role::candidate && was_refused_) role_ = Role::follower;
   if (role_ == Role::candidate && now - election_sent_ >= resend) {
     if (consented_ != 0 && now - election_sent_ >= 4 * resend) role_ = Role::follower;
     send_prepares();
@@ -608,6 +609,7 @@ void Replica::want_lease() {
 void Replica::start_election(std::uint64_t consented_sequence) {
   consented_ = consented_sequence;
   role_ = Role::candidate;
+  was_refused_ = false;
   ballot_ = Ballot{std::max(copy_.promised.round, ballot_.round) + 1, host_.self()};
   copy_.promised = ballot_;
   Change nothing;
@@ -623,6 +625,15 @@ void Replica::send_prepares() {
   election_sent_ = host_.now();
   const Prepare prepare{descriptor().range, ballot_, consented_ != 0 ? 0 : lease().sequence,
                         copy_.index};
+  // CockroachDB gives a new replica its snapshot before it makes it a voter. Here the change itself
+  // carries the copy, so its author repeats it, or that voter could never take part.
+  if (unsettled_descriptor_ && copy_.accepted.node == host_.self()) {
+    const Accept change{descriptor().range, copy_.accepted,      copy_.index, true, {},
+                        copy_.state,        load_.snapshot_takes};
+    for (const NodeNumber node : descriptor().replicas) {
+      if (!votes_.contains(node) && progress_[node].match == 0) host_.send(node, change);
+    }
+  }
   for (const auto& replicas : {descriptor().replicas, best_.state.descriptor.replicas}) {
     for (const NodeNumber node : replicas) {
       if (!votes_.contains(node)) host_.send(node, prepare);
@@ -658,7 +669,9 @@ void Replica::receive(NodeNumber from, const Promise& message) {
     awaits_snapshot_ = is_beyond_log(copy_.index, message.copy.index);
     // Another candidate exists. Waits for a random time before the next attempt.
     ballot_.round = std::max(ballot_.round, message.promised.round);
-    role_ = Role::follower;
+    // As in Raft, the other votes still count unless the voter knows a later term.
+    was_refused_ = true;
+    if (awaits_snapshot_ || message.promised > ballot_) role_ = Role::follower;
     election_allowed_ = host_.now() + host_.timing().of(0.05 + 0.25 * host_.random());
     return;
   }

@@ -182,6 +182,7 @@ class Replica {
   std::set<NodeNumber> votes_;
   Copy best_;
   std::uint64_t consented_ = 0;
+  bool was_refused_ = false;  ///< A voter has refused, so this election ends with the next step.
   Time election_sent_ = 0;
   Time election_allowed_ = 0;  ///< After a lost election, the next one is not earlier.
   Time leader_lost_at_ = 0;    ///< When the leader was lost; 0: it was not.
