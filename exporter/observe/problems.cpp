@@ -56,7 +56,7 @@ class ProblemFinder {
     }
     add_cuts();
     if (is_outage_) {
-      add_unfinished_starts();
+      add_doubted_stores();
     } else {
       add_replicas_to_move();
     }
@@ -151,7 +151,10 @@ class ProblemFinder {
     if (node.health.has_failed_for(kHold)) add_all(node.health);
     // A known loss of quorum explains why the status tables do not answer.
     if (node.has_unseen_links() && lacking_.empty() && !has_network_fault_) add_all(node.links);
-    if (node.lacks_a_store) {
+    if (node.lacks_a_store && is_outage_ && lacking_.empty() && !basis_.liveness_known) {
+      // If no node is live, the descriptors cannot show whether the outage needs this store.
+      doubted_stores_.insert(node.id);
+    } else if (node.lacks_a_store) {
       add_restart(ProblemCode::store_missing, node);
     } else if (is(ReasonCode::draining, node)) {
       if (is(ReasonCode::reserved, node) && !is_outage_) {
@@ -163,10 +166,7 @@ class ProblemFinder {
   }
 
   void add_restart(ProblemCode code, const NodeRecord& node) {
-    // If no node is live, the descriptors cannot show which replicas the outage needs.
-    const bool is_unexplained = is_outage_ && lacking_.empty() && !basis_.liveness_known;
-    const bool gives_quorum =
-        node.lacks_a_store && (is_unexplained || lacking_.contains(std::nullopt));
+    const bool gives_quorum = node.lacks_a_store && lacking_.contains(std::nullopt);
     if (has_restart_ || (!gives_quorum && (is_outage_ || is_needed_for_now(node)))) {
       add(ProblemCode::restart_unsafe, {node.id});
       return;
@@ -222,17 +222,32 @@ class ProblemFinder {
   }
 
   /// A node cannot finish starting while system ranges lack a quorum, so it cannot report a missing
-  /// store either. Names such nodes if nothing else explains the outage, or if that has lasted.
-  void add_unfinished_starts() {
+  /// store either. Finds such nodes if nothing else explains the outage, or if that has lasted.
+  void find_unfinished_starts() {
     const auto explains = [](const Problem& one) { return one.code <= ProblemCode::quorum_gone; };
     const bool is_explained =
         std::ranges::any_of(problems_, explains) || absent_.contains(ReasonCode::fault_open);
     if (std::ranges::none_of(basis_.nodes, &NodeRecord::gives_metrics)) return;
     for (const auto& node : basis_.nodes) {
       if (is_away(node) || (is_explained && !node.has_unseen_links())) continue;
-      if (node.is_member && node.in_doubt && !node.gives_metrics)
-        add(ProblemCode::not_live, {node.id});
+      if (node.is_member && node.in_doubt && !node.gives_metrics) doubted_stores_.insert(node.id);
     }
+  }
+
+  /// Adds the nodes whose missing stores may be the cause of the outage. A partition can look the
+  /// same and needs no restart, so the step also names each node that may be cut off unseen.
+  void add_doubted_stores() {
+    find_unfinished_starts();
+    if (doubted_stores_.empty()) return;
+    auto nodes = doubted_stores_;
+    for (const auto& node : basis_.nodes) {
+      const bool may_be_cut_off =
+          !basis_.liveness_known && node.links.state != ConditionState::holds;
+      if (node.is_member && !is_away(node) && may_be_cut_off) nodes.insert(node.id);
+    }
+    add(ProblemCode::not_live, nodes).detail =
+        "A store may be missing on " +
+        few_node_names({doubted_stores_.begin(), doubted_stores_.end()}) + ".";
   }
 
   /// Adds what becomes of the replicas on nodes that leave, were replaced, or may never return.
@@ -281,6 +296,7 @@ class ProblemFinder {
   bool has_network_fault_ = false;  ///< One of our faults may be why other nodes seem cut off.
   /// The nodes that the ranges without quorum lack. An empty entry stands for a missing store.
   std::set<std::optional<NodeId>> lacking_;
+  std::set<NodeId> doubted_stores_;  ///< The nodes that may lack a store which the outage needs.
   std::set<NodeId> leaving_;
   std::set<NodeId> replaced_;
   std::set<NodeId> lost_;

@@ -52,9 +52,9 @@ constexpr auto kStepsForQuorum = std::to_array<StepRow>({
      "{It is|They are} starting."},
     {ProblemCode::not_live, ActionCode::check_node, kFailure, "Check {nodes}",
      "A node that does not renew its liveness record may have a slow disk, a wrong clock or a "
-     "broken network. If it was restarted, compare its --store flags with its mounted disks. "
-     "A restart to bring a store back can make more ranges unavailable, so first rule out a "
-     "partition between any of the nodes."},
+     "broken network. Check those first. If they work and the node was restarted, compare its "
+     "--store flags with its mounted disks. A restart brings a store back, but more ranges may be "
+     "unavailable meanwhile. {detail}"},
     {ProblemCode::shrinks_unsafely, ActionCode::recommission_node, kFailure, "Recommission {nodes}",
      "The decommissioning shrinks ranges that have no live voter to spare, which can cost their "
      "quorum. Run `cockroach node recommission {ids}`, and decommission only once the replicas are "

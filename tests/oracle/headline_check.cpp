@@ -59,6 +59,7 @@ const std::vector<Phrase>& known_phrases() {
       {"# tables are unavailable", {tables_lost}},
       {"and # more pairs", {pairs_unnamed}},
       {"and # more.", {tables_lost_unnamed}},
+      {"only # of # ranges have a raft leader", {gauge_leaders, ranges_counted}},
       {"of # node", {nodes}},
       {"# of # nodes may be up", {nodes_in_doubt}},
       {"# of # node may be up", {nodes_in_doubt}},

@@ -24,6 +24,28 @@ constexpr std::chrono::seconds kNewNodeShowsIn{40};
 /// No wait may take longer than this, beyond the time until a store counts as dead.
 constexpr std::chrono::minutes kWaitEndsWithin{4};
 
+/// Lists what the replicas know of each range that nobody serves. Such a range is idle, lacks its
+/// quorum, or shows a defect of the simulator.
+std::string ranges_without_leaseholder(const World& world) {
+  std::string text;
+  for (const auto& [id, range] : world.ranges()) {
+    std::string replicas;
+    bool is_served = false;
+    for (const auto& [number, host] : world.hosts()) {
+      const auto* replica = host.node ? host.node->replica(id) : nullptr;
+      if (replica == nullptr) continue;
+      is_served = is_served || replica->serves();
+      add_item(replicas, "; ",
+               node_name(NodeId{host.node->self()}) + (replica->waiting() ? " waits" : "") +
+                   " in round " + std::to_string(replica->copy().promised.round) + " with lease " +
+                   std::to_string(replica->lease().sequence) + " of " +
+                   node_name(NodeId{replica->lease().holder}));
+    }
+    if (!is_served) text += "\n  r" + std::to_string(id) + " has no leaseholder: " + replicas;
+  }
+  return text;
+}
+
 class OnCall {
  public:
   OnCall(Stage& stage, Findings& findings)
@@ -68,7 +90,7 @@ class OnCall {
         if (!seen->problems.empty()) text += "; " + seen->reason;
       }
     }
-    return text;
+    return text + ranges_without_leaseholder(world_);
   }
 
   [[nodiscard]] const ClusterSnapshot& state() const { return *stage_.published().back().snapshot; }
@@ -184,10 +206,7 @@ class OnCall {
       case ActionCode::start_node:
         for (const int host : hosts) history_.one_address ? repair(host) : world_.start(host);
         break;
-      case ActionCode::check_node:
-        for (const int host : hosts) repair(host);
-        return step.step.text.find("--store") == std::string::npos ||
-               restart_one_without_store(hosts);
+      case ActionCode::check_node: return check(hosts, contains(step.step.text, "--store"));
       case ActionCode::mend_network:
         for (const int host : hosts) mend_network(host);
         break;
@@ -252,7 +271,13 @@ class OnCall {
     return !costs_quorum || is_only_way || fail(kHarmfulSteps, "the restart costs a quorum");
   }
 
-  bool restart_one_without_store(const std::vector<int>& hosts) {
+  /// Mends the machines. Only if their network works, it restarts one that lacks a store.
+  bool check(const std::vector<int>& hosts, bool compares_stores) {
+    const bool was_cut = std::ranges::any_of(hosts, [&](int one) {
+      return world_.hosts().at(one).isolated || !world_.hosts().at(one).cut_from.empty();
+    });
+    for (const int host : hosts) repair(host);
+    if (was_cut || !compares_stores) return true;
     const auto host = std::ranges::find_if(hosts, [&](int one) {
       return std::ssize(world_.hosts().at(one).node->store_ids()) < history_.stores;
     });

@@ -261,6 +261,28 @@ TEST(Oracle, NodesThatCannotFinishStartingWithoutTheirStoresAreNamed) {
   EXPECT_TRUE(findings.counts.contains("step check_node"));
 }
 
+TEST(Oracle, AnUnseenPartitionIsMendedBeforeARestartBringsAStoreBack) {
+  EXPECT_EQ(play(make_neglected_history(400390117)).broken, std::vector<std::string>{});
+}
+
+TEST(Oracle, ANodeThatHungWhileAnotherWasLostNeedsNoStepForItsNetwork) {
+  const auto findings = play(make_neglected_history(400390351));
+  EXPECT_EQ(findings.broken, std::vector<std::string>{});
+  EXPECT_FALSE(findings.counts.contains("step mend_network"));
+}
+
+TEST(Oracle, ASimulatedNodeOnAnEmptyDiskHearsOfNodesThatWereLostBeforeItJoined) {
+  EXPECT_EQ(play(make_neglected_history(400390523)).broken, std::vector<std::string>{});
+}
+
+TEST(Oracle, ASimulatedRangeElectsALeaderOnceItsQuorumIsBack) {
+  auto with_two_candidates = make_cut_history(400390254);
+  with_two_candidates.follows_advice = true;
+  const auto with_unfinished_move = make_neglected_history(400390544);
+  for (const auto& history : {with_two_candidates, with_unfinished_move})
+    EXPECT_EQ(play(history).broken, std::vector<std::string>{}) << describe(history);
+}
+
 TEST(Oracle, NoFalseYesAndNoFalsePassInRandomHistories) {
   constexpr std::uint64_t kUsual = 200;
   const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);

@@ -106,6 +106,7 @@ void TrueNumbers::look_at_host(const Stage& stage, int number, const World::Host
 void TrueNumbers::look_at_gauges(const World& world, int host, const model::Node& node) {
   constexpr std::array kGauges{
       std::pair{Quantity::gauge_unavailable, "ranges.unavailable"},
+      std::pair{Quantity::gauge_leaders, "replicas.leaders"},
       std::pair{Quantity::underreplicated, "ranges.underreplicated"},
       std::pair{Quantity::gauge_snapshots, "queue.raftsnapshot.pending"},
       std::pair{Quantity::gauge_snapshots, "raft.flows.state_snapshot"},
@@ -221,6 +222,7 @@ std::set<std::int64_t> TrueNumbers::values_of(Quantity quantity, std::int64_t sa
     case Quantity::tables: return {std::ssize(kUserTables)};
     case Quantity::gauge_interval: return {10};
     case Quantity::suspected: return {most(Quantity::without_quorum) > 0 ? 1 : 0};
+    case Quantity::ranges_counted:
     case Quantity::may_stall: return from_to(1, std::ssize(stage.world().ranges()));
     case Quantity::step: return {1};
     // The descriptors can also name non-voters, which the simulated nodes do not hold.
@@ -231,6 +233,7 @@ std::set<std::int64_t> TrueNumbers::values_of(Quantity quantity, std::int64_t sa
       return from_to(1, copies);
     }
     case Quantity::writes: return from_to(1, std::ssize(stage.table().writes()));
+    case Quantity::gauge_leaders:
     case Quantity::no_writes_lost: return {0};
     case Quantity::nodes_up_least:
       return from_to(0, *values_of(Quantity::nodes_up, said, stage).rbegin());

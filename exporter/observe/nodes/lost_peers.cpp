@@ -116,6 +116,7 @@ void PeerCounter::follow(const std::vector<NodeView>& nodes, const Readings& rea
   }
   dialled_ += running_;
   std::ranges::sort(absences_, std::greater{}, &Absence::down_at);
+  follow_hangs(nodes, now);
   if (dead_ != dead_before) fewest_.clear();
   if (dead_.empty()) return;
   for (const auto& node : nodes) {
@@ -128,6 +129,26 @@ void PeerCounter::follow(const std::vector<NodeView>& nodes, const Readings& rea
     const auto lost = all_lost(*count->values).least;
     auto& fewest = fewest_.try_emplace(node.id, Fewest{node.started_at, lost}).first->second;
     fewest.lost = std::min(fewest.lost, lost);
+  }
+}
+
+/// A node that hangs notices a lost peer only when it runs again, so those failures are younger.
+void PeerCounter::follow_hangs(const std::vector<NodeView>& nodes, WallTime now) {
+  std::erase_if(woke_at_, [&](const auto& each) {
+    return std::ranges::count(absences_, each.first.second, &Absence::down_at) == 0;
+  });
+  for (const auto& node : nodes) {
+    const bool hangs = node.process.state == ProcessState::unresponsive ||
+                       (is_silent(node.process) && !may_be_up(node));
+    auto& hang = hangs_[node.id];
+    if (hangs && !hang.goes_on) hang.from = now;
+    if (hangs) hang.until = now;
+    hang.goes_on = hangs;
+    if (hangs) continue;
+    for (const auto& absence : absences_) {
+      if (hang.until > absence.down_at + offset_ && hang.from < shows_since(node, absence.down_at))
+        woke_at_[{node.id, absence.down_at}] = hang.until;
+    }
   }
 }
 
@@ -198,7 +219,10 @@ LostPeers PeerCounter::all_lost(const sources::NodeVars& vars) const {
 
 /// Returns since when, by our clock, `node` counts a peer that it dials and that went down then.
 WallTime PeerCounter::shows_since(const NodeView& node, WallTime down_at) const {
-  return std::max(down_at, node.started_at.value_or(down_at)) + offset_ + timings::kCutShowsWithin;
+  auto from = std::max(down_at, node.started_at.value_or(down_at)) + offset_;
+  if (const auto woke = woke_at_.find({node.id, down_at}); woke != woke_at_.end())
+    from = std::max(from, woke->second);
+  return from + timings::kCutShowsWithin;
 }
 
 }  // namespace faultline::observe

@@ -53,11 +53,18 @@ class PeerCounter {
     WallTime down_at;     ///< The same, or when it was last known to run if that is later.
     bool is_member = false;
   };
+  /// Says when a node last hung, by our clock.
+  struct Hang {
+    WallTime from;
+    WallTime until;
+    bool goes_on = false;
+  };
   struct Fewest {
     std::optional<WallTime> started_at;  ///< The start of the process that counted.
     std::int64_t lost = 0;
   };
 
+  void follow_hangs(const std::vector<NodeView>& nodes, WallTime now);
   [[nodiscard]] LostPeers all_lost(const sources::NodeVars& vars) const;
   [[nodiscard]] std::int64_t explained_by(const std::vector<Absence>& absences,
                                           const NodeView& node, const sources::NodeVars& vars,
@@ -73,6 +80,9 @@ class PeerCounter {
   std::set<std::pair<WallTime, NodeId>> dead_;  ///< The dead ones among them, with `down_at`.
   /// The fewest peers that each node has lost at once, since all of the dead nodes showed.
   std::map<NodeId, Fewest> fewest_;
+  std::map<NodeId, Hang> hangs_;
+  /// When a node that hung could first notice the absence with this `down_at`, by our clock.
+  std::map<std::pair<NodeId, WallTime>, WallTime> woke_at_;
 };
 
 }  // namespace faultline::observe
