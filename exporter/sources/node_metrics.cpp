@@ -174,11 +174,13 @@ void MetricsSource::identify(const std::vector<Member>& members, Deadline deadli
     const bool is_unknown = member.answering != Answering::silent && !has_page && !known.identity;
     const bool is_back = belonging == Belonging::unchecked && member.answering == Answering::ready;
     const bool needs_check = is_back || belonging == Belonging::foreign;
-    if (!is_unknown && !needs_check) continue;
+    const bool is_disputed = member.is_disputed && member.answering != Answering::silent;
+    if (!is_unknown && !needs_check && !is_disputed) continue;
     // Only a login that was refused is not tried again at once.
     const bool is_urgent = belonging != Belonging::ours && !known.was_denied;
     if (clock_.steady() < known.next_try && !(is_urgent && member.id)) continue;
     known.next_try = clock_.steady() + kIdentifyEvery;
+    if (is_disputed && known.session && known.session->is_expired()) known.session.reset();
     static_cast<void>(ask_identity(member.sql, now + kIdentifyBudget));
   }
 }

@@ -29,6 +29,8 @@ struct Member {
   std::string sql;  ///< Where we dial it; empty when only its HTTP address is known.
   std::optional<std::string> http;
   Answering answering = Answering::unknown;
+  /// One node advertises `sql`, but another has answered there. So it is asked again who it is.
+  bool is_disputed = false;
   bool operator==(const Member&) const = default;
 };
 

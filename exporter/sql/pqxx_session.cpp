@@ -154,7 +154,10 @@ bool PqxxSession::was_closed() const {
 }
 
 bool PqxxSession::is_expired() const {
-  return connection_ && connection_->entry && connection_->entry->is_expired();
+  if (!connection_ || !connection_->entry) return false;
+  if (connection_->entry->is_expired()) return true;
+  const auto current = book_.resolve(net::parse_endpoint(address_).value().host, Deadline{});
+  return current && std::ranges::count(*current, addresses_->address()) == 0;
 }
 
 void PqxxSession::start(const std::string& statement, Deadline deadline) {

@@ -18,7 +18,8 @@ using Rows = std::vector<Row>;
 using OnRow = std::function<Status(const Row&)>;
 
 /// Whether a statement ran out of time: ours, or the server's statement_timeout.
-[[nodiscard]] inline bool is_late(const Error& error) {
+/// `error` is an Error, or the health of a source whose read has failed.
+[[nodiscard]] bool is_late(const auto& error) {
   return error.code == ErrorCode::timeout || error.sqlstate == "57014";
 }
 
@@ -47,7 +48,8 @@ class Session {
   [[nodiscard]] virtual bool was_heard() const { return false; }
   /// Whether the next statement needs a new login, as after a load balancer's idle timeout.
   [[nodiscard]] virtual bool was_closed() const { return false; }
-  /// Whether the connection should be replaced, because it may delay a drain.
+  /// Whether the connection should be replaced, because it may delay a drain, or because the host
+  /// has another IP address now, so that the connection may lead to another node.
   [[nodiscard]] virtual bool is_expired() const { return false; }
   /// Changes with each new connection: what was asked before may not hold any more.
   [[nodiscard]] virtual std::int64_t generation() const = 0;

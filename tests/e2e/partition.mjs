@@ -33,6 +33,8 @@ try {
   assert.deepEqual(page.complaints, []);
 } catch (error) {
   await page.picture("failed-partition");
+  const { nodes } = await (await fetch(`${url}/api/v1/state`)).json();
+  for (const node of nodes) console.error(node.node_id, node.container_state, node.process.state, node.process.reason);
   await fetch(`${url}/api/chaos/v1/heal`, { method: "POST" });
   throw error;
 } finally {

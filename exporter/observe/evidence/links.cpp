@@ -7,6 +7,7 @@
 #include "exporter/observe/nodes/liveness.hpp"
 #include "exporter/observe/nodes/nodes.hpp"
 #include "exporter/observe/nodes/store_gauges.hpp"
+#include "exporter/sql/sql_session.hpp"
 
 namespace faultline::observe {
 
@@ -24,9 +25,7 @@ milliseconds count_age_max(std::size_t nodes, const Readings& readings) {
   return timings::kStatusWrittenEvery + every + kReadTakes;
 }
 
-bool has_timed_out(const poll::ReadHealth& health) {
-  return !health.ok && (health.code == ErrorCode::timeout || health.sqlstate == "57014");
-}
+bool has_timed_out(const poll::ReadHealth& health) { return !health.ok && sql::is_late(health); }
 
 /// Returns from when on the counts of its peers show a node that is down. In an earlier count, a
 /// lost peer may be another one.

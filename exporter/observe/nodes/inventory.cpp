@@ -212,6 +212,24 @@ bool has_left(const NodeView& node) {
          answering_of(node.process) == sources::Answering::silent;
 }
 
+/// Has each address asked again that a node advertises although another node has answered there.
+/// That happens when containers or pods swap their IP addresses, until DNS is asked again.
+void add_disputed(std::vector<sources::Member>& members, const Directory& directory,
+                  const std::vector<NodeView>& nodes) {
+  for (const auto& node : nodes) {
+    if (has_left(node) || !directory.advertised.contains(node.id)) continue;
+    const auto& address = directory.advertised.at(node.id);
+    const auto owner = directory.sql_owner.find(address);
+    if (owner == directory.sql_owner.end()) continue;
+    const auto of_owner = directory.advertised.find(owner->second.id);
+    if (of_owner == directory.advertised.end() || of_owner->second == address) continue;
+    auto member = std::ranges::find(members, address, &sources::Member::sql);
+    if (member == members.end())
+      member = members.insert(member, {{}, address, {}, sources::Answering::unknown});
+    member->is_disputed = true;
+  }
+}
+
 }  // namespace
 
 Directory learn(Directory known, const Readings& readings) {
@@ -309,6 +327,7 @@ std::vector<sources::Member> members_of(const Directory& directory, const Seeds&
     if (is_known(directory.http_owner, seed)) continue;
     members.push_back({{}, {}, seed, sources::Answering::unknown});
   }
+  add_disputed(members, directory, nodes);
   return members;
 }
 

@@ -64,7 +64,7 @@ struct Inventory {
 [[nodiscard]] Inventory take_inventory(Inventory known, const Readings& readings);
 
 /// The nodes that the sources may ask, without those that have left the cluster and do not answer;
-/// then the seeds that are not yet known to be one of them.
+/// then the seeds that are not yet known to be one of them, and the disputed addresses.
 [[nodiscard]] std::vector<sources::Member> members_of(const Directory& directory,
                                                       const Seeds& seeds,
                                                       const std::vector<NodeView>& nodes);

@@ -65,6 +65,40 @@ def test_nodes_are_followed_to_other_ports_and_may_swap_them(cluster, exporter):
     await_all(exporter, cluster)
 
 
+@pytest.mark.parametrize("led_to", [(1, 3, 3), (1, 3, 2)], ids=["taken", "swapped"])
+def test_a_name_that_has_led_to_another_node_is_its_own_again_once_dns_says_so(tmp_path, led_to):
+    """Containers that start in another order swap their IP addresses, and names follow later."""
+    names = tmp_path / "names"
+
+    def lead_names_to(hosts):
+        lines = (f"db-{name} 127.0.0.{host}\n" for name, host in enumerate(hosts, 1))
+        (tmp_path / "next").write_text("".join(lines))
+        (tmp_path / "next").replace(names)
+
+    with contextlib.closing(Cluster(tmp_path)) as cluster:
+        port = cluster.node(1).sql_port
+        for node in cluster.nodes:
+            node.host, node.sql_port = f"127.0.0.{node.number}", port
+            node.join = [cluster.node(1).address]
+            node.more_flags = (f"--advertise-sql-addr=db-{node.number}:{port}",)
+        start(cluster)
+        lead_names_to(led_to)
+
+        def is_misled(state):
+            return any(node.get("sql_dial_address") == f"db-2:{port}" for node in state["nodes"])
+
+        def are_found(state):
+            nodes = state["nodes"]
+            return all(
+                node["process"]["ready"] and not node.get("sql_dial_address") for node in nodes
+            )
+
+        with exporter_of(f"db-2:{port}", tmp_path, f"--names.file={names}") as exporter:
+            picture.state_when(exporter, is_misled, 60, "db-2 answers as the third node")
+            lead_names_to((1, 2, 3))
+            picture.state_when(exporter, are_found, 120, "each node is reached by its own name")
+
+
 def test_a_node_of_another_cluster_does_not_answer_for_one_with_the_same_id(cluster, exporter):
     ours = await_all(exporter, cluster)["cluster"]["cluster_id"]
     first = cluster.node(1)

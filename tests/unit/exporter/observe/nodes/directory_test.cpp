@@ -204,6 +204,20 @@ TEST(Directory, TwoNodesMaySwapTheirAddresses) {
   EXPECT_THAT(known.shared, IsEmpty());
 }
 
+TEST(Directory, ANameThatHasLedToAnotherNodeIsAskedAgainUntilItsOwnNodeAnswers) {
+  Readings readings;
+  hear(readings, {row(1, "a:1", at(-60), at(0)), row(2, "b:1", at(-60), at(0))}, at(0), "a:1", 1);
+  auto known = learn({}, readings);
+  tell(readings, "b:1", 1, {}, at(1));
+  known = learn(known, readings);
+  const sources::Member first{NodeId{1}, "a:1", {}, Answering::ready};
+  EXPECT_THAT(members_of(known, {}, {node(1), node(2)}),
+              ElementsAre(first, sources::Member{{}, "b:1", {}, Answering::unknown, true}));
+  tell(readings, "b:1", 2, {}, at(31));
+  EXPECT_THAT(members_of(learn(known, readings), {}, {node(1), node(2)}),
+              ElementsAre(first, sources::Member{NodeId{2}, "b:1", {}, Answering::ready}));
+}
+
 TEST(Directory, APageThatWasGivenUpGivesWayToOneThatAnswers) {
   Readings readings;
   show_page(readings, "a:2", 1, at(0));
