@@ -308,8 +308,7 @@ RuntimeHealth TargetBoard::runtime_health() const {
     all.ok = all.ok || sight.health.ok;
     // A failure names its host itself.
     const bool names_it = sight.health.detail.find(host) != std::string::npos;
-    if (!all.detail.empty()) all.detail += "; ";
-    all.detail += (names_it ? "" : host + ": ") + sight.health.detail;
+    add_item(all.detail, "; ", (names_it ? "" : host + ": ") + sight.health.detail);
   }
   return all;
 }

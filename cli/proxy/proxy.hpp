@@ -16,7 +16,7 @@
 
 namespace faultline::cli::proxy {
 
-/// What the user is told when Proxy::lacks_cockroachdb().
+/// The message for the user if Proxy::lacks_cockroachdb() is true.
 inline constexpr const char* kNeedsCockroachdb =
     "this server is not CockroachDB, and the command stopped after asking for its version or for "
     "something that it lacks. An adapter such as django-cockroachdb or TypeORM's cockroachdb "

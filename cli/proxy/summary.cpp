@@ -18,6 +18,11 @@ std::string last_lines_under(const std::string& title, const std::string& text, 
   return shown.empty() ? "" : "    " + title + " ends with:\n" + shown;
 }
 
+std::string verdict_of(std::string_view problem) {
+  if (problem.empty()) return "passed";
+  return problem == kFailed ? "FAILED" : "cannot tell";
+}
+
 /// Ranks a try. Damage that the command has not reported is the worst.
 int gravity_of(const Tried& one) {
   if (one.result.problem == kFailed) return one.ended.command_code == 0 ? 3 : 2;
@@ -31,9 +36,7 @@ struct TriedTransaction {
 
   [[nodiscard]] std::string line() const {
     const auto problem = worst->result.problem;
-    const std::string verdict = problem.empty()      ? ": passed "
-                                : problem == kFailed ? ": FAILED "
-                                                     : ": cannot tell in ";
+    const auto verdict = ": " + verdict_of(problem) + (gravity_of(*worst) == 1 ? " in " : " ");
     return "  " + worst->label + verdict + std::to_string(std::ranges::count(problems, problem)) +
            " of " + std::to_string(problems.size()) + " tries\n";
   }
@@ -48,10 +51,7 @@ std::string output_of(const Attempt& ended, std::size_t lines_max) {
 
 std::string lines_of(const Tried& tried, std::size_t output_lines_max) {
   const auto& [name, problem, message, output] = tried.result;
-  auto text = tried.number + " " + name +
-              (problem.empty()      ? ": passed"
-               : problem == kFailed ? ": FAILED"
-                                    : ": cannot tell") +
+  auto text = tried.number + " " + name + ": " + verdict_of(problem) +
               (tried.remark.empty() ? "" : " (" + tried.remark + ")") + "\n";
   if (problem.empty()) return text;
   return text + "    " + message + "\n" + output_of(tried.ended, output_lines_max) + "    " +

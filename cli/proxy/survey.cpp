@@ -46,7 +46,8 @@ std::string listed_labels(const std::set<std::string>& labels) {
   for (const auto& label : labels) {
     if (shown == kShownMax)
       return text + "; and " + std::to_string(labels.size() - shown) + " more";
-    text += (shown++ == 0 ? "" : "; ") + printable(label);
+    add_item(text, "; ", printable(label));
+    ++shown;
   }
   return text;
 }

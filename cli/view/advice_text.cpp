@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "cli/view/words.hpp"
+#include "common/base/duration_text.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/node_names.hpp"
@@ -54,7 +55,7 @@ std::string weak_range_lines(const DatabaseSurvival& database, SurvivalLevel lev
   std::string places;
   const auto& fatal = found.lost_with;
   for (std::size_t i = 0; i < std::min(fatal.size(), kPlacesMax); ++i) {
-    places += (i == 0 ? "" : " or ") + printable(fatal[i]);
+    add_item(places, " or ", printable(fatal[i]));
   }
   if (fatal.size() > kPlacesMax)
     places += " or " + std::to_string(fatal.size() - kPlacesMax) + " more";

@@ -295,7 +295,7 @@ void CommitWatch::hit(bool has_taken_effect, bool keeps_block) {
 }
 
 void CommitWatch::tell_client() {
-  note(Event::error_told);
+  note(Event::error_sent);
   if (ending_.error.empty()) return note(Event::closed);
   after_tag_ += ending_.error;
   if (reply_tail_.bytes == 0) out_.to_client += std::exchange(after_tag_, {});

@@ -17,7 +17,7 @@ struct SessionState {
     none,
     chosen,  ///< The transaction is still open, and the client's error waits.
     ending,  ///< Our ROLLBACK or COMMIT was sent. The error and all requests wait for its reply.
-    told,    ///< The client has our error. Its requests are dropped until the cycle ends.
+    failed,  ///< The client has our error. Its requests are dropped until the cycle ends.
   };
   /// What the server does with the next request.
   enum class Server : std::uint8_t {
@@ -56,7 +56,7 @@ enum class SessionEvent : std::uint8_t {
   write_wrapped,
   hit_chosen,
   transaction_ending,
-  error_told,
+  error_sent,
   cycle_ended,
   statement_sent,
   statement_answered,
@@ -89,8 +89,8 @@ enum class SessionEvent : std::uint8_t {
     case write_wrapped: change(state.block, State::Block::none, State::Block::ours); break;
     case hit_chosen: change(state.hit, State::Hit::none, State::Hit::chosen); break;
     case transaction_ending: change(state.hit, State::Hit::chosen, State::Hit::ending); break;
-    case error_told: state.hit = State::Hit::told; break;
-    case cycle_ended: change(state.hit, State::Hit::told, State::Hit::none); break;
+    case error_sent: state.hit = State::Hit::failed; break;
+    case cycle_ended: change(state.hit, State::Hit::failed, State::Hit::none); break;
     case statement_sent: change(state.server, has_rows, answers); break;
     case statement_answered:
       change(state.server, takes_rows, answers);

@@ -129,7 +129,7 @@ std::string Transaction::label() const {
   for (const Write& one : writes) {
     if (std::ranges::count(all, one.label) > 0) continue;
     if (all.size() == kLabelsMax) return text + " and more";
-    text += (all.empty() ? "" : ", ") + one.label;
+    add_item(text, ", ", one.label);
     all.emplace_back(one.label);
   }
   return text;

@@ -5,6 +5,7 @@
 #include <set>
 #include <tuple>
 
+#include "common/base/duration_text.hpp"
 #include "common/base/result.hpp"
 #include "common/base/text.hpp"
 #include "exporter/safety/conditions.hpp"
@@ -183,9 +184,9 @@ std::string system_part(const RangeImpact& range) {
 Impact with_age_of_descriptors(Impact answer) {
   constexpr std::chrono::seconds kWorthSaying{30};
   if (answer.answer != ImpactAnswer::yes || answer.placement_age < kWorthSaying) return answer;
-  answer.note += std::string{answer.note.empty() ? "" : ". "} +
-                 "This rests on range descriptors that were read " +
-                 std::to_string(answer.placement_age->count() / 1000) + " s ago";
+  add_item(answer.note, ". ",
+           "This rests on range descriptors that were read " +
+               duration_text(*answer.placement_age, DurationForm::seconds) + " ago");
   return answer;
 }
 

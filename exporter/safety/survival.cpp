@@ -251,8 +251,7 @@ bool explain_missing_names(Survival& found, const sources::PlacementPart& placem
   const bool has_tenants = tables.lower_bound(sources::kIdsPerTenant) != tables.end();
   if (std::ranges::all_of(wanted, is_found)) {
     if (has_tenants && !wanted.empty()) {
-      found.note += std::string{found.note.empty() ? "" : "; "} +
-                    "a database of the same name in a virtual cluster is not meant";
+      add_item(found.note, "; ", "a database of the same name in a virtual cluster is not meant");
     }
     return false;
   }

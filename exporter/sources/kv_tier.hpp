@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "common/base/duration_text.hpp"
 #include "common/poll/poller.hpp"
 #include "exporter/sources/gossip.hpp"
 
@@ -32,7 +33,7 @@ class Breaker {
   void failed(SteadyTime now, const std::string& why) {
     if (++failures_ < kFailuresMax) return;
     retry_at_ = now + pause_;
-    why_ = "left alone for " + std::to_string(pause_.count() / 1000) + " s after " +
+    why_ = "left alone for " + duration_text(pause_, DurationForm::seconds) + " after " +
            std::to_string(failures_) + " failures in a row, the last: " + why;
     pause_ = std::min(pause_ * 2, kPauseMax);
   }

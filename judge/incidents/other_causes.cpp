@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
 #include "judge/nodes/node_status.hpp"
 #include "judge/words.hpp"
@@ -101,7 +102,8 @@ std::vector<StoryLine> OtherCauses::add(const Sample* before, const Sample& samp
 std::string OtherCauses::words() const {
   std::string text = past_gone_words(nodes_);
   if (!has_broken_link_) return text;
-  return text + (text.empty() ? "" : " and ") + "a link between nodes was broken";
+  add_item(text, " and ", "a link between nodes was broken");
+  return text;
 }
 
 }  // namespace faultline::judge

@@ -257,10 +257,10 @@ std::string effect_text(const Effect& effect, const OutageTimes& outages, Client
   }
   if (effect.without_quorum_max || effect.silent_at) {
     const auto time = " for " + outages.total().text;
-    text += text.empty() ? "" : "; ";
-    text += effect.without_quorum_max > 0 ? quorum_words(effect, time)
-            : effect.silent_at            ? "tables did not answer" + time
-                                          : "every range had quorum";
+    add_item(text, "; ",
+             effect.without_quorum_max > 0 ? quorum_words(effect, time)
+             : effect.silent_at            ? "tables did not answer" + time
+                                           : "every range had quorum");
   }
   if (text.empty()) return "unknown";
   return partly ? "as far as seen, " + text : text;

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "common/base/duration_text.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/quorum/opinions.hpp"
 #include "exporter/observe/verdict/verdict.hpp"
@@ -158,7 +159,7 @@ std::string doubt(const ImpactBasis& basis, bool stores_known, WallTime now) {
   if (!stores_known) return "some replicas are on stores of unknown nodes";
   if (now - basis.placement_read_at.value_or(WallTime{}) > basis.placement_age_max) {
     return "the range descriptors are older than " +
-           std::to_string(basis.placement_age_max.count() / 1000) + " s";
+           duration_text(basis.placement_age_max, DurationForm::seconds);
   }
   if (!basis.departed.empty()) {
     return basis.departed + " left after the range descriptors were read";

@@ -336,8 +336,7 @@ Healing forecast_healing(const ClusterSnapshot& snapshot, HealingPlan plan, cons
   }
   healing.done_at = done_at;
   for (const auto& [remedy, some] : plan.remedies) {
-    if (!healing.sentence.empty()) healing.sentence += "; ";
-    healing.sentence += clause(remedy, some, snapshot, done_at);
+    add_item(healing.sentence, "; ", clause(remedy, some, snapshot, done_at));
   }
   return healing;
 }

@@ -241,7 +241,7 @@ std::string words_for(const std::vector<LinkPair>& pairs) {
   constexpr std::size_t kNamed = 3;
   std::string text;
   for (std::size_t i = 0; i < std::min(pairs.size(), kNamed); ++i) {
-    text += (i == 0 ? "" : ", ") + node_names({pairs[i].first, pairs[i].second});
+    add_item(text, ", ", node_names({pairs[i].first, pairs[i].second}));
   }
   const auto more = pairs.size() - std::min(pairs.size(), kNamed);
   if (more > 0) text += " and " + std::to_string(more) + " more pairs";

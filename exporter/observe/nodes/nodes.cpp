@@ -122,7 +122,7 @@ std::string first_names(const std::vector<NodeId>& nodes) {
   constexpr std::size_t kListed = 8;
   std::string text;
   for (std::size_t i = 0; i < std::min(nodes.size(), kListed); ++i) {
-    text += (i == 0 ? "" : ", ") + node_name(nodes[i]);
+    add_item(text, ", ", node_name(nodes[i]));
   }
   const auto more = nodes.size() - std::min(nodes.size(), kListed);
   return more == 0 ? text : text + " and " + std::to_string(more) + " more";
@@ -136,8 +136,10 @@ std::string remarks_of(const std::vector<NodeView>& nodes, const std::vector<Nod
   std::string text;
   if (!out_of_reach.empty()) text = "cannot connect to " + first_names(out_of_reach) + " from here";
   if (mismatched.empty()) return text;
-  return text + (text.empty() ? "" : "; ") + "chaosd reports " + first_names(mismatched) +
-         " as stopped, but the cluster does not: check how chaosd finds its targets";
+  add_item(text, "; ",
+           "chaosd reports " + first_names(mismatched) +
+               " as stopped, but the cluster does not: check how chaosd finds its targets");
+  return text;
 }
 
 }  // namespace

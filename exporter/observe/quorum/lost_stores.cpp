@@ -140,8 +140,7 @@ std::string words_of_lost(const std::vector<MissingStore>& missing) {
   std::string list;
   for (std::size_t i = 0; i < std::min(missing.size(), kNamed); ++i) {
     const auto& [id, node] = missing[i];
-    list +=
-        (i == 0 ? "" : ", ") + std::to_string(id.value) + (node ? " of " + node_name(*node) : "");
+    add_item(list, ", ", std::to_string(id.value) + (node ? " of " + node_name(*node) : ""));
   }
   if (missing.empty()) return {};
   if (missing.size() == 1) return "store " + list + " is missing";

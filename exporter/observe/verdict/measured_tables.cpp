@@ -112,9 +112,10 @@ std::string disagreement_of(const sources::KeyChoice& choice, KeySet silent, Key
            " not answer, although a quorum is computed from where the replicas are";
   }
   if (answering.none()) return text;
-  return text + (text.empty() ? "" : "; ") +
-         tables_with_verb(tables_of_keys(choice, answering), "still answers", "still answer") +
-         ", although no quorum is computed; a leaseholder can answer while writes wait";
+  add_item(text, "; ",
+           tables_with_verb(tables_of_keys(choice, answering), "still answers", "still answer") +
+               ", although no quorum is computed; a leaseholder can answer while writes wait");
+  return text;
 }
 
 /// Says why tables that should be measured are not.
@@ -131,8 +132,10 @@ std::string problem_of(const poll::Reading<sources::TablesPart>& reading) {
   }
   if (never.any()) text.insert(0, tables_with_verb(tables_of_keys(*choice, never), "has", "have"));
   if (choice->not_found.empty()) return text;
-  return text + (text.empty() ? "" : "; ") + "--tables.include names " + listed(choice->not_found) +
-         ", but the exporter's user sees no such table";
+  add_item(text, "; ",
+           "--tables.include names " + listed(choice->not_found) +
+               ", but the exporter's user sees no such table");
+  return text;
 }
 
 std::string coverage_of(const TableChecks& checks) {
