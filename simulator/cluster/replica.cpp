@@ -273,7 +273,6 @@ void Replica::propose(Proposal proposal) {
 }
 
 void Replica::apply(const Change& change) {
-  unsettled_descriptor_ = change.sets_descriptor;
   if (change.at != 0) remember_rows(copy_.state, change);
   apply_change(copy_.state, change);
 }
@@ -314,8 +313,8 @@ void Replica::receive(NodeNumber from, const Accept& message) {
     if (must_await_snapshot(message)) {
       answer.awaits_snapshot = true;
       copy_.state.lease = message.whole ? message.state.lease : lease();
-    } else if (message.whole) {
-      unsettled_descriptor_ = message.state.descriptor.generation > descriptor().generation;
+    } else if (message.whole &&
+               (copy_.accepted != message.ballot || copy_.index <= message.index)) {
       copy_.state = message.state;
       copy_.accepted = message.ballot;
       copy_.index = message.index;
@@ -374,7 +373,7 @@ void Replica::check_commit() {
   inflight_.reset();
   reset_breaker();
   if (role_ == Role::establishing) return lead();
-  unsettled_descriptor_ = false;
+  published_generation_ = descriptor().generation;
   host_.committed(copy_, &proposal.change);
   if (proposal.change.sets_descriptor) {
     for (const NodeNumber node : proposal.before) {
@@ -446,6 +445,7 @@ void Replica::step_breaker() {
   }
   if (tripped()) {
     wants_lease_ = wants_lease_ || !serves();  // Keeps trying, like the server's probe.
+    if (serves() && !inflight_) propose({});
     return;
   }
   const Time now = host_.now();
@@ -621,19 +621,30 @@ void Replica::start_election(std::uint64_t consented_sequence) {
   win();
 }
 
+// CockroachDB gives a new replica its snapshot before it makes it a voter. Here the change itself
+// carries the copy. So a candidate repeats it, or the new voter could never take part. Most former
+// voters must have accepted the change or voted, because they could otherwise go on without it.
+void Replica::repeat_unfinished_move() {
+  const Descriptor& next = best_.state.descriptor;
+  const bool is_own =
+      inflight_ && inflight_->change.sets_descriptor && next.generation == descriptor().generation;
+  if (!is_own && next.generation != descriptor().generation + 1) return;
+  const auto& former = is_own ? inflight_->before : descriptor().replicas;
+  if (!majority(votes_, former) && !(is_own && majority(inflight_->acks, former))) return;
+  for (const NodeNumber node : next.replicas) {
+    if (std::ranges::count(former, node) > 0) continue;
+    host_.send(
+        node,
+        Accept{
+            next.range, best_.accepted, best_.index, true, {}, best_.state, load_.snapshot_takes});
+  }
+}
+
 void Replica::send_prepares() {
+  repeat_unfinished_move();
   election_sent_ = host_.now();
   const Prepare prepare{descriptor().range, ballot_, consented_ != 0 ? 0 : lease().sequence,
                         copy_.index};
-  // CockroachDB gives a new replica its snapshot before it makes it a voter. Here the change itself
-  // carries the copy, so its author repeats it, or that voter could never take part.
-  if (unsettled_descriptor_ && copy_.accepted.node == host_.self()) {
-    const Accept change{descriptor().range, copy_.accepted,      copy_.index, true, {},
-                        copy_.state,        load_.snapshot_takes};
-    for (const NodeNumber node : descriptor().replicas) {
-      if (!votes_.contains(node) && progress_[node].match == 0) host_.send(node, change);
-    }
-  }
   for (const auto& replicas : {descriptor().replicas, best_.state.descriptor.replicas}) {
     for (const NodeNumber node : replicas) {
       if (!votes_.contains(node)) host_.send(node, prepare);
@@ -706,8 +717,6 @@ void Replica::win() {
   if (mine.epoch == 0 && mine.expiration == 0) return step_down();
   role_ = Role::establishing;
   lapsed_ = false;
-  unsettled_descriptor_ =
-      unsettled_descriptor_ || best_.state.descriptor.generation > descriptor().generation;
   copy_.state = best_.state;
   copy_.state.lease = mine;
   copy_.accepted = ballot_;
@@ -728,9 +737,9 @@ void Replica::lead() {
   given_away_ = 0;
   host_.lease_result(descriptor().range, true);
   host_.committed(copy_, nullptr);
-  if (unsettled_descriptor_) {
-    // The previous leader moved replicas and failed before it updated meta2.
-    unsettled_descriptor_ = false;
+  if (published_generation_ < descriptor().generation) {
+    // The previous leader may have moved replicas, and failed before it updated meta2.
+    published_generation_ = descriptor().generation;
     Change adopted;
     adopted.sets_descriptor = true;
     adopted.descriptor = descriptor();

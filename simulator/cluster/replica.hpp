@@ -151,6 +151,7 @@ class Replica {
   [[nodiscard]] bool leader_lost();
   void start_election(std::uint64_t consented_sequence);
   void send_prepares();
+  void repeat_unfinished_move();
   void win();
   void lead();
   void step_down();
@@ -188,8 +189,8 @@ class Replica {
   Time leader_lost_at_ = 0;    ///< When the leader was lost; 0: it was not.
   Time leader_patience_ = 0;
 
-  /// The last change moved replicas, and no later change confirms that it was committed.
-  bool unsettled_descriptor_ = false;
+  /// The generation of the last descriptor that this replica has sent to meta2.
+  std::int64_t published_generation_ = 0;
   std::optional<Proposal> inflight_;
   bool lapsed_ = false;  ///< A majority must accept a new change before the next read.
   Time proposed_at_ = 0;
