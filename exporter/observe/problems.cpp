@@ -221,10 +221,17 @@ class ProblemFinder {
       add(ends.size() == 2 ? ProblemCode::link_cut : ProblemCode::cut_off, ends);
   }
 
+  /// Returns whether the problem may only be two nodes that each miss one which is still starting.
+  [[nodiscard]] bool may_be_no_cut(const Problem& problem) const {
+    return problem.code == ProblemCode::link_cut && !basis_.liveness_known;
+  }
+
   /// A node cannot finish starting while system ranges lack a quorum, so it cannot report a missing
   /// store either. Finds such nodes if nothing else explains the outage, or if that has lasted.
   void find_unfinished_starts() {
-    const auto explains = [](const Problem& one) { return one.code <= ProblemCode::quorum_gone; };
+    const auto explains = [&](const Problem& one) {
+      return one.code <= ProblemCode::quorum_gone && !may_be_no_cut(one);
+    };
     const bool is_explained =
         std::ranges::any_of(problems_, explains) || absent_.contains(ReasonCode::fault_open);
     if (std::ranges::none_of(basis_.nodes, &NodeRecord::gives_metrics)) return;
@@ -245,6 +252,7 @@ class ProblemFinder {
           !basis_.liveness_known && node.links.state != ConditionState::holds;
       if (node.is_member && !is_away(node) && may_be_cut_off) nodes.insert(node.id);
     }
+    std::erase_if(problems_, [&](const Problem& one) { return may_be_no_cut(one); });
     add(ProblemCode::not_live, nodes).detail =
         "A store may be missing on " +
         few_node_names({doubted_stores_.begin(), doubted_stores_.end()}) + ".";

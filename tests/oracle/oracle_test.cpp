@@ -283,6 +283,19 @@ TEST(Oracle, ASimulatedRangeElectsALeaderOnceItsQuorumIsBack) {
     EXPECT_EQ(play(history).broken, std::vector<std::string>{}) << describe(history);
 }
 
+TEST(Oracle, ASimulatedRangeResetsItsBreakerAndItsMovesReachMeta2) {
+  for (auto history : {make_cut_history(400389797), make_history(400391822)}) {
+    history.follows_advice = true;
+    EXPECT_EQ(play(history).broken, std::vector<std::string>{}) << describe(history);
+  }
+}
+
+TEST(Oracle, TwoNodesThatMissOneWhichCannotStartAreNotSaidToMissEachOther) {
+  auto history = make_history_with_a_past(400391399);
+  history.follows_advice = true;
+  EXPECT_EQ(play(history).broken, std::vector<std::string>{});
+}
+
 TEST(Oracle, NoFalseYesAndNoFalsePassInRandomHistories) {
   constexpr std::uint64_t kUsual = 200;
   const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);
