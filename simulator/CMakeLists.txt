@@ -2,7 +2,7 @@ faultline_library(faultline_sim_cluster STEPS_MUCH
   SOURCES
     cluster/allocator.cpp cluster/engine.cpp cluster/gauges.cpp cluster/gossip.cpp cluster/heartbeat.cpp cluster/layout.cpp
     cluster/message.cpp cluster/node.cpp cluster/node_messages.cpp cluster/node_stores.cpp cluster/node_work.cpp cluster/profile.cpp
-    cluster/replica.cpp cluster/report.cpp cluster/router.cpp cluster/rpc_link.cpp cluster/zone.cpp
+    cluster/replica.cpp cluster/replica_load.cpp cluster/report.cpp cluster/router.cpp cluster/rpc_link.cpp cluster/zone.cpp
   LINKS faultline_common)
 
 faultline_library(faultline_sim_sql
