@@ -13,6 +13,19 @@ TargetInfo target_in(ContainerState state, const std::string& instance = "run-1"
   return {"n1", "id-n1", instance, state, {}, {}};
 }
 
+/// Returns whether `Kind` is an enumerator. Compilers spell any other value as a number.
+template <FaultKind Kind>
+bool is_declared() {
+  return std::string_view{__PRETTY_FUNCTION__}.find("FaultKind::") != std::string_view::npos;
+}
+
+TEST(FaultKinds, EachHasAName) {
+  constexpr auto kNamed = kNames<FaultKind>.size();
+  EXPECT_TRUE(is_declared<static_cast<FaultKind>(kNamed - 1)>());
+  EXPECT_FALSE(is_declared<static_cast<FaultKind>(kNamed)>())
+      << "add the new kind to names_of(FaultKind) in common/cluster/states.hpp";
+}
+
 struct UndoRow {
   FaultKind kind;
   ContainerState found;
