@@ -78,6 +78,15 @@ std::string why_no_place(const Outage& outage, const Impact& impact) {
       outage.nodes.size() == 1 ? "a node" : "nodes", outage.nodes.size() == 1 ? 6 : 9);
 }
 
+/// Returns whether waiting may give every replica a free node. That is so while a node is down or
+/// replicas are missing. It is also so if enough nodes stay, because a range that has not yet
+/// spread to a new region looks as if it were confined to its old one.
+bool may_get_free_node(const ClusterState& state, const Outage& outage, const Impact& impact) {
+  constexpr std::int64_t kSystemReplicas = 5;
+  if (!state.down.empty() || state.under_replicated != 0) return true;
+  return impact.quorum_lost == 0 && state.nodes_up >= kSystemReplicas + std::ssize(outage.nodes);
+}
+
 /// Refuses a time that is over before the cluster begins to rebuild anything. Warns in `plan` of
 /// one that may be over before the replica scanner has visited every range.
 Status check_time(const char* key, std::chrono::seconds time, const Impact& impact,
@@ -109,9 +118,8 @@ Status check_outage(const Outage& outage, const Expectations& expect, Exporter& 
         outage.field};
   }
   if (const auto why = why_no_place(outage, *impact); !why.empty()) {
-    // A cluster that is new, or that has a node down, may have a free node soon.
     const auto state = exporter.state();
-    const bool is_lasting = state && state->down.empty() && state->under_replicated == 0;
+    const bool is_lasting = state && !may_get_free_node(*state, outage, *impact);
     return Error{is_lasting ? ErrorCode::unsupported : ErrorCode::conflict, why, outage.field};
   }
   if (auto fits = check_time("duration_s", outage.duration, *impact, outage.field, plan); !fits)

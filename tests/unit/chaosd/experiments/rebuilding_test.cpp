@@ -104,6 +104,14 @@ TEST_F(Rebuilding, WithoutAFreeNodeIsRefusedWithWhatWouldHelp) {
   }
 }
 
+TEST_F(Rebuilding, WithEnoughNodesIsOnlyRefusedForNowBecauseRangesMayStillSpread) {
+  impact.without_free_node = 1;
+  exporter.state_answer->nodes_up = 5;
+  EXPECT_EQ(refusal(body(kill_n1_until_rebuilt())).code, ErrorCode::unsupported);
+  exporter.state_answer->nodes_up = 6;
+  EXPECT_EQ(refusal(body(kill_n1_until_rebuilt())).code, ErrorCode::conflict);
+}
+
 TEST_F(Rebuilding, ThatIsNotKnownToBePossibleIsRefusedForNow) {
   for (const bool lacks_setting : {true, false}) {
     impact.time_until_store_dead = lacks_setting ? std::nullopt : std::optional{10'000ms};
