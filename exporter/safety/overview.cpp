@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "common/base/text.hpp"
 #include "exporter/safety/conditions.hpp"
 #include "exporter/safety/restart_plan.hpp"
 #include "exporter/safety/survival.hpp"
