@@ -24,8 +24,8 @@ constexpr std::chrono::seconds kNewNodeShowsIn{40};
 /// No wait may take longer than this, beyond the time until a store counts as dead.
 constexpr std::chrono::minutes kWaitEndsWithin{4};
 
-/// Lists what the replicas know of each range that nobody serves. Such a range is idle, lacks its
-/// quorum, or shows a defect of the simulator.
+/// Returns a line for each range without a leaseholder, with each replica's election round and
+/// lease. A range that has quorum and waiting requests points to a bug in the simulator.
 std::string ranges_without_leaseholder(const World& world) {
   std::string text;
   for (const auto& [id, range] : world.ranges()) {

@@ -212,8 +212,8 @@ bool has_left(const NodeView& node) {
          answering_of(node.process) == sources::Answering::silent;
 }
 
-/// Has each address asked again that a node advertises although another node has answered there.
-/// That happens when containers or pods swap their IP addresses, until DNS is asked again.
+/// Marks each address that one node advertises but at which another has answered, so that it is
+/// checked again. Outdated DNS answers cause that after containers swap their IP addresses.
 void add_disputed(std::vector<sources::Member>& members, const Directory& directory,
                   const std::vector<NodeView>& nodes) {
   for (const auto& node : nodes) {
