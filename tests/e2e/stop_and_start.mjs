@@ -22,7 +22,7 @@ export async function stop(page, id) {
       questions.push(await page.text(dialog));
       await dialog.getByRole('button', { name: `Stop n${id}` }).click();
     }
-    return (await page.word(id)) !== 'Live';
+    return /(Stopping|Start)$/.test(await page.text(page.row(id)));
   };
   await until(`n${id} stops`, isOrdered, kSettleMs);
   return questions.join(' ');
@@ -48,17 +48,19 @@ export async function stopAndStart(page, url, clients, look = async () => {}) {
   for (const id of nodes) await page.untilText(page.row(id), /exited.*Start$/, kSettleMs);
   await page.untilText(page.number('unavailable'), /^[1-9]/, kSettleMs);
 
-  let hanging, measured;
+  // A leaseholder that survives serves reads until its lease ends. Until then its table is rightly
+  // listed as computed, so the lists are final only once that one is empty.
+  let hanging, measured, computed;
   const agrees = async () => {
     const waits = await Promise.all(names.map((name) => clients.readWaits(gateway, name)));
     hanging = names.filter((_, index) => waits[index]).sort();
+    computed = await listed(page, 'Computed');
     measured = (await listed(page, 'Measured')).sort();
-    return hanging.length > 0 && hanging.join() === measured.join();
+    return hanging.length > 0 && hanging.join() === measured.join() && computed.length === 0;
   };
   await until('the page names the tables that hang', agrees, kSettleMs).catch((error) => {
-    throw new Error(`${error.message}; these hang: ${hanging}; it names: ${measured}`);
+    throw new Error(`${error.message}; ${JSON.stringify({ hanging, measured, computed })}`);
   });
-  assert.deepEqual(await listed(page, 'Computed'), []);
   assert.equal(await page.tab.locator('.clients.good').count(), 0, 'no client has a tick');
   await page.untilText(page.tab.getByTestId('peak-silent'), new RegExp(`^${hanging.length} of`));
   assert.deepEqual(await page.axeFindings('measured'), []);
