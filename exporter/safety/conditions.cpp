@@ -18,6 +18,10 @@ using observe::few_node_names;
 using observe::NodeRecord;
 using observe::Observation;
 
+/// The advice of a check that knows of nothing to mend.
+constexpr auto kAskAgain =
+    "Ask again in some seconds; if that does not help, run `faultline doctor`";
+
 /// Holds what one check has found. The fields from `code` on matter only if it prevents a yes.
 struct Checked {
   ConditionState state = unknown;
@@ -27,7 +31,7 @@ struct Checked {
   std::vector<NodeId> nodes = {};
   std::optional<std::int64_t> ranges = {};
   bool pending = true;
-  std::string wait_for = "Ask again in some seconds; if that does not help, run `faultline doctor`";
+  std::string wait_for = kAskAgain;
 };
 
 constexpr auto kNotAwaited = "not checked, because the answer was decided without this evidence";
@@ -471,6 +475,9 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
   if (is_outage && list.allows_no) {
     list.pending = false;
     list.wait_for = with_steps("Ask again when all ranges have quorum", basis, {});
+  } else if (basis.verdict.state == VerdictState::unavailable && list.wait_for == kAskAgain) {
+    // An outage hides evidence, such as node liveness, for as long as it lasts.
+    list.wait_for = with_steps("Ask again when the cluster is available", basis, {});
   }
   return list;
 }

@@ -155,7 +155,9 @@ std::string how_to_make_room(const observe::NodePlaces& found, const observe::No
 std::optional<Conclusion> by_count(const ImpactBasis& basis, const observe::NodePlaces& found,
                                    const Moves& moves, const observe::NodeRoles& roles,
                                    const std::string& names) {
-  const auto left = counted(std::ssize(moves.takers), "node") + " would be left to take replicas";
+  const auto left =
+      (moves.takers.empty() ? "no node" : "only " + counted(std::ssize(moves.takers), "node")) +
+      " would be left to take replicas";
   const auto add = how_to_make_room(found, roles);
   const auto full =
       roles.full.empty()
@@ -177,7 +179,7 @@ std::optional<Conclusion> by_count(const ImpactBasis& basis, const observe::Node
   }
   if (moves.too_few_nodes > 0) {
     return Conclusion{AdviceAnswer::no,
-                      "only " + left + ", too few for " + counted(moves.too_few_nodes, "range") +
+                      left + ", too few for " + counted(moves.too_few_nodes, "range") +
                           " with up to " + counted(moves.replicas_needed, "replica") + full,
                       add};
   }
@@ -191,7 +193,7 @@ std::optional<Conclusion> by_count(const ImpactBasis& basis, const observe::Node
   }
   if (moves.in_change > 0) {
     return Conclusion{AdviceAnswer::unknown,
-                      "only " + left + ", and the even number of voters of " +
+                      left + ", and the even number of voters of " +
                           counted(moves.in_change, "range") + " may or may not be meant to stay",
                       "If their num_replicas is even, add a node. Otherwise replicas "
                       "are moving, so ask again in a minute"};
@@ -206,7 +208,7 @@ std::optional<Conclusion> by_count(const ImpactBasis& basis, const observe::Node
   if (std::ssize(roles.takers) + std::ssize(roles.full) >= observe::kVotersLeast)
     return std::nullopt;
   return Conclusion{AdviceAnswer::unknown,
-                    "only " + left + ", which is enough only if num_replicas is below 3 everywhere",
+                    left + ", which is enough only if num_replicas is below 3 everywhere",
                     "Look at SHOW ALL ZONE CONFIGURATIONS"};
 }
 

@@ -35,7 +35,7 @@ enum class Shortage : std::uint8_t {
 /// Holds what keeps a refusal in place.
 struct Causes {
   std::optional<Shortage> shortage;
-  std::string locality;     ///< Where `Shortage::no_free_node` needs a node; empty: anywhere.
+  NodesNeeded to_add;       ///< What would end `Shortage::no_free_node`.
   std::set<NodeId> needed;  ///< The nodes that are gone and have a voter of such a range.
   std::set<NodeId> lost;    ///< The nodes that have such a voter and cannot return.
 };
@@ -93,7 +93,9 @@ class CauseFinder {
     const auto shortage = shortage_of(group);
     if (causes_.shortage && *causes_.shortage <= shortage) return;
     causes_.shortage = shortage;
-    causes_.locality = places_.confinement(group);
+    const auto places = observe::voters_up(group, lasts_) + places_.of_range(group).free_for_voters;
+    causes_.to_add = {std::max<std::int64_t>(1, observe::kVotersLeast - places),
+                      places_.confinement(group)};
   }
 
   void add_needed_nodes(const VoterGroup& group) {
@@ -129,7 +131,7 @@ std::string advice_on(Shortage shortage, const Causes& causes, const ImpactBasis
                   {ProblemCode::quorum_gone, {causes.lost.begin(), causes.lost.end()}});
     case Shortage::no_free_node:
       return only("these ranges need more replicas, and no node that is up can take one",
-                  {ProblemCode::no_free_node, {}, judge::more_nodes({{1, causes.locality}})});
+                  {ProblemCode::no_free_node, {}, judge::more_nodes({causes.to_add})});
     case Shortage::too_few_asked:
       return only("these ranges need more replicas on other nodes", {ProblemCode::few_replicas});
     case Shortage::too_many_stop: return "Stop them one after another, and ask before each one";

@@ -34,6 +34,7 @@ TEST(Decommission, EachReplicaNeedsANodeWithoutOneOfItsRange) {
   EXPECT_EQ(said_of(three, {3}),
             "no: only 2 nodes would be left to take replicas, too few for 1 range with up to 3 "
             "replicas");
+  EXPECT_THAT(said_of(three, {1, 2, 3}), StartsWith("no: no node would be left"));
   auto four = with_one_table(4);
   EXPECT_THAT(said_of(four, {3}),
               StartsWith("yes: the other 3 nodes can hold the 1 replica (10 GiB)"));

@@ -86,6 +86,26 @@ TEST(Remedy, ReplicasAreWaitedForOnlyIfANodeCanTakeThem) {
   EXPECT_THAT(advice(three, {1}), HasSubstr("Add a node")) << "n3 is full";
 }
 
+TEST(Remedy, ASingleNodeNeedsTwoMore) {
+  auto one = with_range(1, {1});
+  EXPECT_THAT(advice(one, {1}), HasSubstr("Add 2 nodes."));
+  EXPECT_THAT(advice_of_plan(one), HasSubstr("Add 2 nodes."));
+}
+
+TEST(Remedy, AnOutageThatHidesNodeLivenessHasTheStepsOfStatus) {
+  auto cluster = with_range(3, {1, 2, 3});
+  cluster.node(2).up = cluster.node(3).up = false;
+  auto basis = cluster.basis();
+  basis.verdict.state = VerdictState::unavailable;
+  basis.liveness_known = false;
+  const questions::ImpactQuestion question{node_ids({1}), ImpactFault::stop, {}};
+  const auto answer = impact(basis, question, LaidOut::kNow).value();
+  EXPECT_EQ(answer.answer, ImpactAnswer::cannot_tell);
+  const auto plan = questions::restart_plan(basis, {}, 1, LaidOut::kNow);
+  for (const auto& text : {answer.wait_for, plan.wait_for})
+    EXPECT_THAT(text, StartsWith("Ask again when the cluster is available. Start n2 and n3."));
+}
+
 TEST(Remedy, RangesThatAreUnderReplicatedElsewhereAreNotWaitedFor) {
   auto cluster = with_range(3, {1});
   cluster.known.underreplicated = 12;
