@@ -102,10 +102,10 @@ Found quorum_is_lost(const Facts& facts) {
     if (number > 2) headline.text += " The tables are " + listed(names) + ".";
     headline.text += measured_sentence(facts);
     if (!outage.tables_total) headline.text += " Other tables may share these ranges.";
-  } else if (outage.tables_total > 0) {
-    headline.text += " No range of your tables has lost quorum.";
   }
   if (!outage.system.empty()) headline.text += " This stops " + listed(outage.system) + ".";
+  if (number == 0 && outage.tables_total > 0)
+    headline.text += " No range of your tables has lost quorum.";
   if (outage.probe_table) headline.text += " The probe's table is affected.";
   headline.text = trimmed(headline.text);
   return headline;
