@@ -21,9 +21,24 @@ struct Flag {
 
 // Flags of compose files that have no effect here.
 const std::set<std::string>& ignored_flags() {
-  static const std::set<std::string> kIgnored = {
-      "--cache",        "--max-sql-memory", "--logtostderr", "--log-dir", "--vmodule",
-      "--cluster-name", "--max-offset",     "--attrs",       "--log",     "--external-io-dir"};
+  static const std::set<std::string> kIgnored = {"--cache",
+                                                 "--max-sql-memory",
+                                                 "--logtostderr",
+                                                 "--log-dir",
+                                                 "--vmodule",
+                                                 "--cluster-name",
+                                                 "--max-offset",
+                                                 "--attrs",
+                                                 "--log",
+                                                 "--external-io-dir",
+                                                 "--log-file-verbosity",
+                                                 "--log-config-file",
+                                                 "--log-file-max-size",
+                                                 "--log-group-max-size",
+                                                 "--max-go-memory",
+                                                 "--max-tsdb-memory",
+                                                 "--max-disk-temp-storage",
+                                                 "--temp-dir"};
   return kIgnored;
 }
 

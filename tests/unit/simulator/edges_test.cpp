@@ -159,6 +159,13 @@ TEST(Options, TakeTheFlagsOfACockroachComposeFile) {
   EXPECT_EQ(start.time_scale, 4);
 }
 
+TEST(Options, FlagsForLogsAndMemoryAreAccepted) {
+  const auto options = host::parse({"start", "--insecure", "--log-file-verbosity=WARNING",
+                                    "--max-go-memory", "2GiB", "--store=/data"});
+  ASSERT_TRUE(options) << options.error().field;
+  EXPECT_EQ(options->start.stores.front().path, "/data");
+}
+
 TEST(Options, ANodeMayHaveSeveralStores) {
   const auto options = host::parse({"start", "--insecure", "--store=path=/one,attrs=ssd:fast",
                                     "--store=/two,size=20GiB", "--store", "type=mem,size=25%"});
