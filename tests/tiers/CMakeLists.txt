@@ -44,7 +44,8 @@ step(asan COMPUTES LOAD 9 NEEDS asan-build COMMAND ${ctest} build/asan -LE oracl
 step(asan-oracle IDLE NEEDS asan-build COMMAND ${ctest} build/asan/tests/oracle --parallel 1)
 # A sweep exits with 1 by right, so a sanitizer's finding gets another code.
 foreach(preset asan tsan)
-  compile_step(${preset}-proxy-build ${preset} "faultline crdbsim" NEEDS packages AFTER release-build)
+  compile_step(${preset}-proxy-build ${preset} "faultline crdbsim faultline-exporter faultline-chaosd"
+    NEEDS packages AFTER release-build)
   step(${preset}-proxy GROUP sanitized-proxy STARTS release LOAD 4 NEEDS ${preset}-proxy-build
     COMMAND env FAULTLINE_BUILD=${root}/build/${preset} ASAN_OPTIONS=exitcode=66 UBSAN_OPTIONS=exitcode=66 ${pytest} tests/integration/proxy)
 endforeach()
