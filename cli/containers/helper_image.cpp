@@ -11,17 +11,16 @@
 
 #include <elf.h>
 #include <fcntl.h>
-#include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "chaosd/docker/docker_json.hpp"
 #include "chaosd/store/digest.hpp"
 #include "cli/containers/engine.hpp"
-#include "cli/launch/child.hpp"
 #include "common/base/descriptor.hpp"
 #include "common/base/encodings.hpp"
 #include "common/base/files.hpp"
+#include "common/base/spawn.hpp"
 #include "common/base/text.hpp"
 #include "common/config/options.hpp"
 #include "common/wire/json_read.hpp"
@@ -34,30 +33,24 @@ constexpr const char* kProgramLabel = "io.faultline.program";
 constexpr std::size_t kTarBlock = 512;
 
 /// Lists the libraries with LD_TRACE_LOADED_OBJECTS. Only the loader runs, not the program.
-Result<std::string> trace_of(std::vector<std::string> command) {
+Result<std::string> trace_of(const std::vector<std::string>& command) {
   const Error cannot{ErrorCode::unavailable, "cannot run " + command.front()};
   std::array<int, 2> ends{};
   if (::pipe2(ends.data(), O_CLOEXEC) != 0) return cannot;
   const Descriptor from{ends[0]};
-  posix_spawn_file_actions_t actions;
-  ::posix_spawn_file_actions_init(&actions);
-  ::posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO);
-  std::string variable = "LD_TRACE_LOADED_OBJECTS=1";
-  const auto arguments = launch::pointers_to(command);
-  const std::array<char*, 2> variables{variable.data(), nullptr};
-  pid_t pid = 0;
-  const int failed =
-      ::posix_spawn(&pid, arguments[0], &actions, nullptr, arguments.data(), variables.data());
-  ::posix_spawn_file_actions_destroy(&actions);
+  const Spawned loader = spawn_program({.argv = ExecList{command},
+                                        .environment = ExecList{{"LD_TRACE_LOADED_OBJECTS=1"}},
+                                        .file = command.front(),
+                                        .output = ends[1]});
   ::close(ends[1]);
-  if (failed != 0) return cannot;
+  if (loader.error != 0) return cannot;
   std::string trace;
   std::array<char, 4096> buffer{};
   for (ssize_t got = 0; (got = ::read(from.get(), buffer.data(), buffer.size())) > 0;) {
     trace.append(buffer.data(), static_cast<std::size_t>(got));
   }
   int status = 0;
-  ::waitpid(pid, &status, 0);
+  ::waitpid(loader.pid, &status, 0);
   if (status != 0) return cannot;
   return trace;
 }

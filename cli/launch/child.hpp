@@ -33,7 +33,4 @@ struct Child {
 /// Describes a status from waitpid: "ended with exit code 2", "was killed by signal 9". Pure.
 [[nodiscard]] std::string end_in_words(int status);
 
-/// Returns pointers to the texts with a null pointer after them, as exec takes them.
-[[nodiscard]] std::vector<char*> pointers_to(std::vector<std::string>& texts);
-
 }  // namespace faultline::cli::launch

@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <poll.h>
-#include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -11,16 +10,32 @@
 #include <csignal>
 #include <cstdlib>
 #include <cstring>
+#include <filesystem>
 #include <utility>
 
 #include "cli/launch/child.hpp"
 #include "cli/launch/folders.hpp"
+#include "cli/program/installation.hpp"
 #include "cli/workload/command.hpp"
 #include "common/base/descriptor.hpp"
+#include "common/base/spawn.hpp"
+#include "common/base/text.hpp"
 
 namespace faultline::cli {
 
 namespace {
+
+/// Returns the file that `name` means, or "" if PATH has none that can run. Naming the file keeps
+/// a shell from running one that is no program.
+std::string file_of_command(const std::string& name) {
+  if (contains(name, "/")) return name;
+  const auto places = launch::own_variable("PATH").value_or("/bin:/usr/bin");
+  for (const auto place : split(places, ':')) {
+    const auto file = std::filesystem::path{place} / name;
+    if (is_runnable_file(file)) return file.string();
+  }
+  return {};
+}
 
 class SpawnedRestart final : public RestartProcess {
  public:
@@ -34,9 +49,23 @@ class SpawnedRestart final : public RestartProcess {
       return;
     }
     unlink(path.c_str());
-    if (const int code = spawn(argv); code != 0) {
+    std::signal(SIGCHLD, SIG_DFL);  // While SIGCHLD is ignored, waitpid() gets no exit code.
+    const Spawned spawned = spawn_program({
+        .argv = ExecList{argv},
+        .file = file_of_command(argv.front()),
+        .group = SpawnRequest::Group::own_session,
+        .default_signals = all_signals(),
+        .unblocks_signals = true,
+        .has_input = false,
+        .output = output_.get(),
+        .errors = output_.get(),
+        // A connection of ours that stayed open in the command would hold up the node's drain.
+        .closes_other_files = true,
+    });
+    pid_ = spawned.pid;
+    if (spawned.error != 0) {
       ended_ = {CommandEnd::not_started,
-                "could not be started: " + argv.front() + ": " + std::strerror(code)};
+                "could not be started: " + argv.front() + ": " + std::strerror(spawned.error)};
     }
   }
 
@@ -69,29 +98,6 @@ class SpawnedRestart final : public RestartProcess {
   }
 
  private:
-  int spawn(std::vector<std::string>& words) {
-    const auto argv = launch::pointers_to(words);
-    posix_spawn_file_actions_t files{};
-    posix_spawn_file_actions_init(&files);
-    posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-    posix_spawn_file_actions_adddup2(&files, output_.get(), STDOUT_FILENO);
-    posix_spawn_file_actions_adddup2(&files, output_.get(), STDERR_FILENO);
-    // A connection of ours that stayed open in the command would hold up the node's drain.
-    posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
-    sigset_t all{};
-    sigfillset(&all);
-    posix_spawnattr_t options{};
-    posix_spawnattr_init(&options);
-    posix_spawnattr_setsigdefault(&options, &all);
-    posix_spawnattr_setflags(&options,
-                             POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK);
-    std::signal(SIGCHLD, SIG_DFL);  // While SIGCHLD is ignored, waitpid() gets no exit code.
-    const int code = posix_spawnp(&pid_, argv.front(), &files, &options, argv.data(), environ);
-    posix_spawnattr_destroy(&options);
-    posix_spawn_file_actions_destroy(&files);
-    return code;
-  }
-
   Descriptor output_;
   pid_t pid_ = 0;
   std::optional<CommandEnded> ended_;

@@ -9,13 +9,13 @@
 #include <optional>
 #include <utility>
 
-#include "cli/launch/child.hpp"
 #include "cli/launch/folders.hpp"
 #include "cli/program/installation.hpp"
 #include "cli/workload/keeper.hpp"
 #include "cli/workload/secret_forms.hpp"
 #include "common/base/descriptor.hpp"
 #include "common/base/printable.hpp"
+#include "common/base/spawn.hpp"
 #include "common/base/text.hpp"
 #include "common/base/url_secrets.hpp"
 
@@ -42,13 +42,19 @@ class KeeperProcess {
   explicit KeeperProcess(const Command& command) : command_(command) {}
 
   [[nodiscard]] Status start(const std::string& program) {
-    std::vector<std::string> ours;
-    for (char** entry = environ; *entry != nullptr; ++entry) ours.emplace_back(*entry);
-    auto words = command_.argv;
-    auto entries =
-        launch::environment_of({"", {}, command_.variables, command_.not_inherited}, ours);
-    const auto argv = launch::pointers_to(words);
-    const auto envp = launch::pointers_to(entries);
+    SpawnRequest request{
+        .argv = ExecList{command_.argv},
+        .environment = ExecList{environment_with(command_.variables, command_.not_inherited,
+                                                 own_environment())},
+        .file = program,
+        .folder = command_.folder,
+        .group = command_.uses_terminal ? SpawnRequest::Group::inherited
+                                        : SpawnRequest::Group::own_group,
+        .signal_when_orphaned = SIGKILL,
+        .default_signals = all_signals(),
+        .unblocks_signals = true,
+        .has_input = command_.uses_terminal,
+    };
     std::array<int, 2> ends{};
     if (pipe2(ends.data(), O_CLOEXEC) != 0) return cannot_start(command_, errno);
     output_ = Descriptor{ends[0]};
@@ -65,8 +71,7 @@ class KeeperProcess {
     pthread_sigmask(SIG_SETMASK, &all, &before);
     keeper_ = fork();
     if (keeper_ == 0) {
-      become_keeper({command_.folder.c_str(), program.c_str(), argv.data(), envp.data(),
-                     their_output.get(), their_socket.get(), command_.grace,
+      become_keeper({request, their_output.get(), their_socket.get(), command_.grace,
                      command_.uses_terminal});
     }
     const int code = errno;
@@ -129,7 +134,8 @@ class KeeperProcess {
   }
 
   Result<CommandEnd> conclude() {
-    if (!status_ && group_ > 0) kill(-group_, SIGKILL);  // Somebody has killed the keeper.
+    // Without a status or a failure, somebody has killed the keeper.
+    if (!status_ && failure_ == 0 && group_ > 0) kill(-group_, SIGKILL);
     kill(keeper_, SIGKILL);
     waitpid(keeper_, nullptr, 0);
     constexpr int kReadsMost = 16;  // A pipe holds 1 MiB at most.

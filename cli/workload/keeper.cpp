@@ -11,8 +11,8 @@
 #include <unistd.h>
 
 #include <array>
-#include <cerrno>
 #include <csignal>
+#include <functional>
 #include <string_view>
 
 #include "common/base/descriptor.hpp"
@@ -36,25 +36,6 @@ void keep_only_own_files(const SupervisedCommand& order) {
   if (syscall(SYS_close_range, STDERR_FILENO + 1, ~0U, 0) == 0) return;
   constexpr int kFilesMost = 65'536;  // close_range needs Linux 5.9.
   for (int file = STDERR_FILENO + 1; file < kFilesMost; ++file) close(file);
-}
-
-[[noreturn]] void become_command(const SupervisedCommand& order) {
-  prctl(PR_SET_PDEATHSIG, SIGKILL);
-  int socket = order.socket;
-  if (!order.uses_terminal) {
-    setpgid(0, 0);
-    socket = fcntl(kKeeperSocket, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
-    close(kKeeperSocket);
-  }
-  for (int number = 1; number < NSIG; ++number) std::signal(number, SIG_DFL);
-  sigset_t none{};
-  sigprocmask(SIG_SETMASK, &none, nullptr);
-  if ((order.uses_terminal || open("/dev/null", O_RDONLY) == STDIN_FILENO) &&
-      chdir(order.folder) == 0) {
-    execve(order.program, order.argv, order.envp);
-  }
-  send_note(socket, {CommandStatus::Kind::cannot_start, errno});
-  _exit(127);
 }
 
 /// Returns whether the entry `name` of /proc is a child of this process.
@@ -170,18 +151,22 @@ void become_keeper(const SupervisedCommand& order) {
   prctl(PR_SET_CHILD_SUBREAPER, 1);
   std::signal(SIGCHLD, SIG_DFL);
   if (!order.uses_terminal) withdraw();
-  const pid_t command = fork();
-  if (command == 0) become_command(order);
-  const int failure = errno;
+  const int socket =
+      order.uses_terminal ? order.socket : fcntl(kKeeperSocket, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
+  // The command reports its own start, because it could kill the keeper as soon as it runs.
+  const auto report_start = [socket]() -> const char* {
+    send_note(socket, {CommandStatus::Kind::started, getpid()});
+    return nullptr;
+  };
+  order.request.before_exec = std::cref(report_start);  // A reference allocates nothing.
+  order.request.cancel = socket;
+  const Spawned command = spawn_program(order.request);
   if (order.uses_terminal) withdraw();
-  if (command < 0) {
-    send_note(kKeeperSocket, {CommandStatus::Kind::cannot_start, failure});
+  if (command.error != 0) {
+    send_note(kKeeperSocket, {CommandStatus::Kind::cannot_start, command.error});
     _exit(1);
   }
-  // The child does this too, because either may run first.
-  if (!order.uses_terminal) setpgid(command, command);
-  send_note(kKeeperSocket, {CommandStatus::Kind::started, command});
-  Family family{command};
+  Family family{command.pid};
   const bool has_grace = family.await_end();
   if (has_grace && order.uses_terminal) family.linger(order.grace);
   family.end(has_grace ? order.grace : kShortGrace);

@@ -3,6 +3,7 @@
 #include <cstdint>
 
 #include "common/base/clock.hpp"
+#include "common/base/spawn.hpp"
 
 namespace faultline::cli::workload {
 
@@ -22,11 +23,8 @@ inline constexpr milliseconds kShortGrace{1'000};
 
 /// The command that a keeper runs, prepared so that nothing is allocated after the fork.
 struct SupervisedCommand {
-  const char* folder = nullptr;
-  const char* program = nullptr;
-  char* const* argv = nullptr;
-  char* const* envp = nullptr;
-  int output = -1;  ///< Receives the command's stdout and stderr.
+  SpawnRequest& request;  ///< The keeper adds `before_exec` and `cancel`.
+  int output = -1;        ///< Receives the command's stdout and stderr.
   /// A byte on this socket stops the command with `grace`; end of file stops it with kShortGrace.
   int socket = -1;
   milliseconds grace{0};
