@@ -4,9 +4,9 @@ demo:        ; @exec tools/container --for demo '$(NEED_PYTHON) && tools/build -
 helper:      ; @$(NEED_PYTHON) && tools/build helper && build/demo/bin/faultline helper-image
 build:       ; @tools/install_deps build && tools/build programs page
 install:     ; @tools/install
-check:       ; @tools/test --only rules unit page
-test:        ; @exec tools/container --for test 'exec tools/test'
-test-all:    ; @tools/install_deps demo build test && FAULTLINE_WERROR=ON tools/test quick submission release
+check:       ; @tools/test --only rules unit changed-page
+test:        ; @exec tools/container --for test 'exec tools/test quick$(WITH_TIER:%=,%)'
+test-all:    ; @tools/install_deps demo build test && FAULTLINE_WERROR=ON tools/test quick,submission release
 lint:        ; @tools/install_deps build test && tools/lint
 bench:       ; @tools/bench
 fuzz:        ; @tools/install_deps build test && tools/fuzz

@@ -17,14 +17,3 @@ if(clang AND NOT (CMAKE_CXX_COMPILER OR DEFINED ENV{CXX} OR CMAKE_TOOLCHAIN_FILE
   set(FAULTLINE_SHARED_CODE ON CACHE BOOL "")
   set(CCACHE "" CACHE FILEPATH "")
 endif()
-
-# Unlike Ninja, Make uses one core unless it is asked for more. An option --parallel comes later, and so wins.
-if(CMAKE_GENERATOR STREQUAL "Unix Makefiles" AND NOT CMAKE_MAKE_PROGRAM)
-  execute_process(COMMAND python3 -B -c "from local.machine import compilers; print(compilers(), end='')"
-    WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}/tools OUTPUT_VARIABLE jobs ERROR_QUIET)
-  if(jobs)
-    set(CMAKE_MAKE_PROGRAM ${CMAKE_BINARY_DIR}/parallel_make CACHE FILEPATH "Make, on all cores")
-    file(WRITE ${CMAKE_MAKE_PROGRAM} "#!/bin/sh\nexec make -j${jobs} \"$@\"\n")
-    file(CHMOD ${CMAKE_MAKE_PROGRAM} PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE)
-  endif()
-endif()

@@ -82,7 +82,8 @@ function(faultline_program name)
 endfunction()
 
 # faultline_test(name LABEL unit|scenario|contract|oracle [ONE_THREAD] [STEPS_MUCH] SOURCES ... LINKS ...): one GoogleTest binary.
-# Each source NAME_test.cpp becomes one test of CTest, which is named after its path and also has the binary's name as a label.
+# Each source NAME_test.cpp becomes one test of CTest, which is named after its path and also has the binary's name and its
+# folder's part, such as `judge`, as labels.
 # ONE_THREAD: none of its tests starts a thread. The thread sanitizer leaves it out, and contract tests.
 function(faultline_test name)
   cmake_parse_arguments(ARG "ONE_THREAD;STEPS_MUCH" "LABEL" "SOURCES;LINKS" ${ARGN})
@@ -98,12 +99,14 @@ function(faultline_test name)
   else()
     _faultline_quick_test(${name})
   endif()
+  get_filename_component(part ${CMAKE_CURRENT_SOURCE_DIR} NAME)
   list(FILTER ARG_SOURCES INCLUDE REGEX "_test\\.cpp$")
   foreach(source IN LISTS ARG_SOURCES)
     file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/${source})
     add_test(NAME ${path} COMMAND ${name} ${path} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
     # Recording whole stacks of each allocation takes a seventh of the time. For more in an error, run the test by hand.
-    set_tests_properties(${path} PROPERTIES LABELS "${ARG_LABEL};${name}" TIMEOUT 2400 ENVIRONMENT "ASAN_OPTIONS=malloc_context_size=4")
+    set_tests_properties(${path} PROPERTIES LABELS "${ARG_LABEL};${name};${part}" TIMEOUT 2400
+      ENVIRONMENT "ASAN_OPTIONS=malloc_context_size=4")
   endforeach()
 endfunction()
 

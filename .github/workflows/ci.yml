@@ -29,7 +29,7 @@ jobs:
       matrix:
         tier: [quick, submission, release, tsan]
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 150
     container:
       image: debian:bookworm
       options: --privileged --init

@@ -7,6 +7,7 @@ list(POP_FRONT machine cores compilers)
 
 # step(name [options] COMMAND ...) adds a step to the tier that the variable `tier` names.
 #
+#   TIER name       another tier than that
 #   GROUP name      another name by which `tools/test --only` selects it
 #   NEEDS step...   these steps run first, in any tier, and must pass
 #   AFTER step...   if these steps run too, they end first
@@ -17,9 +18,13 @@ list(POP_FRONT machine cores compilers)
 #   ENGINE          it needs a Docker Engine
 #   IF command      it is skipped if this command fails, whose output is the reason
 #
-# Of the steps that can begin, those that are defined first begin first.
+# Of the steps that can begin, those that others wait for begin first, and then those that are defined first. A step whose load does not
+# fit is passed over, so it can wait for as long as smaller steps are left.
 function(step name)
-  cmake_parse_arguments(PARSE_ARGV 1 ARG "COMPUTES;IDLE;ENGINE" "GROUP;LOAD;STARTS;IF" "NEEDS;AFTER;COMMAND")
+  cmake_parse_arguments(PARSE_ARGV 1 ARG "COMPUTES;IDLE;ENGINE" "TIER;GROUP;LOAD;STARTS;IF" "NEEDS;AFTER;COMMAND")
+  if(ARG_TIER)
+    set(tier ${ARG_TIER})
+  endif()
   add_test(NAME ${name} WORKING_DIRECTORY ${root}
     COMMAND ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/run_step ${name} ${ARG_IDLE} ${ARG_ENGINE} "${ARG_IF}" ${ARG_COMMAND})
   if(ARG_STARTS)
@@ -46,9 +51,9 @@ function(step name)
 endfunction()
 
 # pytest_steps(FILES path... OPTIONS options of step) adds a step for each file or folder below tests/ that has none yet.
-# A path may have wildcards, and must match something.
+# A path may have wildcards, and must match something. With AGAIN and options, the tier `release` repeats each step with those.
 function(pytest_steps)
-  cmake_parse_arguments(ARG "" "" "FILES;OPTIONS" ${ARGN})
+  cmake_parse_arguments(ARG "" "" "FILES;OPTIONS;AGAIN" ${ARGN})
   foreach(pattern IN LISTS ARG_FILES)
     file(GLOB paths RELATIVE ${root} ${root}/tests/${pattern})
     if(NOT paths)
@@ -57,6 +62,9 @@ function(pytest_steps)
     foreach(path IN LISTS paths)
       if(NOT TEST ${path})
         step(${path} ${ARG_OPTIONS} COMMAND ${pytest} ${path})
+        if(ARG_AGAIN)
+          step(${path}-again TIER release ${ARG_AGAIN} COMMAND ${pytest} ${path})
+        endif()
       endif()
     endforeach()
   endforeach()

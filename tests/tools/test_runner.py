@@ -1,6 +1,7 @@
-"""tools/test and tools/changed_tests on a small project, with the real pytest, ctest and GoogleTest."""
+"""tools/test, unit_tests and build on a small project, with real pytest, ctest and GoogleTest."""
 
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -22,12 +23,17 @@ target_link_libraries(reads_answer test_main gmock gtest)
 add_custom_target(quick_tests DEPENDS reads_answer)
 add_custom_target(tests_of_judge)
 add_test(NAME reads_answer COMMAND reads_answer answer_test.cpp WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-set_tests_properties(reads_answer PROPERTIES LABELS reads_answer)
-add_test(NAME tests/unit/judge/script COMMAND true)
+add_test(NAME script COMMAND true)
+set_tests_properties(script PROPERTIES LABELS judge)
+foreach(name faultline-exporter faultline-chaosd crdbsim)
+  add_custom_target(${name} true)
+endforeach()
+add_custom_target(faultline timeout 300 sh -c "until test -e ../../seen; do sleep 0.1; done" VERBATIM)
+add_dependencies(faultline faultline-exporter faultline-chaosd crdbsim)
 """
 STEPS = """
 step(tools COMMAND ${pytest} tests/tools)
-step(unit COMMAND tools/changed_tests unit)
+step(unit COMMAND tools/unit_tests)
 step(demo-build IDLE COMMAND nice)
 step(live STARTS demo COMMAND sh -c "echo $(nice) $FAULTLINE_BUILD $FAULTLINE_TEST_PORTS")
 step(release-build IDLE COMMAND false)
@@ -38,6 +44,10 @@ step(endless IDLE COMMAND flock lock sh -c "touch began && sleep 600")
 foreach(name one two)
   step(${name} GROUP pair STARTS demo COMMAND printenv FAULTLINE_TEST_PORTS)
 endforeach()
+set(tier first)
+step(broken COMMAND false)
+set(tier second)
+step(later AFTER broken COMMAND true)
 """
 MAIN = """
 #include <fstream>
@@ -136,6 +146,30 @@ def test_steps_run_side_by_side_on_their_own_ports_unless_nodes_are_real(project
     assert len({log_of(project, "one"), log_of(project, "two")}) == ranges
 
 
+def test_tiers_share_one_run_in_which_a_failure_stops_no_other_step(project):
+    done = subprocess.run([project / "tools/test", "first,second"], capture_output=True, text=True)
+    assert done.returncode == 1 and "1 tests failed out of 2" in done.stdout, done.stdout
+    assert re.search(r"critical path:\n.*\n.* broken\n.* later\n", done.stdout), done.stdout
+
+
+def test_the_critical_path_follows_the_step_that_ended_last_before_each_began(tmp_path):
+    times = tmp_path / "times"
+    times.write_text("100 130 npm\n100 160 build\n131 400 lint\n161 200 short\n161 405 long\n")
+    said = subprocess.check_output([ROOT / "tools/step_times", times], text=True)
+    slowest, path = said.split("The critical path")
+    assert re.findall(r"\d  (\w+)\n", slowest) == ["lint", "long", "build", "short", "npm"]
+    assert path.split()[3:] == ["0:00", "1:00", "build", "1:01", "4:04", "long"]
+
+
+def test_a_build_shows_how_many_of_its_steps_are_done(project):
+    command = [project / "tools/build", "demo"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as build:
+        assert any("compiling: 3 of 4 steps done" in line for line in build.stdout)
+        (project / "seen").touch()
+        build.communicate()
+    assert build.returncode == 0
+
+
 def test_an_unknown_step_is_refused(project):
     code, output, _ = run_step(project, "dokcer", ci=False)
     assert code == 2 and "no tier or step dokcer" in output
@@ -160,28 +194,17 @@ def test_a_file_without_tests_does_not_pass(project):
     assert subprocess.run([project / "build/dev/reads_answer", "other_test.cpp"]).returncode == 2
 
 
-def test_a_change_to_one_part_runs_only_its_tests_except_in_ci(project):
-    (project / "answer.txt").write_text("yes\n\n")
-    assert run_step(project, "unit", ci=False)[0] == 0
+def test_a_change_to_one_part_runs_only_its_label_except_in_ci(project):
+    (project / "answer.txt").write_text("yes")
+    git = ["git", "-C", project, "-c", "user.name=test", "-c", "user.email=test@example.invalid"]
+    subprocess.run([*git, "add", "--all"], check=True)
+    subprocess.run([*git, "commit", "--quiet", "--no-gpg-sign", "--message=all"], check=True)
+    assert "0 tests failed out of 2" in run_step(project, "unit", ci=False)[2]
     (project / "judge").mkdir()
     (project / "judge/rule.cpp").write_text("int rule;\n")
     code, _, log = run_step(project, "unit", ci=False)
     assert code == 0 and "Only the tests of judge run" in log and "out of 1" in log
-    (project / "judge/rule.cpp").write_text("int other_rule;\n")
     assert "out of 2" in run_step(project, "unit", ci=True)[2]
-
-
-def test_a_compiled_test_runs_again_only_when_its_data_or_its_code_changes(project):
-    (project / "answer.txt").write_text("yes")
-    code, _, log = run_step(project, "unit", ci=False)
-    assert code == 0 and "out of 2" in log
-    code, _, log = run_step(project, "unit", ci=False)
-    assert code == 0 and "Unchanged since they passed: reads_answer" in log and "out of 1" in log
-
     (project / "answer.txt").write_text("no")
-    assert run_step(project, "unit", ci=False)[0] == 1
-    assert run_step(project, "unit", ci=False)[0] == 1
-
-    (project / "answer.txt").write_text("yes")
-    (project / "answer_test.cpp").write_text("int main() { return 1; }\n")
-    assert run_step(project, "unit", ci=False)[0] == 1
+    code, _, log = run_step(project, "unit", ci=False)
+    assert code == 1 and "1 tests failed out of 2" in log
