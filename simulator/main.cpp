@@ -10,7 +10,6 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/signal_set.hpp>
-#include <boost/asio/steady_timer.hpp>
 
 #include <sys/socket.h>
 #include <unistd.h>
@@ -26,6 +25,7 @@
 #include "simulator/host/node_commands.hpp"
 #include "simulator/host/options.hpp"
 #include "simulator/host/peer_net.hpp"
+#include "simulator/host/shutdown.hpp"
 #include "simulator/http/server.hpp"
 #include "simulator/pgwire/connection.hpp"
 #include "simulator/pgwire/server.hpp"
@@ -54,6 +54,7 @@ cluster::NodeConfig config_of(const host::StartOptions& options) {
   config.join = options.join;
   config.time_scale = options.time_scale;
   config.profile = cluster::find_profile(options.profile);
+  config.is_single_node = options.is_single_node;
   config.secure = !options.certs_dir.empty();
   config.seed = std::random_device{}();
   return config;
@@ -104,52 +105,6 @@ pgwire::ServerHooks hooks_of(cluster::Engine& engine, host::PeerNet& peers,
   return hooks;
 }
 
-/// SIGTERM drains the node: /health?ready=1 returns 503 at once, the leases move to other
-/// nodes, and the process ends about 2 s later. It ends at once on a second signal or without
-/// quorum.
-class Shutdown {
- public:
-  Shutdown(asio::io_context& io, cluster::Engine& engine, double time_scale)
-      : io_(io), engine_(engine), timing_(time_scale), signals_(io, SIGINT, SIGTERM), timer_(io) {
-    await();
-  }
-
- private:
-  void await() {
-    signals_.async_wait([this](const boost::system::error_code& failed, int /*signal*/) {
-      if (failed) return;
-      if (asked_) return io_.stop();
-      asked_ = true;
-      started_ = std::chrono::steady_clock::now();
-      engine_.with([](cluster::Node& node) { node.start_draining(cluster::wall_now()); });
-      await();
-      look();
-    });
-  }
-  void look() {
-    const auto waited = std::chrono::steady_clock::now() - started_;
-    const auto held = engine_.with([](cluster::Node& node) {
-      const bool serving = node.phase() == cluster::Phase::draining && node.live_now();
-      return serving ? node.allocator().leases_held() : 0;
-    });
-    const auto at_least = std::chrono::nanoseconds(timing_.of(2.0));
-    const auto at_most = std::chrono::nanoseconds(timing_.of(15.0));
-    if ((held == 0 && waited >= at_least) || waited >= at_most) return io_.stop();
-    timer_.expires_after(std::chrono::milliseconds(20));
-    timer_.async_wait([this](const boost::system::error_code& failed) {
-      if (!failed) look();
-    });
-  }
-
-  asio::io_context& io_;
-  cluster::Engine& engine_;
-  cluster::Timing timing_;
-  asio::signal_set signals_;
-  asio::steady_timer timer_;
-  std::chrono::steady_clock::time_point started_;
-  bool asked_ = false;
-};
-
 void announce(const host::StartOptions& options) {
   std::printf(
       "CockroachDB node starting (simulated by Faultline's crdbsim; do not store real data)\n"
@@ -196,7 +151,6 @@ int start(const host::StartOptions& options) {
   // A store that has a cluster already refuses this.
   if (options.is_single_node) (void)host::answer_control(engine, R"({"verb": "init"})");
   tables::ClusterCatalog catalog(engine);
-  Shutdown shutdown(io, engine, options.time_scale);
 
   auto http = http::Server::create(io, options.http.host, options.http.port, http::Pages{engine},
                                    options.certs_dir);
@@ -214,6 +168,10 @@ int start(const host::StartOptions& options) {
   peers.tell_of_clients([&](const std::shared_ptr<ClientFault>& fault) {
     (*listener)->disturb(fault);
     if (sql_only) sql_only->disturb(fault);
+  });
+  host::Shutdown shutdown(io, engine, [&](bool busy_too) {
+    const bool any_stays = (*listener)->end_sessions(busy_too);
+    return (sql_only && sql_only->end_sessions(busy_too)) || any_stays;
   });
   announce(options);
   peers.start(options.time_scale);
@@ -319,7 +277,9 @@ int run_command(int argc, char** argv) {
   if (argc > 1 && std::string(argv[1]) == "cert") {
     return ended(client::run_cert({argv + 2, argv + argc}));
   }
-  if (argc > 1 && std::string(argv[1]) == "fleet") return run_fleet({argv + 2, argv + argc});
+  if (argc > 1 && std::string(argv[1]) == "fleet" && !cluster::poses_as_real()) {
+    return run_fleet({argv + 2, argv + argc});
+  }
   const auto options = host::parse({argv + 1, argv + argc});
   if (!options) return fail(options.error(), 2);
   if (const Status done = configure_logging({options->start.log_level, "logfmt"}); !done) {
@@ -337,8 +297,8 @@ int run_command(int argc, char** argv) {
       return 0;
     case host::Verb::version:
       std::printf("Build Tag:        %s\nBuild:            %s\nDistribution:     CCL\n",
-                  cluster::profiles().front().tag_text().c_str(),
-                  cluster::profiles().front().version_text().c_str());
+                  cluster::find_profile(options->start.profile)->tag_text().c_str(),
+                  cluster::find_profile(options->start.profile)->version_text().c_str());
       return 0;
     case host::Verb::init: return init(options->host);
     case host::Verb::node_status: return node_status(options->host);

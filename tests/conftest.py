@@ -4,11 +4,12 @@ import os
 
 import pytest
 
+from support.server import is_simulated
+
 # Marks by the name of a file or a test, which work like @pytest.mark on the test itself.
-MARKS = {
-    "test_podman.py": "podman",
-    "test_a_scenario_that_needs_docker_runs_to_its_end": "soak",
-}
+MARKS = {"test_podman.py": "podman"}
+if os.environ.get("FAULTLINE_SCENARIOS") != "all":
+    MARKS["test_a_scenario_that_needs_docker_runs_to_its_end"] = "soak"
 LEFT_OUT = pytest.StashKey()
 
 
@@ -16,7 +17,7 @@ def commands_by_mark():
     """The marks that are left out of this run, each with what runs it."""
     commands = {"soak": "`make soak`", "podman": "`make podman`"}
     commands["installation"] = "`make installations`"
-    if not os.environ.get("COCKROACH_BINARY") and not os.environ.get("COCKROACH_IMAGE"):
+    if is_simulated():
         commands["real_server"] = "`make test-all` with COCKROACH_BINARY or COCKROACH_IMAGE"
     return commands
 

@@ -27,7 +27,7 @@ def fleet(nodes, ranges):
     """SQL ports and HTTP ports."""
     sql, http = run_of_ports(nodes), run_of_ports(nodes)
     child = subprocess.Popen([cockroach_binary(), "fleet", f"--nodes={nodes}", f"--ranges={ranges}", f"--sql-port={sql}",
-                              f"--http-port={http}"], stdout=subprocess.PIPE, text=True)
+                              f"--http-port={http}", "--profile=22.1"], stdout=subprocess.PIPE, text=True)
     try:
         assert "nodes alive" in child.stdout.readline(), "the fleet does not start"
         yield range(sql, sql + nodes), range(http, http + nodes)

@@ -45,6 +45,14 @@ Child sql_client_of(const DemoCluster& cluster, const std::vector<std::string>& 
   return command;
 }
 
+/// Returns the command that makes the cluster kinder than a real one, so that the demo is quick and
+/// each table is seen to move by itself. docs/reference/simulator.md lists the differences.
+Child kindness_of(const DemoCluster& cluster) {
+  return sql_client_of(cluster, {"SET CLUSTER SETTING crdbsim.shared_ranges.enabled = false",
+                                 "SET CLUSTER SETTING crdbsim.replica_scanner.enabled = false",
+                                 "SET CLUSTER SETTING server.time_after_store_suspect = '10s'"});
+}
+
 Child bank_maker(const DemoCluster& cluster) {
   std::vector<std::string> statements{
       "CREATE DATABASE bank",
@@ -208,7 +216,7 @@ Status DemoCluster::start(Supervisor& supervisor, const std::function<Status()>&
   if (status) status = await(1, "/health");
   if (status) status = supervisor.run(client_of(*this, "init"));
   if (status) status = await(1, "/health?ready=1");
-  // Before other nodes join this takes no time, because no range needs a second replica yet.
+  if (status) status = supervisor.run(kindness_of(*this));
   if (status) status = supervisor.run(bank_maker(*this));
   if (status) status = supervisor.run(placer_of(*this));
   if (status && dead_after.count() == 0) status = shorten_time_until_dead(supervisor, *this);

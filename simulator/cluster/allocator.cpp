@@ -19,19 +19,15 @@ namespace {
 constexpr const char* kDecommissioning = "store decommissioning";
 constexpr int kHurriedChanges = 10;
 
+std::int64_t factor_of(const Descriptor& range, const Zone& zone) {
+  return zone.replicas > 0 ? zone.replicas : range.factor;
+}
+
 }  // namespace
 
 std::int64_t needed_voters(std::int64_t factor, std::int64_t nodes) {
   const std::int64_t needed = std::min(factor, std::max<std::int64_t>(nodes, 1));
   return needed % 2 == 0 ? needed - 1 : needed;
-}
-
-std::int64_t nodes_of(const std::vector<StoreLoad>& stores, bool (*counts)(const StoreLoad&)) {
-  std::set<NodeNumber> nodes;
-  for (const StoreLoad& each : stores) {
-    if (counts(each)) nodes.insert(each.node);
-  }
-  return std::ssize(nodes);
 }
 
 const StoreLoad* Allocator::store(StoreNumber id) const {
@@ -51,6 +47,7 @@ void Allocator::refresh() {
     const bool moved = before == seen_.end() || before->second.ranges != load.ranges ||
                        before->second.leases != load.leases;
     StoreLoad next = load;
+    next.is_suspect = track_suspicion(load);
     if (!moved && stores_.contains(id)) {
       next.ranges = stores_[id].ranges;
       next.leases = stores_[id].leases;
@@ -60,6 +57,35 @@ void Allocator::refresh() {
     stores_[id] = next;
   }
   seen_ = std::move(heard);
+}
+
+// As in storepool.StoreDetail.status. A store that was never seen live is new, and not suspect.
+bool Allocator::track_suspicion(const StoreLoad& load) {
+  const bool is_live = host_.live(load.node);
+  if (load.draining && !host_.profile().suspects_drained_nodes()) {
+    unavailable_at_.erase(load.store);
+    return false;
+  }
+  if (!is_live && !unavailable_at_.contains(load.store)) return false;
+  Time& unavailable_at = unavailable_at_[load.store];
+  if (!is_live || load.draining) unavailable_at = host_.now();
+  return unavailable_at != 0 && host_.now() - unavailable_at < host_.suspect_time();
+}
+
+void Allocator::place_new(Descriptor& range) {
+  refresh();
+  const Zone zone = host_.zone(range.range);
+  Descriptor placed = range;
+  placed.place(host_.self(), host_.emptiest_store());
+  while (std::ssize(placed.replicas) < needed(placed, zone)) {
+    const StoreLoad* target = best_target(placed, 0, zone);
+    if (target == nullptr) return;
+    placed.place(target->node, target->store);
+  }
+  for (const StoreNumber id : placed.stores) {
+    if (const auto known = stores_.find(id); known != stores_.end()) ++known->second.ranges;
+  }
+  range = std::move(placed);
 }
 
 void Allocator::step(bool draining, bool is_hurried) {
@@ -80,7 +106,8 @@ void Allocator::step(bool draining, bool is_hurried) {
   if (!host_.live(host_.self())) return;
   if (now >= visit_at_) step_scanner();
   if (now >= replicate_at_) {
-    replicate_at_ = now + host_.timing().of(0.1);
+    // A real new cluster needs about a minute to replicate its ranges.
+    replicate_at_ = now + host_.timing().of(poses_as_real() ? 0.4 : 0.1);
     const bool quick_only = now < repair_at_;
     auto& replicas = host_.replicas();
     for (auto at = scattering_.begin(); at != scattering_.end();) {
@@ -113,7 +140,7 @@ void Allocator::step_scanner() {
   const auto& replicas = host_.replicas();
   const auto pause = 600.0 / std::max(600.0, static_cast<double>(replicas.size()));
   visit_at_ = host_.now() + host_.timing().of(pause);
-  has_scanner_ = host_.setting("crdbsim.replica_scanner.enabled", "false") == "true";
+  has_scanner_ = host_.setting("crdbsim.replica_scanner.enabled", "true") == "true";
   if (!has_scanner_ || replicas.empty()) return;
   if (unvisited_.empty()) {
     for (const auto& [range, replica] : replicas) unvisited_.push_back(range);
@@ -136,7 +163,7 @@ bool Allocator::has_dead_replica(const Descriptor& range) const {
 }
 
 bool Allocator::can_take(const StoreLoad& load) {
-  return load.live && !load.draining && !load.leaving && load.reachable;
+  return load.live && !load.draining && !load.leaving && load.reachable && !load.is_suspect;
 }
 
 NodeNumber Allocator::misplaced(const std::vector<NodeNumber>& replicas, const Zone& zone) const {
@@ -148,9 +175,8 @@ NodeNumber Allocator::misplaced(const std::vector<NodeNumber>& replicas, const Z
   return found;
 }
 
-std::int64_t Allocator::needed(const Replica& replica, const Zone& zone) const {
-  const auto& range = replica.descriptor();
-  const auto factor = zone.replicas > 0 ? zone.replicas : range.factor;
+std::int64_t Allocator::needed(const Descriptor& range, const Zone& zone) const {
+  const auto factor = factor_of(range, zone);
   // Too few nodes are no reason to go below three voters (GetNeededVoters in CockroachDB).
   const auto kept = std::min<std::int64_t>({factor, 3, std::ssize(range.replicas)});
   return std::max(needed_voters(factor, staying()), kept);
@@ -171,7 +197,7 @@ std::optional<Allocator::Choice> Allocator::choose_in(const Replica& replica,
                                                       const Zone& zone) const {
   const Descriptor& range = replica.descriptor();
   const auto size = static_cast<std::int64_t>(range.replicas.size());
-  const auto needed = this->needed(replica, zone);
+  const auto needed = this->needed(range, zone);
   const NodeNumber stray = misplaced(range.replicas, zone);
   const StoreLoad* dead = nullptr;
   const StoreLoad* leaving = nullptr;
@@ -368,7 +394,10 @@ std::map<StoreNumber, StoreCount> Allocator::count() {
     const bool holder_live = replica->descriptor().store_on(holder) != 0 && host_.live(holder);
     if (!self_live || (holder_live ? holder : first_live) != host_.self()) continue;
     ++found.ranges;
-    const auto needed = this->needed(*replica, host_.zone(range));
+    const Zone zone = host_.zone(range);
+    // With one or two nodes a range still needs three voters, although it gets no second one.
+    const auto needed = std::max(this->needed(replica->descriptor(), zone),
+                                 std::min<std::int64_t>(factor_of(replica->descriptor(), zone), 3));
     const auto size = static_cast<std::int64_t>(replicas.size());
     if (live * 2 <= size) ++found.unavailable;
     // With leader leases an idle range elects a leader too (#138834). Here it does so on first use.
@@ -449,6 +478,16 @@ void Allocator::drain() {
     const StoreLoad* to = lease_taker(*replica);
     if (to != nullptr) give_lease(*replica, *to);
   }
+}
+
+bool Allocator::must_give_leases() const {
+  const auto is_other = [this](NodeNumber node) {
+    return node != host_.self() && host_.live(node);
+  };
+  return std::ranges::any_of(host_.replicas(), [&](const auto& entry) {
+    const Replica& replica = *entry.second;
+    return replica.serves() && std::ranges::any_of(replica.descriptor().replicas, is_other);
+  });
 }
 
 std::int64_t Allocator::leases_held() const {
@@ -559,7 +598,7 @@ std::optional<Allocator::Choice> Allocator::rebalance(const Descriptor& range,
 bool Allocator::step_scatter(Replica& replica, bool& has_moved) {
   if (!replica.serves()) return false;
   const Descriptor range = replica.descriptor();
-  const bool is_short = std::ssize(range.replicas) < needed(replica, host_.zone(range.range));
+  const bool is_short = std::ssize(range.replicas) < needed(range, host_.zone(range.range));
   if (is_short && choose(replica)) {
     replicate(replica, true);
     return true;

@@ -24,13 +24,10 @@ struct StoreLoad {
   bool leaving = false;  ///< Its node is being decommissioned.
   std::string locality;
   bool reachable = false;
-  bool is_full = false;  ///< It takes leases, but no replicas.
+  bool is_full = false;     ///< It takes leases, but no replicas.
+  bool is_suspect = false;  ///< It has just returned, so it gets no leases and no replicas.
   bool operator==(const StoreLoad&) const = default;
 };
-
-/// The number of nodes with a store that `counts` accepts.
-[[nodiscard]] std::int64_t nodes_of(const std::vector<StoreLoad>& stores,
-                                    bool (*counts)(const StoreLoad&));
 
 class Node;
 
@@ -48,6 +45,9 @@ class Allocator {
   void step(bool draining, bool is_hurried = false);
   /// ALTER TABLE ... SCATTER, for a range that this node leads; done by the next steps.
   void scatter(RangeNumber range) { scattering_.emplace(range, false); }
+  /// Gives a new range a replica on this node, and the others where this allocator would put them.
+  /// It gives it none if some replica has no place.
+  void place_new(Descriptor& range);
   /// Something has changed that may give it work.
   void stir();
   /// The range metrics of each of this node's stores that has a replica.
@@ -56,7 +56,8 @@ class Allocator {
     const auto it = purgatory_.find(store);
     return it == purgatory_.end() ? 0 : it->second;
   }
-  /// The number of leases that this node must transfer before it can shut down.
+  /// Whether this node has a lease that it must give to a live node before it can shut down.
+  [[nodiscard]] bool must_give_leases() const;
   [[nodiscard]] std::int64_t leases_held() const;
   [[nodiscard]] std::int64_t leases_held(StoreNumber store) const;
 
@@ -69,6 +70,8 @@ class Allocator {
     bool adds_diversity = false;
   };
   void refresh();
+  /// Notes whether the store is unavailable now, and returns whether it was so a moment ago.
+  bool track_suspicion(const StoreLoad& load);
   bool replicate(Replica& replica, bool quick_only);
   /// The next change of the range's replicas, if it needs one.
   [[nodiscard]] std::optional<Choice> choose(const Replica& replica);
@@ -85,7 +88,7 @@ class Allocator {
   /// A replica that violates the zone configuration, on other nodes first; 0: none.
   [[nodiscard]] NodeNumber misplaced(const std::vector<NodeNumber>& replicas,
                                      const Zone& zone) const;
-  [[nodiscard]] std::int64_t needed(const Replica& replica, const Zone& zone) const;
+  [[nodiscard]] std::int64_t needed(const Descriptor& range, const Zone& zone) const;
   /// How many replicas the zone's shares lack without the one on `leaves`, and with one on `joins`.
   [[nodiscard]] std::int64_t lacking(const Descriptor& range, const Zone& zone,
                                      NodeNumber leaves = 0, const StoreLoad* joins = nullptr) const;
@@ -110,7 +113,7 @@ class Allocator {
   void drain();
   void give_lease(Replica& replica, const StoreLoad& target);
   void scan();
-  /// Moves the replica scanner on, if crdbsim.replica_scanner.enabled is set.
+  /// Moves the replica scanner on, unless crdbsim.replica_scanner.enabled is false.
   void step_scanner();
   [[nodiscard]] bool has_dead_replica(const Descriptor& range) const;
   [[nodiscard]] const StoreLoad* store(StoreNumber id) const;
@@ -126,6 +129,8 @@ class Allocator {
       seen_;  ///< As last gossiped. Own estimates are used until it changes.
   /// Ranges that need no change with that generation and zone, while the stores stay the same.
   std::map<RangeNumber, std::pair<std::int64_t, Zone>> settled_;
+  /// For each store that this node has seen live, when it last saw it unavailable; 0: never.
+  std::map<StoreNumber, Time> unavailable_at_;
   bool is_hurried_ = false;
   Time replicate_at_ = 0, repair_at_ = 0, lease_at_ = 0, scan_at_ = 0, busy_at_ = 0;
   RangeNumber turn_ = 0, scan_turn_ = 0;

@@ -88,7 +88,7 @@ std::vector<Descriptor> system_ranges() {
     descriptor.place(1, 1);
     all.push_back(descriptor);
   }
-  all.back().end_key = "ffff";
+  all.back().end_key = kMaxKey;
   all.back().end_pretty = "/Max";
   return all;
 }

@@ -18,7 +18,9 @@ constexpr RangeNumber kRangeLogRange = 9;      ///< "log/<time>/<unique>".
 constexpr RangeNumber kJobsRange = 11;
 constexpr RangeNumber kNamespaceRange = 26;  ///< "database/<name>".
 constexpr RangeNumber kSqlLivenessRange = 35;
+constexpr RangeNumber kLastSystemRange = 44;
 constexpr RangeNumber kFirstUserRange = 45;
+constexpr const char* kMaxKey = "ffff";
 constexpr std::int64_t kFirstDescriptorId = 104;
 
 /// The 44 ranges of a new cluster, each with one replica on node 1, store 1.

@@ -28,7 +28,7 @@ CRDBSIM_SENT(Change, sets_lease, lease, sets_descriptor, descriptor, puts, erase
 CRDBSIM_SENT(Copy, promised, accepted, index, state)
 CRDBSIM_SENT(ConditionalPut, key, value, expect)
 CRDBSIM_SENT(KvRequest, id, from, range, op, prefix, keys, puts, erases, amount, target, forward_to,
-             as_of)
+             as_of, known_end)
 CRDBSIM_SENT(KvReply, id, range, status, hint, rows, conflict_key, actual, number, store)
 CRDBSIM_SENT(Prepare, range, ballot, against, index)
 CRDBSIM_SENT(Promise, range, ballot, promised, granted, copy)

@@ -10,6 +10,7 @@
 
 #include "simulator/cluster/layout.hpp"
 #include "simulator/cluster/report.hpp"
+#include "simulator/cluster/spans.hpp"
 
 namespace faultline::sim::cluster {
 
@@ -63,6 +64,11 @@ bool Node::bootstrap(const std::string& cluster_id, Time now) {
       rows["generator/store"] = std::to_string(last);
       rows["generator/range"] = std::to_string(kFirstUserRange - 1);
       rows["generator/descriptor"] = std::to_string(kFirstDescriptorId - 1);
+    }
+    if (descriptor.range == kSystemConfigRange && config_.is_single_node) {
+      for (RangeNumber range = kDefaultZone; range <= kLastSystemRange; ++range) {
+        if (range != kTimeSeriesRange) rows[row_key("zone", range)] = encode_zone({1, {}});
+      }
     }
     if (descriptor.range == kNamespaceRange) {
       for (const auto& [name, id] :
@@ -123,15 +129,9 @@ void Node::drain_node(NodeNumber node) {
   send(node, DrainNode{node});
 }
 
-Descriptor Node::create_range(Descriptor descriptor) {
-  descriptor.place(self_, emptiest_store());
-  Copy copy;
-  copy.state.descriptor = descriptor;
-  persist(copy, nullptr);
-  auto& replica = replicas_[descriptor.range];
-  replica = std::make_unique<Replica>(*this, std::move(copy));
-  replica->touch();
-  return descriptor;
+void Node::learn_range(const Descriptor& range) {
+  router_.learn(range);
+  publish_start(gossip_, range, now_);
 }
 
 void Node::step(Time now) {
@@ -319,8 +319,17 @@ double Node::dead_after_seconds() const {
   return std::strtod(setting("server.time_until_store_dead.seconds", "300").c_str(), nullptr);
 }
 
+Time Node::suspect_time() const {
+  const auto seconds = setting("server.time_after_store_suspect.seconds", "30");
+  return timing_.of(std::strtod(seconds.c_str(), nullptr));
+}
+
+std::optional<Zone> Node::own_zone(RangeNumber range) const {
+  return gossip_.value(row_key("zone", range), now_, decode_zone);
+}
+
 Zone Node::zone(RangeNumber range) const {
-  if (auto own = gossip_.value(row_key("zone", range), now_, decode_zone)) return *std::move(own);
+  if (auto own = own_zone(range)) return *std::move(own);
   const bool inherits = range >= kFirstUserRange || range == kTimeSeriesRange;
   return inherits ? zone(kDefaultZone) : Zone{};
 }

@@ -26,6 +26,7 @@ struct NodeConfig {
   std::uint64_t seed = 0;
   bool secure = false;  ///< Clients need certificates or passwords.
   const Profile* profile = &cluster::profile(Release::v22_1);  ///< The simulated release.
+  bool is_single_node = false;  ///< A cluster that it begins keeps one replica of every range.
 };
 
 /// The persistent data of a store. Everything is written in order and before any message is sent.
@@ -105,9 +106,8 @@ class Node {
   /// Drains this node or, with a message, another one.
   void drain_node(NodeNumber node);
   [[nodiscard]] bool decommissioned() const;
-  /// Creates a table's range with one replica on this node. Returns the descriptor with its
-  /// location.
-  Descriptor create_range(Descriptor descriptor);
+  /// Learns of a range that this node has just split off, before it arrives through gossip.
+  void learn_range(const Descriptor& range);
   /// Adds a value that this node has just written, before it arrives through gossip.
   void hear(const std::string& key, const std::string& value) { gossip_.add(key, value, now_); }
 
@@ -183,7 +183,13 @@ class Node {
   [[nodiscard]] std::map<RangeNumber, std::unique_ptr<Replica>>& replicas() { return replicas_; }
   [[nodiscard]] std::vector<StoreLoad> stores() const;
   [[nodiscard]] double dead_after_seconds() const;
+  /// How long a node gets no leases and replicas after it has returned.
+  [[nodiscard]] Time suspect_time() const;
+  /// The zone configuration that applies to the range.
   [[nodiscard]] Zone zone(RangeNumber range) const;
+  /// Nothing if the range inherits its zone configuration.
+  [[nodiscard]] std::optional<Zone> own_zone(RangeNumber range) const;
+  [[nodiscard]] StoreNumber emptiest_store() const;
   /// The zone allows a replica on that node.
   [[nodiscard]] bool in_zone(NodeNumber node, const Zone& zone) const;
 
@@ -239,7 +245,6 @@ class Node {
   void know_stores(const Descriptor& descriptor);
   void drop_replica(RangeNumber range);
   [[nodiscard]] bool owns(StoreNumber store) const;
-  [[nodiscard]] StoreNumber emptiest_store() const;
   [[nodiscard]] std::int64_t replicas_on(StoreNumber store) const;
   [[nodiscard]] bool has_store(NodeNumber node, StoreNumber store, Time heard_within) const;
   void metrics_tick();

@@ -6,6 +6,7 @@
 
 #include "simulator/cluster/layout.hpp"
 #include "simulator/cluster/node.hpp"
+#include "simulator/cluster/spans.hpp"
 
 namespace faultline::sim::cluster {
 
@@ -226,6 +227,11 @@ void Node::committed(const Copy& copy, const Change* change) {
     if ((range == kSystemConfigRange && config) || (range == kNamespaceRange && names)) {
       if (gossip_.value(key, now_) != value) gossip_.add(key, value, now_);
     }
+    // A replica of the new range that has voted already refuses this, so it can be repeated.
+    const auto right = key.starts_with(kSplitPrefix) ? decode_descriptor(value) : std::nullopt;
+    if (!right) return;
+    const Accept first{right->range, {}, 0, true, {}, split_off(copy.state, *right), 0};
+    for (const NodeNumber node : right->replicas) send(node, first);
   };
   if (change == nullptr) {
     for (const auto& [key, value] : copy.state.rows) publish(key, value);

@@ -7,6 +7,7 @@
 
 #include "simulator/cluster/layout.hpp"
 #include "simulator/cluster/node.hpp"
+#include "simulator/cluster/spans.hpp"
 
 namespace faultline::sim::cluster {
 
@@ -38,6 +39,8 @@ void Node::load_stores(std::vector<Disk> disks) {
   saved_addresses_ = {addresses.begin(), addresses.end()};
   for (auto& [range, copy] : copies) {
     know_stores(copy.state.descriptor);
+    publish_start(gossip_, copy.state.descriptor, now_);
+    if (upgrade_row_keys(copy.state)) own_stores_[seats_[range]].keeper->save_copy(copy);
     // Names are never taken back, so what this node last knew still holds. Without it, tables would
     // not exist after all nodes were down, until gossip has them again.
     for (const auto& [key, value] : copy.state.rows) {
@@ -55,6 +58,7 @@ void Node::persist(const Copy& copy, const Change* change) {
   const Descriptor& descriptor = copy.state.descriptor;
   if (change == nullptr || change->sets_descriptor) {
     know_stores(descriptor);
+    publish_start(gossip_, descriptor, now_);
     allocator_.stir();
   }
   const auto sits = seats_.find(descriptor.range);

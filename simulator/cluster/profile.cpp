@@ -1,9 +1,16 @@
 #include "simulator/cluster/profile.hpp"
 
+#include <cstdlib>
+
 #include "common/base/result.hpp"
 #include "common/base/text.hpp"
 
 namespace faultline::sim::cluster {
+
+bool poses_as_real() {
+  static const char* const kValue = std::getenv("CRDBSIM_AS_REAL");
+  return kValue != nullptr && std::string_view(kValue) == "1";
+}
 
 const std::vector<Profile>& profiles() {
   // The store descriptor's TTL and the minimum of server.time_until_store_dead were lowered
@@ -40,11 +47,13 @@ std::string profile_names() {
   return names;
 }
 
-std::string Profile::tag_text() const { return std::string(build_tag) + "-crdbsim"; }
+std::string Profile::tag_text() const {
+  return std::string(build_tag) + (poses_as_real() ? "" : "-crdbsim");
+}
 
 std::string Profile::version_text() const {
-  return "CockroachDB CCL " + tag_text() + " (simulated by Faultline, linux amd64, built , " +
-         go_version + ")";
+  return "CockroachDB CCL " + tag_text() + (poses_as_real() ? " (" : " (simulated by Faultline, ") +
+         "linux amd64, built , " + go_version + ")";
 }
 
 }  // namespace faultline::sim::cluster

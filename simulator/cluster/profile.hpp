@@ -61,12 +61,23 @@ struct Profile {
   [[nodiscard]] bool unsafe_internals_off() const { return since(Release::v26_1); }
   /// The circuit breaker trips after 1m0s. It is off by default in the recorded server.
   [[nodiscard]] bool circuit_breakers() const { return since(Release::v22_2); }
+  /// Neighbouring tables with the same zone configuration share a range (23.2: #98820).
+  [[nodiscard]] bool shares_ranges() const { return since(Release::v24_3); }
+  /// A node is suspect after a drain too, not only after a failure (#97532).
+  [[nodiscard]] bool suspects_drained_nodes() const { return since(Release::v23_1); }
 
   /// For version() and crdb_version. Names the release and crdbsim.
   [[nodiscard]] std::string version_text() const;
   /// "v23.1.14-crdbsim".
   [[nodiscard]] std::string tag_text() const;
 };
+
+/// The release that is simulated unless another is named.
+constexpr Release kDefaultRelease = Release::v25_4;
+
+/// Returns whether CRDBSIM_AS_REAL=1 is set, which only tools/rehearse does. The simulator then
+/// hides its name, refuses what a real server lacks, and has no kindness left.
+[[nodiscard]] bool poses_as_real();
 
 [[nodiscard]] const std::vector<Profile>& profiles();
 [[nodiscard]] const Profile& profile(Release release);

@@ -146,6 +146,7 @@ void Replica::serve(const KvRequest& request) {
       return propose({});
     case KvOp::write:
     case KvOp::increment:
+    case KvOp::split:
     case KvOp::transfer: {
       if (inflight_ || !queue_.empty()) {
         if (queue_.size() < kQueueMax) queue_.push_back(request);
@@ -153,12 +154,14 @@ void Replica::serve(const KvRequest& request) {
       }
       if (request.op == KvOp::write) return serve_write(request);
       if (request.op == KvOp::increment) return serve_increment(request);
+      if (request.op == KvOp::split) return serve_split(request);
       return serve_transfer(request);
     }
   }
 }
 
 void Replica::serve_read(const KvRequest& request) {
+  if (refuse_after_split(request)) return;
   KvReply answer;
   answer.id = request.id;
   answer.hint = host_.self();
@@ -184,6 +187,7 @@ void Replica::serve_read(const KvRequest& request) {
 }
 
 void Replica::serve_write(const KvRequest& request) {
+  if (refuse_after_split(request)) return;
   KvReply answer;
   answer.id = request.id;
   answer.hint = host_.self();

@@ -144,6 +144,9 @@ class Replica {
   void serve_write(const KvRequest& request);
   void serve_increment(const KvRequest& request);
   void serve_transfer(const KvRequest& request);
+  void serve_split(const KvRequest& request);
+  /// Refuses the request if its sender has missed a split, and returns whether it did.
+  bool refuse_after_split(const KvRequest& request);
   void serve_parked();
   void park(const KvRequest& request);
 

@@ -152,6 +152,7 @@ void Router::receive(NodeNumber from, const KvReply& reply) {
       }
       [[fallthrough]];
     case KvStatus::done:
+    case KvStatus::was_split:
     case KvStatus::conflict: {
       if (call.request.forward_to == 0 && call.request.as_of == 0) route.holder = from;
       const Done done = std::move(call.done);

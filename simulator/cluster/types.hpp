@@ -122,6 +122,7 @@ enum class KvOp : std::uint8_t {
   transfer,    ///< Gives the lease to `target`.
   scatter,     ///< As `lease`, and the leaseholder scatters the range.
   lease_info,  ///< As `lease`, but like LeaseInfo it waits for no write.
+  split,  ///< Splits off the range whose descriptor is the only put, and returns it in `actual`.
 };
 
 /// "*" has no condition, "" requires that the key does not exist, any other text that value.
@@ -141,8 +142,9 @@ struct KvRequest {
   std::vector<std::string> erases = {};
   std::int64_t amount = 0;
   NodeNumber target = 0;
-  NodeNumber forward_to = 0;  ///< The leaseholder, if the sender cannot reach it itself.
-  Time as_of = 0;             ///< A read wants the rows of this time; 0: the current ones.
+  NodeNumber forward_to = 0;   ///< The leaseholder, if the sender cannot reach it itself.
+  Time as_of = 0;              ///< A read wants the rows of this time; 0: the current ones.
+  std::string known_end = {};  ///< Where the sender believes that the range ends, if that matters.
 };
 
 [[nodiscard]] inline KvRequest write_request(RangeNumber range, std::vector<ConditionalPut> puts) {
@@ -157,6 +159,7 @@ enum class KvStatus : std::uint8_t {
   unavailable,      ///< A circuit breaker's error, in `actual`. `number` 1: the write may have
                     ///< happened.
   not_forwarded,    ///< This node cannot reach `forward_to` either.
+  was_split,        ///< The range ends before `known_end`, so nothing was done.
 };
 
 struct KvReply {

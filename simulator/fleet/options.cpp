@@ -92,7 +92,7 @@ std::string fleet_usage() {
   return R"(
   crdbsim fleet [--nodes=200] [--ranges=1000000] [--dead=0] [--stores-per-node=1] [--replicas=3]
                 [--localities=3] [--host=127.0.0.1] [--sql-port=26257] [--http-port=28080]
-                [--profile=22.1]
+                [--profile=25.4]
 One process that answers as so many nodes, node n on the ports n-1 above the first. Read-only and
 standing still: the last --dead nodes refuse connections, and the rest knows.
 )";

@@ -23,7 +23,7 @@ struct FleetOptions {
   std::string host = "127.0.0.1";
   std::uint16_t sql_port = 26257;   ///< Of the first node; the next ones follow.
   std::uint16_t http_port = 28080;  ///< The same for HTTP.
-  const cluster::Profile* profile = &cluster::profile(cluster::Release::v22_1);
+  const cluster::Profile* profile = &cluster::profile(cluster::kDefaultRelease);
 };
 
 /// The arguments of `crdbsim fleet`. An Error names the flag and the valid values.

@@ -107,6 +107,9 @@ std::optional<Error> take_profile(const std::string& source, const std::string& 
 }
 
 std::optional<Error> take_start_flag(const Flag& flag, Draft& draft, StartOptions& start) {
+  const bool is_own =
+      flag.name == "--profile" || flag.name == "--time-scale" || flag.name == "--log-level";
+  if (is_own && cluster::poses_as_real()) return wrong(flag.name, "unknown flag");
   const std::pair<const char*, std::string*> texts[] = {
       {"--listen-addr", &draft.listen},
       {"--sql-addr", &draft.sql},
@@ -153,8 +156,8 @@ std::optional<Error> take_start_flag(const Flag& flag, Draft& draft, StartOption
 std::optional<Error> profile_from_environment(StartOptions& start) {
   const char* named = std::getenv("CRDBSIM_PROFILE");
   if (!start.profile.empty()) return std::nullopt;
-  const std::string name = named == nullptr || *named == '\0' ? "22.1" : named;
-  return take_profile("CRDBSIM_PROFILE", name, start);
+  if (named == nullptr || *named == '\0') named = cluster::profile(cluster::kDefaultRelease).name;
+  return take_profile("CRDBSIM_PROFILE", named, start);
 }
 
 std::optional<Error> finish_start(const Draft& draft, StartOptions& start) {
@@ -255,7 +258,11 @@ Result<Options> parse(const std::vector<std::string>& given) {
   if (!verb) return verb.error();
   Options options;
   options.verb = *verb;
-  if (options.verb == Verb::help || options.verb == Verb::version) return options;
+  if (options.verb == Verb::help) return options;
+  if (options.verb == Verb::version) {
+    if (const auto error = profile_from_environment(options.start)) return *error;
+    return options;
+  }
   const bool about_nodes = options.verb == Verb::decommission ||
                            options.verb == Verb::recommission || options.verb == Verb::drain;
   const auto flags = flags_of(arguments, used, about_nodes ? &options.nodes : nullptr);
@@ -317,8 +324,9 @@ std::string usage() {
   crdbsim start {--insecure|--certs-dir=DIR} --store=DIR [--store=DIR ...]
                 --listen-addr=HOST:PORT
                 --http-addr=HOST:PORT --join=HOST:PORT,... [--advertise-addr=] [--sql-addr=] [--locality=]
-                [--pid-file=] [--time-scale=1] [--log-level=info] [--profile=22.1]
-  crdbsim start-single-node, with the flags of start except --join; it needs no init
+                [--pid-file=] [--time-scale=1] [--log-level=info] [--profile=25.4]
+  crdbsim start-single-node, with the flags of start except --join; it needs no init, and keeps
+                one replica of every range
   crdbsim init --insecure --host=HOST:PORT
   crdbsim node status --insecure --host=HOST:PORT
   crdbsim node decommission ID... [--wait=all|none] --insecure --host=HOST:PORT

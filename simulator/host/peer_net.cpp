@@ -30,6 +30,7 @@ namespace {
 
 // Limits the memory for a peer that does not read.
 constexpr std::size_t kQueueBytesMax = 32U << 20U;
+constexpr int kFatalError = 7;
 constexpr std::size_t kLateMax = 100'000;
 constexpr std::size_t kInboundMax = 1000;
 constexpr std::size_t kControlBytesMax = 64U << 10U;
@@ -51,7 +52,6 @@ bool needs_the_disk(const cluster::Message& message) {
 /// Exits as CockroachDB does after storage.max_sync_duration. chaosd reads the exit code from the
 /// printed line, because it is not the parent of this process.
 [[noreturn]] void end_for_stalled_disk() {
-  constexpr int kFatalError = 7;
   std::fprintf(stderr,
                "disk stall detected: unable to sync the store; process %d exits with code %d\n",
                ::getpid(), kFatalError);
@@ -130,8 +130,20 @@ void PeerNet::stop() {
   }
 }
 
+// A real node may take a pause for a stalled disk, and exit just after it has woken (#101648). Its
+// log does not say with which code.
+void PeerNet::end_after_long_pause() {
+  const Time now = steady_now();
+  const Time before = std::exchange(ticked_at_, now);
+  if (before != 0 && now - before > cluster::Timing{}.max_sync_duration()) woke_at_ = now;
+  if (woke_at_ == 0 || now - woke_at_ < cluster::kSecond / 2) return;
+  std::fputs("disk stall detected: unable to sync the store\n", stderr);
+  std::_Exit(kFatalError);
+}
+
 void PeerNet::tick() {
   if (stopped_) return;
+  if (cluster::poses_as_real()) end_after_long_pause();
   std::vector<std::string> wanted;
   std::vector<std::string> mute;
   engine_.with([&](cluster::Node& node) {
@@ -398,7 +410,10 @@ void PeerNet::read_control(const std::shared_ptr<Inbound>& inbound) {
                          '\n', [this, inbound](const error_code& failed, std::size_t size) {
                            if (failed || stopped_) return;
                            const std::string request = inbound->line.substr(0, size);
-                           const auto answer = answer_fault_control(faults_, request, steady_now());
+                           const auto answer =
+                               cluster::poses_as_real()
+                                   ? std::nullopt
+                                   : answer_fault_control(faults_, request, steady_now());
                            inbound->line = (answer ? *answer : control_(request)) + "\n";
                            if (disturb_) disturb_(faults_.client_fault());
                            pass_waiting();

@@ -56,6 +56,7 @@ class PeerNet {
   struct Inbound;  ///< Opened by a peer; this node reads.
 
   void tick();
+  void end_after_long_pause();
   void pump();
   void dial(const std::shared_ptr<Link>& link);
   void connected(const std::shared_ptr<Link>& link);
@@ -91,6 +92,7 @@ class PeerNet {
   boost::asio::steady_timer timer_;
   boost::asio::steady_timer look_timer_;
   Time look_at_ = 0;  ///< 0: that timer is not set.
+  Time ticked_at_ = 0, woke_at_ = 0;
   /// With the bytes that must be on the disk first.
   std::deque<std::pair<std::uint64_t, cluster::Outgoing>> unsynced_;
   boost::asio::ip::tcp::resolver resolver_;

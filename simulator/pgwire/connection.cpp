@@ -269,6 +269,7 @@ void Connection::become_ready() {
     prepared_->close_portals();
     transaction_.reset();
   }
+  flags_.in_transaction = session_->status() != sql::TransactionStatus::idle;
   out_.ready(static_cast<char>(session_->status()));
 }
 

@@ -64,6 +64,7 @@ struct ConnectionFlags {
   std::atomic<bool> running{false};    ///< A statement is being executed.
   std::atomic<bool> cancelled{false};  ///< Ends that statement with 57014.
   std::atomic<bool> gone{false};       ///< The client hung up.
+  std::atomic<bool> in_transaction{false};
 };
 
 struct ConnectionOptions {

@@ -90,8 +90,9 @@ struct Client {
   CancelKey key;
   ConnectionFlags flags;
   std::atomic<bool> finished{false};
-  std::atomic<bool> is_users{false};  ///< It has a session that is not Faultline's own.
-  std::string application;            ///< It is set once, before `is_users`.
+  std::atomic<bool> is_ending{false};  ///< The node ends this session, and says so with 57P01.
+  std::atomic<bool> is_users{false};   ///< It has a session that is not Faultline's own.
+  std::string application;             ///< It is set once, before `is_users`.
   std::thread thread;
 };
 
@@ -150,6 +151,18 @@ class Server::Impl {
     }
   }
 
+  bool end_sessions(bool busy_too) {
+    const std::lock_guard lock(mutex_);
+    bool any_stays = false;
+    for (const auto& client : clients_) {
+      const bool is_busy = client->flags.running || client->flags.in_transaction;
+      if (client->finished || client->is_ending) continue;
+      if (!is_busy || busy_too) end(*client);
+      any_stays = any_stays || !client->is_ending;
+    }
+    return any_stays;
+  }
+
   void stop() {
     if (stopping_.exchange(true)) return;
     const std::uint64_t one = 1;
@@ -161,17 +174,20 @@ class Server::Impl {
       const std::lock_guard lock(mutex_);
       clients.swap(clients_);
     }
-    for (const auto& client : clients) {
-      client->flags.gone = true;
-      client->flags.cancelled = true;
-      // Ends the thread's read. Pending output is still sent.
-      const int descriptor = client->descriptor.load();
-      if (descriptor >= 0) (void)::shutdown(descriptor, SHUT_RD);
-    }
+    for (const auto& client : clients) end(*client);
     for (const auto& client : clients) finish(*client);
   }
 
  private:
+  static void end(Client& client) {
+    client.is_ending = true;
+    client.flags.gone = true;
+    client.flags.cancelled = true;
+    // Ends the thread's read. Pending output is still sent.
+    const int descriptor = client.descriptor.load();
+    if (descriptor >= 0) (void)::shutdown(descriptor, SHUT_RD);
+  }
+
   static void finish(Client& client) {
     client.thread.join();
     if (client.descriptor.load() >= 0) (void)::close(client.descriptor.load());
@@ -317,7 +333,7 @@ class Server::Impl {
       } else {
         const long got = channel.receive(buffer.data(), buffer.size());
         if (got <= 0) {
-          if (!stopping_) return;
+          if (!client.is_ending) return;
           connection.shut_down();
         } else {
           if (!pass(watch.from_client({buffer.data(), static_cast<std::size_t>(got)},
@@ -375,6 +391,7 @@ Server::~Server() = default;
 std::uint16_t Server::port() const { return impl_->port(); }
 std::size_t Server::connections_count() const { return impl_->connections_count(); }
 void Server::disturb(const std::shared_ptr<ClientFault>& fault) { impl_->disturb(fault); }
+bool Server::end_sessions(bool busy_too) { return impl_->end_sessions(busy_too); }
 void Server::stop() { impl_->stop(); }
 
 }  // namespace faultline::sim::pgwire

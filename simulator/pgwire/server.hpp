@@ -58,6 +58,10 @@ class Server {
   /// Applies this fault to the clients from now on; null ends it. Call it several times a second.
   void disturb(const std::shared_ptr<ClientFault>& fault);
 
+  /// Ends the sessions that have no statement or transaction under way, or with `busy_too` all of
+  /// them. Returns whether a session stays.
+  bool end_sessions(bool busy_too);
+
   /// Sends 57P01 to idle sessions, cancels running statements, and joins all threads. The
   /// destructor calls it, too.
   void stop();

@@ -173,6 +173,8 @@ struct Account {
 
 /// ALTER RANGE or ALTER TABLE ... CONFIGURE ZONE USING.
 struct ZoneChange {
+  /// The value of `range` for DATABASE system.
+  static constexpr const char* kSystemDatabase = "database system";
   std::string range;               ///< "liveness"; empty: a table is meant.
   std::vector<std::string> table;  ///< As written; then database, schema, name.
   std::optional<std::int64_t> replicas;

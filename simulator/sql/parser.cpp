@@ -760,9 +760,9 @@ void Grammar::primary_key(TableSchema& table) {
 
 Statement Grammar::alter() {
   ZoneChange change;
-  if (take_word("range")) {
-    change.range = identifier();
-  } else {
+  if (take_words({"database", "system"})) change.range = ZoneChange::kSystemDatabase;
+  if (change.range.empty() && take_word("range")) change.range = identifier();
+  if (change.range.empty()) {
     need_word("table");
     change.table = dotted_name();
     if (take_words({"split", "at", "values"})) return SplitTable{change.table, value_rows()};

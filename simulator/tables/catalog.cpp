@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <numeric>
 
 #include "simulator/cluster/layout.hpp"
 #include "simulator/cluster/report.hpp"
@@ -10,12 +11,15 @@
 #include "simulator/sql/failure.hpp"
 #include "simulator/tables/access.hpp"
 #include "simulator/tables/settings.hpp"
+#include "simulator/tables/splits.hpp"
 
 namespace faultline::sim::tables {
 namespace {
 
 using cluster::Engine;
 using cluster::Node;
+
+constexpr double kSuspectSecondsMin = 10;
 
 Rows show_databases(Engine& engine, const Context& context) {
   std::vector<Row> rows;
@@ -28,10 +32,6 @@ Rows show_databases(Engine& engine, const Context& context) {
 }
 
 using cluster::RangeNumber;
-
-sql::Failure unsupported(const std::string& what) {
-  return failure("0A000", "the simulated server splits a table only " + what);
-}
 
 /// /Table/106/1/"a"/2, as the server shows it.
 std::string pretty(std::int64_t table, const std::vector<Value>& from) {
@@ -46,49 +46,31 @@ std::string pretty(std::int64_t table, const std::vector<Value>& from) {
   return text;
 }
 
-/// In hex, and in the order of the keys. The bytes of the values are not those of a real server.
-std::string row_start_key(std::int64_t table, const std::string& prefix) {
-  return cluster::table_key(table) + "8912" + sql::to_hex(prefix);
+/// Returns a range that begins at those values of the table's key, or at the table if there are
+/// none.
+cluster::Descriptor range_from(const TableRecord& record, const std::vector<Value>& from) {
+  cluster::Descriptor range;
+  range.start_key = from.empty() ? cluster::table_key(record.id) : record.key_prefix(from);
+  range.start_pretty = pretty(record.id, from);
+  range.table_id = record.id;
+  range.database = record.database;
+  range.schema = record.schema.schema;
+  range.table = record.schema.name;
+  range.generation = 1;
+  return range;
 }
 
-std::string start_key(std::int64_t table, const std::vector<Value>& from) {
-  return from.empty() ? cluster::table_key(table) : row_start_key(table, key_prefix(from));
-}
-
-/// Gives new ranges of this node replicas on others, each on another pair. True: all have them.
-bool spread(Node& node, const std::vector<RangeNumber>& ranges) {
-  std::map<cluster::NodeNumber, cluster::StoreNumber> found;
-  for (const cluster::StoreLoad& load : node.stores()) {
-    const bool usable = load.live && !load.draining && !load.leaving;
-    if (usable && load.node != node.self()) found.emplace(load.node, load.store);
-  }
-  const std::vector<std::pair<cluster::NodeNumber, cluster::StoreNumber>> others(found.begin(),
-                                                                                 found.end());
-  const std::size_t count = others.size();
-  const auto wanted =
-      static_cast<std::size_t>(cluster::needed_voters(3, static_cast<std::int64_t>(count + 1)));
-  bool done = true;
-  for (std::size_t i = 0; i < ranges.size(); ++i) {
-    const auto replica = node.replicas().find(ranges[i]);
-    if (replica == node.replicas().end()) continue;  // It has been moved since.
-    cluster::Descriptor next = replica->second->descriptor();
-    if (next.replicas.size() >= wanted) continue;
-    done = false;
-    const std::size_t step = 1 + i / count % (count - 1);
-    for (std::size_t at = i; next.replicas.size() < wanted; at += step) {
-      next.place(others[at % count].first, others[at % count].second);
-    }
-    replica->second->change_replicas(next);  // Fails while another change is under way.
-  }
-  return done;
-}
-
-std::optional<cluster::RangeNumber> named_range(const std::string& name) {
-  if (name == "default") return cluster::kDefaultZone;
-  if (name == "meta") return cluster::kMetaRange;
-  if (name == "liveness") return cluster::kLivenessRange;
-  if (name == "timeseries") return cluster::kTimeSeriesRange;
-  return std::nullopt;
+/// Returns the ranges of a zone that is not a user's table, or none if there is no such zone.
+std::vector<RangeNumber> named_ranges(const std::string& name) {
+  if (name == "default") return {cluster::kDefaultZone};
+  if (name == "meta") return {cluster::kMetaRange};
+  if (name == "liveness") return {cluster::kLivenessRange};
+  if (name == "timeseries") return {cluster::kTimeSeriesRange};
+  if (name == "system") return {cluster::kStatusRange, cluster::kTimeSeriesRange + 1};
+  if (name != sql::ZoneChange::kSystemDatabase) return {};
+  std::vector<RangeNumber> all(cluster::kLastSystemRange - cluster::kSystemConfigRange + 1);
+  std::iota(all.begin(), all.end(), cluster::kSystemConfigRange);
+  return all;
 }
 
 /// `tiers`: each as "zone=a", or with a count, as "region=eu:2".
@@ -156,7 +138,6 @@ sql::Table* ClusterCatalog::show_ranges(std::string_view name) {
     const UserTable* table = user_table(asked.table.substr(0, dot), asked.table.substr(dot + 1));
     if (dot == std::string::npos || table == nullptr) return nullptr;
     asked.table_id = table->record().id;
-    asked.first_range = table->record().range;
   }
   const bool old = has_old_ranges(engine_, profile_);
   const std::lock_guard lock(mutex_);
@@ -203,20 +184,15 @@ std::vector<std::string> ClusterCatalog::list_tables(std::string_view database) 
   return names;
 }
 
-// The table's record stands for the gateway's cached descriptors, so meta2 is not read. A table has
-// one index, so the keys of later indexes lie in its last range.
 std::int64_t ClusterCatalog::lease_holder(const Context& context, const std::string& key) {
-  const auto id = cluster::table_of_key(key);
-  const auto text = engine_.with([&](Node& node) {
-    return node.gossip().value(cluster::row_key("table", id), cluster::wall_now());
-  });
-  const auto record = text ? decode_table(*text) : std::nullopt;
-  if (!record) throw failure("0A000", "the simulated server finds only the keys of users' tables");
-  cluster::KvRequest request{.range = record->range, .op = cluster::KvOp::lease_info};
-  for (const auto& split : record->splits) {
-    if (row_start_key(id, split.from) <= key) request.range = split.range;
+  if (cluster::table_of_key(key) < cluster::kFirstDescriptorId) {
+    throw failure("0A000", "the simulated server finds only the keys of users' tables");
   }
-  return ask_range(engine_, context, request).store;
+  while (true) {
+    const auto reply =
+        ask_span(engine_, context, span_at(engine_, key), {.op = cluster::KvOp::lease_info});
+    if (reply) return reply->store;
+  }
 }
 
 bool ClusterCatalog::has_database(std::string_view database) const {
@@ -226,16 +202,6 @@ bool ClusterCatalog::has_database(std::string_view database) const {
         .value("database/" + std::string(database), cluster::wall_now())
         .has_value();
   });
-}
-
-std::int64_t ClusterCatalog::next_number(const Context& context, const std::string& generator,
-                                         std::int64_t amount) {
-  cluster::KvRequest request;
-  request.range = cluster::kStatusRange;
-  request.op = cluster::KvOp::increment;
-  request.keys = {"generator/" + generator};
-  request.amount = amount;
-  return ask_range(engine_, context, request).number;
 }
 
 void ClusterCatalog::create_database(const Context& context, const std::string& name,
@@ -248,8 +214,8 @@ void ClusterCatalog::create_database(const Context& context, const std::string& 
     throw exists;
   }
   // A database needs two ids: its own and its public schema's.
-  const std::int64_t id = next_number(context, "descriptor");
-  (void)next_number(context, "descriptor");
+  const std::int64_t id = next_number(engine_, context, "descriptor");
+  (void)next_number(engine_, context, "descriptor");
   const bool is_new = write_range(engine_, context, cluster::kNamespaceRange,
                                   {{"database/" + name, std::to_string(id), ""}});
   if (!is_new && !if_not_exists) throw exists;
@@ -273,12 +239,11 @@ void ClusterCatalog::create_table(const Context& context, const std::string& dat
     throw failure("0A000", "the simulated server requires a PRIMARY KEY for every table");
   }
   TableRecord record;
-  record.id = next_number(context, "descriptor");
-  record.range = next_number(context, "range");
+  record.id = next_number(engine_, context, "descriptor");
   record.database = database;
   record.schema = std::move(schema);
   record.schema.oid = static_cast<std::uint32_t>(record.id);
-  add_range(context, record);
+  if (!joins_last_range(record)) split_range(engine_, context, range_from(record, {}));
   const std::string key = cluster::row_key("table", record.id);
   write_gossiped(engine_, context, cluster::kSystemConfigRange, {{key, encode_table(record), ""}});
   own(context, database, record.schema.name);
@@ -307,9 +272,12 @@ void ClusterCatalog::set_cluster_setting(const Context& context, const std::stri
       throw failure("22023", "could not parse \"" + value + "\" as type interval");
     }
     stored = duration_text(*seconds);
-    if (name == "server.time_until_store_dead" && *seconds < profile_.store_dead_s_min) {
-      throw failure("XXUUU", "cannot set server.time_until_store_dead to less than " +
-                                 duration_text(profile_.store_dead_s_min) + ": " + stored);
+    const double least = name == "server.time_until_store_dead"      ? profile_.store_dead_s_min
+                         : name == "server.time_after_store_suspect" ? kSuspectSecondsMin
+                                                                     : 0;
+    if (*seconds < least) {
+      throw failure("XXUUU",
+                    "cannot set " + name + " to less than " + duration_text(least) + ": " + stored);
     }
     puts.push_back({"setting/" + name + ".seconds", std::to_string(*seconds), "*"});
   }
@@ -317,74 +285,37 @@ void ClusterCatalog::set_cluster_setting(const Context& context, const std::stri
   write_gossiped(engine_, context, cluster::kSystemConfigRange, puts);
 }
 
-cluster::Descriptor ClusterCatalog::create_range(const TableRecord& record, RangeNumber range,
-                                                 const std::vector<Value>& from) {
-  cluster::Descriptor descriptor;
-  descriptor.range = range;
-  descriptor.start_key = start_key(record.id, from);
-  descriptor.start_pretty = pretty(record.id, from);
-  descriptor.table_id = record.id;
-  descriptor.database = record.database;
-  descriptor.schema = record.schema.schema;
-  descriptor.table = record.schema.name;
-  descriptor.generation = 1;
-  return engine_.with([&](Node& node) { return node.create_range(descriptor); });
+// Tables share a range only if they have the same zone configuration. System tables have their own.
+bool ClusterCatalog::joins_last_range(const TableRecord& record) const {
+  const auto asked = cluster_setting("crdbsim.shared_ranges.enabled");
+  const RangeNumber last = span_at(engine_, cluster::table_key(record.id)).range;
+  return (asked ? *asked == "true" : profile_.shares_ranges()) &&
+         last >= cluster::kFirstUserRange &&
+         !engine_.with([&](Node& node) { return node.own_zone(last); });
 }
 
-// The statement returns when all replicas exist, so that later writes survive the loss of a
-// minority.
-void ClusterCatalog::add_range(const Context& context, TableRecord& record) {
-  if (shares_ranges()) {
-    record.range = read_descriptors(engine_, context).back().range;
-    record.shares_range = true;
-    return;
+std::vector<RangeNumber> ClusterCatalog::detach(const Context& context, const TableRecord& record) {
+  const auto tables = engine_.with(
+      [](Node& node) { return node.gossip().list("table/", cluster::wall_now(), decode_table); });
+  const TableRecord* next = nullptr;
+  for (const TableRecord& each : tables) {
+    if (each.id > record.id && (next == nullptr || each.id < next->id)) next = &each;
   }
-  const auto descriptor = create_range(record, record.range, {});
-  write_range(
-      engine_, context, cluster::kMetaRange,
-      {{cluster::row_key("meta2", record.range), cluster::encode_descriptor(descriptor), ""}});
-  wait_until(engine_, context, [&](Node& node) {
-    const auto known = node.local_descriptor(record.range);
-    const auto live = cluster::nodes_of(node.stores(),
-                                        [](const cluster::StoreLoad& store) { return store.live; });
-    return !known || static_cast<std::int64_t>(known->replicas.size()) >=
-                         cluster::needed_voters(known->factor, live);
-  });
+  split_range(engine_, context, range_from(record, {}));
+  if (next != nullptr) split_range(engine_, context, range_from(*next, {}));
+  std::vector<RangeNumber> ranges;
+  for (const auto& span : spans_of(engine_, cluster::table_key(record.id))) {
+    ranges.push_back(span.range);
+  }
+  return ranges;
 }
 
-// Once and while it is empty, so no row has to move. On a real server the new ranges have the
-// replicas of the old one until they are scattered; here they are scattered at once.
 void ClusterCatalog::split_table(const Context& context, const std::string& database,
                                  const std::string& name, const std::vector<Row>& keys) {
   check_table(roles_, context, "INSERT", database, name);
-  UserTable* const table = user_table(database, name);
-  if (table == nullptr) throw unsupported("of a user");
-  TableRecord record = table->record();
-  std::map<std::string, Row> wanted;
-  for (const Row& key : keys) wanted.emplace(key_prefix(key), key);
-  for (const auto& split : record.splits) wanted.erase(split.from);
-  if (wanted.empty()) return;
-  if (record.shares_range || shares_ranges()) throw unsupported("while ranges are not shared");
-  if (!record.splits.empty()) throw unsupported("once");
-  if (!table->read(context).empty()) throw unsupported("while it is empty");
-  const auto last = next_number(context, "range", std::ssize(wanted));
-  const RangeNumber first = last - std::ssize(wanted) + 1;
-  std::vector<RangeNumber> ranges;
-  std::vector<cluster::ConditionalPut> places;
-  for (const auto& [from, key] : wanted) {
-    const RangeNumber range = first + std::ssize(ranges);
-    ranges.push_back(range);
-    record.splits.push_back({from, range});
-    places.push_back({cluster::row_key("meta2", range),
-                      cluster::encode_descriptor(create_range(record, range, key)), ""});
-  }
-  const std::string text = encode_table(record);
-  const std::string place = cluster::row_key("table", record.id);
-  const std::string count = std::to_string(record.splits.size());
-  write_range(engine_, context, cluster::kMetaRange, places);
-  write_gossiped(engine_, context, cluster::kSystemConfigRange, {{place, text, "*"}});
-  write_range(engine_, context, record.range, {{kSplitsKey, count, "*"}});
-  wait_until(engine_, context, [&](Node& node) { return spread(node, ranges); });
+  const UserTable* const table = user_table(database, name);
+  if (table == nullptr) throw failure("0A000", "the simulated server splits only users' tables");
+  for (const Row& key : keys) split_range(engine_, context, range_from(table->record(), key));
 }
 
 // It returns when every leaseholder has begun. A real server waits until they have finished.
@@ -393,18 +324,13 @@ void ClusterCatalog::scatter_table(const Context& context, const std::string& da
   check_table(roles_, context, "INSERT", database, name);
   const UserTable* const table = user_table(database, name);
   if (table == nullptr) throw failure("0A000", "the simulated server scatters only users' tables");
-  const TableRecord record = table->record();
-  const auto from = key_prefix(span.empty() ? Row{} : span.front());
-  std::vector<RangeNumber> ranges{record.range_of(from)};
-  for (const auto& split : record.splits) {
-    if (split.from > from && (span.empty() || split.from < key_prefix(span.back())))
-      ranges.push_back(split.range);
-  }
-  for (const RangeNumber range : ranges) {
-    cluster::KvRequest request;
-    request.range = range;
-    request.op = cluster::KvOp::scatter;
-    ask_range(engine_, context, request);
+  const TableRecord& record = table->record();
+  const auto from = record.key_prefix(span.empty() ? Row{} : span.front());
+  const auto to = span.empty() ? cluster::end_of_prefix(from) : record.key_prefix(span.back());
+  const auto spans =
+      engine_.with([&](Node& node) { return spans_between(node.gossip(), from, to, node.now()); });
+  for (const cluster::Span& each : spans) {
+    ask_range(engine_, context, {.range = each.range, .op = cluster::KvOp::scatter});
   }
 }
 
@@ -465,23 +391,19 @@ void ClusterCatalog::configure_zone(const Context& context, const sql::ZoneChang
     if (!roles_.of(context).admin) {
       throw failure("42501", "only users with the admin role are allowed to alter system ranges");
     }
-    const auto range = named_range(change.range);
-    if (!range) {
+    ranges = named_ranges(change.range);
+    if (ranges.empty()) {
       throw failure("0A000",
-                    "the simulated server supports the zones default, meta, liveness and "
+                    "the simulated server supports the zones default, meta, liveness, system and "
                     "timeseries, not \"" +
                         change.range + "\"");
     }
-    ranges = {*range};
   } else {
     check_table(roles_, context, "ZONECONFIG", change.table[0], change.table[2]);
     const UserTable* table = user_table(change.table[0], change.table[2]);
     if (table == nullptr)
       throw failure("42P01", "relation \"" + change.table[2] + "\" does not exist");
-    if (table->record().shares_range) {
-      throw failure("0A000", "the simulated server gives no zone to a table in a shared range");
-    }
-    ranges = table->record().ranges();
+    ranges = detach(context, table->record());
   }
   cluster::Zone zone = engine_.with([&](cluster::Node& node) { return node.zone(ranges.front()); });
   if (change.replicas) zone.replicas = *change.replicas;

@@ -45,16 +45,10 @@ class ClusterCatalog final : public sql::Catalog {
   void own(const Context& context, const std::string& database, const std::string& table);
   void check_create(const Context& context, const std::string& database);
   [[nodiscard]] UserTable* user_table(std::string_view database, std::string_view name) const;
-  [[nodiscard]] std::int64_t next_number(const Context& context, const std::string& generator,
-                                         std::int64_t amount = 1);
-  /// A range of the table on this node, from those values of its key on.
-  cluster::Descriptor create_range(const TableRecord& record, cluster::RangeNumber range,
-                                   const std::vector<Value>& from);
-  /// The table's first range, with all its replicas; or the last range there is, which it shares.
-  void add_range(const Context& context, TableRecord& record);
-  [[nodiscard]] bool shares_ranges() const {
-    return cluster_setting("crdbsim.shared_ranges.enabled") == "true";
-  }
+  /// Returns whether a new table lies in the range of the table before it.
+  [[nodiscard]] bool joins_last_range(const TableRecord& record) const;
+  /// Splits the table off its neighbours, and returns its ranges.
+  std::vector<cluster::RangeNumber> detach(const Context& context, const TableRecord& record);
 
   cluster::Engine& engine_;
   const cluster::Profile& profile_;

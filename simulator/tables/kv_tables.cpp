@@ -171,7 +171,8 @@ void add_pg_catalog(const TableMaker& maker) {
 
 Row node_status_row(cluster::NodeNumber node, const json& status) {
   const std::string address = status.value("address", "");
-  const json args = {"crdbsim", "start", "--insecure", "--listen-addr=" + address};
+  const char* const program = cluster::poses_as_real() ? "cockroach" : "crdbsim";
+  const json args = {program, "start", "--insecure", "--listen-addr=" + address};
   return {node,
           "tcp",
           address,
@@ -181,7 +182,7 @@ Row node_status_row(cluster::NodeNumber node, const json& status) {
           status.value("go_version", ""),
           status.value("build_tag", ""),
           "",
-          "crdbsim",
+          program,
           "gcc 12.2.0",
           "linux amd64",
           "CCL",

@@ -184,16 +184,21 @@ std::string span_stats(const LeaseAnswer& lease) {
       .dump();
 }
 
-/// A key of the table's own: "…/1/\"a\"" of /Table/106/1/"a"; its first and last have names.
-std::string own_key(const std::string& pretty, std::int64_t table, const char* edge) {
-  const std::string index = "/Table/" + std::to_string(table) + "/";
-  return pretty.starts_with(index) ? "…/" + pretty.substr(index.size()) : std::string("…/") + edge;
+/// A range's first or last key as SHOW RANGES FROM TABLE shows it: "…/1/\"a\"" inside the table,
+/// and by name at its ends and beyond them.
+std::string own_key(const std::string& key, const std::string& pretty, std::int64_t table) {
+  const std::string min = cluster::table_key(table), max = cluster::table_key(table + 1);
+  if (key < min) return "<before:" + pretty + ">";
+  if (key > max) return "<after:" + pretty + ">";
+  if (key == min || key == max) return key == min ? "…/<TableMin>" : "…/<TableMax>";
+  return "…" + pretty.substr(("/Table/" + std::to_string(table)).size());
 }
 
 Row new_row(Node& node, const ShowRanges& asked, const Descriptor& each, const LeaseAnswer* lease) {
   const bool whole = !asked.table_id;
-  Row row = {whole ? each.start_pretty : own_key(each.start_pretty, each.table_id, "<TableMin>"),
-             whole ? each.end_pretty : own_key(each.end_pretty, each.table_id, "<TableMax>")};
+  Row row = {
+      whole ? each.start_pretty : own_key(each.start_key, each.start_pretty, *asked.table_id),
+      whole ? each.end_pretty : own_key(each.end_key, each.end_pretty, *asked.table_id)};
   if (asked.keys)
     row.insert(row.end(), {sql::from_hex(each.start_key), sql::from_hex(each.end_key)});
   row.emplace_back(each.range);
@@ -217,7 +222,8 @@ Rows read_shown(const TableMaker& maker, const Context& context, const ShowRange
                 bool old) {
   auto descriptors = read_descriptors(maker.engine, context);
   std::erase_if(descriptors, [&](const Descriptor& each) {
-    return asked.table_id && each.table_id != *asked.table_id && each.range != asked.first_range;
+    return asked.table_id && (each.end_key <= cluster::table_key(*asked.table_id) ||
+                              each.start_key >= cluster::table_key(*asked.table_id + 1));
   });
   std::vector<LeaseAnswer> answers;
   if (old || asked.details) {
@@ -323,7 +329,7 @@ std::vector<Descriptor> read_descriptors(Engine& engine, const Context& context)
     all[i].end_pretty = all[i + 1].start_pretty;
   }
   if (!all.empty()) {
-    all.back().end_key = "ffff";
+    all.back().end_key = cluster::kMaxKey;
     all.back().end_pretty = "/Max";
   }
   return all;

@@ -24,6 +24,10 @@ std::vector<Setting> with_versions(std::vector<Setting> others) {
 
 /// Adds the settings that only the simulator has, where their prefix belongs in the order.
 std::vector<Setting> with_own_settings(std::vector<Setting> others) {
+  if (cluster::poses_as_real()) return others;
+  constexpr const char* kSharedHelp =
+      "only in the simulator: a new table lies in the range of the table before it, as in "
+      "CockroachDB from v23.2 on";
   const std::vector<Setting> own{
       {"crdbsim.hurry.until", "0", 'i', false,
        "only in the simulator, for the start of a demo: until this Unix time replicas and leases "
@@ -39,11 +43,12 @@ std::vector<Setting> with_own_settings(std::vector<Setting> others) {
        "only in the simulator: the bytes that a bulk job keeps in each node's send queues"},
       {"crdbsim.range_scan.delay", "0s", 'd', false,
        "only in the simulator: how much longer a read of crdb_internal.ranges_no_leases takes"},
-      {"crdbsim.replica_scanner.enabled", "false", 'b', false,
+      {"crdbsim.replica_scanner.enabled", "true", 'b', false,
        "only in the simulator: a dead replica is replaced only after the replica scanner has "
        "visited its range, as in CockroachDB"},
-      {"crdbsim.shared_ranges.enabled", "false", 'b', false,
-       "only in the simulator: a new table lies in the last range, and gets none of its own"},
+      {"crdbsim.shared_ranges.enabled", "false", 'b', false, kSharedHelp, Release::v22_1,
+       Release::v23_1},
+      {"crdbsim.shared_ranges.enabled", "true", 'b', false, kSharedHelp, Release::v24_3},
       {"crdbsim.unsafe_reads.enabled", "false", 'b', false,
        "only in the simulator, to test checks for stale reads: a replica answers reads of tables "
        "without the lease"},
@@ -88,6 +93,8 @@ const std::vector<Setting>& all_settings() {
        "the shutdown process"},
       {"server.shutdown.query_wait", "10s", 'd', true,
        "the server will wait for at least this amount of time for active queries to finish"},
+      {"server.time_after_store_suspect", "30s", 'd', false,
+       "how long a store that has been unavailable gets no leases and no replicas"},
       {"server.time_until_store_dead", "5m0s", 'd', true,
        "the time after which if there is no new gossiped information about a store, it is "
        "considered dead"},

@@ -1,10 +1,12 @@
 #include "simulator/tables/user_table.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cstdio>
 #include <cstdlib>
 #include <map>
 #include <random>
+#include <set>
 #include <string_view>
 
 #include <nlohmann/json.hpp>
@@ -13,6 +15,7 @@
 #include "simulator/cluster/layout.hpp"
 #include "simulator/sql/datum.hpp"
 #include "simulator/sql/failure.hpp"
+#include "simulator/tables/splits.hpp"
 
 namespace faultline::sim::tables {
 namespace {
@@ -100,34 +103,21 @@ std::string shown(const Value& value) {
   return "…";
 }
 
+std::string row_text(const std::vector<Value>& values) {
+  std::string text = "row";
+  for (const Value& value : values) text += key_part(value);
+  return text;
+}
+
 }  // namespace
 
-std::string key_prefix(const std::vector<Value>& values) {
-  std::string key = "row";
-  for (const Value& value : values) key += key_part(value);
-  if (key.ends_with('"')) key.pop_back();  // Of a text, which may go on.
-  return key;
-}
-
-cluster::RangeNumber TableRecord::range_of(const std::string& key) const {
-  cluster::RangeNumber found = range;
-  for (const Split& split : splits) {
-    if (split.from <= key) found = split.range;
-  }
-  return found;
-}
-
-std::vector<cluster::RangeNumber> TableRecord::ranges(const std::string& prefix) const {
-  std::vector<cluster::RangeNumber> found = {range_of(prefix)};
-  for (const Split& split : splits) {
-    if (split.from > prefix && split.from.starts_with(prefix)) found.push_back(split.range);
-  }
-  return found;
+std::string TableRecord::key_prefix(const std::vector<Value>& values) const {
+  std::string text = row_text(values);
+  if (text.ends_with('"')) text.pop_back();  // Of a text, which may go on.
+  return cluster::key_in_table(id, text);
 }
 
 std::string encode_table(const TableRecord& record) {
-  json splits = json::array();
-  for (const auto& split : record.splits) splits.push_back({split.from, split.range});
   json columns = json::array();
   for (const sql::Column& column : record.schema.columns) {
     columns.push_back({{"name", column.name},
@@ -135,13 +125,10 @@ std::string encode_table(const TableRecord& record) {
                        {"nullable", column.nullable}});
   }
   return json({{"id", record.id},
-               {"range", record.range},
                {"database", record.database},
                {"schema", record.schema.schema},
                {"name", record.schema.name},
                {"columns", columns},
-               {"splits", splits},
-               {"shares_range", record.shares_range},
                {"key", record.schema.primary_key}})
       .dump();
 }
@@ -152,8 +139,6 @@ static std::optional<TableRecord> parse_table(std::string_view text) {
   try {
     TableRecord record;
     record.id = value.at("id").get<std::int64_t>();
-    record.range = value.at("range").get<std::int64_t>();
-    record.shares_range = value.value("shares_range", false);
     record.database = value.at("database").get<std::string>();
     record.schema.schema = value.at("schema").get<std::string>();
     record.schema.name = value.at("name").get<std::string>();
@@ -164,9 +149,6 @@ static std::optional<TableRecord> parse_table(std::string_view text) {
                                        column.at("nullable").get<bool>()});
     }
     record.schema.primary_key = value.at("key").get<std::vector<std::size_t>>();
-    for (const json& split : value.value("splits", json::array())) {
-      record.splits.push_back({split.at(0).get<std::string>(), split.at(1).get<std::int64_t>()});
-    }
     return record;
   } catch (const json::exception&) {
     return std::nullopt;
@@ -183,9 +165,9 @@ std::optional<TableRecord> decode_table(const std::string& text) {
 }
 
 std::string UserTable::key_of(const Row& row) const {
-  std::string key = record_.rows_key();
-  for (const std::size_t column : record_.schema.primary_key) key += key_part(row[column]);
-  return key;
+  Row values;
+  for (const std::size_t column : record_.schema.primary_key) values.push_back(row[column]);
+  return cluster::key_in_table(record_.id, row_text(values));
 }
 
 sql::Failure UserTable::duplicate(const std::vector<Row>& rows, const std::string& key) const {
@@ -208,77 +190,64 @@ sql::Failure UserTable::duplicate(const std::vector<Row>& rows, const std::strin
   return {error};
 }
 
-TableRecord UserTable::record() const {
-  const auto text = engine_.with([this](cluster::Node& node) {
-    return node.gossip().value(cluster::row_key("table", record_.id), cluster::wall_now());
+cluster::Rows UserTable::scan(const Context& context, const cluster::KvRequest& request) {
+  auto spans = spans_of(engine_, request.prefix);
+  std::erase_if(spans, [&](const cluster::Span& span) {
+    return !request.keys.empty() &&
+           std::ranges::none_of(request.keys, [&](const auto& key) { return span.has(key); });
   });
-  const auto heard = text ? decode_table(*text) : std::nullopt;
-  return heard ? *heard : record_;
-}
-
-void UserTable::await_split(const Context& context, const TableRecord& record) const {
-  const std::string known = encode_table(record);
-  wait_until(engine_, context, [&](cluster::Node& node) {
-    const auto text =
-        node.gossip().value(cluster::row_key("table", record.id), cluster::wall_now());
-    return text && *text != known;
-  });
+  cluster::Rows found;
+  for (const cluster::Span& span : spans) {
+    auto reply = ask_span(engine_, context, span, request);
+    if (!reply) return scan(context, request);
+    if (reply->number != 0)
+      throw sql::unsupported("AS OF SYSTEM TIME before the history that is kept");
+    for (auto& [key, text] : reply->rows) {
+      if (span.has(key)) found[key] = std::move(text);
+    }
+  }
+  return found;
 }
 
 Rows UserTable::read(const Context& context) {
   check(context, "SELECT");
-  const TableRecord record = this->record();
-  const std::string prefix = context.first_key ? key_prefix({*context.first_key}) : "row";
-  const std::string rows_key = record.rows_key();
-  std::vector<Row> rows;
   cluster::KvRequest request;
+  // Equal values of other types may have different keys.
+  const auto type = record_.schema.columns[record_.schema.primary_key.front()].type;
+  const bool is_exact = context.first_key && (type == sql::Type::int8 || type == sql::Type::text);
+  request.prefix = record_.key_prefix(is_exact ? Row{*context.first_key} : Row{});
   if (context.as_of) request.as_of = context.as_of->value * 1000;
   if (context.first_key && !context.whole_key.empty()) {
-    request.keys = {kSplitsKey, rows_key};
-    for (const Value& value : context.whole_key) request.keys.back() += key_part(value);
+    request.keys = {cluster::key_in_table(record_.id, row_text(context.whole_key))};
   }
-  for (const cluster::RangeNumber range : record.ranges(prefix)) {
-    request.range = range;
-    const auto reply = ask_range(engine_, context, request);
-    if (reply.number != 0)
-      throw sql::unsupported("AS OF SYSTEM TIME before the history that is kept");
-    for (const auto& [key, text] : reply.rows) {
-      if (key == kSplitsKey && text != "0" && record.splits.empty() && !record.shares_range) {
-        await_split(context, record);
-        return read(context);
-      }
-      auto row = key.starts_with(rows_key) ? stored_row(text) : std::nullopt;
-      if (!row) continue;
-      row->resize(record_.schema.columns.size(), sql::Null{});
-      rows.push_back(std::move(*row));
-    }
+  std::vector<Row> rows;
+  for (const auto& [key, text] : scan(context, request)) {
+    auto row = stored_row(text);
+    if (!row) continue;
+    row->resize(record_.schema.columns.size(), sql::Null{});
+    rows.push_back(std::move(*row));
   }
   engine_.with([&](cluster::Node& node) { node.cache_database(record_.database); });
   return rows;
 }
 
-std::optional<std::int64_t> UserTable::write(const Context& context, const TableRecord& record,
-                                             Requests requests, std::string& conflict_key) {
-  std::int64_t erased = 0;
-  for (auto& [range, request] : requests) {
-    request.range = range;
-    request.op = cluster::KvOp::write;
-    // "" as the expected value: absent, or what is written anyway. A table is split only once.
-    if (range == record.range && !record.shares_range) {
-      const char* expect = record.splits.empty() ? "" : "*";
-      request.puts.push_back({kSplitsKey, std::to_string(record.splits.size()), expect});
-    }
-    const auto reply = ask_range(engine_, context, request);
-    erased += reply.number;
-    if (reply.status != cluster::KvStatus::conflict) continue;
-    if (reply.conflict_key != kSplitsKey) {
-      conflict_key = reply.conflict_key;
-      return 0;
-    }
-    await_split(context, record);
-    return std::nullopt;
+UserTable::Written UserTable::write(const Context& context, cluster::KvRequest all) {
+  Written written;
+  while (!all.puts.empty() || !all.erases.empty()) {
+    const auto span =
+        span_at(engine_, all.puts.empty() ? all.erases.front() : all.puts.front().key);
+    cluster::KvRequest part{.op = cluster::KvOp::write}, rest;
+    for (const auto& put : all.puts) (span.has(put.key) ? part : rest).puts.push_back(put);
+    for (const auto& key : all.erases) (span.has(key) ? part : rest).erases.push_back(key);
+    const auto reply = ask_span(engine_, context, span, std::move(part));
+    if (!reply) continue;
+    written.conflict_key = reply->conflict_key;
+    if (reply->status == cluster::KvStatus::conflict) break;
+    written.erased += reply->number;
+    ++written.ranges;
+    all = std::move(rest);
   }
-  return erased;
+  return written;
 }
 
 std::int64_t UserTable::upsert(const Context& context, const std::vector<Row>& rows,
@@ -289,62 +258,48 @@ std::int64_t UserTable::upsert(const Context& context, const std::vector<Row>& r
   if (rows.size() > kRowsPerStatementMax) {
     throw failure("54000", "the simulated server supports at most 10000 rows per statement");
   }
-  const TableRecord record = this->record();
-  Requests requests;
+  cluster::KvRequest request;
   const std::string mark = unique_text();
+  std::set<std::string> keys;
   for (const Row& row : rows) {
     const std::string key = key_of(row);
-    auto& request = requests[record.range_of(key)];
-    for (const auto& earlier : request.puts) {
-      if (must_be_new && earlier.key == key) throw duplicate(rows, key);
-    }
+    if (!keys.insert(key).second && must_be_new) throw duplicate(rows, key);
     request.puts.push_back({key, stored_text(row, mark), must_be_new ? "" : "*"});
   }
-  std::string conflict_key;
-  const auto done = write(context, record, std::move(requests), conflict_key);
-  if (!conflict_key.empty()) throw duplicate(rows, conflict_key);
-  if (!done) return upsert(context, rows, must_be_new);
+  const Written written = write(context, std::move(request));
+  if (!written.conflict_key.empty()) throw duplicate(rows, written.conflict_key);
   return static_cast<std::int64_t>(rows.size());
 }
 
 std::int64_t UserTable::erase(const Context& context, const std::vector<Row>& rows) {
   check(context, "DELETE");
-  const TableRecord record = this->record();
-  Requests requests;
-  for (const Row& row : rows) {
-    const std::string key = key_of(row);
-    requests[record.range_of(key)].erases.push_back(key);
-  }
-  std::string none;
-  const auto erased = write(context, record, std::move(requests), none);
-  return erased ? *erased : erase(context, rows);
+  cluster::KvRequest request;
+  for (const Row& row : rows) request.erases.push_back(key_of(row));
+  return write(context, std::move(request)).erased;
 }
 
 bool UserTable::change(const Context& context, const std::vector<sql::RowChange>& changes) {
-  const TableRecord record = this->record();
-  const std::string mark = unique_text();
-  std::map<cluster::RangeNumber, std::map<std::string, std::string>> stored;
-  Requests requests;
+  if (changes.empty()) return true;
+  cluster::KvRequest changed{.prefix = record_.key_prefix({})};
   for (const auto& [before, after] : changes) {
     const char* privilege = !before ? "INSERT" : after ? "UPDATE" : "DELETE";
     check(context, privilege);
-    const std::string key = key_of(before ? *before : after.value());
-    const auto range = record.range_of(key);
-    if (!stored.contains(range)) {
-      const auto found = read_range(engine_, context, range, "");
-      stored[range] = {found.begin(), found.end()};
-    }
-    const std::string& text = stored[range][key];
+    changed.keys.push_back(key_of(before ? *before : after.value()));
+  }
+  cluster::Rows stored = scan(context, changed);
+  const std::string mark = unique_text();
+  cluster::KvRequest request;
+  for (const auto& [before, after] : changes) {
+    const std::string& key = changed.keys[request.puts.size()];
+    const std::string& text = stored[key];
     if (stored_row(text) != before) return false;
     // An erase has no condition of its own; it comes after the puts.
-    requests[range].puts.push_back({key, after ? stored_text(*after, mark) : "", text});
-    if (!after) requests[range].erases.push_back(key);
+    request.puts.push_back({key, after ? stored_text(*after, mark) : "", text});
+    if (!after) request.erases.push_back(key);
   }
-  std::string conflict_key;
-  const auto done = write(context, record, std::move(requests), conflict_key);
-  if (conflict_key.empty()) return done.has_value();
-  if (record.range_of(conflict_key) == stored.begin()->first) return false;
-  throw sql::partly_committed();
+  const Written written = write(context, std::move(request));
+  if (!written.conflict_key.empty() && written.ranges > 0) throw sql::partly_committed();
+  return written.conflict_key.empty();
 }
 
 }  // namespace faultline::sim::tables

@@ -11,47 +11,26 @@ namespace faultline::sim::tables {
 
 /// A user table as stored in the system config range.
 struct TableRecord {
-  /// A range of its own for the rows from that key on.
-  struct Split {
-    std::string from;
-    cluster::RangeNumber range = 0;
-  };
   std::int64_t id = 0;
-  cluster::RangeNumber range = 0;  ///< The first one.
   std::string database;
   TableSchema schema;
-  std::vector<Split> splits = {};  ///< By key.
-  bool shares_range = false;       ///< `range` begins in an earlier table.
 
-  /// How the keys of its rows begin.
-  [[nodiscard]] std::string rows_key() const {
-    return shares_range ? "shared/" + std::to_string(id) + "/row" : "row";
-  }
-  /// The range of the row with that key.
-  [[nodiscard]] cluster::RangeNumber range_of(const std::string& key) const;
-  /// All ranges with keys that begin so, in key order.
-  [[nodiscard]] std::vector<cluster::RangeNumber> ranges(const std::string& prefix = "") const;
+  /// How keys of rows with these values in the first key columns begin.
+  [[nodiscard]] std::string key_prefix(const std::vector<Value>& values) const;
 };
-
-/// How keys of rows with these values in the first key columns begin.
-[[nodiscard]] std::string key_prefix(const std::vector<Value>& values);
-/// In a table's first range, the number of its splits. A node that has not heard of a split yet
-/// finds it, and does not read or write in the wrong range.
-constexpr const char* kSplitsKey = "splits";
 
 [[nodiscard]] std::string encode_table(const TableRecord& record);
 [[nodiscard]] std::optional<TableRecord> decode_table(const std::string& text);
 
-/// A user table in its own range, or several. Reads and writes go to the leaseholders and hang
-/// without quorum. A statement that writes to several ranges is not atomic. Any thread.
+/// A user table, which lies in one range or several. Reads and writes go to the leaseholders and
+/// hang without quorum. A statement that writes to several ranges is not atomic. Any thread.
 class UserTable final : public sql::Table {
  public:
   UserTable(cluster::Engine& engine, Roles& roles, TableRecord record)
       : engine_(engine), roles_(roles), record_(std::move(record)) {}
 
   const TableSchema& schema() const override { return record_.schema; }
-  /// With the splits that this node has heard of.
-  TableRecord record() const;
+  const TableRecord& record() const { return record_; }
   Rows read(const Context& context) override;
   std::int64_t upsert(const Context& context, const std::vector<Row>& rows,
                       bool must_be_new) override;
@@ -63,13 +42,17 @@ class UserTable final : public sql::Table {
   }
 
  private:
-  using Requests = std::map<cluster::RangeNumber, cluster::KvRequest>;
-  /// Sends each to its range, and returns the rows erased. Nothing: the table was split meanwhile,
-  /// and the caller must make its requests again.
-  [[nodiscard]] std::optional<std::int64_t> write(const Context& context, const TableRecord& record,
-                                                  Requests requests, std::string& conflict_key);
-  /// Until this node hears of a split.
-  void await_split(const Context& context, const TableRecord& record) const;
+  /// What `write` has done. It stops at the first range in which a condition does not hold.
+  struct Written {
+    std::int64_t erased = 0;
+    std::size_t ranges = 0;    ///< The ranges that have committed their part.
+    std::string conflict_key;  ///< Empty: all have.
+  };
+  /// Sends the puts and erases of `all` to their ranges, one range after another.
+  Written write(const Context& context, cluster::KvRequest all);
+  /// Returns the stored rows whose keys begin with `request.prefix`. With `request.keys`, only
+  /// those.
+  [[nodiscard]] cluster::Rows scan(const Context& context, const cluster::KvRequest& request);
   [[nodiscard]] std::string key_of(const Row& row) const;
   [[nodiscard]] sql::Failure duplicate(const std::vector<Row>& rows, const std::string& key) const;
 

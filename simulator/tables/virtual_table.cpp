@@ -97,4 +97,14 @@ void write_gossiped(cluster::Engine& engine, const Context& context, cluster::Ra
   });
 }
 
+std::int64_t next_number(cluster::Engine& engine, const Context& context,
+                         const std::string& generator) {
+  cluster::KvRequest request;
+  request.range = cluster::kStatusRange;
+  request.op = cluster::KvOp::increment;
+  request.keys = {"generator/" + generator};
+  request.amount = 1;
+  return ask_range(engine, context, request).number;
+}
+
 }  // namespace faultline::sim::tables

@@ -83,6 +83,9 @@ bool write_range(cluster::Engine& engine, const Context& context, cluster::Range
 /// Writes rows that are gossiped, and lets this node know them at once.
 void write_gossiped(cluster::Engine& engine, const Context& context, cluster::RangeNumber range,
                     const std::vector<cluster::ConditionalPut>& puts);
+/// Takes the next id of a kind, such as "range".
+[[nodiscard]] std::int64_t next_number(cluster::Engine& engine, const Context& context,
+                                       const std::string& generator);
 
 [[nodiscard]] inline Value micros(cluster::Time time) { return sql::Micros{time / 1000}; }
 
@@ -109,7 +112,6 @@ void add_range_tables(const TableMaker& maker);
 /// The arguments of SHOW RANGES.
 struct ShowRanges {
   std::optional<std::int64_t> table_id;  ///< Absent: SHOW CLUSTER RANGES.
-  cluster::RangeNumber first_range = 0;  ///< Of the table, which may share it.
   std::string table;
   bool details = false, keys = false, tables = false;
 };

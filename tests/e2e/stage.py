@@ -126,7 +126,7 @@ class Stage:
         sql = ports_in_a_row(2 * nodes)[0]
         http = sql + nodes
         self.spawn("fleet", [BIN / "crdbsim", "fleet", f"--nodes={nodes}", f"--ranges={ranges}", "--localities=9", "--dead=2",
-                             f"--sql-port={sql}", f"--http-port={http}"])
+                             f"--sql-port={sql}", f"--http-port={http}", "--profile=22.1"])
         return [f"--cockroach.{kind}={HOST}:{first + number}"
                 for kind, first in (("sql", sql), ("http", http)) for number in range(nodes)]
 

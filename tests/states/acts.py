@@ -3,7 +3,6 @@
 import subprocess
 
 from cluster import cockroach_binary, until
-from server import release
 
 
 def nothing(_cell):
@@ -26,9 +25,8 @@ def tables(cell):
         statement = f"CREATE TABLE IF NOT EXISTS app.t{number} (id INT8 PRIMARY KEY, note STRING)"
         # The other nodes hear of a new database a little later.
         until(lambda: cell.sql_works(statement, node, CREATE_SECONDS), 60, f"a table is made through node {node}")
-        if (release() or (0,)) >= (23, 2):
-            # Tables side by side share a range there.
-            cell.sql(f"ALTER TABLE app.t{number} SPLIT AT VALUES (0)", node, CREATE_SECONDS)
+        # From v23.2 on, neighbouring tables share a range.
+        cell.sql(f"ALTER TABLE app.t{number} SPLIT AT VALUES (0)", node, CREATE_SECONDS)
 
 
 def one_replica(cell):

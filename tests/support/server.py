@@ -1,4 +1,4 @@
-"""The server that clusters are made of, COCKROACH_BINARY or the built crdbsim, and what is other about a real one."""
+"""The server that clusters are made of, COCKROACH_BINARY, COCKROACH_IMAGE or the built crdbsim, and how a real one differs."""
 
 import functools
 import os
@@ -22,6 +22,8 @@ def cockroach_binary():
     """As a path that holds in every folder: nodes, and chaosd, start it from theirs."""
     asked = os.environ.get("COCKROACH_BINARY")
     if not asked:
+        if not is_simulated():
+            raise FileNotFoundError("this test starts local nodes, so COCKROACH_IMAGE does not do; set COCKROACH_BINARY too")
         return str(BIN / "crdbsim")
     found = shutil.which(asked)
     if found is None:
@@ -31,12 +33,20 @@ def cockroach_binary():
 
 @functools.cache
 def _version_output():
-    done = subprocess.run([cockroach_binary(), "version"], capture_output=True, text=True, timeout=20)
-    return done.stdout + done.stderr
+    if os.environ.get("COCKROACH_BINARY"):
+        command = [cockroach_binary()]
+    else:
+        command = ["docker", "run", "--rm", "--network=none", os.environ["COCKROACH_IMAGE"]]
+    done = subprocess.run([*command, "version"], capture_output=True, text=True, timeout=600)
+    if done.returncode != 0:
+        raise OSError(f"`{' '.join(command)} version` failed: {done.stderr.strip()}")
+    return done.stdout
 
 
 def is_simulated():
-    return not os.environ.get("COCKROACH_BINARY") or "crdbsim" in _version_output()
+    """Whether this run's server is the simulator. Like the exporter, it goes by the server's version. No test decides that otherwise."""
+    is_named = os.environ.get("COCKROACH_BINARY") or os.environ.get("COCKROACH_IMAGE")
+    return not is_named or "crdbsim" in _version_output()
 
 
 def release():

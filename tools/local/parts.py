@@ -132,7 +132,7 @@ def initialise(node, seconds=30):
         raise Failed(f"cannot initialize the cluster through {node.address}: {last[-300:]}")
 
 
-# Small tables, each with a range of its own.
+# The tables of the demo.
 BANK_TABLES = ("accounts", "transfers", "customers", "branches", "cards", "ledgers", "loans", "payments", "statements",
                "audit", "rates", "sessions", "standing_orders", "currencies", "holds")
 

@@ -20,7 +20,6 @@ class ReleaseCatalog {
       : node_(config_of(release), {{&store_, {}, {}}}, cluster::wall_now()) {
     TableRecord record;
     record.id = 104;
-    record.range = 45;
     record.database = "app";
     record.schema = make_schema("public", "kv", 104, "k int8, v text");
     record.schema.primary_key = {0};

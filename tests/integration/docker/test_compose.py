@@ -14,6 +14,7 @@ from compose_stack import PREFIX, PROJECT, Stack
 from support import wire
 from support.cluster import ROOT, until
 from support.licence_checks import COMPILED_IN, IN_THE_PAGE, check_licences, unpacked
+from support.server import older_than
 from test_disk_faults import SmallDisk
 
 
@@ -177,6 +178,7 @@ def test_a_partition_is_planned_shown_and_healed_on_the_page(stack):
     run_in_browser("partition.mjs", stack.url)
 
 
+@pytest.mark.skipif(older_than(24, 1) is not None, reason=f"{older_than(24, 1)}")
 def test_the_profile_wal_failover_adds_a_node_that_is_a_target(stack):
     stack.up("wal-failover")
     stack.await_node("crdb-wal", 90, "it is live", is_live=True, container_state="running")

@@ -22,7 +22,7 @@ import cluster
 import network
 import truth
 import wire
-from cluster import ROOT, is_simulated, until, until_quiet
+from cluster import ROOT, either, is_simulated, until, until_quiet
 from local import parts
 from watched import Watched
 
@@ -87,7 +87,8 @@ class Bank(Watched):
             table = f"bank.{client.table} (id INT8 PRIMARY KEY, note STRING)"
             truth.ask(self.gateway, f"CREATE TABLE IF NOT EXISTS {table}", 30)
             client.start()
-        until_quiet(lambda: truth.placement(self.gateway), 3, 120, "the replicas are in place")
+        quiet = either(3, 30)
+        until_quiet(lambda: truth.placement(self.gateway), quiet, 120, "the replicas are in place")
         self.computing.start(ready="/-/ready", seconds=30)
 
     def close(self) -> None:

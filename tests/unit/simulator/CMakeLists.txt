@@ -3,6 +3,7 @@ faultline_test(unit_simulator_cluster LABEL unit ONE_THREAD STEPS_MUCH
     cluster/cluster_test.cpp cluster/decommission_test.cpp cluster/diversity_test.cpp cluster/gossip_test.cpp cluster/hurry_test.cpp
     cluster/partition_test.cpp cluster/release_test.cpp cluster/rpc_link_test.cpp cluster/spread_test.cpp cluster/stores_test.cpp
     cluster/zone_test.cpp edges_test.cpp fleet/fleet_test.cpp host/impairments_test.cpp tables/access_test.cpp
+    cluster/spans_test.cpp cluster/suspect_test.cpp
   # The optimised library first: the linker takes the first copy of each template.
   LINKS faultline_sim_cluster faultline_sim)
 faultline_test(unit_simulator_sql LABEL unit ONE_THREAD

@@ -197,14 +197,14 @@ TEST(Disks, StoresOfTwoNodesAreNotOneNodes) {
   EXPECT_EQ(own->disks[1].saved.store, 7);
 }
 
-TEST(Options, AProfileComesFromTheFlagElseFromTheEnvironmentElseIsTheRecordedOne) {
+TEST(Options, AProfileComesFromTheFlagElseFromTheEnvironmentElseIsTheDefaultOfCompose) {
   const auto profile = [](std::vector<std::string> more) {
     more.insert(more.begin(), {"start", "--insecure"});
     const auto options = host::parse(more);
     return options ? options->start.profile : "refused: " + options.error().field;
   };
   ::unsetenv("CRDBSIM_PROFILE");
-  EXPECT_EQ(profile({}), "22.1");
+  EXPECT_EQ(profile({}), "25.4");
   EXPECT_EQ(profile({"--profile=v24.3"}), "24.3");
   EXPECT_EQ(profile({"--profile=24.4"}), "refused: --profile");
   ::setenv("CRDBSIM_PROFILE", "25.2", 1);

@@ -253,8 +253,6 @@ TEST(Cluster, TheScannerFindsTheLastDeadReplicaInItsSecondPass) {
   cluster.run(60);
   ASSERT_TRUE(
       cluster.write(1, kSystemConfigRange, "setting/server.time_until_store_dead.seconds", "30"));
-  ASSERT_TRUE(
-      cluster.write(1, kSystemConfigRange, "setting/crdbsim.replica_scanner.enabled", "true"));
   const auto replicas = [&] { return static_cast<double>(cluster.node(1).replicas().size()); };
   const double first_pass = replicas();
   cluster.run(15);

@@ -132,8 +132,7 @@ TEST(Profiles, LeaderLeasesOutliveTheLivenessRange) {
     mine.table_id = 104;
     mine.generation = 1;
     mine.start_key = table_key(104);
-    mine.replicas = {1};
-    cluster.node(1).create_range(mine);
+    cluster.create_range(1, mine);
     ASSERT_GE(cluster.run_until(30,
                                 [&] {
                                   const Replica* replica = cluster.node(1).replica(kFirstUserRange);

@@ -106,6 +106,17 @@ class SmallCluster {
   }
   /// From the next start on a node is given so many.
   void grow_stores(int stores) { stores_per_node_ = stores; }
+  /// Gives node `i` the only replica of a new range. Returns the descriptor with that replica.
+  Descriptor create_range(int i, Descriptor range) {
+    range.place(node(i).self(), node(i).emptiest_store());
+    node(i).receive(address(i), Accept{range.range, {}, 0, true, {}, {range, {}, {}}, 0}, now_);
+    node(i).replicas().at(range.range)->touch();
+    return range;
+  }
+  /// Gives every running node a cluster setting at once.
+  void set(const std::string& name, const std::string& value) {
+    for (auto& [i, each] : nodes_) each->hear("setting/" + name, value);
+  }
   void pause(int i) { paused_.insert(i); }
   void resume(int i) { paused_.erase(i); }
   void cut(int a, int b) {

@@ -71,7 +71,7 @@ TEST(Scatter, RangesThatOneNodeCreatedGetTheirReplicasAndLeasesOnAllNodes) {
     Descriptor range;
     range.range = scatter.range = kFirstSpreadRange + i;
     range.generation = 1;
-    range = cluster.node(1).create_range(range);
+    range = cluster.create_range(1, range);
     ASSERT_TRUE(
         cluster.write(1, kMetaRange, row_key("meta2", range.range), encode_descriptor(range)));
     ASSERT_TRUE(cluster.ask(2, scatter));
