@@ -181,7 +181,7 @@ void Counter::keep_warm(NodeId node, sql::SessionPool& session) {
                  [](const sql::Answer&) {});
     const std::lock_guard lock(mutex_);
     read_at_[node] = now;
-    state_.value = value;
+    note_value(*value, answer.took);
   };
   session.send(counter_statement(CounterAction::read, now), kDeadline, ended);
 }
@@ -213,10 +213,19 @@ void Counter::finish(NodeId node, const sql::Answer& answer) {
   result.value = counter_value(answer.rows);
   if (!result.value)
     result.error = answer.rows ? "the table must have one row" : answer.rows.error().message;
-  if (result.value && result.action != CounterAction::read_old) state_.value = result.value;
+  if (result.value && result.action != CounterAction::read_old)
+    note_value(*result.value, answer.took);
   if (state_.results.size() >= kCounterResultsMax) state_.results.erase(state_.results.begin());
   state_.results.push_back(result);
   order.promise.set_value(std::move(result));
+}
+
+// The answers of statements that overlap can arrive in any order, and the counter only rises. A
+// statement that was sent after the last answer is newer, even if the table was created anew.
+void Counter::note_value(std::int64_t value, std::chrono::microseconds took) {
+  const auto now = wiring_.clock.steady();
+  const bool is_newer = now - took > std::exchange(value_at_, now);
+  if (is_newer || state_.value < value) state_.value = value;
 }
 
 void Counter::set_problem(std::string problem) {

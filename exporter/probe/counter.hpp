@@ -39,7 +39,7 @@ struct CounterResult {
 /// Holds what is known of the counter.
 struct CounterState {
   std::string problem;                  ///< Why the counter cannot be used; empty if it can.
-  std::optional<std::int64_t> value;    ///< The last current value that a node has answered.
+  std::optional<std::int64_t> value;    ///< The newest current value that a node has answered.
   std::vector<std::string> statements;  ///< What each action would send now, in their order.
   std::vector<CounterResult> results;   ///< The latest, in the order in which they ended.
   FAULTLINE_FIELDS(problem, value, statements, results);
@@ -88,6 +88,8 @@ class Counter {
   void keep_warm(NodeId node, sql::SessionPool& session);
   void send_orders();
   void finish(NodeId node, const sql::Answer& answer);
+  /// Keeps the current value that a statement has returned after `took`. Needs `mutex_`.
+  void note_value(std::int64_t value, std::chrono::microseconds took);
   void set_problem(std::string problem);
   /// Returns the time at which old data is read. Needs `mutex_`.
   [[nodiscard]] WallTime old_time(const std::optional<Partition>& cut) const;
@@ -99,6 +101,7 @@ class Counter {
   std::size_t creations_count_ = 0;
   bool has_table_ = false;
   SteadyTime due_;
+  SteadyTime value_at_ = SteadyTime::min();  ///< When the last current value arrived.
 
   mutable std::mutex mutex_;  // Guards the members down to accepted_at_.
   CounterState state_{"its table has not been created yet", {}, {}, {}};
