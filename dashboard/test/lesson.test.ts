@@ -4,7 +4,7 @@ import type { Counter, CounterResult } from '../src/api/exporter_api';
 import { Lesson } from '../src/state/lesson.svelte';
 import type { Rebuild, Snapshot } from '../src/stream/types';
 import { capabilities, deskWith, json, kFirstStep, node } from './fixtures';
-import { accounts, five, split } from './map_scenes';
+import { accounts, five, probeOnly, split } from './map_scenes';
 import { down, kill } from './scenes';
 
 const kPlan = {
@@ -43,6 +43,7 @@ class Chaosd {
     const refusal = Object.entries(this.refusals).find(([start]) => call.startsWith(start));
     if (refusal) return json(refusal[1], { detail: 'not allowed' });
     if (call === 'GET counter') return json(this.counter ? 200 : 404, this.counter);
+    if (call.startsWith('GET impact')) return json(200, { answer: 'yes', tables: [], ranges: [] });
     if (call === 'GET capabilities') return capabilities();
     if (call.startsWith('POST plans')) return json(200, kPlan);
     if (call === 'PUT lesson') {
@@ -232,6 +233,27 @@ test('it stays at its step if its fault cannot be ended', async () => {
   expect(chaosd.record).toMatchObject({ step: 3, nodes: [2] });
   expect(lesson.problem).toContain('Try again');
 });
+
+test.each([
+  [
+    [1, 2, 4],
+    [4, 5],
+  ],
+  [[1, 2, 3], [1]],
+  [[1, 4, 5], [1]],
+])(
+  'with the counter in a shared range on %j, a real cluster is cut at %j',
+  async (voters, nodes) => {
+    const chaosd = new Chaosd({ step: 5, table: '' });
+    const real = five((it) => (it.cluster.simulated = false));
+    const { desk, lesson } = await browser(chaosd, real, probeOnly(voters));
+    expect(desk.followed.table?.name).toBe('faultline_probe.counter');
+    expect(lesson.clients.voters).toEqual(voters);
+    await lesson.act({ does: 'cut' });
+    await desk.faults.question?.accept();
+    expect(chaosd.record).toMatchObject({ table: 'faultline_probe.counter', nodes });
+  },
+);
 
 type Press = [node: number, action: CounterResult['action'], value: number | null];
 

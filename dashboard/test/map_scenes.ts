@@ -1,4 +1,4 @@
-import type { Ranges, Rebuild, Replacement, Side, Snapshot } from '../src/stream/types';
+import type { Range, Ranges, Rebuild, Replacement, Side, Snapshot } from '../src/stream/types';
 import { node } from './fixtures';
 import { at, down, kZero, rangesOn } from './scenes';
 
@@ -26,6 +26,16 @@ export function accounts(change: Partial<Ranges['ranges'][number]> = {}): Ranges
     underreplicated: change.state ? 1 : 0,
   }));
   return { ...all, tables, ranges: all.ranges.map((range) => ({ ...range, ...change })) };
+}
+
+/** The probe's tables on a real cluster: the counter lies in the ledger's last range, on `voters`. */
+export function probeOnly(voters: number[]): Ranges {
+  const all = rangesOn('234', '234', voters.join(''));
+  const name = 'faultline_probe.ledger';
+  const ranges = all.ranges.map((range) => ({ ...range, table: name }));
+  const none = { ranges: 0, underreplicated: 0, unavailable: 0, replicas: {}, leases: null };
+  const counter = { ...none, name: 'faultline_probe.counter', shared_range: ranges[2] as Range };
+  return { ...all, ranges, tables: [{ ...none, name, ranges: 3, replicas: { 4: 1 } }, counter] };
 }
 
 export function side(name: string, nodes: number[], state: Side['state']): Side {

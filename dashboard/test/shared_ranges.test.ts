@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Range, Ranges, TableRanges } from '../src/stream/types';
+import { applyRanges } from '../src/stream/merge';
+import type { Range, Ranges, RangesFrame, TableRanges } from '../src/stream/types';
 import { countsOf, gridOf } from '../src/view/grid';
 import { looksOf, tablesIn, worstRange } from '../src/view/tables';
 import { five } from './map_scenes';
@@ -41,4 +42,10 @@ test('the grid draws a shared range once, and names all its tables', () => {
   const grid = gridOf(five(), ranges, [], 100, new Map());
   expect([grid.tables.length, grid.columns]).toEqual([1, 1]);
   expect(tablesIn(ranges, range)).toEqual(['system', 'shop.small']);
+});
+
+test('a table keeps its shared range beside a dropped table of the same name', () => {
+  const tables = [table('shop.small', 1), ...ranges.tables];
+  const frame = { whole: true, ranges: { ...ranges, tables } } as RangesFrame;
+  expect(applyRanges(null, frame)?.tables[0]?.shared_range).toEqual(range);
 });

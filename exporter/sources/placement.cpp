@@ -75,6 +75,14 @@ void find_system_tables(PlacementPart& part) {
   for (const auto id : system) part.groups.give_to_system(id);
 }
 
+/// Adds the table to `tables` if any range holds its rows.
+void add_located(std::vector<UsersTable>& tables, const VoterGroups& groups, std::int64_t id) {
+  const auto own = groups.tables().find(id);
+  const UsersTable found{id, own == groups.tables().end() ? nullptr : &own->second,
+                         groups.shared_range(id)};
+  if (found.own != nullptr || found.shared != nullptr) tables.push_back(found);
+}
+
 }  // namespace
 
 Result<PlacementPart> parse_placement(const sql::Rows& rows, VoterGroups groups) {
@@ -252,19 +260,23 @@ bool PlacementPart::is_of_probe(std::int64_t table) const {
 
 std::vector<UsersTable> PlacementPart::users_tables() const {
   std::vector<UsersTable> tables;
-  const auto& beginning = groups.tables();
   for (const auto& [id, table] : *names) {
     if (table.database == kSystemDatabase || table.database == sql::kProbeDatabase) continue;
-    const auto own = beginning.find(id);
-    const UsersTable found{id, own == beginning.end() ? nullptr : &own->second,
-                           groups.shared_range(id)};
-    if (found.own != nullptr || found.shared != nullptr) tables.push_back(found);
+    add_located(tables, groups, id);
   }
-  for (const auto& [id, own] : beginning) {
+  for (const auto& [id, own] : groups.tables()) {
     // A table that was dropped keeps its ranges for hours. A system table may look the same.
     const bool is_dropped = names_known >= NamesKnown::of_users && id < kIdsPerTenant;
     if (id == kSystemRanges || names->contains(id) || is_dropped) continue;
     tables.push_back({id, &own, groups.shared_range(id)});
+  }
+  return tables;
+}
+
+std::vector<UsersTable> PlacementPart::probes_tables() const {
+  std::vector<UsersTable> tables;
+  for (const auto& [id, table] : *names) {
+    if (table.database == sql::kProbeDatabase) add_located(tables, groups, id);
   }
   return tables;
 }
@@ -291,8 +303,12 @@ TablesHit PlacementPart::tables_in(const std::function<bool(std::size_t)>& is_hi
 
 std::vector<std::int64_t> PlacementPart::largest_tables() const {
   std::vector<std::pair<std::int64_t, std::int64_t>> by_size;
+  // The web UI follows the counter in a partition, however many larger tables there are.
+  for (const auto& table : probes_tables())
+    by_size.emplace_back(-VoterGroups::kRangesMax, table.id);
   for (const auto& [id, table] : groups.tables()) {
-    if (id != kSystemRanges) by_size.emplace_back(-table.ranges, id);
+    if (id != kSystemRanges && database_of(id) != sql::kProbeDatabase)
+      by_size.emplace_back(-table.ranges, id);
   }
   for (const auto& table : users_tables()) {
     if (table.own == nullptr) by_size.emplace_back(0, table.id);

@@ -52,6 +52,8 @@ struct PlacementPart {
 
   /// Without the system's, the probe's and those that were dropped.
   [[nodiscard]] std::vector<UsersTable> users_tables() const;
+  /// The probe's ledger and the counter, as far as their names are known.
+  [[nodiscard]] std::vector<UsersTable> probes_tables() const;
   [[nodiscard]] TablesHit tables_in(const std::function<bool(std::size_t group)>& is_hit) const;
   /// Empty: not known. Each virtual cluster counts as one, since it keeps its names to itself.
   [[nodiscard]] std::string database_of(std::int64_t table) const;
@@ -59,7 +61,7 @@ struct PlacementPart {
   [[nodiscard]] std::string table_name(std::int64_t table) const;
   /// Whether the probe writes to it. It is no table of the user.
   [[nodiscard]] bool is_of_probe(std::int64_t table) const;
-  /// The tables with the most ranges, `kTablesMax` at most.
+  /// The probe's tables and those with the most ranges, `kTablesMax` at most.
   [[nodiscard]] std::vector<std::int64_t> largest_tables() const;
 };
 

@@ -291,13 +291,16 @@ export class Lesson {
    */
   async #pickCut(): Promise<(Place & { table: string }) | null> {
     const { followed, exporter } = this.#parts;
+    const voters = [...(followed.writes[0]?.voters ?? []), ...this.clients.voters].filter(
+      (id, index, all) => all.indexOf(id) === index,
+    );
     const places: Place[] = [
       ...followed.regions
         .filter(({ nodes }) => 2 * nodes.length < followed.order.length)
         .reverse()
         .sort((a, b) => a.nodes.length - b.nodes.length)
         .map(({ name, nodes }) => ({ name: `region ${name}`, nodes })),
-      ...(followed.writes[0]?.voters ?? []).map((id) => ({ name: `n${id}`, nodes: [id] })),
+      ...voters.map((id) => ({ name: `n${id}`, nodes: [id] })),
     ];
     // The clients need a copy of the counter on the smaller side, and its majority on the other.
     const suits = ({ nodes }: Place) =>
@@ -308,8 +311,10 @@ export class Lesson {
       if (!outcome.ok || outcome.value.system_ranges?.includes('liveness')) continue;
       const table = [followed.table, ...followed.tables].find((one) => {
         const range = one && worstRange(followed.ranges, one.name);
-        const isThere = range && votersOf(range).some((id) => place.nodes.includes(id));
-        return isThere && !outcome.value.tables.includes(range.table);
+        if (!range || outcome.value.tables.includes(range.table)) return false;
+        // The forecast names only the user's tables, so the probe's need this count.
+        const there = votersOf(range).filter((id) => place.nodes.includes(id)).length;
+        return there > 0 && 2 * there < votersOf(range).length;
       });
       if (table) return { ...place, table: table.name };
     }

@@ -66,7 +66,9 @@ function sumOf(a: TableRanges, b: TableRanges): TableRanges {
     for (const [id, amount] of Object.entries(other)) sums[id] = (sums[id] ?? 0) + amount;
     return sums;
   };
+  const shared = b.shared_range ?? a.shared_range;
   return {
+    ...(shared && { shared_range: shared }),
     name: a.name,
     ranges: a.ranges + b.ranges,
     underreplicated: a.underreplicated + b.underreplicated,

@@ -83,8 +83,9 @@ export function votersOf(range: Range): number[] {
 
 /**
  * Returns the most instructive table to follow: the one in the worst state. Among equals it prefers
- * a table with one replica in the smallest region, because its writes cross regions. A table that
- * was rebuilt keeps its rank, so that the map does not jump to the next table as each one heals.
+ * a table that lies in one range, because the map shows only one. Then it prefers a table with one
+ * replica in the smallest region, because its writes cross regions. A table that was rebuilt keeps
+ * its rank, so that the map does not jump to the next table as each one heals.
  */
 export function tellingTable(snapshot: Snapshot, ranges: Ranges | null): string | null {
   const [smallest] = placesOf(snapshot.nodes).regions.sort(
@@ -93,10 +94,13 @@ export function tellingTable(snapshot: Snapshot, ranges: Ranges | null): string 
   const rebuilt = new Set(
     ranges?.ranges.flatMap((one) => (one.rebuilt_on?.length ? one.table : [])),
   );
-  const rank = ({ name, unavailable, underreplicated, replicas }: TableRanges) => {
-    const isHit = underreplicated > 0 || rebuilt.has(name);
+  const rank = (table: TableRanges) => {
+    const { name, unavailable, underreplicated, replicas, shared_range: shared } = table;
+    const isHit = underreplicated > 0 || rebuilt.has(name) || Boolean(shared?.rebuilt_on?.length);
     const there = smallest?.nodes.reduce((sum, id) => sum + (replicas[id] ?? 0), 0);
-    return (unavailable > 0 ? 0 : isHit ? 2 : 4) + (there === 1 ? 0 : 1);
+    return (
+      (unavailable > 0 ? 0 : isHit ? 4 : 8) + (table.ranges === 1 ? 0 : 2) + (there === 1 ? 0 : 1)
+    );
   };
   return [...tablesOf(ranges)].sort((a, b) => rank(a) - rank(b))[0]?.name ?? null;
 }

@@ -23,16 +23,19 @@ std::string stopped_by(const std::string& system) {
 
 /// Returns whether a range that the probe writes to has no quorum. Once the probe has split its
 /// table, it writes neither to the range at the table's start nor to the last range.
-bool stops_probe(const sources::VoterGroups& groups, std::int64_t id, const Attendance& up) {
-  const auto& table = groups.tables().at(id);
+bool stops_probe(const sources::VoterGroups& groups, const sources::UsersTable& ledger,
+                 const Attendance& up) {
   const auto is_lost = [&](const auto& some) { return !has_quorum(groups[some.group], up); };
+  if (ledger.own == nullptr) return is_lost(*ledger.shared);
+  const auto& table = *ledger.own;
   std::int64_t lost = 0;
   for (const auto& share : table.shares) lost += is_lost(share) ? share.ranges : 0;
-  const bool has_own_start = groups.shared_range(id) == nullptr;
+  const bool has_own_start = ledger.shared == nullptr;
   const auto inner = table.ranges - (has_own_start ? 2 : 1);
-  if (std::cmp_less(inner, sources::ProbeTable::kParts)) return lost > 0;
+  if (std::cmp_less(inner, sources::ProbeTable::kParts))
+    return lost > 0 || (!has_own_start && is_lost(*ledger.shared));
   if (has_own_start && is_lost(table.shares.front())) --lost;
-  if (is_lost(groups.last_range(id))) --lost;
+  if (is_lost(groups.last_range(ledger.id))) --lost;
   return lost > 0;
 }
 
@@ -55,8 +58,8 @@ Outage computed_outage(const ClusterSnapshot& snapshot, const ImpactBasis& basis
   const auto lost =
       placement.tables_in([&](std::size_t group) { return !has_quorum(groups[group], up); });
   Outage outage{lost.total, std::ssize(lost.names), lost.names, {system.begin(), system.end()}};
-  for (const auto& [id, table] : groups.tables()) {
-    if (placement.is_of_probe(id)) outage.probe_table |= stops_probe(groups, id, up);
+  for (const auto& table : placement.probes_tables()) {
+    if (placement.is_of_probe(table.id)) outage.probe_table |= stops_probe(groups, table, up);
   }
   return outage;
 }

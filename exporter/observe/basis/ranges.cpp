@@ -41,9 +41,9 @@ class Listing {
         if (view.leaseholder && counts) ++(*counts)[*view.leaseholder];
       }
     }
-    for (const auto& table : basis_.placement->users_tables()) {
-      if (table.shared == nullptr || !tables_.contains(table.id)) continue;
-      tables_.at(table.id).shared_range = view_of(*table.shared);
+    for (auto& [id, table] : tables_) {
+      const auto* shared = id == kOthers ? nullptr : groups_.shared_range(id);
+      if (shared != nullptr) table.shared_range = view_of(*shared);
     }
     for (auto& [id, table] : tables_) into.tables.push_back(std::move(table));
   }

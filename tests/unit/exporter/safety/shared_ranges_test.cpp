@@ -1,4 +1,5 @@
 // From the server's rows to the tables that answers name.
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -90,6 +91,29 @@ TEST_F(SharedRanges, TheProbeIsNotAffectedByTheEmptyRangesAtTheEndsOfItsTable) {
   }
   read({keys.front()}, keys.front());
   EXPECT_TRUE(outage().probe_table) << "it could not be split";
+}
+
+TEST_F(SharedRanges, TheProbeIsAffectedByARangeThatBeginsBeforeItsUnsplitTable) {
+  name(106, 100, "t");
+  name(108, 102, "ledger");
+  read({"/Table/106"}, "/Table/106");
+  EXPECT_TRUE(outage().probe_table);
+  read({"/Table/106", "/Table/108"}, "/Table/106");
+  EXPECT_FALSE(outage().probe_table);
+}
+
+TEST_F(SharedRanges, TheCounterIsListedWithItsSharedRangeAmongAnyNumberOfTables) {
+  for (int id = 106; id < 200; ++id) name(id, 100, "t" + std::to_string(id));
+  name(200, 102, "ledger");
+  name(201, 102, "counter");
+  read({"/Table/106", "/Table/200/1/\"g\""}, "");
+  const auto tables = list_ranges(&cluster.basis(), nullptr, test::LaidOut::kNow).tables;
+  const auto counter = std::ranges::find(tables, "faultline_probe.counter", &TableRanges::name);
+  ASSERT_NE(counter, tables.end());
+  EXPECT_EQ(counter->ranges, 0);
+  EXPECT_EQ(counter->shared_range.value().id, 3);
+  EXPECT_EQ(counter->shared_range.value().table, "faultline_probe.ledger");
+  EXPECT_EQ(count_contents({}, cluster.basis().placement).contents.tables, 94);
 }
 
 TEST_F(SharedRanges, EveryTableOfARangeCountsAndTheRangeOnce) {
