@@ -53,7 +53,8 @@ observe::Observer::Wiring wiring_of(Collectors& collectors, questions::Reservati
           [forecast = questions::LossForecast{}](const observe::ImpactBasis& basis) mutable {
             return forecast.now(basis);
           },
-          &collectors.alerts.pace()};
+          &collectors.alerts.pace(),
+          &collectors.tables};
 }
 
 }  // namespace

@@ -56,7 +56,7 @@ test('the lane Tables tells answers, a pause, an outage and no measurement apart
     'None is measured now',
     '2 of 4 tables asked, and no answer missed',
     '1 paused',
-    '1 of 2 does not answer',
+    'At least 1 of 4 does not answer',
     '1 gave no answer',
   ]);
   expect(sceneOf(all).history.column('silent')).toEqual([null, 0, null, 1, 0]);

@@ -314,15 +314,18 @@ test('the first screen explains its words, and every mark after one click', asyn
     expect(meaning(name)).toMatch(/\w+ \w+/);
 });
 
-test.each(['cluster', 'operate'] as const)('%s tells measured tables from computed ones', async (tab) => {
-  const snapshot = measured(28, 'silent', 'answers', 'paused');
-  const tables = ['bank.t0', 'bank.t1'];
-  snapshot.outage = { tables_total: 4, tables_unavailable: 3, tables, system: [], probe_table: false };
+test.each(['cluster', 'operate'] as const)('%s has one list that says what was seen of each table', async (tab) => {
+  const snapshot = measured(28, 'unknown', 'silent', 'answers');
+  const tables = ['bank.t0', 'bank.t1', 'bank.t2'];
+  snapshot.outage = { tables_total: 4, tables_unavailable: 4, tables, system: [], probe_table: false };
   open(snapshot).desk.openTab(tab);
   await tick();
-  const listed = (name: string) => screen.getByRole('list', { name }).textContent;
-  expect(listed('Measured')).toBe('bank.t0 no answer for 28 s');
-  expect(listed('Computed')).toBe('bank.t1 no quorum');
+  const rows = screen.getByRole('list', { name: 'Unavailable tables' }).children;
+  expect([...rows].map((row) => row.textContent)).toEqual([
+    'bank.t0 no quorum',
+    'bank.t1 no answer for 28 s',
+    'bank.t2 no quorum; its last check got an answer',
+  ]);
   expect(document.getElementById('table-list')?.textContent).toMatch(/And 1 more.\s+3 of 4 tables/);
   expect(screen.getByTestId('number-unavailable').textContent).toMatch(/^1\+/);
 });
@@ -332,7 +335,7 @@ test('a silence whose start was not seen is a span', async () => {
   Object.assign(snapshot.table_checks?.tables[0]?.silence ?? {}, { answered_at_ms: kZero - 30_000 });
   open(snapshot);
   await tick();
-  expect(screen.getByRole('list', { name: 'Measured' }).textContent).toContain('for 12–42 s');
+  expect(screen.getByRole('list', { name: 'Unavailable tables' }).textContent).toContain('for 12–42 s');
 });
 
 test('a pause is no outage, and problems of the measurement are shown without one', async () => {

@@ -73,6 +73,8 @@ SteadyTime Observer::step() {
     const bool is_awaited = poller == wiring_.of_status && basis.gauges.status_due;
     poller->set_fast(fast || (copying && follows) || is_awaited);
   }
+  if (wiring_.tables != nullptr)
+    wiring_.tables->set_without_quorum(basis.tables.keys_without_quorum);
 
   basis.boot = boot_;
   if (wiring_.forecast_losses) snapshot.cluster.losses = wiring_.forecast_losses(basis);

@@ -41,6 +41,7 @@ class Observer {
     /// Returns which single losses the cluster would survive.
     std::function<std::vector<PlaceLoss>(const ImpactBasis&)> forecast_losses = {};
     poll::Pace* of_alerts = nullptr;  ///< Not among `pollers`: it is fast only in an incident.
+    sources::TableChecker* tables = nullptr;  ///< It is told which of its keys have no quorum.
   };
 
   /// References outlive this. `boot` names this run of the exporter; `news` wakes the thread when

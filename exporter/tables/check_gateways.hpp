@@ -28,8 +28,12 @@ class CheckGateways {
     std::optional<NodeId> node;  ///< Behind a load balancer, the node that last named itself.
     SteadyTime usable_at;        ///< When its node was last among the best to ask.
     bool is_usable = true;
-    bool is_broken = false;         ///< Set by its user, to have it replaced.
-    SteadyTime resting_until = {};  ///< Set by its user, after the node has refused a statement.
+    // Its user sets the remaining members.
+    bool is_broken = false;         ///< It is to be replaced.
+    SteadyTime resting_until = {};  ///< It is not used until then, after refusing every check.
+    /// The keys whose last check it has refused, and when each may be sent through it again.
+    std::map<std::string, SteadyTime> refused = {};
+    bool is_brief = false;  ///< Its statement timeout has been shortened.
   };
 
   /// `roster` and `clock` outlive this.

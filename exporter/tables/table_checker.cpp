@@ -17,6 +17,17 @@ bool is_failure_of_range(const Error& error) {
          (state == "57014" || state == "58C00" || state == "22023" || state == "XXUUU");
 }
 
+/// Returns whether the session has ended or hangs, or its node is shutting down.
+bool breaks_gateway(const Error& error) {
+  return error.code == ErrorCode::timeout || error.code == ErrorCode::unavailable ||
+         error.sqlstate.error_class() == "57";
+}
+
+/// Returns whether the error says that the node takes no check at all, whatever the key.
+bool refuses_function(const Error& error) {
+  return error.sqlstate == "42883" || error.cause != ErrorCause::other;
+}
+
 std::optional<NodeId> node_named_in(const Result<sql::Rows>& rows) {
   if (!rows || rows->empty() || rows->front().empty()) return std::nullopt;
   const auto id = parse_integer(rows->front().front().value_or(""));
@@ -60,6 +71,11 @@ void TableChecker::hurry() {
   wakeup_.ring();
 }
 
+void TableChecker::set_without_quorum(std::set<std::string> keys) {
+  const std::scoped_lock lock{mutex_};
+  without_quorum_ = std::move(keys);
+}
+
 SteadyTime TableChecker::step() {
   auto next = wiring_.clock.steady() + kFast;
   for (auto& gateway : gateways_.all()) gateway.session.poll();
@@ -81,10 +97,18 @@ void TableChecker::follow_placement() {
   choice_ = std::make_shared<const KeyChoice>(choose_keys(std::move(placement), named_, current));
   auto before = std::exchange(keys_, {});
   for (const auto& key : choice_->keys) keys_[key.hex] = std::move(before[key.hex]);
+  for (auto& gateway : gateways_.all())
+    std::erase_if(gateway.refused, [&](const auto& one) { return !keys_.contains(one.first); });
 }
 
 bool TableChecker::can_ask(const Gateway& gateway) const {
   return gateway.is_usable && !gateway.is_broken && wiring_.clock.steady() >= gateway.resting_until;
+}
+
+bool TableChecker::can_ask(const Gateway& gateway, const std::string& key) const {
+  const auto refused = gateway.refused.find(key);
+  return can_ask(gateway) &&
+         (refused == gateway.refused.end() || wiring_.clock.steady() >= refused->second);
 }
 
 SteadyTime TableChecker::due_at(const Key& key) const {
@@ -101,7 +125,7 @@ SteadyTime TableChecker::send_due(Gateway& gateway) {
     for (auto each = keys_.begin(); each != keys_.end(); ++each) {
       auto& key = each->second;
       const auto is_untried = [&](const Gateway& one) {
-        return can_ask(one) && !key.failed_through.contains(one.serial);
+        return can_ask(one, each->first) && !key.failed_through.contains(one.serial);
       };
       if (std::ranges::none_of(gateways_.all(), is_untried)) key.failed_through.clear();
       if (key.is_open || !is_untried(gateway)) continue;
@@ -112,30 +136,51 @@ SteadyTime TableChecker::send_due(Gateway& gateway) {
     if (const auto due = due_at(first->second); now < due) return due;
     first->second.is_open = true;
     first->second.sent_at = now;
-    gateway.session.send("SELECT crdb_internal.lease_holder('\\x" + first->first + "'::BYTES)",
-                         kDeadline,
-                         [this, &gateway, check = Check{first->first, wiring_.clock.wall()}](
-                             const sql::Answer& answer) { take(gateway, check, answer); });
+    send_check(gateway, first->first);
   }
   return SteadyTime::max();
+}
+
+void TableChecker::send_check(Gateway& gateway, const std::string& key) {
+  std::unique_lock lock{mutex_};
+  const bool is_brief = without_quorum_.contains(key);
+  lock.unlock();
+  if (is_brief == gateway.is_brief) {
+    return gateway.session.send(
+        "SELECT crdb_internal.lease_holder('\\x" + key + "'::BYTES)", kDeadline,
+        [this, &gateway, check = Check{key, wiring_.clock.wall()}](const sql::Answer& answer) {
+          take(gateway, check, answer);
+        });
+  }
+  const auto timeout = std::to_string((is_brief ? kBriefTimeout : kTimeout).count());
+  gateway.session.send("SET statement_timeout = '" + timeout + "ms'", kDeadline,
+                       [this, &gateway, key, is_brief](const sql::Answer& answer) {
+                         if (!answer.rows) return note_obstacle(gateway, key, answer);
+                         gateway.is_brief = is_brief;
+                         send_check(gateway, key);
+                       });
 }
 
 void TableChecker::take(Gateway& gateway, const Check& check, const sql::Answer& answer) {
   health_.took_ms = std::chrono::duration<double, std::milli>{answer.took}.count();
   if (answer.rows) return note_result(gateway, check, "");
   const auto& error = answer.rows.error();
-  if (!answer.was_sent || !is_failure_of_range(error)) return note_obstacle(gateway, check, answer);
-  if (!gateway.is_balanced) return note_result(gateway, check, error.message);
+  if (!answer.was_sent) return note_obstacle(gateway, check.key, answer);
+  if (!is_failure_of_range(error)) return note_refusal(gateway, check.key, answer);
+  // The session's own words would name the timeout that it began with.
+  const auto message = gateway.is_brief && error.sqlstate == "57014"
+                           ? "no answer within " + std::to_string(kBriefTimeout.count()) + " ms"
+                           : error.message;
+  if (!gateway.is_balanced) return note_result(gateway, check, message);
   // A failure counts only through a node of the majority, so the node must name itself.
   gateway.session.send("SELECT crdb_internal.node_id()", kDeadline,
-                       [this, &gateway, check, message = error.message](const sql::Answer& named) {
+                       [this, &gateway, check, message](const sql::Answer& named) {
                          gateway.node = node_named_in(named.rows);
                          note_result(gateway, check, message);
                        });
 }
 
-void TableChecker::note_result(const Gateway& gateway, const Check& check,
-                               const std::string& error) {
+void TableChecker::note_result(Gateway& gateway, const Check& check, const std::string& error) {
   const auto now = wiring_.clock.wall();
   if (!health_.off.empty()) log_->info("source works again source=tables");
   health_ = {.ok = true, .error = "", .gateway = {}, .read_at = now, .took_ms = health_.took_ms};
@@ -147,6 +192,8 @@ void TableChecker::note_result(const Gateway& gateway, const Check& check,
   key.is_open = false;
   results.checked_at = key.sent_at;
   results.error = error;
+  results.refusal.clear();
+  gateway.refused.erase(check.key);
   if (error.empty()) {
     if (results.is_failing()) results.silence->back_at = now;
     results.answered_at = check.sent_at;
@@ -165,13 +212,32 @@ void TableChecker::note_result(const Gateway& gateway, const Check& check,
     nodes.insert(std::ranges::lower_bound(nodes, *gateway.node), *gateway.node);
 }
 
-// A node that says no is left alone for a while, and one that says nothing is replaced.
-void TableChecker::note_obstacle(Gateway& gateway, const Check& check, const sql::Answer& answer) {
+// An error that we do not know may be that of one range, or of one node. So only this key rests,
+// and only on this gateway. The whole gateway rests once it has refused every key.
+void TableChecker::note_refusal(Gateway& gateway, const std::string& key,
+                                const sql::Answer& answer) {
   const auto& error = answer.rows.error();
-  if (const auto key = keys_.find(check.key); key != keys_.end()) key->second.is_open = false;
-  const bool is_shutting_down = error.sqlstate.error_class() == "57";
-  gateway.is_broken =
-      error.code == ErrorCode::timeout || error.code == ErrorCode::unavailable || is_shutting_down;
+  if (breaks_gateway(error) || refuses_function(error)) return note_obstacle(gateway, key, answer);
+  const auto found = keys_.find(key);
+  if (found == keys_.end()) return;
+  found->second.is_open = false;
+  gateway.refused[key] = wiring_.clock.steady() + kRest;
+  const auto may_take_it = [&](const Gateway& one) {
+    return can_ask(one) && !one.refused.contains(key);
+  };
+  if (std::ranges::none_of(gateways_.all(), may_take_it)) {
+    found->second.results.refusal = error.message;
+    has_news_ = true;
+  }
+  if (gateway.refused.size() == keys_.size()) note_obstacle(gateway, key, answer);
+}
+
+// A node that takes no check is left alone for a while, and one that says nothing is replaced.
+void TableChecker::note_obstacle(Gateway& gateway, const std::string& key,
+                                 const sql::Answer& answer) {
+  const auto& error = answer.rows.error();
+  if (const auto found = keys_.find(key); found != keys_.end()) found->second.is_open = false;
+  gateway.is_broken = breaks_gateway(error);
   if (!gateway.is_broken) gateway.resting_until = wiring_.clock.steady() + kRest;
   health_.error = error.message;
   if (std::ranges::any_of(gateways_.all(), [&](const Gateway& one) { return can_ask(one); }))

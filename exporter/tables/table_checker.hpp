@@ -20,12 +20,13 @@
 namespace faultline::sources {
 
 /// Holds what the checks of one key have shown. Checks that say nothing about its range, such as
-/// those that were refused or never sent, leave no trace here.
+/// those that were refused or never sent, change neither the times nor the silence.
 struct KeyResults {
   std::optional<WallTime> answered_at;  ///< When the last check that got an answer was sent.
   std::optional<TableSilence> silence;  ///< Only after an answer. The observer sets `is_outage`.
   std::string error;                    ///< That of the last check; empty if it got an answer.
   SteadyTime checked_at;                ///< When the last check was sent.
+  std::string refusal;                  ///< The error, if every gateway has refused it since then.
 
   [[nodiscard]] bool is_failing() const { return silence && !silence->back_at; }
 };
@@ -43,6 +44,9 @@ class TableChecker final : public poll::Pace {
   /// The server's limit for one check. A node that has not said so a second later hangs itself.
   static constexpr milliseconds kTimeout{2'000};
   static constexpr milliseconds kDeadline{3'000};
+  /// The server's limit for a range that is computed to have no quorum. Such a range does not wait
+  /// for a lease to move, and the checks of all other ranges queue behind it.
+  static constexpr milliseconds kBriefTimeout{500};
   /// The time between two checks of a key: during changes, while somebody watches, and otherwise.
   static constexpr milliseconds kFast{1'000};
   static constexpr milliseconds kWatched{5'000};
@@ -64,6 +68,8 @@ class TableChecker final : public poll::Pace {
   void set_fast(bool fast) override;
   /// Has every key checked again as soon as `kFast` allows.
   void hurry() override;
+  /// Takes the keys whose ranges are computed to have no quorum. They get `kBriefTimeout`.
+  void set_without_quorum(std::set<std::string> keys);
 
   /// Takes the answers and sends what is due. Returns when to come again, unless an answer arrives
   /// sooner. Only the thread calls it, or a test in its place.
@@ -89,12 +95,16 @@ class TableChecker final : public poll::Pace {
 
   void follow_placement();
   [[nodiscard]] bool can_ask(const Gateway& gateway) const;
+  [[nodiscard]] bool can_ask(const Gateway& gateway, const std::string& key) const;
   [[nodiscard]] SteadyTime due_at(const Key& key) const;
   /// Sends the checks that are due through an idle gateway. Returns when the next one is due.
   SteadyTime send_due(Gateway& gateway);
+  /// Sends one check, after setting the session's statement timeout if the key needs another.
+  void send_check(Gateway& gateway, const std::string& key);
   void take(Gateway& gateway, const Check& check, const sql::Answer& answer);
-  void note_result(const Gateway& gateway, const Check& check, const std::string& error);
-  void note_obstacle(Gateway& gateway, const Check& check, const sql::Answer& answer);
+  void note_result(Gateway& gateway, const Check& check, const std::string& error);
+  void note_refusal(Gateway& gateway, const std::string& key, const sql::Answer& answer);
+  void note_obstacle(Gateway& gateway, const std::string& key, const sql::Answer& answer);
   void publish();
 
   const std::vector<std::string> named_;
@@ -110,7 +120,8 @@ class TableChecker final : public poll::Pace {
 
   std::atomic<bool> fast_{false};
   std::atomic<SteadyTime> hurried_at_{SteadyTime::min()};
-  mutable std::mutex mutex_;  // Guards reading_.
+  mutable std::mutex mutex_;  // Guards without_quorum_ and reading_.
+  std::set<std::string> without_quorum_;
   poll::Reading<TablesPart> reading_;
   poll::Wakeup wakeup_;
   std::jthread thread_;  // It comes last, so that it ends before the other members go.

@@ -30,10 +30,11 @@ const CheckedTable* check_of(const Sample& sample, const std::string& name) {
   return found == sample.checks->tables.end() ? nullptr : &*found;
 }
 
+/// Returns whether every range of the user's tables is asked. A range that waits for its turn in an
+/// outage counts too, because the age of the checks is allowed for separately.
 bool measures_everything(const Sample& sample) {
   const auto& checks = sample.checks;
-  return checks && checks->tables_measured > 0 && checks->tables_measured == checks->tables_total &&
-         checks->ranges_measured == checks->ranges_total;
+  return checks && checks->tables_total > 0 && checks->ranges_measured == checks->ranges_total;
 }
 
 bool measures_table(const Sample& sample, const std::string& name) {
@@ -253,7 +254,7 @@ void DowntimeMeter::follow_silence(const CheckedTable& checked, WallTime now, Wa
 
 std::string DowntimeMeter::basis() const {
   const std::string computed = "computed from where the replicas are.";
-  if (!most_ || most_->tables_measured == 0) {
+  if (!most_ || most_->ranges_measured == 0) {
     return "No table was measured, so outages are " + computed +
            (most_ && !most_->problem.empty() ? " " + sentence(most_->problem) : "");
   }

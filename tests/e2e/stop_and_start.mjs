@@ -4,9 +4,10 @@ import { until } from './lib/stage.mjs';
 
 const kSettleMs = 120_000;
 
-/** Returns the names in the list "Unavailable tables", under "Measured" or "Computed". */
-function listed({ tab }, name) {
-  return tab.getByRole('list', { name }).getByRole('button').allTextContents();
+/** Returns the names in the list "Unavailable tables" whose row has the text `hasText`. */
+function listed({ tab }, hasText) {
+  const rows = tab.getByRole('list', { name: 'Unavailable tables' }).getByRole('listitem');
+  return rows.filter({ hasText }).getByRole('button').allTextContents();
 }
 
 /** Presses Stop twice at once, and accepts what is asked. Returns the questions. */
@@ -32,7 +33,8 @@ export async function stop(page, id) {
 async function choose(url) {
   const { tables, ranges } = await (await fetch(`${url}/api/v1/ranges`)).json();
   const names = tables.map(({ name }) => name).filter((name) => name.startsWith('bank.'));
-  const replicas = ranges.find(({ table }) => table === names[0])?.replicas;
+  const shared = tables.find(({ name }) => name === names[0])?.shared_range;
+  const replicas = (shared ?? ranges.find(({ table }) => table === names[0]))?.replicas;
   return replicas?.length === 3 && { names, gateway: replicas[0], nodes: replicas.slice(1) };
 }
 
@@ -49,13 +51,13 @@ export async function stopAndStart(page, url, clients, look = async () => {}) {
   await page.untilText(page.number('unavailable'), /^[1-9]/, kSettleMs);
 
   // A leaseholder that survives serves reads until its lease ends. Until then its table is rightly
-  // listed as computed, so the lists are final only once that one is empty.
+  // listed with "no quorum", so the list is final only once no row says that.
   let hanging, measured, computed;
   const agrees = async () => {
     const waits = await Promise.all(names.map((name) => clients.readWaits(gateway, name)));
     hanging = names.filter((_, index) => waits[index]).sort();
-    computed = await listed(page, 'Computed');
-    measured = (await listed(page, 'Measured')).sort();
+    computed = await listed(page, 'no quorum');
+    measured = (await listed(page, 'no answer')).sort();
     return hanging.length > 0 && hanging.join() === measured.join() && computed.length === 0;
   };
   await until('the page names the tables that hang', agrees, kSettleMs).catch((error) => {
@@ -68,7 +70,7 @@ export async function stopAndStart(page, url, clients, look = async () => {}) {
 
   await page.openTab('Operate');
   await page.tab
-    .getByRole('list', { name: 'Measured' })
+    .getByRole('list', { name: 'Unavailable tables' })
     .getByText(hanging[0], { exact: true })
     .waitFor();
   await page.untilText(page.tab.getByTestId('bars'), /Data unavailable/);

@@ -59,6 +59,9 @@ export type TableChecks = {
    * The tables whose state is not unknown. The next counts speak only of these.
    */
   tables_measured: number;
+  /**
+   * The ranges that are being asked, also while one waits for its turn in an outage.
+   */
   ranges_measured: number;
   tables_paused: number;
   tables_silent: number;
@@ -1578,7 +1581,7 @@ export interface CheckedTable {
    */
   name: string;
   /**
-   * paused: it does not answer, but a lease may only be moving. silent: that has lasted too long, so it is an outage. unknown: it was not asked lately, or has never answered.
+   * paused: it does not answer, but a lease may only be moving. silent: that has lasted too long, so it is an outage. unknown: it was not asked lately or since an outage began, its checks are refused, or it has never answered.
    */
   state: 'unknown' | 'answers' | 'paused' | 'silent';
   ranges: number;

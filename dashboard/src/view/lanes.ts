@@ -97,7 +97,8 @@ function tablesLane(checks: NonNullable<TableChecks>, scene: Scene, span: Span):
   const present = { from: now, to: now, plateau: { from: now, to: now }, value: silent };
   let peak: Peak | null = lane.peak ?? (paused.peak && { ...paused.peak, tone: 'risk' });
   if (silent > 0) {
-    const text = `${count(silent)} of ${count(measured)} ${silent === 1 ? 'does' : 'do'} not answer`;
+    const share = total === null ? count(silent) : `${count(silent)} of ${count(total)}`;
+    const text = `${measured === total ? '' : 'At least '}${share} ${silent === 1 ? 'does' : 'do'} not answer`;
     peak = { ...present, text, isCalm: false };
   } else if (!peak) {
     const some = measured === total ? plural(measured, 'table') : `${count(measured)} of ${count(total)} tables`;

@@ -140,12 +140,9 @@ export function summaryOf(
   return { text: `${all} ${isOne ? 'works' : 'work'} ${where} only`, tone: 'risk', stopped };
 }
 
-/** Lists the unavailable tables by how that is known. A table with both is listed as measured. */
+/** Lists the unavailable tables by name, each with what its checks have shown, if it has any. */
 export interface UnavailableTables {
-  measured: CheckedTable[];
-  computed: string[];
-  /** How many of the computed tables still answer where they are asked. */
-  answering: number;
+  listed: { name: string; check: CheckedTable | undefined }[];
   /** How many more tables are unavailable than are listed. */
   more: number;
 }
@@ -162,9 +159,10 @@ export function unavailableOf(looks: TableLook[], snapshot: Snapshot): Unavailab
   const total = Math.max(outage?.tables_unavailable ?? 0, measured.length + names.size);
   if (total === 0) return null;
   const computed = [...names].sort().slice(0, kComputedListedMax);
-  const answering =
-    checks?.tables.filter(({ name, state }) => state === 'answers' && names.has(name)).length ?? 0;
-  return { measured, computed, answering, more: total - measured.length - computed.length };
+  const listed = [...new Set([...measured.map(({ name }) => name), ...computed])]
+    .sort()
+    .map((name) => ({ name, check: checks?.tables.find((one) => one.name === name) }));
+  return { listed, more: total - listed.length };
 }
 
 /** Says how long a table has not answered: as a span, if it went unasked for a while before that. */

@@ -27,6 +27,7 @@ struct JudgedKey {
   std::optional<TableSilence> silence = {};
   std::vector<NodeId> witnesses = {};
   bool disagrees = false;
+  bool is_outdated = false;  ///< It has answered lately, but was not asked since an outage began.
 };
 
 /// Returns the gateways whose failures say something about the range. A node that is not up beside
@@ -58,7 +59,8 @@ void judge_key(JudgedKey& key, const sources::KeyResults& results, bool is_askin
     kept.outage_since = key.silence->since;
   if (key.silence) key.silence->is_outage = kept.outage_since == key.silence->since;
   if (!results.is_failing()) {
-    if (now - *results.answered_at <= kTablesAgeMax) key.state = TableState::answers;
+    if (now - *results.answered_at <= kTablesAgeMax && results.refusal.empty())
+      key.state = TableState::answers;
   } else if (is_asking) {
     key.state = key.silence->is_outage ? TableState::silent : TableState::paused;
   }
@@ -70,23 +72,51 @@ void judge_key(JudgedKey& key, const sources::KeyResults& results, bool is_askin
   key.disagrees = seen_at - *kept.disagrees_since >= kDisagreesAfter;
 }
 
+/// Notes when a loss of quorum is first computed, and again when it reaches the key's own range.
+void follow_loss(KeyMemory& kept, const Opinion& computed, const JudgedKey& key, WallTime now) {
+  if (!computed.valid) return;
+  const bool was_lost = std::exchange(kept.is_lost, key.has_quorum == false);
+  if (computed.ranges_unavailable == 0) return kept.loss_seen_at.reset();
+  if (!kept.loss_seen_at || (kept.is_lost && !was_lost)) kept.loss_seen_at = now;
+}
+
+/// Marks the answers that are older than the present outage. While many ranges hang, a key waits
+/// for its turn, and its last answer says nothing about the time since then.
+void mark_outdated(std::vector<JudgedKey>& keys, const sources::TablesPart& part,
+                   const TableMemory& kept) {
+  std::optional<WallTime> silent_since;
+  for (const auto& key : keys) {
+    if (key.state == TableState::silent)
+      silent_since = std::min(silent_since.value_or(WallTime::max()), key.silence->since);
+  }
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    if (keys[i].state != TableState::answers) continue;
+    const auto began = std::max(silent_since, kept.at(part.choice->keys[i].hex).loss_seen_at);
+    keys[i].is_outdated = began.has_value() && *part.results[i].answered_at < *began;
+  }
+}
+
 /// Gives a table the worst state of its keys, and the silence that matters most: one that goes on,
-/// the earliest outage first, and otherwise the one that ended last.
+/// the earliest outage first, and otherwise the one that ended last. A table does not count as
+/// answering while the answer of one of its keys is outdated.
 CheckedTable checked_table(const sources::CoveredTable& covered,
                            const std::vector<JudgedKey>& keys) {
   const auto weight = [](const TableSilence& one) {
     return std::tuple{one.back_at.value_or(WallTime::max()), one.is_outage, -to_ms(one.since)};
   };
   CheckedTable table{.name = "", .ranges = covered.ranges};
+  bool is_outdated = false;
   for (std::size_t i = 0; i < keys.size(); ++i) {
     if (!covered.keys.test(i)) continue;
     const auto& key = keys[i];
     ++table.ranges_asked;
     table.state = std::max(table.state, key.state);
+    is_outdated = is_outdated || key.is_outdated;
     if (table.has_quorum != false) table.has_quorum = key.has_quorum;
     if (key.silence && (!table.silence || weight(*key.silence) > weight(*table.silence)))
       table.silence = key.silence;
   }
+  if (is_outdated && table.state == TableState::answers) table.state = TableState::unknown;
   return table;
 }
 
@@ -99,10 +129,14 @@ std::vector<std::string> tables_of_keys(const sources::KeyChoice& choice, KeySet
   return names;
 }
 
+std::string table_list(const std::vector<std::string>& names) {
+  return judge::table_words(names, std::ssize(names));
+}
+
 /// Returns words such as "bank.accounts does" or "3 tables do".
 std::string tables_with_verb(const std::vector<std::string>& names, const char* one,
                              const char* many) {
-  return judge::table_words(names, std::ssize(names)) + " " + (names.size() == 1 ? one : many);
+  return table_list(names) + " " + (names.size() == 1 ? one : many);
 }
 
 std::string disagreement_of(const sources::KeyChoice& choice, KeySet silent, KeySet answering) {
@@ -125,12 +159,21 @@ std::string problem_of(const poll::Reading<sources::TablesPart>& reading) {
   const auto& [choice, results] = *reading.part;
   std::string text;
   KeySet never;
+  KeySet refused;
+  std::string refusal;
   for (std::size_t i = 0; i < results.size(); ++i) {
+    refused[i] = !results[i].refusal.empty();
+    if (refused[i]) refusal = results[i].refusal;
     if (results[i].answered_at || results[i].error.empty()) continue;
     never.set(i);
     text = " not answered since the checks began (" + results[i].error + ")";
   }
   if (never.any()) text.insert(0, tables_with_verb(tables_of_keys(*choice, never), "has", "have"));
+  if (refused.any()) {
+    add_item(text, "; ",
+             "the server refuses the checks of " + table_list(tables_of_keys(*choice, refused)) +
+                 " (" + refusal + ")");
+  }
   if (choice->not_found.empty()) return text;
   add_item(text, "; ",
            "--tables.include names " + listed(choice->not_found) +
@@ -138,17 +181,23 @@ std::string problem_of(const poll::Reading<sources::TablesPart>& reading) {
   return text;
 }
 
-std::string coverage_of(const TableChecks& checks) {
+/// Says how much is measured. The `outdated` tables are among that, although their state is
+/// unknown.
+std::string coverage_of(const TableChecks& checks, std::int64_t outdated) {
+  const auto tables = checks.tables_measured + outdated;
   if (checks.tables_total == 0) return "There is no table of yours to measure";
-  if (checks.tables_measured == 0) return "No table is measured";
+  if (tables == 0) return "No table is measured";
   const auto part_of = [](std::int64_t part, std::optional<std::int64_t> all, const char* one,
                           const char* many) {
     return (all ? report::with_commas(part) + " of " : "") +
            report::count(all.value_or(part), one, many);
   };
-  return part_of(checks.tables_measured, checks.tables_total, "table", "tables") +
-         (checks.tables_measured == 1 ? " is" : " are") + " measured, in " +
-         part_of(checks.ranges_measured, checks.ranges_total, "range", "ranges");
+  auto text = part_of(tables, checks.tables_total, "table", "tables") +
+              (tables == 1 ? " is" : " are") + " measured, in " +
+              part_of(checks.ranges_measured, checks.ranges_total, "range", "ranges");
+  if (outdated == 0) return text;
+  return text + ", but " + report::count(outdated, "table has", "tables have") +
+         " not been asked since the outage began";
 }
 
 /// Adds the tables and their counts to `measured`.
@@ -160,16 +209,23 @@ void sum_up_tables(const sources::KeyChoice& choice, const std::vector<JudgedKey
   KeySet paused;
   KeySet silent;
   KeySet disagreeing;
+  KeySet outdated;
   std::set<NodeId> witnesses;
   for (std::size_t i = 0; i < keys.size(); ++i) {
     known[i] = keys[i].state != TableState::unknown;
     paused[i] = keys[i].state == TableState::paused;
     silent[i] = keys[i].state == TableState::silent;
     disagreeing[i] = keys[i].disagrees;
+    outdated[i] = keys[i].is_outdated;
     if (silent[i]) witnesses.insert(keys[i].witnesses.begin(), keys[i].witnesses.end());
   }
+  std::int64_t tables_outdated = 0;
   for (const auto& table : choice.tables) {
-    if ((table.keys & known).any()) ++checks.tables_measured;
+    if ((table.keys & outdated).any() && (table.keys & (paused | silent)).none()) {
+      ++tables_outdated;
+    } else if ((table.keys & known).any()) {
+      ++checks.tables_measured;
+    }
     if ((table.keys & paused).any() && (table.keys & silent).none()) ++checks.tables_paused;
     if (checks.tables.size() == kListedMax) continue;
     checks.tables.push_back(checked_table(table, keys));
@@ -180,6 +236,7 @@ void sum_up_tables(const sources::KeyChoice& choice, const std::vector<JudgedKey
     checks.tables_total = choice.tables_total;
   checks.ranges_total = choice.ranges_total;
   checks.ranges_measured = static_cast<std::int64_t>(known.count());
+  checks.sentence = coverage_of(checks, tables_outdated);
   checks.disagreement = disagreement_of(choice, disagreeing & silent, disagreeing & ~silent);
   if (paused.any()) {
     measured.evidence.paused =
@@ -217,6 +274,7 @@ MeasuredTables measure_tables(const TableMemory& before, const Readings& reading
   if (!readings.tables) return measured;
   auto& checks = measured.checks.emplace();
   checks.problem = problem_of(*readings.tables);
+  checks.sentence = coverage_of(checks, 0);
   if (const auto* part = last_good(readings.tables)) {
     const auto& choice = *part->choice;
     const auto& computed = opinions.computed;
@@ -230,21 +288,23 @@ MeasuredTables measure_tables(const TableMemory& before, const Readings& reading
       const auto& [hex, table, group] = choice.keys[i];
       auto& key = keys[i];
       if (computed.valid) key.has_quorum = !up || has_quorum(choice.placement->groups[group], *up);
+      if (key.has_quorum == false) measured.evidence.keys_without_quorum.insert(hex);
       if (!results.answered_at) continue;
       key.silence = results.silence;
       if (results.is_failing()) key.witnesses = witnesses_among(key.silence->gateways, nodes);
       auto& kept = measured.kept[hex];
       if (before.contains(hex)) kept = before.at(hex);
+      follow_loss(kept, computed, key, now);
       judge_key(key, results, is_asking, kept, now);
       if (key.state == TableState::unknown || results.checked_at >= measured.evidence.checked_at)
         continue;
       measured.evidence.checked_at = results.checked_at;
       checks.checked_at = results.is_failing() ? key.silence->failed_at : *results.answered_at;
     }
+    mark_outdated(keys, *part, measured.kept);
     sum_up_tables(choice, keys, measured);
   }
-  checks.sentence = coverage_of(checks);
-  if (checks.tables_measured > 0) measured.evidence.measured = checks.sentence;
+  if (checks.ranges_measured > 0) measured.evidence.measured = checks.sentence;
   return measured;
 }
 

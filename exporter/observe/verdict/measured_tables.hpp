@@ -2,6 +2,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,9 @@ namespace faultline::observe {
 struct KeyMemory {
   std::optional<WallTime> outage_since;     ///< The start of its last silence that was an outage.
   std::optional<WallTime> disagrees_since;  ///< Since when it contradicts the computed quorum.
+  /// When the present loss of quorum was first computed: that of its range, or else of any range.
+  std::optional<WallTime> loss_seen_at;
+  bool is_lost = false;  ///< Its own range has no quorum.
 };
 using TableMemory = std::map<std::string, KeyMemory>;
 
@@ -24,6 +28,7 @@ struct TableEvidence {
   std::string paused = {};    ///< Says which tables did not answer their last check.
   std::string silent = {};    ///< "bank.accounts does not answer through n1 and n4".
   SteadyTime checked_at = SteadyTime::max();  ///< As in `TableChecks`, but by the steady clock.
+  std::set<std::string> keys_without_quorum = {};  ///< By the computation.
 };
 
 /// Holds the meaning of the table checks.

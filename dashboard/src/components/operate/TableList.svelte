@@ -8,7 +8,7 @@
   import Square from '../shared/Square.svelte';
   import WithCode from '../shared/WithCode.svelte';
 
-  /** Lists the unavailable tables, tells measured from computed, and says how much is measured. */
+  /** Lists the unavailable tables with the evidence for each, and says how much is measured. */
   const { scene }: { scene: Scene } = $props();
   const desk = useDesk();
   const { unavailable, tables } = $derived(desk.followed);
@@ -29,35 +29,24 @@
 {#if unavailable || checks}
   <section class={['small', desk.isOld ? 'plain' : 'hurt']} id="table-list" tabindex="-1">
     {#if unavailable}
-      {@const { measured, computed, answering, more } = unavailable}
+      {@const { listed, more } = unavailable}
       <h2 class="title">Unavailable tables{desk.isOld ? ', as of the last data' : ''}</h2>
-      {#if measured.length > 0}
-        <h3><b>Measured</b> by asking each table</h3>
-        <ul aria-label="Measured">
-          {#each measured as one (one.name)}
-            <li>
-              {@render table(one.name)}
-              <span class="say num end"><Icon name="clock" />{silenceOf(one, scene.now)}</span>
-            </li>
-          {/each}
-        </ul>
-      {/if}
-      {#if computed.length > 0}
-        <h3><b>Computed</b> from where the replicas are</h3>
-        <ul aria-label="Computed">
-          {#each computed as name (name)}
-            <li>
-              {@render table(name)}
-              <span class="say plain end"><Square fill="stuck" />no quorum</span>
-            </li>
-          {/each}
-        </ul>
-      {/if}
-      {#if answering > 0}
-        <p class="quiet">
-          {count(answering)} of these answered the last check, but rows without quorum cannot be written.
-        </p>
-      {/if}
+      <ul aria-label="Unavailable tables">
+        {#each listed as { name, check } (name)}
+          <li>
+            {@render table(name)}
+            {#if check?.state === 'silent'}
+              <span class="say num end"><Icon name="clock" />{silenceOf(check, scene.now)}</span>
+            {:else}
+              <span class="say plain end"
+                ><Square fill="stuck" />no quorum{check?.state === 'answers'
+                  ? '; its last check got an answer'
+                  : ''}</span
+              >
+            {/if}
+          </li>
+        {/each}
+      </ul>
       {#if more > 0}<p>And {count(more)} more.</p>{/if}
     {:else}
       <h2 class="cap">Tables</h2>
@@ -83,15 +72,6 @@
   }
   .title {
     font-size: var(--title);
-  }
-  h3 {
-    color: var(--quiet);
-    font: inherit;
-    letter-spacing: 0;
-  }
-  b {
-    color: var(--ink);
-    font-weight: 500;
   }
   code {
     white-space: nowrap;

@@ -46,8 +46,16 @@ class ScriptedSession final : public sql::AsyncSession {
   void start(const std::string& statement, Deadline /*deadline*/) override {
     cluster_.statements.push_back(statement);
     cluster_.nodes_asked.insert(node_);
-    response_ = contains(statement, "node_id") ? Response{sql::Rows{{std::to_string(node_)}}}
-                                               : cluster_.respond(node_, statement);
+    if (statement.starts_with("SET statement_timeout")) {
+      timeout_ = milliseconds{std::stoi(statement.substr(statement.find('\'') + 1))};
+      response_ = {};
+    } else if (contains(statement, "node_id")) {
+      response_ = {sql::Rows{{std::to_string(node_)}}};
+    } else {
+      response_ = cluster_.respond(node_, statement);
+      const bool node_hangs = !response_.rows && response_.rows.error().code == ErrorCode::timeout;
+      if (!node_hangs && response_.after >= timeout_) response_ = error_with("57014", timeout_);
+    }
     due_ = cluster_.steady() + response_.after;
   }
   std::optional<Result<sql::Rows>> poll() override {
@@ -62,6 +70,7 @@ class ScriptedSession final : public sql::AsyncSession {
   int node_;
   Response response_;
   SteadyTime due_;
+  milliseconds timeout_ = TableChecker::kTimeout;
 };
 
 class TableChecking : public testing::Test {
@@ -70,6 +79,7 @@ class TableChecking : public testing::Test {
     reach_nodes(Answering::ready);
     checker.set_fast(true);
     asked.bend = [this](observe::Readings& all) {
+      checker.set_without_quorum(asked.toy.basis.tables.keys_without_quorum);
       checker.step();
       all.tables = checker.latest();
     };
@@ -80,6 +90,17 @@ class TableChecking : public testing::Test {
     std::vector<sources::Member> members{{{}, "0", {}, Answering::answers}};
     for (int id = 1; id <= 5; ++id) members.push_back({NodeId{id}, std::to_string(id), {}, how});
     roster.set(members);
+  }
+  /// Kills all nodes but one, and watches until the loss of quorum is computed.
+  void lose_majority() {
+    for (const int id : {2, 3, 4, 5}) asked.toy.set(id, ToyCluster::State::killed);
+    roster.set({{NodeId{1}, "1", {}, Answering::ready}});
+    cluster.respond = [](int, const std::string&) { return timed_out(); };
+    for (int second = 0; second < 60 && snapshot().outage.tables_unavailable == 0; ++second)
+      asked.watch(1s);
+  }
+  [[nodiscard]] std::int64_t tables_in(TableState state) const {
+    return std::ranges::count(checks().tables, state, &CheckedTable::state);
   }
   void respond_for_first_table(const Response& response) {
     cluster.respond = [=](int, const std::string& statement) {
@@ -183,6 +204,63 @@ TEST_F(TableChecking, ARefusalIsExplainedAndSeldomRepeated) {
   EXPECT_EQ(checks().problem, "the server refuses crdb_internal.lease_holder (42883)");
   EXPECT_EQ(cluster.statements.size(), 6);
   EXPECT_EQ(can_stop(), ImpactAnswer::yes);
+}
+
+TEST_F(TableChecking, ATableThatWasNotAskedSinceQuorumWasLostHasNotAnswered) {
+  asked.watch(3s);
+  lose_majority();
+  ASSERT_GT(tables_in(TableState::unknown), 0);
+  EXPECT_EQ(tables_in(TableState::answers), 0);
+  EXPECT_EQ(checks().tables_measured, 11 - tables_in(TableState::unknown));
+  EXPECT_EQ(checks().ranges_measured, 11);
+  EXPECT_THAT(checks().sentence, HasSubstr("not been asked since the outage began"));
+  EXPECT_THAT(metrics::render_cluster(&snapshot(), {}, snapshot().at),
+              testing::Not(testing::ContainsRegex("state=.answers.. [1-9]")));
+}
+
+TEST_F(TableChecking, RangesWithoutQuorumGetLessTimeUntilTheyHaveItAgain) {
+  asked.watch(3s);
+  lose_majority();
+  asked.watch(9s);
+  EXPECT_EQ(checks().tables_silent, 11);
+  for (const int id : {2, 3, 4, 5}) asked.toy.set(id, ToyCluster::State::up);
+  cluster.respond = [](int, const std::string&) { return Response{.after = 900ms}; };
+  asked.watch(90s);
+  EXPECT_EQ(tables_in(TableState::answers), 11);
+}
+
+TEST_F(TableChecking, AnUnknownErrorOfOneKeyLeavesTheOthersMeasured) {
+  asked.watch(3s);
+  respond_for_first_table(error_with("XX000"));
+  cluster.statements.clear();
+  for (int second = 0; second < 50; ++second) {
+    asked.watch(1s);
+    ASSERT_GE(checks().checked_at, cluster.wall() - 4s);
+  }
+  EXPECT_EQ(first().state, TableState::unknown);
+  EXPECT_EQ(tables_in(TableState::answers), 10);
+  EXPECT_EQ(checks().problem, "the server refuses the checks of table 100 (XX000)");
+  EXPECT_THAT(cluster.statements, testing::Contains(HasSubstr(kFirstKey)).Times(6));
+  respond_for_first_table({});
+  asked.watch(TableChecker::kRest);
+  EXPECT_EQ(tables_in(TableState::answers), 11);
+  EXPECT_EQ(checks().problem, "");
+}
+
+TEST_F(TableChecking, AnUnknownErrorOfOneNodeLeavesAllTablesMeasured) {
+  cluster.respond = [](int node, const std::string&) {
+    return node == 1 ? error_with("XX000") : Response{};
+  };
+  asked.watch(5s);
+  EXPECT_EQ(tables_in(TableState::answers), 11);
+  EXPECT_EQ(checks().problem, "");
+}
+
+TEST_F(TableChecking, AnUnknownErrorOfEveryKeyIsARefusalAndSeldomRepeated) {
+  cluster.respond = [](int, const std::string&) { return error_with("XX000"); };
+  asked.watch(50s);
+  EXPECT_EQ(checks().problem, "the server refuses crdb_internal.lease_holder (XX000)");
+  EXPECT_EQ(cluster.statements.size(), 3 * (11 + 1));
 }
 
 TEST_F(TableChecking, GatewaysThatHangSayNothingAboutTables) {
