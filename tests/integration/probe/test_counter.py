@@ -5,6 +5,7 @@ tools/real_server also runs this file against CockroachDB."""
 import concurrent.futures
 import contextlib
 import pathlib
+import re
 import time
 from collections.abc import Iterator
 from typing import Any
@@ -70,6 +71,30 @@ def test_without_the_flag_there_is_no_route(stand: Stand, tmp_path: pathlib.Path
             wire.problem(wire.call(f"{plain.url}{ROUTE}?node=1&action=add", method), 404)
     finally:
         plain.stop()
+
+
+def test_the_counter_is_listed_with_the_range_that_holds_it(stand: Stand) -> None:
+    statement = "SELECT range_id FROM [SHOW RANGES FROM TABLE faultline_probe.counter]"
+
+    def listed() -> Any:
+        """Returns the counter's entry once the exporter and the database name the same range."""
+        answer = wire.call(f"{stand.exporter.url}/api/v1/ranges?leases=0").json
+        for table in answer["tables"]:
+            if table["name"] != "faultline_probe.counter":
+                continue
+            own = [one for one in answer["ranges"] if one["table"] == table["name"]]
+            ranges = [table["shared_range"]] if "shared_range" in table else own
+            if [(one["id"],) for one in ranges] == truth.ask(stand.cluster.node(1), statement):
+                return table
+        return None
+
+    counter = until(listed, 180, "the counter is listed with its range")
+    [[version]] = truth.ask(stand.cluster.node(1), "SELECT version()")
+    release = re.search(r" v(\d+)\.(\d+)", version)
+    assert release, version
+    if (int(release[1]), int(release[2])) >= (23, 2):
+        assert counter["ranges"] == 0
+        assert counter["shared_range"]["table"] == "faultline_probe.ledger"
 
 
 def test_a_refused_request_changes_nothing(stand: Stand) -> None:
