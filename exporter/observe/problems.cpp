@@ -312,6 +312,26 @@ class ProblemFinder {
   std::vector<Problem> problems_;
 };
 
+/// Returns the statements that finalize an upgrade to `newest`, or an empty string if no setting
+/// holds one back. CockroachDB refuses to set the version while the downgrade option is set.
+std::string how_to_finalize(const UpgradeSettings& settings, sql::ServerVersion newest) {
+  newest.patch = 0;
+  const auto is_older = [&](const std::optional<std::string>& release) {
+    // A version like "25.2-upgrading-to-25.3-step-004" is being finalized, and does not parse.
+    const auto version = sql::parse_build_tag("v" + release.value_or("") + ".0");
+    return version && *version < newest;
+  };
+  std::string statements;
+  if (is_older(settings.preserve_downgrade_option))
+    statements = "RESET CLUSTER SETTING cluster.preserve_downgrade_option";
+  if (settings.auto_upgrade_enabled == false && is_older(settings.active_version)) {
+    add_item(statements, " and then ",
+             "SET CLUSTER SETTING version = '" + std::to_string(newest.major) + "." +
+                 std::to_string(newest.minor) + "'");
+  }
+  return statements;
+}
+
 /// Returns what is left to do of an upgrade, if anything.
 std::optional<Problem> problem_of_upgrade(const ClusterSnapshot& snapshot) {
   std::map<NodeId, sql::ServerVersion> versions;
@@ -325,11 +345,9 @@ std::optional<Problem> problem_of_upgrade(const ClusterSnapshot& snapshot) {
     if (version < newest) older.nodes.push_back(id);
   }
   if (!older.nodes.empty()) return older;
-  const auto kept = sql::parse_build_tag(
-      "v" + snapshot.cluster.upgrade.preserve_downgrade_option.value_or("") + ".0");
-  newest.patch = 0;
-  if (kept && *kept < newest) return Problem{ProblemCode::upgrade_open};
-  return std::nullopt;
+  auto statements = how_to_finalize(snapshot.cluster.upgrade, newest);
+  if (statements.empty()) return std::nullopt;
+  return Problem{ProblemCode::upgrade_open, {}, std::move(statements)};
 }
 
 }  // namespace

@@ -151,10 +151,17 @@ std::string how_to_make_room(const observe::NodePlaces& found, const observe::No
   return step_to_add(text);
 }
 
+std::string how_to_check_zones(const std::set<NodeId>& leaving) {
+  std::string command = "`cockroach node decommission";
+  for (const auto id : leaving) command += " " + std::to_string(id.value);
+  return command + " --dry-run` checks the zone constraints";
+}
+
 /// Returns a conclusion if nodes are or may be too few; nothing if every replica has a place.
 std::optional<Conclusion> by_count(const ImpactBasis& basis, const observe::NodePlaces& found,
                                    const Moves& moves, const observe::NodeRoles& roles,
-                                   const std::string& names) {
+                                   const std::set<NodeId>& leaving) {
+  const auto names = node_names({leaving.begin(), leaving.end()});
   const auto left =
       (moves.takers.empty() ? "no node" : "only " + counted(std::ssize(moves.takers), "node")) +
       " would be left to take replicas";
@@ -163,7 +170,6 @@ std::optional<Conclusion> by_count(const ImpactBasis& basis, const observe::Node
       roles.full.empty()
           ? ""
           : "; " + nodes_with_verb({roles.full.begin(), roles.full.end()}, "is", "are") + " full";
-  constexpr auto kDryRun = "`cockroach node decommission --dry-run` checks the zone constraints";
   if (found.without_quorum > 0) {
     return Conclusion{
         AdviceAnswer::no,
@@ -189,7 +195,7 @@ std::optional<Conclusion> by_count(const ImpactBasis& basis, const observe::Node
                           counted(found.without_place - moves.in_change, "range") +
                           ", because some ranges seem confined to " +
                           judge::localities_of(found.needed) + judge::kInferredLocality + full,
-                      add + ". " + kDryRun};
+                      add + ". " + how_to_check_zones(leaving)};
   }
   if (moves.in_change > 0) {
     return Conclusion{AdviceAnswer::unknown,
@@ -199,11 +205,11 @@ std::optional<Conclusion> by_count(const ImpactBasis& basis, const observe::Node
                       "are moving, so ask again in a minute"};
   }
   if (found.in_doubt > 0) {
-    return Conclusion{AdviceAnswer::unknown,
-                      "the cluster does not use the nodes that are free for " +
-                          counted(found.in_doubt, "range") +
-                          ", so a zone constraint may rule them out",
-                      step_to_add("a node with the locality of " + names) + ". " + kDryRun};
+    return Conclusion{
+        AdviceAnswer::unknown,
+        "the cluster does not use the nodes that are free for " + counted(found.in_doubt, "range") +
+            ", so a zone constraint may rule them out",
+        step_to_add("a node with the locality of " + names) + ". " + how_to_check_zones(leaving)};
   }
   if (std::ssize(roles.takers) + std::ssize(roles.full) >= observe::kVotersLeast)
     return std::nullopt;
@@ -289,7 +295,7 @@ Result<Decommission> decommission(const ImpactBasis& basis, const ImpactQuestion
   auto conclusion =
       placed.replicas == 0
           ? Conclusion{AdviceAnswer::yes, "no replica is on " + names}
-          : by_count(basis, placed, moves, places.roles(), names)
+          : by_count(basis, placed, moves, places.roles(), leaving)
                 .value_or(by_space(moves, counted(placed.replicas, "replica"), names));
   found.answer = conclusion.answer;
   found.reason = std::move(conclusion.reason);

@@ -163,8 +163,7 @@ constexpr auto kStepsForOpenWork = std::to_array<StepRow>({
      "a yes of `faultline can-i stop`."},
     {ProblemCode::upgrade_open, ActionCode::finish_upgrade, kRoutine,
      "Finalize the upgrade, or roll it back",
-     "All nodes run the new version. RESET CLUSTER SETTING cluster.preserve_downgrade_option "
-     "finalizes it, which cannot be undone."},
+     "All nodes run the new version. {detail} finalizes it, which cannot be undone."},
 });
 
 constexpr auto kStepRows = [] {

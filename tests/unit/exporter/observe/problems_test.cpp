@@ -195,6 +195,27 @@ TEST(Problems, AnUpgradeMustBeFinishedAndFinalized) {
   EXPECT_EQ(find_problems(cluster.basis(), state).at(0).code, ProblemCode::upgrade_open);
 }
 
+TEST(Problems, TheStepThatFinalizesAnUpgradeFitsTheSettingsThatHoldIt) {
+  auto cluster = LaidOut::in_zones(1, 1);
+  const auto step_under = [&](UpgradeSettings settings) {
+    ClusterSnapshot state;
+    state.verdict.state = VerdictState::available;
+    state.cluster.upgrade = std::move(settings);
+    state.nodes.emplace_back().version = "v25.2.1";
+    const auto problems = find_problems(cluster.basis(), state);
+    return problems.empty() ? "" : problems.at(0).detail;
+  };
+  const std::string reset = "RESET CLUSTER SETTING cluster.preserve_downgrade_option";
+  const std::string set = "SET CLUSTER SETTING version = '25.2'";
+  EXPECT_EQ(step_under({"24.3", "", false}), set);
+  EXPECT_EQ(step_under({"24.3", "24.3", true}), reset);
+  EXPECT_EQ(step_under({"24.3", "24.3", false}), reset + " and then " + set);
+  EXPECT_EQ(step_under({"24.3", "", true}), "") << "it finalizes itself";
+  EXPECT_EQ(step_under({"25.2", "25.2", false}), "") << "it is prepared for the next upgrade";
+  EXPECT_EQ(step_under({"24.3-upgrading-to-25.1-step-004", "", false}), "");
+  EXPECT_EQ(step_under({{}, {}, false}), "");
+}
+
 TEST(Problems, RangesWithoutAVoterToSpareGetNewNodesAndAreNotShrunk) {
   Advised cluster{5, 5};
   for (const int node : {4, 5}) cluster.toy.set(node, State::killed);

@@ -118,6 +118,8 @@ TEST(Decommission, ARegionThatARangeAvoidsIsNotCountedOn) {
   LaidOut cluster{{"region=eu", "region=eu", "region=ap", "region=us"}};
   cluster.add("/Table/106", {1, 2, 3});
   EXPECT_THAT(said_of(cluster, {2}), StartsWith("unknown: the cluster does not use"));
+  EXPECT_THAT(removal_of(cluster, {2}).wait_for,
+              HasSubstr("`cockroach node decommission 2 --dry-run`"));
 }
 
 TEST(Decommission, TheDataMustFitWhereItCanGo) {
