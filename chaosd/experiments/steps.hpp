@@ -8,14 +8,13 @@
 
 #include "chaosd/lifecycle/chaos_service.hpp"
 #include "chaosd/planning/exporter_client.hpp"
+#include "common/cluster/alerts.hpp"
 
 namespace faultline::chaos {
 
 FAULTLINE_ENUM(ForEach, node, zone);
 /// What ends the faults of a step before their deadline.
 FAULTLINE_ENUM(RevertWhen, rebuilt, alerts_decided);
-/// After a step with `alerts_decided`, the next one waits at most this long for Prometheus.
-inline constexpr std::chrono::seconds kAlertsAwaitedMax{600};
 
 /// Describes one step of an experiment: faults that are planned together, a pause after the last
 /// fault has ended, and a wait for the cluster to heal. Any of the three may be missing.

@@ -153,6 +153,8 @@ Status DemoPrometheus::start(Supervisor& supervisor, const DemoCluster& cluster,
     if (const auto at = error.rfind(copy); at != std::string::npos)
       error = files[i].path + error.substr(at + copy.size());
   }
+  if (contains(error, "field query_offset not found"))
+    error += "; query_offset needs Prometheus 2.53 or later, so install that or remove the key";
   return Error{ErrorCode::invalid, "Prometheus cannot start: " + error};
 }
 

@@ -120,6 +120,9 @@ class RulesReader {
     if (health == "err") rule.error = line_at(listed, "lastError");
     if (health == "err" && rule.error.empty()) rule.error = "no reason given";
     rule.alerts = std::move(alerts);
+    // The second spelling is vmalert's.
+    rule.keep_firing_for =
+        std::max(seconds_at(listed, "keepFiringFor"), seconds_at(listed, "keep_firing_for"));
     to_.rules.push_back(std::move(rule));
     if (to_.rules.size() > PrometheusClient::kRulesMax)
       error_ = too_many(PrometheusClient::kRulesMax, "alerting rules");

@@ -33,6 +33,7 @@ struct AlertRule {
   std::optional<WallTime> evaluated_at = {};  ///< Empty until its first evaluation.
   std::string error = {};                     ///< Of the last evaluation; empty if it worked.
   std::vector<RuleAlert> alerts = {};
+  milliseconds keep_firing_for{0};
 };
 
 /// Holds all alerting rules of a Prometheus, and what its answer says of its clock.

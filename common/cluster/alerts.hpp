@@ -21,6 +21,9 @@ using AlertLabels = std::map<std::string, std::string>;
 /// A match with this label asks for pages. No alert has it, because Prometheus reserves such names.
 inline constexpr const char* kPagesLabel = "__pages__";
 
+/// After a step with `alerts_decided`, the next one waits at most this long for Prometheus.
+inline constexpr std::chrono::seconds kAlertsAwaitedMax{600};
+
 /// Says what a scenario expects of the alerts that have all labels of `match`.
 struct AlertExpectation {
   AlertLabels match = {};
@@ -76,9 +79,11 @@ struct AlertSelection {
   std::string pages = {};                     ///< Says which rules were taken for pages.
   std::optional<BlindRules> blind = {};
   std::optional<std::int64_t> unchecked = {};  ///< Counts the rules that may be blind as well.
-  static constexpr std::array kLeftOutIfEmpty{"pages", "blind", "unchecked"};
+  /// How long its alerts may keep firing after their cause has ended, up to `kAlertsAwaitedMax`.
+  std::optional<milliseconds> keeps_firing = {};
+  static constexpr std::array kLeftOutIfEmpty{"pages", "blind", "unchecked", "keeps_firing_ms"};
   FAULTLINE_FIELDS(match, rules, unsure_label, digest, evaluated_at, interval, failure, stall,
-                   active, cut_at, pages, blind, unchecked);
+                   active, cut_at, pages, blind, unchecked, keeps_firing);
   bool operator==(const AlertSelection&) const = default;
 };
 

@@ -232,6 +232,26 @@ std::string failure_of(const Rules& rules) {
   return found == rules.end() ? "" : (*found)->name + " failed: " + (*found)->error;
 }
 
+/// Returns how long the alerts that fire now may outlast their cause: until the cause has left the
+/// window of their expression, and then for `keep_firing_for`. An alert that may outlast any wait
+/// is not worth waiting for.
+std::optional<milliseconds> longest_firing(const ChosenRules& chosen) {
+  const auto fires = [&](const client::RuleAlert& alert) {
+    return alert.state == AlertState::firing && chosen.has(alert);
+  };
+  std::optional<milliseconds> longest;
+  for (const auto* rule : chosen.rules) {
+    if (std::ranges::none_of(rule->alerts, fires)) continue;
+    milliseconds window{0};
+    for (const auto& one : sources::selectors_in(rule->query))
+      window = std::max(window, one.window);
+    for (const auto time : {rule->keep_firing_for, rule->keep_firing_for + window}) {
+      if (time.count() > 0 && time <= kAlertsAwaitedMax && time > longest) longest = time;
+    }
+  }
+  return longest;
+}
+
 /// An expectation depends on each of its rules, so the slowest one counts.
 AlertSelection selection_of(const AlertsPart& part, const AlertLabels& match, milliseconds shift) {
   const auto chosen = choose_rules(part, match);
@@ -239,7 +259,8 @@ AlertSelection selection_of(const AlertsPart& part, const AlertLabels& match, mi
   AlertSelection selection{.match = match,
                            .rules = std::ssize(rules),
                            .failure = failure_of(rules),
-                           .pages = chosen.pages};
+                           .pages = chosen.pages,
+                           .keeps_firing = longest_firing(chosen)};
   note_blind(selection, rules, part);
   std::size_t digest = 0;
   std::optional<WallTime> oldest = WallTime::max();

@@ -310,8 +310,11 @@ bool needs_faults(const Watch& watch) {
 /// An alert that has fired gets some time to resolve, so that it can fire for the next step too.
 bool needs_time(const Watch& watch, WallTime now) {
   if (!watch.ended_at || awaits(watch, now)) return true;
-  return (!has_settled(watch) || watch.track.has(AlertState::firing)) &&
-         now < *watch.ended_at + watch.track.lag() + kAwaitedFor;
+  const auto& track = watch.track;
+  const auto due = *watch.ended_at + track.lag() + kAwaitedFor;
+  if (!track.has(AlertState::firing)) return !has_settled(watch) && now < due;
+  const auto keeps_firing = track.rules() ? track.rules()->keeps_firing : std::nullopt;
+  return now < due + keeps_firing.value_or(milliseconds{0});
 }
 
 }  // namespace

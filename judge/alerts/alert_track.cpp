@@ -11,6 +11,8 @@ namespace faultline::judge {
 namespace {
 
 constexpr milliseconds kScrapeMax{120'000};
+/// Prometheus' default is assumed of a server that does not show its configuration, such as Thanos.
+constexpr milliseconds kScrapeByDefault{60'000};
 
 bool is_of(const ActiveAlert& active, const AlertHistory& alert) {
   return active.name == alert.name && active.severity == alert.severity;
@@ -144,8 +146,8 @@ bool AlertTrack::has(AlertState state) const {
 
 milliseconds AlertTrack::lag() const {
   if (!rules_) return {};
-  return std::min(scrape_interval_.value_or(rules_->interval), kScrapeMax) + 2 * rules_->interval +
-         evaluation_delay_;
+  const auto scrape = scrape_interval_.value_or(std::max(rules_->interval, kScrapeByDefault));
+  return std::min(scrape, kScrapeMax) + 2 * rules_->interval + evaluation_delay_;
 }
 
 bool AlertTrack::has_evaluated(WallTime at) const {

@@ -1465,6 +1465,10 @@ export interface AlertSelection {
    */
   unchecked?: number;
   /**
+   * How long its firing alerts may outlast their cause, by keep_firing_for and the window of their expression. Omitted if 0 or over 10 minutes.
+   */
+  keeps_firing_ms?: number;
+  /**
    * A label of match that none of the rules is known to give.
    */
   unsure_label: string;
@@ -1542,6 +1546,10 @@ export interface AlertSelection1 {
    * The rules whose series were not looked up, which happens only in incidents. Omitted if 0.
    */
   unchecked?: number;
+  /**
+   * How long its firing alerts may outlast their cause, by keep_firing_for and the window of their expression. Omitted if 0 or over 10 minutes.
+   */
+  keeps_firing_ms?: number;
   /**
    * A label of match that none of the rules is known to give.
    */

@@ -3,6 +3,7 @@
 import json
 import pathlib
 import re
+import subprocess
 import xml.etree.ElementTree
 from collections.abc import Iterator
 from typing import Any
@@ -23,6 +24,16 @@ groups:
       - {alert: UnavailableRanges, expr: "sum(ranges_unavailable) > 0", for: 10m}
       - {alert: InstanceDown, expr: 'up{job="cockroachdb"} == 0', for: 15m}
       - {alert: ClockOffset, expr: "clock_offset_meannanos > 3e8", for: 5m}
+"""
+GROUP_WITH_LABELS = """
+groups:
+  - name: db
+    interval: ""
+    partial_response_strategy: warn
+    rules:
+      - {alert: Down, expr: up == 0, for: ""}
+      - {alert: Slow, expr: scrape_duration_seconds > 9, labels: {severity: ticket}}
+    labels: {severity: page, team: db}
 """
 LOSE_QUORUM = """
 title: Lose quorum
@@ -96,6 +107,20 @@ def test_a_starter_rule_misses_a_lost_quorum(launch: Any, tmp_path: pathlib.Path
     assert re.search(r"not met .*InstanceDown was pending for \d+ s of its 15 min", done.stdout)
 
 
+def test_a_group_gives_its_labels_to_its_rules_on_any_prometheus(
+    launch: Any, tmp_path: pathlib.Path
+) -> None:
+    rules = tmp_path / "rules.yml"
+    rules.write_text(as_manifests(GROUP_WITH_LABELS))
+    [port] = free_ports(1)  # type: ignore[no-untyped-call]
+    launch(f"--alert-rules={rules}", f"--prometheus-port={port}").start().await_line("All is well")
+    [group] = get(f"http://127.0.0.1:{port}/api/v1/rules").json["data"]["groups"]
+    assert [rule["labels"] for rule in group["rules"]] == [
+        {"severity": "page", "team": "db"},
+        {"severity": "ticket", "team": "db"},
+    ]
+
+
 def test_what_is_missing_or_wrong_gets_one_sentence(launch: Any, tmp_path: pathlib.Path) -> None:
     rules = tmp_path / "rules.yml"
     [port] = free_ports(1)  # type: ignore[no-untyped-call]
@@ -103,12 +128,20 @@ def test_what_is_missing_or_wrong_gets_one_sentence(launch: Any, tmp_path: pathl
         ("", "it has no rules"),
         (STARTER_RULES.replace("> 0", ">"), f"{rules}: 5:"),
         (as_manifests(STARTER_RULES.replace("> 0", ">")), f"{rules}: 9:"),
+        (GROUP_WITH_LABELS.replace("> 9", ">"), f"{rules}: 8:"),
     ]:
         rules.write_text(text)
         demo = launch(f"--alert-rules={rules}", f"--prometheus-port={port}")
         done = demo.run(*demo.argv)
         assert done.returncode == 1 and words in done.stderr, done
         assert len(done.stderr.splitlines()) == 1, done
+    rules.write_text(GROUP_WITH_LABELS.replace('interval: ""', "query_offset: 1m"))
+    checked = subprocess.run(
+        ["prometheus", "--version"], capture_output=True, text=True, check=True
+    )
+    if re.search(r"version 2\.(4\d|5[0-2])\.", checked.stdout + checked.stderr):
+        demo = launch(f"--alert-rules={rules}", f"--prometheus-port={port}")
+        assert "query_offset needs Prometheus 2.53" in demo.run(*demo.argv).stderr
     only_caddy = tmp_path / "bin"
     only_caddy.mkdir()
     (only_caddy / "caddy").symlink_to("/usr/bin/caddy")

@@ -82,6 +82,16 @@ TEST(PrometheusRules, AreReadWithTheirHealthTheirAlertsAndTheNextPage) {
   EXPECT_FALSE(all.rules.back().evaluated_at);
 }
 
+TEST(PrometheusRules, KeepFiringInTheSpellingOfPrometheusAndOfVmalert) {
+  for (const std::string key : {"keepFiringFor", "keep_firing_for"}) {
+    std::string body = kRules;
+    AlertRules all;
+    ASSERT_TRUE(
+        read_rules_page(200, body.insert(body.find("\"duration"), '"' + key + "\":180,"), all));
+    EXPECT_EQ(all.rules.at(0).keep_firing_for, milliseconds{180'000}) << key;
+  }
+}
+
 TEST(PrometheusRules, AnAnswerThatIsNotUnderstoodDoesNotPassForSilence) {
   const std::string whole = kRules;
   for (const auto& body : {std::string{"<html>"}, std::string{R"({"status":"success","data":{}})"},

@@ -80,6 +80,21 @@ TEST(AlertSelection, SilenceNeedsARuleThatIsKnownToGiveEachLabel) {
   EXPECT_THAT(why_not({{"severity", "page"}, {"team", "db"}}), HasSubstr("the label team"));
 }
 
+TEST(AlertSelection, SaysHowLongAFiringAlertMayOutlastItsCause) {
+  const auto keeps_firing = [](const std::string& query, milliseconds keep, AlertState state) {
+    auto one = rule("A");
+    one.query = query;
+    one.keep_firing_for = keep;
+    one.alerts = {{{{"alertname", "A"}}, "", state, kReadAt}};
+    return view_of({one}, {}).selections.at(0).keeps_firing;
+  };
+  EXPECT_EQ(keeps_firing("up == 0", 3min, AlertState::firing), 3min);
+  EXPECT_EQ(keeps_firing("sum_over_time(down[5m:15s]) >= 6", 5min, AlertState::firing), 10min);
+  EXPECT_EQ(keeps_firing("up == 0", 3min, AlertState::pending), std::nullopt);
+  EXPECT_EQ(keeps_firing("up == 0", 0s, AlertState::firing), std::nullopt);
+  EXPECT_EQ(keeps_firing("up == 0", 1h, AlertState::firing), std::nullopt) << "no wait helps";
+}
+
 TEST(AlertSelection, OneRuleThatIsNotEvaluatedStallsItsMatchButNotAllAlerts) {
   auto old = rule("Old");
   old.evaluated_at = kReadAt - 1min;

@@ -6,6 +6,7 @@
 
 #include "common/report/formats.hpp"
 #include "common/wire/json_write.hpp"
+#include "judge/alerts/alert_expectations.hpp"
 #include "tests/unit/judge/judged.hpp"
 
 namespace faultline::judge {
@@ -73,7 +74,7 @@ class Drill : public ::testing::Test {
   AlertFindings findings() { return play().alerts.value_or(AlertFindings{}); }
 
   std::string severity = "critical";
-  milliseconds scrape_interval = 1s;
+  std::optional<milliseconds> scrape_interval = 1s;
   std::optional<milliseconds> delay;
   std::pair<int, int> hang;
   std::function<std::vector<ActiveAlert>(int)> active = [](int) {
@@ -114,6 +115,43 @@ TEST_F(Drill, AnInformationalAlertIsNoNoticeOfAnOutage) {
   severity = "info";
   set_active(2, 30, 0s);
   EXPECT_EQ(findings().outcome, AlertOutcome::missed);
+}
+
+TEST_F(Drill, AllowsAMinuteForTheScrapeOfAServerThatDoesNotShowItsInterval) {
+  scrape_interval.reset();
+  set_active(80, 120, 0s);
+  EXPECT_EQ(result_of(kSilent).state, State::not_met);
+}
+
+TEST(AlertProgress, TheNextStepWaitsForAsLongAsAnAlertKeepsFiring) {
+  const auto waits_until = [](std::optional<milliseconds> keeps_firing) {
+    Incident incident;
+    auto& run = incident.runs.emplace_back();
+    run.run = 1;
+    run.expect.alerts.emplace().push_back({.fires_within = 20s, .step = 1});
+    auto& fault = incident.faults.emplace_back();
+    fault.experiment.emplace();
+    fault.created_at = second(0);
+    fault.ended_at = second(10);
+    AlertExpectations expectations;
+    int now = 10;
+    for (; now < 1'000; ++now) {
+      const AlertSelection rules{
+          .rules = 1,
+          .evaluated_at = second(now),
+          .interval = 1s,
+          .active = {{"Down", "page", "", AlertState::firing, second(2), second(2)}},
+          .keeps_firing = keeps_firing};
+      Sample sample;
+      sample.at = second(now);
+      sample.alerts = std::make_shared<AlertsView>(AlertsView{second(now), "", 1s, rules, {rules}});
+      expectations.add(sample, incident);
+      if (!expectations.progress().value_or(std::vector<AlertProgress>{}).at(0).needs_time) break;
+    }
+    return now;
+  };
+  EXPECT_EQ(waits_until({}), 43);
+  EXPECT_EQ(waits_until(180s), 223);
 }
 
 TEST_F(Drill, WaitsForASlowScrapeBeforeItCallsAnOutageMissed) {
