@@ -63,6 +63,7 @@ class DockerRuntime final : public Runtime {
   Status unpause(const std::string& id, Deadline deadline) override {
     return act(id, "unpause", is_not_paused, deadline);
   }
+  [[nodiscard]] bool may_exit_on_waking() const override { return true; }
   Status start(const std::string& id, Deadline deadline) override {
     return act(id, "start", is_running, deadline);
   }

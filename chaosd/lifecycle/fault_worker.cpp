@@ -39,6 +39,15 @@ constexpr milliseconds kCannotTellAfter = 5s;  ///< If the database is in no sta
 
 constexpr milliseconds kMarkLimit{5000};
 
+constexpr milliseconds kWatchLeast = 1s;
+constexpr milliseconds kWatchMost = 5s;  ///< CockroachDB looks for a stalled disk every 2 s.
+
+/// Whether chaosd has just woken the target. A clock that is set back does not prolong that.
+bool is_just_woken(const FaultRecord& record, WallTime now) {
+  return record.watched_until && now < *record.watched_until &&
+         *record.watched_until - now <= kWatchMost;
+}
+
 void add_reason(FaultView& view, const std::string& reason) {
   if (!contains(view.reason, reason)) add_item(view.reason, "; ", reason);
 }
@@ -257,6 +266,8 @@ void FaultWorker::undo(Job& job) {
     return end(job, FaultState::reverted, target.error().message);
   }
   note_answer(job);
+  // chaosd was restarted, or got no answer, after it had woken the target.
+  if (job.record.watched_until && target->state != ContainerState::paused) return conclude(job, "");
   const std::string ours = run_of_ours(job.record, *target);
   const UndoPlan plan = fault.plan_undo(*target, ours);
   switch (plan.action) {
@@ -268,8 +279,51 @@ void FaultWorker::undo(Job& job) {
       return;
     }
     case UndoPlan::Action::act:
+      if (target->state == ContainerState::paused) return wake(job, *target);
       return finish_undo(job, fault.undo(*runtime_, order(job), clock_.now().steady + kActLimit));
   }
+}
+
+/// A node that wakes may take the pause for a stalled disk, and exit. So the fault stays open for a
+/// moment, which is shorter after a short pause. The journal says so first, in case chaosd crashes.
+void FaultWorker::wake(Job& job, const TargetInfo& target) {
+  auto& record = job.record;
+  const WallTime now = clock_.now().wall;
+  const auto watch =
+      std::clamp((now - record.view.active_at.value_or(now)) / 2, kWatchLeast, kWatchMost);
+  record.watched_until.reset();
+  if (runtime_->may_exit_on_waking() && record.view.active_at && !target.is_told_to_stop) {
+    record.watched_until = now + watch;
+    (void)ledger_.commit(record);  // Logged there; healing goes on.
+  }
+  const auto done =
+      fault_of(record.view.kind).undo(*runtime_, order(job), clock_.now().steady + kActLimit);
+  if (record.watched_until) record.watched_until = clock_.now().wall + watch;
+  finish_undo(job, done);
+}
+
+/// Starts a target that has exited because of its fault, and returns whether it may yet come back.
+/// One that keeps exiting has not come back. After a pause, only the run that chaosd woke is
+/// started. A local process has no exit code, so only the time of its end speaks for that cause.
+bool FaultWorker::starts_again(Job& job, const TargetInfo& target) {
+  auto& record = job.record;
+  const Now now = clock_.now();
+  if (fault_of(record.view.kind).row.share != Share::freeze) {
+    return exited_by_itself(target) && runtime_->start(target.id, now.steady + kActLimit) &&
+           job.progress.attempts++ == 0;
+  }
+  const bool is_woken_run =
+      record.watched_until &&
+      (target.instance.empty() || runtime_->is_same_run(record.touched_instance, target.instance));
+  const bool hides_its_code =
+      target.state == ContainerState::exited && target.simulated == false && !target.exit_code;
+  const bool is_due =
+      exited_by_itself(target) || (hides_its_code && is_just_woken(record, now.wall));
+  if (!is_woken_run || !is_due) return false;
+  const auto started = runtime_->start(target.id, now.steady + kActLimit);
+  if (started || started.error().code == ErrorCode::upstream) record.watched_until.reset();
+  if (started) add_reason(record.view, target.name + " exited when it woke, and was started again");
+  return started.has_value();
 }
 
 void FaultWorker::finish_undo(Job& job, const Status& done) {
@@ -278,7 +332,8 @@ void FaultWorker::finish_undo(Job& job, const Status& done) {
     if (target.error().code != ErrorCode::not_found) return retry_unseen(job, target.error());
     return end(job, FaultState::reverted, target.error().message);
   }
-  if (target->state == ContainerState::running) return conclude(job, "");
+  const bool has_woken = job.record.watched_until && target->state != ContainerState::paused;
+  if (target->state == ContainerState::running || has_woken) return conclude(job, "");
   // It came up and went down at once; that run is one of ours, so we try again.
   if (target->instance != job.record.touched_instance) {
     job.record.touched_instance = target->instance;
@@ -435,7 +490,8 @@ void FaultWorker::conclude(Job& job, const std::string& reason) {
   auto& view = job.record.view;
   const Fault& fault = fault_of(view.kind);
   const bool may_be_gone = fault.row.may_end_process || fault.row.effect == NodeEffect::stops;
-  const bool awaits = guard_ != nullptr && may_be_gone && view.active_at && seen_running_;
+  const bool awaits = job.record.watched_until ||
+                      (guard_ != nullptr && may_be_gone && view.active_at && seen_running_);
   if (!awaits && !fault.traits.is_undone_by_others) return end(job, FaultState::reverted, reason);
   if (view.state == FaultState::revert_failed) view.reason = job.progress.reason_before;
   view.state = FaultState::reverting;
@@ -453,10 +509,7 @@ Status FaultWorker::node_is_back(Job& job, const TargetInfo& target) {
   if (const auto awaited = fault.awaited(target, order(job), view.active_at.has_value());
       !awaited.empty()) {
     if (by_others) return Error{ErrorCode::conflict, awaited};
-    // A node that wakes from a long pause may exit once. One that keeps exiting has not come back.
-    const bool starts =
-        exited_by_itself(target) && runtime_->start(target.id, clock_.now().steady + kActLimit);
-    const bool may_come = (starts && job.progress.attempts++ == 0) || is_up(target);
+    const bool may_come = starts_again(job, target) || is_up(target);
     return Error{may_come ? ErrorCode::conflict : ErrorCode::not_found, awaited};
   }
   if (guard_ == nullptr) return kDone;
@@ -480,6 +533,10 @@ void FaultWorker::await_node(Job& job) {
   if (!progress.confirm_until || has_time) progress.confirm_until = now.steady + kConfirmLimit;
   const bool late = now.steady >= *progress.confirm_until;
   const auto target = inspect(job);
+  if (seen_running_ && is_just_woken(job.record, now.wall)) {
+    progress.not_before = now.steady + kProofEvery;
+    return;
+  }
   const bool is_gone = !target && (target.error().code == ErrorCode::not_found ||
                                    target.error().code == ErrorCode::forbidden);
   const Status back = target ? node_is_back(job, *target)

@@ -45,6 +45,8 @@ class FaultWorker {
   void verify(Job& job);
   void undo(Job& job);
   void finish_undo(Job& job, const Status& done);
+  void wake(Job& job, const TargetInfo& target);
+  [[nodiscard]] bool starts_again(Job& job, const TargetInfo& target);
   void undo_marks(Job& job);
   void conclude(Job& job, const std::string& reason);
   void await_node(Job& job);

@@ -222,7 +222,7 @@ Status Ledger::append_missing_states() {
   return kDone;
 }
 
-Status Ledger::write(Entry& entry, const FaultRecord& record) {
+Status Ledger::write(Entry& entry, const FaultRecord& record, bool is_news) {
   const std::string state{to_string(record.view.state)};
   fault_point("before:" + state);
   auto written = append(record);
@@ -233,7 +233,7 @@ Status Ledger::write(Entry& entry, const FaultRecord& record) {
   if (!written && begins) return written;
   entry.record = record;
   entry.is_on_disk = written.has_value();
-  publish(record.view);
+  if (is_news) publish(record.view);
   return written;
 }
 
@@ -244,7 +244,7 @@ Status Ledger::commit(const FaultRecord& record) {
   FaultRecord merged = record;
   merged.outcome = entry->record.outcome;  // Written by the Vigil, which does not claim faults.
   merged.view.overdue = entry->record.view.overdue && is_open(record.view.state);
-  return write(*entry, merged);
+  return write(*entry, merged, merged.view != entry->record.view);
 }
 
 void Ledger::mark_overdue(const Now& now) {

@@ -162,7 +162,7 @@ class Ledger {
   FaultView undo_entry(Entry& entry, const std::string& reason);
   Status append(const FaultRecord& record);
   Status append_missing_states();
-  Status write(Entry& entry, const FaultRecord& record);
+  Status write(Entry& entry, const FaultRecord& record, bool is_news = true);
   void wake_workers();
   void mark_overdue(const Now& now);
   void publish(const FaultView& fault);

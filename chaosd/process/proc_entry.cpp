@@ -1,6 +1,8 @@
 #include "chaosd/process/proc_entry.hpp"
 
 #include <algorithm>
+#include <csignal>
+#include <cstdlib>
 #include <string_view>
 
 #include <unistd.h>
@@ -37,6 +39,15 @@ Result<std::vector<std::string>> read_command(pid_t pid) {
   auto words = split(*text, '\0');
   if (words.back().empty()) words.pop_back();  // The last word ends with a zero byte too.
   return std::vector<std::string>(words.begin(), words.end());
+}
+
+bool has_pending_stop(pid_t pid) {
+  constexpr std::string_view kKey = "\nShdPnd:";
+  constexpr auto kStops = 1ULL << (SIGTERM - 1U) | 1ULL << (SIGINT - 1U) | 1ULL << (SIGQUIT - 1U);
+  const auto text = read_file("/proc/" + std::to_string(pid) + "/status");
+  const auto at = text ? text->find(kKey) : std::string::npos;
+  return at != std::string::npos &&
+         (std::strtoull(text->c_str() + at + kKey.size(), nullptr, 16) & kStops) != 0;
 }
 
 bool is_command_of(const std::vector<std::string>& command, const std::vector<std::string>& argv) {

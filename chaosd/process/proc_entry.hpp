@@ -25,6 +25,9 @@ namespace faultline::chaos {
 [[nodiscard]] std::string difference(const std::vector<std::string>& command,
                                      const std::vector<std::string>& argv);
 
+/// Whether SIGTERM, SIGINT or SIGQUIT waits for the process, as it does while that is paused.
+[[nodiscard]] bool has_pending_stop(pid_t pid);
+
 /// Start ticks as wall time.
 [[nodiscard]] WallTime started_at(std::uint64_t start_ticks);
 

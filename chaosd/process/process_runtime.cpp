@@ -168,7 +168,8 @@ TargetInfo ProcessRuntime::target_of(const ProcessSpec& spec, const Seen& seen) 
   if (*target.simulated && seen.state == ContainerState::exited) {
     target.exit_code = own_exit_code(spec);
   }
-  if (spec.name == killed_ && !target.exit_code) target.exit_code = 128 + SIGKILL;
+  if (!killed_.empty() && seen.instance == killed_ && !target.exit_code)
+    target.exit_code = 128 + SIGKILL;
   // The instant of a pause is not recorded anywhere.
   if (seen.state == ContainerState::running) target.state_since = started_at(seen.start_ticks);
   if (seen.state != ContainerState::exited || !seen.instance.empty()) return target;
@@ -204,9 +205,13 @@ Result<std::vector<TargetInfo>> ProcessRuntime::list(Deadline) {
 Result<TargetInfo> ProcessRuntime::inspect(const std::string& id, Deadline) {
   const auto spec = find(id);
   if (!spec) return spec.error();
-  const auto seen = see(**spec, Pidfd::of(**spec));
+  const auto process = Pidfd::of(**spec);
+  const auto seen = see(**spec, process);
   if (!seen) return seen.error();
-  return target_of(**spec, *seen);
+  auto target = target_of(**spec, *seen);
+  if (target.state == ContainerState::paused)
+    target.is_told_to_stop = has_pending_stop((*process)->pid());
+  return target;
 }
 
 Result<TargetInfo> ProcessRuntime::examine(const std::string& id, Deadline deadline) {
@@ -238,7 +243,7 @@ Status ProcessRuntime::stop(const std::string& id, std::chrono::seconds grace, D
   if (auto sent = process->send(SIGCONT); !sent) return named(spec, sent.error());
   if (process->wait_end(std::min<Deadline>(deadline, now() + grace))) return kDone;
   if (now() >= deadline) return too_late(spec, "did not stop");
-  killed_ = spec.name;
+  killed_ = std::string{kEnded} + std::to_string(process->pid());
   return end_by_kill(spec, *process, deadline);
 }
 

@@ -37,6 +37,7 @@ class ProcessRuntime final : public Runtime {
   Status pause(const std::string& id, Deadline deadline) override;
   Status unpause(const std::string& id, Deadline deadline) override;
   Status start(const std::string& id, Deadline deadline) override;
+  [[nodiscard]] bool may_exit_on_waking() const override { return true; }
   [[nodiscard]] OwnershipMarks* marks() override { return marks_.get(); }
   [[nodiscard]] Holds* holds() override { return &holds_; }
   /// Network, disk and resource faults need containers, or a simulator that acts as if it had them.
@@ -70,7 +71,7 @@ class ProcessRuntime final : public Runtime {
   std::vector<ProcessSpec> specs_;
   SimulatorHolds holds_;
   std::string file_;
-  std::string killed_;  // The name of the process that the last stop() had to kill.
+  std::string killed_;  // The ended run that the last stop() had to kill.
   const std::unique_ptr<OwnershipMarks> marks_;
   std::vector<Seen> seen_;  // By list() or wait_for_change(), last; one of each.
   std::string boot_;        // Of the machine: ticks and pids begin again with it.

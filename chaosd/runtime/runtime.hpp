@@ -62,6 +62,8 @@ struct TargetInfo {
   /// Of a local process, which has no network or disk of its own: whether it is the simulator,
   /// which can act as if they failed.
   std::optional<bool> simulated = {};
+  /// Of a paused process: someone has sent it a signal to stop, which it gets when it wakes.
+  bool is_told_to_stop = false;
 
   // Of the node in a container, read from its running process.
   std::string undescribed = {};          ///< Why these are not known; empty: they are.
@@ -134,6 +136,8 @@ class Runtime {
   virtual Status pause(const std::string& id, Deadline deadline) = 0;
   virtual Status unpause(const std::string& id, Deadline deadline) = 0;
   virtual Status start(const std::string& id, Deadline deadline) = 0;
+  /// Whether a target that unpause() has woken may exit, and then stays down.
+  [[nodiscard]] virtual bool may_exit_on_waking() const { return false; }
 
   // What only some runtimes can do; null where this one cannot. Owned by the runtime.
   [[nodiscard]] virtual Holds* holds() { return nullptr; }

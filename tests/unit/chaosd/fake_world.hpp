@@ -93,6 +93,7 @@ struct FakeWorld {
   int runs = 0;
   int calls_until_crash = -1;  ///< Counts every call; at 0 the call throws Crash.
   bool crash_after_effect = false;
+  bool may_exit_on_waking = false;
 
   TargetInfo& add(const std::string& name) {
     const std::string id = "id-" + name;
@@ -177,6 +178,7 @@ class FakeRuntime final : public Runtime,
   Status unpause(const std::string& id, Deadline) override {
     return act("unpause", id, [](TargetInfo& target) { target.state = ContainerState::running; });
   }
+  [[nodiscard]] bool may_exit_on_waking() const override { return world_.may_exit_on_waking; }
   Status start(const std::string& id, Deadline) override {
     return act("start", id, [this](TargetInfo& target) { world_.start(target.name); });
   }

@@ -120,5 +120,79 @@ TEST_F(NodeReturn, AStopThatEndedBySignalSaysThatItWasAKill) {
   }
 }
 
+/// Pauses n2 for 30 s, and wakes it. No exporter says whether it is back.
+class AfterAPause : public ChaosdTest {
+ protected:
+  AfterAPause() {
+    world.may_exit_on_waking = true;
+    id = life->inject(FaultKind::pause, "n2", 30).id;
+    life->pass(30s, 250ms);
+    life->pass(250ms, 250ms);
+  }
+  /// Without a code, n2 is a local process that is not the simulator.
+  void exit_with(std::optional<std::int64_t> code) {
+    world.at("n2").state = ContainerState::exited;
+    world.at("n2").exit_code = code;
+    if (!code) world.at("n2").simulated = false;
+  }
+  std::int64_t starts_after(milliseconds time) {
+    life->pass(time, 250ms);
+    return std::ranges::count(world.calls, "start id-n2");
+  }
+
+  FaultId id;
+};
+
+TEST_F(AfterAPause, AContainerThatExitsWithAnErrorIsStartedOnce) {
+  EXPECT_EQ(starts_after(3s), 0);
+  exit_with(7);
+  EXPECT_EQ(starts_after(250ms), 1);
+  exit_with(7);
+  EXPECT_EQ(starts_after(60s), 1);
+  EXPECT_TRUE(life->fault(id).has_lost_node());
+}
+
+TEST_F(AfterAPause, AProcessThatEndsIsStartedOnce) {
+  exit_with({});
+  EXPECT_EQ(starts_after(250ms), 1);
+  exit_with({});
+  begin();
+  EXPECT_EQ(starts_after(60s), 1);
+}
+
+TEST_F(AfterAPause, AContainerThatSomeoneStopsIsLeftAlone) {
+  exit_with(137);
+  EXPECT_EQ(starts_after(60s), 0);
+}
+
+TEST_F(AfterAPause, AProcessThatEndsLateIsLeftAlone) {
+  EXPECT_EQ(starts_after(6s), 0);
+  EXPECT_EQ(life->fault(id).state, FaultState::reverted);
+  exit_with({});
+  EXPECT_EQ(starts_after(60s), 0);
+}
+
+TEST_F(AfterAPause, TheNextChaosdStartsAProcessThatHasJustEnded) {
+  exit_with({});
+  begin();
+  EXPECT_EQ(starts_after(1s), 1);
+  EXPECT_EQ(life->fault(id).state, FaultState::reverted);
+}
+
+TEST_F(AfterAPause, AProcessThatEndedAtAnUnknownTimeIsReportedAndLeftAlone) {
+  exit_with({});
+  clock.advance(60s);
+  begin();
+  EXPECT_EQ(starts_after(10s), 0);
+  EXPECT_THAT(life->fault(id).reason, HasSubstr("it was removed, but n2 is exited"));
+}
+
+TEST_F(AfterAPause, AContainerThatExitedWhileChaosdWasAwayIsStarted) {
+  exit_with(7);
+  clock.advance(60s);
+  begin();
+  EXPECT_EQ(starts_after(10s), 1);
+}
+
 }  // namespace
 }  // namespace faultline::chaos
