@@ -24,10 +24,11 @@ inline constexpr int kVersion = 1;
 inline constexpr std::size_t kTextBytesMax = 64U << 20U;
 
 /// How a capture spells each ErrorCause, in their order.
-inline constexpr std::array kCauseNames{
-    "other",           "socket_denied", "closed_by_server", "login_refused",   "draining",
-    "no_such_cluster", "turned_away",   "internals_closed", "virtual_cluster", "no_other_node"};
-static_assert(kCauseNames.size() == static_cast<std::size_t>(ErrorCause::no_other_node) + 1);
+inline constexpr std::array kCauseNames{"other",         "socket_denied",    "closed_by_server",
+                                        "login_refused", "draining",         "no_such_cluster",
+                                        "turned_away",   "internals_closed", "virtual_cluster",
+                                        "no_other_node", "user_not_read"};
+static_assert(kCauseNames.size() == static_cast<std::size_t>(ErrorCause::user_not_read) + 1);
 
 /// Records what the sources ask and what the nodes answer, in the format that
 /// docs/reference/captures.md describes. It keeps the lines redacted and compressed in memory, and

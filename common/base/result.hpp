@@ -55,6 +55,7 @@ enum class ErrorCause : std::uint8_t {
   internals_closed,  ///< The session may not use crdb_internal, whatever its privileges.
   virtual_cluster,   ///< Only the system virtual cluster runs the statement.
   no_other_node,     ///< Nothing was asked: other sessions have all the nodes.
+  user_not_read,     ///< The node says that it could not look the user up.
 };
 
 /// The five characters by which an SQL server names an error; the first two are its class.

@@ -14,6 +14,7 @@ constexpr milliseconds kSlackMax{3000};
 /// Attempts that the only node gets to begin a login. Not all of the read: behind a load balancer
 /// the next connection may find a node that does not hang.
 constexpr int kAttemptsAlone = 6;
+constexpr milliseconds kLateLoginMax{30'000};
 
 milliseconds time_since(SteadyTime began) {
   return std::chrono::duration_cast<milliseconds>(std::chrono::steady_clock::now() - began);
@@ -42,6 +43,7 @@ Result<sql::Rows> GatewaySession::query(const std::string& statement, Deadline d
                                       .cause = ErrorCause::no_other_node});
   const auto members = order();
   renew(deadline);
+  hear_late_logins();
   const auto may_answer = [&](const Member& member) {
     return member.answering != Answering::silent || is_slow(member);
   };
@@ -65,6 +67,8 @@ Result<sql::Rows> GatewaySession::query(const std::string& statement, Deadline d
       trouble.failures = 0;
       if (quick) trouble.late_openings = 0;
       failed_.reset();
+      late_logins_.clear();
+      lookup_error_.reset();
       return rows;
     }
     last = rows.error();
@@ -75,6 +79,8 @@ Result<sql::Rows> GatewaySession::query(const std::string& statement, Deadline d
     if (late && member.answering != Answering::silent) {
       trouble.late_openings = std::min(trouble.late_openings + 1, kLateOpeningsMax);
     }
+    if (exclusive_ && !note_lookup_error(last) && late && !member.id)
+      late_logins_.try_emplace(member.sql, LateLogin{std::move(session_), now});
     leave();
     // The server said no; another may say yes, but not in this read: a statement that
     // hangs on the cluster hangs everywhere, and each try costs the cluster.
@@ -84,7 +90,28 @@ Result<sql::Rows> GatewaySession::query(const std::string& statement, Deadline d
     const bool has_broken = !opening && last.code == ErrorCode::unavailable && may_answer(member);
     if (!has_broken || !std::exchange(may_reconnect, false)) ++next;
   }
-  return last;
+  // A node that is down says less than one that cannot look the user up.
+  const bool says_little = last.code == ErrorCode::timeout || last.code == ErrorCode::unavailable;
+  return says_little ? lookup_error_.value_or(last) : last;
+}
+
+void GatewaySession::hear_late_logins() {
+  constexpr milliseconds kGlance{5};
+  if (time_since(lookup_failed_at_) > kLateLoginMax) lookup_error_.reset();
+  std::erase_if(late_logins_, [&](const auto& item) {
+    const auto opened = item.second.session->open(std::chrono::steady_clock::now() + kGlance);
+    if (opened) lookup_error_.reset();
+    return opened || note_lookup_error(opened.error()) ||
+           opened.error().code != ErrorCode::timeout ||
+           time_since(item.second.began) > kLateLoginMax;
+  });
+}
+
+bool GatewaySession::note_lookup_error(const Error& error) {
+  if (error.cause != ErrorCause::user_not_read) return false;
+  lookup_error_ = error;
+  lookup_failed_at_ = std::chrono::steady_clock::now();
+  return true;
 }
 
 void GatewaySession::renew(Deadline deadline) {

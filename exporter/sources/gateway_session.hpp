@@ -66,6 +66,11 @@ class GatewaySession {
     milliseconds slow_read{0};   ///< How long the last one took.
   };
 
+  struct LateLogin {
+    std::unique_ptr<sql::Session> session;
+    SteadyTime began;
+  };
+
   void choose(const std::string& address);
   void leave();
   /// Replaces a session that was closed or has expired. The latter is kept until another has logged
@@ -74,6 +79,10 @@ class GatewaySession {
   /// `is_alone`: all other nodes are silent.
   [[nodiscard]] Status log_in(const Member& member, bool is_alone, Deadline deadline,
                               Deadline with_login);
+  /// Looks whether the logins that were left waiting have ended.
+  void hear_late_logins();
+  /// Keeps the error if it says that the node could not look the user up, and returns whether so.
+  bool note_lookup_error(const Error& error);
   /// On the current session, within `limit` and the slack.
   [[nodiscard]] Result<sql::Rows> ask(const std::string& statement, milliseconds limit,
                                       Deadline deadline);
@@ -95,6 +104,12 @@ class GatewaySession {
   std::string server_version_;  ///< Of the node that was asked last.
   std::string asked_;           ///< For people: whom the last query asked.
   std::unique_ptr<sql::Session> session_;
+  /// Without quorum a node needs 10 s to say why a login fails, which no read can wait for. So one
+  /// login is left waiting at each address whose node is not known.
+  std::map<std::string, LateLogin> late_logins_;
+  std::optional<Error>
+      lookup_error_;  ///< What a node has lately said that could not find the user.
+  SteadyTime lookup_failed_at_;
   std::int64_t sessions_ = 0;
   SteadyTime renew_at_;    ///< Not before.
   milliseconds extra_{0};  ///< During `query_slow`.

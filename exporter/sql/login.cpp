@@ -99,11 +99,15 @@ Error cause_of_failed_login(const std::string& what, const Login& login) {
   const bool by_url = login.tls.contains("sslmode");
   const auto denied = [](const std::string& why) { return Error{ErrorCode::unauthorized, why}; };
   if (contains(what, "get-user-timeout") || contains(what, "retrieving user account")) {
-    return {ErrorCode::timeout,
-            "the cluster could not look the user " + login.user +
-                " up in time, as happens without quorum: only root with a certificate can log in "
-                "then"};
+    return {.code = ErrorCode::timeout,
+            .message = "the cluster could not look the user " + login.user +
+                       " up in time, as happens without quorum: only root with a certificate can "
+                       "log in then",
+            .cause = ErrorCause::user_not_read};
   }
+  // After a minute without quorum, the circuit breaker of the users' range fails a login at once.
+  if (contains(what, "replica unavailable"))
+    return {.code = ErrorCode::unavailable, .message = what, .cause = ErrorCause::user_not_read};
   // These are PgBouncer's messages. Ignoring our options would be no remedy: they hold the timeouts
   // and make the session read-only, and a pooler may give each statement to another node.
   if (mentions(what, std::array{"unsupported startup parameter", "no such database", "pgbouncer",
@@ -246,7 +250,7 @@ Error explain_login(const std::string& words, const std::string& address, const 
 
 bool is_turned_away(ErrorCause cause) {
   return cause == ErrorCause::turned_away || cause == ErrorCause::draining ||
-         cause == ErrorCause::no_such_cluster;
+         cause == ErrorCause::no_such_cluster || cause == ErrorCause::user_not_read;
 }
 
 bool is_login_refused(const Error& error) { return error.cause == ErrorCause::login_refused; }

@@ -144,11 +144,10 @@ class Node {
   [[nodiscard]] bool database_cached(const std::string& name) const {
     return cached_databases_.contains(name);
   }
-  /// Whether this node may read users from gossip: for five minutes after it last read them from
-  /// the system config range. With quorum it does so a minute earlier. So logins work for one to
-  /// five minutes after a loss of quorum, as recorded.
+  /// Whether this node may read users from gossip: for `Profile::users_known_s` after it last read
+  /// them from the system config range. With quorum it reads them again before that time is over.
   [[nodiscard]] bool users_known() const { return now_ < users_known_until_; }
-  void know_users() { users_known_until_ = now_ + timing_.of(300); }
+  void know_users() { users_known_until_ = now_ + timing_.of(profile().users_known_s()); }
   void cache_database(const std::string& name) { cached_databases_.insert(name); }
   [[nodiscard]] std::string setting(const std::string& name, const std::string& fallback) const;
   [[nodiscard]] const Replica* replica(RangeNumber range) const;

@@ -312,7 +312,8 @@ void Node::step_load() {
 }
 
 void Node::step_users() {
-  const bool ending = users_known_until_ != 0 && users_known_until_ - now_ < timing_.of(60);
+  const Time margin = timing_.of(profile().users_renewal_margin_s());
+  const bool ending = users_known_until_ != 0 && users_known_until_ - now_ < margin;
   if (!ending || users_asked_) return;
   users_asked_ = true;
   KvRequest request;

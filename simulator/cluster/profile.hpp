@@ -54,6 +54,10 @@ struct Profile {
   /// Another replica forwards a request to a leaseholder that its sender cannot reach
   /// (kv.dist_sender.proxy.enabled, from 24.1 on: #117340).
   [[nodiscard]] bool forwards_requests() const { return since(Release::v24_3); }
+  /// Users other than root need a descriptor's lease. It lasts five minutes, and is renewed in the
+  /// last one. From 24.1 on it ends with the node's SQL liveness: 40 s, renewed every 5 s.
+  [[nodiscard]] double users_known_s() const { return since(Release::v24_3) ? 40 : 300; }
+  [[nodiscard]] double users_renewal_margin_s() const { return since(Release::v24_3) ? 35 : 60; }
   /// Leases depend on store liveness between the replicas, not on the liveness range.
   [[nodiscard]] bool leader_leases() const { return since(Release::v25_2); }
   /// allow_unsafe_internals exists (#151362), and is off by default (#158085).

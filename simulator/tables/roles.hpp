@@ -32,7 +32,7 @@ struct Role {
 [[nodiscard]] std::optional<Role> decode_role(const std::string& text);
 
 /// The users and their privileges. root is always an admin. Other users are read from the system
-/// config range, which hangs without quorum, unless this node did so within the last minutes (see
+/// config range, which hangs without quorum, unless this node did so a short while ago (see
 /// Node::know_users). Any thread.
 class Roles {
  public:

@@ -2,6 +2,7 @@
 
 import subprocess
 
+import words
 from cluster import cockroach_binary, until
 
 
@@ -27,6 +28,13 @@ def tables(cell):
         until(lambda: cell.sql_works(statement, node, CREATE_SECONDS), 60, f"a table is made through node {node}")
         # From v23.2 on, neighbouring tables share a range.
         cell.sql(f"ALTER TABLE app.t{number} SPLIT AT VALUES (0)", node, CREATE_SECONDS)
+
+
+def recommended_user(cell):
+    """The user of docs/PRODUCTION.md."""
+    privileges = "SYSTEM VIEWCLUSTERMETADATA, VIEWACTIVITYREDACTED, VIEWCLUSTERSETTING"
+    cell.sql("CREATE USER IF NOT EXISTS faultline", seconds=CREATE_SECONDS)
+    cell.sql(f"GRANT {privileges if words.number(cell.release) >= (23, 2) else 'admin'} TO faultline", seconds=CREATE_SECONDS)
 
 
 def one_replica(cell):

@@ -11,6 +11,7 @@ import psycopg2
 import acts
 import judge
 import network
+import pager
 import picture
 import truth
 import wire
@@ -18,6 +19,7 @@ from cluster import Stand, either, exporter, until, until_quiet
 
 NOBODY = 65534  # The user of an exporter behind one address.
 LOOK_EVERY = 0.2
+LOGIN_FAILS_AFTER = 30  # Without quorum a node looks for a user for 10 s, and failing reads are repeated slowly.
 METRICS_EVERY = 5  # Of the looks.
 
 
@@ -61,7 +63,7 @@ class Cell:
     def __init__(self, row, release, directory, stopping):
         self.row, self.release, self.directory, self.stopping = row, release, directory, stopping
         self.network, self.broken, self.rest, self.ids = None, [], [], {}
-        self.wrong = []
+        self.wrong, self.window = [], None
 
     # Asking.
 
@@ -99,17 +101,40 @@ class Cell:
             if self.row.one_address:
                 self.network.hide(range(2, self.row.nodes + 1), NOBODY)
                 self.stand.exporter.argv = ["setpriv", f"--reuid={NOBODY}", "--clear-groups", *self.stand.exporter.argv]
-            self.stand.exporter.start(ready="/-/ready", seconds=30)
+            self._with_its_user(self.stand.exporter).start(ready="/-/ready", seconds=30)
             self._await_reported_rest()
             with Watcher(self.stand.exporter) as watcher:
                 self._pause_for(2)
                 # Last of all: leases move.
                 self._pick()
                 for phase in self.row.phases:
-                    self._play(phase, watcher)
+                    with self._paging(phase, self.stand.exporter):
+                        self._play(phase, watcher)
+                    if phase.newcomer:
+                        self._newcomer(phase)
             picture.assert_valid(watcher.looks[-1].state, "Snapshot")
             self.wrong += judge.always(watcher.looks)
         return self.wrong
+
+    def _with_its_user(self, daemon):
+        if self.row.least_privileges:
+            kept = [word for word in daemon.argv if not word.startswith(("--cockroach.http=", "--collector.cluster-log"))]
+            daemon.argv = [*kept, "--cockroach.user=faultline"]
+        return daemon
+
+    @contextlib.contextmanager
+    def _paging(self, phase, daemon, seconds=20):
+        """The alert of the phase must fire by what this exporter serves, at most `seconds` after the block."""
+        if not phase.alert:
+            yield
+            return
+        prometheus = pager.prometheus_of(daemon, self.cluster.nodes)
+        try:
+            prometheus.start(ready="/-/ready", seconds=60)
+            yield
+            until(lambda: pager.fires(prometheus, phase.alert), seconds, f"{phase.alert} fires for the {daemon.name}", every=1)
+        finally:
+            prometheus.kill()
 
     def _pause_for(self, seconds):
         if self.stopping.wait(seconds):
@@ -207,24 +232,26 @@ class Cell:
         self.wrong += judge.sequence(looks, window, self)
         if wrong:
             self.wrong.append("instead: " + picture.summary(watcher.looks[-1].state))
-        if phase.newcomer:
-            self._newcomer(phase, window)
+        self.window = window
 
-    def _newcomer(self, phase, window):
+    def _newcomer(self, phase):
         """An exporter that has not seen what was before does not take what it cannot know for zero."""
-        fresh = exporter(self.directory, self.cluster.nodes, name="newcomer")
+        # One that cannot log in learns the least if every node that it was told of still runs.
+        seeds = [self.cluster.node(number) for number in self.rest] if self.row.least_privileges else self.cluster.nodes
+        fresh = self._with_its_user(exporter(self.directory, seeds, name="newcomer"))
         try:
             began = time.monotonic()
+            informed = began + (LOGIN_FAILS_AFTER if self.row.least_privileges else 0)
             picture.state_when(fresh.start(), lambda _: True, 40, "the new exporter has a state")
-            with Watcher(fresh) as watcher:
+            with Watcher(fresh) as watcher, self._paging(phase, fresh, seconds=120):
                 until(lambda: watcher.looks, 40, "the new exporter reports a state")
-                while not judge.verdict_is(watcher.looks[-1].state, phase.newcomer) and time.monotonic() < began + 40:
+                while not judge.verdict_is(watcher.looks[-1].state, phase.newcomer) and time.monotonic() < informed + 40:
                     self._pause_for(LOOK_EVERY)
                 self._pause_for(5)
             last = watcher.looks[-1].state
             if not judge.verdict_is(last, phase.newcomer):
                 self.wrong.append(f"a new exporter does not report {phase.newcomer!r} but {picture.summary(last)}")
-            window = dataclasses.replace(window, before=began, acted=began, newcomer=True, alarm_before=False)
+            window = dataclasses.replace(self.window, before=began, acted=informed, newcomer=True, alarm_before=False)
             self.wrong += [f"a new exporter: {one}" for one in
                            judge.always(watcher.looks) + judge.sequence(watcher.looks, window, self)]
         finally:

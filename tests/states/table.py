@@ -54,6 +54,15 @@ TABLE = (
             native="no", computed="lost", probe="lost|some"),
             newcomer="unavailable: ^No quorum: 1 of 3 nodes is up"),)),
 
+    # Without quorum this user loses its sessions, and cannot log in again.
+    Row("two minutes without quorum, least privileges", nodes=3, broken="two", before=(acts.recommended_user,),
+        least_privileges=True, phases=(
+        Phase(acts.kill, gone="broken", seconds=120, report=Report(
+            verdict=NO_QUORUM + "1 of 3 nodes is up$",
+            broken="unreachable suspect|unknown", rest="reachable suspect|unknown",
+            native="no", computed="lost", probe="no"),
+            newcomer="unavailable", alert="FaultlineClusterUnavailable"),)),
+
     Row("two of five dead", nodes=5, broken="two that share ranges", before=(acts.tables,), phases=(
         Phase(acts.kill, gone="broken", report=Report(
             verdict=NO_QUORUM + "3 of 5 nodes are up$",

@@ -33,6 +33,7 @@ class Phase:
     notice: str = "probe"  # Who can notice first: our "probe" of the process, or the "cluster" when a record expires.
     seconds: int = 30      # Watched at least so long; the picture must then hold.
     newcomer: str = ""     # The verdict of an exporter that starts only now, as in Report; empty: none does.
+    alert: str = ""        # This shipped alert must fire in a real Prometheus, also by the word of a newcomer alone.
 
 
 @dataclasses.dataclass(frozen=True)
@@ -45,6 +46,7 @@ class Row:
     probe: bool = False    # The exporter's own writes and reads are on.
     network: bool = False  # Each node has a network of its own.
     one_address: bool = False  # The exporter can only connect to the first node. Needs `network`.
+    least_privileges: bool = False  # The exporter runs as docs/PRODUCTION.md says: not as root, and with SQL addresses only.
 
 
 def number(release):

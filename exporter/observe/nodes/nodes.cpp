@@ -104,6 +104,15 @@ bool is_denied(const std::vector<NodeView>& nodes, const std::vector<Witness>& w
                      [&](const NodeView& node) { return not_ready(node.process); });
 }
 
+/// A node says that it cannot read its users. That is all that an exporter can see which starts
+/// during an outage, is not root, and was given no HTTP address.
+bool cannot_look_up_user(const Readings& readings) {
+  const auto says_so = [](const auto& reading) {
+    return reading && !reading->health.ok && reading->health.cause == ErrorCause::user_not_read;
+  };
+  return says_so(readings.gossip) || says_so(readings.second_gossip);
+}
+
 /// Leader leases do not need the liveness range. So while no node can renew its record, those that
 /// reach each other go on serving, which leases that were counted since then show.
 bool serve_without_liveness(const Nodes& nodes, const Readings& readings, WallTime now) {
@@ -213,7 +222,9 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
   nodes.counts.confirmed =
       trusted || std::any_of(nodes.views.begin(), nodes.views.end(),
                              [](const auto& n) { return n.process.ready == true; });
-  nodes.counts.denied = !nodes.counts.confirmed && is_denied(nodes.views, witnesses, readings, now);
+  const bool is_said = is_denied(nodes.views, witnesses, readings, now);
+  nodes.counts.logins_fail = !nodes.counts.confirmed && !is_said && cannot_look_up_user(readings);
+  nodes.counts.denied = !nodes.counts.confirmed && (is_said || nodes.counts.logins_fail);
   nodes.counts.on_leader_leases =
       nodes.counts.denied && serve_without_liveness(nodes, readings, now);
   nodes.counts.anything_read =

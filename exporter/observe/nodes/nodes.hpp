@@ -37,6 +37,7 @@ struct NodeCounts {
   bool confirmed = false;        ///< Some node that answers is live.
   bool denied = false;           ///< Nodes answer, and each reports itself not live.
   bool on_leader_leases = false;  ///< They serve all the same.
+  bool logins_fail = false;       ///< They show it only by failing to look up our user.
 };
 
 /// Stage 2: every node, from all that is known of it.

@@ -79,7 +79,9 @@ std::optional<Finding> from_quorum(const NodeCounts& nodes, const Opinions& opin
 /// What the nodes report does not fit together, and may pass.
 std::optional<Finding> from_doubts(const NodeCounts& nodes, const Opinions& opinions) {
   if (nodes.denied) {
-    const auto sentence = answer_text(nodes) + ", but no node reports itself live";
+    const auto sentence =
+        answer_text(nodes) + (nodes.logins_fail ? ", but logins fail as they do without quorum"
+                                                : ", but no node reports itself live");
     if (nodes.on_leader_leases && !opinions.doubt_is_young) {
       return Finding{VerdictState::degraded,
                      "Degraded: " + sentence + "; ranges with leader leases still serve"};
@@ -87,7 +89,8 @@ std::optional<Finding> from_doubts(const NodeCounts& nodes, const Opinions& opin
     if (!opinions.doubt_is_young) {
       return Finding{VerdictState::unavailable, "Unavailable: " + sentence};
     }
-    return Finding{VerdictState::settling, "Settling: " + sentence + " yet"};
+    return Finding{VerdictState::settling,
+                   "Settling: " + sentence + (nodes.logins_fail ? "" : " yet")};
   }
   if (opinions.on_hold) {
     const auto in_doubt = nodes.may_be_up - nodes.up;

@@ -91,6 +91,39 @@ TEST_F(Gateway, AllSilentIsAnErrorAndTheLastOneIsTriedLast) {
   EXPECT_THAT(net.asked, ElementsAre("a:1", "b:1", "c:1"));
 }
 
+TEST_F(Gateway, ANodeThatCannotLookUpTheUserSaysMoreThanThoseThatAreDown) {
+  net.broken["a:1"] = {.code = ErrorCode::unavailable, .cause = ErrorCause::user_not_read};
+  net.broken["b:1"] = net.broken["c:1"] = {ErrorCode::unavailable, "refused"};
+  EXPECT_EQ(ask().error().cause, ErrorCause::user_not_read);
+  const auto broken = std::exchange(net.broken, {});
+  ASSERT_TRUE(ask());
+  net.broken = broken;
+  net.broken["a:1"] = broken.at("b:1");
+  EXPECT_EQ(ask().error().cause, ErrorCause::other) << "it is forgotten after a good read";
+}
+
+TEST(LateLogin, IsLeftWaitingUntilTheNodeSaysWhyItFails) {
+  /// Its login ends only when it is waited for the third time.
+  struct Hanging final : sql::Session {
+    Status open(Deadline) override {
+      return Error{.code = ErrorCode::timeout,
+                   .cause = ++waits < 3 ? ErrorCause::other : ErrorCause::user_not_read};
+    }
+    Result<sql::Rows> query(const std::string&, Deadline) override { return sql::Rows{}; }
+    std::int64_t generation() const override { return 0; }
+    int waits = 0;
+  };
+  Roster roster{{"a:1"}, {}};
+  GatewaySession session{"gossip", roster, [](auto&) { return std::make_unique<Hanging>(); },
+                         milliseconds{500}, true};
+  std::vector<bool> is_heard;
+  while (is_heard.size() < 5) {
+    const auto rows = session.query("", std::chrono::steady_clock::now() + std::chrono::hours{1});
+    is_heard.push_back(rows.error().cause == ErrorCause::user_not_read);
+  }
+  EXPECT_THAT(is_heard, ElementsAre(false, false, true, true, true));
+}
+
 TEST_F(Gateway, AnErrorOfTheServerIsNotRepeatedElsewhereInTheSameRead) {
   net.broken["a:1"] = test::sql_error("57014: canceled");
   EXPECT_FALSE(ask());

@@ -276,6 +276,19 @@ TEST(Users, AreKnownForOneToFiveMinutesWithoutQuorum) {
   EXPECT_FALSE(cluster.node(1).users_known());
 }
 
+TEST(Users, AreKnownForAtMost40SecondsWithoutQuorumInCurrentReleases) {
+  SmallCluster cluster(3, 77, Release::v25_4);
+  cluster.run(30);
+  cluster.node(1).know_users();
+  cluster.run(50);
+  cluster.kill(2);
+  cluster.kill(3);
+  cluster.run(30);
+  EXPECT_TRUE(cluster.node(1).users_known()) << "renewed while there was quorum";
+  cluster.run(20);
+  EXPECT_FALSE(cluster.node(1).users_known());
+}
+
 // It trips after a minute, and not in the instant in which a node that has proposed nothing
 // yet takes the lease.
 TEST(Profiles, ALeaseThatIsBeingTakenForTheFirstTimeTripsNoBreaker) {

@@ -148,6 +148,13 @@ const Case kCases[] = {
      },
      VerdictState::unavailable,
      "Unavailable: 2 of 3 nodes answer, but no node reports itself live"},
+    {"LoginsFailForLong",
+     [](Given& given) {
+       given.nodes.denied = given.nodes.logins_fail = true;
+       given.opinions.computed = {};
+     },
+     VerdictState::unavailable,
+     "Unavailable: 3 of 3 nodes answer, but logins fail as they do without quorum"},
     {"ASurvivorInDoubt",
      [](Given& given) {
        given.lose(2);
