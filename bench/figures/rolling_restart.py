@@ -62,6 +62,7 @@ def restart_new_cluster(method: Method, zones: list[str]) -> tuple[float, int]:
         cluster = Cluster(directory, nodes=len(zones), localities=zones)
         try:
             first = cluster.start().node(1)
+            truth.ask(first, "SET CLUSTER SETTING crdbsim.shared_ranges.enabled = false")
             truth.ask(first, "CREATE DATABASE shop")
             for table in TABLES:
                 truth.ask(first, f"CREATE TABLE {table} (id INT PRIMARY KEY)")

@@ -215,6 +215,7 @@ class Namespace:
         """Creates tables and returns a WriteLoad on the Service, for a `with`. A returning node
         needs `snapshot_s` for each table in which it is behind. The chart must be installed."""
         names = [f"shop.orders_{number}" for number in range(tables)]
+        self.sql("SET CLUSTER SETTING crdbsim.shared_ranges.enabled = false")
         self.sql("CREATE DATABASE IF NOT EXISTS shop")
         self.sql(*(f"CREATE TABLE IF NOT EXISTS {name} (id INT PRIMARY KEY)" for name in names))
         self.until_caught_up()

@@ -27,6 +27,7 @@ def test_a_forecast_knows_the_ranges_of_this_moment(tmp_path):
         for number in range(5):
             # At rest the ranges are read once a minute.
             truth.ask(node, f"CREATE TABLE app.t{number} (k INT PRIMARY KEY)", 30)
+            truth.ask(node, f"ALTER TABLE app.t{number} SPLIT AT VALUES (0)", 30)
             until(lambda: forecast()["ranges_total"] == len(truth.placement(node)), 20, "the new range is known")
 
 

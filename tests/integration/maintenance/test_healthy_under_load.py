@@ -25,6 +25,7 @@ def test_ranges_that_count_twice_after_a_crash_are_no_outage(tmp_path: pathlib.P
     with Stand(tmp_path, time_scale=2, with_chaosd=False, profile="25.4") as stand:
         first, second, _ = stand.cluster.nodes
         picture.await_settled(stand)
+        truth.ask(second, "SET CLUSTER SETTING crdbsim.shared_ranges.enabled = false")
         truth.ask(second, "CREATE DATABASE shop")
         for table in range(60):
             truth.ask(second, f"CREATE TABLE shop.t{table} (id INT PRIMARY KEY)", seconds=60)
