@@ -19,6 +19,7 @@ pictures:    ; @tools/install_deps build test && tools/build programs page e2e &
 states:      ; @tools/install_deps build test && tools/build programs && FAULTLINE_STATES=all /usr/bin/python3 -m pytest -q -p no:cacheprovider tests/states
 tsan:        ; @tools/test --only tsan
 podman:      ; @tools/test --only podman
+rehearsal:   ; @tools/rehearse 25.4 && tools/rehearse 22.2 compose
 soak:        ; @tools/soak
 release:     ; @tools/container --for release 'exec tools/release' && exec tools/debian_13 packages
 debian-13:   ; @tools/debian_13 demo
@@ -33,4 +34,4 @@ RELEASE = FAULTLINE_BUILD="$${FAULTLINE_BUILD:-$(CURDIR)/build/release}"
 # Some targets begin with a program in Python, which a minimal Debian lacks.
 NEED_PYTHON = { [ -x /usr/bin/python3 ] || tools/install_deps python; }
 
-.PHONY: demo helper build install check test test-all lint bench fuzz fuzz-api soak podman tsan states integration kubernetes matrix e2e pictures first-start release debian-13 current-linux installations clean help
+.PHONY: demo helper build install check test test-all lint bench fuzz fuzz-api rehearsal soak podman tsan states integration kubernetes matrix e2e pictures first-start release debian-13 current-linux installations clean help

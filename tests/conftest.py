@@ -10,6 +10,7 @@ from support.server import is_simulated
 MARKS = {"test_podman.py": "podman"}
 if os.environ.get("FAULTLINE_SCENARIOS") != "all":
     MARKS["test_a_scenario_that_needs_docker_runs_to_its_end"] = "soak"
+    MARKS["test_the_lesson_and_the_cards_work_on_tables_that_share_a_range"] = "soak"
 LEFT_OUT = pytest.StashKey()
 
 

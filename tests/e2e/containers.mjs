@@ -1,24 +1,44 @@
 // Stop and Start on the cards of containers:
 //   node containers.mjs URL    of the compose file with three nodes (tests/integration/docker/test_compose.py)
+//   node containers.mjs URL lesson    first takes the whole lesson, on the profile six
 import { strict as assert } from 'node:assert';
 import { execFile } from 'node:child_process';
 import { mkdir } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { closeLesson, lessonOn } from './lesson.mjs';
 import { Clients } from './lib/clients.mjs';
 import { Page } from './lib/page.mjs';
 import { startAfterFailure, stopAndStart } from './stop_and_start.mjs';
 
-const kSettleMs = 120_000;
+const kSettleMs = 360_000;
 const pictures = fileURLToPath(new URL('../../build/e2e/containers', import.meta.url));
 await mkdir(pictures, { recursive: true });
 const docker = async (...words) => (await promisify(execFile)('docker', words)).stdout.trim();
 
 const url = process.argv[2];
+const state = async () => (await fetch(`${url}/api/v1/state`)).json();
 const page = await Page.open(url, pictures);
+
+async function takeLesson(clients) {
+  await page.untilText(page.tab.getByTestId('tables'), /^All \d+ tables answer/, kSettleMs);
+  const offer = page.tab.getByRole('button', { name: /^Take the lesson/ });
+  if (await offer.isVisible()) await offer.click();
+  const { play, steps } = await lessonOn(page, { url, exporter: url, state }, clients);
+  try {
+    for (const [name, check] of steps) {
+      console.log(name);
+      await check();
+    }
+  } finally {
+    await play.closeViewer();
+  }
+  await closeLesson(page);
+}
+
 try {
   await page.untilHeadline(/^All is well/, kSettleMs);
-  const { targets } = await (await fetch(`${url}/api/v1/state`)).json();
+  const { targets } = await state();
   const nameOf = (id) => targets.find((target) => target.node_id === id).name;
   // No SQL port is published, so the clients run in the nodes' containers.
   const program = await docker('inspect', '--format={{.Path}}', nameOf(1));
@@ -29,6 +49,7 @@ try {
   );
   for (const what of ['DATABASE bank', ...tables])
     await docker('exec', nameOf(1), ...sql, '-e', `CREATE ${what}`);
+  if (process.argv[3] === 'lesson') await takeLesson(clients);
   await stopAndStart(page, url, clients);
   await page.untilHeadline(/^All is well/, kSettleMs);
   await docker('stop', nameOf(2));

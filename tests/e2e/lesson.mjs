@@ -68,9 +68,19 @@ async function noFindings(page, name) {
 
 /** The steps of one play, in their order. Each begins where the one before has ended. */
 class Play {
-  constructor(page, stage, nodes) {
-    Object.assign(this, { page, stage, clients: Clients.local(stage.build, nodes) });
+  constructor(page, stage, { nodes, cluster }, clients) {
+    Object.assign(this, { page, stage, clients: clients ?? Clients.local(stage.build, nodes) });
     this.nodes = nodes.map((node) => node.node_id);
+    this.isReal = !cluster.simulated;
+    this.isDemo = clients === null;
+  }
+
+  /** Clicks a button of the lesson that injects a fault. On a real cluster it must ask first. */
+  async inject(words) {
+    await lessonNext(this.page, words);
+    if (!this.isReal) return;
+    const consent = this.page.tab.getByRole('dialog').getByRole('button', { name: /^(Kill|Cut)/ });
+    await consent.click({ timeout: kStepMs });
   }
 
   without(ids) {
@@ -89,7 +99,7 @@ class Play {
 
   async killOne() {
     const { page, stage, clients } = this;
-    await lessonNext(page, 'Next: kill n');
+    await this.inject('Next: kill n');
     const pattern = /^n(\d) took over the lease.* writes go on/;
     const agrees = async ({ table }, [, id]) =>
       (await clients.placement(Number(id), table))?.leaseholder === Number(id);
@@ -203,8 +213,9 @@ class Play {
     assert.deepEqual(viewer.complaints, []);
     await this.closeViewer();
 
-    await lessonNext(page, 'Kill n\\d and n\\d');
-    const workingLeast = this.nodes.length === 3 ? 0 : 1;
+    await this.inject('Kill n\\d and n\\d');
+    // Only the demo's tables have ranges of their own, of which some keep their majority.
+    const workingLeast = this.isDemo && this.nodes.length > 3 ? 1 : 0;
     const agrees = async ({ tone, counts, table, states }) => {
       const alive = this.without((await openFaults(stage)).map((fault) => fault.node_id));
       if (tone !== 'hurt' || !/^1 of 3 copies answers: .* waits/.test(counts[0])) return false;
@@ -239,7 +250,7 @@ class Play {
   async cutOff() {
     const { page, stage, clients, table } = this;
     await lessonNext(page, 'Next: cut a region off');
-    await lessonNext(page, 'Cut the network');
+    await this.inject('Cut the network');
     const before = Number(
       (await lessonSays(page, /A counter is at (\d+).*What will Read answer/)).match[1],
     );
@@ -282,6 +293,7 @@ class Play {
       clients.readWaits(node, 'faultline_probe.counter'),
     ]);
     assert.ok((await Promise.all(refusals)).every(Boolean));
+    assert.equal((await look(page)).table, 'faultline_probe.counter', 'the map shows the counter');
     await noFindings(page, 'cut');
   }
 
@@ -319,8 +331,8 @@ class Play {
 }
 
 /** Returns the play, to close its second browser, and its steps as [what holds, check]. */
-export async function lessonOn(page, stage) {
-  const play = new Play(page, stage, (await stage.state()).nodes);
+export async function lessonOn(page, stage, clients = null) {
+  const play = new Play(page, stage, await stage.state(), clients);
   const steps = [
     ['the first step names the leaseholder', () => play.followWrite()],
     ['two clicks leave a node down, and writes go on', () => play.killOne()],

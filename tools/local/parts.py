@@ -135,6 +135,8 @@ def initialise(node, seconds=30):
 # The tables of the demo.
 BANK_TABLES = ("accounts", "transfers", "customers", "branches", "cards", "ledgers", "loans", "payments", "statements",
                "audit", "rates", "sessions", "standing_orders", "currencies", "holds")
+# The shipped scenarios whose faults need containers if the nodes are real.
+CONTAINER_SCENARIOS = ("isolate-one-node", "cut-off-minority", "slow-node", "stalled-disk", "adversity")
 
 
 def write_process_file(path, nodes):

@@ -99,6 +99,15 @@ class Stack:
             env={**os.environ, "HOME": str(home), **addresses},
             stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=1800)
 
+    def run_in_browser(self, script, *arguments, seconds=600):
+        """Runs a script of tests/e2e on the web UI."""
+        if not shutil.which("chromium") and not shutil.which("chromium-browser"):
+            pytest.skip("chromium is not installed")
+        subprocess.run([ROOT / "tools/build", "e2e"], check=True)
+        command = [ROOT / "tools/with_node", "node", ROOT / "tests/e2e" / script, self.url]
+        done = subprocess.run([*command, *arguments], capture_output=True, text=True, timeout=seconds)
+        assert done.returncode == 0, done.stdout + done.stderr
+
     def chaos(self, path, **options):
         return wire.call(self.url + "/api/chaos/" + path, **options)
 

@@ -3,7 +3,6 @@
 import contextlib
 import json
 import os
-import shutil
 import ssl
 import subprocess
 
@@ -12,7 +11,7 @@ import pytest
 from bench import docker, look
 from compose_stack import PREFIX, PROJECT, Stack
 from support import wire
-from support.cluster import ROOT, until
+from support.cluster import ROOT, parts, until
 from support.licence_checks import COMPILED_IN, IN_THE_PAGE, check_licences, unpacked
 from support.server import older_than
 from test_disk_faults import SmallDisk
@@ -155,17 +154,8 @@ def test_init_and_secrets_ran_once_and_a_second_up_changes_nothing(stack):
     assert stack.chaos("v1/targets").status == 200  # With the tokens of the first time.
 
 
-def run_in_browser(script: str, url: str) -> None:
-    if not shutil.which("chromium") and not shutil.which("chromium-browser"):
-        pytest.skip("chromium is not installed")
-    subprocess.run([ROOT / "tools/build", "e2e"], check=True)
-    done = subprocess.run([ROOT / "tools/with_node", "node", ROOT / "tests/e2e" / script, url],
-                          capture_output=True, text=True, timeout=600)
-    assert done.returncode == 0, done.stdout + done.stderr
-
-
 def test_stop_on_two_of_three_cards_names_the_tables_that_hang_and_start_ends_that(stack: Stack) -> None:
-    run_in_browser("containers.mjs", stack.url)
+    stack.run_in_browser("containers.mjs")
 
 
 def test_the_profile_five_adds_two_nodes(stack):
@@ -175,7 +165,7 @@ def test_the_profile_five_adds_two_nodes(stack):
 
 def test_a_partition_is_planned_shown_and_healed_on_the_page(stack):
     stack.up("five")
-    run_in_browser("partition.mjs", stack.url)
+    stack.run_in_browser("partition.mjs")
 
 
 @pytest.mark.skipif(older_than(24, 1) is not None, reason=f"{older_than(24, 1)}")
@@ -222,7 +212,7 @@ def test_the_keys_of_the_secure_cluster_are_only_their_owners_and_in_no_log(stac
 
 
 @pytest.mark.skipif(os.environ.get("FAULTLINE_SCENARIOS") != "all", reason="takes 15 minutes: `make soak`")
-@pytest.mark.parametrize("name", ["isolate-one-node", "cut-off-minority", "slow-node", "stalled-disk", "adversity"])
+@pytest.mark.parametrize("name", parts.CONTAINER_SCENARIOS)
 def test_a_scenario_that_needs_docker_runs_to_its_end(stack, name, tmp_path):
     stack.up("five")
     done = stack.run_scenario(name, tmp_path, "--steady-timeout=3m", "--yes")

@@ -1,4 +1,4 @@
-"""The profile `six` of the compose file: a node is lost for good, and its replicas are rebuilt."""
+"""The profile `six` of the compose file: a node is lost for good, in a scenario and in the lesson."""
 
 import contextlib
 import json
@@ -18,18 +18,22 @@ def state_of(stack):
     return None
 
 
-def check_that_a_lost_node_is_rebuilt(stack, home):
+def await_six_live_nodes(stack):
     def six_live_nodes():
         state = state_of(stack)
         return state and sum(bool(node["is_live"]) for node in state["nodes"]) == 6 and state
 
-    until(six_live_nodes, 180, "six nodes are live", every=1)
+    return until(six_live_nodes, 180, "six nodes are live", every=1)
+
+
+def check_that_a_lost_node_is_rebuilt(stack, home):
+    await_six_live_nodes(stack)
     done = stack.run_scenario("lose-node-for-good", home, "--steady-timeout=10m")
     assert done.returncode == 0, done.stdout[-3000:] + done.stderr
     [run] = json.loads(done.stdout)["runs"]
     met = {one["name"]: one["met"] for one in run["report"]["expectations"]}
     assert met["rebuilt_within_s"] is True and met["writes_lost"] is True, met
-    state = until(six_live_nodes, 180, "the node is back", every=1)
+    state = await_six_live_nodes(stack)
     assert state["cluster"]["time_until_store_dead_ms"] in (45_000, 75_000)
 
 
@@ -38,6 +42,13 @@ def test_the_scenario_passes_after_a_first_and_a_second_up(engine, images, tmp_p
         stack.up("six")
         stack.up("six")
         check_that_a_lost_node_is_rebuilt(stack, tmp_path)
+
+
+def test_the_lesson_and_the_cards_work_on_tables_that_share_a_range(engine, images):
+    with Stack(engine, images).from_nothing() as stack:
+        stack.up("six")
+        await_six_live_nodes(stack)
+        stack.run_in_browser("containers.mjs", "lesson", seconds=3600)
 
 
 def test_a_release_that_refuses_the_short_time_gets_its_minimum(images):

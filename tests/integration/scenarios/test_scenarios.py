@@ -14,7 +14,7 @@ import pytest
 
 import truth
 import wire
-from cluster import BIN, OPERATOR, ROOT, until
+from cluster import BIN, OPERATOR, ROOT, either, until
 from local import parts
 from watched import Watched
 
@@ -85,14 +85,27 @@ def test_every_scenario_is_tested():
     assert {path.stem for path in (ROOT / "scenarios").glob("*.yaml")} == LOCAL.keys() | DOCKER | OWN_TEST
 
 
-def test_they_end_as_they_say(cli, tmp_path):
-    names = list(LOCAL) if os.environ.get("FAULTLINE_SCENARIOS") == "all" else QUICK
+def possible(stand, names):
+    """The scenarios whose faults chaosd has here. Of local processes, only simulated ones take network and disk faults."""
+    kinds = {one["kind"] for one in stand.api.get("capabilities").json["faults"] if one["support"] != "unsupported"}
+    can = [name for name in names if kinds >= set(re.findall(r"kind: ([a-z.]+)", (ROOT / f"scenarios/{name}.yaml").read_text()))]
+    assert set(names) - set(can) <= either(set(), set(parts.CONTAINER_SCENARIOS)), "docker/test_compose.py runs the others"
+    return can
+
+
+def test_they_end_as_they_say(cli, stand, tmp_path):
+    names = possible(stand, list(LOCAL) if os.environ.get("FAULTLINE_SCENARIOS") == "all" else QUICK)
     files = [shortened(name, tmp_path) for name in names]
     out, _ = cli.run(*files, f"--junit={tmp_path}/out.xml", f"--report={tmp_path}/out.html", "--output=json", code=1, seconds=2400)
     runs = json.loads(out)["runs"]
     assert {name: run["exit_code"] for name, run in zip(names, runs)} == {name: LOCAL[name] for name in names}, out[:3000]
     lost = {one["name"]: one["met"] for one in runs[names.index("lose-two")]["report"]["expectations"]}
     assert lost["ranges_without_quorum"] is False and lost["writes_lost"] is True
+    suites = xml.etree.ElementTree.parse(tmp_path / "out.xml").getroot().findall("testsuite")
+    assert len(suites) == len(names) and [suite.find("testcase/failure") is not None for suite in suites] == [bool(LOCAL[name]) for name in names]
+    assert "<html" in (tmp_path / "out.html").read_text()
+    if "cut-off-minority" not in names:
+        return
     cut = runs[names.index("cut-off-minority")]["report"]
     assert {one["name"]: one["met"] for one in cut["expectations"]}["stale_reads"] is True
     assert cut["reads"]["checked"] > 0 and all(fault["simulated"] for fault in cut["faults"])
@@ -100,9 +113,6 @@ def test_they_end_as_they_say(cli, tmp_path):
     regions = [[node["node_id"] for node in cut["layout"]["nodes"] if f"region={name}," in node["locality"]] for name in ("eu", "us")]
     assert [len(nodes) for nodes in regions] == [3, 2]
     assert regions in [[side["nodes"] for side in one["sides"]] for one in cut["partitions"]]
-    suites = xml.etree.ElementTree.parse(tmp_path / "out.xml").getroot().findall("testsuite")
-    assert len(suites) == len(names) and [suite.find("testcase/failure") is not None for suite in suites] == [bool(LOCAL[name]) for name in names]
-    assert "<html" in (tmp_path / "out.html").read_text()
 
 
 ONE = "title: x\nmethod:\n  - faults:\n      - {kind: pause, target: crdb-2, duration_s: 60}\n"
