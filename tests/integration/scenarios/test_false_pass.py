@@ -109,11 +109,22 @@ def await_proof(stand):
     picture.state_when(stand.exporter, proven, 60, "the probe has written and read back")
 
 
+def turn_replication_off(node):
+    """Does what start-single-node does. Otherwise one node's ranges stay under-replicated."""
+    for zone in ("default", "meta", "liveness", "system"):
+        truth.ask(node, f"ALTER RANGE {zone} CONFIGURE ZONE USING num_replicas = 1")
+    truth.ask(node, "ALTER DATABASE system CONFIGURE ZONE USING num_replicas = 1")
+
+
 @pytest.fixture
 def stand(tmp_path):
     flags = ["--collector.probe", f"--recorder.dir={tmp_path}/recording"]
     with Watched(tmp_path, nodes=1, exporter_extra=flags) as running:
         until(lambda: running.api.get("targets").json["targets"][0]["node_id"], 20, "a node id")
+        turn_replication_off(running.cluster.node(1))
+        picture.state_when(
+            running.exporter, lambda s: s["ranges_underreplicated"] == 0, 60, "nothing is missing"
+        )
         await_proof(running)
         yield running
 
@@ -125,6 +136,8 @@ def test_a_store_that_is_deleted_during_a_fault_fails_the_run(stand, tmp_path):
         shutil.rmtree(node.store)
     until(node.answers, 60, "chaosd has started the node")
     parts.initialise(node)
+    until(node.ready, 60, "the new cluster is ready")
+    turn_replication_off(node)
     assert run.ends_with(1).said["report"]["writes"]["lost"] > 0
     run.assert_files_say("failed")
 
