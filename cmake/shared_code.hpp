@@ -113,6 +113,7 @@ inline void use_containers(std::map<std::string, std::string>& map, const std::s
   use_optional<std::int64_t>();
   use_optional<double>();
   use_optional<WallTime>();
+  use_optional<ObserverTime>();
   use_optional<Error>();
   map[text] = map[text + text];
   use_value(map);

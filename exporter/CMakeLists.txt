@@ -4,7 +4,7 @@ add_compile_options($<$<CONFIG:Release>:-O2>)
 # What reads and judges a cluster.
 faultline_library(faultline_exporter_observe
   SOURCES
-    observe/assemble.cpp observe/client_load.cpp observe/basis/impact_basis.cpp observe/observer.cpp observe/observer_clock.cpp
+    observe/assemble.cpp observe/client_load.cpp observe/basis/impact_basis.cpp observe/observer.cpp
     observe/basis/ranges.cpp observe/alerts.cpp observe/snapshot_board.cpp observe/problems.cpp observe/nodes/explaining_faults.cpp
     observe/events/diff.cpp observe/events/log_events.cpp observe/evidence/catch_up.cpp observe/evidence/catch_up_words.cpp
     observe/evidence/crash_loops.cpp observe/evidence/first_look.cpp observe/evidence/links.cpp observe/evidence/node_health.cpp

@@ -9,7 +9,6 @@
 
 #include "common/poll/poller.hpp"
 #include "exporter/cadences.hpp"
-#include "exporter/observe/observer_clock.hpp"
 #include "exporter/sources/containers.hpp"
 #include "exporter/sources/drains.hpp"
 #include "exporter/sources/kv_tier.hpp"
@@ -30,7 +29,7 @@ inline constexpr milliseconds kPatientStatement = kPlacement.budget - millisecon
 /// What the collectors of one cluster share.
 struct CollectorLinks {
   const Shared& shared;
-  const Clock& clock;                         ///< Dates the readings.
+  const ObserverClock& clock;                 ///< Dates the readings.
   poll::Wakeup& news;                         ///< Rung after each read.
   std::string logs;                           ///< Begins the names of the loggers.
   std::function<bool()> is_unwatched;         ///< Whether the cluster is calm and unobserved.
@@ -96,7 +95,7 @@ struct Collectors {
   const std::string logs;
 
   const Clock& clock = shared.clock;
-  observe::ObserverClock observer_clock{clock};
+  ObserverClock observer_clock{clock};
   const CollectorConfig& collect = shared.collect;
   sources::Audience audience{clock.steady()};
   std::atomic<bool> is_calm{false};
@@ -263,6 +262,7 @@ struct Collectors {
 
   /// Returns copies of the latest readings, and never blocks. Any thread may call it.
   [[nodiscard]] observe::Readings readings() const {
+    const auto machine = observer_clock.offset();
     auto of_alerts = alerts.reading();
     if (cluster.is_prometheus_optional && of_alerts && !of_alerts->part) of_alerts.reset();
     return {process.reading(),
@@ -273,8 +273,8 @@ struct Collectors {
             containers.reading(),
             cluster_log.reading(),
             kv_status.reading(),
-            cluster.collect_probe ? std::optional{probe.latest()} : std::nullopt,
-            observer_clock.set_by(),
+            cluster.collect_probe ? std::optional{probe.latest(machine)} : std::nullopt,
+            machine,
             std::move(of_alerts),
             cluster.collect_tables ? std::optional{tables.latest()} : std::nullopt};
   }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/cluster/fields.hpp"
 #include "common/cluster/membership.hpp"
 #include "common/cluster/node_history.hpp"
 #include "common/cluster/timings.hpp"
@@ -168,21 +169,6 @@ bool is_troubled(const NodeView& node, const ClusterSnapshot& snapshot) {
          (writes.valid && (writes.errors > 0 || writes.rate <= 0));
 }
 
-std::shared_ptr<const AlertsView> shifted(AlertsView view, milliseconds shift) {
-  const auto move = [shift](AlertSelection& selection) {
-    if (selection.evaluated_at) *selection.evaluated_at += shift;
-    if (selection.cut_at) *selection.cut_at += shift;
-    for (auto& alert : selection.active) {
-      alert.active_at += shift;
-      alert.fires_at += shift;
-    }
-  };
-  if (view.read_at) *view.read_at += shift;
-  move(view.all);
-  std::ranges::for_each(view.selections, move);
-  return std::make_shared<const AlertsView>(std::move(view));
-}
-
 }  // namespace
 
 bool shows_effect(const Sample& sample, const FaultView& fault,
@@ -209,8 +195,7 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift, bool has_s
   sample.ranges = snapshot.ranges_total;
   sample.losses = snapshot.cluster.losses;
   if (snapshot.alerts) sample.alerts = shifted(*snapshot.alerts, shift);
-  if (snapshot.table_checks)
-    sample.checks = std::make_shared<const TableChecks>(shifted(*snapshot.table_checks, shift));
+  if (snapshot.table_checks) sample.checks = shifted(*snapshot.table_checks, shift);
   sample.underreplicated = snapshot.ranges_underreplicated;
   for (const auto& node : snapshot.nodes) {
     if (!is_member(node)) continue;
@@ -218,7 +203,7 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift, bool has_s
     sample.has_stray = sample.has_stray || is_stray(node, snapshot);
     const auto& status = node.status;
     if (is_troubled(node, snapshot)) sample.troubled.insert(node.id);
-    if (status.gone || node.started_at > snapshot.at - timings::kRecordExpiredAfter)
+    if (status.gone || as_wall(node.started_at) > snapshot.at - timings::kRecordExpiredAfter)
       sample.stopped.insert(node.id);
     if (is_not_live(node) && !is_live(node)) sample.out_of_service[node.id] = status.code;
     if (status.gone) sample.gone[node.id] = status.code;

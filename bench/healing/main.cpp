@@ -34,7 +34,7 @@ class Watch {
       readings_.placement = test::good(placement(), now);
       placement_read_at_ = now;
     }
-    auto assembled = observe::assemble(readings_, memory_, {}, now);
+    auto assembled = observe::assemble(readings_, memory_, {}, test::observed(now));
     memory_ = std::move(assembled.memory);
     memory_.previous = std::make_shared<const ClusterSnapshot>(std::move(assembled.snapshot));
     return *memory_.previous;
@@ -74,12 +74,13 @@ class Watch {
 
   [[nodiscard]] sources::GossipView gossip() const {
     const auto& witness = cluster_.node(1);
-    sources::GossipView view{"n1", NodeId{1}, "bench", "crdbsim", wall(cluster_.now()), {}};
+    sources::GossipView view{"n1", NodeId{1}, "bench", "crdbsim", as_cluster(wall(cluster_.now())),
+                             {}};
     for (const auto& [id, record] : witness.livenesses()) {
       sources::GossipRow row;
       row.id = NodeId{id};
       row.epoch = record.epoch;
-      row.expires_at = wall(record.expiration);
+      row.expires_at = as_cluster(wall(record.expiration));
       row.is_live = sim::cluster::shown_live(witness, id, cluster_.now());
       row.address = row.sql_address = "n" + std::to_string(id);
       view.rows.push_back(row);

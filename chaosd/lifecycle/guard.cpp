@@ -141,7 +141,8 @@ Status Guard::confirm_back(const FaultView& fault, std::optional<WallTime> since
                      name + "; restore its store, or ask `faultline can-i decommission " + name +
                      "`"};
   }
-  if (state->down.contains(node->id) || (since && node->started_at.value_or(*since) < *since)) {
+  if (state->down.contains(node->id) ||
+      (since && as_wall(node->started_at).value_or(*since) < *since)) {
     return Error{ErrorCode::conflict, name + " has not been seen to run again"};
   }
   if (!connected || state->well.contains(node->id)) return kDone;

@@ -23,7 +23,8 @@ std::vector<AddressClaim> claims_of_members(const std::vector<NodeAddress>& node
 }
 
 NamedNode named_target(const TargetInfo& target, std::optional<NodeId> id) {
-  return {id, target.name, target.id, target.addresses, false, is_up(target), target.state_since};
+  const auto started_at = as_cluster(target.state_since);
+  return {id, target.name, target.id, target.addresses, false, is_up(target), started_at};
 }
 
 std::string sentence_of(const TargetView& target) {

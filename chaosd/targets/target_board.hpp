@@ -26,7 +26,7 @@ struct NodeAddress {
   std::vector<std::string> others = {};     ///< Its addresses for SQL and HTTP.
   bool up = false;
   std::string sql_address = {};
-  std::optional<WallTime> started_at = {};
+  std::optional<ClusterTime> started_at = {};
   bool awaits_removal = false;  ///< It is dead and holds no replicas, or has never joined.
 
   [[nodiscard]] bool is_member() const { return !decommissioned && !awaits_removal; }

@@ -32,7 +32,7 @@ struct Tested {
 
 /// Tracks how a node's liveness record has changed while `doctor` watched.
 struct Renewals {
-  WallTime expires_at;
+  ClusterTime expires_at;
   milliseconds holds_most{0};  ///< The longest time that a record had left.
   std::optional<milliseconds> apart_least = {};
 };
@@ -153,7 +153,8 @@ Tested test_gauges_on_pages(const Answers& answers) {
   std::vector<NodeId> unread;
   for (const auto& node : snapshot->nodes) {
     if (!observe::may_be_up(node)) continue;
-    const auto* page = observe::page_of(node.id, readings, snapshot->at - readings.clock_set_by);
+    const auto* page =
+        observe::page_of(node.id, readings, readings.machine.to_observer(snapshot->at));
     if (page == nullptr || page->http.empty()) {
       unread.push_back(node.id);
     } else if (auto why = lacks(node_name(node.id), *page->vars, node.version); !why.empty()) {
@@ -232,7 +233,8 @@ Tested test_breakers(const Answers& answers) {
     if (!is_member(node)) continue;
     if (!observe::is_up(node))
       return {Outcome::cannot_be_tested, node_name(node.id) + " is not up"};
-    const auto gauges = observe::gauges_of(node.id, readings, snapshot->at - readings.clock_set_by);
+    const auto gauges =
+        observe::gauges_of(node.id, readings, readings.machine.to_observer(snapshot->at));
     const auto count = gauges ? gauges->values->breakers_tripped : std::nullopt;
     if (count != 0) (count ? tripped : unread).push_back(node.id);
   }
@@ -246,7 +248,7 @@ Tested test_breakers(const Answers& answers) {
 Tested test_leaders(const Answers& answers) {
   const auto& [snapshot, basis, readings] = answers.now;
   const auto count = observe::count_leaders(snapshot->nodes, snapshot->healing.catch_up.nodes,
-                                            readings, snapshot->at - readings.clock_set_by);
+                                            readings, readings.machine.to_observer(snapshot->at));
   if (!count) {
     return {Outcome::cannot_be_tested,
             "that needs leader leases, which came with v25.2, and the metrics of every node"};

@@ -122,7 +122,9 @@ bool may_still_join(const ClusterSnapshot& state, const std::vector<std::string>
   const auto is_recent = [&](std::optional<WallTime> start) {
     return start > state.at - patience && start < state.at + patience;
   };
-  return std::ranges::any_of(state.nodes, is_recent, &NodeView::started_at) ||
+  return std::ranges::any_of(
+             state.nodes,
+             [&](const NodeView& node) { return is_recent(as_wall(node.started_at)); }) ||
          std::ranges::any_of(state.targets, [&](const TargetView& target) {
            return !target.node_id && is_recent(target.state_since);
          });

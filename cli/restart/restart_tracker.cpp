@@ -49,7 +49,8 @@ void read_view(RestartTracker::Node& node, const NodeView& view, const ClusterSn
   seen.is_reachable = view.process.state == ProcessState::reachable &&
                       snapshot.at - view.process.read_at.value_or(snapshot.at) < kChangeShowsWithin;
   seen.has_caught_up = has_caught_up(view.id, snapshot);
-  if (has_restarted(node.history.started_at, view.started_at)) seen.new_start = view.started_at;
+  if (has_restarted(node.history.started_at, view.started_at))
+    seen.new_start = as_wall(view.started_at);
   node.history = follow_node(node.history, view, snapshot.at);
   node.shown.up = view.up;
   // The node that answers may still have the version of the earlier process in its gossip.
@@ -77,7 +78,8 @@ void measure_times(RestartTracker::Node& node, SteadyTime now) {
 
 WallTime after_last_start(const ClusterSnapshot& snapshot) {
   WallTime last{};
-  for (const auto& node : snapshot.nodes) last = std::max(last, node.started_at.value_or(last));
+  for (const auto& node : snapshot.nodes)
+    last = std::max(last, as_wall(node.started_at).value_or(last));
   return std::chrono::floor<std::chrono::seconds>(last) + std::chrono::seconds{1};
 }
 
@@ -159,7 +161,7 @@ void RestartTracker::see(const ClusterSnapshot& snapshot, const std::vector<Node
     check_identity(node, view, snapshot);
     if (is_excused) node.must_stay_up = false;
     check_bystander(node);
-    if (node.is_chosen && goal_.done_since && view.started_at >= goal_.done_since &&
+    if (node.is_chosen && goal_.done_since && as_wall(view.started_at) >= goal_.done_since &&
         (is_first_start || (node.seen.new_start && !is_excused)) && has_version(node)) {
       apply(node, FoundRestarted{}, now);
     }
@@ -253,12 +255,13 @@ void RestartTracker::finish(Node& node) {
     shown.catch_up = std::chrono::ceil<milliseconds>(*node.caught_up_at - node.served_at);
   node.must_stay_up = batches_ > 0;
   if (failure_.empty()) shown.output.clear();
-  shown.evidence =
-      std::string{shown.batch ? "it" : "without a command of this run, it"} + " started again at " +
-      report::iso_time(node.history.started_at.value_or(WallTime{})) + " with " + shown.version +
-      (catch_up_ == CatchUpState::caught_up
-           ? ", and has caught up"
-           : ", but the Raft metrics do not confirm that it has caught up");
+  shown.evidence = std::string{shown.batch ? "it" : "without a command of this run, it"} +
+                   " started again at " +
+                   report::iso_time(as_wall(node.history.started_at).value_or(WallTime{})) +
+                   " with " + shown.version +
+                   (catch_up_ == CatchUpState::caught_up
+                        ? ", and has caught up"
+                        : ", but the Raft metrics do not confirm that it has caught up");
   news_.push_back(node_name(shown.node_id) + " is done: " + shown.evidence);
 }
 
@@ -316,8 +319,8 @@ std::vector<NodeId> RestartTracker::in_state(RestartState state) const {
   return all_that([&](const Node& node) { return node.is_chosen && node.course.state == state; });
 }
 
-std::map<NodeId, std::optional<WallTime>> RestartTracker::running() const {
-  std::map<NodeId, std::optional<WallTime>> found;
+std::map<NodeId, std::optional<ClusterTime>> RestartTracker::running() const {
+  std::map<NodeId, std::optional<ClusterTime>> found;
   for (const auto& [id, node] : nodes_) {
     if (node.seen.is_serving) found[id] = node.history.started_at;
   }

@@ -94,7 +94,7 @@ class RestartTracker {
   [[nodiscard]] std::vector<NodeId> in_state(RestartState state) const;
   [[nodiscard]] std::vector<NodeRestart> chosen() const;
   /// Returns the nodes that serve, each with the start time of its process.
-  [[nodiscard]] std::map<NodeId, std::optional<WallTime>> running() const;
+  [[nodiscard]] std::map<NodeId, std::optional<ClusterTime>> running() const;
   [[nodiscard]] std::int64_t batches() const { return batches_; }
 
  private:

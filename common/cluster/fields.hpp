@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <functional>
+#include <memory>
 #include <type_traits>
+#include <utility>
 
 #include "common/cluster/snapshot.hpp"
 
@@ -344,6 +346,31 @@ template <class T>
   } else {
     return before != after;
   }
+}
+
+/// Moves every WallTime in `item` that its lists of fields name. The cluster's times stay.
+template <class T>
+void shift_times(T& item, milliseconds by) {
+  if constexpr (std::is_same_v<T, WallTime>) {
+    item += by;
+  } else if constexpr (requires { item.has_value(); }) {
+    if (item) shift_times(*item, by);
+  } else if constexpr (requires { item.emplace_back(); }) {
+    for (auto& one : item) shift_times(one, by);
+  } else if constexpr (requires { T::kFields; }) {
+    item.with_fields([by](auto&... field) { (shift_times(field, by), ...); });
+  } else if constexpr (HasFields<T>) {
+    visit_fields(item, [&](const char*, auto get, Change = Change::sent_at_once) {
+      if constexpr (std::is_member_object_pointer_v<decltype(get)>) shift_times(item.*get, by);
+    });
+  }
+}
+
+/// Returns a copy of `item` as a clock would have dated it that is ahead by `by`.
+template <class T>
+[[nodiscard]] std::shared_ptr<const T> shifted(T item, milliseconds by) {
+  shift_times(item, by);
+  return std::make_shared<const T>(std::move(item));
 }
 
 }  // namespace faultline

@@ -16,7 +16,7 @@ namespace faultline {
 struct AddressClaim {
   std::optional<NodeId> id;
   std::string_view address = {};  ///< A "host:port" that only one node can have at a time.
-  std::optional<WallTime> started_at = {};
+  std::optional<ClusterTime> started_at = {};
   bool decommissioned = false;
   std::string_view sql_address = {};  ///< Several nodes may advertise one load balancer.
   /// Leave it false where a stale answer would do harm: a node that was replaced counts as up until

@@ -20,13 +20,11 @@ NodeHistory follow_node(NodeHistory history, const NodeView& node, WallTime now)
   const bool is_touched = status.ours || (status.gone && !only_expired);
   const bool ran_on = history.is_untouched && !has_restarted(history.started_at, node.started_at);
   history.is_untouched = !is_touched && (ran_on || status.code == NodeCode::live);
-  return follow_start(history, node.started_at, node.liveness.epoch, now);
+  return follow_start(history, node.started_at, node.liveness.epoch);
 }
 
-NodeHistory follow_start(NodeHistory history, std::optional<WallTime> seen_start,
-                         std::optional<std::int64_t> seen_epoch, WallTime now) {
-  if (has_restarted(history.started_at, seen_start))
-    history.away = TimeAway{.since = now, .until = now, .needs_proof = true};
+NodeHistory follow_start(NodeHistory history, std::optional<ClusterTime> seen_start,
+                         std::optional<std::int64_t> seen_epoch) {
   history.started_at = std::max(history.started_at, seen_start);
   history.epoch = std::max(history.epoch, seen_epoch);
   return history;

@@ -10,26 +10,25 @@ namespace faultline {
 
 /// A period in which a node was stopped, paused or cut off, and so missed writes.
 struct TimeAway {
-  WallTime since;
-  WallTime until;
+  ObserverTime since;
+  ObserverTime until;
   bool goes_on = false;
   /// False if the absence was so short that it explains a backlog but is no reason to expect one.
   bool needs_proof = false;
 };
 
 /// Holds what is remembered of one node's past. The functions below are pure, so the snapshots of a
-/// recording give the same history as they did live. Times are by the observer's clock, except for
-/// `started_at`, which is by the node's.
+/// recording give the same history as they did live.
 struct NodeHistory {
   /// The highest values seen so far, because another gateway may still gossip the earlier process.
-  std::optional<WallTime> started_at = {};
+  std::optional<ClusterTime> started_at = {};
   std::optional<std::int64_t> epoch = {};
   /// The start time of the last read of gossip that suggested a restart.
   std::optional<SteadyTime> restart_suspected_at = {};
   /// The node's last absence; a restart counts as one. Code that sees the node caught up resets it.
   std::optional<TimeAway> away = {};
   /// When the node was last seen being decommissioned, if that was in the last minutes.
-  std::optional<WallTime> leaving_at = {};
+  std::optional<ObserverTime> leaving_at = {};
 
   /// The last states that were not unknown.
   ProcessState process = ProcessState::unknown;
@@ -43,8 +42,8 @@ using NodeHistories = std::map<NodeId, NodeHistory>;
 
 /// Returns whether a node has restarted: both start times are known, and `seen_start` is later. All
 /// code uses this one rule.
-[[nodiscard]] inline bool has_restarted(std::optional<WallTime> known_start,
-                                        std::optional<WallTime> seen_start) {
+[[nodiscard]] inline bool has_restarted(std::optional<ClusterTime> known_start,
+                                        std::optional<ClusterTime> seen_start) {
   return known_start && seen_start && *seen_start > *known_start;
 }
 
@@ -52,7 +51,7 @@ using NodeHistories = std::map<NodeId, NodeHistory>;
 /// may be gossiped before the new start time. But other nodes also raise it when the record has
 /// expired, so a higher epoch justifies doubt and never proves a restart.
 [[nodiscard]] inline bool may_have_restarted(const NodeHistory& history,
-                                             std::optional<WallTime> seen_start,
+                                             std::optional<ClusterTime> seen_start,
                                              std::optional<std::int64_t> seen_epoch) {
   return has_restarted(history.started_at, seen_start) ||
          (history.epoch && seen_epoch > history.epoch);
@@ -62,8 +61,8 @@ using NodeHistories = std::map<NodeId, NodeHistory>;
 [[nodiscard]] NodeHistory follow_node(NodeHistory history, const NodeView& node, WallTime now);
 
 /// Does the part of `follow_node` that needs only one row of gossip: the start time and the epoch.
-[[nodiscard]] NodeHistory follow_start(NodeHistory history, std::optional<WallTime> seen_start,
-                                       std::optional<std::int64_t> seen_epoch, WallTime now);
+[[nodiscard]] NodeHistory follow_start(NodeHistory history, std::optional<ClusterTime> seen_start,
+                                       std::optional<std::int64_t> seen_epoch);
 
 /// Returns true unless the node's status or process shows that it is stopped or paused.
 [[nodiscard]] bool may_be_running(const NodeView& node);

@@ -194,7 +194,7 @@ std::vector<NamedNode> named_nodes(const std::vector<TargetView>& targets) {
     const bool up =
         target.state == ContainerState::running || target.state == ContainerState::paused;
     named.push_back({target.node_id, target.name, target.container_id, target.addresses, false, up,
-                     target.state_since});
+                     as_cluster(target.state_since)});
   }
   return named;
 }

@@ -26,7 +26,7 @@ struct NamedNode {
   std::vector<std::string> addresses = {};  ///< "host" or "host:port".
   bool decommissioned = false;
   bool up = false;
-  std::optional<WallTime> started_at = {};
+  std::optional<ClusterTime> started_at = {};
 };
 
 /// Returns the names of each of `snapshot.nodes`, in order, including the addresses of its target.

@@ -85,6 +85,7 @@ struct LedgerCounts {
 // The cluster at one instant: plain data, built once by exporter/observe and then const, shared as
 // shared_ptr<const ClusterSnapshot>. schema/stream.schema.json documents each field, fields.hpp
 // lists them; an empty optional is null in the stream and means unknown, never zero.
+// A WallTime is by the machine's clock as it was set when the snapshot was made.
 
 struct NodeLiveness {
   Liveness state = Liveness::unknown;
@@ -93,14 +94,14 @@ struct NodeLiveness {
   std::optional<Liveness> next_state;
   std::optional<WallTime> next_at;
   std::optional<std::int64_t> epoch;
-  std::optional<WallTime> expires_at;
+  std::optional<ClusterTime> expires_at;
   std::optional<NodeId> witness;
   std::optional<WallTime> read_at;
   std::string disagreement = {};  ///< What two gateways report, where they differ; else empty.
   std::optional<WallTime> disagreement_since = {};
   /// While gossip calls the node not live although its record holds: when the first such record
   /// expires. It is not in the stream.
-  std::optional<WallTime> denied_record = {};
+  std::optional<ClusterTime> denied_record = {};
 };
 
 struct NodeProcess {
@@ -205,7 +206,7 @@ struct NodeView {
   std::optional<std::string> http_address;
   std::string locality;
   std::string version;
-  std::optional<WallTime> started_at;
+  std::optional<ClusterTime> started_at;
   std::optional<bool> up;  ///< Counts as up; empty while that is in doubt. See standing.hpp.
   std::optional<bool> is_live;
   std::optional<std::int64_t> ranges;         ///< Replicas on the node's stores.
@@ -219,9 +220,10 @@ struct NodeView {
   NodeConnectivity connectivity = {};
   std::optional<std::int64_t> stores_missing = {};  ///< Hold replicas; the node runs without them.
   ClientLoad clients = {};                          ///< The probe's writes through this node.
-  ClientLoad traffic = {};                   ///< What the node itself counts of all its clients.
-  bool serving = true;                       ///< A load balancer would send clients to it.
-  std::optional<WallTime> ready_since = {};  ///< What `serving` follows from; not in the stream.
+  ClientLoad traffic = {};  ///< What the node itself counts of all its clients.
+  bool serving = true;      ///< A load balancer would send clients to it.
+  std::optional<ObserverTime> ready_since =
+      {};  ///< What `serving` follows from; not in the stream.
   std::optional<std::string> sql_dial_address = {};    ///< If it differs from `sql_address`.
   NodeStatus status = {};                              ///< Written by judge.
   NodeMembership membership = NodeMembership::member;  ///< Read it with `is_member`.

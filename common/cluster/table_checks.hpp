@@ -21,16 +21,18 @@ FAULTLINE_ENUM(TableState, unknown, answers, paused, silent);
 
 /// Describes a period in which a table did not answer. It began between `answered_at` and `since`,
 /// and ended between `failed_at` and `back_at`.
-struct TableSilence {
-  WallTime answered_at;                  ///< When the last check before it was sent.
-  WallTime since;                        ///< When the first check without an answer was sent.
-  WallTime failed_at;                    ///< When the latest check without an answer was sent.
-  std::optional<WallTime> back_at = {};  ///< When the next answer came; empty until then.
-  std::vector<NodeId> gateways = {};     ///< The nodes through which the table did not answer.
-  bool is_outage = false;                ///< The table has been `silent`, and not only `paused`.
+template <class Time>
+struct Silence {
+  Time answered_at;                   ///< When the last check before it was sent.
+  Time since;                         ///< When the first check without an answer was sent.
+  Time failed_at;                     ///< When the latest check without an answer was sent.
+  std::optional<Time> back_at = {};   ///< When the next answer came; empty until then.
+  std::vector<NodeId> gateways = {};  ///< The nodes through which the table did not answer.
+  bool is_outage = false;             ///< The table has been `silent`, and not only `paused`.
   FAULTLINE_FIELDS(answered_at, since, failed_at, back_at, gateways, is_outage);
-  bool operator==(const TableSilence&) const = default;
+  bool operator==(const Silence&) const = default;
 };
+using TableSilence = Silence<WallTime>;
 
 /// Holds what the checks have measured of one table, beside what was computed for the same ranges.
 struct CheckedTable {
@@ -62,17 +64,5 @@ struct TableChecks {
                    tables_paused, tables_silent, checked_at, tables, disagreement);
   bool operator==(const TableChecks&) const = default;
 };
-
-/// Returns the checks with all their times moved by `shift`.
-[[nodiscard]] inline TableChecks shifted(TableChecks checks, milliseconds shift) {
-  if (checks.checked_at) *checks.checked_at += shift;
-  for (auto& table : checks.tables) {
-    if (!table.silence) continue;
-    auto& silence = *table.silence;
-    for (auto* at : {&silence.answered_at, &silence.since, &silence.failed_at}) *at += shift;
-    if (silence.back_at) *silence.back_at += shift;
-  }
-  return checks;
-}
 
 }  // namespace faultline

@@ -56,7 +56,7 @@ struct ReadHealth {
   bool ok = false;
   std::string error = "not read yet";
   std::optional<std::string> gateway;
-  std::optional<WallTime> read_at;          ///< Last good read.
+  std::optional<ObserverTime> read_at;      ///< Last good read.
   std::optional<double> took_ms;            ///< Duration of the last read, good or not.
   std::string off = {};                     ///< Why it is not read at present; empty when it is.
   SteadyTime began = {};                    ///< Of the last good read.
@@ -122,7 +122,7 @@ class Poller final : public Pace {
   /// All references outlive this. `on_reading` is called after each read that has news or was
   /// hurried, and while fast after each, on the reading thread. It must return at once.
   /// `is_unwatched`: nothing happens and nobody watches.
-  Poller(std::string name, Source<Part>& source, const Clock& clock, Cadence cadence,
+  Poller(std::string name, Source<Part>& source, const ObserverClock& clock, Cadence cadence,
          OnReading on_reading, Logger log, std::function<bool()> is_unwatched = {})
       : name_(std::move(name)),
         source_(source),
@@ -217,7 +217,7 @@ class Poller final : public Pace {
   bool remember(Result<Part> result, double took_ms) {
     if (stop_.stop_requested()) return false;  // That is why it failed.
     const bool ok = result.has_value();
-    const auto now = clock_.wall();
+    const auto now = clock_.now();
     // Logged once for each kind of failure until the source works again.
     const auto reason = ok ? 0U : 1U << static_cast<unsigned>(result.error().code);
     if ((reasons_logged_ & reason) != reason) {
@@ -252,7 +252,7 @@ class Poller final : public Pace {
 
   const std::string name_;
   Source<Part>& source_;
-  const Clock& clock_;
+  const ObserverClock& clock_;
   const Cadence cadence_;
   const OnReading on_reading_;
   const std::function<bool()> is_unwatched_;

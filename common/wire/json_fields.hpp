@@ -17,8 +17,8 @@ namespace faultline::wire {
 /// How the name of a field ends: times and durations have their unit there.
 template <class T>
 inline constexpr std::string_view kUnit = "";
-template <>
-inline constexpr std::string_view kUnit<WallTime> = "_ms";
+template <IsPublishedTime T>
+inline constexpr std::string_view kUnit<T> = "_ms";
 template <>
 inline constexpr std::string_view kUnit<milliseconds> = "_ms";
 template <>

@@ -67,8 +67,8 @@ class LenientReader {
     } else {  // A time or a duration.
       std::int64_t count = 0;
       if (!take(from, count)) return false;
-      if constexpr (std::is_same_v<T, WallTime>) {
-        to = from_ms(count);
+      if constexpr (IsPublishedTime<T>) {
+        to = T{milliseconds{count}};
       } else {
         to = T{count};
       }

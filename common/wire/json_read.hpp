@@ -107,10 +107,10 @@ class ObjectReader {
       ObjectReader part{*item, path_ + "/" + name};
       part.read_fields(to);
       if (!error_) error_ = part.error_;
-    } else if constexpr (std::is_same_v<T, WallTime>) {
+    } else if constexpr (IsPublishedTime<T>) {
       std::int64_t ms = 0;
       read(item, name, ms);
-      to = from_ms(ms);
+      to = T{milliseconds{ms}};
     } else if constexpr (requires { to.count(); }) {  // A duration.
       std::int64_t count = 0;
       read(item, name, count);

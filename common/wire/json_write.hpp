@@ -54,8 +54,8 @@ template <class T>
     json array = json::array();
     for (const auto& item : value) array.push_back(to_json(item));
     return array;
-  } else if constexpr (std::is_same_v<T, WallTime>) {
-    return to_ms(value);
+  } else if constexpr (IsPublishedTime<T>) {
+    return value.time_since_epoch().count();
   } else if constexpr (requires { value.count(); }) {  // A duration.
     return value.count();
   } else if constexpr (requires { value.value; }) {  // An id.

@@ -143,8 +143,9 @@ class RunningGate final : public GateServer, public KubernetesView {
         tls_(std::move(tls)),
         pod_source_(logins, options.space, book),
         note_source_(logins, options.config_map, book),
-        pods_("pods", pod_source_, cluster.clock(), kPodsCadence, {}, log_),
-        notes_("replicas", note_source_, cluster.clock(), kNotesCadence, {}, log_),
+        clock_(cluster.clock()),
+        pods_("pods", pod_source_, clock_, kPodsCadence, {}, log_),
+        notes_("replicas", note_source_, clock_, kNotesCadence, {}, log_),
         history_(cluster.clock(), options.space, std::move(show), log_),
         gate_(options, cluster, *this, history_) {}
   ~RunningGate() override { io_.stop(); }
@@ -206,6 +207,7 @@ class RunningGate final : public GateServer, public KubernetesView {
   const Renewed<stream::TlsContext> tls_;
   PodSource pod_source_;
   NoteSource note_source_;
+  const ObserverClock clock_;
   poll::Poller<PodList> pods_;
   poll::Poller<std::vector<ReplicaNote>> notes_;
   bool is_open_ = false;

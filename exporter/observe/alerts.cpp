@@ -10,6 +10,7 @@
 
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
+#include "common/cluster/fields.hpp"
 #include "common/report/sentences.hpp"
 
 namespace faultline::observe {
@@ -191,14 +192,13 @@ void note_blind(AlertSelection& to, const Rules& rules, const AlertsPart& part) 
 std::string stall_of(const AlertRule& rule, const AlertsPart& part) {
   constexpr std::chrono::seconds kLateMax{5};
   if (!rule.evaluated_at) return rule.name + " has not been evaluated since it was loaded";
-  const auto age = part.asked_at + part.clock_ahead - *rule.evaluated_at;
+  const auto age = part.prometheus.time_at(part.asked_at) - *rule.evaluated_at;
   if (age <= 2 * rule.interval + kLateMax) return "";
   return rule.name + " was not evaluated every " + report::duration(rule.interval);
 }
 
 /// Lists the newest `most` alerts of each state.
-void list_active(AlertSelection& to, const ChosenRules& chosen, std::size_t most,
-                 milliseconds shift) {
+void list_active(AlertSelection& to, const ChosenRules& chosen, std::size_t most) {
   std::map<std::tuple<WallTime, std::string, std::string, AlertState>, ActiveAlert, std::greater<>>
       newest;
   for (const auto* rule : chosen.rules) {
@@ -206,7 +206,7 @@ void list_active(AlertSelection& to, const ChosenRules& chosen, std::size_t most
     const auto wait = step * ((rule->hold + step - milliseconds{1}) / step);
     for (const auto& alert : rule->alerts) {
       if (!chosen.has(alert)) continue;
-      const auto since = alert.active_at + shift;
+      const auto since = alert.active_at;
       const auto severity =
           printable(value_in(alert.labels, "severity").substr(0, kSeverityBytesMax));
       const ActiveAlert one{rule->name, severity,     alert.summary, alert.state,
@@ -253,7 +253,7 @@ std::optional<milliseconds> longest_firing(const ChosenRules& chosen) {
 }
 
 /// An expectation depends on each of its rules, so the slowest one counts.
-AlertSelection selection_of(const AlertsPart& part, const AlertLabels& match, milliseconds shift) {
+AlertSelection selection_of(const AlertsPart& part, const AlertLabels& match) {
   const auto chosen = choose_rules(part, match);
   const Rules& rules = chosen.rules;
   AlertSelection selection{.match = match,
@@ -274,22 +274,22 @@ AlertSelection selection_of(const AlertsPart& part, const AlertLabels& match, mi
       selection.unsure_label = unsure_label(*rule, chosen.labels.value_or(match), part);
   }
   selection.digest = std::to_string(digest);
-  if (oldest && !rules.empty()) selection.evaluated_at = *oldest + shift;
-  list_active(selection, chosen, kListedOfMatch, shift);
+  if (!rules.empty()) selection.evaluated_at = oldest;
+  list_active(selection, chosen, kListedOfMatch);
   return selection;
 }
 
 /// Among all rules of a shared Prometheus some are always slow or new. So the median interval
 /// counts, and evaluation has stalled only if no rule is evaluated.
-AlertSelection selection_of_all(const AlertsPart& part, milliseconds shift) {
+AlertSelection selection_of_all(const AlertsPart& part) {
   Rules rules;
   for (const auto& rule : part.rules) rules.push_back(&rule);
   AlertSelection selection{.rules = std::ssize(rules), .failure = failure_of(rules)};
   if (rules.empty()) return selection;
   note_blind(selection, rules, part);
-  list_active(selection, {rules}, kListedOfAll, shift);
+  list_active(selection, {rules}, kListedOfAll);
   const auto* last = std::ranges::max(rules, {}, &AlertRule::evaluated_at);
-  if (last->evaluated_at) selection.evaluated_at = *last->evaluated_at + shift;
+  selection.evaluated_at = last->evaluated_at;
   selection.stall = stall_of(*last, part);
   const auto middle = rules.begin() + std::ssize(rules) / 2;
   std::ranges::nth_element(rules, middle, {}, &AlertRule::interval);
@@ -314,12 +314,12 @@ std::optional<AlertsView> select_alerts(const Readings& readings,
   AlertsView view{.error = error_of(readings.alerts->health)};
   const auto* part = last_good(readings.alerts);
   if (part == nullptr) return view;
-  const auto shift = readings.clock_set_by - part->clock_ahead;
-  view.read_at = readings.alerts->health.read_at.value_or(part->asked_at) + readings.clock_set_by;
   view.scrape_interval = part->scrape_interval;
   if (part->evaluation_delay.count() > 0) view.evaluation_delay = part->evaluation_delay;
-  view.all = selection_of_all(*part, shift);
-  for (const auto& match : matches) view.selections.push_back(selection_of(*part, match, shift));
+  view.all = selection_of_all(*part);
+  for (const auto& match : matches) view.selections.push_back(selection_of(*part, match));
+  shift_times(view, readings.machine.ahead - part->prometheus.ahead);
+  view.read_at = readings.machine.time_at(readings.alerts->health.read_at.value_or(part->asked_at));
   return view;
 }
 
@@ -351,7 +351,7 @@ std::optional<AlertsView> alerts_of(const Readings& readings, const ClusterSnaps
   }
   // The observer looks several times between two reads, and there may be thousands of rules.
   const auto& health = readings.alerts->health;
-  const bool is_same = health.read_at && view.read_at == *health.read_at + readings.clock_set_by &&
+  const bool is_same = health.read_at && view.read_at == readings.machine.time_at(health.read_at) &&
                        std::ranges::equal(view.selections, matches, {}, &AlertSelection::match);
   if (!is_same) return select_alerts(readings, matches);
   view.error = error_of(health);

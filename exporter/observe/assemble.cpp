@@ -2,12 +2,11 @@
 
 #include <algorithm>
 #include <optional>
-#include <string_view>
 #include <utility>
 
+#include "common/cluster/fields.hpp"
 #include "exporter/observe/alerts.hpp"
 #include "exporter/observe/basis/outage.hpp"
-#include "exporter/observe/observer_clock.hpp"
 #include "exporter/observe/problems.hpp"
 #include "exporter/observe/verdict/verdict.hpp"
 #include "exporter/sql/access.hpp"
@@ -18,16 +17,15 @@ namespace faultline::observe {
 
 namespace {
 
-std::vector<SourceHealth> sources_of(const Readings& readings, WallTime now) {
+std::vector<SourceHealth> sources_of(const Readings& readings, ObserverTime now) {
   std::vector<SourceHealth> sources;
   visit_sources(readings, [&](const char* name, const auto& reading, milliseconds age_max) {
     if (!reading) return;
     const auto& health = reading->health;
-    const auto at = std::string_view{name} == "probe" ? now + readings.clock_set_by : now;
-    const bool stale = !health.read_at || at - *health.read_at > age_max;
-    sources.push_back({name, health.ok, health.error, health.gateway, health.read_at,
-                       health.took_ms, stale, health.off, health.cause,
-                       sql::grant_asked_in(health.error)});
+    const bool stale = !health.read_at || now - *health.read_at > age_max;
+    sources.push_back({name, health.ok, health.error, health.gateway,
+                       readings.machine.time_at(health.read_at), health.took_ms, stale, health.off,
+                       health.cause, sql::grant_asked_in(health.error)});
   });
   return sources;
 }
@@ -67,11 +65,10 @@ bool is_history(const View& view, const std::vector<View>* shown, WallTime now) 
 }
 
 void add_faults(ClusterSnapshot& snapshot, const Readings& readings,
-                const ClusterSnapshot* previous) {
+                const ClusterSnapshot* previous, ObserverTime now) {
   if (!readings.containers || !readings.containers->part) return;
   const auto& view = *readings.containers->part;
-  const bool heard =
-      fresh(readings.containers, snapshot.at - readings.clock_set_by, kContainersAgeMax) != nullptr;
+  const bool heard = fresh(readings.containers, now, kContainersAgeMax) != nullptr;
   const auto node_of = [&](const std::optional<NodeId>& known, const std::string& target) {
     auto found = known;
     for (const auto& node : snapshot.nodes) {
@@ -121,9 +118,9 @@ std::optional<std::int64_t> without_lease(const ClusterSnapshot& snapshot) {
 
 /// From the source that read them last. A question has the descriptors read again, unless they are
 /// many. An old reading is dropped, because it could promise a way back that is gone.
-UpgradeSettings upgrade_of(const Readings& readings, WallTime now) {
+UpgradeSettings upgrade_of(const Readings& readings, ObserverTime now) {
   UpgradeSettings latest;
-  std::optional<WallTime> read_at;
+  std::optional<ObserverTime> read_at;
   const auto consider = [&](const auto& reading) {
     const auto* part = fresh(reading, now, kKvStatusAgeMax);
     if (part == nullptr || !part->upgrade.active_version) return;
@@ -138,9 +135,9 @@ UpgradeSettings upgrade_of(const Readings& readings, WallTime now) {
 
 /// The snapshot from the stages before.
 ClusterSnapshot compose(const Inventory& inventory, const Nodes& nodes, const Opinions& opinions,
-                        Verdict verdict, const Readings& readings, WallTime now) {
+                        Verdict verdict, const Readings& readings, ObserverTime now) {
   ClusterSnapshot snapshot;
-  snapshot.at = now;
+  snapshot.at = readings.machine.time_at(now);
   snapshot.cluster = inventory.cluster;
   snapshot.cluster.upgrade = upgrade_of(readings, now);
   snapshot.cluster.nodes_known = inventory.named;
@@ -184,44 +181,30 @@ std::string lasting_cuts(const Connectivity& connectivity, const std::vector<Nod
   return "reads of the status of " + few_node_names(unseen) + " keep timing out";
 }
 
-CopyPace moved(CopyPace pace, milliseconds by) {
-  for (auto* time : {&pace.began_at, &pace.moved_at, &pace.read_at}) *time += by;
-  if (pace.first_move) pace.first_move->first += by;
-  return pace;
-}
-
-/// Adds the forecast to a snapshot with wall times, because the ends of faults and the deaths of
-/// nodes are wall times. `before` and the result are by the observer's clock.
+/// Adds the forecast to the snapshot, and returns the pace one run later.
 CopyPace add_healing(ClusterSnapshot& snapshot, ImpactBasis& basis, const Inventory& inventory,
-                     const ReplacementMemory& replacement, const CopyPace& before,
-                     milliseconds clock_set_by) {
+                     const ReplacementMemory& replacement, const CopyPace& before) {
   const auto plan = with_copies_made(
       plan_healing(snapshot, basis, inventory.time_until_store_dead()), replacement.ahead);
   if (snapshot.ranges_underreplicated) *snapshot.ranges_underreplicated -= plan.copied_by_gauges;
-  const auto pace = follow_pace(moved(before, clock_set_by), plan, basis, snapshot.at);
+  auto pace = follow_pace(before, plan, basis, snapshot.at);
   snapshot.healing = forecast_healing(snapshot, plan, pace);
   basis.not_replaced = nodes_not_replaced(plan, pace, snapshot.at);
-  if (auto counts = replacement_of(replacement, snapshot)) {
-    for (auto& node : counts->lost) {
-      node.down_since += clock_set_by;
-      if (node.back_at) *node.back_at += clock_set_by;
-    }
+  if (auto counts = replacement_of(replacement, snapshot, basis.machine))
     snapshot.healing.replacement = with_pace(std::move(*counts), plan, pace, snapshot.at);
-  }
-  return moved(pace, -clock_set_by);
+  return pace;
 }
 
 }  // namespace
 
 // README.md lists the stages. Each takes values and returns a new one.
-Assembled assemble(const Readings& readings, const Memory& before, const Seeds& seeds, WallTime now,
-                   milliseconds catch_up_limit) {
-  const auto* previous = before.previous.get();
-  std::optional<ClusterSnapshot> in_own_time;
-  if (previous != nullptr && before.clock_set_by.count() != 0) {
-    move_own_times(in_own_time.emplace(*previous), -before.clock_set_by);
-    previous = &*in_own_time;
-  }
+Assembled assemble(const Readings& readings, const Memory& before, const Seeds& seeds,
+                   ObserverTime now, milliseconds catch_up_limit) {
+  // The stages carry times over from the last snapshot, so it follows when the clock is set.
+  const auto step = readings.machine.ahead - before.machine.ahead;
+  const auto last =
+      before.previous && step.count() != 0 ? shifted(*before.previous, step) : before.previous;
+  const auto* previous = last.get();
   const auto* last_verdict = previous == nullptr ? nullptr : &previous->verdict;
 
   auto inventory = take_inventory(before.inventory, readings);
@@ -234,13 +217,13 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   auto tables = measure_tables(before.tables, readings, opinions, evidence.records, now);
   opinions.silent_tables = tables.evidence.silent;
   auto verdict = judge(nodes.counts, opinions, lasting_cuts(nodes.connectivity, evidence.records),
-                       nodes.remarks, last_verdict, now);
+                       nodes.remarks, last_verdict, readings.machine.time_at(now));
   auto basis =
       basis_of(std::move(evidence.records), evidence.times, nodes, opinions, readings, now);
 
   auto load = measure_load(readings, before.load, now);
   auto snapshot = with_load(compose(inventory, nodes, opinions, std::move(verdict), readings, now),
-                            load, previous);
+                            load, previous, now);
   auto contents =
       count_contents(before.contents, snapshot.ranges_total ? basis.placement : nullptr);
   snapshot.cluster.contents = contents.contents;
@@ -251,18 +234,16 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   basis.rebuilt_on = replacement.rebuilt_on;
   basis.time_until_store_dead = snapshot.cluster.time_until_store_dead;
 
-  move_own_times(snapshot, readings.clock_set_by);
-  add_faults(snapshot, readings, previous);
+  add_faults(snapshot, readings, previous, now);
   note_how_nodes_are_away(basis.nodes, snapshot);
   snapshot.alerts = alerts_of(readings, snapshot, before.previous.get());
   snapshot.outlook = outlook_of(snapshot, basis);
-  auto pace =
-      add_healing(snapshot, basis, inventory, replacement, before.pace, readings.clock_set_by);
+  auto pace = add_healing(snapshot, basis, inventory, replacement, before.pace);
   snapshot.healing = with_catch_up(std::move(snapshot.healing), opinions.catch_up);
   return {std::move(snapshot),
           {before.previous, std::move(inventory), std::move(nodes.kept), std::move(opinions.kept),
            std::move(load), std::move(pace), std::move(evidence.kept), std::move(contents),
-           std::move(replacement), readings.clock_set_by, std::move(tables.kept)},
+           std::move(replacement), readings.machine, std::move(tables.kept)},
           std::move(basis),
           opinions.descriptors_wanted};
 }

@@ -24,7 +24,7 @@ struct Memory {
   EvidenceMemory evidence = {};
   CountedContents contents = {};
   ReplacementMemory replacement = {};
-  milliseconds clock_set_by{0};  ///< As it was when `previous` was made.
+  MachineOffset machine = {};  ///< As it was when `previous` was made.
   TableMemory tables = {};
 };
 
@@ -36,9 +36,8 @@ struct Assembled {
 };
 
 /// Readings -> snapshot. Pure: the same readings, memory and time give the same. What is too old,
-/// or comes from a node that is not live, becomes unknown, never 0. `now` is by the observer's
-/// clock, and the snapshot's times are by the wall clock.
+/// or comes from a node that is not live, becomes unknown, never 0.
 [[nodiscard]] Assembled assemble(const Readings& readings, const Memory& before, const Seeds& seeds,
-                                 WallTime now, milliseconds catch_up_limit = {});
+                                 ObserverTime now, milliseconds catch_up_limit = {});
 
 }  // namespace faultline::observe

@@ -25,7 +25,7 @@ struct Sample {
 };
 using Samples = std::map<NodeId, Sample>;
 
-Samples samples_of(const sources::ProbePart& part) {
+Samples samples_of(const sources::ProbePart& part, MachineOffset /*machine*/) {
   Samples samples;
   for (const auto& [id, probe] : part.nodes) {
     // Without a table or a privilege the failures are the probe's own, not the clients'.
@@ -35,14 +35,14 @@ Samples samples_of(const sources::ProbePart& part) {
   return samples;
 }
 
-Samples samples_of(const sources::MetricsPart& part) {
+Samples samples_of(const sources::MetricsPart& part, MachineOffset machine) {
   Samples samples;
   for (const auto& page : part.pages) {
     if (!page.vars || !page.vars->node_id || !page.vars->statements) continue;
     const auto& vars = *page.vars;
     const StatementCounts counts{*vars.statements, vars.statements_failed.value_or(0),
                                  vars.latencies};
-    samples.insert_or_assign(*vars.node_id, Sample{counts, page.read_at});
+    samples.insert_or_assign(*vars.node_id, Sample{counts, machine.time_at(page.read_at)});
   }
   return samples;
 }
@@ -85,9 +85,9 @@ ClientLoad sum_of(const std::map<NodeId, ClientLoad>& nodes, const StatementCoun
 
 template <class Part>
 LoadTrack<Part> compare(const std::shared_ptr<const Part>& part, const Samples& before,
-                        const LoadTrack<Part>& last) {
+                        const LoadTrack<Part>& last, MachineOffset machine) {
   LoadTrack<Part> track{part, {}, {}};
-  for (const auto& [id, sample] : samples_of(*part)) {
+  for (const auto& [id, sample] : samples_of(*part, machine)) {
     const auto earlier = before.find(id);
     const bool is_known = earlier != before.end();
     if (is_known && earlier->second.at == sample.at && last.latencies.contains(id)) {
@@ -118,19 +118,32 @@ WallTime newest(const Samples& samples) {
 template <class Part>
 LoadTrack<Part> follow(const std::optional<poll::Reading<Part>>& reading,
                        const LoadTrack<Part>& before, const char* off, milliseconds age_max,
-                       WallTime now) {
+                       MachineOffset machine, ObserverTime now) {
   if (!reading) return {nullptr, {}, unknown(off)};
   if (!reading->part) return {nullptr, {}, unknown("never read")};
   if (reading->part == before.part) {
-    if (!before.all.at || now - *before.all.at <= age_max) return before;
+    if (!before.all.at || machine.time_at(now) - *before.all.at <= age_max) return before;
     return {reading->part, {}, unknown("the last figures are too old")};
   }
-  const auto old = before.part ? samples_of(*before.part) : Samples{};
-  const auto at = newest(samples_of(*reading->part));
+  const auto old = before.part ? samples_of(*before.part, machine) : Samples{};
+  const auto at = newest(samples_of(*reading->part, machine));
   const auto period =
       at - newest(old);  // Negative: the clock was set back, or no node has figures.
   if (!old.empty() && period >= milliseconds{0} && period < kPeriodMin) return before;
-  return compare(reading->part, old, before);
+  return compare(reading->part, old, before, machine);
+}
+
+/// Dates the figures by their pages again, because the machine's clock may have been set since.
+LoadTrack<sources::MetricsPart> dated(LoadTrack<sources::MetricsPart> track,
+                                      MachineOffset machine) {
+  if (!track.all.valid) return track;
+  track.all.at.reset();
+  for (const auto& [id, sample] : samples_of(*track.part, machine)) {
+    auto& load = track.nodes.at(id);
+    if (load.valid) load.at = sample.at;
+    track.all.at = std::max(track.all.at, load.at);
+  }
+  return track;
 }
 
 template <class Part>
@@ -141,9 +154,10 @@ ClientLoad load_at(NodeId id, const LoadTrack<Part>& track) {
 }
 
 /// As a load balancer decides: by /health?ready=1, or by a connection that fails.
-std::optional<WallTime> ready_since(const NodeView& node, const NodeView* before, WallTime now) {
+std::optional<ObserverTime> ready_since(const NodeView& node, const NodeView* before,
+                                        ObserverTime now) {
   if (is_silent(node.process) || node.process.ready == false) return std::nullopt;
-  return before == nullptr ? WallTime{} : before->ready_since.value_or(now);
+  return before == nullptr ? ObserverTime{} : before->ready_since.value_or(now);
 }
 
 /// The probe writes through every node. Clients of one that is not serving would go elsewhere.
@@ -161,23 +175,23 @@ ClientLoad balanced(const ClientLoad& all, const std::vector<NodeView>& nodes) {
 
 }  // namespace
 
-LoadMemory measure_load(const Readings& readings, const LoadMemory& before, WallTime now) {
-  return {follow(readings.probe, before.clients, "the probe is off", kProbeAgeMax,
-                 now + readings.clock_set_by),
-          follow(readings.metrics, before.traffic, "the metrics collector is off", kMetricsAgeMax,
-                 now)};
+LoadMemory measure_load(const Readings& readings, const LoadMemory& before, ObserverTime now) {
+  return {follow(readings.probe, before.clients, "the probe is off", kProbeAgeMax, readings.machine,
+                 now),
+          follow(readings.metrics, dated(before.traffic, readings.machine),
+                 "the metrics collector is off", kMetricsAgeMax, readings.machine, now)};
 }
 
 ClusterSnapshot with_load(ClusterSnapshot snapshot, const LoadMemory& load,
-                          const ClusterSnapshot* previous) {
+                          const ClusterSnapshot* previous, ObserverTime now) {
   snapshot.clients = load.clients.all;
   snapshot.traffic = load.traffic.all;
   for (auto& node : snapshot.nodes) {
     node.clients = load_at(node.id, load.clients);
     node.traffic = load_at(node.id, load.traffic);
     const auto* before = previous == nullptr ? nullptr : find_node(previous->nodes, node.id);
-    node.ready_since = ready_since(node, before, snapshot.at);
-    node.serving = node.ready_since && snapshot.at - *node.ready_since >= kServingAfter;
+    node.ready_since = ready_since(node, before, now);
+    node.serving = node.ready_since && now - *node.ready_since >= kServingAfter;
   }
   const auto is_out_of_reach = [](const NodeView& node) {
     return is_up(node) && is_silent(node.process);

@@ -25,10 +25,10 @@ struct LoadMemory {
 
 /// Stage 6: what clients do and experience, by the probe and by the nodes' own counters.
 [[nodiscard]] LoadMemory measure_load(const Readings& readings, const LoadMemory& before,
-                                      WallTime now);
+                                      ObserverTime now);
 
 /// Fills `serving`, `clients` and `traffic`. `previous` is null at first.
 [[nodiscard]] ClusterSnapshot with_load(ClusterSnapshot snapshot, const LoadMemory& load,
-                                        const ClusterSnapshot* previous);
+                                        const ClusterSnapshot* previous, ObserverTime now);
 
 }  // namespace faultline::observe

@@ -14,7 +14,8 @@
 namespace faultline::observe {
 
 Observer::Observer(std::string boot, Seeds seeds, Wiring wiring, poll::Wakeup& news,
-                   sources::Roster& roster, SnapshotBoard& board, const Clock& clock, Logger log)
+                   sources::Roster& roster, SnapshotBoard& board, const ObserverClock& clock,
+                   Logger log)
     : boot_(std::move(boot)),
       seeds_(std::move(seeds)),
       wiring_(std::move(wiring)),
@@ -39,7 +40,7 @@ void Observer::stop() {
 SteadyTime Observer::step() {
   const auto readings = wiring_.read();
   auto [snapshot, memory, basis, descriptors_wanted] =
-      assemble(readings, memory_, seeds_, clock_.wall(), wiring_.catch_up_limit);
+      assemble(readings, memory_, seeds_, clock_.now(), wiring_.catch_up_limit);
   const auto previous = memory.previous;
   memory_ = std::move(memory);
 
@@ -92,7 +93,7 @@ SteadyTime Observer::step() {
   }
   if (awaits_refill(memory_.replacement)) refill_until_ = now + kRefillFollowedFor;
   if (!copying && now >= refill_until_ &&
-      !may_begin_to_copy(memory_.replacement, clock_.wall() + readings.clock_set_by))
+      !may_begin_to_copy(memory_.replacement, as_cluster(readings.machine.time_at(clock_.now()))))
     return next_publish_;
   return std::min(next_publish_, follow_copies(readings));
 }

@@ -45,9 +45,9 @@ class Observer {
   };
 
   /// References outlive this. `boot` names this run of the exporter; `news` wakes the thread when
-  /// something was read. `clock` is the ObserverClock by which the readings are dated.
+  /// something was read. `clock` is the one by which the readings are dated.
   Observer(std::string boot, Seeds seeds, Wiring wiring, poll::Wakeup& news,
-           sources::Roster& roster, SnapshotBoard& board, const Clock& clock, Logger log);
+           sources::Roster& roster, SnapshotBoard& board, const ObserverClock& clock, Logger log);
 
   /// Begins on a thread of its own.
   void start();
@@ -87,7 +87,7 @@ class Observer {
   poll::Wakeup& news_;
   sources::Roster& roster_;
   SnapshotBoard& board_;
-  const Clock& clock_;
+  const ObserverClock& clock_;
   const Logger log_;
   Memory memory_;
   judge::Judge judge_;

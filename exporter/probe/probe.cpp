@@ -362,7 +362,7 @@ void Probe::publish(SteadyTime now) {
   part->parts = parts_;
   part->ledger = ledger_.counts();
   part->ledger.rate = options_.rate;
-  if (const auto before = latest().part;
+  if (const auto before = latest({}).part;
       before && part->ledger.stale_reads > before->ledger.stale_reads) {
     log_->error("reads returned old data stale_reads={}", part->ledger.stale_reads);
   }
@@ -416,13 +416,16 @@ poll::ReadHealth Probe::health() const {
   }
   if (health.ok) health.error.clear();
   if (!table_.error().empty()) health.error = table_.error();
-  for (const auto& part : parts_) health.read_at = std::max(health.read_at, part.worked_at);
   return health;
 }
 
-poll::Reading<ProbePart> Probe::latest() const {
+poll::Reading<ProbePart> Probe::latest(MachineOffset machine) const {
   const std::lock_guard lock(mutex_);
-  return reading_;
+  auto reading = reading_;
+  if (!reading.part) return reading;
+  for (const auto& part : reading.part->parts)
+    reading.health.read_at = std::max(reading.health.read_at, machine.to_observer(part.worked_at));
+  return reading;
 }
 
 }  // namespace faultline::sources

@@ -79,7 +79,9 @@ class Probe {
   /// no answer arrives earlier. Only the thread, or a test instead of it.
   SteadyTime step();
 
-  [[nodiscard]] poll::Reading<ProbePart> latest() const;  ///< Never blocks long; any thread.
+  /// Returns the last reading. The probe's times are by the machine's clock, so `machine` is needed
+  /// to date it. It never blocks long; any thread.
+  [[nodiscard]] poll::Reading<ProbePart> latest(MachineOffset machine) const;
   [[nodiscard]] bool has_table() const { return table_.is_there(); }  ///< Any thread.
 
  private:

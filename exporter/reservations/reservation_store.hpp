@@ -13,9 +13,9 @@ namespace faultline::questions {
 
 /// Holds a reservation, and the start times that show later whether its nodes have restarted.
 struct ReservationRecord {
-  Reservation reservation;        ///< Has no nodes if the stored record cannot be read.
-  std::vector<WallTime> started;  ///< When each node had last started, by its own clock.
-  std::int64_t v = 1;             ///< The version of its stored format.
+  Reservation reservation;           ///< Has no nodes if the stored record cannot be read.
+  std::vector<ClusterTime> started;  ///< When each node had last started.
+  std::int64_t v = 1;                ///< The version of its stored format.
   /// Set only for an exclusive reservation. Until then, a restart of its nodes does not end it.
   std::optional<WallTime> held_until = {};
   std::optional<std::string> pod_uid = {};  ///< Only the gate's reservations have one.

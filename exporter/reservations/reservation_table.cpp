@@ -22,14 +22,15 @@ ReservationRecord new_record(const ImpactBasis& basis, const api::ReserveRequest
   for (const auto id : request.nodes) {
     const auto node = std::ranges::find(basis.nodes, id, &observe::NodeRecord::id);
     // Gossip forgets the start of a node that has been down for long.
-    record.started.push_back(node == basis.nodes.end() ? now : node->started_at.value_or(now));
+    const auto started_at = node == basis.nodes.end() ? std::nullopt : node->started_at;
+    record.started.push_back(started_at.value_or(as_cluster(now)));
   }
   return record;
 }
 
 /// Returns whether the node has restarted and answers may rely on it, or has left the cluster. The
 /// end of a pause or a partition is no restart: the holder is still about to stop the node.
-bool needs_no_reservation(const ImpactBasis& basis, NodeId id, WallTime started) {
+bool needs_no_reservation(const ImpactBasis& basis, NodeId id, ClusterTime started) {
   const auto node = std::ranges::find(basis.nodes, id, &observe::NodeRecord::id);
   if (!basis.liveness_known || node == basis.nodes.end()) return false;
   return !node->is_member || (has_restarted(started, node->started_at) && node->is_working() &&

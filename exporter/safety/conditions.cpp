@@ -53,8 +53,8 @@ struct Inquiry {
   [[nodiscard]] bool counts_ranges() const {
     return reliance.ranges_lost && placement_doubt.empty();
   }
-  [[nodiscard]] std::optional<milliseconds> age_of(std::optional<WallTime> at) const {
-    return at ? std::optional{std::max(milliseconds{0}, now - *at)} : std::nullopt;
+  [[nodiscard]] std::optional<milliseconds> age_of(std::optional<ObserverTime> at) const {
+    return basis.age_of(at, now);
   }
 
   /// Returns the nodes that remain, are still relied on, and match.
@@ -486,7 +486,7 @@ std::optional<Checklist> begin_advice(Advice& advice, const ImpactBasis& basis,
                                       const ImpactQuestion& question, WallTime now) {
   if (basis.placement != nullptr) {
     advice.ranges_total = basis.placement->groups.ranges();
-    advice.placement_age = std::max(milliseconds{0}, now - basis.placement_read_at.value_or(now));
+    advice.placement_age = basis.age_of(basis.placement_read_at, now).value_or(milliseconds{0});
   }
   auto list = check_conditions(basis, question, {}, now);
   if (!list.allows_no) {

@@ -409,9 +409,7 @@ Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, 
     answer.sentence = sentence_of(answer);
     return with_answer(with_rebuild_forecast(std::move(answer), basis), basis, question);
   }
-  if (basis.placement_read_at) {
-    answer.placement_age = std::max(milliseconds{0}, now - *basis.placement_read_at);
-  }
+  answer.placement_age = basis.age_of(basis.placement_read_at, now);
   answer.ranges_total = basis.placement->groups.ranges();
   auto present = up_nodes(basis);
   std::erase_if(present, [&](NodeId id) { return absence_of(basis, question, id) != nullptr; });

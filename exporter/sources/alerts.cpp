@@ -34,12 +34,12 @@ std::optional<std::string> fixed_label(const AlertRule& rule, const std::string&
   return found->second;
 }
 
-milliseconds ClockDifference::add(const client::AlertRules& answer, TimeSpan request) {
+milliseconds ClockDifference::add(const client::AlertRules& answer, Request request) {
   constexpr milliseconds kSlack{100};  // Prometheus shows an evaluation a moment after its end.
   if (const auto& last = answer.last_evaluation) {
     const bool is_new = evaluated_at_ && last->from != *evaluated_at_;
-    const auto least = last->from - request.to;
-    const auto most = is_new ? last->to + kSlack - asked_at_ : milliseconds::max();
+    const auto least = offset_of(last->from, request.to).ahead;
+    const auto most = is_new ? offset_of(last->to + kSlack, asked_at_).ahead : milliseconds::max();
     const bool was_set = least > most_ || most < least_;
     least_ = was_set ? least : std::max(least_, least);
     most_ = std::max(least_, was_set ? most : std::min(most_, most));
@@ -49,9 +49,9 @@ milliseconds ClockDifference::add(const client::AlertRules& answer, TimeSpan req
   auto least = least_;
   auto most = most_;
   if (answer.date) {
-    const auto by_date =
-        std::pair{std::max(least, *answer.date - request.to),
-                  std::min(most, *answer.date + std::chrono::seconds{1} - request.from)};
+    const auto by_date = std::pair{
+        std::max(least, offset_of(*answer.date, request.to).ahead),
+        std::min(most, offset_of(*answer.date, request.from).ahead + std::chrono::seconds{1})};
     if (by_date.first <= by_date.second) std::tie(least, most) = by_date;
   }
   if (estimate_ < least || estimate_ > most) estimate_ = least;
@@ -101,12 +101,12 @@ Result<AlertsPart> AlertsSource::read(Deadline deadline) {
   constexpr int kTimesTheRead = 3;
   constexpr milliseconds kPauseMax{3'000};
   constexpr std::chrono::seconds kQuickly{5};
-  const WallTime now = clock_.wall();
+  const ObserverTime now = clock_.now();
   const auto asked_before = std::exchange(asked_at_, now);
   pause_ = {};
   auto answer = prometheus_.rules("alert", deadline);
   if (!answer) return answer.error();
-  const WallTime answered_at = clock_.wall();
+  const ObserverTime answered_at = clock_.now();
   pause_ = std::min(kTimesTheRead * (answered_at - now), kPauseMax);
   const auto ahead = difference_.add(*answer, {now, answered_at});
   if (!are_matchers_checked_) {
@@ -121,7 +121,7 @@ Result<AlertsPart> AlertsSource::read(Deadline deadline) {
     if (times.scrape_interval) times_ = times;
     configuration_due_ = now + std::chrono::seconds{times.scrape_interval ? 300 : 30};
   }
-  AlertsPart part{std::move(answer->rules), now, ahead, times_.scrape_interval};
+  AlertsPart part{std::move(answer->rules), now, {ahead}, times_.scrape_interval};
   for (const auto& matcher : matchers_) {
     keep_matching(part.rules, matcher);
     part.matched_labels.push_back(matcher.label);
@@ -130,7 +130,8 @@ Result<AlertsPart> AlertsSource::read(Deadline deadline) {
       std::max({evaluation_delay_, answer->delay, times_.query_offset.value_or(milliseconds{0})});
   if (is_in_incident) checks_until_ = now + 3 * kQuickly;  // One slow read does not end it.
   if (now < checks_until_) {
-    part.sights = checker_.check(queries_to_check(part.rules), now + ahead, deadline);
+    part.sights =
+        checker_.check(queries_to_check(part.rules), part.prometheus.time_at(now), deadline);
   } else {
     checker_.forget();
   }

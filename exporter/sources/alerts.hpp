@@ -17,8 +17,8 @@ namespace faultline::sources {
 /// Holds the alerting rules that may concern this cluster, each with this cluster's alerts only.
 struct AlertsPart {
   std::vector<client::AlertRule> rules = {};
-  WallTime asked_at = {};       ///< By our clock.
-  milliseconds clock_ahead{0};  ///< How far Prometheus' clock is ahead of ours.
+  ObserverTime asked_at = {};
+  ClockOffset<WallTime> prometheus = {};  ///< The offset of Prometheus' clock.
   std::optional<milliseconds> scrape_interval = {};
   std::vector<std::string> matched_labels = {};  ///< The labels of --prometheus.match.
   milliseconds evaluation_delay{0};
@@ -38,15 +38,19 @@ struct AlertsPart {
 /// for as long as the bounds allow. Else it is the lower one, so that no alert seems to be early.
 class ClockDifference {
  public:
+  struct Request {
+    ObserverTime from;
+    ObserverTime to;
+  };
   /// Takes an answer and the time of its request, and returns the new estimate.
-  milliseconds add(const client::AlertRules& answer, TimeSpan request);
+  milliseconds add(const client::AlertRules& answer, Request request);
 
  private:
   milliseconds least_ = milliseconds::min();
   milliseconds most_ = milliseconds::max();
   milliseconds estimate_{0};
   std::optional<WallTime> evaluated_at_;  ///< The last evaluation in the previous answer.
-  WallTime asked_at_;
+  ObserverTime asked_at_;
 };
 
 /// Reads the alerting rules and their alerts from the user's Prometheus.
@@ -54,7 +58,7 @@ class AlertsSource final : public poll::Source<AlertsPart> {
  public:
   /// `clock` outlives this.
   AlertsSource(client::PrometheusClient prometheus, std::vector<LabelMatcher> matchers,
-               milliseconds evaluation_delay, const Clock& clock)
+               milliseconds evaluation_delay, const ObserverClock& clock)
       : prometheus_(std::move(prometheus)),
         matchers_(std::move(matchers)),
         evaluation_delay_(evaluation_delay),
@@ -78,15 +82,15 @@ class AlertsSource final : public poll::Source<AlertsPart> {
   const client::PrometheusClient prometheus_;
   const std::vector<LabelMatcher> matchers_;
   const milliseconds evaluation_delay_;
-  const Clock& clock_;
+  const ObserverClock& clock_;
   bool are_matchers_checked_ = false;
   ClockDifference difference_;
   milliseconds pause_{0};
-  std::optional<WallTime> asked_at_;
-  WallTime configuration_due_;
+  std::optional<ObserverTime> asked_at_;
+  ObserverTime configuration_due_;
   client::PrometheusTimes times_;
-  SightChecker checker_{prometheus_, clock_};
-  WallTime checks_until_;
+  SightChecker checker_{prometheus_, clock_.machine()};
+  ObserverTime checks_until_;
   std::mutex expected_mutex_;          ///< It guards `expected_`.
   std::vector<std::string> expected_;  ///< The newest first.
 };

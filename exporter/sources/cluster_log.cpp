@@ -75,7 +75,7 @@ Result<std::vector<LogRow>> parse_node_log(const sql::Rows& rows) {
 }
 
 std::string LogCursor::from() const {
-  const auto ms = to_ms(since_);
+  const auto ms = since_.time_since_epoch().count();
   return fmt::format("{:%F %T}.{:03}", fmt::gmtime(ms / 1000), ms % 1000);
 }
 
@@ -94,7 +94,9 @@ std::vector<LogEntry> LogCursor::take(const std::vector<LogRow>& rows) {
 }
 
 ClusterLogSource::ClusterLogSource(GatewaySession& session, const Clock& clock)
-    : session_(session), ranges_(clock.wall() - kFirstLook), nodes_(clock.wall() - kFirstLook) {}
+    : session_(session),
+      ranges_(as_cluster(clock.wall()) - kFirstLook),
+      nodes_(as_cluster(clock.wall()) - kFirstLook) {}
 
 Result<ClusterLogPart> ClusterLogSource::read(Deadline deadline) {
   const auto node_rows = session_.query(node_log_statement(nodes_.from()), deadline);

@@ -16,8 +16,8 @@ namespace faultline::sources {
 /// system.eventlog (a node).
 struct LogEntry {
   std::int64_t serial = 0;  ///< Counts what was read, from 1 on; its order is that of reading.
-  WallTime at;              ///< The cluster's clock.
-  std::string type;         ///< As the cluster spells it, such as add_voter, node_restart.
+  ClusterTime at;
+  std::string type;  ///< As the cluster spells it, such as add_voter, node_restart.
   std::optional<std::int64_t> range;
   std::optional<std::int64_t> other_range;
   std::optional<NodeId> node;  ///< Whose replica it is, or the node itself.
@@ -50,7 +50,7 @@ class LogCursor {
   static constexpr milliseconds kOverlap{10'000};
   static constexpr std::size_t kRowsMax = 500;  ///< Of one statement.
 
-  explicit LogCursor(WallTime since) : since_(since) {}
+  explicit LogCursor(ClusterTime since) : since_(since) {}
 
   /// The literal to read from, "2026-11-23 08:40:54.911".
   [[nodiscard]] std::string from() const;
@@ -58,8 +58,8 @@ class LogCursor {
   [[nodiscard]] std::vector<LogEntry> take(const std::vector<LogRow>& rows);
 
  private:
-  WallTime since_;
-  std::map<std::string, WallTime> seen_;  ///< Keys that may be read again.
+  ClusterTime since_;
+  std::map<std::string, ClusterTime> seen_;  ///< Keys that may be read again.
 };
 
 /// Tier T6: what system.rangelog and system.eventlog say since the last read; two short

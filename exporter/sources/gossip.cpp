@@ -83,7 +83,7 @@ Result<std::vector<GossipRow>> parse_gossip(const sql::Rows& rows) {
   return found;
 }
 
-Result<WallTime> parse_database_now(const sql::Rows& rows) {
+Result<ClusterTime> parse_database_now(const sql::Rows& rows) {
   if (rows.empty()) {
     return Error{ErrorCode::upstream, "gossip lists no node yet; is the cluster initialised?"};
   }

@@ -16,7 +16,7 @@ FAULTLINE_ENUM(Membership, active, decommissioning, decommissioned);
 struct GossipRow {
   NodeId id;
   std::int64_t epoch = 0;
-  WallTime expires_at;
+  ClusterTime expires_at;
   bool draining = false;
   Membership membership = Membership::active;
   // From gossip_nodes, whose rows go two hours after the node; empty then.
@@ -25,7 +25,7 @@ struct GossipRow {
   std::optional<std::string> sql_address;
   std::optional<std::string> locality;
   std::optional<std::string> build_tag;
-  std::optional<WallTime> started_at;
+  std::optional<ClusterTime> started_at;
   std::optional<std::int64_t> ranges;
   std::optional<std::int64_t> leases;  ///< Empty when negative: it is for a while after a restart.
 };
@@ -36,7 +36,7 @@ struct GossipView {
   NodeId witness;
   std::string cluster_id;
   std::string version;
-  WallTime database_now;  ///< The witness's clock: expirations are compared with this one.
+  ClusterTime database_now;  ///< The witness's clock: expirations are compared with this one.
   std::vector<GossipRow> rows;
 };
 
@@ -52,7 +52,7 @@ struct GatewayIdentity {
 
 [[nodiscard]] Result<std::vector<GossipRow>> parse_gossip(const sql::Rows& rows);
 /// The database's clock in the first row.
-[[nodiscard]] Result<WallTime> parse_database_now(const sql::Rows& rows);
+[[nodiscard]] Result<ClusterTime> parse_database_now(const sql::Rows& rows);
 [[nodiscard]] Result<GatewayIdentity> parse_identity(const sql::Rows& rows);
 
 /// Tier T2: nodes, liveness records, membership. Both tables are in the gateway's

@@ -124,7 +124,7 @@ milliseconds StatusTables::until_turn_after(const Answer& last) const {
       std::max(milliseconds{0},
                std::chrono::ceil<milliseconds>(last.asked_at + read_every() - clock_.steady()));
   // A read shortly before the status is due would use up the turn of the one that is awaited.
-  const auto due_in = roster_.status_due().value_or(WallTime{}) - clock_.wall();
+  const auto due_in = roster_.status_due().value_or(ObserverTime{}) - clock_.now();
   return due_in < allowed_in + read_every() ? std::max(allowed_in, due_in) : allowed_in;
 }
 

@@ -46,7 +46,7 @@ struct StoreStatus {
 /// What a node last wrote about itself.
 struct NodeStatus {
   NodeId node;
-  WallTime updated_at;
+  ClusterTime updated_at;
   std::map<NodeId, double> latency_ms;  ///< Round trips to its peers.
   milliseconds age{0};                  ///< When it was read.
   NodeVars gauges = {};  ///< Those of its stores are read only while some node is out of reach.
@@ -103,7 +103,7 @@ class StatusTables {
   };
 
   /// `roster` and `clock` outlive this.
-  StatusTables(const Roster& roster, const Clock& clock, Options options)
+  StatusTables(const Roster& roster, const ObserverClock& clock, Options options)
       : roster_(roster), clock_(clock), options_(options) {}
 
   [[nodiscard]] milliseconds read_every() const { return kReadEvery * options_.watchers; }
@@ -118,7 +118,7 @@ class StatusTables {
   [[nodiscard]] Answer ask(GatewaySession& session, Gateway gateway, Deadline deadline) const;
 
   const Roster& roster_;
-  const Clock& clock_;
+  const ObserverClock& clock_;
   const Options options_;
   std::mutex mutex_;  // Guards all below; not held while asking.
   std::condition_variable answered_;

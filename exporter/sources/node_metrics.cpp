@@ -211,7 +211,7 @@ Status MetricsSource::ask_identity(const std::string& sql, Deadline deadline) {
   auto found = parse_runtime_info(sql, *rows);
   if (!found) return found.error();
   known.generation = known.session->generation();
-  found->told_at = clock_.wall();
+  found->told_at = clock_.now();
   // An HTTPS port, but no CA to verify it with.
   if (!nodes_.is_secure() && !found->http_in_clear) found->http.reset();
   if (known.identity && known.identity->id == found->id && known.identity->http == found->http) {
@@ -294,7 +294,7 @@ void MetricsSource::read_over_sql(const std::vector<Member>& members,
     auto vars = over_sql(
         *next, was_late || is_alone ? deadline : std::min(deadline, now + kIdentifyBudget));
     last_read_over_sql_ = *next;
-    NodeMetrics page{{}, {}, {}, clock_.wall()};
+    NodeMetrics page{{}, {}, {}, clock_.now()};
     auto& known = known_.at(*next);
     if (was_late) known.late = false;
     if (vars) {

@@ -23,7 +23,7 @@ struct NodeIdentity {
   NodeId id;
   std::optional<std::string> http;  ///< Empty where we cannot ask it.
   bool http_in_clear = true;        ///< As it says of itself.
-  WallTime told_at = {};
+  ObserverTime told_at = {};
 };
 
 struct MetricsPart {
@@ -50,8 +50,8 @@ class MetricsSource final : public poll::Source<MetricsPart> {
 
   /// All outlive this. `clock` is for the pauses and the times of the pages. While `is_quiet`, the
   /// nodes take turns to give their pages.
-  MetricsSource(Roster& roster, NodeHttp& nodes, sql::SessionFactory dial, const Clock& clock,
-                std::function<bool()> is_quiet = {})
+  MetricsSource(Roster& roster, NodeHttp& nodes, sql::SessionFactory dial,
+                const ObserverClock& clock, std::function<bool()> is_quiet = {})
       : roster_(roster),
         nodes_(nodes),
         pages_(nodes, clock),
@@ -100,7 +100,7 @@ class MetricsSource final : public poll::Source<MetricsPart> {
   NodeHttp& nodes_;
   NodePages pages_;
   sql::SessionFactory dial_;
-  const Clock& clock_;
+  const ObserverClock& clock_;
   const std::function<bool()> is_quiet_;
   std::map<std::string, Known> known_;  ///< By SQL address: those of the roster.
   std::vector<NodeMetrics> over_sql_;   ///< Of the last read.

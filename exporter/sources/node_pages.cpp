@@ -32,7 +32,7 @@ bool reports_change(const NodeMetrics& before, const NodeMetrics& now) {
 
 }  // namespace
 
-NodePages::NodePages(NodeHttp& nodes, const Clock& clock)
+NodePages::NodePages(NodeHttp& nodes, const ObserverClock& clock)
     : nodes_(nodes), clock_(clock), client_(nodes.book()), calls_(client_, kPagePace) {}
 
 void NodePages::ask(const std::map<std::string, PageOwner>& addresses, bool in_turns) {
@@ -47,7 +47,7 @@ void NodePages::ask(const std::map<std::string, PageOwner>& addresses, bool in_t
     const bool has_turn = !in_turns || ++place % kTurns == 0;
     const auto closed = closed_.find(address);
     if (page.is_asked && owner.is_silent) {
-      page.last = NodeMetrics{address, {}, address + " does not answer", clock_.wall()};
+      page.last = NodeMetrics{address, {}, address + " does not answer", clock_.now()};
     }
     if (page.is_asked || (closed != closed_.end() && clock_.steady() < closed->second.retry_at)) {
       continue;
@@ -88,14 +88,14 @@ const std::string* NodePages::why_any_is_closed() const {
 void NodePages::request(const std::string& address) {
   struct Download {
     VarsReader reader;
-    std::optional<WallTime> began_at;  ///< The gauges are older than the page's first byte.
+    std::optional<ObserverTime> began_at;  ///< The gauges are older than the page's first byte.
   };
   const auto download = std::make_shared<Download>();
   const auto on_answer = [this, address, download](const Result<net::HttpResponse>& answer) {
-    take({address, {}, {}, download->began_at.value_or(clock_.wall())}, answer, download->reader);
+    take({address, {}, {}, download->began_at.value_or(clock_.now())}, answer, download->reader);
   };
   const auto on_text = [this, download](std::string_view text) -> Status {
-    if (!download->began_at) download->began_at = clock_.wall();
+    if (!download->began_at) download->began_at = clock_.now();
     download->reader.put(text);
     return kDone;
   };

@@ -20,7 +20,7 @@ struct NodeMetrics {
   std::string http;  ///< The HTTP address that was asked; empty if the metrics came over SQL.
   std::optional<NodeVars> vars;
   std::string error;
-  WallTime read_at;
+  ObserverTime read_at;
 };
 
 /// Holds what is known about the node behind an HTTP address.
@@ -37,7 +37,7 @@ class NodePages {
   static constexpr std::size_t kTurns = 3;
 
   /// Both outlive this.
-  NodePages(NodeHttp& nodes, const Clock& clock);
+  NodePages(NodeHttp& nodes, const ObserverClock& clock);
 
   /// Requests the pages of these addresses, except pages that are closed or still loading, and
   /// forgets all other addresses. With `in_turns`, only one in `kTurns` of the nodes that gave a
@@ -78,7 +78,7 @@ class NodePages {
                                                 const std::string& address, bool is_doubtful);
 
   NodeHttp& nodes_;
-  const Clock& clock_;
+  const ObserverClock& clock_;
   net::HttpClient client_;
   net::Calls calls_;
   std::map<std::string, Page> pages_;     ///< By address.

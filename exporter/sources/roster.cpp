@@ -38,12 +38,12 @@ void Roster::set_out_of_reach(std::set<NodeId> nodes) {
   out_of_reach_ = std::move(nodes);
 }
 
-void Roster::set_status_due(std::optional<WallTime> due) {
+void Roster::set_status_due(std::optional<ObserverTime> due) {
   const std::lock_guard lock(mutex_);
   status_due_ = due;
 }
 
-std::optional<WallTime> Roster::status_due() const {
+std::optional<ObserverTime> Roster::status_due() const {
   const std::lock_guard lock(mutex_);
   return status_due_;
 }

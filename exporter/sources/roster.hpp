@@ -56,8 +56,8 @@ class Roster {
   [[nodiscard]] std::vector<Member> majority() const;
 
   /// Notes when the nodes' status will have something that the observer waits for.
-  void set_status_due(std::optional<WallTime> due);
-  [[nodiscard]] std::optional<WallTime> status_due() const;
+  void set_status_due(std::optional<ObserverTime> due);
+  [[nodiscard]] std::optional<ObserverTime> status_due() const;
 
   /// Members with an SQL address, those that answer best first. With an owner,
   /// without those that other owners hold, so that two witnesses are two nodes. An address of no
@@ -82,7 +82,7 @@ class Roster {
   mutable std::mutex mutex_;  // Guards the rest.
   std::vector<Member> members_;
   std::set<NodeId> out_of_reach_;
-  std::optional<WallTime> status_due_;
+  std::optional<ObserverTime> status_due_;
   std::map<std::string, std::string> held_;  ///< Owner to address.
   std::string cluster_id_;
   std::set<std::string> unchecked_;

@@ -30,16 +30,16 @@ std::optional<std::int64_t> parse_count(std::string_view text) { return parse_in
 
 }  // namespace
 
-std::optional<WallTime> parse_seconds(std::string_view text) {
+std::optional<ClusterTime> parse_seconds(std::string_view text) {
   text = text.substr(0, text.find(','));
   const auto whole = parse_integer(text.substr(0, text.find('.')));
   const auto fraction = parse_fraction(text.substr(std::min(text.find('.'), text.size())));
   constexpr std::int64_t kMost = 253402300800;  // The year 10000.
   if (!whole || !fraction || *whole < 0 || *whole > kMost) return std::nullopt;
-  return from_ms(*whole * 1000 + *fraction);
+  return ClusterTime{milliseconds{*whole * 1000 + *fraction}};
 }
 
-std::optional<WallTime> parse_timestamp(std::string_view text) {
+std::optional<ClusterTime> parse_timestamp(std::string_view text) {
   constexpr std::string_view kShape = "0000-00-00 00:00:00";
   const auto fits = [](char shape, char c) {
     return shape == '0' ? c >= '0' && c <= '9' : c == shape;
@@ -54,7 +54,7 @@ std::optional<WallTime> parse_timestamp(std::string_view text) {
   const auto rest = text.substr(kShape.size());
   const auto fraction = parse_fraction(rest.substr(0, rest.find_first_of("+Z")));
   if (!fraction || !date.ok()) return std::nullopt;
-  return WallTime{std::chrono::sys_days{date}} + std::chrono::hours{number(11)} +
+  return as_cluster(WallTime{std::chrono::sys_days{date}}) + std::chrono::hours{number(11)} +
          std::chrono::minutes{number(14)} + std::chrono::seconds{number(17)} +
          milliseconds{*fraction};
 }
@@ -106,12 +106,12 @@ bool CellReader::boolean(std::size_t column, std::string_view name) {
   return read(column, name, parse_boolean, "t or f", true).value_or(false);
 }
 
-WallTime CellReader::seconds(std::size_t column, std::string_view name) {
-  return read(column, name, parse_seconds, "seconds since the epoch", true).value_or(WallTime{});
+ClusterTime CellReader::seconds(std::size_t column, std::string_view name) {
+  return read(column, name, parse_seconds, "seconds since the epoch", true).value_or(ClusterTime{});
 }
 
-WallTime CellReader::timestamp(std::size_t column, std::string_view name) {
-  return read(column, name, parse_timestamp, "a timestamp", true).value_or(WallTime{});
+ClusterTime CellReader::timestamp(std::size_t column, std::string_view name) {
+  return read(column, name, parse_timestamp, "a timestamp", true).value_or(ClusterTime{});
 }
 
 std::optional<std::int64_t> CellReader::maybe_integer(std::size_t column, std::string_view name) {
@@ -122,7 +122,7 @@ std::optional<bool> CellReader::maybe_boolean(std::size_t column, std::string_vi
   return read(column, name, parse_boolean, "t or f", false);
 }
 
-std::optional<WallTime> CellReader::maybe_timestamp(std::size_t column, std::string_view name) {
+std::optional<ClusterTime> CellReader::maybe_timestamp(std::size_t column, std::string_view name) {
   return read(column, name, parse_timestamp, "a timestamp", false);
 }
 

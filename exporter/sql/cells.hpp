@@ -22,15 +22,16 @@ class CellReader {
   [[nodiscard]] std::string text(std::size_t column, std::string_view name);
   [[nodiscard]] bool boolean(std::size_t column, std::string_view name);
   /// Seconds since the epoch with a fraction, as a DECIMAL or "seconds.nanos,logical".
-  [[nodiscard]] WallTime seconds(std::size_t column, std::string_view name);
+  [[nodiscard]] ClusterTime seconds(std::size_t column, std::string_view name);
   /// A TIMESTAMP in UTC, "2026-11-23 08:40:54.911714".
-  [[nodiscard]] WallTime timestamp(std::size_t column, std::string_view name);
+  [[nodiscard]] ClusterTime timestamp(std::size_t column, std::string_view name);
   // NULL and a missing column mean nothing.
   [[nodiscard]] std::optional<std::int64_t> maybe_integer(std::size_t column,
                                                           std::string_view name);
   [[nodiscard]] std::optional<std::string> maybe_text(std::size_t column) { return cell(column); }
   [[nodiscard]] std::optional<bool> maybe_boolean(std::size_t column, std::string_view name);
-  [[nodiscard]] std::optional<WallTime> maybe_timestamp(std::size_t column, std::string_view name);
+  [[nodiscard]] std::optional<ClusterTime> maybe_timestamp(std::size_t column,
+                                                           std::string_view name);
 
   [[nodiscard]] const std::optional<Error>& error() const { return error_; }
   void fail(std::string_view name, const std::string& found, std::string_view expected);
@@ -47,8 +48,8 @@ class CellReader {
   std::optional<Error> error_;
 };
 
-[[nodiscard]] std::optional<WallTime> parse_seconds(std::string_view text);
-[[nodiscard]] std::optional<WallTime> parse_timestamp(std::string_view text);
+[[nodiscard]] std::optional<ClusterTime> parse_seconds(std::string_view text);
+[[nodiscard]] std::optional<ClusterTime> parse_timestamp(std::string_view text);
 /// "1,2,3" as store ids; empty text is an empty list.
 [[nodiscard]] std::optional<std::vector<StoreId>> parse_store_ids(std::string_view text);
 

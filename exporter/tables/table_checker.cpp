@@ -40,7 +40,7 @@ TableChecker::TableChecker(std::vector<std::string> named, Wiring wiring, Logger
     : named_(std::move(named)),
       wiring_(std::move(wiring)),
       log_(std::move(log)),
-      gateways_(wiring_.roster, wiring_.dial, wiring_.clock) {
+      gateways_(wiring_.roster, wiring_.dial, wiring_.clock.machine()) {
   reading_.health.off = "it is not known yet where the tables' ranges are";
 }
 
@@ -52,7 +52,8 @@ void TableChecker::start() {
       for (const auto& gateway : gateways_.all())
         until = std::min(until, gateway.session.add_waits(waits));
       // This wait also takes the ring, so that the next one does not end at once.
-      if (sql::await_answers(waits, wakeup_, until, wiring_.clock)) wakeup_.wait(stop, until);
+      if (sql::await_answers(waits, wakeup_, until, wiring_.clock.machine()))
+        wakeup_.wait(stop, until);
     }
   });
 }
@@ -148,7 +149,7 @@ void TableChecker::send_check(Gateway& gateway, const std::string& key) {
   if (is_brief == gateway.is_brief) {
     return gateway.session.send(
         "SELECT crdb_internal.lease_holder('\\x" + key + "'::BYTES)", kDeadline,
-        [this, &gateway, check = Check{key, wiring_.clock.wall()}](const sql::Answer& answer) {
+        [this, &gateway, check = Check{key, wiring_.clock.now()}](const sql::Answer& answer) {
           take(gateway, check, answer);
         });
   }
@@ -181,7 +182,7 @@ void TableChecker::take(Gateway& gateway, const Check& check, const sql::Answer&
 }
 
 void TableChecker::note_result(Gateway& gateway, const Check& check, const std::string& error) {
-  const auto now = wiring_.clock.wall();
+  const auto now = wiring_.clock.now();
   if (!health_.off.empty()) log_->info("source works again source=tables");
   health_ = {.ok = true, .error = "", .gateway = {}, .read_at = now, .took_ms = health_.took_ms};
   const auto found = keys_.find(check.key);
@@ -254,7 +255,7 @@ void TableChecker::publish() {
   for (const auto& key : choice_->keys) part->results.push_back(keys_.at(key.hex).results);
   auto health = health_;
   if (keys_.empty()) {
-    health = {true, "", {}, wiring_.clock.wall(), 0.0};
+    health = {true, "", {}, wiring_.clock.now(), 0.0};
   } else if (health.ok && gateways_.all().empty()) {
     health.ok = false;
     health.error = "no node answers";

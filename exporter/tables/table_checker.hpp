@@ -22,11 +22,12 @@ namespace faultline::sources {
 /// Holds what the checks of one key have shown. Checks that say nothing about its range, such as
 /// those that were refused or never sent, change neither the times nor the silence.
 struct KeyResults {
-  std::optional<WallTime> answered_at;  ///< When the last check that got an answer was sent.
-  std::optional<TableSilence> silence;  ///< Only after an answer. The observer sets `is_outage`.
-  std::string error;                    ///< That of the last check; empty if it got an answer.
-  SteadyTime checked_at;                ///< When the last check was sent.
-  std::string refusal;                  ///< The error, if every gateway has refused it since then.
+  std::optional<ObserverTime> answered_at;  ///< When the last check that got an answer was sent.
+  /// Only after an answer. The observer sets `is_outage`.
+  std::optional<Silence<ObserverTime>> silence;
+  std::string error;      ///< That of the last check; empty if it got an answer.
+  SteadyTime checked_at;  ///< When the last check was sent.
+  std::string refusal;    ///< The error, if every gateway has refused it since then.
 
   [[nodiscard]] bool is_failing() const { return silence && !silence->back_at; }
 };
@@ -54,7 +55,7 @@ class TableChecker final : public poll::Pace {
 
   struct Wiring {
     const Roster& roster;  ///< It outlives the checker, and so does the clock.
-    const Clock& clock;
+    const ObserverClock& clock;
     sql::AsyncFactory dial;  ///< Its sessions have `kTimeout` as their statement timeout.
     std::function<std::shared_ptr<const PlacementPart>()> placement;  ///< Null until it is read.
     std::function<bool()> is_watched;
@@ -90,7 +91,7 @@ class TableChecker final : public poll::Pace {
   /// Identifies one check that was sent.
   struct Check {
     std::string key;
-    WallTime sent_at;
+    ObserverTime sent_at;
   };
 
   void follow_placement();

@@ -58,7 +58,7 @@ Problem problem_of_ranges(const ClusterSnapshot& snapshot) {
   if (are_all_up && has_no_margin && snapshot.cluster.contents.replicas_min.value_or(3) < 3) {
     // The nodes of a new cluster have not yet counted the replicas that its ranges want.
     const bool is_new = std::ranges::any_of(snapshot.nodes, [&](const NodeView& node) {
-      return node.started_at > snapshot.at - (2 * timings::kGaugesCountedEvery);
+      return as_wall(node.started_at) > snapshot.at - (2 * timings::kGaugesCountedEvery);
     });
     return {is_new ? ProblemCode::not_read : ProblemCode::few_replicas};
   }

@@ -17,10 +17,10 @@ constexpr milliseconds kCutHold = timings::kRecordExpiredAfter;
 constexpr milliseconds kReconnectsWithin = kCutHold + timings::kGaugesCountedEvery;
 
 /// Returns when the fault stopped cutting links, if it has.
-std::optional<WallTime> end_of_cutting(const FaultView& fault, milliseconds offset, WallTime now) {
+std::optional<WallTime> end_of_cutting(const FaultView& fault, WallTime now) {
   if (!cuts_connections(fault) || !fault.active_at) return std::nullopt;
   if (fault.state == FaultState::reverting) return now;
-  return fault.ended_at ? std::optional{*fault.ended_at + offset} : std::nullopt;
+  return fault.ended_at;
 }
 
 std::vector<Cut> cuts_that(const ClusterSnapshot& snapshot, bool (*fits)(LinkPhase)) {
@@ -68,9 +68,10 @@ LinkRecord next_link(LinkRecord link, const LinkSigns& signs, WallTime now) {
 // Pages are read rarely at rest, so a cut may have lasted when it is first seen. But the ends may
 // also report the age of failures from before some node changed its state.
 WallTime LinkTracker::fails_since(const LinkPair& pair, std::optional<WallTime> reported,
-                                  const std::vector<NodeView>& nodes, WallTime now) const {
+                                  const std::vector<NodeView>& nodes, MachineOffset machine,
+                                  WallTime now) const {
   if (const auto* link = find(pair); link != nullptr && (link->fails || link->has_lasted))
-    return link->since;
+    return machine.time_at(links_.at(pair).since);
   auto since = reported.value_or(now);
   for (const auto& node : nodes)
     since = std::max({since, node.liveness.since.value_or(now), node.process.since.value_or(now)});
@@ -81,20 +82,21 @@ std::vector<LinkRecord> LinkTracker::follow(const Connectivity& counted,
                                             const std::vector<NodeView>& nodes,
                                             const std::vector<FaultView>& faults,
                                             ClockOffsets offsets, WallTime now) {
-  follow_ends(nodes, offsets.of_nodes, now);
+  const auto machine = offsets.machine;
+  follow_ends(nodes, offsets.cluster, machine.to_observer(now));
   std::map<LinkPair, LinkSigns> all;
   for (const auto& cut : counted.cuts) all[std::minmax(cut.a, cut.b)].fails_since = cut.since;
   for (const auto& [pair, link] : links_) {
     if (all.contains(pair)) continue;
-    if (is_broken(link)) disturbed_at_ = now;
+    if (is_broken(link.record)) disturbed_at_ = machine.to_observer(now);
     const auto& a = ends_[pair.first];
     const auto& b = ends_[pair.second];
     if (!a.is_down && !b.is_down)
       all[pair].works = counted.valid || (a.reaches_all && b.reaches_all);
   }
   for (const auto& fault : faults) {
-    const auto healed_at = end_of_cutting(fault, offsets.of_faults, now);
-    if (healed_at <= now) disturbed_at_ = std::max(disturbed_at_, healed_at);
+    const auto healed_at = end_of_cutting(fault, now);
+    if (healed_at <= now) disturbed_at_ = std::max(disturbed_at_, machine.to_observer(healed_at));
     if (all.empty()) continue;
     for (const auto& pair : links_cut_by(fault, nodes)) {
       if (!all.contains(pair)) continue;
@@ -106,17 +108,23 @@ std::vector<LinkRecord> LinkTracker::follow(const Connectivity& counted,
   const auto before = std::exchange(links_, {});
   std::vector<LinkRecord> links;
   for (auto& [pair, signs] : all) {
-    signs.returned_at = std::max(ends_[pair.first].returned_at, ends_[pair.second].returned_at);
-    signs.disturbed_at = disturbed_at_;
-    const auto link = next_link(
-        before.contains(pair) ? before.at(pair) : LinkRecord{pair.first, pair.second}, signs, now);
-    if (link.state != LinkPhase::whole) links_.emplace(pair, links.emplace_back(link));
+    signs.returned_at =
+        machine.time_at(std::max(ends_[pair.first].returned_at, ends_[pair.second].returned_at));
+    signs.disturbed_at = machine.time_at(disturbed_at_);
+    LinkRecord link{pair.first, pair.second};
+    if (const auto known = before.find(pair); known != before.end()) {
+      link = known->second.record;
+      link.since = machine.time_at(known->second.since);
+    }
+    link = next_link(link, signs, now);
+    if (link.state == LinkPhase::whole) continue;
+    links_.emplace(pair, Link{links.emplace_back(link), machine.to_observer(link.since)});
   }
   return links;
 }
 
-void LinkTracker::follow_ends(const std::vector<NodeView>& nodes, milliseconds offset,
-                              WallTime now) {
+void LinkTracker::follow_ends(const std::vector<NodeView>& nodes, ClusterOffset cluster,
+                              ObserverTime now) {
   for (auto& [id, end] : ends_) end.is_down = true;
   for (const auto& node : nodes) {
     if (!is_member(node)) continue;
@@ -131,8 +139,8 @@ void LinkTracker::follow_ends(const std::vector<NodeView>& nodes, milliseconds o
       if (!is_away) end.returned_at = now;
       if (end.has_answered) disturbed_at_ = now;
     }
-    if (node.started_at && *node.started_at + offset <= now)
-      end.returned_at = std::max(end.returned_at, std::optional{*node.started_at + offset});
+    if (const auto started_at = cluster.to_observer(node.started_at); started_at <= now)
+      end.returned_at = std::max(end.returned_at, started_at);
     disturbed_at_ = std::max(disturbed_at_, end.returned_at);
   }
 }
@@ -140,16 +148,18 @@ void LinkTracker::follow_ends(const std::vector<NodeView>& nodes, milliseconds o
 void LinkTracker::complete(ClusterSnapshot& snapshot) {
   auto& connectivity = snapshot.connectivity;
   if (connectivity.links) return;
-  if (disturbed_at_ > snapshot.at) *this = {};  // The clock was set back.
+  if (MachineOffset{}.time_at(disturbed_at_) > snapshot.at) *this = {};  // The clock was set back.
   connectivity.links = follow(connectivity, snapshot.nodes, snapshot.faults, {}, snapshot.at);
 }
 
 const LinkRecord* LinkTracker::find(const LinkPair& pair) const {
   const auto found = links_.find(pair);
-  return found == links_.end() ? nullptr : &found->second;
+  return found == links_.end() ? nullptr : &found->second.record;
 }
 
-WallTime LinkTracker::settled_at() const { return disturbed_at_.value_or(WallTime{}) + kCutHold; }
+ObserverTime LinkTracker::settled_at() const {
+  return disturbed_at_.value_or(ObserverTime{}) + kCutHold;
+}
 
 std::vector<Cut> real_cuts(const ClusterSnapshot& snapshot) {
   return cuts_that(snapshot, [](LinkPhase state) { return state == LinkPhase::cut; });

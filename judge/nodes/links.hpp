@@ -39,16 +39,17 @@ struct LinkSigns {
 /// Keeps one record for each link that is not whole. It is a plain value.
 class LinkTracker {
  public:
-  /// Says what to add to the times of other clocks, to compare them with `now`.
+  /// Holds the offsets of the nodes' clocks, and of the one that dates snapshots and faults.
   struct ClockOffsets {
-    milliseconds of_nodes;
-    milliseconds of_faults;
+    ClusterOffset cluster;
+    MachineOffset machine;
   };
 
   /// Returns since when a link has failed that the counts show as failing now. `reported` is the
   /// time that both of its ends give, if they do.
   [[nodiscard]] WallTime fails_since(const LinkPair& pair, std::optional<WallTime> reported,
-                                     const std::vector<NodeView>& nodes, WallTime now) const;
+                                     const std::vector<NodeView>& nodes, MachineOffset machine,
+                                     WallTime now) const;
 
   /// Takes `valid` and `cuts` of `counted`, and returns the links that are not whole, in order.
   std::vector<LinkRecord> follow(const Connectivity& counted, const std::vector<NodeView>& nodes,
@@ -62,7 +63,7 @@ class LinkTracker {
   [[nodiscard]] const LinkRecord* find(const LinkPair& pair) const;
 
   /// Returns from when on a count has nothing that is left over from a restart or an earlier cut.
-  [[nodiscard]] WallTime settled_at() const;
+  [[nodiscard]] ObserverTime settled_at() const;
 
  private:
   /// Holds what is remembered of a node, as the end of its links.
@@ -71,14 +72,19 @@ class LinkTracker {
     bool is_away = false;
     bool is_down = false;
     bool reaches_all = false;
-    std::optional<WallTime> returned_at;
+    std::optional<ObserverTime> returned_at;
+  };
+  /// Holds a link's last record, and its `since` by a clock that cannot be set.
+  struct Link {
+    LinkRecord record;
+    ObserverTime since;
   };
 
-  void follow_ends(const std::vector<NodeView>& nodes, milliseconds offset, WallTime now);
+  void follow_ends(const std::vector<NodeView>& nodes, ClusterOffset cluster, ObserverTime now);
 
-  std::map<LinkPair, LinkRecord> links_;
+  std::map<LinkPair, Link> links_;
   std::map<NodeId, End> ends_;
-  std::optional<WallTime> disturbed_at_;
+  std::optional<ObserverTime> disturbed_at_;
 };
 
 /// Returns whether the link fails, and neither a restart nor the end of a fault may explain that.

@@ -361,7 +361,7 @@ void MaintenanceStory::take_claim(const MaintenanceOwner& who, const Reservation
 
 /// Finds or adds a node's turn. Our clock (`since`) is used only if no earlier start was seen.
 MaintenanceTurn& MaintenanceStory::turn_of(NodeId id, WallTime since) {
-  const auto old_start = starts_.contains(id) ? starts_.at(id) : since;
+  const auto old_start = starts_.contains(id) ? starts_.at(id) : as_cluster(since);
   return turns_.try_emplace(id, MaintenanceTurn{{id}, old_start}).first->second;
 }
 
@@ -375,7 +375,8 @@ void MaintenanceStory::follow_turns(const ClusterSnapshot& snapshot) {
     for (const auto& who : owners_) {
       if (!who.run || std::ranges::count(who.run->nodes, node.id) == 0) continue;
       auto& turn = turn_of(node.id, now_);
-      if (!turn.shown.began_at) turn.old_start = who.run->started_before - milliseconds{1};
+      if (!turn.shown.began_at)
+        turn.old_start = as_cluster(who.run->started_before) - milliseconds{1};
       turn.claim = std::max(turn.claim, who.is_silent ? TurnClaim::left : TurnClaim::waits);
     }
     if (!turns_.contains(node.id)) continue;

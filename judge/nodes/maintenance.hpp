@@ -17,7 +17,7 @@ enum class TurnClaim : std::uint8_t { none, left, waits, let_go, reserved };
 /// Holds what is known of one node's restart.
 struct MaintenanceTurn {
   MaintenanceNode shown;
-  WallTime old_start;  ///< A start time later than this means that the node has restarted.
+  ClusterTime old_start;  ///< A start time later than this means that the node has restarted.
   TurnClaim claim = TurnClaim::none;
   std::optional<WallTime> restart_seen_at = {};
   bool has_gap = false;  ///< Part of the turn was not seen, so it has no durations.
@@ -57,7 +57,7 @@ class MaintenanceStory {
   std::map<NodeId, MaintenanceTurn> turns_;
   WallTime started_at_;
   std::optional<WallTime> ended_at_;
-  std::map<NodeId, WallTime> starts_;  ///< Each node's start time, as of the previous snapshot.
+  std::map<NodeId, ClusterTime> starts_;  ///< Each node's start time, as of the previous snapshot.
   std::string boot_;
   WallTime now_;
 };

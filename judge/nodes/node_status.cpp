@@ -35,8 +35,9 @@ bool has_just_started(const NodeView& node, const ClusterSnapshot& snapshot) {
 bool was_live_since_start(const NodeView& node, WallTime now) {
   const auto& liveness = node.liveness;
   const WallTime start = node.container.since.value_or(WallTime{});
+  const auto expires_at = as_wall(liveness.expires_at);
   return (liveness.epoch && liveness.since > start) ||
-         (liveness.expires_at > start + timings::kRecordHoldsMax && liveness.expires_at <= now);
+         (expires_at > start + timings::kRecordHoldsMax && expires_at <= now);
 }
 
 NodeCode code_by_liveness(const NodeView& node) {
@@ -77,7 +78,7 @@ NodeCode code_of(const NodeView& node, const ClusterSnapshot& snapshot) {
 /// Returns when a node that is gone went. Its liveness record tells that even if it was before our
 /// start, but only to within some seconds, so we prefer what we saw in those seconds.
 std::optional<WallTime> time_of_loss(const NodeView& node, WallTime now) {
-  const auto& expires_at = node.liveness.expires_at;
+  const auto expires_at = as_wall(node.liveness.expires_at);
   if (!expires_at || node.liveness.epoch == 0) return std::nullopt;
   auto since = std::min(*expires_at, now);
   const auto consider = [&](bool has_ended, const std::optional<WallTime>& at) {

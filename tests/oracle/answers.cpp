@@ -318,7 +318,7 @@ Result<sources::ProcessPart> HealthChecks::read(Deadline deadline) {
 }
 
 Result<sources::MetricsPart> GaugeReads::read(Deadline deadline) {
-  const auto now = clock_.wall();
+  const auto now = observer_clock_.now();
   const auto budget = std::chrono::duration_cast<milliseconds>(deadline - clock_.steady());
   sources::MetricsPart part;
   for (const auto& member : roster_.members()) {

@@ -58,6 +58,7 @@ class GaugeReads final : public poll::Source<sources::MetricsPart> {
   Way& way_;
   const sources::Roster& roster_;
   MachineClock& clock_;
+  const ObserverClock observer_clock_{clock_};
   std::map<std::string, Known> known_;  ///< By SQL address.
 };
 

@@ -6,7 +6,6 @@
 
 #include "exporter/cadences.hpp"
 #include "exporter/observe/observer.hpp"
-#include "exporter/observe/observer_clock.hpp"
 #include "exporter/safety/restart_plan.hpp"
 #include "exporter/sources/containers.hpp"
 #include "exporter/sources/kv_tier.hpp"
@@ -30,7 +29,7 @@ class Turns final : public poll::Pace {
       : time_(time),
         news_(news),
         poller_(
-            "oracle", source, time.clock, cadence, [this] { has_news_ = true; }, silent_logger()) {}
+            "oracle", source, clock_, cadence, [this] { has_news_ = true; }, silent_logger()) {}
 
   void step(const MachineClock& clock) {
     const auto now = clock.steady();
@@ -59,6 +58,7 @@ class Turns final : public poll::Pace {
  private:
   ReadTime& time_;
   bool& news_;
+  const ObserverClock clock_{time_.clock};
   poll::Poller<Part> poller_;
   poll::Reading<Part> reading_;
   SteadyTime due_;
@@ -85,7 +85,7 @@ struct Exporter::Parts {
   const std::string boot;
   const Surroundings around;
   bool news = true;
-  observe::ObserverClock observer_clock{around.clock};
+  ObserverClock observer_clock{around.clock};
   sources::Roster roster{around.seeds.sql, around.seeds.http};
 
   sources::GatewaySession session(const char* owner, ReadTime& time, milliseconds patience,
@@ -141,8 +141,8 @@ struct Exporter::Parts {
     all.placement = placement.reading();
     if (around.chaosd != nullptr) all.containers = containers.reading();
     all.kv_status = kv_status.reading();
-    if (probe) all.probe = probe->latest();
-    all.clock_set_by = observer_clock.set_by();
+    all.machine = observer_clock.offset();
+    if (probe) all.probe = probe->latest(all.machine);
     return all;
   }
 
@@ -185,9 +185,7 @@ Exporter::~Exporter() = default;
 
 void Exporter::step() {
   auto& parts = *parts_;
-  // Each source needs a copy of its own, which tells the observer's time.
-  auto clock = parts.around.clock;
-  clock.jumped -= clock.wall() - parts.observer_clock.wall();
+  const auto& clock = parts.around.clock;
   parts.process.step(clock);
   parts.metrics.step(clock);
   parts.gossip.step(clock);

@@ -84,35 +84,21 @@ ReadingTimes looks_of(const Readings& readings, bool is_whole) {
 
 /// Replicas move to a node that returns, so once it has had time for that, descriptors from before
 /// serve no later question.
-bool predate_a_return(const poll::ReadHealth& placement, WallTime returned_at, WallTime now) {
+bool predate_a_return(const poll::ReadHealth& placement, ObserverTime returned_at,
+                      ObserverTime now) {
   const auto settled_at = returned_at + (timings::kGaugesCountedEvery / 2);
   return placement.read_at && now >= settled_at &&
          *placement.read_at - time_taken(placement) < settled_at;
 }
 
-void move_times(ImpactBasis& basis, milliseconds by) {
-  const auto shift = [by](std::optional<WallTime>& time) {
-    if (time) *time += by;
-  };
-  shift(basis.placement_read_at);
-  shift(basis.looks.chaosd_read_at);
-  for (auto& node : basis.nodes) {
-    shift(node.disturbed_at);
-    for (auto* seen :
-         {&node.ready, &node.stores, &node.caught_up, &node.writes, &node.links, &node.health}) {
-      shift(seen->at);
-      shift(seen->fails_since);
-    }
-  }
-}
-
 }  // namespace
 
 ImpactBasis basis_of(std::vector<NodeRecord> records, const GaugeTimes& gauges, const Nodes& nodes,
-                     const Opinions& opinions, const Readings& readings, WallTime now) {
+                     const Opinions& opinions, const Readings& readings, ObserverTime now) {
   ImpactBasis basis;
   basis.nodes = std::move(records);
   basis.gauges = gauges;
+  basis.machine = readings.machine;
   basis.anything_read = nodes.counts.anything_read;
   basis.liveness_known = nodes.counts.confirmed;
   basis.placement_on = readings.placement.has_value();
@@ -140,7 +126,6 @@ ImpactBasis basis_of(std::vector<NodeRecord> records, const GaugeTimes& gauges, 
   if (basis.looks.ranges != SteadyTime::max() &&
       predate_a_return(readings.placement->health, gauges.returned_at, now))
     basis.looks.ranges = readings.placement->health.began;
-  move_times(basis, readings.clock_set_by);
   return basis;
 }
 
@@ -157,7 +142,8 @@ std::string doubt(const ImpactBasis& basis, bool stores_known, WallTime now) {
   if (basis.placement == nullptr) return "the range descriptors were never read";
   if (!basis.liveness_known) return kStatusUnknown;
   if (!stores_known) return "some replicas are on stores of unknown nodes";
-  if (now - basis.placement_read_at.value_or(WallTime{}) > basis.placement_age_max) {
+  if (!basis.placement_read_at ||
+      basis.age_of(basis.placement_read_at, now) > basis.placement_age_max) {
     return "the range descriptors are older than " +
            duration_text(basis.placement_age_max, DurationForm::seconds);
   }

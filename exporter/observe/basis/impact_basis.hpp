@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <map>
 #include <memory>
@@ -45,7 +46,7 @@ struct ReadingTimes {
   bool nothing_listens = false;   ///< The only known address refuses connections.
   bool are_replicas_missing = false;
   bool has_chaosd = false;
-  std::optional<WallTime> chaosd_read_at = {};
+  std::optional<ObserverTime> chaosd_read_at = {};
 
   /// Returns whether a waiting question needs the descriptors to be read again. A yes takes
   /// seconds, in which missing replicas may be re-created, so they are then read every second.
@@ -66,7 +67,7 @@ struct ImpactBasis {
   bool liveness_known = false;                              ///< Some node reports itself live.
   bool placement_on = false;                                ///< The collector is not switched off.
   std::shared_ptr<const sources::PlacementPart> placement;  ///< Null: never read.
-  std::optional<WallTime> placement_read_at;
+  std::optional<ObserverTime> placement_read_at;
   milliseconds placement_age_max{300'000};  ///< Older ones are unusable; higher in big clusters.
   std::string departed = {};  ///< Nodes with replicas that left after that read; empty: none.
   /// Ranges of one or two replicas that seem lost may have more by now: see EarlyLoss.
@@ -85,7 +86,14 @@ struct ImpactBasis {
   TableEvidence tables = {};
   /// The dead nodes whose replicas the cluster has stopped replacing, although nodes are free.
   std::set<NodeId> not_replaced = {};
+  MachineOffset machine = {};  ///< Questions are asked and answered by the machine's clock.
 
+  /// Returns how old evidence from the time `at` is. An age is never negative.
+  [[nodiscard]] std::optional<milliseconds> age_of(std::optional<ObserverTime> at,
+                                                   WallTime now) const {
+    if (!at) return std::nullopt;
+    return std::max(milliseconds{0}, now - machine.time_at(*at));
+  }
   /// Returns whether a question needs the nodes' pages to be read again.
   [[nodiscard]] bool lacks_pages(SteadyTime asked) const {
     return gauges.pages_until < asked || awaits_gauges();
@@ -102,11 +110,10 @@ struct ImpactBasis {
 /// Returns the nodes that count as up in the cluster's verdict.
 [[nodiscard]] std::set<NodeId> up_nodes(const ImpactBasis& basis);
 
-/// Builds the basis from one run of the observer, at `now` by its clock. The times in the basis are
-/// by the wall clock, except those of `gauges`. Pure.
+/// Builds the basis from one run of the observer. Pure.
 [[nodiscard]] ImpactBasis basis_of(std::vector<NodeRecord> records, const GaugeTimes& gauges,
                                    const Nodes& nodes, const Opinions& opinions,
-                                   const Readings& readings, WallTime now);
+                                   const Readings& readings, ObserverTime now);
 
 /// Returns why answers computed from `basis` cannot be trusted, or an empty string if they can.
 /// `stores_known` says whether every replica is on a store whose node is known.

@@ -142,7 +142,7 @@ Ranges list_ranges(const ImpactBasis* basis, const sources::RangeLeases* leases,
   }
   Listing listing{*basis, leases};
   ranges.total = basis->placement->groups.ranges();
-  ranges.read_at = basis->placement_read_at;
+  ranges.read_at = basis->machine.time_at(basis->placement_read_at);
   if (leases != nullptr && *ranges.total <= kRangesListed) ranges.leases_read_at = leases->read_at;
   ranges.reason = doubt(*basis, listing.stores_known(), now);
   listing.write(ranges);

@@ -14,7 +14,7 @@ using sources::LogEntry;
 
 struct Group {
   const LogEntry* first;
-  WallTime at;
+  ClusterTime at;
   std::vector<std::int64_t> ranges;
 };
 
@@ -89,7 +89,7 @@ bool belong_together(const LogEntry& a, const LogEntry& b) {
 ClusterEvent event_of(const Group& group, const ClusterSnapshot& snapshot) {
   const auto& entry = *group.first;
   ClusterEvent event;
-  event.at = group.at;
+  event.at = as_wall(group.at);
   event.kind = kind_of(entry);
   event.severity = entry.type == "unsafe_quorum_recovery" ? Severity::critical : Severity::info;
   event.node_id = entry.node;

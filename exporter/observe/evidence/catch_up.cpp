@@ -37,10 +37,10 @@ namespace {
 constexpr std::chrono::minutes kReturnShowsFor{5};
 
 /// Restarts the timers after a gap in our watching.
-void begin_anew(CatchUpMemory& memory, WallTime now) {
+void begin_anew(CatchUpMemory& memory, ObserverTime now) {
   memory.first_look = {};
   memory.all_read_at = memory.wait.since = memory.wait.stuck_at = now;
-  if (memory.wait.behind_at != WallTime{}) memory.wait.behind_at = now;
+  if (memory.wait.behind_at != ObserverTime{}) memory.wait.behind_at = now;
   memory.usual.interrupt();
   memory.progress.clear();
   memory.queues = {};
@@ -48,7 +48,7 @@ void begin_anew(CatchUpMemory& memory, WallTime now) {
 }
 
 CatchUpFindings read_raft_gauges(CatchUpMemory& memory, const Disturbances& seen,
-                                 const Nodes& nodes, const Readings& readings, WallTime now) {
+                                 const Nodes& nodes, const Readings& readings, ObserverTime now) {
   memory.progress = update_follower_progress(memory.progress, seen.present, readings, now);
   CatchUpFindings found{measure_backlog(nodes.views, seen.present, memory.progress, readings, now),
                         seen.any_down};
@@ -108,7 +108,7 @@ void compare_with_usual(CatchUpFindings& found, const CatchUpMemory& memory,
 
 /// Applies step 1 of the rule above, for doubts that do not come from a return that we saw.
 void begin_doubts(CatchUpMemory& memory, Disturbances& seen, const CatchUpFindings& found,
-                  WallTime now) {
+                  ObserverTime now) {
   const auto& backlog = found.backlog;
   // A leader reports about other nodes only. What it counted while it was away means nothing.
   const auto is_explained = [&](NodeId leader) {
@@ -135,8 +135,8 @@ bool is_held_up(const CatchUpFindings& found) {
 }
 
 /// Applies steps 2 and 4 to one node or, if `id` is empty, to a backlog that no return explains.
-CatchUpState state_after(std::optional<NodeId> id, WallTime returned_at, CatchUpFindings& found,
-                         CatchUpWait& wait, WallTime now) {
+CatchUpState state_after(std::optional<NodeId> id, ObserverTime returned_at, CatchUpFindings& found,
+                         CatchUpWait& wait, ObserverTime now) {
   using enum CatchUpState;
   const auto& backlog = found.backlog;
   if (backlog.counted_after < returned_at) return checking;
@@ -170,7 +170,7 @@ CatchUpState state_after(std::optional<NodeId> id, WallTime returned_at, CatchUp
 }
 
 DoubtedFollowers judge_followers(CatchUpMemory& memory, Disturbances& seen, CatchUpFindings& found,
-                                 const Opinions& opinions, WallTime now) {
+                                 const Opinions& opinions, ObserverTime now) {
   using enum CatchUpState;
   DoubtedFollowers followers;
   auto& wait = memory.wait;
@@ -216,7 +216,7 @@ DoubtedFollowers judge_followers(CatchUpMemory& memory, Disturbances& seen, Catc
 
 /// Applies step 3.
 void learn_usual(CatchUpMemory& memory, const Disturbances& seen, CatchUpFindings& found,
-                 bool is_doubted, const Opinions& opinions, WallTime now) {
+                 bool is_doubted, const Opinions& opinions, ObserverTime now) {
   // Pages may arrive before gossip shows that a node has just restarted.
   if (!std::ranges::all_of(seen.present,
                            [&](NodeId id) { return seen.histories.at(id).started_at.has_value(); }))
@@ -253,7 +253,7 @@ std::optional<std::int64_t> count_stalling(CatchUpMemory& memory, const Disturba
 
 /// Applies step 5: finds the nodes whose writes are stuck.
 void follow_stuck_writes(CatchUpMemory& memory, const Disturbances& seen,
-                         const CatchUpFindings& found, const Readings& readings, WallTime now) {
+                         const CatchUpFindings& found, const Readings& readings, ObserverTime now) {
   BreakerContext context{seen.present, std::nullopt, seen.outage_at, {}};
   // Any probed follower counts, not only more than usual: a replica that was cut off before our
   // first look is part of what is usual.
@@ -279,7 +279,7 @@ DoubtedFollowers without_waiting(const CatchUp& awaited, milliseconds limit) {
 
 CaughtUp follow_catch_up(CatchUpMemory& memory, Disturbances& seen, const Nodes& nodes,
                          const Opinions& opinions, const Readings& readings, milliseconds limit,
-                         WallTime now) {
+                         ObserverTime now) {
   if (seen.watched_since == now) begin_anew(memory, now);
   auto found = read_raft_gauges(memory, seen, nodes, readings, now);
   compare_with_usual(found, memory, seen);
@@ -313,7 +313,7 @@ CaughtUp follow_catch_up(CatchUpMemory& memory, Disturbances& seen, const Nodes&
              now - std::max({wait.since, wait.stuck_at, seen.returned_at}) >= limit) {
     followers = without_waiting(catch_up, limit);
   }
-  if (const auto at = found.backlog.counted_after; at != WallTime::max())
+  if (const auto at = found.backlog.counted_after; at != ObserverTime::max())
     followers.counted_after = at;
   return {std::move(followers), std::move(stalls), std::move(found.backlog)};
 }

@@ -15,22 +15,22 @@ namespace faultline::observe {
 
 /// Tracks one period in which some node is doubted, which means that it may still lack writes.
 struct CatchUpWait {
-  WallTime since;
-  bool is_unnamed = false;  ///< There is a backlog that no returned node explains.
-  WallTime behind_at = {};  ///< When the gauges last showed that a node is behind.
+  ObserverTime since;
+  bool is_unnamed = false;      ///< There is a backlog that no returned node explains.
+  ObserverTime behind_at = {};  ///< When the gauges last showed that a node is behind.
   /// The only evidence was log entries or probed followers, which a down node also causes.
   bool is_in_logs = false;
   std::set<NodeId> behind = {};  ///< The nodes that were behind at the last run.
   std::int64_t snapshots_most = 0;
   std::int64_t entries_most = 0;
   std::set<NodeId> stuck = {};  ///< The nodes that had stuck writes in this period.
-  WallTime stuck_at = {};       ///< When a node was last added to `stuck`.
+  ObserverTime stuck_at = {};   ///< When a node was last added to `stuck`.
 };
 
 /// Holds what the catch-up rule keeps from one run of the observer to the next.
 struct CatchUpMemory {
   ProgressByFollower progress;
-  WallTime all_read_at;  ///< When the gauges of all nodes were last available.
+  ObserverTime all_read_at;  ///< When the gauges of all nodes were last available.
   UsualBacklog usual;
   SendQueues queues;
   FirstLook first_look;
@@ -42,9 +42,9 @@ struct CatchUpMemory {
 /// Says which nodes are up but may be unable to acknowledge writes.
 struct DoubtedFollowers {
   CatchUp catch_up;
-  std::set<NodeId> doubted;               ///< These nodes may lack writes.
-  std::set<NodeId> stuck;                 ///< These nodes report stuck writes.
-  std::optional<WallTime> counted_after;  ///< Of the oldest gauges; empty if none were read.
+  std::set<NodeId> doubted;                   ///< These nodes may lack writes.
+  std::set<NodeId> stuck;                     ///< These nodes report stuck writes.
+  std::optional<ObserverTime> counted_after;  ///< Of the oldest gauges; empty if none were read.
   std::string rests_on;          ///< What a yes rests on, if the evidence is weaker than usual.
   std::string unstuck_rests_on;  ///< The same for the evidence that no writes are stuck.
   std::string wait_for;          ///< The advice to the user while some nodes are doubted.
@@ -78,6 +78,7 @@ struct CaughtUp {
 /// value of --catch-up.limit.
 [[nodiscard]] CaughtUp follow_catch_up(CatchUpMemory& memory, Disturbances& seen,
                                        const Nodes& nodes, const Opinions& opinions,
-                                       const Readings& readings, milliseconds limit, WallTime now);
+                                       const Readings& readings, milliseconds limit,
+                                       ObserverTime now);
 
 }  // namespace faultline::observe

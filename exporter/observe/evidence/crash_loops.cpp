@@ -17,9 +17,9 @@ constexpr std::chrono::minutes kLoopTakesMax{5};
 constexpr std::chrono::minutes kProvesItselfIn{2};
 constexpr std::chrono::minutes kStopIsNamedFor{15};
 
-bool has_fault_lately(const NodeView& node, const Readings& readings, WallTime now) {
+bool has_fault_lately(const NodeView& node, const Readings& readings, ObserverTime now) {
   const auto* chaos = last_good(readings.containers);
-  const auto wall = now + readings.clock_set_by;
+  const auto wall = readings.machine.time_at(now);
   return chaos != nullptr && std::ranges::any_of(chaos->faults, [&](const FaultView& fault) {
            return (judge::is_on(fault, node) || judge::cuts_connections(fault)) &&
                   wall - fault.ended_at.value_or(wall) < timings::kReturnTakesMax;
@@ -28,7 +28,7 @@ bool has_fault_lately(const NodeView& node, const Readings& readings, WallTime n
 
 }  // namespace
 
-void CrashLoops::follow(const Nodes& nodes, const Readings& readings, WallTime now) {
+void CrashLoops::follow(const Nodes& nodes, const Readings& readings, ObserverTime now) {
   // An exporter that has lost its own network sees every node go down.
   if (nodes.counts.cut_off) return;
   for (const auto& node : nodes.views) {
@@ -53,7 +53,7 @@ void CrashLoops::follow(const Nodes& nodes, const Readings& readings, WallTime n
   }
 }
 
-std::optional<Observation> CrashLoops::observation_of(NodeId id, WallTime now) const {
+std::optional<Observation> CrashLoops::observation_of(NodeId id, ObserverTime now) const {
   const auto found = watches_.find(id);
   if (found == watches_.end() || std::ssize(found->second.stops) < kStopsOfALoop)
     return std::nullopt;

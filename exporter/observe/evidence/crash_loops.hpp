@@ -19,21 +19,22 @@ namespace faultline::observe {
 /// It is a plain value, which the observer keeps between its runs.
 class CrashLoops {
  public:
-  void follow(const Nodes& nodes, const Readings& readings, WallTime now);
+  void follow(const Nodes& nodes, const Readings& readings, ObserverTime now);
   /// Returns what speaks against relying on the node, or nothing.
-  [[nodiscard]] std::optional<Observation> observation_of(NodeId id, WallTime now) const;
+  [[nodiscard]] std::optional<Observation> observation_of(NodeId id, ObserverTime now) const;
 
  private:
   struct Stop {
-    WallTime at;
+    ObserverTime at;
     bool is_crash = true;
   };
   struct Watch {
-    std::vector<Stop> stops;           ///< Oldest first.
-    std::optional<WallTime> up_since;  ///< Empty until the node is up, and again after each stop.
-    std::optional<WallTime> started_at;
+    std::vector<Stop> stops;  ///< Oldest first.
+    std::optional<ObserverTime>
+        up_since;  ///< Empty until the node is up, and again after each stop.
+    std::optional<ClusterTime> started_at;
     bool awaits_start = false;  ///< The stop before the next start is counted already.
-    std::optional<WallTime> drained_at;
+    std::optional<ObserverTime> drained_at;
   };
   std::map<NodeId, Watch> watches_;
 };

@@ -38,7 +38,7 @@ std::set<NodeId> cut_off_nodes(const Connectivity& connectivity, const NodeHisto
   return nodes;
 }
 
-bool is_blocked_by_fault(const NodeView& node, const Readings& readings, WallTime now) {
+bool is_blocked_by_fault(const NodeView& node, const Readings& readings, ObserverTime now) {
   const auto* chaos = fresh(readings.containers, now, kContainersAgeMax);
   return chaos != nullptr && std::ranges::any_of(chaos->faults, [&](const FaultView& fault) {
            const bool blocks =
@@ -71,7 +71,8 @@ std::optional<milliseconds> age_of_restart(NodeId id, const Readings& readings) 
   return std::nullopt;
 }
 
-NodeHistory follow_gossip(NodeHistory history, NodeId id, const Readings& readings, WallTime now) {
+NodeHistory follow_gossip(NodeHistory history, NodeId id, const Readings& readings,
+                          ObserverTime now) {
   if (const auto age = history.started_at ? std::nullopt : age_of_restart(id, readings))
     history.away = TimeAway{.since = now - *age, .until = now - *age, .needs_proof = true};
   for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
@@ -79,14 +80,16 @@ NodeHistory follow_gossip(NodeHistory history, NodeId id, const Readings& readin
     if (row == nullptr) continue;
     if (may_have_restarted(history, row->started_at, row->epoch))
       history.restart_suspected_at = (*reading)->health.began;
-    history = follow_start(history, row->started_at, row->epoch, now);
+    if (has_restarted(history.started_at, row->started_at))
+      history.away = TimeAway{.since = now, .until = now, .needs_proof = true};
+    history = follow_start(history, row->started_at, row->epoch);
   }
   return history;
 }
 
 /// Returns the histories, updated with the latest starts and absences of `nodes`.
 NodeHistories follow_returns(NodeHistories histories, const Nodes& nodes, const Opinions& opinions,
-                             const Readings& readings, WallTime now) {
+                             const Readings& readings, ObserverTime now) {
   const auto cut_off = cut_off_nodes(nodes.connectivity, histories);
   for (const auto& node : nodes.views) {
     auto& history = histories[node.id];
@@ -114,11 +117,11 @@ NodeHistories follow_returns(NodeHistories histories, const Nodes& nodes, const 
 
 /// Begins to watch anew after a gap, in which any node may have left and returned. While a machine
 /// sleeps, only its wall clock goes on.
-void begin_anew_after_gap(Disturbances& seen, const Nodes& nodes, milliseconds clock_set_by,
-                          WallTime now) {
+void begin_anew_after_gap(Disturbances& seen, const Nodes& nodes, MachineOffset machine,
+                          ObserverTime now) {
   constexpr milliseconds kBetweenLooksMax{15'000};
   const auto gap = now - std::exchange(seen.looked_at, now);
-  const auto slept = clock_set_by - std::exchange(seen.clock_set_by, clock_set_by);
+  const auto slept = machine.ahead - std::exchange(seen.machine, machine).ahead;
   if (!nodes.views.empty() && !nodes.counts.cut_off && std::max(gap, slept) <= kBetweenLooksMax)
     return;
   seen.watched_since = now;
@@ -130,8 +133,8 @@ void begin_anew_after_gap(Disturbances& seen, const Nodes& nodes, milliseconds c
 }  // namespace
 
 Disturbances follow_disturbances(Disturbances seen, const Nodes& nodes, const Opinions& opinions,
-                                 const Readings& readings, WallTime now) {
-  begin_anew_after_gap(seen, nodes, readings.clock_set_by, now);
+                                 const Readings& readings, ObserverTime now) {
+  begin_anew_after_gap(seen, nodes, readings.machine, now);
   seen.histories = follow_returns(std::move(seen.histories), nodes, opinions, readings, now);
   seen.links = follow_links(seen.links, nodes, seen.histories, readings, now);
   for (const auto id : seen.links.mended) {

@@ -17,12 +17,12 @@ struct Disturbances {
   Links links;
   std::set<NodeId> present;  ///< The members that are not away.
   bool any_down = false;     ///< Some replicas are on a node that is away, or on a lost store.
-  std::map<NodeId, WallTime> last_returns;  ///< Of each node that may have missed writes.
-  WallTime returned_at;                     ///< The latest of these.
-  WallTime outage_at;                       ///< When a range was last without quorum.
-  WallTime watched_since;                   ///< Since when the cluster is watched without a gap.
-  WallTime looked_at;
-  milliseconds clock_set_by{0};  ///< As it was at `looked_at`.
+  std::map<NodeId, ObserverTime> last_returns;  ///< Of each node that may have missed writes.
+  ObserverTime returned_at;                     ///< The latest of these.
+  ObserverTime outage_at;                       ///< When a range was last without quorum.
+  ObserverTime watched_since;  ///< Since when the cluster is watched without a gap.
+  ObserverTime looked_at;
+  MachineOffset machine;  ///< As it was at `looked_at`.
 
   /// Returns whether the watching is so young that a node's first page may still be on its way.
   [[nodiscard]] bool is_young() const { return looked_at - watched_since < milliseconds{10'000}; }
@@ -32,6 +32,6 @@ struct Disturbances {
 /// that gossip shows. Pure.
 [[nodiscard]] Disturbances follow_disturbances(Disturbances seen, const Nodes& nodes,
                                                const Opinions& opinions, const Readings& readings,
-                                               WallTime now);
+                                               ObserverTime now);
 
 }  // namespace faultline::observe

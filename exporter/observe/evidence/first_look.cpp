@@ -5,7 +5,7 @@
 namespace faultline::observe {
 
 FirstLook follow_first_look(FirstLook look, const RaftBacklog& backlog, bool any_down,
-                            bool has_long_queue, WallTime watched_since, WallTime now) {
+                            bool has_long_queue, ObserverTime watched_since, ObserverTime now) {
   // The first pages may arrive before gossip has named the nodes.
   constexpr milliseconds kPagesComeEarlier{2'000};
   if (look.is_over) return look;

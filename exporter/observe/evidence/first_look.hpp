@@ -20,7 +20,7 @@ struct FirstLook {
 /// a replica, and followers that are probed. A long send queue (`has_long_queue`) may have been
 /// long before we began, so it must first be decided. Pure.
 [[nodiscard]] FirstLook follow_first_look(FirstLook look, const RaftBacklog& backlog, bool any_down,
-                                          bool has_long_queue, WallTime watched_since,
-                                          WallTime now);
+                                          bool has_long_queue, ObserverTime watched_since,
+                                          ObserverTime now);
 
 }  // namespace faultline::observe

@@ -21,9 +21,9 @@ SteadyTime serves_until(const std::optional<poll::Reading<Part>>& reading) {
 
 /// Returns when all nodes will have written a status whose gauges were counted after `time`, or
 /// nothing if they have.
-std::optional<WallTime> status_counted_after(WallTime time, const Disturbances& seen,
-                                             const Readings& readings) {
-  std::optional<WallTime> due;
+std::optional<ObserverTime> status_counted_after(ObserverTime time, const Disturbances& seen,
+                                                 const Readings& readings) {
+  std::optional<ObserverTime> due;
   for (const auto id : seen.present) {
     const auto gauges = gauges_of(id, readings, seen.looked_at);
     if (!gauges || !gauges->is_from_status || gauges->counted_after >= time) continue;
@@ -54,7 +54,8 @@ GaugeTimes gauge_times(const Disturbances& seen, const RaftBacklog& backlog, boo
       seen.links.of_node, [](const auto& each) { return each.second.may_be_breaking; });
   times.returned_at = seen.returned_at;
   times.status_due = status_counted_after(
-      std::max(seen.returned_at, is_first_look ? seen.watched_since : WallTime{}), seen, readings);
+      std::max(seen.returned_at, is_first_look ? seen.watched_since : ObserverTime{}), seen,
+      readings);
   if (backlog.uses_status && (is_doubted || is_first_look || !seen.links.cut.empty()))
     times.status_due = std::max(times.status_due, std::optional{seen.looked_at});
   return times;

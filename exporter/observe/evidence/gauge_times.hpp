@@ -15,8 +15,8 @@ struct GaugeTimes {
   bool first_pages_due = false;
   bool link_may_break = false;  ///< Some node has counted its first failed connection.
   /// Set while a doubt waits for the nodes' status. By this time, they will have written it.
-  std::optional<WallTime> status_due = {};
-  WallTime returned_at = {};  ///< The last return of any node.
+  std::optional<ObserverTime> status_due = {};
+  ObserverTime returned_at = {};  ///< The last return of any node.
 };
 
 /// Returns when the nodes' gauges are worth reading again. `is_doubted` says that some node may

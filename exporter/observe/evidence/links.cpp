@@ -29,13 +29,14 @@ bool has_timed_out(const poll::ReadHealth& health) { return !health.ok && sql::i
 
 /// Returns from when on the counts of its peers show a node that is down. In an earlier count, a
 /// lost peer may be another one.
-WallTime shows_as_down_from(const NodeView& node, const Nodes& nodes, const Readings& readings,
-                            WallTime now) {
+ObserverTime shows_as_down_from(const NodeView& node, const Nodes& nodes, const Readings& readings,
+                                ObserverTime now) {
   constexpr milliseconds kClosedShowsWithin{2'000};
   const auto offset = clock_offset(readings);
   auto silent_since = now;
   if (offset && node.liveness.expires_at)
-    silent_since = *node.liveness.expires_at + *offset - (record_holds(node.version) / 2);
+    silent_since =
+        offset->to_observer(*node.liveness.expires_at) - (record_holds(node.version) / 2);
   if (const auto own = latest_connections(node.id, readings, now))
     silent_since = std::max(silent_since, own->reported_at());
   const auto from = silent_since + timings::kCutShowsWithin;
@@ -69,7 +70,7 @@ bool is_on_larger_side(NodeId node, const Nodes& nodes) {
 /// Interprets a node's count. `down` has a result of `shows_as_down_from` for each node that is
 /// down. Returns nothing if the count fits both a cut and a node that has just gone down.
 std::optional<CountShows> interpret(const NodeView& node, const StoreGauges& count,
-                                    const Nodes& nodes, const std::vector<WallTime>& down) {
+                                    const Nodes& nodes, const std::vector<ObserverTime>& down) {
   const auto& vars = *count.values;
   if (!vars.connections_good || !vars.connections_bad) {
     const auto release = sql::parse_build_tag(node.version);
@@ -86,7 +87,7 @@ std::optional<CountShows> interpret(const NodeView& node, const StoreGauges& cou
   }
   const auto lost = nodes.kept.peers.members_lost(node, vars, count.reported_at());
   if (lost.most + lost.non_members == 0) return CountShows::whole;
-  const auto in_doubt = std::ranges::count(down, WallTime::max());
+  const auto in_doubt = std::ranges::count(down, ObserverTime::max());
   if (lost.least > lost.down + in_doubt) return CountShows::broken;
   const auto shown =
       std::ranges::count_if(down, [&](auto at) { return at <= count.reported_at(); });
@@ -96,7 +97,7 @@ std::optional<CountShows> interpret(const NodeView& node, const StoreGauges& cou
 
 /// Finds the cuts that have ended. Counts from before `settled_at` may only show a node that came
 /// or went, which disturbances.cpp follows by itself.
-void follow_cuts(Links& links, const Links& before, WallTime settled_at, WallTime now) {
+void follow_cuts(Links& links, const Links& before, ObserverTime settled_at, ObserverTime now) {
   const bool continues = !before.cut.empty() && settled_at <= before.cut_since;
   if (continues) links.cut.insert(before.cut.begin(), before.cut.end());
   links.cut_since = continues ? before.cut_since : now;
@@ -119,8 +120,8 @@ void follow_cuts(Links& links, const Links& before, WallTime settled_at, WallTim
 }  // namespace
 
 Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories& histories,
-                   const Readings& readings, WallTime now) {
-  std::vector<WallTime> down;
+                   const Readings& readings, ObserverTime now) {
+  std::vector<ObserverTime> down;
   auto settled_at = nodes.kept.links.settled_at();
   for (const auto& node : nodes.views) {
     if (!is_member(node)) continue;
@@ -130,9 +131,9 @@ Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories&
       continue;
     }
     // Its peers may notice that a node has gone before we are sure of it.
-    if (!is_up(node) && is_silent(node.process)) down.push_back(WallTime::max());
+    if (!is_up(node) && is_silent(node.process)) down.push_back(ObserverTime::max());
     const auto& away = histories.at(node.id).away;
-    if (!node.started_at || (away && away->goes_on)) settled_at = WallTime::max();
+    if (!node.started_at || (away && away->goes_on)) settled_at = ObserverTime::max();
   }
   const auto age_max = count_age_max(nodes.views.size(), readings);
   const bool reads_status =

@@ -27,8 +27,8 @@ struct LinkEvidence {
     out_of_reach,      ///< Its metrics cannot be reached, and the status tables are not read.
   };
   State state = State::unread;
-  std::optional<WallTime> counted_at = {};
-  WallTime since = {};  ///< The time of the first count that showed this state.
+  std::optional<ObserverTime> counted_at = {};
+  ObserverTime since = {};  ///< The time of the first count that showed this state.
   /// One connection has failed. That is no lost peer, but it is how the loss of one begins.
   bool may_be_breaking = false;
 };
@@ -38,17 +38,17 @@ struct Links {
   std::map<NodeId, LinkEvidence> of_node;
   /// The nodes that have lost peers since `cut_since`, while no node came or went.
   std::set<NodeId> cut;
-  WallTime cut_since;
+  ObserverTime cut_since;
   /// The nodes whose cuts have ended in this run. They may lack writes, like nodes that return.
   std::set<NodeId> mended;
-  WallTime mended_by = {};  ///< When all ends of the last cut had healthy connections again.
+  ObserverTime mended_by = {};  ///< When all ends of the last cut had healthy connections again.
   /// Since when reads of the status tables have timed out, while no node came or went.
-  std::optional<WallTime> status_hangs_since = {};
+  std::optional<ObserverTime> status_hangs_since = {};
 };
 
 /// Returns the links after one run of the observer. Pure.
 [[nodiscard]] Links follow_links(const Links& before, const Nodes& nodes,
                                  const NodeHistories& histories, const Readings& readings,
-                                 WallTime now);
+                                 ObserverTime now);
 
 }  // namespace faultline::observe

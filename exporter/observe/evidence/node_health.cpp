@@ -44,13 +44,13 @@ bool has_full_store(const NodeView& node, const Readings& readings) {
 
 /// Returns the offset from which a clock counts as far off. Nodes estimate their offsets as if both
 /// directions of a link were equally slow, so half of an injected delay looks like an offset.
-std::chrono::nanoseconds clock_offset_limit(const Readings& readings, WallTime now) {
+std::chrono::nanoseconds clock_offset_limit(const Readings& readings, ObserverTime now) {
   auto limit = kClockOffsetTooLarge;
   const auto* chaos = last_good(readings.containers);
   if (chaos == nullptr) return limit;
   for (const auto& fault : chaos->faults) {
     const auto shows_until = fault.ended_at.value_or(fault.expires_at) + timings::kReturnTakesMax;
-    if (fault.delay && now + readings.clock_set_by < shows_until)
+    if (fault.delay && readings.machine.time_at(now) < shows_until)
       limit = std::max(limit, kClockOffsetTooLarge + (*fault.delay / 2));
   }
   return limit;
@@ -77,7 +77,7 @@ std::vector<HealthSign> signs_in(const sources::NodeVars& vars,
 }  // namespace
 
 void NodeHealth::follow(const std::vector<NodeView>& nodes, const Readings& readings,
-                        WallTime now) {
+                        ObserverTime now) {
   auto before = std::exchange(watches_, {});
   const auto offset_limit = clock_offset_limit(readings, now);
   for (const auto& node : nodes) {

@@ -17,14 +17,14 @@ namespace faultline::observe {
 /// It is a plain value, which the observer keeps between its runs.
 class NodeHealth {
  public:
-  void follow(const std::vector<NodeView>& nodes, const Readings& readings, WallTime now);
+  void follow(const std::vector<NodeView>& nodes, const Readings& readings, ObserverTime now);
   [[nodiscard]] Observation observation_of(NodeId id) const;
 
  private:
   struct Watch {
     Observation seen;
     std::optional<std::int64_t> slow_disk_operations;
-    std::optional<WallTime> disk_was_slow_at;
+    std::optional<ObserverTime> disk_was_slow_at;
   };
   std::map<NodeId, Watch> watches_;
 };

@@ -18,10 +18,10 @@ inline constexpr auto kTheseNodes = "{nodes}";
 /// Holds one thing that was seen of a node. A reason against a yes can only be given together with
 /// its problem, and so with a step that mends it.
 struct Observation {
-  Observation(ConditionState found = ConditionState::unknown, std::optional<WallTime> when = {})
+  Observation(ConditionState found = ConditionState::unknown, std::optional<ObserverTime> when = {})
       : state(found), at(when) {}
-  Observation(ConditionState found, std::optional<WallTime> when, std::string why,
-              ProblemCode problem, bool of_cluster = false, std::optional<WallTime> since = {})
+  Observation(ConditionState found, std::optional<ObserverTime> when, std::string why,
+              ProblemCode problem, bool of_cluster = false, std::optional<ObserverTime> since = {})
       : state(found),
         at(when),
         reason(std::move(why)),
@@ -29,19 +29,20 @@ struct Observation {
         is_of_cluster(of_cluster),
         fails_since(since) {}
   /// Returns an observation that allows a yes, which then names `assumption`.
-  [[nodiscard]] static Observation assuming(std::optional<WallTime> when, std::string assumption) {
+  [[nodiscard]] static Observation assuming(std::optional<ObserverTime> when,
+                                            std::string assumption) {
     Observation seen{ConditionState::assumed, when};
     seen.reason = std::move(assumption);
     return seen;
   }
 
   ConditionState state;
-  std::optional<WallTime> at;         ///< The evidence is no older. Empty: there is none to date.
+  std::optional<ObserverTime> at;     ///< The evidence is no older. Empty: there is none to date.
   std::string reason;                 ///< Why it does not hold, or what is assumed in its place.
   std::vector<ProblemCode> problems;  ///< One for each part of a reason against a yes.
   std::string wait_for;        ///< When to ask again, if the detector knows more than the steps.
   bool is_of_cluster = false;  ///< The evidence does not say which node is at fault.
-  std::optional<WallTime> fails_since;  ///< The `at` of the first evidence against it.
+  std::optional<ObserverTime> fails_since;  ///< The `at` of the first evidence against it.
 
   [[nodiscard]] bool allows_yes() const {
     return state == ConditionState::holds || state == ConditionState::assumed;
@@ -69,8 +70,8 @@ struct NodeRecord {
   bool is_out_of_reach = false;  ///< It is up, and only its liveness record shows that.
   std::string address = {};
   std::string locality = {};
-  std::optional<WallTime> started_at = {};  ///< By the node's own clock.
-  bool is_surely_down = false;              ///< It is known to be down, not just unreachable.
+  std::optional<ClusterTime> started_at = {};
+  bool is_surely_down = false;  ///< It is known to be down, not just unreachable.
   NodeMembership membership = NodeMembership::member;
   std::optional<ProblemCode> away = {};  ///< Why it is gone or cut off, if it is.
   bool lacks_a_store =
@@ -81,7 +82,7 @@ struct NodeRecord {
 
   /// When the node last started or returned, or a cut of it ended. While Faultline may have missed
   /// one of these before it began to watch, this is the present.
-  std::optional<WallTime> disturbed_at = {};
+  std::optional<ObserverTime> disturbed_at = {};
   Observation ready = {};      ///< It is up, serves clients, and still has its address.
   Observation stores = {};     ///< It runs with every store that holds replicas.
   Observation caught_up = {};  ///< It lacks no writes.

@@ -80,7 +80,7 @@ std::int64_t add_follower(RaftBacklog& backlog, NodeId id, const sources::NodeVa
 
 ProgressByFollower update_follower_progress(const ProgressByFollower& before,
                                             const std::set<NodeId>& present,
-                                            const Readings& readings, WallTime now) {
+                                            const Readings& readings, ObserverTime now) {
   ProgressByFollower progress;
   for (const auto id : present) {
     const auto gauges = gauges_of(id, readings, now);
@@ -92,7 +92,7 @@ ProgressByFollower update_follower_progress(const ProgressByFollower& before,
 
 RaftBacklog measure_backlog(const std::vector<NodeView>& nodes, const std::set<NodeId>& present,
                             const ProgressByFollower& progress, const Readings& readings,
-                            WallTime now) {
+                            ObserverTime now) {
   RaftBacklog backlog;
   std::int64_t moves = 0;
   for (const auto& node : nodes) {

@@ -16,21 +16,23 @@ namespace faultline::observe {
 /// Tracks what a node has applied and received as a follower. Only the growth of its counters shows
 /// how busy the node is, and whether its snapshots make up for missed writes or move replicas.
 struct FollowerProgress {
-  WallTime counted_after;
+  ObserverTime counted_after;
   bool is_first = true;  ///< There was no earlier reading of this process.
   std::int64_t applied = 0;
   std::int64_t bytes = 0;           ///< The bytes of all snapshots received.
   std::int64_t recovery_bytes = 0;  ///< The bytes of snapshots for replicas that are behind.
   double applied_per_second = 0;
-  bool recovers = false;                  ///< `recovery_bytes` grew in the last reading.
-  std::optional<WallTime> moved_at = {};  ///< When only `bytes` last grew, if that was recently.
+  bool recovers = false;  ///< `recovery_bytes` grew in the last reading.
+  std::optional<ObserverTime> moved_at =
+      {};  ///< When only `bytes` last grew, if that was recently.
 };
 using ProgressByFollower = std::map<NodeId, FollowerProgress>;
 
 /// Returns the progress of each node in `present`, updated with the latest gauges. Pure.
 [[nodiscard]] ProgressByFollower update_follower_progress(const ProgressByFollower& before,
                                                           const std::set<NodeId>& present,
-                                                          const Readings& readings, WallTime now);
+                                                          const Readings& readings,
+                                                          ObserverTime now);
 
 /// Holds a leader's gauges about its followers. They are totals that name no follower, and they
 /// include the learners of a rebalancing and the replicas on nodes that are down.
@@ -54,7 +56,7 @@ struct SendQueue {
   NodeId leader;
   std::int64_t stores = 1;
   std::int64_t bytes = 0;
-  WallTime reported_at;
+  ObserverTime reported_at;
 };
 
 /// Holds what the Raft gauges of all nodes show. catch_up.cpp decides what that means.
@@ -73,14 +75,14 @@ struct RaftBacklog {
   bool uses_status = false;
   bool lacks_rates = false;   ///< Only the next reading can show how busy the nodes are.
   bool may_be_moves = false;  ///< Only the next reading can show what the snapshots are for.
-  WallTime counted_after = WallTime::max();  ///< All gauges were updated after this time.
-  WallTime reported_at = WallTime::max();    ///< When the oldest page or status was made.
+  ObserverTime counted_after = ObserverTime::max();  ///< All gauges were updated after this time.
+  ObserverTime reported_at = ObserverTime::max();    ///< When the oldest page or status was made.
 };
 
 /// Sums up the Raft gauges. `progress` is from the same readings; `nodes` gives versions. Pure.
 [[nodiscard]] RaftBacklog measure_backlog(const std::vector<NodeView>& nodes,
                                           const std::set<NodeId>& present,
                                           const ProgressByFollower& progress,
-                                          const Readings& readings, WallTime now);
+                                          const Readings& readings, ObserverTime now);
 
 }  // namespace faultline::observe

@@ -27,7 +27,7 @@ std::string refusals_of(const std::vector<NodeId>& nodes) {
 
 std::optional<LeaderCount> count_leaders(const std::vector<NodeView>& nodes,
                                          const std::vector<NodeId>& catching_up,
-                                         const Readings& readings, WallTime now) {
+                                         const Readings& readings, ObserverTime now) {
   const auto* placement = last_good(readings.placement);
   LeaderCount count;
   for (const auto& node : nodes) {
@@ -49,7 +49,7 @@ std::optional<LeaderCount> count_leaders(const std::vector<NodeView>& nodes,
 }
 
 void RangeService::follow(const std::vector<NodeView>& nodes, const Context& context,
-                          const Readings& readings, WallTime now) {
+                          const Readings& readings, ObserverTime now) {
   has_cuts_ = context.has_cuts;
   auto before = std::exchange(watches_, {});
   for (const auto id : context.present) {
@@ -123,7 +123,7 @@ std::string RangeService::outage() const {
   return listed(signs);
 }
 
-void RangeService::follow_sign(std::optional<Sign>& sign, bool shows, WallTime at) {
+void RangeService::follow_sign(std::optional<Sign>& sign, bool shows, ObserverTime at) {
   sign = shows ? std::optional{Sign{sign ? sign->first : at, at}} : std::nullopt;
 }
 

@@ -17,7 +17,7 @@ namespace faultline::observe {
 struct LeaderCount {
   std::int64_t ranges = 0;
   std::int64_t leaders = 0;
-  WallTime counted_after = WallTime::max();
+  ObserverTime counted_after = ObserverTime::max();
 
   /// Returns whether more leaders are missing than counts from different moments explain.
   [[nodiscard]] bool lacks_leaders() const { return ranges - leaders > 2 + (ranges / 10); }
@@ -34,7 +34,7 @@ struct LeaderCount {
 /// sum. Without them, a node that is catching up counts only the ranges that it leads. Pure.
 [[nodiscard]] std::optional<LeaderCount> count_leaders(const std::vector<NodeView>& nodes,
                                                        const std::vector<NodeId>& catching_up,
-                                                       const Readings& readings, WallTime now);
+                                                       const Readings& readings, ObserverTime now);
 
 /// Finds ranges that serve no requests although their voters are live. `ranges_unavailable` misses
 /// those, because it only follows liveness (cockroach#173236). They show as ranges without a
@@ -46,12 +46,12 @@ class RangeService {
   struct Context {
     std::set<NodeId> present;  ///< The nodes whose gauges count.
     std::vector<NodeId> catching_up;
-    WallTime explained_until;  ///< An outage or an absence explains gauges that are older.
+    ObserverTime explained_until;  ///< An outage or an absence explains gauges that are older.
     bool has_cuts = false;  ///< A cut between nodes may explain the signs, and has its own alarm.
   };
 
   void follow(const std::vector<NodeView>& nodes, const Context& context, const Readings& readings,
-              WallTime now);
+              ObserverTime now);
 
   /// Returns what speaks against relying on the node, or nothing.
   [[nodiscard]] std::optional<Observation> observation_of(NodeId id) const;
@@ -62,19 +62,19 @@ class RangeService {
  private:
   /// Says from which gauges to which a sign has shown without a pause.
   struct Sign {
-    WallTime first;
-    WallTime last;
+    ObserverTime first;
+    ObserverTime last;
   };
   struct Watch {
     std::optional<Sign> slow_leases;
     std::optional<Sign> refusals;
     std::optional<std::int64_t> refused;  ///< The counter, as it was read at `refused_at`.
-    WallTime refused_at;
+    ObserverTime refused_at;
     bool is_read_once = false;  ///< The counter is above zero, and may or may not be growing.
     bool has_tripped = false;
   };
 
-  static void follow_sign(std::optional<Sign>& sign, bool shows, WallTime at);
+  static void follow_sign(std::optional<Sign>& sign, bool shows, ObserverTime at);
   [[nodiscard]] std::vector<NodeId> nodes_with(std::optional<Sign> Watch::*sign,
                                                milliseconds least) const;
   [[nodiscard]] std::string leaders_sentence() const;

@@ -51,11 +51,11 @@ bool may_have_just_restarted(NodeId node, const Contact& contact, const NodeHist
          });
 }
 
-Observation observe_readiness(const NodeView& node, const Nodes& nodes) {
+Observation observe_readiness(const NodeView& node, const Nodes& nodes, MachineOffset machine) {
   if (!is_up(node) || node.process.ready == false || has_lost_address(node, nodes)) return {};
-  if (node.process.ready) return {ConditionState::holds, node.process.read_at};
+  if (node.process.ready) return {ConditionState::holds, machine.to_observer(node.process.read_at)};
   return Observation::assuming(
-      node.liveness.read_at,
+      machine.to_observer(node.liveness.read_at),
       "A drain may not show yet, because the readiness of {nodes} could not be read");
 }
 
@@ -72,7 +72,7 @@ Observation observe_stores(const NodeView& node, const Contact& contact, const N
     return {};
   if (lists_stores(node.id, placement) ||
       (node.replication.valid && node.replication.ranges_counted))
-    return {ConditionState::holds, node.replication.read_at};
+    return {ConditionState::holds, readings.machine.to_observer(node.replication.read_at)};
   return Observation::assuming(
       std::nullopt,
       "A missing store would not show, because the stores of {nodes} could not be read");
@@ -96,7 +96,8 @@ Observation observe_raft(ProblemCode problem, bool is_doubted, bool is_named,
 }
 
 Observation observe_writes(const NodeView& node, const Opinions& opinions,
-                           const DoubtedFollowers& followers, const RangeService& service) {
+                           const DoubtedFollowers& followers, const RangeService& service,
+                           MachineOffset machine) {
   auto stuck = observe_raft(ProblemCode::writes_stuck, followers.stuck.contains(node.id), true,
                             followers.unstuck_rests_on, followers);
   if (!stuck.allows_yes()) return stuck;
@@ -104,7 +105,7 @@ Observation observe_writes(const NodeView& node, const Opinions& opinions,
   if (opinions.claim != GaugeClaim::unconfirmed || !node.replication.valid ||
       node.replication.ranges_unavailable <= 0)
     return stuck;
-  return {ConditionState::fails, node.replication.read_at,
+  return {ConditionState::fails, machine.to_observer(node.replication.read_at),
           "{nodes} reports ranges without quorum (ranges.unavailable)", ProblemCode::writes_stuck};
 }
 
@@ -147,7 +148,7 @@ Observation observe_links(NodeId id, const Links& links, const Nodes& nodes) {
 }
 
 /// Applies the rule that evidence from before a node's last disturbance allows no yes.
-void discard_old_evidence(NodeRecord& record, const EvidenceMemory& memory, WallTime now) {
+void discard_old_evidence(NodeRecord& record, const EvidenceMemory& memory, ObserverTime now) {
   const auto& look = memory.catch_up.first_look;
   const auto& returns = memory.disturbances.last_returns;
   const bool is_first_look = !look.is_over;
@@ -189,7 +190,7 @@ NodeRecord record_of(const NodeView& node, const Contact& contact, const NodeHis
 std::vector<NodeRecord> make_records(const Nodes& nodes, const Opinions& opinions,
                                      const DoubtedFollowers& followers,
                                      const EvidenceMemory& memory, const Readings& readings,
-                                     WallTime now) {
+                                     ObserverTime now) {
   const auto& named = followers.catch_up.nodes;
   std::vector<NodeRecord> records;
   records.reserve(nodes.views.size());
@@ -199,14 +200,14 @@ std::vector<NodeRecord> make_records(const Nodes& nodes, const Opinions& opinion
     auto& record = records.emplace_back(record_of(node, contact, history, opinions));
     if (!may_be_up(node) && !record.up) continue;
     record.gives_metrics = gauges_on_page(node.id, readings, now).has_value();
-    record.ready = observe_readiness(node, nodes);
+    record.ready = observe_readiness(node, nodes, readings.machine);
     record.stores = observe_stores(node, contact, history, opinions, readings);
     record.in_doubt = !(record.ready.allows_yes() && record.stores.allows_yes()) &&
                       !judge::is_gone(node, opinions.on_hold);
     record.caught_up =
         observe_raft(ProblemCode::catching_up, followers.doubted.contains(node.id),
                      std::ranges::count(named, node.id) > 0, followers.rests_on, followers);
-    record.writes = observe_writes(node, opinions, followers, memory.service);
+    record.writes = observe_writes(node, opinions, followers, memory.service, readings.machine);
     record.links = observe_links(node.id, memory.disturbances.links, nodes);
     record.health = memory.health.observation_of(node.id);
     if (auto loop = memory.crashes.observation_of(node.id, now); loop && record.health.allows_yes())
@@ -249,7 +250,7 @@ void overrule_lasting_trouble(std::vector<NodeRecord>& records, milliseconds lim
 }  // namespace
 
 Evidence gather_evidence(EvidenceMemory memory, const Nodes& nodes, const Opinions& opinions,
-                         const Readings& readings, milliseconds limit, WallTime now) {
+                         const Readings& readings, milliseconds limit, ObserverTime now) {
   auto& seen = memory.disturbances;
   seen = follow_disturbances(std::move(seen), nodes, opinions, readings, now);
   auto [followers, stalls, backlog] =

@@ -37,7 +37,7 @@ void SendQueues::follow(const RaftBacklog& backlog, bool follows_return) {
 }
 
 // Queues that only waver also rise a few times in a row, but they do not double meanwhile.
-bool SendQueues::keeps_growing(std::int64_t total, WallTime at) {
+bool SendQueues::keeps_growing(std::int64_t total, ObserverTime at) {
   constexpr int kRisesLeast = 3;
   if (at - sampled_at_ >= kQueueSamplesApart) {
     rises_ = sampled_ > 0 && total > sampled_ ? rises_ + 1 : 0;

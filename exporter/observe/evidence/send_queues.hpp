@@ -27,11 +27,11 @@ class SendQueues {
   [[nodiscard]] bool is_undecided() const { return holding_.empty() && !long_since_.empty(); }
 
  private:
-  [[nodiscard]] bool keeps_growing(std::int64_t total, WallTime at);
+  [[nodiscard]] bool keeps_growing(std::int64_t total, ObserverTime at);
 
   std::set<NodeId> holding_;
-  std::map<NodeId, WallTime> long_since_;
-  WallTime sampled_at_;
+  std::map<NodeId, ObserverTime> long_since_;
+  ObserverTime sampled_at_;
   std::int64_t sampled_ = 0;
   std::int64_t before_rises_ = 0;  ///< The total before the latest unbroken run of rises.
   int rises_ = 0;

@@ -18,7 +18,8 @@ bool note_growth(std::optional<std::int64_t>& last, const std::optional<std::int
 
 }  // namespace
 
-void StuckWrites::follow(const BreakerContext& context, const Readings& readings, WallTime now) {
+void StuckWrites::follow(const BreakerContext& context, const Readings& readings,
+                         ObserverTime now) {
   stuck_.clear();
   leftovers_.clear();
   are_only_breakers_ = true;
@@ -32,8 +33,8 @@ void StuckWrites::follow(const BreakerContext& context, const Readings& readings
     // An outage or a partition explains stuck writes, unless they were stuck before. Stuck writes
     // take a minute to show, so one update of the gauges after the outage is enough.
     const auto back = context.returned_at.find(id);
-    const auto explained_until =
-        std::max(context.outage_at, back == context.returned_at.end() ? WallTime{} : back->second);
+    const auto explained_until = std::max(
+        context.outage_at, back == context.returned_at.end() ? ObserverTime{} : back->second);
     const bool is_explained = gauges.counted_after < explained_until;
     const bool is_read = vars.writes_stuck && vars.breakers_tripped;
     const bool is_first = !watch.tripped;
@@ -68,8 +69,8 @@ void StuckWrites::follow(const BreakerContext& context, const Readings& readings
 /// Says whether any node sees a range that does not serve. A node that returns may count ranges as
 /// unavailable until it has heard of the others.
 bool StuckWrites::follow_ranges(const BreakerContext& context, const Readings& readings,
-                                WallTime now) {
-  WallTime returned_at;
+                                ObserverTime now) {
+  ObserverTime returned_at;
   for (const auto& [id, at] : context.returned_at) returned_at = std::max(returned_at, at);
   bool fails = false;
   for (const auto id : context.present) {
@@ -81,7 +82,7 @@ bool StuckWrites::follow_ranges(const BreakerContext& context, const Readings& r
   return fails;
 }
 
-void StuckWrites::restart_waits(WallTime now) {
+void StuckWrites::restart_waits(ObserverTime now) {
   for (auto& [id, watch] : watches_) {
     watch.sign_at = now;
     if (watch.stuck_at) watch.stuck_at = now;

@@ -16,8 +16,8 @@ struct BreakerContext {
   std::set<NodeId> present;
   /// Whether some follower lacks writes. Empty if a node is down, because the gauges cannot tell.
   std::optional<bool> follower_lags;
-  WallTime outage_at;                      ///< When a range was last without quorum.
-  std::map<NodeId, WallTime> returned_at;  ///< When each node that was recently away returned.
+  ObserverTime outage_at;                      ///< When a range was last without quorum.
+  std::map<NodeId, ObserverTime> returned_at;  ///< When each node that was recently away returned.
 };
 
 /// Says on which nodes writes are stuck, and whose tripped circuit breakers are only leftovers.
@@ -36,9 +36,9 @@ class StuckWrites {
   static constexpr std::chrono::minutes kLevelFor{2};
 
   /// Updates the stuck nodes and the leftovers from the latest gauges.
-  void follow(const BreakerContext& context, const Readings& readings, WallTime now);
+  void follow(const BreakerContext& context, const Readings& readings, ObserverTime now);
   /// Restarts the running timers, for when it is not known how long they have run.
-  void restart_waits(WallTime now);
+  void restart_waits(ObserverTime now);
 
   [[nodiscard]] const std::vector<NodeId>& nodes() const { return stuck_; }
   /// Returns whether tripped breakers are the only sign that writes are stuck on `nodes()`.
@@ -52,13 +52,13 @@ class StuckWrites {
     std::optional<std::int64_t> tripped;
     std::optional<std::int64_t> trips;
     std::optional<std::int64_t> refused;
-    WallTime sign_at;  ///< The time of the last gauges that spoke against a leftover.
+    ObserverTime sign_at;  ///< The time of the last gauges that spoke against a leftover.
     bool is_leftover = false;
-    std::optional<WallTime> stuck_at;  ///< When its gauges last showed stuck writes.
+    std::optional<ObserverTime> stuck_at;  ///< When its gauges last showed stuck writes.
   };
 
   [[nodiscard]] bool follow_ranges(const BreakerContext& context, const Readings& readings,
-                                   WallTime now);
+                                   ObserverTime now);
 
   std::map<NodeId, Watch> watches_;
   bool follower_lags_ = false;  ///< Its value when the gauges could last tell.

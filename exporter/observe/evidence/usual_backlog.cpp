@@ -31,7 +31,7 @@ Spread spread_of(std::span<const BacklogCount> counts, std::int64_t BacklogCount
 }  // namespace
 
 std::optional<milliseconds> UsualBacklog::learn(const RaftBacklog& backlog, const Context& context,
-                                                WallTime now) {
+                                                ObserverTime now) {
   const bool is_doubted = context.is_doubted;
   if (std::exchange(counts_in_doubt_, is_doubted) != is_doubted) interrupt();
   if (!context.is_usable || (!is_doubted && context.follows_return && usual_)) {

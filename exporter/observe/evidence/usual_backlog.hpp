@@ -11,7 +11,7 @@ namespace faultline::observe {
 
 /// Holds one sample of the Raft backlog, summed over all leaders.
 struct BacklogCount {
-  WallTime at;
+  ObserverTime at;
   std::size_t leaders = 0;
   std::int64_t entries = 0;
   std::int64_t probed = 0;
@@ -37,7 +37,7 @@ class UsualBacklog {
   /// Takes the latest gauges. If only the entries keep a doubt alive, returns for how long they
   /// must stay level to become usual.
   std::optional<milliseconds> learn(const RaftBacklog& backlog, const Context& context,
-                                    WallTime now);
+                                    ObserverTime now);
   /// Forgets the samples, but not what was learnt from them.
   void interrupt() { counts_.clear(); }
   /// Returns the usual backlog, which is empty until one was learnt.
@@ -54,7 +54,7 @@ class UsualBacklog {
   bool counts_in_doubt_ = false;
   bool counts_by_status_ = false;
   std::int64_t underreplicated_at_first_ = 0;  ///< Such ranges, when `usual_` was first learnt.
-  WallTime replicas_came_at_;                  ///< When most of those had got their replicas.
+  ObserverTime replicas_came_at_;              ///< When most of those had got their replicas.
 };
 
 }  // namespace faultline::observe

@@ -132,7 +132,8 @@ WallTime copies_done_at(const Remedied& copied, const HealingPlan& plan, const C
   const auto nodes = std::max<std::int64_t>(1, plan.takers);
   const auto per_range =
       pace.per_range.value_or(std::max(kPerRangeAndNode, plan.snapshot_takes) / nodes);
-  const auto from = has_begun(copied, now) ? pace.moved_at : *copied.at - kBeginsBefore;
+  const auto from =
+      has_begun(copied, now) ? plan.machine.time_at(pace.moved_at) : *copied.at - kBeginsBefore;
   // A rate that was measured includes the wait for the scanner.
   const auto found_at = pace.is_measured && has_begun(copied, now)
                             ? now
@@ -141,7 +142,7 @@ WallTime copies_done_at(const Remedied& copied, const HealingPlan& plan, const C
 }
 
 /// Notes that only `left` ranges were still to be copied at `at`.
-void note_move(CopyPace& pace, std::int64_t left, WallTime at) {
+void note_move(CopyPace& pace, std::int64_t left, ObserverTime at) {
   pace.left = left;
   pace.moved_at = at;
   if (!pace.first_move) pace.first_move = {at, left};
@@ -215,6 +216,7 @@ milliseconds scanner_pass(const ImpactBasis& basis) {
 HealingPlan plan_healing(const ClusterSnapshot& snapshot, const ImpactBasis& basis,
                          milliseconds time_until_store_dead) {
   HealingPlan plan;
+  plan.machine = basis.machine;
   if (basis.placement == nullptr || snapshot.ranges_underreplicated == 0) return plan;
   const auto up = up_nodes(basis);
   std::map<NodeId, Vacancy> absent;
@@ -223,7 +225,7 @@ HealingPlan plan_healing(const ClusterSnapshot& snapshot, const ImpactBasis& bas
     auto& absence = absent[node.id];
     absence.back_at = return_of(snapshot, node.id);
     if (node.liveness.expires_at) {
-      absence.dead_at = *node.liveness.expires_at + time_until_store_dead;
+      absence.dead_at = as_wall(*node.liveness.expires_at) + time_until_store_dead;
     }
   }
   add_remedies(plan, basis, absent);
@@ -241,8 +243,9 @@ HealingPlan with_copies_made(HealingPlan plan, std::int64_t copies) {
 }
 
 CopyPace follow_pace(CopyPace pace, const HealingPlan& plan, const ImpactBasis& basis,
-                     WallTime now) {
-  const auto* copied = copied_now(plan, now);
+                     WallTime wall) {
+  const auto now = plan.machine.to_observer(wall);
+  const auto* copied = copied_now(plan, wall);
   const auto left = copied == nullptr ? 0 : copied->ranges;
   if (left > pace.left) {
     pace = {basis.placement, left, left, now, now, pace.per_range};

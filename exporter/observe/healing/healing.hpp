@@ -37,6 +37,7 @@ struct HealingPlan {
   milliseconds snapshot_takes{0};     ///< Of a range of average size.
   std::int64_t copied_by_gauges = 0;  ///< The ranges that `with_copies_made` has taken off.
   milliseconds scanner_pass{0};
+  MachineOffset machine = {};  ///< The plan is by the machine's clock, as the ends of faults are.
 };
 
 /// Returns how long the replica scanner of the largest store takes to visit all its replicas. A
@@ -57,18 +58,18 @@ struct CopyPace {
   std::weak_ptr<const sources::PlacementPart> placement;  ///< The last one that was counted.
   std::int64_t began_with = 0;  ///< Ranges to copy when it began; 0: none is copied.
   std::int64_t left = 0;        ///< Of these, by `placement`.
-  WallTime began_at;
-  WallTime moved_at;                           ///< When `left` last became less.
+  ObserverTime began_at;
+  ObserverTime moved_at;                       ///< When `left` last became less.
   std::optional<milliseconds> per_range = {};  ///< As last seen; kept for the next time.
-  WallTime read_at = {};                       ///< When the descriptors were last read.
+  ObserverTime read_at = {};                   ///< When the descriptors were last read.
   /// When `left` first became less, and its value then. Copying may begin later than `began_at`.
-  std::optional<std::pair<WallTime, std::int64_t>> first_move = {};
+  std::optional<std::pair<ObserverTime, std::int64_t>> first_move = {};
   bool is_measured = false;  ///< `per_range` was measured between two moves of this copying.
   milliseconds scanner_pass{0};
 };
 /// One run later. Pure.
 [[nodiscard]] CopyPace follow_pace(CopyPace pace, const HealingPlan& plan, const ImpactBasis& basis,
-                                   WallTime now);
+                                   WallTime wall);
 
 /// Replicas are being made, and no read of the descriptors has shown that this has stopped.
 [[nodiscard]] bool is_copying(const CopyPace& pace);

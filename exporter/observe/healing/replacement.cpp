@@ -18,7 +18,7 @@ namespace {
 /// The counts stay this long after the last node has returned, so that they can be read.
 constexpr milliseconds kKeptAfterReturn{15'000};
 
-std::int64_t rebuilt_of(const LostNode& node) { return node.replicas - node.left; }
+std::int64_t rebuilt_of(const NodeLoss& node) { return node.replicas - node.left; }
 
 std::int64_t rebuilt_by_descriptors(const ReplacementMemory& memory) {
   std::int64_t sum = 0;
@@ -110,17 +110,18 @@ void compare_ranges(ReplacementMemory& memory, const ImpactBasis& basis) {
 
 /// Returns whether replicas that have left the lost nodes were only rebalanced. The cluster goes on
 /// with that until it notices a loss, and the descriptors may show it later still.
-bool is_too_soon_to_rebuild(const ReplacementMemory& memory, WallTime now) {
+bool is_too_soon_to_rebuild(const ReplacementMemory& memory, MachineOffset machine,
+                            ObserverTime now) {
   return std::ranges::all_of(memory.lost, [&](const auto& entry) {
-    const LostNode& node = entry.second;
-    return node.back_at || (node.dead_at > now + kCopiesBeforeDeadMax &&
+    const NodeLoss& node = entry.second;
+    return node.back_at || (as_wall(node.dead_at) > machine.time_at(now) + kCopiesBeforeDeadMax &&
                             now - node.down_since < kCopiesBeforeDeadMax);
   });
 }
 
 /// Takes the counts from descriptors that were just read.
-void count_descriptors(ReplacementMemory& memory, const ImpactBasis& basis, WallTime now) {
-  const bool is_too_soon = is_too_soon_to_rebuild(memory, now);
+void count_descriptors(ReplacementMemory& memory, const ImpactBasis& basis, ObserverTime now) {
+  const bool is_too_soon = is_too_soon_to_rebuild(memory, basis.machine, now);
   const bool by_range = !is_large(*basis.placement) && !is_large(*memory.counted);
   if (by_range && !is_too_soon) compare_ranges(memory, basis);
   auto replicas = replicas_by_node(basis);
@@ -136,20 +137,20 @@ void count_descriptors(ReplacementMemory& memory, const ImpactBasis& basis, Wall
 }
 
 /// Notes which lost nodes are back, and forgets those of which there is nothing to tell.
-void follow_returns(ReplacementMemory& memory, const ClusterSnapshot& snapshot) {
+void follow_returns(ReplacementMemory& memory, const ClusterSnapshot& snapshot, ObserverTime now) {
   for (auto& [id, node] : memory.lost) {
     // While the verdict settles, a node in doubt counts as up although it has not returned.
     const auto* view = find_node(snapshot.nodes, id);
-    if (!node.back_at && view != nullptr && is_up(*view)) node.back_at = snapshot.at;
+    if (!node.back_at && view != nullptr && is_up(*view)) node.back_at = now;
   }
   const bool all_back = still_down(memory).empty();
   std::erase_if(memory.lost, [&](const auto& entry) {
-    const LostNode& node = entry.second;
-    const auto view = std::ranges::find(snapshot.nodes, node.node_id, &NodeView::id);
+    const NodeLoss& node = entry.second;
+    const auto view = std::ranges::find(snapshot.nodes, entry.first, &NodeView::id);
     if (view == snapshot.nodes.end()) return true;
     if (view->liveness.state == Liveness::decommissioned && node.left == 0) return true;
     return node.back_at && (rebuilt_of(node) + memory.ahead == 0 ||
-                            (all_back && snapshot.at - *node.back_at >= kKeptAfterReturn));
+                            (all_back && now - *node.back_at >= kKeptAfterReturn));
   });
   if (all_back) memory.rebuilt_on.reset();
 }
@@ -166,7 +167,7 @@ void begin_new_count(ReplacementMemory& memory) {
 
 /// Adds the nodes that have just gone down, and sets when each lost node is declared dead.
 void follow_losses(ReplacementMemory& memory, const ClusterSnapshot& snapshot,
-                   const ImpactBasis& basis, const std::set<NodeId>& up) {
+                   const ImpactBasis& basis, const std::set<NodeId>& up, ObserverTime now) {
   auto replicas = replicas_by_node(basis);
   const auto& dead_after = snapshot.cluster.time_until_store_dead;
   for (const auto& view : snapshot.nodes) {
@@ -176,7 +177,7 @@ void follow_losses(ReplacementMemory& memory, const ClusterSnapshot& snapshot,
       const auto held = replicas[view.id];
       if (held == 0 || liveness.state == Liveness::decommissioned) continue;
       if (copies_to_come(memory) == 0) begin_new_count(memory);
-      memory.lost[view.id] = {view.id, held, held, {}, snapshot.at, {}};
+      memory.lost[view.id] = {held, held, now};
     }
     if (liveness.expires_at && dead_after)
       memory.lost.at(view.id).dead_at = *liveness.expires_at + *dead_after;
@@ -185,8 +186,9 @@ void follow_losses(ReplacementMemory& memory, const ClusterSnapshot& snapshot,
 
 /// Returns the sum of the nodes' gauges of under-replicated ranges, if each node that is up has
 /// counted them after `since`.
-std::optional<std::int64_t> underreplicated_by_gauges(const std::set<NodeId>& up, WallTime since,
-                                                      const Readings& readings, WallTime now) {
+std::optional<std::int64_t> underreplicated_by_gauges(const std::set<NodeId>& up,
+                                                      ObserverTime since, const Readings& readings,
+                                                      ObserverTime now) {
   std::int64_t sum = 0;
   for (const auto id : up) {
     const auto gauges = gauges_of(id, readings, now);
@@ -204,7 +206,7 @@ std::optional<std::int64_t> underreplicated_by_gauges(const std::set<NodeId>& up
 void count_gauges(ReplacementMemory& memory, const ClusterSnapshot& snapshot,
                   const Readings& readings) {
   bool has_begun = rebuilt_by_descriptors(memory) > 0;
-  WallTime last_loss;
+  ObserverTime last_loss;
   std::int64_t all_gained = 0;
   for (const auto& view : snapshot.nodes) {
     const auto lost = memory.lost.find(view.id);
@@ -220,8 +222,9 @@ void count_gauges(ReplacementMemory& memory, const ClusterSnapshot& snapshot,
     all_gained += now - before;
     memory.gained[view.id] = now - before;
   }
-  const auto missing = underreplicated_by_gauges(
-      memory.roles.up, last_loss + timings::kRecordExpiredAfter, readings, snapshot.at);
+  const auto missing =
+      underreplicated_by_gauges(memory.roles.up, last_loss + timings::kRecordExpiredAfter, readings,
+                                readings.machine.to_observer(snapshot.at));
   if (!has_begun || !missing) return;
   auto ahead = memory.places.total - *missing;
   if (*missing > 0) ahead = std::min(ahead, all_gained - rebuilt_by_descriptors(memory));
@@ -235,10 +238,11 @@ ReplacementMemory follow_replacement(ReplacementMemory memory, const ClusterSnap
   if (!snapshot.ranges_total || basis.placement == nullptr) return memory;
   const auto up = up_nodes(basis);
   if (memory.lost.empty() && up.size() == basis.nodes.size()) return {};
+  const auto now = readings.machine.to_observer(snapshot.at);
   const bool is_new_read = memory.counted != basis.placement;
-  if (is_new_read && memory.counted != nullptr) count_descriptors(memory, basis, snapshot.at);
-  follow_returns(memory, snapshot);
-  follow_losses(memory, snapshot, basis, up);
+  if (is_new_read && memory.counted != nullptr) count_descriptors(memory, basis, now);
+  follow_returns(memory, snapshot, now);
+  follow_losses(memory, snapshot, basis, up, now);
   if (memory.lost.empty()) return {};
   memory.counted = basis.placement;
   const auto down = still_down(memory);
@@ -253,9 +257,9 @@ ReplacementMemory follow_replacement(ReplacementMemory memory, const ClusterSnap
   return memory;
 }
 
-bool may_begin_to_copy(const ReplacementMemory& memory, WallTime now) {
+bool may_begin_to_copy(const ReplacementMemory& memory, ClusterTime now) {
   return copies_to_come(memory) > 0 && std::ranges::any_of(memory.lost, [&](const auto& entry) {
-           const LostNode& node = entry.second;
+           const NodeLoss& node = entry.second;
            return !node.back_at && node.dead_at > now &&
                   *node.dead_at - now <= kCopiesBeforeDeadMax;
          });
@@ -266,14 +270,17 @@ bool awaits_refill(const ReplacementMemory& memory) {
 }
 
 std::optional<Replacement> replacement_of(const ReplacementMemory& memory,
-                                          const ClusterSnapshot& snapshot) {
+                                          const ClusterSnapshot& snapshot, MachineOffset machine) {
   if (memory.lost.empty() || !snapshot.ranges_total) return std::nullopt;
   Replacement all = memory.places;
   all.counted_by = is_large(*memory.counted) ? ReplicaCounter::gauges : ReplicaCounter::descriptors;
   all.confirmed = memory.ahead == 0;
   all.total = 0;
   const bool any_down = !still_down(memory).empty();
-  for (const auto& [id, node] : memory.lost) all.lost.push_back(node);
+  for (const auto& [id, node] : memory.lost) {
+    all.lost.push_back({id, node.replicas, node.left, as_wall(node.dead_at),
+                        machine.time_at(node.down_since), machine.time_at(node.back_at)});
+  }
   // The gauges do not say whose replicas were rebuilt. Those of the first dead node come first.
   std::ranges::stable_sort(all.lost, {}, &LostNode::down_since);
   auto ahead = memory.ahead;
@@ -284,7 +291,7 @@ std::optional<Replacement> replacement_of(const ReplacementMemory& memory,
     node.left -= share;
     ahead -= share;
     all.total += node.replicas;
-    all.rebuilt += rebuilt_of(node);
+    all.rebuilt += node.replicas - node.left;
   }
   std::ranges::sort(all.lost, {}, &LostNode::node_id);
   for (const auto& [id, replicas] : memory.gained) {

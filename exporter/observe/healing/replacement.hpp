@@ -22,10 +22,18 @@ inline constexpr milliseconds kCopiesBeforeDeadMax =
 /// After a node has returned without its replicas, the descriptors are read often for this long.
 inline constexpr milliseconds kRefillFollowedFor{100'000};
 
+/// Holds what is counted of one lost node. The members mean the same as in LostNode.
+struct NodeLoss {
+  std::int64_t replicas = 0;
+  std::int64_t left = 0;  ///< By the range descriptors alone.
+  ObserverTime down_since;
+  std::optional<ClusterTime> dead_at = {};
+  std::optional<ObserverTime> back_at = {};
+};
+
 /// Holds what has been counted since nodes that held replicas went down. It is empty otherwise.
 struct ReplacementMemory {
-  /// The lost nodes. Their `left` is by the range descriptors alone.
-  std::map<NodeId, LostNode> lost;
+  std::map<NodeId, NodeLoss> lost;
   std::map<NodeId, std::int64_t> gained;
   std::shared_ptr<const sources::PlacementPart> counted;  ///< The descriptors that were counted.
   /// The replicas that were added to a range whose lost replica has not been removed yet.
@@ -53,12 +61,13 @@ struct ReplacementMemory {
                                                    const Readings& readings);
 
 /// Returns whether a node is so close to being declared dead that the copying may begin. Pure.
-[[nodiscard]] bool may_begin_to_copy(const ReplacementMemory& memory, WallTime now);
+[[nodiscard]] bool may_begin_to_copy(const ReplacementMemory& memory, ClusterTime now);
 
 /// Returns the counts for the snapshot, without what follows from the pace of the copying. Returns
 /// nothing if no node is lost, or if the descriptors are of no use now. Pure.
 [[nodiscard]] std::optional<Replacement> replacement_of(const ReplacementMemory& memory,
-                                                        const ClusterSnapshot& snapshot);
+                                                        const ClusterSnapshot& snapshot,
+                                                        MachineOffset machine);
 
 /// Returns whether a node has just returned after some of its replicas were replaced. Pure.
 [[nodiscard]] bool awaits_refill(const ReplacementMemory& memory);

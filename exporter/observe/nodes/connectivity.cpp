@@ -26,7 +26,7 @@ struct Reports {
 
 /// Takes what each node reports into its row, and all of it together without nodes that are down.
 Reports read_reports(std::vector<NodeView>& nodes, const PeerCounter& counter,
-                     const Readings& readings, WallTime now) {
+                     const Readings& readings, ObserverTime now) {
   Reports reports;
   for (auto& node : nodes) {
     if (!is_member(node) || is_gone(node)) continue;
@@ -48,13 +48,14 @@ Reports read_reports(std::vector<NodeView>& nodes, const PeerCounter& counter,
                                   : std::ranges::count_if(vars.bad_by_peer, is_lost_member);
     node.connectivity.peers_lost = lost;
     node.connectivity.source = page->http.empty() ? "node_metrics" : "/_status/vars";
-    node.connectivity.read_at = page->read_at;
+    const auto read_at = readings.machine.time_at(page->read_at);
+    node.connectivity.read_at = read_at;
     reports.lost[node.id] = std::max<std::int64_t>(lost - counted.down, 0);
     // The time of connections to a node that is down would be in the average.
     if (counted.down + counted.non_members == 0 && vars.connections_bad_nanos &&
         *vars.connections_bad > 0) {
       const std::chrono::nanoseconds each{*vars.connections_bad_nanos / *vars.connections_bad};
-      reports.bad_since[node.id] = page->read_at - std::chrono::floor<milliseconds>(each);
+      reports.bad_since[node.id] = read_at - std::chrono::floor<milliseconds>(each);
     }
     for (const auto& [peer, bad] : vars.bad_by_peer) {
       if (is_lost_member(std::pair{peer, bad})) reports.named.insert(std::minmax(node.id, peer));
@@ -141,7 +142,9 @@ auto settled(const std::map<NodeId, std::int64_t>& lost) {
 }  // namespace
 
 Connectivity fill_connectivity(std::vector<NodeView>& nodes, const PeerCounter& counter,
-                               const Readings& readings, judge::LinkTracker& links, WallTime now) {
+                               const Readings& readings, judge::LinkTracker& links,
+                               ObserverTime now) {
+  const auto wall = readings.machine.time_at(now);
   const auto reports = read_reports(nodes, counter, readings, now);
   std::vector<LinkPair> cuts(reports.named.begin(), reports.named.end());
   std::erase_if(cuts, [&](const LinkPair& pair) {
@@ -163,13 +166,13 @@ Connectivity fill_connectivity(std::vector<NodeView>& nodes, const PeerCounter& 
   for (const auto& pair : cuts) {
     connectivity.cuts.push_back(
         {pair.first, pair.second,
-         links.fails_since(pair, reported_since(pair, reports), nodes, now)});
+         links.fails_since(pair, reported_since(pair, reports), nodes, readings.machine, wall)});
   }
   const std::vector<FaultView> no_faults;
   const auto* chaos = fresh(readings.containers, now, kContainersAgeMax);
   connectivity.links =
       links.follow(connectivity, nodes, chaos != nullptr ? chaos->faults : no_faults,
-                   {.of_nodes = counter.offset(), .of_faults = -readings.clock_set_by}, now);
+                   {counter.offset(), readings.machine}, wall);
   NodeStatuses statuses;
   if (const auto* part = fresh(readings.kv_status, now, kKvStatusAgeMax)) {
     for (const auto& status : part->nodes) statuses.emplace(status.node, &status);

@@ -18,7 +18,7 @@ namespace faultline::observe {
 /// liveness and standing already, and updates `links`.
 [[nodiscard]] Connectivity fill_connectivity(std::vector<NodeView>& nodes,
                                              const PeerCounter& counter, const Readings& readings,
-                                             judge::LinkTracker& links, WallTime now);
+                                             judge::LinkTracker& links, ObserverTime now);
 
 // The arithmetic behind it. All pure.
 

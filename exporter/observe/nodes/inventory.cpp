@@ -13,8 +13,8 @@ namespace faultline::observe {
 
 namespace {
 
-WallTime time_of(const std::optional<poll::Reading<sources::GossipView>>& reading) {
-  return reading ? reading->health.read_at.value_or(WallTime{}) : WallTime{};
+ObserverTime time_of(const std::optional<poll::Reading<sources::GossipView>>& reading) {
+  return reading ? reading->health.read_at.value_or(ObserverTime{}) : ObserverTime{};
 }
 
 /// One kind of address, SQL or HTTP.
@@ -64,7 +64,7 @@ struct Book {
   }
 
   /// The node itself answered there.
-  void own(const std::string& address, NodeId id, WallTime at) {
+  void own(const std::string& address, NodeId id, ObserverTime at) {
     if (proves_shared(address, id)) share(address);
     if (shared.contains(address)) return;
     const auto [owner, is_new] = owners.try_emplace(address, Owner{id, at});
@@ -78,7 +78,7 @@ struct Book {
   }
 
   /// The node advertises the address, since `at`. A node that answered there later keeps it.
-  void claim(const std::string& address, NodeId id, WallTime at) {
+  void claim(const std::string& address, NodeId id, ObserverTime at) {
     if (shared.contains(address)) return;
     if (const auto owner = owners.find(address); owner != owners.end() && owner->second.id != id) {
       if (owner->second.at >= at) {
@@ -113,7 +113,7 @@ const std::optional<std::string>& own_sql_address(const sources::GossipRow& row,
 
 /// Of two witnesses, the one counts that knows the node's later start; else the last of `views`.
 void add_advertised(Directory& known, Book& sql, Book& http,
-                    std::initializer_list<const sources::GossipView*> views, WallTime read_at) {
+                    std::initializer_list<const sources::GossipView*> views, ObserverTime read_at) {
   std::map<NodeId, const sources::GossipRow*> newest;
   for (const auto* view : views) {
     if (view == nullptr) continue;
@@ -139,7 +139,7 @@ void add_advertised(Directory& known, Book& sql, Book& http,
   }
 }
 
-bool has_moved_since(const Directory& known, NodeId id, WallTime at) {
+bool has_moved_since(const Directory& known, NodeId id, ObserverTime at) {
   const auto moved = known.moved_at.find(id);
   return moved != known.moved_at.end() && at < moved->second;
 }
@@ -154,7 +154,7 @@ const std::string* current_address(const sources::GossipRow& row, const Director
 
 /// Takes the gateway's own address, and what the nodes advertise.
 void add_gossip(const Directory& known, Book& sql, const sources::GossipView& view,
-                WallTime read_at) {
+                ObserverTime read_at) {
   if (!has_moved_since(known, view.witness, read_at)) sql.own(view.gateway, view.witness, read_at);
   std::map<std::string, AddressClaim> latest;
   for (const auto& row : view.rows) {
@@ -164,13 +164,12 @@ void add_gossip(const Directory& known, Book& sql, const sources::GossipView& vi
     auto& last = latest.try_emplace(*address, claim).first->second;
     if (has_replaced(claim, last)) last = claim;
   }
-  // The database's clock may differ from ours.
-  const auto behind = read_at - view.database_now;
+  const auto cluster = offset_of(view.database_now, read_at);
   for (const auto& row : view.rows) {
     const auto* address = current_address(row, known);
     if (address == nullptr) continue;
     if (const auto last = *latest.at(*address).id; last == row.id) {
-      sql.claim(*address, row.id, row.started_at ? *row.started_at + behind : WallTime{});
+      sql.claim(*address, row.id, cluster.to_observer(row.started_at).value_or(ObserverTime{}));
     } else {
       sql.replaced_by.insert_or_assign(row.id, last);
     }

@@ -20,7 +20,7 @@ struct Seeds {
 /// Which node was found at an address, and when.
 struct Owner {
   NodeId id;
-  WallTime at;
+  ObserverTime at;
 };
 
 /// Which address belongs to which node, and where each node is dialled. An address that answered
@@ -41,7 +41,7 @@ struct Directory {
   std::set<std::string> balancers;           ///< Those of `shared` that nodes advertise.
   std::set<std::string> shared;              ///< SQL and HTTP addresses.
   /// When a node was found to advertise another address. Where it answered before counts no more.
-  std::map<NodeId, WallTime> moved_at;
+  std::map<NodeId, ObserverTime> moved_at;
 };
 
 /// Adds what the readings say.

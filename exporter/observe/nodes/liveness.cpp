@@ -102,7 +102,7 @@ NodeLiveness judge_liveness(NodeId id, const std::vector<Witness>& witnesses,
 /// witness has heard of no renewal at all since that of this node was due. Whether that goes for
 /// each valid witness that has it expired, and there is one.
 bool may_have_missed_renewal(const NodeView& node, const std::vector<Witness>& witnesses) {
-  WallTime expires_at;
+  ClusterTime expires_at;
   for (const auto& witness : witnesses) {
     if (const auto* row = row_of(*witness.view, node.id))
       expires_at = std::max(expires_at, row->expires_at);
@@ -233,14 +233,16 @@ sources::Membership membership_of(NodeId id, const Readings& readings) {
 }
 
 std::vector<Witness> judge_witnesses(const Readings& readings,
-                                     const std::map<NodeId, SelfReport>& reports, WallTime now) {
+                                     const std::map<NodeId, SelfReport>& reports,
+                                     ObserverTime now) {
   std::vector<Witness> witnesses;
   for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
     const auto* view = fresh(*reading, now, kGossipAgeMax);
     if (view == nullptr) continue;
     auto reason = why_not(*view, reports);
     const bool valid = reason.empty();
-    witnesses.push_back({view, *(*reading)->health.read_at, valid, std::move(reason)});
+    witnesses.push_back(
+        {view, readings.machine.time_at(*(*reading)->health.read_at), valid, std::move(reason)});
   }
   return witnesses;
 }
@@ -266,7 +268,7 @@ NodeLiveness liveness_of(const sources::GossipRow& row, const Witness& witness,
     liveness.state = Liveness::suspect;
     liveness.reason = expired_text(ago);
     liveness.next_state = Liveness::dead;
-    liveness.next_at = row.expires_at + time_until_store_dead;
+    liveness.next_at = as_wall(row.expires_at) + time_until_store_dead;
   } else if (dead) {
     liveness.state = Liveness::dead;
     liveness.reason = expired_text(ago);
@@ -280,7 +282,7 @@ NodeLiveness liveness_of(const sources::GossipRow& row, const Witness& witness,
     liveness.reason =
         node_name(witness.view->witness) + " reports it not live; " + expires_text(-ago);
     liveness.next_state = Liveness::dead;
-    liveness.next_at = row.expires_at + time_until_store_dead;
+    liveness.next_at = as_wall(row.expires_at) + time_until_store_dead;
   } else if (row.draining) {
     liveness.state = Liveness::draining;
     liveness.reason = "its leases and clients are moving to other nodes";
@@ -292,7 +294,8 @@ NodeLiveness liveness_of(const sources::GossipRow& row, const Witness& witness,
 
 void fill_liveness(NodeView& node, const NodeView* before, const SelfReport& report,
                    const std::vector<Witness>& witnesses, bool is_settling,
-                   const Inventory& inventory, const Readings& readings, WallTime now) {
+                   const Inventory& inventory, const Readings& readings, ObserverTime now) {
+  const auto wall = readings.machine.time_at(now);
   auto liveness = judge_liveness(node.id, witnesses, report, inventory.time_until_store_dead());
   node.is_live = is_live_of(node.id, witnesses);
   if (liveness.denied_record && before != nullptr && before->liveness.denied_record)
@@ -302,9 +305,12 @@ void fill_liveness(NodeView& node, const NodeView* before, const SelfReport& rep
     node.is_live = true;
   } else if (before != nullptr &&
              (is_loss_unproven(node, before->liveness, liveness, report, witnesses) ||
-              is_return_unproven(before->liveness, liveness, report, now))) {
+              is_return_unproven(before->liveness, liveness, report, wall))) {
     liveness = before->liveness;
     node.is_live = before->is_live;
+    // The cluster's clock decides when a node is dead, however ours has been set since.
+    if (liveness.next_state == Liveness::dead && liveness.expires_at)
+      liveness.next_at = as_wall(*liveness.expires_at) + inventory.time_until_store_dead();
   }
   if (liveness.state == Liveness::decommissioned && before != nullptr &&
       is_named_despite_its_mark(*before, inventory.directory, readings)) {
@@ -317,8 +323,8 @@ void fill_liveness(NodeView& node, const NodeView* before, const SelfReport& rep
       has_ended_empty(node.id, liveness, inventory.directory, readings))
     liveness.state = Liveness::decommissioned;
   liveness = with_return(std::move(liveness), before == nullptr ? nullptr : &before->liveness,
-                         node.version, inventory.time_after_store_suspect, now);
-  node.liveness = with_times(std::move(liveness), before, now);
+                         node.version, inventory.time_after_store_suspect, wall);
+  node.liveness = with_times(std::move(liveness), before, wall);
   if (!any_valid(witnesses) && !node.is_live)
     node.is_live = last_is_live(node, before, is_settling);
 }
@@ -375,11 +381,11 @@ NodeLiveness with_return(NodeLiveness liveness, const NodeLiveness* before,
   return liveness;
 }
 
-std::optional<milliseconds> clock_offset(const Readings& readings) {
+std::optional<ClusterOffset> clock_offset(const Readings& readings) {
   const auto read_at = [](const auto* one) { return *one ? (*one)->health.read_at : std::nullopt; };
   const auto* newer = std::ranges::max(&readings.gossip, &readings.second_gossip, {}, read_at);
   if (last_good(*newer) == nullptr || !read_at(newer)) return std::nullopt;
-  return *read_at(newer) - (*newer)->part->database_now;
+  return offset_of((*newer)->part->database_now, *read_at(newer));
 }
 
 }  // namespace faultline::observe

@@ -34,8 +34,8 @@ struct Witness {
 /// The row of a node, if the view has one.
 [[nodiscard]] const sources::GossipRow* row_of(const sources::GossipView& view, NodeId id);
 
-/// Returns what to add to a time of the cluster's clock to get ours; empty if gossip was not read.
-[[nodiscard]] std::optional<milliseconds> clock_offset(const Readings& readings);
+/// Returns the offset of the cluster's clock; empty if gossip was not read.
+[[nodiscard]] std::optional<ClusterOffset> clock_offset(const Readings& readings);
 
 /// The furthest that any gossip has it: there is no way back from decommissioned.
 [[nodiscard]] sources::Membership membership_of(NodeId id, const Readings& readings);
@@ -44,7 +44,7 @@ struct Witness {
 /// no valid witness: cut off from the others, it takes them all for dead.
 [[nodiscard]] std::vector<Witness> judge_witnesses(const Readings& readings,
                                                    const std::map<NodeId, SelfReport>& reports,
-                                                   WallTime now);
+                                                   ObserverTime now);
 
 [[nodiscard]] bool any_valid(const std::vector<Witness>& witnesses);
 
@@ -59,7 +59,7 @@ struct Witness {
 /// at once. `is_settling` says that a valid witness was there a moment ago. `before` may be null.
 void fill_liveness(NodeView& node, const NodeView* before, const SelfReport& report,
                    const std::vector<Witness>& witnesses, bool is_settling,
-                   const Inventory& inventory, const Readings& readings, WallTime now);
+                   const Inventory& inventory, const Readings& readings, ObserverTime now);
 
 /// How long a liveness record of that release holds.
 [[nodiscard]] milliseconds record_holds(const std::string& build_tag);

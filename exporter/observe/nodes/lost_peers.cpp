@@ -55,8 +55,8 @@ bool may_be_dialled_in_vain(const NodeView& node) {
          (node.membership != NodeMembership::never_joined || !node.address.empty());
 }
 
-/// Returns when the node's liveness record expires, by the cluster's clock.
-std::optional<WallTime> expiration_of(const NodeView& node, const Readings& readings) {
+/// Returns when the node's liveness record expires.
+std::optional<ClusterTime> expiration_of(const NodeView& node, const Readings& readings) {
   auto at = node.liveness.expires_at;
   for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
     const auto* view = last_good(*reading);
@@ -94,23 +94,23 @@ LostPeers peers_lost(std::int64_t good, std::int64_t bad, std::int64_t peers, st
 }
 
 void PeerCounter::follow(const std::vector<NodeView>& nodes, const Readings& readings,
-                         WallTime now) {
+                         ObserverTime now) {
   offset_ = clock_offset(readings).value_or(offset_);
   running_ = dialled_ = 0;
   absences_.clear();
   const auto dead_before = std::exchange(dead_, {});
   for (const auto& node : nodes) {
     if (is_member(node) && node.process.state == ProcessState::reachable)
-      answered_at_[node.id] = now - offset_;
+      answered_at_[node.id] = offset_.time_at(now);
     if (is_member(node) && may_be_up(node)) ++running_;
     if (!may_be_dialled_in_vain(node)) continue;
     const auto has_its_address = [&](const NodeView& other) {
       return may_be_up(other) && other.address == node.address;
     };
     if (is_member(node) && std::ranges::none_of(nodes, has_its_address)) ++dialled_;
-    const auto expired_at = expiration_of(node, readings).value_or(WallTime{});
+    const auto expired_at = expiration_of(node, readings).value_or(ClusterTime{});
     const auto down_at =
-        std::max({expired_at, node.started_at.value_or(WallTime{}), answered_at_[node.id]});
+        std::max({expired_at, node.started_at.value_or(ClusterTime{}), answered_at_[node.id]});
     absences_.push_back({expired_at, down_at, is_member(node)});
     if (!is_member(node) || node.liveness.state == Liveness::dead) dead_.emplace(down_at, node.id);
   }
@@ -133,7 +133,7 @@ void PeerCounter::follow(const std::vector<NodeView>& nodes, const Readings& rea
 }
 
 /// A node that hangs notices a lost peer only when it runs again, so those failures are younger.
-void PeerCounter::follow_hangs(const std::vector<NodeView>& nodes, WallTime now) {
+void PeerCounter::follow_hangs(const std::vector<NodeView>& nodes, ObserverTime now) {
   std::erase_if(woke_at_, [&](const auto& each) {
     return std::ranges::count(absences_, each.first.second, &Absence::down_at) == 0;
   });
@@ -146,14 +146,15 @@ void PeerCounter::follow_hangs(const std::vector<NodeView>& nodes, WallTime now)
     hang.goes_on = hangs;
     if (hangs) continue;
     for (const auto& absence : absences_) {
-      if (hang.until > absence.down_at + offset_ && hang.from < shows_since(node, absence.down_at))
+      if (hang.until > offset_.to_observer(absence.down_at) &&
+          hang.from < shows_since(node, absence.down_at))
         woke_at_[{node.id, absence.down_at}] = hang.until;
     }
   }
 }
 
 LostPeers PeerCounter::members_lost(const NodeView& node, const sources::NodeVars& vars,
-                                    WallTime at) const {
+                                    ObserverTime at) const {
   auto lost = all_lost(vars);
   if (lost.least == 0) return lost;
   auto dead = std::ssize(dead_);
@@ -177,7 +178,7 @@ LostPeers PeerCounter::members_lost(const NodeView& node, const sources::NodeVar
 /// would pass for that too, so the age must fit exactly if the node also has too few healthy
 /// connections.
 std::int64_t PeerCounter::explained_by(const std::vector<Absence>& absences, const NodeView& node,
-                                       const sources::NodeVars& vars, WallTime at) const {
+                                       const sources::NodeVars& vars, ObserverTime at) const {
   constexpr double kShareOfAgeLeast = 0.75;
   constexpr sql::ServerVersion kCurrentModelSince{24, 3};
   using Seconds = std::chrono::duration<double>;
@@ -192,8 +193,9 @@ std::int64_t PeerCounter::explained_by(const std::vector<Absence>& absences, con
   const bool has_too_few =
       vars.connections_good < model.own_least + (model.each_least * (running_ - 1));
   const auto bad = static_cast<double>(vars.connections_bad.value_or(0));
-  const auto first_gone_at = std::ranges::min(absences, {}, &Absence::expired_at).expired_at +
-                             offset_ - timings::kRecordExpiredAfter;
+  const auto first_gone_at =
+      offset_.to_observer(std::ranges::min(absences, {}, &Absence::expired_at).expired_at) -
+      timings::kRecordExpiredAfter;
   if (has_too_few && failed_for / bad > at - first_gone_at) most = std::min(most, lost - 1);
 
   const auto each = bad / static_cast<double>(lost);
@@ -217,9 +219,9 @@ LostPeers PeerCounter::all_lost(const sources::NodeVars& vars) const {
                     running_ + std::ssize(absences_) - dialled_);
 }
 
-/// Returns since when, by our clock, `node` counts a peer that it dials and that went down then.
-WallTime PeerCounter::shows_since(const NodeView& node, WallTime down_at) const {
-  auto from = std::max(down_at, node.started_at.value_or(down_at)) + offset_;
+/// Returns since when `node` counts a peer that it dials and that went down then.
+ObserverTime PeerCounter::shows_since(const NodeView& node, ClusterTime down_at) const {
+  auto from = offset_.to_observer(std::max(down_at, node.started_at.value_or(down_at)));
   if (const auto woke = woke_at_.find({node.id, down_at}); woke != woke_at_.end())
     from = std::max(from, woke->second);
   return from + timings::kCutShowsWithin;

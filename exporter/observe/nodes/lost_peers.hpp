@@ -37,52 +37,51 @@ struct LostPeers {
 class PeerCounter {
  public:
   /// Takes the nodes, which have their membership, and their latest counts.
-  void follow(const std::vector<NodeView>& nodes, const Readings& readings, WallTime now);
+  void follow(const std::vector<NodeView>& nodes, const Readings& readings, ObserverTime now);
 
   /// Interprets the counts that `node` made at `at`. `vars` must have both of them.
   [[nodiscard]] LostPeers members_lost(const NodeView& node, const sources::NodeVars& vars,
-                                       WallTime at) const;
+                                       ObserverTime at) const;
 
-  /// Returns what to add to a time of the cluster's clock, to get one of ours.
-  [[nodiscard]] milliseconds offset() const { return offset_; }
+  /// Returns the offset of the cluster's clock, as it was last seen.
+  [[nodiscard]] ClusterOffset offset() const { return offset_; }
 
  private:
-  /// Describes a node that is down and may still be dialled. Times are by the cluster's clock.
+  /// Describes a node that is down and may still be dialled.
   struct Absence {
-    WallTime expired_at;  ///< When its liveness record expired.
-    WallTime down_at;     ///< The same, or when it was last known to run if that is later.
+    ClusterTime expired_at;  ///< When its liveness record expired.
+    ClusterTime down_at;     ///< The same, or when it was last known to run if that is later.
     bool is_member = false;
   };
-  /// Says when a node last hung, by our clock.
+  /// Says when a node last hung.
   struct Hang {
-    WallTime from;
-    WallTime until;
+    ObserverTime from;
+    ObserverTime until;
     bool goes_on = false;
   };
   struct Fewest {
-    std::optional<WallTime> started_at;  ///< The start of the process that counted.
+    std::optional<ClusterTime> started_at;  ///< The start of the process that counted.
     std::int64_t lost = 0;
   };
 
-  void follow_hangs(const std::vector<NodeView>& nodes, WallTime now);
+  void follow_hangs(const std::vector<NodeView>& nodes, ObserverTime now);
   [[nodiscard]] LostPeers all_lost(const sources::NodeVars& vars) const;
   [[nodiscard]] std::int64_t explained_by(const std::vector<Absence>& absences,
                                           const NodeView& node, const sources::NodeVars& vars,
-                                          WallTime at) const;
-  [[nodiscard]] WallTime shows_since(const NodeView& node, WallTime down_at) const;
+                                          ObserverTime at) const;
+  [[nodiscard]] ObserverTime shows_since(const NodeView& node, ClusterTime down_at) const;
 
   std::int64_t running_ = 0;  ///< The members that may be up.
   std::int64_t dialled_ = 0;  ///< The members that have an address of their own.
-  milliseconds offset_{0};    ///< From the cluster's clock to ours.
-  std::map<NodeId, WallTime>
-      answered_at_;                ///< When each member last answered, by the cluster's clock.
-  std::vector<Absence> absences_;  ///< The latest comes first.
-  std::set<std::pair<WallTime, NodeId>> dead_;  ///< The dead ones among them, with `down_at`.
+  ClusterOffset offset_;
+  std::map<NodeId, ClusterTime> answered_at_;      ///< When each member last answered.
+  std::vector<Absence> absences_;                  ///< The latest comes first.
+  std::set<std::pair<ClusterTime, NodeId>> dead_;  ///< The dead ones among them, with `down_at`.
   /// The fewest peers that each node has lost at once, since all of the dead nodes showed.
   std::map<NodeId, Fewest> fewest_;
   std::map<NodeId, Hang> hangs_;
-  /// When a node that hung could first notice the absence with this `down_at`, by our clock.
-  std::map<std::pair<NodeId, WallTime>, WallTime> woke_at_;
+  /// When a node that hung could first notice the absence with this `down_at`.
+  std::map<std::pair<NodeId, ClusterTime>, ObserverTime> woke_at_;
 };
 
 }  // namespace faultline::observe

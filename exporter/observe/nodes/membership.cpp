@@ -34,7 +34,7 @@ std::optional<bool> holds_replicas(NodeId id, const Directory& directory,
 bool were_read_after_its_end(const NodeLiveness& liveness, const Readings& readings) {
   const auto offset = clock_offset(readings);
   return offset && liveness.expires_at && readings.placement &&
-         readings.placement->health.read_at > *liveness.expires_at + *offset;
+         readings.placement->health.read_at > offset->to_observer(*liveness.expires_at);
 }
 
 }  // namespace
@@ -52,7 +52,8 @@ bool is_named_despite_its_mark(const NodeView& before, const Directory& director
   const auto& liveness = before.liveness;
   if (liveness.state != Liveness::decommissioned) return liveness.reason == kMarkedButNamed;
   const auto& health = readings.placement->health;
-  return liveness.since && health.read_at > *liveness.since + time_taken(health);
+  return liveness.since &&
+         readings.machine.time_at(health.read_at) > *liveness.since + time_taken(health);
 }
 
 NodeMembership decide_membership(const NodeView& node, const NodeView* before,

@@ -16,7 +16,7 @@ constexpr auto kNotProbed = "not probed yet";
 /// Replicas on the node's stores by the descriptors; empty: those are too old, or no store
 /// of the node is known.
 std::optional<std::int64_t> replicas_placed(NodeId id, const Readings& readings,
-                                            const Directory& directory, WallTime now) {
+                                            const Directory& directory, ObserverTime now) {
   const auto* part = fresh(readings.placement, now, placement_age_max(readings));
   if (part == nullptr) return std::nullopt;
   std::optional<std::int64_t> replicas;
@@ -50,7 +50,7 @@ NodeProcess not_probed(NodeId id, const Readings& readings, const Directory& dir
     // While its record holds it runs somewhere else, at an address that we do not know.
     if (has_record(id, readings)) return process;
     process.state = ProcessState::unreachable;
-    process.read_at = readings.process->health.read_at;
+    process.read_at = readings.machine.time_at(readings.process->health.read_at);
   } else if (before != nullptr && before->liveness.state == Liveness::decommissioned &&
              is_silent(before->process)) {
     process = before->process;
@@ -99,7 +99,7 @@ NodeView describe(NodeId id, const Inventory& inventory, const Readings& reading
 }
 
 const sources::ProcessProbe* process_probe_of(NodeId id, const Readings& readings,
-                                              const Directory& directory, WallTime now) {
+                                              const Directory& directory, ObserverTime now) {
   const auto* part = fresh(readings.process, now, kProcessAgeMax);
   if (part == nullptr) return nullptr;
   const auto sql = directory.sql_dial.find(id);
@@ -113,7 +113,7 @@ const sources::ProcessProbe* process_probe_of(NodeId id, const Readings& reading
 }
 
 NodeProcess process_of(NodeId id, const Readings& readings, const Directory& directory,
-                       const NodeView* before, WallTime now) {
+                       const NodeView* before, ObserverTime now) {
   NodeProcess process;
   if (before != nullptr) process.since = before->process.since;
   if (fresh(readings.process, now, kProcessAgeMax) == nullptr) {
@@ -123,16 +123,17 @@ NodeProcess process_of(NodeId id, const Readings& readings, const Directory& dir
     process.reason = probe->reason;
     process.ready = probe->ready;
     process.untrusted = contains(probe->reason, kCertificateProblem);
-    process.read_at = readings.process->health.read_at;
+    process.read_at = readings.machine.time_at(readings.process->health.read_at);
   } else {
     process = not_probed(id, readings, directory, before);
   }
-  if (before == nullptr || before->process.state != process.state) process.since = now;
+  if (before == nullptr || before->process.state != process.state)
+    process.since = readings.machine.time_at(now);
   return process;
 }
 
 std::map<NodeId, NodeContainer> containers_of(const std::vector<NodeView>& nodes,
-                                              const Readings& readings, WallTime now) {
+                                              const Readings& readings, ObserverTime now) {
   std::map<NodeId, NodeContainer> containers;
   if (!readings.containers || !readings.containers->part) return containers;
   std::vector<AddressClaim> claims;
@@ -147,14 +148,14 @@ std::map<NodeId, NodeContainer> containers_of(const std::vector<NodeView>& nodes
     if (!ids[i]) continue;
     const auto& target = targets[i];
     const auto state = is_fresh ? target.state : ContainerState::unknown;
-    containers.emplace(*ids[i],
-                       NodeContainer{state, target.container_id, target.name, target.state_since,
-                                     readings.containers->health.read_at});
+    containers.emplace(
+        *ids[i], NodeContainer{state, target.container_id, target.name, target.state_since,
+                               readings.machine.time_at(readings.containers->health.read_at)});
   }
   return containers;
 }
 
-const sources::NodeMetrics* page_of(NodeId id, const Readings& readings, WallTime now) {
+const sources::NodeMetrics* page_of(NodeId id, const Readings& readings, ObserverTime now) {
   const auto* part = fresh(readings.metrics, now, kMetricsAgeMax);
   if (part == nullptr) return nullptr;
   for (const auto& page : part->pages) {
@@ -165,7 +166,7 @@ const sources::NodeMetrics* page_of(NodeId id, const Readings& readings, WallTim
 }
 
 NodeReplication replication_of(const NodeView& node, const SelfReport& report,
-                               const Readings& readings, const NodeView* before, WallTime now) {
+                               const Readings& readings, const NodeView* before, ObserverTime now) {
   NodeReplication replication;
   if (before != nullptr) replication = before->replication;
   replication.valid = false;
@@ -175,7 +176,7 @@ NodeReplication replication_of(const NodeView& node, const SelfReport& report,
     replication.ranges_counted = page->vars->ranges;
     replication.ranges_unavailable = page->vars->ranges_unavailable;
     replication.ranges_underreplicated = page->vars->ranges_underreplicated;
-    replication.read_at = page->read_at;
+    replication.read_at = readings.machine.time_at(page->read_at);
   }
   if (report.silent) {
     replication.reason = "the node does not answer";
@@ -190,7 +191,8 @@ NodeReplication replication_of(const NodeView& node, const SelfReport& report,
   return replication;
 }
 
-std::optional<std::vector<StoreView>> stores_of(NodeId id, const Readings& readings, WallTime now) {
+std::optional<std::vector<StoreView>> stores_of(NodeId id, const Readings& readings,
+                                                ObserverTime now) {
   const auto* part = fresh(readings.kv_status, now, kKvStatusAgeMax);
   if (part == nullptr) return std::nullopt;
   std::vector<StoreView> stores;
@@ -206,12 +208,12 @@ std::optional<std::vector<StoreView>> stores_of(NodeId id, const Readings& readi
 
 ReplicaCounts counts_of(const NodeView& node, const Readings& readings,
                         const std::vector<Witness>& witnesses, const Directory& directory,
-                        WallTime now) {
+                        ObserverTime now) {
   ReplicaCounts counts;
   const bool lost = is_lost(node.liveness);
   // What others remember of its leases is out of date once its record has expired.
-  const bool expired =
-      lost && node.liveness.expires_at && *node.liveness.expires_at <= now + readings.clock_set_by;
+  const bool expired = lost && node.liveness.expires_at &&
+                       as_wall(*node.liveness.expires_at) <= readings.machine.time_at(now);
   // The node's own gauges first: gossip is up to a minute behind them.
   if (const auto* page = page_of(node.id, readings, now);
       page != nullptr && node.replication.valid) {
@@ -242,7 +244,7 @@ ReplicaCounts counts_of(const NodeView& node, const Readings& readings,
   return counts;
 }
 
-NodeProbe probe_of(NodeId id, const Readings& readings, WallTime now) {
+NodeProbe probe_of(NodeId id, const Readings& readings, ObserverTime now) {
   NodeProbe unknown;
   if (!readings.probe) return unknown;
   unknown.reason = kNotProbed;
@@ -250,7 +252,7 @@ NodeProbe probe_of(NodeId id, const Readings& readings, WallTime now) {
   const auto found = readings.probe->part->nodes.find(id);
   if (found == readings.probe->part->nodes.end()) return unknown;
   auto probe = found->second;
-  if (!probe.read_at || now + readings.clock_set_by - *probe.read_at > kProbeAgeMax) {
+  if (!probe.read_at || readings.machine.time_at(now) - *probe.read_at > kProbeAgeMax) {
     probe.valid = false;
     probe.reason = "its last probe is too old";
   }

@@ -13,7 +13,7 @@ namespace faultline::observe {
 
 /// The youngest page of the node, if young enough.
 [[nodiscard]] const sources::NodeMetrics* page_of(NodeId id, const Readings& readings,
-                                                  WallTime now);
+                                                  ObserverTime now);
 
 /// Address, locality, version: from gossip, or as they were.
 [[nodiscard]] NodeView describe(NodeId id, const Inventory& inventory, const Readings& readings,
@@ -22,24 +22,25 @@ namespace faultline::observe {
 /// What its process answered lately; null: it was not asked.
 [[nodiscard]] const sources::ProcessProbe* process_probe_of(NodeId id, const Readings& readings,
                                                             const Directory& directory,
-                                                            WallTime now);
+                                                            ObserverTime now);
 
 [[nodiscard]] NodeProcess process_of(NodeId id, const Readings& readings,
                                      const Directory& directory, const NodeView* before,
-                                     WallTime now);
+                                     ObserverTime now);
 
 /// Of the nodes that are targets of chaosd. Needs their addresses.
 [[nodiscard]] std::map<NodeId, NodeContainer> containers_of(const std::vector<NodeView>& nodes,
-                                                            const Readings& readings, WallTime now);
+                                                            const Readings& readings,
+                                                            ObserverTime now);
 
 /// The node's own gauges.
 [[nodiscard]] NodeReplication replication_of(const NodeView& node, const SelfReport& report,
                                              const Readings& readings, const NodeView* before,
-                                             WallTime now);
+                                             ObserverTime now);
 
 /// Its stores as it last reported them; empty: unknown.
 [[nodiscard]] std::optional<std::vector<StoreView>> stores_of(NodeId id, const Readings& readings,
-                                                              WallTime now);
+                                                              ObserverTime now);
 
 struct ReplicaCounts {
   std::optional<std::int64_t> replicas;
@@ -48,9 +49,9 @@ struct ReplicaCounts {
 /// Needs every other field of `node`.
 [[nodiscard]] ReplicaCounts counts_of(const NodeView& node, const Readings& readings,
                                       const std::vector<Witness>& witnesses,
-                                      const Directory& directory, WallTime now);
+                                      const Directory& directory, ObserverTime now);
 
 /// What clients experience through the node, if it was probed lately.
-[[nodiscard]] NodeProbe probe_of(NodeId id, const Readings& readings, WallTime now);
+[[nodiscard]] NodeProbe probe_of(NodeId id, const Readings& readings, ObserverTime now);
 
 }  // namespace faultline::observe

@@ -25,7 +25,7 @@ bool is_leaving(NodeId id, const Readings& readings) {
 
 std::map<NodeId, SelfReport> self_reports(const std::vector<NodeView>& nodes,
                                           const std::set<NodeId>& heard, const Readings& readings,
-                                          WallTime now) {
+                                          ObserverTime now) {
   std::map<NodeId, SelfReport> reports;
   for (const auto& node : nodes) {
     SelfReport report;
@@ -44,7 +44,7 @@ std::map<NodeId, SelfReport> self_reports(const std::vector<NodeView>& nodes,
 
 /// Before gossip has listed the nodes the addresses of the configuration stand for them.
 NodeCounts count_seeds(const Readings& readings, const Seeds& seeds, std::size_t nodes,
-                       WallTime now) {
+                       ObserverTime now) {
   NodeCounts counts;
   const auto* part = fresh(readings.process, now, kProcessAgeMax);
   counts.expected =
@@ -66,7 +66,7 @@ NodeCounts count_seeds(const Readings& readings, const Seeds& seeds, std::size_t
 }
 
 NodeCounts count_nodes(const std::vector<NodeView>& nodes, const std::set<NodeId>& heard,
-                       const Readings& readings, WallTime now) {
+                       const Readings& readings, ObserverTime now) {
   NodeCounts counts;
   counts.processes_known = fresh(readings.process, now, kProcessAgeMax) != nullptr;
   for (const auto& node : nodes) {
@@ -95,7 +95,7 @@ std::int64_t count_unseen(const Nodes& nodes) {
 
 /// Some node answers and reports, or shows, that it is not live.
 bool is_denied(const std::vector<NodeView>& nodes, const std::vector<Witness>& witnesses,
-               const Readings& readings, WallTime now) {
+               const Readings& readings, ObserverTime now) {
   const auto* part = fresh(readings.process, now, kProcessAgeMax);
   const auto not_ready = [](const auto& process) { return process.ready == false; };
   return !witnesses.empty() ||
@@ -115,11 +115,11 @@ bool cannot_look_up_user(const Readings& readings) {
 
 /// Leader leases do not need the liveness range. So while no node can renew its record, those that
 /// reach each other go on serving, which leases that were counted since then show.
-bool serve_without_liveness(const Nodes& nodes, const Readings& readings, WallTime now) {
+bool serve_without_liveness(const Nodes& nodes, const Readings& readings, ObserverTime now) {
   const auto holds_leases = [&](const NodeView& node) {
     const auto gauges = gauges_of(node.id, readings, now);
     return is_up(node) && gauges && gauges->values->leader_leases > 0 &&
-           gauges->counted_after > node.liveness.since;
+           gauges->counted_after > readings.machine.to_observer(node.liveness.since);
   };
   // One node alone may hold the leases of ranges with one replica.
   return nodes.connectivity.valid && nodes.connectivity.cuts.empty() &&
@@ -154,7 +154,7 @@ std::string remarks_of(const std::vector<NodeView>& nodes, const std::vector<Nod
 }  // namespace
 
 Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const Seeds& seeds,
-                    const NodeMemory& before, const ClusterSnapshot* previous, WallTime now) {
+                    const NodeMemory& before, const ClusterSnapshot* previous, ObserverTime now) {
   const auto old_of = [&](NodeId id) {
     return previous == nullptr ? nullptr : find_node(previous->nodes, id);
   };

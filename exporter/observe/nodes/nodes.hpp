@@ -16,8 +16,8 @@ namespace faultline::observe {
 /// What is kept of the nodes from one run to the next.
 struct NodeMemory {
   std::map<NodeId, Contact> contacts;
-  std::string chaosd;                    ///< Which run of chaosd reported the containers.
-  std::optional<WallTime> witnessed_at;  ///< When gossip could last be trusted.
+  std::string chaosd;                        ///< Which run of chaosd reported the containers.
+  std::optional<ObserverTime> witnessed_at;  ///< When gossip could last be trusted.
   PeerCounter peers;
   judge::LinkTracker links;
 };
@@ -52,6 +52,6 @@ struct Nodes {
 /// `previous` may be null.
 [[nodiscard]] Nodes observe_nodes(const Inventory& inventory, const Readings& readings,
                                   const Seeds& seeds, const NodeMemory& before,
-                                  const ClusterSnapshot* previous, WallTime now);
+                                  const ClusterSnapshot* previous, ObserverTime now);
 
 }  // namespace faultline::observe

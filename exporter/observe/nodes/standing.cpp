@@ -33,12 +33,13 @@ bool shows_life(const NodeView& node) {
   return node.process.state == ProcessState::reachable || is_counted_on(node.liveness);
 }
 
-bool has_just_ended(const Contact& contact, WallTime now) {
+bool has_just_ended(const Contact& contact, ObserverTime now) {
   return contact.container_ended_at &&
          now - *contact.container_ended_at < timings::kRecordExpiredAfter;
 }
 
-Contact follow_process(Contact contact, const NodeView& node, WallTime now) {
+Contact follow_process(Contact contact, const NodeView& node, MachineOffset machine,
+                       ObserverTime now) {
   if (node.process.state == ProcessState::unknown) return contact;
   if (!is_silent(node.process)) {
     contact.answered = true;
@@ -50,9 +51,10 @@ Contact follow_process(Contact contact, const NodeView& node, WallTime now) {
   if (!contact.silent_since) contact.silent_since = now;
   const auto& liveness = node.liveness;
   if (!is_counted_on(liveness) || !liveness.expires_at || !liveness.read_at) return contact;
-  const bool early = *liveness.read_at < *contact.silent_since + kLastRenewalTakes;
+  const bool early =
+      machine.to_observer(*liveness.read_at) < *contact.silent_since + kLastRenewalTakes;
   if (early || !contact.expires_at) {
-    contact.expires_at = std::max(*liveness.expires_at, contact.expires_at.value_or(WallTime{}));
+    contact.expires_at = std::max(*liveness.expires_at, contact.expires_at.value_or(ClusterTime{}));
   }
   const bool renewed = *liveness.expires_at > *contact.expires_at + kOneRenewal;
   const bool is_new = !contact.answered && contact.horizon && liveness.expires_at > contact.horizon;
@@ -61,7 +63,7 @@ Contact follow_process(Contact contact, const NodeView& node, WallTime now) {
 }
 
 /// The latest that a liveness record can expire which was written when `view` was read.
-WallTime horizon_of(const sources::GossipView& view, const std::string& build_tag) {
+ClusterTime horizon_of(const sources::GossipView& view, const std::string& build_tag) {
   auto horizon = view.database_now + record_holds(build_tag);
   // A cluster may be set up with longer ones.
   for (const auto& row : view.rows) horizon = std::max(horizon, row.expires_at);
@@ -90,19 +92,20 @@ Contact follow_life(Contact contact, const NodeView& node, bool answers, const R
   return contact;
 }
 
-bool is_mismatched(const NodeView& node, const Contact& contact, WallTime now) {
+bool is_mismatched(const NodeView& node, const Contact& contact, ObserverTime now) {
   return has_ended(contact.container) && shows_life(node) && !has_just_ended(contact, now);
 }
 
-bool is_proven_down(const NodeView& node, const Contact& contact, WallTime now) {
+bool is_proven_down(const NodeView& node, const Contact& contact, ObserverTime now) {
   if (has_ended(contact.container) && !is_mismatched(node, contact, now)) return true;
   return node.liveness.state == Liveness::dead;
 }
 
 }  // namespace
 
-Contact follow_contact(Contact contact, const NodeView& node, WallTime now) {
-  contact = follow_process(contact, node, now);
+Contact follow_contact(Contact contact, const NodeView& node, MachineOffset machine,
+                       ObserverTime now) {
+  contact = follow_process(contact, node, machine, now);
   const auto state = node.container.state;
   const bool was_up = contact.container != ContainerState::unknown && !has_ended(contact.container);
   if (!has_ended(state)) contact.container_ended_at.reset();
@@ -111,7 +114,7 @@ Contact follow_contact(Contact contact, const NodeView& node, WallTime now) {
   return contact;
 }
 
-std::optional<bool> judge_up(const NodeView& node, const Contact& contact, WallTime now) {
+std::optional<bool> judge_up(const NodeView& node, const Contact& contact, ObserverTime now) {
   if (!is_member(node)) return false;
   if (has_ended(contact.container) && !is_mismatched(node, contact, now)) return false;
   const bool dead = node.liveness.state == Liveness::dead;
@@ -129,14 +132,14 @@ std::optional<bool> judge_up(const NodeView& node, const Contact& contact, WallT
 }
 
 std::set<NodeId> heard_all_the_same(const std::vector<NodeView>& nodes, const Readings& readings,
-                                    const Directory& directory, WallTime now) {
+                                    const Directory& directory, ObserverTime now) {
   std::set<NodeId> heard;
   for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
     const auto* view = fresh(*reading, now, kGossipAgeMax);
     const auto* node = view == nullptr ? nullptr : find_node(nodes, view->witness);
     if (node == nullptr || !is_silent(node->process) || !(*reading)->health.ok) continue;
     const auto& health = (*reading)->health;
-    const auto asked_at = *health.read_at - time_taken(health);
+    const auto asked_at = readings.machine.time_at(*health.read_at) - time_taken(health);
     const bool is_slow =
         node->process.state == ProcessState::unresponsive && asked_at > node->process.since;
     if (is_slow || directory.shared.contains(view->gateway)) heard.insert(node->id);
@@ -160,13 +163,13 @@ Contact last_contact(const NodeView& node, Contact contact, const Sight& sight) 
 }
 
 Standing decide_standing(const NodeView& node, const NodeView* before, const SelfReport& report,
-                         Contact contact, const Sight& sight, WallTime now) {
+                         Contact contact, const Sight& sight, ObserverTime now) {
   if (sight.is_new_chaosd) contact.container = ContainerState::unknown;
   const auto* probe = process_probe_of(node.id, sight.readings, sight.directory, now);
   contact.refused = probe != nullptr && probe->refused;
   // At a load balancer's address, any node greets us.
   const bool is_own = node.process.ready || !node.sql_dial_address || !sight.has_one_seed;
-  contact = follow_life(follow_contact(std::move(contact), node, now), node,
+  contact = follow_life(follow_contact(std::move(contact), node, sight.readings.machine, now), node,
                         report.answers && is_own, sight.readings);
   contact.out_of_reach = contact.out_of_reach || sight.heard.contains(node.id);
 
@@ -175,8 +178,9 @@ Standing decide_standing(const NodeView& node, const NodeView* before, const Sel
   auto up = judge_up(node, contact, now);
   // No witness is valid when both gateways are cut off. A node is then in doubt if it calls itself
   // not live while another is live, or if it has never answered while a gateway is silent too.
-  const bool is_left_out = up != false && sight.any_live && report.not_live() &&
-                           !has_current_record(node.id, sight.witnesses, now);
+  const bool is_left_out =
+      up != false && sight.any_live && report.not_live() &&
+      !has_current_record(node.id, sight.witnesses, sight.readings.machine.time_at(now));
   const bool is_merely_unseen = up == false && is_member(node) && !is_proven && !contact.answered &&
                                 (before == nullptr || may_be_up(*before)) && !sight.heard.empty();
   if (!is_witnessed && (is_left_out || is_merely_unseen)) up.reset();

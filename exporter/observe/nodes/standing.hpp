@@ -24,19 +24,19 @@ namespace faultline::observe {
 
 /// What is remembered of one node from one run to the next.
 struct Contact {
-  bool answered = false;                 ///< Its process has answered us.
-  bool refused = false;                  ///< Its machine answers that nothing listens there.
-  std::optional<WallTime> silent_since;  ///< Empty while it answers.
-  std::optional<WallTime> expires_at;    ///< Of its liveness record when it fell silent.
-  bool out_of_reach = false;             ///< It lives, and we cannot connect to it.
-  /// No record that was written before our first look expires later. By the cluster's clock.
-  std::optional<WallTime> horizon;
+  bool answered = false;                     ///< Its process has answered us.
+  bool refused = false;                      ///< Its machine answers that nothing listens there.
+  std::optional<ObserverTime> silent_since;  ///< Empty while it answers.
+  std::optional<ClusterTime> expires_at;     ///< Of its liveness record when it fell silent.
+  bool out_of_reach = false;                 ///< It lives, and we cannot connect to it.
+  /// No record that was written before our first look expires later.
+  std::optional<ClusterTime> horizon;
   std::string dial;  ///< The SQL address at which it is probed.
   ContainerState container = ContainerState::unknown;
-  std::optional<WallTime> container_ended_at;  ///< When we saw it end; empty: we did not.
-  SteadyTime alive_at = {};                    ///< It surely lived at this time, or later.
-  SteadyTime renewed_at = {};                  ///< The same by its liveness record alone.
-  std::optional<WallTime> record;              ///< The latest expiration of its liveness record.
+  std::optional<ObserverTime> container_ended_at;  ///< When we saw it end; empty: we did not.
+  SteadyTime alive_at = {};                        ///< It surely lived at this time, or later.
+  SteadyTime renewed_at = {};                      ///< The same by its liveness record alone.
+  std::optional<ClusterTime> record;  ///< The latest expiration of its liveness record.
   /// It is down by proof, or by the word of a live node, and not merely out of our sight.
   bool is_surely_down = false;
 };
@@ -67,7 +67,7 @@ struct Standing {
 /// still serves our session is neither: it is shutting down.
 [[nodiscard]] std::set<NodeId> heard_all_the_same(const std::vector<NodeView>& nodes,
                                                   const Readings& readings,
-                                                  const Directory& directory, WallTime now);
+                                                  const Directory& directory, ObserverTime now);
 
 /// Returns what is remembered of the node, as far as it still holds.
 [[nodiscard]] Contact last_contact(const NodeView& node, Contact contact, const Sight& sight);
@@ -76,14 +76,15 @@ struct Standing {
 /// its process, liveness, membership and container, and `before` may be null. Pure.
 [[nodiscard]] Standing decide_standing(const NodeView& node, const NodeView* before,
                                        const SelfReport& report, Contact contact,
-                                       const Sight& sight, WallTime now);
+                                       const Sight& sight, ObserverTime now);
 
 /// One run later. Needs liveness, process and container of `node`. Pure.
-[[nodiscard]] Contact follow_contact(Contact contact, const NodeView& node, WallTime now);
+[[nodiscard]] Contact follow_contact(Contact contact, const NodeView& node, MachineOffset machine,
+                                     ObserverTime now);
 
 /// Whether the node counts as up while a witness is valid; empty while that is in doubt.
 [[nodiscard]] std::optional<bool> judge_up(const NodeView& node, const Contact& contact,
-                                           WallTime now);
+                                           ObserverTime now);
 
 /// Null: there is none with that id.
 [[nodiscard]] const NodeView* find_node(const std::vector<NodeView>& nodes, NodeId id);

@@ -10,7 +10,7 @@
 
 namespace faultline::observe {
 
-std::optional<StoreGauges> gauges_on_page(NodeId id, const Readings& readings, WallTime now) {
+std::optional<StoreGauges> gauges_on_page(NodeId id, const Readings& readings, ObserverTime now) {
   const auto* page = page_of(id, readings, now);
   if (page != nullptr && page->vars) {
     return StoreGauges{&*page->vars, page->read_at - timings::kGaugesCountedEvery};
@@ -18,7 +18,7 @@ std::optional<StoreGauges> gauges_on_page(NodeId id, const Readings& readings, W
   return std::nullopt;
 }
 
-std::optional<StoreGauges> gauges_in_status(NodeId id, const Readings& readings, WallTime now) {
+std::optional<StoreGauges> gauges_in_status(NodeId id, const Readings& readings, ObserverTime now) {
   const auto* status = fresh(readings.kv_status, now, kKvStatusAgeMax);
   if (status == nullptr || !readings.kv_status) return std::nullopt;
   const auto node = std::ranges::find(status->nodes, id, &sources::NodeStatus::node);
@@ -29,13 +29,14 @@ std::optional<StoreGauges> gauges_in_status(NodeId id, const Readings& readings,
                      node->updated_at};
 }
 
-std::optional<StoreGauges> gauges_of(NodeId id, const Readings& readings, WallTime now) {
+std::optional<StoreGauges> gauges_of(NodeId id, const Readings& readings, ObserverTime now) {
   if (const auto page = gauges_on_page(id, readings, now)) return page;
   const auto status = gauges_in_status(id, readings, now);
   return status && !status->values->stores.empty() ? status : std::nullopt;
 }
 
-std::optional<StoreGauges> latest_connections(NodeId id, const Readings& readings, WallTime now) {
+std::optional<StoreGauges> latest_connections(NodeId id, const Readings& readings,
+                                              ObserverTime now) {
   const auto page = gauges_on_page(id, readings, now);
   const auto status = gauges_in_status(id, readings, now);
   if (!page || !status) return page ? page : status;
@@ -60,7 +61,7 @@ double room_on(const sources::StoreSpace& space) {
 
 WantedReplicas follow_wanted_replicas(WantedReplicas wanted, std::int64_t computed,
                                       const std::vector<NodeView>& nodes, const Readings& readings,
-                                      WallTime now) {
+                                      ObserverTime now) {
   std::set<NodeId> not_live;
   for (const auto& node : nodes) {
     if (!may_be_up(node) || is_lost(node.liveness)) not_live.insert(node.id);

@@ -23,13 +23,13 @@ inline constexpr milliseconds kCountArrives =
 /// Holds the gauges of a node's stores. `values` points into the readings.
 struct StoreGauges {
   const sources::NodeVars* values = nullptr;
-  WallTime counted_after;  ///< The gauges may not reflect anything after this time.
+  ObserverTime counted_after;  ///< The gauges may not reflect anything after this time.
   bool is_from_status = false;
-  std::optional<WallTime> written_at = {};  ///< When the status was written, by the node's clock.
+  std::optional<ClusterTime> written_at = {};  ///< When the status was written.
 
   /// Returns when the page or the status was made. Its list of stores and its count of connections
   /// are from that moment, unlike the gauges of the stores.
-  [[nodiscard]] WallTime reported_at() const {
+  [[nodiscard]] ObserverTime reported_at() const {
     return counted_after + timings::kGaugesCountedEvery;
   }
   /// Returns how much newer these gauges must be than others, to be another reading. The time of a
@@ -42,16 +42,16 @@ struct StoreGauges {
 /// Returns the node's gauges: from the node itself if it can be reached, otherwise from the status
 /// that it last wrote to the cluster. Returns nothing if neither is recent.
 [[nodiscard]] std::optional<StoreGauges> gauges_of(NodeId id, const Readings& readings,
-                                                   WallTime now);
+                                                   ObserverTime now);
 /// These two return one source alone. The status may lack the gauges of the stores.
 [[nodiscard]] std::optional<StoreGauges> gauges_on_page(NodeId id, const Readings& readings,
-                                                        WallTime now);
+                                                        ObserverTime now);
 [[nodiscard]] std::optional<StoreGauges> gauges_in_status(NodeId id, const Readings& readings,
-                                                          WallTime now);
+                                                          ObserverTime now);
 
 /// Returns the node's page or its status: the one that counts connections, or else the newer.
 [[nodiscard]] std::optional<StoreGauges> latest_connections(NodeId id, const Readings& readings,
-                                                            WallTime now);
+                                                            ObserverTime now);
 
 /// Returns how many more bytes a store takes before the allocator calls it full, or 0 if it is.
 [[nodiscard]] double room_on(const sources::StoreSpace& space);
@@ -63,13 +63,13 @@ struct WantedReplicas {
   std::optional<std::set<NodeId>> not_live;
   std::int64_t computed = 0;
   /// When a change of `not_live` or `computed` last made the gauges outdated.
-  WallTime changed_at = WallTime::min();
+  ObserverTime changed_at = ObserverTime::min();
 };
 
 /// Returns `wanted`, updated for one run. `computed` counts the ranges with a voter that is down.
 /// Gauges from before a node came or went are ignored, and the earlier count stays. Pure.
 [[nodiscard]] WantedReplicas follow_wanted_replicas(WantedReplicas wanted, std::int64_t computed,
                                                     const std::vector<NodeView>& nodes,
-                                                    const Readings& readings, WallTime now);
+                                                    const Readings& readings, ObserverTime now);
 
 }  // namespace faultline::observe

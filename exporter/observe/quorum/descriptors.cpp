@@ -14,11 +14,11 @@ Descriptors take_descriptors(const Descriptors& before, const Readings& readings
   const auto& [part, health, reads] = *readings.placement;
   if (before.part == part) return before;
   const milliseconds took{static_cast<std::int64_t>(health.took_ms.value_or(0)) + 1};
-  return {part, health.read_at ? *health.read_at - took : WallTime::min(), false};
+  return {part, health.read_at ? *health.read_at - took : ObserverTime::min(), false};
 }
 
 Descriptors age_descriptors(Descriptors descriptors, const Readings& readings, bool outage,
-                            WallTime now) {
+                            ObserverTime now) {
   const bool young = fresh(readings.placement, now, placement_age_max(readings)) != nullptr;
   if (descriptors.part != nullptr && !young && !outage) descriptors.expired = true;
   return descriptors;
@@ -35,7 +35,7 @@ std::string why_expired(const Readings& readings) {
 }
 
 Departures follow_departures(const Departures& before, const Readings& readings,
-                             const std::vector<NodeView>& nodes, WallTime now) {
+                             const std::vector<NodeView>& nodes, ObserverTime now) {
   Departures after;
   for (const auto& node : nodes) {
     const auto known = before.find(node.id);
@@ -61,7 +61,7 @@ bool any_left(const Departures& before, const Departures& after) {
   });
 }
 
-Moved moved_since(const Departures& departures, WallTime began, WallTime now) {
+Moved moved_since(const Departures& departures, ObserverTime began, ObserverTime now) {
   Moved moved;
   for (const auto& [id, departure] : departures) {
     if (departure.up) continue;
@@ -79,7 +79,7 @@ Moved moved_since(const Departures& departures, WallTime began, WallTime now) {
 
 EarlyLoss follow_loss(EarlyLoss loss, const std::optional<Quorum>& quorum, bool most_may_be_up,
                       const std::optional<poll::Reading<sources::PlacementPart>>& placement,
-                      WallTime now) {
+                      ObserverTime now) {
   loss.ranges = 0;
   if (!quorum || !quorum->stores_known || !placement) return loss;
   if (quorum->without_quorum == 0) return {placement->part, std::nullopt, 0};

@@ -22,27 +22,27 @@ namespace faultline::observe {
 /// gone, there are too many ranges) they soon name nodes that hold none of those replicas any more.
 struct Descriptors {
   std::shared_ptr<const sources::PlacementPart> part;
-  WallTime began = WallTime::min();  ///< When that read began.
+  ObserverTime began = ObserverTime::min();  ///< When that read began.
   /// Too old while there was no outage: no use until they are read again, whatever happens later.
   bool expired = false;
 };
 [[nodiscard]] Descriptors take_descriptors(const Descriptors& before, const Readings& readings);
 /// `outage`: now, by these descriptors or by what nodes report of themselves.
 [[nodiscard]] Descriptors age_descriptors(Descriptors descriptors, const Readings& readings,
-                                          bool outage, WallTime now);
+                                          bool outage, ObserverTime now);
 /// Why expired descriptors are no use, and why there are no newer ones.
 [[nodiscard]] std::string why_expired(const Readings& readings);
 
 /// A node that is leaving the cluster, or has left. The cluster calls a node decommissioned when no
 /// replica is left on it, which older descriptors do not show.
 struct Departure {
-  bool up = false;                  ///< Now.
-  std::optional<WallTime> up_at;    ///< When it was last seen up.
-  std::optional<WallTime> left_at;  ///< When it was first seen decommissioned, which is final.
+  bool up = false;                      ///< Now.
+  std::optional<ObserverTime> up_at;    ///< When it was last seen up.
+  std::optional<ObserverTime> left_at;  ///< When it was first seen decommissioned, which is final.
 };
 using Departures = std::map<NodeId, Departure>;
 [[nodiscard]] Departures follow_departures(const Departures& before, const Readings& readings,
-                                           const std::vector<NodeView>& nodes, WallTime now);
+                                           const std::vector<NodeView>& nodes, ObserverTime now);
 /// Some node has left, or has gone down while it was leaving: descriptors are worth reading at
 /// once.
 [[nodiscard]] bool any_left(const Departures& before, const Departures& after);
@@ -56,13 +56,13 @@ struct Moved {
 };
 /// `began`: when the read of the descriptors began. A node that a later read still names holds
 /// those replicas, whatever it is marked.
-[[nodiscard]] Moved moved_since(const Departures& departures, WallTime began, WallTime now);
+[[nodiscard]] Moved moved_since(const Departures& departures, ObserverTime began, ObserverTime now);
 
 /// A range that was read with one replica, because it had just been created, may have three by now:
 /// when the node of that one goes down, it is too early to call the range lost.
 struct EarlyLoss {
   std::shared_ptr<const sources::PlacementPart> whole;  ///< The last by which nothing was lost.
-  std::optional<WallTime> since;                        ///< Since when there is a loss.
+  std::optional<ObserverTime> since;                    ///< Since when there is a loss.
   /// Ranges lost only by descriptors that are being read again; 0: none, or no longer.
   std::int64_t ranges = 0;
 };
@@ -70,6 +70,6 @@ struct EarlyLoss {
 /// read again, and then until it is over.
 [[nodiscard]] EarlyLoss follow_loss(
     EarlyLoss loss, const std::optional<Quorum>& quorum, bool most_may_be_up,
-    const std::optional<poll::Reading<sources::PlacementPart>>& placement, WallTime now);
+    const std::optional<poll::Reading<sources::PlacementPart>>& placement, ObserverTime now);
 
 }  // namespace faultline::observe

@@ -15,7 +15,7 @@ namespace {
 
 /// Returns the report of each node that may be up and has listed its stores since its last start.
 std::map<NodeId, StoreGauges> reported_stores(const std::vector<NodeView>& nodes,
-                                              const Readings& readings, WallTime now) {
+                                              const Readings& readings, ObserverTime now) {
   std::map<NodeId, StoreGauges> reported;
   for (const auto& node : nodes) {
     if (!may_be_up(node)) continue;
@@ -57,7 +57,7 @@ std::optional<WallTime> stores_fixed_since(const std::vector<NodeView>& nodes,
   for (const auto& node : nodes) {
     if (!is_member(node)) continue;
     if (!told.contains(node.id) || !node.started_at) return std::nullopt;
-    since = std::max(since, std::optional{std::min(*node.started_at, now)});
+    since = std::max(since, std::optional{std::min(as_wall(*node.started_at), now)});
   }
   return since;
 }
@@ -66,7 +66,7 @@ std::optional<WallTime> stores_fixed_since(const std::vector<NodeView>& nodes,
 
 LostStores find_lost_stores(const std::vector<NodeView>& nodes, const Readings& readings,
                             const std::map<StoreId, NodeId>& owners, const LostStores& before,
-                            WallTime now) {
+                            ObserverTime now) {
   if (!readings.placement || !readings.placement->part) return {};
   const auto& groups = readings.placement->part->groups;
   const auto reported = reported_stores(nodes, readings, now);
@@ -80,19 +80,20 @@ LostStores find_lost_stores(const std::vector<NodeView>& nodes, const Readings& 
         continue;
       const auto since = known == before.end() ? now : known->second.since;
       lost[store.id] = {since, owner->second, has->second.reported_at() <= since};
-    } else if (const auto since = stores_fixed_since(nodes, owners, now + readings.clock_set_by)) {
+    } else if (const auto since =
+                   stores_fixed_since(nodes, owners, readings.machine.time_at(now))) {
       // Later on, an unknown store may be that of a node that gossip has not listed yet.
       const bool is_first_look = readings.placement->reads <= 1;
       lost[store.id] = known != before.end()
                            ? known->second
-                           : LostStore{is_first_look ? *since - readings.clock_set_by : now,
+                           : LostStore{is_first_look ? readings.machine.to_observer(*since) : now,
                                        deduce_owner(store.id, groups, nodes, owners)};
     }
   }
   return lost;
 }
 
-std::vector<MissingStore> surely_lost(const LostStores& lost, WallTime now) {
+std::vector<MissingStore> surely_lost(const LostStores& lost, ObserverTime now) {
   std::vector<MissingStore> missing;
   for (const auto& [id, store] : lost) {
     if (now - store.since >= kStoreHold && !store.is_seen_once) missing.push_back({id, store.node});
@@ -103,7 +104,7 @@ std::vector<MissingStore> surely_lost(const LostStores& lost, WallTime now) {
 std::map<NodeId, std::int64_t> count_lost_stores(const std::vector<NodeView>& nodes,
                                                  const Readings& readings,
                                                  const std::vector<MissingStore>& missing,
-                                                 WallTime now) {
+                                                 ObserverTime now) {
   std::map<NodeId, std::int64_t> counts;
   if (!readings.placement || !readings.placement->part) return counts;
   if (std::ranges::all_of(missing, [](const auto& store) { return store.node.has_value(); })) {

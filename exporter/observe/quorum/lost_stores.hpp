@@ -20,7 +20,7 @@ namespace faultline::observe {
 inline constexpr milliseconds kStoreHold = timings::kGaugesCountedEvery * 3 / 2;
 
 struct LostStore {
-  WallTime since;
+  ObserverTime since;
   std::optional<NodeId> node;  ///< Empty if the store's node is not known.
   bool is_seen_once = false;   ///< The node has made no report after `since`.
 };
@@ -31,13 +31,13 @@ using LostStores = std::map<StoreId, LostStore>;
 [[nodiscard]] LostStores find_lost_stores(const std::vector<NodeView>& nodes,
                                           const Readings& readings,
                                           const std::map<StoreId, NodeId>& owners,
-                                          const LostStores& before, WallTime now);
+                                          const LostStores& before, ObserverTime now);
 /// Returns the stores that have been lost for at least `kStoreHold`, by more than one report.
-[[nodiscard]] std::vector<MissingStore> surely_lost(const LostStores& lost, WallTime now);
+[[nodiscard]] std::vector<MissingStore> surely_lost(const LostStores& lost, ObserverTime now);
 /// Returns how many stores each node has lost. Nodes for which that is not known are left out.
 [[nodiscard]] std::map<NodeId, std::int64_t> count_lost_stores(
     const std::vector<NodeView>& nodes, const Readings& readings,
-    const std::vector<MissingStore>& missing, WallTime now);
+    const std::vector<MissingStore>& missing, ObserverTime now);
 /// Returns the node of each store. A missing store has no node.
 [[nodiscard]] StoreOwners owners_left(const std::map<StoreId, NodeId>& owners,
                                       const std::vector<MissingStore>& missing);

@@ -40,7 +40,7 @@ bool is_outage(const NodeCounts& nodes, const std::optional<Quorum>& quorum) {
 /// are any use. Fills those fields; the number of ranges by nodes that are surely up.
 std::optional<Quorum> locate_replicas(Opinions& opinions, const Inventory& inventory,
                                       const Nodes& nodes, const Readings& readings,
-                                      const OpinionMemory& before, WallTime now) {
+                                      const OpinionMemory& before, ObserverTime now) {
   const auto& stores = inventory.directory.stores;
   auto& kept = opinions.kept;
   kept.counts = before.counts;
@@ -75,15 +75,16 @@ std::optional<Quorum> locate_replicas(Opinions& opinions, const Inventory& inven
 }
 
 /// Since when the quorum has been in doubt; empty: it is not.
-std::optional<WallTime> doubted_since(const std::optional<WallTime>& before, bool quorum_doubted,
-                                      bool denied, bool quorum_may_be_whole,
-                                      const Verdict* previous, WallTime now) {
+std::optional<ObserverTime> doubted_since(const std::optional<ObserverTime>& before,
+                                          bool quorum_doubted, bool denied,
+                                          bool quorum_may_be_whole, const Verdict* previous,
+                                          MachineOffset machine, ObserverTime now) {
   if (!denied && !quorum_doubted) return std::nullopt;
   if (before) return before;
   // An outage is not over because processes are back: they must be live, too.
   const bool outage_goes_on = quorum_doubted && previous != nullptr &&
                               previous->state == VerdictState::unavailable && quorum_may_be_whole;
-  return outage_goes_on ? previous->since : now;
+  return outage_goes_on ? machine.to_observer(previous->since) : now;
 }
 
 Opinion invalid(std::string reason, std::optional<WallTime> read_at) {
@@ -94,7 +95,7 @@ Opinion invalid(std::string reason, std::optional<WallTime> read_at) {
 Opinion computed_opinion(const Opinions& opinions, const std::optional<Quorum>& quorum,
                          const NodeCounts& nodes, const Readings& readings) {
   if (!readings.placement) return invalid("the placement collector is off", {});
-  const auto read_at = readings.placement->health.read_at;
+  const auto read_at = readings.machine.time_at(readings.placement->health.read_at);
   if (opinions.kept.descriptors.expired) return invalid(why_expired(readings), read_at);
   if (!readings.placement->part) return invalid("the range descriptors were never read", {});
   if (!quorum) return invalid("the nodes are not known yet", {});
@@ -143,9 +144,9 @@ Writes check_writes(const sources::ProbePart& part, WallTime now) {
 
 /// Nodes count their ranges every 10 s. What they counted before the liveness record of a lost node
 /// expired does not show that loss: an exporter that starts then would report a false zero.
-bool gauges_miss_a_loss(const std::vector<NodeView>& nodes, const Readings& readings) {
+bool gauges_miss_a_loss(const std::vector<NodeView>& nodes) {
   constexpr milliseconds kClocksDiffer = 2 * timings::kClockOffsetMax;
-  std::optional<WallTime> lost_at;
+  std::optional<ClusterTime> lost_at;
   for (const auto& node : nodes) {
     if (is_up(node) || !is_member(node)) continue;
     if (!node.liveness.expires_at) return true;
@@ -153,8 +154,8 @@ bool gauges_miss_a_loss(const std::vector<NodeView>& nodes, const Readings& read
   }
   return lost_at && std::any_of(nodes.begin(), nodes.end(), [&](const NodeView& node) {
            const auto& gauges = node.replication;
-           return gauges.valid && gauges.read_at < *lost_at - readings.clock_set_by +
-                                                       timings::kGaugesCountedEvery + kClocksDiffer;
+           return gauges.valid &&
+                  gauges.read_at < as_wall(*lost_at) + timings::kGaugesCountedEvery + kClocksDiffer;
          });
 }
 
@@ -187,12 +188,12 @@ Opinion native_opinion(const Nodes& nodes) {
 /// Gauges that count less than the descriptors are out of date, or cannot know: a range without any
 /// live replica is counted by no node. Those that count more may be left over from a moment when
 /// the survivors did not trust each other, and one node alone may be wrong for long.
-void weigh_gauges(Opinions& opinions, const Nodes& nodes, const Readings& readings,
-                  const OpinionMemory& before, const Verdict* previous, WallTime now) {
+void weigh_gauges(Opinions& opinions, const Nodes& nodes, const OpinionMemory& before,
+                  const Verdict* previous, ObserverTime now) {
   auto& native = opinions.native;
   const auto computed = opinions.computed.ranges_unavailable.value_or(0);
   const bool in_doubt = opinions.on_hold || opinions.lost_early + opinions.perhaps_moved > 0 ||
-                        (!opinions.computed.valid && gauges_miss_a_loss(nodes.views, readings));
+                        (!opinions.computed.valid && gauges_miss_a_loss(nodes.views));
   const auto count = native.ranges_unavailable.value_or(0);
   if (native.valid && (count < computed || (count == 0 && in_doubt))) {
     native = invalid("gauges are up to 10 s old, and miss ranges without a live replica",
@@ -230,8 +231,7 @@ void weigh_gauges(Opinions& opinions, const Nodes& nodes, const Readings& readin
 
 /// Empty: unknown.
 std::optional<std::int64_t> underreplicated(const Opinions& opinions, bool known,
-                                            const std::vector<NodeView>& nodes,
-                                            const Readings& readings) {
+                                            const std::vector<NodeView>& nodes) {
   if (opinions.quorum) {
     // Nodes that are surely down account for at least so many; but a zero must be sure.
     const bool sure = opinions.computed.valid && known;
@@ -241,7 +241,7 @@ std::optional<std::int64_t> underreplicated(const Opinions& opinions, bool known
     if (sure || count > 0) return count;
     return std::nullopt;
   }
-  if (!opinions.native.valid || gauges_miss_a_loss(nodes, readings)) return std::nullopt;
+  if (!opinions.native.valid || gauges_miss_a_loss(nodes)) return std::nullopt;
   std::int64_t sum = 0;
   for (const auto& node : nodes) {
     if (!node.replication.valid) continue;
@@ -253,10 +253,11 @@ std::optional<std::int64_t> underreplicated(const Opinions& opinions, bool known
 
 }  // namespace
 
-Opinion probe_opinion(const Readings& readings, const Opinion& computed, WallTime now) {
+Opinion probe_opinion(const Readings& readings, const Opinion& computed, ObserverTime now) {
   if (!readings.probe) return invalid("the probe is off", {});
   const auto* part = readings.probe->part.get();
-  const auto writes = part == nullptr ? Writes{} : check_writes(*part, now);
+  const auto writes =
+      part == nullptr ? Writes{} : check_writes(*part, readings.machine.time_at(now));
   const auto worked_at = writes.worked_at;
   if (!writes.hindrance.empty() && (writes.failing || !writes.work)) {
     return invalid("the probe cannot write: " + writes.hindrance, worked_at);
@@ -273,7 +274,7 @@ Opinion probe_opinion(const Readings& readings, const Opinion& computed, WallTim
 }
 
 Opinions weigh_opinions(const Inventory& inventory, const Nodes& nodes, const Readings& readings,
-                        const OpinionMemory& before, const Verdict* previous, WallTime now) {
+                        const OpinionMemory& before, const Verdict* previous, ObserverTime now) {
   Opinions opinions;
   const auto& counts = nodes.counts;
   const auto surely = locate_replicas(opinions, inventory, nodes, readings, before, now);
@@ -286,8 +287,9 @@ Opinions weigh_opinions(const Inventory& inventory, const Nodes& nodes, const Re
   // Nodes that cannot be dialled prove themselves one by one. The last of them are not missing.
   const bool awaits_proof = counts.unseen > 0 && counts.up + counts.unseen == counts.expected;
   const bool doubted = (worse || awaits_proof) && most_may_be_up;
-  const auto since = doubted_since(before.doubted_since, doubted, counts.denied,
-                                   !usable || at_best->without_quorum == 0, previous, now);
+  const auto since =
+      doubted_since(before.doubted_since, doubted, counts.denied,
+                    !usable || at_best->without_quorum == 0, previous, readings.machine, now);
   opinions.kept.doubted_since = since;
   opinions.doubt_is_young = since && now - *since < kHold;
   opinions.on_hold = doubted && opinions.doubt_is_young;
@@ -302,13 +304,13 @@ Opinions weigh_opinions(const Inventory& inventory, const Nodes& nodes, const Re
 
   opinions.computed = computed_opinion(opinions, quorum, counts, readings);
   if (quorum && quorum->stores_known && !counts.cut_off) opinions.quorum = quorum;
-  opinions.probe = probe_opinion(readings, opinions.computed, now + readings.clock_set_by);
+  opinions.probe = probe_opinion(readings, opinions.computed, now);
   if (readings.probe && readings.probe->part) {
     opinions.writes_lost = readings.probe->part->ledger.lost;
     opinions.lost_lately = readings.probe->part->lost_lately;
   }
   opinions.native = native_opinion(nodes);
-  weigh_gauges(opinions, nodes, readings, before, previous, now);
+  weigh_gauges(opinions, nodes, before, previous, now);
 
   const bool known =
       opinions.lost_early == 0 && opinions.perhaps_moved == 0 &&
@@ -317,7 +319,7 @@ Opinions weigh_opinions(const Inventory& inventory, const Nodes& nodes, const Re
       opinions.quorum ? follow_wanted_replicas(before.wanted, opinions.quorum->underreplicated,
                                                nodes.views, readings, now)
                       : before.wanted;
-  opinions.underreplicated = underreplicated(opinions, known, nodes.views, readings);
+  opinions.underreplicated = underreplicated(opinions, known, nodes.views);
   // The gauges count replicas on a store that is gone as well, so their zero shows nothing then.
   if (surely && !usable && opinions.underreplicated == 0) opinions.underreplicated.reset();
   return opinions;

@@ -15,8 +15,9 @@ struct OpinionMemory {
   EarlyLoss early_loss;
   QuorumCounts counts;
   WantedReplicas wanted;
-  std::optional<WallTime> doubted_since;      ///< Since when the quorum is in doubt.
-  std::optional<WallTime> native_more_since;  ///< Since when the gauges count more than `computed`.
+  std::optional<ObserverTime> doubted_since;  ///< Since when the quorum is in doubt.
+  std::optional<ObserverTime>
+      native_more_since;  ///< Since when the gauges count more than `computed`.
 };
 
 /// Nodes whose gauges count more unavailable ranges than the range descriptors explain.
@@ -66,13 +67,13 @@ struct Opinions {
 /// `previous` may be null.
 [[nodiscard]] Opinions weigh_opinions(const Inventory& inventory, const Nodes& nodes,
                                       const Readings& readings, const OpinionMemory& before,
-                                      const Verdict* previous, WallTime now);
+                                      const Verdict* previous, ObserverTime now);
 
 /// Whether the probe's own ranges answer, which alone says little about the others: none is called
 /// unavailable only if the descriptors agree, and one only after it took no write for `kHold`,
-/// through any node. `now` is by the wall clock, as the probe's times are.
+/// through any node.
 [[nodiscard]] Opinion probe_opinion(const Readings& readings, const Opinion& computed,
-                                    WallTime now);
+                                    ObserverTime now);
 
 /// The worst valid opinion's number; empty when none is valid.
 [[nodiscard]] std::optional<std::int64_t> worst_valid(const Opinions& opinions);

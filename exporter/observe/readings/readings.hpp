@@ -29,9 +29,7 @@ struct Readings {
   std::optional<poll::Reading<sources::ClusterLogPart>> cluster_log;
   std::optional<poll::Reading<sources::KvStatusPart>> kv_status;
   std::optional<poll::Reading<sources::ProbePart>> probe = std::nullopt;
-  /// The readings are dated by the observer's clock, except the probe's. This is what to add to its
-  /// time to get the wall clock's. See observer_clock.hpp.
-  milliseconds clock_set_by{0};
+  MachineOffset machine = {};  ///< Converts the times of chaosd, of the probe and of snapshots.
   std::optional<poll::Reading<sources::AlertsPart>> alerts = std::nullopt;
   std::optional<poll::Reading<sources::TablesPart>> tables = std::nullopt;
 };
@@ -95,7 +93,7 @@ template <class Part>
 
 /// The part, if there is one that is young enough.
 template <class Part>
-[[nodiscard]] const Part* fresh(const std::optional<poll::Reading<Part>>& reading, WallTime now,
+[[nodiscard]] const Part* fresh(const std::optional<poll::Reading<Part>>& reading, ObserverTime now,
                                 milliseconds age_max) {
   if (!reading || !reading->part || !reading->health.read_at) return nullptr;
   return now - *reading->health.read_at <= age_max ? reading->part.get() : nullptr;

@@ -24,7 +24,7 @@ constexpr milliseconds kDisagreesAfter = 2 * kHold;
 struct JudgedKey {
   TableState state = TableState::unknown;
   std::optional<bool> has_quorum = {};
-  std::optional<TableSilence> silence = {};
+  std::optional<Silence<ObserverTime>> silence = {};
   std::vector<NodeId> witnesses = {};
   bool disagrees = false;
   bool is_outdated = false;  ///< It has answered lately, but was not asked since an outage began.
@@ -54,7 +54,7 @@ bool has_become_outage(const JudgedKey& key) {
 /// Sets the state of a key that has answered before. A failing key is asked all the time, so its
 /// state is known for as long as any check has a result: `is_asking`.
 void judge_key(JudgedKey& key, const sources::KeyResults& results, bool is_asking, KeyMemory& kept,
-               WallTime now) {
+               ObserverTime now) {
   if (results.is_failing() && is_asking && has_become_outage(key))
     kept.outage_since = key.silence->since;
   if (key.silence) key.silence->is_outage = kept.outage_since == key.silence->since;
@@ -73,7 +73,7 @@ void judge_key(JudgedKey& key, const sources::KeyResults& results, bool is_askin
 }
 
 /// Notes when a loss of quorum is first computed, and again when it reaches the key's own range.
-void follow_loss(KeyMemory& kept, const Opinion& computed, const JudgedKey& key, WallTime now) {
+void follow_loss(KeyMemory& kept, const Opinion& computed, const JudgedKey& key, ObserverTime now) {
   if (!computed.valid) return;
   const bool was_lost = std::exchange(kept.is_lost, key.has_quorum == false);
   if (computed.ranges_unavailable == 0) return kept.loss_seen_at.reset();
@@ -84,10 +84,10 @@ void follow_loss(KeyMemory& kept, const Opinion& computed, const JudgedKey& key,
 /// for its turn, and its last answer says nothing about the time since then.
 void mark_outdated(std::vector<JudgedKey>& keys, const sources::TablesPart& part,
                    const TableMemory& kept) {
-  std::optional<WallTime> silent_since;
+  std::optional<ObserverTime> silent_since;
   for (const auto& key : keys) {
     if (key.state == TableState::silent)
-      silent_since = std::min(silent_since.value_or(WallTime::max()), key.silence->since);
+      silent_since = std::min(silent_since.value_or(ObserverTime::max()), key.silence->since);
   }
   for (std::size_t i = 0; i < keys.size(); ++i) {
     if (keys[i].state != TableState::answers) continue;
@@ -96,11 +96,17 @@ void mark_outdated(std::vector<JudgedKey>& keys, const sources::TablesPart& part
   }
 }
 
+TableSilence published(const Silence<ObserverTime>& silence, MachineOffset machine) {
+  const auto& [answered_at, since, failed_at, back_at, gateways, is_outage] = silence;
+  const auto wall = [&](auto at) { return machine.time_at(at); };
+  return {wall(answered_at), wall(since), wall(failed_at), wall(back_at), gateways, is_outage};
+}
+
 /// Gives a table the worst state of its keys, and the silence that matters most: one that goes on,
 /// the earliest outage first, and otherwise the one that ended last. A table does not count as
 /// answering while the answer of one of its keys is outdated.
-CheckedTable checked_table(const sources::CoveredTable& covered,
-                           const std::vector<JudgedKey>& keys) {
+CheckedTable checked_table(const sources::CoveredTable& covered, const std::vector<JudgedKey>& keys,
+                           MachineOffset machine) {
   const auto weight = [](const TableSilence& one) {
     return std::tuple{one.back_at.value_or(WallTime::max()), one.is_outage, -to_ms(one.since)};
   };
@@ -113,8 +119,9 @@ CheckedTable checked_table(const sources::CoveredTable& covered,
     table.state = std::max(table.state, key.state);
     is_outdated = is_outdated || key.is_outdated;
     if (table.has_quorum != false) table.has_quorum = key.has_quorum;
-    if (key.silence && (!table.silence || weight(*key.silence) > weight(*table.silence)))
-      table.silence = key.silence;
+    if (!key.silence) continue;
+    const auto silence = published(*key.silence, machine);
+    if (!table.silence || weight(silence) > weight(*table.silence)) table.silence = silence;
   }
   if (is_outdated && table.state == TableState::answers) table.state = TableState::unknown;
   return table;
@@ -202,7 +209,7 @@ std::string coverage_of(const TableChecks& checks, std::int64_t outdated) {
 
 /// Adds the tables and their counts to `measured`.
 void sum_up_tables(const sources::KeyChoice& choice, const std::vector<JudgedKey>& keys,
-                   MeasuredTables& measured) {
+                   MachineOffset machine, MeasuredTables& measured) {
   constexpr std::size_t kListedMax = 2 * sources::kTableKeysMax;
   auto& checks = *measured.checks;
   KeySet known;
@@ -228,7 +235,7 @@ void sum_up_tables(const sources::KeyChoice& choice, const std::vector<JudgedKey
     }
     if ((table.keys & paused).any() && (table.keys & silent).none()) ++checks.tables_paused;
     if (checks.tables.size() == kListedMax) continue;
-    checks.tables.push_back(checked_table(table, keys));
+    checks.tables.push_back(checked_table(table, keys, machine));
     checks.tables.back().name = choice.placement->table_name(table.id);
   }
   std::ranges::sort(checks.tables, {}, &CheckedTable::name);
@@ -269,7 +276,7 @@ Attendance counted_attendance(const Opinion& computed, const sources::PlacementP
 
 MeasuredTables measure_tables(const TableMemory& before, const Readings& readings,
                               const Opinions& opinions, const std::vector<NodeRecord>& nodes,
-                              WallTime now) {
+                              ObserverTime now) {
   MeasuredTables measured;
   if (!readings.tables) return measured;
   auto& checks = measured.checks.emplace();
@@ -299,10 +306,11 @@ MeasuredTables measure_tables(const TableMemory& before, const Readings& reading
       if (key.state == TableState::unknown || results.checked_at >= measured.evidence.checked_at)
         continue;
       measured.evidence.checked_at = results.checked_at;
-      checks.checked_at = results.is_failing() ? key.silence->failed_at : *results.answered_at;
+      checks.checked_at = readings.machine.time_at(results.is_failing() ? key.silence->failed_at
+                                                                        : *results.answered_at);
     }
     mark_outdated(keys, *part, measured.kept);
-    sum_up_tables(choice, keys, measured);
+    sum_up_tables(choice, keys, readings.machine, measured);
   }
   if (checks.ranges_measured > 0) measured.evidence.measured = checks.sentence;
   return measured;

@@ -14,10 +14,10 @@ namespace faultline::observe {
 
 /// Holds what is kept of one checked key from one run of the observer to the next.
 struct KeyMemory {
-  std::optional<WallTime> outage_since;     ///< The start of its last silence that was an outage.
-  std::optional<WallTime> disagrees_since;  ///< Since when it contradicts the computed quorum.
+  std::optional<ObserverTime> outage_since;  ///< The start of its last silence that was an outage.
+  std::optional<ObserverTime> disagrees_since;  ///< Since when it contradicts the computed quorum.
   /// When the present loss of quorum was first computed: that of its range, or else of any range.
-  std::optional<WallTime> loss_seen_at;
+  std::optional<ObserverTime> loss_seen_at;
   bool is_lost = false;  ///< Its own range has no quorum.
 };
 using TableMemory = std::map<std::string, KeyMemory>;
@@ -46,9 +46,9 @@ struct MeasuredTables {
                                             const std::vector<NodeRecord>& nodes);
 
 /// Decides which tables answer, pause or are silent, and compares that with the computed quorum.
-/// `now` and the times of the result are by the observer's clock. Pure.
+/// Pure.
 [[nodiscard]] MeasuredTables measure_tables(const TableMemory& before, const Readings& readings,
                                             const Opinions& opinions,
-                                            const std::vector<NodeRecord>& nodes, WallTime now);
+                                            const std::vector<NodeRecord>& nodes, ObserverTime now);
 
 }  // namespace faultline::observe

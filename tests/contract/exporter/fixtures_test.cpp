@@ -57,7 +57,7 @@ poll::Reading<sources::ProbePart> probed(WallTime now) {
   part.counted_at = now - milliseconds{120};
   poll::Reading<sources::ProbePart> reading;
   reading.part = std::make_shared<const sources::ProbePart>(part);
-  reading.health = {true, "", {}, now - milliseconds{120}, 2.5};
+  reading.health = {true, "", {}, test::observed(now - milliseconds{120}), 2.5};
   reading.reads = 300;
   return reading;
 }

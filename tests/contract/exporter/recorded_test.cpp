@@ -75,12 +75,12 @@ TEST(Recorded, GossipOfAHealthyCluster) {
   const auto& second = rows->at(1);
   EXPECT_EQ(second.id, NodeId{2});
   EXPECT_EQ(second.epoch, 12);
-  EXPECT_EQ(second.expires_at, from_ms(1795425217281));
+  EXPECT_EQ(second.expires_at, as_cluster(from_ms(1795425217281)));
   EXPECT_EQ(second.membership, Membership::active);
   EXPECT_EQ(second.is_live, true);
   EXPECT_EQ(second.sql_address, "127.0.0.1:26358");
   EXPECT_EQ(second.locality, "region=local,zone=z2");
-  EXPECT_EQ(second.started_at, from_ms(1795424902271));
+  EXPECT_EQ(second.started_at, as_cluster(from_ms(1795424902271)));
   EXPECT_EQ(second.ranges, 67);
   EXPECT_EQ(second.leases, 16);
 }

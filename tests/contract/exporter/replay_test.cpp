@@ -66,7 +66,7 @@ class Player {
       now_ = kAct + at;
       for (; next < lines_.size() && lines_[next].at <= at; ++next) take(lines_[next]);
       auto [snapshot, memory, basis, descriptors_wanted] =
-          assemble(readings(), memory_, seeds_, now_);
+          assemble(readings(), memory_, seeds_, test::observed(now_));
       memory_ = std::move(memory);
       memory_.previous = std::make_shared<const ClusterSnapshot>(snapshot);
       snapshots.emplace_back(at, std::move(snapshot));
@@ -190,7 +190,8 @@ class Player {
                                 answers ? node.ready : std::nullopt,
                                 node.state == ProcessState::unreachable});
       metrics.identities.push_back({sql(id), NodeId{id}, http(id)});
-      if (answers && node.vars) metrics.pages.push_back({http(id), node.vars, {}, now_});
+      if (answers && node.vars)
+        metrics.pages.push_back({http(id), node.vars, {}, test::observed(now_)});
       if (answers && !node.gossip.empty()) witnesses.push_back(id);
     }
     // As gateways are chosen: those that are ready first.
@@ -210,9 +211,10 @@ class Player {
   }
 
   sources::GossipView view(std::int64_t witness) {
-    sources::GossipView view{sql(witness), NodeId{witness},
-                             "a cluster",  "CockroachDB CCL v22.1.0-alpha.20220214 (linux amd64)",
-                             now_,         {}};
+    sources::GossipView view{
+        sql(witness),     NodeId{witness},
+        "a cluster",      "CockroachDB CCL v22.1.0-alpha.20220214 (linux amd64)",
+        as_cluster(now_), {}};
     const auto& vars = nodes_[witness].vars;
     for (const auto& [id, seen] : nodes_[witness].gossip) {
       sources::GossipRow row;
@@ -222,9 +224,10 @@ class Player {
       row.draining = seen.draining;
       row.is_live = seen.live;
       const bool not_itself = id == witness && vars && vars->live_nodes == 0;
-      row.expires_at = not_itself  ? now_ - milliseconds{1}
-                       : seen.live ? nodes_[id].stopped_at.value_or(now_) + milliseconds{6000}
-                                   : seen.lost_at + kExpiresAfter;
+      row.expires_at =
+          as_cluster(not_itself  ? now_ - milliseconds{1}
+                     : seen.live ? nodes_[id].stopped_at.value_or(now_) + milliseconds{6000}
+                                 : seen.lost_at + kExpiresAfter);
       row.address = row.sql_address = sql(id);
       row.build_tag = "v22.1.0-alpha.20220214";
       view.rows.push_back(std::move(row));

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <map>
 
-#include "tests/unit/exporter/good_reading.hpp"
-
 namespace faultline::test {
 
 namespace {
@@ -163,7 +161,7 @@ sources::GossipView ToyCluster::view_of(const Node& witness) const {
                            witness.id,
                            "0a1a69d2-96ce-4da1-b6e5-faf5b2c3f0af",
                            "CockroachDB CCL v22.1.0-alpha.20220214 (linux amd64)",
-                           now,
+                           as_cluster(now),
                            {}};
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
     const auto& node = nodes_[i];
@@ -171,7 +169,7 @@ sources::GossipView ToyCluster::view_of(const Node& witness) const {
     row.id = node.id;
     row.epoch = node.epoch;
     const bool cut_off = witness.state == State::isolated && node.id != witness.id;
-    row.expires_at = cut_off ? witness.frozen[i] : node.expires_at;
+    row.expires_at = as_cluster(cut_off ? witness.frozen[i] : node.expires_at);
     const auto lost_since = cut_off ? witness.since : node.since;
     const bool left = node.membership == sources::Membership::decommissioned;
     const bool lost = cut_off || left || node.state != State::up;
@@ -180,7 +178,7 @@ sources::GossipView ToyCluster::view_of(const Node& witness) const {
     row.address = row.sql_address = sql(node.id);
     row.locality = "region=local,zone=z" + std::to_string(node.id.value);
     row.build_tag = "v22.1.0-alpha.20220214";
-    row.started_at = node.started_at;
+    row.started_at = as_cluster(node.started_at);
     const bool forgotten = left || (lost && now - lost_since >= kStoresForgotten);
     row.ranges = forgotten ? 0 : static_cast<std::int64_t>(voters_.size());
     row.leases = forgotten ? 0 : node.leases;
@@ -227,7 +225,7 @@ void ToyCluster::poll() {
       probe.refused = others_refuse;
     } else if (answers(node)) {
       probe.ready = is_live_itself(node);
-      metrics.pages.push_back({http(node.id), vars_of(node), {}, now});
+      metrics.pages.push_back({http(node.id), vars_of(node), {}, observed(now)});
       asked.push_back(&node);
     } else {
       probe.state =
@@ -235,7 +233,7 @@ void ToyCluster::poll() {
       probe.reason = node.state == State::paused ? "it accepts connections and says nothing"
                                                  : "connection refused";
       probe.refused = node.state == State::killed;
-      metrics.pages.push_back({http(node.id), {}, "no answer", now});
+      metrics.pages.push_back({http(node.id), {}, "no answer", observed(now)});
     }
     metrics.identities.push_back({sql(node.id), node.id, http(node.id)});
     process.probes.push_back(probe);
@@ -294,7 +292,7 @@ void ToyCluster::poll_containers() {
 const ClusterSnapshot& ToyCluster::assemble() {
   const auto previous = memory.previous;
   auto [snapshot, next, next_basis, wanted] =
-      observe::assemble(readings, memory, seeds, now, catch_up_limit);
+      observe::assemble(readings, memory, seeds, observed(now), catch_up_limit);
   basis = std::move(next_basis);
   descriptors_wanted = wanted;
   events_ = observe::diff(previous.get(), snapshot, last_known_);

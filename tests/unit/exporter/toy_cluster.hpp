@@ -9,6 +9,7 @@
 
 #include "exporter/observe/assemble.hpp"
 #include "exporter/observe/events/diff.hpp"
+#include "tests/unit/exporter/good_reading.hpp"
 
 namespace faultline::test {
 

@@ -15,7 +15,7 @@ class NodeReturn : public ChaosdTest {
   NodeReturn() {
     life->meet_nodes();
     exporter.state_answer->nodes = {
-        {.id = NodeId{2}, .address = "n2:26257", .started_at = clock.now().wall - 1h}};
+        {.id = NodeId{2}, .address = "n2:26257", .started_at = as_cluster(clock.now().wall) - 1h}};
   }
   void pass(milliseconds time) {
     for (; time > 0ms; time -= 250ms) {
@@ -50,7 +50,7 @@ TEST_F(NodeReturn, TheOldProcessDoesNotCountAndTheStartIsNotPartOfTheFault) {
   pass(20s);
   EXPECT_EQ(fault().state, FaultState::reverting);
   EXPECT_FALSE(fault().overdue);
-  exporter.state_answer->nodes[0].started_at = clock.now().wall;
+  exporter.state_answer->nodes[0].started_at = as_cluster(clock.now().wall);
   pass(1s);
   EXPECT_EQ(fault().state, FaultState::reverted);
   EXPECT_EQ(fault().unconfirmed, "");
@@ -62,7 +62,7 @@ TEST_F(NodeReturn, ANodeThatStaysAwayKeepsItsFaultOpenUntilItIsBack) {
   pass(65s);
   EXPECT_EQ(fault().state, FaultState::revert_failed);
   EXPECT_TRUE(fault().has_lost_node());
-  exporter.state_answer->nodes[0].started_at = clock.now().wall;
+  exporter.state_answer->nodes[0].started_at = as_cluster(clock.now().wall);
   pass(6s);
   EXPECT_EQ(fault().state, FaultState::reverted);
 }
@@ -70,7 +70,7 @@ TEST_F(NodeReturn, ANodeThatStaysAwayKeepsItsFaultOpenUntilItIsBack) {
 TEST_F(NodeReturn, AnotherNodeInItsPlaceIsSaidAtOnceAndNeverCalledReverted) {
   kill_and_start();
   exporter.state_answer->nodes.push_back(
-      {.id = NodeId{4}, .address = "n2:26257", .started_at = clock.now().wall});
+      {.id = NodeId{4}, .address = "n2:26257", .started_at = as_cluster(clock.now().wall)});
   pass(1s);
   EXPECT_THAT(fault().reason, HasSubstr("came back as n4"));
   exporter.state_answer = Error{ErrorCode::timeout, "silent"};

@@ -17,7 +17,7 @@ ClusterSnapshot started_ago(int nodes, milliseconds age) {
     node.id = NodeId{id};
     node.address = "db:2625" + std::to_string(id);
     node.up = true;
-    node.started_at = state.at - age;
+    node.started_at = as_cluster(state.at - age);
   }
   return state;
 }

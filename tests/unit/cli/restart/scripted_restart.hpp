@@ -24,7 +24,7 @@ class ScriptedRestart : public ClusterSource, public RestartHost {
       added.address = "host" + std::to_string(id) + ":26257";
       added.process.state = ProcessState::reachable;
       added.version = "v25.2.1";
-      added.started_at = from_ms(id);
+      added.started_at = as_cluster(from_ms(id));
     }
   }
   ScriptedRestart(const ScriptedRestart&) = delete;
@@ -38,7 +38,7 @@ class ScriptedRestart : public ClusterSource, public RestartHost {
     node(id).up = true;
     node(id).version = new_version;
     node(id).liveness.state = Liveness::live;
-    node(id).started_at = snapshot.at;
+    node(id).started_at = as_cluster(snapshot.at);
   }
   /// Restarts a node, which is down for 5 s and then catches up for 20 s.
   void restart(int id) {

@@ -12,15 +12,15 @@ NamedNode running_target_at(std::vector<std::string> addresses) {
 }
 
 TEST(Identity, AnOlderNodeThatStartedLaterHasTheAddressAndItsTarget) {
-  const std::vector<AddressClaim> nodes{{NodeId{1}, "10.0.0.9:1", from_ms(2000)},
-                                        {NodeId{2}, "10.0.0.9:1", from_ms(1000)}};
+  const std::vector<AddressClaim> nodes{{NodeId{1}, "10.0.0.9:1", as_cluster(from_ms(2000))},
+                                        {NodeId{2}, "10.0.0.9:1", as_cluster(from_ms(1000))}};
   EXPECT_FALSE(is_replaced(nodes[0], nodes));
   EXPECT_TRUE(is_replaced(nodes[1], nodes));
   EXPECT_THAT(match_targets({running_target_at({"10.0.0.9"})}, nodes), ElementsAre(NodeId{1}));
 }
 
 TEST(Identity, WithoutBothStartsTheNodeThatJoinedLastHasTheAddress) {
-  EXPECT_TRUE(has_replaced({NodeId{4}, "a:1"}, {NodeId{3}, "a:1", from_ms(1000)}));
+  EXPECT_TRUE(has_replaced({NodeId{4}, "a:1"}, {NodeId{3}, "a:1", as_cluster(from_ms(1000))}));
   EXPECT_FALSE(has_replaced({NodeId{4}, ""}, {NodeId{3}, ""}));
 }
 

@@ -44,12 +44,13 @@ constexpr Cadence kCadence{milliseconds{2000}, milliseconds{200}, milliseconds{7
 
 struct PollerTest : testing::Test {
   FakeClock clock;
+  const ObserverClock observer_clock{clock};
   FakeSource source{clock};
   std::ostringstream lines;
   int rung = 0;
   Poller<int> poller{"gossip",
                      source,
-                     clock,
+                     observer_clock,
                      kCadence,
                      [this] { ++rung; },
                      std::make_shared<spdlog::logger>(
@@ -106,7 +107,7 @@ TEST_F(PollerTest, AGoodReadIsRememberedWithItsTimeAndRings) {
   const auto reading = poller.latest();
   EXPECT_EQ(*reading.part, 7);
   EXPECT_TRUE(reading.health.ok);
-  EXPECT_EQ(reading.health.read_at, clock.wall());
+  EXPECT_EQ(reading.health.read_at, observer_clock.now());
   EXPECT_EQ(reading.health.gateway, "n1");
   EXPECT_DOUBLE_EQ(*reading.health.took_ms, 5.0);
   EXPECT_EQ(source.last_budget, kCadence.budget);
@@ -117,7 +118,7 @@ TEST_F(PollerTest, AGoodReadIsRememberedWithItsTimeAndRings) {
 TEST_F(PollerTest, AFailureKeepsTheLastGoodPartWithItsAge) {
   source.answers = {7, failure};
   poller.step();
-  const auto read_at = clock.wall();
+  const auto read_at = observer_clock.now();
   clock.elapsed += milliseconds{2000};
   poller.step();
   const auto reading = poller.latest();
@@ -144,10 +145,11 @@ TEST(PollerNews, AtRestOnlyAChangeRings) {
     std::vector<int> values{1, 1, 2, -1, -1, 2, 2};
   } source;
   const SystemClock clock;
+  const ObserverClock observer_clock{clock};
   int rung = 0;
   Poller<Level> poller{"x",
                        source,
-                       clock,
+                       observer_clock,
                        {milliseconds{1}, milliseconds{1}, milliseconds{1}},
                        [&] { ++rung; },
                        std::make_shared<spdlog::logger>("test")};
@@ -186,7 +188,8 @@ TEST_F(PollerTest, AReadLongerThanItsPauseIsFollowedByABreath) {
 TEST_F(PollerTest, ALongPollIsRepeatedAtOnceUnlessItEndedEarly) {
   auto cadence = kCadence;
   cadence.is_long_poll = true;
-  Poller<int> waiting{"x", source, clock, cadence, {}, std::make_shared<spdlog::logger>("test")};
+  Poller<int> waiting{"x",     source, observer_clock,
+                      cadence, {},     std::make_shared<spdlog::logger>("test")};
   source.answers = {7, 8};
   source.takes = milliseconds{5000};
   const auto due = waiting.step();
@@ -205,8 +208,13 @@ TEST_F(PollerTest, WhileNobodyWatchesItIsSlowerUnlessItFailsOrSomethingHappens) 
   auto cadence = kCadence;
   cadence.unwatched = milliseconds{5000};
   bool unwatched = false;
-  Poller<int> slow{
-      "process", source, clock, cadence, {}, make_logger("test"), [&] { return unwatched; }};
+  Poller<int> slow{"process",
+                   source,
+                   observer_clock,
+                   cadence,
+                   {},
+                   make_logger("test"),
+                   [&] { return unwatched; }};
   const auto pause = [&] {
     const auto began = clock.steady();
     return slow.step() - began;
@@ -247,13 +255,14 @@ TEST(WakeupTest, ARingBeforeTheWaitIsNotLost) {
 
 TEST(PollerThread, EndsWhileItWaits) {
   SystemClock clock;
+  const ObserverClock observer_clock{clock};
   struct Always final : Source<int> {
     Result<int> read(Deadline) override { return 1; }
   } source;
   Wakeup read;
   Poller<int> poller{"x",
                      source,
-                     clock,
+                     observer_clock,
                      {std::chrono::hours{1}, std::chrono::hours{1}, milliseconds{10}},
                      [&] { read.ring(); },
                      std::make_shared<spdlog::logger>("test")};

@@ -351,7 +351,7 @@ TEST(NodeInPod, ItIsFoundByNameNamespaceDomainOrAddress) {
     auto& node = snapshot.nodes.emplace_back();
     node.id = NodeId{std::ssize(snapshot.nodes)};
     node.address = std::string{host} + ":26257";
-    node.started_at = WallTime{std::chrono::hours{node.id.value}};
+    node.started_at = as_cluster(WallTime{std::chrono::hours{node.id.value}});
     node.up = node.id.value != 4;
   }
   using exporter::node_in_pod;

@@ -28,7 +28,7 @@ const ClusterSnapshot& unnamed(test::ToyCluster& cluster, ProcessState second) {
                  {"b:1", {}, second, {}, {}}};
   cluster.readings.process.emplace();
   cluster.readings.process->part = std::make_shared<const sources::ProcessPart>(part);
-  cluster.readings.process->health.read_at = cluster.now;
+  cluster.readings.process->health.read_at = test::observed(cluster.now);
   cluster.readings.process->reads = 1;
   return cluster.assemble();
 }

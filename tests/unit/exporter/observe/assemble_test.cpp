@@ -31,10 +31,10 @@ TEST(Assemble, UpgradeSettingsAreThoseReadLastAndUnknownWhenOld) {
   status.upgrade = {"25.2", "25.2", true};
   auto& reading = cluster.readings.kv_status.emplace();
   reading.part = std::make_shared<const sources::KvStatusPart>(status);
-  reading.health.read_at = cluster.now - seconds{1};
+  reading.health.read_at = test::observed(cluster.now) - seconds{1};
   EXPECT_EQ(cluster.assemble().cluster.upgrade, placement.upgrade);
   cluster.advance(seconds{1});
-  reading.health.read_at = cluster.now;
+  reading.health.read_at = test::observed(cluster.now);
   EXPECT_EQ(cluster.assemble().cluster.upgrade, status.upgrade);
   cluster.advance(seconds{91});
   EXPECT_EQ(cluster.assemble().cluster.upgrade, UpgradeSettings{});
@@ -138,7 +138,7 @@ TEST(Assemble, QuorumLossIsToldWhenNoNodeWasEverNamed) {
                  {"", "c:2", ProcessState::unreachable, "refused", {}}};
   cluster.readings.process.emplace();
   cluster.readings.process->part = std::make_shared<const sources::ProcessPart>(part);
-  cluster.readings.process->health.read_at = cluster.now;
+  cluster.readings.process->health.read_at = test::observed(cluster.now);
   cluster.readings.process->reads = 1;
   const auto& snapshot = cluster.assemble();
   EXPECT_EQ(snapshot.verdict.state, VerdictState::unavailable);
@@ -213,7 +213,7 @@ TEST(Assemble, AnIsolatedNodeIsNoWitnessAgainstTheMajority) {
   isolated.witness = NodeId{3};
   for (auto& row : isolated.rows) {
     row.is_live = row.id == NodeId{3};
-    if (row.id != NodeId{3}) row.expires_at = cluster.now - seconds{3};
+    if (row.id != NodeId{3}) row.expires_at = as_cluster(cluster.now) - seconds{3};
   }
   cluster.readings.gossip->part = std::make_shared<const sources::GossipView>(isolated);
   const auto& snapshot = cluster.assemble();
@@ -362,7 +362,7 @@ TEST(Assemble, TheSecondWitnessKeepsGossipAliveWhenTheFirstGatewayIsSilent) {
   cluster.poll();
   cluster.readings.gossip->health.ok = false;
   cluster.readings.gossip->health.error = "no answer before the deadline";
-  cluster.readings.gossip->health.read_at = cluster.now - seconds{11};
+  cluster.readings.gossip->health.read_at = test::observed(cluster.now) - seconds{11};
   const auto& snapshot = cluster.assemble();
   EXPECT_EQ(snapshot.nodes.at(0).liveness.state, Liveness::live);
   EXPECT_EQ(snapshot.nodes.at(0).liveness.witness, NodeId{2});

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "exporter/sources/vars_text.hpp"
+#include "tests/unit/exporter/good_reading.hpp"
 
 namespace faultline::observe {
 namespace {
@@ -50,17 +51,17 @@ struct Traffic : testing::Test {
       vars.statements = count;
       vars.statements_failed = failed;
       vars.latencies.add(static_cast<double>(id), count);
-      part.pages.push_back({"", vars, "", now});
+      part.pages.push_back({"", vars, "", test::observed(now)});
     }
     readings.metrics = poll::Reading<sources::MetricsPart>{
         std::make_shared<const sources::MetricsPart>(part), {}, 1};
-    memory = measure_load(readings, memory, now);
+    memory = measure_load(readings, memory, test::observed(now));
   }
   ClientLoad node(std::int64_t id) {
     ClusterSnapshot snapshot;
     snapshot.nodes.resize(1);
     snapshot.nodes[0].id = NodeId{id};
-    return with_load(snapshot, memory, nullptr).nodes[0].traffic;
+    return with_load(snapshot, memory, nullptr, test::observed(now)).nodes[0].traffic;
   }
   Readings readings;
   LoadMemory memory;
@@ -108,7 +109,7 @@ TEST_F(Traffic, ExpiresWithItsReading) {
   now += seconds{10};
   read({{1, 200}});
   now += kMetricsAgeMax + seconds{1};
-  memory = measure_load(readings, memory, now);
+  memory = measure_load(readings, memory, test::observed(now));
   EXPECT_FALSE(memory.traffic.all.valid);
   EXPECT_THAT(node(1).reason, HasSubstr("too old"));
 }
@@ -129,7 +130,7 @@ TEST(BalancedClients, LeaveOutANodeUntilItHasBeenReadyForThreeSeconds) {
       node.id = NodeId{std::ssize(snapshot.nodes)};
       node.process.state = state;
     }
-    last = with_load(snapshot, load, last ? &*last : nullptr);
+    last = with_load(snapshot, load, last ? &*last : nullptr, test::observed(snapshot.at));
     return last->clients_balanced.errors;
   };
   constexpr auto kUp = ProcessState::reachable;
@@ -146,10 +147,10 @@ TEST_F(Traffic, OfANodeWhoseTurnItWasNotStaysAsItWas) {
   now += seconds{10};
   read({{1, 200}, {2, 80}});
   auto part = *readings.metrics->part;
-  part.pages[0].read_at = now += seconds{10};
+  part.pages[0].read_at = test::observed(now += seconds{10});
   part.pages[0].vars->statements = 400;
   readings.metrics->part = std::make_shared<const sources::MetricsPart>(part);
-  memory = measure_load(readings, memory, now);
+  memory = measure_load(readings, memory, test::observed(now));
   EXPECT_DOUBLE_EQ(*node(1).rate, 20);
   EXPECT_EQ(node(2).rate, 3);
   EXPECT_EQ(node(2).at, now - seconds{10});

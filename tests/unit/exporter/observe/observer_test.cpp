@@ -27,6 +27,7 @@ struct ToyClock final : Clock {
 struct ObserverTest : testing::Test {
   test::ToyCluster cluster{3, 65};
   ToyClock clock{cluster};
+  const ObserverClock observer_clock{clock};
   sources::Roster roster{{"127.0.0.1:26257"}, {}};
   SnapshotBoard board;
   FakePace pace;
@@ -43,7 +44,7 @@ struct ObserverTest : testing::Test {
                     news,
                     roster,
                     board,
-                    clock,
+                    observer_clock,
                     std::make_shared<spdlog::logger>("test")};
 
   void watch(milliseconds duration) {
@@ -77,14 +78,16 @@ TEST_F(ObserverTest, PublishesAtOnceThenOnChangeThenOnceASecond) {
 int reads_while_copying(int ranges, bool is_watched) {
   test::ToyCluster cluster{5, ranges};
   const ToyClock clock{cluster};
+  const ObserverClock observer_clock{clock};
   sources::Roster roster{{"127.0.0.1:26257"}, {}};
   SnapshotBoard board;
   FakePace descriptors;
   poll::Wakeup news;
   Observer::Wiring wiring{[&] { return cluster.readings; }, {}, {}, {&descriptors}};
   wiring.is_watched = [=] { return is_watched; };
-  Observer observer{"b-1",  cluster.seeds, wiring, news,
-                    roster, board,         clock,  std::make_shared<spdlog::logger>("test")};
+  Observer observer{
+      "b-1",  cluster.seeds, wiring,         news,
+      roster, board,         observer_clock, std::make_shared<spdlog::logger>("test")};
   cluster.poll();
   observer.step();
   cluster.set(2, test::ToyCluster::State::killed);

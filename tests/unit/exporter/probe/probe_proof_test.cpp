@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "exporter/observe/client_load.hpp"
+#include "tests/unit/exporter/good_reading.hpp"
 #include "tests/unit/exporter/probe/probe_under_test.hpp"
 #include "tests/unit/exporter/sql/sql_error.hpp"
 
@@ -159,8 +160,8 @@ TEST_F(ProbeProofTest, AfterTheClockWasSetBackWritesAreProvenAndMeasuredAsBefore
     for (int i = 0; i < 3; ++i) {
       run(seconds{1});
       observe::Readings readings;
-      readings.probe = probe.latest();
-      load = observe::measure_load(readings, load, clock.wall());
+      readings.probe = probe.latest({});
+      load = observe::measure_load(readings, load, test::observed(clock.wall()));
     }
   };
   run(seconds{10});

@@ -103,8 +103,8 @@ TEST_F(ProbeStaleTest, WithOneNodeNoReadGoesThroughAnother) {
               {one, single.factory(), single.factory(), clock, {}},
               make_logger("test")};
   for (int i = 0; i < 2'000; ++i, clock.passed += milliseconds{5}) alone.step();
-  EXPECT_GT(alone.latest().part->ledger.read_back, 0);
-  EXPECT_EQ(alone.latest().part->ledger.reads_checked, 0);
+  EXPECT_GT(alone.latest({}).part->ledger.read_back, 0);
+  EXPECT_EQ(alone.latest({}).part->ledger.reads_checked, 0);
 }
 
 TEST(ProbeStaleLedger, ASlowReadThatSawTheRowBeforeItWasDeletedProvesNothing) {

@@ -137,21 +137,21 @@ TEST_F(ProbeTest, AClusterThatRefusesToSplitTheTableIsProbedAllTheSame) {
   database.refuses = {{"ALTER", test::sql_error("0A000: unsupported")}};
   warm_up();
   EXPECT_EQ(stats(1, ProbeOperation::write).ok, true);
-  EXPECT_EQ(probe.latest().health.error, "");
+  EXPECT_EQ(probe.latest({}).health.error, "");
 }
 
 TEST_F(ProbeTest, AFailureToCreateTheTableIsReportedAndTriedAgain) {
   database.refuses = {{"CREATE", test::sql_error("XX000: internal error")}};
   warm_up();
-  EXPECT_THAT(probe.latest().health.error, HasSubstr("cannot create faultline_probe"));
+  EXPECT_THAT(probe.latest({}).health.error, HasSubstr("cannot create faultline_probe"));
   EXPECT_EQ(stats(1, ProbeOperation::select).ok, true);
   EXPECT_EQ(stats(1, ProbeOperation::write).ok, std::nullopt) << "never tried";
   EXPECT_EQ(database.count("CREATE"), 1) << "not again for some seconds";
   database.refuses.clear();
   run(seconds{8});
   EXPECT_EQ(stats(1, ProbeOperation::write).ok, true);
-  EXPECT_TRUE(probe.latest().health.ok);
-  EXPECT_EQ(probe.latest().health.error, "");
+  EXPECT_TRUE(probe.latest({}).health.ok);
+  EXPECT_EQ(probe.latest({}).health.error, "");
 }
 
 TEST_F(ProbeTest, ATableThatExistsNeedsNoPrivilegeToCreateOne) {
@@ -159,13 +159,13 @@ TEST_F(ProbeTest, ATableThatExistsNeedsNoPrivilegeToCreateOne) {
   database.refuses = {{"CREATE", {ErrorCode::forbidden, "run ALTER USER x CREATEDB"}}};
   warm_up();
   EXPECT_EQ(stats(1, ProbeOperation::write).ok, true);
-  EXPECT_EQ(probe.latest().health.error, "");
+  EXPECT_EQ(probe.latest({}).health.error, "");
 }
 
 TEST_F(ProbeTest, ADatabaseThatExistsNeedsOnlyATable) {
   database.may_create_database = false;
   warm_up();
-  EXPECT_THAT(probe.latest().health.error, HasSubstr("ALTER USER x CREATEDB"));
+  EXPECT_THAT(probe.latest({}).health.error, HasSubstr("ALTER USER x CREATEDB"));
   database.has_database = true;
   run(seconds{8});
   EXPECT_EQ(stats(1, ProbeOperation::write).ok, true);
@@ -229,7 +229,7 @@ TEST_F(ProbeTest, ATableThatIsDroppedIsCreatedAgainAndWhatWasInItIsLost) {
   EXPECT_EQ(stats(1, ProbeOperation::write).ok, true);
   EXPECT_EQ(opinion().ranges_unavailable, 0);
   EXPECT_EQ(part()->ledger.lost, held);
-  EXPECT_EQ(probe.latest().health.error, "");
+  EXPECT_EQ(probe.latest({}).health.error, "");
 }
 
 TEST_F(ProbeTest, ARefusedLoginOrAMissingPrivilegeSaysNothingAboutTheCluster) {

@@ -8,6 +8,7 @@
 
 #include "exporter/observe/quorum/opinions.hpp"
 #include "exporter/probe/probe.hpp"
+#include "tests/unit/exporter/good_reading.hpp"
 #include "tests/unit/exporter/probe/probed_database.hpp"
 
 namespace faultline::sources::probed {
@@ -32,10 +33,10 @@ struct ProbeTest : testing::Test {
   /// Returns the probe's opinion. By default, the range descriptors say that all is available.
   Opinion opinion(const Opinion& computed = {true, 0, "", {}}) {
     observe::Readings readings;
-    readings.probe = probe.latest();
-    return observe::probe_opinion(readings, computed, clock.wall());
+    readings.probe = probe.latest({});
+    return observe::probe_opinion(readings, computed, test::observed(clock.wall()));
   }
-  std::shared_ptr<const ProbePart> part() { return probe.latest().part; }
+  std::shared_ptr<const ProbePart> part() { return probe.latest({}).part; }
   const OperationStats& stats(std::int64_t node, ProbeOperation operation) {
     kept = part();
     return kept->nodes.at(NodeId{node}).of(operation);

@@ -208,7 +208,7 @@ TEST(ImpactAnswer, NothingReliesOnNodesThatCannotConnectOrMayMissAStore) {
 
 stream::Reply reply_of_route(ImpactBasis basis, std::string_view text, SteadyTime asked = {}) {
   const auto cluster = std::make_shared<stream::FakeCluster>();
-  basis.placement_read_at = SystemClock{}.wall();
+  basis.placement_read_at = test::observed(SystemClock{}.wall());
   cluster->board().set_basis(std::make_shared<const ImpactBasis>(std::move(basis)));
   stream::Query query{text};
   return stream::question_page(api::ImpactRequest::kPath)({cluster, "", {asked, 1h}}, query);

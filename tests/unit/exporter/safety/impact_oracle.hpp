@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "exporter/safety/impact.hpp"
+#include "tests/unit/exporter/good_reading.hpp"
 
 namespace faultline::test {
 
@@ -47,7 +48,7 @@ struct Oracle {
     auto part = std::make_shared<sources::PlacementPart>();
     for (const auto& range : ranges) part->groups.add({range.id, range.name, ids(range.voters)});
     basis.placement = part;
-    basis.placement_read_at = from_ms(1'000);
+    basis.placement_read_at = test::observed(from_ms(1'000));
     for (const auto& [store, node] : node_of) basis.stores[StoreId{store}] = NodeId{node};
     for (std::int64_t node = 1; node <= nodes; ++node) {
       basis.nodes.push_back({NodeId{node}, true, up.contains(node), leases.at(node)});

@@ -110,7 +110,7 @@ ImpactBasis three(const std::vector<test::Placed>& groups) {
   }
   const auto part = test::with_ranges({}, groups);
   basis.placement = std::make_shared<const sources::PlacementPart>(part);
-  basis.placement_read_at = from_ms(1'000'000);
+  basis.placement_read_at = test::observed(from_ms(1'000'000));
   return basis;
 }
 

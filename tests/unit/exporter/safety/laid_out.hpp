@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "exporter/safety/impact.hpp"
+#include "tests/unit/exporter/good_reading.hpp"
 #include "tests/unit/exporter/sources/placed.hpp"
 
 namespace faultline::test {
@@ -26,14 +27,14 @@ struct LaidOut {
 
   explicit LaidOut(const std::vector<std::string>& localities) {
     known.anything_read = known.liveness_known = known.placement_on = true;
-    known.placement_read_at = kNow;
+    known.placement_read_at = test::observed(kNow);
     known.verdict.state = VerdictState::available;
     for (const auto& locality : localities) {
       const NodeId id{std::ssize(known.nodes) + 1};
       auto& node = known.nodes.emplace_back(observe::NodeRecord{id, true, true, 0});
       node.renewed_at = SteadyTime::max();
-      node.ready = node.stores = node.caught_up = {ConditionState::holds, kNow};
-      node.writes = node.links = node.health = {ConditionState::holds, kNow};
+      node.ready = node.stores = node.caught_up = {ConditionState::holds, test::observed(kNow)};
+      node.writes = node.links = node.health = {ConditionState::holds, test::observed(kNow)};
       node.address = "db" + std::to_string(id.value) + ":26257";
       node.locality = locality;
       known.stores[StoreId{id.value}] = part.stores[StoreId{id.value}] = id;

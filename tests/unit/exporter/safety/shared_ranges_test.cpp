@@ -61,7 +61,8 @@ struct SharedRanges : testing::Test {
   sources::GatewaySession session{"placement", roster, database.factory(), milliseconds{500},
                                   false};
   SystemClock clock;
-  sources::StatusTables status{roster, clock, {.reads_nodes = false}};
+  const ObserverClock observer_clock{clock};
+  sources::StatusTables status{roster, observer_clock, {.reads_nodes = false}};
   sources::PlacementSource source{session, status, clock};
   test::LaidOut cluster = test::LaidOut::in_zones(4, 4);
 };

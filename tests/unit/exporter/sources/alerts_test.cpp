@@ -1,5 +1,6 @@
 // Label matchers, Prometheus' clock, which rules belong to a match, and which have series.
 #include "exporter/observe/alerts.hpp"
+#include "tests/unit/exporter/good_reading.hpp"
 
 #include <gmock/gmock.h>
 
@@ -41,7 +42,7 @@ milliseconds estimate(milliseconds ahead, std::optional<milliseconds> date_ahead
     const WallTime evaluated = kReadAt + (now - kReadAt) / 5s * 5s + ahead;
     client::AlertRules answer{.last_evaluation = TimeSpan{evaluated, evaluated}};
     if (date_ahead) answer.date = std::chrono::floor<std::chrono::seconds>(now + *date_ahead);
-    last = difference.add(answer, {now, now + 5ms});
+    last = difference.add(answer, {test::observed(now), test::observed(now) + 5ms});
   }
   return last;
 }
@@ -63,7 +64,7 @@ client::AlertRule rule(std::string name, AlertLabels labels = {}) {
 AlertsView view_of(std::vector<client::AlertRule> rules, const AlertLabels& match) {
   observe::Readings readings{};
   readings.alerts.emplace().part =
-      std::make_shared<AlertsPart>(AlertsPart{std::move(rules), kReadAt});
+      std::make_shared<AlertsPart>(AlertsPart{std::move(rules), test::observed(kReadAt)});
   return observe::select_alerts(readings, {match}).value_or(AlertsView{});
 }
 
@@ -192,7 +193,7 @@ TEST(RuleSight, AllowsForSeriesThatExistOnlyInTrouble) {
 
 TEST(RuleSight, SaysHowLongAFaultMustLastToMatterToABlindRule) {
   const auto needs = [](const std::string& query) {
-    AlertsPart part{{rule("A")}, kReadAt};
+    AlertsPart part{{rule("A")}, test::observed(kReadAt)};
     part.rules[0].query = query;
     part.sights[query] = sight_in_db(query);
     observe::Readings readings{};

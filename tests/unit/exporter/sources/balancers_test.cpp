@@ -11,7 +11,7 @@ using namespace std::chrono_literals;
 
 TEST(AdvertisedBalancers, NodesThatShareOneAreReliedOnWhileTheyLive) {
   test::AskedCluster cluster;
-  cluster.bend_gossip([started = cluster.toy.now - 1h](sources::GossipView& view) {
+  cluster.bend_gossip([started = as_cluster(cluster.toy.now) - 1h](sources::GossipView& view) {
     for (auto& row : view.rows) {
       row.sql_address = "balancer:26257";
       row.started_at = started + row.id.value * 1s;
@@ -30,7 +30,7 @@ TEST(AdvertisedBalancers, AnAddressThatPassesFromOneNodeToTheNextIsNone) {
     row.id = NodeId{id};
     row.address = "10.0.0." + std::to_string(id) + ":26357";
     row.sql_address = "db:26257";
-    row.started_at = from_ms(0) + id * 1h;
+    row.started_at = as_cluster(from_ms(0)) + id * 1h;
     row.expires_at = *row.started_at + 1h + 9s;
   }
   EXPECT_THAT(sources::advertised_balancers(view), testing::IsEmpty());

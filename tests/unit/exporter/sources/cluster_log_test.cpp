@@ -25,7 +25,7 @@ TEST(ClusterLog, RowsAsTheRealServerHasThem) {
       {"2026-11-23 09:30:00", "80", "split", "81", std::nullopt, std::nullopt, std::nullopt, "3"},
   });
   ASSERT_TRUE(rows) << rows.error().message;
-  EXPECT_EQ(rows->at(0).entry.at, from_ms(1795426129249));
+  EXPECT_EQ(rows->at(0).entry.at, as_cluster(from_ms(1795426129249)));
   EXPECT_EQ(rows->at(0).entry.node, NodeId{3});
   EXPECT_EQ(rows->at(1).entry.node, NodeId{4});
   EXPECT_EQ(rows->at(2).entry.other_range, 81);
@@ -48,7 +48,7 @@ TEST(ClusterLog, ACellThatIsNoneOfThemIsNamed) {
   EXPECT_FALSE(parse_node_log({{std::nullopt, "node_join", "1", "1", "a"}}));
 }
 
-LogRow row_at(WallTime at, const std::string& key) {
+LogRow row_at(ClusterTime at, const std::string& key) {
   LogRow row;
   row.entry.at = at;
   row.key = key;
@@ -56,7 +56,7 @@ LogRow row_at(WallTime at, const std::string& key) {
 }
 
 TEST(LogCursor, ReadsTheLastSecondsAgainAndTellsEachRowOnce) {
-  const auto start = from_ms(1795426129249);
+  const auto start = as_cluster(from_ms(1795426129249));
   LogCursor cursor{start};
   EXPECT_EQ(cursor.from(), "2026-11-23 09:28:49.249");
   EXPECT_EQ(cursor.take({row_at(start + seconds{1}, "a"), row_at(start + seconds{30}, "b")}).size(),
@@ -71,7 +71,7 @@ TEST(LogCursor, ReadsTheLastSecondsAgainAndTellsEachRowOnce) {
 }
 
 TEST(LogCursor, AFullAnswerIsReadOnFromItsEnd) {
-  const auto start = from_ms(1795426129249);
+  const auto start = as_cluster(from_ms(1795426129249));
   LogCursor cursor{start};
   std::vector<LogRow> rows;
   for (std::size_t i = 0; i < LogCursor::kRowsMax; ++i) {
@@ -93,7 +93,7 @@ ClusterLogPart part_of(std::vector<LogEntry> entries) {
 
 LogEntry replica(std::int64_t range, const char* type, std::int64_t node, int second) {
   LogEntry entry;
-  entry.at = from_ms(1'795'423'340'000) + seconds{second};
+  entry.at = as_cluster(from_ms(1'795'423'340'000)) + seconds{second};
   entry.type = type;
   entry.range = range;
   entry.node = NodeId{node};

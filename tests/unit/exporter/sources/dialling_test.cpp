@@ -123,7 +123,7 @@ TEST_F(SlowLogin, GoesOnOverAsManyReadsOfTheMetricsAsItTakes) {
   roster.set({{NodeId{2}, "a:1", {}, sources::Answering::ready}});
   sources::MetricsSource source{
       roster, nodes, [](const std::string&) { return std::make_unique<SlowLoginSession>(); },
-      clock};
+      observer_clock};
   for (int i = 0; i < 4; ++i) static_cast<void>(source.read(within()));
   const auto part = source.read(within());
   ASSERT_TRUE(part) << part.error().message;

@@ -37,7 +37,7 @@ struct Draining : testing::Test, Clock {
     auto& row = gossip.rows.emplace_back();
     row.id = NodeId{1};
     row.sql_address = node.sql;
-    row.expires_at = from_ms(1);
+    row.expires_at = as_cluster(from_ms(1));
     const auto probe =
         judge_process(node, status == 0 ? HttpAnswer{} : HttpAnswer{response}, {}, 0);
     all.leave(find_drains({node, {{}, "lb:1", {}}}, {{probe}}, gossip, {"lb:1"}));

@@ -42,6 +42,7 @@ struct HttpSources : testing::Test {
   net::AddressBook book;
   net::HttpClient http{book};
   SystemClock clock;
+  const ObserverClock observer_clock{clock};
   sources::NodeHttp nodes{book, {}, clock};
   FakeDatabase database;
 };

@@ -36,7 +36,8 @@ struct KvStatus : testing::Test {
                          milliseconds{500}, false};
   std::optional<Error> error;  ///< Of the status tables.
   test::SteppedClock clock;
-  StatusTables status{roster, clock, {}};
+  const ObserverClock observer_clock{clock};
+  StatusTables status{roster, observer_clock, {}};
 
   [[nodiscard]] std::int64_t liveness_scans() const {
     return std::ranges::count_if(asked, [](const auto& one) { return one.ends_with("_status"); });
@@ -89,7 +90,7 @@ TEST_F(KvStatus, AllSourcesTogetherScanTheLivenessRangeOnceInFiveSeconds) {
 TEST_F(KvStatus, TwoExportersShareTheLimitAndNoneReadsJustBeforeTheStatusIsDue) {
   using std::chrono::seconds;
   tables = {{StatusTables::kNodesStatement, {}}, {StatusTables::kStoresStatement, {}}};
-  StatusTables shared{roster, clock, {.watchers = 2}};
+  StatusTables shared{roster, observer_clock, {.watchers = 2}};
   const auto scans_in = [&](int time) {
     asked.clear();
     for (; time > 0; --time, clock.advance(seconds{1}))
@@ -97,7 +98,7 @@ TEST_F(KvStatus, TwoExportersShareTheLimitAndNoneReadsJustBeforeTheStatusIsDue) 
     return liveness_scans();
   };
   EXPECT_EQ(scans_in(60), 6);
-  roster.set_status_due(clock.wall() + seconds{15});
+  roster.set_status_due(observer_clock.now() + seconds{15});
   EXPECT_EQ(scans_in(15), 0);
   EXPECT_EQ(scans_in(1), 2);
 }

@@ -49,7 +49,7 @@ TEST_F(ManyNodes, OneSilentNodeOfMoreThanSixteenHidesNoPageOfAnother) {
   auto members = pages.members;
   members.push_back({NodeId{99}, {}, silent.address(), Answering::ready});
   roster.set(members);
-  MetricsSource source{roster, nodes, database.factory(), clock};
+  MetricsSource source{roster, nodes, database.factory(), observer_clock};
   EXPECT_EQ(good_ones(source.read(soon())), 20U);
 }
 
@@ -67,7 +67,7 @@ TEST_F(ManyNodes, NodesKnownToBeSilentAreAskedLastAndNotWaitedFor) {
       {MetricsSource::kRuntimeStatement,
        {{"2", "UI", "Scheme", "https"}, {"2", "UI", "Port", "1"}}},
       {MetricsSource::kGaugesStatement, {{std::nullopt, "liveness.livenodes", "3"}}}};
-  MetricsSource source{roster, nodes, database.factory(), clock};
+  MetricsSource source{roster, nodes, database.factory(), observer_clock};
   const auto part = source.read(soon());
   EXPECT_EQ(good_ones(part), 4U) << "three pages, and one over SQL after the silent";
 }
@@ -80,8 +80,9 @@ TEST_F(ManyNodes, WhoIsAtAnAddressIsAskedAgainWhenItsPageOrTheRosterSaysAnother)
   };
   database.tables = {{MetricsSource::kRuntimeStatement, rows_of("1")}};
   test::SteppedClock stepped;
+  const ObserverClock of_stepped{stepped};
   Roster roster{{"a:1"}, {}};
-  MetricsSource source{roster, nodes, database.factory(), stepped};
+  MetricsSource source{roster, nodes, database.factory(), of_stepped};
   const auto first = source.read(soon());
   ASSERT_TRUE(first);
   EXPECT_THAT(first->identities, testing::IsEmpty()) << "its page says that it is not so";
@@ -90,7 +91,7 @@ TEST_F(ManyNodes, WhoIsAtAnAddressIsAskedAgainWhenItsPageOrTheRosterSaysAnother)
   const auto second = source.read(soon());
   ASSERT_TRUE(second);
   EXPECT_EQ(second->identities.at(0).id, NodeId{2});
-  EXPECT_EQ(second->identities.at(0).told_at, stepped.wall());
+  EXPECT_EQ(second->identities.at(0).told_at, of_stepped.now());
   roster.set({{NodeId{3}, "a:1", {}, Answering::ready}});
   database.tables = {{MetricsSource::kRuntimeStatement, rows_of("3")}};
   stepped.advance(milliseconds{30'000});
@@ -107,7 +108,7 @@ TEST_F(ManyNodes, GaugesOverSqlAreOfTheNodeAtTheOtherEndOfTheConnection) {
       {MetricsSource::kGaugesStatement, {{std::nullopt, "liveness.livenodes", "3"}}}};
   Roster roster{{"a:1"}, {}};
   roster.set({{NodeId{3}, "a:1", {}, Answering::ready}});
-  MetricsSource source{roster, nodes, database.factory(), clock};
+  MetricsSource source{roster, nodes, database.factory(), observer_clock};
   const auto first = source.read(soon());
   ASSERT_TRUE(first);
   EXPECT_EQ(first->pages.at(0).vars->node_id, NodeId{3});
@@ -143,7 +144,8 @@ TEST_F(ManyNodes, ALoginThatTakesLongIsGivenWhatIsLeftOfTheRead) {
   Roster roster{{"a:1"}, {}};
   roster.set({{NodeId{2}, "a:1", {}, Answering::ready}});
   MetricsSource source{roster, nodes,
-                       [](const std::string&) { return std::make_unique<FarSession>(); }, clock};
+                       [](const std::string&) { return std::make_unique<FarSession>(); },
+                       observer_clock};
   EXPECT_FALSE(source.read(soon())) << "who has never answered takes no more than before";
   const auto second = source.read(soon());
   ASSERT_TRUE(second) << second.error().message;

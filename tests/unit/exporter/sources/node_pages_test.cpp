@@ -57,7 +57,7 @@ struct FetchedPages : test::HttpSources {
 
   std::vector<std::unique_ptr<CannedServer>> servers;
   std::map<std::string, PageOwner> addresses;
-  NodePages pages{nodes, clock};
+  NodePages pages{nodes, observer_clock};
 };
 
 TEST_F(FetchedPages, AreAskedForInGzipAndReadHoweverTheyCome) {
@@ -147,7 +147,7 @@ class LateNode {
 TEST_F(FetchedPages, OneThatTakesLongerThanAReadStillArrivesAndIsAskedOnce) {
   LateNode late;
   Roster roster{{}, {late.address()}};
-  MetricsSource source{roster, nodes, database.factory(), clock};
+  MetricsSource source{roster, nodes, database.factory(), observer_clock};
   do {
     EXPECT_EQ(source.read(in_a_moment()).error().code, ErrorCode::timeout) << "nothing to tell";
   } while (late.connections() == 0);

@@ -55,7 +55,8 @@ struct PlacementCost : testing::Test, Clock {
       "placement", roster,
       [this](const std::string& at) { return std::make_unique<Gateway>(*this, at); }, seconds{10},
       false};
-  StatusTables status{roster, *this, {.reads_nodes = false}};
+  const ObserverClock observer_clock{*this};
+  StatusTables status{roster, observer_clock, {.reads_nodes = false}};
   PlacementSource source{session, status, *this};
 };
 

@@ -180,8 +180,9 @@ TEST(Process, TheEndOfAProcessBringsTheNextReadForward) {
   ProcessSource source{roster, nodes, clock};
   poll::Wakeup news;
   const poll::Cadence slow{std::chrono::hours{1}, std::chrono::hours{1}, milliseconds{1000}};
-  poll::Poller<ProcessPart> poller{"process",          source, clock, slow, [&] { news.ring(); },
-                                   make_logger("test")};
+  const ObserverClock observer_clock{clock};
+  poll::Poller<ProcessPart> poller{
+      "process", source, observer_clock, slow, [&] { news.ring(); }, make_logger("test")};
   poller.start();
   const auto state_after_next_read = [&] {
     EXPECT_EQ(news.wait({}, std::chrono::steady_clock::now() + std::chrono::seconds{30}),

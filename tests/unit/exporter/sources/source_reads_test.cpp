@@ -30,7 +30,8 @@ struct SqlSources : testing::Test {
                          "a:1", "", "v22", std::nullopt, "65", "17"}};
   sql::Rows identity_rows{{"1", "ClusterID", "abc"}, {"1", "Build", "CockroachDB"}};
   test::SteppedClock clock;
-  StatusTables status{roster, clock, {.reads_nodes = false}};
+  const ObserverClock observer_clock{clock};
+  StatusTables status{roster, observer_clock, {.reads_nodes = false}};
 };
 
 TEST_F(SqlSources, GossipAsksWhoTheNodeIsOncePerConnection) {
@@ -42,7 +43,7 @@ TEST_F(SqlSources, GossipAsksWhoTheNodeIsOncePerConnection) {
   ASSERT_TRUE(view);
   EXPECT_EQ(view->witness, NodeId{1});
   EXPECT_EQ(view->gateway, "a:1");
-  EXPECT_EQ(view->database_now, from_ms(1795423334100));
+  EXPECT_EQ(view->database_now, as_cluster(from_ms(1795423334100)));
   EXPECT_EQ(database.asked.size(), 3U);
   database.generation = 2;
   ASSERT_TRUE(source.read(soon()));
@@ -50,13 +51,14 @@ TEST_F(SqlSources, GossipAsksWhoTheNodeIsOncePerConnection) {
 }
 
 TEST(GossipNews, IsWhatNodesReportAndThatARecordHasExpired) {
-  GossipView before{.gateway = "a:1", .witness = NodeId{1}, .database_now = from_ms(1000)};
-  before.rows.push_back({.id = NodeId{2}, .epoch = 1, .expires_at = from_ms(5000)});
+  GossipView before{
+      .gateway = "a:1", .witness = NodeId{1}, .database_now = as_cluster(from_ms(1000))};
+  before.rows.push_back({.id = NodeId{2}, .epoch = 1, .expires_at = as_cluster(from_ms(5000))});
   auto now = before;
-  now.database_now = from_ms(3000);
-  now.rows[0].expires_at = from_ms(7000);
+  now.database_now = as_cluster(from_ms(3000));
+  now.rows[0].expires_at = as_cluster(from_ms(7000));
   EXPECT_FALSE(is_news(before, now));
-  now.database_now = from_ms(7001);
+  now.database_now = as_cluster(from_ms(7001));
   EXPECT_TRUE(is_news(before, now));
   now = before;
   now.rows[0].draining = true;
@@ -145,7 +147,8 @@ TEST(Placement, WhereCrdbInternalIsClosedTheSupportedStatementIsAsked) {
                          },
                          milliseconds{500}, false};
   const SystemClock clock;
-  StatusTables status{roster, clock, {}};
+  const ObserverClock observer_clock{clock};
+  StatusTables status{roster, observer_clock, {}};
   PlacementSource source{session, status, clock};
   const auto part = source.read(soon());
   ASSERT_TRUE(part) << part.error().message;
@@ -166,7 +169,7 @@ TEST_F(HttpSources, MetricsTellsGoodPagesAndWhyTheOthersAreMissing) {
   CannedServer good{{CannedServer::ok(kPage)}};
   CannedServer early{{"HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n"}};
   Roster roster{{}, {good.address(), early.address()}};
-  MetricsSource source{roster, nodes, database.factory(), clock};
+  MetricsSource source{roster, nodes, database.factory(), observer_clock};
   const auto part = source.read(soon());
   ASSERT_TRUE(part);
   ASSERT_EQ(part->pages.size(), 2U);
@@ -178,11 +181,11 @@ TEST_F(HttpSources, MetricsTellsGoodPagesAndWhyTheOthersAreMissing) {
 
 TEST_F(HttpSources, MetricsWithoutAnyPageIsAnError) {
   Roster empty{{}, {}};
-  MetricsSource nothing{empty, nodes, database.factory(), clock};
+  MetricsSource nothing{empty, nodes, database.factory(), observer_clock};
   EXPECT_THAT(nothing.read(soon()).error().message, HasSubstr("no node's HTTP address"));
   CannedServer odd{{CannedServer::ok("<html>")}};
   Roster roster{{}, {odd.address()}};
-  MetricsSource source{roster, nodes, database.factory(), clock};
+  MetricsSource source{roster, nodes, database.factory(), observer_clock};
   EXPECT_THAT(source.read(soon()).error().message, HasSubstr("node_id"));
 }
 
@@ -192,7 +195,7 @@ TEST_F(HttpSources, ANodeWithoutAKnownPageIsAskedForItOverSql) {
   database.tables = {
       {MetricsSource::kRuntimeStatement, {{"2", "UI", "Host", ""}, {"2", "UI", "Port", port}}}};
   Roster roster{{"127.0.0.1:26258"}, {}};
-  MetricsSource source{roster, nodes, database.factory(), clock};
+  MetricsSource source{roster, nodes, database.factory(), observer_clock};
   const auto part = source.read(soon());
   ASSERT_TRUE(part);
   EXPECT_EQ(part->identities.at(0).id, NodeId{2});
@@ -213,7 +216,7 @@ TEST_F(HttpSources, ASecureNodeGivesItsGaugesOverSql) {
         {"4", "ranges.unavailable", "0"},
         {std::nullopt, "rpc.heartbeats.nominal", "5"}}}};
   Roster roster{{"n2:26257"}, {}};
-  MetricsSource source{roster, nodes, database.factory(), clock};
+  MetricsSource source{roster, nodes, database.factory(), observer_clock};
   const auto part = source.read(soon());
   ASSERT_TRUE(part);
   ASSERT_EQ(part->pages.size(), 1U);
@@ -237,7 +240,7 @@ TEST_F(HttpSources, APageThatSendsUsToHttpsIsReadOverSqlInstead) {
       {MetricsSource::kGaugesStatement, {{std::nullopt, "liveness.livenodes", "3"}}}};
   Roster roster{{"n2:26257"}, {}};
   roster.set({{NodeId{2}, "n2:26257", {}, Answering::ready}});
-  MetricsSource source{roster, nodes, database.factory(), clock};
+  MetricsSource source{roster, nodes, database.factory(), observer_clock};
   const auto part = source.read(soon());
   ASSERT_TRUE(part) << part.error().message;
   ASSERT_EQ(part->pages.size(), 1U);
@@ -261,7 +264,7 @@ struct SecureSources : HttpSources {
         {MetricsSource::kGaugesStatement, {{std::nullopt, "liveness.livenodes", "3"}}}};
   }
   Result<MetricsPart> read_once() {
-    return MetricsSource{roster, over_tls, database.factory(), clock}.read(soon());
+    return MetricsSource{roster, over_tls, database.factory(), observer_clock}.read(soon());
   }
 
   static std::filesystem::path make_folder() {
@@ -297,7 +300,7 @@ TEST_F(SecureSources, APageOfAStrangerIsNotReadAndTheGaugesComeOverSql) {
   static_cast<void>(test::Identity{}.write(folder));
   const test::TlsPeer peer{node, CannedServer::ok(kPage)};
   tell("https", peer.at("localhost"));
-  MetricsSource source{roster, over_tls, database.factory(), clock};
+  MetricsSource source{roster, over_tls, database.factory(), observer_clock};
   const auto part = source.read(soon());
   ASSERT_TRUE(part) << part.error().message;
   ASSERT_EQ(part->pages.size(), 1U);
@@ -331,7 +334,7 @@ TEST_F(SecureSources, InClearOnlyWhereTheNodeItselfSaidSoUntilItSendsUsToHttps) 
   static_cast<void>(ca.write(folder));
   CannedServer clear{{CannedServer::ok(kPage), "HTTP/1.1 307 x\r\nContent-Length: 0\r\n\r\n"}};
   tell("http", clear.address());
-  MetricsSource source{roster, over_tls, database.factory(), clock};
+  MetricsSource source{roster, over_tls, database.factory(), observer_clock};
   const auto part = source.read(soon());
   ASSERT_TRUE(part);
   EXPECT_TRUE(part->pages.at(0).vars);
@@ -344,7 +347,7 @@ TEST_F(HttpSources, GaugesThatAreRefusedOrOddAreSaidAndNeverZero) {
   database.tables = {{MetricsSource::kRuntimeStatement,
                       {{"2", "UI", "Scheme", "https"}, {"2", "UI", "Port", "1"}}}};
   Roster roster{{"n2:26257"}, {}};
-  MetricsSource source{roster, nodes, database.factory(), clock};
+  MetricsSource source{roster, nodes, database.factory(), observer_clock};
   const auto first = source.read(soon());
   ASSERT_TRUE(first) << "the nodes are known all the same";
   EXPECT_THAT(first->pages.at(0).error, HasSubstr("n2:26257: 42501"));
@@ -357,7 +360,7 @@ TEST_F(HttpSources, GaugesThatAreRefusedOrOddAreSaidAndNeverZero) {
 
 TEST_F(HttpSources, WhereNobodyMayTellTheMetricsSayWhoRefused) {
   Roster roster{{"n2:26257"}, {}};
-  MetricsSource source{roster, nodes, database.factory(), clock};
+  MetricsSource source{roster, nodes, database.factory(), observer_clock};
   EXPECT_THAT(source.read(soon()).error().message, HasSubstr("42501: no"));
 }
 

@@ -15,9 +15,9 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 
 TEST(Cells, ExpirationIsSecondsNanosAndALogicalPart) {
-  EXPECT_EQ(parse_seconds("1795423340.428491572,0"), from_ms(1795423340428));
-  EXPECT_EQ(parse_seconds("1795423340"), from_ms(1795423340000));
-  EXPECT_EQ(parse_seconds("0,0"), from_ms(0));
+  EXPECT_EQ(parse_seconds("1795423340.428491572,0"), as_cluster(from_ms(1795423340428)));
+  EXPECT_EQ(parse_seconds("1795423340"), as_cluster(from_ms(1795423340000)));
+  EXPECT_EQ(parse_seconds("0,0"), as_cluster(from_ms(0)));
   EXPECT_EQ(parse_seconds("soon"), std::nullopt);
   EXPECT_EQ(parse_seconds("17.x"), std::nullopt);
   EXPECT_EQ(parse_seconds(""), std::nullopt);
@@ -25,9 +25,9 @@ TEST(Cells, ExpirationIsSecondsNanosAndALogicalPart) {
 }
 
 TEST(Cells, TimestampsAreUtc) {
-  EXPECT_EQ(parse_timestamp("2026-11-23 08:40:54.911714"), from_ms(1795423254911));
-  EXPECT_EQ(parse_timestamp("2026-11-23 08:40:54"), from_ms(1795423254000));
-  EXPECT_EQ(parse_timestamp("2026-11-23 08:40:54.9+00:00"), from_ms(1795423254900));
+  EXPECT_EQ(parse_timestamp("2026-11-23 08:40:54.911714"), as_cluster(from_ms(1795423254911)));
+  EXPECT_EQ(parse_timestamp("2026-11-23 08:40:54"), as_cluster(from_ms(1795423254000)));
+  EXPECT_EQ(parse_timestamp("2026-11-23 08:40:54.9+00:00"), as_cluster(from_ms(1795423254900)));
   EXPECT_EQ(parse_timestamp("2026-13-23 08:40:54"), std::nullopt);
   for (const auto* wrong : {"yesterday", "2026-11-23", "2026-11-23 08:40:54x", "+026-11-23 08:4"}) {
     EXPECT_EQ(parse_timestamp(wrong), std::nullopt) << wrong;
@@ -54,11 +54,11 @@ TEST(Gossip, ARowBecomesANode) {
   ASSERT_TRUE(rows);
   const auto& row = rows->front();
   EXPECT_EQ(row.id, NodeId{2});
-  EXPECT_EQ(row.expires_at, from_ms(1795423340543));
+  EXPECT_EQ(row.expires_at, as_cluster(from_ms(1795423340543)));
   EXPECT_EQ(row.is_live, true);
   EXPECT_EQ(row.sql_address, "a:2");
   EXPECT_EQ(row.leases, 17);
-  EXPECT_EQ(parse_database_now({gossip_row()}).value(), from_ms(1795423334100));
+  EXPECT_EQ(parse_database_now({gossip_row()}).value(), as_cluster(from_ms(1795423334100)));
 }
 
 TEST(Gossip, ANodeWhoseDescriptorIsGoneKeepsItsRecord) {

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "common/base/text.hpp"
+#include "common/cluster/fields.hpp"
 #include "exporter/metrics/page.hpp"
 #include "judge/judge.hpp"
 #include "tests/unit/exporter/safety/asked_cluster.hpp"
@@ -119,8 +120,9 @@ class TableChecking : public testing::Test {
   AskedCluster& asked = cluster.asked;
   sources::Roster roster{{}, {}};
   int balanced = 0;
+  const ObserverClock observer_clock{cluster};
   TableChecker checker{{},
-                       {roster, cluster,
+                       {roster, observer_clock,
                         [this](const std::string& address) {
                           const int node = address == "0" ? ++balanced : std::stoi(address);
                           return std::make_unique<ScriptedSession>(cluster, node);
@@ -152,6 +154,22 @@ TEST_F(TableChecking, ALeaseThatMovesIsAPauseBetweenItsBounds) {
   EXPECT_FALSE(silence().is_outage);
   EXPECT_TRUE(silence().answered_at <= began && began <= silence().since);
   EXPECT_TRUE(silence().failed_at <= ended && ended <= silence().back_at);
+}
+
+TEST_F(TableChecking, ASilenceIsPublishedByTheMachinesClock) {
+  asked.watch(3s);
+  respond_for_first_table(timed_out());
+  asked.watch(5s);
+  respond_for_first_table({});
+  asked.watch(5s);
+  const auto before = checks();
+  const auto pause = silence();
+  asked.toy.readings.machine.ahead = 1s;
+  asked.toy.assemble();
+  EXPECT_EQ(checks().checked_at, before.checked_at.value() + 1s);
+  EXPECT_EQ(silence(), (TableSilence{pause.answered_at + 1s, pause.since + 1s, pause.failed_at + 1s,
+                                     pause.back_at.value() + 1s, pause.gateways}));
+  EXPECT_EQ(checks(), *shifted(before, 1s));
 }
 
 TEST_F(TableChecking, ASilentTableIsAnOutageWhateverTheGaugesSay) {

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "exporter/http/stream_server.hpp"
+#include "tests/unit/exporter/good_reading.hpp"
 #include "tests/unit/exporter/http/fake_cluster.hpp"
 #include "tests/unit/exporter/websocket/stream_peer.hpp"
 #include "tests/unit/exporter/websocket/stream_samples.hpp"
@@ -23,7 +24,7 @@ std::shared_ptr<const observe::ImpactBasis> one_range(std::set<std::int64_t> up)
   observe::ImpactBasis basis;
   basis.liveness_known = basis.placement_on = true;
   basis.placement = placement;
-  basis.placement_read_at = SystemClock{}.wall();
+  basis.placement_read_at = test::observed(SystemClock{}.wall());
   for (std::int64_t id = 1; id <= 3; ++id) {
     basis.nodes.push_back({NodeId{id}, true, up.contains(id), {}});
     basis.stores[StoreId{id}] = NodeId{id};

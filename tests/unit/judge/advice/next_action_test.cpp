@@ -111,7 +111,7 @@ TEST_F(NextActionOf, SingleReplicasIsToRaiseTheirNumberUnlessTheClusterIsNew) {
   cluster.verdict.can_lose_nodes = 0;
   cluster.cluster.nodes_up = cluster.cluster.nodes_expected = 5;
   cluster.cluster.contents.replicas_min = 1;
-  cluster.nodes.back().started_at = cluster.at;
+  cluster.nodes.back().started_at = as_cluster(cluster.at);
   EXPECT_EQ(action().code, ActionCode::wait);
   cluster.at += std::chrono::seconds{20};
   EXPECT_EQ(action().step.title, "Raise num_replicas");

@@ -61,7 +61,7 @@ class MaintenanceOfThree : public ::testing::Test {
   }
   void start(int id) {
     resume(id);
-    node(id).started_at = state.at;
+    node(id).started_at = as_cluster(state.at);
   }
   void catch_up() {
     state.healing.catch_up = {};

@@ -17,7 +17,7 @@ ImpactBasis basis_of_rows(const sql::Rows& rows, const std::set<std::int64_t>& u
   auto part = sources::parse_placement(rows);
   EXPECT_TRUE(part);
   basis.placement = std::make_shared<const sources::PlacementPart>(std::move(part).value());
-  basis.placement_read_at = from_ms(1000);
+  basis.placement_read_at = test::observed(from_ms(1000));
   for (std::int64_t id = 1; id <= 5; ++id) {
     basis.nodes.push_back({NodeId{id}, true, up.contains(id), {}});
     basis.stores[StoreId{id + 10}] = NodeId{id};

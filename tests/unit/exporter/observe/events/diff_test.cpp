@@ -18,7 +18,7 @@ TEST(Diff, NothingChangedIsNoEvent) {
   const auto before = healthy();
   auto after = before;
   after.at += milliseconds{900};
-  after.nodes[0].liveness.expires_at = after.at;
+  after.nodes[0].liveness.expires_at = as_cluster(after.at);
   EXPECT_TRUE(test::events_between(&before, after).empty());
   EXPECT_FALSE(differs(before, after)) << "ages alone are no news";
   EXPECT_TRUE(test::events_between(nullptr, after).empty());
@@ -124,7 +124,7 @@ TEST(Diff, ANodeThatHasJustComeBackLosesNoLeases) {
   const auto before = healthy();
   auto after = before;
   after.nodes[1].leader_ranges = 0;
-  after.nodes[1].ready_since = after.at;
+  after.nodes[1].ready_since = test::observed(after.at);
   after.nodes[1].serving = false;
   EXPECT_TRUE(test::events_between(&before, after).empty());
 }

@@ -5,8 +5,8 @@
 
 #include <gmock/gmock.h>
 
-#include "exporter/observe/observer_clock.hpp"
 #include "judge/judge.hpp"
+#include "tests/unit/exporter/good_reading.hpp"
 #include "tests/unit/exporter/observe/loaded_cluster.hpp"
 
 namespace faultline::test::records {
@@ -111,7 +111,7 @@ TEST_F(Trouble, AnInjectedDelayExplainsAClockOffsetOfHalfItsSize) {
   cluster.bend = [&](observe::Readings& all) {
     all.containers = poll::Reading<ChaosView>{
         std::make_shared<const ChaosView>(ChaosView{"c-1", 1, {}, {fault}}),
-        {true, "", {}, cluster.toy.now, 1.0},
+        {true, "", {}, test::observed(cluster.toy.now), 1.0},
         1};
   };
   for (const std::chrono::nanoseconds offset : {300ms, 550ms}) {
@@ -254,13 +254,13 @@ struct SettableClock final : Clock {
 
 TEST(ObserversClock, GoesOnEvenlyWhenTheMachinesClockIsSet) {
   SettableClock machine;
-  const observe::ObserverClock clock{machine};
-  const auto began = clock.wall();
+  const ObserverClock clock{machine};
+  const auto began = clock.now();
   for (const milliseconds set_by : {0h, 1h, -2h}) {
     machine.elapsed += 1s;
     machine.set_by = set_by;
-    EXPECT_EQ(clock.wall(), began + machine.elapsed);
-    EXPECT_EQ(clock.set_by(), set_by);
+    EXPECT_EQ(clock.now(), began + machine.elapsed);
+    EXPECT_EQ(clock.offset().ahead, set_by);
   }
 }
 

@@ -32,8 +32,10 @@ FaultView fault_on_second(const ToyCluster& cluster, std::chrono::seconds lasts)
 Healing with_fault(ToyCluster& cluster, const FaultView& fault) {
   cluster.poll();
   ChaosView chaos{"c-1", 1, {}, {fault}};
-  cluster.readings.containers = poll::Reading<ChaosView>{
-      std::make_shared<const ChaosView>(chaos), {true, "", {}, cluster.now, 1.0}, 1};
+  cluster.readings.containers =
+      poll::Reading<ChaosView>{std::make_shared<const ChaosView>(chaos),
+                               {true, "", {}, test::observed(cluster.now), 1.0},
+                               1};
   return cluster.assemble().healing;
 }
 
@@ -151,7 +153,7 @@ struct Copying : testing::Test {
         {}, {{{StoreId{1}, StoreId{2}, StoreId{3}}, ranges, {{26, "/Table/106"}}}});
     ImpactBasis made;
     made.placement = std::make_shared<const sources::PlacementPart>(part);
-    made.placement_read_at = read_at;
+    made.placement_read_at = test::observed(read_at);
     for (std::int64_t id = 1; id <= 5; ++id) {
       made.nodes.push_back({NodeId{id}, true, id != 2, {}});
       made.stores[StoreId{id}] = NodeId{id};
@@ -160,7 +162,7 @@ struct Copying : testing::Test {
   }
   Healing look(std::int64_t ranges, WallTime at, WallTime read_at) {
     // The descriptors are the same object until they are read again.
-    if (basis_.placement_read_at != read_at) basis_ = basis(ranges, read_at);
+    if (basis_.placement_read_at != test::observed(read_at)) basis_ = basis(ranges, read_at);
     snapshot.at = at;
     snapshot.ranges_underreplicated = ranges;
     auto plan = plan_healing(snapshot, basis_, seconds{300});
@@ -172,7 +174,7 @@ struct Copying : testing::Test {
       auto& node = snapshot.nodes.emplace_back();
       node.id = NodeId{id};
       node.liveness.state = id == 2 ? Liveness::dead : Liveness::live;
-      node.liveness.expires_at = dead_at - seconds{300};
+      node.liveness.expires_at = as_cluster(dead_at) - seconds{300};
     }
   }
   const WallTime dead_at = from_ms(1'000'000'000);

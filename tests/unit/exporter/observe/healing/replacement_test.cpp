@@ -35,7 +35,7 @@ class ReplacementTest : public testing::Test {
       basis.stores[StoreId{id.value}] = id;
       auto& node = snapshot.nodes.emplace_back();
       node.id = id;
-      node.liveness.expires_at = snapshot.at;
+      node.liveness.expires_at = as_cluster(snapshot.at);
     }
   }
   void add_nodes(std::size_t number) { add_nodes(std::vector<std::string>(number)); }
@@ -62,7 +62,7 @@ class ReplacementTest : public testing::Test {
   Replacement look() {
     snapshot.at += seconds{1};
     memory = follow_replacement(memory, snapshot, basis, {});
-    return replacement_of(memory, snapshot).value_or(Replacement{});
+    return replacement_of(memory, snapshot, {}).value_or(Replacement{});
   }
 
   ClusterSnapshot snapshot;
@@ -98,9 +98,9 @@ TEST_F(ReplacementTest, DoesNotTakeAnEarlyCopyAsTheDeath) {
   read({{{1, 2, 3}}, {{1, 2, 3}}});
   set_up(2, false);
   look();
-  EXPECT_FALSE(may_begin_to_copy(memory, snapshot.at));
+  EXPECT_FALSE(may_begin_to_copy(memory, as_cluster(snapshot.at)));
   snapshot.at += seconds{34};
-  EXPECT_TRUE(may_begin_to_copy(memory, snapshot.at));
+  EXPECT_TRUE(may_begin_to_copy(memory, as_cluster(snapshot.at)));
   read({{{1, 4, 3}}, {{1, 2, 3}}});
   EXPECT_EQ(look().rebuilt, 1);
   EXPECT_EQ(look().lost.at(0).dead_at, WallTime{} + seconds{45});

@@ -28,21 +28,22 @@ sources::GossipRow row(int id, const std::string& address, WallTime started, Wal
   sources::GossipRow row;
   row.id = NodeId{id};
   row.sql_address = address;
-  row.started_at = started;
-  row.expires_at = heard + seconds{9};
+  row.started_at = as_cluster(started);
+  row.expires_at = as_cluster(heard) + seconds{9};
   return row;
 }
 
 void hear(Readings& readings, std::vector<sources::GossipRow> rows, WallTime when,
           const std::string& gateway = "x:1", int witness = 9) {
   readings.gossip =
-      good(sources::GossipView{gateway, NodeId{witness}, {}, {}, when, std::move(rows)}, when);
+      good(sources::GossipView{gateway, NodeId{witness}, {}, {}, as_cluster(when), std::move(rows)},
+           when);
 }
 
 void tell(Readings& readings, const std::string& sql, int id, std::optional<std::string> http,
           WallTime when) {
   sources::MetricsPart part;
-  part.identities.push_back({sql, NodeId{id}, std::move(http), true, when});
+  part.identities.push_back({sql, NodeId{id}, std::move(http), true, test::observed(when)});
   readings.metrics = good(std::move(part), when);
 }
 
@@ -50,7 +51,7 @@ void show_page(Readings& readings, const std::string& http, int id, WallTime whe
   sources::MetricsPart part;
   sources::NodeVars vars;
   vars.node_id = NodeId{id};
-  part.pages.push_back({http, vars, {}, when});
+  part.pages.push_back({http, vars, {}, test::observed(when)});
   readings.metrics = good(std::move(part), when);
 }
 
@@ -142,7 +143,7 @@ TEST(Directory, TheClusterSClockMayBeAnother) {
   tell(readings, "a:1", 4, {}, at(50));
   hear(readings, {row(3, "a:1", at(3600 - 60), at(3600))}, at(51));
   auto view = *readings.gossip->part;
-  view.database_now = at(3651);  // An hour ahead: it started 111 s before the reading.
+  view.database_now = as_cluster(at(3651));  // An hour ahead: it started 111 s before the reading.
   readings.gossip->part = std::make_shared<const sources::GossipView>(view);
   EXPECT_THAT(learn({}, readings).sql_dial, Not(Contains(Key(NodeId{3}))));
 }
@@ -264,7 +265,7 @@ NodeProcess process_of_replaced(Readings& readings, const NodeView* before = nul
   Directory directory;
   directory.replaced_by[NodeId{3}] = NodeId{4};
   readings.process = good(sources::ProcessPart{}, at(40));
-  return process_of(NodeId{3}, readings, directory, before, at(40));
+  return process_of(NodeId{3}, readings, directory, before, test::observed(at(40)));
 }
 
 TEST(Directory, WhoseAddressIsAnothersIsUnreachableOnceTheClusterDoesNotCountOnIt) {
@@ -282,7 +283,7 @@ TEST(Members, WhoLeftForGoodAndDoesNotAnswerIsNotAskedAnyMore) {
   Directory directory;
   for (int id = 1; id <= 4; ++id) {
     directory.sql_dial[NodeId{id}] = "n" + std::to_string(id) + ":1";
-    directory.sql_owner["n" + std::to_string(id) + ":1"] = {NodeId{id}, at(0)};
+    directory.sql_owner["n" + std::to_string(id) + ":1"] = {NodeId{id}, test::observed(at(0))};
   }
   const auto members = members_of(directory, {},
                                   {node(1), node(2, ProcessState::unreachable, Liveness::dead),
@@ -299,20 +300,21 @@ TEST(Members, ANodeThatLeftStaysWhatItWasWhenItWasAskedLast) {
   before.process.since = at(5);
   Readings readings;
   readings.process = good(sources::ProcessPart{}, at(40));
-  const auto process = process_of(NodeId{3}, readings, {}, &before, at(40));
+  const auto process = process_of(NodeId{3}, readings, {}, &before, test::observed(at(40)));
   EXPECT_EQ(process.state, ProcessState::unreachable);
   EXPECT_EQ(process.read_at, at(10));
   EXPECT_EQ(process.since, at(5));
   EXPECT_THAT(process.reason, HasSubstr("decommissioned"));
   before.process = process;
   before.liveness.state = Liveness::dead;
-  EXPECT_EQ(process_of(NodeId{3}, readings, {}, &before, at(41)).state, ProcessState::unknown)
+  EXPECT_EQ(process_of(NodeId{3}, readings, {}, &before, test::observed(at(41))).state,
+            ProcessState::unknown)
       << "who has not left for good is asked";
 }
 
 TEST(Members, ASeedWhoseNodeHasGoneIsAskedAgain) {
   Directory directory;
-  directory.sql_owner["a:1"] = {NodeId{3}, at(0)};
+  directory.sql_owner["a:1"] = {NodeId{3}, test::observed(at(0))};
   directory.sql_dial[NodeId{3}] = "b:1";
   const Seeds seeds{{"a:1"}, {}};
   EXPECT_THAT(members_of(directory, seeds, {node(3)}),

@@ -30,11 +30,11 @@ TEST_P(Record, IsReadAsDbConsoleReadsIt) {
   const auto& given = GetParam();
   sources::GossipView view;
   view.witness = NodeId{1};
-  view.database_now = kNow;
+  view.database_now = as_cluster(kNow);
   sources::GossipRow row;
   row.id = NodeId{2};
   row.epoch = given.epoch;
-  row.expires_at = kNow + seconds{given.expires_in_s};
+  row.expires_at = as_cluster(kNow) + seconds{given.expires_in_s};
   row.membership = given.membership;
   row.draining = given.draining;
   row.is_live = given.expires_in_s > 0;
@@ -192,11 +192,11 @@ INSTANTIATE_TEST_SUITE_P(AfterEachFailure, OldReading,
 TEST(LivenessReason, OfARecordThatHasJustExpiredOrIsAboutToSaysSo) {
   sources::GossipView view;
   view.witness = NodeId{1};
-  view.database_now = kNow;
+  view.database_now = as_cluster(kNow);
   const auto reason = [&](milliseconds expires_in, bool is_live) {
     sources::GossipRow row;
     row.epoch = 3;
-    row.expires_at = kNow + expires_in;
+    row.expires_at = as_cluster(kNow) + expires_in;
     row.is_live = is_live;
     return liveness_of(row, {&view, kNow, true, {}}, kDeadAfter).reason;
   };

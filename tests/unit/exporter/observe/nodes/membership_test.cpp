@@ -22,7 +22,7 @@ class BesideANonMember : public testing::TestWithParam<NodeMembership> {
     n4.is_live = false;
     if (GetParam() != NodeMembership::never_joined) {
       n4.epoch = 2;
-      n4.expires_at = cluster.toy.now - 3h;
+      n4.expires_at = as_cluster(cluster.toy.now) - 3h;
     }
     if (GetParam() == NodeMembership::decommissioning)
       n4.membership = sources::Membership::decommissioning;

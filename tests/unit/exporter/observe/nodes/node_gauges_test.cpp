@@ -40,7 +40,7 @@ VerdictState state_without_liveness(std::int64_t leader_leases) {
     vars.live_nodes = 0;
     vars.leader_leases = leader_leases;
   };
-  cluster.bend_gossip([expired = cluster.toy.now](sources::GossipView& view) {
+  cluster.bend_gossip([expired = as_cluster(cluster.toy.now)](sources::GossipView& view) {
     for (auto& row : view.rows) row.expires_at = expired;
   });
   cluster.bend = [expire = cluster.bend](Readings& all) {

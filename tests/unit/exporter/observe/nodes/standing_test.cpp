@@ -103,17 +103,17 @@ TEST(Standing, ALastRenewalThatArrivesLateIsNoSignOfLife) {
   test::ToyCluster cluster{5, 59};
   cluster.watch(seconds{20});
   const auto node = *std::next(cluster.look().nodes.begin(), 2);
-  auto contact = follow_contact({}, node, cluster.now);
+  auto contact = follow_contact({}, node, {}, test::observed(cluster.now));
   auto gone = node;
   gone.process.state = ProcessState::unreachable;
   contact.refused = true;
-  contact = follow_contact(contact, gone, cluster.now);
+  contact = follow_contact(contact, gone, {}, test::observed(cluster.now));
   for (int second = 1; second < 9; ++second) {
     const auto now = cluster.now + seconds{second};
     gone.liveness.read_at = now;
     if (second == 5) *gone.liveness.expires_at += milliseconds{4'500};
-    contact = follow_contact(contact, gone, now);
-    ASSERT_EQ(judge_up(gone, contact, now), false) << second;
+    contact = follow_contact(contact, gone, {}, test::observed(now));
+    ASSERT_EQ(judge_up(gone, contact, test::observed(now)), false) << second;
   }
 }
 

@@ -13,7 +13,9 @@ struct WitnessTest : testing::Test {
   test::ToyCluster cluster{3, 65};
   std::map<NodeId, SelfReport> reports;
   WitnessTest() { cluster.poll(); }
-  std::vector<Witness> judged() { return judge_witnesses(cluster.readings, reports, cluster.now); }
+  std::vector<Witness> judged() {
+    return judge_witnesses(cluster.readings, reports, test::observed(cluster.now));
+  }
 };
 
 TEST_F(WitnessTest, TwoHealthyNodesAreTwoWitnesses) {

@@ -134,7 +134,7 @@ TEST(Departures, OneThatLeavesTakesNothingAway) {
 }
 
 TEST(Departures, OfANodeThatIsReadWhileTheDescriptorsAreBeingReadTheyMayBeOlder) {
-  const auto at = from_ms(1'000'000);
+  const auto at = test::observed(from_ms(1'000'000));
   Departure left;
   left.up_at = at;
   left.left_at = at;

@@ -195,7 +195,7 @@ TEST(Doubt, ARangeThatWasReadWithOneReplicaIsReadAnewBeforeItIsCalledLost) {
   EXPECT_THAT(meanwhile, testing::Each(StateIs(VerdictState::settling)));
   EXPECT_THAT(meanwhile, testing::Not(testing::Contains(SaysZero())));
   auto anew = *grown.readings.placement;
-  anew.health.read_at = young.now;
+  anew.health.read_at = test::observed(young.now);
   EXPECT_THAT(watch_with(anew, young, seconds{30}), testing::Each(StateIs(VerdictState::degraded)));
 }
 
