@@ -52,6 +52,9 @@ Problem problem_of_ranges(const ClusterSnapshot& snapshot) {
       snapshot.verdict.can_lose_nodes == 0 && snapshot.cluster.nodes_expected > 1;
   if (has_no_margin && snapshot.cluster.nodes_expected == 2)
     return {ProblemCode::no_free_node, {}, "a node"};
+  // Unless its replication is off, a single node waits for replicas that nothing can take.
+  if (snapshot.cluster.nodes_expected == 1 && snapshot.ranges_underreplicated > 0)
+    return {ProblemCode::no_free_node, {}, "two nodes"};
   const bool are_all_up = snapshot.cluster.nodes_up == snapshot.cluster.nodes_expected;
   if (are_all_up && snapshot.ranges_underreplicated > 0)
     return {ProblemCode::copying, {}, "", *snapshot.ranges_underreplicated};

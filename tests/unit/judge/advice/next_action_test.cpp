@@ -106,6 +106,14 @@ TEST_F(NextActionOf, NewReplicasIsToWaitOnlyWhileTheyAreMade) {
   EXPECT_FALSE(action().unplanned);
 }
 
+TEST_F(NextActionOf, ASingleNodeThatLacksReplicasIsToAddNodes) {
+  cluster.nodes.resize(1);
+  cluster.cluster.nodes_up = cluster.cluster.nodes_expected = 1;
+  cluster.verdict.state = VerdictState::degraded;
+  cluster.ranges_underreplicated = 44;
+  EXPECT_EQ(action().step.title, "Add two nodes");
+}
+
 TEST_F(NextActionOf, SingleReplicasIsToRaiseTheirNumberUnlessTheClusterIsNew) {
   cluster.verdict.state = VerdictState::degraded;
   cluster.verdict.can_lose_nodes = 0;
