@@ -13,7 +13,11 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 def test_no_shipped_file_makes_the_simulator_pose_as_a_real_server():
     command = ["git", "grep", "-l", "CRDBSIM_AS_REAL", "--", ":!*.md", ":!tests"]
     files = subprocess.check_output(command, cwd=ROOT, text=True).split()
-    assert files == ["simulator/cluster/profile.cpp", "simulator/cluster/profile.hpp", "tools/rehearse"]
+    assert files == [
+        "simulator/cluster/profile.cpp",
+        "simulator/cluster/profile.hpp",
+        "tools/rehearse",
+    ]
 
 
 @pytest.mark.parametrize(

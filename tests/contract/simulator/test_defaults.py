@@ -20,7 +20,9 @@ simulated = pytest.mark.skipif(not is_simulated(), reason="it is about the simul
 
 
 def ranges_of(node, table):
-    return [one for [one] in truth.ask(node, f"SELECT range_id FROM [SHOW RANGES FROM TABLE {table}]")]
+    return [
+        one for [one] in truth.ask(node, f"SELECT range_id FROM [SHOW RANGES FROM TABLE {table}]")
+    ]
 
 
 def create_tables(node, *names):
