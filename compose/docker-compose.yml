@@ -378,14 +378,14 @@ services:
     entrypoint: [bash, -c]
     command:
       - |
-        grant="SYSTEM VIEWCLUSTERMETADATA, VIEWACTIVITYREDACTED, VIEWCLUSTERSETTING"
+        grant="GRANT SYSTEM VIEWCLUSTERMETADATA, VIEWACTIVITYREDACTED, VIEWCLUSTERSETTING TO faultline;"
         # Before v23.2, these privileges may not open the tables that the exporter reads.
-        [[ $$(/cockroach/cockroach version) =~ Tag:\ +v(22|23\.1)\. ]] && grant=admin
+        [[ $$(/cockroach/cockroach version) =~ Tag:\ +v(22|23\.1)\. ]] && grant="GRANT admin TO faultline;"
         for attempt in {1..30}; do
           said=$$(/cockroach/cockroach init --certs-dir=/certs --host=secure-1:26257 2>&1) || [[ $$said == *"already been initialized"* ]] &&
           said=$$(/cockroach/cockroach sql --certs-dir=/certs --host=secure-1:26257 -e "
             CREATE USER IF NOT EXISTS faultline;
-            GRANT $$grant TO faultline;
+            $$grant
             ALTER USER faultline CREATEDB;" 2>&1) && exit 0
           sleep 1
         done
