@@ -1,6 +1,5 @@
 """A cluster, real or simulated, with the exporter and chaosd beside it, for one test."""
 
-import contextlib
 import os
 import pathlib
 import random
@@ -119,11 +118,12 @@ class Cluster:
         scale, played = (time_scale, profile or parts.PROFILE) if is_simulated() else (None, None)
         self.nodes = parts.plan_nodes(cockroach_binary(), self.directory, ports[:nodes], ports[nodes:],
                                       localities[:nodes], scale, played, network.hosts if network else None, stores)
+        for node in self.nodes if network else ():
+            node.binary = network.wrapper(node.number, node.binary, self.directory)
         self._children = {}
 
     def _launch(self, node):
-        with self.network.inside(node.number) if self.network else contextlib.nullcontext():
-            self._children[node.number] = node.start()
+        self._children[node.number] = node.start()
 
     def start(self):
         for node in self.nodes:

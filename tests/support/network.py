@@ -5,6 +5,7 @@ when the test process ends. Needs root."""
 import contextlib
 import ctypes
 import os
+import shlex
 import shutil
 import subprocess
 
@@ -76,6 +77,15 @@ class Network:
             yield
         finally:
             set_namespace(self._lab)
+
+    def wrapper(self, number, program, folder):
+        """Writes a script that runs the program in the network of that node, so that chaosd starts it there too."""
+        script = folder / f"network-{number}" / os.path.basename(program)
+        script.parent.mkdir(exist_ok=True)
+        there = f"/proc/{os.getpid()}/fd/{self._nodes[number - 1].fileno()}"
+        script.write_text(f'#!/bin/sh\nexec nsenter --net={there} {shlex.quote(program)} "$@"\n')
+        script.chmod(0o755)
+        return str(script)
 
     def drop(self, number, peers, percent=100):
         """What the node sends to these peers and what it gets from them, or that share of it at random."""
