@@ -340,7 +340,7 @@ TEST(Oracle, GaugesFromBeforeACutEndedRaiseNoAlarmAfterIt) {
 }
 
 TEST(Oracle, BehindOneAddressARunCannotTellWhileNoNodeCanRenewItsRecord) {
-  auto history = make_history(939);
+  auto history = make_history(2422);
   const auto hidden = play(history);
   EXPECT_EQ(hidden.broken, std::vector<std::string>{});
   EXPECT_TRUE(hidden.counts.contains("harmless run, unseen behind one address"));

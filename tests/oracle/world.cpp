@@ -73,6 +73,7 @@ void World::found() {
   model::Rows meta;
   for (auto& range : few_ranges()) {
     if (history_.has_five_replicas) range.factor = 5;
+    if (history_.hosts == 1) range.factor = 1;  // As after start-single-node.
     const auto voters = model::needed_voters(range.factor, history_.hosts);
     for (const int host : dice.order(history_.hosts)) {
       if (std::ssize(range.replicas) == voters) break;
