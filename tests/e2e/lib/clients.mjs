@@ -65,9 +65,11 @@ export class Clients {
 
   /** Of the table's only range, as the database says; null while it does not. */
   async placement(node, table) {
-    const text = await this.ask(node, `SHOW RANGES FROM TABLE ${table} WITH DETAILS`);
+    const show = `SHOW RANGES FROM TABLE ${table}`;
+    // Old releases have no options, and always name the leaseholder.
+    const text = (await this.ask(node, `${show} WITH DETAILS`)) ?? (await this.ask(node, show));
     const [names, values] = text?.split('\n').map((line) => line.split('\t')) ?? [];
-    if (!values) return null;
+    if (!values || !names.includes('lease_holder')) return null;
     const numbers = (name) => values[names.indexOf(name)].match(/\d+/g)?.map(Number) ?? [];
     return { leaseholder: numbers('lease_holder')[0], replicas: numbers('replicas').sort() };
   }
