@@ -82,7 +82,9 @@ std::optional<Finding> from_doubts(const NodeCounts& nodes, const Opinions& opin
     const auto sentence =
         answer_text(nodes) + (nodes.logins_fail ? ", but logins fail as they do without quorum"
                                                 : ", but no node reports itself live");
-    if (nodes.on_leader_leases && !opinions.doubt_is_young) {
+    // Without descriptors, a node that is down may have cost the liveness range its quorum.
+    const bool may_lack_quorum = !opinions.quorum && nodes.answering < nodes.expected;
+    if (nodes.on_leader_leases && !may_lack_quorum && !opinions.doubt_is_young) {
       return Finding{VerdictState::degraded,
                      "Degraded: " + sentence + "; ranges with leader leases still serve"};
     }
