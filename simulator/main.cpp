@@ -145,8 +145,11 @@ int start(const host::StartOptions& options) {
   host::PeerNet peers(
       io, engine,
       [&engine](const std::string& request) { return host::answer_control(engine, request); },
-      [&stores] { return stores->written(); }, {options.time_scale, std::random_device{}()},
-      make_logger("crdbsim.peers"));
+      [&stores] {
+        if (cluster::poses_as_real()) stores->sync_if_due();
+        return stores->written();
+      },
+      {options.time_scale, std::random_device{}()}, make_logger("crdbsim.peers"));
   wakes = &peers;
   // A store that has a cluster already refuses this.
   if (options.is_single_node) (void)host::answer_control(engine, R"({"verb": "init"})");

@@ -26,6 +26,12 @@ std::uint64_t Disks::written() const {
   return sum;
 }
 
+void Disks::sync_if_due() {
+  if (std::chrono::steady_clock::now() < sync_due) return;
+  for (const FileStore* file : files) file->sync();
+  sync_due = std::chrono::steady_clock::now() + std::chrono::seconds(1);
+}
+
 Result<Disks> open_disks(const std::vector<StoreSpec>& specs) {
   Disks all;
   const StoreSpec* first = nullptr;  // The first that has an owner.

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -17,9 +18,12 @@ struct Disks {
   std::vector<std::unique_ptr<cluster::NodeStore>> keepers;
   std::vector<cluster::Disk> disks;     ///< Moved into the node.
   std::vector<const FileStore*> files;  ///< Those of `keepers` that are on a disk.
+  std::chrono::steady_clock::time_point sync_due = {};
 
   /// Bytes since the start.
   [[nodiscard]] std::uint64_t written() const;
+  /// Syncs the files once a second, so that a disk which really stalls holds the node up.
+  void sync_if_due();
 };
 
 /// Opens all stores. An Error if one is in use, not writable, or belongs to another node or

@@ -140,6 +140,8 @@ void FileStore::append(const std::string& line) {
   FAULTLINE_ENSURE(done.has_value(), "a store that was writable stays so");
 }
 
+void FileStore::sync() const { (void)::fdatasync(file_.get()); }
+
 void FileStore::save_identity(cluster::NodeNumber node, cluster::StoreNumber store,
                               const std::string& cluster_id) {
   mirror_.node = node;

@@ -23,6 +23,8 @@ class FileStore final : public cluster::NodeStore {
   [[nodiscard]] cluster::SavedStore take_saved() { return std::move(saved_); }
   /// Bytes since open(), without those of rewrites.
   [[nodiscard]] std::uint64_t appended() const { return appended_; }
+  /// Waits until the disk has the file.
+  void sync() const;
 
   void save_identity(cluster::NodeNumber node, cluster::StoreNumber store,
                      const std::string& cluster_id) override;
