@@ -38,7 +38,7 @@ async function takeLesson(clients) {
 
 try {
   await page.untilHeadline(/^All is well/, kSettleMs);
-  const { targets } = await state();
+  const { targets, nodes } = await state();
   const nameOf = (id) => targets.find((target) => target.node_id === id).name;
   // No SQL port is published, so the clients run in the nodes' containers.
   const program = await docker('inspect', '--format={{.Path}}', nameOf(1));
@@ -50,7 +50,9 @@ try {
   for (const what of ['DATABASE bank', ...tables])
     await docker('exec', nameOf(1), ...sql, '-e', `CREATE ${what}`);
   if (process.argv[3] === 'lesson') await takeLesson(clients);
-  await stopAndStart(page, url, clients);
+  // Before v25.2, the last replica serves reads for as long as the liveness range has a quorum.
+  const [major, minor] = /v(\d+)\.(\d+)/.exec(nodes[0].version).slice(1).map(Number);
+  if (nodes.length === 3 || major * 10 + minor >= 252) await stopAndStart(page, url, clients);
   await page.untilHeadline(/^All is well/, kSettleMs);
   await docker('stop', nameOf(2));
   await startAfterFailure(page, 2);
