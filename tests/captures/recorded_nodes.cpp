@@ -106,7 +106,7 @@ std::optional<net::Call> RecordedNodes::pass(const std::string& /*source*/, net:
       request.greeting.empty() ? request.target.substr(0, request.target.find('?')) : "greeting",
       ""};
   const auto* exchange = take(request.endpoint, subject);
-  if (exchange == nullptr && subject.first == kPagePath) {
+  if (subject.first == kPagePath && (exchange == nullptr || precedes_return(*exchange))) {
     waiting_pages_.push_back(std::move(call));  // An old page must not pass for a new one.
     return std::nullopt;
   }
@@ -146,6 +146,17 @@ const Exchange* RecordedNodes::nearest(const std::string& address, const Subject
     if (best == nullptr || distance(one) < distance(best)) best = one;
   }
   return best;
+}
+
+// A read is replayed when it ends, so it may know of a return that the live read did not. The
+// source would then take that last failure for a closed port, and leave the page alone for a
+// minute.
+bool RecordedNodes::precedes_return(const Exchange& page) const {
+  if (!page.error) return false;
+  const auto& pages = by_subject_.at({kPagePath, ""});
+  const auto next = std::ranges::find_if(
+      pages, [&](const Exchange* one) { return one > &page && one->address == page.address; });
+  return next != pages.end() && !(*next)->error;
 }
 
 bool RecordedNodes::went_elsewhere(const std::string& address) const {
