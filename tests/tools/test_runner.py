@@ -72,8 +72,6 @@ def project(tmp_path_factory):
     (folder / "tests/tools").mkdir()
     for name in ("CMakePresets.json", ".gitignore", "pytest.ini", "tests/conftest.py"):
         shutil.copy(ROOT / name, folder / name)
-    (folder / "tests/support").mkdir()
-    shutil.copy(ROOT / "tests/support/server.py", folder / "tests/support")
     (folder / "CMakeLists.txt").write_text(PROJECT)
     (folder / "answer_test.cpp").write_text(MAIN)
     subprocess.run(["git", "init", "--quiet"], cwd=folder, check=True)
