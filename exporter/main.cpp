@@ -34,6 +34,12 @@ sigset_t block_termination_signals() {
   return signals;
 }
 
+/// The loader calls this before the libraries start, which takes long enough for a SIGHUP to
+/// arrive.
+[[gnu::used, gnu::section(".preinit_array")]] void (*const kBlockEarly)() = [] {
+  block_termination_signals();
+};
+
 /// Adds to the flags what depends on the program and the machine.
 stream::StreamOptions stream_options(stream::StreamOptions options) {
   options.server = "faultline-exporter " + std::string{config::program_version()};
@@ -45,16 +51,12 @@ stream::StreamOptions stream_options(stream::StreamOptions options) {
 }
 
 /// Until a signal that ends the program; SIGHUP only reloads the web config and the targets file.
-int await_end(const sigset_t& signals, stream::StreamServer& server, spdlog::logger& log) {
+int await_end(const sigset_t& signals, stream::StreamServer& server) {
   while (true) {
     int signal = 0;
     sigwait(&signals, &signal);
     if (signal != SIGHUP) return signal;
-    if (const auto status = server.reload(); !status) {
-      log.error("reload failed error='{}'", status.error().message);
-    } else {
-      log.info("reloaded");
-    }
+    server.reload();
   }
 }
 
@@ -77,6 +79,8 @@ metrics::SelfStats self_stats(const stream::StreamStats& stats, const recorder::
           stats.dropped_total,
           stats.messages_total,
           stats.bytes_total,
+          stats.has_reload_failed,
+          stats.loaded_at,
           metrics::read_process_stats(),
           recorded.memory_bytes,
           recorded.disk_bytes,
@@ -149,13 +153,15 @@ int main(int argc, char** argv) {
       stream::StreamServer::create(stream_options(config.web), clusters, render,
                                    make_logger("exporter.stream"), {recorder->get(), &reports});
   if (!server) return complain(server.error());
-  log->info("listening address={} port={} boot={} targets={}", config.web.listen_address,
-            (*server)->port(), main_cluster.boot(), config.targets.size());
+  for (std::size_t i = 0; i < config.web.listen_addresses.size(); ++i) {
+    log->info("listening address={} port={} boot={} targets={}", config.web.listen_addresses[i],
+              (*server)->port(i), main_cluster.boot(), config.targets.size());
+  }
 
   if (config.watch_main) main_cluster.start();
   targets.set(config.targets);
   release_startup_pages();
-  const int signal = await_end(signals, **server, *log);
+  const int signal = await_end(signals, **server);
   log->info("stopping signal={}", signal);
   targets.stop();
   main_cluster.stop();  // Before the server, which gets each publication.

@@ -9,8 +9,6 @@ Targets::Targets(std::string file, Shared shared, Logger log)
 
 void Targets::set(const TargetConfigs& configs) {
   const std::lock_guard change(changing_);
-  const auto now = shared_.clock.steady();
-  std::erase_if(ending_, [&](const Ending& item) { return now - item.since > kEndsWithin; });
   std::map<std::string, ClusterPtr> next;
   for (const auto& [name, config] : configs) {
     const auto old = clusters_.find(name);
@@ -19,19 +17,36 @@ void Targets::set(const TargetConfigs& configs) {
       continue;
     }
     const auto* replaced = old == clusters_.end() ? nullptr : old->second.get();
-    next.emplace(name, std::make_shared<WatchedCluster>(name, config, shared_, replaced));
+    next.emplace(name, ClusterPtr{new WatchedCluster{name, config, shared_, replaced},
+                                  std::bind_front(&Targets::close, this)});
     next.at(name)->start();
     log_->info("target watched target={} boot={}", name, next.at(name)->boot());
   }
   for (const auto& [name, cluster] : std::exchange(clusters_, next)) {
     if (const auto kept = next.find(name); kept != next.end() && kept->second == cluster) continue;
     cluster->stop();
-    ending_.push_back({cluster, now});
     log_->info("target no longer watched target={} boot={}", name, cluster->boot());
   }
   auto pages = std::make_shared<const stream::Targets>(clusters_.begin(), clusters_.end());
   const std::lock_guard lock(mutex_);
   pages_ = std::move(pages);
+}
+
+void Targets::close(WatchedCluster* cluster) {
+  const std::lock_guard lock(closing_);
+  unused_.emplace_back(cluster);
+  if (!closer_.joinable()) closer_ = std::jthread{std::bind_front(&Targets::close_unused, this)};
+  has_unused_.notify_one();
+}
+
+void Targets::close_unused(const std::stop_token& stop) {
+  std::unique_lock lock(closing_);
+  while (has_unused_.wait(lock, stop, [this] { return !unused_.empty(); })) {
+    auto clusters = std::exchange(unused_, {});
+    lock.unlock();
+    clusters.clear();
+    lock.lock();
+  }
 }
 
 void Targets::stop() {

@@ -1,10 +1,12 @@
 #pragma once
 
+#include <condition_variable>
 #include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "exporter/config/targets_file.hpp"
@@ -27,25 +29,25 @@ class Targets {
 
   /// Reads the file; what it returns sets what was read.
   [[nodiscard]] Result<std::function<void()>> read();
-  /// As the pages see them.
+  /// As the pages see them. The result must not outlive this.
   [[nodiscard]] std::shared_ptr<const stream::Targets> pages() const;
 
  private:
   using ClusterPtr = std::shared_ptr<WatchedCluster>;
-  /// One that was asked to stop. It is destroyed only after the deadlines of its current reads, so
-  /// that the destructor does not wait.
-  struct Ending {
-    ClusterPtr cluster;
-    SteadyTime since;
-  };
-  static constexpr milliseconds kEndsWithin{15'000};
+  /// Takes a cluster that nobody uses any more, and has it destroyed on a thread of its own. That
+  /// closes its connections, but waits for its current reads, which no reload or request should.
+  void close(WatchedCluster* cluster);
+  void close_unused(const std::stop_token& stop);
 
   const std::string file_;
   const Shared shared_;
   const Logger log_;
-  std::mutex changing_;  // One change at a time: guards clusters_ and ending_.
+  std::mutex closing_;  // Guards unused_ and closer_.
+  std::condition_variable_any has_unused_;
+  std::vector<std::unique_ptr<WatchedCluster>> unused_;
+  std::jthread closer_;
+  std::mutex changing_;  // One change at a time: guards clusters_.
   std::map<std::string, ClusterPtr> clusters_;
-  std::vector<Ending> ending_;
   mutable std::mutex mutex_;  // Guards pages_, for those who must not wait for a change.
   std::shared_ptr<const stream::Targets> pages_ = std::make_shared<const stream::Targets>();
 };

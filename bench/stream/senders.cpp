@@ -97,7 +97,7 @@ SenderFigures send_by_the_stream(const Load& load, Shared& shared) {
   stream::FakeCluster cluster;
   auto& board = cluster.board();
   stream::StreamOptions options;
-  options.listen_address = "127.0.0.1:0";
+  options.listen_addresses = {"127.0.0.1:0"};
   const auto server = stream::StreamServer::create(
       options, {cluster},
       [](const stream::StreamStats&, const stream::Collect&) { return std::string{}; },

@@ -173,7 +173,7 @@ class RunningGate final : public GateServer, public KubernetesView {
   }
 
  private:
-  Status open_port() { return listener_.open("--gate.listen-address", options_.listen_address); }
+  Status open_port() { return listener_.open("--gate.listen-address", {options_.listen_address}); }
 
   void tidy_up() {
     tidy_.expires_after(std::chrono::seconds{1});

@@ -26,10 +26,9 @@ std::string listen_complaint(const std::string& text) {
   return address ? "" : "use host:port, such as 127.0.0.1:8095, or :8095 for all addresses";
 }
 
-/// The flag may be repeated, as in exporter-toolkit; `listen` has all values.
-void add_web_flags(config::Options& options, Config& to, std::vector<std::string>& listen) {
+void add_web_flags(config::Options& options, Config& to) {
   using namespace config;
-  options.add_list("web.listen-address", listen,
+  options.add_list("web.listen-address", to.web.listen_addresses,
                    "Where to listen; :8095 is all addresses, port 0 a free port", listen_complaint);
   options.add("web.telemetry-path", to.web.telemetry_path, "Path of the metrics", is_http_path());
   options.add_list("web.allow-origin", to.web.allowed_origins,
@@ -185,8 +184,7 @@ std::optional<int> parse_config(int argc, const char* const* argv, Config& to) {
               "Lines \"NAME ADDRESS\" for hosts that DNS does not know, such as containers; read "
               "again when it changes",
               is_readable_file());
-  std::vector<std::string> listen{to.web.listen_address};
-  add_web_flags(options, to, listen);
+  add_web_flags(options, to);
   add_collector_flags(options, to.collect);
   add_recorder_flags(options, to.recorder);
   options.add("reservations.dir", to.reservations_dir,
@@ -198,12 +196,8 @@ std::optional<int> parse_config(int argc, const char* const* argv, Config& to) {
               is_one_of({"debug", "info", "warn", "error"}));
   options.add("log.format", to.log.format, "Format of the log", is_one_of({"logfmt", "json"}));
   if (const auto code = options.parse(argc, argv)) return *code;
-  if (listen.size() > 1) {
-    return complain({ErrorCode::invalid, "--web.listen-address has " +
-                                             std::to_string(listen.size()) +
-                                             " addresses; use one, or :8095 for all addresses"});
-  }
-  to.web.listen_address = listen.front();
+  if (to.web.listen_addresses.empty())
+    return complain({ErrorCode::invalid, "--web.listen-address is empty; " + listen_complaint("")});
   if (!to.token_file.empty()) {
     auto tokens = TokenBook::from_file(to.token_file);
     if (!tokens) return complain(tokens.error());

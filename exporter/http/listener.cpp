@@ -53,49 +53,56 @@ asio::ip::address unmapped(const asio::ip::address& address) {
 
 }  // namespace
 
-Status Listener::open(const std::string& flag, const std::string& address) {
-  const auto endpoint = listen_endpoint(io_, flag, address);
-  if (!endpoint) return endpoint.error();
-  auto error = bind(*endpoint);
-  // On a machine without IPv6, listen on every IPv4 address instead.
-  const bool everywhere = address.starts_with(':');
-  if (everywhere && error && error != asio::error::address_in_use) {
-    error = bind({tcp::v4(), endpoint->port()});
+Status Listener::open(const std::string& flag, const std::vector<std::string>& addresses) {
+  close();
+  locals_.clear();
+  for (const auto& address : addresses) {
+    const auto endpoint = listen_endpoint(io_, flag, address);
+    if (!endpoint) return endpoint.error();
+    // [::] includes IPv4, unless 0.0.0.0 is given beside it.
+    const auto all_of_v4 = "0.0.0.0:" + std::to_string(endpoint->port());
+    auto error = bind(*endpoint, std::ranges::count(addresses, all_of_v4) > 0);
+    // On a machine without IPv6, listen on every IPv4 address instead.
+    if (address.starts_with(':') && error && error != asio::error::address_in_use)
+      error = bind({tcp::v4(), endpoint->port()}, false);
+    if (error) {
+      return Error{ErrorCode::unavailable,
+                   "cannot listen on " + flag + " " + address + ": " + error.message(), flag};
+    }
+    locals_.push_back(ports_.back()->acceptor.local_endpoint());
   }
-  if (error) {
-    return Error{ErrorCode::unavailable,
-                 "cannot listen on " + flag + " " + address + ": " + error.message(), flag};
-  }
-  local_ = acceptor_.local_endpoint();
   return kDone;
 }
 
 void Listener::accept(Serve serve) {
   serve_ = std::move(serve);
-  accept_next();
+  for (const auto& port : ports_) accept_next(port);
 }
 
 void Listener::close() {
   error_code ignored;
-  std::ignore = acceptor_.close(ignored);
+  for (const auto& port : std::exchange(ports_, {})) std::ignore = port->acceptor.close(ignored);
 }
 
-bool Listener::is_on_loopback() const { return unmapped(local_.address()).is_loopback(); }
+bool Listener::is_on_loopback() const {
+  return std::ranges::all_of(locals_,
+                             [](auto& one) { return unmapped(one.address()).is_loopback(); });
+}
 
-error_code Listener::bind(const tcp::endpoint& endpoint) {
+error_code Listener::bind(const tcp::endpoint& endpoint, bool is_v6_only) {
   error_code error;
-  close();
-  std::ignore = acceptor_.open(endpoint.protocol(), error);
-  if (!error) std::ignore = acceptor_.set_option(tcp::acceptor::reuse_address(true), error);
-  if (!error && endpoint.address() == asio::ip::address_v6::any()) {
-    std::ignore =
-        acceptor_.set_option(asio::ip::v6_only(false), error);  // Whatever the system's default is.
-  }
+  const auto port = std::make_shared<Port>(io_);
+  auto& acceptor = port->acceptor;
+  std::ignore = acceptor.open(endpoint.protocol(), error);
+  if (!error) std::ignore = acceptor.set_option(tcp::acceptor::reuse_address(true), error);
+  if (!error && endpoint.address() == asio::ip::address_v6::any())
+    std::ignore = acceptor.set_option(asio::ip::v6_only(is_v6_only), error);
   // Accepted sockets inherit the buffer size.
   const asio::socket_base::send_buffer_size send_buffer(limits_.send_buffer_bytes);
-  if (!error) std::ignore = acceptor_.set_option(send_buffer, error);
-  if (!error) std::ignore = acceptor_.bind(endpoint, error);
-  if (!error) std::ignore = acceptor_.listen(kBacklog, error);
+  if (!error) std::ignore = acceptor.set_option(send_buffer, error);
+  if (!error) std::ignore = acceptor.bind(endpoint, error);
+  if (!error) std::ignore = acceptor.listen(kBacklog, error);
+  if (!error) ports_.push_back(port);
   return error;
 }
 
@@ -110,26 +117,27 @@ void Listener::run() {
   }
 }
 
-void Listener::accept_next() {
-  acceptor_.async_accept(peer_, [this](const error_code& error, tcp::socket socket) {
-    if (!acceptor_.is_open()) return;
-    if (error) return pause_accepting(error);
-    accept_failing_ = false;
-    // The listener itself holds one of the references.
-    const auto connections = static_cast<std::size_t>(open_.use_count() - 1);
-    if (connections < limits_.connections_max)
-      serve_(std::move(socket), unmapped(peer_.address()), open_);
-    accept_next();
-  });
+void Listener::accept_next(const std::shared_ptr<Port>& port) {
+  port->acceptor.async_accept(
+      port->peer, [this, port](const error_code& error, tcp::socket socket) {
+        if (!port->acceptor.is_open()) return;
+        if (error) return pause_accepting(port, error);
+        accept_failing_ = false;
+        // The listener itself holds one of the references.
+        const auto connections = static_cast<std::size_t>(open_.use_count() - 1);
+        if (connections < limits_.connections_max)
+          serve_(std::move(socket), unmapped(port->peer.address()), open_);
+        accept_next(port);
+      });
 }
 
 /// Pauses after a failure. File descriptors have probably run out, so retrying at once would spin.
-void Listener::pause_accepting(const error_code& error) {
+void Listener::pause_accepting(const std::shared_ptr<Port>& port, const error_code& error) {
   if (!accept_failing_) log_->warn("cannot accept error={}", error.message());
   accept_failing_ = true;
-  pause_.expires_after(kAcceptPause);
-  pause_.async_wait([this](const error_code& cancelled) {
-    if (!cancelled) accept_next();
+  port->pause.expires_after(kAcceptPause);
+  port->pause.async_wait([this, port](const error_code& cancelled) {
+    if (!cancelled) accept_next(port);
   });
 }
 

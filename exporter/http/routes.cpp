@@ -98,7 +98,8 @@ Routes::Routes(const StreamOptions& options, Clusters clusters, RenderMetrics re
       log_(std::move(log)),
       reload_(std::move(reload)),
       history_(history) {
-  hosts_.emplace_back(net::without_port(options_.listen_address));
+  for (const auto& address : options_.listen_addresses)
+    hosts_.emplace_back(net::without_port(address));
   for (const auto& origin : options_.allowed_origins) {
     hosts_.push_back(origin.substr(origin.find("://") + 3));
   }
@@ -273,11 +274,8 @@ Reply Routes::reload(std::string_view method) const {
     return problem(403, "forbidden",
                    "reloading over HTTP requires --web.enable-lifecycle; SIGHUP always works");
   }
-  if (const auto status = reload_(); !status) {
-    log_->error("reload failed error='{}'", status.error().message);
+  if (const auto status = reload_(); !status)
     return problem(500, to_string(status.error().code), status.error().message);
-  }
-  log_->info("reloaded");
   return {.content_type = kText, .body = "Reloaded.\n"};
 }
 

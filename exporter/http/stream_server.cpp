@@ -44,7 +44,7 @@ class StreamServer::Impl {
     if (!web) return web.error();
     web_ = std::move(web).value();
     with_tls_ = web_.current()->tls != nullptr;
-    if (auto open = listener_.open("--web.listen-address", options_.listen_address); !open)
+    if (auto open = listener_.open("--web.listen-address", options_.listen_addresses); !open)
       return open;
     routes_.set_listens_beyond_loopback(!listener_.is_on_loopback());
     clusters_.main.board().subscribe(
@@ -57,6 +57,22 @@ class StreamServer::Impl {
   }
 
   Status reload() {
+    auto status = load_files();
+    hub_.stats().has_reload_failed = !status;
+    if (status) {
+      hub_.stats().loaded_at = SystemClock{}.wall();
+      log_->info("reloaded");
+    } else {
+      log_->error("reload failed error='{}'", status.error().message);
+    }
+    return status;
+  }
+
+  [[nodiscard]] std::uint16_t port(std::size_t index) const { return listener_.port(index); }
+  [[nodiscard]] const StreamStats& stats() { return hub_.stats(); }
+
+ private:
+  Status load_files() {
     auto web = watch_web(options_.web_config_file);
     if (!web) return web.error();
     if ((web->current()->tls != nullptr) != with_tls_) {
@@ -74,10 +90,6 @@ class StreamServer::Impl {
     return kDone;
   }
 
-  [[nodiscard]] std::uint16_t port() const { return listener_.port(); }
-  [[nodiscard]] const StreamStats& stats() const { return hub_.stats(); }
-
- private:
   void serve(tcp::socket socket, const asio::ip::address& peer, const ConnectionSlot& slot) {
     const auto tls = web_.current()->tls;
     if (!tls) return serve_http(std::move(socket), peer, slot, context_);
@@ -115,8 +127,8 @@ Result<std::unique_ptr<StreamServer>> StreamServer::create(StreamOptions options
 StreamServer::StreamServer(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 StreamServer::~StreamServer() = default;
 
-Status StreamServer::reload() { return impl_->reload(); }
-std::uint16_t StreamServer::port() const { return impl_->port(); }
+void StreamServer::reload() { (void)impl_->reload(); }
+std::uint16_t StreamServer::port(std::size_t index) const { return impl_->port(index); }
 const StreamStats& StreamServer::stats() const { return impl_->stats(); }
 
 }  // namespace faultline::stream

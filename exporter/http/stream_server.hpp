@@ -21,7 +21,7 @@ namespace faultline::stream {
 
 struct StreamOptions : HubOptions {
   /// host:port or [v6]:port; :port is every address, IPv6 and IPv4; port 0 takes a free one.
-  std::string listen_address = "127.0.0.1:8095";
+  std::vector<std::string> listen_addresses = {"127.0.0.1:8095"};
   std::string telemetry_path = "/metrics";
   /// As a browser sends them: scheme://host[:port].
   std::vector<std::string> allowed_origins = {};
@@ -50,7 +50,7 @@ struct History {
   reports::Reports* reports = nullptr;
 };
 
-/// The exporter's one port: the metrics, the WebSocket stream, the state and the
+/// The exporter's server: the metrics, the WebSocket stream, the state and the
 /// health pages, on one thread of its own. It reads the boards and nothing else, so
 /// no client ever waits for the database, nor for another client.
 class StreamServer {
@@ -69,10 +69,12 @@ class StreamServer {
   StreamServer& operator=(const StreamServer&) = delete;
 
   /// Reloads the targets file, and the web config even if it protects less than before (see
-  /// watch_web). Open connections stay. Fails with `invalid` and leaves all as it was. Any thread.
-  [[nodiscard]] Status reload();
+  /// watch_web). Open connections stay, and a failure leaves all as it was. The result goes to the
+  /// log and to the stats. Any thread.
+  void reload();
 
-  [[nodiscard]] std::uint16_t port() const;  ///< The real one when 0 was asked for.
+  /// Returns the port of one of the addresses: the real one if 0 was asked for.
+  [[nodiscard]] std::uint16_t port(std::size_t index = 0) const;
   [[nodiscard]] const StreamStats& stats() const;
 
  private:

@@ -363,6 +363,8 @@ std::string render_cluster(const ClusterSnapshot* snapshot, const observe::Event
 std::string render_exporter(const SelfStats& self) {
   Page page;
   page.add("faultline_build_info", {{"version", self.version}, {"compiler", self.compiler}}, 1);
+  page.add("faultline_config_last_reload_successful", {}, !self.has_reload_failed);
+  page.add("faultline_config_last_reload_success_timestamp_seconds", {}, seconds(self.loaded_at));
   page.add("faultline_stream_clients", {}, self.stream_clients);
   page.add("faultline_stream_clients_dropped_total", {}, self.stream_dropped_total);
   page.add("faultline_stream_messages_sent_total", {}, self.stream_messages_total);

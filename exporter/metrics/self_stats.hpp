@@ -40,6 +40,8 @@ struct SelfStats {
   std::uint64_t stream_dropped_total = 0;
   std::uint64_t stream_messages_total = 0;
   std::uint64_t stream_bytes_total = 0;
+  bool has_reload_failed = false;
+  WallTime loaded_at = {};  ///< The start, or the last reload that worked.
   ProcessStats process = {};
   std::uint64_t recorder_memory_bytes = 0;
   std::optional<std::uint64_t> recorder_disk_bytes = {};  ///< Empty: it writes no files.

@@ -34,7 +34,7 @@ class Hub {
   /// Has it broadcast. If the stream falls behind, snapshots replace one another and events add up.
   /// Any thread.
   void publish(const SnapshotPtr& snapshot, const std::vector<ClusterEvent>& events);
-  [[nodiscard]] const StreamStats& stats() const { return stats_; }
+  [[nodiscard]] StreamStats& stats() { return stats_; }
   /// The socket has sent its 101.
   void join(boost::asio::ip::tcp::socket socket, ConnectionSlot slot, Protocol protocol,
             std::string_view unread);

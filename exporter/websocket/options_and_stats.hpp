@@ -26,6 +26,9 @@ struct StreamStats {
   std::atomic<std::uint64_t> dropped_total{0};   ///< Clients dropped because they cannot keep up.
   std::atomic<std::uint64_t> messages_total{0};  ///< WebSocket messages sent whole.
   std::atomic<std::uint64_t> bytes_total{0};     ///< Their bytes, frame headers included.
+  // Whichever thread reloads the files writes these two.
+  std::atomic<bool> has_reload_failed{false};
+  std::atomic<WallTime> loaded_at{SystemClock{}.wall()};  ///< The start, or the last good reload.
 };
 
 /// Every open connection has a copy, so that its use_count says how many there are. The server's

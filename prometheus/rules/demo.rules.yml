@@ -241,6 +241,17 @@ groups:
             {{- with printf "faultline_scrape_collector_success{cluster=%q,job=%q,instance=%q} == 0" $labels.cluster $labels.job $labels.instance | query }} Not read:{{ range sortByLabel "collector" . }} {{ .Labels.collector }}{{ end }}.{{ end }}
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineExporterBlind.md'
 
+      - alert: FaultlineReloadFailed
+        expr: faultline_config_last_reload_successful == 0
+        for: 10s
+        keep_firing_for: 3s
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The exporter {{ $labels.instance }} of the scrape job {{ $labels.job }} could not reload its files.'
+          description: It still uses the earlier targets and web config, and may not start again with the new ones. Its log names the mistake.
+          runbook_url: '{{ $externalLabels.runbooks }}/FaultlineReloadFailed.md'
+
       - alert: FaultlineClusterLabelMissing
         expr: count by (job) (faultline_up{cluster=""}) > 0
         for: 5s

@@ -139,6 +139,7 @@ TEST(Fixtures, TheMetricsPage) {
   self.stream_clients = 2;
   self.stream_messages_total = 4711;
   self.stream_bytes_total = 1'000'000;
+  self.loaded_at = from_ms(1'795'423'000'000);
   self.process = {12.5, 13e6, 240e6, 42, 20'000, 1'795'423'000};
   const Fixed fixed;
   expect_file("schema/fixtures/metrics.prom",

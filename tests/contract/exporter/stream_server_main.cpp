@@ -13,7 +13,7 @@ int main() {
   using namespace faultline;
   stream::FakeCluster cluster;
   stream::StreamOptions options;
-  options.listen_address = "127.0.0.1:0";
+  options.listen_addresses = {"127.0.0.1:0"};
   options.server = "faultline-exporter 0.1.0";
   options.heartbeat = milliseconds{300};
   const auto server = stream::StreamServer::create(

@@ -3,6 +3,7 @@
 import os
 import signal
 import subprocess
+import threading
 import time
 
 import pytest
@@ -32,6 +33,17 @@ class Watch:
 
     def get(self, path, **more):
         return wire.call(self.daemon.url + path, **more)
+
+    def own(self, metric):
+        return wire.metrics(self.daemon).value(metric)
+
+    def hang_up(self):
+        os.kill(self.daemon.process.pid, signal.SIGHUP)
+
+    def connections_to(self, cluster):
+        ports = {address.rpartition(":")[2] for node in cluster.nodes for address in (node.address, node.http_address)}
+        lines = subprocess.run(["ss", "-Htnp"], capture_output=True, text=True, check=True).stdout.splitlines()
+        return [line for line in lines if f"pid={self.daemon.process.pid}," in line and line.split()[4].rpartition(":")[2] in ports]
 
     def families(self, name, more=""):
         answer = self.get(f"/probe?target={name}{more}")
@@ -138,6 +150,63 @@ def test_a_reload_follows_the_file_and_a_file_that_is_wrong_changes_nothing(clus
     os.kill(watch.daemon.process.pid, signal.SIGHUP)
     until(lambda: watch.get("/probe?target=a").status == 404, 20, "SIGHUP reloads as well")
     watch.await_nodes_up("b", 1)
+
+
+def test_150_reloads_under_scrapes_leave_no_files_open_and_a_removed_target_no_connection(clusters, watch):
+    first, second = clusters
+    watch.write(t0=of(first))
+    watch.daemon.start(ready="/-/ready")
+    watch.await_nodes_up("t0", 3)
+    until(lambda: len(watch.get("/sd?target=t0").json) == 3, 60, "all nodes are asked")
+    before = watch.own("process_open_fds")
+    is_over, name, statuses = threading.Event(), "t0", set()
+
+    def scrape():
+        while not is_over.wait(0.01):
+            statuses.update(watch.get(path).status for path in ("/metrics", f"/probe?target={name}"))
+
+    scraper = threading.Thread(target=scrape)
+    scraper.start()
+    try:
+        for i in range(1, 151):
+            watch.write(**{f"t{i}": of(first)})
+            if i % 2:
+                assert watch.get("/-/reload", method="POST").status == 200
+            else:
+                watch.hang_up()
+            until(lambda i=i: watch.get(f"/probe?target=t{i}").status == 200, 60, "the target is renamed", every=0.02)
+            name = f"t{i}"
+    finally:
+        is_over.set()
+        scraper.join()
+    assert 200 in statuses and statuses <= {200, 404}
+    watch.await_nodes_up(name, 3)
+    until(lambda: watch.own("process_open_fds") <= before + 15, 30, f"about {before} files are open again")
+
+    assert watch.connections_to(first)
+    first.pause(1)  # Reads that hang must not keep the connections either.
+    watch.write(**{name: of(second)})
+    watch.hang_up()
+    until(lambda: not watch.connections_to(first), 30, "the removed cluster has no connection")
+    watch.await_nodes_up(name, 1)
+
+
+@pytest.mark.parametrize("by", ["signal", "request"])
+def test_metrics_give_the_result_of_the_last_reload_and_the_time_of_the_last_good_one(watch, by):
+    worked, worked_at = "faultline_config_last_reload_successful", "faultline_config_last_reload_success_timestamp_seconds"
+    reload = watch.hang_up if by == "signal" else lambda: watch.get("/-/reload", method="POST")
+    began = time.time()
+    watch.write(a={"cockroach__sql": f"{HOST}:1"})
+    watch.daemon.start()
+    started_at = watch.own(worked_at)
+    assert watch.own(worked) == 1 and began - 1 <= started_at <= time.time()
+    watch.file.write_text("targets: [oops")
+    reload()
+    until(lambda: watch.own(worked) == 0, 20, "the reload has failed")
+    assert watch.own(worked_at) == started_at
+    watch.write(b={"cockroach__sql": f"{HOST}:1"})
+    reload()
+    until(lambda: watch.own(worked) == 1 and watch.own(worked_at) > started_at, 20, "the reload has worked")
 
 
 @pytest.mark.skipif(not secure_cluster.speaks_tls(), reason="needs nodes that take --certs-dir, and openssl")

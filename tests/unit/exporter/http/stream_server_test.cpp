@@ -19,7 +19,7 @@ constexpr const char* kV1 = "Sec-WebSocket-Protocol: faultline.v1\r\n";
 class StreamServerTest : public testing::Test {
  protected:
   StreamServerTest() {
-    options_.listen_address = "127.0.0.1:0";
+    options_.listen_addresses = {"127.0.0.1:0"};
     options_.heartbeat = milliseconds{60'000};
   }
 
@@ -367,7 +367,7 @@ TEST_F(StreamServerTest, StoppingSaysGoodbyeAndWaitsForNoAnswer) {
 }
 
 TEST_F(StreamServerTest, WithoutAHostItListensOnEveryAddress) {
-  options_.listen_address = ":0";
+  options_.listen_addresses = {":0"};
   start();
   Peer peer{port()};  // Over IPv4.
   EXPECT_EQ(peer.upgrade().status, 101);
@@ -377,14 +377,14 @@ TEST_F(StreamServerTest, AnAddressInUseOrUnreadableIsAnErrorThatNamesTheFlag) {
   start();
   const auto render = [](const StreamStats&, const Collect&) { return std::string{}; };
   StreamOptions taken = options_;
-  taken.listen_address = "127.0.0.1:" + std::to_string(port());
+  taken.listen_addresses = {"127.0.0.1:" + std::to_string(port())};
   const auto second = StreamServer::create(taken, {cluster_}, render, make_logger("test"));
   ASSERT_FALSE(second);
   EXPECT_EQ(second.error().code, ErrorCode::unavailable);
   for (const char* wrong :
        {"", ":", ":port", "8095", "127.0.0.1:port", "unix:/tmp/x", "no.such.host.invalid:1"}) {
     StreamOptions options = options_;
-    options.listen_address = wrong;
+    options.listen_addresses = {wrong};
     const auto made = StreamServer::create(options, {cluster_}, render, make_logger("test"));
     ASSERT_FALSE(made) << wrong;
     EXPECT_EQ(made.error().field, "--web.listen-address") << wrong;

@@ -38,7 +38,7 @@ TEST(StreamRanges, GoToThoseWhoSubscribedAndLeasesAreReadWhileSomeoneAsks) {
       sources::RangeLeases{{{7, StoreId{1}}}, from_ms(5)});
   const auto& reads = cluster.lease_reads;
   StreamOptions options;
-  options.listen_address = "127.0.0.1:0";
+  options.listen_addresses = {"127.0.0.1:0"};
   options.ranges_every = milliseconds{0};
   auto& board = cluster.board();
   board.set_basis(one_range({1, 2, 3}));
