@@ -115,7 +115,7 @@ std::string alerts_tour(const launch::DemoPrometheus& prometheus,
   return "  Alerts:   Prometheus evaluates the rules at http://" +
          launch::on_loopback(prometheus.port) + "\n            The nodes are its job " +
          prometheus.names.job +
-         "; see --job, --label and --metric-prefix.\n  Drill:    " + command +
+         "; see --nodes, --job, --label and --metric-prefix.\n  Drill:    " + command +
          " run alert-drill --report report.html\n" +
          prometheus.warnings(launch::LocalClient{}.page(cluster.http_port, "/_status/vars"));
 }

@@ -60,7 +60,10 @@ struct BlindRules {
   std::int64_t count = 0;
   milliseconds needs{0};      ///< With series, none of them would fire for a shorter fault.
   std::string sentence = {};  ///< Names the first of them, and the labels that do exist.
-  FAULTLINE_FIELDS(count, needs, sentence);
+  /// With series, none of them would fire sooner after a fault began.
+  std::optional<milliseconds> fires_after = {};
+  static constexpr std::array kLeftOutIfEmpty{"fires_after_ms"};
+  FAULTLINE_FIELDS(count, needs, sentence, fires_after);
   bool operator==(const BlindRules&) const = default;
 };
 
@@ -81,9 +84,11 @@ struct AlertSelection {
   std::optional<std::int64_t> unchecked = {};  ///< Counts the rules that may be blind as well.
   /// How long its alerts may keep firing after their cause has ended, up to `kAlertsAwaitedMax`.
   std::optional<milliseconds> keeps_firing = {};
-  static constexpr std::array kLeftOutIfEmpty{"pages", "blind", "unchecked", "keeps_firing_ms"};
+  std::string node_counts = {};  ///< Names the rules that compare a count of nodes with a number.
+  static constexpr std::array kLeftOutIfEmpty{"pages", "blind", "unchecked", "keeps_firing_ms",
+                                              "node_counts"};
   FAULTLINE_FIELDS(match, rules, unsure_label, digest, evaluated_at, interval, failure, stall,
-                   active, cut_at, pages, blind, unchecked, keeps_firing);
+                   active, cut_at, pages, blind, unchecked, keeps_firing, node_counts);
   bool operator==(const AlertSelection&) const = default;
 };
 

@@ -141,6 +141,37 @@ Fate fate_of(const Report& report) {
   return {true, "All data stayed available."};
 }
 
+/// Splits a report with an outage into the faults that were seen to be survived, and the others. An
+/// outage counts against a fault until the next one begins after its end.
+std::optional<std::pair<Report, Report>> split_by_outage(const Report& report) {
+  if (!report.downtime || report.downtime->periods.empty()) return std::nullopt;
+  const auto was_harmless = [&](WallTime start, WallTime end) {
+    const auto next = std::ranges::lower_bound(report.faults, end, {}, &Fault::started_at);
+    return std::ranges::all_of(report.downtime->periods, [&](const OutagePeriod& outage) {
+      return outage.ended_by.value_or(WallTime::max()) <= start ||
+             (next != report.faults.end() && outage.from >= next->started_at &&
+              outage.began_after >= end);
+    });
+  };
+  const auto part = [&](bool harmless) {
+    Report some = report;
+    std::erase_if(some.faults, [&](const Fault& one) {
+      return was_harmless(one.started_at, one.ended_at.value_or(WallTime::max())) != harmless;
+    });
+    std::erase_if(some.partitions, [&](const Partition& one) {
+      return was_harmless(one.since, one.until.value_or(WallTime::max())) != harmless;
+    });
+    return some;
+  };
+  auto calm = part(true);
+  calm.downtime.reset();
+  if (calm.ranges.without_quorum_max > 0) calm.ranges.without_quorum_max = 0;
+  if (calm.faults.empty() || calm.faults.size() == report.faults.size() ||
+      fate_of(calm).survived != true)
+    return std::nullopt;
+  return std::pair{std::move(calm), part(false)};
+}
+
 std::optional<WallTime> end_of_faults(const Report& report) {
   std::optional<WallTime> end;
   for (const auto& fault : report.faults) {
@@ -238,7 +269,7 @@ std::vector<std::string> add_computed(Answer& answer, SurvivalLevel level, const
 void add_losses(Answer& answer, const Report& report, const std::vector<NodeSet>& tested,
                 const Fate& fate) {
   const auto effect = fate.survived == true ? "" : fate.sentence;
-  // A report does not say in which of several losses data was unavailable.
+  // Of several losses that were not all survived, any one may have been harmless.
   if (tested.size() == 1 || (tested.size() <= kPlacesNamedMax && fate.survived == true)) {
     for (const auto& nodes : tested)
       answer.losses.push_back({capital(place_of(nodes, report)), fate.survived, true, effect});
@@ -280,7 +311,12 @@ Answer answer_of(const Report& report) {
   answer.figures = {lost_writes(report), disruption(report), recovery(report)};
   const auto tested = tested_losses(report);
   const auto fate = fate_of(report);
-  add_losses(answer, report, tested, fate);
+  const auto parts = split_by_outage(report);
+  const auto survived = parts ? tested_losses(parts->first) : std::vector<NodeSet>{};
+  for (const auto& nodes : survived)
+    answer.losses.push_back({capital(place_of(nodes, report)), true, true});
+  const auto& rest = parts ? parts->second : report;
+  add_losses(answer, rest, tested_losses(rest), fate);
   if (report.faults.empty()) {
     answer.headline = "Nothing was tested, because no fault was injected";
     return answer;
@@ -290,11 +326,16 @@ Answer answer_of(const Report& report) {
     if (fault.node_id && !answer.lost.contains(*fault.node_id))
       answer.hindered.insert(*fault.node_id);
   }
-  const auto trial = trial_words(report, tested);
+  const auto trial = trial_words(rest, tested_losses(rest));
   answer.headline = "Cannot tell whether the cluster survives " + trial;
   if (fate.survived)
     answer.headline =
         (*fate.survived ? "The cluster survived " : "The cluster did not survive ") + trial;
+  if (parts) {
+    const auto first = trial_words(parts->first, survived);
+    answer.headline =
+        "The cluster survived " + first + ", but not " + (first == trial ? "each time" : trial);
+  }
   const auto end = end_of_faults(report);
   answer.text = "We caused that on purpose" +
                 (end ? ", for " + duration(*end - report.faults.front().started_at) : "") + ". ";

@@ -157,6 +157,12 @@ milliseconds fault_needed(const AlertRule& rule, const sources::Sight& sight) {
   return std::max(rule.hold - sight.window, milliseconds{0});
 }
 
+/// Returns the rule's `for`, rounded up to whole evaluations.
+milliseconds pending_time(const AlertRule& rule) {
+  const auto step = std::max(rule.interval, milliseconds{1});
+  return step * ((rule.hold + step - milliseconds{1}) / step);
+}
+
 /// Names the rules without series. Those that would fire soonest come first.
 void note_blind(AlertSelection& to, const Rules& rules, const AlertsPart& part) {
   constexpr std::size_t kExplainedMax = 3;
@@ -167,7 +173,10 @@ void note_blind(AlertSelection& to, const Rules& rules, const AlertsPart& part) 
     if (found == part.sights.end() || found->second.state == sources::Sight::State::unknown) {
       to.unchecked = to.unchecked.value_or(0) + 1;
     } else if (found->second.is_blind()) {
-      by_need.emplace(fault_needed(*rule, found->second), rule);
+      const auto need = fault_needed(*rule, found->second);
+      const auto wait = std::max(need, pending_time(*rule)) + part.evaluation_delay;
+      by_need.emplace(need, rule);
+      blind.fires_after = std::min(blind.fires_after.value_or(wait), wait);
       blind.count += found->second.is_partial ? 0 : 1;
     }
   }
@@ -188,6 +197,17 @@ void note_blind(AlertSelection& to, const Rules& rules, const AlertsPart& part) 
   to.blind = std::move(blind);
 }
 
+/// Names the rules that compare a count of nodes with a number, among all that were looked up.
+std::string node_counts_in(const AlertsPart& part) {
+  constexpr std::size_t kNamedMax = 50;
+  Rules rules;
+  for (const auto& rule : part.rules) {
+    const auto found = part.sights.find(rule.query);
+    if (found != part.sights.end() && found->second.compares_nodes) rules.push_back(&rule);
+  }
+  return rules.empty() ? "" : rule_names(rules, kNamedMax);
+}
+
 /// Says why the rule counts as not being evaluated, or returns an empty string.
 std::string stall_of(const AlertRule& rule, const AlertsPart& part) {
   constexpr std::chrono::seconds kLateMax{5};
@@ -202,8 +222,7 @@ void list_active(AlertSelection& to, const ChosenRules& chosen, std::size_t most
   std::map<std::tuple<WallTime, std::string, std::string, AlertState>, ActiveAlert, std::greater<>>
       newest;
   for (const auto* rule : chosen.rules) {
-    const auto step = std::max(rule->interval, milliseconds{1});
-    const auto wait = step * ((rule->hold + step - milliseconds{1}) / step);
+    const auto wait = pending_time(*rule);
     for (const auto& alert : rule->alerts) {
       if (!chosen.has(alert)) continue;
       const auto since = alert.active_at;
@@ -260,7 +279,8 @@ AlertSelection selection_of(const AlertsPart& part, const AlertLabels& match) {
                            .rules = std::ssize(rules),
                            .failure = failure_of(rules),
                            .pages = chosen.pages,
-                           .keeps_firing = longest_firing(chosen)};
+                           .keeps_firing = longest_firing(chosen),
+                           .node_counts = node_counts_in(part)};
   note_blind(selection, rules, part);
   std::size_t digest = 0;
   std::optional<WallTime> oldest = WallTime::max();

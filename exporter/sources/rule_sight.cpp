@@ -11,14 +11,17 @@ namespace faultline::sources {
 
 namespace {
 
+constexpr std::size_t kFollowedMax = 50;  // Recording rules behind one rule.
+
 /// Looks at the selectors of one rule, and at the recording rules behind them.
 class SelectorJudge {
  public:
   explicit SelectorJudge(const SeriesIndex& index) : index_(index) {}
 
   Sight of_query(const std::string& query) {
-    return sight_of(query, [this](const SeriesSelector& selector) {
-      auto sight = of_selector(selector);
+    return sight_of(query, [&](const SeriesSelector& selector, bool is_needed) {
+      auto sight = is_needed ? of_selector(selector, query) : of_prefix(selector, query);
+      sight.is_partial |= !is_needed && sight.is_blind();
       sight.window += selector.window;
       return sight;
     });
@@ -60,34 +63,55 @@ class SelectorJudge {
 
   /// Some series rightly exist only while something is wrong: ALERTS, those that lack a label,
   /// counters of errors, a counter's series for one kind of result, and a recorded condition. For
-  /// the last three, the targets that the selector names must exist.
-  Sight of_selector(const SeriesSelector& selector) {
+  /// the last three, the targets that the selector names must exist. A wrong prefix excuses none.
+  Sight of_selector(const SeriesSelector& selector, const std::string& query) {
     const auto& metric = selector.metric;
     SeriesSelector labelled = selector;
     std::erase_if(labelled.matchers, [](auto& one) { return one == label_of(one) + R"(="")"; });
     if (metric.starts_with("ALERTS") || exists(labelled)) return {Sight::State::sees};
-    if (counts_errors(metric) && exists(on_targets("up", selector))) return {Sight::State::sees};
+    const auto counts_no_errors = [&] {
+      return counts_errors(metric) && exists(on_targets("up", selector));
+    };
     if (exists({metric})) {
       const bool is_counter = metric.ends_with("_total") || metric.ends_with("_count");
-      if (is_counter && exists(on_targets(metric, selector))) return {Sight::State::sees};
+      if (counts_no_errors() || (is_counter && exists(on_targets(metric, selector))))
+        return {Sight::State::sees};
       return {Sight::State::mislabelled, reason(selector, labels_of(selector))};
     }
     if (auto recorded = of_definitions(metric)) {
       if (recorded->is_blind() || exists(on_targets("up", selector))) return *recorded;
     }
-    const auto unprefixed = metric.substr(metric.find('_') + 1);
-    const bool is_name = !unprefixed.empty() && unprefixed.front() > '9';
-    if (is_name && exists({unprefixed}))
-      return {Sight::State::missing, reason(selector, labels_of({unprefixed, selector.matchers}))};
+    if (auto misnamed = of_prefix(selector, query); misnamed.is_blind()) return misnamed;
+    if (counts_no_errors()) return {Sight::State::sees};
     const char* const lack =
         contains(metric, ":") ? "its recording rule is not loaded" : "there is no such metric";
     const auto targets = on_targets("up", selector);
     return {Sight::State::missing, reason(selector, exists(targets) ? lack : labels_of(targets))};
   }
 
+  /// Looks for a metric that exists only with a prefix added or removed, or with another name of
+  /// the database before it. A query may select both names, in order to work with either.
+  Sight of_prefix(const SeriesSelector& selector, const std::string& query) {
+    const auto& metric = selector.metric;
+    if (metric.empty() || contains(metric, ":") || exists({metric})) return {};
+    const auto first = metric.substr(0, metric.find('_'));
+    const auto rest = metric.substr(std::min(first.size() + 1, metric.size()));
+    std::string pattern = ".+_" + metric + (rest.empty() ? "" : "|" + rest);
+    if (contains(first, "roach") || first.ends_with("db")) pattern += "|[^_]+_" + rest;
+    if (std::ranges::count(rest, '_') > 1) pattern += "|" + rest.substr(rest.find('_') + 1);
+    const auto names = known(index_.values("__name__", R"({__name__=~")" + pattern + R"("})"));
+    const auto is_selected = [&](const SeriesSelector& one) {
+      return std::ranges::count(names, one.metric) > 0;
+    };
+    if (names.empty() || std::ranges::any_of(selectors_in(query), is_selected) ||
+        !known(index_.definitions(metric)).empty())
+      return {};
+    const auto shortest = std::ranges::min(names, {}, &std::string::size);
+    return {Sight::State::mislabelled, reason(selector, labels_of({shortest, selector.matchers}))};
+  }
+
   /// Returns the best sight among the metric's recording rules, if it has any.
   std::optional<Sight> of_definitions(const std::string& metric) {
-    constexpr std::size_t kFollowedMax = 50;
     if (recorded_.size() >= kFollowedMax) return Sight{Sight::State::unknown};
     // A rule that uses its own metric finds this entry.
     const auto [entry, is_new] = recorded_.try_emplace(metric, Sight{});
@@ -131,8 +155,14 @@ class SelectorJudge {
 
 Sight sight_of_rule(const std::string& query, const SeriesIndex& index) {
   SelectorJudge judge{index};
-  const auto sight = judge.of_query(query);
-  return judge.lacks_an_answer() ? Sight{Sight::State::unknown} : sight;
+  auto sight = judge.of_query(query);
+  if (judge.lacks_an_answer()) sight = {Sight::State::unknown};
+  std::size_t followed = 0;
+  sight.compares_nodes = compares_node_count(query, [&](const std::string& metric) {
+    const auto queries = index.definitions(metric);
+    return queries && !queries->empty() && ++followed <= kFollowedMax ? queries->front() : "";
+  });
+  return sight;
 }
 
 void SightChecker::forget() {

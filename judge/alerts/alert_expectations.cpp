@@ -74,6 +74,11 @@ void follow_alerts(Watch& watch, const Sample& sample) {
   auto& track = watch.track;
   const auto* view = sample.alerts.get();
   const auto* selection = selection_in(view, watch.expected.selected());
+  for (std::size_t i = 0; selection != nullptr && i < selection->active.size(); ++i) {
+    if (const auto& alert = selection->active[i];
+        alert.active_at < track.start() && alert.state == AlertState::firing)
+      watch.earlier_hold = std::min(watch.earlier_hold, alert.hold);
+  }
   AlertSelection pages;
   if (selection != nullptr && watch.expected.pages == true) {
     pages = without_earlier_pages(*selection, watch);
@@ -195,10 +200,16 @@ Finding fires(const Watch& watch, std::chrono::seconds limit) {
   if (track.start() != WallTime{}) one.due = due;
   finding.is_seen = at && *at <= due;
   if (finding.is_seen) return finding;
-  const bool is_late = at || track.seen_until() >= due + kShownWithin;
-  finding.lacks = first_of({track.gap_in({track.start(), due}), earlier_words(track),
-                            changed_words(track), left_out_words(watch), blind_words(watch, limit),
-                            is_late ? "" : cut_words(watch, "that time was over")});
+  // A rule whose `for` takes all of the time is late whatever it sees, so it leaves nothing open.
+  const auto blind = track.rules() ? track.rules()->blind : std::nullopt;
+  const bool is_blind_late = blind && blind->fires_after.value_or(blind->needs) >= limit;
+  const bool is_late = at || track.seen_until() >= due + kShownWithin ||
+                       (is_blind_late && blind->count >= track.rules()->rules);
+  finding.lacks = first_of(
+      {track.gap_in({track.start(), due}), changed_words(track),
+       watch.earlier_hold < limit ? first_of({earlier_words(track), left_out_words(watch)}) : "",
+       is_blind_late ? "" : blind_words(watch, limit),
+       is_late ? "" : cut_words(watch, "that time was over")});
   finding.broken = finding.lacks.empty();
   return finding;
 }
@@ -363,7 +374,8 @@ std::vector<Finding> AlertExpectations::findings_of(const ExperimentView& run) c
   return all;
 }
 
-std::string AlertExpectations::notes_on(const ExperimentView& run) const {
+std::string AlertExpectations::notes_on(const ExperimentView& run,
+                                        const report::Cluster& cluster) const {
   std::string text;
   const auto note = [&](const std::string& sentence) {
     if (!contains(text, sentence)) add_item(text, " ", sentence);
@@ -372,6 +384,12 @@ std::string AlertExpectations::notes_on(const ExperimentView& run) const {
     const auto& rules = watch.track.rules();
     if (key.first != id_of(run) || !rules) continue;
     note(rules->pages);
+    if (cluster.nodes > 0)
+      note("The result holds for a cluster of " + counted(cluster.nodes, "node") +
+           (cluster.simulated ? "; start the demo with --nodes and the size of yours." : "."));
+    if (!rules->node_counts.empty())
+      note("The size matters to " + rules->node_counts +
+           ", where a count of nodes is compared with a number.");
     if (rules->blind) note("Note that " + rules->blind->sentence + ".");
     if (rules->unchecked && watch.ended_at)
       note("Prometheus did not say whether " + counted(*rules->unchecked, "rule") +

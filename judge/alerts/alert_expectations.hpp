@@ -26,6 +26,7 @@ class AlertExpectations {
     bool is_cut_off = false;              ///< The faults of a later step have begun.
     std::set<std::string> left_out = {};  ///< The pages that were firing before the faults.
     std::string hopeless = {};            ///< Why none of the rules can fire, once that is sure.
+    milliseconds earlier_hold = milliseconds::max();  ///< The least `for` of earlier alerts.
   };
 
   void add(const Sample& sample, const Incident& incident);
@@ -33,8 +34,10 @@ class AlertExpectations {
   [[nodiscard]] bool is_awaited(WallTime now) const;
   /// Returns a finding for each condition of the run's `expect.alerts`.
   [[nodiscard]] std::vector<Finding> findings_of(const ExperimentView& run) const;
-  /// Says which alerts the run took for pages, and which of its rules can see nothing.
-  [[nodiscard]] std::string notes_on(const ExperimentView& run) const;
+  /// Says which alerts the run took for pages, which of its rules can see nothing, and for which
+  /// size of cluster its result holds.
+  [[nodiscard]] std::string notes_on(const ExperimentView& run,
+                                     const report::Cluster& cluster) const;
   /// Returns how far the entries that name a step are decided, or nothing if there is none.
   [[nodiscard]] std::optional<std::vector<AlertProgress>> progress() const;
 

@@ -353,7 +353,8 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
   all.writes = write_check_.writes();
   consistency_.write_to(all);
   all.story = story_.lines();
-  all.alerts = alerts_.findings(!is_open(), run != nullptr ? expected_alerts_.notes_on(*run) : "");
+  all.alerts =
+      alerts_.findings(!is_open(), run != nullptr ? expected_alerts_.notes_on(*run, cluster_) : "");
   if (!incident_.faults.empty()) all.phases = phases_.of(all, effect_);
   const auto any_end = incident_.faults_ended_at();
   const auto own_end = run != nullptr ? last_end_of(*run, incident_) : std::nullopt;

@@ -34,8 +34,9 @@ bool all_at_once(const FaultGroup& faults) {
   });
 }
 
-std::string both_causes(const std::string& first, const std::string& second) {
-  return first + " and " + lower(second.substr(0, 1)) + second.substr(1);
+std::string both_causes(const std::string& first, const std::string& second,
+                        const char* link = " and ") {
+  return first + link + lower(second.substr(0, 1)) + second.substr(1);
 }
 
 std::string one_cause(const FaultView& fault) {
@@ -55,6 +56,13 @@ std::string faults_as_cause(const FaultGroup& faults, const std::string& place) 
            (faults.size() == 2 ? "twice" : number_word(faults.size()) + " times");
   }
   if (!same && faults.size() == 2) return both_causes(one_cause(first), one_cause(*faults.back()));
+  const auto later = std::ranges::find_if(faults, [&](const FaultView* fault) {
+    return fault->created_at >= first.ended_at.value_or(WallTime::max());
+  });
+  if (faults.size() > 2 && later != faults.begin() && later != faults.end() &&
+      all_at_once({later, faults.end()}))
+    return both_causes(faults_as_cause({faults.begin(), later}, ""),
+                       faults_as_cause({later, faults.end()}, ""), " and then ");
   const bool at_once = all_at_once(faults);
   const std::string many = at_once && !place.empty() ? place : number_word(nodes.size()) + " nodes";
   const bool down = std::ranges::all_of(faults, stops_node, &FaultView::kind);

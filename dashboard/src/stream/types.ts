@@ -1458,6 +1458,10 @@ export interface AlertSelection {
      * With series, none of them would fire for a shorter fault.
      */
     needs_ms: number;
+    /**
+     * With series, none of them would fire sooner after a fault began.
+     */
+    fires_after_ms?: number;
     sentence: string;
   };
   /**
@@ -1468,6 +1472,10 @@ export interface AlertSelection {
    * How long its firing alerts may outlast their cause, by keep_firing_for and the window of their expression. Omitted if 0 or over 10 minutes.
    */
   keeps_firing_ms?: number;
+  /**
+   * Names the rules that compare a count of nodes with a number, also those outside of match. Omitted if none is known.
+   */
+  node_counts?: string;
   /**
    * A label of match that none of the rules is known to give.
    */
@@ -1540,6 +1548,10 @@ export interface AlertSelection1 {
      * With series, none of them would fire for a shorter fault.
      */
     needs_ms: number;
+    /**
+     * With series, none of them would fire sooner after a fault began.
+     */
+    fires_after_ms?: number;
     sentence: string;
   };
   /**
@@ -1550,6 +1562,10 @@ export interface AlertSelection1 {
    * How long its firing alerts may outlast their cause, by keep_firing_for and the window of their expression. Omitted if 0 or over 10 minutes.
    */
   keeps_firing_ms?: number;
+  /**
+   * Names the rules that compare a count of nodes with a number, also those outside of match. Omitted if none is known.
+   */
+  node_counts?: string;
   /**
    * A label of match that none of the rules is known to give.
    */

@@ -35,6 +35,28 @@ groups:
       - {alert: Slow, expr: scrape_duration_seconds > 9, labels: {severity: ticket}}
     labels: {severity: page, team: db}
 """
+SHOP_RULES = """
+groups:
+  - name: shop
+    rules:
+      - {record: "shop:up", expr: 'sum(up{job="cockroachdb"})'}
+      - {alert: TooFewNodes, expr: 'sum(up{job="cockroachdb"}) < 3', for: 5s, labels: {severity: critical}}
+      - {alert: Recorded, expr: "3 > shop:up", for: 1h, labels: {severity: warning}}
+      - {alert: Share, expr: "avg(up) < 0.6", for: 1h, labels: {severity: warning}}
+      - {alert: Misspelt, expr: "ranges_unavailible > 0", for: 20s, labels: {severity: warning}}
+      - {alert: Slow, expr: 'up{job="cockroachdb"} == 0', for: 10m, labels: {severity: warning}}
+      - {alert: Prefixed, expr: "rate(cockroachdb_sql_failure_count[1m]) > 0", labels: {severity: warning}}
+"""
+LATE_PAGE = """
+title: Late page
+method:
+  - faults: [{kind: kill, node_id: 3, duration_s: 25}]
+expect:
+  alerts:
+    - {match: {alertname: Misspelt|Slow}, fires_within_s: 20}
+    - {match: {alertname: Prefixed}, silent: true}
+    - {pages: true, silent: true}
+"""
 LOSE_QUORUM = """
 title: Lose quorum
 accept: [quorum_loss, majority_of_nodes]
@@ -78,6 +100,33 @@ def test_the_shipped_rules_pass_the_shipped_drill(launch: Any, tmp_path: pathlib
     assert sum(" page fires" in name for name in cases) == 2, cases
     assert "count as pages: FaultlineClusterNotMonitored" in report["alerts"]["text"]
     assert report["faults"][-1]["ended_at_ms"] < report["faults"][-1]["planned_end_ms"]
+    assert "The size matters to FaultlineQuorumAtRisk," in report["alerts"]["text"]
+    assert re.match(r"Killing n\d and then losing two nodes ", report["title"]), report["title"]
+    [entry] = get(demo.url + "/api/v1/reports").json["reports"]
+    if not report.get("unseen"):  # Otherwise it is not known that the first step was survived.
+        assert re.match(r"The cluster survived the loss of .*, but not the loss", entry["headline"])
+
+
+def test_a_result_names_its_size_and_depends_only_on_rules_that_could_decide_it(
+    launch: Any, tmp_path: pathlib.Path
+) -> None:
+    rules, scenario = tmp_path / "rules.yml", tmp_path / "scenario.yaml"
+    rules.write_text(SHOP_RULES)
+    scenario.write_text(LATE_PAGE)
+    done = start(launch, rules).run(*RUN, scenario, "--output=json", seconds=1200)
+    assert done.returncode == 1, done
+    report = json.loads(done.stdout)["runs"][0]["report"]
+    late, prefixed, restart = report["expectations"]
+    assert late["state"] == "not_met" or "alerts were not seen" in late["sentence"], late
+    assert prefixed["state"] == "cannot_tell", prefixed
+    assert "TooFewNodes fired" in restart["sentence"]
+    for words in [
+        "holds for a cluster of 3 nodes; start the demo with --nodes",
+        "The size matters to Recorded and TooFewNodes,",
+        "Misspelt can see nothing",
+        "cockroachdb_sql_failure_count has no series (sql_failure_count exists)",
+    ]:
+        assert words in report["alerts"]["text"]
 
 
 def test_a_starter_rule_misses_a_lost_quorum(launch: Any, tmp_path: pathlib.Path) -> None:

@@ -19,7 +19,7 @@ CONTAINERS = "tests/integration/docker/test_up_containers.py"
 REBUILDING = "tests/integration/docker/test_compose_rebuilding.py"
 DRILL = "tests/integration/alerts/test_alert_drill.py"
 OTHER_TESTS = {
-    "faultline demo --alert-rules my.rules.yml": DRILL,
+    "faultline demo --nodes 3 --alert-rules my.rules.yml": DRILL,
     "faultline run alert-drill --report report.html": DRILL,
     "docker compose -f compose/tutorial.yml up -d": CONTAINERS,
     "docker compose -f compose/tutorial.yml down -v": CONTAINERS,

@@ -4,6 +4,7 @@
 
 #include <gmock/gmock.h>
 
+#include <regex>
 #include <set>
 
 namespace faultline::sources {
@@ -151,15 +152,25 @@ TEST(PromQl, SelectorsAreToldFromFunctionsLabelsNumbersAndTexts) {
                                             "g", "h"));
 }
 
-/// Returns the sight of a query in a Prometheus with three metrics of the job db.
+/// Returns the sight of a query in a Prometheus with a few metrics of the job db.
 Sight sight_in_db(const std::string& query) {
   using Texts = std::vector<std::string>;
+  const Texts metrics{"up", "ranges", "requests_total", "sql_failure_count", "crdb_txn_aborts"};
   std::set<std::string> selectors;
-  for (const std::string metric : {"up", "ranges", "requests_total"})
-    selectors.insert({metric, metric + R"({job="db"})"});
+  for (const auto& metric : metrics) selectors.insert({metric, metric + R"({job="db"})"});
   std::map<std::string, Texts> recorded{
-      {"db:down", {"up == 0"}}, {"db:typo", {"rangez"}}, {"db:loop", {"db:loop or up"}}};
+      {"db:down", {"up == 0"}},         {"db:typo", {"rangez"}},
+      {"db:loop", {"db:loop or up"}},   {"db:sql_failures", {"crdb_sql_failure_count"}},
+      {"no_ranges", {"ranges == 0"}},   {"db:count", {"sum(up)"}},
+      {"db:few", {"db:count < bool 3"}}};
   const auto values = [&](const std::string& label, const std::string& selector) {
+    if (const std::string start = R"({__name__=~")"; selector.starts_with(start)) {
+      const std::regex pattern{selector.substr(start.size(), selector.size() - start.size() - 2)};
+      EXPECT_FALSE(std::regex_match("", pattern)) << "Prometheus refuses " << selector;
+      auto names = metrics;
+      std::erase_if(names, [&](const auto& name) { return !std::regex_match(name, pattern); });
+      return names;
+    }
     const bool has_it = selectors.contains(selector) && (label == "job" || label == "__name__");
     return has_it ? Texts{"db"} : Texts{};
   };
@@ -187,23 +198,68 @@ TEST(RuleSight, AllowsForSeriesThatExistOnlyInTrouble) {
   for (const char* query : {"absent(gone)", "absent_over_time(gone[5m])", "up unless maintenance",
                             "old_ranges or ranges", R"(rate(sql_errors_total{job="db"}[1m]))",
                             R"(requests_total{job="db",code="500"})", R"(ALERTS{alertname="A"})",
-                            R"(up{job=""})", "db:down", "db:loop", "vector(1)"})
+                            R"(up{job=""})", "db:down", "db:loop", "vector(1)", "no_ranges",
+                            "up unless no_ranges", "sql_failure_count or crdb_sql_failure_count"})
     EXPECT_LE(sight_in_db(query).state, Sight::State::sees) << query;
 }
 
+TEST(RuleSight, AWrongPrefixHasNoExcuse) {
+  for (const char* query :
+       {"rate(cockroachdb_sql_failure_count[1m]) > 0", "my_db_sql_failure_count", "txn_aborts",
+        "cockroachdb_txn_aborts", "db:sql_failures"}) {
+    EXPECT_THAT(sight_in_db(query).reason,
+                ::testing::ContainsRegex("[(](sql_failure_count|crdb_txn_aborts) exists"))
+        << query;
+    EXPECT_FALSE(sight_in_db(query).is_partial) << query;
+  }
+  for (const char* query :
+       {"db_ranges > 0 or up == 0", "absent(db_ranges)", "up unless db_ranges"}) {
+    EXPECT_THAT(sight_in_db(query).reason, HasSubstr("ranges exists")) << query;
+    EXPECT_TRUE(sight_in_db(query).is_partial) << query;
+  }
+}
+
+TEST(RuleSight, FindsACountOfNodesThatIsComparedWithANumber) {
+  for (const char* query :
+       {R"(sum(up{job="db"}) < 3)", "3 > sum by (region) (up)", "count(up == 1) by (zone) <= 2",
+        "(count(up == 1)) != 5", "db_liveness_livenodes < 3",
+        "min(min_over_time(liveness_livenodes[5m] offset 1m)) < bool 3",
+        "count without (instance) (sys_uptime) < 3", "count(count by (instance) (capacity)) < 3",
+        "(sum(up) or vector(0)) < (5 + 1) / 2", "ranges > 0 and on () count(up == 0) > 1",
+        "count(up) - sum(up) >= 2", "vector(3) - scalar(sum(up)) > 0", "sum(up) / 3 < 0.7",
+        "absent(sum(up) >= 3)", "sum(1 - up) > 1", "sum(up) < on () vector(3)",
+        "kube_statefulset_status_replicas_ready < 3", "db:count < 3", "db:few == 1"})
+    EXPECT_TRUE(sight_in_db(query).compares_nodes) << query;
+}
+
+TEST(RuleSight, TakesSharesAndOtherCountsToFitEverySize) {
+  for (const char* query :
+       {"up == 0", "up < 1", "avg(up) < 0.6", "100 * (sum(up) / count(up)) < 60",
+        "sum(up) < count(up) / 2 + 1", "count(up == 0) > 0", "count(up == 0) >= 1",
+        "sum(up offset 5m) == 0", "sum(ranges) > 3", "sum by (instance) (up) < 2",
+        "liveness_livenodes != ignoring (instance) group_left () (count by (job) (up == 1))",
+        "max(liveness_livenodes) - min(liveness_livenodes) > 0",
+        "changes(liveness_livenodes[5m]) > 2",
+        R"(count(count_values by (tag) ("version", build_timestamp)) > 1)",
+        "sum(ranges) / count(up) > 900", "sum(up) == 0 and ranges > 3", "db:loop > 3", "",
+        ")) < 3 (("})
+    EXPECT_FALSE(sight_in_db(query).compares_nodes) << query;
+}
+
 TEST(RuleSight, SaysHowLongAFaultMustLastToMatterToABlindRule) {
-  const auto needs = [](const std::string& query) {
+  const auto blind = [](const std::string& query) {
     AlertsPart part{{rule("A")}, test::observed(kReadAt)};
     part.rules[0].query = query;
     part.sights[query] = sight_in_db(query);
     observe::Readings readings{};
     readings.alerts.emplace().part = std::make_shared<AlertsPart>(part);
     const auto view = observe::select_alerts(readings, {}).value_or(AlertsView{});
-    return view.all.blind.value_or(BlindRules{}).needs;
+    return view.all.blind.value_or(BlindRules{});
   };
-  EXPECT_EQ(needs("gone > 0"), 10s);
-  EXPECT_EQ(needs("resets(gone[4s]) > 0"), 6s);
-  EXPECT_GT(needs("security_certificate_expiration_ca - time() < 9"), 24h);
+  EXPECT_EQ(blind("gone > 0").needs, 10s);
+  EXPECT_EQ(blind("resets(gone[4s]) > 0").needs, 6s);
+  EXPECT_EQ(blind("resets(gone[4s]) > 0").fires_after, 12s) << "its `for` in whole evaluations";
+  EXPECT_GT(blind("security_certificate_expiration_ca - time() < 9").needs, 24h);
 }
 
 TEST(RuleSight, IsUnknownIfPrometheusDoesNotSay) {
