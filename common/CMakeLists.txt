@@ -8,7 +8,7 @@ faultline_library(faultline_common
     base/clock.cpp base/descriptor.cpp base/duration_text.cpp base/files.cpp base/gzip.cpp base/log.cpp base/printable.cpp base/process_id.cpp base/renewed.cpp
     base/result.cpp base/standard_output.cpp base/startup_pages.cpp base/text.cpp base/url_secrets.cpp base/utf8.cpp
     cluster/alerts.cpp cluster/fault_kinds.cpp cluster/identity.cpp cluster/measured.cpp cluster/node_history.cpp cluster/node_names.cpp
-    cluster/membership.cpp cluster/steady_state.cpp
+    cluster/membership.cpp cluster/steady_state.cpp cluster/explanations.cpp cluster/links.cpp cluster/node_status.cpp
     config/man_page.cpp config/options.cpp
     input/secret.cpp input/text.cpp input/token_book.cpp
     net/address_book.cpp net/allowed_host.cpp net/names_file.cpp net/tcp_socket.cpp
@@ -17,6 +17,7 @@ faultline_library(faultline_common
     poll/wakeup.cpp
     recording/line_reader.cpp recording/recording.cpp recording/summary.cpp
     report/answer.cpp report/answer_html.cpp report/chart.cpp report/checks.cpp report/formats.cpp report/html.cpp report/sentences.cpp report/tables.cpp
+    report/subjects.cpp
     wire/activity_json.cpp wire/frame_json.cpp wire/json_lenient.cpp wire/json_read.cpp wire/schema_check.cpp wire/snapshot_diff.cpp
     wire/snapshot_read.cpp base/spawn.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/version.cpp

@@ -4,8 +4,9 @@ add_compile_options($<$<CONFIG:Release>:-O2>)
 # What reads and judges a cluster.
 faultline_library(faultline_exporter_observe
   SOURCES
-    observe/assemble.cpp observe/client_load.cpp observe/basis/impact_basis.cpp observe/observer.cpp
-    observe/basis/ranges.cpp observe/alerts.cpp observe/snapshot_board.cpp observe/problems.cpp observe/nodes/explaining_faults.cpp
+    observe/assemble.cpp observe/client_load.cpp observe/basis/impact_basis.cpp observer.cpp
+    observe/basis/ranges.cpp observe/alerts.cpp observe/snapshot_board.cpp observe/nodes/explaining_faults.cpp
+    observe/problems/network.cpp observe/problems/problems.cpp safety/proofs.cpp
     observe/events/diff.cpp observe/events/log_events.cpp observe/evidence/catch_up.cpp observe/evidence/catch_up_words.cpp
     observe/evidence/crash_loops.cpp observe/evidence/first_look.cpp observe/evidence/links.cpp observe/evidence/node_health.cpp
     observe/evidence/node_record.cpp observe/evidence/raft_backlog.cpp observe/evidence/range_service.cpp observe/evidence/records.cpp

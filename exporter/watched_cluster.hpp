@@ -8,7 +8,7 @@
 
 #include "common/cluster/ranges.hpp"
 #include "exporter/config/config.hpp"
-#include "exporter/observe/observer.hpp"
+#include "exporter/observer.hpp"
 #include "exporter/questions/clusters.hpp"
 #include "exporter/safety/survival.hpp"
 #include "exporter/sources/transport.hpp"

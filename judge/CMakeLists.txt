@@ -5,8 +5,8 @@ faultline_library(faultline_judge
     alerts/alert_expectations.cpp alerts/alert_story.cpp alerts/alert_track.cpp incidents/downtime.cpp incidents/outage_times.cpp
     clients/all_clients.cpp clients/clients.cpp incidents/consistency.cpp incidents/coverage.cpp incidents/effect.cpp
     incidents/expectations.cpp headline/expected_next.cpp headline/headline.cpp incidents/incident.cpp incidents/incident_tracker.cpp
-    judge.cpp nodes/maintenance.cpp advice/next_action.cpp clients/node_clients.cpp nodes/node_status.cpp incidents/other_causes.cpp
-    nodes/partition.cpp incidents/phases.cpp nodes/links.cpp headline/rebuild.cpp headline/rebuild_headline.cpp incidents/rebuild_story.cpp
+    judge.cpp nodes/maintenance.cpp advice/next_action.cpp clients/node_clients.cpp incidents/other_causes.cpp
+    nodes/partition.cpp incidents/phases.cpp headline/rebuild.cpp headline/rebuild_headline.cpp incidents/rebuild_story.cpp
     nodes/reconnection.cpp headline/recovery.cpp recorded.cpp sample.cpp incidents/series.cpp incidents/story.cpp incidents/titles.cpp
     incidents/window.cpp words.cpp nodes/routine.cpp advice/steps.cpp
   LINKS faultline_common)

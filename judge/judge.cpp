@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/cluster/node_history.hpp"
+#include "common/cluster/node_status.hpp"
 #include "judge/advice/next_action.hpp"
 #include "judge/clients/all_clients.hpp"
 #include "judge/clients/node_clients.hpp"
@@ -16,7 +17,6 @@
 #include "judge/incidents/coverage.hpp"
 #include "judge/incidents/incident_tracker.hpp"
 #include "judge/nodes/maintenance.hpp"
-#include "judge/nodes/node_status.hpp"
 #include "judge/nodes/partition.hpp"
 #include "judge/nodes/reconnection.hpp"
 #include "judge/nodes/routine.hpp"
@@ -257,10 +257,11 @@ void Judge::State::put_away() {
 }
 
 void Judge::State::see(ClusterSnapshot& snapshot) {
-  old_links_.complete(snapshot);
-  for (auto& node : snapshot.nodes) node.status = status_of(node, snapshot);
+  if (!snapshot.problems) {  // It comes from a recording, and not from the observer.
+    old_links_.complete(snapshot);
+    set_statuses(snapshot);
+  }
   const Sides sides = sides_of(snapshot);
-  mark_cut_off(snapshot, sides);
   reconnection_.follow(snapshot, sides);
   follow_nodes(snapshot);
   Sample sample = take_sample(snapshot, sides);

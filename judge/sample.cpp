@@ -3,10 +3,11 @@
 #include <algorithm>
 
 #include "common/cluster/fields.hpp"
+#include "common/cluster/links.hpp"
 #include "common/cluster/membership.hpp"
 #include "common/cluster/node_history.hpp"
+#include "common/cluster/node_status.hpp"
 #include "common/cluster/timings.hpp"
-#include "judge/nodes/node_status.hpp"
 #include "judge/nodes/partition.hpp"
 
 namespace faultline::judge {
@@ -137,9 +138,10 @@ Quorum quorum_of(const ClusterSnapshot& snapshot, bool quorum_computed, bool has
 }
 
 bool is_stray(const NodeView& node, const ClusterSnapshot& snapshot) {
-  const auto explains = [&](const FaultView& fault) {
-    return (is_on(fault, node) || row_of(fault.kind).share == Share::cut) &&
-           snapshot.at - fault.ended_at.value_or(snapshot.at) < timings::kReturnTakesMax;
+  // A node may take a while to become live again, after the symptom itself has gone.
+  const auto is_its_cause = [&](const FaultView& fault) {
+    const auto at = snapshot.at - timings::kReturnTakesMax + timings::kRecordExpiredAfter;
+    return explains(fault, role_in(fault, node), Symptom::not_live, at) != Fit::no;
   };
   const auto code = node.status.code;
   const bool is_doubted = !node.up && (code == NodeCode::suspect || code == NodeCode::starting ||
@@ -150,7 +152,7 @@ bool is_stray(const NodeView& node, const ClusterSnapshot& snapshot) {
            other.liveness.expires_at >= *node.liveness.expires_at + timings::kRecordHolds;
   };
   return (is_doubted || std::ranges::any_of(snapshot.nodes, is_a_record_ahead)) &&
-         std::ranges::none_of(snapshot.faults, explains);
+         std::ranges::none_of(snapshot.faults, is_its_cause);
 }
 
 bool is_not_live(const NodeView& node) {
@@ -165,7 +167,7 @@ bool is_troubled(const NodeView& node, const ClusterSnapshot& snapshot) {
   const auto process = node.process.state;
   return process == ProcessState::unreachable || process == ProcessState::unresponsive ||
          (is_not_live(node) && !is_live(node)) || node.connectivity.peers_lost > 0 ||
-         std::ranges::any_of(snapshot.connectivity.cuts, is_cut) ||
+         std::ranges::any_of(failing_links(snapshot.connectivity), is_cut) ||
          (writes.valid && (writes.errors > 0 || writes.rate <= 0));
 }
 
@@ -207,6 +209,7 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift, bool has_s
       sample.stopped.insert(node.id);
     if (is_not_live(node) && !is_live(node)) sample.out_of_service[node.id] = status.code;
     if (status.gone) sample.gone[node.id] = status.code;
+    if (const auto symptom = symptom_of(node, snapshot)) sample.symptoms[node.id] = *symptom;
     if (!status.gone && !status.unsure) sample.up.push_back(node.id);
   }
   sample.none_live = std::ranges::none_of(snapshot.nodes, is_live);
@@ -216,7 +219,7 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift, bool has_s
   sample.outage = snapshot.outage;
   sample.catch_up = snapshot.healing.catch_up;
   const auto& links = snapshot.connectivity;
-  if (!links.sentence.empty() || (links.valid && links.cuts.empty())) sample.cuts = links.sentence;
+  if (!links.sentence.empty() || are_links_whole(links)) sample.cuts = links.sentence;
   sample.ledger = snapshot.ledger;
   if (sample.ledger && sample.ledger->checked_until) *sample.ledger->checked_until += shift;
   // Lost writes stay in the verdict for good, so they alone do not count against `available`.

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "common/cluster/explanations.hpp"
 #include "common/cluster/snapshot.hpp"
 #include "common/report/report.hpp"
 #include "judge/headline/rebuild.hpp"
@@ -71,6 +72,7 @@ struct Sample {
   std::vector<NodeId> up;           ///< Nodes that are up beyond doubt.
   bool has_stray = false;           ///< A node may run but is not live, and no fault explains that.
   std::map<NodeId, NodeCode> out_of_service;  ///< The `not_live` nodes that are not back yet.
+  std::map<NodeId, Symptom> symptoms;         ///< Of the nodes that are out of service.
   std::set<NodeId> troubled;  ///< Nodes that show trouble, leaving out what only chaosd reports.
   std::set<NodeId> stopped;   ///< Nodes that are gone, or have started a moment ago.
   bool none_live = false;

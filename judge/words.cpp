@@ -1,35 +1,13 @@
 #include "judge/words.hpp"
 
 #include <algorithm>
-#include <set>
 
 #include "common/base/text.hpp"
-#include "common/cluster/membership.hpp"
 #include "common/report/sentences.hpp"
 
 namespace faultline::judge {
 
 namespace {
-
-/// Returns "region us" or "zone eu-b" if `nodes` are exactly that place, or else an empty string.
-std::string place_of(const std::set<NodeId>& nodes, const std::vector<NodeView>& all) {
-  std::map<std::string, std::set<NodeId>> places;
-  std::size_t members = 0;
-  for (const auto& node : all) {
-    if (!is_member(node) && !nodes.contains(node.id)) continue;
-    ++members;
-    std::string values;
-    for (const auto tier : split(node.locality, ',')) {
-      const auto equals = tier.find('=');
-      if (equals == std::string_view::npos) break;
-      values.append(values.empty() ? "" : "-").append(tier.substr(equals + 1));
-      places[std::string{tier.substr(0, equals)} + " " + values].insert(node.id);
-    }
-  }
-  const auto found = std::find_if(places.begin(), places.end(),
-                                  [&](const auto& place) { return place.second == nodes; });
-  return found == places.end() || nodes.size() == members ? "" : found->first;
-}
 
 std::string word_of(NodeCode code) {
   // A node that is starting does not serve yet, so it is still called down.
@@ -58,16 +36,6 @@ std::string end_words(FaultKind kind, const NamedNodes& subject) {
 std::string sentence(std::string text) {
   if (!text.empty() && text.back() != '.') text += '.';
   return capital(std::move(text));
-}
-
-NamedNodes named_nodes(const std::vector<NodeId>& nodes, const std::vector<NodeView>& all) {
-  constexpr std::size_t kNamedMax = 5;
-  const std::set<NodeId> unique{nodes.begin(), nodes.end()};
-  if (unique.size() > 1) {
-    if (auto place = place_of(unique, all); !place.empty()) return {std::move(place), true};
-  }
-  if (unique.size() > kNamedMax) return {std::to_string(unique.size()) + " nodes", false};
-  return {node_names({unique.begin(), unique.end()}), unique.size() == 1};
 }
 
 std::string gone_words(const std::map<NodeId, NodeCode>& gone, const std::vector<NodeView>& all) {
@@ -126,11 +94,6 @@ std::string delay_of(const FaultGroup& group) {
   return delay && is_shared ? report::with_commas(delay->count()) + " ms" : "";
 }
 
-std::string table_words(const std::vector<std::string>& tables, std::int64_t number) {
-  constexpr std::int64_t kNamedMax = 2;
-  return number <= kNamedMax ? listed(tables) : report::count(number, "table", "tables");
-}
-
 std::string client_words(ClientSource source) {
   return source == ClientSource::probe ? "the probe's writes" : "statements";
 }
@@ -138,11 +101,6 @@ std::string client_words(ClientSource source) {
 std::string ranges_have(const Sample& sample) {
   return (sample.at_least ? "at least " : "") +
          report::count(sample.without_quorum.value_or(0), "range has", "ranges have");
-}
-
-std::string delay_words(const DelayedStop& stop) {
-  return (stop.enforced ? "The gate delays " : "The gate only warns, and would have delayed ") +
-         stop.pod + (stop.node_id ? " (" + node_name(*stop.node_id) + ")" : "");
 }
 
 }  // namespace faultline::judge

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "common/report/sentences.hpp"
+#include "common/report/subjects.hpp"
 #include "judge/sample.hpp"
 
 namespace faultline::judge {
@@ -13,21 +14,13 @@ namespace faultline::judge {
 // The headline, the story and the titles share these words. `all` are the nodes of the cluster.
 
 using report::capital;
+using report::delay_words;
+using report::named_nodes;
+using report::NamedNodes;
+using report::table_words;
 
 /// Returns `text` capitalized as by `capital`, and ending in a full stop.
 [[nodiscard]] std::string sentence(std::string text);
-
-/// Holds the name of a set of nodes: "n2 and n3", or "region us" if they are the whole region.
-struct NamedNodes {
-  std::string name;
-  bool is_one = true;
-  /// Returns the name followed by the singular or the plural verb, whichever fits.
-  [[nodiscard]] std::string with(const char* one, const char* many) const {
-    return name + " " + (is_one ? one : many);
-  }
-};
-[[nodiscard]] NamedNodes named_nodes(const std::vector<NodeId>& nodes,
-                                     const std::vector<NodeView>& all);
 
 /// Says what state the nodes are in, such as "n2 and n3 are down, n4 is paused".
 [[nodiscard]] std::string gone_words(const std::map<NodeId, NodeCode>& gone,
@@ -59,14 +52,9 @@ using FaultGroup = std::vector<const FaultView*>;
 /// Returns the delay that all of the faults add, such as "100 ms", or an empty string.
 [[nodiscard]] std::string delay_of(const FaultGroup& group);
 
-/// Names up to two tables ("bank.accounts and bank.cards"), or counts more ("11 tables"). Returns
-/// an empty string if there is no table to name.
-[[nodiscard]] std::string table_words(const std::vector<std::string>& tables, std::int64_t number);
 /// Returns what the client figures count: "the probe's writes" or "statements".
 [[nodiscard]] std::string client_words(ClientSource source);
 /// Counts the ranges without quorum as a sentence's start: "at least 3 ranges have", "1 range has".
 [[nodiscard]] std::string ranges_have(const Sample& sample);
-/// Describes a delayed stop, such as "The gate delays cockroachdb-1 (n2)".
-[[nodiscard]] std::string delay_words(const DelayedStop& stop);
 
 }  // namespace faultline::judge

@@ -30,7 +30,7 @@ MAY_INCLUDE = {
     "exporter/sources": ["exporter/sql"],
     "exporter/probe": ["exporter/sources"],
     "exporter/tables": ["exporter/sources"],
-    "exporter/observe/readings": ["exporter/probe", "exporter/tables", "judge"],
+    "exporter/observe/readings": ["exporter/probe", "exporter/tables"],
     "exporter/observe/nodes": ["exporter/observe/readings"],
     "exporter/observe/quorum": ["exporter/observe/nodes"],
     "exporter/observe/evidence": ["exporter/observe/quorum"],
@@ -38,8 +38,9 @@ MAY_INCLUDE = {
     "exporter/observe/basis": ["exporter/observe/verdict"],
     "exporter/observe/healing": ["exporter/observe/basis"],
     "exporter/observe/events": ["exporter/observe/healing"],
-    "exporter/observe": ["exporter/observe/events"],
-    "exporter/safety": ["exporter/observe"],
+    "exporter/observe/problems": ["exporter/observe/events"],
+    "exporter/observe": ["exporter/observe/problems"],
+    "exporter/safety": ["exporter/observe", "judge"],
     "exporter/reservations": ["exporter/safety"],
     "exporter/questions": ["exporter/reservations"],
     "exporter/metrics": ["exporter/safety"],
@@ -108,6 +109,10 @@ BANNED = {
     r"[^_:.]\bsystem\(": "do not start a shell",
 }
 
+# The counts of failed connections also show restarts, which only the records of links tell from partitions.
+RAW_CUTS = re.compile(r"connectivity(\.|->)cuts\b")
+KNOW_RAW_CUTS = ("common/cluster/links.", "exporter/observe/nodes/connectivity.", "tests/", "bench/")
+
 INCLUDE = re.compile(r'^\s*#\s*include\s*(["<])([^">]+)[">]', re.M)
 
 
@@ -157,6 +162,8 @@ def problems_of(path: str, text: str) -> list[str]:
     # The precompiled header lets such a file compile without the include.
     elif folder in KEPT_OUT and KEPT_OUT[folder].replace("/", "::") in text:
         found.append(f"{path}: {folder} may not use {KEPT_OUT[folder]}; pass it a struct")
+    if RAW_CUTS.search(text) and not path.startswith(KNOW_RAW_CUTS):
+        found.append(f"{path}: connectivity.cuts: read the records of links, with common/cluster/links.hpp")
     if not path.startswith("tests/"):
         for pattern, instead in BANNED.items():
             for match in re.finditer(pattern, re.sub(r"//.*", "", text)):

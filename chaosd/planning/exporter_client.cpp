@@ -7,6 +7,7 @@
 
 #include "common/base/log.hpp"
 #include "common/cluster/judgement.hpp"
+#include "common/cluster/links.hpp"
 #include "common/cluster/membership.hpp"
 #include "common/poll/wakeup.hpp"
 #include "common/wire/json_read.hpp"
@@ -114,7 +115,7 @@ Result<ClusterState> state_of(const client::Received<ClusterSnapshot>& snapshot)
     state.alert_progress = *incident->alert_progress;
   const auto gateway = gateway_among(snapshot.nodes);
   for (const auto& node : snapshot.nodes) take_node(state, node, node.id == gateway);
-  for (const auto& cut : snapshot.connectivity.cuts) {
+  for (const auto& cut : failing_links(snapshot.connectivity)) {
     state.well.erase(cut.a);
     state.well.erase(cut.b);
   }

@@ -5,6 +5,7 @@
 
 #include "common/base/text.hpp"
 #include "common/cluster/identity.hpp"
+#include "common/cluster/links.hpp"
 #include "common/cluster/membership.hpp"
 #include "common/report/sentences.hpp"
 #include "exporter/sources/roster.hpp"
@@ -97,7 +98,8 @@ std::vector<NodeId> nodes_in_doubt(const ClusterSnapshot& snapshot) {
   auto nodes = snapshot.verdict.stuck_nodes;
   const auto& behind = snapshot.healing.catch_up.nodes;
   nodes.insert(nodes.end(), behind.begin(), behind.end());
-  for (const auto& cut : snapshot.connectivity.cuts) nodes.insert(nodes.end(), {cut.a, cut.b});
+  for (const auto& cut : failing_links(snapshot.connectivity))
+    nodes.insert(nodes.end(), {cut.a, cut.b});
   for (const auto& node : snapshot.nodes) {
     if (!is_running(node)) continue;
     const auto liveness = node.liveness.state;

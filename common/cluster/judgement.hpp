@@ -17,7 +17,7 @@
 
 namespace faultline {
 
-// These types say what the facts of a snapshot mean. Only judge/ writes them; the web UI, the
+// These types say what the facts of a snapshot mean. judge/ writes them; the web UI, the
 // command line and chaosd show them or act on them. schema/stream.schema.json documents each field.
 // An empty optional means unknown, never zero.
 
@@ -42,7 +42,7 @@ struct NodeStatus {
   NodeCode code = NodeCode::unknown;
   bool gone = false;   ///< The node's replicas do not count.
   bool unsure = true;  ///< The node does not answer, but the cluster has not declared it down.
-  bool ours = false;   ///< One of our faults is open on the node.
+  bool ours = false;   ///< A fault is open on the node, and explains its state.
   std::optional<ClientsOfNode> clients = {};
   std::optional<ClientsOfNode> clients_now = {};  ///< This node's part of Judgement::all_clients.
   NodeStage stage = NodeStage::none;        ///< Outside a maintenance: `none` or `catching_up`.

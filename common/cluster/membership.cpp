@@ -22,10 +22,9 @@ std::string why_no_members(const std::vector<NodeView>& nodes) {
 }
 
 std::string how_to_remove(const std::vector<NodeView>& nodes) {
-  std::string command = "`cockroach node decommission";
-  for (const auto& node : nodes) command += " " + std::to_string(node.id.value);
-  return command + (nodes.size() == 1 ? "` removes it" : "` removes them") +
-         ", after a yes of `faultline can-i decommission`";
+  std::string command = "`faultline can-i decommission";
+  for (const auto& node : nodes) command += " " + node_name(node.id);
+  return command + "` says whether " + (nodes.size() == 1 ? "it" : "they") + " can be removed";
 }
 
 }  // namespace faultline

@@ -23,7 +23,7 @@ namespace faultline {
 /// Returns why these nodes are no members, such as "n4 is dead and holds no replicas".
 [[nodiscard]] std::string why_no_members(const std::vector<NodeView>& nodes);
 
-/// Returns advice such as "`cockroach node decommission 4` removes it". It says to ask first,
+/// Returns the question to ask before these nodes are decommissioned. It does not advise that step,
 /// because even the removal of an empty node can make ranges shrink.
 [[nodiscard]] std::string how_to_remove(const std::vector<NodeView>& nodes);
 

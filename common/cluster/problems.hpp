@@ -1,24 +1,56 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "common/base/clock.hpp"
 #include "common/base/ids.hpp"
 #include "common/cluster/names.hpp"
 
 namespace faultline {
 
+namespace questions {
+class Prover;
+}
+
 /// Names a thing that somebody must mend, finish or wait for, the most urgent first.
-/// judge/advice/steps.cpp has the step for each, and does not compile without it.
-FAULTLINE_ENUM(ProblemCode, nothing_answers, reserved_but_needed, fault_must_end, stopped, hangs,
-               fault_open, cut_off, link_cut, reserved, starting, not_live, shrinks_unsafely,
-               store_missing, quorum_gone, ranges_do_not_serve, disk_full, clock_off, crash_loop,
-               few_files, disk_slow, overloaded, writes_stuck, links_unseen, drained, replaced,
-               no_free_node, no_room_to_leave, decommissioning_stuck, decommissioning_done,
-               lost_without_place, store_unclaimed, copying_stalled, catching_up, decommissioning,
-               lost_with_place, restart_unsafe, copying, few_replicas, writes_lost, not_read,
-               degraded, versions_differ, upgrade_open);
+/// judge/advice/steps.cpp has a harmless step for each, and does not compile without it.
+FAULTLINE_ENUM(ProblemCode, nothing_answers, addresses_silent, stopped, hangs, gone_unseen,
+               partitioned, cut_off, link_cut, links_fail, not_live, shrinks_unsafely, quorum_gone,
+               reserved_but_needed, fault_must_end, fault_open, reserved, starting, recovering,
+               store_needed, store_doubted, ranges_do_not_serve, disk_full, clock_off, crash_loop,
+               crashed_after_upgrade, few_files, disk_slow, overloaded, writes_stuck, links_unseen,
+               store_missing, drained, replaced, no_free_node, no_room_to_leave,
+               decommissioning_stuck, decommissioning_done, lost_without_place, store_unclaimed,
+               copying_stalled, catching_up, decommissioning, lost_with_place, copying,
+               few_replicas, writes_lost, not_read, degraded, versions_differ, upgrade_open);
+
+/// Names a step that can cost a range its quorum, or that cannot be undone.
+FAULTLINE_ENUM(RiskyStep, restart_with_stores, restart_drained, return_to_old_store,
+               decommission_replaced, finish_decommissioning, continue_upgrade, finalize_upgrade);
+
+/// Shows that a risky step helps, and costs no quorum after the steps before it. Only the safety
+/// code can make one (exporter/safety/proofs.cpp), and no risky step can be worded without one.
+class Proof {
+ public:
+  [[nodiscard]] RiskyStep step() const { return step_; }
+  /// Returns the nodes that the step acts on.
+  [[nodiscard]] const std::vector<NodeId>& nodes() const { return nodes_; }
+  /// Returns what must have happened before, such as ", once n5 is back", or an empty string.
+  [[nodiscard]] const std::string& proviso() const { return proviso_; }
+
+ private:
+  friend class questions::Prover;
+  Proof(RiskyStep step, std::vector<NodeId> nodes, std::string proviso)
+      : step_(step), nodes_(std::move(nodes)), proviso_(std::move(proviso)) {}
+
+  RiskyStep step_;
+  std::vector<NodeId> nodes_;
+  std::string proviso_;
+};
 
 /// Holds one problem, and the nodes that have it.
 struct Problem {
@@ -26,6 +58,10 @@ struct Problem {
   std::vector<NodeId> nodes = {};  ///< Empty if it is not known which, or no node is at fault.
   std::string detail = {};         ///< Words for the step, such as "a node in region eu".
   std::int64_t replicas = 0;       ///< The replicas that are still to be moved or made.
+  std::optional<WallTime> seen_at = {};  ///< The time of its evidence; empty: the snapshot's time.
+  bool may_be_fault = false;             ///< An injected fault may have caused it, or may not.
+  bool is_last_known = false;            ///< The nodes had it before they went down.
+  std::optional<Proof> proof = {};       ///< If set, its risky step replaces the harmless one.
 };
 
 }  // namespace faultline

@@ -163,7 +163,7 @@ struct Cut {
   WallTime since;
 };
 
-/// The state of the link between two running nodes. judge/nodes/links.cpp has the transitions.
+/// The state of the link between two running nodes. common/cluster/links.cpp has the transitions.
 FAULTLINE_ENUM(LinkPhase, whole, suspected, cut, reconnecting, unknown);
 
 /// The record of the link between two running nodes; a < b.
@@ -225,7 +225,7 @@ struct NodeView {
   std::optional<ObserverTime> ready_since =
       {};  ///< What `serving` follows from; not in the stream.
   std::optional<std::string> sql_dial_address = {};    ///< If it differs from `sql_address`.
-  NodeStatus status = {};                              ///< Written by judge.
+  NodeStatus status = {};                              ///< See node_status.hpp.
   NodeMembership membership = NodeMembership::member;  ///< Read it with `is_member`.
 };
 
@@ -387,8 +387,9 @@ struct ClusterSnapshot {
   std::vector<DelayedStop> delayed_stops = {};
   std::optional<AlertsView> alerts = {};         ///< Empty without --prometheus.address.
   std::optional<TableChecks> table_checks = {};  ///< Empty without --collector.tables.
-  /// The problems of the nodes. The stream has only their steps, in `judgement.action`.
-  std::vector<Problem> problems = {};
+  /// The problems that the observer has found, after giving the nodes their status. The stream has
+  /// only their steps, in `judgement.action`, so a snapshot that was read from it has neither.
+  std::optional<std::vector<Problem>> problems = {};
 };
 
 using SnapshotPtr = std::shared_ptr<const ClusterSnapshot>;

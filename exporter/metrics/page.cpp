@@ -11,6 +11,7 @@
 #include <prometheus/text_serializer.h>
 
 #include "common/base/utf8.hpp"
+#include "common/cluster/links.hpp"
 #include "exporter/metrics/catalogue.hpp"
 #include "exporter/observe/nodes/standing.hpp"
 #include "exporter/safety/survival.hpp"
@@ -324,7 +325,7 @@ std::vector<MetricFamily> cluster_families(const ClusterSnapshot* snapshot,
   if (snapshot->table_checks) add_table_checks(page, *snapshot->table_checks, now);
   page.add("faultline_connectivity_valid", {}, snapshot->connectivity.valid);
   if (snapshot->connectivity.valid) {
-    page.add("faultline_connectivity_cut_pairs", {}, snapshot->connectivity.cuts.size());
+    page.add("faultline_connectivity_cut_pairs", {}, failing_links(snapshot->connectivity).size());
   }
   add_faults(page, *snapshot);
   add_reservations(page, *snapshot);

@@ -6,7 +6,7 @@
 #include "common/cluster/advice.hpp"
 #include "common/cluster/snapshot.hpp"
 #include "exporter/metrics/self_stats.hpp"
-#include "exporter/observe/observer.hpp"
+#include "exporter/observe/events/diff.hpp"
 
 namespace faultline::metrics {
 

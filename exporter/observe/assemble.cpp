@@ -5,13 +5,13 @@
 #include <utility>
 
 #include "common/cluster/fields.hpp"
+#include "common/cluster/links.hpp"
+#include "common/cluster/node_status.hpp"
 #include "exporter/observe/alerts.hpp"
 #include "exporter/observe/basis/outage.hpp"
-#include "exporter/observe/problems.hpp"
+#include "exporter/observe/problems/problems.hpp"
 #include "exporter/observe/verdict/verdict.hpp"
 #include "exporter/sql/access.hpp"
-#include "judge/nodes/links.hpp"
-#include "judge/nodes/node_status.hpp"
 
 namespace faultline::observe {
 
@@ -103,7 +103,7 @@ std::optional<std::int64_t> without_lease(const ClusterSnapshot& snapshot) {
     if (!is_member(node)) continue;
     const bool up = node.up.value_or(node.is_live.value_or(true));
     all_up = all_up && up;
-    leases_expired = leases_expired && (up || !judge::is_live(node));
+    leases_expired = leases_expired && (up || !is_live(node));
     if (!up) continue;
     all_counted = all_counted && node.leader_ranges.has_value();
     held += node.leader_ranges.value_or(0);
@@ -172,7 +172,7 @@ std::string lasting_cuts(const Connectivity& connectivity, const std::vector<Nod
   std::vector<NodeId> ends;
   std::vector<NodeId> unseen;
   for (const auto& node : records) {
-    if (node.up && node.links.has_failed_for(judge::kUnnamedCutHold)) ends.push_back(node.id);
+    if (node.up && node.links.has_failed_for(kUnnamedCutHold)) ends.push_back(node.id);
     if (node.has_unseen_links()) unseen.push_back(node.id);
   }
   if (!connectivity.sentence.empty()) return connectivity.sentence;
@@ -211,7 +211,10 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   auto nodes = observe_nodes(inventory, readings, seeds, before.nodes, previous, now);
   auto opinions = weigh_opinions(inventory, nodes, readings, before.opinions, last_verdict, now);
 
-  auto evidence = gather_evidence(before.evidence, nodes, opinions, readings, catch_up_limit, now);
+  const auto reservations =
+      previous == nullptr ? std::vector<Reservation>{} : previous->reservations;
+  auto evidence = gather_evidence(before.evidence, nodes, opinions, readings, reservations,
+                                  catch_up_limit, now);
   opinions.stalls = std::move(evidence.stalls);
   opinions.catch_up = std::move(evidence.catch_up);
   auto tables = measure_tables(before.tables, readings, opinions, evidence.records, now);
@@ -231,11 +234,13 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   snapshot.table_checks = std::move(tables.checks);
   basis.tables = std::move(tables.evidence);
   auto replacement = follow_replacement(before.replacement, snapshot, basis, readings);
+  basis.upgrade = snapshot.cluster.upgrade;
   basis.rebuilt_on = replacement.rebuilt_on;
   basis.time_until_store_dead = snapshot.cluster.time_until_store_dead;
 
   add_faults(snapshot, readings, previous, now);
-  note_how_nodes_are_away(basis.nodes, snapshot);
+  set_statuses(snapshot);
+  note_symptoms(basis, snapshot);
   snapshot.alerts = alerts_of(readings, snapshot, before.previous.get());
   snapshot.outlook = outlook_of(snapshot, basis);
   auto pace = add_healing(snapshot, basis, inventory, replacement, before.pace);

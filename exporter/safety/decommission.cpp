@@ -6,6 +6,7 @@
 
 #include "common/base/text.hpp"
 #include "common/cluster/node_names.hpp"
+#include "common/report/subjects.hpp"
 #include "exporter/observe/healing/places.hpp"
 #include "exporter/safety/conditions.hpp"
 #include "exporter/safety/remedy.hpp"
@@ -143,7 +144,7 @@ std::string step_to_add(const std::string& what) {
 /// Says how to give every replica a place. Lowering num_replicas is not offered, because it shrinks
 /// ranges with the same risk as a decommissioning (cockroach#152604).
 std::string how_to_make_room(const observe::NodePlaces& found, const observe::NodeRoles& roles) {
-  auto text = judge::more_nodes(found.needed);
+  auto text = report::more_nodes(found.needed);
   if (!roles.full.empty())
     text += ", or disk space on " + node_names({roles.full.begin(), roles.full.end()});
   if (std::ssize(roles.takers) + std::ssize(roles.full) < roles.counted)
@@ -194,7 +195,7 @@ std::optional<Conclusion> by_count(const ImpactBasis& basis, const observe::Node
                       "no node is free for " +
                           counted(found.without_place - moves.in_change, "range") +
                           ", because some ranges seem confined to " +
-                          judge::localities_of(found.needed) + judge::kInferredLocality + full,
+                          report::localities_of(found.needed) + judge::kInferredLocality + full,
                       add + ". " + how_to_check_zones(leaving)};
   }
   if (moves.in_change > 0) {

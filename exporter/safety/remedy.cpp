@@ -6,10 +6,11 @@
 #include <utility>
 
 #include "common/base/text.hpp"
+#include "common/report/subjects.hpp"
 #include "exporter/observe/healing/places.hpp"
-#include "exporter/observe/problems.hpp"
+#include "exporter/observe/problems/problems.hpp"
+#include "exporter/safety/proofs.hpp"
 #include "judge/advice/steps.hpp"
-#include "judge/headline/rebuild.hpp"
 
 namespace faultline::questions {
 
@@ -127,11 +128,11 @@ std::string advice_on(Shortage shortage, const Causes& causes, const ImpactBasis
   }
   switch (shortage) {
     case Shortage::quorum_gone:
-      return only("some ranges have lost most of their replicas for good",
+      return only("most replicas of some ranges are on stores that no node runs on",
                   {ProblemCode::quorum_gone, {causes.lost.begin(), causes.lost.end()}});
     case Shortage::no_free_node:
       return only("these ranges need more replicas, and no node that is up can take one",
-                  {ProblemCode::no_free_node, {}, judge::more_nodes({causes.to_add})});
+                  {ProblemCode::no_free_node, {}, report::more_nodes({causes.to_add})});
     case Shortage::too_few_asked:
       return only("these ranges need more replicas on other nodes", {ProblemCode::few_replicas});
     case Shortage::too_many_stop: return "Stop them one after another, and ask before each one";
@@ -189,9 +190,9 @@ std::string advice_on_gone_nodes(const QuorumRefusal& refusal, const Causes& cau
 
 /// Adds the problem's step, unless it only repeats what the advice waits for.
 void add_step(std::string& advice, const Problem& problem) {
-  const bool only_waits = problem.code == ProblemCode::reserved ||
-                          problem.code == ProblemCode::starting ||
-                          problem.code == ProblemCode::catching_up;
+  const bool only_waits =
+      problem.code == ProblemCode::reserved || problem.code == ProblemCode::starting ||
+      problem.code == ProblemCode::recovering || problem.code == ProblemCode::catching_up;
   if (advice.empty() || !only_waits) add_item(advice, ". ", judge::step_text(problem));
 }
 
@@ -225,7 +226,8 @@ std::string advice_on_records(const ImpactBasis& basis, const std::vector<NodeId
 
 std::string with_steps(std::string advice, const ImpactBasis& basis,
                        const std::set<NodeId>& nodes) {
-  for (const auto& problem : observe::find_problems(basis)) {
+  if (basis.is_supposed) return advice;
+  for (const auto& problem : judge::in_order(problems_with_proofs(basis))) {
     if (nodes.empty() || !those_in(problem.nodes, nodes).empty()) add_step(advice, problem);
   }
   return advice;

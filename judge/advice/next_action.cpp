@@ -4,9 +4,11 @@
 #include <chrono>
 #include <iterator>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/base/text.hpp"
+#include "common/cluster/explanations.hpp"
 #include "common/cluster/membership.hpp"
 #include "common/cluster/timings.hpp"
 #include "common/report/sentences.hpp"
@@ -18,7 +20,7 @@ namespace faultline::judge {
 
 namespace {
 
-/// After this long without a new replica, waiting alone is no longer advised.
+/// When a count that is this much newer shows no new replica, waiting alone is no longer advised.
 constexpr std::chrono::minutes kCopyingStallsAfter{2};
 
 bool is_in_outage(const ClusterSnapshot& snapshot) {
@@ -32,13 +34,22 @@ bool is_outage_ending(const ClusterSnapshot& snapshot) {
          snapshot.healing.catch_up.is_awaited();
 }
 
+/// Returns whether the fault can take its node out of a quorum.
+bool can_hinder(const FaultView& fault) {
+  return is_open(fault.state) &&
+         explains(fault, FaultRole::target, Symptom::not_live, fault.created_at) != Fit::no;
+}
+
 /// Returns the problem of the open faults, if there are any. Not every fault is on a node.
 std::optional<Problem> problem_of_faults(const ClusterSnapshot& snapshot) {
   std::optional<Problem> problem;
   for (const auto& fault : snapshot.faults) {
     if (!is_open(fault.state)) continue;
     if (!problem) problem = {ProblemCode::fault_open};
-    if (fault.overdue || is_in_outage(snapshot)) problem->code = ProblemCode::fault_must_end;
+    const bool is_outage =
+        is_in_outage(snapshot) || snapshot.verdict.state == VerdictState::unreachable;
+    if (fault.overdue || (is_outage && can_hinder(fault)))
+      problem->code = ProblemCode::fault_must_end;
     if (fault.node_id && std::ranges::count(problem->nodes, *fault.node_id) == 0)
       problem->nodes.push_back(*fault.node_id);
   }
@@ -73,13 +84,26 @@ Problem problem_of_ranges(const ClusterSnapshot& snapshot) {
 std::vector<Problem> all_problems(const ClusterSnapshot& snapshot) {
   const auto& verdict = snapshot.verdict;
   const auto faults = problem_of_faults(snapshot);
-  if (verdict.state == VerdictState::unreachable)
-    return {faults.value_or(Problem{ProblemCode::nothing_answers})};
-  auto problems = snapshot.problems;
-  const auto has_any_up_to = [&](ProblemCode last) {
-    return std::ranges::any_of(problems, [&](const Problem& one) { return one.code <= last; });
-  };
+  auto problems = snapshot.problems.value_or(std::vector<Problem>{});
   if (faults) problems.push_back(*faults);
+  if (verdict.state == VerdictState::unreachable) {
+    const auto is_unexplained = [&](const NodeView& node) {
+      const auto names_it = [&](const Problem& one) {
+        return one.code < ProblemCode::fault_must_end && std::ranges::count(one.nodes, node.id) > 0;
+      };
+      return is_member(node) && !node.status.ours && std::ranges::none_of(problems, names_it);
+    };
+    if (snapshot.nodes.empty() || problems.empty() ||
+        std::ranges::any_of(snapshot.nodes, is_unexplained))
+      problems.push_back({ProblemCode::nothing_answers});
+    return problems;
+  }
+  const auto has_any_up_to = [&](ProblemCode last) {
+    // A fault that does not hinder its node is no reason for the cluster's trouble.
+    return std::ranges::any_of(problems, [&](const Problem& one) {
+      return one.code <= last && (one.code != ProblemCode::fault_open || !is_in_outage(snapshot));
+    });
+  };
   if (std::ranges::any_of(snapshot.cluster.missing_stores, [](auto one) { return !one.node; }))
     problems.push_back({ProblemCode::store_unclaimed});
   if (is_in_outage(snapshot) && !is_outage_ending(snapshot) &&
@@ -99,32 +123,37 @@ void add_cause(NextAction& action, const std::vector<Problem>& problems,
     action.unplanned = true;
     if (at) action.since = std::min(action.since.value_or(*at), *at);
   };
-  const bool has_fault = problem_of_faults(snapshot).has_value();
+  const bool has_fault = std::ranges::any_of(snapshot.faults, can_hinder);
   for (const auto& problem : problems) {
-    if (!is_failure(problem.code)) continue;
+    if (!is_failure(problem)) continue;
     if (problem.nodes.empty() && !has_fault) began(snapshot.verdict.since);
     for (const auto& node : snapshot.nodes) {
       if (std::ranges::count(problem.nodes, node.id) == 0) continue;
-      if (routine.contains(node.id) && !is_in_outage(snapshot)) continue;
+      const bool is_absence = problem.code <= ProblemCode::not_live;
+      if (is_absence && routine.contains(node.id) && !is_in_outage(snapshot)) continue;
       began(node.status.gone ? node.status.gone_since : snapshot.verdict.since);
     }
   }
 }
 
-/// Names the nodes that must keep running in an outage: those that do, and that no step restarts.
-void add_survivors(NextAction& action, const ClusterSnapshot& snapshot) {
+/// Names the nodes that must keep running in an outage: those that do, and that may need no
+/// restart.
+void add_survivors(NextAction& action, const std::vector<Problem>& problems,
+                   const ClusterSnapshot& snapshot) {
   std::vector<NodeId> survivors;
   for (const auto& node : snapshot.nodes) {
-    const auto restarts = [&](const ActionStep& step) {
-      return step.code == ActionCode::restart_node && std::ranges::count(step.nodes, node.id) > 0;
+    const auto may_restart = [&](const Problem& one) {
+      const auto& nodes = one.proof ? one.proof->nodes() : one.nodes;
+      return (one.proof || one.code == ProblemCode::store_needed) &&
+             std::ranges::count(nodes, node.id) > 0;
     };
-    if (is_member(node) && !node.status.gone && std::ranges::none_of(*action.steps, restarts))
+    if (is_member(node) && !node.status.gone && std::ranges::none_of(problems, may_restart))
       survivors.push_back(node.id);
   }
   if (survivors.empty()) return;
   action.leave_alone = {"Leave " + named_nodes(survivors, {}).name + " running",
-                        "A restart gives no range its quorum back, and can make more data "
-                        "unavailable. Decommission no node during the outage."};
+                        "Restarting healthy nodes will not help, and can make more data "
+                        "unavailable. Do not decommission any node."};
   action.survivors = survivors;
 }
 
@@ -193,12 +222,12 @@ std::optional<NextAction> NextActions::next(const ClusterSnapshot& snapshot,
   auto problems = all_problems(snapshot);
   if (has_copying_stalled(problems, snapshot)) problems.push_back({ProblemCode::copying_stalled});
   if (problems.empty()) return std::nullopt;
-  std::ranges::stable_sort(problems, {}, &Problem::code);
+  problems = in_order(std::move(problems));
   const auto first = step_for(problems.front());
   NextAction action{first.code, first.step, first.nodes};
   std::ranges::transform(problems, std::back_inserter(action.steps.emplace()), step_for);
   add_cause(action, problems, snapshot, routine);
-  if (is_in_outage(snapshot)) add_survivors(action, snapshot);
+  if (is_in_outage(snapshot)) add_survivors(action, problems, snapshot);
   action.risk = risk_in(action, snapshot);
   add_outlook(action, snapshot);
   return action;
@@ -207,12 +236,17 @@ std::optional<NextAction> NextActions::next(const ClusterSnapshot& snapshot,
 bool NextActions::has_copying_stalled(const std::vector<Problem>& problems,
                                       const ClusterSnapshot& snapshot) {
   std::int64_t awaited = 0;
-  for (const auto& problem : problems) awaited += problem.replicas;
+  auto counted_at = snapshot.at;
+  for (const auto& problem : problems) {
+    awaited += problem.replicas;
+    if (problem.replicas > 0)
+      counted_at = std::min(counted_at, problem.seen_at.value_or(counted_at));
+  }
   if (awaited != replicas_awaited_ || snapshot.at < copied_at_) copied_at_ = snapshot.at;
   replicas_awaited_ = awaited;
   const auto& replacement = snapshot.healing.replacement;
   return (replacement && replacement->not_taken > 0) ||
-         (awaited > 0 && snapshot.at - copied_at_ >= kCopyingStallsAfter);
+         (awaited > 0 && counted_at - copied_at_ >= kCopyingStallsAfter);
 }
 
 }  // namespace faultline::judge

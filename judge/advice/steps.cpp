@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdint>
 #include <string_view>
+#include <utility>
 
 #include "common/base/text.hpp"
 #include "judge/words.hpp"
@@ -11,62 +13,81 @@ namespace faultline::judge {
 
 namespace {
 
-/// Holds the step for one problem. In its words, {nodes} and {ids} stand for the problem's nodes,
-/// {detail} for its detail, and {is|are} for the singular or the plural.
+/// Says where a problem comes from. An `effect` is a failure that a fault or another problem may
+/// have caused, so its step comes after theirs.
+enum class Origin : std::uint8_t { failure, effect, routine };
+
+/// Holds the harmless step for one problem. In its words, {nodes} and {ids} stand for the problem's
+/// nodes, {detail} for its detail, and {is|are} for the singular or the plural.
 struct StepRow {
   ProblemCode problem;
   ActionCode action;
-  bool is_failure;
+  Origin origin;
   std::string_view title;
   std::string_view text;
 };
 
-constexpr bool kFailure = true;
-constexpr bool kRoutine = false;
+constexpr auto kFailure = Origin::failure;
+constexpr auto kEffect = Origin::effect;
+constexpr auto kRoutine = Origin::routine;
 
 constexpr auto kStepsForQuorum = std::to_array<StepRow>({
     {ProblemCode::nothing_answers, ActionCode::look_closer, kFailure, "Check whether the nodes run",
      "If they run and clients work, only Faultline is cut off. Otherwise start all nodes, and "
      "check the network between them."},
+    {ProblemCode::addresses_silent, ActionCode::start_node, kFailure, "Start the nodes at {detail}",
+     "Nothing responds there. If they run already, check their machines and network."},
+    {ProblemCode::stopped, ActionCode::start_node, kFailure, "Start {nodes}",
+     "If {it runs|they run} already, check {its|their} machine and network."},
+    {ProblemCode::hangs, ActionCode::check_node, kFailure, "Check the machine of {nodes}",
+     "A node that does not respond may be paused, overloaded or behind a firewall."},
+    {ProblemCode::gone_unseen, ActionCode::start_node, kFailure,
+     "Start {nodes}, or mend {its|their} network if {it runs|they run}",
+     "The cluster no longer hears from {it|them}. Faultline cannot connect to {it|them} directly, "
+     "so it cannot tell why."},
+    {ProblemCode::partitioned, ActionCode::mend_network, kFailure,
+     "Mend the network between {detail} and the other nodes",
+     "Check firewalls, routes and certificates, in both directions."},
+    {ProblemCode::cut_off, ActionCode::mend_network, kFailure, "Mend the network of {nodes}",
+     "Check firewalls, routes and certificates. The DB Console's page Network shows which "
+     "connections fail."},
+    {ProblemCode::link_cut, ActionCode::mend_network, kFailure, "Mend the link between {nodes}",
+     "Check firewalls, routes and certificates, in both directions."},
+    {ProblemCode::links_fail, ActionCode::mend_network, kFailure, "Mend the network of {nodes}",
+     "{It counts|They count} failed connections. The DB Console's page Network shows to which "
+     "nodes. Check firewalls, routes and certificates."},
+    {ProblemCode::not_live, ActionCode::check_node, kFailure, "Check {nodes}",
+     "A node that does not renew its liveness record may have a slow disk, a wrong clock or a "
+     "broken network."},
+    {ProblemCode::shrinks_unsafely, ActionCode::recommission_node, kFailure, "Recommission {nodes}",
+     "The decommissioning shrinks ranges that have no live voter to spare, which can cost their "
+     "quorum. Run `cockroach node recommission {ids}`, and decommission only once the replicas are "
+     "back or rebuilt."},
+    {ProblemCode::quorum_gone, ActionCode::look_closer, kFailure, "Find the old store of {nodes}",
+     "{detail} A node cannot return without its store. Restore a backup, or see `cockroach debug "
+     "recover`, only if no node can give these ranges their quorum back."},
     {ProblemCode::reserved_but_needed, ActionCode::start_node, kRoutine,
      "Start {nodes} despite the reservation",
      "Ranges need {it|them} for their quorum, so the maintenance must wait. Tell whoever holds the "
      "reservation."},
     {ProblemCode::fault_must_end, ActionCode::heal_fault, kRoutine, "Heal the fault on {nodes}",
      "The fault was injected on purpose. `faultline heal` ends it now."},
-    {ProblemCode::stopped, ActionCode::start_node, kFailure, "Start {nodes}",
-     "If {it runs|they run} already, check {its|their} machine and network."},
-    {ProblemCode::hangs, ActionCode::check_node, kFailure, "Check the machine of {nodes}",
-     "A node that does not answer may be paused, overloaded or behind a firewall. Restart it if it "
-     "hangs."},
     {ProblemCode::fault_open, ActionCode::wait, kRoutine, "Wait, or heal the fault",
      "The fault was injected on purpose, and ends at its deadline. `faultline heal` ends it now."},
-    {ProblemCode::cut_off, ActionCode::mend_network, kFailure, "Mend the network of {nodes}",
-     "Check firewalls, routes and certificates. The DB Console's page Network shows which "
-     "connections fail."},
-    {ProblemCode::link_cut, ActionCode::mend_network, kFailure, "Mend the link between {nodes}",
-     "Check firewalls, routes and certificates, in both directions."},
     {ProblemCode::reserved, ActionCode::wait, kRoutine, "Wait until {nodes} {is|are} back",
      "Whoever holds the reservation must start {it|them} again."},
     {ProblemCode::starting, ActionCode::wait, kRoutine, "Wait until {nodes} {is|are} back",
      "{It is|They are} starting."},
-    {ProblemCode::not_live, ActionCode::check_node, kFailure, "Check {nodes}",
+    {ProblemCode::recovering, ActionCode::wait, kRoutine, "Wait until {nodes} {has|have} recovered",
+     "The fault has just ended."},
+    {ProblemCode::store_needed, ActionCode::check_node, kEffect,
+     "Find the missing store of {nodes}",
+     "Compare its --store flags with its mounted disks. {detail}"},
+    {ProblemCode::store_doubted, ActionCode::check_node, kEffect, "Check {nodes}",
      "A node that does not renew its liveness record may have a slow disk, a wrong clock or a "
-     "broken network. Check those first. If they work and the node was restarted, compare its "
-     "--store flags with its mounted disks. A restart brings a store back, but more ranges may be "
-     "unavailable meanwhile. {detail}"},
-    {ProblemCode::shrinks_unsafely, ActionCode::recommission_node, kFailure, "Recommission {nodes}",
-     "The decommissioning shrinks ranges that have no live voter to spare, which can cost their "
-     "quorum. Run `cockroach node recommission {ids}`, and decommission only once the replicas are "
-     "back or rebuilt."},
-    {ProblemCode::store_missing, ActionCode::restart_node, kFailure,
-     "Restart {nodes} with all its stores",
-     "Compare its --store flags with its mounted disks first. {detail} If the disk is lost, leave "
-     "the node running: the cluster rebuilds the replicas where there is room."},
-    {ProblemCode::quorum_gone, ActionCode::look_closer, kFailure, "Find the old store of {nodes}",
-     "A node cannot return without its store. Restore a backup, or see `cockroach debug recover`, "
-     "only if no node can give these ranges their quorum back."},
-    {ProblemCode::ranges_do_not_serve, ActionCode::look_closer, kFailure,
+     "broken network. Check those first. {detail} Compare the --store flags with the mounted "
+     "disks. Only a restart brings a store back, and more ranges may be unavailable meanwhile."},
+    {ProblemCode::ranges_do_not_serve, ActionCode::look_closer, kEffect,
      "Find the ranges that do not serve",
      "{detail} The DB Console's page Problem Ranges lists them. Check the disks and the network of "
      "the nodes that hold them."},
@@ -82,7 +103,12 @@ constexpr auto kStepsForHealth = std::to_array<StepRow>({
     {ProblemCode::crash_loop, ActionCode::check_node, kFailure,
      "Find out why {nodes} {keeps|keep} crashing",
      "The log of the node or of its service names the cause, such as a lack of memory. A node is "
-     "trusted again after two minutes without a crash."},
+     "trusted again after two minutes without a crash, or ten after an upgrade."},
+    {ProblemCode::crashed_after_upgrade, ActionCode::check_node, kFailure,
+     "Find out why {nodes} crashed after the upgrade",
+     "The log of the node or of its service names the cause. Do not upgrade another node "
+     "meanwhile. A node is trusted again after ten minutes without a crash, or once it is rolled "
+     "back."},
     {ProblemCode::few_files, ActionCode::check_node, kFailure,
      "Raise the limit of open files on {nodes}",
      "`prlimit` does that without a restart, and LimitNOFILE for the next start. Also look for "
@@ -94,19 +120,20 @@ constexpr auto kStepsForHealth = std::to_array<StepRow>({
      "Pause bulk jobs such as imports and index builds, or give the disk more throughput."},
     {ProblemCode::writes_stuck, ActionCode::check_node, kFailure,
      "Find the ranges that are stuck on {nodes}",
-     "The DB Console's page Problem Ranges lists them. If they stay stuck, restart that node after "
-     "a yes of `faultline can-i stop`."},
-    {ProblemCode::links_unseen, ActionCode::mend_network, kFailure, "Check the network of {nodes}",
+     "The DB Console's page Problem Ranges lists them."},
+    {ProblemCode::links_unseen, ActionCode::mend_network, kEffect, "Check the network of {nodes}",
      "Reads of {its|their} status keep timing out, as they do in a partial partition or under "
      "overload. The DB Console's page Network shows which connections fail."},
 });
 
 constexpr auto kStepsForOpenWork = std::to_array<StepRow>({
-    {ProblemCode::drained, ActionCode::restart_node, kRoutine,
-     "Restart {nodes} once it has drained", "Only a restart ends a drain. {detail}"},
-    {ProblemCode::replaced, ActionCode::remove_node, kFailure, "Decommission {nodes}",
-     "A new node has taken the address, so the old one cannot return. `cockroach node decommission "
-     "{ids}` moves its replicas."},
+    {ProblemCode::store_missing, ActionCode::wait, kEffect, "Keep {nodes} running for now",
+     "{It runs|They run} without a store. That takes a restart, which is not safe yet: {detail}."},
+    {ProblemCode::drained, ActionCode::wait, kRoutine, "Keep {nodes} running for now",
+     "Only a restart ends a drain, and that is not safe yet: {detail}."},
+    {ProblemCode::replaced, ActionCode::check_node, kFailure, "Look for the old store of {nodes}",
+     "{detail} That also happens when a machine starts without its data disk. With its store, the "
+     "node can still return."},
     {ProblemCode::no_free_node, ActionCode::add_node, kRoutine, "Add {detail}",
      "A range needs three voters on different nodes to lose one. Decommission no node until the "
      "new replicas are made."},
@@ -117,17 +144,17 @@ constexpr auto kStepsForOpenWork = std::to_array<StepRow>({
      "The decommissioning of {nodes} cannot finish, because no node that is up can take the "
      "replicas. To keep {it|them}, run `cockroach node recommission {ids}`, and start {it if it "
      "is|those that are} down."},
-    {ProblemCode::decommissioning_done, ActionCode::remove_node, kRoutine,
-     "Finish decommissioning {nodes}",
-     "{It holds|They hold} no replicas any more. Run `cockroach node decommission {ids}`."},
+    {ProblemCode::decommissioning_done, ActionCode::wait, kRoutine,
+     "Leave the decommissioning of {nodes} open for now",
+     "{It holds|They hold} no replicas any more, but the cluster may need {it|them} while other "
+     "nodes are not well."},
     {ProblemCode::lost_without_place, ActionCode::add_node, kRoutine,
      "If {nodes} {is|are} lost for good, add {detail}",
      "No other node can take some of the replicas. Wait until they are rebuilt before you "
      "decommission {it|them}."},
-    {ProblemCode::store_unclaimed, ActionCode::look_closer, kFailure,
+    {ProblemCode::store_unclaimed, ActionCode::look_closer, kEffect,
      "Find the node that runs without one of its stores",
-     "Compare each node's --store flags with its mounted disks. Restart that node with all stores "
-     "after a yes of `faultline can-i stop`."},
+     "Compare each node's --store flags with its mounted disks."},
     {ProblemCode::copying_stalled, ActionCode::check_zones, kRoutine,
      "Check the zone configurations",
      "Replicas are due to be copied, but none has been lately. Compare SHOW ALL ZONE "
@@ -142,28 +169,23 @@ constexpr auto kStepsForOpenWork = std::to_array<StepRow>({
     {ProblemCode::lost_with_place, ActionCode::wait, kRoutine,
      "If {nodes} {is|are} lost for good, wait until the replicas are rebuilt",
      "Other nodes take them once {it counts|they count} as dead."},
-    {ProblemCode::restart_unsafe, ActionCode::wait, kRoutine, "Keep {nodes} running for now",
-     "{It needs|They need} a restart, but ranges may lose their quorum without {it|them} until the "
-     "other nodes are well."},
     {ProblemCode::copying, ActionCode::wait, kRoutine, "Wait until the new replicas are made",
      "Ranges get more replicas after a node has joined or num_replicas was raised."},
     {ProblemCode::few_replicas, ActionCode::check_zones, kRoutine, "Raise num_replicas",
      "A range needs three voters to lose one. SHOW ALL ZONE CONFIGURATIONS shows which zones ask "
      "for fewer."},
-    {ProblemCode::writes_lost, ActionCode::look_closer, kFailure, "Find out why writes were lost",
+    {ProblemCode::writes_lost, ActionCode::look_closer, kEffect, "Find out why writes were lost",
      "Somebody may have changed or restored the probe's table. If not, keep the disks and logs of "
      "the nodes as they are, and check your own data."},
     {ProblemCode::not_read, ActionCode::wait, kRoutine, "Ask again in half a minute",
      "If that does not help, run `faultline doctor`."},
     {ProblemCode::degraded, ActionCode::look_closer, kRoutine,
      "Run `faultline doctor` before you stop any node", "{detail}"},
-    {ProblemCode::versions_differ, ActionCode::finish_upgrade, kRoutine,
-     "Finish the upgrade on {nodes}",
-     "{It runs|They run} an older version than other nodes. Restart one node at a time, each after "
-     "a yes of `faultline can-i stop`."},
-    {ProblemCode::upgrade_open, ActionCode::finish_upgrade, kRoutine,
-     "Finalize the upgrade, or roll it back",
-     "All nodes run the new version. {detail} finalizes it, which cannot be undone."},
+    {ProblemCode::versions_differ, ActionCode::wait, kRoutine, "Hold the upgrade of {nodes}",
+     "{It runs|They run} an older version than other nodes, but it is not known to be safe to go "
+     "on: {detail}."},
+    {ProblemCode::upgrade_open, ActionCode::wait, kRoutine, "Do not finalize the upgrade yet",
+     "All nodes run the new version, but finalizing cannot be undone, and {detail}."},
 });
 
 constexpr auto kStepRows = [] {
@@ -177,11 +199,54 @@ static_assert(std::ranges::equal(kStepRows, kNames<ProblemCode>, {},
                                  [](const StepRow& row) { return to_string(row.problem); }),
               "every ProblemCode needs its step here, in the same order");
 
+constexpr bool is_risky(ActionCode code) {
+  return code == ActionCode::restart_node || code == ActionCode::remove_node ||
+         code == ActionCode::finish_upgrade;
+}
+static_assert(std::ranges::none_of(kStepRows, is_risky, &StepRow::action),
+              "a risky step needs a Proof, so it belongs in kRiskyRows");
+
+/// Holds a step that only a `Proof` selects. {proviso} stands for the proof's proviso.
+struct RiskyRow {
+  RiskyStep step;
+  ActionCode action;
+  std::string_view title;
+  std::string_view text;
+};
+
+constexpr auto kRiskyRows = std::to_array<RiskyRow>({
+    {RiskyStep::restart_with_stores, ActionCode::restart_node,
+     "Restart {nodes} with all its stores{proviso}",
+     "Compare its --store flags with its mounted disks first. If the disk is lost, leave the node "
+     "running: the cluster rebuilds the replicas where there is room. {detail}"},
+    {RiskyStep::restart_drained, ActionCode::restart_node, "Restart {nodes} once it has drained",
+     "Only a restart ends a drain. {detail}"},
+    {RiskyStep::return_to_old_store, ActionCode::restart_node,
+     "If that store exists, stop {detail} and start {nodes} on it",
+     "Mount the disk while the process is stopped. No range needs {detail} for its quorum now."},
+    {RiskyStep::decommission_replaced, ActionCode::remove_node,
+     "If that store is lost for good, decommission {nodes}",
+     "Faultline cannot see whether it is, and this cannot be undone. `cockroach node decommission "
+     "{ids}` rebuilds its replicas on other nodes."},
+    {RiskyStep::finish_decommissioning, ActionCode::remove_node, "Finish decommissioning {nodes}",
+     "{It holds|They hold} no replicas any more. Run `cockroach node decommission {ids}`."},
+    {RiskyStep::continue_upgrade, ActionCode::finish_upgrade, "Finish the upgrade on {nodes}",
+     "{It runs|They run} an older version than other nodes. If you are not rolling back, restart "
+     "one node at a time, beginning with {detail}. Ask `faultline can-i stop` before each."},
+    {RiskyStep::finalize_upgrade, ActionCode::finish_upgrade,
+     "If the new version has passed your tests, finalize the upgrade",
+     "All nodes run the new version. {detail} finalizes it, which cannot be undone."},
+});
+static_assert(std::ranges::equal(kRiskyRows, kNames<RiskyStep>, {},
+                                 [](const RiskyRow& row) { return to_string(row.step); }),
+              "every RiskyStep needs its words here, in the same order");
+
 const StepRow& step_row(ProblemCode code) { return kStepRows.at(static_cast<std::size_t>(code)); }
 
 std::string value_of_mark(std::string_view mark, const Problem& problem) {
   const auto& nodes = problem.nodes;
   if (mark == "detail") return problem.detail;
+  if (mark == "proviso") return problem.proof->proviso();
   if (mark == "nodes") return nodes.empty() ? "the nodes" : named_nodes(nodes, {}).name;
   if (mark == "ids") {
     std::string ids;
@@ -203,13 +268,39 @@ std::string with_marks_filled(std::string_view words, const Problem& problem) {
   return std::string{trimmed(text += words)};
 }
 
+/// Returns the place of a problem in the list, before its code decides.
+int rank_of(const Problem& problem) {
+  const auto& row = step_row(problem.code);
+  if (problem.may_be_fault) return 4;
+  if (problem.is_last_known) return 0;
+  if (problem.proof) return 2;
+  if (row.action == ActionCode::wait) return 3;
+  return row.origin == Origin::failure ? 1 : 2;
+}
+
 }  // namespace
 
 ActionStep step_for(const Problem& problem) {
+  const auto words = [&](const auto& row) {
+    return Remark{with_marks_filled(row.title, problem), with_marks_filled(row.text, problem)};
+  };
+  if (const auto& proof = problem.proof) {
+    const auto& row = kRiskyRows.at(static_cast<std::size_t>(proof->step()));
+    return {row.action, words(row), proof->nodes()};
+  }
   const auto& row = step_row(problem.code);
-  return {row.action,
-          {with_marks_filled(row.title, problem), with_marks_filled(row.text, problem)},
-          problem.nodes};
+  ActionStep step{row.action, words(row), problem.nodes};
+  if (problem.is_last_known)
+    step.step.text = "This was seen before the node went down, so do it first. " + step.step.text;
+  if (problem.may_be_fault) step.step.text += " The injected fault may be the cause.";
+  return step;
+}
+
+std::vector<Problem> in_order(std::vector<Problem> problems) {
+  std::ranges::stable_sort(problems, {}, [](const Problem& problem) {
+    return std::pair{rank_of(problem), problem.code};
+  });
+  return problems;
 }
 
 std::string step_text(const Problem& problem) { return running_text(step_for(problem).step); }
@@ -219,6 +310,8 @@ std::string running_text(const Remark& step) {
   return text.erase(text.find_last_not_of(". ") + 1);
 }
 
-bool is_failure(ProblemCode code) { return step_row(code).is_failure; }
+bool is_failure(const Problem& problem) {
+  return step_row(problem.code).origin != Origin::routine && !problem.may_be_fault;
+}
 
 }  // namespace faultline::judge

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/cluster/node_status.hpp"
 #include "common/report/sentences.hpp"
-#include "judge/nodes/node_status.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::judge {
@@ -45,8 +45,11 @@ std::vector<StoryLine> expected_next(const ClusterSnapshot& snapshot) {
   for (const auto& group : groups_of(open)) {
     const auto& last = *group.back();
     auto line = line_of(group, LineCode::fault_ended, last.expires_at, snapshot.nodes);
+    const bool stays_down = std::ranges::any_of(snapshot.nodes, [&](const NodeView& node) {
+      return std::ranges::count(line.nodes, node.id) > 0 && node.status.gone && !node.status.ours;
+    });
     // "Is connected again" would read as if that had happened.
-    if (cuts_connections(last))
+    if (cuts_connections(last) || stays_down)
       line.sentence = "The " + std::string{row_of(last.kind).words.noun} + " ends";
     if (!ends_as_planned(last, snapshot)) {
       line.code = LineCode::fault_overdue;

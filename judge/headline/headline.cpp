@@ -7,13 +7,14 @@
 #include <utility>
 
 #include "common/base/text.hpp"
+#include "common/cluster/links.hpp"
 #include "common/cluster/membership.hpp"
 #include "common/cluster/node_names.hpp"
+#include "common/cluster/node_status.hpp"
 #include "common/cluster/timings.hpp"
 #include "common/report/sentences.hpp"
 #include "judge/clients/clients.hpp"
 #include "judge/headline/rebuild_headline.hpp"
-#include "judge/nodes/node_status.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::judge {
@@ -203,7 +204,8 @@ Found nodes_reconnect(const Facts& facts) {
 Found gauges_lag(const Facts& facts) {
   const auto& nodes = facts.reconnection.returned();
   const auto& judgement = facts.snapshot.judgement;
-  const bool lags = !facts.snapshot.connectivity.cuts.empty() || !facts.sample.without_quorum;
+  const bool lags =
+      !failing_links(facts.snapshot.connectivity).empty() || !facts.sample.without_quorum;
   if (nodes.empty() || !lags || !facts.nodes.empty() || judgement.ranges_without_quorum != 0 ||
       judgement.tables_with_quorum != Availability::available) {
     return std::nullopt;
@@ -238,7 +240,11 @@ Found writes_stall(const Facts& facts) {
 
 Found clients_have_errors(const Facts& facts) {
   if (!facts.failing) return std::nullopt;
-  const auto cause = facts.who.empty() ? open_fault_words(facts, {}) : facts.who;
+  // The faults of clients spare the probe.
+  const bool may_be_fault =
+      facts.source != ClientSource::probe ||
+      !std::ranges::all_of(facts.snapshot.faults, spares_node, &FaultView::kind);
+  const auto cause = facts.who.empty() && may_be_fault ? open_fault_words(facts, {}) : facts.who;
   const std::string some = facts.source == ClientSource::probe ? "Some of " : "Many ";
   const std::string quorum = facts.snapshot.judgement.ranges_without_quorum
                                  ? "every range has quorum"

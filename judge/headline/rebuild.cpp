@@ -3,9 +3,10 @@
 #include <algorithm>
 
 #include "common/base/text.hpp"
+#include "common/cluster/explanations.hpp"
+#include "common/cluster/node_status.hpp"
 #include "common/cluster/timings.hpp"
 #include "common/report/sentences.hpp"
-#include "judge/nodes/node_status.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::judge {
@@ -21,7 +22,7 @@ bool will_be_dead(const LostNode& lost, const NodeView& node, const ClusterSnaps
       lost.down_since + snapshot.cluster.time_until_store_dead.value_or(timings::kStoreDeadAfter));
   std::optional<WallTime> back_at;
   for (const auto& fault : snapshot.faults) {
-    if (is_open(fault.state) && is_on(fault, node) && ends_as_planned(fault, snapshot))
+    if (accounts_for(fault, node, snapshot) && ends_as_planned(fault, snapshot))
       back_at = std::max(back_at, std::optional{fault.expires_at});
   }
   if (back_at) return *back_at > dead_at;
@@ -84,11 +85,6 @@ RebuildSample sample_from(const Replacement& counts, const ClusterSnapshot& snap
     rebuild.advice = advice_on_places(counts);
   }
   return sample;
-}
-
-std::string nodes_in(std::int64_t nodes, const std::string& place) {
-  return (nodes > 1 ? std::to_string(nodes) + " nodes" : "a node") +
-         (place.empty() ? "" : " in " + place);
 }
 
 }  // namespace
@@ -174,28 +170,6 @@ std::string no_free_node_words(std::int64_t number) {
   return report::count(number, "copy has", "copies have") + " no free node";
 }
 
-std::string locality_words(const std::string& tiers) {
-  std::string words;
-  for (const auto tier : split(tiers, ',')) add_item(words, ", ", tier);
-  std::ranges::replace(words, '=', ' ');
-  return words;
-}
-
-std::string localities_of(const std::vector<NodesNeeded>& needed) {
-  std::vector<std::string> names;
-  for (const auto& one : needed) {
-    if (!one.locality.empty()) names.push_back(locality_words(one.locality));
-  }
-  return listed(names);
-}
-
-std::string more_nodes(const std::vector<NodesNeeded>& needed) {
-  std::vector<std::string> parts;
-  parts.reserve(needed.size());
-  for (const auto& one : needed) parts.push_back(nodes_in(one.nodes, locality_words(one.locality)));
-  return parts.empty() ? "a node" : listed(parts);
-}
-
 std::string advice_on_places(const Replacement& counts) {
   std::string text;
   if (counts.without_quorum > 0)
@@ -209,7 +183,7 @@ std::string advice_on_places(const Replacement& counts) {
                 ? "the copies of a range must be on different nodes. "
                 : "some ranges seem confined to " + counts.needed_in + kInferredLocality + ". ") +
            (is_one ? "To rebuild it, add " : "To rebuild them, add ") +
-           nodes_in(counts.nodes_needed, counts.needed_in) + ".";
+           report::nodes_in(counts.nodes_needed, counts.needed_in) + ".";
   }
   if (counts.not_taken > 0) {
     text += " The cluster does not rebuild " + copies(counts.not_taken) +

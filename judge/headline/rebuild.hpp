@@ -50,15 +50,6 @@ class Rebuilds {
 /// Returns "1 copy has no free node" or "43 copies have no free node".
 [[nodiscard]] std::string no_free_node_words(std::int64_t number);
 
-/// Returns "region eu" for the tiers "region=eu", and "region eu, zone a" for "region=eu,zone=a".
-[[nodiscard]] std::string locality_words(const std::string& tiers);
-
-/// Returns "region eu and region us", or an empty string if the nodes may be anywhere.
-[[nodiscard]] std::string localities_of(const std::vector<NodesNeeded>& needed);
-
-/// Returns "2 nodes", or "a node in region eu and a node in region us".
-[[nodiscard]] std::string more_nodes(const std::vector<NodesNeeded>& needed);
-
 /// Follows the name of a locality to which ranges seem confined.
 inline constexpr auto kInferredLocality = " (inferred from where their replicas are)";
 

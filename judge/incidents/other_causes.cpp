@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "common/base/text.hpp"
+#include "common/cluster/node_status.hpp"
 #include "common/cluster/timings.hpp"
-#include "judge/nodes/node_status.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::judge {
@@ -13,7 +13,7 @@ namespace {
 
 /// The exporter may see the effect of a fault up to this long before it hears of the fault.
 constexpr milliseconds kFaultIsHeardWithin{3'000};
-/// A liveness record may expire this long after the end of the fault that blocked its renewal.
+/// The nodes may report a broken link for this long after a node has gone.
 constexpr milliseconds kEffectShowsWithin = timings::kRecordExpiredAfter;
 
 /// Returns whether the code is observed on the process. Other codes are the cluster's opinion.
@@ -29,14 +29,10 @@ StoryLine cause_line(WallTime at, LineCode code, const std::string& what) {
 }  // namespace
 
 /// Returns whether the fault explains the absence. A fault on an unknown node may be on any node.
-bool OtherCauses::explains(const FaultView& fault, NodeId node, const Absence& absence) {
-  const bool is_paused = absence.code == NodeCode::paused;
-  const auto shows_within = is_paused ? kTogether : kEffectShowsWithin;
-  if (spares_node(fault.kind) || fault.created_at > absence.since + kFaultIsHeardWithin)
-    return false;
-  if (fault.ended_at && *fault.ended_at + shows_within < absence.well_at) return false;
-  if (fault.node_id.value_or(node) == node) return !is_paused || !cuts_connections(fault);
-  return row_of(fault.kind).share == Share::cut && !is_of_process(absence.code);
+bool OtherCauses::is_due_to(const FaultView& fault, NodeId node, const Absence& absence) {
+  const auto role = fault.node_id.value_or(node) == node ? FaultRole::target : FaultRole::other;
+  return fault.created_at <= absence.since + kFaultIsHeardWithin &&
+         explains(fault, role, absence.symptom, absence.well_at) != Fit::no;
 }
 
 /// Updates `absent_`. While the liveness range has no leaseholder, no node is live. So the
@@ -59,16 +55,23 @@ void OtherCauses::follow_nodes(const Sample* before, const Sample& sample, WallT
     absence.is_settled |= is_new && before != nullptr && before->gone.contains(id) &&
                           before->underreplicated == 0 && before->without_quorum == 0;
     if (sample.up.empty()) absence.alone_since = sample.at;
-    if (!is_of_process(absence.code) || code == NodeCode::paused) absence.code = code;
+    if (!is_of_process(absence.code) || code == NodeCode::paused) {
+      absence.code = code;
+      if (sample.symptoms.contains(id)) absence.symptom = sample.symptoms.at(id);
+    }
     absence.is_own |=
         is_of_process(code) || sample.at - absence.alone_since >= timings::kLivenessLapseMax;
   }
 }
 
-/// Blames a link only if all faults stop nodes, because any other fault may break connections.
+/// Blames a link only if no fault of the incident can break the connections of a running node.
 bool OtherCauses::finds_broken_link(const Sample& sample, const Incident& incident) {
+  const auto spares_links = [](const FaultView& fault) {
+    return stops_node(fault.kind) ||
+           explains(fault, FaultRole::target, Symptom::cut, fault.created_at) == Fit::no;
+  };
   const bool is_broken = !sample.cuts.value_or("").empty() && nodes_.empty() &&
-                         std::ranges::all_of(incident.faults, stops_node, &FaultView::kind);
+                         std::ranges::all_of(incident.faults, spares_links);
   link_broken_since_ =
       is_broken ? std::optional{link_broken_since_.value_or(sample.at)} : std::nullopt;
   return is_broken && sample.at - *link_broken_since_ > kEffectShowsWithin;
@@ -82,7 +85,7 @@ std::vector<StoryLine> OtherCauses::add(const Sample* before, const Sample& samp
     Absence& absence = node.second;
     if (absence.is_settled || !absence.is_own) continue;
     absence.is_settled = std::ranges::any_of(incident.faults, [&](const FaultView& fault) {
-      return explains(fault, node.first, absence);
+      return is_due_to(fault, node.first, absence);
     });
     if (absence.is_settled || sample.at - absence.since < kFaultIsHeardWithin) continue;
     absence.is_settled = true;

@@ -30,13 +30,14 @@ class OtherCauses {
     WallTime since;
     WallTime alone_since;  ///< Since when other nodes have been up.
     NodeCode code = NodeCode::unknown;
+    Symptom symptom = Symptom::not_live;
     bool is_own = false;      ///< The absence does not just follow from the loss of other nodes.
     bool is_settled = false;  ///< The absence is in the story, or does not belong there.
   };
 
   void follow_nodes(const Sample* before, const Sample& sample, WallTime started);
   [[nodiscard]] bool finds_broken_link(const Sample& sample, const Incident& incident);
-  [[nodiscard]] static bool explains(const FaultView& fault, NodeId node, const Absence& absence);
+  [[nodiscard]] static bool is_due_to(const FaultView& fault, NodeId node, const Absence& absence);
 
   std::map<NodeId, Absence> absent_;
   std::map<NodeId, NodeCode> nodes_;

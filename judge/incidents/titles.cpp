@@ -5,10 +5,10 @@
 #include <set>
 
 #include "common/base/text.hpp"
+#include "common/cluster/node_status.hpp"
 #include "common/report/sentences.hpp"
 #include "judge/incidents/coverage.hpp"
 #include "judge/incidents/phases.hpp"
-#include "judge/nodes/node_status.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::judge {

@@ -3,15 +3,14 @@
 #include <algorithm>
 #include <chrono>
 #include <cmath>
-#include <set>
 #include <string>
 #include <utility>
 
+#include "common/cluster/links.hpp"
 #include "common/cluster/membership.hpp"
-#include "common/cluster/node_history.hpp"
+#include "common/cluster/node_status.hpp"
 #include "common/report/sentences.hpp"
 #include "judge/clients/clients.hpp"
-#include "judge/nodes/node_status.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::judge {
@@ -20,17 +19,6 @@ namespace {
 
 /// A side's state uses this many periods, because a statement that hangs fails only after 2 s.
 constexpr std::size_t kPeriodsOfState = 3;
-
-/// Returns the links that are cut. Those of an active fault count before the nodes notice them.
-std::set<LinkPair> dividing_links(const ClusterSnapshot& snapshot) {
-  std::set<LinkPair> cuts;
-  for (const auto& fault : snapshot.faults) {
-    if (fault.state == FaultState::active && ends_as_planned(fault, snapshot))
-      cuts.merge(links_cut_by(fault, snapshot.nodes));
-  }
-  for (const auto& cut : real_cuts(snapshot)) cuts.emplace(cut.a, cut.b);
-  return cuts;
-}
 
 /// Describes one side. With leader leases a minority serves the ranges of which it has most
 /// replicas. "Instead of answering with old data" is said only if none of its reads was stale.
@@ -62,7 +50,7 @@ std::string sentence_of_side(const Side& side, const NamedNodes& subject, bool a
 bool quorum_is_certain(const ClusterSnapshot& snapshot) {
   const bool in_doubt = std::ranges::any_of(
       snapshot.nodes, [](const NodeView& node) { return node.status.unsure && is_member(node); });
-  const bool is_cut = !snapshot.connectivity.cuts.empty() ||
+  const bool is_cut = !failing_links(snapshot.connectivity).empty() ||
                       std::ranges::any_of(snapshot.faults, [](const FaultView& fault) {
                         return is_open(fault.state) && cuts_connections(fault);
                       });
@@ -72,44 +60,6 @@ bool quorum_is_certain(const ClusterSnapshot& snapshot) {
 }
 
 }  // namespace
-
-bool is_majority(const std::vector<NodeId>& side, const ClusterSnapshot& snapshot) {
-  return std::ssize(side) * 2 > std::ranges::count_if(snapshot.nodes, is_member);
-}
-
-Sides sides_of(const ClusterSnapshot& snapshot) {
-  const auto cuts = dividing_links(snapshot);
-  if (cuts.empty()) return {};
-  Sides sides;
-  for (const auto& node : snapshot.nodes) {
-    if (!may_be_running(node)) continue;
-    const auto reaches = [&](NodeId other) { return !cuts.contains(std::minmax(node.id, other)); };
-    std::vector<NodeId>* own = nullptr;
-    for (auto& side : sides) {
-      const auto reached = std::ranges::count_if(side, reaches);
-      if (reached == 0) continue;
-      if (own != nullptr || reached < std::ssize(side)) return {};
-      own = &side;
-    }
-    (own != nullptr ? *own : sides.emplace_back()).push_back(node.id);
-  }
-  std::ranges::stable_sort(sides, [](const auto& a, const auto& b) { return a.size() > b.size(); });
-  return sides.size() < 2 ? Sides{} : sides;
-}
-
-void mark_cut_off(NodeView& node) {
-  node.status.code = NodeCode::cut_off;
-  node.status.unsure = !node.status.gone;
-}
-
-void mark_cut_off(ClusterSnapshot& snapshot, const Sides& sides) {
-  for (const auto& side : sides) {
-    if (is_majority(side, snapshot)) continue;
-    for (auto& node : snapshot.nodes) {
-      if (std::ranges::find(side, node.id) != side.end()) mark_cut_off(node);
-    }
-  }
-}
 
 /// Quorum is counted on the majority side. A range with quorum there has none on another side. A
 /// range without quorum there may have it on a side that still serves some statements.

@@ -8,25 +8,12 @@
 #include <string>
 #include <vector>
 
+#include "common/cluster/links.hpp"
+#include "common/cluster/node_status.hpp"
 #include "common/cluster/timings.hpp"
-#include "judge/nodes/links.hpp"
 #include "judge/sample.hpp"
 
 namespace faultline::judge {
-
-/// Lists the nodes on each side of a partition.
-using Sides = std::vector<std::vector<NodeId>>;
-
-/// Returns whether `side` has more than half of the cluster's nodes.
-[[nodiscard]] bool is_majority(const std::vector<NodeId>& side, const ClusterSnapshot& snapshot);
-
-/// Returns the sides into which the running nodes are split, largest first. It is empty if they are
-/// not split, or if nodes within a side cannot reach each other. Needs node statuses. Pure.
-[[nodiscard]] Sides sides_of(const ClusterSnapshot& snapshot);
-
-void mark_cut_off(NodeView& node);
-/// Sets the status of each node on a side without a majority to `cut_off`.
-void mark_cut_off(ClusterSnapshot& snapshot, const Sides& sides);
 
 /// Returns what becomes of a write on each side, or in the whole cluster if it is not split. Needs
 /// node statuses, and the judgement's `partition` and `ranges_without_quorum`. Pure.

@@ -3,9 +3,10 @@
 #include <algorithm>
 #include <chrono>
 
+#include "common/cluster/links.hpp"
 #include "common/cluster/membership.hpp"
 #include "common/cluster/node_history.hpp"
-#include "judge/nodes/node_status.hpp"
+#include "common/cluster/node_status.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::judge {
@@ -105,9 +106,9 @@ bool Reconnection::is_back(const NodeView& node, const ClusterSnapshot& snapshot
   const auto& writes = node.clients;
   if (writes.valid && writes.at >= cut_.ended_at && writes.rate > 0 && writes.errors == 0)
     return true;
-  const auto failing = std::ranges::count_if(snapshot.connectivity.cuts, [&](const Cut& cut) {
-    return cut.a == node.id || cut.b == node.id;
-  });
+  const auto failing =
+      std::ranges::count_if(failing_links(snapshot.connectivity),
+                            [&](const Cut& cut) { return cut.a == node.id || cut.b == node.id; });
   return node.status.code != NodeCode::cut_off && failing * 2 < snapshot.cluster.nodes_expected &&
          (!writes.valid || snapshot.at - *cut_.ended_at >= kWritesShowWithin);
 }

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "common/cluster/membership.hpp"
-#include "judge/nodes/node_status.hpp"
+#include "common/cluster/node_status.hpp"
 
 namespace faultline::judge {
 
@@ -13,9 +13,12 @@ void RoutineWork::follow(const ClusterSnapshot& snapshot) {
     const auto state = node.liveness.state;
     const bool is_at_work = reserved.contains(node.id) || state == Liveness::draining ||
                             state == Liveness::decommissioning;
-    if (is_at_work && is_member(node)) {
+    const bool has_other_trouble =
+        !is_member(node) ||
+        !maintenance_explains(symptom_of(node, snapshot).value_or(Symptom::drained));
+    if (is_at_work && !has_other_trouble) {
       nodes_.insert(node.id);
-    } else if (!is_member(node) || state == Liveness::dead || (node.up == true && is_live(node))) {
+    } else if (has_other_trouble || state == Liveness::dead || (node.up == true && is_live(node))) {
       nodes_.erase(node.id);
     }
   }

@@ -14,7 +14,7 @@ class RoutineWork {
   void follow(const ClusterSnapshot& snapshot);
 
   /// Returns the nodes that were reserved, drained or being decommissioned, and that since then
-  /// have neither been back in service nor been declared dead.
+  /// have not been back in service, been declared dead, or had trouble of another kind.
   [[nodiscard]] const std::set<NodeId>& nodes() const { return nodes_; }
 
   /// Returns whether something has failed that routine work does not explain.

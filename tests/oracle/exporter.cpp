@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "exporter/cadences.hpp"
-#include "exporter/observe/observer.hpp"
+#include "exporter/observer.hpp"
 #include "exporter/safety/restart_plan.hpp"
 #include "exporter/sources/containers.hpp"
 #include "exporter/sources/kv_tier.hpp"

@@ -20,9 +20,8 @@ const std::vector<Phrase>& known_phrases() {
   using enum Quantity;
   static const std::vector<Phrase> kAll{
       {"n#", {node_id}},
-      {"node decommission #", {node_id}},
-      {"node decommission # #", {node_id, node_id}},
-      {"node decommission # # #", {node_id, node_id, node_id}},
+      {"zone z#", {node_id}},
+      {"(# ms)", {delay}},
       {"any # node", {nodes_to_spare}},
       {"can lose # more node", {nodes_to_spare}},
       {"# nodes in # zones run", {nodes, zones}},

@@ -321,6 +321,55 @@ History make_neglected_history(std::uint64_t seed) {
   return history;
 }
 
+History make_misleading_history(std::uint64_t seed) {
+  using sim::cluster::Release;
+  constexpr seconds kUntilMended{3'600};
+  Dice dice{seed ^ 0x315eU};
+  History history;
+  history.seed = seed;
+  history.release = dice.one_of({Release::v24_3, Release::v25_4});
+  history.hosts = dice.one_of({3, 3, 4, 5, 6});
+  history.dead_after = seconds{dice.one_of({30, 120})};
+  history.follows_advice = true;
+  const int kind = dice.between(1, 5);
+  if (kind == 5) history.hosts = 6;
+  const auto order = dice.order(history.hosts);
+  auto& all = history.happenings;
+  milliseconds at = kRunBegins;
+  if (kind == 1) {
+    history.release = Release::v24_3;
+    all.push_back({upgrade, at, dice.seconds(4, 6), order[0]});
+    for (int left = dice.between(0, 3); left > 0; --left)
+      all.push_back(
+          {crash, at = end_of(all.back()) + dice.seconds(6, 14), dice.seconds(1, 3), order[0]});
+  } else if (kind <= 3) {
+    const auto fault = kind == 2 ? latency : dice.one_of({kill, pause, isolate});
+    history.one_address = dice.one_in(5);
+    all.push_back({fault, at, kUntilMended, order[0], true});
+    const auto first = static_cast<std::size_t>(kind == 2 ? dice.between(0, 1) : 1);
+    const auto last = first + static_cast<std::size_t>(dice.between(0, 1));
+    for (auto i = first; i <= last; ++i) {
+      all.push_back({dice.one_of({kill, kill, pause, isolate}), at += dice.seconds(1, 15),
+                     kUntilMended, order[i]});
+    }
+  } else if (kind == 4) {
+    all.push_back({unmounted_disk, at, kUntilMended, order[0]});
+    if (dice.one_in(3)) all.push_back({kill, at += dice.seconds(5, 15), kUntilMended, order[1]});
+  } else {
+    history.zones = 3;
+    history.one_address = dice.one_in(3);
+    const int zone = dice.between(1, 3);
+    for (const int here : {zone, zone + 3}) {
+      for (const int there : order) {
+        if (there % 3 != zone % 3) all.push_back({cut, at, kUntilMended, here, false, there});
+      }
+    }
+    at += dice.seconds(0, 40);
+  }
+  history.questions.push_back({std::max(at, all.back().at) + seconds{4}, {order[2]}});
+  return history;
+}
+
 History make_history_with_a_past(std::uint64_t seed) {
   using enum FormerNode;
   Dice dice{seed ^ 0x9a57U};

@@ -13,10 +13,15 @@
 
 namespace faultline::oracle {
 
-/// Names what can happen to the cluster, to the probe's table, or to the exporter.
+/// Names what can happen to the cluster, to the probe's table, or to the exporter. After a `crash`
+/// the node starts again by itself. `latency` is a fault of chaosd that is too mild to matter.
 FAULTLINE_ENUM(Mishap, kill, pause, isolate, drain, decommission, replace, lose_store, wipe,
                delete_newest_row, delete_all_rows, drop_table, exporter_killed, exporter_frozen,
-               exporter_cut_off, clock_back, clock_forward, cut, empty_disk);
+               exporter_cut_off, clock_back, clock_forward, cut, empty_disk, unmounted_disk,
+               upgrade, crash, latency);
+
+/// The delay of `Mishap::latency`.
+inline constexpr milliseconds kMildDelay{20};
 
 /// Schedules one mishap. Times count from the first start of the exporter, and hosts from 1.
 struct Happening {
@@ -78,6 +83,7 @@ struct History {
   sim::cluster::Release release = sim::cluster::Release::v25_4;
   int hosts = 3;
   int stores = 1;  ///< Per node.
+  int zones = 9;   ///< The hosts take turns in them.
   bool non_voters = false;
   bool one_address = false;      ///< The exporter reaches a load balancer and nothing else.
   bool records_to_disk = false;  ///< After a restart the judge is shown what was recorded.
@@ -123,6 +129,9 @@ struct History {
 [[nodiscard]] History make_history_of_two_operators(std::uint64_t seed);
 /// Returns a history with up to two mishaps that last until somebody follows the advice.
 [[nodiscard]] History make_neglected_history(std::uint64_t seed);
+/// Returns a history in which the obvious step is wrong: an upgrade that may crash, a real failure
+/// beside an injected fault, a disk that is only not mounted, or a zone that is cut off.
+[[nodiscard]] History make_misleading_history(std::uint64_t seed);
 /// Returns one of the other kinds of history, in a cluster with a past.
 [[nodiscard]] History make_history_with_a_past(std::uint64_t seed);
 [[nodiscard]] std::string describe(const History& history);

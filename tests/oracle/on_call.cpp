@@ -10,6 +10,7 @@
 
 #include "common/base/text.hpp"
 #include "exporter/safety/decommission.hpp"
+#include "tests/oracle/blame_check.hpp"
 #include "tests/oracle/past.hpp"
 #include "tests/oracle/truth.hpp"
 
@@ -46,6 +47,11 @@ std::string ranges_without_leaseholder(const World& world) {
   return text;
 }
 
+/// Returns whether this is a fault of chaosd whose end nobody would wait for.
+bool lasts_long(const Happening& happening) {
+  return happening.by_chaosd && happening.lasts > kWaitEndsWithin;
+}
+
 class OnCall {
  public:
   OnCall(Stage& stage, Findings& findings)
@@ -57,11 +63,14 @@ class OnCall {
     const auto deletes_data = [](const Happening& each) {
       return each.what >= Mishap::wipe && each.what <= Mishap::drop_table;
     };
-    if (is_beyond_repair(world_) || std::ranges::any_of(history_.happenings, deletes_data)) {
+    const bool has_its_disks = has(Mishap::unmounted_disk);
+    if ((is_beyond_repair(world_) && !has_its_disks) ||
+        std::ranges::any_of(history_.happenings, deletes_data)) {
       ++findings_.counts["beyond repair"];
       return;
     }
     ++findings_.counts["advice followed"];
+    if (has(Mishap::crash) && !distrusts_the_upgrade()) return;
     if (!history_.leaving_hosts.empty() && !try_to_decommission()) return;
     for (const auto end = deadline(); stage_.now() < end; pass_time()) {
       const auto step = first_possible_step();
@@ -97,6 +106,16 @@ class OnCall {
   [[nodiscard]] milliseconds deadline() const {
     return stage_.now() + history_.dead_after + kWaitEndsWithin;
   }
+  [[nodiscard]] bool has(Mishap what) const {
+    return std::ranges::count(history_.happenings, what, &Happening::what) > 0;
+  }
+  /// Returns the host on which the first disk of one of the history's nodes is not mounted, or 0.
+  [[nodiscard]] int host_without_disk() const {
+    for (int host = 1; host <= history_.hosts; ++host) {
+      if (world_.unmounted_node(host) == host) return host;
+    }
+    return 0;
+  }
   [[nodiscard]] bool is_lost(int host) const {
     return std::ranges::count(history_.lost_hosts, host) > 0;
   }
@@ -120,6 +139,7 @@ class OnCall {
   void pass_time() {
     stage_.advance();
     stage_.observe();
+    blame_.look(stage_, findings_);
     for (const auto node : removals_)
       world_.set_membership(node, has_voters(world_, node) ? "decommissioning" : "decommissioned");
   }
@@ -132,6 +152,18 @@ class OnCall {
       if (each.at <= stage_.now()) last = std::max(last, each.at);
     }
     while (stage_.now() < last + window || stage_.moments().back().blind) pass_time();
+  }
+
+  /// Returns false if a yes relies on the node that has crashed on its new version.
+  bool distrusts_the_upgrade() {
+    const int crashing = history_.happenings.front().host;
+    for (int host = 1; host <= history_.hosts; ++host) {
+      const auto answer = stage_.exporter()->answer({{NodeId{host}}, ImpactFault::stop, {}});
+      if (host != crashing && answer->answer == ImpactAnswer::yes &&
+          stopping_loses_quorum(world_, {host, crashing}))
+        return fail(kWrongYeses, "it relies on a node that has crashed after its upgrade");
+    }
+    return true;
   }
 
   /// Asks `can-i decommission`, and after a yes does it and nothing else. Returns false if the yes
@@ -178,7 +210,12 @@ class OnCall {
     for (const auto& step : action->steps.value()) {
       const bool is_on_machine =
           step.code == ActionCode::start_node || step.code == ActionCode::check_node;
-      if (is_on_machine && hosts_of(step.nodes).empty()) continue;
+      if (is_on_machine && !step.nodes.empty() && hosts_of(step.nodes).empty()) continue;
+      // Whoever is on call can see what became of a disk.
+      if (contains(step.step.title, "old store")) continue;
+      if (step.step.title.starts_with("If that store exists") && host_without_disk() == 0) continue;
+      if (step.step.title.starts_with("If that store is lost") && host_without_disk() != 0)
+        continue;
       if (step.nodes != std::vector{NodeId{kFormerNode}}) return step;
     }
     return std::nullopt;
@@ -202,16 +239,29 @@ class OnCall {
       done_ += "\n  " + time_text(stage_.now()) + " " + code + ": " + step.step.title;
     const auto hosts = hosts_of(step.nodes);
     switch (step.code) {
-      case ActionCode::wait: finish_maintenance(hosts); break;
+      case ActionCode::wait:
+        finish_maintenance(hosts);
+        if (std::ranges::any_of(history_.happenings, lasts_long) &&
+            contains(step.step.title, "fault"))
+          stage_.heal();
+        break;
       case ActionCode::start_node:
+        if (step.nodes.empty()) look_at_all_machines();
         for (const int host : hosts) history_.one_address ? repair(host) : world_.start(host);
         break;
-      case ActionCode::check_node: return check(hosts, contains(step.step.text, "--store"));
+      case ActionCode::check_node:
+        if (has(Mishap::crash) && contains(step.step.title, "crash"))
+          return change_release(hosts.at(0), false);
+        return check(hosts, contains(step.step.text, "--store"));
       case ActionCode::mend_network:
+        if (history_.zones == 3 && contains(step.step.title, "the link"))
+          return fail(kHarmfulSteps, "a whole zone is cut off, and not one link");
         for (const int host : hosts) mend_network(host);
         break;
-      case ActionCode::restart_node: return restart(hosts);
+      case ActionCode::restart_node: return restart(hosts, step.step.title.starts_with("If that"));
       case ActionCode::remove_node:
+        if (step.nodes == std::vector{NodeId{host_without_disk()}})
+          return fail(kHarmfulSteps, "the node's disk is only not mounted");
         return decommission(step.nodes) ||
                fail(kHarmfulSteps, "a range shrinks without a voter to spare");
       case ActionCode::recommission_node:
@@ -221,10 +271,21 @@ class OnCall {
       case ActionCode::heal_fault: stage_.heal(); break;
       case ActionCode::check_zones: world_.drop_constraints(); break;
       case ActionCode::look_closer: look_at_all_machines(); break;
-      case ActionCode::free_space:
-      case ActionCode::finish_upgrade: return fail(kNeverWhole, "no history needs this step");
+      case ActionCode::finish_upgrade:
+        if (has(Mishap::crash)) return fail(kHarmfulSteps, "the new version crashes");
+        return change_release(hosts.at(0), true);
+      case ActionCode::free_space: return fail(kNeverWhole, "no history needs this step");
     }
     return true;
+  }
+
+  /// Drains the host's node, and starts it on the new or the old release.
+  bool change_release(int host, bool is_upgrade) {
+    if (world_.hosts().at(host).is_upgraded == is_upgrade) return true;
+    world_.awake(host)->start_draining(world_.now());
+    for (const auto end = stage_.now() + std::chrono::seconds{4}; stage_.now() < end;) pass_time();
+    world_.set_upgraded(host, is_upgrade);
+    return restart({host});
   }
 
   /// Whoever has reserved a node starts it again, but does not know of an outage and takes too
@@ -260,12 +321,14 @@ class OnCall {
   }
 
   /// A node gets a missing store back only by a restart, so in an outage there may be no other way.
-  bool restart(const std::vector<int>& hosts) {
+  bool restart(const std::vector<int>& hosts, bool mounts_disk = false) {
     const auto before = truly_without_quorum(world_);
     const bool is_only_way = !before.empty() && is_beyond_repair(world_, false);
     for (const int host : hosts) world_.kill(host);
     const bool costs_quorum = !std::ranges::includes(before, truly_without_quorum(world_));
     pass_time();
+    if (mounts_disk) world_.swap_disk(hosts.at(0));
+    if (mounts_disk) findings_.counts["a disk has returned"] = 1;
     for (const int host : hosts) world_.start(host);
     if (costs_quorum && is_only_way) ++findings_.counts["a restart is the only way out"];
     return !costs_quorum || is_only_way || fail(kHarmfulSteps, "the restart costs a quorum");
@@ -305,6 +368,7 @@ class OnCall {
   const History& history_;
   Findings& findings_;
   std::set<model::NodeNumber> removals_;
+  BlameCheck blame_;
   ActionStep shown_;
   milliseconds shown_at_{0};
   milliseconds read_at_{0};

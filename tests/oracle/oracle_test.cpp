@@ -10,6 +10,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/oracle/asking.hpp"
+#include "tests/oracle/blame_check.hpp"
 #include "tests/oracle/headline_check.hpp"
 #include "tests/oracle/on_call.hpp"
 #include "tests/oracle/operator.hpp"
@@ -73,11 +74,13 @@ Findings play(const History& history) {
     return !run && stage.now() < last + kRunEndsWithin;
   };
   HeadlineCheck headlines;
+  BlameCheck blame;
   while (goes_on()) {
     stage.advance();
     for (auto& each : askings) each.ask();
     stage.observe();
     headlines.look(stage, findings);
+    blame.look(stage, findings);
     for (auto& each : askings) each.listen(findings);
     for (auto& each : operators) each.act(findings);
     if (history.expect) run = closed_report(stage);
@@ -118,7 +121,10 @@ std::vector<std::string> must_occur() {
                          "an operator waits for another"});
   all.emplace_back("span compared");
   all.insert(all.end(), kNames<Mishap>.begin(), kNames<Mishap>.end());
-  std::erase(all, to_string(Mishap::empty_disk));  // Only a neglected cluster has it.
+  // Only neglected and misleading histories have these.
+  for (const auto what : {Mishap::empty_disk, Mishap::unmounted_disk, Mishap::upgrade,
+                          Mishap::crash, Mishap::latency})
+    std::erase(all, to_string(what));
   for (const std::string name :
        {"ranges_without_quorum", "writes_lost", "clients_back_within_s", "healed_within_s"}) {
     all.push_back(name + " broken");
@@ -169,7 +175,8 @@ History with_advice(History history) {
 
 /// Also prints the counts that must be zero.
 void print_counts(std::map<std::string, int>& counts) {
-  for (const auto* what : {kWrongYeses, kHarmfulSteps, kNeverWhole, kRefused}) counts[what] += 0;
+  for (const auto* what : {kWrongYeses, kHarmfulSteps, kNeverWhole, kBlamedWithoutStep, kRefused})
+    counts[what] += 0;
   for (const auto& [what, count] : counts) std::printf("%7d %s\n", count, what.c_str());
 }
 
@@ -210,6 +217,21 @@ TEST(Oracle, TheAdviceMakesANeglectedClusterWhole) {
        {"step wait", "step start_node", "step check_node", "step mend_network", "step restart_node",
         "step remove_node", "step add_node", "step heal_fault", "can-i decommission yes",
         "can-i decommission no", "empty_disk", "reserved stop"})
+    EXPECT_GT(counts[what], 0) << what;
+}
+
+TEST(Oracle, NoHarmfulStepWhereTheObviousOneIsWrong) {
+  constexpr std::uint64_t kUsual = 40;
+  const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);
+  const auto histories = number_from("FAULTLINE_ORACLE_HISTORIES", kUsual);
+  std::map<std::string, int> counts;
+  for (auto seed = first; seed < first + histories; ++seed)
+    play_and_report(make_misleading_history(seed), counts);
+  print_counts(counts);
+  check_refusals(counts);
+  if (histories < kUsual) return;
+  for (const auto* what : {"crash", "step finish_upgrade", "latency", "step heal_fault",
+                           "a disk has returned", "cut", "blame compared"})
     EXPECT_GT(counts[what], 0) << what;
 }
 

@@ -49,7 +49,8 @@ void Stage::observe() {
 
 void Stage::stop_mending() {
   std::erase_if(happenings_, [&](const Happening& each) {
-    return each.at > now_ || (each.host != 0 && !each.by_chaosd);
+    return each.at > now_ || (each.host != 0 && !each.by_chaosd && each.what != Mishap::crash &&
+                              each.what != Mishap::upgrade);
   });
   world_.non_voters_leave = true;
 }
@@ -71,10 +72,17 @@ std::string Stage::recording() const {
 void Stage::begin(const Happening& happening) {
   const int host = happening.host;
   switch (happening.what) {
+    case Mishap::latency: return;
+    case Mishap::unmounted_disk:
+      world_.kill(host);
+      world_.swap_disk(host);
+      return world_.start(host);
+    case Mishap::crash:
     case Mishap::kill: return world_.kill(host);
     case Mishap::pause: return world_.pause(host, true);
     case Mishap::isolate: return world_.isolate(host, true);
     case Mishap::cut: return world_.cut(host, happening.peer, happening.one_way);
+    case Mishap::upgrade:
     case Mishap::drain: return world_.awake(host)->start_draining(world_.now());
     case Mishap::decommission: return world_.set_membership(host, "decommissioning");
     case Mishap::replace:
@@ -99,6 +107,11 @@ void Stage::begin(const Happening& happening) {
 void Stage::end(const Happening& happening) {
   const int host = happening.host;
   switch (happening.what) {
+    case Mishap::upgrade:
+      world_.kill(host);
+      world_.set_upgraded(host, true);
+      return world_.start(host);
+    case Mishap::crash:
     case Mishap::kill: return world_.start(host);
     case Mishap::pause: return world_.pause(host, false);
     case Mishap::isolate: return world_.isolate(host, false);
@@ -136,6 +149,10 @@ void Stage::open_fault(const Happening& happening) {
   fault.kind = FaultKind::net_isolate;
   if (happening.what == Mishap::kill) fault.kind = FaultKind::kill;
   if (happening.what == Mishap::pause) fault.kind = FaultKind::pause;
+  if (happening.what == Mishap::latency) {
+    fault.kind = FaultKind::net_latency;
+    fault.delay = kMildDelay;
+  }
   if (happening.what == Mishap::cut) {
     fault.kind = FaultKind::net_partition;
     fault.peers = {target_name(happening.peer)};

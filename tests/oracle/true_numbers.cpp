@@ -218,7 +218,8 @@ std::set<std::int64_t> TrueNumbers::values_of(Quantity quantity, std::int64_t sa
       }
       return values;
     }
-    case Quantity::zones: return {history.hosts};
+    case Quantity::zones: return {std::min(history.hosts, history.zones)};
+    case Quantity::delay: return {kMildDelay.count()};
     case Quantity::tables: return {std::ssize(kUserTables)};
     case Quantity::gauge_interval: return {10};
     case Quantity::suspected: return {most(Quantity::without_quorum) > 0 ? 1 : 0};

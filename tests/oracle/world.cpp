@@ -168,9 +168,9 @@ void World::start(int host, bool without_store) {
   model::NodeConfig config;
   config.address = config.sql_address = sql_address(host);
   config.http_address = http_address(host);
-  config.locality = "zone=z" + std::to_string(host);
+  config.locality = "zone=z" + std::to_string(((host - 1) % history_.zones) + 1);
   for (int other = 1; other <= history_.hosts; ++other) config.join.push_back(sql_address(other));
-  config.profile = &model::profile(history_.release);
+  config.profile = &model::profile(here.is_upgraded ? model::Release::v25_4 : history_.release);
   config.seed = history_.seed * 1000 + static_cast<std::uint64_t>(++here.starts * 10 + host);
   std::vector<model::Disk> disks;
   for (int which = 0; which < history_.stores - (without_store ? 1 : 0); ++which) {
@@ -261,6 +261,15 @@ std::set<model::NodeNumber> World::nodes_that_are(const std::string& membership)
 
 void World::erase(int host) {
   for (int which = 0; which < history_.stores; ++which) stores_.at({host, which}).saved = {};
+}
+
+void World::swap_disk(int host) {
+  for (int which = 0; which < history_.stores; ++which)
+    std::swap(stores_.at({host, which}).saved, unmounted_[{host, which}]);
+}
+
+model::NodeNumber World::unmounted_node(int host) const {
+  return unmounted_.contains({host, 0}) ? unmounted_.at({host, 0}).node : 0;
 }
 
 void World::wipe() {

@@ -49,8 +49,9 @@ class World {
     bool paused = false;
     bool isolated = false;  ///< Cut off from other nodes, but not from the exporter.
     std::map<int, model::Time>
-        cut_from;             ///< The hosts that get none of its packets, and since when.
-    std::int64_t starts = 0;  ///< Connections end when this changes.
+        cut_from;              ///< The hosts that get none of its packets, and since when.
+    bool is_upgraded = false;  ///< It runs v25.4, whatever the release of the history is.
+    std::int64_t starts = 0;   ///< Connections end when this changes.
   };
 
   /// Starts the cluster and runs it until its gauges are healthy. `history` must outlive the world.
@@ -76,6 +77,13 @@ class World {
   void drop_constraints();
   /// Deletes the stores of a host that is down, so that the host joins again as a new node.
   void erase(int host);
+  /// Exchanges the stores of a host that is down for those of a disk that is not mounted. At first
+  /// that disk is empty.
+  void swap_disk(int host);
+  /// Returns the node whose stores are on the host's disk that is not mounted, or 0.
+  [[nodiscard]] model::NodeNumber unmounted_node(int host) const;
+  /// Chooses the release that the host runs from its next start on.
+  void set_upgraded(int host, bool is_upgraded) { hosts_.at(host).is_upgraded = is_upgraded; }
   /// Deletes all stores, and begins a cluster with another id.
   void wipe();
 
@@ -128,6 +136,7 @@ class World {
   model::Time now_ = kFoundedAt;
   int clusters_ = 0;
   std::map<std::pair<int, int>, Store> stores_;  ///< By host and store index (from 0).
+  std::map<std::pair<int, int>, model::SavedStore> unmounted_;
   std::map<int, Host> hosts_;
   std::map<int, std::vector<std::pair<int, model::Message>>> inboxes_;
   std::map<model::RangeNumber, model::Descriptor> ranges_;

@@ -652,7 +652,7 @@ export interface NodeStatus {
    */
   unsure: boolean;
   /**
-   * A fault is active on it.
+   * A fault is active on it, and explains its state.
    */
   ours: boolean;
   stage?: NodeStage;

@@ -6,11 +6,12 @@
 #include <utility>
 
 #include "common/base/duration_text.hpp"
+#include "common/base/text.hpp"
+#include "common/cluster/node_status.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/quorum/opinions.hpp"
 #include "exporter/observe/verdict/verdict.hpp"
 #include "exporter/sql/keys.hpp"
-#include "judge/nodes/node_status.hpp"
 
 namespace faultline::observe {
 
@@ -32,7 +33,7 @@ void add_absences(std::vector<Absence>& all, const NodeView& node, const Reading
     all.push_back({node.id, ReasonCode::decommissioning});
   if (chaos == nullptr) return;
   for (const auto& fault : chaos->faults) {
-    if (!is_open(fault.state) || !judge::is_on(fault, node)) continue;
+    if (!is_open(fault.state) || !is_on(fault, node)) continue;
     all.push_back({node.id, ReasonCode::fault_open, fault.kind, fault.expires_at});
   }
 }
@@ -99,6 +100,7 @@ ImpactBasis basis_of(std::vector<NodeRecord> records, const GaugeTimes& gauges, 
   basis.nodes = std::move(records);
   basis.gauges = gauges;
   basis.machine = readings.machine;
+  basis.made_at = readings.machine.time_at(now);
   basis.anything_read = nodes.counts.anything_read;
   basis.liveness_known = nodes.counts.confirmed;
   basis.placement_on = readings.placement.has_value();
@@ -110,6 +112,10 @@ ImpactBasis basis_of(std::vector<NodeRecord> records, const GaugeTimes& gauges, 
   basis.departed = opinions.departed;
   basis.lost_early = opinions.lost_early > 0;
   basis.stores = opinions.owners;
+  basis.missing_stores = opinions.missing_stores;
+  if (const auto& silent = nodes.counts.silent_addresses;
+      !silent.empty() && nodes.counts.answering > 0)
+    basis.network.push_back({ProblemCode::addresses_silent, {}, listed(silent)});
   basis.verdict = judge(nodes.counts, opinions, "", "", nullptr, {});
   basis.underreplicated = opinions.underreplicated.value_or(0);
   const bool lacks_a_store = std::ranges::any_of(nodes.views, [&](const NodeView& node) {

@@ -87,6 +87,12 @@ struct ImpactBasis {
   /// The dead nodes whose replicas the cluster has stopped replacing, although nodes are free.
   std::set<NodeId> not_replaced = {};
   MachineOffset machine = {};  ///< Questions are asked and answered by the machine's clock.
+  WallTime made_at = {};
+  std::vector<MissingStore> missing_stores = {};
+  UpgradeSettings upgrade = {};
+  /// The problems that show in the links, or at addresses whose nodes are not known.
+  std::vector<Problem> network = {};
+  bool is_supposed = false;  ///< It is the copy on which a step is proven, and gets no advice.
 
   /// Returns how old evidence from the time `at` is. An age is never negative.
   [[nodiscard]] std::optional<milliseconds> age_of(std::optional<ObserverTime> at,

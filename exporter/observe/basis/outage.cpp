@@ -5,8 +5,9 @@
 #include <set>
 #include <utility>
 
+#include "common/cluster/explanations.hpp"
+#include "common/cluster/node_status.hpp"
 #include "exporter/probe/probe_table.hpp"
-#include "judge/nodes/node_status.hpp"
 
 namespace faultline::observe {
 
@@ -84,7 +85,7 @@ std::vector<Outlook> outlook_of(const ClusterSnapshot& snapshot, const ImpactBas
   constexpr milliseconds kEndTogether{1'000};
   std::vector<FaultView> open;
   for (const auto& fault : snapshot.faults) {
-    if (is_open(fault.state) && judge::ends_as_planned(fault, snapshot)) open.push_back(fault);
+    if (is_open(fault.state) && ends_as_planned(fault, snapshot)) open.push_back(fault);
   }
   if (open.empty() || !basis.placement || !snapshot.verdict.computed.valid) return {};
   std::ranges::stable_sort(open, {}, &FaultView::expires_at);
@@ -102,9 +103,8 @@ std::vector<Outlook> outlook_of(const ClusterSnapshot& snapshot, const ImpactBas
       bool ends = false;
       bool stays = false;
       for (const auto& fault : snapshot.faults) {
-        if (!is_open(fault.state) || !judge::is_on(fault, node)) continue;
-        (fault.expires_at <= step.at && judge::ends_as_planned(fault, snapshot) ? ends : stays) =
-            true;
+        if (!accounts_for(fault, node, snapshot)) continue;
+        (fault.expires_at <= step.at && ends_as_planned(fault, snapshot) ? ends : stays) = true;
       }
       // Without a majority, the surviving nodes are not live either. They return with the others.
       const bool runs = node.process.state == ProcessState::reachable ||

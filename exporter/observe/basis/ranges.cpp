@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "judge/nodes/node_status.hpp"
+#include "common/cluster/node_status.hpp"
 
 namespace faultline::observe {
 
@@ -152,7 +152,7 @@ Ranges list_ranges(const ImpactBasis* basis, const sources::RangeLeases* leases,
 sources::FollowedRanges followed_ranges(const sources::RangeIds& wanted,
                                         const std::vector<RangeView>& listed,
                                         const ClusterSnapshot& snapshot) {
-  const auto away = judge::nodes_out_of_reach(snapshot);
+  const auto away = nodes_out_of_reach(snapshot);
   const auto is_away = [&](NodeId node) { return away.contains(node); };
   sources::FollowedRanges followed;
   for (const auto& range : listed) {

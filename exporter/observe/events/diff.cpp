@@ -6,9 +6,10 @@
 #include "common/base/result.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/fault_kinds.hpp"
+#include "common/cluster/links.hpp"
+#include "common/report/subjects.hpp"
 #include "exporter/observe/nodes/liveness.hpp"
 #include "exporter/observe/nodes/standing.hpp"
-#include "judge/words.hpp"
 
 namespace faultline::observe {
 
@@ -28,7 +29,7 @@ bool is_bad(const ClusterEvent& event) {
   return event.severity != Severity::info || event.kind == EventKind::leases_moved;
 }
 
-bool explains(const ClusterEvent& before, const ClusterEvent& event) {
+bool led_to(const ClusterEvent& before, const ClusterEvent& event) {
   if (is_bad(before) != is_bad(event) || event.at < before.at) return false;
   return is_bad(event) || event.at - before.at <= kComingBackTakes;
 }
@@ -49,7 +50,9 @@ class EventList {
   }
   void add_of_node(EventKind kind, Severity severity, NodeId node, std::string_view code,
                    std::string sentence) {
-    add(kind, severity, node, fault_behind(after_, node), code, std::move(sentence));
+    const auto* view = find_node(after_.nodes, node);
+    const auto symptom = severity == Severity::info ? std::nullopt : symptom_of(*view, after_);
+    add(kind, severity, node, fault_behind(after_, node, symptom), code, std::move(sentence));
   }
   void add_of_cluster(EventKind kind, Severity severity, std::string_view code,
                       std::string sentence) {
@@ -68,7 +71,7 @@ void add_delays(EventList& list, const ClusterSnapshot& before, const ClusterSna
     if (std::ranges::count(before.delayed_stops, stop.pod, &DelayedStop::pod) > 0) continue;
     list.add(EventKind::delayed_stop, stop.enforced ? Severity::info : Severity::warning,
              stop.node_id, nullptr, stop.enforced ? "delayed" : "would_delay",
-             with_reason(judge::delay_words(stop), stop.reason));
+             with_reason(report::delay_words(stop), stop.reason));
     list.events.back().cause = stop.holder;
   }
 }
@@ -140,8 +143,7 @@ void add_connectivity(EventList& list, const ClusterSnapshot& before,
   const auto& cuts = after.connectivity.sentence;
   if (before.connectivity.sentence == cuts) return;
   // What is no longer known for sure is not mended.
-  const bool mended = after.connectivity.valid && after.connectivity.cuts.empty();
-  if (cuts.empty() && !mended) return;
+  if (cuts.empty() && !are_links_whole(after.connectivity)) return;
   const auto severity = cuts.empty() ? Severity::info : Severity::warning;
   list.add_of_cluster(EventKind::connectivity, severity, cuts.empty() ? "mended" : "cut",
                       cuts.empty() ? "All nodes can see each other again" : cuts);
@@ -245,7 +247,7 @@ void link_causes(std::vector<ClusterEvent>& events, ContainerEvents& containers)
       continue;
     }
     const auto before = containers.find(*event.node_id);
-    if (before == containers.end() || !is_of_node(event.kind) || !explains(before->second, event)) {
+    if (before == containers.end() || !is_of_node(event.kind) || !led_to(before->second, event)) {
       continue;
     }
     event.cause_id = before->second.id;

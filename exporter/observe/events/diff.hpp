@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <map>
 #include <string>
 #include <vector>
@@ -10,6 +11,9 @@
 #include "exporter/observe/nodes/explaining_faults.hpp"
 
 namespace faultline::observe {
+
+/// Events since the start, by EventKind.
+using EventCounts = std::array<std::int64_t, kNames<EventKind>.size()>;
 
 /// What changed between two snapshots, for people, each with the open fault that explains it. Ids
 /// are 0: the publisher counts. `before` is null for the first snapshot, which has no events.

@@ -3,10 +3,11 @@
 #include <algorithm>
 #include <chrono>
 #include <iterator>
+#include <utility>
 
 #include "common/cluster/node_history.hpp"
-#include "common/cluster/timings.hpp"
-#include "judge/nodes/node_status.hpp"
+#include "common/cluster/node_status.hpp"
+#include "exporter/sql/dialect.hpp"
 
 namespace faultline::observe {
 
@@ -16,61 +17,151 @@ constexpr std::ptrdiff_t kStopsOfALoop = 3;
 constexpr std::chrono::minutes kLoopTakesMax{5};
 constexpr std::chrono::minutes kProvesItselfIn{2};
 constexpr std::chrono::minutes kStopIsNamedFor{15};
+constexpr std::chrono::minutes kNewVersionProvesItselfIn{10};
+constexpr std::chrono::hours kVersionIsNewFor{1};
 
-bool has_fault_lately(const NodeView& node, const Readings& readings, ObserverTime now) {
+bool is_older(const std::string& version, const std::string& other) {
+  if (version == other) return false;
+  const auto release = sql::parse_build_tag(version);
+  return release && release < sql::parse_build_tag(other);
+}
+
+bool has_fault_behind(const NodeView& node, Symptom symptom, ObserverTime well_at,
+                      const Readings& readings) {
   const auto* chaos = last_good(readings.containers);
-  const auto wall = readings.machine.time_at(now);
+  const auto at = readings.machine.time_at(well_at);
   return chaos != nullptr && std::ranges::any_of(chaos->faults, [&](const FaultView& fault) {
-           return (judge::is_on(fault, node) || judge::cuts_connections(fault)) &&
-                  wall - fault.ended_at.value_or(wall) < timings::kReturnTakesMax;
+           return explains(fault, role_in(fault, node), symptom, at) != Fit::no;
          });
+}
+
+/// A reservation explains only the stop of the process that ran when it was made.
+bool was_reserved_since(NodeId id, WallTime start, const std::vector<Reservation>& reservations) {
+  return std::ranges::any_of(reservations, [&](const Reservation& one) {
+    return one.since >= start && std::ranges::count(one.nodes, id) > 0;
+  });
 }
 
 }  // namespace
 
-void CrashLoops::follow(const Nodes& nodes, const Readings& readings, ObserverTime now) {
+void CrashLoops::follow(const Nodes& nodes, const Readings& readings,
+                        const std::vector<Reservation>& reservations, ObserverTime now) {
   // An exporter that has lost its own network sees every node go down.
   if (nodes.counts.cut_off) return;
   for (const auto& node : nodes.views) {
     auto& watch = watches_[node.id];
-    const bool is_down =
-        node.up == false && (is_lost(node.liveness) || nodes.kept.contacts.at(node.id).refused);
+    const bool is_refused = nodes.kept.contacts.at(node.id).refused;
+    const bool is_down = node.up == false && (is_lost(node.liveness) || is_refused);
     const bool has_started = has_restarted(watch.started_at, node.started_at);
+    const bool has_ended = has_started || (is_down && is_refused);
     if ((is_down && watch.up_since) || (has_started && !watch.awaits_start)) {
-      const bool has_drained = watch.drained_at > now - timings::kReturnTakesMax;
-      watch.stops.push_back({now, !has_drained});
+      Stop stop{now, watch.well_at, has_ended ? Symptom::stopped : Symptom::not_live};
+      const bool is_planned =
+          watch.drain == Drain::seen ||
+          was_reserved_since(node.id, readings.machine.time_at(watch.start_seen_at), reservations);
+      stop.is_crash = !(is_planned && maintenance_explains(stop.symptom));
+      const bool is_ahead = std::ranges::any_of(nodes.views, [&](const NodeView& other) {
+        return other.id != node.id && is_member(other) && is_older(other.version, watch.version);
+      });
+      if (is_ahead || watch.upgraded_at > now - kVersionIsNewFor) stop.new_version = watch.version;
+      watch.stops.push_back(std::move(stop));
+      if (watch.drain == Drain::seen) watch.drain = Drain::over;
       watch.up_since.reset();
       watch.awaits_start = true;
     }
-    if (has_started) watch.awaits_start = false;
+    if (!watch.up_since && !watch.stops.empty()) {
+      // chaosd may report its fault a moment after the node has gone.
+      auto& stop = watch.stops.back();
+      if (has_fault_behind(node, stop.symptom, stop.well_at, readings)) stop.is_crash = false;
+      stop.has_ended = stop.has_ended || has_ended;
+      const bool counts = stop.is_crash && stop.has_ended && !stop.new_version.empty();
+      if (counts && is_up(node)) watch.crashed_on = stop.new_version;
+    }
+    if (has_started) {
+      watch.awaits_start = false;
+      watch.start_seen_at = now;
+    }
+    if (node.started_at >= watch.started_at) follow_version(watch, node, nodes, now);
     watch.started_at = std::max(watch.started_at, node.started_at);
-    // chaosd may report its fault a moment after the node has gone.
-    if (!watch.up_since && !watch.stops.empty() && has_fault_lately(node, readings, now))
-      watch.stops.back().is_crash = false;
-    if (is_up(node) && !watch.up_since) watch.up_since = now;
-    if (node.liveness.state == Liveness::draining) watch.drained_at = now;
+    if (is_up(node)) {
+      watch.well_at = now;
+      watch.up_since = watch.up_since.value_or(now);
+      if (is_live(node)) watch.drain = Drain::none;
+    }
+    if (node.liveness.state == Liveness::draining && watch.drain == Drain::none)
+      watch.drain = Drain::seen;
     std::erase_if(watch.stops, [&](const Stop& stop) { return now - stop.at > kStopIsNamedFor; });
+  }
+}
+
+void CrashLoops::follow_version(Watch& watch, const NodeView& node, const Nodes& nodes,
+                                ObserverTime now) {
+  if (is_older(watch.version, node.version)) {
+    watch.upgraded_at = now;
+    watch.rolled_back_from.clear();
+  } else if (is_older(node.version, watch.version)) {
+    watch.upgraded_at.reset();
+    watch.rolled_back_from = watch.version;
+  }
+  if (!node.version.empty()) watch.version = node.version;
+  // What is known of a version matters only while it is the newest in the cluster.
+  for (auto* version : {&watch.crashed_on, &watch.rolled_back_from}) {
+    if (version->empty()) continue;
+    const auto is_newer = [&](const NodeView& one) { return is_older(*version, one.version); };
+    if (std::ranges::count(nodes.views, *version, &NodeView::version) == 0 ||
+        std::ranges::any_of(nodes.views, is_newer))
+      version->clear();
   }
 }
 
 std::optional<Observation> CrashLoops::observation_of(NodeId id, ObserverTime now) const {
   const auto found = watches_.find(id);
-  if (found == watches_.end() || std::ssize(found->second.stops) < kStopsOfALoop)
-    return std::nullopt;
+  if (found == watches_.end() || found->second.stops.empty()) return std::nullopt;
   const auto& watch = found->second;
   const auto last = watch.stops.back().at;
   const auto crashes = std::ranges::count_if(watch.stops, [&](const Stop& stop) {
     return stop.is_crash && last - stop.at <= kLoopTakesMax;
   });
-  if (crashes < kStopsOfALoop || now - watch.up_since.value_or(now) >= kProvesItselfIn) {
-    return Observation::assuming(
-        now,
-        "This answer assumes that {nodes} will stay up, after going down repeatedly "
-        "in the last quarter of an hour");
+  const auto after_upgrade = std::ranges::find_if(watch.stops, [&](const Stop& stop) {
+    return stop.is_crash && stop.has_ended && !stop.new_version.empty() &&
+           stop.new_version == watch.version;
+  });
+  const bool is_on_trial = after_upgrade != watch.stops.end();
+  const auto up_for = now - watch.up_since.value_or(now);
+  if (up_for < (is_on_trial ? kNewVersionProvesItselfIn : kProvesItselfIn)) {
+    const auto on_version = is_on_trial ? " on its new version " + watch.version : "";
+    if (crashes >= kStopsOfALoop) {
+      const auto since = is_on_trial ? after_upgrade : std::prev(watch.stops.end(), kStopsOfALoop);
+      return Observation{ConditionState::fails,
+                         now,
+                         "{nodes} went down repeatedly in the last minutes" + on_version,
+                         ProblemCode::crash_loop,
+                         false,
+                         since->at};
+    }
+    if (is_on_trial) {
+      return Observation{ConditionState::fails,
+                         now,
+                         "{nodes} has crashed" + on_version,
+                         ProblemCode::crashed_after_upgrade,
+                         false,
+                         after_upgrade->at};
+    }
   }
-  return Observation{
-      ConditionState::fails,   now,   "{nodes} went down repeatedly in the last minutes",
-      ProblemCode::crash_loop, false, std::prev(watch.stops.end(), kStopsOfALoop)->at};
+  if (std::ssize(watch.stops) < kStopsOfALoop) return std::nullopt;
+  return Observation::assuming(
+      now,
+      "This answer assumes that {nodes} will stay up, after going down repeatedly "
+      "in the last quarter of an hour");
+}
+
+std::string CrashLoops::objection_to_upgrade(NodeId id) const {
+  const auto found = watches_.find(id);
+  if (found == watches_.end()) return "";
+  const auto& watch = found->second;
+  if (!watch.crashed_on.empty()) return node_name(id) + " has crashed on " + watch.crashed_on;
+  if (watch.rolled_back_from.empty()) return "";
+  return node_name(id) + " was rolled back from " + watch.rolled_back_from;
 }
 
 }  // namespace faultline::observe

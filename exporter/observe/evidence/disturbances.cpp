@@ -5,10 +5,10 @@
 #include <set>
 #include <utility>
 
+#include "common/cluster/node_status.hpp"
 #include "exporter/observe/nodes/liveness.hpp"
 #include "exporter/observe/nodes/node_fields.hpp"
 #include "exporter/observe/nodes/store_gauges.hpp"
-#include "judge/nodes/node_status.hpp"
 
 namespace faultline::observe {
 
@@ -31,7 +31,7 @@ std::set<NodeId> cut_off_nodes(const Connectivity& connectivity, const NodeHisto
   for (const auto& link : links) {
     for (const auto id : {link.a, link.b}) {
       const bool was_away = histories.contains(id) && histories.at(id).away;
-      if (lost[id] == std::max(lost[link.a], lost[link.b]) && (judge::is_broken(link) || was_away))
+      if (lost[id] == std::max(lost[link.a], lost[link.b]) && (is_broken(link) || was_away))
         nodes.insert(id);
     }
   }
@@ -42,8 +42,8 @@ bool is_blocked_by_fault(const NodeView& node, const Readings& readings, Observe
   const auto* chaos = fresh(readings.containers, now, kContainersAgeMax);
   return chaos != nullptr && std::ranges::any_of(chaos->faults, [&](const FaultView& fault) {
            const bool blocks =
-               judge::cuts_connections(fault) || row_of(fault.kind).effect == NodeEffect::stalls;
-           return blocks && is_open(fault.state) && judge::is_on(fault, node);
+               cuts_connections(fault) || row_of(fault.kind).effect == NodeEffect::stalls;
+           return blocks && is_open(fault.state) && is_on(fault, node);
          });
 }
 

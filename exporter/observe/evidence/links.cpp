@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/cluster/links.hpp"
 #include "exporter/observe/nodes/liveness.hpp"
 #include "exporter/observe/nodes/nodes.hpp"
 #include "exporter/observe/nodes/store_gauges.hpp"
@@ -53,7 +54,7 @@ ObserverTime shows_as_down_from(const NodeView& node, const Nodes& nodes, const 
 /// concern then, because they cannot commit to a range whose majority is on this side. If any node
 /// still reaches both sides, they can.
 bool is_on_larger_side(NodeId node, const Nodes& nodes) {
-  const auto& cuts = nodes.connectivity.cuts;
+  const auto cuts = failing_links(nodes.connectivity);
   std::set<NodeId> beyond;
   for (const auto& cut : cuts) {
     if (cut.a == node || cut.b == node) beyond.insert(cut.a == node ? cut.b : cut.a);

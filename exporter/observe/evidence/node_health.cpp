@@ -81,8 +81,15 @@ void NodeHealth::follow(const std::vector<NodeView>& nodes, const Readings& read
   auto before = std::exchange(watches_, {});
   const auto offset_limit = clock_offset_limit(readings, now);
   for (const auto& node : nodes) {
-    if (!may_be_up(node)) continue;
     auto& watch = watches_[node.id] = std::move(before[node.id]);
+    if (!may_be_up(node)) {
+      // The gauges of a node vanish some seconds before it is known to be down.
+      if (std::exchange(watch.may_be_up, false) &&
+          watch.trouble_seen_at > now - timings::kReturnTakesMax)
+        watch.seen = watch.trouble;
+      continue;
+    }
+    if (!std::exchange(watch.may_be_up, true)) watch = {};
     const auto gauges = gauges_of(node.id, readings, now);
     auto signs = gauges ? signs_in(*gauges->values, offset_limit) : std::vector<HealthSign>{};
     if (const auto count = gauges ? gauges->values->slow_disk_operations : std::nullopt) {
@@ -98,6 +105,7 @@ void NodeHealth::follow(const std::vector<NodeView>& nodes, const Readings& read
     const auto at = gauges ? gauges->counted_after : now;
     const auto since = watch.seen.fails_since.value_or(at);
     watch.seen = {ConditionState::holds, at};
+    if (signs.empty() && gauges && is_up(node)) watch.trouble_seen_at.reset();
     if (signs.empty()) continue;
     std::vector<std::string> reasons;
     for (const auto& [problem, reason] : signs) {
@@ -108,6 +116,8 @@ void NodeHealth::follow(const std::vector<NodeView>& nodes, const Readings& read
     watch.seen.reason = listed(reasons);
     watch.seen.wait_for = "Ask again when that is mended; if it is harmless, see --catch-up.limit";
     watch.seen.fails_since = since;
+    watch.trouble = watch.seen;
+    watch.trouble_seen_at = now;
   }
 }
 

@@ -12,7 +12,8 @@
 namespace faultline::observe {
 
 /// Finds the nodes whose own gauges show that they are overloaded or about to fail: by their
-/// storage, their clock or their open files. A gauge that was not read shows nothing.
+/// storage, their clock or their open files. A gauge that was not read shows nothing. A node that
+/// goes down keeps its last trouble, which may be why it did.
 ///
 /// It is a plain value, which the observer keeps between its runs.
 class NodeHealth {
@@ -23,6 +24,9 @@ class NodeHealth {
  private:
   struct Watch {
     Observation seen;
+    bool may_be_up = true;
+    Observation trouble;                          ///< The last observation that failed.
+    std::optional<ObserverTime> trouble_seen_at;  ///< Empty once later gauges were good.
     std::optional<std::int64_t> slow_disk_operations;
     std::optional<ObserverTime> disk_was_slow_at;
   };

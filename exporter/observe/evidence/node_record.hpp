@@ -1,11 +1,13 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "common/cluster/explanations.hpp"
 #include "common/cluster/impact.hpp"
 #include "common/cluster/problems.hpp"
 #include "common/cluster/states.hpp"
@@ -73,7 +75,12 @@ struct NodeRecord {
   std::optional<ClusterTime> started_at = {};
   bool is_surely_down = false;  ///< It is known to be down, not just unreachable.
   NodeMembership membership = NodeMembership::member;
-  std::optional<ProblemCode> away = {};  ///< Why it is gone or cut off, if it is.
+  std::optional<ProblemCode> away = {};   ///< Why it is gone or cut off, if it is.
+  Symptom symptom = Symptom::stopped;     ///< How that shows.
+  std::map<Symptom, Fit> explained = {};  ///< The symptoms that injected faults can cause on it.
+  std::string version = {};
+  /// Why no other node should get its newest release, such as "n1 has crashed on v25.4.0".
+  std::string against_upgrade = {};
   bool lacks_a_store =
       false;             ///< It is known to run without a store, whose replicas count as lost.
   bool has_cut = false;  ///< One of its links has been cut for a while.
@@ -88,7 +95,8 @@ struct NodeRecord {
   Observation caught_up = {};  ///< It lacks no writes.
   Observation writes = {};     ///< Its replicas take requests.
   Observation links = {};      ///< It reaches the nodes with which it may form a quorum.
-  Observation health = {};     ///< Nothing shows that it is overloaded, or about to fail.
+  /// Nothing shows that it is overloaded, or about to fail. A node that is down keeps its last one.
+  Observation health = {};
 
   /// Returns whether the node is up, but the cluster keeps failing to say whether its links work.
   [[nodiscard]] bool has_unseen_links() const {

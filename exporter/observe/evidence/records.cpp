@@ -6,13 +6,14 @@
 
 #include "common/base/text.hpp"
 #include "common/cluster/identity.hpp"
+#include "common/cluster/links.hpp"
+#include "common/cluster/node_status.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/evidence/catch_up_words.hpp"
 #include "exporter/observe/evidence/gauge_times.hpp"
 #include "exporter/observe/nodes/membership.hpp"
 #include "exporter/observe/nodes/store_gauges.hpp"
 #include "exporter/observe/readings/readings.hpp"
-#include "judge/nodes/node_status.hpp"
 
 namespace faultline::observe {
 
@@ -178,6 +179,7 @@ NodeRecord record_of(const NodeView& node, const Contact& contact, const NodeHis
   record.is_out_of_reach = node.process.state != ProcessState::reachable && is_up(node);
   record.address = node.address;
   record.locality = node.locality;
+  record.version = node.version;
   record.started_at = history.started_at;
   record.is_surely_down = contact.is_surely_down;
   record.lacks_a_store =
@@ -198,20 +200,21 @@ std::vector<NodeRecord> make_records(const Nodes& nodes, const Opinions& opinion
     const auto& contact = nodes.kept.contacts.at(node.id);
     const auto& history = memory.disturbances.histories.at(node.id);
     auto& record = records.emplace_back(record_of(node, contact, history, opinions));
+    record.against_upgrade = memory.crashes.objection_to_upgrade(node.id);
+    record.health = memory.health.observation_of(node.id);
+    if (auto loop = memory.crashes.observation_of(node.id, now); loop && record.health.allows_yes())
+      record.health = *std::move(loop);
     if (!may_be_up(node) && !record.up) continue;
     record.gives_metrics = gauges_on_page(node.id, readings, now).has_value();
     record.ready = observe_readiness(node, nodes, readings.machine);
     record.stores = observe_stores(node, contact, history, opinions, readings);
     record.in_doubt = !(record.ready.allows_yes() && record.stores.allows_yes()) &&
-                      !judge::is_gone(node, opinions.on_hold);
+                      !is_gone(node, opinions.on_hold);
     record.caught_up =
         observe_raft(ProblemCode::catching_up, followers.doubted.contains(node.id),
                      std::ranges::count(named, node.id) > 0, followers.rests_on, followers);
     record.writes = observe_writes(node, opinions, followers, memory.service, readings.machine);
     record.links = observe_links(node.id, memory.disturbances.links, nodes);
-    record.health = memory.health.observation_of(node.id);
-    if (auto loop = memory.crashes.observation_of(node.id, now); loop && record.health.allows_yes())
-      record.health = *std::move(loop);
     if (!followers.is_overruled) discard_old_evidence(record, memory, now);
   }
   return records;
@@ -223,7 +226,8 @@ Stalls with_lasting_trouble(Stalls stalls, const std::vector<NodeRecord>& record
   std::vector<NodeId> stuck;
   for (const auto& record : records) {
     if (record.writes.has_failed_for(kHold) && !service.has_cuts()) stuck.push_back(record.id);
-    if (record.health.has_failed_for(kHold)) stalls.failing_nodes.push_back(record.id);
+    if ((record.up || record.in_doubt) && record.health.has_failed_for(kHold))
+      stalls.failing_nodes.push_back(record.id);
   }
   auto reasons = reasons_of(records, stuck, &NodeRecord::writes);
   for (auto& reason : reasons_of(records, stalls.failing_nodes, &NodeRecord::health))
@@ -250,7 +254,8 @@ void overrule_lasting_trouble(std::vector<NodeRecord>& records, milliseconds lim
 }  // namespace
 
 Evidence gather_evidence(EvidenceMemory memory, const Nodes& nodes, const Opinions& opinions,
-                         const Readings& readings, milliseconds limit, ObserverTime now) {
+                         const Readings& readings, const std::vector<Reservation>& reservations,
+                         milliseconds limit, ObserverTime now) {
   auto& seen = memory.disturbances;
   seen = follow_disturbances(std::move(seen), nodes, opinions, readings, now);
   auto [followers, stalls, backlog] =
@@ -259,10 +264,10 @@ Evidence gather_evidence(EvidenceMemory memory, const Nodes& nodes, const Opinio
       .present = seen.present,
       .catching_up = followers.catch_up.nodes,
       .explained_until = std::max(seen.outage_at, seen.returned_at),
-      .has_cuts = !seen.links.cut.empty() || !nodes.connectivity.cuts.empty()};
+      .has_cuts = !seen.links.cut.empty() || !failing_links(nodes.connectivity).empty()};
   memory.service.follow(nodes.views, context, readings, now);
   memory.health.follow(nodes.views, readings, now);
-  memory.crashes.follow(nodes, readings, now);
+  memory.crashes.follow(nodes, readings, reservations, now);
 
   auto records = make_records(nodes, opinions, followers, memory, readings, now);
   stalls = with_lasting_trouble(std::move(stalls), records, memory.service);

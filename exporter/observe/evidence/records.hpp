@@ -32,6 +32,7 @@ struct Evidence {
 /// Runs the detectors, and makes the record of each node. `limit` is --catch-up.limit. Pure.
 [[nodiscard]] Evidence gather_evidence(EvidenceMemory memory, const Nodes& nodes,
                                        const Opinions& opinions, const Readings& readings,
+                                       const std::vector<Reservation>& reservations,
                                        milliseconds limit, ObserverTime now);
 
 }  // namespace faultline::observe

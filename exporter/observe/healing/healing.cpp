@@ -7,10 +7,11 @@
 
 #include "common/base/duration_text.hpp"
 #include "common/base/text.hpp"
+#include "common/cluster/node_status.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/healing/places.hpp"
 #include "exporter/observe/nodes/explaining_faults.hpp"
-#include "judge/nodes/node_status.hpp"
+#include "exporter/observe/nodes/standing.hpp"
 
 namespace faultline::observe {
 
@@ -34,10 +35,16 @@ struct Vacancy {
   std::optional<WallTime> dead_at;
 };
 
+/// Returns the fault that keeps the node down, or that did a moment ago. Null if there is none.
+const FaultView* fault_that_holds(const ClusterSnapshot& snapshot, NodeId id) {
+  const auto* node = find_node(snapshot.nodes, id);
+  return node == nullptr ? nullptr : fault_behind(snapshot, id, symptom_of(*node, snapshot));
+}
+
 std::optional<WallTime> return_of(const ClusterSnapshot& snapshot, NodeId id) {
-  const auto* fault = fault_behind(snapshot, id);
+  const auto* fault = fault_that_holds(snapshot, id);
   if (fault == nullptr) return {};
-  if (is_open(fault->state) && !judge::ends_as_planned(*fault, snapshot)) return {};
+  if (is_open(fault->state) && !ends_as_planned(*fault, snapshot)) return {};
   const auto ends = fault->ended_at.value_or(fault->expires_at);
   if (snapshot.at - ends > timings::kReturnTakesMax) return std::nullopt;
   return ends + kReturnTakes;
@@ -156,7 +163,7 @@ void note_move(CopyPace& pace, std::int64_t left, ObserverTime at) {
 /// By a fault that is still open.
 bool is_held_down(const Remedied& some, const ClusterSnapshot& snapshot) {
   return std::any_of(some.nodes.begin(), some.nodes.end(), [&](NodeId id) {
-    const auto* fault = fault_behind(snapshot, id);
+    const auto* fault = fault_that_holds(snapshot, id);
     return fault != nullptr && is_open(fault->state);
   });
 }

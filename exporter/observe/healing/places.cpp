@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "judge/headline/rebuild.hpp"
+#include "common/report/subjects.hpp"
 
 namespace faultline::observe {
 
@@ -80,7 +80,7 @@ NodeRoles roles_of(const ImpactBasis& basis, const Supposed& supposed) {
   auto may_stop = supposed.busy;
   for (const auto& absence : basis.absences) {
     if (absence.code == ReasonCode::decommissioning) {
-      roles.leaving.insert(absence.node);
+      if (!supposed.recommissioned.contains(absence.node)) roles.leaving.insert(absence.node);
     } else {
       (absence.code == ReasonCode::draining ? drained : may_stop).insert(absence.node);
     }
@@ -338,7 +338,7 @@ Replacement find_places(const ImpactBasis& basis, const std::set<NodeId>& lost) 
   if (counts.without_free_node == 0) return counts;
   counts.only_system_ranges = found.only_system_ranges;
   for (const auto& one : found.needed) counts.nodes_needed += one.nodes;
-  counts.needed_in = judge::localities_of(found.needed);
+  counts.needed_in = report::localities_of(found.needed);
   return counts;
 }
 

@@ -25,6 +25,7 @@ struct Supposed {
   std::set<NodeId> down = {};
   std::set<NodeId> decommissioned = {};
   std::set<NodeId> busy = {};  ///< They keep their replicas, but take none and may stop soon.
+  std::set<NodeId> recommissioned = {};
 };
 
 /// Sorts the nodes by the part that they play in the placement of replicas.

@@ -88,7 +88,7 @@ std::optional<WallTime> reported_since(const LinkPair& pair, const Reports& repo
 }
 
 void fill_row(NodeView& node, const std::vector<NodeView>& nodes, const NodeStatuses& statuses,
-              const judge::LinkTracker& links, bool clear) {
+              const LinkTracker& links, bool clear) {
   const bool whole = nodes.size() <= kWholeRowsMax;
   for (const auto& peer : nodes) {
     if (peer.id == node.id || !is_member(peer)) continue;
@@ -97,8 +97,7 @@ void fill_row(NodeView& node, const std::vector<NodeView>& nodes, const NodeStat
     if (is_gone(peer)) {
       link.state = LinkState::down;
     } else if (const auto* record = links.find(pair)) {
-      if (judge::is_broken(*record) || (record->fails && record->has_lasted))
-        link.state = LinkState::cut;
+      if (is_broken(*record) || (record->fails && record->has_lasted)) link.state = LinkState::cut;
     } else if (node.connectivity.peers_lost && (clear || *node.connectivity.peers_lost == 0)) {
       link.state = LinkState::connected;
     }
@@ -142,8 +141,7 @@ auto settled(const std::map<NodeId, std::int64_t>& lost) {
 }  // namespace
 
 Connectivity fill_connectivity(std::vector<NodeView>& nodes, const PeerCounter& counter,
-                               const Readings& readings, judge::LinkTracker& links,
-                               ObserverTime now) {
+                               const Readings& readings, LinkTracker& links, ObserverTime now) {
   const auto wall = readings.machine.time_at(now);
   const auto reports = read_reports(nodes, counter, readings, now);
   std::vector<LinkPair> cuts(reports.named.begin(), reports.named.end());

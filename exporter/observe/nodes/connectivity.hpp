@@ -7,10 +7,10 @@
 #include <utility>
 #include <vector>
 
+#include "common/cluster/links.hpp"
 #include "common/cluster/snapshot.hpp"
 #include "exporter/observe/nodes/lost_peers.hpp"
 #include "exporter/observe/readings/readings.hpp"
-#include "judge/nodes/links.hpp"
 
 namespace faultline::observe {
 
@@ -18,11 +18,9 @@ namespace faultline::observe {
 /// liveness and standing already, and updates `links`.
 [[nodiscard]] Connectivity fill_connectivity(std::vector<NodeView>& nodes,
                                              const PeerCounter& counter, const Readings& readings,
-                                             judge::LinkTracker& links, ObserverTime now);
+                                             LinkTracker& links, ObserverTime now);
 
 // The arithmetic behind it. All pure.
-
-using judge::LinkPair;
 
 /// The pairs that explain how many peers each node has lost, if only one set of pairs does (as for
 /// one pair, or for one node that lost all): the gauges count peers and do not name them.

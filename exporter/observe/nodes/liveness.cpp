@@ -6,11 +6,11 @@
 #include "common/base/duration_text.hpp"
 #include "common/base/result.hpp"
 #include "common/base/text.hpp"
+#include "common/cluster/node_status.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/nodes/membership.hpp"
 #include "exporter/observe/nodes/standing.hpp"
 #include "exporter/sql/dialect.hpp"
-#include "judge/nodes/node_status.hpp"
 
 namespace faultline::observe {
 
@@ -139,7 +139,7 @@ std::optional<bool> is_live_of(NodeId id, const std::vector<Witness>& witnesses)
 bool is_cut_ordered(const Readings& readings) {
   if (!readings.containers || !readings.containers->part) return false;
   return std::ranges::any_of(readings.containers->part->faults, [](const FaultView& fault) {
-    return judge::cuts_connections(fault) && is_open(fault.state);
+    return cuts_connections(fault) && is_open(fault.state);
   });
 }
 

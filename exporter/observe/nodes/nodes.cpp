@@ -57,6 +57,8 @@ NodeCounts count_seeds(const Readings& readings, const Seeds& seeds, std::size_t
     if (by_http ? !probe.http.has_value() : probe.sql.empty()) continue;
     if (probe.state == ProcessState::reachable) ++counts.answering;
     if (probe.state == ProcessState::unresponsive) ++counts.silent;
+    if (probe.state == ProcessState::unresponsive || probe.state == ProcessState::unreachable)
+      counts.silent_addresses.push_back(probe.sql.empty() ? *probe.http : probe.sql);
     // A node is ready only while the cluster has a quorum; the other addresses may be out of reach.
     if (probe.ready == true) counts.processes_known = false;
   }
@@ -122,7 +124,7 @@ bool serve_without_liveness(const Nodes& nodes, const Readings& readings, Observ
            gauges->counted_after > readings.machine.to_observer(node.liveness.since);
   };
   // One node alone may hold the leases of ranges with one replica.
-  return nodes.connectivity.valid && nodes.connectivity.cuts.empty() &&
+  return are_links_whole(nodes.connectivity) &&
          std::ranges::count_if(nodes.views, holds_leases) > 1;
 }
 

@@ -4,12 +4,12 @@
 #include <string>
 #include <vector>
 
+#include "common/cluster/links.hpp"
 #include "common/cluster/snapshot.hpp"
 #include "exporter/observe/nodes/inventory.hpp"
 #include "exporter/observe/nodes/liveness.hpp"
 #include "exporter/observe/nodes/lost_peers.hpp"
 #include "exporter/observe/nodes/standing.hpp"
-#include "judge/nodes/links.hpp"
 
 namespace faultline::observe {
 
@@ -19,7 +19,7 @@ struct NodeMemory {
   std::string chaosd;                        ///< Which run of chaosd reported the containers.
   std::optional<ObserverTime> witnessed_at;  ///< When gossip could last be trusted.
   PeerCounter peers;
-  judge::LinkTracker links;
+  LinkTracker links;
 };
 
 /// How many nodes there are, and how many of them count as what.
@@ -38,6 +38,7 @@ struct NodeCounts {
   bool denied = false;           ///< Nodes answer, and each reports itself not live.
   bool on_leader_leases = false;  ///< They serve all the same.
   bool logins_fail = false;       ///< They show it only by failing to look up our user.
+  std::vector<std::string> silent_addresses = {};  ///< Of those given, while no node is known.
 };
 
 /// Stage 2: every node, from all that is known of it.

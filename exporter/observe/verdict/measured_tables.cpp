@@ -7,8 +7,8 @@
 
 #include "common/base/text.hpp"
 #include "common/report/sentences.hpp"
+#include "common/report/subjects.hpp"
 #include "exporter/observe/readings/readings.hpp"
-#include "judge/words.hpp"
 
 namespace faultline::observe {
 
@@ -137,7 +137,7 @@ std::vector<std::string> tables_of_keys(const sources::KeyChoice& choice, KeySet
 }
 
 std::string table_list(const std::vector<std::string>& names) {
-  return judge::table_words(names, std::ssize(names));
+  return report::table_words(names, std::ssize(names));
 }
 
 /// Returns words such as "bank.accounts does" or "3 tables do".

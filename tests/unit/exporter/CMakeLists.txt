@@ -14,17 +14,17 @@ faultline_test(unit_exporter LABEL unit ONE_THREAD
     observe/client_load_test.cpp observe/nodes/lost_peers_test.cpp observe/observer_clock_test.cpp observe/nodes/connectivity_test.cpp
     observe/quorum/departures_test.cpp observe/events/diff_test.cpp observe/nodes/directory_test.cpp observe/quorum/doubt_test.cpp
     observe/healing/healing_test.cpp observe/nodes/liveness_test.cpp observe/quorum/lost_stores_test.cpp observe/nodes/node_gauges_test.cpp
-    observe/observer_test.cpp observe/quorum/old_descriptors_test.cpp observe/quorum/quorum_test.cpp observe/events/range_events_test.cpp
+    observer_test.cpp observe/quorum/old_descriptors_test.cpp observe/quorum/quorum_test.cpp observe/events/range_events_test.cpp
     observe/basis/ranges_test.cpp observe/nodes/replica_counts_test.cpp observe/nodes/standing_test.cpp
     observe/evidence/stuck_writes_test.cpp observe/events/timeline_test.cpp observe/verdict/verdict_test.cpp observe/nodes/witness_test.cpp
-    probe/probe_ledger_test.cpp safety/conditions_test.cpp observe/problems_test.cpp observe/nodes/membership_test.cpp
+    probe/probe_ledger_test.cpp safety/conditions_test.cpp observe/problems/problems_test.cpp observe/nodes/membership_test.cpp
     observe/evidence/records_test.cpp observe/healing/replacement_test.cpp observe/healing/places_test.cpp safety/cut_off_answer_test.cpp
     safety/remedy_test.cpp safety/overview_test.cpp safety/decommission_test.cpp safety/impact_answer_test.cpp safety/impact_test.cpp
     safety/restart_plan_test.cpp safety/shared_ranges_test.cpp safety/survival_test.cpp sources/balancers_test.cpp
     sources/cluster_log_test.cpp sources/followed_range_test.cpp sources/kv_status_test.cpp sources/kv_tier_test.cpp
     sources/leaseholders_test.cpp sources/placement_cost_test.cpp sources/vars_text_test.cpp sql/access_test.cpp sql/cells_test.cpp
     sql/connection_url_test.cpp sources/alerts_test.cpp sql/keys_test.cpp tables/table_checker_test.cpp tables/table_keys_test.cpp
-    probe/counter_test.cpp
+    probe/counter_test.cpp safety/proofs_test.cpp
   LINKS faultline_toy_cluster faultline_exporter)
 
 # What waits for peers, with threads and deadlines.

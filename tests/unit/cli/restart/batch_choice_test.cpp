@@ -176,7 +176,7 @@ TEST_F(RestartOfAnyNode, ANodeWithoutReplicasThatIsDeadOrNeverJoinedIsMentionedA
   options.named = options.chosen;
   EXPECT_EQ(preview().result, RestartResult::planned);
   EXPECT_EQ(run().reason, "3 nodes restarted and caught up");
-  EXPECT_THAT(said, HasSubstr("`cockroach node decommission 4` removes it"));
+  EXPECT_THAT(said, HasSubstr("`faultline can-i decommission n4` says whether it can be removed"));
 }
 
 TEST_F(RestartOfAnyNode, ADeadNodeThatMayHoldReplicasIsAFailure) {

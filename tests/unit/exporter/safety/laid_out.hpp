@@ -29,6 +29,7 @@ struct LaidOut {
     known.anything_read = known.liveness_known = known.placement_on = true;
     known.placement_read_at = test::observed(kNow);
     known.verdict.state = VerdictState::available;
+    known.made_at = kNow;
     for (const auto& locality : localities) {
       const NodeId id{std::ssize(known.nodes) + 1};
       auto& node = known.nodes.emplace_back(observe::NodeRecord{id, true, true, 0});

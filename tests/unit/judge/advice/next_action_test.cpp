@@ -34,8 +34,8 @@ struct NextActionOf : ::testing::Test {
     cluster.verdict.state = VerdictState::degraded;
     cluster.verdict.can_lose_nodes = 0;
     cluster.ranges_underreplicated = 66;
-    if (cluster.problems.empty()) cluster.problems = {{ProblemCode::stopped}};
-    cluster.problems.front().nodes.push_back(one.id);
+    if (!cluster.problems) cluster.problems = std::vector<Problem>{{ProblemCode::stopped}};
+    cluster.problems->front().nodes.push_back(one.id);
     return one;
   }
   [[nodiscard]] NextAction action() { return actions.next(cluster, {}).value_or(NextAction{}); }
@@ -78,8 +78,29 @@ TEST_F(NextActionOf, OurFaultIsToWaitUnlessItIsOverdueOrRangesNeedItsNode) {
   crash(4, 6'000);
   EXPECT_THAT(action().nodes, ElementsAre(NodeId{4}));
   cluster.verdict.state = VerdictState::unavailable;
-  EXPECT_EQ(action().step.title, "Heal the fault on n2");
-  EXPECT_EQ(action().steps.value().at(1).step.title, "Start n4");
+  EXPECT_EQ(action().step.title, "Start n4");
+  EXPECT_EQ(action().steps.value().at(1).step.title, "Heal the fault on n2");
+}
+
+TEST_F(NextActionOf, ATotalOutageBesideAFaultOfClientsHasBothSteps) {
+  auto& fault = cluster.faults.emplace_back();
+  fault.kind = FaultKind::client_reset;
+  fault.state = FaultState::active;
+  cluster.verdict.state = VerdictState::unreachable;
+  EXPECT_EQ(action().step.title, "Check whether the nodes run");
+  EXPECT_EQ(action().steps.value().at(1).step.title, "Wait, or heal the fault");
+  EXPECT_TRUE(action().unplanned);
+}
+
+TEST_F(NextActionOf, ADecommissioningHasStalledOnlyIfALaterReadingHasTheSameCount) {
+  cluster.problems =
+      std::vector<Problem>{{ProblemCode::decommissioning, {NodeId{4}}, "", 334, cluster.at}};
+  for (int minute = 0; minute < 10; ++minute) {
+    EXPECT_EQ(action().code, ActionCode::wait);
+    cluster.at += std::chrono::minutes{1};
+  }
+  cluster.problems->front().seen_at = cluster.at;
+  EXPECT_EQ(action().code, ActionCode::check_zones);
 }
 
 TEST_F(NextActionOf, ASilentTableIsToFindItsRanges) {
@@ -125,10 +146,12 @@ TEST_F(NextActionOf, SingleReplicasIsToRaiseTheirNumberUnlessTheClusterIsNew) {
   EXPECT_EQ(action().step.title, "Raise num_replicas");
 }
 
-TEST(Steps, EachHasItsMarksFilled) {
+TEST(Steps, EachHasItsMarksFilledAndOrdersNothingRisky) {
   for (const auto name : kNames<ProblemCode>) {
     const auto text = step_text({parse_enum<ProblemCode>(name).value(), {NodeId{2}}, "Detail."});
     EXPECT_EQ(text.find_first_of("{|}"), std::string::npos) << text;
+    for (const auto* order : {"Restart ", "restart it", "restart that", "node decommission"})
+      EXPECT_THAT(text, testing::Not(HasSubstr(order))) << "that needs a proof";
   }
 }
 

@@ -5,7 +5,7 @@
 
 #include "common/base/files.hpp"
 #include "common/base/gzip.hpp"
-#include "judge/nodes/node_status.hpp"
+#include "common/cluster/node_status.hpp"
 #include "tests/unit/judge/judged.hpp"
 
 namespace faultline::judge {

@@ -1,4 +1,4 @@
-#include "judge/nodes/links.hpp"
+#include "common/cluster/links.hpp"
 
 #include <chrono>
 #include <optional>

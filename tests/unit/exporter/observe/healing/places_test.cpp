@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "common/report/subjects.hpp"
 #include "judge/headline/rebuild.hpp"
 #include "tests/unit/exporter/safety/laid_out.hpp"
 
@@ -45,13 +46,13 @@ TEST(ReplicaPlaces, ANonVoterStaysInItsOwnRegion) {
   auto cluster = multi_region();
   const auto places = places_without(cluster, {3, 4, 6});
   EXPECT_THAT(places.stranded, ElementsAre(NodeId{3}, NodeId{6}));
-  EXPECT_EQ(judge::more_nodes(places.needed), "a node in region ap and a node in region eu");
+  EXPECT_EQ(report::more_nodes(places.needed), "a node in region ap and a node in region eu");
 }
 
 TEST(ReplicaPlaces, ANodeForOneRegionAlsoServesRangesThatMayGoAnywhere) {
   auto cluster = multi_region();
   cluster.add("/Min", {1, 2, 3, 4, 6});
-  EXPECT_EQ(judge::more_nodes(places_without(cluster, {3, 5}).needed), "a node in region eu");
+  EXPECT_EQ(report::more_nodes(places_without(cluster, {3, 5}).needed), "a node in region eu");
 }
 
 TEST(ReplicaPlaces, ANonVoterThatIsNoLongerWantedIsPromoted) {

@@ -59,7 +59,7 @@ TEST_P(BesideANonMember, AllIsWellAndTheHeadlineSaysHowToRemoveIt) {
   judge::Judge{}.see(judged);
   EXPECT_EQ(judged.judgement.healed, true) << judged.judgement.not_healed;
   EXPECT_EQ(judged.judgement.headline.code, HeadlineCode::all_well);
-  EXPECT_THAT(judged.judgement.headline.text, HasSubstr("`cockroach node decommission 4`"));
+  EXPECT_THAT(judged.judgement.headline.text, HasSubstr("`faultline can-i decommission n4`"));
 }
 
 TEST_P(BesideANonMember, AnswersAndPlansDoNotNameIt) {

@@ -1,12 +1,12 @@
-#include "judge/nodes/links.hpp"
+#include "common/cluster/links.hpp"
 
 #include <algorithm>
 
 #include "common/cluster/membership.hpp"
+#include "common/cluster/node_status.hpp"
 #include "common/cluster/timings.hpp"
-#include "judge/nodes/node_status.hpp"
 
-namespace faultline::judge {
+namespace faultline {
 
 namespace {
 
@@ -161,6 +161,15 @@ ObserverTime LinkTracker::settled_at() const {
   return disturbed_at_.value_or(ObserverTime{}) + kCutHold;
 }
 
+std::vector<Cut> failing_links(const Connectivity& connectivity) {
+  if (!connectivity.links) return connectivity.cuts;
+  std::vector<Cut> failing;
+  for (const auto& link : *connectivity.links) {
+    if (link.fails) failing.push_back({link.a, link.b, link.since});
+  }
+  return failing;
+}
+
 std::vector<Cut> real_cuts(const ClusterSnapshot& snapshot) {
   return cuts_that(snapshot, [](LinkPhase state) { return state == LinkPhase::cut; });
 }
@@ -186,4 +195,4 @@ bool names_as_peer(const FaultView& fault, const NodeView& node) {
   return fault.peers && std::ranges::count(*fault.peers, node.container.name.value_or("")) > 0;
 }
 
-}  // namespace faultline::judge
+}  // namespace faultline

@@ -1,10 +1,14 @@
-#include "judge/nodes/node_status.hpp"
+#include "common/cluster/node_status.hpp"
 
 #include <algorithm>
 
+#include "common/cluster/explanations.hpp"
+#include "common/cluster/links.hpp"
+#include "common/cluster/membership.hpp"
+#include "common/cluster/node_history.hpp"
 #include "common/cluster/timings.hpp"
 
-namespace faultline::judge {
+namespace faultline {
 
 namespace {
 
@@ -89,6 +93,17 @@ std::optional<WallTime> time_of_loss(const NodeView& node, WallTime now) {
   return since;
 }
 
+/// Returns the links that are cut. Those of an active fault count before the nodes notice them.
+std::set<LinkPair> dividing_links(const ClusterSnapshot& snapshot) {
+  std::set<LinkPair> cuts;
+  for (const auto& fault : snapshot.faults) {
+    if (fault.state == FaultState::active && ends_as_planned(fault, snapshot))
+      cuts.merge(links_cut_by(fault, snapshot.nodes));
+  }
+  for (const auto& cut : real_cuts(snapshot)) cuts.emplace(cut.a, cut.b);
+  return cuts;
+}
+
 }  // namespace
 
 bool is_live(const NodeView& node) {
@@ -119,13 +134,56 @@ bool ends_as_planned(const FaultView& fault, const ClusterSnapshot& snapshot) {
 NodeStatus status_of(const NodeView& node, const ClusterSnapshot& snapshot) {
   NodeStatus status;
   status.code = code_of(node, snapshot);
-  status.ours = std::any_of(
-      snapshot.faults.begin(), snapshot.faults.end(),
-      [&](const FaultView& fault) { return is_open(fault.state) && is_on(fault, node); });
   status.gone = is_gone(node, snapshot.verdict.state == VerdictState::settling);
   if (status.gone) status.gone_since = time_of_loss(node, snapshot.at);
   status.unsure = !status.gone && (!node.up || status.code == NodeCode::cut_off);
+  const auto is_on_it = [&](const FaultView& fault) { return is_on(fault, node); };
+  if (std::ranges::none_of(snapshot.faults, is_on_it)) return status;
+  auto judged = node;
+  judged.status = status;
+  status.ours = std::ranges::any_of(snapshot.faults, [&](const FaultView& fault) {
+    return accounts_for(fault, judged, snapshot);
+  });
   return status;
+}
+
+void set_statuses(ClusterSnapshot& snapshot) {
+  for (auto& node : snapshot.nodes) node.status = status_of(node, snapshot);
+  for (const auto& side : sides_of(snapshot)) {
+    if (is_majority(side, snapshot)) continue;
+    for (auto& node : snapshot.nodes) {
+      if (std::ranges::find(side, node.id) != side.end()) mark_cut_off(node);
+    }
+  }
+}
+
+bool is_majority(const std::vector<NodeId>& side, const ClusterSnapshot& snapshot) {
+  return std::ssize(side) * 2 > std::ranges::count_if(snapshot.nodes, is_member);
+}
+
+Sides sides_of(const ClusterSnapshot& snapshot) {
+  const auto cuts = dividing_links(snapshot);
+  if (cuts.empty()) return {};
+  Sides sides;
+  for (const auto& node : snapshot.nodes) {
+    if (!may_be_running(node)) continue;
+    const auto reaches = [&](NodeId other) { return !cuts.contains(std::minmax(node.id, other)); };
+    std::vector<NodeId>* own = nullptr;
+    for (auto& side : sides) {
+      const auto reached = std::ranges::count_if(side, reaches);
+      if (reached == 0) continue;
+      if (own != nullptr || reached < std::ssize(side)) return {};
+      own = &side;
+    }
+    (own != nullptr ? *own : sides.emplace_back()).push_back(node.id);
+  }
+  std::ranges::stable_sort(sides, [](const auto& a, const auto& b) { return a.size() > b.size(); });
+  return sides.size() < 2 ? Sides{} : sides;
+}
+
+void mark_cut_off(NodeView& node) {
+  node.status.code = NodeCode::cut_off;
+  node.status.unsure = !node.status.gone;
 }
 
 std::set<NodeId> nodes_out_of_reach(const ClusterSnapshot& snapshot) {
@@ -142,4 +200,4 @@ std::set<NodeId> reserved_nodes(const ClusterSnapshot& snapshot) {
   return nodes;
 }
 
-}  // namespace faultline::judge
+}  // namespace faultline

@@ -9,7 +9,7 @@
 #include "common/cluster/snapshot.hpp"
 #include "common/cluster/timings.hpp"
 
-namespace faultline::judge {
+namespace faultline {
 
 // The nodes count failed connections when a link is cut, but also for some seconds after a restart
 // or a fault. This module tells those apart, and has the only timers for that.
@@ -92,6 +92,14 @@ class LinkTracker {
   return link.state == LinkPhase::suspected || link.state == LinkPhase::cut;
 }
 
+/// Returns the links whose connections fail by the latest counts, whatever the reason.
+[[nodiscard]] std::vector<Cut> failing_links(const Connectivity& connectivity);
+
+/// Returns whether the counts are complete, and show that no link fails.
+[[nodiscard]] inline bool are_links_whole(const Connectivity& connectivity) {
+  return connectivity.valid && failing_links(connectivity).empty();
+}
+
 /// Returns the links that are in the state `cut`. Sides and advice rest on these alone.
 [[nodiscard]] std::vector<Cut> real_cuts(const ClusterSnapshot& snapshot);
 
@@ -106,4 +114,4 @@ class LinkTracker {
 /// Returns whether the fault lists the node's container among the peers to cut off.
 [[nodiscard]] bool names_as_peer(const FaultView& fault, const NodeView& node);
 
-}  // namespace faultline::judge
+}  // namespace faultline

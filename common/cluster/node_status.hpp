@@ -1,14 +1,30 @@
 #pragma once
 
 #include <set>
+#include <vector>
 
 #include "common/cluster/fault_kinds.hpp"
 #include "common/cluster/snapshot.hpp"
 
-namespace faultline::judge {
+namespace faultline {
 
 /// Returns a node's status, which sums up its container, process, liveness and faults. Pure.
 [[nodiscard]] NodeStatus status_of(const NodeView& node, const ClusterSnapshot& snapshot);
+
+/// Gives each node its status. The nodes on a side without a majority are `cut_off`.
+void set_statuses(ClusterSnapshot& snapshot);
+
+/// Lists the nodes on each side of a partition.
+using Sides = std::vector<std::vector<NodeId>>;
+
+/// Returns whether `side` has more than half of the cluster's nodes.
+[[nodiscard]] bool is_majority(const std::vector<NodeId>& side, const ClusterSnapshot& snapshot);
+
+/// Returns the sides into which the running nodes are split, largest first. It is empty if they are
+/// not split, or if nodes within a side cannot reach each other. Needs node statuses. Pure.
+[[nodiscard]] Sides sides_of(const ClusterSnapshot& snapshot);
+
+void mark_cut_off(NodeView& node);
 
 /// Returns the nodes whose status says that they are gone or cut off.
 [[nodiscard]] std::set<NodeId> nodes_out_of_reach(const ClusterSnapshot& snapshot);
@@ -38,4 +54,4 @@ namespace faultline::judge {
 /// Returns whether the fault should end at its deadline. If chaosd does not answer, it may not.
 [[nodiscard]] bool ends_as_planned(const FaultView& fault, const ClusterSnapshot& snapshot);
 
-}  // namespace faultline::judge
+}  // namespace faultline

@@ -1,4 +1,4 @@
-#include "exporter/observe/observer.hpp"
+#include "exporter/observer.hpp"
 
 #include <gtest/gtest.h>
 

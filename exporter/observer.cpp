@@ -1,15 +1,15 @@
-#include "exporter/observe/observer.hpp"
+#include "exporter/observer.hpp"
 
 #include <algorithm>
 #include <utility>
 
 #include "common/base/result.hpp"
 #include "common/cluster/fields.hpp"
+#include "common/cluster/node_status.hpp"
 #include "exporter/observe/alerts.hpp"
 #include "exporter/observe/basis/ranges.hpp"
 #include "exporter/observe/events/log_events.hpp"
-#include "exporter/observe/problems.hpp"
-#include "judge/nodes/node_status.hpp"
+#include "exporter/safety/proofs.hpp"
 
 namespace faultline::observe {
 
@@ -131,10 +131,10 @@ void Observer::publish(ClusterSnapshot snapshot, std::vector<ClusterEvent> event
     }
   }
   link_causes(events, container_events_);
-  snapshot.problems = find_problems(*board_.basis(), snapshot);
+  snapshot.problems = questions::problems_with_proofs(*board_.basis(), snapshot.reservations);
   judge_.see(snapshot);
   if (wiring_.of_alerts != nullptr) wiring_.of_alerts->set_fast(are_alerts_awaited(snapshot));
-  roster_.set_out_of_reach(judge::nodes_out_of_reach(snapshot));
+  roster_.set_out_of_reach(nodes_out_of_reach(snapshot));
   for (const auto& event : events) {
     judge_.hear(event);
     log_->info("event id={} seq={} kind={} fault={} sentence='{}'", event.id, snapshot.seq,

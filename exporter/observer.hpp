@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <functional>
 #include <mutex>
@@ -17,10 +16,7 @@
 
 namespace faultline::observe {
 
-/// Events since the start, by EventKind.
-using EventCounts = std::array<std::int64_t, kNames<EventKind>.size()>;
-
-/// Turns readings into a snapshot, finds what changed, publishes both on the board, and sets which
+/// Turns readings into a snapshot, has it judged, publishes it and what changed, and sets which
 /// nodes the sources ask and how often. `step` is the whole logic; the thread waits until a poller
 /// wakes it.
 class Observer {

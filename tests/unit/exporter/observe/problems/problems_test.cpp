@@ -1,11 +1,8 @@
-#include "exporter/observe/problems.hpp"
+#include "exporter/observe/problems/problems.hpp"
 
 #include <gmock/gmock.h>
 
-#include "judge/advice/steps.hpp"
-#include "judge/judge.hpp"
-#include "tests/unit/exporter/observe/loaded_cluster.hpp"
-#include "tests/unit/exporter/safety/laid_out.hpp"
+#include "tests/unit/exporter/observe/problems/advised.hpp"
 
 namespace faultline::test::problems {
 namespace {
@@ -16,47 +13,6 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 using State = ToyCluster::State;
 
-/// Shows each snapshot of a toy cluster to a judge, as the observer does.
-struct Advised : LoadedCluster {
-  explicit Advised(int nodes = 3, int voters = 3, int stores = 1) {
-    toy = ToyCluster{nodes, 30, voters, stores};
-    steps_after(5s);
-  }
-
-  std::vector<std::string> steps_after(milliseconds time) {
-    for (; time > 0ms; time -= 1s) {
-      pass(1s);
-      read();
-      state = snapshot();
-      if (!reserved.empty()) state.reservations.emplace_back().nodes = reserved;
-      state.problems = find_problems(toy.basis, state);
-      judge.see(state);
-    }
-    std::vector<std::string> titles;
-    if (!state.judgement.action) return titles;
-    for (const auto& one : action().steps.value()) titles.push_back(one.step.title);
-    return titles;
-  }
-  void drain(int node) {
-    bend_gossip([node](sources::GossipView& view) {
-      view.rows.at(static_cast<std::size_t>(node) - 1).draining = true;
-    });
-  }
-  [[nodiscard]] const NextAction& action() const { return state.judgement.action.value(); }
-  [[nodiscard]] bool is_routine() const { return !action().unplanned && !state.judgement.incident; }
-
-  std::vector<NodeId> reserved;
-  ClusterSnapshot state;
-  judge::Judge judge;
-};
-
-std::vector<std::string> steps_of(LaidOut& cluster) {
-  std::vector<std::string> titles;
-  for (const auto& one : find_problems(cluster.basis()))
-    titles.push_back(judge::step_for(one).step.title);
-  return titles;
-}
-
 TEST(Problems, AReservedNodeIsRoutineUntilAnOutageNeedsIt) {
   Advised cluster;
   cluster.reserved = {NodeId{3}};
@@ -65,14 +21,15 @@ TEST(Problems, AReservedNodeIsRoutineUntilAnOutageNeedsIt) {
   EXPECT_TRUE(cluster.is_routine());
   cluster.toy.set(2, State::killed);
   EXPECT_THAT(cluster.steps_after(40s),
-              ElementsAre("Start n3 despite the reservation", "Start n2"));
+              ElementsAre("Start n2", "Start n3 despite the reservation"));
   EXPECT_EQ(cluster.action().survivors, node_ids({1}));
   EXPECT_TRUE(cluster.action().unplanned && cluster.state.judgement.incident);
 }
 
 TEST(Problems, InAnOutageEachNodeHasItsOwnStep) {
-  for (const auto& [state, step] : {std::pair{State::paused, "Check the machine of n3"},
-                                    {State::isolated, "Mend the network of n3"}}) {
+  for (const auto& [state, step] :
+       {std::pair{State::paused, "Check the machine of n3"},
+        {State::isolated, "Mend the network between n3 and the other nodes"}}) {
     Advised cluster{5};
     cluster.toy.set(2, State::killed);
     cluster.toy.set(3, state);
@@ -87,7 +44,8 @@ TEST(Problems, AMissingStoreNeedsARestartWhichComesLastInAnOutage) {
   EXPECT_THAT(cluster.steps_after(40s), ElementsAre("Restart n3 with all its stores"));
   EXPECT_THAT(cluster.stop(1).wait_for, HasSubstr("Restart n3 with all its stores"));
   cluster.toy.set(2, State::killed);
-  EXPECT_THAT(cluster.steps_after(30s), ElementsAre("Start n2", "Restart n3 with all its stores"));
+  EXPECT_THAT(cluster.steps_after(30s),
+              ElementsAre("Start n2", "Restart n3 with all its stores, once n2 is back"));
   EXPECT_EQ(cluster.action().survivors, node_ids({1}));
 }
 
@@ -180,29 +138,12 @@ TEST(Problems, AHigherReplicationFactorIsRoutine) {
   EXPECT_TRUE(cluster.is_routine());
 }
 
-TEST(Problems, AnUpgradeMustBeFinishedAndFinalized) {
-  auto cluster = LaidOut::in_zones(2, 2);
-  ClusterSnapshot state;
-  state.verdict.state = VerdictState::available;
-  state.cluster.upgrade.preserve_downgrade_option = "24.3";
-  state.nodes.resize(2);
-  state.nodes[1].id = NodeId{2};
-  state.nodes[0].version = state.nodes[1].version = "v24.3.9";
-  EXPECT_THAT(find_problems(cluster.basis(), state), IsEmpty());
-  state.nodes[0].version = "v25.2.1";
-  EXPECT_EQ(find_problems(cluster.basis(), state).at(0).nodes, node_ids({2}));
-  state.nodes[1].version = "v25.2.1";
-  EXPECT_EQ(find_problems(cluster.basis(), state).at(0).code, ProblemCode::upgrade_open);
-}
-
 TEST(Problems, TheStepThatFinalizesAnUpgradeFitsTheSettingsThatHoldIt) {
   auto cluster = LaidOut::in_zones(1, 1);
   const auto step_under = [&](UpgradeSettings settings) {
-    ClusterSnapshot state;
-    state.verdict.state = VerdictState::available;
-    state.cluster.upgrade = std::move(settings);
-    state.nodes.emplace_back().version = "v25.2.1";
-    const auto problems = find_problems(cluster.basis(), state);
+    cluster.known.upgrade = std::move(settings);
+    cluster.node(1).version = "v25.2.1";
+    const auto problems = find_problems(cluster.basis());
     return problems.empty() ? "" : problems.at(0).detail;
   };
   const std::string reset = "RESET CLUSTER SETTING cluster.preserve_downgrade_option";
@@ -226,15 +167,101 @@ TEST(Problems, RangesWithoutAVoterToSpareGetNewNodesAndAreNotShrunk) {
   EXPECT_THAT(cluster.steps_after(2s), Contains("Recommission n5"));
 }
 
-TEST(Problems, AReplacedNodeIsDecommissionedOnlyIfThatIsSafe) {
-  auto cluster = LaidOut::in_zones(5, 5);
-  cluster.add("/Table/106", {1, 2, 3, 4, 5});
-  cluster.node(4).up = false;
-  cluster.node(5).address = cluster.node(4).address;
-  EXPECT_THAT(steps_of(cluster), ElementsAre("Decommission n4"));
-  cluster.node(3).up = false;
+TEST(Problems, AMildFaultExplainsNoFailureOfItsNodeOrOfAnother) {
+  for (const auto& [state, step] :
+       {std::pair{State::paused, "Check the machine of n1"},
+        {State::killed, "Start n1"},
+        {State::isolated, "Mend the network between n1 and the other nodes"}}) {
+    for (const int target : {1, 2}) {
+      Advised cluster{4};
+      cluster.inject(FaultKind::net_latency, target).delay = 20ms;
+      EXPECT_THAT(cluster.steps_after(5s), ElementsAre("Wait, or heal the fault"));
+      cluster.toy.set(1, state);
+      const auto steps = cluster.steps_after(40s);
+      EXPECT_EQ(steps.front(), step);
+      EXPECT_THAT(steps, Contains("Wait, or heal the fault"));
+      EXPECT_TRUE(cluster.action().unplanned);
+      EXPECT_FALSE(cluster.state.nodes.at(0).status.ours);
+      for (const auto& line : cluster.state.judgement.next)
+        EXPECT_NE(line.sentence, "n1 is back to normal");
+    }
+  }
+}
+
+TEST(Problems, AFaultHidesNoCutAndNoBadHealthThatItCannotCause) {
+  Advised cluster{5};
+  cluster.inject(FaultKind::disk_fill, 2);
+  cluster.toy.cut(1, 3);
+  cluster.show([](auto node, Vars& vars) {
+    if (node == 2) vars.files_open = vars.files_max = 1000;
+  });
+  EXPECT_THAT(cluster.steps_after(40s),
+              ElementsAre("Mend the link between n1 and n3", "Raise the limit of open files on n2",
+                          "Wait, or heal the fault"));
+}
+
+TEST(Problems, WhatAFaultMayHaveCausedIsListedAfterIt) {
+  Advised cluster{4};
+  cluster.inject(FaultKind::net_loss, 1);
+  cluster.toy.set(1, State::paused);
+  EXPECT_THAT(cluster.steps_after(30s),
+              ElementsAre("Wait, or heal the fault", "Check the machine of n1"));
+  EXPECT_FALSE(cluster.action().unplanned);
+}
+
+TEST(Problems, AKillHidesNoCrashOfTheOtherNodes) {
+  Advised cluster;
+  for (const int node : {1, 2, 3}) cluster.toy.set_container(node, ContainerState::running);
+  cluster.inject(FaultKind::kill, 2);
+  const auto kill = [&](int node) {
+    cluster.toy.set(node, State::killed);
+    cluster.toy.set_container(node, ContainerState::exited);
+  };
+  kill(2);
+  EXPECT_THAT(cluster.steps_after(20s), ElementsAre("Wait, or heal the fault"));
+  kill(1);
+  kill(3);
+  EXPECT_THAT(cluster.steps_after(20s), ElementsAre("Start n1 and n3", "Heal the fault on n2"));
+  EXPECT_TRUE(cluster.action().unplanned);
+}
+
+TEST(Problems, ASideThatIsCutOffIsNotToldToMendItsOwnLink) {
+  Advised cluster{6};
+  for (const int here : {3, 6}) {
+    for (const int there : {1, 2, 4, 5}) cluster.toy.cut(here, there);
+  }
+  for (int i = 0; i < 12; ++i)
+    EXPECT_THAT(cluster.steps_after(5s), testing::Each(testing::Not(HasSubstr("the link"))));
+  EXPECT_EQ(cluster.action().code, ActionCode::mend_network);
+}
+
+TEST(Problems, TheLastTroubleOfANodeOutlivesIt) {
+  Advised cluster;
+  cluster.show([](auto node, Vars& vars) {
+    if (node == 3) vars.files_open = vars.files_max = 1000;
+  });
+  cluster.steps_after(12s);
+  cluster.toy.set(3, State::killed);
+  EXPECT_THAT(cluster.steps_after(2min),
+              ElementsAre("Raise the limit of open files on n3", "Start n3",
+                          "If n3 is lost for good, add a node"));
+  cluster.show([](auto /*node*/, Vars& /*vars*/) {});
+  cluster.toy.set(3, State::up);
+  EXPECT_THAT(cluster.steps_after(1min), IsEmpty());
+  cluster.toy.set(3, State::killed);
+  EXPECT_EQ(cluster.steps_after(20s).front(), "Start n3");
+}
+
+TEST(Problems, FreeNodesAreCountedAsTheyAreAfterARecommissioning) {
+  auto cluster = LaidOut::in_zones(6, 3);
+  cluster.add("/System/tsd", {1, 2, 3, 4, 5});
+  cluster.add("/Table/106", {1, 2, 6});
+  for (const int node : {4, 5, 6})
+    cluster.known.absences.push_back({NodeId{node}, ReasonCode::decommissioning});
+  cluster.node(2).up = false;
   EXPECT_THAT(steps_of(cluster),
-              ElementsAre("Start n3", "If n3 and n4 are lost for good, add 2 nodes"));
+              ElementsAre("Start n2", HasSubstr("ecommission n4, n5 and n6"),
+                          "If n2 is lost for good, wait until the replicas are rebuilt"));
 }
 
 TEST(Problems, ADeadNodeWithoutReplicasHasNone) {

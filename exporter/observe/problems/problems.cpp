@@ -1,0 +1,380 @@
+#include "exporter/observe/problems/problems.hpp"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "common/base/text.hpp"
+#include "common/cluster/identity.hpp"
+#include "common/cluster/node_status.hpp"
+#include "common/report/subjects.hpp"
+#include "exporter/observe/healing/places.hpp"
+#include "exporter/observe/problems/network.hpp"
+#include "exporter/observe/readings/readings.hpp"
+#include "exporter/sql/dialect.hpp"
+
+namespace faultline::observe {
+
+namespace {
+
+std::optional<ProblemCode> why_away(const NodeView& node, Symptom symptom) {
+  const auto code = node.status.code;
+  if (symptom == Symptom::cut) return ProblemCode::cut_off;
+  if (!node.status.gone && code != NodeCode::cut_off) return std::nullopt;
+  if (code == NodeCode::starting) return ProblemCode::starting;
+  if (code == NodeCode::restarting) return ProblemCode::crash_loop;
+  const auto process = node.process.state;
+  if (symptom == Symptom::paused) return ProblemCode::hangs;
+  if (symptom == Symptom::stopped) return ProblemCode::stopped;
+  if (symptom == Symptom::silent)
+    return process == ProcessState::unresponsive ? ProblemCode::hangs : ProblemCode::stopped;
+  return process == ProcessState::reachable ? ProblemCode::not_live : ProblemCode::gone_unseen;
+}
+
+/// Returns the symptom behind a problem of a node's health, if a fault can cause it at all.
+std::optional<Symptom> symptom_behind(ProblemCode code) {
+  if (code == ProblemCode::disk_full) return Symptom::disk_full;
+  if (code == ProblemCode::disk_slow || code == ProblemCode::overloaded) return Symptom::strained;
+  if (code == ProblemCode::writes_stuck || code == ProblemCode::links_unseen)
+    return Symptom::stuck_writes;
+  return std::nullopt;
+}
+
+/// Finds the problems in one basis. It visits the ranges only if some node has a problem.
+class ProblemFinder {
+ public:
+  explicit ProblemFinder(const ImpactBasis& basis) : basis_(basis) {
+    for (const auto& one : basis.absences) absent_[one.code].insert(one.node);
+    if (basis.placement != nullptr) seating_.emplace(basis.placement->groups, basis.stores);
+    if (is_outage_ && seating_) find_lacking_voters();
+  }
+
+  [[nodiscard]] std::vector<Problem> find() && {
+    if (!is_unreachable_) problems_ = basis_.network;
+    for (const auto& node : basis_.nodes) {
+      if (node.is_member) add_member(node);
+      if (node.membership == NodeMembership::decommissioning && !is_outage_)
+        add(ProblemCode::decommissioning_done, {node.id});
+    }
+    if (!is_outage_) {
+      add_replicas_to_move();
+    } else if (!is_unreachable_) {
+      add_doubted_stores();
+    }
+    std::ranges::stable_sort(problems_, {}, &Problem::code);
+    return std::move(problems_);
+  }
+
+ private:
+  [[nodiscard]] bool is(ReasonCode code, const NodeRecord& node) const {
+    const auto nodes = absent_.find(code);
+    return nodes != absent_.end() && nodes->second.contains(node.id);
+  }
+  [[nodiscard]] static bool is_away(const NodeRecord& node) {
+    return node.away || (!node.up && !node.in_doubt);
+  }
+  [[nodiscard]] static Fit fit_of(const NodeRecord& node, std::optional<Symptom> symptom) {
+    return symptom && node.explained.contains(*symptom) ? node.explained.at(*symptom) : Fit::no;
+  }
+
+  /// Adds the nodes to the problem that differs from `like` in nothing else.
+  Problem& add(const Problem& like, const std::set<NodeId>& nodes) {
+    auto problem = std::ranges::find_if(problems_, [&](const Problem& one) {
+      return one.code == like.code && one.detail == like.detail &&
+             one.may_be_fault == like.may_be_fault && one.is_last_known == like.is_last_known;
+    });
+    if (problem == problems_.end()) problem = problems_.insert(problem, like);
+    problem->seen_at = std::min(problem->seen_at, like.seen_at);
+    for (const auto id : nodes) {
+      if (std::ranges::count(problem->nodes, id) == 0) problem->nodes.push_back(id);
+    }
+    return *problem;
+  }
+  Problem& add(ProblemCode code, const std::set<NodeId>& nodes) {
+    return add(Problem{code}, nodes);
+  }
+
+  /// Adds a problem that rests on the range descriptors, which may be minutes old.
+  Problem& add_of_ranges(ProblemCode code, const std::set<NodeId>& nodes) {
+    return add({.code = code, .seen_at = basis_.machine.time_at(basis_.placement_read_at)}, nodes);
+  }
+
+  /// Adds the problem, unless a fault is sure to be its cause.
+  void add_unexplained(Problem problem, const std::set<NodeId>& nodes, Fit fit) {
+    problem.may_be_fault = fit == Fit::maybe;
+    if (fit <= Fit::maybe) add(problem, nodes);
+    if (fit == Fit::ended && !nodes.empty()) add(ProblemCode::recovering, nodes);
+  }
+
+  void add_observed(const NodeRecord& node, const Observation& seen) {
+    for (const auto code : seen.problems) {
+      const Problem problem{.code = code,
+                            .seen_at = basis_.machine.time_at(seen.at),
+                            .is_last_known = is_away(node) && !node.up && !node.in_doubt};
+      add_unexplained(problem, seen.is_of_cluster ? std::set<NodeId>{} : std::set{node.id},
+                      fit_of(node, symptom_behind(code)));
+    }
+  }
+
+  void find_lacking_voters() {
+    std::set<NodeId> present;
+    for (const auto& node : basis_.nodes) {
+      if (!is_away(node)) present.insert(node.id);
+    }
+    const auto up = seating_->attendance(present);
+    const auto& groups = basis_.placement->groups;
+    for (std::size_t i = 0; i < groups.size(); ++i) {
+      if (has_quorum(groups[i], up)) continue;
+      for (const auto slot : groups[i].voters) {
+        if (up[slot] == 0) lacking_.insert(seating_->node(slot));
+      }
+    }
+  }
+
+  /// Returns how many replicas the node holds, if that is known.
+  [[nodiscard]] std::optional<std::int64_t> replicas_on(NodeId id) const {
+    if (!seating_ || !seating_->is_known()) return std::nullopt;
+    std::int64_t replicas = 0;
+    for (const auto& store : basis_.placement->groups.stores()) {
+      if (node_of(store.id, basis_.stores) == id) replicas += store.voters + store.others;
+    }
+    return replicas;
+  }
+
+  void add_member(const NodeRecord& node) {
+    if (is(ReasonCode::decommissioning, node) && !is_outage_) {
+      if (replicas_on(node.id) == 0) {
+        add_of_ranges(ProblemCode::decommissioning_done, {node.id});
+      } else {
+        leaving_.insert(node.id);
+      }
+    } else if (is_away(node)) {
+      if (node.health.state == ConditionState::fails && !cannot_return(node, basis_))
+        add_observed(node, node.health);
+      // If no node answers, we may be the ones who are cut off.
+      if (!is_unreachable_ || node.is_surely_down) add_absent(node);
+    } else if (!is_unreachable_) {
+      add_running(node);
+    }
+  }
+
+  void add_absent(const NodeRecord& node) {
+    const auto why = node.away.value_or(ProblemCode::stopped);
+    const auto fit = fit_of(node, node.symptom);
+    // If the descriptors do not explain an outage, any node may be the one that it needs.
+    const bool is_needed =
+        is_outage_ && (lacking_.empty() || !seating_->is_known() || lacking_.contains(node.id));
+    if (cannot_return(node, basis_)) {
+      add_replaced(node, is_needed);
+    } else if (why == ProblemCode::cut_off) {
+      return;  // The problems of the network name it.
+    } else if (is(ReasonCode::reserved, node) && maintenance_explains(node.symptom) &&
+               (!is_needed || why == ProblemCode::stopped || why == ProblemCode::gone_unseen)) {
+      add(is_needed ? ProblemCode::reserved_but_needed : ProblemCode::reserved, {node.id});
+    } else if (why == ProblemCode::not_live && is_outage_ && fit == Fit::no &&
+               (node.lacks_a_store || !node.gives_metrics)) {
+      doubted_stores_.insert(node.id);
+    } else {
+      add_unexplained({why}, {node.id}, fit);
+      if (why <= ProblemCode::gone_unseen && fit == Fit::no) lost_.insert(node.id);
+    }
+  }
+
+  /// Adds a node that is marked as decommissioned, or whose address another node has. We cannot see
+  /// whether the store of the latter is lost, or only not mounted.
+  void add_replaced(const NodeRecord& node, bool is_needed) {
+    lost_.insert(node.id);
+    const auto* taker = node.is_banned ? nullptr : taker_of_address(node, basis_);
+    Problem problem{is_needed ? ProblemCode::quorum_gone : ProblemCode::replaced};
+    if (taker != nullptr) {
+      problem.detail = node_name(taker->id) + " now runs at the address of " + node_name(node.id) +
+                       ", on another store.";
+    }
+    if (is_needed || taker != nullptr) add(problem, {node.id});
+  }
+
+  void add_running(const NodeRecord& node) {
+    // An outage and a cut make writes stick on nodes that are well.
+    const bool is_stuck = std::ranges::count(basis_.verdict.stuck_nodes, node.id) > 0 ||
+                          (node.writes.state == ConditionState::fails && !node.writes.fails_since);
+    if (is_stuck && !is_outage_ && !node.has_cut) add_observed(node, node.writes);
+    if (node.health.has_failed_for(kHold)) add_observed(node, node.health);
+    // A known loss of quorum explains why the status tables do not answer.
+    if (node.has_unseen_links() && lacking_.empty()) add_observed(node, node.links);
+    if (node.lacks_a_store && is_outage_ && lacking_.empty() && !basis_.liveness_known) {
+      // If no node is live, the descriptors cannot show whether the outage needs this store.
+      doubted_stores_.insert(node.id);
+    } else if (node.lacks_a_store) {
+      add_of_ranges(ProblemCode::store_missing, {node.id});
+    } else if (is(ReasonCode::draining, node)) {
+      const bool is_reserved = is(ReasonCode::reserved, node);
+      add_unexplained({is_reserved ? ProblemCode::reserved : ProblemCode::drained}, {node.id},
+                      fit_of(node, Symptom::drained));
+    }
+  }
+
+  /// Returns whether the problem may only be two nodes that each miss one which is still starting.
+  [[nodiscard]] bool may_be_no_cut(const Problem& problem) const {
+    return problem.code >= ProblemCode::cut_off && problem.code <= ProblemCode::links_fail &&
+           problem.nodes.size() == 2 && !basis_.liveness_known;
+  }
+
+  /// A node cannot finish starting while system ranges lack a quorum, so it cannot report a missing
+  /// store either. Finds such nodes if nothing else explains the outage, or if that has lasted.
+  void find_unfinished_starts() {
+    const auto is_a_cause = [&](const Problem& one) {
+      return (one.code < ProblemCode::ranges_do_not_serve && !may_be_no_cut(one)) ||
+             one.code == ProblemCode::store_missing;
+    };
+    const auto has_fault = [](const NodeRecord& node) {
+      return fit_of(node, Symptom::not_live) == Fit::yes;
+    };
+    const bool is_explained =
+        std::ranges::any_of(problems_, is_a_cause) || std::ranges::any_of(basis_.nodes, has_fault);
+    if (std::ranges::none_of(basis_.nodes, &NodeRecord::gives_metrics)) return;
+    for (const auto& node : basis_.nodes) {
+      if (is_away(node) || (is_explained && !node.has_unseen_links())) continue;
+      if (node.is_member && node.in_doubt && !node.gives_metrics) doubted_stores_.insert(node.id);
+    }
+  }
+
+  /// Adds the nodes whose missing stores may be the cause of the outage. A partition can look the
+  /// same and needs no restart, so the step also names each node that may be cut off unseen.
+  void add_doubted_stores() {
+    find_unfinished_starts();
+    if (doubted_stores_.empty()) return;
+    auto nodes = doubted_stores_;
+    for (const auto& node : basis_.nodes) {
+      const bool may_be_cut_off =
+          !basis_.liveness_known && node.links.state != ConditionState::holds;
+      if (node.is_member && !is_away(node) && may_be_cut_off) nodes.insert(node.id);
+    }
+    std::erase_if(problems_, [&](const Problem& one) { return may_be_no_cut(one); });
+    add(ProblemCode::store_doubted, nodes).detail =
+        "A store may be missing on " +
+        few_node_names({doubted_stores_.begin(), doubted_stores_.end()}) + ".";
+  }
+
+  /// Adds what becomes of the replicas on nodes that leave, were replaced, or may never return.
+  void add_replicas_to_move() {
+    Supposed after{.down = lost_};
+    if (!leaving_.empty()) {
+      const auto places = seating_ ? if_decommissioned(basis_, leaving_) : NodePlaces{};
+      if (places.shrink_unsafely + places.without_place > 0) after.recommissioned = leaving_;
+      if (places.shrink_unsafely > 0) {
+        add_of_ranges(ProblemCode::shrinks_unsafely, leaving_);
+      } else if (places.without_place > 0) {
+        add_of_ranges(ProblemCode::decommissioning_stuck, leaving_).detail =
+            report::more_nodes(places.needed);
+      } else {
+        auto& moving = add_of_ranges(ProblemCode::decommissioning, leaving_);
+        for (const auto id : leaving_) moving.replicas += replicas_on(id).value_or(0);
+      }
+    }
+    if (!seating_ || lost_.empty()) return;
+    // The free nodes are counted as they are after the steps above.
+    const auto places = ReplicaPlaces{basis_, after}.of_nodes(lost_);
+    if (places.without_place > 0) {
+      add_of_ranges(ProblemCode::lost_without_place, lost_).detail =
+          report::more_nodes(places.needed);
+    } else if (places.without_quorum == 0 && places.replicas > 0) {
+      add_of_ranges(ProblemCode::lost_with_place, lost_);
+    }
+  }
+
+  const ImpactBasis& basis_;
+  const bool is_unreachable_ = basis_.verdict.state == VerdictState::unreachable;
+  const bool is_outage_ = is_unreachable_ || basis_.verdict.state == VerdictState::unavailable;
+  std::optional<Seating> seating_;  ///< Empty if there are no range descriptors.
+  std::map<ReasonCode, std::set<NodeId>> absent_;
+  /// The nodes that the ranges without quorum lack. An empty entry stands for a missing store.
+  std::set<std::optional<NodeId>> lacking_;
+  std::set<NodeId> doubted_stores_;  ///< The nodes that may lack a store which the outage needs.
+  std::set<NodeId> leaving_;
+  std::set<NodeId> lost_;
+  std::vector<Problem> problems_;
+};
+
+/// Returns the statements that finalize an upgrade to `newest`, or an empty string if no setting
+/// holds one back. CockroachDB refuses to set the version while the downgrade option is set.
+std::string how_to_finalize(const UpgradeSettings& settings, sql::ServerVersion newest) {
+  newest.patch = 0;
+  const auto is_behind = [&](const std::optional<std::string>& release) {
+    // A version like "25.2-upgrading-to-25.3-step-004" is being finalized, and does not parse.
+    const auto version = sql::parse_build_tag("v" + release.value_or("") + ".0");
+    return version && *version < newest;
+  };
+  std::string statements;
+  if (is_behind(settings.preserve_downgrade_option))
+    statements = "RESET CLUSTER SETTING cluster.preserve_downgrade_option";
+  if (settings.auto_upgrade_enabled == false && is_behind(settings.active_version)) {
+    add_item(statements, " and then ",
+             "SET CLUSTER SETTING version = '" + std::to_string(newest.major) + "." +
+                 std::to_string(newest.minor) + "'");
+  }
+  return statements;
+}
+
+/// Returns what is left to do of an upgrade, if anything.
+std::optional<Problem> problem_of_upgrade(const ImpactBasis& basis) {
+  std::map<NodeId, sql::ServerVersion> versions;
+  sql::ServerVersion newest;
+  for (const auto& node : basis.nodes) {
+    const auto version = sql::parse_build_tag(node.version);
+    if (version && node.is_member) newest = std::max(newest, versions[node.id] = *version);
+  }
+  Problem older{ProblemCode::versions_differ};
+  for (const auto& [id, version] : versions) {
+    if (version < newest) older.nodes.push_back(id);
+  }
+  if (!older.nodes.empty()) return older;
+  auto statements = how_to_finalize(basis.upgrade, newest);
+  if (statements.empty()) return std::nullopt;
+  return Problem{ProblemCode::upgrade_open, {}, std::move(statements)};
+}
+
+}  // namespace
+
+void note_symptoms(ImpactBasis& basis, const ClusterSnapshot& snapshot) {
+  for (auto& record : basis.nodes) {
+    const auto node = std::ranges::lower_bound(snapshot.nodes, record.id, {}, &NodeView::id);
+    record.symptom = symptom_of(*node, snapshot).value_or(Symptom::not_live);
+    record.away = why_away(*node, record.symptom);
+    for (std::size_t i = 0; i < kNames<Symptom>.size(); ++i) {
+      const auto symptom = static_cast<Symptom>(i);
+      const auto fit = faults_explain(snapshot, *node, symptom);
+      if (fit != Fit::no) record.explained[symptom] = fit;
+    }
+  }
+  for (auto& problem : find_network_problems(basis.nodes, snapshot))
+    basis.network.push_back(std::move(problem));
+}
+
+const NodeRecord* taker_of_address(const NodeRecord& node, const ImpactBasis& basis) {
+  const auto claim = [](const NodeRecord& one) {
+    return AddressClaim{one.id, one.address, one.started_at, !one.is_member, {}, one.up};
+  };
+  const NodeRecord* taker = nullptr;
+  for (const auto& other : basis.nodes) {
+    if (has_replaced(claim(other), claim(taker != nullptr ? *taker : node))) taker = &other;
+  }
+  return taker;
+}
+
+bool cannot_return(const NodeRecord& node, const ImpactBasis& basis) {
+  return !node.is_member || node.is_banned || taker_of_address(node, basis) != nullptr;
+}
+
+std::vector<Problem> find_problems(const ImpactBasis& basis) {
+  auto problems = ProblemFinder{basis}.find();
+  if (!problems.empty() || basis.verdict.state != VerdictState::available ||
+      !basis.absences.empty())
+    return problems;
+  if (auto upgrade = problem_of_upgrade(basis)) problems.push_back(*std::move(upgrade));
+  return problems;
+}
+
+}  // namespace faultline::observe

@@ -1,0 +1,27 @@
+#pragma once
+
+#include <vector>
+
+#include "common/cluster/problems.hpp"
+#include "exporter/observe/basis/impact_basis.hpp"
+
+namespace faultline::observe {
+
+/// Writes into the basis why nodes are away, what is wrong with their links, and which symptoms the
+/// injected faults can explain. `snapshot` must have its faults and the nodes' statuses.
+void note_symptoms(ImpactBasis& basis, const ClusterSnapshot& snapshot);
+
+/// Returns the newest node that has taken this node's address, or null if none has. Pure.
+[[nodiscard]] const NodeRecord* taker_of_address(const NodeRecord& node, const ImpactBasis& basis);
+
+/// Returns whether the node is no member, is decommissioned, or has lost its address. Pure.
+[[nodiscard]] bool cannot_return(const NodeRecord& node, const ImpactBasis& basis);
+
+/// Returns what is wrong with the nodes, or left to do, in the order of `ProblemCode`. This is the
+/// observer's last stage. It proposes nothing risky: exporter/safety/proofs.hpp adds such steps.
+///
+/// A symptom that an open fault is sure to cause is left out, because the fault has its own step.
+/// An upgrade that is not finished is listed only if nothing else is. Pure.
+[[nodiscard]] std::vector<Problem> find_problems(const ImpactBasis& basis);
+
+}  // namespace faultline::observe

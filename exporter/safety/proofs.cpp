@@ -1,0 +1,270 @@
+#include "exporter/safety/proofs.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "common/base/text.hpp"
+#include "exporter/observe/problems/problems.hpp"
+#include "exporter/safety/conditions.hpp"
+#include "exporter/safety/decommission.hpp"
+
+namespace faultline::questions {
+
+/// Goes through the problems, and proves the risky steps that would mend them.
+class Prover {
+ public:
+  explicit Prover(const ImpactBasis& basis) : seen_(basis) {}
+
+  [[nodiscard]] std::vector<Problem> prove(std::vector<Problem> problems) && {
+    for (auto& problem : problems) {
+      const auto code = problem.code;
+      if (code == ProblemCode::store_missing && is_outage_) add_needed_store(problem);
+      if (code == ProblemCode::store_missing) add_restart(problem, RiskyStep::restart_with_stores);
+      if (code == ProblemCode::drained) add_restart(problem, RiskyStep::restart_drained);
+      if (code == ProblemCode::replaced || code == ProblemCode::quorum_gone) add_replaced(problem);
+      if (code == ProblemCode::decommissioning_done && !has_step_ && do_others_work(problem.nodes))
+        problem.proof = proof_of(RiskyStep::finish_decommissioning, problem.nodes);
+      if (code == ProblemCode::versions_differ || code == ProblemCode::upgrade_open)
+        add_upgrade(problem);
+    }
+    std::erase_if(problems, [&](const Problem& one) {
+      if (one.code == ProblemCode::lost_with_place) return one.nodes == decommissioned_;
+      return one.nodes.empty() &&
+             (one.code == ProblemCode::store_missing || one.code == ProblemCode::drained);
+    });
+    problems.insert(problems.end(), added_.begin(), added_.end());
+    return problems;
+  }
+
+ private:
+  /// Holds what a restart of one node does in an outage, in ranges.
+  struct Trade {
+    NodeId node;
+    std::int64_t needing = 0;       ///< They have no quorum, and a voter on its missing store.
+    std::int64_t cost_now = 0;      ///< They may have quorum now, and lose it during the restart.
+    std::int64_t cost_then = 0;     ///< The same, once the absent nodes are back.
+    std::set<NodeId> awaited = {};  ///< The absent nodes that make that difference.
+  };
+
+  Proof proof_of(RiskyStep step, std::vector<NodeId> nodes, std::string proviso = {}) {
+    has_step_ = true;
+    return {step, std::move(nodes), std::move(proviso)};
+  }
+
+  /// Returns the basis for the questions of a proof. A drained node still votes.
+  const ImpactBasis& supposed() {
+    if (supposed_) return *supposed_;
+    auto& basis = supposed_.emplace(seen_);
+    basis.is_supposed = true;
+    const auto is_drain = [](const observe::Absence& one) {
+      return one.code == ReasonCode::draining;
+    };
+    for (auto& node : basis.nodes) {
+      const auto* absence = absence_of(seen_, {}, node.id);
+      if (absence == nullptr || !is_drain(*absence) || !node.up) continue;
+      node.in_doubt = !node.stores.allows_yes();
+      drained_.push_back(node.id);
+    }
+    std::erase_if(basis.absences, is_drain);
+    return basis;
+  }
+
+  /// Returns why the node cannot stop now, or an empty string if it can.
+  std::string obstacle_to_stop(NodeId id) {
+    const auto& basis = supposed();
+    if (is_outage_) {
+      const bool is_free = basis.placement != nullptr && trade_of(id).cost_now == 0;
+      return is_free ? "" : "more ranges may lose their quorum without " + node_name(id);
+    }
+    const auto lost_with = [&](const std::set<NodeId>& up) {
+      const auto stays = [&](NodeId one) { return one != id && up.contains(one); };
+      return observe::count_quorum(*basis.placement, basis.stores, stays).without_quorum;
+    };
+    const ImpactQuestion question{{id}, ImpactFault::stop, {}};
+    const auto list = check_conditions(
+        basis, question, {lost_with, " without " + node_name(id), {{id}}}, seen_.made_at);
+    return list.obstacle ? list.obstacle->sentence : "";
+  }
+
+  /// Returns what a restart that is proven still asks of the operator.
+  [[nodiscard]] std::string caution_for(NodeId id) const {
+    auto others = drained_;
+    std::erase(others, id);
+    // `can-i` counts the other drained nodes as gone, so it may be a no for each of them.
+    if (others.empty()) return "Ask `faultline can-i stop " + node_name(id) + "` first.";
+    return "Drained nodes still vote, so make sure that nobody stops " +
+           observe::few_node_names(others) + " meanwhile.";
+  }
+
+  /// Moves the first of the problem's nodes that can stop into a problem with a proof.
+  void add_restart(Problem& problem, RiskyStep step) {
+    constexpr std::size_t kTriedMax = 5;  // Each try visits all ranges.
+    std::string obstacle = is_outage_ ? "a restart would not end the outage" : "";
+    for (std::size_t i = 0; i < std::min(problem.nodes.size(), kTriedMax); ++i) {
+      if (has_step_ || is_outage_) break;
+      const auto id = problem.nodes[i];
+      if (auto found = obstacle_to_stop(id); !found.empty()) {
+        if (obstacle.empty()) obstacle = std::move(found);
+        continue;
+      }
+      added_.push_back({problem.code, {id}, caution_for(id), 0, problem.seen_at});
+      added_.back().proof = proof_of(step, {id});
+      std::erase(problem.nodes, id);
+    }
+    problem.detail = has_step_ ? "only one node can be restarted at a time" : obstacle;
+  }
+
+  /// Counts what a restart of the node does. Needs the range descriptors.
+  [[nodiscard]] Trade trade_of(NodeId id) const {
+    std::set<NodeId> sure;
+    std::set<NodeId> possible;
+    std::set<NodeId> later;
+    for (const auto& node : seen_.nodes) {
+      if (observe::cannot_return(node, seen_)) continue;
+      if (node.up || node.in_doubt) possible.insert(node.id);
+      const auto* absence = absence_of(seen_, {}, node.id);
+      const bool may_go = absence != nullptr && absence->code != ReasonCode::draining;
+      if (node.id == id) continue;
+      later.insert(node.id);
+      if (node.up && !node.away && !may_go && node.stores.allows_yes()) sure.insert(node.id);
+    }
+    const auto& groups = seen_.placement->groups;
+    const observe::Seating seating{groups, seen_.stores};
+    const auto surely = seating.attendance(sure);
+    const auto then = seating.attendance(later);
+    const auto possibly = seating.attendance(possible);
+    const auto is_here = seating.attendance(std::set{id});
+    later.insert(id);
+    const auto all = seating.attendance(later);
+    const auto is_missing = [&](sources::Slot slot) {
+      return std::ranges::any_of(seen_.missing_stores, [&](const MissingStore& store) {
+        return store.node == id && store.id == groups.stores()[slot].id;
+      });
+    };
+    Trade trade{id};
+    for (std::size_t i = 0; i < groups.size(); ++i) {
+      const auto group = groups[i];
+      const bool may_have_quorum = observe::has_quorum(group, possibly);
+      if (std::ranges::any_of(group.voters, is_missing) && !observe::has_quorum(group, surely))
+        trade.needing += group.ranges;
+      if (observe::voters_up(group, is_here) == 0 || observe::has_quorum(group, surely)) continue;
+      if (may_have_quorum) trade.cost_now += group.ranges;
+      if (!observe::has_quorum(group, then) && observe::has_quorum(group, all))
+        trade.cost_then += group.ranges;
+      for (const auto slot : group.voters) {
+        if (may_have_quorum && then[slot] > surely[slot]) trade.awaited.insert(*seating.node(slot));
+      }
+    }
+    return trade;
+  }
+
+  /// Moves the node whose missing store the most ranges need into a problem of its own.
+  void add_needed_store(Problem& problem) {
+    if (seen_.placement == nullptr || has_step_) return;
+    Trade best;
+    for (const auto id : problem.nodes) {
+      auto trade = trade_of(id);
+      if (std::pair{trade.needing, -trade.cost_now} > std::pair{best.needing, -best.cost_now})
+        best = std::move(trade);
+    }
+    if (best.needing == 0) return;
+    std::erase(problem.nodes, best.node);
+    auto& needed = added_.emplace_back(Problem{ProblemCode::store_needed, {best.node}});
+    needed.seen_at = problem.seen_at;
+    const auto cost = "up to " + counted(best.cost_now, "more range") + " would be unavailable";
+    const std::vector<NodeId> awaited{best.awaited.begin(), best.awaited.end()};
+    if (best.cost_now == 0) {
+      needed.detail = "No other range loses its quorum meanwhile.";
+      needed.proof = proof_of(RiskyStep::restart_with_stores, needed.nodes);
+    } else if (best.cost_then == 0 && !awaited.empty()) {
+      const auto are = nodes_with_verb(awaited, "is", "are");
+      needed.detail = "While " + are + " not back, " + cost +
+                      " during the restart. Accept that only if " + are +
+                      " lost: it is then the only way to bring back a missing replica of " +
+                      counted(best.needing, "unavailable range") + ".";
+      needed.proof =
+          proof_of(RiskyStep::restart_with_stores, needed.nodes, ", once " + are + " back");
+    } else {
+      needed.detail = "It has replicas of " + counted(best.needing, "unavailable range") +
+                      ". Only a restart brings a store back, but " + cost + " meanwhile.";
+    }
+  }
+
+  /// While other nodes come and go, ranges change faster than their descriptors are read. And a
+  /// node that is decommissioned could not take their replicas if they do not return.
+  [[nodiscard]] bool do_others_work(const std::vector<NodeId>& leaving) const {
+    return seen_.liveness_known && seen_.placement != nullptr &&
+           std::ranges::all_of(seen_.nodes, [&](const observe::NodeRecord& node) {
+             return std::ranges::count(leaving, node.id) > 0 ||
+                    observe::cannot_return(node, seen_) ||
+                    (node.up && !node.away && !node.lacks_a_store);
+           });
+  }
+
+  /// Adds the two ways out for a node whose address another has. They exclude each other, because
+  /// its old store either exists or does not.
+  void add_replaced(const Problem& problem) {
+    if (has_step_) return;
+    const auto id = problem.nodes.front();
+    const auto node = std::ranges::find(seen_.nodes, id, &observe::NodeRecord::id);
+    const auto* taker = node->is_banned ? nullptr : observe::taker_of_address(*node, seen_);
+    if (taker == nullptr) return;
+    if (taker->id > id && obstacle_to_stop(taker->id).empty()) {
+      added_.push_back({problem.code, {id}, node_name(taker->id)});
+      added_.back().proof = proof_of(RiskyStep::return_to_old_store, {taker->id});
+    }
+    if (is_outage_ || !do_others_work({id})) return;
+    const auto answer = decommission(supposed(), {{id}, ImpactFault::stop, {}}, seen_.made_at);
+    if (!answer || answer->answer != AdviceAnswer::yes) return;
+    decommissioned_ = {id};
+    added_.push_back({problem.code, {id}});
+    added_.back().proof = proof_of(RiskyStep::decommission_replaced, {id});
+  }
+
+  void add_upgrade(Problem& problem) {
+    std::string obstacle;
+    for (const auto& node : seen_.nodes) {
+      if (node.is_member && obstacle.empty()) obstacle = node.against_upgrade;
+    }
+    const bool is_last_step = problem.nodes.empty();
+    if (obstacle.empty() && is_last_step) {
+      const auto list = check_conditions(supposed(), {}, {}, seen_.made_at);
+      if (list.obstacle) obstacle = list.obstacle->sentence;
+    } else if (obstacle.empty()) {
+      obstacle = obstacle_to_stop(problem.nodes.front());
+    }
+    if (!obstacle.empty()) {
+      problem.detail = obstacle;
+    } else if (is_last_step) {
+      problem.proof = proof_of(RiskyStep::finalize_upgrade, {});
+    } else {
+      problem.detail = node_name(problem.nodes.front());
+      problem.proof = proof_of(RiskyStep::continue_upgrade, problem.nodes);
+    }
+  }
+
+  const ImpactBasis& seen_;
+  const bool is_outage_ = seen_.verdict.state == VerdictState::unavailable ||
+                          seen_.verdict.state == VerdictState::unreachable;
+  std::optional<ImpactBasis> supposed_;
+  std::vector<NodeId> drained_;
+  std::vector<NodeId> decommissioned_;
+  bool has_step_ = false;
+  std::vector<Problem> added_;
+};
+
+std::vector<Problem> problems_with_proofs(const ImpactBasis& basis,
+                                          const std::vector<Reservation>& reservations) {
+  if (reservations.empty()) return Prover{basis}.prove(observe::find_problems(basis));
+  auto reserved = basis;
+  for (const auto& one : reservations) {
+    for (const auto id : one.nodes)
+      reserved.absences.push_back({id, ReasonCode::reserved, {}, one.until, one.holder});
+  }
+  return Prover{reserved}.prove(observe::find_problems(reserved));
+}
+
+}  // namespace faultline::questions

@@ -1,0 +1,172 @@
+#include "exporter/safety/proofs.hpp"
+
+#include <optional>
+#include <set>
+#include <type_traits>
+
+#include <gmock/gmock.h>
+
+#include "tests/unit/exporter/observe/problems/advised.hpp"
+
+namespace faultline::test::proofs {
+namespace {
+
+using testing::Contains;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using State = ToyCluster::State;
+
+static_assert(!std::is_constructible_v<Proof, RiskyStep, std::vector<NodeId>, std::string>);
+
+/// Has three nodes on v22.1, of which a test can drain, upgrade and crash each.
+struct Upgraded : Advised {
+  Upgraded() {
+    bend_gossip([this](sources::GossipView& view) {
+      for (auto& row : view.rows) {
+        row.build_tag = upgraded.contains(row.id) ? "v22.2.1" : "v22.1.9";
+        row.draining = row.id == draining;
+      }
+    });
+    steps_after(5s);
+  }
+  void restart(int node, bool drains, bool on_new_version) {
+    if (drains) draining = NodeId{node};
+    steps_after(2s);
+    toy.set(node, State::killed);
+    steps_after(2s);
+    draining.reset();
+    upgraded.erase(NodeId{node});
+    if (on_new_version) upgraded.insert(NodeId{node});
+    toy.set(node, State::up);
+    steps_after(6s);
+  }
+
+  std::set<NodeId> upgraded;
+  std::optional<NodeId> draining;
+};
+
+TEST(Proofs, AnUpgradeGoesOnWhileNothingSpeaksAgainstIt) {
+  Upgraded cluster;
+  cluster.restart(1, true, true);
+  EXPECT_THAT(cluster.steps_after(1min), ElementsAre("Finish the upgrade on n2 and n3"));
+  EXPECT_EQ(cluster.stop(2).answer, ImpactAnswer::yes);
+  cluster.restart(1, true, true);
+  EXPECT_THAT(cluster.steps_after(1min), ElementsAre("Finish the upgrade on n2 and n3"));
+}
+
+TEST(Proofs, OneCrashOnTheNewVersionHoldsTheUpgradeEvenJustAfterADrain) {
+  Upgraded cluster;
+  cluster.restart(1, true, true);
+  cluster.restart(1, false, true);
+  EXPECT_THAT(cluster.steps_after(1min), ElementsAre("Find out why n1 crashed after the upgrade"));
+  EXPECT_THAT(cluster.stop(2).answer_sentence, HasSubstr("n1 has crashed on its new version"));
+  EXPECT_EQ(cluster.stop(1).answer, ImpactAnswer::yes) << "it can be rolled back";
+  EXPECT_THAT(cluster.steps_after(16min), ElementsAre("Hold the upgrade of n2 and n3"));
+  EXPECT_THAT(cluster.action().step.text, HasSubstr("n1 has crashed on v22.2.1"));
+}
+
+TEST(Proofs, ThreeCrashesAfterADrainAreALoop) {
+  Upgraded cluster;
+  cluster.restart(1, true, true);
+  for (int i = 0; i < 3; ++i) cluster.restart(1, false, true);
+  EXPECT_THAT(cluster.steps_after(1min), ElementsAre("Find out why n1 keeps crashing"));
+  EXPECT_NE(cluster.stop(2).answer, ImpactAnswer::yes);
+}
+
+TEST(Proofs, ARollbackIsNotTurnedAround) {
+  Upgraded cluster;
+  for (const int node : {1, 2}) cluster.restart(node, true, true);
+  cluster.restart(1, true, false);
+  EXPECT_THAT(cluster.steps_after(1min), ElementsAre("Hold the upgrade of n1 and n3"));
+  EXPECT_EQ(cluster.stop(2).answer, ImpactAnswer::yes);
+  cluster.restart(2, true, false);
+  EXPECT_THAT(cluster.steps_after(1min), IsEmpty());
+}
+
+TEST(Proofs, AnUpgradeIsFinalizedOnlyIfNoNodeHasCrashedOnIt) {
+  auto cluster = LaidOut::in_zones(3, 3);
+  cluster.add("/Table/106", {1, 2, 3});
+  cluster.known.upgrade.preserve_downgrade_option = "24.3";
+  for (const int node : {1, 2, 3}) cluster.node(node).version = "v24.3.9";
+  EXPECT_THAT(steps_of(cluster), IsEmpty());
+  for (const int node : {1, 2, 3}) cluster.node(node).version = "v25.2.1";
+  EXPECT_THAT(steps_of(cluster), ElementsAre(HasSubstr("passed your tests, finalize")));
+  cluster.node(2).against_upgrade = "n2 has crashed on v25.2.1";
+  EXPECT_THAT(steps_of(cluster), ElementsAre("Do not finalize the upgrade yet"));
+}
+
+TEST(Proofs, AStoreIsLookedForBeforeItsNodeIsDecommissioned) {
+  auto cluster = LaidOut::in_zones(4, 4);
+  cluster.add("/Table/106", {1, 2, 3});
+  cluster.node(3).up = false;
+  cluster.node(4).address = cluster.node(3).address;
+  EXPECT_THAT(steps_of(cluster), ElementsAre("Look for the old store of n3",
+                                             "If that store exists, stop n4 and start n3 on it",
+                                             "If that store is lost for good, decommission n3"));
+  cluster.add("/Table/107", {1, 3, 4});
+  EXPECT_THAT(steps_of(cluster), testing::Not(Contains(HasSubstr("stop n4")))) << "it is needed";
+}
+
+TEST(Proofs, AReplacedNodeIsNotDecommissionedWhileAnotherIsDown) {
+  auto cluster = LaidOut::in_zones(6, 6);
+  cluster.add("/Table/106", {1, 2, 3, 4, 5});
+  cluster.node(3).up = cluster.node(4).up = false;
+  cluster.node(6).address = cluster.node(4).address;
+  EXPECT_THAT(steps_of(cluster), testing::Not(Contains(HasSubstr("decommission"))));
+}
+
+/// Has n2 without its store 12, and n4 without its store 14.
+LaidOut with_two_missing_stores() {
+  auto cluster = LaidOut::in_zones(6, 3);
+  for (const int node : {2, 4}) {
+    cluster.node(node).lacks_a_store = true;
+    cluster.known.stores[StoreId{10 + node}] = std::nullopt;
+    cluster.known.missing_stores.push_back({StoreId{10 + node}, NodeId{node}});
+  }
+  cluster.known.verdict.state = VerdictState::unavailable;
+  return cluster;
+}
+
+TEST(Proofs, TheNodeIsRestartedWhoseStoreTheOutageNeeds) {
+  auto cluster = with_two_missing_stores();
+  cluster.add("/Table/106", {1, 12, 3});
+  cluster.add("/Table/107", {14, 5, 6});
+  cluster.node(5).up = false;
+  EXPECT_THAT(steps_of(cluster),
+              ElementsAre("Start n5", "Restart n4 with all its stores", "Keep n2 running for now"));
+  cluster.add("/Table/108", {4, 5, 6});
+  EXPECT_THAT(steps_of(cluster), Contains("Restart n4 with all its stores, once n5 is back"));
+}
+
+TEST(Proofs, ARestartThatCostsAQuorumIsDescribedAndNotAdvised) {
+  auto cluster = with_two_missing_stores();
+  cluster.add("/Table/106", {12, 14, 1});
+  cluster.add("/Table/107", {2, 14, 1});
+  cluster.add("/Table/108", {12, 4, 1});
+  EXPECT_THAT(steps_of(cluster),
+              ElementsAre("Find the missing store of n2", "Keep n4 running for now"));
+}
+
+TEST(Proofs, ADrainedNodeWithTheOnlyReplicaOfARangeIsNotRestarted) {
+  auto cluster = LaidOut::in_zones(3, 3);
+  cluster.add("/Table/106", {1, 2, 3});
+  cluster.known.absences = {{NodeId{2}, ReasonCode::draining}, {NodeId{3}, ReasonCode::draining}};
+  EXPECT_THAT(steps_of(cluster),
+              ElementsAre("Restart n2 once it has drained", "Keep n3 running for now"));
+  cluster.add("/Table/107", {2});
+  EXPECT_THAT(steps_of(cluster),
+              ElementsAre("Restart n3 once it has drained", "Keep n2 running for now"));
+}
+
+TEST(Proofs, AnEmptyNodeIsKeptWhileAnotherIsDown) {
+  auto cluster = LaidOut::in_zones(4, 4);
+  cluster.add("/Table/106", {1, 2, 3});
+  cluster.known.absences = {{NodeId{4}, ReasonCode::decommissioning}};
+  EXPECT_THAT(steps_of(cluster), ElementsAre("Finish decommissioning n4"));
+  cluster.node(2).up = false;
+  EXPECT_THAT(steps_of(cluster), Contains("Leave the decommissioning of n4 open for now"));
+}
+
+}  // namespace
+}  // namespace faultline::test::proofs
