@@ -117,7 +117,8 @@ Result<MetricsPart> MetricsSource::collected() {
   const bool any = std::any_of(part.pages.begin(), part.pages.end(),
                                [](const NodeMetrics& page) { return page.vars.has_value(); });
   // Who is where is worth telling once, also while no node gives its metrics.
-  if (any || learnt_) return part;
+  is_blind_ = !any && !learnt_;
+  if (!is_blind_) return part;
   const auto* closed = pages_.why_any_is_closed();
   if (part.pages.empty() && closed == nullptr && pages_.is_waiting()) {
     return Error{ErrorCode::timeout, "no metrics have arrived yet"};
@@ -178,7 +179,10 @@ void MetricsSource::identify(const std::vector<Member>& members, Deadline deadli
     if (!is_unknown && !needs_check && !is_disputed) continue;
     // Only a login that was refused is not tried again at once.
     const bool is_urgent = belonging != Belonging::ours && !known.was_denied;
-    if (clock_.steady() < known.next_try && !(is_urgent && member.id)) continue;
+    // A load balancer closes connections until it has found a node that is ready.
+    const bool may_work_now = is_blind_ && !known.refused.empty() && !known.was_denied &&
+                              !known.is_awaited && belonging == Belonging::ours;
+    if (clock_.steady() < known.next_try && !(is_urgent && member.id) && !may_work_now) continue;
     known.next_try = clock_.steady() + kIdentifyEvery;
     if (is_disputed && known.session && known.session->is_expired()) known.session.reset();
     static_cast<void>(ask_identity(member.sql, now + kIdentifyBudget));
@@ -291,11 +295,13 @@ void MetricsSource::read_over_sql(const std::vector<Member>& members,
     if (now >= deadline) break;
     const bool was_late = late.contains(*next);
     const bool is_alone = all_fail && asked.size() == 1;  // As behind a load balancer.
-    auto vars = over_sql(
-        *next, was_late || is_alone ? deadline : std::min(deadline, now + kIdentifyBudget));
+    auto& known = known_.at(*next);
+    const bool gets_all = was_late || is_alone || known.is_slow;
+    auto vars = over_sql(*next, gets_all ? deadline : std::min(deadline, now + kIdentifyBudget));
+    known.is_slow = vars ? std::chrono::steady_clock::now() - now > kIdentifyBudget / 2
+                         : vars.error().code == ErrorCode::timeout;
     last_read_over_sql_ = *next;
     NodeMetrics page{{}, {}, {}, clock_.now()};
-    auto& known = known_.at(*next);
     if (was_late) known.late = false;
     if (vars) {
       page.vars = std::move(vars).value();

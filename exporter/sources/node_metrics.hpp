@@ -77,6 +77,7 @@ class MetricsSource final : public poll::Source<MetricsPart> {
     bool late = false;            ///< The last try ended before it was connected.
     /// It has neither said who it is nor refused to, so its login goes on in every read.
     bool is_awaited = false;
+    bool is_slow = false;  ///< Its gauges took long over SQL, so they get all of a read's time.
   };
 
   /// Whether the page gave its gauges when it was last asked, or has not been asked.
@@ -105,6 +106,7 @@ class MetricsSource final : public poll::Source<MetricsPart> {
   std::map<std::string, Known> known_;  ///< By SQL address: those of the roster.
   std::vector<NodeMetrics> over_sql_;   ///< Of the last read.
   bool learnt_ = false;                 ///< In this read, who is where.
+  bool is_blind_ = false;               ///< The last read has given nothing.
   std::string last_read_over_sql_;      ///< The next read goes on behind it.
 };
 

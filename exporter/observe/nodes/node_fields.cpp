@@ -107,7 +107,12 @@ const sources::ProcessProbe* process_probe_of(NodeId id, const Readings& reading
   for (const auto& probe : part->probes) {
     const bool same_sql = sql != directory.sql_dial.end() && probe.sql == sql->second;
     const bool same_http = http != directory.http_dial.end() && probe.http == http->second;
-    if (same_sql || (probe.sql.empty() && same_http)) return &probe;
+    if (same_sql) return &probe;
+    if (!probe.sql.empty() || !same_http) continue;
+    // Its SQL address has passed to another node, as that of a load balancer does. An HTTP port
+    // that never gave us a page may be hidden from us, so its silence shows nothing.
+    const bool may_be_hidden = !directory.http_owner.contains(http->second);
+    if (probe.state != ProcessState::unreachable || !may_be_hidden) return &probe;
   }
   return nullptr;
 }

@@ -140,6 +140,35 @@ struct FarSession final : sql::Session {
   std::int64_t generation_ = 0;
 };
 
+TEST_F(ManyNodes, ALoadBalancerThatWasNotReadyIsAskedAgainByTheNextRead) {
+  Roster roster{{"balancer:1"}, {}};
+  MetricsSource source{roster, nodes, database.factory(), observer_clock};
+  database.error = {ErrorCode::unavailable, "server closed the connection unexpectedly"};
+  EXPECT_FALSE(source.read(soon()));
+  database.tables = {{MetricsSource::kRuntimeStatement, {{"2", "UI", "Scheme", "https"}}}};
+  EXPECT_TRUE(source.read(soon()));
+}
+
+TEST_F(ManyNodes, GaugesThatTakeLongOverSqlAreGivenWhatIsLeftOfTheRead) {
+  struct SlowGauges final : sql::Session {
+    Result<sql::Rows> query(const std::string& statement, Deadline deadline) override {
+      if (statement == MetricsSource::kRuntimeStatement)
+        return sql::Rows{{"2", "UI", "Scheme", "https"}};
+      if (deadline < std::chrono::steady_clock::now() + std::chrono::seconds{1})
+        return Error{ErrorCode::timeout, "no answer"};
+      return sql::Rows{{std::nullopt, "liveness.livenodes", "3"}};
+    }
+    std::int64_t generation() const override { return 1; }
+  };
+  Roster roster{{"a:1"}, {}};
+  MetricsSource source{roster, nodes,
+                       [](const std::string&) { return std::make_unique<SlowGauges>(); },
+                       observer_clock};
+  const auto read = [&] { return source.read(soon() + std::chrono::minutes{1}); };
+  EXPECT_FALSE(read().value().pages.at(0).vars);
+  EXPECT_TRUE(read().value().pages.at(0).vars);
+}
+
 TEST_F(ManyNodes, ALoginThatTakesLongIsGivenWhatIsLeftOfTheRead) {
   Roster roster{{"a:1"}, {}};
   roster.set({{NodeId{2}, "a:1", {}, Answering::ready}});

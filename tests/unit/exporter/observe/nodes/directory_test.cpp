@@ -312,6 +312,21 @@ TEST(Members, ANodeThatLeftStaysWhatItWasWhenItWasAskedLast) {
       << "who has not left for good is asked";
 }
 
+TEST(Directory, AHiddenHttpPortDoesNotShowThatANodeWithoutAnSqlAddressHasStopped) {
+  Directory directory;
+  directory.http_dial[NodeId{3}] = "hidden:2";
+  Readings readings;
+  readings.process =
+      good(sources::ProcessPart{{{"", "hidden:2", ProcessState::unreachable, "refused", {}, true}}},
+           at(1));
+  const auto state = [&] {
+    return process_of(NodeId{3}, readings, directory, nullptr, test::observed(at(1))).state;
+  };
+  EXPECT_EQ(state(), ProcessState::unknown);
+  directory.http_owner["hidden:2"] = {NodeId{3}, test::observed(at(0))};
+  EXPECT_EQ(state(), ProcessState::unreachable) << "that port has answered before";
+}
+
 TEST(Members, ASeedWhoseNodeHasGoneIsAskedAgain) {
   Directory directory;
   directory.sql_owner["a:1"] = {NodeId{3}, test::observed(at(0))};
