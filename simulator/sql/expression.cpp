@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include "common/base/text.hpp"
 #include "simulator/sql/datum.hpp"
@@ -240,6 +241,21 @@ class Binder {
 
   // NULL when nothing matches and one of the values is NULL.
   Bound in_list(const Expr& expr) {
+    // Each read of a node's metrics compares thousands of names with dozens.
+    std::set<std::string> texts;
+    for (const Expr& one : expr.children) {
+      if (one.kind == ExprKind::string) texts.insert(one.text);
+    }
+    if (texts.size() + 1 == expr.children.size() && expr.children[0].kind == ExprKind::column) {
+      if (Bound left = bind(expr.children[0]); left.field.type == Type::text) {
+        return bound(Type::boolean, [texts, run = left.run,
+                                     negated = expr.negated](const Row& row) {
+          const Value value = run(row);
+          return is_null(value) ? value
+                                : Value(texts.contains(std::get<std::string>(value)) != negated);
+        });
+      }
+    }
     std::vector<Run> tests;
     for (std::size_t at = 1; at < expr.children.size(); ++at) {
       tests.push_back(
