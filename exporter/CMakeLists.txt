@@ -25,7 +25,7 @@ faultline_library(faultline_exporter_observe
     sources/promql.cpp sources/rule_sight.cpp sources/alerts.cpp sources/label_matcher.cpp sources/vars_text.cpp sources/voter_groups.cpp
     sql/access.cpp sql/cells.cpp sql/connection_url.cpp sql/dialect.cpp sql/keys.cpp sql/login.cpp sql/open_connections.cpp
     sql/pqxx_connection.cpp sql/pqxx_session.cpp sql/session_options.cpp sql/session_pool.cpp sql/system_cluster.cpp
-    tables/check_gateways.cpp tables/table_checker.cpp tables/table_keys.cpp
+    sources/closed_ports.cpp sql/certificates.cpp tables/check_gateways.cpp tables/table_checker.cpp tables/table_keys.cpp
   LINKS faultline_judge faultline_http PkgConfig::PQXX)
 
 faultline_library(faultline_exporter

@@ -188,7 +188,7 @@ struct Collectors {
 
   sources::ProcessSource process_source{
       roster, nodes, clock,
-      [this](const sources::ProcessPart& part) { leave_draining_nodes(part); }};
+      [this](const sources::ProcessPart& part) { leave_draining_nodes(part); }, cluster.login};
   Collector<sources::ProcessPart> process{links, "process", process_source, kProcess};
 
   sources::GatewaySession placement_session =

@@ -11,6 +11,7 @@
 #include "exporter/sources/gateway_session.hpp"
 #include "exporter/sources/table_names.hpp"
 #include "exporter/sql/dialect.hpp"
+#include "judge/advice/steps.hpp"
 
 namespace faultline::cli {
 
@@ -64,16 +65,20 @@ Result<ClusterSnapshot> DirectSource::state() {
   const SteadyTime deadline = asked_ + longest_;
   const auto is_listed = [&] { return snapshot_ && health_of(*snapshot_, "gossip").read_at; };
   observe::ReadingTimes looks;
+  std::vector<Problem> closed;
   bool was_said = false;
   for (;; published_.wait({}, std::min(deadline, clock_.steady() + kLookEvery))) {
     snapshot_ = cluster_.board().latest();
     const auto basis = cluster_.board().basis();
     if (snapshot_) looks = basis->looks;
-    const bool is_hopeless = looks.is_refused || looks.nothing_listens ||
+    if (snapshot_) closed = basis->closed_ports;
+    const bool is_explained = !closed.empty() && closed.front().code == ProblemCode::awaits_init;
+    const bool is_hopeless = looks.is_refused || looks.nothing_listens || is_explained ||
                              (snapshot_ && cluster_.config().sql.size() == 1 &&
                               sql::is_turned_away(obstacle_in(*snapshot_).cause));
     const bool is_over = is_listed() ? patience_.enough(*snapshot_, *basis)
-                                     : is_hopeless && !obstacle_in(*snapshot_).error.empty();
+                                     : is_hopeless && looks.processes != SteadyTime{} &&
+                                           !obstacle_in(*snapshot_).error.empty();
     if (is_over || clock_.steady() >= deadline) break;
     const auto waited = std::chrono::floor<milliseconds>(clock_.steady() - asked_);
     if (waited >= kSilentWait && !std::exchange(was_said, true))
@@ -82,10 +87,13 @@ Result<ClusterSnapshot> DirectSource::state() {
   if (is_listed()) return *snapshot_;
   const auto obstacle = snapshot_ ? obstacle_in(*snapshot_) : SourceHealth{};
   const auto& why = obstacle.error;
+  const bool may_be_slow = closed.empty() || closed.front().code == ProblemCode::logins_hang;
+  auto advice = may_be_slow ? advice_for(obstacle.cause, looks) : "";
+  for (const auto& problem : closed) advice += ". " + judge::step_text(problem);
   return Error{ErrorCode::unavailable,
                "the cluster cannot be read at " + cluster_.config().sql.front() + " (" +
                    (why.empty() ? "no answer within " + duration_text(patience_.longest) : why) +
-                   ")" + advice_for(obstacle.cause, looks)};
+                   ")" + advice};
 }
 
 Result<std::vector<std::string>> DirectSource::refusals() {

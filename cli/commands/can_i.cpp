@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
@@ -16,6 +17,7 @@
 #include "cli/view/words.hpp"
 #include "common/base/standard_output.hpp"
 #include "common/base/text.hpp"
+#include "common/cluster/localities.hpp"
 #include "common/poll/wakeup.hpp"
 
 namespace faultline::cli {
@@ -75,7 +77,13 @@ Result<std::vector<NodeId>> nodes_in_question(ClusterSource& cluster, const Ques
     return Error{ErrorCode::unavailable,
                  "nodes may still be joining (" + nodes.error().message + ")"};
   }
-  return nodes;
+  if (!nodes || question.locality.empty()) return nodes;
+  auto unsure = nodes_perhaps_in(state->nodes, question.locality);
+  std::erase_if(unsure, [&](NodeId id) { return std::ranges::count(*nodes, id) > 0; });
+  if (unsure.empty()) return nodes;
+  return Error{ErrorCode::unavailable, nodes_with_verb(unsure, "has", "have") +
+                                           " other locality tiers, and may also be in " +
+                                           listed(question.locality) + "; name the nodes instead"};
 }
 
 /// The answer's readings are newer than those by which the nodes were chosen, and may show that

@@ -11,6 +11,7 @@
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
+#include "common/cluster/localities.hpp"
 #include "common/cluster/membership.hpp"
 #include "common/cluster/node_names.hpp"
 #include "exporter/sources/placement.hpp"
@@ -113,6 +114,23 @@ std::vector<Check> check_versions(const ClusterSnapshot& state) {
   return {{Finding::warning,
            "the nodes run different versions: " + listed({versions.begin(), versions.end()}),
            "finish the upgrade"}};
+}
+
+/// Repeats the steps of `faultline status` that correct the setup. Those name differing localities
+/// only while all else is well, so they are compared here too.
+std::vector<Check> check_setup(const ClusterSnapshot& state) {
+  std::vector<ActionStep> steps;
+  if (const auto& action = state.judgement.action; action && action->steps) steps = *action->steps;
+  if (const auto tiers = problem_of_localities(state.nodes)) {
+    auto step = judge::step_for(*tiers);
+    if (steps.empty() || steps.back().step.title != step.step.title) steps.push_back(step);
+  }
+  std::vector<Check> checks;
+  for (const auto& step : steps) {
+    if (step.code == ActionCode::correct_setup)
+      checks.push_back({Finding::problem, judge::running_text(step.step), ""});
+  }
+  return checks;
 }
 
 /// What does not work without the source.
@@ -285,6 +303,7 @@ std::vector<Check> check_exporter(const Result<ClusterSnapshot>& state, const Se
                       "find out whether a store was replaced, or the probe's rows were deleted"});
   }
   for (const auto& node : state->nodes) checks.push_back(check_node(*state, node, advice));
+  for (auto& check : check_setup(*state)) checks.push_back(std::move(check));
   for (auto& check : check_versions(*state)) checks.push_back(std::move(check));
   for (const auto& source : state->sources) {
     if (!source.grant && source.name != "tables") checks.push_back(check_source(source));

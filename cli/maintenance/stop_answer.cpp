@@ -5,6 +5,7 @@
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
+#include "judge/advice/steps.hpp"
 
 namespace faultline::cli {
 
@@ -78,8 +79,11 @@ std::string why_nodes_are_unknown(const ClusterSnapshot& state) {
   for (const auto& source : state.sources) {
     if (source.name != "gossip") continue;
     if (source.read_at) return "";
-    return "the nodes of the cluster are not known (" + source.error +
-           "); `faultline doctor` says more";
+    const auto& action = state.judgement.action;
+    return "the nodes of the cluster are not known (" + source.error + ")" +
+           (action && action->code == ActionCode::correct_setup
+                ? ". " + judge::running_text(action->step)
+                : "; `faultline doctor` says more");
   }
   return "";  // Switched off: the nodes are those that the exporter was given.
 }

@@ -199,7 +199,7 @@ std::string survival_text(const Survival& survival, Paint paint) {
   if (required) {
     closing = answer_line(survival, paint) + closing;
   } else if (is_any_unknown) {
-    closing = "Unknown: the locality of some nodes has no such tier.\n" + closing;
+    closing = "Unknown: the locality of some nodes has no such tier, or other tiers.\n" + closing;
   }
   return "Survives the loss of any one:\n" + table(rows, paint) + details +
          (closing.empty() ? "" : "\n" + closing);

@@ -295,7 +295,7 @@ struct Remark {
 
 FAULTLINE_ENUM(ActionCode, wait, start_node, check_node, mend_network, remove_node, look_closer,
                restart_node, add_node, recommission_node, heal_fault, free_space, check_zones,
-               finish_upgrade);
+               finish_upgrade, correct_setup);
 
 /// Holds one thing for an operator to do, and the nodes that it is about.
 struct ActionStep {

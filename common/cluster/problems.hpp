@@ -18,15 +18,17 @@ class Prover;
 
 /// Names a thing that somebody must mend, finish or wait for, the most urgent first.
 /// judge/advice/steps.cpp has a harmless step for each, and does not compile without it.
-FAULTLINE_ENUM(ProblemCode, nothing_answers, addresses_silent, stopped, hangs, gone_unseen,
-               partitioned, cut_off, link_cut, links_fail, not_live, shrinks_unsafely, quorum_gone,
-               reserved_but_needed, fault_must_end, fault_open, reserved, starting, recovering,
-               store_needed, store_doubted, ranges_do_not_serve, disk_full, clock_off, crash_loop,
-               crashed_after_upgrade, few_files, disk_slow, overloaded, writes_stuck, links_unseen,
-               store_missing, drained, replaced, no_free_node, no_room_to_leave,
-               decommissioning_stuck, decommissioning_done, lost_without_place, store_unclaimed,
-               copying_stalled, catching_up, decommissioning, lost_with_place, copying,
-               few_replicas, writes_lost, not_read, degraded, versions_differ, upgrade_open);
+FAULTLINE_ENUM(ProblemCode, nothing_answers, certificate_expired, certificate_refused, awaits_init,
+               cannot_join, addresses_silent, stopped, hangs, gone_unseen, partitioned, cut_off,
+               link_cut, links_fail, not_live, shrinks_unsafely, quorum_gone, reserved_but_needed,
+               fault_must_end, fault_open, reserved, starting, recovering, store_needed,
+               store_doubted, accepts_no_clients, logins_refused, logins_hang, ranges_do_not_serve,
+               disk_full, clock_off, crash_loop, crashed_after_upgrade, few_files, disk_slow,
+               overloaded, writes_stuck, links_unseen, store_missing, drained, replaced,
+               no_free_node, no_room_to_leave, decommissioning_stuck, decommissioning_done,
+               lost_without_place, store_unclaimed, copying_stalled, catching_up, decommissioning,
+               lost_with_place, copying, few_replicas, writes_lost, not_read, degraded,
+               versions_differ, upgrade_open, localities_differ);
 
 /// Names a step that can cost a range its quorum, or that cannot be undone.
 FAULTLINE_ENUM(RiskyStep, restart_with_stores, restart_drained, return_to_old_store,
@@ -63,5 +65,10 @@ struct Problem {
   bool is_last_known = false;            ///< The nodes had it before they went down.
   std::optional<Proof> proof = {};       ///< If set, its risky step replaces the harmless one.
 };
+
+[[nodiscard]] inline bool is_about_certificate(const Problem& problem) {
+  return problem.code == ProblemCode::certificate_expired ||
+         problem.code == ProblemCode::certificate_refused;
+}
 
 }  // namespace faultline

@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "common/cluster/fields.hpp"
 #include "common/cluster/links.hpp"
 #include "common/cluster/node_status.hpp"
@@ -11,6 +12,7 @@
 #include "exporter/observe/basis/outage.hpp"
 #include "exporter/observe/problems/problems.hpp"
 #include "exporter/observe/verdict/verdict.hpp"
+#include "exporter/sources/closed_ports.hpp"
 #include "exporter/sql/access.hpp"
 
 namespace faultline::observe {
@@ -219,10 +221,18 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   opinions.catch_up = std::move(evidence.catch_up);
   auto tables = measure_tables(before.tables, readings, opinions, evidence.records, now);
   opinions.silent_tables = tables.evidence.silent;
-  auto verdict = judge(nodes.counts, opinions, lasting_cuts(nodes.connectivity, evidence.records),
-                       nodes.remarks, last_verdict, readings.machine.time_at(now));
+  auto closed_ports =
+      sources::find_closed_ports(fresh(readings.process, now, kProcessAgeMax), nodes.views,
+                                 sources_of(readings, now), readings.machine.time_at(now));
+  auto cuts = lasting_cuts(nodes.connectivity, evidence.records);
+  for (const auto& problem : closed_ports) {
+    if (is_about_certificate(problem)) add_item(cuts, "; ", problem.detail);
+  }
+  auto verdict = judge(nodes.counts, opinions, cuts, nodes.remarks, last_verdict,
+                       readings.machine.time_at(now));
   auto basis =
       basis_of(std::move(evidence.records), evidence.times, nodes, opinions, readings, now);
+  basis.closed_ports = std::move(closed_ports);
 
   auto load = measure_load(readings, before.load, now);
   auto snapshot = with_load(compose(inventory, nodes, opinions, std::move(verdict), readings, now),

@@ -258,6 +258,15 @@ std::optional<Checked> voters_are_healthy(Inquiry& in) {
                     "no overload, full disk, clock offset or crash loop shows on ");
 }
 
+/// This includes the nodes that stop, which need new connections to rejoin. It has no part unless a
+/// certificate was seen to be refused.
+std::optional<Checked> certificates_are_accepted(Inquiry& in) {
+  const auto found = std::ranges::find_if(in.basis.closed_ports, is_about_certificate);
+  if (found == in.basis.closed_ports.end()) return std::nullopt;
+  return Checked{fails, found->detail,           {}, ReasonCode::unsettled, found->nodes, {},
+                 false, judge::step_text(*found)};
+}
+
 /// An answer proves nothing about quorum, so this can only prevent a yes. It has no part while no
 /// table is measured. During a fault leases move, so chaosd's plans do not wait for a pause to end.
 std::optional<Checked> tables_answer(Inquiry& in) {
@@ -405,6 +414,8 @@ constexpr auto kRequirements = std::to_array<Requirement>({
     {"quorum_remains", "every range keeps a majority of its voting replicas", quorum_remains,
      Needed::always},
     {"voters_live", "the remaining nodes are live", voters_are_live, Needed::always},
+    {"certificates_accepted", "new connections accept the nodes' certificates",
+     certificates_are_accepted, Needed::for_yes},
     {"voters_caught_up", "the remaining nodes have caught up", voters_have_caught_up,
      Needed::for_yes},
     {"no_stuck_writes", "the remaining nodes have no stuck writes", no_writes_are_stuck,

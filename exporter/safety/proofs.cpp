@@ -76,7 +76,8 @@ class Prover {
   std::string obstacle_to_stop(NodeId id) {
     const auto& basis = supposed();
     if (is_outage_) {
-      const bool is_free = basis.placement != nullptr && trade_of(id).cost_now == 0;
+      const bool is_free =
+          !cannot_rejoin_ && basis.placement != nullptr && trade_of(id).cost_now == 0;
       return is_free ? "" : "more ranges may lose their quorum without " + node_name(id);
     }
     const auto lost_with = [&](const std::set<NodeId>& up) {
@@ -163,7 +164,7 @@ class Prover {
 
   /// Moves the node whose missing store the most ranges need into a problem of its own.
   void add_needed_store(Problem& problem) {
-    if (seen_.placement == nullptr || has_step_) return;
+    if (seen_.placement == nullptr || has_step_ || cannot_rejoin_) return;
     Trade best;
     for (const auto id : problem.nodes) {
       auto trade = trade_of(id);
@@ -252,6 +253,8 @@ class Prover {
   std::optional<ImpactBasis> supposed_;
   std::vector<NodeId> drained_;
   std::vector<NodeId> decommissioned_;
+  /// With a refused certificate, a node that stops cannot rejoin.
+  const bool cannot_rejoin_ = std::ranges::any_of(seen_.closed_ports, is_about_certificate);
   bool has_step_ = false;
   std::vector<Problem> added_;
 };

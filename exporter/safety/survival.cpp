@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/base/text.hpp"
+#include "common/cluster/localities.hpp"
 #include "common/cluster/node_names.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/safety/conditions.hpp"
@@ -58,6 +59,7 @@ class Losses {
         up_(up),
         places_(up.size()),
         is_vague_(up.size()) {
+    std::set<std::string> spellings;
     for (std::size_t slot = 0; slot < up.size(); ++slot) {
       const auto node = std::ranges::find(basis.nodes, seating.nodes()[slot].value_or(NodeId{}),
                                           &observe::NodeRecord::id);
@@ -67,7 +69,10 @@ class Losses {
       places_[slot] = static_cast<std::size_t>(place - names_.begin());
       if (place == names_.end()) names_.push_back(name);
       is_vague_[slot] = !is_named && up[slot] != 0;
+      if (is_named && up[slot] != 0) spellings.insert(tier_keys(name));
     }
+    // Under different keys, two names may mean one place.
+    if (spellings.size() > 1) is_vague_.assign(up.size(), true);
     for (const auto& range : groups_.named()) {
       if (is_weak(range.group)) weak_[range.table].push_back(&range);
     }
@@ -270,8 +275,10 @@ void weigh_goal(Survival& found, SurvivalLevel level) {
   const std::string place{to_string(level)};
   found.answer = all_survive(found.databases, level);
   if (found.answer == AdviceAnswer::unknown) {
-    found.reason = "the locality of some nodes names no " + place;
-    found.wait_for = "Start each node with --locality=region=NAME,zone=NAME";
+    found.reason = "the locality of some nodes names no " + place + ", or has other tiers";
+    found.wait_for =
+        "Start each node with --locality=region=NAME,zone=NAME, in this order. `faultline doctor` "
+        "names the nodes that differ";
     return;
   }
   std::vector<std::string> names;

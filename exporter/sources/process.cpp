@@ -49,6 +49,7 @@ ProcessProbe unless_foreign(ProcessProbe probe, Roster& roster) {
 ProcessProbe judge_process(const Member& member, const HttpAnswer& ready, const HttpAnswer& greeted,
                            int connect_error) {
   ProcessProbe probe{member.sql, member.http, ProcessState::unreachable, {}, {}};
+  probe.id = member.id;
   if (!ready && !greeted) {
     probe.state = ProcessState::unknown;
     probe.reason = "it has no known address";
@@ -59,6 +60,8 @@ ProcessProbe judge_process(const Member& member, const HttpAnswer& ready, const 
       if (status == 200 || status == 503) probe.ready = status == 200;
       if (status != 200) probe.reason = not_ready_reason(status);
       probe.is_draining = status == 503 && contains((*ready)->body, "shutting down");
+      probe.awaits_init = status == 503 && contains((*ready)->body, "waiting for cluster init");
+      if (probe.awaits_init) probe.reason = "not ready (503): it waits for cluster initialization";
     } else {
       probe.reason = "HTTP port: " + ready->error().message;
     }
@@ -154,7 +157,18 @@ Result<ProcessPart> ProcessSource::read(Deadline deadline) {
   }
   greetings_ = std::move(greetings);
   if (on_read_) on_read_(part);
+  add_certificates(part, deadline);
   return part;
+}
+
+void ProcessSource::add_certificates(ProcessPart& part, Deadline deadline) {
+  std::vector<sql::CertificateChecks::Port> ports;
+  for (const auto& probe : part.probes) {
+    if (probe.sql.empty() || roster_.belonging(probe.sql) == Belonging::foreign) continue;
+    ports.push_back({probe.sql, probe.state == ProcessState::reachable, !probe.id});
+  }
+  certificates_.check(ports, deadline);
+  for (auto& probe : part.probes) probe.certificate = certificates_.flaw_at(probe.sql);
 }
 
 }  // namespace faultline::sources

@@ -11,6 +11,7 @@
 #include "common/poll/poller.hpp"
 #include "exporter/sources/node_http.hpp"
 #include "exporter/sources/roster.hpp"
+#include "exporter/sql/certificates.hpp"
 
 namespace faultline::sources {
 
@@ -19,10 +20,13 @@ struct ProcessProbe {
   std::string sql;  ///< As in the roster; empty when only the HTTP address is known.
   std::optional<std::string> http;
   ProcessState state = ProcessState::unknown;
-  std::string reason;         ///< Empty when all is well.
-  std::optional<bool> ready;  ///< Empty when not asked, or not answered.
-  bool refused = false;       ///< Its machine answers that nothing listens there.
-  bool is_draining = false;   ///< That is why it is not ready.
+  std::string reason;             ///< Empty when all is well.
+  std::optional<bool> ready;      ///< Empty when not asked, or not answered.
+  bool refused = false;           ///< Its machine answers that nothing listens there.
+  bool is_draining = false;       ///< That is why it is not ready.
+  bool awaits_init = false;       ///< It says that it has no cluster yet.
+  std::optional<NodeId> id = {};  ///< As in the roster.
+  std::optional<sql::CertificateFlaw> certificate = {};  ///< Of the SQL port.
   bool operator==(const ProcessProbe&) const = default;
 };
 
@@ -52,13 +56,16 @@ class ProcessSource final : public poll::Source<ProcessPart> {
  public:
   using OnRead = std::function<void(const ProcessPart&)>;
 
-  /// All outlive this. `on_read` gets every reading, also one without news.
-  ProcessSource(Roster& roster, NodeHttp& nodes, const Clock& clock, OnRead on_read = {})
+  /// All outlive this. `on_read` gets every reading, also one without news. The SQL ports'
+  /// certificates are verified as `login` does it.
+  ProcessSource(Roster& roster, NodeHttp& nodes, const Clock& clock, OnRead on_read = {},
+                sql::Login login = {})
       : roster_(roster),
         nodes_(nodes),
         clock_(clock),
         on_read_(std::move(on_read)),
-        client_(nodes.book()) {}
+        client_(nodes.book()),
+        certificates_(std::move(login), nodes.book(), clock) {}
 
   [[nodiscard]] Result<ProcessPart> read(Deadline deadline) override;
   [[nodiscard]] std::vector<int> idle_sockets() const override { return client_.idle_sockets(); }
@@ -72,11 +79,14 @@ class ProcessSource final : public poll::Source<ProcessPart> {
     SteadyTime due = SteadyTime::min();
   };
 
+  void add_certificates(ProcessPart& part, Deadline deadline);
+
   Roster& roster_;
   NodeHttp& nodes_;
   const Clock& clock_;
   const OnRead on_read_;
   net::HttpClient client_;
+  sql::CertificateChecks certificates_;
   std::map<std::string, Greeting> greetings_;  ///< By SQL address.
 };
 

@@ -16,6 +16,7 @@
 #include "common/base/text.hpp"
 #include "common/input/secret.hpp"
 #include "exporter/sql/access.hpp"
+#include "exporter/sql/certificates.hpp"
 
 #include <sys/mman.h>
 #include <sys/stat.h>
@@ -68,15 +69,16 @@ std::string missing_credentials(const Login& login) {
 }
 
 /// Lists the files that take part in the handshake, and the setting that named them.
-std::string certificate_advice(const Login& login) {
+std::string certificate_advice(const Login& login, bool with_client) {
   std::vector<std::string> files;
   if (auto ca = tls_parameter(login, "sslrootcert"); !ca.empty()) files.push_back(ca);
   if (files.empty() && !login.certs_dir.empty()) files.push_back(login.certs_dir + "/ca.crt");
-  if (const auto client = client_certificate(login)) {
+  if (const auto client = client_certificate(login); client && with_client) {
     files.insert(files.end(), {client->certificate, client->key});
   }
   for (auto& file : files) {
-    if (const auto why = input::pem_problem(file, ""); !why.empty()) file += " (" + why + ")";
+    if (const auto why = input::pem_problem(file, expiry_of_file(file)); !why.empty())
+      file += " (" + why + ")";
   }
   const std::string given = login.certs_dir.empty() ? "the URL" : "--cockroach.certs-dir";
   return files.empty() ? given : listed(files) + " of " + given;
@@ -143,7 +145,10 @@ Error cause_of_failed_login(const std::string& what, const Login& login) {
     return error;
   }
   if (mentions(what, std::array{"certificate", "private key", "host name", "alert"})) {
-    return denied(kCertificateProblem + what + "; check " + certificate_advice(login));
+    const bool is_servers = contains(what, "certificate verify failed");
+    return denied(kCertificateProblem + what + "; check " +
+                  (is_servers ? "the dates of the server's certificate, and " : "") +
+                  certificate_advice(login, !is_servers));
   }
   return {.code = ErrorCode::unavailable, .message = what, .cause = cause_of_lost_connection(what)};
 }

@@ -227,7 +227,8 @@ std::optional<NextAction> NextActions::next(const ClusterSnapshot& snapshot,
   NextAction action{first.code, first.step, first.nodes};
   std::ranges::transform(problems, std::back_inserter(action.steps.emplace()), step_for);
   add_cause(action, problems, snapshot, routine);
-  if (is_in_outage(snapshot)) add_survivors(action, problems, snapshot);
+  const bool is_drain = problems.front().code == ProblemCode::accepts_no_clients;
+  if (is_in_outage(snapshot) && !is_drain) add_survivors(action, problems, snapshot);
   action.risk = risk_in(action, snapshot);
   add_outlook(action, snapshot);
   return action;

@@ -35,6 +35,25 @@ constexpr auto kStepsForQuorum = std::to_array<StepRow>({
     {ProblemCode::nothing_answers, ActionCode::look_closer, kFailure, "Check whether the nodes run",
      "If they run and clients work, only Faultline is cut off. Otherwise start all nodes, and "
      "check the network between them."},
+    {ProblemCode::certificate_expired, ActionCode::correct_setup, kFailure,
+     "Renew the certificate, and stop no node until then",
+     "Open connections still work, but new ones fail, so a node that stops cannot rejoin: "
+     "{detail}. Replace the file on each node, and send the process SIGHUP to load it without a "
+     "restart. Clients and Faultline need a renewed CA certificate too."},
+    {ProblemCode::certificate_refused, ActionCode::correct_setup, kFailure,
+     "Check the certificates, and stop no node until then",
+     "New connections fail: {detail}. If other clients can connect, correct Faultline's CA "
+     "certificate or address. Otherwise replace the node's certificate, and send the process "
+     "SIGHUP to load it without a restart."},
+    {ProblemCode::awaits_init, ActionCode::correct_setup, kRoutine,
+     "Run `cockroach init` once, but only if this is a new cluster",
+     "No cluster was seen: {detail}. If these nodes had data or are to join a cluster, check their "
+     "disks, --store and --join instead, because that command would create a second cluster."},
+    {ProblemCode::cannot_join, ActionCode::correct_setup, kFailure,
+     "Check --store and --join of the nodes that wait",
+     "Unless its log shows that it is still starting, such a node has an empty store and reaches "
+     "no running node of its --join list: {detail}. If it had data, mount its disk first. Do not "
+     "initialize it, because that would create a second cluster."},
     {ProblemCode::addresses_silent, ActionCode::start_node, kFailure, "Start the nodes at {detail}",
      "Nothing responds there. If they run already, check their machines and network."},
     {ProblemCode::stopped, ActionCode::start_node, kFailure, "Start {nodes}",
@@ -43,8 +62,8 @@ constexpr auto kStepsForQuorum = std::to_array<StepRow>({
      "A node that does not respond may be paused, overloaded or behind a firewall."},
     {ProblemCode::gone_unseen, ActionCode::start_node, kFailure,
      "Start {nodes}, or mend {its|their} network if {it runs|they run}",
-     "The cluster no longer hears from {it|them}. Faultline cannot connect to {it|them} directly, "
-     "so it cannot tell why."},
+     "{It is|They are} not live. Faultline cannot connect to every node directly, so it cannot "
+     "tell why."},
     {ProblemCode::partitioned, ActionCode::mend_network, kFailure,
      "Mend the network between {detail} and the other nodes",
      "Check firewalls, routes and certificates, in both directions."},
@@ -87,6 +106,19 @@ constexpr auto kStepsForQuorum = std::to_array<StepRow>({
      "A node that does not renew its liveness record may have a slow disk, a wrong clock or a "
      "broken network. Check those first. {detail} Compare the --store flags with the mounted "
      "disks. Only a restart brings a store back, and more ranges may be unavailable meanwhile."},
+    {ProblemCode::accepts_no_clients, ActionCode::correct_setup, kRoutine,
+     "Find out why the nodes were drained",
+     "Faultline cannot log in: {detail}. If another node serves, give Faultline its address. Only "
+     "a restart ends a drain. Drained nodes still vote, so a range with three replicas can spare "
+     "only one of them at a time, and none while another is down."},
+    {ProblemCode::logins_refused, ActionCode::correct_setup, kFailure,
+     "Find out why logins are refused",
+     "The last answer was from {detail}. If there are too many clients, close idle sessions or "
+     "shrink the connection pools. That needs no restart of a node."},
+    {ProblemCode::logins_hang, ActionCode::correct_setup, kRoutine,
+     "Give Faultline the nodes' HTTP addresses with --cockroach.http",
+     "Connections are accepted, but {detail}. A node's /health?ready=1 shows whether it waits for "
+     "the cluster's initialization, or is not live."},
     {ProblemCode::ranges_do_not_serve, ActionCode::look_closer, kEffect,
      "Find the ranges that do not serve",
      "{detail} The DB Console's page Problem Ranges lists them. Check the disks and the network of "
@@ -186,6 +218,11 @@ constexpr auto kStepsForOpenWork = std::to_array<StepRow>({
      "on: {detail}."},
     {ProblemCode::upgrade_open, ActionCode::wait, kRoutine, "Do not finalize the upgrade yet",
      "All nodes run the new version, but finalizing cannot be undone, and {detail}."},
+    {ProblemCode::localities_differ, ActionCode::correct_setup, kRoutine,
+     "Correct the --locality of {nodes}",
+     "All nodes need the same tiers in the same order, or replicas may not be spread over zones "
+     "and regions: {detail}. The flag takes effect at the next start, and `faultline can-i stop` "
+     "says when a node can stop."},
 });
 
 constexpr auto kStepRows = [] {

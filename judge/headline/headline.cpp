@@ -128,6 +128,19 @@ Found tables_are_silent(const Facts& facts) {
       facts.nodes};
 }
 
+/// Applies when the nodes have said why they do not serve, and it is not a lack of quorum.
+Found nodes_do_not_serve(const Facts& facts) {
+  const auto& problems = facts.snapshot.problems;
+  const bool is_outage = facts.snapshot.verdict.state == VerdictState::unavailable;
+  if (!problems || problems->empty() || (facts.sample.without_quorum && !is_outage))
+    return std::nullopt;
+  const auto& first = problems->front();
+  if (first.code != ProblemCode::awaits_init && first.code != ProblemCode::accepts_no_clients)
+    return std::nullopt;
+  return Headline{Code::not_known,        Tone::hurt, true, "Nodes run, but do not serve",
+                  sentence(first.detail), first.nodes};
+}
+
 Found quorum_is_suspected(const Facts& facts) {
   if (facts.sample.quorum != Quorum::suspected) return std::nullopt;
   const bool is_sure = facts.snapshot.verdict.cannot_serve;
@@ -487,11 +500,11 @@ std::string starting_sentence(const Facts& facts) {
 
 /// The first of these rules that applies gives the headline.
 constexpr std::array kRules{
-    no_node_answers,  quorum_is_lost,      tables_are_silent,    quorum_is_suspected,
-    reads_were_stale, one_side_writes,     nodes_reconnect,      leases_move,
-    writes_stall,     clients_have_errors, replicas_are_rebuilt, node_is_down,
-    gauges_lag,       nodes_catch_up,      is_not_known,         replicas_are_missing,
-    fault_is_open,    scenario_runs,       node_is_leaving};
+    no_node_answers,      quorum_is_lost,   tables_are_silent,   nodes_do_not_serve,
+    quorum_is_suspected,  reads_were_stale, one_side_writes,     nodes_reconnect,
+    leases_move,          writes_stall,     clients_have_errors, replicas_are_rebuilt,
+    node_is_down,         gauges_lag,       nodes_catch_up,      is_not_known,
+    replicas_are_missing, fault_is_open,    scenario_runs,       node_is_leaving};
 
 /// Fills in `nodes`, `who` and `leases_held` from the snapshot.
 void name_nodes(Facts& facts) {

@@ -15,9 +15,17 @@ constexpr std::chrono::seconds kStepComesWithin{15};
 
 bool has_step(NodeId id, const ClusterSnapshot& state, const World& world) {
   if (!state.judgement.action) return false;
+  const bool is_called_cut_off =
+      std::ranges::find(state.nodes, id, &NodeView::id)->status.code == NodeCode::cut_off;
+  const auto is_isolated = [&](const auto& host) {
+    return host.second.isolated && world.node_on(host.first) == id.value;
+  };
   const auto is_hit = [&](const Happening& each) {
+    // An isolation may leave the other nodes without a majority.
+    const bool is_left = each.what == Mishap::isolate && is_called_cut_off &&
+                         std::ranges::none_of(world.hosts(), is_isolated);
     return each.by_chaosd && each.what != Mishap::latency &&
-           (world.node_on(each.host) == id.value ||
+           (is_left || world.node_on(each.host) == id.value ||
             (each.peer != 0 && world.node_on(each.peer) == id.value));
   };
   return std::ranges::any_of(*state.judgement.action->steps, [&](const ActionStep& step) {

@@ -274,6 +274,7 @@ class OnCall {
       case ActionCode::finish_upgrade:
         if (has(Mishap::crash)) return fail(kHarmfulSteps, "the new version crashes");
         return change_release(hosts.at(0), true);
+      case ActionCode::correct_setup:
       case ActionCode::free_space: return fail(kNeverWhole, "no history needs this step");
     }
     return true;

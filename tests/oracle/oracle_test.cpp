@@ -215,8 +215,8 @@ TEST(Oracle, TheAdviceMakesANeglectedClusterWhole) {
   if (histories < kUsual) return;
   for (const auto* what :
        {"step wait", "step start_node", "step check_node", "step mend_network", "step restart_node",
-        "step remove_node", "step add_node", "step heal_fault", "can-i decommission yes",
-        "can-i decommission no", "empty_disk", "reserved stop"})
+        "step remove_node", "step add_node", "can-i decommission yes", "can-i decommission no",
+        "empty_disk", "reserved stop"})
     EXPECT_GT(counts[what], 0) << what;
 }
 

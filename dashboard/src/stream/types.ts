@@ -169,7 +169,8 @@ export type ActionCode =
   | 'heal_fault'
   | 'free_space'
   | 'check_zones'
-  | 'finish_upgrade';
+  | 'finish_upgrade'
+  | 'correct_setup';
 
 /**
  * First frame after the upgrade; a snapshot follows as soon as there is one.

@@ -9,6 +9,7 @@
 
 #include "common/base/text.hpp"
 #include "common/cluster/identity.hpp"
+#include "common/cluster/localities.hpp"
 #include "common/cluster/node_status.hpp"
 #include "common/report/subjects.hpp"
 #include "exporter/observe/healing/places.hpp"
@@ -29,8 +30,8 @@ std::optional<ProblemCode> why_away(const NodeView& node, Symptom symptom) {
   const auto process = node.process.state;
   if (symptom == Symptom::paused) return ProblemCode::hangs;
   if (symptom == Symptom::stopped) return ProblemCode::stopped;
-  if (symptom == Symptom::silent)
-    return process == ProcessState::unresponsive ? ProblemCode::hangs : ProblemCode::stopped;
+  if (symptom == Symptom::silent && process == ProcessState::unresponsive)
+    return ProblemCode::hangs;
   return process == ProcessState::reachable ? ProblemCode::not_live : ProblemCode::gone_unseen;
 }
 
@@ -53,7 +54,9 @@ class ProblemFinder {
   }
 
   [[nodiscard]] std::vector<Problem> find() && {
-    if (!is_unreachable_) problems_ = basis_.network;
+    problems_ = basis_.closed_ports;
+    if (!is_unreachable_)
+      problems_.insert(problems_.end(), basis_.network.begin(), basis_.network.end());
     for (const auto& node : basis_.nodes) {
       if (node.is_member) add_member(node);
       if (node.membership == NodeMembership::decommissioning && !is_outage_)
@@ -62,6 +65,7 @@ class ProblemFinder {
     if (!is_outage_) {
       add_replicas_to_move();
     } else if (!is_unreachable_) {
+      add_doubted_witnesses();
       add_doubted_stores();
     }
     std::ranges::stable_sort(problems_, {}, &Problem::code);
@@ -162,6 +166,8 @@ class ProblemFinder {
   }
 
   void add_absent(const NodeRecord& node) {
+    const auto waiting = std::ranges::find(problems_, ProblemCode::cannot_join, &Problem::code);
+    if (waiting != problems_.end() && std::ranges::count(waiting->nodes, node.id) > 0) return;
     const auto why = node.away.value_or(ProblemCode::stopped);
     const auto fit = fit_of(node, node.symptom);
     // If the descriptors do not explain an outage, any node may be the one that it needs.
@@ -214,6 +220,16 @@ class ProblemFinder {
       add_unexplained({is_reserved ? ProblemCode::reserved : ProblemCode::drained}, {node.id},
                       fit_of(node, Symptom::drained));
     }
+  }
+
+  /// While no node is live, those that call the others lost may be the ones that are cut off.
+  void add_doubted_witnesses() {
+    const auto unseen = std::ranges::find(problems_, ProblemCode::gone_unseen, &Problem::code);
+    if (unseen == problems_.end() || basis_.liveness_known) return;
+    for (const auto& node : basis_.nodes) {
+      if (node.is_member && !is_away(node) && !node.up) unseen->nodes.push_back(node.id);
+    }
+    std::ranges::sort(unseen->nodes);
   }
 
   /// Returns whether the problem may only be two nodes that each miss one which is still starting.
@@ -351,6 +367,7 @@ void note_symptoms(ImpactBasis& basis, const ClusterSnapshot& snapshot) {
   }
   for (auto& problem : find_network_problems(basis.nodes, snapshot))
     basis.network.push_back(std::move(problem));
+  basis.localities = problem_of_localities(snapshot.nodes);
 }
 
 const NodeRecord* taker_of_address(const NodeRecord& node, const ImpactBasis& basis) {
@@ -374,6 +391,7 @@ std::vector<Problem> find_problems(const ImpactBasis& basis) {
       !basis.absences.empty())
     return problems;
   if (auto upgrade = problem_of_upgrade(basis)) problems.push_back(*std::move(upgrade));
+  if (basis.localities) problems.push_back(*basis.localities);
   return problems;
 }
 

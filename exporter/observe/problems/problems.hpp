@@ -21,7 +21,7 @@ void note_symptoms(ImpactBasis& basis, const ClusterSnapshot& snapshot);
 /// observer's last stage. It proposes nothing risky: exporter/safety/proofs.hpp adds such steps.
 ///
 /// A symptom that an open fault is sure to cause is left out, because the fault has its own step.
-/// An upgrade that is not finished is listed only if nothing else is. Pure.
+/// An open upgrade and differing localities are listed only if nothing else is. Pure.
 [[nodiscard]] std::vector<Problem> find_problems(const ImpactBasis& basis);
 
 }  // namespace faultline::observe

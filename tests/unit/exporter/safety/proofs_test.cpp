@@ -159,6 +159,14 @@ TEST(Proofs, ADrainedNodeWithTheOnlyReplicaOfARangeIsNotRestarted) {
               ElementsAre("Restart n3 once it has drained", "Keep n2 running for now"));
 }
 
+TEST(Proofs, NoNodeIsRestartedWhileACertificateHasExpired) {
+  auto cluster = LaidOut::in_zones(3, 3);
+  cluster.add("/Table/106", {1, 2, 3});
+  cluster.known.absences = {{NodeId{2}, ReasonCode::draining}};
+  cluster.known.closed_ports = {{ProblemCode::certificate_expired, {NodeId{2}}}};
+  EXPECT_THAT(steps_of(cluster), ElementsAre(HasSubstr("Renew"), "Keep n2 running for now"));
+}
+
 TEST(Proofs, AnEmptyNodeIsKeptWhileAnotherIsDown) {
   auto cluster = LaidOut::in_zones(4, 4);
   cluster.add("/Table/106", {1, 2, 3});

@@ -121,6 +121,14 @@ TEST(Survival, ATierThatIsMissingIsUnknownUnlessAnotherLevelTells) {
   EXPECT_EQ(levels_with({"region=a", "region=a", "region=c"}), "system: yes unknown no");
   EXPECT_EQ(levels_with({"region=a,zone=1,rack=1", "region=a,zone=1,rack=2", "region=b,zone=1"}),
             "system: yes no no");
+  // Under other keys, the first two may be one zone or one region.
+  for (const char* other : {"zone=1,region=a", "zone=1", "region=a,az=1", "Region=a,zone=1"}) {
+    EXPECT_THAT(levels_with({"region=a,zone=1", other, "region=b,zone=1"}),
+                ::testing::StartsWith("system: yes unknown"))
+        << other;
+  }
+  EXPECT_EQ(levels_with({"region=a,zone=1,rack=1", "region=a,zone=2", "region=a,zone=3"}),
+            "system: yes yes no");
 }
 
 TEST(Survival, ADatabaseWithoutARangeOfItsOwnLiesInTheOneBefore) {

@@ -1,0 +1,18 @@
+#pragma once
+
+#include <vector>
+
+#include "common/cluster/snapshot.hpp"
+#include "exporter/sources/process.hpp"
+
+namespace faultline::sources {
+
+/// Returns why processes that run take no new connections: their certificates are refused, they
+/// have no cluster yet, or they turn logins away. Such a process often cannot say which node it is,
+/// so a problem may name only an address, in its detail. `processes` may be null. Pure.
+[[nodiscard]] std::vector<Problem> find_closed_ports(const ProcessPart* processes,
+                                                     const std::vector<NodeView>& nodes,
+                                                     const std::vector<SourceHealth>& sources,
+                                                     WallTime now);
+
+}  // namespace faultline::sources
