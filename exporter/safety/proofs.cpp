@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/base/text.hpp"
+#include "common/cluster/timings.hpp"
 #include "exporter/observe/problems/problems.hpp"
 #include "exporter/safety/conditions.hpp"
 #include "exporter/safety/decommission.hpp"
@@ -19,9 +20,10 @@ class Prover {
   explicit Prover(const ImpactBasis& basis) : seen_(basis) {}
 
   [[nodiscard]] std::vector<Problem> prove(std::vector<Problem> problems) && {
+    const auto lacking = std::ranges::find(problems, ProblemCode::store_missing, &Problem::code);
+    if (is_outage_ && lacking != problems.end()) add_needed_store(*lacking);
     for (auto& problem : problems) {
       const auto code = problem.code;
-      if (code == ProblemCode::store_missing && is_outage_) add_needed_store(problem);
       if (code == ProblemCode::store_missing) add_restart(problem, RiskyStep::restart_with_stores);
       if (code == ProblemCode::drained) add_restart(problem, RiskyStep::restart_drained);
       if (code == ProblemCode::replaced || code == ProblemCode::quorum_gone) add_replaced(problem);
@@ -205,6 +207,18 @@ class Prover {
            });
   }
 
+  /// Ranges get voters on a node that has just joined. Returns whether the descriptors were read
+  /// late enough to show that, and show no range in the middle of it.
+  [[nodiscard]] bool has_settled(const observe::NodeRecord& node) const {
+    if (seen_.placement == nullptr) return false;
+    const auto& groups = seen_.placement->groups;
+    for (std::size_t i = 0; i < groups.size(); ++i) {
+      if (groups[i].moving || groups[i].voters.size() % 2 == 0) return false;
+    }
+    const auto read_at = seen_.machine.time_at(seen_.placement_read_at);
+    return read_at && as_wall(node.started_at) < *read_at - timings::kReturnTakesMax;
+  }
+
   /// Adds the two ways out for a node whose address another has. They exclude each other, because
   /// its old store either exists or does not.
   void add_replaced(const Problem& problem) {
@@ -213,7 +227,7 @@ class Prover {
     const auto node = std::ranges::find(seen_.nodes, id, &observe::NodeRecord::id);
     const auto* taker = node->is_banned ? nullptr : observe::taker_of_address(*node, seen_);
     if (taker == nullptr) return;
-    if (taker->id > id && obstacle_to_stop(taker->id).empty()) {
+    if (taker->id > id && has_settled(*taker) && obstacle_to_stop(taker->id).empty()) {
       added_.push_back({problem.code, {id}, node_name(taker->id)});
       added_.back().proof = proof_of(RiskyStep::return_to_old_store, {taker->id});
     }

@@ -260,7 +260,8 @@ constexpr auto kRiskyRows = std::to_array<RiskyRow>({
      "Only a restart ends a drain. {detail}"},
     {RiskyStep::return_to_old_store, ActionCode::restart_node,
      "If that store exists, stop {detail} and start {nodes} on it",
-     "Mount the disk while the process is stopped. No range needs {detail} for its quorum now."},
+     "Mount the disk while the process is stopped. Ranges may come to need {detail}, so ask "
+     "`faultline can-i stop {detail}` first."},
     {RiskyStep::decommission_replaced, ActionCode::remove_node,
      "If that store is lost for good, decommission {nodes}",
      "Faultline cannot see whether it is, and this cannot be undone. `cockroach node decommission "
@@ -335,6 +336,8 @@ ActionStep step_for(const Problem& problem) {
 
 std::vector<Problem> in_order(std::vector<Problem> problems) {
   std::ranges::stable_sort(problems, {}, [](const Problem& problem) {
+    // Nothing ends a reservation by itself, so its node is started together with the others.
+    if (problem.code == ProblemCode::reserved_but_needed) return std::pair{1, ProblemCode::stopped};
     return std::pair{rank_of(problem), problem.code};
   });
   return problems;

@@ -521,7 +521,8 @@ std::string Replica::unavailable_text(bool ambiguous) const {
 // How a replica gets, keeps and loses the lease. Reads and writes are in replica.cpp.
 
 bool Replica::lease_valid(const Lease& lease) const {
-  if (lease.holder == 0) return false;
+  // A node that has no replica of the range cannot serve it, even while it is live.
+  if (lease.holder == 0 || descriptor().store_on(lease.holder) == 0) return false;
   if (lease.epoch == 0) return lease.expiration > host_.now();
   if (host_.timing().profile().leader_leases()) return leader_lease_valid(lease);
   const auto record = host_.liveness(lease.holder);

@@ -20,10 +20,13 @@ bool has_step(NodeId id, const ClusterSnapshot& state, const World& world) {
   const auto is_isolated = [&](const auto& host) {
     return host.second.isolated && world.node_on(host.first) == id.value;
   };
+  const bool is_truly_isolated = std::ranges::any_of(world.hosts(), is_isolated);
+  const auto& partition = state.judgement.partition;
+  const bool has_majority = !partition || partition->sides.front().majority;
   const auto is_hit = [&](const Happening& each) {
     // An isolation may leave the other nodes without a majority.
-    const bool is_left = each.what == Mishap::isolate && is_called_cut_off &&
-                         std::ranges::none_of(world.hosts(), is_isolated);
+    const bool is_left =
+        each.what == Mishap::isolate && is_called_cut_off && (!is_truly_isolated || !has_majority);
     return each.by_chaosd && each.what != Mishap::latency &&
            (is_left || world.node_on(each.host) == id.value ||
             (each.peer != 0 && world.node_on(each.peer) == id.value));

@@ -129,7 +129,7 @@ std::optional<Observation> CrashLoops::observation_of(NodeId id, ObserverTime no
   const bool is_on_trial = after_upgrade != watch.stops.end();
   const auto up_for = now - watch.up_since.value_or(now);
   if (up_for < (is_on_trial ? kNewVersionProvesItselfIn : kProvesItselfIn)) {
-    const auto on_version = is_on_trial ? " on its new version " + watch.version : "";
+    const std::string on_version = is_on_trial ? " on its new version" : "";
     if (crashes >= kStopsOfALoop) {
       const auto since = is_on_trial ? after_upgrade : std::prev(watch.stops.end(), kStopsOfALoop);
       return Observation{ConditionState::fails,
