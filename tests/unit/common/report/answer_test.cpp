@@ -53,6 +53,42 @@ TEST(ReportAnswer, LostQuorumOrLostWritesAreNoSurvival) {
   EXPECT_THAT(answer_of(report).headline, HasSubstr("did not survive"));
 }
 
+/// Returns the report of a run that lost n4 and n5 until second 30, and then n4 from 100 to 130.
+Report two_steps(const OutagePeriod& outage) {
+  auto made = lost_region();
+  auto second = made.faults.front();
+  second.started_at = from_ms(100'000);
+  second.ended_at = from_ms(130'000);
+  made.faults.push_back(second);
+  made.ranges.without_quorum_max = 3;
+  made.downtime = Downtime{.periods = {outage}};
+  return made;
+}
+
+TEST(ReportAnswer, TellsTheStepThatWasSurvivedFromTheOneThatWasNot) {
+  auto answer =
+      answer_of(two_steps({from_ms(0), from_ms(5'000), from_ms(31'000), from_ms(40'000)}));
+  EXPECT_EQ(answer.headline,
+            "The cluster survived the loss of node n4, but not the loss of region us (n4 and n5)");
+  EXPECT_THAT(
+      loss_rows(answer),
+      testing::IsSupersetOf({"Node n4: Survived, Tested in this run",
+                             "Region us (n4 and n5): Did not survive, Tested in this run"}));
+  answer = answer_of(two_steps({from_ms(99'000), from_ms(105'000), from_ms(131'000)}));
+  EXPECT_THAT(answer.headline, HasSubstr("but not the loss of node n4"));
+}
+
+TEST(ReportAnswer, NoStepIsSurvivedThatAnOutageAGapOrALostWriteMayConcern) {
+  const OutagePeriod first{from_ms(0), from_ms(5'000), from_ms(31'000), from_ms(40'000)};
+  std::vector reports{two_steps({first.began_after, first.from, first.to}),
+                      two_steps({{}, from_ms(105'000), from_ms(131'000)}), two_steps(first),
+                      two_steps(first)};
+  reports[2].unseen.emplace_back().what = UnseenPart::quorum;
+  reports[3].writes = Writes{.acknowledged = 10, .lost = 1};
+  for (const auto& report : reports)
+    EXPECT_THAT(answer_of(report).headline, HasSubstr("did not survive"));
+}
+
 TEST(ReportAnswer, WhatWasNotSeenIsNoSurvivalAndNoZero) {
   auto report = lost_region();
   report.ranges.without_quorum_max.reset();

@@ -284,6 +284,23 @@ TEST_F(Drill, ARuleWithoutSeriesLeavesOpenWhatItCouldHaveDecided) {
   EXPECT_EQ(result_of(kSilent).state, State::not_met);
 }
 
+TEST_F(Drill, ARuleThatWouldBeLateWithAnySeriesLeavesNothingOpen) {
+  for (const int count : {1, 2}) {
+    BlindRules blind{count, 0s, "Shop can see nothing", 20s};
+    meddle = [&](int, AlertSelection& rules) {
+      rules.rules = 2;
+      rules.blind = blind;
+    };
+    EXPECT_EQ(result_of(kFires).state, State::not_met);
+    EXPECT_EQ(result_of(R"({"fires_within_s": 100})").state, State::cannot_tell);
+    blind.fires_after = 100s;
+    EXPECT_EQ(result_of(R"({"fires_within_s": 100})").state, State::not_met);
+  }
+  meddle = [](int, AlertSelection& rules) { rules.rules = 2; };
+  set_active(-900, 300, 600s);
+  EXPECT_EQ(result_of(R"({"fires_within_s": 20, "pages": true})").state, State::not_met);
+}
+
 TEST_F(Drill, APageThatWasFiringIsLeftOutButNotOneThatWasPending) {
   constexpr const char* kNoPage = R"({"silent": true, "pages": true})";
   set_active(-50, 300, 0s);
