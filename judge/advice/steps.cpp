@@ -31,7 +31,7 @@ constexpr auto kFailure = Origin::failure;
 constexpr auto kEffect = Origin::effect;
 constexpr auto kRoutine = Origin::routine;
 
-constexpr auto kStepsForQuorum = std::to_array<StepRow>({
+constexpr auto kStepsForAccess = std::to_array<StepRow>({
     {ProblemCode::nothing_answers, ActionCode::look_closer, kFailure, "Check whether the nodes run",
      "If they run and clients work, only Faultline is cut off. Otherwise start all nodes, and "
      "check the network between them."},
@@ -56,6 +56,9 @@ constexpr auto kStepsForQuorum = std::to_array<StepRow>({
      "initialize it, because that would create a second cluster."},
     {ProblemCode::addresses_silent, ActionCode::start_node, kFailure, "Start the nodes at {detail}",
      "Nothing responds there. If they run already, check their machines and network."},
+});
+
+constexpr auto kStepsForQuorum = std::to_array<StepRow>({
     {ProblemCode::stopped, ActionCode::start_node, kFailure, "Start {nodes}",
      "If {it runs|they run} already, check {its|their} machine and network."},
     {ProblemCode::hangs, ActionCode::check_node, kFailure, "Check the machine of {nodes}",
@@ -226,9 +229,9 @@ constexpr auto kStepsForOpenWork = std::to_array<StepRow>({
 });
 
 constexpr auto kStepRows = [] {
-  std::array<StepRow, kStepsForQuorum.size() + kStepsForHealth.size() + kStepsForOpenWork.size()>
-      rows{};
-  auto* next = std::ranges::copy(kStepsForQuorum, rows.data()).out;
+  std::array<StepRow, kNames<ProblemCode>.size()> rows{};
+  auto* next = std::ranges::copy(kStepsForAccess, rows.data()).out;
+  next = std::ranges::copy(kStepsForQuorum, next).out;
   std::ranges::copy(kStepsForOpenWork, std::ranges::copy(kStepsForHealth, next).out);
   return rows;
 }();

@@ -31,7 +31,9 @@ def test_a_crash_on_the_new_version_holds_the_upgrade(tmp_path):
         cluster.restart(1)
         said = scene.await_words(f"Find out why {first} crashed after the upgrade", "status")
         assert "Finish the upgrade" not in said
-        answer = scene.await_words(f"{first} has crashed on its new version", "can-i", "stop", second)
+        answer = scene.await_words(
+            f"{first} has crashed on its new version", "can-i", "stop", second
+        )
         assert not answer.startswith("Yes")
 
 
