@@ -220,19 +220,22 @@ Checked by_records(Inquiry& in, Observation NodeRecord::*observation, ReasonCode
     if (in.trusted.contains(node.id) && in.remains(node.id))
       age = std::max(age, in.age_of((node.*observation).at));
   }
+  std::string assumption;
   for (const auto state : {fails, unknown}) {
     const auto nodes =
         in.those([&](const NodeRecord& node) { return (node.*observation).state == state; });
     auto found = objection_of(in, nodes, state, observation);
     found.age = age;
     if (state == fails || code == ReasonCode::catching_up) found.code = code;
+    // A yes also names the bad health of nodes that it can do without.
+    if (observation == &NodeRecord::health && state == fails && !nodes.empty())
+      assumption = "This answer does not rely on " + few_node_names(nodes) + ": " + found.evidence;
     if (!in.needs(nodes, found)) continue;
     // The counts of connections also fail for some seconds when a node comes or goes.
     found.pending = state == unknown || observation == &NodeRecord::links || awaits_gauges(in) ||
                     others_may_suffice(in, observation);
     return found;
   }
-  std::string assumption;
   add_assumptions(assumption, in, observation);
   return in.of_trusted(seen, assumption, age);
 }

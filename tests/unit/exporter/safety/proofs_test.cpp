@@ -167,6 +167,17 @@ TEST(Proofs, NoNodeIsRestartedWhileACertificateHasExpired) {
   EXPECT_THAT(steps_of(cluster), ElementsAre(HasSubstr("Renew"), "Keep n2 running for now"));
 }
 
+TEST(Proofs, AYesNamesACrashedNodeThatItCanDoWithout) {
+  auto cluster = LaidOut::in_zones(4, 4);
+  cluster.add("/Table/106", {1, 2, 3});
+  cluster.node(1).health = {ConditionState::fails, observed(LaidOut::kNow), "{nodes} has crashed",
+                            ProblemCode::crashed_after_upgrade};
+  const auto answer =
+      questions::impact(cluster.basis(), {node_ids({4}), ImpactFault::stop, {}}, LaidOut::kNow);
+  EXPECT_EQ(answer->answer, ImpactAnswer::yes);
+  EXPECT_THAT(answer->note, HasSubstr("does not rely on n1: n1 has crashed"));
+}
+
 TEST(Proofs, AnEmptyNodeIsKeptWhileAnotherIsDown) {
   auto cluster = LaidOut::in_zones(4, 4);
   cluster.add("/Table/106", {1, 2, 3});
