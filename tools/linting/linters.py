@@ -79,7 +79,14 @@ def clang_tidy(files: list[str], also_alone: bool = True) -> str:
 
 def shellcheck(files: list[str]) -> str:
     scripts = new(files, "shell")
-    return run("shellcheck", "--external-sources", *scripts) if scripts else ""
+    # A script may source another, so they pass together.
+    receipt = Receipt([program_identity("shellcheck")], [__file__, *written_in(files, "shell")])
+    if not scripts or receipt.exists():
+        return ""
+    found = run("shellcheck", "--external-sources", *scripts)
+    if not found:
+        receipt.write()
+    return found
 
 
 def python_syntax(files: list[str]) -> str:

@@ -5,6 +5,7 @@ target together. A file with a finding is checked again alone, and only that res
 """
 
 import collections
+import functools
 import json
 import pathlib
 import re
@@ -50,16 +51,22 @@ def compiler_flags() -> list[str]:
     return [*sorted(flags, key=lambda flag: flag.replace(str(ROOT), "")), "-w", "-DFMT_CONSTEVAL="]
 
 
+@functools.cache
+def included_by(name: str) -> list[str]:
+    """Returns those of our files that the file includes itself."""
+    path = ROOT / name
+    headers = re.findall(r'#\s*include\s*["<](.+?)[">]', path.read_text())
+    candidates = (folder / header for header in headers for folder in (path.parent, ROOT))
+    return [str(candidate.resolve()) for candidate in candidates if candidate.is_file()]
+
+
 def with_includes(name: str) -> set[str]:
     """Returns the file and all of our files that it includes, directly or indirectly."""
-    found, waiting = {name}, [ROOT / name]
+    found, waiting = {name}, [name]
     while waiting:
-        path = waiting.pop()
-        for included in re.findall(r'#\s*include\s*["<](.+?)[">]', path.read_text()):
-            for candidate in (path.parent / included, ROOT / included):
-                if candidate.is_file() and str(candidate.resolve()) not in found:
-                    found.add(str(candidate.resolve()))
-                    waiting.append(candidate)
+        more = set(included_by(waiting.pop())) - found
+        found |= more
+        waiting += more
     return found
 
 
