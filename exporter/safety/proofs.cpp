@@ -74,13 +74,14 @@ class Prover {
     return basis;
   }
 
-  /// Returns why the node cannot stop now, or an empty string if it can.
-  std::string obstacle_to_stop(NodeId id) {
+  /// Returns why the node cannot stop now, or nothing if it can.
+  std::optional<std::string> obstacle_to_stop(NodeId id) {
     const auto& basis = supposed();
     if (is_outage_) {
       const bool is_free =
           !cannot_rejoin_ && basis.placement != nullptr && trade_of(id).cost_now == 0;
-      return is_free ? "" : "more ranges may lose their quorum without " + node_name(id);
+      if (is_free) return std::nullopt;
+      return "more ranges may lose their quorum without " + node_name(id);
     }
     const auto lost_with = [&](const std::set<NodeId>& up) {
       const auto stays = [&](NodeId one) { return one != id && up.contains(one); };
@@ -89,7 +90,8 @@ class Prover {
     const ImpactQuestion question{{id}, ImpactFault::stop, {}};
     const auto list = check_conditions(
         basis, question, {lost_with, " without " + node_name(id), {{id}}}, seen_.made_at);
-    return list.obstacle ? list.obstacle->sentence : "";
+    if (!list.obstacle) return std::nullopt;
+    return list.obstacle->sentence;
   }
 
   /// Returns what a restart that is proven still asks of the operator.
@@ -109,8 +111,8 @@ class Prover {
     for (std::size_t i = 0; i < std::min(problem.nodes.size(), kTriedMax); ++i) {
       if (has_step_ || is_outage_) break;
       const auto id = problem.nodes[i];
-      if (auto found = obstacle_to_stop(id); !found.empty()) {
-        if (obstacle.empty()) obstacle = std::move(found);
+      if (auto found = obstacle_to_stop(id)) {
+        if (obstacle.empty()) obstacle = std::move(*found);
         continue;
       }
       added_.push_back({problem.code, {id}, caution_for(id), 0, problem.seen_at});
@@ -227,7 +229,7 @@ class Prover {
     const auto node = std::ranges::find(seen_.nodes, id, &observe::NodeRecord::id);
     const auto* taker = node->is_banned ? nullptr : observe::taker_of_address(*node, seen_);
     if (taker == nullptr) return;
-    if (taker->id > id && has_settled(*taker) && obstacle_to_stop(taker->id).empty()) {
+    if (taker->id > id && has_settled(*taker) && !obstacle_to_stop(taker->id)) {
       added_.push_back({problem.code, {id}, node_name(taker->id)});
       added_.back().proof = proof_of(RiskyStep::return_to_old_store, {taker->id});
     }
@@ -240,19 +242,20 @@ class Prover {
   }
 
   void add_upgrade(Problem& problem) {
-    std::string obstacle;
+    std::optional<std::string> obstacle;
     for (const auto& node : seen_.nodes) {
-      if (node.is_member && obstacle.empty()) obstacle = node.against_upgrade;
+      if (node.is_member && !obstacle && !node.against_upgrade.empty())
+        obstacle = node.against_upgrade;
     }
     const bool is_last_step = problem.nodes.empty();
-    if (obstacle.empty() && is_last_step) {
+    if (!obstacle && is_last_step) {
       const auto list = check_conditions(supposed(), {}, {}, seen_.made_at);
       if (list.obstacle) obstacle = list.obstacle->sentence;
-    } else if (obstacle.empty()) {
+    } else if (!obstacle) {
       obstacle = obstacle_to_stop(problem.nodes.front());
     }
-    if (!obstacle.empty()) {
-      problem.detail = obstacle;
+    if (obstacle) {
+      problem.detail = *obstacle;
     } else if (is_last_step) {
       problem.proof = proof_of(RiskyStep::finalize_upgrade, {});
     } else {
