@@ -192,18 +192,22 @@ Finding fires(const Watch& watch, std::chrono::seconds limit) {
       finding_for(watch, "alerts.fires_within_s", limit, " fires within " + duration(limit));
   auto& one = finding.expectation;
   const auto* alert = first_fired(track);
-  const auto at = alert != nullptr ? fired_at(*alert) : std::nullopt;
-  if (at) one.actual = in_seconds(*at - track.start());
-  one.sentence = (at ? alert->name + " fired " + duration(*at - track.start()) + " after the fault"
-                     : "did not fire: " + why_not_fired(watch)) +
-                 "; expected within " + duration(limit);
+  constexpr auto kNever = WallTime::max();
+  const auto at = alert != nullptr ? fired_at(*alert).value_or(kNever) : kNever;
+  if (alert != nullptr && at != kNever) {
+    one.actual = in_seconds(at - track.start());
+    one.sentence = alert->name + " fired " + duration(at - track.start()) + " after the fault";
+  } else {
+    one.sentence = "did not fire: " + why_not_fired(watch);
+  }
+  one.sentence += "; expected within " + duration(limit);
   if (track.start() != WallTime{}) one.due = due;
-  finding.is_seen = at && *at <= due;
+  finding.is_seen = at <= due;
   if (finding.is_seen) return finding;
   // A rule whose `for` takes all of the time is late whatever it sees, so it leaves nothing open.
   const auto blind = track.rules() ? track.rules()->blind : std::nullopt;
   const bool is_blind_late = blind && blind->fires_after.value_or(blind->needs) >= limit;
-  const bool is_late = at || track.seen_until() >= due + kShownWithin ||
+  const bool is_late = at != kNever || track.seen_until() >= due + kShownWithin ||
                        (is_blind_late && blind->count >= track.rules()->rules);
   finding.lacks = first_of(
       {track.gap_in({track.start(), due}), changed_words(track),
