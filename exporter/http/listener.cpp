@@ -51,6 +51,10 @@ asio::ip::address unmapped(const asio::ip::address& address) {
   return asio::ip::make_address_v4(asio::ip::v4_mapped, address.to_v6());
 }
 
+Error cannot_listen(const std::string& flag, const std::string& address, const std::string& why) {
+  return {ErrorCode::unavailable, "cannot listen on " + flag + " " + address + ": " + why, flag};
+}
+
 }  // namespace
 
 Status Listener::open(const std::string& flag, const std::vector<std::string>& addresses) {
@@ -65,10 +69,7 @@ Status Listener::open(const std::string& flag, const std::vector<std::string>& a
     // On a machine without IPv6, listen on every IPv4 address instead.
     if (address.starts_with(':') && error && error != asio::error::address_in_use)
       error = bind({tcp::v4(), endpoint->port()}, false);
-    if (error) {
-      return Error{ErrorCode::unavailable,
-                   "cannot listen on " + flag + " " + address + ": " + error.message(), flag};
-    }
+    if (error) return cannot_listen(flag, address, error.message());
     locals_.push_back(ports_.back()->acceptor.local_endpoint());
   }
   return kDone;
