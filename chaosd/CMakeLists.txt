@@ -36,7 +36,7 @@ faultline_library(chaosd_core
     lifecycle/journal.cpp lifecycle/ledger.cpp lifecycle/lever.cpp lifecycle/mark_folder.cpp lifecycle/outcome.cpp lifecycle/reconcile.cpp
     lifecycle/vigil.cpp
     planning/exporter_client.cpp planning/fault_check.cpp planning/plan.cpp planning/plan_desk.cpp planning/rehearsal.cpp
-    store/audit.cpp store/audit_check.cpp store/durable_file.cpp store/event_feed.cpp store/saved_lines.cpp
+    store/audit.cpp store/audit_check.cpp store/durable_file.cpp store/event_feed.cpp store/queued_file.cpp store/saved_lines.cpp
     targets/selection.cpp targets/target_board.cpp
   LINKS chaosd_engine)
 

@@ -20,6 +20,7 @@
 #include "chaosd/planning/plan_desk.hpp"
 #include "chaosd/runtimes.hpp"
 #include "common/base/descriptor.hpp"
+#include "common/base/io_queue.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/standard_output.hpp"
 #include "common/base/url_secrets.hpp"
@@ -194,6 +195,7 @@ int serve(const ChaosdConfig& config, const Signals& signals) {
 
   signals.wait();
   heal_before_exit(service, signals, log);
+  limit_shutdown();
   feed.close();
   (*server)->stop(2s);
   for (auto& thread : threads) thread.request_stop();

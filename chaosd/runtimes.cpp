@@ -12,10 +12,10 @@ Result<Runtimes> Runtimes::create(const ChaosdConfig& config, net::AddressBook& 
   if (config.runtime == RuntimeKind::process) {
     const auto processes = read_process_file(config.process_file);
     if (!processes) return processes.error();
-    made.hosts_.push_back({"", [&config, processes = *processes](bool) {
-                             return std::make_unique<ProcessRuntime>(
-                                 processes, config.process_file,
-                                 std::make_unique<MarkFolder>(config.state_dir + "/marks"));
+    const auto marks = std::make_shared<MarkFolder>(config.state_dir + "/marks");
+    made.hosts_.push_back({"", [&config, marks, processes = *processes](bool) {
+                             return std::make_unique<ProcessRuntime>(processes, config.process_file,
+                                                                     marks);
                            }});
     return made;
   }

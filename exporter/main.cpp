@@ -6,6 +6,7 @@
 #include <malloc.h>
 
 #include "common/base/descriptor.hpp"
+#include "common/base/io_queue.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/standard_output.hpp"
 #include "common/base/startup_pages.hpp"
@@ -86,7 +87,8 @@ metrics::SelfStats self_stats(const stream::StreamStats& stats, const recorder::
           recorded.disk_bytes,
           static_cast<std::uint64_t>(recorded.disk_errors_total),
           static_cast<std::uint64_t>(recorded.damaged_segments_total),
-          std::move(gate)};
+          std::move(gate),
+          dropped_log_lines()};
 }
 
 int complain(const Error& error) {
@@ -163,6 +165,7 @@ int main(int argc, char** argv) {
   release_startup_pages();
   const int signal = await_end(signals, **server);
   log->info("stopping signal={}", signal);
+  limit_shutdown();
   targets.stop();
   main_cluster.stop();  // Before the server, which gets each publication.
   return 0;

@@ -44,11 +44,12 @@ Result<ExperimentBook::Opened> ExperimentBook::open(const std::string& directory
   return opened;
 }
 
-ExperimentBook::ExperimentBook(Opened opened, const ChaosClock& clock, EventFeed& feed, Logger log)
+ExperimentBook::ExperimentBook(Opened opened, const ChaosClock& clock, EventFeed& feed, Logger log,
+                               milliseconds disk_wait)
     : clock_(clock),
       feed_(feed),
       log_(std::move(log)),
-      file_(std::move(opened.file)),
+      file_(std::move(opened.file), log_, disk_wait),
       entries_(std::move(opened.contents.experiments)) {
   log_damage(opened.contents, "experiments.jsonl", log_);
   for (const auto& experiment : entries_) {
@@ -61,27 +62,23 @@ Experiment* ExperimentBook::entry_of(const std::string& id) {
   return entry == entries_.end() ? nullptr : &*entry;
 }
 
-Status ExperimentBook::append(const std::string& lines, const std::string& point) {
+Status ExperimentBook::append(const std::string& lines, const std::string& point,
+                              std::unique_lock<std::mutex>* released) {
   fault_point("before:experiment:" + point);
-  auto written = file_.append(lines);
+  auto written = released != nullptr ? file_.append_first(lines, *released) : file_.append(lines);
   fault_point("after:experiment:" + point);
-  if (!written) {
-    counted_.failures += 1;
-    log_->error("cannot write to experiments.jsonl point={} error={}", point,
-                written.error().message);
-  }
   return written;
 }
 
 Status ExperimentBook::add(const Experiment& experiment) {
-  const std::lock_guard lock(mutex_);
+  std::unique_lock lock(mutex_);
   const auto open = static_cast<std::size_t>(std::ranges::count_if(entries_, &Experiment::is_open));
   if (open >= kOpenMax) {
     return Error{ErrorCode::conflict,
                  std::to_string(open) + " experiments are active; stop some first"};
   }
   const auto lines = line_of_order(experiment) + line_of_state(experiment, nullptr);
-  if (auto written = append(lines, point_of(experiment)); !written) {
+  if (auto written = append(lines, point_of(experiment), &lock); !written) {
     return Error{ErrorCode::unavailable,
                  "nothing was done, because the experiment could not be recorded first: " +
                      written.error().message};
@@ -95,8 +92,8 @@ Status ExperimentBook::add(const Experiment& experiment) {
 }
 
 Status ExperimentBook::put(const Experiment& experiment) {
-  const std::lock_guard lock(mutex_);
-  Experiment* const entry = entry_of(experiment.id);
+  std::unique_lock lock(mutex_);
+  Experiment* entry = entry_of(experiment.id);
   if (entry == nullptr || !entry->is_open()) {
     return Error{ErrorCode::conflict, "the experiment has ended"};
   }
@@ -106,8 +103,13 @@ Status ExperimentBook::put(const Experiment& experiment) {
   const ExperimentRun* const run = next.last_run();
   const bool begins = next.current() != nullptr && entry->current() == nullptr;
   if (begins && !next.wanted) return Error{ErrorCode::conflict, next.stop_reason};
-  const auto written = append(line_of_state(next, run), point_of(next));
+  const auto written = append(line_of_state(next, run), point_of(next), begins ? &lock : nullptr);
   if (begins && !written) return written;
+  entry = entry_of(experiment.id);
+  if (begins && (entry == nullptr || !entry->wanted)) {
+    file_.replace(text_of(entries_));
+    return Error{ErrorCode::conflict, "it was stopped while its run was being recorded"};
+  }
   const bool news =
       next.state != entry->state || next.reason != entry->reason ||
       next.runs_total != entry->runs_total ||
@@ -166,6 +168,7 @@ void ExperimentBook::count(const Experiment& before, const Experiment& after) {
 ExperimentStats ExperimentBook::stats() const {
   const std::lock_guard lock(mutex_);
   ExperimentStats stats = counted_;
+  stats.failures = file_.failures();
   for (std::size_t i = 0; i < kNames<ExperimentState>.size(); ++i) {
     const auto state = static_cast<ExperimentState>(i);
     stats.by_state[state] += 0;
@@ -201,10 +204,7 @@ void ExperimentBook::publish(const Experiment& experiment) {
 
 void ExperimentBook::clean_up() {
   drop_ended(entries_, kEndedKept, has_ended);
-  if (!file_.wants_compaction()) return;
-  if (auto done = file_.replace(text_of(entries_)); !done) {
-    log_->warn("cannot compact experiments.jsonl, it keeps growing error={}", done.error().message);
-  }
+  if (file_.wants_compaction()) file_.replace(text_of(entries_));
 }
 
 }  // namespace faultline::chaos

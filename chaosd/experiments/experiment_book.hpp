@@ -11,8 +11,8 @@
 
 #include "chaosd/experiments/experiment_lines.hpp"
 #include "chaosd/runtime/chaos_clock.hpp"
-#include "chaosd/store/durable_file.hpp"
 #include "chaosd/store/event_feed.hpp"
+#include "chaosd/store/queued_file.hpp"
 #include "common/base/log.hpp"
 
 namespace faultline::chaos {
@@ -28,7 +28,7 @@ struct ExperimentStats {
 };
 
 /// All experiments and their states, in memory and on disk: the only writer of experiments.jsonl.
-/// One mutex, held while a line is flushed, as nothing may begin that is not on disk. Any thread.
+/// Nothing begins that is not on disk, but everything ends without the disk. Any thread.
 class ExperimentBook {
  public:
   struct Opened;
@@ -37,8 +37,9 @@ class ExperimentBook {
   [[nodiscard]] static Result<Opened> open(const std::string& directory, const ReadExperiment& read,
                                            WallTime now);
 
-  /// `clock`, `feed` outlive this.
-  ExperimentBook(Opened opened, const ChaosClock& clock, EventFeed& feed, Logger log);
+  /// `clock`, `feed` outlive this. `disk_wait` is as in QueuedFile.
+  ExperimentBook(Opened opened, const ChaosClock& clock, EventFeed& feed, Logger log,
+                 milliseconds disk_wait = kIoWaitOfRevert);
 
   /// Records a new one. `conflict` if too many are open.
   Status add(const Experiment& experiment);
@@ -63,7 +64,9 @@ class ExperimentBook {
 
  private:
   [[nodiscard]] Experiment* entry_of(const std::string& id);
-  Status append(const std::string& lines, const std::string& point);
+  /// With `released`, the lines begin something, as in QueuedFile::append_first.
+  Status append(const std::string& lines, const std::string& point,
+                std::unique_lock<std::mutex>* released = nullptr);
   void publish(const Experiment& experiment);
   void count(const Experiment& before, const Experiment& after);
   void clean_up();
@@ -73,9 +76,9 @@ class ExperimentBook {
   const Logger log_;
   mutable std::mutex mutex_;  // Guards what follows.
   std::condition_variable_any changed_;
-  DurableFile file_;
+  QueuedFile file_;
   std::vector<Experiment> entries_;  ///< In order of creation.
-  ExperimentStats counted_;          ///< The counters: runs, missed, failures.
+  ExperimentStats counted_;          ///< The counters: runs and missed.
   std::uint64_t version_ = 0;        ///< Grows with each change by an API call.
   std::uint64_t seen_version_ = 0;   ///< When wait() returned last.
 };

@@ -287,9 +287,7 @@ Status ChaosService::may_begin() const {
 }
 
 Status ChaosService::set_lever(bool engaged, const std::string& reason) {
-  auto written = lever_.set(engaged, reason);
-  if (engaged) heal("the emergency stop was engaged: " + reason);
-  return written;
+  return lever_.set(engaged, reason, [&] { heal("the emergency stop was engaged: " + reason); });
 }
 
 Result<std::vector<FaultView>> ChaosService::open(std::vector<Draft> drafts,

@@ -25,8 +25,13 @@ bool takes(Lane lane, Job::Work work) {
 
 }  // namespace
 
-Ledger::Ledger(Journal journal, const ChaosClock& clock, EventFeed& feed, Logger log)
-    : clock_(clock), feed_(feed), log_(std::move(log)), journal_(std::move(journal)) {}
+Ledger::Ledger(Journal journal, const ChaosClock& clock, EventFeed& feed, Logger log,
+               milliseconds disk_wait)
+    : clock_(clock),
+      feed_(feed),
+      log_(std::move(log)),
+      folder_lock_(std::move(journal.lock)),
+      journal_(std::move(journal.file), log_, disk_wait) {}
 
 void Ledger::adopt(std::vector<Recovered> recovered) {
   const std::lock_guard lock(mutex_);
@@ -69,7 +74,8 @@ Status Ledger::conflict_with_open(const FaultRecord& record) const {
 
 Status Ledger::open(const std::vector<FaultRecord>& records,
                     const std::optional<GuardTicket>& ticket) {
-  const std::lock_guard lock(mutex_);
+  const std::lock_guard opening(opening_);
+  std::unique_lock lock(mutex_);
   for (const auto& record : records) {
     if (auto free = conflict_with_open(record); !free) return free;
   }
@@ -79,22 +85,20 @@ Status Ledger::open(const std::vector<FaultRecord>& records,
     return Error{ErrorCode::conflict,
                  std::to_string(open) + " faults are active; revert some first"};
   }
-  const std::size_t before = entries_.size();
+  std::string lines;
+  for (const auto& record : records) lines += journal_line(record);
+  fault_point("before:queued");
+  const auto written = journal_.append_first(std::move(lines), lock);
+  fault_point("after:queued");
+  if (!written) {
+    return Error{ErrorCode::unavailable,
+                 "nothing was done, because the fault could not be recorded first: " +
+                     written.error().message};
+  }
   for (const auto& record : records) {
-    Entry entry{record, {}, false};
-    entry.progress.ticket = ticket;
-    auto written = append_missing_states();
-    if (written) written = write(entry, record);
-    if (!written) {
-      // The records before it are on disk as queued, and no worker has claimed them yet.
-      for (std::size_t i = before; i < entries_.size(); ++i) {
-        undo_entry(entries_[i], "the other faults could not be recorded");
-      }
-      return Error{ErrorCode::unavailable,
-                   "nothing was done, because the fault could not be recorded first: " +
-                       written.error().message};
-    }
-    entries_.push_back(std::move(entry));
+    entries_.push_back({record, {}, false});
+    entries_.back().progress.ticket = ticket;
+    publish(record.view);
   }
   drop_ended(entries_, kEndedKept, [](const Entry& entry) {
     return !is_open(entry.record.view.state) && !entry.claimed;
@@ -105,12 +109,10 @@ Status Ledger::open(const std::vector<FaultRecord>& records,
 }
 
 void Ledger::compact_journal() {
-  if (!journal_.file.wants_compaction()) return;
+  if (!journal_.wants_compaction()) return;
   std::string lines;
   for (const auto& entry : entries_) lines += journal_line(entry.record);
-  if (auto compacted = journal_.file.replace(lines); !compacted) {
-    log_->warn("cannot compact the journal, it keeps growing error={}", compacted.error().message);
-  }
+  journal_.replace(std::move(lines));
 }
 
 Ledger::Entry* Ledger::entry_of(const FaultId& id) {
@@ -188,7 +190,7 @@ void Ledger::note_outcome(const FaultId& id, const Outcome& outcome) {
   kept = outcome;
   if (!news && outcome.watched - entry->outcome_on_disk < kOutcomeEvery) return;
   entry->outcome_on_disk = outcome.watched;
-  (void)append(entry->record);
+  (void)journal_.append(journal_line(entry->record));
   compact_journal();
 }
 
@@ -201,50 +203,33 @@ void Ledger::target_changed(const std::string& target_id) {
   }
 }
 
-Status Ledger::append(const FaultRecord& record) {
-  auto written = journal_.file.append(journal_line(record));
-  (written ? journal_lines_ : journal_failures_) += 1;
-  if (!written) {
-    log_->error("cannot write to the journal fault={} error={}", record.view.id.value,
-                written.error().message);
-  }
-  return written;
-}
-
-/// A fault whose end is missing in the journal is undone again after a restart, which would also
-/// undo a newer fault on the same target.
-Status Ledger::append_missing_states() {
-  for (auto& entry : entries_) {
-    if (entry.is_on_disk) continue;
-    if (auto written = append(entry.record); !written) return written;
-    entry.is_on_disk = true;
-  }
-  return kDone;
-}
-
 Status Ledger::write(Entry& entry, const FaultRecord& record, bool is_news) {
   const std::string state{to_string(record.view.state)};
   fault_point("before:" + state);
-  auto written = append(record);
+  auto written = journal_.append(journal_line(record));
   fault_point("after:" + state);
-  // Nothing new is begun unless it is on disk; ending and undoing go on without.
-  const bool begins =
-      record.view.state == FaultState::queued || record.view.state == FaultState::injecting;
-  if (!written && begins) return written;
   entry.record = record;
-  entry.is_on_disk = written.has_value();
   if (is_news) publish(record.view);
   return written;
 }
 
 Status Ledger::commit(const FaultRecord& record) {
-  const std::lock_guard lock(mutex_);
+  std::unique_lock lock(mutex_);
   Entry* entry = entry_of(record.view.id);
   FAULTLINE_ENSURE(entry != nullptr && entry->claimed, "a fault is changed by its worker only");
   FaultRecord merged = record;
   merged.outcome = entry->record.outcome;  // Written by the Vigil, which does not claim faults.
   merged.view.overdue = entry->record.view.overdue && is_open(record.view.state);
-  return write(*entry, merged, merged.view != entry->record.view);
+  if (merged.view.state != FaultState::injecting)
+    return write(*entry, merged, merged.view != entry->record.view);
+  // The entry changes first, because note_outcome may write it while the lock is released.
+  const FaultView before = std::exchange(entry->record, merged).view;
+  fault_point("before:injecting");
+  auto written = journal_.append_first(journal_line(merged), lock);
+  fault_point("after:injecting");
+  if (written) publish(merged.view);
+  if (!written) entry_of(before.id)->record.view = before;
+  return written;
 }
 
 void Ledger::mark_overdue(const Now& now) {
@@ -323,8 +308,8 @@ LedgerStats Ledger::stats() const {
     stats.overdue += entry.record.view.overdue ? 1 : 0;
   }
   stats.targets_worked_on = static_cast<std::int64_t>(busy_targets_.size());
-  stats.journal_lines = journal_lines_;
-  stats.journal_failures = journal_failures_;
+  stats.journal_lines = journal_.lines_written();
+  stats.journal_failures = journal_.failures();
   return stats;
 }
 

@@ -16,6 +16,7 @@
 #include "chaosd/planning/plan.hpp"
 #include "chaosd/runtime/chaos_clock.hpp"
 #include "chaosd/store/event_feed.hpp"
+#include "chaosd/store/queued_file.hpp"
 #include "common/base/log.hpp"
 
 namespace faultline::chaos {
@@ -86,14 +87,15 @@ struct Job {
 enum class Lane { any, undo_only };
 
 /// All faults and their states: the only writer of faults and of the journal. One mutex; slow work
-/// happens elsewhere, except for the append, which must be on disk before anything is done. Any
+/// happens elsewhere. A fault begins only when it is on disk, but it ends without the disk. Any
 /// thread.
 class Ledger {
  public:
   using Wanted = std::function<bool(const FaultRecord&)>;
 
-  /// `clock`, `feed` outlive this.
-  Ledger(Journal journal, const ChaosClock& clock, EventFeed& feed, Logger log);
+  /// `clock`, `feed` outlive this. `disk_wait` is as in QueuedFile.
+  Ledger(Journal journal, const ChaosClock& clock, EventFeed& feed, Logger log,
+         milliseconds disk_wait = kIoWaitOfRevert);
 
   /// Takes over the faults of an earlier run, as reconcile() judged them. Once, at the start.
   void adopt(std::vector<Recovered> recovered);
@@ -148,7 +150,6 @@ class Ledger {
     Progress progress;
     bool claimed = false;
     milliseconds outcome_on_disk{0};  ///< Outcome::watched when it was last written.
-    bool is_on_disk = true;           ///< False: the journal has an earlier state of it.
   };
 
   [[nodiscard]] std::vector<FaultRecord> records(const Wanted& wanted) const;
@@ -160,8 +161,6 @@ class Ledger {
   [[nodiscard]] Status conflict_with_open(const FaultRecord& record) const;
   [[nodiscard]] Entry* entry_of(const FaultId& id);
   FaultView undo_entry(Entry& entry, const std::string& reason);
-  Status append(const FaultRecord& record);
-  Status append_missing_states();
   Status write(Entry& entry, const FaultRecord& record, bool is_news = true);
   void wake_workers();
   void mark_overdue(const Now& now);
@@ -171,15 +170,15 @@ class Ledger {
   const ChaosClock& clock_;
   EventFeed& feed_;
   const Logger log_;
+  const Descriptor folder_lock_;
+  std::mutex opening_;        // Held from the check for conflicts until the new faults are entries.
   mutable std::mutex mutex_;  // Guards what follows.
   std::condition_variable_any changed_;
-  Journal journal_;
+  QueuedFile journal_;
   std::deque<Entry> entries_;  ///< In order of creation.
   std::deque<Job> starts_;
   std::map<std::string, int> busy_targets_;  ///< And how many workers are at each.
-  std::int64_t journal_lines_ = 0;
-  std::int64_t journal_failures_ = 0;
-  std::uint64_t version_ = 0;  ///< Grows when there may be new work.
+  std::uint64_t version_ = 0;                ///< Grows when there may be new work.
   bool sweep_asked_ = false;
 };
 

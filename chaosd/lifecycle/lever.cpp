@@ -23,13 +23,27 @@ LeverState Lever::state() const {
   return state_;
 }
 
-Status Lever::set(bool engaged, const std::string& reason) {
-  const std::lock_guard lock(mutex_);
+Status Lever::set(bool engaged, const std::string& reason,
+                  const std::function<void()>& on_engaged) {
+  std::unique_lock lock(mutex_);
   const LeverState wanted{engaged, reason, clock_.now().wall};
-  auto written = DurableFile{path_}.replace(wire::dump(api::encode(wanted)) + "\n");
-  // Engaging must work without the disk.
-  if (written || engaged) state_ = wanted;
+  if (engaged) state_ = wanted;  // Engaging must work without the disk.
+  const auto call = ++calls_;
+  auto pending = save(wanted);
+  lock.unlock();
+  if (engaged) on_engaged();
+  auto written = pending.await(kIoWaitOfAnswer);
+  lock.lock();
+  if (engaged || call != calls_) return written;
+  if (written) state_ = wanted;
+  // A release that was refused must not take effect after a restart.
+  if (!written && written.error().code == ErrorCode::timeout) save(state_);
   return written;
+}
+
+IoQueue::Pending Lever::save(const LeverState& state) {
+  const auto line = wire::dump(api::encode(state)) + "\n";
+  return disk_.post([this, line] { return DurableFile{path_}.replace(line); });
 }
 
 }  // namespace faultline::chaos

@@ -5,6 +5,7 @@
 
 #include "chaosd/runtime/chaos_clock.hpp"
 #include "common/api/chaos_status.hpp"
+#include "common/base/io_queue.hpp"
 #include "common/base/result.hpp"
 
 namespace faultline::chaos {
@@ -21,16 +22,20 @@ class Lever {
 
   [[nodiscard]] LeverState state() const;
   /// On disk before it returns. `unavailable`: it cannot be written. Then it is engaged all the
-  /// same, until chaosd ends, but not released.
-  Status set(bool engaged, const std::string& reason);
+  /// same, until chaosd ends, but not released. `on_engaged` is called before the disk is awaited.
+  Status set(
+      bool engaged, const std::string& reason, const std::function<void()>& on_engaged = [] {});
 
  private:
   [[nodiscard]] static LeverState read(const std::string& path, WallTime now);
+  IoQueue::Pending save(const LeverState& state);
 
   const std::string path_;
   const ChaosClock& clock_;
-  mutable std::mutex mutex_;  // Guards state_; held while it is written, which is rare.
+  mutable std::mutex mutex_;  // Guards the next two, and the order of writes.
   LeverState state_;
+  std::int64_t calls_ = 0;
+  IoQueue disk_;
 };
 
 }  // namespace faultline::chaos

@@ -43,22 +43,38 @@ std::string MarkFolder::path_of(const FaultId& fault) const {
 
 Status MarkFolder::put_mark(const Mark& mark, Deadline) {
   if (auto valid = can_be_marked(mark.fault); !valid) return valid;
-  std::error_code problem;
-  std::filesystem::create_directories(folder_, problem);
-  if (problem) {
-    return Error{ErrorCode::unavailable, "cannot create " + folder_ + ": " + problem.message()};
-  }
-  return DurableFile{path_of(mark.fault)}.replace(
-      checked_line(wire::dump(nlohmann::json(to_fields(mark)))));
+  const auto work = [this, mark]() -> Status {
+    std::error_code problem;
+    std::filesystem::create_directories(folder_, problem);
+    if (problem) {
+      return Error{ErrorCode::unavailable, "cannot create " + folder_ + ": " + problem.message()};
+    }
+    return DurableFile{path_of(mark.fault)}.replace(
+        checked_line(wire::dump(nlohmann::json(to_fields(mark)))));
+  };
+  return disk_.run(work, kIoWaitMax);
 }
 
 Status MarkFolder::take_mark(const FaultId& fault, const std::string& /*target_id*/, Deadline) {
   if (auto valid = can_be_marked(fault); !valid) return valid;
-  if (auto removed = remove(path_of(fault)); !removed) return removed;
-  return remove(path_of(fault) + ".new");  // Of a chaosd that died while it wrote.
+  auto pending = disk_.post([path = path_of(fault)] {
+    if (auto removed = remove(path); !removed) return removed;
+    return remove(path + ".new");  // Of a chaosd that died while it wrote.
+  });
+  return pending.await(disk_wait_);
 }
 
 Result<FoundMarks> MarkFolder::find_marks(Deadline) {
+  const auto found = std::make_shared<Result<FoundMarks>>(FoundMarks{});
+  const auto work = [this, found] {
+    *found = read_marks();
+    return kDone;
+  };
+  const auto done = disk_.run(work, kIoWaitMax);
+  return done ? *found : done.error();
+}
+
+Result<FoundMarks> MarkFolder::read_marks() const {
   std::error_code problem;
   FoundMarks found;
   std::filesystem::directory_iterator file{folder_, problem};

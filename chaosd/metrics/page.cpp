@@ -6,6 +6,8 @@
 #include <prometheus/metric_family.h>
 #include <prometheus/text_serializer.h>
 
+#include "common/base/standard_output.hpp"
+
 namespace faultline::chaos::metrics {
 
 namespace {
@@ -87,6 +89,8 @@ std::string render_page(const Sources& sources) {
   page.add("faultline_chaosd_audit_whole",
            "Deprecated. 1 if no entry of the audit log was missing at the start, and none since.",
            sources.audit.is_whole() ? 1 : 0);
+  page.add("faultline_chaosd_log_lines_dropped_total", "Log lines that could not be written.",
+           dropped_log_lines());
   page.add("faultline_chaosd_http_requests_total", "HTTP responses by status code.", "code",
            sources.requests);
   page.add("faultline_chaosd_http_refused_connections_total",

@@ -1,13 +1,13 @@
 #include "chaosd/nethold/holder.hpp"
 
 #include <csignal>
-#include <cstdio>
 #include <ctime>
 
 #include <unistd.h>
 
 #include "chaosd/runtime/chaos_clock.hpp"
 #include "common/base/files.hpp"
+#include "common/base/standard_output.hpp"
 
 namespace faultline::nethold {
 
@@ -31,10 +31,7 @@ int await_signal(milliseconds patience) {
   return signal > 0 ? signal : 0;
 }
 
-void say(const std::string& line) {
-  std::puts(line.c_str());
-  std::fflush(stdout);
-}
+void say(const std::string& line) { print_out(line + "\n"); }
 
 void stay_readable() {
   // A helper that sees the processes of the machine is not process 1, but has the inbox.

@@ -16,6 +16,7 @@
 #include "chaosd/runtime/text.hpp"
 #include "common/base/descriptor.hpp"
 #include "common/base/files.hpp"
+#include "common/base/standard_output.hpp"
 #include "common/base/text.hpp"
 
 namespace {
@@ -188,6 +189,8 @@ void probe() {
 }  // namespace
 
 int main(int argc, char** argv) {
+  reserve_standard_streams();
+  std::signal(SIGPIPE, SIG_IGN);
   sigset_t awaited;
   sigemptyset(&awaited);
   for (const int signal : {SIGTERM, SIGINT, SIGUSR1, SIGUSR2}) sigaddset(&awaited, signal);

@@ -110,7 +110,7 @@ std::unique_ptr<Fault> process_fault(FaultKind kind) {
 const Fault& ProcessRuntime::fault(FaultKind kind) const { return made_once<process_fault>(kind); }
 
 ProcessRuntime::ProcessRuntime(std::vector<ProcessSpec> specs, std::string file,
-                               std::unique_ptr<OwnershipMarks> marks)
+                               std::shared_ptr<OwnershipMarks> marks)
     : specs_(std::move(specs)),
       holds_(simulators_among(specs_)),
       file_(std::move(file)),

@@ -23,7 +23,7 @@ class ProcessRuntime final : public Runtime {
  public:
   /// `marks`: for the processes that we stopped or paused; may be null.
   explicit ProcessRuntime(std::vector<ProcessSpec> specs, std::string file = {},
-                          std::unique_ptr<OwnershipMarks> marks = {});
+                          std::shared_ptr<OwnershipMarks> marks = {});
 
   [[nodiscard]] const Fault& fault(FaultKind kind) const override;
   [[nodiscard]] Result<std::string> describe(Deadline deadline) override;
@@ -72,7 +72,7 @@ class ProcessRuntime final : public Runtime {
   SimulatorHolds holds_;
   std::string file_;
   std::string killed_;  // The ended run that the last stop() had to kill.
-  const std::unique_ptr<OwnershipMarks> marks_;
+  const std::shared_ptr<OwnershipMarks> marks_;
   std::vector<Seen> seen_;  // By list() or wait_for_change(), last; one of each.
   std::string boot_;        // Of the machine: ticks and pids begin again with it.
   poll::Wakeup wakeup_;     // Never rung. Kept, as there may be no free descriptor later.

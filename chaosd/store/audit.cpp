@@ -49,8 +49,12 @@ nlohmann::json to_json(const AuditEntry& entry) {
           {"status", entry.status}, {"outcome", entry.outcome}, {"request_id", entry.request_id}};
 }
 
-Audit::Audit(const std::string& directory, Logger log, std::int64_t bytes_max)
-    : path_(directory + "/audit.jsonl"), log_(std::move(log)), bytes_max_(bytes_max) {
+Audit::Audit(const std::string& directory, Logger log, std::int64_t bytes_max,
+             milliseconds disk_wait)
+    : path_(directory + "/audit.jsonl"),
+      log_(std::move(log)),
+      bytes_max_(bytes_max),
+      disk_wait_(disk_wait) {
   if (const auto found = check(directory); found && !found->is_whole()) {
     was_whole_ = false;
     log_->warn("the audit log is not whole found={}", found->sentence());
@@ -132,16 +136,23 @@ bool Audit::write(const std::string& line) {
 }
 
 void Audit::append(AuditEntry entry) {
-  const std::lock_guard lock(mutex_);
+  std::unique_lock lock(mutex_);
   entry.seq = newest_seq_ + 1;
   const std::string line = wire::dump(to_json(entry)) + "\n";
   remember(std::move(entry));
-  const bool failed = !write(line);
-  if (failed && !std::exchange(failing_, true)) {
-    log_->error("cannot write the audit log error={}", std::strerror(errno));
-  }
-  failing_ = failed;
-  failures_ += failed ? 1 : 0;
+  const auto work = [this, line] {
+    const bool failed = !write(line);
+    if (failed && !std::exchange(failing_, true)) {
+      log_->error("cannot write the audit log error={}", std::strerror(errno));
+    }
+    failing_ = failed;
+    failures_ += failed ? 1 : 0;
+    return kDone;
+  };
+  auto pending = disk_.post(work, line.size());
+  lock.unlock();
+  if (!pending.result.valid()) failures_ += 1;
+  if (!pending.await(disk_wait_)) log_->warn("the disk is slow, the audit log is behind");
 }
 
 std::vector<AuditEntry> Audit::last(std::size_t limit, std::optional<std::int64_t> before) const {
@@ -159,10 +170,5 @@ std::int64_t Audit::newest_seq() const {
 }
 
 bool Audit::is_whole() const { return was_whole_ && failures() == 0; }
-
-std::int64_t Audit::failures() const {
-  const std::lock_guard lock(mutex_);
-  return failures_;
-}
 
 }  // namespace faultline::chaos

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <deque>
 #include <mutex>
@@ -10,6 +11,7 @@
 #include "chaosd/store/audit_check.hpp"
 #include "common/base/clock.hpp"
 #include "common/base/descriptor.hpp"
+#include "common/base/io_queue.hpp"
 #include "common/base/log.hpp"
 #include "common/base/result.hpp"
 #include "common/wire/json_write.hpp"
@@ -38,8 +40,10 @@ struct AuditEntry {
 class Audit {
  public:
   /// An audit log that cannot be written never stops chaosd, which must undo its faults: the
-  /// failure is logged, and each entry tries again.
-  Audit(const std::string& directory, Logger log, std::int64_t bytes_max = kBytesMax);
+  /// failure is logged, and each entry tries again. If the disk is later than `disk_wait`, entries
+  /// wait in memory and are written in order.
+  Audit(const std::string& directory, Logger log, std::int64_t bytes_max = kBytesMax,
+        milliseconds disk_wait = kIoWaitOfRevert);
 
   /// For --check-audit; only reads. `not_found` if there is no audit log.
   [[nodiscard]] static Result<AuditCheck> check(const std::string& directory);
@@ -50,7 +54,7 @@ class Audit {
                                              std::optional<std::int64_t> before = {}) const;
   [[nodiscard]] std::int64_t newest_seq() const;
   /// Entries that this run could not write.
-  [[nodiscard]] std::int64_t failures() const;
+  [[nodiscard]] std::int64_t failures() const { return failures_; }
   /// No entry was missing at the start, and this run has written all of its own.
   [[nodiscard]] bool is_whole() const;
 
@@ -69,14 +73,17 @@ class Audit {
   const std::string path_;
   const Logger log_;
   const std::int64_t bytes_max_;
+  const milliseconds disk_wait_;
   bool was_whole_ = true;
-  mutable std::mutex mutex_;  // Guards what follows.
-  Descriptor file_;           ///< Empty: it could not be opened yet.
-  std::int64_t size_ = 0;
+  std::atomic<std::int64_t> failures_ = 0;
+  mutable std::mutex mutex_;  // Guards the next two, and the order of writes.
   std::int64_t newest_seq_ = 0;
-  std::int64_t failures_ = 0;
-  bool failing_ = false;
   std::deque<AuditEntry> entries_;
+  // Only the queue's thread uses the next three.
+  Descriptor file_;  ///< Empty: it could not be opened yet.
+  std::int64_t size_ = 0;
+  bool failing_ = false;
+  IoQueue disk_;
 };
 
 }  // namespace faultline::chaos

@@ -100,6 +100,12 @@ Status DurableFile::append(std::string_view lines) {
   return kDone;
 }
 
+void DurableFile::remove_last(std::size_t bytes) {
+  if (::ftruncate(file_.get(), size_ - static_cast<off_t>(bytes)) != 0) return;
+  size_ -= static_cast<std::int64_t>(bytes);
+  (void)::fsync(file_.get());
+}
+
 Status DurableFile::open_old() {
   const auto text = read_file(path_);
   if (!text) {

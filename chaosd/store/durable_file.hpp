@@ -47,6 +47,8 @@ class DurableFile {
   void renew(std::string_view text, FileDamage& damage);
   /// A failure leaves the file as it was: half a line would make the next one unreadable too.
   Status append(std::string_view lines);
+  /// Removes the last `bytes` that were appended.
+  void remove_last(std::size_t bytes);
   /// A new file beside the old one, then renamed over it: a crash leaves one or the other.
   Status replace(std::string_view lines);
   /// Whether so much was appended that the file should be replaced by a shorter one.

@@ -39,6 +39,8 @@ void end_on_signals_as_process_one() {
   }
 }
 
+bool was_interrupted() { return requests > 0; }
+
 Interrupt::Interrupt() {
   requests = 0;
   signalled = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);

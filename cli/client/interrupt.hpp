@@ -11,6 +11,9 @@ namespace faultline::cli {
 /// The first process of a container gets no signal for which it has no handler.
 void end_on_signals_as_process_one();
 
+/// Returns whether a signal has asked the program to end while an Interrupt lived.
+[[nodiscard]] bool was_interrupted();
+
 /// While one of these lives, Ctrl-C, SIGTERM, SIGHUP, and output that cannot be written do not end
 /// the program but are remembered, so that it can restore the terminal or revert a fault first. One
 /// at a time.

@@ -139,7 +139,7 @@ int DirectFlags::ask(Session& session, Asking asking, DirectSource::Enough enoug
       source(session, std::move(enough), DirectSource::Purpose::questions, nullptr, asking);
   if (!direct) return fail(direct.error());
   if (!*direct) return command(session.cluster());
-  std::_Exit(final_exit_code(command(**direct)));
+  std::quick_exit(final_exit_code(command(**direct)));
 }
 
 }  // namespace faultline::cli

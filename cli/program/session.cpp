@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "cli/client/interrupt.hpp"
 #include "cli/client/node_choice.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/standard_output.hpp"
@@ -141,7 +142,8 @@ ExitCode exit_code_of_answer(const Advice& advice) {
 }
 
 int final_exit_code(int code) {
-  return finish_output(code, code == kOk || code == kInterrupted ? kCouldNotRun : code);
+  return finish_output(code, code == kOk || code == kInterrupted ? kCouldNotRun : code,
+                       !was_interrupted());
 }
 
 int fail(const Error& error) { return fail(exit_code_of(error), error.message); }

@@ -23,7 +23,8 @@ Error failure(int reason, const std::string& path) {
 }  // namespace
 
 Result<std::string> read_file(const std::string& path) {
-  const Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
+  // Without O_NONBLOCK, a FIFO in place of the file would block this thread.
+  const Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK)};
   if (!file) return failure(errno, path);
   std::string text;
   std::array<char, 4096> chunk{};

@@ -1,14 +1,18 @@
 #include "common/base/standard_output.hpp"
 
+#include <algorithm>
 #include <atomic>
 #include <cerrno>
 #include <csignal>
 #include <cstdio>
+#include <cstdlib>
 #include <cstring>
 
 #include <fcntl.h>
 #include <poll.h>
 #include <unistd.h>
+
+#include "common/base/io_queue.hpp"
 
 namespace faultline {
 
@@ -16,6 +20,53 @@ namespace {
 
 /// The errno of a failed write to stdout. stdio remembers only that a write failed, not why.
 std::atomic<int> output_errno{0};
+std::atomic<std::int64_t> dropped_lines{0};
+
+/// The queues are never destroyed, because their threads may hang in a write when the program ends.
+IoQueue& queue_of(int stream) {
+  static auto* const kOutput = new IoQueue{16U << 20U};
+  static auto* const kErrors = new IoQueue{256U << 10U};
+  return stream == STDOUT_FILENO ? *kOutput : *kErrors;
+}
+
+Status note_unwritten(int stream, std::string_view text, int reason) {
+  if (stream == STDOUT_FILENO) output_errno = reason;
+  if (stream == STDERR_FILENO) dropped_lines += std::ranges::count(text, '\n');
+  return kDone;
+}
+
+bool is_writable(int stream, int timeout_ms) {
+  pollfd wait{stream, POLLOUT, 0};
+  return ::poll(&wait, 1, timeout_ms) != 0;
+}
+
+Status write_stream(int stream, std::string_view text) {
+  while (!text.empty()) {
+    const auto written = ::write(stream, text.data(), text.size());
+    if (written >= 0) text.remove_prefix(static_cast<std::size_t>(written));
+    if (written >= 0 || errno == EINTR) continue;
+    if (errno != EAGAIN) return note_unwritten(stream, text, errno);
+    is_writable(stream, -1);  // Another program has made the stream non-blocking.
+  }
+  return kDone;
+}
+
+/// A stream that has room is waited for briefly. That keeps stdout and stderr in order, and writes
+/// the last line before a crash.
+template <int Stream>
+ssize_t write_queued(void* /*cookie*/, const char* bytes, std::size_t size) {
+  constexpr std::size_t kJobBytes = 256;
+  const bool has_room = is_writable(Stream, 0);
+  auto pending = queue_of(Stream).post(
+      [text = std::string{bytes, size}] { return write_stream(Stream, text); }, size + kJobBytes);
+  if (!pending.result.valid()) (void)note_unwritten(Stream, {bytes, size}, ENOBUFS);
+  if (has_room) (void)pending.await(kIoWaitOfRevert);
+  return static_cast<ssize_t>(size);
+}
+
+void drain_streams() {
+  for (const int stream : {STDOUT_FILENO, STDERR_FILENO}) queue_of(stream).drain(kIoWaitOfAnswer);
+}
 
 }  // namespace
 
@@ -24,12 +75,16 @@ void reserve_standard_streams() {
     if (::fcntl(stream, F_GETFD) >= 0) continue;
     static_cast<void>(::open("/dev/null", stream == STDIN_FILENO ? O_WRONLY : O_RDONLY));
   }
+  stdout = ::fopencookie(nullptr, "w", {nullptr, write_queued<STDOUT_FILENO>, nullptr, nullptr});
+  stderr = ::fopencookie(nullptr, "w", {nullptr, write_queued<STDERR_FILENO>, nullptr, nullptr});
+  for (auto* const file : {stdout, stderr}) std::setvbuf(file, nullptr, _IONBF, 0);
+  std::atexit(drain_streams);
+  std::at_quick_exit(drain_streams);
 }
 
-void print_out(std::string_view text) {
-  const bool is_taken = std::fwrite(text.data(), 1, text.size(), stdout) == text.size();
-  if (!is_taken || std::fflush(stdout) != 0) output_errno = errno;
-}
+std::int64_t dropped_log_lines() { return dropped_lines; }
+
+void print_out(std::string_view text) { std::fwrite(text.data(), 1, text.size(), stdout); }
 
 bool has_output_failed() { return output_errno != 0; }
 
@@ -39,12 +94,13 @@ bool is_output_gone() {
   return has_output_failed();
 }
 
-int finish_output(int code, int code_if_failed) {
-  print_out("");
-  if (!has_output_failed() && std::ferror(stdout) == 0) return code;
+int finish_output(int code, int code_if_failed, bool waits_for_reader) {
+  while (waits_for_reader && !queue_of(STDOUT_FILENO).drain(kIoWaitMax)) {
+  }
+  if (!has_output_failed()) return code;
   if (output_errno != EPIPE) {
     std::fprintf(stderr, "%s: cannot write to standard output: %s\n", program_invocation_short_name,
-                 std::strerror(has_output_failed() ? output_errno.load() : EIO));
+                 std::strerror(output_errno));
     return code_if_failed;
   }
   if (code != 0) return code;

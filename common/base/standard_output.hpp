@@ -1,17 +1,23 @@
 #pragma once
 
+#include <cstdint>
 #include <string_view>
 
-// Every program treats its standard output alike: a failed write is an error, and a closed pipe
-// ends the program quietly.
+// Every program treats its standard output alike: a failed write is an error, a closed pipe ends
+// the program quietly, and a reader that stalls does not stop the program.
 
 namespace faultline {
 
-/// Occupies the descriptor of each closed standard stream, which stays unusable. Otherwise the next
-/// file or socket would get that number, and with it the output. Call it first in main.
+/// Gives `stdout` and `stderr` a queue each, for all code that uses stdio. A full queue drops the
+/// lines of stderr, and is a failed write for stdout. At exit, the queues are written for as long
+/// as their readers make progress. A closed stream keeps its descriptor, so that no file gets the
+/// output. Call it first in main.
 void reserve_standard_streams();
 
-/// Writes to stdout and flushes. Any thread.
+/// Returns how many lines could not be written to stderr.
+[[nodiscard]] std::int64_t dropped_log_lines();
+
+/// Writes to stdout. Any thread.
 void print_out(std::string_view text);
 
 /// Returns whether a write to stdout has failed. A long-running command should then end.
@@ -21,8 +27,9 @@ void print_out(std::string_view text);
 
 /// Flushes stdout and returns the exit code; call it last in main. Returns `code` if everything was
 /// written or the pipe was closed, except that a closed pipe turns 0 into death by SIGPIPE. Any
-/// other failure is reported on stderr and returns `code_if_failed`.
-[[nodiscard]] int finish_output(int code, int code_if_failed = 1);
+/// other failure is reported on stderr and returns `code_if_failed`. The output is a result, so by
+/// default this waits for a reader that has paused, such as a pager.
+[[nodiscard]] int finish_output(int code, int code_if_failed = 1, bool waits_for_reader = true);
 
 /// Returns whether the program was started with this signal ignored, as `nohup` does with SIGHUP.
 [[nodiscard]] bool is_signal_ignored(int signal);

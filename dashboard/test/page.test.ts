@@ -215,6 +215,14 @@ test('without contact, it says since when, and offers to try again', async () =>
   expect(retryNow).toHaveBeenCalledOnce();
 });
 
+test('it says that the data is old when a connected exporter sends none', async () => {
+  const { desk, clock } = open(healthySnapshot());
+  clock.now += 25_000;
+  desk.tick();
+  await tick();
+  expect(headline()).toBe("The exporter's data is 25 s old");
+});
+
 test('the menu of a node opens its five truths', async () => {
   open(fixtureSnapshot());
   button(/^n2/).click();

@@ -28,6 +28,8 @@ ClusterPage cluster_page(std::string_view path) {
 
 constexpr const char* kText = "text/plain; charset=utf-8";
 constexpr const char* kMetrics = "text/plain; version=0.0.4; charset=utf-8";
+constexpr const char* kFrozen =
+    "its data is old, because it has made no progress for more than 20 s; restart it";
 
 bool is_at_or_below(std::string_view path, std::string_view top) {
   return path == top || (path.starts_with(top) && path[top.size()] == '/');
@@ -72,7 +74,9 @@ std::string link_to(std::string_view path, std::string_view what) {
 }
 
 /// The judge's headline, in HTML.
-std::string verdict_paragraph(const SnapshotPtr& latest) {
+std::string verdict_paragraph(const observe::SnapshotBoard& board) {
+  if (board.is_frozen()) return std::string{"<p>Not healthy: "} + kFrozen + ".</p>\n";
+  const SnapshotPtr latest = board.latest();
   const Headline headline = latest ? latest->judgement.headline : Headline{};
   return "<p><strong>" + report::escape(headline.title) + "</strong><br>" +
          report::escape(headline.text) + "</p>\n";
@@ -144,7 +148,7 @@ Reply Routes::page(const Request& request) {
   if (!exists) return problem(404, "not_found", "unknown route; / lists all routes");
   if (request.method != "GET" && request.method != "HEAD") return use_methods("GET", "HEAD");
   if (path == "/") return landing();
-  if (path == kHealthyPath) return {.content_type = kText, .body = "Healthy.\n"};
+  if (path == kHealthyPath) return healthy();
   if (path == kReadyPath) return ready();
   if (path == api::ExporterAccess::kPath) {
     return json_page(
@@ -220,6 +224,7 @@ Reply Routes::metrics(Query& query) const {
 
 Reply Routes::state(Cluster& cluster, std::string_view if_none_match) {
   cluster.look();
+  if (cluster.board().is_frozen()) return problem(503, "frozen", kFrozen);
   const SnapshotPtr latest = cluster.board().latest();
   if (!latest) return not_yet("nothing has been read from the cluster yet");
   // Weak: the same state, compressed or not.
@@ -279,6 +284,16 @@ Reply Routes::reload(std::string_view method) const {
   return {.content_type = kText, .body = "Reloaded.\n"};
 }
 
+Reply Routes::healthy() const {
+  const auto all = targets();
+  const auto is_frozen = [](const auto& target) { return target.second->board().is_frozen(); };
+  if ((has_main() && clusters_.main.board().is_frozen()) || std::ranges::any_of(*all, is_frozen))
+    return {.status = 503,
+            .content_type = kText,
+            .body = std::string{"Not healthy: "} + kFrozen + ".\n"};
+  return {.content_type = kText, .body = "Healthy.\n"};
+}
+
 Reply Routes::ready() const {
   const auto was_read = [](Cluster& cluster) {
     const SnapshotPtr latest = cluster.board().latest();
@@ -304,7 +319,7 @@ Reply Routes::landing() const {
       "<h1>Faultline exporter</h1>\n<p>The state of a CockroachDB cluster, for "
       "Prometheus and for people.</p>\n";
   if (has_main()) {
-    body += verdict_paragraph(clusters_.main.board().latest()) + page_paragraph(options_);
+    body += verdict_paragraph(clusters_.main.board()) + page_paragraph(options_);
   }
   body += "<ul>\n";
   body += link_to(options_.telemetry_path,
@@ -338,7 +353,7 @@ Reply Routes::landing() const {
   body += link_to(kTargetsPath, "the targets, for Prometheus' http_sd_configs");
   body += link_to(api::ExporterAccess::kPath, "whether reserving nodes needs a token");
   body += link_to(api::GateStatus::kPath, "whether the gate for Kubernetes protects the nodes");
-  body += link_to(kHealthyPath, "whether the exporter runs");
+  body += link_to(kHealthyPath, "whether the exporter makes progress");
   body += link_to(kReadyPath, "whether it has read anything");
   if (has_main()) {
     body +=

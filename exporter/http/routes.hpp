@@ -60,6 +60,7 @@ class Routes {
   [[nodiscard]] Reply reservations(const Request& request) const;
   [[nodiscard]] Reply counter(const Request& request) const;
   [[nodiscard]] Reply reload(std::string_view method) const;
+  [[nodiscard]] Reply healthy() const;
   [[nodiscard]] Reply ready() const;
   [[nodiscard]] Reply landing() const;
 

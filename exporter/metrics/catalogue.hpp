@@ -170,6 +170,8 @@ inline constexpr Metric kCatalogue[] = {
     {"faultline_stream_messages_sent_total", Kind::counter, "", "Messages sent to stream clients."},
     {"faultline_stream_bytes_sent_total", Kind::counter, "",
      "Bytes sent to stream clients, frame headers included."},
+    {"faultline_log_lines_dropped_total", Kind::counter, "",
+     "Log lines that could not be written, as when nobody reads the log."},
     {"faultline_recorder_memory_bytes", Kind::gauge, "",
      "Memory that the recording takes, compressed."},
     {"faultline_recorder_disk_bytes", Kind::gauge, "",

@@ -361,6 +361,13 @@ std::string render_cluster(const ClusterSnapshot* snapshot, const observe::Event
       only_of(cluster_families(snapshot, events, now, survival), collect));
 }
 
+std::string render_frozen(const ClusterSnapshot* last) {
+  Page page;
+  page.add("faultline_up", {}, 0);
+  if (last != nullptr) page.add("faultline_snapshot_timestamp_seconds", {}, seconds(last->at));
+  return prometheus::TextSerializer{}.Serialize(page.take());
+}
+
 std::string render_exporter(const SelfStats& self) {
   Page page;
   page.add("faultline_build_info", {{"version", self.version}, {"compiler", self.compiler}}, 1);
@@ -370,6 +377,7 @@ std::string render_exporter(const SelfStats& self) {
   page.add("faultline_stream_clients_dropped_total", {}, self.stream_dropped_total);
   page.add("faultline_stream_messages_sent_total", {}, self.stream_messages_total);
   page.add("faultline_stream_bytes_sent_total", {}, self.stream_bytes_total);
+  page.add("faultline_log_lines_dropped_total", {}, self.log_lines_dropped_total);
   page.add("faultline_recorder_memory_bytes", {}, self.recorder_memory_bytes);
   if (self.recorder_disk_bytes) {
     page.add("faultline_recorder_disk_bytes", {}, *self.recorder_disk_bytes);

@@ -20,6 +20,9 @@ namespace faultline::metrics {
                                          const std::vector<std::string>& collect = {},
                                          const std::vector<DatabaseSurvival>& survival = {});
 
+/// A cluster whose observer is frozen: only the time of its `last` snapshot, which may be null.
+[[nodiscard]] std::string render_frozen(const ClusterSnapshot* last);
+
 /// The exporter itself.
 [[nodiscard]] std::string render_exporter(const SelfStats& self);
 

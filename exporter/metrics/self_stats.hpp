@@ -48,6 +48,7 @@ struct SelfStats {
   std::uint64_t recorder_disk_errors_total = 0;
   std::uint64_t recorder_damaged_segments_total = 0;
   GateStats gate = {};
+  std::int64_t log_lines_dropped_total = 0;
 };
 
 }  // namespace faultline::metrics

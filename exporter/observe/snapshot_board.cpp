@@ -14,6 +14,7 @@ void SnapshotBoard::publish(SnapshotPtr snapshot, const std::vector<ClusterEvent
   {
     const std::lock_guard lock(mutex_);
     latest_ = snapshot;
+    published_at_ = std::chrono::steady_clock::now();
     events_.insert(events_.end(), events.begin(), events.end());
     while (events_.size() > kEventsMax) events_.pop_front();
   }
@@ -33,6 +34,11 @@ std::shared_ptr<const ImpactBasis> SnapshotBoard::basis() const {
 SnapshotPtr SnapshotBoard::latest() const {
   const std::lock_guard lock(mutex_);
   return latest_;
+}
+
+bool SnapshotBoard::is_frozen() const {
+  const std::lock_guard lock(mutex_);
+  return std::chrono::steady_clock::now() - published_at_ > std::chrono::seconds{20};
 }
 
 TimelinePage SnapshotBoard::timeline(std::int64_t since, std::size_t limit) const {

@@ -35,6 +35,9 @@ class SnapshotBoard {
   [[nodiscard]] SnapshotPtr latest() const;
   [[nodiscard]] std::shared_ptr<const ImpactBasis> basis() const;  ///< The same.
 
+  /// Returns whether nothing was published for 20 s, which is twice the observer's longest pause.
+  [[nodiscard]] bool is_frozen() const;
+
   /// At most `limit` events with an id greater than `since`. A `since` above the last id comes from
   /// another boot: then from the oldest on, with a gap.
   [[nodiscard]] TimelinePage timeline(std::int64_t since, std::size_t limit) const;
@@ -43,8 +46,9 @@ class SnapshotBoard {
                                                         std::int64_t last_id) const;
 
  private:
-  mutable std::mutex mutex_;  // Guards latest_, basis_ and events_.
+  mutable std::mutex mutex_;  // Guards all but subscribers_.
   SnapshotPtr latest_;
+  SteadyTime published_at_ = std::chrono::steady_clock::now();
   std::shared_ptr<const ImpactBasis> basis_;
   std::deque<ClusterEvent> events_;  ///< The last `kEventsMax`.
   std::vector<Subscriber> subscribers_;

@@ -33,8 +33,9 @@ Recorder::Recorder(const RecorderOptions& options, std::optional<SegmentFiles> f
       log_(std::move(log)),
       summary_(options.memory_for),
       files_(std::move(files)) {
-  const auto stored = files_ ? files_->ids() : std::vector<SegmentId>{};
-  newest_ = stored.empty() ? SegmentId{0, WallTime::min()} : stored.back();
+  if (files_) stored_ = files_->ids();
+  if (files_) disk_bytes_ = files_->bytes();
+  newest_ = stored_.empty() ? SegmentId{0, WallTime::min()} : stored_.back();
 }
 
 bool Recorder::wants_snapshot(WallTime at) const {
@@ -73,13 +74,31 @@ void Recorder::begin_segment(WallTime at) {
   forget_old();
   writer_.emplace();
   segments_.push_back({newest_, at});
-  if (files_) files_->begin(newest_);
+  write_file("", newest_);
 }
 
 void Recorder::store(const std::string& bytes) {
   segments_.back().bytes += bytes;
   bytes_ += bytes.size();
-  if (files_) files_->append(bytes);
+  if (!bytes.empty() && !is_cut_) write_file(bytes);
+}
+
+void Recorder::write_file(std::string bytes, std::optional<SegmentId> begun) {
+  if (!files_) return;
+  is_cut_ = disk_.is_late(kIoWaitMax);
+  if (is_cut_) {
+    cuts_ += 1;
+    return log_->warn("the disk does not respond, recording in memory only dir={}", options_.dir);
+  }
+  disk_.post([this, &files = *files_, bytes = std::move(bytes), begun] {
+    if (begun) files.begin(*begun);
+    files.append(bytes);
+    const std::lock_guard lock(mutex_);
+    if (begun) stored_ = files.ids();
+    disk_bytes_ = files.bytes();
+    disk_errors_ = files.errors();
+    return kDone;
+  });
 }
 
 void Recorder::flush(WallTime at) {
@@ -98,7 +117,7 @@ void Recorder::forget_old() {
 std::vector<Recorder::Wanted> Recorder::segments_of(const recording::Window& window) {
   const std::lock_guard lock(mutex_);
   if (writer_) flush(segments_.back().last);
-  auto ids = files_ ? files_->ids() : std::vector<SegmentId>{};
+  auto ids = stored_;
   if (!segments_.empty()) {
     std::erase_if(ids, [&](const SegmentId& id) { return id >= segments_.front().id; });
   }
@@ -192,8 +211,8 @@ RecorderStats Recorder::stats() const {
   RecorderStats stats;
   stats.memory_bytes = bytes_ + summary_.bytes();
   if (files_) {
-    stats.disk_bytes = files_->bytes();
-    stats.disk_errors_total = files_->errors();
+    stats.disk_bytes = disk_bytes_;
+    stats.disk_errors_total = disk_errors_ + cuts_;
     stats.damaged_segments_total = static_cast<std::int64_t>(damaged_.size());
   }
   return stats;

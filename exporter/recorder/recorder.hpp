@@ -14,6 +14,7 @@
 
 #include "common/base/clock.hpp"
 #include "common/base/gzip.hpp"
+#include "common/base/io_queue.hpp"
 #include "common/base/log.hpp"
 #include "common/base/result.hpp"
 #include "common/recording/recording.hpp"
@@ -58,6 +59,8 @@ class Recorder {
   /// Times that came twice, because the clock jumped back, are there twice, as they were recorded.
   [[nodiscard]] Result<std::string> read(const recording::Window& window);
   [[nodiscard]] RecorderStats stats() const;
+  /// Waits until the files have all that was added. Returns false if the disk hangs.
+  bool await_files() { return disk_.drain(kIoWaitMax); }
 
   /// The stream adds to it.
   [[nodiscard]] recording::Summary& summary() { return summary_; }
@@ -84,6 +87,8 @@ class Recorder {
   Recorder(const RecorderOptions& options, std::optional<SegmentFiles> files, Logger log);
   void begin_segment(WallTime at);
   void store(const std::string& bytes);
+  /// Appends to the current file, or begins the file of the segment `begun`.
+  void write_file(std::string bytes, std::optional<SegmentId> begun = {});
   void flush(WallTime at);
   void forget_old();
   void summarize_files(WallTime before);
@@ -97,7 +102,7 @@ class Recorder {
   const Logger log_;
   recording::Summary summary_;
   std::once_flag files_summarized_;
-  mutable std::mutex mutex_;  // Guards all below; held for copies and for writing to a file.
+  mutable std::mutex mutex_;  // Guards all below, except files_.
   std::deque<Segment> segments_;
   std::size_t bytes_ = 0;
   std::optional<GzipWriter> writer_;  ///< Of the last segment.
@@ -106,7 +111,13 @@ class Recorder {
   SegmentId newest_;               ///< Also of an earlier start.
   std::set<std::string> damaged_;  ///< Paths.
   std::set<std::string> newer_;    ///< Paths.
-  std::optional<SegmentFiles> files_;
+  std::vector<SegmentId> stored_;  ///< This and the next two are copies from files_.
+  std::size_t disk_bytes_ = 0;
+  std::int64_t disk_errors_ = 0;
+  std::int64_t cuts_ = 0;
+  bool is_cut_ = false;                ///< The disk hung, so the current file gets no more bytes.
+  std::optional<SegmentFiles> files_;  ///< Only the queue's thread changes it.
+  IoQueue disk_;
 };
 
 }  // namespace faultline::recorder

@@ -121,16 +121,19 @@ bool Shelf::store_waiting() {
   return all_stored;
 }
 
-Status Shelf::store(Kept& item) const {
+Status Shelf::store(Kept& item) {
   const auto path = path_of(item.entry);
   if (is_of_newer_version(path)) {
     log_->warn("a newer version has stored this report, its file is left as it is path={}", path);
   } else {
-    std::error_code error;
-    fs::create_directories(folder_, error);
-    if (error) return Error{ErrorCode::unavailable, error.message()};
-    const auto file = replace_file(path, item.bytes, {.is_flushed = true});
-    if (!file) return file.error();
+    const auto work = [this, path, bytes = item.bytes]() -> Status {
+      std::error_code error;
+      fs::create_directories(folder_, error);
+      if (error) return Error{ErrorCode::unavailable, error.message()};
+      const auto file = replace_file(path, bytes, {.is_flushed = true});
+      return file ? Status{kDone} : file.error();
+    };
+    if (auto stored = disk_.run(work, kIoWaitOfAnswer); !stored) return stored;
     std::string{}.swap(item.bytes);
   }
   item.waits = false;
@@ -162,8 +165,11 @@ void Shelf::remove_old() {
   while (kept_.size() > kFilesMax || (folder_.empty() && kept_.size() > 1 && bytes > kMemoryMax)) {
     const auto& oldest = kept_.front();
     bytes -= oldest.bytes.size();
-    std::error_code ignored;
-    if (oldest.bytes.empty()) fs::remove(path_of(oldest.entry), ignored);
+    const auto remove = [path = path_of(oldest.entry)] {
+      ::unlink(path.c_str());
+      return kDone;
+    };
+    if (oldest.bytes.empty()) (void)disk_.post(remove).await(kIoWaitOfAnswer);
     kept_.pop_front();
   }
 }

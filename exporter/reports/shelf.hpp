@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "common/base/clock.hpp"
+#include "common/base/io_queue.hpp"
 #include "common/base/log.hpp"
 #include "common/report/formats.hpp"
 
@@ -48,17 +49,18 @@ class Shelf {
   [[nodiscard]] static Kept kept(const report::Report& report);
   [[nodiscard]] std::string path_of(const report::Entry& entry) const;
   bool store_waiting();
-  [[nodiscard]] Status store(Kept& item) const;
+  [[nodiscard]] Status store(Kept& item);
   /// Reads what earlier starts have left; once.
   void load();
   void remove_old();
 
   const std::string folder_;
   const Logger log_;
-  std::mutex mutex_;  // Guards all below; held while files are read and written.
+  std::mutex mutex_;  // Guards all below; held while files are read, and writes awaited.
   bool loaded_ = false;
   bool failing_ = false;   ///< Logged once.
   std::deque<Kept> kept_;  ///< In the order in which they came, as a clock may jump back.
+  IoQueue disk_;
 };
 
 }  // namespace faultline::reports

@@ -43,6 +43,12 @@ Result<questions::ReservationContents> ReservationFiles::load() {
 }
 
 Status ReservationFiles::save(const questions::ReservationChange& change) {
+  // The observer removes the reservations that have ended, and it writes none.
+  const auto patience = change.written.empty() ? kIoWaitOfRevert : kIoWaitOfAnswer;
+  return disk_.post([this, change] { return apply(change); }).await(patience);
+}
+
+Status ReservationFiles::apply(const questions::ReservationChange& change) const {
   Status status = kDone;
   for (const auto& record : change.written) {
     if (auto written = write(record); !written) status = written;

@@ -206,6 +206,9 @@ void Hub::greet(WsClient& client) {
     }
   }
   if (current_) client.offer_whole(*current_);
+  // Until its first heartbeat, a client takes the snapshot's time for the present.
+  if (client.protocol() == Protocol::faultline_v1 && cluster_.board().is_frozen())
+    client.offer_news(heartbeat());
 }
 
 bool Hub::has_v1_clients() const {

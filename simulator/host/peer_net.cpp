@@ -55,7 +55,7 @@ bool needs_the_disk(const cluster::Message& message) {
   std::fprintf(stderr,
                "disk stall detected: unable to sync the store; process %d exits with code %d\n",
                ::getpid(), kFatalError);
-  std::_Exit(kFatalError);
+  std::quick_exit(kFatalError);
 }
 
 }  // namespace
@@ -138,7 +138,7 @@ void PeerNet::end_after_long_pause() {
   if (before != 0 && now - before > cluster::Timing{}.max_sync_duration()) woke_at_ = now;
   if (woke_at_ == 0 || now - woke_at_ < cluster::kSecond / 2) return;
   std::fputs("disk stall detected: unable to sync the store\n", stderr);
-  std::_Exit(kFatalError);
+  std::quick_exit(kFatalError);
 }
 
 void PeerNet::tick() {

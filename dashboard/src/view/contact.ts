@@ -30,7 +30,10 @@ export function contactHeadline({
   if (dataAgeMs !== null)
     return {
       ...kUnsure,
-      title: `No contact with the exporter for ${duration(dataAgeMs)}`,
+      title:
+        status.phase === 'live'
+          ? `The exporter's data is ${duration(dataAgeMs)} old`
+          : `No contact with the exporter for ${duration(dataAgeMs)}`,
       text: `The cluster itself may be fine. Everything below is as of then.${retry}`,
     };
   if (status.phase === 'live')

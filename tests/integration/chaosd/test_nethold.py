@@ -13,6 +13,7 @@ import pytest
 import network
 from cluster import BIN, until
 from local.processes import Process
+from stalls import StalledOutput
 
 pytestmark = pytest.mark.skipif(bool(network.why_not()), reason=str(network.why_not()))
 
@@ -73,6 +74,15 @@ def test_its_table_and_no_other_ends_with_the_helper(hold, end):
     helper.signal(end)
     until(lambda: dropped_of(1) == 0, 60, "packets pass")
     until(lambda: ruleset() == before, 60, "only the other table is left")
+
+
+@pytest.mark.parametrize("kind", ["pipe", "terminal"])
+def test_it_ends_with_its_lease_although_nobody_reads_its_output(kind):
+    argv = [BIN / "faultline-nethold", "hold", "--fault=f-1", "--rules=effect=drop,port=26257"]
+    argv += ["--deadline-ms=600000", "--lease-ms=1000"]
+    with contextlib.closing(network.Network(1)), StalledOutput(kind).run(argv) as helper:
+        assert helper.wait(60) == 0, "0 means that it has installed its rules and removed them"
+        assert dropped_of(1) == 0
 
 
 # The bounds are more than seven standard deviations from the mean.

@@ -7,7 +7,7 @@ faultline_test(unit_chaosd LABEL unit
   LINKS faultline_chaosd)
 
 # Lives of chaosd stepped by hand, and what is computed.
-faultline_test(unit_chaosd_life LABEL unit ONE_THREAD
+faultline_test(unit_chaosd_life LABEL unit
   SOURCES
     config_test.cpp experiments/abort_condition_test.cpp experiments/experiment_book_test.cpp experiments/experiment_runner_test.cpp
     experiments/experiment_schedule_test.cpp experiments/experiment_steps_test.cpp experiments/expected_alerts_test.cpp

@@ -58,7 +58,7 @@ class ChaosdLife {
         ledger_(start(folder)),
         lever(folder, clock),
         book(ExperimentBook::open(folder, read_experiment, clock.now().wall).value(), clock, feed,
-             silent_logger()) {
+             silent_logger(), kIoWaitMax) {
     watch.step();
   }
 
@@ -119,8 +119,8 @@ class ChaosdLife {
     auto opened = Journal::open(folder, 20);
     if (!opened) throw std::runtime_error(opened.error().message);
     contents = opened->contents;
-    own_ledger_ =
-        std::make_unique<Ledger>(std::move(opened->journal), clock_, feed, silent_logger());
+    own_ledger_ = std::make_unique<Ledger>(std::move(opened->journal), clock_, feed,
+                                           silent_logger(), kIoWaitMax);
     own_ledger_->adopt(reconcile(std::move(opened->contents.records), clock_.now()));
     return *own_ledger_;
   }

@@ -21,7 +21,11 @@ inline constexpr const char* kAdmin = "admin-token-0123456789";
 /// The API over one life of chaosd, with three tokens, without a server.
 class ApiTest : public ChaosdTest {
  protected:
-  ApiTest() : audit(std::make_unique<Audit>(folder.path(), silent_logger())) { renew_api(); }
+  ApiTest()
+      : audit(
+            std::make_unique<Audit>(folder.path(), silent_logger(), Audit::kBytesMax, kIoWaitMax)) {
+    renew_api();
+  }
   /// Of the life that there is now.
   void renew_api() {
     const std::string tokens =

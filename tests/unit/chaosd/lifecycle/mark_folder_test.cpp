@@ -28,7 +28,7 @@ class MarkFolderTest : public ::testing::Test {
   }
 
   TemporaryFolder folder;
-  MarkFolder marks{folder.path() + "/marks"};
+  MarkFolder marks{folder.path() + "/marks", kIoWaitMax};
   Mark mark{{"f-1a-1"}, FaultKind::pause,      "process:n1",   "n1",           "boot/12/34",
             0s,         "1/2/3/4/5 0/0/0/0/0", from_ms(1'000), from_ms(61'000)};
 };

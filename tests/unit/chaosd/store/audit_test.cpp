@@ -19,7 +19,9 @@ class AuditLog : public ::testing::Test {
  protected:
   [[nodiscard]] std::string path() const { return folder.path() + "/audit.jsonl"; }
   static constexpr std::int64_t kBytesMax = 100'000;
-  [[nodiscard]] Audit open() const { return Audit{folder.path(), silent_logger(), kBytesMax}; }
+  [[nodiscard]] Audit open() const {
+    return Audit{folder.path(), silent_logger(), kBytesMax, kIoWaitMax};
+  }
 
   TemporaryFolder folder;
 };

@@ -50,6 +50,7 @@ class RecorderTest : public testing::Test {
       }
       recorder.add(from_ms(s * 1000), frame.dump(), {}, whole);
     }
+    EXPECT_TRUE(recorder.await_files());
   }
 
   /// The times of the snapshots in an answer, in seconds: first, last, count.
