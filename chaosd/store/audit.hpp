@@ -43,7 +43,7 @@ class Audit {
   /// failure is logged, and each entry tries again. If the disk is later than `disk_wait`, entries
   /// wait in memory and are written in order.
   Audit(const std::string& directory, Logger log, std::int64_t bytes_max = kBytesMax,
-        milliseconds disk_wait = kIoWaitOfRevert);
+        milliseconds disk_wait = kIoWaitOfAnswer);
 
   /// For --check-audit; only reads. `not_found` if there is no audit log.
   [[nodiscard]] static Result<AuditCheck> check(const std::string& directory);
