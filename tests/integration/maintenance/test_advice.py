@@ -8,7 +8,7 @@ import picture
 import wire
 from cluster import OPERATOR, Stand, is_simulated, until
 from faultline_cli import faultline
-from scene import Scene
+from situation import Situation
 
 pytestmark = pytest.mark.skipif(not is_simulated(), reason="it changes the simulator's release")
 
@@ -19,19 +19,19 @@ def steps(exporter):
 
 
 def test_a_crash_on_the_new_version_holds_the_upgrade(tmp_path):
-    with Scene(tmp_path, "a b c", profile="25.2").running() as scene:
-        cluster, first, second = scene.cluster, scene.name(1), scene.name(2)
-        scene.command("drain", 1)
-        until(lambda: scene.node(1)["liveness"]["state"] == "draining", 60, "the drain is seen")
+    with Situation(tmp_path, "a b c", profile="25.2").running() as situation:
+        cluster, first, second = situation.cluster, situation.name(1), situation.name(2)
+        situation.command("drain", 1)
+        until(lambda: situation.node(1)["liveness"]["state"] == "draining", 60, "the drain is seen")
         cluster.kill(1)
         cluster.node(1).profile = "25.4"
         cluster.restart(1)
-        scene.await_words("Next action: Finish the upgrade", "status")
+        situation.await_words("Next action: Finish the upgrade", "status")
         cluster.kill(1)
         cluster.restart(1)
-        said = scene.await_words(f"Find out why {first} crashed after the upgrade", "status")
+        said = situation.await_words(f"Find out why {first} crashed after the upgrade", "status")
         assert "Finish the upgrade" not in said
-        answer = scene.await_words(
+        answer = situation.await_words(
             f"{first} has crashed on its new version", "can-i", "stop", second
         )
         assert not answer.startswith("Yes")
@@ -54,18 +54,20 @@ def test_an_injected_fault_hides_no_real_failure(tmp_path):
 
 
 def test_a_disk_that_is_not_mounted_is_looked_for_first(tmp_path):
-    with Scene(tmp_path, "a b c").running() as scene:
-        scene.sql("SET CLUSTER SETTING server.time_until_store_dead = '15m'")
-        cluster, third = scene.cluster, scene.name(3)
+    with Situation(tmp_path, "a b c").running() as situation:
+        situation.sql("SET CLUSTER SETTING server.time_until_store_dead = '15m'")
+        cluster, third = situation.cluster, situation.name(3)
         store, disk = cluster.node(3).store, tmp_path / "not-mounted"
         cluster.kill(3)
         store.rename(disk)
         cluster.restart(3)
-        said = scene.await_words(f"If that store exists, stop n4 and start {third} on it", "status")
+        said = situation.await_words(
+            f"If that store exists, stop n4 and start {third} on it", "status"
+        )
         assert f"Next action: Look for the old store of {third}" in said
         assert f"Decommission {third}" not in said
         cluster.kill(3)
         shutil.rmtree(store)
         disk.rename(store)
         cluster.restart(3)
-        scene.await_words("Yes", "can-i", "stop", scene.name(1))
+        situation.await_words("Yes", "can-i", "stop", situation.name(1))

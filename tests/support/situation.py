@@ -14,7 +14,7 @@ from faultline_cli import faultline
 # mypy: allow-untyped-calls
 
 
-class Scene:
+class Situation:
     """Holds a cluster and its exporter. Nodes are given by their place in the list, from 1."""
 
     def __init__(self, directory: pathlib.Path, regions: str, **options: Any) -> None:
@@ -23,7 +23,7 @@ class Scene:
         self.exporter = exporter(directory, self.cluster.nodes)
 
     @contextlib.contextmanager
-    def running(self) -> Iterator["Scene"]:
+    def running(self) -> Iterator["Situation"]:
         with contextlib.closing(self.cluster), contextlib.ExitStack() as stack:
             self.cluster.start()
             self.sql("SET CLUSTER SETTING server.time_until_store_dead = '25s'")
