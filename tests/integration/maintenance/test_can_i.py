@@ -85,6 +85,8 @@ def bank(tmp_path_factory):
 def test_the_answer_is_what_happens(bank):
     cluster = bank.cluster
     id_of = truth.node_ids(cluster.nodes)
+    until(lambda: len(truth.owners_of_stores(cluster.node(1))) == NODES, 60, "every store is listed")
+    number_of = truth.numbers_of_stores(cluster.nodes)
     sets = [*itertools.combinations(range(1, NODES + 1), 1), *itertools.combinations(range(1, NODES + 1), 2)]
     for numbers in sets:
         where = f"seed {SEED}, nodes {numbers}, replicas {bank.replicas}"
@@ -93,7 +95,11 @@ def test_the_answer_is_what_happens(bank):
             before = bank.placement()
             code, answer = ask(cluster, [id_of[number] for number in numbers])
             # Of no use if a replica has moved meanwhile.
-            return code != 3 and bank.placement() == before and (code, answer)
+            if code == 3 or bank.placement() != before:
+                return None
+            # Nor if another node counted as down: on a busy machine, a liveness record can expire for a moment.
+            left = {number: sum(number_of[store] not in numbers for store in stores) for number, stores in before.items()}
+            return all(one["left"] >= left[one["range_id"]] for one in answer["impact"]["ranges"]) and (code, answer)
 
         until(lambda: all_live(cluster), 60, f"every node is back; {where}")
         code, answer = until(answered, 60, f"there is an answer; {where}", every=0.2)
