@@ -599,8 +599,9 @@ void Replica::want_lease() {
     wants_lease_ = false;
     return;
   }
-  if (!leader_leases && lease().holder != host_.self() && lease().holder != 0 &&
-      lease().epoch != 0) {
+  // The lease of a node without a replica has ended, although that node's epoch goes on.
+  if (!leader_leases && lease().holder != host_.self() && lease().epoch != 0 &&
+      descriptor().store_on(lease().holder) != 0) {
     const auto record = host_.liveness(lease().holder);
     if (record && record->epoch == lease().epoch) {
       host_.bump_epoch(lease().holder, lease().epoch);
