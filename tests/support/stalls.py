@@ -70,7 +70,7 @@ class FreezableDisk:
         ):
             done = subprocess.run(command, capture_output=True, text=True, check=False)
             if done.returncode != 0:
-                pytest.skip(f"no disk of its own can be made here: {done.stderr.strip()}")
+                pytest.skip(f"this kernel gives the test no loop device: {done.stderr.strip()}")
         return self
 
     def __exit__(self, *_):

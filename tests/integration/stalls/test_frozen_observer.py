@@ -27,7 +27,7 @@ def stop_while_idle(task):
     """Stops one thread, and lets it run again unless it waits in poll(), where it holds no lock."""
     thread = int(task.name)
     if not ptrace(PTRACE_SEIZE, thread):
-        pytest.skip("ptrace is not allowed here")
+        pytest.skip("this kernel does not allow ptrace")
     ptrace(PTRACE_INTERRUPT, thread)
     os.waitpid(thread, WAIT_ALL)
     is_idle = (task / "syscall").read_text().split()[0] in POLL_CALLS
