@@ -20,8 +20,8 @@
 #include "chaosd/planning/plan_desk.hpp"
 #include "chaosd/runtimes.hpp"
 #include "common/base/descriptor.hpp"
-#include "common/base/io_queue.hpp"
 #include "common/base/printable.hpp"
+#include "common/base/shutdown_limit.hpp"
 #include "common/base/standard_output.hpp"
 #include "common/base/url_secrets.hpp"
 
@@ -131,7 +131,7 @@ std::deque<ContainerWatch> make_watches(const Runtimes& made, TargetBoard& board
   return watches;
 }
 
-int serve(const ChaosdConfig& config, const Signals& signals) {
+int serve(const ChaosdConfig& config, const Signals& signals, ShutdownLimit& shutdown_limit) {
   const SystemChaosClock clock;
   const Logger log = make_logger("chaosd");
   net::AddressBook book;
@@ -195,7 +195,7 @@ int serve(const ChaosdConfig& config, const Signals& signals) {
 
   signals.wait();
   heal_before_exit(service, signals, log);
-  limit_shutdown();
+  shutdown_limit.begin(log);
   feed.close();
   (*server)->stop(2s);
   for (auto& thread : threads) thread.request_stop();
@@ -213,5 +213,6 @@ int main(int argc, char** argv) {
   const auto& chosen = std::get<ChaosdConfig>(config);
   if (const auto logging = configure_logging(chosen.log); !logging)
     return complain(logging.error());
-  return chosen.check_audit ? check_audit(chosen.state_dir) : serve(chosen, signals);
+  ShutdownLimit limit;
+  return chosen.check_audit ? check_audit(chosen.state_dir) : serve(chosen, signals, limit);
 }

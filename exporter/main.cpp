@@ -6,8 +6,8 @@
 #include <malloc.h>
 
 #include "common/base/descriptor.hpp"
-#include "common/base/io_queue.hpp"
 #include "common/base/printable.hpp"
+#include "common/base/shutdown_limit.hpp"
 #include "common/base/standard_output.hpp"
 #include "common/base/startup_pages.hpp"
 #include "common/base/url_secrets.hpp"
@@ -117,6 +117,7 @@ int main(int argc, char** argv) {
   if (const auto status = configure_logging(config.log); !status) return complain(status.error());
   const auto log = make_logger("exporter");
   const SystemClock clock;
+  ShutdownLimit shutdown_limit;
 
   // From the clusters to their boards.
   if (auto names = net::use_names_file(config.names_file); !names) return complain(names.error());
@@ -165,7 +166,7 @@ int main(int argc, char** argv) {
   release_startup_pages();
   const int signal = await_end(signals, **server);
   log->info("stopping signal={}", signal);
-  limit_shutdown();
+  shutdown_limit.begin(log);
   targets.stop();
   main_cluster.stop();  // Before the server, which gets each publication.
   return 0;

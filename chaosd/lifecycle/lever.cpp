@@ -34,11 +34,12 @@ Status Lever::set(bool engaged, const std::string& reason,
   if (engaged) on_engaged();
   auto written = pending.await(kIoWaitOfAnswer);
   lock.lock();
-  if (engaged || call != calls_) return written;
-  if (written) state_ = wanted;
+  const bool decides_release = !engaged && call == calls_;
+  if (written && decides_release) state_ = wanted;
+  if (written || written.error().code != ErrorCode::timeout) return written;
   // A release that was refused must not take effect after a restart.
-  if (!written && written.error().code == ErrorCode::timeout) save(state_);
-  return written;
+  if (decides_release) save(state_);
+  return Error{ErrorCode::unavailable, written.error().message};
 }
 
 IoQueue::Pending Lever::save(const LeverState& state) {

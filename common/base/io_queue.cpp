@@ -1,9 +1,5 @@
 #include "common/base/io_queue.hpp"
 
-#include <cstdlib>
-
-#include "common/base/log.hpp"
-
 namespace faultline {
 
 Status IoQueue::Pending::await(milliseconds patience) {
@@ -51,14 +47,6 @@ void IoQueue::work_until(const std::stop_token& stop) {
     jobs_.pop_front();
     changed_.notify_all();
   }
-}
-
-void limit_shutdown() {
-  std::thread{[log = make_logger("shutdown")] {
-    std::this_thread::sleep_for(kIoWaitMax);
-    log->error("ending without the threads that do not stop; a disk may hang");
-    std::quick_exit(1);
-  }}.detach();
 }
 
 }  // namespace faultline

@@ -62,8 +62,4 @@ class IoQueue {
   std::jthread thread_;  ///< Starts with the first job.
 };
 
-/// Ends the program with exit code 1 if it still runs after kIoWaitMax. A daemon calls this before
-/// it joins its threads, because one of them may be waiting for a disk.
-void limit_shutdown();
-
 }  // namespace faultline
