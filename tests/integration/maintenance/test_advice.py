@@ -1,14 +1,16 @@
 """Where the obvious step would do harm, `status` and `can-i` give another."""
 
+import contextlib
 import shutil
 
 import pytest
 
 import picture
 import wire
-from cluster import OPERATOR, Stand, is_simulated, until
+from cluster import OPERATOR, Cluster, Stand, is_simulated, until
 from faultline_cli import faultline
 from situation import Situation
+from user import exporter_of
 
 pytestmark = pytest.mark.skipif(not is_simulated(), reason="it changes the simulator's release")
 
@@ -71,3 +73,15 @@ def test_a_disk_that_is_not_mounted_is_looked_for_first(tmp_path):
         disk.rename(store)
         cluster.restart(3)
         situation.await_words("Yes", "can-i", "stop", situation.name(1))
+
+
+def test_a_full_disk_is_remembered_when_its_node_exits(tmp_path):
+    with contextlib.closing(Cluster(tmp_path)) as cluster:
+        cluster.node(3).more_flags += (f"--store=path={tmp_path}/tiny,size=10",)
+        with exporter_of(cluster.start().node(1).address, tmp_path) as exporter:
+            picture.state_when(exporter, lambda s: s["verdict"]["can_lose_nodes"], 120, "it is up")
+            [free] = until(lambda: [s for s in steps(exporter) if "disk" in s], 60, "it is full")
+            cluster.kill(3)
+            start = f"Start {free.split()[-1]}"
+            after = until(lambda: start in (now := steps(exporter)) and now, 60, "it is down")
+            assert "disk space" in after[0] and after[1] == start, after
