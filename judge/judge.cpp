@@ -291,7 +291,7 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   const ClientRow clients = old_successes_.withhold(clients_.value_or(ClientRow{}), sample);
   judgement.clients = clients.figures;
   node_clients_.judge(snapshot, clients);
-  judgement.all_clients = all_clients_now(clients, snapshot);
+  judgement.all_clients = all_clients_now(clients);
   const bool suspected = sample.quorum == Quorum::suspected;
   judgement.ranges_without_quorum = suspected ? 1 : sample.without_quorum;
   judgement.at_least = suspected || sample.at_least;

@@ -197,20 +197,21 @@ KeyFigure disruption(const Report& report) {
   constexpr auto kLabel = "of disruption";
   const auto& clients = report.clients;
   const auto failed_for = clients.all ? clients.all->affected : clients.affected;
-  const auto share = clients.all ? clients.all->failed_share : clients.failed_share.value_or(0);
+  const auto share = clients.all ? percent(clients.all->failed_share)
+                                 : "Up to " + percent(clients.failed_share_max.value_or(0));
   const std::string what = clients.source == ClientSource::probe ? "test writes" : "statements";
   const bool is_partly = has_gap(report, UnseenPart::clients);
   const auto outage = report.ranges.without_quorum.value_or(milliseconds{0});
   if (outage_span(report) != nullptr || outage > failed_for.value_or(milliseconds{0}))
     return {outage_time(report), kLabel, "Some data could be neither read nor written.", false};
   const auto paused = report.downtime ? report.downtime->paused : std::nullopt;
-  if (paused && paused->at_least > failed_for.value_or(milliseconds{0}))
+  if (paused && paused->at_least >= failed_for.value_or(milliseconds{0}))
     return {paused->text, kLabel, "That was the longest pause of a table."};
   if (!failed_for || (is_partly && failed_for->count() == 0))
     return {"?", kLabel, "What clients experienced was not measured all the time."};
   if (failed_for->count() == 0) return {"0 s", kLabel, "None of the " + what + " failed.", true};
   return {duration(*failed_for), kLabel,
-          percent(share) + " of the " + what + " failed meanwhile." +
+          share + " of the " + what + " failed meanwhile." +
               (is_partly ? " It may have lasted longer." : "")};
 }
 
@@ -342,6 +343,12 @@ Answer answer_of(const Report& report) {
   if (report.layout && !report.layout->other_causes.empty())
     answer.text += "Apart from the test, " + report.layout->other_causes + ". ";
   answer.text += fate.sentence;
+  // Only lost data and an outage are worse than a node that shuts down.
+  if (const auto exits = shutdowns_in(report); !exits.empty() && fate.survived == false) {
+    answer.text += " " + capital(exits) + ".";
+  } else if (!exits.empty()) {
+    answer.headline.replace(0, 1, capital(exits) + "; " + lower(answer.headline.substr(0, 1)));
+  }
   return answer;
 }
 

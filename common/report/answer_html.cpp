@@ -1,6 +1,6 @@
 #include <algorithm>
 #include <functional>
-#include <map>
+#include <utility>
 
 #include "common/base/text.hpp"
 #include "common/cluster/node_names.hpp"
@@ -37,7 +37,6 @@ std::vector<Card> cards_by(const CardName& name_of, const Layout& layout, const 
     card->is_hindered = card->is_hindered || answer.hindered.contains(node.node_id);
     card->was_down = card->was_down || !node.up;
   }
-  std::ranges::stable_sort(cards, {}, &Card::region);
   return cards;
 }
 
@@ -81,8 +80,13 @@ std::string picture_html(const Layout& layout, const Answer& answer) {
   if (cards.empty()) return "";
   const auto most = std::ranges::max(cards, {}, &Card::replicas).replicas;
   const auto per_square = std::max<std::int64_t>(1, (most + kSquaresMax - 1) / kSquaresMax);
-  std::map<std::string, std::string> regions;
-  for (const auto& card : cards) regions[card.region] += card_html(card, per_square);
+  // As on the map of the web UI, regions are in the order of their first nodes.
+  std::vector<std::pair<std::string, std::string>> regions;
+  for (const auto& card : cards) {
+    auto own = std::ranges::find(regions, card.region, [](const auto& one) { return one.first; });
+    if (own == regions.end()) own = regions.insert(own, {card.region, ""});
+    own->second += card_html(card, per_square);
+  }
   std::string text = "<figure><div class=\"regions\">";
   for (const auto& [name, html] : regions) {
     text += "<div>" + (name.empty() ? "" : "<p>Region " + escape(name) + "</p>") +

@@ -48,7 +48,7 @@ table { width: 100%; border-collapse: collapse }
 .alerts { margin-top: 16px; padding: 12px 16px; border-radius: 10px; background: var(--gap); overflow-wrap: anywhere } .alerts b { display: block; font-size: 17px; font-weight: 600 }
 .alerts.missed { background: var(--bad-soft) } .alerts.missed b { color: var(--bad) } .alerts.cannot_tell { background: var(--warn-soft) }
 .glance { display: flex; flex-wrap: wrap; align-items: center; gap: 12px 48px; margin-top: 26px }
-figure { flex: 3 1 520px; box-sizing: border-box; min-width: 0; margin: 0; padding: 16px 20px 14px; border-radius: 14px; background: var(--gap); font-size: 13px }
+figure { flex: 3 1 600px; box-sizing: border-box; min-width: 0; margin: 0; padding: 16px 20px 14px; border-radius: 14px; background: var(--gap); font-size: 13px }
 figcaption { margin-top: 10px; color: var(--quiet) }
 .regions, .cards { display: flex; flex-wrap: wrap; gap: 8px } .regions { gap: 10px 18px } .regions p { margin-bottom: 6px; font-weight: 600 }
 .card { display: flex; flex-direction: column; gap: 6px; width: 62px; padding: 8px; border: 1px solid var(--line); border-radius: 9px; background: var(--page); overflow-wrap: anywhere }
@@ -151,7 +151,7 @@ std::string figures(const Report& report) {
 std::string phase_list(const Report& report) {
   if (!report.phases) return "";
   std::string items;
-  for (const auto& one : *report.phases) {
+  for (const auto& one : in_order_of_time(*report.phases)) {
     items += "<li title=\"" + escape(one.meaning) + "\">" + escape(one.name) +
              (one.after ? " <b>" + words(one.text) + "</b>" : " <i>" + words(one.text) + "</i>") +
              "</li>";

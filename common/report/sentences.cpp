@@ -126,6 +126,17 @@ std::string doubt_in(const Report& report) {
   return "";
 }
 
+std::string shutdowns_in(const Report& report) {
+  constexpr std::size_t kNamedMax = 2;
+  std::vector<std::string> all;
+  for (const auto& line : report.story) {
+    if (line.code == LineCode::node_gone && line.tone == Tone::hurt && !line.faults.empty())
+      all.push_back(line.sentence);
+  }
+  return all.size() > kNamedMax ? "nodes shut down " + std::to_string(all.size()) + " times"
+                                : listed(all);
+}
+
 std::string cut_short(const Report& report) {
   const auto& run = report.experiment;
   if (!run || run->state == "done") return "";

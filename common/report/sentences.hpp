@@ -53,6 +53,10 @@ namespace faultline::report {
 /// Why one of its faults says nothing about the cluster; empty if all had their effect.
 [[nodiscard]] std::string doubt_in(const Report& report);
 
+/// Returns "n3 shut down after 20 s" if a node's process ended under a fault that does not stop it.
+/// The story has a red line for each, which names the fault.
+[[nodiscard]] std::string shutdowns_in(const Report& report);
+
 /// "the run was stopped: on request", if it ended before its last step; else empty. What would have
 /// happened is unknown then.
 [[nodiscard]] std::string cut_short(const Report& report);

@@ -39,25 +39,15 @@ std::string forecast_text(const Forecast& forecast) {
              : expected + ", outcome unknown";
 }
 
-std::string end_text(const Fault& fault) {
-  const std::string state{to_string(fault.state)};
-  if (fault.state == FaultState::failed) return "failed: " + fault.reason;
-  if (!fault.ended_at) return "not reverted: " + state;
-  const bool is_early = fault.planned_end - *fault.ended_at > std::chrono::seconds{1};
-  return state + " after " + duration(*fault.ended_at - fault.started_at) +
-         (is_early && !fault.reason.empty() ? ": " + fault.reason : "");
-}
-
-Table fault_table(const Report& report) {
-  Table table{"What was injected, and what it did",
-              {"At", "Fault", "Until the next one", "Forecast", "End"},
-              {}};
+/// Says what the faults did until the next one began, and how that compares with their forecast.
+std::string effects_text(const Report& report, const std::vector<FaultId>& ids) {
+  std::string text;
   for (const auto& fault : report.faults) {
-    table.rows.push_back({offset_text(fault.started_at - report.started_at),
-                          label(fault) + ", " + duration(fault.planned_end - fault.started_at),
-                          fault.effect, forecast_text(fault.forecast), end_text(fault)});
+    const auto own = capital(fault.effect) + ". " + capital(forecast_text(fault.forecast)) + ".";
+    if (std::ranges::count(ids, fault.id, &FaultId::value) > 0 && !contains(text, own))
+      add_item(text, " ", own);
   }
-  return table;
+  return text;
 }
 
 Table expectation_table(const Report& report) {
@@ -100,10 +90,24 @@ Table downtime_table(const Report& report) {
   return table;
 }
 
+/// Returns the one table of events. Reports of the first releases have the exporter's events in
+/// place of a story.
 Table story_table(const Report& report) {
-  Table table{"Timeline", {"At", "What happened"}, {}};
-  for (const auto& line : report.story) {
-    table.rows.push_back({offset_text(line.at - report.started_at), line.sentence});
+  auto lines = report.story;
+  if (lines.empty()) {
+    for (const auto& fault : report.faults) {
+      lines.push_back(
+          {fault.started_at, LineCode::fault_began, {}, label(fault), {}, {FaultId{fault.id}}});
+    }
+    for (const auto& event : report.events)
+      lines.push_back({event.at, LineCode::unseen, {}, event.sentence});
+    std::ranges::stable_sort(lines, {}, &StoryLine::at);
+  }
+  Table table{"Timeline", {"At", "What happened", "Until the next fault"}, {}};
+  for (const auto& line : lines) {
+    table.rows.push_back(
+        {offset_text(line.at - report.started_at), line.sentence,
+         line.code == LineCode::fault_began ? effects_text(report, line.faults) : ""});
   }
   return table;
 }
@@ -128,7 +132,8 @@ Table partition_table(const Report& report) {
 
 Table phase_table(const std::vector<RecoveryPhase>& phases) {
   Table table{"What the phases mean", {"Phase", "At", "Meaning"}, {}};
-  for (const auto& one : phases) table.rows.push_back({one.name, one.text, one.meaning});
+  for (const auto& one : in_order_of_time(phases))
+    table.rows.push_back({one.name, one.text, one.meaning});
   return table;
 }
 
@@ -170,15 +175,6 @@ Table client_table(const Report& report) {
                               ? "not recorded"
                               : latency_or_unknown(node.p99_worst_ms),
                           latency_or_unknown(node.p99_during_ms), ratio});
-  }
-  return table;
-}
-
-Table event_table(const Report& report) {
-  Table table{"Events", {"At", "Event", "Cause"}, {}};
-  for (const auto& event : report.events) {
-    if (report.phases && event.at < report.started_at) continue;  // Of an earlier incident.
-    table.rows.push_back({offset_text(event.at - report.started_at), event.sentence, event.cause});
   }
   return table;
 }
@@ -268,10 +264,17 @@ std::string offset_text(milliseconds since) {
   return text == "0 s" ? text : (since.count() > 0 ? "+" : "-") + text;
 }
 
+std::vector<RecoveryPhase> in_order_of_time(std::vector<RecoveryPhase> phases) {
+  std::ranges::stable_sort(
+      phases, {}, [](const RecoveryPhase& one) { return one.after.value_or(milliseconds::max()); });
+  return phases;
+}
+
 std::string phases_line(const std::optional<std::vector<RecoveryPhase>>& phases) {
   std::string line;
   if (!phases) return line;
-  for (const auto& one : *phases) add_item(line, "; ", one.name + ": " + one.text);
+  for (const auto& one : in_order_of_time(*phases))
+    add_item(line, "; ", one.name + ": " + one.text);
   return line;
 }
 
@@ -288,13 +291,12 @@ std::vector<Figure> figures_of(const Report& report) {
   const bool quorum_unseen = is_unseen(report, UnseenPart::quorum);
   const std::string of_all = ranges.total ? "of " + with_commas(*ranges.total) + " " : "";
   const auto* outage = outage_span(report);
-  const char* const of_probe = has_outage(report) ? "of failed writes in the probe's own table"
-                                                  : "clients affected, by the probe";
   std::vector<Figure> all{
-      figure(clients.all ? clients.all->failed_share : clients.failed_share, percent,
+      figure(clients.all ? clients.all->failed_share : clients.failed_share_max, percent,
              is_probe ? "of the probe's writes failed" : "of statements failed", clients_unseen),
       figure(clients.all ? clients.all->affected : clients.affected, duration,
-             is_probe ? of_probe : "clients affected", clients_unseen),
+             is_probe ? "of failed writes in the probe's own table" : "clients affected",
+             clients_unseen),
       figure(ranges.without_quorum_max, with_commas, of_all + "ranges without quorum, at worst",
              quorum_unseen),
       outage != nullptr ? Figure{outage->text, "with data unavailable"}
@@ -308,17 +310,17 @@ std::vector<Figure> figures_of(const Report& report) {
   if (!report.phases) {
     all.push_back(figure(report.times.replicated, duration, "to all replicas", quorum_unseen));
   }
-  if (clients.failed_share > 0) all.front().label += " while affected";
+  if (clients.failed_share > 0)
+    all.front().label += clients.all ? " while affected" : " in the worst second";
   all.front().at_least = false;  // A share of what was seen is no bound.
   return all;
 }
 
 std::vector<Table> tables_of(const Report& report) {
   std::vector<Table> all;
-  for (auto& table :
-       {expectation_table(report), check_table(checks_of(report)), alert_table(report),
-        downtime_table(report), story_table(report), partition_table(report), fault_table(report),
-        time_table(report), client_table(report), event_table(report)}) {
+  for (auto& table : {expectation_table(report), check_table(checks_of(report)),
+                      alert_table(report), downtime_table(report), story_table(report),
+                      partition_table(report), time_table(report), client_table(report)}) {
     if (!table.rows.empty()) all.push_back(table);
   }
   return all;

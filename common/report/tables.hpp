@@ -22,8 +22,9 @@ namespace faultline::report {
 /// "0 s", "+6 s".
 [[nodiscard]] std::string offset_text(milliseconds since);
 
-/// Returns "Noticed: +3.5 s; Clients back: +4.3 s; …", or nothing if there are no phases. They may
-/// be reached in any order.
+/// Returns the phases as they were reached, and then those without a time.
+[[nodiscard]] std::vector<RecoveryPhase> in_order_of_time(std::vector<RecoveryPhase> phases);
+/// Returns "Noticed: +3.5 s; Clients back: +4.3 s; …", or nothing if there are no phases.
 [[nodiscard]] std::string phases_line(const std::optional<std::vector<RecoveryPhase>>& phases);
 
 /// "4", "of 59 ranges without quorum".
@@ -41,7 +42,7 @@ struct Table {
   std::vector<std::string> columns;
   std::vector<std::vector<std::string>> rows;
 };
-/// Those that have rows: expectations, story, faults, times, clients, events.
+/// Those that have rows: expectations, timeline, times and clients, among others.
 [[nodiscard]] std::vector<Table> tables_of(const Report& report);
 
 /// The faults as bars, and below them one chart for each series that clients or operators care

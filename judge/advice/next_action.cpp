@@ -190,21 +190,26 @@ void add_outlook(NextAction& action, const ClusterSnapshot& snapshot) {
   const auto& counts = snapshot.healing.replacement;
   const bool ends_by_itself =
       action.code == ActionCode::wait || action.code == ActionCode::heal_fault;
-  if (ends_by_itself && !judgement.next.empty()) {
-    action.outlook = {judgement.next.front().sentence};
-    action.outlook_at = judgement.next.front().at;
+  // Re-replication would read as the way out, although it brings no quorum back.
+  const auto next = std::ranges::find_if(
+      judgement.next, [](const StoryLine& line) { return line.code != LineCode::copying; });
+  if (ends_by_itself && next != judgement.next.end()) {
+    action.outlook = {next->sentence};
+    action.outlook_at = next->at;
   } else if (judgement.ranges_without_quorum > 0 && action.code != ActionCode::look_closer &&
              action.code != ActionCode::wait) {
     action.outlook = {"The outage goes on", "Ranges without quorum cannot be rebuilt."};
   } else if (judgement.rebuild && counts && !ends_by_itself) {
     const auto& rebuild = *judgement.rebuild;
-    const auto who = named_nodes(rebuild.nodes, {});
-    if (rebuild.stage == RebuildStage::waiting) {
+    if (rebuild.stage == RebuildStage::waiting && counts->rebuilt == 0) {
+      const auto death = std::ranges::find(judgement.next, LineCode::node_dead, &StoryLine::code);
+      const auto who =
+          named_nodes(death != judgement.next.end() ? death->nodes : rebuild.nodes, {});
       action.outlook = {
           capital(who.name) + " will be declared dead",
-          "The cluster then rebuilds " + copies(counts->to_come()) + " on other nodes."};
+          "About then, the cluster rebuilds " + copies(counts->to_come()) + " on other nodes."};
       action.outlook_at = rebuild.dead_at;
-    } else if (rebuild.stage == RebuildStage::copying) {
+    } else if (rebuild.stage == RebuildStage::waiting || rebuild.stage == RebuildStage::copying) {
       action.outlook = {"The cluster rebuilds " + copies(counts->to_come())};
       action.outlook_at = counts->done_at;
     } else if (rebuild.stage == RebuildStage::nowhere || rebuild.stage == RebuildStage::partly) {

@@ -22,24 +22,14 @@ std::vector<ClientSide> client_sides(const Sides& sides, const ClusterSnapshot& 
   return all;
 }
 
-AllClientsNow all_clients_now(const ClientRow& row, const ClusterSnapshot& snapshot) {
-  const auto& nodes = snapshot.nodes;
-  std::vector<NodeId> left_out;
-  for (const auto& node : nodes) {
-    if (node.status.clients_now && node.status.clients_now->left_out) left_out.push_back(node.id);
-  }
+AllClientsNow all_clients_now(const ClientRow& row) {
   std::vector<std::string> failing;
   for (const auto& side : row.sides) {
     if (row.fails_on(side.nodes)) failing.push_back(side.where);
   }
   AllClientsNow now{row.all_failed_share, ""};
-  if (!left_out.empty()) {
-    now.where = "except " + named_nodes(left_out, nodes).name;
-  } else if (now.failed_share > 0 && !failing.empty()) {
+  if (now.failed_share > 0 && !failing.empty())
     now.where = failing.size() < row.sides.size() ? "all " + listed(failing) : "on every side";
-  } else if (row.figures.source == ClientSource::probe && snapshot.outage.tables_unavailable > 0) {
-    now.where = "in a separate table";
-  }
   return now;
 }
 

@@ -15,8 +15,8 @@ namespace faultline::judge {
 [[nodiscard]] std::vector<ClientSide> client_sides(const Sides& sides,
                                                    const ClusterSnapshot& snapshot);
 
-/// Returns the share of all clients that fail, and where. Needs the nodes' `clients_now`. Pure.
-[[nodiscard]] AllClientsNow all_clients_now(const ClientRow& row, const ClusterSnapshot& snapshot);
+/// Returns the share of all clients that fail, and where. Pure.
+[[nodiscard]] AllClientsNow all_clients_now(const ClientRow& row);
 
 /// Hides successes that are out of date. Writes that succeeded before a partition, or before the
 /// probe's table lost quorum, say nothing about the time since.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/cluster/node_names.hpp"
 #include "common/cluster/node_status.hpp"
 #include "common/report/sentences.hpp"
 #include "judge/words.hpp"
@@ -11,19 +12,29 @@ namespace faultline::judge {
 
 namespace {
 
-/// Adds the death of the nodes, and the end of the copying once its rate has been measured.
-void add_rebuilding(std::vector<StoryLine>& lines, const Rebuild& rebuild,
-                    const ClusterSnapshot& snapshot) {
+/// Adds for each node when its re-replication starts and when it is declared dead, and the end of
+/// the copying once its rate has been measured.
+void add_rebuilding(std::vector<StoryLine>& lines, const ClusterSnapshot& snapshot) {
+  // The allocator counts from the store's last gossip, which is 6 to 19 s before liveness expires.
+  constexpr milliseconds kTypicalHeadStart{12'000};
   if (!snapshot.healing.replacement) return;
   const Replacement& counts = *snapshot.healing.replacement;
-  if (rebuild.dead_at > snapshot.at) {
-    std::vector<NodeId> nodes;
-    for (const auto& lost : counts.lost) {
-      if (!lost.back_at && lost.dead_at > snapshot.at) nodes.push_back(lost.node_id);
+  for (const auto& lost : counts.lost) {
+    if (lost.back_at || lost.dead_at <= snapshot.at) continue;
+    const auto name = node_name(lost.node_id);
+    const auto starts_at = *lost.dead_at - kTypicalHeadStart;
+    if (starts_at > snapshot.at && lost.left == lost.replicas && counts.to_come() > 0) {
+      lines.push_back({starts_at,
+                       LineCode::copying,
+                       Tone::none,
+                       "Re-replication of " + name + " expected",
+                       {lost.node_id}});
     }
-    const auto who = capital(named_nodes(nodes, snapshot.nodes).name);
-    lines.push_back(
-        {*rebuild.dead_at, LineCode::node_dead, Tone::none, who + " will be declared dead", nodes});
+    lines.push_back({*lost.dead_at,
+                     LineCode::node_dead,
+                     Tone::none,
+                     name + " will be declared dead",
+                     {lost.node_id}});
   }
   if (counts.done_at > snapshot.at) {
     const bool is_whole = counts.rebuilt + counts.to_come() == counts.total;
@@ -70,7 +81,7 @@ std::vector<StoryLine> expected_next(const ClusterSnapshot& snapshot) {
   }
   const auto& healing = snapshot.healing;
   if (const auto& rebuild = snapshot.judgement.rebuild; rebuild && rebuild->stays_down) {
-    add_rebuilding(lines, *rebuild, snapshot);
+    add_rebuilding(lines, snapshot);
   } else if (healing.state != HealingState::healed && healing.done_at > snapshot.at) {
     lines.push_back(
         {*healing.done_at, LineCode::replicas_back, Tone::none, "All replicas expected"});

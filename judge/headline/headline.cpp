@@ -70,46 +70,32 @@ Found no_node_answers(const Facts& facts) {
   return Headline{Code::unreachable, Tone::hurt, false, "No node answers", facts.verdict(), {}};
 }
 
-/// Says how many of the unavailable tables are measured to be so, if any table is measured.
-std::string measured_sentence(const Facts& facts) {
-  const auto& checks = facts.snapshot.table_checks;
-  if (!checks || checks->tables_silent == 0) return "";
-  const auto computed = facts.sample.outage.tables_unavailable - checks->tables_silent;
-  if (computed == 0)
-    return checks->tables_silent == 1 ? " It does not answer." : " They do not answer.";
-  return " Of these, " + report::count(checks->tables_silent, "does", "do") + " not answer, and " +
-         report::count(computed, "more has", "more have") + " a range without quorum.";
-}
-
-/// Reports a loss of quorum, and names the user's tables first.
+/// Reports a loss of quorum in one sentence. The title counts the user's tables, and the list of
+/// them is in the snapshot.
 Found quorum_is_lost(const Facts& facts) {
   const auto& sample = facts.sample;
   if (sample.without_quorum.value_or(0) == 0) return std::nullopt;
   const auto& outage = sample.outage;
   const auto number = outage.tables_unavailable;
   const std::string ranges = ranges_have(sample) + " no quorum";
-  Headline headline{Code::quorum_lost, Tone::hurt,          false,
-                    capital(ranges),   sentence(facts.who), facts.nodes};
+  std::string title = capital(ranges);
+  std::string text = facts.who;
   if (number > 0) {
-    const bool is_lower_bound = !outage.tables_total && number > 2;
-    headline.title = (is_lower_bound ? "At least " : "") + table_words(outage.tables, number) +
-                     (number == 1 ? " is" : " are") + " unavailable";
-    headline.text = sentence(facts.who + (facts.who.empty() ? "" : ": ") + ranges);
-    constexpr std::int64_t kListed = 3;
-    std::vector names(outage.tables.begin(),
-                      outage.tables.begin() + std::min(kListed, std::ssize(outage.tables)));
-    if (number > kListed)
-      names.push_back(is_lower_bound ? "more" : report::with_commas(number - kListed) + " more");
-    if (number > 2) headline.text += " The tables are " + listed(names) + ".";
-    headline.text += measured_sentence(facts);
-    if (!outage.tables_total) headline.text += " Other tables may share these ranges.";
+    title = (!outage.tables_total && number > 2 ? "At least " : "") +
+            table_words(outage.tables, number) + (number == 1 ? " is" : " are") + " unavailable";
+    add_item(text, ": ", ranges);
+    if (!outage.tables_total && number <= 2) text += ", and other tables may share them";
   }
-  if (!outage.system.empty()) headline.text += " This stops " + listed(outage.system) + ".";
-  if (number == 0 && outage.tables_total > 0)
-    headline.text += " No range of your tables has lost quorum.";
-  if (outage.probe_table) headline.text += " The probe's table is affected.";
-  headline.text = trimmed(headline.text);
-  return headline;
+  // Once every table is unavailable, it no longer matters what else has stopped.
+  if (!outage.system.empty() && (number == 0 || number != outage.tables_total))
+    text += (text.empty() ? "This stops " : ", which stops ") + listed(outage.system);
+  if (number == 0 && outage.tables_total > 0) {
+    add_item(text, "; ",
+             outage.probe_table ? "the probe's table is affected, but none of yours"
+                                : "no range of your tables has lost quorum");
+  }
+  return Headline{Code::quorum_lost, Tone::hurt,     false,
+                  std::move(title),  sentence(text), facts.nodes};
 }
 
 /// Reports tables that are measured to be unavailable, although no loss of quorum is counted.
@@ -124,7 +110,7 @@ Found tables_are_silent(const Facts& facts) {
       Tone::hurt,
       false,
       table_words(outage.tables, number) + (number == 1 ? " is" : " are") + " unavailable",
-      facts.verdict() + " " + sentence(checks->sentence),
+      facts.verdict(),
       facts.nodes};
 }
 
@@ -634,7 +620,7 @@ Headline Headlines::next(const ClusterSnapshot& snapshot, const Sample& sample,
   shown_ = std::max_element(recent_.rbegin(), recent_.rend(), [](const auto& a, const auto& b) {
              return std::tie(a.headline.code, a.weight) < std::tie(b.headline.code, b.weight);
            })->headline;
-  const auto rejoining = recovery_.next(snapshot, shown_, reconnection);
+  const auto rejoining = recovery_.next(snapshot, shown_, reconnection, sample.without_quorum > 0);
   return with_loss(rejoining.empty() ? as_held(shown_, found, facts)
                                      : as_recovery(shown_, found, rejoining, facts),
                    sample);

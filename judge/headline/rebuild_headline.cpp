@@ -40,13 +40,20 @@ std::optional<Headline> rebuild_headline(const RebuildSample& sample,
   const auto placeless =
       counts.without_free_node > 0 ? " " + no_free_node_words(counts.without_free_node) + "." : "";
   switch (rebuild.stage) {
-    case RebuildStage::waiting: return headline(Tone::risk, is_down, lacking + placeless);
-    case RebuildStage::copying:
-      return headline(
-          Tone::risk,
-          "The cluster is rebuilding the copies of " +
-              named_nodes({sample.dead.begin(), sample.dead.end()}, snapshot.nodes).name,
-          tables_work + placeless);
+    case RebuildStage::waiting:
+    case RebuildStage::copying: {
+      // The first replicas are rebuilt some seconds before their node is declared dead.
+      auto begun = sample.dead;
+      for (const auto& lost : counts.lost) {
+        if (!lost.back_at && lost.left < lost.replicas) begun.insert(lost.node_id);
+      }
+      if (rebuild.stage == RebuildStage::waiting && (counts.rebuilt == 0 || begun.empty()))
+        return headline(Tone::risk, is_down, lacking + placeless);
+      return headline(Tone::risk,
+                      "The cluster is rebuilding the copies of " +
+                          named_nodes({begun.begin(), begun.end()}, snapshot.nodes).name,
+                      tables_work + placeless);
+    }
     case RebuildStage::rebuilt:
       if (snapshot.ranges_underreplicated != 0) return std::nullopt;
       return headline(Tone::none, "Full strength again, without " + nodes.name, "");

@@ -7,7 +7,7 @@
 namespace faultline::judge {
 
 std::vector<NodeId> Recovery::next(const ClusterSnapshot& snapshot, const Headline& shown,
-                                   const Reconnection& reconnection) {
+                                   const Reconnection& reconnection, bool is_quorum_lost) {
   bool is_any_away = false;
   for (const auto& node : snapshot.nodes) {
     const auto code = node.status.code;
@@ -22,14 +22,15 @@ std::vector<NodeId> Recovery::next(const ClusterSnapshot& snapshot, const Headli
     if (returns && away_.erase(node.id) > 0) {
       rejoining_.insert(node.id);
       since_ = snapshot.at;
+      follows_outage_ = shown.code >= HeadlineCode::quorum_suspected;
     } else if (!returns && (is_lost || code == NodeCode::cut_off)) {
-      away_.insert(node.id);
+      if (away_.insert(node.id).second) follows_outage_ = false;
       rejoining_.erase(node.id);
     }
     is_any_away = is_any_away || (is_member(node) && away_.contains(node.id));
   }
   if (is_over(snapshot, shown)) rejoining_.clear();
-  if (is_any_away) return {};
+  if (is_any_away && (!follows_outage_ || is_quorum_lost)) return {};
   return {rejoining_.begin(), rejoining_.end()};
 }
 
@@ -42,8 +43,8 @@ bool Recovery::is_over(const ClusterSnapshot& snapshot, const Headline& shown) c
   // The fault that has caused the loss stays open until its node is live.
   if (shown.code == HeadlineCode::fault_open)
     return std::ranges::count(snapshot.faults, FaultState::active, &FaultView::state) > 0;
-  // The cluster is at full strength without some other node.
-  if (shown.code == HeadlineCode::node_down && shown.tone == Tone::none)
+  // The cluster serves without some other node.
+  if (shown.code == HeadlineCode::node_down && !shown.unsure && shown.tone != Tone::hurt)
     return std::ranges::none_of(shown.nodes, [&](NodeId id) { return rejoining_.contains(id); });
   return shown.code < HeadlineCode::not_known || shown.code == HeadlineCode::stale_reads;
 }

@@ -14,10 +14,11 @@ class Recovery {
  public:
   /// Returns the nodes that are rejoining, or none. `shown` is the headline by the other rules.
   ///
-  /// A recovery begins when a node returns and no other member is away. It ends when the headline
-  /// reports no more trouble, when there is a new fault or loss, or when it takes unusually long.
+  /// A recovery begins when a node returns, and either no other member is away or the return ends
+  /// an outage. It ends when the headline reports no more trouble of the nodes that have returned,
+  /// when there is a new fault or loss, or when it takes unusually long.
   [[nodiscard]] std::vector<NodeId> next(const ClusterSnapshot& snapshot, const Headline& shown,
-                                         const Reconnection& reconnection);
+                                         const Reconnection& reconnection, bool is_quorum_lost);
 
  private:
   [[nodiscard]] bool is_over(const ClusterSnapshot& snapshot, const Headline& shown) const;
@@ -25,6 +26,7 @@ class Recovery {
   std::set<NodeId> away_;
   std::set<NodeId> rejoining_;
   WallTime since_;  ///< When the last of `rejoining_` returned.
+  bool follows_outage_ = false;
 };
 
 }  // namespace faultline::judge

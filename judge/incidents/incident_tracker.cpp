@@ -213,6 +213,7 @@ void IncidentTracker::tell(const Sample& sample, const std::vector<NodeView>& no
   }
   phases_.add(sample);
   story_.add_faults(incident_, sample.at, nodes);
+  story_.add_shutdowns(incident_, sample.at, nodes);
   story_.add_unseen(coverage_.unseen());
   if (incident_.faults.empty() && incident_.has_report()) return;
   if (incident_.has_report()) {

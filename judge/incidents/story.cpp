@@ -4,6 +4,8 @@
 #include <cmath>
 
 #include "common/base/text.hpp"
+#include "common/cluster/node_names.hpp"
+#include "common/cluster/node_status.hpp"
 #include "common/report/sentences.hpp"
 #include "common/report/tables.hpp"
 #include "judge/words.hpp"
@@ -114,6 +116,30 @@ void Story::add_faults(const Incident& incident, WallTime now, const std::vector
   }
 }
 
+void Story::add_shutdowns(const Incident& incident, WallTime now,
+                          const std::vector<NodeView>& nodes) {
+  for (const auto& node : nodes) {
+    const auto state = node.container.state;
+    if (node.up == true || (state != ContainerState::exited && state != ContainerState::restarting))
+      continue;
+    const FaultView* cause = nullptr;
+    bool was_stopped = false;
+    for (const auto& fault : incident.faults) {
+      if (!is_on(fault, node) || fault.created_at > now || fault.ended_at.value_or(now) < now)
+        continue;
+      was_stopped = was_stopped || row_of(fault.kind).share == Share::run;
+      if (cause == nullptr && fault.active_at) cause = &fault;
+    }
+    if (cause == nullptr || was_stopped || !tells(*cause, LineCode::node_gone)) continue;
+    append({now,
+            LineCode::node_gone,
+            Tone::hurt,
+            node_name(node.id) + " shut down after " + report::duration(now - cause->created_at),
+            {node.id},
+            {cause->id}});
+  }
+}
+
 void Story::add(const Sample& sample, const Effect& effect, const ClientRow* clients,
                 const std::vector<NodeView>& nodes) {
   add_nodes(sample, nodes);
@@ -196,47 +222,38 @@ void Story::add_tables(const Sample& sample) {
   constexpr auto kSilent = static_cast<std::int64_t>(TableState::silent);
   if (!sample.checks) return;
   const bool was_silent = tables_.severity == kSilent;
-  WallTime since = sample.at;
   bool all_answer = sample.checks->tables_measured > 0;
   for (const auto& table : sample.checks->tables) {
     if (table.state >= TableState::paused) {
       tables_.severity = std::max(tables_.severity, static_cast<std::int64_t>(table.state));
       waiting_.insert(table.name);
     }
-    if (table.state == TableState::silent && table.silence)
-      since = std::min(since, table.silence->since);
     all_answer &= table.state == TableState::answers || !waiting_.contains(table.name);
   }
   if (const auto silent = sample.tables_silent(); silent > 0 && !was_silent) {
-    news_.push_back(
-        line_with_count(sample.at, LineCode::tables_silent, Tone::hurt, silent,
-                        "Measured: at least " + report::count(silent, "table does", "tables do") +
-                            " not answer (since " + report::offset_text(since - started_) + ")"));
+    news_.push_back(line_with_count(sample.at, LineCode::tables_silent, Tone::hurt, silent,
+                                    "Tables do not answer their checks"));
   }
   const auto at = tables_.has_mended(all_answer, sample.at);
   if (!at) return;
   const auto waited = std::ssize(std::exchange(waiting_, {}));
-  news_.push_back(
-      was_silent
-          ? StoryLine{*at, LineCode::tables_back, Tone::none, "Every measured table answers again"}
-          : line_with_count(*at, LineCode::tables_paused, Tone::none, waited,
-                            "Measured: " + report::count(waited, "table answers", "tables answer") +
-                                " again after a pause"));
+  news_.push_back(was_silent ? StoryLine{*at, LineCode::tables_back, Tone::none,
+                                         "Every measured table answers again"}
+                             : line_with_count(*at, LineCode::tables_paused, Tone::none, waited,
+                                               "Tables answer again after a pause"));
 }
 
 void Story::add_clients(const Sample& sample, const Effect& effect, const ClientRow* clients) {
-  constexpr std::int64_t kWorseBy = 25;  // A rise by this many points gets a new line.
   const ClientRow row = clients != nullptr ? *clients : ClientRow{};
   const auto& failed = row.all_failed_share;
   const std::string who = client_words(row.figures.source);
-  const std::int64_t percent = std::llround(std::ceil(failed.value_or(0) * 100));
-  if (percent > 0 && (clients_.severity == 0 || percent >= clients_.severity + kWorseBy)) {
-    clients_.severity = percent;
+  // A line never changes, so it leaves the share to the title, which has that of the worst second.
+  if (failed > 0 && std::exchange(clients_.severity, 1) == 0) {
     news_.push_back(line_with_count(news_.empty() ? row.from : sample.at, LineCode::clients_fail,
                                     Tone::hurt, std::llround(*failed * 100),
-                                    report::percent(*failed) + " of " + who + " fail"));
+                                    capital(who) + " begin to fail"));
   }
-  if (percent > 0) clients_failed_at_ = row.at;
+  if (failed > 0) clients_failed_at_ = row.at;
   const auto tell_success = [&](WallTime since, std::string through) {
     if (effect.without_quorum_max > 0 && effect.quorum_since > since + kGoodNewsAfter) {
       through += " (since " + report::offset_text(since - started_) + ")";

@@ -21,6 +21,8 @@ class Story {
   void begin_after(const Sample& before);
   /// Adds lines for the faults that have begun, ended, failed or become overdue by `now`.
   void add_faults(const Incident& incident, WallTime now, const std::vector<NodeView>& nodes);
+  /// Adds a line for each node whose process has ended under a fault that does not stop it.
+  void add_shutdowns(const Incident& incident, WallTime now, const std::vector<NodeView>& nodes);
   /// Adds the lines for one sample. `clients` is the last period, or null if there are no figures.
   /// Good news gets the same times as in `effect`.
   void add(const Sample& sample, const Effect& effect, const ClientRow* clients,

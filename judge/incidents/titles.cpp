@@ -123,14 +123,15 @@ milliseconds failed_for(const Effect& effect) {
   return all ? all->affected : effect.affected;
 }
 
-/// Says what share failed while there were failures, such as "50 % of the probe's writes".
+/// Says what share failed in the worst second, such as "up to 50 % of the probe's writes". For a
+/// partition it is the median, which is the share of the minority.
 std::string share_words(const Effect& effect, ClientSource source) {
   const std::string of_all = " of " + client_words(source);
   if (const auto all = effect.all_clients.result())
     return report::percent(all->failed_share) + of_all;
-  const auto mean = report::percent(effect.failed_share().value_or(0));
-  const bool even = mean == report::percent(effect.failed_share_max.value_or(0));
-  return (even ? "" : "on average ") + mean + of_all;
+  const auto worst = report::percent(effect.failed_share_max.value_or(0));
+  const bool even = worst == report::percent(effect.failed_share().value_or(0));
+  return (even ? "" : "up to ") + worst + of_all;
 }
 
 /// Returns " in all" if a sum of seconds could be mistaken for the time until clients were back.
@@ -288,6 +289,8 @@ void write_title(Report& report, const Causes& causes, const Effect& effect,
     report.summary = run.reason.empty() ? "Its state is " + run.state + "." : run.reason + ".";
   } else {
     report.title = cause_of(causes) + " " + did(report, effect, is_partly_seen(report.unseen));
+    if (const auto exits = report::shutdowns_in(report); !exits.empty())
+      report.title += ", and " + exits;
   }
 }
 

@@ -2152,7 +2152,7 @@ export interface AllClientsNow {
    */
   failed_share: number | null;
   /**
-   * Such as "all in region us" or "except n2"; may be empty.
+   * Such as "all in region us"; may be empty.
    */
   where: string;
 }

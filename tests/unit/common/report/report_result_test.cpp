@@ -22,7 +22,7 @@ Report passed_run() {
   made.experiment = Run{"e-1", "Lose one", 1, "done", ""};
   made.expectations = {{"clients_back_within_s", 10, 4, true, "back after 4 s"}};
   made.clients.source = ClientSource::probe;
-  made.clients.failed_share = 0.2;
+  made.clients.failed_share_max = 0.2;
   made.clients.affected = milliseconds{4'000};
   made.ranges.without_quorum_max = 0;
   made.times.quorum = milliseconds{0};
@@ -76,10 +76,10 @@ TEST(ReportResult, HtmlBeginsWithItAndHasNoRawKey) {
 TEST(ReportResult, WithAGapFiguresAreLowerBoundsAndZeroIsUnknown) {
   const auto seen = to_markdown(passed_run());
   EXPECT_THAT(seen, HasSubstr("**20 %** of the probe's writes failed"));
-  EXPECT_THAT(seen, HasSubstr("**4 s** clients affected, by the probe"));
+  EXPECT_THAT(seen, HasSubstr("**4 s** of failed writes in the probe's own table"));
   EXPECT_THAT(seen, HasSubstr("quorum was never lost"));
   const auto partly = to_markdown(run_with_a_gap());
-  EXPECT_THAT(partly, HasSubstr("**at least 4 s** clients affected"));
+  EXPECT_THAT(partly, HasSubstr("**at least 4 s** of failed writes"));
   EXPECT_THAT(partly, HasSubstr("**?** ranges without quorum"));
   EXPECT_THAT(partly, Not(HasSubstr("never lost")));
 }

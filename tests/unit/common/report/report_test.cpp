@@ -248,6 +248,26 @@ TEST(Report, WithoutAProbeTheNodesOwnCountsAreUsedAndNamedSo) {
   EXPECT_EQ(report.title, "Stalling the disk of n2 stopped 90 % of statements for 9 s");
 }
 
+/// The process of n2 ends 20 s into a fault of 30 s.
+Report after_exit_under(const std::string& kind) {
+  Story story;
+  story.run(0).fault("f-1", kind, 2, 0, 30);
+  set_live(story.run(5), 1, false);
+  story.run(19).nodes[1].more = {{"container", {{"state", "exited"}}}};
+  story.run(30).end_fault(0, 30);
+  story.nodes[1] = {};
+  return report_of(story.run(60).text);
+}
+
+TEST(Report, LeadsWithANodeThatShutDownUnlessTheFaultStoppedIt) {
+  const auto stalled = after_exit_under("disk.stall");
+  EXPECT_EQ(entry_of(stalled).headline,
+            "n2 shut down after 20 s; the cluster survived the disk stall on n2");
+  EXPECT_TRUE(stalled.title.ends_with(", and n2 shut down after 20 s")) << stalled.title;
+  EXPECT_EQ(entry_of(after_exit_under("kill")).headline,
+            "The cluster survived the loss of node n2");
+}
+
 TEST(Report, AnEarlierFaultIsNotTheNormalState) {
   Story story;
   const auto writes_fail = [&](double errors) {

@@ -95,6 +95,19 @@ TEST(HeadlineOfARecovery, IsOneUntilAllIsWellAndHidesNoOutage) {
   EXPECT_EQ(held_at(script, 16).code, HeadlineCode::all_well);
 }
 
+TEST(HeadlineOfARecovery, IsOneAlsoIfTheOutageEndsWithoutTheSecondNode) {
+  auto script = after_two_returns();
+  set_down(script, 3, true);
+  EXPECT_EQ(held_at(script, 3).title, "9 ranges have no quorum");
+  set_lost(script, 0);
+  script.verdict = "degraded";
+  script.nodes[0].errors = 5;
+  for (int second = 4; second < 10; ++second)
+    EXPECT_EQ(held_at(script, second).title, "Recovering");
+  script.nodes[0].errors = 0;
+  EXPECT_EQ(held_at(script, 15).title, "n3 is down; every table is available");
+}
+
 TEST(HeadlineOfARecovery, EndsWithANewLossOrWhenItTakesTooLong) {
   auto slow = after_two_returns();
   EXPECT_EQ(held_at(slow, 40).title, "9 ranges have no quorum");

@@ -125,9 +125,8 @@ TEST(Headline, WhenOnlyTheProbesRangesAreLostItSaysSo) {
   auto script = two_killed({{"probe_table", true}});
   script.nodes[0].errors = 10;
   EXPECT_EQ(last_of(script.run(10)).headline.text,
-            "n2 and n3 are down. No range of your tables has lost quorum. The probe's table is "
-            "affected.");
-  EXPECT_THAT(sentences_of(script), Contains("100 % of the probe's writes fail"));
+            "n2 and n3 are down; the probe's table is affected, but none of yours.");
+  EXPECT_THAT(sentences_of(script), Contains("The probe's writes begin to fail"));
 }
 
 TEST(Headline, WritesThatHangAreALowerBound) {
@@ -237,7 +236,7 @@ TEST(Story, LinesAreOnlyAppended) {
   EXPECT_THAT(
       sentences_of(script),
       ElementsAre("Kill n2 and n3", "n2 and n3 are down", "9 ranges have no quorum", "Kill n1",
-                  "n1 is down", "59 ranges have no quorum", "100 % of the probe's writes fail",
+                  "n1 is down", "59 ranges have no quorum", "The probe's writes begin to fail",
                   "n1, n2 and n3 start again", "n1, n2 and n3 are back",
                   "Every range has quorum again", "The probe's writes succeed again",
                   "No acknowledged write of the probe was lost"));

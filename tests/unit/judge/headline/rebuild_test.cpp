@@ -93,7 +93,8 @@ TEST_F(NodeLeftDead, IsAwaitedThenRebuiltUntilTheClusterHasFullStrength) {
   EXPECT_EQ(rebuild_at(20).stage, RebuildStage::waiting);
   EXPECT_EQ(rebuild_at(20).outlook, "then it rebuilds 40 copies");
   EXPECT_EQ(waiting.headline.text, "40 ranges lack a copy. Do not stop another node.");
-  EXPECT_EQ(waiting.next.at(0).sentence, "n2 will be declared dead");
+  EXPECT_EQ(waiting.next.at(0).sentence, "Re-replication of n2 expected");
+  EXPECT_EQ(waiting.next.at(1).sentence, "n2 will be declared dead");
   declare_dead();
   script.run(47);
   set_counts(10);
@@ -118,6 +119,25 @@ TEST_F(NodeLeftDead, IsNotDeclaredDeadByAnEarlyCopy) {
   EXPECT_EQ(rebuild_at(38).stage, RebuildStage::waiting);
   EXPECT_EQ(rebuild_at(38).outlook, "3 of 40 copies rebuilt already");
   EXPECT_THAT(story_at(38), ::testing::Not(::testing::Contains("n2 is declared dead")));
+}
+
+TEST_F(NodeLeftDead, HasNoCountdownAfterItsFirstCopyAndEachNodeHasItsOwn) {
+  kill_for(300);
+  script.run(25);
+  set_counts(3);
+  counts()["lost"].push_back({{"node_id", 4},
+                              {"replicas", 9},
+                              {"left", 9},
+                              {"dead_at_ms", Script::at(70)},
+                              {"down_since_ms", Script::at(25)}});
+  std::vector<std::pair<std::int64_t, std::string>> next;
+  for (const auto& line : at(30).next) next.emplace_back(to_ms(line.at), line.sentence);
+  next.pop_back();  // The end of the fault.
+  using ::testing::Pair;
+  EXPECT_THAT(next, ::testing::ElementsAre(Pair(Script::at(45), "n2 will be declared dead"),
+                                           Pair(Script::at(58), "Re-replication of n4 expected"),
+                                           Pair(Script::at(70), "n4 will be declared dead")));
+  EXPECT_EQ(at(30).headline.title, "The cluster is rebuilding the copies of n2");
 }
 
 TEST_F(NodeLeftDead, IsNotExpectedToDieIfItsFaultEndsEarlier) {

@@ -227,8 +227,7 @@ TEST(FiguresOfClients, SuccessesFromBeforeAnOutageAreNotShownBesideIt) {
   const auto first = judged(script.run(2).text).back();
   EXPECT_EQ(first.judgement.all_clients.value().failed_share, std::nullopt);
   EXPECT_EQ(first.nodes[0].status.clients_now.value().code, ClientsCode::unknown);
-  EXPECT_EQ(judged(script.run(3).text).back().judgement.all_clients,
-            (AllClientsNow{0, "in a separate table"}));
+  EXPECT_EQ(judged(script.run(3).text).back().judgement.all_clients, (AllClientsNow{0, ""}));
 }
 
 TEST(DeltaOfAJudgement, EmptiesATextThatIsLeftOut) {

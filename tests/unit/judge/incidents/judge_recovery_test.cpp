@@ -133,15 +133,17 @@ TEST_F(LoseOneNode, ClientsAreNotBackWhileRangesHaveNoQuorum) {
 TEST_F(LoseOneNode, WhatWasNotMeasuredIsNotSeen) {
   script.probe = false;
   kill();
-  EXPECT_THAT(report::phases_line(recover("unknown").phases),
-              HasSubstr("Clients back: not seen; Node back: +31 s; Caught up: not seen"));
+  EXPECT_THAT(
+      report::phases_line(recover("unknown").phases),
+      HasSubstr("+31 s; Trusted again: +60 s; Clients back: not seen; Caught up: not seen"));
 }
 
 TEST_F(LoseOneNode, APhaseThatLiesInAGapHasNoTime) {
   kill();
   script.run(20).skip(35);
-  EXPECT_THAT(report::phases_line(recover().phases),
-              HasSubstr("Node back: not seen; Caught up: +40 s"));
+  EXPECT_THAT(
+      report::phases_line(recover().phases),
+      HasSubstr("+40 s; Trusted again: +60 s; Clients back: not seen; Node back: not seen"));
 }
 
 TEST_F(LoseOneNode, ANodeThatStaysAwayIsNotBack) {

@@ -171,7 +171,7 @@ TEST_F(FiveNodes, TitleSummaryStoryAndPhasesCountTheSideThatIsCutOff) {
   EXPECT_THAT(made.summary, ::testing::HasSubstr("for 30 s in region us, 5 s in region eu."));
   EXPECT_EQ(made.phases.value().at(1).text, "+30 s in region us");
   const auto text = report::to_markdown(made);
-  for (const char* part : {"**40 %** of the probe's", "**30 s** clients affected",
+  for (const char* part : {"**40 %** of the probe's", "**30 s** of failed writes",
                            "+5 s | The probe's writes succeed again through region eu",
                            "+30 s | The probe's writes succeed again through every node"}) {
     EXPECT_THAT(text, ::testing::HasSubstr(part));
