@@ -62,7 +62,7 @@ void add_restart_plan(Program& program) {
 void add_survival(Program& program) {
   const auto flags = std::make_shared<AdviceFlags>();
   auto& command = program.add(
-      "survival", "Say whether each database survives the loss of a node, a zone and a region",
+      "survival", "Say whether each database can lose a node, zone or region",
       [flags](Session& session) {
         const api::SurvivalRequest request{parse_enum<SurvivalLevel>(flags->require),
                                            flags->databases};

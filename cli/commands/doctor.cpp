@@ -322,9 +322,9 @@ int run_doctor(Session& session, const DirectFlags& flags, const CaptureFlags& g
 void add_doctor(Program& program) {
   const auto flags = std::make_shared<DirectFlags>();
   const auto given = std::make_shared<CaptureFlags>();
-  auto& command = program.add(
-      "doctor", "Check the nodes, their version and licence, missing grants, and the daemons",
-      [flags, given](Session& session) { return run_doctor(session, *flags, *given); });
+  auto& command =
+      program.add("doctor", "Check the nodes, their licence, grants, and the daemons",
+                  [flags, given](Session& session) { return run_doctor(session, *flags, *given); });
   auto* const path = command.add_option_function<std::string>(
       "--capture", [given](const std::string& text) { given->path = text; },
       "First save what the nodes answer, with names replaced, for a bug report; needs --url");

@@ -168,9 +168,8 @@ CLI::Option* add_sweep_flags(CLI::App& command, ProxyFlags& flags) {
 void add_proxy(Program& program) {
   const auto flags = std::make_shared<ProxyFlags>();
   auto& commands = flags->order.commands;
-  auto& command = program.add_offline(
-      "proxy", "Run a command through a proxy that fails its commits or connections",
-      [flags] { return run_proxy(*flags); });
+  auto& command = program.add_offline("proxy", "Run a command, and fail its commits or connections",
+                                      [flags] { return run_proxy(*flags); });
   program.pass_rest_to(command, commands.command);
   command.add_option("--url", commands.url, "The application's database")
       ->envname("DATABASE_URL")

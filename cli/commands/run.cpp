@@ -188,7 +188,7 @@ void say_how_it_ended(const Session& session, const RunEnd& end) {
     return;
   }
   if (end.report) {
-    session.say("\n" + report_text(*end.report, session.paint()));
+    session.say("\n" + verdict_text(*end.report, session.paint()));
   } else if (!end.checks.empty()) {
     session.say("\n" + user_checks_text(end.checks, session.paint()));
   }

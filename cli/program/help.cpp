@@ -88,7 +88,7 @@ class CommandsFirst final : public CLI::Formatter {
  public:
   std::string make_help(const CLI::App* app, std::string name,
                         CLI::AppFormatMode mode) const override {
-    return make_description(app) + make_usage(app, std::move(name)) + commands_text(*app) +
+    return make_description(app) + make_usage(app, std::move(name)) + commands_text(*app, false) +
            make_positionals(app) + make_groups(app, mode) + "\n" + footer_text(app->get_footer());
   }
 
@@ -100,16 +100,18 @@ class CommandsFirst final : public CLI::Formatter {
     return own_line + table({{{name}, {make_option_desc(option)}}}, {});
   }
 
- private:
-  static std::string commands_text(const CLI::App& app) {
+  /// Lists the commands. The short list has no empty lines, and only the commands with a task.
+  static std::string commands_text(const CLI::App& app, bool is_short) {
     std::string text;
     std::vector<std::vector<Cell>> rows;
     const auto* parent = app.get_parent();
     for (const auto& guide : kGuides) {
       for (const auto* command : app.get_subcommands({})) {
         if (full_name(*command) != "faultline " + std::string{guide.command}) continue;
+        if (is_short && guide.group == kOther) continue;
         const auto heading = std::string{parent == nullptr ? guide.group : "Commands"} + ":";
-        if (heading != text) rows.insert(rows.end(), {{{""}}, {{heading}}});
+        if (heading != text && (!is_short || text.empty())) rows.push_back({{""}});
+        if (heading != text) rows.push_back({{heading}});
         text = heading;
         rows.push_back({{"  " + command->get_name()}, {command->get_description()}});
       }
@@ -133,6 +135,11 @@ void add_examples(CLI::App& command, const std::shared_ptr<CommandsFirst>& forma
 }  // namespace
 
 void arrange_help(CLI::App& app) { add_examples(app, std::make_shared<CommandsFirst>()); }
+
+std::string short_help(const CLI::App& app) {
+  return app.get_description() + "\n" + CommandsFirst::commands_text(app, true) +
+         "\nBegin with `faultline demo`. `faultline --help` has the flags and exit codes.\n";
+}
 
 std::string fault_kinds_text() {
   std::vector<std::vector<Cell>> rows{{{"Kinds:"}, {"Parameters for --set (* is required):"}}};

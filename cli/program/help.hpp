@@ -10,6 +10,9 @@ namespace faultline::cli {
 /// Call it once, after all commands were added.
 void arrange_help(CLI::App& app);
 
+/// Returns what `faultline` prints without arguments: its commands, on one screen.
+[[nodiscard]] std::string short_help(const CLI::App& app);
+
 /// Returns the kinds of fault with their parameters, for the help of `fault` and `plan`.
 [[nodiscard]] std::string fault_kinds_text();
 

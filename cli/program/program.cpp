@@ -204,7 +204,7 @@ int Program::run(int argc, const char* const* argv) {
     return kOk;
   }
   if (argc == 1) {
-    std::fputs(app_.help().c_str(), stderr);
+    std::fputs(short_help(app_).c_str(), stderr);
     return kUsage;
   }
   try {

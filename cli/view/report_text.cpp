@@ -29,14 +29,81 @@ std::string result_line(RunResult result, const std::string& words, Paint paint)
   return paint(tone, words) + "\n";
 }
 
+/// Returns an expectation's line, with or without the sentence on what happened.
+std::string expectation_line(const Expectation& one, Paint paint, bool has_sentence = true) {
+  const Tone tone = !one.met ? Tone::warning : (*one.met ? Tone::good : Tone::bad);
+  return "  " + paint(tone, padded(report::state_text(one), 13)) +
+         printable(report::promise_text(one) + " (" + one.name + ")" +
+                   (has_sentence ? ": " + one.sentence : "")) +
+         "\n";
+}
+
 std::string expectation_lines(const std::vector<Expectation>& all, Paint paint) {
   std::string text;
-  for (const auto& one : all) {
-    const Tone tone = !one.met ? Tone::warning : (*one.met ? Tone::good : Tone::bad);
-    text += "  " + paint(tone, padded(report::state_text(one), 13)) +
-            printable(report::promise_text(one) + " (" + one.name + "): " + one.sentence) + "\n";
-  }
+  for (const auto& one : all) text += expectation_line(one, paint);
   return text;
+}
+
+std::string check_line(const report::Check& one, Paint paint) {
+  const Tone tone = one.state == report::CheckState::passed   ? Tone::good
+                    : one.state == report::CheckState::failed ? Tone::bad
+                                                              : Tone::warning;
+  return "  " + paint(tone, padded(report::state_text(one), 13)) +
+         printable(one.name + ": " + one.sentence) + "\n";
+}
+
+/// Returns the end of the output of a check that has failed.
+std::string failed_output(const report::Check& one, Paint paint) {
+  constexpr std::size_t kLinesMost = 10;
+  if (one.state != report::CheckState::failed || one.output.empty()) return "";
+  const auto lines = split(one.output, '\n');
+  std::string text;
+  for (const auto line : std::span{lines}.last(std::min(kLinesMost, lines.size())))
+    text += padded("", 15) + paint(Tone::faint, "| " + std::string{line}) + "\n";
+  return text;
+}
+
+/// Returns the reasons for which a run can say nothing, whatever it expects.
+std::vector<std::string> doubts_of(const report::Report& report) {
+  std::vector<std::string> all{report::doubt_in(report), report::cut_short(report)};
+  for (const auto& one : report.unseen) all.push_back(one.sentence);
+  std::erase(all, "");
+  return all;
+}
+
+/// One line of a verdict. If there are too many, those with the highest rank are left out.
+struct VerdictLine {
+  enum Rank : unsigned char { always, bad, doubt, undecided, good, aside } rank;
+  std::string text;
+};
+
+std::vector<VerdictLine> verdict_lines(const report::Report& report, Paint paint) {
+  using enum VerdictLine::Rank;
+  const auto answer = report::answer_of(report);
+  std::vector<VerdictLine> lines{
+      {always, result_line(report::result_of(report), report::result_text(report), paint)}};
+  const auto add = [&](VerdictLine::Rank rank, Tone tone, const std::string& text) {
+    if (!text.empty()) lines.push_back({rank, paint(tone, text) + "\n"});
+  };
+  if (!report.faults.empty()) add(always, Tone::strong, answer.headline + ".");
+  add(always, Tone::plain, report.title + ".");
+  add(aside, Tone::warning, answer.warning);
+  if (report.alerts) add(always, Tone::plain, report.alerts->title + " " + report.alerts->text);
+  const auto doubts = doubts_of(report);
+  for (const auto& one : doubts) add(doubt, Tone::warning, report::capital(one) + ".");
+  const auto repeats_doubt = [&](const std::string& sentence) {
+    return std::ranges::any_of(doubts, [&](const auto& one) { return contains(sentence, one); });
+  };
+  for (const auto& one : report.expectations) {
+    lines.push_back({!one.met ? undecided : (*one.met ? good : bad),
+                     expectation_line(one, paint, one.met || !repeats_doubt(one.sentence))});
+  }
+  for (const auto& one : report::checks_of(report)) {
+    const auto other = one.state == report::CheckState::failed ? bad : undecided;
+    lines.push_back(
+        {one.state == report::CheckState::passed ? good : other, check_line(one, paint)});
+  }
+  return lines;
 }
 
 std::string alert_lines(const std::optional<AlertFindings>& findings, Paint paint) {
@@ -123,29 +190,35 @@ std::string report_text(const report::Report& report, Paint paint) {
   return text + "\n" + story_lines(report.story, report.started_at, paint);
 }
 
-std::string user_checks_text(const std::vector<report::Check>& checks, Paint paint) {
-  constexpr std::size_t kLinesMost = 10;
+std::string verdict_text(const report::Report& report, Paint paint) {
+  // With the line on details, one on the report's file and an error, these make 15.
+  constexpr std::size_t kLinesMost = 12;
   std::string text;
-  for (const auto& one : checks) {
-    const Tone tone = one.state == report::CheckState::passed   ? Tone::good
-                      : one.state == report::CheckState::failed ? Tone::bad
-                                                                : Tone::warning;
-    text += "  " + paint(tone, padded(report::state_text(one), 13)) +
-            printable(one.name + ": " + one.sentence) + "\n";
-    if (tone != Tone::bad || one.output.empty()) continue;
-    const auto lines = split(one.output, '\n');
-    for (const auto line : std::span{lines}.last(std::min(kLinesMost, lines.size()))) {
-      text += padded("", 15) + paint(Tone::faint, "| " + std::string{line}) + "\n";
-    }
+  for (const auto& one : report::checks_of(report)) {
+    if (const auto output = failed_output(one, paint); !output.empty())
+      text += "The end of the output of " + printable(one.name) + ":\n" + output + "\n";
   }
+  auto lines = verdict_lines(report, paint);
+  std::int64_t left_out = 0;
+  for (; lines.size() > kLinesMost; ++left_out)
+    lines.erase(
+        std::ranges::max_element(lines.rbegin(), lines.rend(), {}, &VerdictLine::rank).base() - 1);
+  for (const auto& line : lines) text += line.text;
+  return text + (left_out > 0 ? counted(left_out, "more line") + ", and the details" : "Details") +
+         ": faultline report " + printable(report.id) + "\n";
+}
+
+std::string user_checks_text(const std::vector<report::Check>& checks, Paint paint) {
+  std::string text;
+  for (const auto& one : checks) text += check_line(one, paint) + failed_output(one, paint);
   return text;
 }
 
 std::string incident_text(const IncidentView& incident, Paint paint) {
-  std::string text = (incident.closed_at ? "Last incident, " : "Incident, ") +
-                     printable(incident.id) + " at " + clock_text(incident.started_at) + ": " +
-                     paint(Tone::strong, incident.title) + "\n" + printable(incident.summary) +
-                     "\n" + alert_lines(incident.alerts, paint);
+  std::string text = "Incident, " + printable(incident.id) + " at " +
+                     clock_text(incident.started_at) + ": " + paint(Tone::strong, incident.title) +
+                     "\n" + printable(incident.summary) + "\n" +
+                     alert_lines(incident.alerts, paint);
   if (incident.phases) text += printable(report::phases_line(incident.phases)) + "\n";
   if (!incident.expectations.empty()) {
     auto words = report::result_text(incident.result, incident.expectations);
@@ -166,9 +239,8 @@ std::string incident_text(const IncidentView& incident, Paint paint) {
   const auto outage = incident.downtime ? incident.downtime->unavailable : std::nullopt;
   if (outage) text += "  " + padded("data unavailable for", 32) + printable(outage->text) + "\n";
   // The clients of an unavailable table wait, and the figures of clients need not show them.
-  const char* const clients = !outage                ? "clients affected for"
-                              : incident.writes_lost ? "the probe's writes failed for"
-                                                     : "statements failed for";
+  const char* const clients =
+      incident.writes_lost ? "the probe's writes failed for" : "statements failed for";
   if (incident.all_clients) {
     const auto by_side = [](const AllClients& all) { return printable(all.sentence); };
     row(clients, incident.all_clients, by_side, partly);

@@ -24,6 +24,10 @@ std::string known(const std::optional<std::int64_t>& number, const char* otherwi
   return number ? std::to_string(*number) : otherwise;
 }
 
+std::string paragraph(const std::string& text) {
+  return wrapped(printable(text), 0, Tone::plain, {}) + "\n";
+}
+
 Tone tone_of(const Headline& headline) {
   if (headline.tone == faultline::Tone::hurt) return Tone::bad;
   return headline.tone == faultline::Tone::none && !headline.unsure ? Tone::good : Tone::warning;
@@ -44,8 +48,9 @@ std::vector<std::string> harm_of(const ClusterSnapshot& state) {
 /// change, so it leaves out the share.
 std::string failing_text(const Judgement& judged, bool with_share) {
   const auto all = judged.all_clients.value_or(AllClientsNow{judged.clients.failed_share, ""});
-  if (all.failed_share.value_or(0) <= 0) return "";
-  return (with_share ? report::percent(*all.failed_share) : "some") + " of " +
+  const auto share = judged.recent_clients ? judged.recent_clients->failed_share : all.failed_share;
+  if (share.value_or(0) <= 0) return "";
+  return (with_share ? report::percent(*share) : "some") + " of " +
          (judged.clients.source == ClientSource::probe ? "the probe's writes" : "the statements") +
          " fail" + (all.where.empty() ? "" : ", " + printable(all.where));
 }
@@ -59,69 +64,55 @@ std::string summary(const ClusterSnapshot& state) {
   return nodes + "; ranges: " + known(state.ranges_total) + " in all, " +
          (judged.at_least && judged.ranges_without_quorum ? "at least " : "") +
          known(judged.ranges_without_quorum) + " without quorum, " +
-         known(state.ranges_underreplicated) + " under-replicated" +
-         (state.cluster.simulated ? "; simulated cluster" : "");
+         known(state.ranges_underreplicated) + " under-replicated";
 }
 
-/// Returns the lines that tell measured from computed, and say how much is measured.
+/// Says whether the unavailable tables are measured or computed, and names what is not measured.
 std::string table_checks_text(const ClusterSnapshot& state, Paint paint) {
-  const auto& unavailable = state.outage.tables;
-  if (!state.table_checks) {
-    return unavailable.empty()
-               ? ""
-               : "That is computed from where the replicas are; no table was asked.\n";
+  const auto& checks = state.table_checks;
+  const auto silent = checks ? checks->tables_silent : 0;
+  std::string text;
+  if (const auto all = state.outage.tables_unavailable; all > 0) {
+    text = silent == 0     ? "That is computed from where the replicas are.\n"
+           : silent >= all ? "That is measured: their checks get no answer.\n"
+                           : "Some got no answer to a check, and the others have no quorum.\n";
   }
-  const auto& checks = *state.table_checks;
-  std::vector<std::vector<Cell>> rows{{{"TABLE"}, {"MEASURED"}, {"COMPUTED"}}};
-  for (const auto& one : checks.tables) {
-    const bool is_unavailable = std::ranges::count(unavailable, one.name) > 0;
-    const bool is_silent = one.state == TableState::silent;
-    // While many tables hang, the turn of one that has answered may be long ago.
-    Cell measured{"unknown"};
-    if (one.state == TableState::answers && checks.checked_at)
-      measured = {"answered up to " + duration_text(state.at - *checks.checked_at) + " ago"};
-    if (one.silence && (is_silent || one.state == TableState::paused)) {
-      measured = {(is_silent ? "no answer for " : "paused for ") +
-                      duration_text(state.at - one.silence->since),
-                  is_silent ? Tone::bad : Tone::warning};
-    } else if (!is_unavailable) {
-      continue;
-    }
-    Cell quorum{one.has_quorum ? "has quorum" : "unknown"};
-    if (one.has_quorum == false || (is_unavailable && !is_silent))
-      quorum = {"no quorum", Tone::bad};
-    rows.push_back({{one.name}, measured, quorum});
+  if (!checks) return text;
+  if (checks->tables_measured != checks->tables_total || !checks->problem.empty()) {
+    const auto problem = checks->problem.empty() ? "" : ": " + checks->problem;
+    text += paragraph(checks->sentence + problem + ".");
   }
-  auto text = rows.size() > 1 ? table(rows, paint) : "";
-  text +=
-      printable(checks.sentence + (checks.problem.empty() ? "" : ": " + checks.problem)) + ".\n";
-  if (!checks.disagreement.empty())
-    text += paint(Tone::warning, printable(checks.disagreement) + ".") + "\n";
+  if (!checks->disagreement.empty())
+    text += paint(Tone::warning, printable(checks->disagreement) + ".") + "\n";
   return text;
 }
 
-/// Returns the line on the rebuilding of replicas, or an empty string if no node stays down.
+/// Returns the lines on the rebuilding of replicas, or an empty string if no node stays down.
 std::string rebuild_text(const ClusterSnapshot& state) {
   const auto& rebuild = state.judgement.rebuild;
   const auto& counts = state.healing.replacement;
   if (!rebuild || !counts || !rebuild->stays_down || rebuild->stage == RebuildStage::unknown)
     return "";
-  std::vector<std::string> parts;
-  if (rebuild->dead_at > state.at)
-    parts.push_back("declared dead in " + duration_text(*rebuild->dead_at - state.at));
-  if (rebuild->stage != RebuildStage::waiting) {
-    parts.push_back(report::with_commas(counts->rebuilt) + " of " +
-                    report::count(counts->total, "copy", "copies") + " rebuilt");
-  } else if (!rebuild->dead_at) {
-    parts.emplace_back("declared dead after 5 minutes by default");
+  std::string countdowns;
+  for (const auto& line : state.judgement.next) {
+    if (line.code != LineCode::copying) continue;
+    countdowns += node_names(line.nodes) + ": re-replication starts in about " +
+                  duration_text(line.at - state.at) + "\n";
   }
-  if (counts->done_at > state.at)
-    parts.push_back("about " + duration_text(*counts->done_at - state.at) + " left");
-  if (!rebuild->outlook.empty()) parts.push_back(printable(rebuild->outlook));
+  const bool waits = rebuild->stage == RebuildStage::waiting;
   std::string text;
-  for (const auto& part : parts)
-    text += (text.empty() ? node_names(rebuild->nodes) + ": " : "; ") + part;
-  return text + "\n" + (rebuild->advice.empty() ? "" : printable(rebuild->advice) + "\n");
+  if (!waits || counts->rebuilt > 0) {
+    text = report::with_commas(counts->rebuilt) + " of " +
+           report::count(counts->total, "copy", "copies") + " rebuilt";
+    if (counts->done_at > state.at)
+      text += "; about " + duration_text(*counts->done_at - state.at) + " left";
+    if (!waits && !rebuild->outlook.empty()) text += "; " + printable(rebuild->outlook);
+  } else if (countdowns.empty()) {
+    text = rebuild->dead_at ? "re-replication starts soon"
+                            : "declared dead after 5 minutes by default";
+  }
+  return (text.empty() ? "" : node_names(rebuild->nodes) + ": " + text + "\n") + countdowns +
+         (rebuild->advice.empty() ? "" : printable(rebuild->advice) + "\n");
 }
 
 /// Live is not caught up.
@@ -272,23 +263,35 @@ std::string old_sources(const ClusterSnapshot& state, Paint paint) {
   return text.empty() ? "" : "\n" + text;
 }
 
+/// Names an incident whose details `faultline report` has, or the field `judgement.incident`.
+std::string last_incident_text(const IncidentView& incident) {
+  return paragraph("Last incident, at " + clock_text(incident.started_at) + ": " + incident.title) +
+         (incident.has_report ? "Details: faultline report " + printable(incident.id) + "\n" : "");
+}
+
 }  // namespace
 
 std::string status_text(const ClusterSnapshot& state, Paint paint) {
   const Headline& headline = state.judgement.headline;
   std::string text = paint(tone_of(headline), headline.title) + "\n";
-  if (!headline.text.empty()) text += printable(headline.text) + "\n";
+  const bool is_healthy = headline.code == HeadlineCode::all_well;
+  if (!headline.text.empty())
+    text += is_healthy ? paragraph(headline.text) : printable(headline.text) + "\n";
   for (const auto& harm : harm_of(state)) text += paint(Tone::bad, harm) + "\n";
   text += table_checks_text(state, paint);
   if (const auto failing = failing_text(state.judgement, true); !failing.empty()) {
     text += paint(Tone::bad, failing) + "\n";
   }
-  text += summary(state) + "\n" + rebuild_text(state) + action_text(state, paint) +
-          nodes_text(state, paint) + faults_text(state, paint) + maintenance_text(state, paint) +
+  text += is_healthy ? paragraph(summary(state)) : summary(state) + "\n";
+  if (state.cluster.simulated) text += "This is a simulated cluster.\n";
+  text += rebuild_text(state) + action_text(state, paint) + nodes_text(state, paint) +
+          faults_text(state, paint) + maintenance_text(state, paint) +
           delayed_stops_text(state, paint) + reservations_text(state, paint) +
           old_sources(state, paint);
   const auto& incident = state.judgement.incident;
-  return incident ? text + "\n" + incident_text(*incident, paint) : text;
+  if (!incident) return text;
+  const bool is_past = incident->closed_at || is_healthy;
+  return text + "\n" + (is_past ? last_incident_text(*incident) : incident_text(*incident, paint));
 }
 
 std::vector<std::string> status_facts(const ClusterSnapshot& state) {

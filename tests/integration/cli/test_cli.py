@@ -73,7 +73,8 @@ def test_can_i_stop(cli, stand):
 
 
 def test_status(cli):
-    assert "n2" in cli.run("status", code="yes").stdout
+    said = until(lambda: (out := cli.run("status", code="yes").stdout).startswith("All is well") and out, 120, "all is well")
+    assert "n2" in said and max(map(len, said.splitlines())) <= 80, said
     assert len(cli.json("status")["nodes"]) == 3
 
 
@@ -181,6 +182,12 @@ def test_chaosd_itself_refuses_an_expectation_that_needs_the_probe(stand, name, 
 def test_a_daemon_that_is_away_is_named_with_its_flag(arguments, tmp_path):
     done = Cli(tmp_path).run(*arguments, code="could_not_run")
     assert "does not answer at http://127.0.0.1:1" in done.stderr and "set --" in done.stderr
+
+
+def test_without_arguments_the_commands_fit_one_screen(tmp_path):
+    lines = subprocess.run([BIN / "faultline"], capture_output=True, text=True).stderr.splitlines()
+    assert len(lines) <= 30 and max(map(len, lines)) <= 80 and "--help" in lines[-1], lines
+    assert "--token-file" in Cli(tmp_path).run("--help", code="yes").stdout
 
 
 def test_a_wrong_token_is_not_repeated(stand, tmp_path):

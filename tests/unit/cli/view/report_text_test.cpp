@@ -38,6 +38,33 @@ TEST(ReportText, BeginsWithTheResultAndSaysEachExpectationInWords) {
   EXPECT_THAT(text, testing::EndsWith("  +3.9 s       n3 is down\n"));
 }
 
+TEST(VerdictText, KeepsWhatFailedHoweverMuchWasExpected) {
+  auto made = run_report("e-1.1", 4100);
+  made.expectations.insert(made.expectations.begin(), 30, made.expectations.front());
+  const auto text = verdict_text(made, Paint{});
+  EXPECT_EQ(std::ranges::count(text, '\n'), 13);
+  EXPECT_THAT(text, testing::StartsWith("Failed: 1 of 33 expectations not met.\n"));
+  EXPECT_THAT(text, ContainsRegex("not met +Every range keeps its quorum.*\n  cannot tell "));
+  EXPECT_THAT(text, testing::EndsWith("23 more lines, and the details: faultline report e-1.1\n"));
+}
+
+TEST(VerdictText, GivesTheReasonOfSeveralExpectationsOnce) {
+  auto made = run_report("e-1.1", 4100);
+  made.faults.emplace_back().doubt = "no client was hit";
+  made.expectations.assign(5, {"writes_lost", 0, {}, {}, "cannot tell: no client was hit"});
+  const auto text = verdict_text(made, Paint{});
+  EXPECT_THAT(text, HasSubstr("\nNo client was hit.\n  cannot tell  No acknowledged write"));
+  EXPECT_EQ(text.find("client was hit"), text.rfind("client was hit"));
+}
+
+TEST(ReportText, HasThePhasesInTheOrderOfTheirTimes) {
+  auto made = run_report("f-1", 4100);
+  const auto reached = PhaseState::reached;
+  made.phases = {{PhaseCode::noticed, reached, milliseconds{4'000}, "Noticed", "+4 s", ""},
+                 {PhaseCode::clients_back, reached, milliseconds{3'800}, "Back", "+3.8 s", ""}};
+  EXPECT_THAT(report_text(made, Paint{}), HasSubstr("\nBack: +3.8 s; Noticed: +4 s\n"));
+}
+
 TEST(ReportText, ComparesTheFiguresAndNeverShowsUnknownAsZero) {
   auto proven = run_report("f-1", 4100);
   auto unproven = run_report("f-2", 900);

@@ -34,7 +34,7 @@ TEST(StatusText, HeadlineNodesAndFaultsOfTheFixture) {
   EXPECT_THAT(text, Not(HasSubstr("\x1b")));
 }
 
-TEST(StatusText, CountsDownToANodesDeathAndThenCountsItsCopies) {
+TEST(StatusText, CountsDownToTheFirstCopyAndThenCountsTheCopies) {
   auto state = killed_state();
   auto& counts = state.healing.replacement.emplace();
   counts.total = 65;
@@ -46,9 +46,12 @@ TEST(StatusText, CountsDownToANodesDeathAndThenCountsItsCopies) {
               HasSubstr("n2: declared dead after 5 minutes by default"));
   rebuild.dead_at = state.at + std::chrono::seconds{18};
   rebuild.advice = "Add a node.";
-  EXPECT_THAT(status_text(state, Paint{}), HasSubstr("n2: declared dead in 18 s\nAdd a node.\n"));
-  rebuild.stage = RebuildStage::copying;
-  rebuild.dead_at = state.at;
+  state.judgement.next = {
+      {state.at + std::chrono::seconds{6}, LineCode::copying, {}, "", {NodeId{2}}}};
+  EXPECT_THAT(status_text(state, Paint{}),
+              HasSubstr("\nn2: re-replication starts in about 6 s\nAdd a node.\n"));
+  state.judgement.next.clear();
+  EXPECT_THAT(status_text(state, Paint{}), HasSubstr("n2: re-replication starts soon\n"));
   counts.rebuilt = 38;
   counts.done_at = state.at + std::chrono::seconds{20};
   EXPECT_THAT(status_text(state, Paint{}),
@@ -101,7 +104,7 @@ TEST(StatusText, TheIncidentHasTheJudgesNumbers) {
   incident.without_quorum = milliseconds{66'000};
   incident.without_quorum_max = 14;
   const auto text = status_text(state, Paint{});
-  EXPECT_THAT(text, ContainsRegex("clients affected for +21 s\n"));
+  EXPECT_THAT(text, ContainsRegex("statements failed for +21 s\n"));
   EXPECT_THAT(text, ContainsRegex("ranges without quorum, at worst +14\n"));
   EXPECT_THAT(text, ContainsRegex("some had no quorum for +66 s\n"));
   EXPECT_THAT(text, ContainsRegex("the probe's writes lost +unknown\n"));
@@ -110,7 +113,7 @@ TEST(StatusText, TheIncidentHasTheJudgesNumbers) {
   incident.writes_checked = 420;
   EXPECT_THAT(status_text(state, Paint{}), ContainsRegex("writes lost +0\n"));
   incident.at_least = true;
-  EXPECT_THAT(status_text(state, Paint{}), ContainsRegex("affected for +at least 21 s\n"));
+  EXPECT_THAT(status_text(state, Paint{}), ContainsRegex("failed for +at least 21 s\n"));
 }
 
 TEST(StatusText, APartitionHasTheFiguresOfAllClients) {
@@ -121,9 +124,24 @@ TEST(StatusText, APartitionHasTheFiguresOfAllClients) {
   state.judgement.incident.emplace().all_clients.emplace().sentence = "28 s in region us";
   const auto text = status_text(state, Paint{});
   EXPECT_THAT(text, HasSubstr("40 % of the probe's writes fail, all in region us\n"));
-  EXPECT_THAT(text, ContainsRegex("clients affected for +28 s in region us\n"));
+  EXPECT_THAT(text, ContainsRegex("failed for +28 s in region us\n"));
   EXPECT_THAT(status_facts(state),
               testing::Contains("some of the probe's writes fail, all in region us"));
+}
+
+TEST(StatusText, OfAHealthyClusterFits80ColumnsAndHasNoHistory) {
+  auto state = killed_state();
+  std::string words;
+  for (int i = 0; i < 30; ++i) words += "many words ";
+  state.judgement.headline.code = HeadlineCode::all_well;
+  state.judgement.headline.text = words;
+  auto& incident = state.judgement.incident.emplace();
+  incident.id = "f-1";
+  incident.has_report = true;
+  incident.title = incident.summary = words;
+  const auto text = status_text(state, Paint{});
+  for (const auto& line : lines_of(text, 0)) EXPECT_LE(line.size(), 80U) << line;
+  EXPECT_THAT(text, testing::EndsWith("\nDetails: faultline report f-1\n"));
 }
 
 TEST(StatusText, AFaultThatHasEndedIsNotOpen) {
