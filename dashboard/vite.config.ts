@@ -21,7 +21,13 @@ export default defineConfig({
     modulePreload: false,
     // Reports carry the one script and the one style sheet that lie directly in assets/.
     cssCodeSplit: false,
-    rolldownOptions: { output: { chunkFileNames: 'assets/later/[name]-[hash].js' } },
+    rolldownOptions: {
+      output: {
+        chunkFileNames: 'assets/later/[name]-[hash].js',
+        assetFileNames: ({ names }) =>
+          `assets/${names[0]?.endsWith('.css') ? '' : 'later/'}[name]-[hash][extname]`,
+      },
+    },
   },
   server: {
     proxy: {

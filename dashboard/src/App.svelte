@@ -9,6 +9,7 @@
   import Announcements from './components/frame/Announcements.svelte';
   import Banner from './components/frame/Banner.svelte';
   import { later } from './components/later.svelte';
+  import Fold from './components/axis/Fold.svelte';
   import OperateView from './components/operate/OperateView.svelte';
   import Picture from './components/cluster/Picture.svelte';
   import Question from './components/frame/Question.svelte';
@@ -37,6 +38,7 @@
     const { parts } = later;
     if (parts && !desk.offline) untrack(() => desk.addLesson(parts.Lesson));
   });
+  $effect(() => (desk.hasLesson && desk.preferences.lesson ? desk.lesson?.poll() : undefined));
   const clients = $derived(desk.fitsMap && !desk.isPast ? desk.lesson?.clients : null);
   $effect(() => clients?.observe());
   $effect(() => clients?.poll());
@@ -114,7 +116,7 @@
     {#if desk.view.tab === 'operate'}<OperateView />
     {:else if desk.view.tab === 'tests' && !desk.offline}{#if later.parts}<later.parts.TestsView />{/if}
     {:else}<Picture />{/if}
-    {#if desk.view.tab !== 'tests' || desk.testRun || desk.isPast}<div class="time"><TimeAxis /><TimeBar /></div>{/if}
+    {#if desk.view.tab !== 'tests' || desk.testRun || desk.isPast}<div class="time">{#if desk.teaches}<Fold />{:else}<TimeAxis />{/if}<TimeBar /></div>{/if}
   </main>
   <Side bind:this={side} />
 </div>

@@ -1,3 +1,4 @@
+import font from '@fontsource-variable/inter/files/inter-latin-wght-normal.woff2';
 import { mount } from 'svelte';
 import 'uplot/dist/uPlot.min.css';
 import './app.css';
@@ -21,6 +22,8 @@ async function live(): Promise<void> {
   const target = document.getElementById('app');
   if (!target) throw new Error('index.html has no #app');
   if (!(await isSharedCopy(target))) return;
+  // The style sheet does not name the font, because a report carries it and may load no file.
+  document.fonts.add(new FontFace('Inter', `url("${font}")`, { weight: '100 900', display: 'swap' }));
   const desk = new Desk(new ChaosApi(), new ExporterApi());
   const dial = () => new WebSocket(besidePage('/ws').replace(/^http/, 'ws'), kProtocol);
   const feed = new ClusterFeed({ dial, listener: batched(desk.listener) });

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import type { FaultRecord } from '../src/api/chaos_types';
 import type { Report, ReportEntry } from '../src/api/exporter_api';
+import { draftOf } from '../src/state/scenario_draft';
 import { expectationsOf, seriesOf, stepsOf } from '../src/view/by_hand';
-import { healthySnapshot } from './fixtures';
+import { deskWith, healthySnapshot, json } from './fixtures';
 
 function fault(kind: string, id: number, fromS: number, toS: number, more = {}): FaultRecord {
   const times = {
@@ -89,4 +90,25 @@ test('a run of a scenario or a long pause ends a series of faults', () => {
     ({ started_at_ms: minute * 60_000, ended_at_ms: minute * 60_000, experiment }) as ReportEntry;
   expect(seriesOf([at(50, 'run'), at(40), at(30), at(5)])).toEqual([at(30), at(40)]);
   expect(seriesOf([at(40), at(39, 'run'), at(38)])).toEqual([at(40)]);
+});
+
+test('a fault without an effect is left out, with a note', async () => {
+  const idle = {
+    ...seen.faults[0],
+    id: 'f-2',
+    kind: 'client.reset',
+    doubt: 'no client was connected',
+  };
+  const answers: Record<string, unknown> = {
+    'reports/r-1': { ...seen, faults: [...seen.faults, idle] },
+    'faults/f-1': fault('kill', 1, 0, 20),
+    'experiment-plans': { steps: [] },
+  };
+  const fetcher = async (url: string) =>
+    json(200, answers[/v1\/([^?]*)/.exec(url)?.[1] ?? ''] ?? {});
+  const { desk } = deskWith(null, fetcher as typeof fetch);
+  expect(await draftOf(desk, ['r-1'], healthySnapshot())).toMatchObject({
+    scenario: { title: 'Kill n1' },
+    warnings: ['A fault without an effect is left out: no client was connected.'],
+  });
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { failedFor, lanesOf } from '../src/view/lanes';
+import { failedFor, lanesOf, type More } from '../src/view/lanes';
 import { clockTicksOf, spanOf } from '../src/view/span';
 import { absencesOf, outagesOf } from '../src/view/trouble_bars';
 import { node } from './fixtures';
@@ -7,19 +7,30 @@ import { at, incident, kZero, line, measured, outage, sceneOf } from './scenes';
 
 const kSpan = { from: kZero - 10_000, to: kZero + 60_000 };
 
-test('without measured tables there are three lanes, and more on request', () => {
-  const names = (isAll: boolean) =>
-    lanesOf(sceneOf([at(0)]), kSpan, null, isAll).map((lane) => lane.name);
-  expect(names(false)).toEqual(['Failed test writes', 'Latency, p99', 'Under-replicated']);
-  expect(names(true).slice(3)).toEqual(['Without quorum', 'No leaseholder', 'Test writes']);
+test('there are two lanes, and more on request', () => {
+  const names = (more: More) =>
+    lanesOf(sceneOf([at(0)]), kSpan, null, more).map((lane) => lane.name);
+  expect(names('none')).toEqual(['Unavailable ranges', 'Failed test writes']);
+  expect(names('all').slice(2)).toEqual([
+    'Under-replicated',
+    'Latency, p99',
+    'No leaseholder',
+    'Test writes',
+  ]);
+});
+
+test('an outage that was only measured brings the lane Tables', () => {
+  expect(lanesOf(sceneOf([measured(5, 'silent')]), kSpan, null).at(-1)?.name).toBe('Tables');
 });
 
 test('a lane names its peak, and a lane that stayed at zero names none', () => {
   const peaks = (...snapshots: Parameters<typeof sceneOf>[0]) =>
-    lanesOf(sceneOf(snapshots), kSpan, null).map((lane) => lane.peak?.text);
-  expect(peaks(at(0))).toEqual([undefined, 'Up to 21 ms', undefined]);
+    lanesOf(sceneOf(snapshots), kSpan, null, 'all')
+      .slice(1, 4)
+      .map((lane) => lane.peak?.text);
+  expect(peaks(at(0))).toEqual([undefined, undefined, 'Up to 21 ms']);
   const slow = outage(2, (it) => (it.judgement.clients.p99_ms = 900));
-  expect(peaks(at(-1), slow, outage(3))).toEqual(['Up to 20 % for 5 s', '900 ms', '65 ranges']);
+  expect(peaks(at(-1), slow, outage(3))).toEqual(['Up to 20 % for 5 s', '65 ranges', '900 ms']);
 });
 
 test('how long writes failed is the judge’s figure, for each side of a partition', () => {
@@ -50,7 +61,7 @@ test('the lane Tables tells answers, a pause, an outage and no measurement apart
     ),
   ];
   const texts = all.map(
-    (_, last) => lanesOf(sceneOf(all.slice(0, last + 1)), kSpan, null)[0]?.peak?.text,
+    (_, last) => lanesOf(sceneOf(all.slice(0, last + 1)), kSpan, null, 'all').at(-1)?.peak?.text,
   );
   expect(texts).toEqual([
     'None is measured now',

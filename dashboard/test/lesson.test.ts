@@ -3,9 +3,12 @@ import type { LessonRecord } from '../src/api/chaos_api';
 import type { Counter, CounterResult } from '../src/api/exporter_api';
 import { Lesson } from '../src/state/lesson.svelte';
 import type { Rebuild, Snapshot } from '../src/stream/types';
+import { placeToCut } from '../src/view/lesson';
+import { kStep } from '../src/view/lesson_page';
+import { regionsOf } from '../src/view/map';
 import { capabilities, deskWith, json, kFirstStep, node } from './fixtures';
 import { accounts, five, probeOnly, split } from './map_scenes';
-import { down, kill } from './scenes';
+import { down, kill, rangesOn } from './scenes';
 
 const kPlan = {
   plan_hash: 'h1',
@@ -19,23 +22,26 @@ const stops: (() => void)[] = [];
 afterEach(() => {
   for (const stop of stops.splice(0)) stop();
   history.replaceState(null, '', '/');
+  sessionStorage.clear();
+  localStorage.clear();
 });
 
 /** Stands in for chaosd: it keeps the lesson by revision, and records the orders about faults. */
 class Chaosd {
   record: LessonRecord = kFirstStep;
   orders: string[] = [];
+  nowMs = five().timestamp;
   counter: Counter | null = null;
   /** The status of the calls that begin with such a text, such as "POST faults". */
   refusals: Record<string, number> = {};
 
   constructor(record: Partial<LessonRecord> = {}) {
-    if (record.step) this.#set({ table: 'bank.accounts', ...record });
+    if (record.step) this.#set(record);
   }
 
   #set(change: Partial<LessonRecord>): void {
     const revision = this.record.revision + 1;
-    this.record = { ...this.record, ...change, revision, changed_at_ms: five().timestamp };
+    this.record = { ...this.record, ...change, revision, changed_at_ms: this.nowMs };
   }
 
   readonly fetch = async (url: string, { method = 'GET', body = '' }: RequestInit) => {
@@ -62,14 +68,18 @@ async function browser(chaosd: Chaosd, snapshot = five(), ranges = accounts()) {
   const { desk } = deskWith(snapshot, chaosd.fetch as typeof fetch);
   desk.listener.ranges(ranges);
   const lesson = desk.addLesson(Lesson);
-  stops.push(lesson.show());
-  const isLoaded = () => desk.faults.capabilities !== null && textOf(lesson) !== '';
+  stops.push(lesson.poll());
+  const isLoaded = () =>
+    desk.faults.capabilities !== null && lesson.changedAtMs === (chaosd.record.changed_at_ms ?? 0);
   await vi.waitFor(() => expect(isLoaded()).toBe(true), kWaitMs);
+  await lesson.clients.read();
+  lesson.clients.observe();
+  lesson.observe();
   return { desk, lesson };
 }
 
-const textOf = (lesson: Lesson) => lesson.page.text.join('');
-const next = (lesson: Lesson) => lesson.act(lesson.page.action ?? expect.fail(textOf(lesson)));
+const textOf = (lesson: Lesson) => lesson.page?.text.join(' ');
+const next = (lesson: Lesson) => lesson.act(lesson.page?.action ?? expect.fail(textOf(lesson)));
 const simulated = (it: Snapshot) => (it.cluster.simulated = true);
 
 function n2Killed(stage: Rebuild['stage'], change: (it: Snapshot) => void = () => {}, seconds = 1) {
@@ -89,173 +99,176 @@ function n2Killed(stage: Rebuild['stage'], change: (it: Snapshot) => void = () =
 const withN4Leading = () => accounts({ state: 'underreplicated', leaseholder: 4 });
 
 async function atStep(step: number, snapshot = n2Killed('waiting')) {
-  const chaosd = new Chaosd({ step, nodes: [2] });
+  const chaosd = new Chaosd({ step });
   return { chaosd, ...(await browser(chaosd, snapshot, withN4Leading())) };
 }
 
-test('on a real cluster nothing starts before the plan has been accepted', async () => {
+test('each chapter opens directly, and that changes nothing in the cluster', async () => {
   const chaosd = new Chaosd();
-  const real = five((it) => (it.cluster.simulated = false));
-  const { desk, lesson } = await browser(chaosd, real);
+  const { lesson } = await browser(chaosd);
+  expect([lesson.page, lesson.banner?.title]).toEqual([
+    null,
+    'Five CockroachDB nodes keep three replicas of every table',
+  ]);
+  const buttons = [];
+  for (const step of [kStep.rebuild, kStep.write, kStep.lose]) {
+    await lesson.act({ does: 'open', step });
+    buttons.push(lesson.page?.button);
+  }
+  expect(buttons).toEqual(['Kill n2 and leave it down', 'Next: kill n2', 'Kill n2']);
+  expect(chaosd.orders).toEqual([]);
+});
+
+test('on a real cluster nothing starts before the plan has been accepted', async () => {
+  const chaosd = new Chaosd({ step: kStep.write });
+  const { desk, lesson } = await browser(
+    chaosd,
+    five((it) => (it.cluster.simulated = false)),
+  );
   await next(lesson);
   expect(desk.faults.question?.reasons[0]).toBe(kPlan.forecast.sentence);
-  expect([chaosd.orders, chaosd.record.step]).toEqual([[], 1]);
+  expect([chaosd.orders, chaosd.record.step]).toEqual([[], kStep.write]);
   await desk.faults.question?.accept();
   expect(chaosd.orders).toEqual([expect.stringContaining('"accept_plan":"h1"')]);
-  expect(chaosd.record).toMatchObject({ step: 2, table: 'bank.accounts', nodes: [2] });
+  expect(chaosd.record).toMatchObject({ step: kStep.lose, nodes: [2] });
 });
 
 test('its kill outlasts the time after which the cluster declares a node dead', async () => {
-  const chaosd = new Chaosd();
   const slow = five((it) => (simulated(it), (it.cluster.time_until_store_dead_ms = 900_000)));
-  await next((await browser(chaosd, slow)).lesson);
+  const { chaosd, lesson } = await atStep(kStep.rebuild, slow);
+  await next(lesson);
   expect(Number(/"duration_s":(\d+)/.exec(chaosd.orders[0] ?? '')?.[1])).toBeGreaterThan(1_000);
 });
 
 test('two browsers that click at once, and twice, inject one fault', async () => {
-  const chaosd = new Chaosd();
+  const chaosd = new Chaosd({ step: kStep.lose });
   const both = [await browser(chaosd, five(simulated)), await browser(chaosd, five(simulated))];
-  const action = { does: 'kill', step: 2, nodes: [2] } satisfies Lesson['back'];
-  await Promise.all([...both, ...both].map(({ lesson }) => lesson.act(action)));
+  await Promise.all(
+    [...both, ...both].map(({ lesson }) =>
+      lesson.act({ does: 'kill', step: kStep.lose, nodes: [2] }),
+    ),
+  );
   expect(chaosd.orders).toHaveLength(1);
   for (const { desk, lesson } of both)
-    expect([textOf(lesson), lesson.problem, desk.faults.error]).toEqual([
-      'Killing n2…',
-      null,
-      null,
-    ]);
+    expect([lesson.page?.action, lesson.problem, desk.faults.error]).toEqual([null, null, null]);
 });
 
 test('a refused fault leaves the lesson where it was', async () => {
-  const chaosd = new Chaosd();
+  const chaosd = new Chaosd({ step: kStep.write });
   chaosd.refusals['POST faults'] = 409;
   const { desk, lesson } = await browser(chaosd, five(simulated));
   await next(lesson);
-  expect([chaosd.record.step, lesson.page.button]).toEqual([1, 'Next: kill n2']);
+  expect([lesson.step, lesson.page?.button]).toEqual([kStep.write, 'Next: kill n2']);
   expect(desk.faults.error).toBe('Kill n2 failed: not allowed.');
 });
 
 test('a fault that never began does not hold the lesson up', async () => {
-  const { lesson } = await atStep(
-    2,
+  const { lesson } = await browser(
+    new Chaosd({ step: kStep.lose, nodes: [2] }),
     five(() => {}, 16),
   );
-  expect(lesson.page.action).not.toBeNull();
+  expect(lesson.page?.button).toBe('Kill n2');
 });
 
-test("a viewer's token ends no fault, and the card says why", async () => {
-  const { chaosd, lesson } = await atStep(3, n2Killed('rebuilt'));
+test("a viewer's token opens no chapter, and the card says why", async () => {
+  const { chaosd, lesson } = await atStep(kStep.write);
   chaosd.refusals['PUT lesson'] = 403;
-  await next(lesson);
-  expect([chaosd.orders, lesson.problem]).toEqual([[], 'The lesson cannot go on: not allowed.']);
-});
-
-test('it says that writes go on only when the banner no longer says that they wait', async () => {
-  const hurt = (it: Snapshot) => Object.assign(it.judgement?.headline ?? {}, { tone: 'hurt' });
-  const { desk, lesson } = await atStep(2, n2Killed('waiting', hurt));
-  expect(textOf(lesson)).toContain('Another copy must take over');
-  desk.listener.snapshot(n2Killed('waiting', () => {}, 2));
-  expect(textOf(lesson)).toMatch(/^n4 took over the lease.* writes go on/);
-  desk.listener.snapshot(n2Killed('waiting', hurt, 3));
-  expect(textOf(lesson), 'one bad reading').toMatch(/^n4 took over/);
-  desk.listener.snapshot(n2Killed('waiting', (it) => (hurt(it), down(it, 3)), 4));
-  expect(textOf(lesson), 'another loss').not.toContain('writes go on');
-});
-
-test('"Leave it dead" begins on a click, and Back leaves the node down', async () => {
-  const { chaosd, lesson } = await atStep(2);
-  expect(lesson.picture).toBe('path');
-  await next(lesson);
-  expect([lesson.step, lesson.picture]).toEqual([3, 'bar']);
-  await lesson.act(lesson.back ?? expect.fail());
-  expect([lesson.step, chaosd.orders]).toEqual([2, []]);
-});
-
-test('"Leave it dead" begins without a click when the node is declared dead', async () => {
-  const { lesson } = await atStep(2, n2Killed('copying'));
-  expect([lesson.step, lesson.picture]).toEqual([3, 'bar']);
-});
-
-test.each([
-  ['waiting', 'Leave it dead', 'waits before it copies anything', false],
-  ['copying', 'Watch it rebuild', 'a new copy that it made by itself', false],
-  ['rebuilt', 'It healed itself', 'nobody had to help', true],
-  ['partly', 'It healed what it could', 'no node has taken the others', true],
-  ['nowhere', 'Nowhere to rebuild', 'this cluster has none', true],
-  ['no_quorum', 'Leave it dead', 'cannot be rebuilt', true],
-  ['unknown', 'Leave it dead', undefined, true],
-] as const)('the stage %s has its own words', async (stage, title, point, goesOn) => {
-  const { page } = (await atStep(3, n2Killed(stage))).lesson;
-  expect([page.title, page.text[1], page.action !== null]).toEqual([title, point, goesOn]);
-});
-
-test('it says so when somebody else has healed its fault, and can go on', async () => {
-  const healed = five((it) => {
-    it.faults = [{ ...kill(2, 0, 300), state: 'reverted', ended_at_ms: it.timestamp }];
-  }, 2);
-  const { lesson } = await atStep(2, healed);
-  expect([lesson.step, lesson.page.title]).toEqual([3, 'The node has returned']);
-  expect(lesson.page.action).toEqual({ does: 'end', step: 4 });
-});
-
-test('it ends only its own fault, and offers two kills once the cluster is whole', async () => {
-  const withOther = n2Killed('rebuilt', (it) => it.faults.push(kill(5, 0, 300)));
-  const { chaosd, desk, lesson } = await atStep(3, withOther);
-  await next(lesson);
-  expect([chaosd.orders, lesson.step, lesson.page.action]).toEqual([
-    ['DELETE faults/f-2'],
-    4,
-    null,
+  await lesson.act({ does: 'open', step: kStep.cut });
+  expect([lesson.step, lesson.problem]).toEqual([
+    kStep.write,
+    'The lesson cannot go on: not allowed.',
   ]);
-  desk.listener.snapshot(five(simulated, 9));
-  desk.listener.ranges(accounts());
-  expect(lesson.page.action).toEqual({ does: 'kill', step: 4, nodes: [3, 4] });
-});
-
-test('if its table has kept its majority, it explains one that has not', async () => {
-  const own = accounts({ replicas: [1, 2, 5], voters: [1, 2, 5], state: 'underreplicated' });
-  const other = JSON.stringify(accounts({ id: 99, state: 'unavailable' }));
-  const { tables, ranges } = JSON.parse(other.replaceAll('accounts', 'cards')) as typeof own;
-  const both = { ...own, tables: [...own.tables, ...tables], ranges: [...own.ranges, ...ranges] };
-  const twoKilled = n2Killed('no_quorum', (it) => {
-    it.faults.push(kill(3, 0, 300));
-    down(it, 3);
-    Object.assign(it.judgement?.headline ?? {}, { tone: 'hurt' });
-  });
-  const { lesson } = await browser(new Chaosd({ step: 4, nodes: [2, 3] }), twoKilled, both);
-  expect(textOf(lesson)).toContain('So the table cards stops answering');
-});
-
-test('it stays at its step if its fault cannot be ended', async () => {
-  const { chaosd, lesson } = await atStep(3, n2Killed('rebuilt'));
-  chaosd.refusals['DELETE faults'] = 503;
-  await next(lesson);
-  expect(chaosd.record).toMatchObject({ step: 3, nodes: [2] });
-  expect(lesson.problem).toContain('Try again');
 });
 
 test.each([
-  [
-    [1, 2, 4],
-    [4, 5],
-  ],
-  [[1, 2, 3], [1]],
-  [[1, 4, 5], [1]],
+  [kStep.none, kStep.lose],
+  [kStep.write, kStep.lose],
+  [kStep.cut, kStep.lose],
+  [kStep.rebuild, kStep.rebuild],
 ])(
-  'with the counter in a shared range on %j, a real cluster is cut at %j',
-  async (voters, nodes) => {
-    const chaosd = new Chaosd({ step: 5, table: '' });
-    const real = five((it) => (it.cluster.simulated = false));
-    const { desk, lesson } = await browser(chaosd, real, probeOnly(voters));
-    expect(desk.followed.table?.name).toBe('faultline_probe.counter');
-    expect(lesson.clients.voters).toEqual(voters);
-    await lesson.act({ does: 'cut' });
-    await desk.faults.question?.accept();
-    expect(chaosd.record).toMatchObject({ table: 'faultline_probe.counter', nodes });
+  'at step %i, a node that somebody stops leads to step %i, also after its return',
+  async (from, to) => {
+    const { desk, lesson } = await atStep(from, five());
+    desk.listener.snapshot(n2Killed('waiting', (it) => (it.faults = [kill(2, 1, 300)]), 2));
+    lesson.observe();
+    expect([lesson.step, textOf(lesson)]).toEqual([to, expect.stringContaining('n2')]);
+    desk.listener.snapshot(five(() => {}, 3));
+    expect(lesson.step).toBe(to);
   },
 );
 
+test('a fault of a scenario opens no chapter', async () => {
+  const run = n2Killed('waiting', (it) => Object.assign(it.faults[0] ?? {}, { experiment: 'e-1' }));
+  expect((await browser(new Chaosd(), run)).lesson.step).toBe(kStep.none);
+});
+
+test('the second chapter kills as many nodes as the quorum takes, and then starts them', async () => {
+  const { desk, lesson } = await atStep(kStep.lose);
+  expect(lesson.page?.action).toEqual({ does: 'kill', step: kStep.lose, nodes: [4] });
+  desk.listener.ranges(accounts({ replicas: [1, 3, 4], voters: [1, 3, 4] }));
+  expect(lesson.page?.button, 'the replica of n2 was rebuilt').toBe('Kill n3 and n4 too');
+  desk.listener.snapshot(
+    n2Killed('no_quorum', (it) => it.faults.push(kill(3, 0, 300), kill(4, 0, 300)), 2),
+  );
+  expect(lesson.page?.button).toBe('Start n2, n3 and n4');
+});
+
+test.each([
+  ['waiting', 'The cluster waits', 'Start n2 and finish'],
+  ['rebuilt', 'nobody had to help', 'Start n2 and finish'],
+  ['partly', 'no node has taken the others', 'Start n2 and finish'],
+  ['nowhere', 'this cluster has none', 'Start n2 and finish'],
+  ['no_quorum', 'cannot be rebuilt', 'Start n2'],
+] as const)('the stage %s has its own words, and a way on', async (stage, words, button) => {
+  const { lesson } = await atStep(kStep.rebuild, n2Killed(stage));
+  expect([textOf(lesson), lesson.page?.button]).toEqual([expect.stringContaining(words), button]);
+});
+
+test('a chapter that needs all nodes offers to start the one that is down', async () => {
+  expect((await atStep(kStep.cut)).lesson.page?.action).toEqual({ does: 'start', nodes: [2] });
+});
+
+test.each([
+  [[1, 2, 4], '123', 'region us'],
+  [[1, 2, 3], '123', 'n3'],
+  [[1, 4, 5], '123', 'n5'],
+  [[1, 2, 4], '145', 'n4'],
+])('with the counter on %j and a system range on %s, it cuts off %s', (voters, system, name) => {
+  const ranges = rangesOn(system).ranges.map((one) => ({ ...one, table: 'liveness' }));
+  expect(placeToCut(regionsOf(five().nodes), voters, ranges)?.name).toBe(name);
+});
+
 type Press = [node: number, action: CounterResult['action'], value: number | null];
+
+function counterAfter(presses: Press[]): Counter {
+  const results = presses.map(([id, action, value], index): CounterResult => {
+    const times = { sent_at_ms: five().timestamp + 10 * index, took_ms: 1, cut_since_ms: 0 };
+    const outcome = value === null ? 'no_answer' : 'answered';
+    return { node_id: id, action, value, outcome, statement: '', error: '', ...times };
+  });
+  const value = Math.max(41, ...results.map((one) => one.value ?? 0));
+  return { problem: '', value, statements: [], results };
+}
+
+const discsOf = ({ trip }: Lesson) =>
+  [...(trip?.discs ?? [])].map(([id, { value, label }]) => `n${id} ${value ?? ''} ${label}`);
+
+test('a write reaches the leaseholder before the followers, and commits at the first of them', async () => {
+  const chaosd = new Chaosd({ step: kStep.write });
+  chaosd.counter = counterAfter([[1, 'add', 42]]);
+  const ranges = probeOnly([2, 3, 4]);
+  const { lesson } = await browser(chaosd, five(), ranges);
+  expect(discsOf(lesson)).toEqual([
+    'n1  gateway',
+    'n2 42 ★ leaseholder',
+    'n3 42 follower',
+    'n4 42 follower',
+  ]);
+  const [first = 0, second = 0, third = 0] = [2, 3, 4].map(
+    (id) => lesson.trip?.discs.get(id)?.was?.untilS,
+  );
+  expect([first < second, second < third, lesson.trip?.commitS]).toEqual([true, true, second]);
+});
 
 /** Returns the lesson in a cut after these presses. Without any list, there is no counter. */
 async function inCut(presses?: Press[]) {
@@ -263,18 +276,9 @@ async function inCut(presses?: Press[]) {
     split(it);
     it.faults = [4, 5].map((id) => ({ ...kill(id, 0, 300), kind: 'net.partition' }));
   }, 1);
-  const ranges = accounts({ state: 'underreplicated', leaseholder: null });
-  const chaosd = new Chaosd({ step: 5, nodes: [4, 5] });
-  const results = presses?.map(([id, action, value], index): CounterResult => {
-    const times = { sent_at_ms: 10 * index, took_ms: 1, cut_since_ms: 0 };
-    const outcome = value === null ? 'no_answer' : 'answered';
-    return { node_id: id, action, value, outcome, statement: '', error: '', ...times };
-  });
-  if (results) chaosd.counter = { problem: '', value: 41, statements: [], results };
-  const { lesson } = await browser(chaosd, cut, ranges);
-  lesson.clients.observe();
-  await lesson.clients.read();
-  return lesson;
+  const chaosd = new Chaosd({ step: kStep.cut, nodes: [4, 5] });
+  if (presses) chaosd.counter = counterAfter(presses);
+  return browser(chaosd, cut, probeOnly([2, 3, 4]));
 }
 
 const kWrites: Press[] = [
@@ -283,75 +287,57 @@ const kWrites: Press[] = [
   [4, 'add', null],
 ];
 
-test('without a counter or a known leaseholder, a partition is explained and can be healed', async () => {
-  const { page } = await inCut();
-  expect([page.title, page.action]).toEqual(['That is the CAP theorem', { does: 'end', step: 6 }]);
-});
-
-test('the clients wait for the guess', async () => {
-  const lesson = await inCut([]);
-  expect(lesson.page).toMatchObject({ title: 'Guess first', locksClients: true });
-  await next(lesson);
-  expect(lesson.page.action).toEqual({ does: 'press', node: 1, action: 'add' });
+test('without a counter, a partition is explained and can be healed', async () => {
+  const { page } = (await inCut()).lesson;
+  expect([page?.points?.length, page?.button]).toEqual([3, 'Heal the partition']);
 });
 
 test('a read of the minority counts only after the majority has written', async () => {
-  const { page } = await inCut([[4, 'read', 41], ...kWrites]);
-  expect(page.action).toEqual({ does: 'press', node: 4, action: 'read' });
+  const { page } = (await inCut([[4, 'read', 41], ...kWrites])).lesson;
+  expect(page?.action).toEqual({ does: 'press', node: 4, action: 'read' });
+});
+
+test('the minority keeps its disc and its old value, also when its replica is rebuilt', async () => {
+  const { desk, lesson } = await inCut(kWrites);
+  desk.listener.ranges(probeOnly([1, 2, 3]));
+  expect(discsOf(lesson)).toEqual([
+    'n1  gateway',
+    'n2 42 replica',
+    'n3 42 replica',
+    'n4 41 before the cut',
+  ]);
 });
 
 test('it stays true if the read of old data hangs', async () => {
-  const { page } = await inCut([...kWrites, [4, 'read', null], [4, 'read_old', null]]);
-  expect(page.points?.[1]?.[2]).toContain('did not even return old data');
+  const { page } = (await inCut([...kWrites, [4, 'read', null], [4, 'read_old', null]])).lesson;
+  expect(page?.points?.[1]?.[2]).toContain('did not even return old data');
+  expect(page?.refusal).toMatchObject({ node_id: 4, action: 'read' });
 });
 
 test('it does not call consistency kept after a stale read', async () => {
-  const lesson = await inCut([...kWrites, [4, 'read', 41], [4, 'read_old', 41]]);
+  const { lesson } = await inCut([...kWrites, [4, 'read', 41], [4, 'read_old', 41]]);
   expect(textOf(lesson)).toContain('missed a confirmed write');
-  expect([lesson.page.points, lesson.page.finding]).toEqual([undefined, undefined]);
-});
-
-test('it says nothing of another table that the reader follows', async () => {
-  const { desk, lesson } = await atStep(2);
-  const [own, other] = [accounts(), JSON.stringify(accounts()).replaceAll('accounts', 'cards')];
-  const { tables, ranges } = JSON.parse(other) as typeof own;
-  desk.listener.ranges({
-    ...own,
-    tables: [...tables, ...own.tables],
-    ranges: [...ranges, ...own.ranges],
-  });
-  desk.show({ follow: 'bank.cards' });
-  expect(textOf(lesson)).toBe('You follow cards now. The lesson is about accounts.');
-  await next(lesson);
-  expect(desk.followed.table?.name).toBe('bank.accounts');
+  expect([lesson.page?.points, lesson.page?.refusal]).toEqual([undefined, undefined]);
 });
 
 test('it begins anew after a restart of chaosd', async () => {
-  const { chaosd, lesson } = await atStep(3);
+  const { chaosd, lesson } = await atStep(kStep.rebuild, five());
   chaosd.record = kFirstStep;
-  await vi.waitFor(() => expect(lesson.step).toBe(1), kWaitMs);
+  await vi.waitFor(() => expect(lesson.step).toBe(kStep.none), kWaitMs);
 });
 
 test('closing the card changes nothing for the others', async () => {
-  const { chaosd, desk } = await atStep(3);
+  const { chaosd, desk } = await atStep(kStep.lose);
   desk.closeLesson();
   await new Promise((resolve) => setTimeout(resolve));
-  expect([chaosd.orders, chaosd.record.step]).toEqual([[], 3]);
-});
-
-test("it does not begin during somebody's fault, and tells nobody to heal that", async () => {
-  const { lesson } = await browser(new Chaosd(), n2Killed('waiting'));
-  expect([textOf(lesson), lesson.page.action]).toEqual([
-    'The lesson begins when all is well.',
-    null,
-  ]);
+  expect([chaosd.orders, chaosd.record.step, desk.teaches]).toEqual([[], kStep.lose, false]);
 });
 
 test('under the link for watching, the page follows the lesson and cannot heal', async () => {
   history.replaceState(null, '', '/?watch=1');
-  const { chaosd, desk, lesson } = await atStep(3);
+  const { chaosd, desk, lesson } = await atStep(kStep.lose);
   await desk.heal();
-  expect([desk.hasLesson, lesson.step, chaosd.orders]).toEqual([true, 3, []]);
+  expect([desk.teaches, lesson.step, chaosd.orders]).toEqual([true, kStep.lose, []]);
   expect(desk.whyNoFaults).toBe('This link is for watching only.');
 });
 

@@ -94,13 +94,13 @@ test('a follower that catches up is not counted as answering', () => {
   const counts = (...ids: number[]) => writes(...ids).map((write) => countOf(write, 'accounts'));
   expect(counts(3)).toMatchObject([
     {
-      title: '2 of 3 copies answer',
+      title: '2 of 3 replicas answer',
       text: 'a write to accounts commits; n3 may still be behind',
       tone: 'risk',
     },
   ]);
   const hops = writes(3).flatMap((write) => hopsOf(write, [], five()));
-  expect(hops.map((hop) => hop.text)).toEqual(['pass on', 'may lag', 'copy']);
+  expect(hops.map((hop) => hop.text)).toEqual(['forwards', 'may lag', 'replicates']);
   expect(counts(3, 4)[0]?.text).toContain('n3 and n4 may still be behind');
-  expect(counts(5)[0]?.title).toBe('3 of 3 copies answer');
+  expect(counts(5)[0]?.title).toBe('3 of 3 replicas answer');
 });

@@ -48,36 +48,30 @@ describe('the large number of writes that fail', () => {
     expect(shown(snapshot)).toEqual(['40 %', 'all in region us']);
     expect(sceneOf([snapshot]).history.column('failing').at(-1)).toBe(40);
   });
-
-  test('says that it leaves out the waiting clients of a paused node', () => {
-    const clients = { code: 'wait', failed_share: null, left_out: true };
-    const snapshot = five((it) => Object.assign(node(it, 2).status ?? {}, { clients }));
-    expect(shown(snapshot)).toEqual(['0 %', 'except n2']);
-  });
 });
 
 describe('a write', () => {
   test('goes from a node without a copy to the leaseholder, and on to the others', () => {
-    expect(path(five(), accounts())).toEqual(['1 pass on 2, 2 copy 3, 2 copy 4']);
+    expect(path(five(), accounts())).toEqual(['1 forwards 2, 2 replicates 3, 2 replicates 4']);
     expect(counts(five(), accounts())).toEqual([
-      '3 of 3 copies answer: a write to accounts commits',
+      '3 of 3 replicas answer: a write to accounts commits',
     ]);
   });
 
   test('is not called committed until the new leaseholder is known', () => {
     const ranges = accounts({ state: 'underreplicated', leaseholder: 2 });
     expect(counts(without(2), ranges)).toEqual([
-      '2 of 3 copies answer: which one leads is not known',
+      '2 of 3 replicas answer: which one leads is not known',
     ]);
   });
 
   test('waits without quorum, and has no leaseholder', () => {
     const ranges = accounts({ state: 'unavailable', leaseholder: 4 });
     expect(counts(without(2, 3), ranges)).toEqual([
-      '1 of 3 copies answers: a write to accounts waits',
+      '1 of 3 replicas answers: a write to accounts waits',
     ]);
     expect(writes(without(2, 3), ranges)[0]?.leaseholder).toBeNull();
-    expect(path(without(2, 3), ranges)).toEqual(['1 pass on 4']);
+    expect(path(without(2, 3), ranges)).toEqual(['1 forwards 4']);
   });
 
   test.each<[string, Snapshot, Ranges]>([
@@ -92,12 +86,12 @@ describe('a write', () => {
   test('has a path and a count on each side of a partition', () => {
     const ranges = accounts({ state: 'underreplicated' });
     expect(counts(five(split), ranges)).toEqual([
-      '2 of 3 copies answer: the write commits',
-      '1 of 3 copies answers: the write waits',
+      '2 of 3 replicas answer: the write commits',
+      '1 of 3 replicas answers: the write waits',
     ]);
     expect(path(five(split), ranges, kOrder)).toEqual([
-      '1 pass on 2, 2 copy 3, 2 no answer cut',
-      '5 pass on 4',
+      '1 forwards 2, 2 replicates 3, 2 no answer cut',
+      '5 forwards 4',
     ]);
     const apart = writes(five(split), ranges).map((write) => countOf(write, 'accounts', true).text);
     expect(apart).toEqual([
@@ -123,8 +117,10 @@ describe('a write', () => {
       });
       return path(snapshot, accounts())[0];
     };
-    expect(slowed({ node_id: 4 })).toBe('1 pass on 2, 2 copy 3, 2 copy +100 ms 4');
-    expect(slowed({ peers: ['crdb-3'] })).toBe('1 pass on 2, 2 copy +100 ms 3, 2 copy 4');
+    expect(slowed({ node_id: 4 })).toBe('1 forwards 2, 2 replicates 3, 2 replicates +100 ms 4');
+    expect(slowed({ peers: ['crdb-3'] })).toBe(
+      '1 forwards 2, 2 replicates +100 ms 3, 2 replicates 4',
+    );
     expect(slowed({ delay_ms: 0 })).not.toContain('ms');
     expect(slowed({ state: 'reverted' })).not.toContain('ms');
   });

@@ -1,4 +1,12 @@
-import type { Range, Ranges, Rebuild, Replacement, Side, Snapshot } from '../src/stream/types';
+import type {
+  Range,
+  Ranges,
+  Rebuild,
+  Replacement,
+  Side,
+  Snapshot,
+  StoryLine,
+} from '../src/stream/types';
 import { node } from './fixtures';
 import { at, down, kZero, rangesOn } from './scenes';
 
@@ -86,6 +94,20 @@ export function rebuilding(
     it.healing = { state: 'copying', sentence: '', ranges: 66, done_at_ms: null, replacement };
     const words = { outlook: '', advice: '', evidence: '' };
     const rebuild = { stage, nodes: [2], stays_down: true, dead_at_ms: deadAt, ...words, ...more };
-    Object.assign(it.judgement ?? {}, { rebuild });
+    const next = stage === 'waiting' && rebuilt === 0 ? [startOfCopying(2, deadAt - 12_000)] : [];
+    Object.assign(it.judgement ?? {}, { rebuild, next });
   });
+}
+
+export function startOfCopying(id: number, at: number): StoryLine {
+  const sentence = `Re-replication of n${id} expected`;
+  return {
+    at_ms: at,
+    code: 'copying',
+    tone: 'none',
+    sentence,
+    nodes: [id],
+    faults: [],
+    count: null,
+  };
 }

@@ -39,6 +39,7 @@ const button = (name: string | RegExp) => screen.getByRole('button', { name });
 beforeEach(() => {
   document.head.innerHTML = '<link id="favicon" rel="icon" href="/unknown.svg" />';
   history.replaceState(null, '', '/');
+  localStorage.setItem('faultline.lesson', 'closed');
 });
 
 test('the headline, the title and the icon say the same', async () => {
@@ -87,7 +88,22 @@ test('the delay of a slow link stands on its button', async () => {
   desk.faults.change({ kind: 'net.latency', nodes: [2], fields: { latency_ms: 1_500 } });
   desk.open('break');
   await tick();
-  expect(button('Add 1,500 ms to n2')).toBeDefined();
+  expect(button('Add 1,500 ms to n2 for 1 min')).toBeDefined();
+});
+
+test('Break takes its target from the map, and warns of a fault that needs an application', async () => {
+  const { desk } = open(healthySnapshot());
+  desk.open('break');
+  await tick();
+  for (const name of [/^n2/, /^n3/, 'Stall']) button(name).click();
+  await tick();
+  expect(button('Stall the disk of n3 for 1 min')).toBeDefined();
+  expect([screen.queryByLabelText('Role'), screen.queryByTestId('needs-clients')]).toEqual([null, null]);
+  button('More').click();
+  await tick();
+  button('Reset').click();
+  await tick();
+  expect(screen.getByTestId('needs-clients').textContent).toMatch(/application is connected to\s+n3/);
 });
 
 test('a reservation shows its nodes, its holder as text, and the time left', async () => {
@@ -310,14 +326,12 @@ test.each(['story', 'break', 'node', 'help', 'ask', 'operate', 'tests'] as const
   },
 );
 
-test('the first screen explains its words, and every mark after one click', async () => {
-  open(healthySnapshot());
+test('Help explains the words and every mark', async () => {
+  open(healthySnapshot()).desk.open('help');
   await tick();
   const meaning = (name: string) =>
     screen.getByText(name, { selector: 'dl:not(.numbers) > dt' }).nextElementSibling?.textContent;
   expect(meaning('Leaseholder')).toBe('the replica that leads');
-  button('All words').click();
-  await tick();
   for (const name of ['Gateway', 'p99', 'Under-replicated', '★', '+', 'Dead', 'Amber'])
     expect(meaning(name)).toMatch(/\w+ \w+/);
 });
@@ -331,19 +345,21 @@ test.each(['cluster', 'operate'] as const)('%s has one list that says what was s
   const rows = screen.getByRole('list', { name: 'Unavailable tables' }).children;
   expect([...rows].map((row) => row.textContent)).toEqual([
     'bank.t0 no quorum',
-    'bank.t1 no answer for 28 s',
-    'bank.t2 no quorum; its last check got an answer',
+    'bank.t1 no answer',
+    'bank.t2 no quorum',
   ]);
   expect(document.getElementById('table-list')?.textContent).toMatch(/And 1 more.\s+3 of 4 tables/);
   expect(screen.getByTestId('number-unavailable').textContent).toMatch(/^1\+/);
 });
 
-test('a silence whose start was not seen is a span', async () => {
-  const snapshot = measured(12, 'silent');
-  Object.assign(snapshot.table_checks?.tables[0]?.silence ?? {}, { answered_at_ms: kZero - 30_000 });
+test('the list has one duration, which is the judge’s', async () => {
+  const snapshot = measured(12, 'silent', 'silent');
+  const unavailable = { at_least_ms: 12_000, at_most_ms: 42_000, text: '12 to 42 s' };
+  const downtime = { unavailable, paused: null, sentence: '', basis: '', disagreement: '' };
+  Object.assign(snapshot.judgement ?? {}, { incident: incident({ downtime }) });
   open(snapshot);
   await tick();
-  expect(screen.getByRole('list', { name: 'Unavailable tables' }).textContent).toContain('for 12–42 s');
+  expect(document.getElementById('table-list')?.textContent.match(/for \d.*? s/g)).toEqual(['for 12 to 42 s']);
 });
 
 test('a pause is no outage, and problems of the measurement are shown without one', async () => {

@@ -1,22 +1,45 @@
 import { describe, expect, test } from 'vitest';
 import { leaveDeadOf } from '../src/view/leave_dead';
-import { emptyPlaceOf, rebuildBarOf } from '../src/view/rebuild_bar';
+import { rebuildBarOf } from '../src/view/rebuild_bar';
 import { node } from './fixtures';
-import { five, rebuilding } from './map_scenes';
+import { five, rebuilding, startOfCopying } from './map_scenes';
 import { kZero } from './scenes';
 
 describe('the bar', () => {
-  test('counts down to the death, and says that the demo has shortened the time', () => {
-    expect(rebuildBarOf(rebuilding('waiting'), kZero + 27_000)).toMatchObject({
+  test('counts down to the rebuilding, and says that the demo has shortened the time', () => {
+    expect(rebuildBarOf(rebuilding('waiting'), kZero + 15_000)).toMatchObject({
       figure: '0:18',
-      text: 'until the cluster declares n2 dead',
+      lead: 'Re-replication starts in about',
       share: 0.6,
     });
     const snapshot = rebuilding('waiting');
     snapshot.cluster.simulated = true;
     expect(rebuildBarOf(snapshot, kZero + 50_000)).toMatchObject({
-      figure: '0:00',
+      figure: 'soon',
       note: 'The demo declares a node dead after 45 s. CockroachDB’s default is 5 minutes.',
+    });
+  });
+
+  test('ends at the first rebuilt replica, although the node is not dead yet', () => {
+    expect(rebuildBarOf(rebuilding('waiting', 1), kZero)).toMatchObject({
+      figure: '1 of 66',
+      text: 'replicas rebuilt',
+    });
+  });
+
+  test('gives each node its own time', () => {
+    const snapshot = rebuilding('waiting');
+    snapshot.healing?.replacement?.lost.push({
+      node_id: 4,
+      replicas: 9,
+      left: 9,
+      dead_at_ms: kZero + 73_000,
+    });
+    snapshot.judgement?.next.push(startOfCopying(4, kZero + 61_000));
+    expect(rebuildBarOf(snapshot, kZero)).toMatchObject({
+      figure: '0:33',
+      text: 'for n2’s replicas',
+      outlook: 'n4’s in about 1:01',
     });
   });
 
@@ -58,15 +81,6 @@ describe('the bar', () => {
 
   test('is not there in a recording of an earlier release', () => {
     expect(rebuildBarOf(five(), kZero)).toBeNull();
-  });
-});
-
-test('the empty place is kept beside three nodes, and is needed if no node is free', () => {
-  expect(emptyPlaceOf(five(), 5)).toBeNull();
-  expect(emptyPlaceOf(five(), 3)?.isNeeded).toBe(false);
-  expect(emptyPlaceOf(rebuilding('nowhere', 0, { nodes_needed: 1 }), 3)).toMatchObject({
-    isNeeded: true,
-    text: 'A fourth node would take the copies',
   });
 });
 

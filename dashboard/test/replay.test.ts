@@ -5,7 +5,7 @@ import { ExporterApi } from '../src/api/exporter_api';
 import { Desk } from '../src/state/desk.svelte';
 import type { Snapshot } from '../src/stream/types';
 import { deskWith, fakeFetch, json } from './fixtures';
-import { at, kZero, outage } from './scenes';
+import { at, incident, kZero, outage } from './scenes';
 
 function lineOf(snapshot: Snapshot): string {
   const { v, boot, seq } = snapshot;
@@ -114,4 +114,12 @@ test('a file of the recorder opens, also if the exporter has not closed it', asy
     await desk.replay.openFile(new File([gzipSync(text, { finishFlush })], 'any name'));
     expect(desk.scene?.incident?.id).toBe('f-2');
   }
+});
+
+test('the replay of a report begins with its own incident', async () => {
+  const { replay } = deskWith(null).desk;
+  const own = outage(101, (it) => (it.judgement.incident = incident({ id: 'f-3', started_at_ms: kZero + 100_000 })));
+  await replay.openFile(new File([[outage(98), outage(100), own].map(lineOf).join('\n')], 'run'));
+  replay.playFrom(kZero + 100_000);
+  expect(replay.moment?.snapshot.judgement?.incident?.id).toBe('f-3');
 });

@@ -22,16 +22,10 @@ const page = await Page.open(url, pictures);
 
 async function takeLesson(clients) {
   await page.untilText(page.tab.getByTestId('tables'), /^All \d+ tables answer/, kSettleMs);
-  const offer = page.tab.getByRole('button', { name: /^Take the lesson/ });
-  if (await offer.isVisible()) await offer.click();
-  const { play, steps } = await lessonOn(page, { url, exporter: url, state }, clients);
-  try {
-    for (const [name, check] of steps) {
-      console.log(name);
-      await check();
-    }
-  } finally {
-    await play.closeViewer();
+  await page.tab.keyboard.press('n');
+  for (const [name, check] of await lessonOn(page, { url, exporter: url, state }, clients)) {
+    console.log(name);
+    await check();
   }
   await closeLesson(page);
 }

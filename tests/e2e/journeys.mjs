@@ -45,7 +45,7 @@ journey("the page shows a healthy cluster without errors", async (page) => {
   assert.equal(await icon.getAttribute("href"), "./ok.svg");
   assert.match(
     await page.text(page.tab.locator("header")),
-    /CockroachDB, simulated/,
+    /Simulated/,
   );
   assert.match(await page.figure("unavailable"), /^0 of \d+/);
   assert.match(await page.figure("ranges"), /^0 ranges/);
@@ -64,6 +64,8 @@ journey("the page shows a healthy cluster without errors", async (page) => {
 
 journey("a lesson that was closed stays closed", async (page) => {
   await healthy(page);
+  await page.tab.keyboard.press("n");
+  await fitsSmallScreens(page, ["Escape"]);
   await closeLesson(page);
 });
 
@@ -115,7 +117,7 @@ journey(
     const order = await page.plan("Kill", [2, 3, 4]);
     assert.match(await page.text(page.answer), /stop|quorum/);
     await noFindings(page, "plan");
-    await page.tab.getByText(/conditions were seen to hold/).click();
+    await page.tab.getByText(/safety checks passed/).click();
     await page.tab.getByText("Fails: every range keeps a majority").waitFor();
     await order.click();
     const dialog = page.tab.getByRole("dialog");
@@ -161,12 +163,15 @@ journey("a slow link shows its delay before and after the click", async (page) =
   await page.tab.setViewportSize(kLaptop);
   await page.button("Break…").click();
   await page.button("Latency").click();
-  await page.button("n4").click();
+  await page.row(3).click();
+  await page.row(4).click();
+  await page.row(4).getByRole("button", { pressed: true }).waitFor();
+  await page.unfoldMore();
   const delay = page.tab.getByLabel("Delay");
-  assert.ok(await delay.evaluate(isUncovered), "the delay is visible without scrolling");
   await delay.fill("120");
-  const order = page.button("Add 120 ms to n4");
+  const order = page.button(/^Add 120 ms to n4 for/);
   await until("it is planned", async () => (await order.getAttribute("aria-disabled")) === "false");
+  assert.ok(await order.evaluate(isUncovered), "the button is visible without scrolling");
   await order.click();
   await page.untilText(page.tab.getByTestId("bars"), /120 ms/);
   await page.untilText(page.story, /n4: 120 ms/);

@@ -1,37 +1,39 @@
-// Plays the lesson, and holds what each step says against the database and writes of its own.
+// Takes the lesson's chapters, and holds what each says against the database and clients of its own.
 import { strict as assert } from 'node:assert';
 import { Clients } from './lib/clients.mjs';
 import { Page } from './lib/page.mjs';
 import { until } from './lib/stage.mjs';
+import { kDesk, kLaptop } from './looks.mjs';
+import { stop } from './stop_and_start.mjs';
 
 /** Leaves room for a slow machine. It is shorter than the lesson's faults last. */
 const kStepMs = 240_000;
-/** The goal for the time from the kill until no range lacks a copy. It is printed, not asserted. */
-const kRebuiltGoalS = 100;
-/** The titles with which the step "Leave it dead" ends, by the number of nodes. */
-const kEndings = { 3: 'Three nodes cannot rebuild', 5: 'It healed what it could' };
+const kPhone = { width: 390, height: 844 };
+const kWordsMax = 110;
+/** How the last chapter ends, by the number of nodes. */
+const kEndings = { 3: /takes a fourth node/, 5: /no node has taken the others/ };
 
 const idsIn = (text) => [...text.matchAll(/\bn(\d+)/g)].map(([, id]) => Number(id));
+const secondsSince = (ms) => Math.round((Date.now() - ms) / 1_000);
 
-/** Returns the lesson's card and the map of the same moment. */
+/** Returns the lesson and the map of the same moment. */
 function look(page) {
   return page.tab.locator('body').evaluate((body) => {
     const textOf = (one) => one?.textContent.replace(/\s+/g, ' ').trim() ?? '';
-    const texts = (id) => [...body.querySelectorAll(`[data-testid^="${id}"]`)].map(textOf);
-    const tables = body.querySelector('select[name=followed]');
+    const all = (selector) => [...body.querySelectorAll(selector)];
+    const [bar] = all('[data-testid=rebuild]');
     return {
-      step: textOf(body.querySelector('.lesson h2')),
-      title: textOf(body.querySelector('.lesson h3')),
-      text: texts('lesson')[0] ?? '',
-      button: texts('lesson-next')[0] ?? '',
-      tone: body.querySelector('[data-testid=headline]')?.dataset.tone,
-      counts: texts('count'),
-      stage: body.querySelector('[data-testid=rebuild]')?.dataset.stage,
-      figure: texts('rebuild-figure')[0] ?? '',
-      bar: texts('rebuild')[0] ?? '',
-      points: texts('points')[0] ?? '',
-      table: tables?.value,
-      states: [...(tables?.options ?? [])].map((one) => [one.value, one.dataset.state]),
+      chapter: textOf(all('.lesson .open h3')[0]),
+      text: textOf(all('[data-testid=lesson]')[0]),
+      button: textOf(all('#lesson-next')[0]),
+      discs: all('[data-testid=disc]:has(b)').map((disc) => ({
+        node: Number(disc.closest('[data-node]').dataset.node),
+        value: textOf(disc.querySelector('[data-testid=value]')),
+        leads: textOf(disc).includes('leaseholder'),
+      })),
+      tables: all('[aria-label="Unavailable tables"] button').map(textOf),
+      stage: bar?.dataset.stage,
+      bar: textOf(bar),
     };
   });
 }
@@ -45,25 +47,12 @@ async function untilShown(page, what, isTrue) {
   return shown;
 }
 
-/** Waits until the lesson's text matches, and `isTrue` agrees. Returns the page and the match. */
-export async function lessonSays(page, pattern, isTrue = () => true) {
-  const says = (shown) => pattern.test(shown.text) && isTrue(shown, pattern.exec(shown.text));
-  const shown = await untilShown(page, `the lesson says ${pattern}`, says);
-  return { ...shown, match: pattern.exec(shown.text) };
-}
-
-/** Clicks the lesson's button once it is ready and begins with these words. */
-export function lessonNext(page, words) {
-  const ready = page.tab.locator('[data-testid=lesson-next][aria-disabled=false]');
-  return ready.filter({ hasText: new RegExp(`^${words}`) }).click({ timeout: kStepMs });
+function lessonSays(page, pattern) {
+  return untilShown(page, `the lesson says ${pattern}`, ({ text }) => pattern.test(text));
 }
 
 async function openFaults(stage) {
   return (await stage.state()).faults.filter((fault) => fault.ended_at_ms === null);
-}
-
-async function noFindings(page, name) {
-  assert.deepEqual(await page.axeFindings(`lesson-${name}`), []);
 }
 
 /** The steps of one play, in their order. Each begins where the one before has ended. */
@@ -72,279 +61,334 @@ class Play {
     Object.assign(this, { page, stage, clients: clients ?? Clients.local(stage.build, nodes) });
     this.nodes = nodes.map((node) => node.node_id);
     this.isReal = !cluster.simulated;
-    this.isDemo = clients === null;
   }
 
-  /** Clicks a button of the lesson that injects a fault. On a real cluster it must ask first. */
+  /** Clicks the lesson's button once it is ready and begins with these words. */
+  async next(words) {
+    const ready = this.page.tab.locator('#lesson-next[aria-disabled=false]');
+    await ready.filter({ hasText: new RegExp(`^${words}`) }).click({ timeout: kStepMs });
+  }
+
+  /** Clicks a button that injects a fault. On a real cluster it must ask first. */
   async inject(words) {
-    await lessonNext(this.page, words);
+    await this.next(words);
     if (!this.isReal) return;
     const consent = this.page.tab.getByRole('dialog').getByRole('button', { name: /^(Kill|Cut)/ });
     await consent.click({ timeout: kStepMs });
   }
 
-  without(ids) {
-    return this.nodes.filter((id) => !ids.includes(id));
+  async open(title) {
+    await this.page.tab.getByRole('button', { name: title }).click();
+    await untilShown(this.page, `${title} is open`, ({ chapter }) => chapter.startsWith(title));
   }
 
-  async followWrite() {
-    const { page, clients } = this;
-    // The page reads leases every few seconds, and a new cluster still moves them.
-    const agrees = async ({ table, button, counts }) =>
-      /^3 of 3 copies answer/.test(counts[0]) &&
-      (await clients.placement(1, table))?.leaseholder === idsIn(button)[0];
-    const { table } = await lessonSays(page, /passes it to the leaseholder/, agrees);
-    for (const node of this.nodes) await clients.commits(node, table);
-  }
-
-  async killOne() {
-    const { page, stage, clients } = this;
-    await this.inject('Next: kill n');
-    const pattern = /^n(\d) took over the lease.* writes go on/;
-    const agrees = async ({ table }, [, id]) =>
-      (await clients.placement(Number(id), table))?.leaseholder === Number(id);
-    // On a starved machine the node is declared dead first, which begins the next step.
-    const shown = await untilShown(page, 'another node leads', (one) =>
-      pattern.test(one.text) ? agrees(one, pattern.exec(one.text)) : /step 3/.test(one.step),
-    );
-    this.table = shown.table;
-    [this.fault] = await openFaults(stage);
-    assert.equal(await clients.ask(this.fault.node_id, 'SELECT 1'), null, 'the node is down');
-    for (const node of this.without([this.fault.node_id])) await clients.commits(node, shown.table);
-    if (/step 3/.test((await look(page)).step)) return;
-    assert.notEqual(shown.tone, 'hurt');
-    assert.match(shown.counts[0], /^2 of 3 copies answer: a write to \w+ commits/);
-    await lessonNext(page, 'Next: leave it dead');
-  }
-
-  /** Looks at the page several times a second until the step ends, so that it misses nothing. */
-  async leaveDead() {
-    const { page, stage } = this;
-    const [waiting, rebuilt] = [new Set(), new Set()];
-    const title = kEndings[process.env['FAULTLINE_E2E_NODES']] ?? 'It healed itself';
-    await untilShown(page, `the lesson says "${title}"`, (shown) => {
-      if (shown.stage === 'waiting') waiting.add(shown.figure);
-      const [, copies] = /(\d+) of \d+ copies rebuilt/.exec(shown.bar) ?? [];
-      if (copies && shown.title !== title) rebuilt.add(Number(copies));
-      return shown.title === title;
-    });
-    if (process.env['FAULTLINE_E2E_NODES'] in kEndings) return;
-
-    await page.untilText(page.number('ranges'), /^0\b/, kStepMs);
-    const seconds = Math.round((Date.now() - this.fault.created_at_ms) / 1_000);
-    console.log(`        no range lacks a copy after ${seconds} s; the goal is ${kRebuiltGoalS} s`);
-    const countdown = [...waiting].filter((one) => /^\d+:\d\d$/.test(one));
-    assert.ok(countdown.length > 1 && countdown[0] > countdown.at(-1), `countdown: ${countdown}`);
-    const counts = [...rebuilt];
-    assert.ok(counts.length > 1 && counts[0] < counts.at(-1), `copies rebuilt: ${counts}`);
-
-    const dead = this.fault.node_id;
-    await page.untilHeadline(new RegExp(`^Full strength again, without n${dead}`), kStepMs);
-    await page.untilWord(dead, 'Dead');
-    await page.untilText(page.story, new RegExp(`n${dead} is declared dead`));
-    const { ranges } = await (await fetch(`${stage.exporter}/api/v1/ranges`)).json();
-    const lacksCopy = ({ replicas }) => replicas.filter((id) => id !== dead).length < 3;
-    assert.ok(ranges.length > 0);
-    assert.deepEqual(
-      ranges.filter((one) => lacksCopy(one) || one.state === 'underreplicated'),
-      [],
-    );
-    const { replicas } = await this.clients.placement(
-      this.without([dead])[0],
-      (await look(page)).table,
-    );
-    assert.ok(replicas.length >= 3 && !replicas.includes(dead), `the database has ${replicas}`);
-    assert.equal(await this.clients.ask(dead, 'SELECT 1'), null, 'the node is still down');
-  }
-
-  async reload() {
-    const before = await look(this.page);
-    await this.page.tab.reload();
-    const isSame = ({ step, title, table }) =>
-      step === before.step && title === before.title && table === before.table;
-    await untilShown(this.page, 'the lesson is where it was', isSame);
-  }
-
-  /** A second browser follows, closes its card, and then opens the link for watching only. */
-  async secondBrowser() {
-    const { page, stage } = this;
-    const { title } = await look(page);
-    const viewer = (this.viewer = await Page.open(stage.url, page.pictures));
-    await untilShown(viewer, 'the second browser follows', (shown) => shown.title === title);
-    assert.doesNotMatch(await viewer.text(viewer.tab.locator('.lesson')), /Heal everything/);
-    await viewer.button('Close the lesson').click();
-
-    await page.button('Share a link for watching only').click();
-    const link = await page.tab.getByRole('textbox', { name: /link for watching/ }).inputValue();
-    this.viewerCalls = [];
-    viewer.tab.on('request', (request) => this.viewerCalls.push(request.method()));
-    await viewer.tab.goto(link);
-    await untilShown(viewer, 'the link shows the lesson', (shown) => shown.title === title);
-    await viewer.tab.keyboard.press('Shift+H');
-    const changes = /^(Break|Heal|Next|Back$|End|Start|Kill|Leave|Run|Stop)/;
-    for (const id of [this.fault.node_id, this.without([this.fault.node_id])[0]]) {
-      assert.deepEqual(
-        await viewer.tab.getByRole('button', { name: changes }).allTextContents(),
-        [],
-      );
-      await viewer.row(id).click();
+  /** Checks the page on a laptop, and in the sizes of `others`, in both themes. */
+  async looksRight(name, ...others) {
+    const { page } = this;
+    for (const size of [...others, kLaptop]) {
+      await page.tab.setViewportSize(size);
+      const fits = () =>
+        page.tab.evaluate(() => document.documentElement.scrollWidth <= innerWidth);
+      await until(`nothing sticks out at ${size.width} px`, fits);
+      assert.deepEqual(await page.axeFindings(`${name}-${size.width}`), []);
     }
-    assert.deepEqual(await viewer.tab.getByRole('button', { name: changes }).allTextContents(), []);
-    await viewer.tab.keyboard.press('Escape');
-    const open = (await openFaults(stage)).map(({ id, state }) => [id, state]);
-    assert.deepEqual(open, [[this.fault.id, 'active']], 'the viewer has ended nothing');
-    await noFindings(page, 'dead');
-    await page.button('Share a link for watching only').click();
+    await page.tab.setViewportSize(kDesk);
   }
 
-  async loseMajority() {
-    const { page, stage, clients, viewer } = this;
-    await lessonNext(page, 'Next: (lose the majority|start n)');
-    if (this.nodes.length > 3) {
-      const counts = new Set();
-      await untilShown(page, 'the node is refilled', ({ title, figure, text }) => {
-        if (title === 'Watch it refill') counts.add(Number(figure));
-        return /What if two of the three/.test(text);
-      });
-      assert.ok(counts.size > 1, `copies on the returned node: ${[...counts]}`);
-    }
-    await lessonSays(viewer, /needs a whole cluster|moves copies back|What if two of the three/);
-    assert.deepEqual([...new Set(this.viewerCalls)], ['GET']);
-    assert.deepEqual(viewer.complaints, []);
-    await this.closeViewer();
-
-    await this.inject('Kill n\\d and n\\d');
-    // Only the demo's tables have ranges of their own, of which some keep their majority.
-    const workingLeast = this.isDemo && this.nodes.length > 3 ? 1 : 0;
-    const agrees = async ({ tone, counts, table, states }) => {
-      const alive = this.without((await openFaults(stage)).map((fault) => fault.node_id));
-      if (tone !== 'hurt' || !/^1 of 3 copies answers: .* waits/.test(counts[0])) return false;
-      assert.equal(alive.length, this.nodes.length - 2);
-      const having = (...wanted) => states.filter(([, state]) => wanted.includes(state));
-      for (const [name] of having('available', 'degraded'))
-        if (await clients.writeWaits(alive[0], name)) return false;
-      const waits = await Promise.all([
-        ...alive.map((node) => clients.writeWaits(node, table)),
-        ...having('unavailable').map(([name]) => clients.writeWaits(alive[0], name)),
-      ]);
-      return waits.every(Boolean) && having('available', 'degraded').length >= workingLeast;
+  /** Waits until no replica has moved for some seconds, so that a fault hits what was chosen. */
+  async settle() {
+    let [last, sinceMs] = ['', 0];
+    const isStill = async () => {
+      const { ranges } = await (await fetch(`${this.stage.exporter}/api/v1/ranges`)).json();
+      const placement = JSON.stringify(ranges.map(({ replicas }) => replicas));
+      if (placement !== last) [last, sinceMs] = [placement, Date.now()];
+      return secondsSince(sinceMs) > 8;
     };
-    await lessonSays(page, /stops answering until a second copy returns/, agrees);
+    await this.page.untilHeadline(/^All is well/, kStepMs);
+    await until('the replicas stay where they are', isStill, kStepMs);
+  }
+
+  async running() {
+    const broken = (await openFaults(this.stage)).map((fault) => fault.node_id);
+    return this.nodes.filter((id) => !broken.includes(id));
   }
 
   /** Returns the number that a SQL client of our own reads through the node. */
   async counterAt(node, statement = 'SELECT n FROM counter') {
     const read = () =>
       this.clients.ask(node, statement.replace('counter', 'faultline_probe.counter'));
-    return Number(/\d+/.exec(await until(`n${node} reads the counter`, read))[0]);
+    return Number(/\d+/.exec(await until(`n${node} reads the counter`, read, kStepMs))[0]);
   }
 
-  /** Presses a client's button once the lesson asks for it, and returns what then stands beside it. */
-  async press(side, action) {
-    const row = this.page.tab.getByTestId(side).getByTestId(action);
-    await row.locator('button.breaks[aria-disabled=false]').click({ timeout: kStepMs });
-    const figure = await this.page.text(row.locator('.result b'));
-    return { figure, statement: await this.page.text(row.locator('code')) };
+  result(side, action) {
+    return this.page.tab.getByTestId(side).getByTestId(action).locator('.result');
   }
 
-  async cutOff() {
-    const { page, stage, clients, table } = this;
-    await lessonNext(page, 'Next: cut a region off');
-    await this.inject('Cut the network');
-    const before = Number(
-      (await lessonSays(page, /A counter is at (\d+).*What will Read answer/)).match[1],
+  /** Presses a client's button through the lesson, and returns what then stands beside it. */
+  async press(side, action, words) {
+    await this.next(words);
+    await this.result(side, action).waitFor({ timeout: kStepMs });
+    return this.page.text(this.result(side, action).locator('b'));
+  }
+
+  /** Adds 1 until that is confirmed, which a moving lease can delay. Returns the new value. */
+  async add() {
+    const isConfirmed = async () => {
+      const answer = this.page.tab.waitForResponse(/action=add/, { timeout: kStepMs });
+      await this.page.tab
+        .getByTestId('majority')
+        .locator('[data-testid=add] button[aria-disabled=false]')
+        .click();
+      return (await (await answer).json()).value;
+    };
+    return until('the write is confirmed', isConfirmed, kStepMs);
+  }
+
+  async firstScreen() {
+    const { page } = this;
+    await page.untilText(page.detail, /^Break one and watch it heal/, kStepMs);
+    await page.tab.getByText('One table').waitFor();
+    const isShort = async () => {
+      const { length } = (await page.tab.locator('body').innerText()).match(/\S*\w\S*/g);
+      return length < kWordsMax && length;
+    };
+    console.log(`        it has ${await until('it has few words', isShort, kStepMs)} words`);
+    for (const id of this.nodes)
+      await page.untilText(page.row(id), /Live.*\d+ replicas.* leases?.*Stop$/, kStepMs);
+    assert.ok(await page.tab.evaluate(async () => (await document.fonts.load('1em Inter')).length));
+    await this.looksRight('start', kPhone);
+  }
+
+  async followWrite() {
+    const { page, clients } = this;
+    await this.open('Follow a write');
+    // The page reads leases every few seconds, and a new cluster still moves them.
+    await untilShown(page, 'the discs are the replicas', async ({ discs }) => {
+      const { replicas, leaseholder } =
+        (await clients.placement(1, 'faultline_probe.counter')) ?? {};
+      const nodes = discs.map(({ node }) => node).sort();
+      return (
+        nodes.join() === replicas?.join() && discs.find(({ leads }) => leads)?.node === leaseholder
+      );
+    });
+    const travels = await page.tab.getByTestId('map').evaluateHandle((map) => {
+      const names = [];
+      map.addEventListener('animationstart', ({ animationName }) => names.push(animationName));
+      return names;
+    });
+    const hops = async () =>
+      (await travels.jsonValue()).filter((name) => /travel/.test(name)).length;
+    const value = await this.add();
+    assert.equal(await this.counterAt(1), value);
+    await until('the write travels to the followers', async () => (await hops()) >= 3);
+    await page.tab.getByText('Committed at 2 of 3').waitFor();
+    await page.tab.getByText(/^Only the clients’ answers are measured/).waitFor();
+
+    await page.tab.emulateMedia({ reducedMotion: 'reduce' });
+    const raised = String(await this.add());
+    const showsIt = ({ discs }) =>
+      discs.length === 3 && discs.every((disc) => disc.value === raised);
+    await untilShown(page, 'all discs have the new value', showsIt);
+    assert.equal(
+      await page.tab
+        .getByTestId('map')
+        .evaluate((map) => map.getAnimations({ subtree: true }).length),
+      0,
     );
-    const ready = page.tab.getByTestId('side-clients').locator('button[aria-disabled=false]');
-    assert.equal(await ready.count(), 0, 'the buttons wait for the guess');
-    await page.button(`${before}, the old value`).click();
-    await lessonSays(page, /Press Add 1/);
-    const small = (await openFaults(stage)).map((fault) => fault.node_id);
-    const [large] = this.without(small);
-    assert.equal(await this.counterAt(large), before);
+    await this.looksRight('write');
+    await page.tab.emulateMedia({ reducedMotion: null });
+  }
 
-    this.raised = before + 1;
-    assert.equal((await this.press('majority', 'add')).figure, String(this.raised));
-    assert.equal(await this.counterAt(large), this.raised);
-    assert.equal((await this.press('majority', 'read')).figure, String(this.raised));
-    assert.equal((await this.press('minority', 'add')).figure, 'no answer');
+  async loseMajority() {
+    const { page, clients } = this;
+    await this.inject('Next: kill n');
+    await lessonSays(page, /is down.*still a quorum/);
+    // On a slow machine, replicas are rebuilt between the kills, and the lesson offers another.
+    const isDecided = ({ text, button }) => /stops answering/.test(text) || /too$/.test(button);
+    while (/too$/.test((await untilShown(page, 'the kill shows', isDecided)).button)) {
+      const before = (await this.running()).length;
+      await this.inject('Kill n.* too');
+      await until('a node is killed', async () => (await this.running()).length < before, kStepMs);
+    }
+    const [node] = await this.running();
+    await untilShown(page, 'the listed tables take no writes', async ({ tables }) => {
+      const waits = await Promise.all(tables.map((name) => clients.writeWaits(node, name)));
+      return tables.length > 0 && waits.every(Boolean);
+    });
+    await this.looksRight('outage');
     await page.tab.reload();
-    assert.equal((await this.press('minority', 'read')).figure, 'no answer');
-    assert.equal((await look(page)).points, '', 'the explanation comes last');
-    const old = await this.press('minority', 'read_old');
-    const through = Number(await page.tab.getByTestId('minority').getAttribute('data-through'));
-    assert.ok(small.includes(through));
-    assert.deepEqual(
-      [Number(old.figure), await this.counterAt(through, old.statement)],
-      [before, before],
-    );
-    const { points } = await lessonSays(
-      page,
-      /You guessed \d+, the old value, but region \w+ gave no answer/,
-    );
-    assert.match(
-      points,
-      /Consistency.*Kept.*Availability.*only if you ask for old data.*Partition/,
-    );
-
-    await page.untilHeadline(/cut off/, kStepMs);
-    for (const node of this.without(small)) await clients.commits(node, table);
-    const refusals = small.flatMap((node) => [
-      clients.writeWaits(node, table),
-      clients.readWaits(node, 'faultline_probe.counter'),
-    ]);
-    assert.ok((await Promise.all(refusals)).every(Boolean));
-    assert.equal((await look(page)).table, 'faultline_probe.counter', 'the map shows the counter');
-    await noFindings(page, 'cut');
+    await this.next('Start n');
+    await lessonSays(page, /has its quorum again/);
   }
 
-  async watchClients() {
-    const viewer = await this.page.another();
-    await viewer.tab.goto(`${this.stage.url}/?watch=1`);
-    const both = viewer.tab.getByTestId('side-clients');
-    await viewer.untilText(both, /no answer/);
-    assert.equal(await both.getByRole('button').count(), 0);
-    await viewer.tab.close();
+  /** Asks both sides of a partition, up to the read that the minority refuses. */
+  async tryBothSides() {
+    await lessonSays(this.page, /what will Read answer/);
+    await this.page.button('The old value').click();
+    await untilShown(this.page, 'the leases have moved', ({ button }) => /^Add 1/.test(button));
+    this.raised = await this.add();
+    await this.press('majority', 'read', 'Read (in|on)');
+    assert.equal(await this.press('minority', 'add', 'Add 1'), 'No answer');
+    assert.equal(await this.press('minority', 'read', 'Read (in|on)'), 'No answer');
+  }
+
+  async cutNetwork() {
+    const { page, clients } = this;
+    await this.settle();
+    await this.inject('Next: cut off');
+    await this.tryBothSides();
+    const [large] = await this.running();
+    assert.equal(await this.counterAt(large), this.raised);
+    await page.tab.reload();
+    await page.tab.getByTestId('trip').getByText('stopped here').waitFor();
+    const old = await this.press('minority', 'read_old', 'Read old data');
+    const small = Number(await page.tab.getByTestId('minority').getAttribute('data-through'));
+    const statement = await this.result('minority', 'read_old').getAttribute('title');
+    assert.equal(Number(old), await this.counterAt(small, statement));
+    assert.ok(Number(old) < this.raised);
+    const { discs } = await lessonSays(
+      page,
+      /You guessed the old value.*Consistency kept.*only serve old data/,
+    );
+    for (const { node, value } of discs)
+      assert.equal(value, node === small ? old : String(this.raised));
+    assert.match(
+      await page.text(page.tab.getByTestId('minority').getByTestId('read')),
+      /Consistency kept/,
+    );
+    assert.ok(await clients.readWaits(small, 'faultline_probe.counter'));
+    await this.looksRight('cap', kPhone);
+  }
+
+  /** A second browser opens the link for watching only. */
+  async secondBrowser() {
+    const { page } = this;
+    await page.button('Share a link for watching only').click();
+    const link = await page.tab.getByRole('textbox', { name: /link for watching/ }).inputValue();
+    await page.button('Share a link for watching only').click();
+    const viewer = await Page.open(link, page.pictures);
+    try {
+      const calls = new Set();
+      viewer.tab.on('request', (request) => calls.add(request.method()));
+      await lessonSays(viewer, /Consistency kept/);
+      await viewer.tab.keyboard.press('Shift+H');
+      await viewer.row(1).click();
+      const changes = /^(Break|Heal|Next|End|Start|Kill|Leave|Run|Stop|Add|Read|Follow a write)/;
+      assert.deepEqual(
+        await viewer.tab.getByRole('button', { name: changes }).allTextContents(),
+        [],
+      );
+      assert.deepEqual(
+        [...calls].filter((method) => method !== 'GET'),
+        [],
+      );
+      assert.deepEqual(viewer.complaints, []);
+    } finally {
+      await viewer.close();
+    }
   }
 
   async heal() {
-    const { page, clients, table } = this;
+    const { page } = this;
+    await untilShown(page, 'it offers to heal', ({ button }) => button === 'Heal the partition');
     for (const key of ['n', 'Enter']) await page.tab.keyboard.press(key);
-    const { match, points } = await lessonSays(page, /both clients read (\d+).* 0 were lost/);
-    assert.equal(Number(match[1]), this.raised);
-    assert.match(points, /Two nodes down stopped \d+ table.*refused to guess/);
-    for (const node of this.nodes) assert.equal(await this.counterAt(node), this.raised);
-    for (const node of this.nodes) await clients.commits(node, table);
-    for (const node of this.nodes) assert.deepEqual(await clients.missing(node, table), []);
-    await noFindings(page, 'recap');
-    await page.button('Start over').click();
-    await untilShown(page, 'the lesson begins again', (shown) => /step 1/.test(shown.step));
-    await lessonSays(page, /passes it to the leaseholder/, ({ counts }) => counts.length === 1);
-    const { step } = await (await fetch(`${this.stage.url}/api/chaos/v1/lesson`)).json();
-    assert.equal(step, 1);
-    assert.deepEqual(page.complaints, []);
+    const { text } = await lessonSays(page, /both clients read \d+/);
+    const value = Number(/read (\d+)/.exec(text)[1]);
+    assert.ok(value === this.raised || /can commit later/.test(text), text);
+    for (const node of this.nodes) assert.ok((await this.counterAt(node)) >= value);
   }
 
-  async closeViewer() {
-    await this.viewer?.close();
-    this.viewer = null;
+  /** Looks at the page several times a second until the chapter ends, so that it misses nothing. */
+  async rebuild() {
+    const { page, stage } = this;
+    await this.settle();
+    await this.inject('Next: kill n\\d+ and leave it down');
+    const began = Date.now();
+    const ending = kEndings[this.nodes.length] ?? /nobody had to help/;
+    const [countdown, rebuilt] = [new Set(), new Set()];
+    await untilShown(page, `the lesson says ${ending}`, ({ text, bar }) => {
+      const [left, some] = [
+        /starts in about (\d:\d\d)/.exec(bar),
+        /([1-9]\d*) of \d+ replicas/.exec(bar),
+      ];
+      if (left && rebuilt.size === 0) countdown.add(left[1]);
+      if (some) rebuilt.add(some[1]);
+      return ending.test(text);
+    });
+    console.log(`        it ended after ${secondsSince(began)} s; the goal is 100 s`);
+    if (!(this.nodes.length in kEndings)) {
+      assert.ok(countdown.size > 1 && rebuilt.size > 1, `${[...countdown]}; ${[...rebuilt]}`);
+      const running = await this.running();
+      const { ranges } = await (await fetch(`${stage.exporter}/api/v1/ranges`)).json();
+      assert.ok(ranges.length > 0);
+      assert.deepEqual(
+        ranges.filter(({ replicas }) => replicas.filter((id) => running.includes(id)).length < 3),
+        [],
+      );
+      const { replicas } = await this.clients.placement(running[0], 'faultline_probe.counter');
+      assert.ok(
+        replicas.length >= 3 && replicas.every((id) => running.includes(id)),
+        `${replicas}`,
+      );
+    }
+    await this.looksRight('rebuild');
+    await this.next('(Start n\\d+ and finish|Finish)');
+    await page.tab.getByText('Now your own cluster').waitFor({ timeout: kStepMs });
+    await until('no fault is left', async () => (await openFaults(stage)).length === 0, kStepMs);
+  }
+
+  /** Opens the third chapter from the first screen, and leaves it for the first while it is cut. */
+  async outOfOrder() {
+    const { page } = this;
+    const began = Date.now();
+    await this.open('Cut the network');
+    await this.inject('Cut off');
+    await this.tryBothSides();
+    console.log(
+      `        the minority refused a read after ${secondsSince(began)} s; the goal is 45 s`,
+    );
+    await this.open('Follow a write');
+    await this.next('Heal the partition');
+    await untilShown(page, 'the first chapter goes on', ({ button }) => button === 'Add 1');
+    await page.untilHeadline(/^All is well/, kStepMs);
+  }
+
+  /** Stops a node on its card during the first chapter, and leaves for the third while it is down. */
+  async ownNode() {
+    const { page } = this;
+    const { discs } = await look(page);
+    const id = this.nodes.findLast(
+      (one) => !discs.some(({ node, leads }) => node === one && leads),
+    );
+    await stop(page, id);
+    const { chapter, button } = await lessonSays(
+      page,
+      new RegExp(`^n${id} is down.*still a quorum`),
+    );
+    assert.match(chapter, /^Lose a node/);
+    assert.ok(idsIn(button).length > 0 && !idsIn(button).includes(id), button);
+    await this.open('Cut the network');
+    await this.next(`Start n${id}`);
+    await untilShown(page, 'the third chapter can begin', (shown) => /^Cut off/.test(shown.button));
+    await page.untilHeadline(/^All is well/, kStepMs);
   }
 }
 
-/** Returns the play, to close its second browser, and its steps as [what holds, check]. */
+/** Returns the steps of the lesson as [what holds, check]. It must be open at its first screen. */
 export async function lessonOn(page, stage, clients = null) {
   const play = new Play(page, stage, await stage.state(), clients);
-  const steps = [
-    ['the first step names the leaseholder', () => play.followWrite()],
-    ['two clicks leave a node down, and writes go on', () => play.killOne()],
-    ['its copies are rebuilt where a node is free', () => play.leaveDead()],
-    ['the lesson survives a reload', () => play.reload()],
-    ['a second browser follows, and its link changes nothing', () => play.secondBrowser()],
+  return [
+    ['the first screen is short', () => play.firstScreen()],
+    ['chapters open out of order', () => play.outOfOrder()],
+    ['the lesson follows a node of one’s own choice', () => play.ownNode()],
+    ['a write travels to the replicas of the counter', () => play.followWrite()],
     ['without a majority, writes wait', () => play.loseMajority()],
-    ['the majority counts on, and the minority has only old data', () => play.cutOff()],
-    ['the link for watching shows the results, and no buttons', () => play.watchClients()],
-    ['after healing, no write is lost', () => play.heal()],
+    ['the majority counts on, and the minority has only old data', () => play.cutNetwork()],
+    ['the link for watching shows the chapter, and changes nothing', () => play.secondBrowser()],
+    ['after healing, both sides agree', () => play.heal()],
+    ['replicas are rebuilt where a node is free', () => play.rebuild()],
+    ['the browser reported no errors', async () => assert.deepEqual(page.complaints, [])],
   ];
-  return { play, steps };
 }
 
 /** Closes the lesson, which must stay closed in this browser. */
@@ -352,5 +396,5 @@ export async function closeLesson(page) {
   await page.button('Close the lesson').click();
   await page.tab.reload();
   await page.tab.getByRole('button', { name: /^Take the lesson/ }).waitFor({ timeout: kStepMs });
-  assert.equal(await page.tab.getByTestId('lesson').count(), 0);
+  assert.equal(await page.tab.getByRole('region', { name: 'Lesson' }).count(), 0);
 }

@@ -30,7 +30,7 @@ export async function fitsSmallScreens(page, keys) {
       const fits = async () => (await root.evaluate((html) => html.scrollWidth)) <= size.width;
       await until(`nothing sticks out ${where}`, fits);
       // On a phone, an open lesson takes the place of the two main buttons.
-      const buttons = page.button('Break…').or(page.tab.getByTestId('lesson-next'));
+      const buttons = page.button('Break…').or(page.tab.locator('#lesson-next'));
       const isFree = async () => {
         for (const one of await buttons.all()) if (await one.evaluate(isUncovered)) return true;
         return false;

@@ -1,7 +1,6 @@
 // Pictures of the page in every state, from the running product: in both themes, for a wall, a desk, a laptop and a phone.
 //   make pictures, or npm run pictures -- [BUILD [PATTERN]]     build/release, or FAULTLINE_BUILD; only matching parts
 // They are in build/e2e/pictures; the README's moving picture is docs/rebuilding.webp.
-// The page uses the machine's fonts. With Debian's fonts-inter it looks much as on a Mac or on Windows.
 import { mkdir, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -65,10 +64,25 @@ const stageOf = (page) => page.tab.getByTestId("rebuild").getAttribute("data-sta
 const untilStage = (page, wanted) =>
   page.until(`the stage is ${wanted}`, async () => (await stageOf(page)) === wanted, 2 * kSettleMs);
 
-/** Films a node that is left dead, until its copies are rebuilt, for the README. */
-async function filmRebuilding(page) {
+/** Films the lesson's partition and its rebuilding, for the README. */
+async function filmLesson(page) {
   const frames = [];
   const film = async (ms) => frames.push({ png: await page.tab.screenshot(), ms });
+  const ready = (words) => page.tab.locator("#lesson-next[aria-disabled=false]").filter({ hasText: words });
+  const next = (words) => ready(words).click({ timeout: kSettleMs });
+  /** Stops the animations that a click has begun, and takes a picture of each tenth of a second. */
+  const filmWrite = async (words, seconds) => {
+    await next(words);
+    const map = page.tab.getByTestId("map");
+    const held = await page.until("the write travels", () =>
+      map.evaluate((one) => (window.held = one.getAnimations({ subtree: true })).map((animation) => animation.pause()).length),
+    );
+    for (let ms = 0; held && ms <= 1_000 * seconds; ms += 100) {
+      await map.evaluate((_, at) => window.held.forEach((animation) => (animation.currentTime = at)), ms);
+      await film(100);
+    }
+    await map.evaluate(() => window.held.forEach((animation) => animation.cancel()));
+  };
   /** Takes a picture at every step for as long as a stage lasts, and shows each for less time. */
   const filmStage = async (stage, stepMs) => {
     const end = Date.now() + 2 * kSettleMs;
@@ -76,25 +90,43 @@ async function filmRebuilding(page) {
       await Promise.all([film(300), pause(stepMs)]);
   };
   await page.tab.setViewportSize({ width: 1280, height: 720 });
-  await page.tab.emulateMedia({ reducedMotion: "reduce" }); // No square is caught half grown.
-  await pause(1_000);
-  await film(1_500);
-  await page.row(2).click();
-  await page.tab.getByRole("radio", { name: "Leave it dead" }).click();
-  await page.untilText(page.tab.getByTestId("plan"), /No table would.*dead/);
+  await page.tab.keyboard.press("n");
+  await page.tab.getByText("One table").waitFor();
+  await page.tab.locator("#lesson-next").blur();
   await film(2_000);
-  await page.tab.getByRole("button", { name: "Leave n2 dead for" }).click();
-  await page.tab.locator("#node-2").blur();
+  await page.tab.getByRole("button", { name: "Cut the network" }).click();
+  await next("Cut off");
+  await ready("Add 1").waitFor({ timeout: kSettleMs });
+  await pause(5_000); // The leaseholder is read.
+  await film(1_500);
+  await filmWrite("Add 1", 2);
+  await next("Read");
+  await filmWrite("Add 1", 1.2);
+  for (const words of ["Read", "Read old data"]) await next(words);
+  await ready("Heal").waitFor();
+  await film(5_000);
+  await next("Heal");
+  await page.untilHeadline(/^All is well/, kSettleMs);
+  await pause(30_000); // The incident closes, so that the axis begins at the kill.
+  await page.tab.emulateMedia({ reducedMotion: "reduce" }); // No square is caught half grown.
+  await next("Next: kill");
   await untilStage(page, "waiting");
   await filmStage("waiting", 4_000);
   await filmStage("copying", 1_500);
   await page.untilText(page.tab.getByTestId("rebuild"), /writes were lost/, kSettleMs);
-  await pause(4_000); // The headline and the story follow.
+  await pause(4_000); // The headline follows.
   await film(5_000);
   const webp = await movingPicture(page.tab, frames);
   await writeFile(join(root, "docs/rebuilding.webp"), webp);
   console.log(`docs/rebuilding.webp: ${frames.length} pictures, ${(webp.length / 1e6).toFixed(2)} MB`);
   await page.tab.emulateMedia({ reducedMotion: null });
+  await page.button("Close the lesson").click();
+}
+
+async function firstVisit(page) {
+  await page.tab.keyboard.press("n");
+  await pictures(page, "first-visit");
+  await page.button("Close the lesson").click();
 }
 
 async function heal(page) {
@@ -102,15 +134,16 @@ async function heal(page) {
   await page.untilHeadline(/^All is well/, kSettleMs);
 }
 
-/** The film, and then its earlier stages in a replay, where they stand still. */
+/** A node that stays down, as after the film, and then its earlier stages in a replay, where they stand still. */
 async function rebuilding(page, stage) {
-  await filmRebuilding(page);
+  if (!(await page.tab.getByTestId("rebuild").count())) await page.leaveDead(2);
+  await untilStage(page, "rebuilt");
   await pictures(page, "rebuilt");
   const deadAt = (await stage.state()).judgement.rebuild.dead_at_ms;
   await heal(page);
   await stage.closedIncident(2 * kSettleMs);
   await report(page, stage.url);
-  for (const [state, at] of Object.entries({ waiting: deadAt - 18_000, copying: deadAt + 5_000 })) {
+  for (const [state, at] of Object.entries({ waiting: deadAt - 30_000, copying: deadAt + 5_000 })) {
     await page.tab.goto(`${stage.url}/?at=${at}`);
     await page.untilText(page.tab.getByTestId("mode"), /Replay/, kSettleMs);
     await pictures(page, `replay-${state}`);
@@ -132,7 +165,7 @@ async function outages(page) {
     await page.untilHeadline(/^All is well/, kSettleMs);
   }
   for (const name of ["Break…", "Latency"]) await page.button(name).click();
-  for (const name of ["n3", "n4"]) await page.button(name).click();
+  await page.button("Region us").click();
   await page.tab.getByRole("button", { name: /^Add \d+ ms to / }).click();
   await page.untilText(page.row(3), /\+\d+ ms/);
   await pause(8_000);
@@ -250,7 +283,7 @@ async function report(page, url) {
 }
 
 const kParts = [
-  [6, [rebuilding, outages, panels, verdicts, lostContact, watching]],
+  [6, [firstVisit, filmLesson, rebuilding, outages, panels, verdicts, lostContact, watching]],
   [5, [fiveNodes]],
   [3, [threeNodes]],
   [12, [twelveNodes]],
@@ -266,8 +299,6 @@ for (const [nodes, parts] of kParts) {
   try {
     await page.untilHeadline(/^All is well/, kSettleMs);
     await pause(30_000); // For the charts, and for the replicas to spread.
-    if (nodes === 6) await pictures(page, "first-visit");
-    await page.button("Close the lesson").click();
     for (const part of wanted) await part(page, stage);
   } finally {
     await page.close();

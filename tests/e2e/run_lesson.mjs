@@ -13,14 +13,13 @@ const pictures = resolve(root, 'build/e2e/lesson');
 await mkdir(pictures, { recursive: true });
 process.env['FAULTLINE_E2E_NODES'] ??= 'as-make-demo';
 
-let stage, page, lesson;
+let stage, page;
 let passed = 0;
 let doing = 'the stage';
 try {
   stage = await Stage.start(build, resolve(pictures, 'demo'));
-  page = await Page.open(stage.url, pictures);
-  lesson = await lessonOn(page, stage);
-  for (const [name, check] of lesson.steps) {
+  page = await Page.open(stage.url, pictures, { lesson: true });
+  for (const [name, check] of await lessonOn(page, stage)) {
     const began = Date.now();
     doing = name;
     await check();
@@ -32,7 +31,6 @@ try {
   console.log(`  FAIL  ${doing}\n        ${error.stack ?? error}`);
   await page?.picture('failed').catch(() => {});
 } finally {
-  await lesson?.play.closeViewer();
   await page?.close();
   await stage?.end();
 }

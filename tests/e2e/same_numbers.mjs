@@ -27,7 +27,9 @@ async function compare(page, stage, id) {
   const markdown = await (await fetch(`${address}?format=md`)).text();
   const status = await stage.faultline('status');
   const { incident } = JSON.parse(await stage.faultline('status', '--output=json')).judgement;
-  const row = (name) => new RegExp(`${name} +(.+)`).exec(status)?.[1].trim();
+  assert.ok(status.replace(/\s+/g, ' ').includes(report.title), status);
+  const details = await stage.faultline(.../Details: faultline (.+)/.exec(status)[1].split(' '));
+  const figure = (label) => new RegExp(`^  (\\S.*?) +${label}$`, 'm').exec(details)?.[1];
 
   assert.deepEqual(
     [
@@ -46,16 +48,16 @@ async function compare(page, stage, id) {
     ],
   );
   const outage = report.downtime.unavailable?.text;
-  assert.equal(row('  data unavailable for'), outage);
-  const affected = row(outage ? "  the probe's writes failed for" : 'clients affected for');
+  assert.equal(figure('with data unavailable'), outage);
+  const affected = figure("of failed writes in the probe's own table");
   assert.deepEqual(
     (await page.tab.getByTestId('failed-for').allInnerTexts()).map((text) => text.trim()),
     report.clients.affected_ms > 0 ? [`Test writes failed for ${affected}.`] : [],
   );
-  assert.ok(Math.abs(millisecondsOf(affected) - report.clients.affected_ms) <= 500, status);
+  assert.ok(Math.abs(millisecondsOf(affected) - report.clients.affected_ms) <= 500, details);
   assert.ok(markdown.includes(affected.replace('at least ', '')), markdown);
   assert.equal(
-    Number(/\d+/.exec(row('ranges without quorum, at worst'))),
+    Number(/\d+/.exec(figure('of \\d+ ranges without quorum, at worst'))),
     report.ranges.without_quorum_max,
   );
   assert.equal(await page.text(page.tab.getByTestId('outcome')), report.summary);

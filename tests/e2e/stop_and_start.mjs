@@ -64,7 +64,9 @@ export async function stopAndStart(page, url, clients, look = async () => {}) {
     throw new Error(`${error.message}; ${JSON.stringify({ hanging, measured, computed })}`);
   });
   assert.equal(await page.tab.locator('.clients.good').count(), 0, 'no client has a tick');
+  await page.button('More lanes').click();
   await page.untilText(page.tab.getByTestId('peak-silent'), new RegExp(`^${hanging.length} of`));
+  await page.button('Fewer lanes').click();
   assert.deepEqual(await page.axeFindings('measured'), []);
   await look();
 

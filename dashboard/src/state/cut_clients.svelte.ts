@@ -9,6 +9,14 @@ const kReadEveryMs = 1_000;
 /** Clients that were used stay this long after their cut, so that they can read again. */
 const kStayMs = 60_000;
 
+/** What the lesson wants of the clients. */
+interface Wishes {
+  /** Whether they stay after their cut; null if it has no wish. */
+  keeps: () => boolean | null;
+  /** Whether it needs the counter, also without a cut. */
+  reads: () => boolean;
+}
+
 /**
  * Runs the clients on the sides of a cut. The exporter sends their statements and keeps the
  * results, so all browsers show the same.
@@ -16,7 +24,7 @@ const kStayMs = 60_000;
 export class CutClients {
   readonly #exporter: ExporterApi;
   readonly #followed: Followed;
-  readonly #isKept: () => boolean | null;
+  readonly #wishes: Wishes;
   readonly #last = new TabMemory<{ cut: Cut; boot: string; endedMs: number }>('cut');
   #readsCount = 0;
   /** undefined until the exporter has answered; null if it has no counter. */
@@ -27,11 +35,10 @@ export class CutClients {
   /** The exporter does not let this browser send statements. */
   isRefused = $state.raw(false);
 
-  /** `isKept` says whether the lesson wants the clients after their cut; null if it has no wish. */
-  constructor(exporter: ExporterApi, followed: Followed, isKept: () => boolean | null) {
+  constructor(exporter: ExporterApi, followed: Followed, wishes: Wishes) {
     this.#exporter = exporter;
     this.#followed = followed;
-    this.#isKept = isKept;
+    this.#wishes = wishes;
   }
 
   readonly isCut: boolean = $derived.by(() => !!this.#followed.snapshot?.judgement?.partition);
@@ -50,8 +57,11 @@ export class CutClients {
     if (!snapshot || boot !== snapshot.boot) return false;
     if (this.isCut) return true;
     if (snapshot.faults.some((one) => one.created_at_ms > endedMs)) return false;
-    return this.#isKept() ?? (this.results.length > 0 && snapshot.timestamp - endedMs < kStayMs);
+    return (
+      this.#wishes.keeps() ?? (this.results.length > 0 && snapshot.timestamp - endedMs < kStayMs)
+    );
   });
+  readonly #isRead: boolean = $derived.by(() => this.#isWanted || this.#wishes.reads());
   /** The cut whose clients are shown, or null. */
   readonly cut: Cut | null = $derived.by(
     () => (this.#isWanted && this.counter && this.#last.value.cut) || null,
@@ -69,7 +79,7 @@ export class CutClients {
 
   /** Reads the results each second while there are clients. Call it in an effect. */
   poll(): (() => void) | undefined {
-    if (!this.#isWanted) return;
+    if (!this.#isRead) return;
     let timer: ReturnType<typeof setTimeout> | undefined;
     let isStopped = false;
     const again = async () => {

@@ -8,7 +8,7 @@ import { forOperator, forTester, headlineOf, type Headline } from '../view/headl
 import { kStartView, type Panel, type Tab, type View } from '../view/address';
 import { kMapNodesMax } from '../view/map';
 import { isSame, kNoMarks, type Marks } from '../view/marks';
-import { membersOf } from '../view/node_state';
+import { goneNodes, membersOf } from '../view/node_state';
 import { situationOf } from '../view/operate';
 import { pageTitle, type PageTone } from '../view/page_title';
 import { isRunning, type Run } from '../view/run';
@@ -55,7 +55,12 @@ export class Desk {
   readonly #hasSnapshot = $derived.by(() => this.cluster.snapshot !== null);
   #onRanges = () => {};
   view = $state.raw<View>(kStartView);
-  readonly #follow: string | null = $derived.by(() => this.view.follow ?? (this.isPast ? null : this.lesson?.followedTable) ?? null);
+  readonly #follow: string | null = $derived.by(() => {
+    const taught = this.isPast ? null : (this.lesson?.followedTable ?? null);
+    return this.teaches ? taught : (this.view.follow ?? taught);
+  });
+  /** When the first snapshot was taken. */
+  #openedMs = Infinity;
   readonly #operates: boolean = $derived.by(() => this.monitors || this.view.tab === 'operate');
   /** The ranges that would lose their quorum if what is being planned happened. */
   marked = $state.raw<Marks>(kNoMarks);
@@ -96,7 +101,7 @@ export class Desk {
     if (!scene || cluster.stale) return contactHeadline(cluster);
     if (scene.snapshot.nodes.length === 0) return withoutNodes(scene.snapshot);
     if (this.view.tab === 'tests') return forTester(headlineOf(scene), scene);
-    return this.#operates ? forOperator(headlineOf(scene), scene) : { ...headlineOf(scene), ...this.lesson?.banner };
+    return this.#operates ? forOperator(headlineOf(scene), scene) : headlineOf(scene);
   });
   readonly tone: PageTone = $derived.by(() =>
     this.scene && (this.scene.past || !this.cluster.stale) ? this.headline.tone : 'unknown',
@@ -151,6 +156,21 @@ export class Desk {
   readonly hasLesson: boolean = $derived.by(
     () => this.fitsMap && !this.offline && !this.monitors && !this.isPast,
   );
+  /** In a maintenance or an outage, an unopened lesson would invite somebody to kill another node. */
+  readonly showsLesson: boolean = $derived.by(() => {
+    const { view, scene, followed } = this;
+    const isIllTimed = scene?.maintenance?.ended_at_ms === null || followed.unavailable !== null;
+    const isFree = view.tab === 'cluster' && view.panel === 'story' && !this.faults.isRunning;
+    return this.hasLesson && this.preferences.lesson && isFree && (!isIllTimed || !!this.lesson?.hasBegun);
+  });
+  /** The page shows only what the lesson needs. An incident outside of its chapters brings the rest. */
+  readonly teaches: boolean = $derived.by(() => {
+    if (!this.showsLesson || !this.showsMap || !this.scene) return false;
+    const { incident, snapshot } = this.scene;
+    if (!incident || this.lesson?.hasBegun || incident.started_at_ms < (this.lesson?.changedAtMs ?? 0)) return true;
+    const matters = incident.has_report || goneNodes(snapshot).size > 0;
+    return !matters || (!isActive(this.scene) && incident.started_at_ms < this.#openedMs);
+  });
 
   /** Receives what the feed reads. */
   readonly listener: FeedListener = {
@@ -162,6 +182,7 @@ export class Desk {
     },
     snapshot: (snapshot) => {
       if (!this.cluster.apply(snapshot)) return;
+      this.#openedMs = Math.min(this.#openedMs, snapshot.timestamp);
       this.recorded.add(snapshot);
       this.faults.observe(snapshot);
       this.announcer.observe(snapshot);
@@ -200,7 +221,8 @@ export class Desk {
     if (tab !== 'tests' || !this.offline) this.show({ tab, panel: 'story', nodes: [] });
   }
 
-  saveAsScenario(): void {
+  saveAsScenario(incident: string): void {
+    this.tests.included = [incident];
     this.tests.pane = 'by_hand';
     this.tests.wantsFile = true;
     this.openTab('tests');
@@ -213,9 +235,7 @@ export class Desk {
 
   /** Makes the lesson from its class, which the second script brings. */
   addLesson(Made: typeof Lesson): Lesson {
-    const { faults, exporter, followed } = this;
-    const follow = (table: string | null) => this.show({ follow: table });
-    return (this.lesson ??= new Made({ faults, exporter, followed, follow }));
+    return (this.lesson ??= new Made(this));
   }
 
   /** The map shows a client on each side of a cut. */

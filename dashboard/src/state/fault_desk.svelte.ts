@@ -272,5 +272,6 @@ export class FaultDesk {
   async #loadCapabilities(): Promise<void> {
     const outcome = await this.api.capabilities();
     if (outcome.ok) this.capabilities = outcome.value;
+    else setTimeout(() => (this.#chaosAnswers = false), kPlanAgainMs); // The next snapshot asks again.
   }
 }

@@ -2,246 +2,232 @@ import { untrack } from 'svelte';
 import type { Outcome } from '../api/call';
 import type { FaultOrder, LessonRecord } from '../api/chaos_api';
 import type { ExporterApi } from '../api/exporter_api';
-import type { Snapshot } from '../stream/types';
+import type { View } from '../view/address';
 import { nodeNames } from '../view/format';
 import { leaveDeadOf } from '../view/leave_dead';
-import { leavingPage, pageOf } from '../view/lesson';
+import { invitationOf, kChapters, placeToCut, stepAfter, weakestOf } from '../view/lesson';
 import { clientsToRead } from '../view/lesson_cap';
-import { ForwardOnly, type Notes, type Page, type Seen } from '../view/lesson_page';
-import { refillBarOf, RefillWatch, type Refill } from '../view/lesson_refill';
-import { backOf, kStep, progressOf, type Action, type Progress } from '../view/lesson_steps';
-import type { Place } from '../view/places';
-import type { RebuildBar } from '../view/rebuild_bar';
+import { kStep, type Action, type Notes, type Page, type Seen } from '../view/lesson_page';
+import { membersOf } from '../view/node_state';
+import { switchOf } from '../view/node_switch';
+import { awaitsRemoval } from '../view/operate';
 import { kCounterTable, votersOf, worstRange } from '../view/tables';
-import { isOpen } from '../view/words';
+import { tripOf, type Trip } from '../view/trip';
 import { CutClients } from './cut_clients.svelte';
 import type { FaultDesk } from './fault_desk.svelte';
 import type { Followed } from './followed.svelte';
+import type { NodeSwitches } from './node_switches.svelte';
 import { SharedStep, type Position } from './shared_step.svelte';
 import { TabMemory } from './tab_memory.svelte';
 
-/** The faults of the later steps last long enough to read and discuss them. */
-const kFaultS = 300;
-/** The cut lasts for a guess and five statements. */
+/** The partition lasts for a guess and five statements. */
 const kCutS = 1_200;
-/** chaosd keeps a step this much longer than its fault, and then begins the lesson anew. */
+/** chaosd keeps a chapter open this much longer than its fault, and then begins the lesson anew. */
 const kKeepS = 600;
 const kKeepSMax = 86_400;
+/** A fault that the stream does not show within this time after its order was never injected. */
+const kStartingMsMax = 15_000;
 const kConflict = 409;
 
+/** What the lesson needs of the desk. */
 interface Parts {
   faults: FaultDesk;
   exporter: ExporterApi;
   followed: Followed;
-  follow: (table: string | null) => void;
+  switches: NodeSwitches;
+  view: View;
+  teaches: boolean;
+  canAct: boolean;
 }
 
 /**
- * Runs the lesson for a first visit. chaosd keeps the step and the stream has the faults, so a
- * browser holds only its reader's guesses and recap. Each click first changes chaosd's record, which
- * only one of several clicks can do, and then injects or ends faults. On a cluster that is not
- * simulated, each fault shows its plan and asks first.
+ * Runs the lesson. chaosd keeps the open chapter, and its page follows from the stream. A click
+ * that injects a fault first changes chaosd's record, which only one of several clicks can do. On a
+ * cluster that is not simulated, each fault shows its plan and asks first.
  */
 export class Lesson {
-  readonly #parts: Parts;
+  readonly #desk: Parts;
   readonly #shared: SharedStep;
-  readonly #notes = new TabMemory<Notes>('lesson');
-  readonly #forward = new ForwardOnly();
-  readonly #refills = new RefillWatch();
-  /** They also serve a cut that the lesson has not made. */
+  readonly #memory = new TabMemory<Notes & { record: string; step: number }>('lesson');
+  /** They also serve a partition that the lesson has not made. */
   readonly clients: CutClients;
   /** The page that stays while a click is carried out. */
   #leaving = $state.raw<Page | null>(null);
-  isShown = $state.raw(false);
-  /** A click of this browser is being carried out. */
-  readonly busy: boolean = $derived(this.#leaving !== null);
   problem = $state.raw<string | null>(null);
+  /** This browser has ended the last chapter. */
+  isFinished = $state.raw(false);
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
-    this.#shared = new SharedStep(parts.faults.api);
-    const keepsClients = () => {
-      if (!this.isShown) return null;
-      // Once the cluster has recovered, the other steps need the map for their own table.
-      const isRecovering = parts.followed.snapshot?.judgement?.headline.unsure;
-      return this.step === kStep.healed || (isRecovering ? null : false);
-    };
-    this.clients = new CutClients(parts.exporter, parts.followed, keepsClients);
+  constructor(desk: Parts) {
+    this.#desk = desk;
+    this.#shared = new SharedStep(desk.faults.api);
+    this.clients = new CutClients(desk.exporter, desk.followed, {
+      keeps: () => (desk.teaches ? this.step === kStep.cut && this.#notes.isDone === true : null),
+      reads: () => desk.teaches && (this.step === kStep.write || this.step === kStep.cut),
+    });
   }
 
-  readonly #progress: Progress | null = $derived.by(() => {
-    const [{ record }, { snapshot }] = [this.#shared, this.#parts.followed];
-    return record && snapshot && progressOf(record, snapshot);
-  });
-  readonly #openCount: number = $derived.by(
-    () => this.#parts.followed.snapshot?.faults.filter(isOpen).length ?? 0,
+  readonly #record: string = $derived.by(
+    () => `${this.#shared.record?.revision}/${this.#shared.record?.step}`,
   );
-
-  /** One of `kStep`. */
-  readonly step: number = $derived(this.#progress?.step ?? kStep.write);
-  readonly hasBegun: boolean = $derived(this.step > kStep.write);
-  /** The table that the lesson is about; null before it has begun and while it is not shown. */
-  readonly table: string | null = $derived.by(() => {
-    const name = this.isShown && this.#shared.record?.table;
-    if (!name || this.step !== kStep.majority || this.#progress?.phase !== 'held')
-      return name || null;
-    const [range, { nodes }] = [worstRange(this.#parts.followed.ranges, name), this.#progress];
-    if (range && nodes.every((id) => votersOf(range).includes(id))) return name;
-    // The cluster may have moved a copy just before the kills. Then another table shows the point.
-    const stopped = this.#parts.followed.tables.filter(({ state }) => state === 'unavailable');
-    return (stopped.find((one) => one.name === name) ?? stopped[0])?.name ?? name;
+  readonly changedAtMs: number = $derived.by(() => this.#shared.record?.changed_at_ms ?? 0);
+  /** One of `kStep`. A fault that somebody makes by hand opens the chapter that explains it. */
+  readonly step: number = $derived.by(() => {
+    const [{ record }, { snapshot }, noted] = [
+      this.#shared,
+      this.#desk.followed,
+      this.#memory.value,
+    ];
+    const step = noted.record === this.#record ? noted.step : record?.step;
+    const known = kChapters.find((one) => one.step === step)?.step ?? kStep.none;
+    return record && snapshot ? stepAfter(known, this.changedAtMs, snapshot) : known;
   });
-  /** What the lesson wants under the nodes: a write's path or the rebuilding. null: no wish. */
-  readonly picture: 'path' | 'bar' | null = $derived.by(() => {
-    if (!this.isShown || !this.hasBegun) return null;
-    return this.step === kStep.dead ? 'bar' : 'path';
+  readonly hasBegun: boolean = $derived(this.step !== kStep.none);
+  /** The chapter is about a node that is down, and so needs the time axis. */
+  readonly showsTime: boolean = $derived(this.step === kStep.lose || this.step === kStep.rebuild);
+  readonly showsRebuild: boolean = $derived(this.step === kStep.rebuild);
+  readonly #notes: Partial<Notes> = $derived.by(() => {
+    const { record, step, ...notes } = this.#memory.value;
+    return record === this.#record && step === this.step ? notes : {};
   });
-  readonly back: Action | null = $derived.by(() => {
-    const { snapshot } = this.#parts.followed;
-    return this.#progress && snapshot && backOf(this.#progress, snapshot);
+  readonly #down: number[] = $derived.by(() => {
+    const { snapshot } = this.#desk.followed;
+    return membersOf(snapshot?.nodes ?? [])
+      .filter(
+        (node) => snapshot && !awaitsRemoval(node) && switchOf(node, snapshot).word === 'Start',
+      )
+      .map((node) => node.node_id);
   });
 
-  /** The table that the map follows unless the reader chooses another. */
-  readonly followedTable: string | null = $derived.by(() =>
-    this.clients.cut && this.clients.voters.length > 0 ? kCounterTable : this.table,
-  );
-
-  readonly #refill: Refill | null = $derived.by(() => {
-    const { snapshot, ranges } = this.#parts.followed;
-    const [{ emptied }, beganMs] = [this.#notes.value, this.#shared.record?.changed_at_ms];
-    const offersFault =
-      this.#progress?.phase === 'none' && (this.step === kStep.majority || this.step === kStep.cut);
-    if (!this.isShown || !offersFault || !emptied || !snapshot || !ranges || !beganMs) return null;
-    return this.#refills.follow(emptied, ranges, beganMs, snapshot.timestamp);
+  /** The table that the map follows in the open chapter, or in a partition; null: any. */
+  readonly followedTable: string | null = $derived.by(() => {
+    const { followed, teaches, view } = this.#desk;
+    const counts = this.clients.cut || (teaches && this.hasBegun && !this.showsTime);
+    if (counts && this.clients.voters.length > 0) return kCounterTable;
+    if (!teaches || this.#down.length === 0) return null;
+    const names = followed.tables.map(({ name }) => name);
+    const chosen = names.filter((name) => name === view.follow);
+    return weakestOf([...chosen, ...names], followed.ranges, this.#down);
   });
-  readonly refillBar: RebuildBar | null = $derived(this.#refill && refillBarOf(this.#refill));
 
-  /** What the step explains, or a text that says why that is not known. */
-  readonly #seen: Seen | string = $derived.by(() => {
-    const { followed, faults } = this.#parts;
-    const { snapshot, table, tables, writes } = followed;
-    const [progress, { failure }] = [this.#progress, this.#shared];
-    if (failure !== null) return `Its step cannot be read: ${failure}.`;
-    if (!progress || !snapshot) return '';
-    const [write] = writes;
-    if (!table || !write) return 'It is not known where the replicas are.';
-    const { counter, cut, results, isRefused } = this.clients;
-    const facts = {
-      subject: tables.find(({ name }) => name === this.table) ?? null,
-      canCut: faults.supports('net.partition'),
-      leaveDead: this.#leaveDead(snapshot, progress.nodes),
-      refill: this.#refill,
-      counter: isRefused || counter?.problem ? null : counter,
-    };
+  readonly #seen: Seen | null = $derived.by(() => {
+    const { followed, faults } = this.#desk;
+    const { snapshot, ranges, regions, writes } = followed;
+    if (!snapshot) return null;
+    const { counter, cut, results, isRefused, voters } = this.clients;
+    const [down, [write], { sinceMs = Infinity }] = [this.#down, writes, this.#notes];
+    const holders = voters.length > 0 ? voters : (write?.voters ?? []);
     return {
-      ...this.#notes.value,
-      ...progress,
-      ...facts,
-      snapshot,
-      table,
-      write,
-      writes,
-      cut,
-      results,
+      ...this.#notes,
+      ...{ snapshot, down, write, cut, results },
+      place: faults.supports('net.partition')
+        ? placeToCut(regions, holders, ranges?.ranges ?? [])
+        : undefined,
+      leaveDead: leaveDeadOf(snapshot, down, faults.capabilities?.max_duration_s),
+      counter: isRefused || counter?.problem ? null : counter,
+      added: counter?.results.findLast((one) => one.action === 'add' && one.sent_at_ms >= sinceMs),
     };
   });
 
-  readonly page: Page = $derived.by(() => {
-    if (this.#leaving) return this.#leaving;
-    const [seen, page] = [this.#seen, pageOf(this.step, this.#seen)];
-    if (typeof seen === 'string') return page;
-    const down = seen.snapshot.nodes.filter((node) => node.status?.code === 'down').length;
-    const situation = [this.#shared.record?.revision, seen.step, this.#openCount, down].join();
-    return this.#forward.follow(page, situation, seen.snapshot.timestamp);
+  /** The last write to the counter in this chapter. */
+  readonly added = $derived(this.#seen?.added);
+
+  /** What the open chapter says; null if none is open. */
+  readonly page: Page | null = $derived.by(() => {
+    const [seen, { record }] = [this.#seen, this.#shared];
+    const page = seen && kChapters.find(({ step }) => step === this.step)?.pageOf(seen);
+    if (this.#leaving || !page) return this.#leaving;
+    const { faults, timestamp } = seen.snapshot;
+    const hasBegun = (id: number) =>
+      faults.some(
+        (one) =>
+          one.node_id === id &&
+          one.created_at_ms >= this.changedAtMs &&
+          one.state !== 'queued' &&
+          one.state !== 'injecting',
+      );
+    const isStarting =
+      !record?.nodes.every(hasBegun) && timestamp - this.changedAtMs < kStartingMsMax;
+    return isStarting ? { text: page.text, button: 'Wait a moment…', action: null } : page;
   });
 
-  /** Replaces the banner's sentence about the lesson's cut, which would give the answer away. */
-  readonly banner: { text: string } | null = $derived.by(() => {
-    const { headline, partition } = this.#parts.followed.snapshot?.judgement ?? {};
-    const isAsking = this.isShown && this.step === kStep.cut && this.clients.cut !== null;
-    if (!isAsking || !partition || headline?.text !== partition.sentence) return null;
+  /** The picture of the counter, in the chapters that have one. */
+  readonly trip: Trip | null = $derived.by(() => {
+    const { followed, teaches } = this.#desk;
+    const isShown = teaches && this.hasBegun && followed.table?.name === kCounterTable;
+    return isShown && !this.showsTime && this.#seen ? tripOf(this.#seen, followed.writes) : null;
+  });
+
+  /** Invites on the first screen. In a partition, the judge's sentence would give the answer away. */
+  readonly banner: { title?: string; text: string } | null = $derived.by(() => {
+    const { snapshot, order, tables, ranges } = this.#desk.followed;
+    const { headline, partition } = snapshot?.judgement ?? {};
+    if (!this.hasBegun && headline?.code === 'all_well' && !headline.unsure) {
+      const ownRanges = tables.map(({ name }) => worstRange(ranges, name));
+      return invitationOf(
+        order.length,
+        ownRanges.map((range) => (range ? votersOf(range).length : 0)),
+      );
+    }
+    if (this.step !== kStep.cut || !partition || headline?.text !== partition.sentence) return null;
     return {
       text: `${nodeNames(partition.sides.at(-1)?.nodes ?? [])} cannot reach the other nodes.`,
     };
   });
 
-  /** Notes what later steps need of this one. Call it in an effect. */
-  takeNotes(): void {
-    const [seen, { finding }, notes] = [this.#seen, this.page, this.#notes.value];
-    if (typeof seen === 'string' || this.busy) return;
-    const { step, phase, nodes, snapshot } = seen;
-    if (step === kStep.write) return this.#notes.set({});
-    const [findings, guesses] = [{ ...notes.findings }, { ...notes.guesses }];
-    if (finding) findings[step] = finding;
-    if (findings[kStep.kill])
-      findings[kStep.write] = ['A write needs a majority.', 'Two of three copies were enough.'];
-    // A step that is taken again asks again.
-    if (phase === 'none') delete guesses[step];
-    let emptied = notes.emptied ?? null;
-    if (phase === 'held') {
-      const lost =
-        snapshot.healing?.replacement?.lost.filter(
-          (one) => nodes.includes(one.node_id) && one.left < one.replicas,
-        ) ?? [];
-      const had = lost.reduce((sum, one) => sum + one.replicas, 0);
-      emptied = had > 0 ? { nodes: lost.map((one) => one.node_id), had } : null;
-    }
-    this.#notes.set({ findings, guesses, emptied });
+  /** Why chaosd's record cannot be read; null if it can. */
+  get failure(): string | null {
+    return this.#shared.failure;
   }
 
-  /** Has both clients read once the cut has healed. Call it in an effect. */
-  readAfterHealing(): void {
+  /** Follows chaosd's record until the returned function is called. */
+  poll(): () => void {
+    return untrack(() => this.#shared.poll());
+  }
+
+  /** Notes how far the chapter has come, and has both clients read after healing. For an effect. */
+  observe(): void {
     const seen = this.#seen;
-    if (typeof seen === 'string' || this.clients.problem) return;
+    if (!seen || !this.#shared.record || this.#leaving) return;
+    this.note({
+      sinceMs: seen.sinceMs ?? seen.snapshot.timestamp,
+      ...(this.page?.isDone && { isDone: true }),
+    });
+    if (this.step !== kStep.cut || !this.#desk.canAct || this.clients.problem) return;
     for (const { node } of clientsToRead(seen))
       void untrack(() => this.clients.press(node, 'read'));
   }
 
-  /** Follows chaosd's step while the card is shown. Call it in an effect. */
-  show(): () => void {
-    // A fault that begins or ends often means a new step, so the effect reads again at once.
-    void this.#openCount;
-    this.isShown = true;
-    const stop = untrack(() => this.#shared.poll());
-    return () => {
-      stop();
-      this.isShown = false;
-    };
+  note(notes: Partial<Notes>): void {
+    this.#memory.set({ record: this.#record, step: this.step, ...this.#notes, ...notes });
   }
 
-  /** Returns whether the lesson has done what `action` says, or asks for consent to do it. */
-  async act(action: Action): Promise<boolean> {
-    const { record } = this.#shared;
-    const notes = this.#notes.value;
-    if (action.does === 'follow') this.#parts.follow(null);
-    else if (action.does === 'press') await this.clients.press(action.node, action.action);
-    else if (action.does === 'guess')
-      this.#notes.set({ ...notes, guesses: { ...notes.guesses, [this.step]: action.choice } });
-    else if (this.busy || !record) return false;
-    else {
-      this.problem = null;
-      this.#leaving = leavingPage(this.page, action);
-      try {
-        if (action.does === 'kill') await this.#kill(record, action.step, action.nodes);
-        else if (action.does === 'cut') await this.#cut(record);
-        else if (action.does === 'keep') await this.#move(record, { ...record, step: action.step });
-        else await this.#endFaults(record, action.step);
-      } finally {
-        this.#leaving = null;
-      }
+  async act(action: Action): Promise<void> {
+    const [{ record }, { faults, switches }] = [this.#shared, this.#desk];
+    if (action.does === 'press') return this.clients.press(action.node, action.action);
+    if (this.#leaving || !record) return;
+    this.problem = null;
+    this.isFinished = action.does === 'finish';
+    if (action.does === 'open')
+      return void (await this.#move(record, { step: action.step, nodes: [] }));
+    const button = 'step' in action ? 'Checking the plan…' : 'Wait a moment…';
+    this.#leaving = { text: [], ...this.page, button, action: null };
+    try {
+      if (action.does === 'end') await Promise.all(action.faults.map((one) => faults.undo(one)));
+      else if ('step' in action) await this.#inject(record, action);
+      else await Promise.all(action.nodes.map((id) => switches.press(id)));
+      if (action.does === 'finish' && !faults.error)
+        await this.#move(record, { step: kStep.none, nodes: [] });
+    } finally {
+      this.#leaving = null;
     }
-    return this.problem === null;
-  }
-
-  #leaveDead(snapshot: Snapshot, nodes: number[]) {
-    return leaveDeadOf(snapshot, nodes, this.#parts.faults.capabilities?.max_duration_s);
   }
 
   /** Returns the new record, or null. That another browser was faster is no problem. */
-  async #move({ revision }: LessonRecord, to: Position): Promise<LessonRecord | null> {
-    const { snapshot } = this.#parts.followed;
-    const faultS =
-      snapshot && to.step !== kStep.cut ? this.#leaveDead(snapshot, to.nodes).durationS : kCutS;
+  async #move(
+    { revision }: LessonRecord,
+    to: Position,
+    faultS = kCutS,
+  ): Promise<LessonRecord | null> {
     const outcome = await this.#shared.move(revision, to, Math.min(faultS + kKeepS, kKeepSMax));
     if (outcome.ok) return outcome.value;
     if (outcome.status !== kConflict)
@@ -249,107 +235,43 @@ export class Lesson {
     return null;
   }
 
-  /** Ends the step's faults and goes to `step`. The record names their nodes until they end. */
-  async #endFaults(record: LessonRecord, step: number): Promise<void> {
-    const own = this.#progress?.faults ?? [];
-    const claimed = own.length > 0 ? await this.#move(record, record) : record;
-    if (!claimed) return;
-    const ended = await Promise.all(own.map((fault) => this.#parts.faults.undo(fault)));
-    if (ended.includes(false)) this.problem = 'A fault of the lesson has not ended. Try again.';
-    else
-      await this.#move(claimed, { step, table: step > kStep.write ? record.table : '', nodes: [] });
-  }
-
-  async #kill(record: LessonRecord, step: number, nodes: number[]): Promise<void> {
-    const { snapshot, table } = this.#parts.followed;
-    if (!snapshot || !table) return;
-    const seconds = step <= kStep.dead ? this.#leaveDead(snapshot, nodes).durationS : kFaultS;
-    const to = { step, table: table.name, nodes };
-    await this.#inject(
-      `Kill ${nodeNames(nodes)}`,
-      { kind: 'kill', duration_s: seconds },
-      record,
-      to,
-    );
-  }
-
-  async #cut(record: LessonRecord): Promise<void> {
-    const place = await this.#pickCut();
-    if (!place) {
-      this.problem = 'No part of this cluster can be cut off while a table goes on in the rest.';
-      return;
-    }
-    const { name, nodes, table } = place;
-    const peers = this.#parts.followed.order.filter((id) => !nodes.includes(id));
-    const fault = { kind: 'net.partition', peers, duration_s: kCutS } as const;
-    await this.#inject(`Cut off ${name}`, fault, record, { step: kStep.cut, table, nodes });
-  }
-
   /**
-   * Picks what to cut off: the smallest region, or else a node, with a replica of a table that the
-   * exporter predicts will stay available without it. Prefers the followed table.
+   * Plans a fault, opens its chapter, and only then injects it. If chaosd refuses the fault, the
+   * lesson moves back. Without an answer it stays, because the fault may have begun.
    */
-  async #pickCut(): Promise<(Place & { table: string }) | null> {
-    const { followed, exporter } = this.#parts;
-    const voters = [...(followed.writes[0]?.voters ?? []), ...this.clients.voters].filter(
-      (id, index, all) => all.indexOf(id) === index,
-    );
-    const places: Place[] = [
-      ...followed.regions
-        .filter(({ nodes }) => 2 * nodes.length < followed.order.length)
-        .reverse()
-        .sort((a, b) => a.nodes.length - b.nodes.length)
-        .map(({ name, nodes }) => ({ name: `region ${name}`, nodes })),
-      ...voters.map((id) => ({ name: `n${id}`, nodes: [id] })),
-    ];
-    // The clients need a copy of the counter on the smaller side, and its majority on the other.
-    const suits = ({ nodes }: Place) =>
-      this.clients.voters.filter((id) => nodes.includes(id)).length === 1;
-    places.sort((a, b) => Number(suits(b)) - Number(suits(a)));
-    for (const place of places) {
-      const outcome = await exporter.impact({ nodes: place.nodes, from: [], forecast: true });
-      if (!outcome.ok || outcome.value.system_ranges?.includes('liveness')) continue;
-      const table = [followed.table, ...followed.tables].find((one) => {
-        const range = one && worstRange(followed.ranges, one.name);
-        if (!range || outcome.value.tables.includes(range.table)) return false;
-        // The forecast names only the user's tables, so the probe's need this count.
-        const there = votersOf(range).filter((id) => place.nodes.includes(id)).length;
-        return there > 0 && 2 * there < votersOf(range).length;
-      });
-      if (table) return { ...place, table: table.name };
-    }
-    return null;
-  }
-
-  /**
-   * Plans a fault on the nodes of `to`, moves the lesson there, and only then injects the fault.
-   * If chaosd refuses the fault, the lesson moves back. Without an answer it stays, because the
-   * fault may have begun.
-   */
-  async #inject(
-    title: string,
-    fault: Pick<FaultOrder, 'kind' | 'duration_s' | 'peers'>,
-    record: LessonRecord,
-    to: Position,
-  ): Promise<void> {
-    const { faults, followed, follow } = this.#parts;
+  async #inject(record: LessonRecord, action: Action & { does: 'kill' | 'cut' }): Promise<void> {
+    const { faults, followed } = this.#desk;
+    const { snapshot, order: all } = followed;
+    if (!snapshot) return;
+    const maxS = faults.capabilities?.max_duration_s ?? Infinity;
+    const { name, nodes } =
+      'place' in action ? action.place : { ...action, name: nodeNames(action.nodes) };
     const order: FaultOrder = {
-      ...fault,
-      select: { node_ids: to.nodes, mode: 'all' },
-      duration_s: Math.min(fault.duration_s, faults.capabilities?.max_duration_s ?? Infinity),
+      select: { node_ids: nodes, mode: 'all' },
+      ...(action.does === 'kill'
+        ? { kind: 'kill', duration_s: leaveDeadOf(snapshot, nodes, maxS).durationS }
+        : {
+            kind: 'net.partition',
+            peers: all.filter((id) => !nodes.includes(id)),
+            duration_s: Math.min(kCutS, maxS),
+          }),
     };
     let from = record;
+    const before = { step: this.step, nodes: [] };
     const around = async (inject: () => Promise<Outcome<unknown>>): Promise<Outcome<unknown>> => {
-      const moved = await this.#move(from, to);
+      const moved = await this.#move(from, { step: action.step, nodes }, order.duration_s);
       if (!moved) return { ok: true, value: null };
-      follow(null);
       const outcome = await inject();
       const isRefused = !outcome.ok && outcome.status !== null && outcome.status < 500;
-      if (isRefused) from = (await this.#move(moved, from)) ?? from;
+      if (isRefused) from = (await this.#move(moved, before)) ?? from;
       return outcome;
     };
     const isWanted = () => this.#shared.record?.revision === record.revision;
-    const asks = followed.snapshot?.cluster.simulated !== true;
-    await faults.planAndInject(title, order, { asks, isWanted, around });
+    const title = `${action.does === 'kill' ? 'Kill' : 'Cut off'} ${name}`;
+    await faults.planAndInject(title, order, {
+      asks: snapshot.cluster.simulated !== true,
+      isWanted,
+      around,
+    });
   }
 }

@@ -25,6 +25,8 @@ export class Replay {
   /** The moment whose part is being read. */
   #wanted: number | null = null;
   at = $state.raw(0);
+  /** Nothing before this time is shown, because it belongs to an earlier incident. */
+  earliest = $state.raw(0);
   playing = $state.raw(false);
   speed = $state.raw(1);
   loading = $state.raw(false);
@@ -94,9 +96,12 @@ export class Replay {
     this.playing = this.tape !== null && !still;
   }
 
-  /** From shortly before `at`. */
+  /** Plays the incident that began at `at`, without the snapshots that still tell of an earlier one. */
   playFrom(at: number): void {
-    this.seek(at - kBeforeMs);
+    this.seek(at);
+    const isEarlier = () => (this.moment?.snapshot.judgement?.incident?.started_at_ms ?? 0) < at - kBeforeMs;
+    for (let last = -Infinity; isEarlier() && last < this.at && this.at < at + kPart.beforeMs; this.step(1)) last = this.at;
+    this.earliest = this.at;
     this.play();
   }
 
@@ -112,7 +117,7 @@ export class Replay {
   seek(at: number): void {
     const { from = null, to = null } = this.history ?? {};
     if (from === null || to === null) return;
-    const moment = Math.min(this.#around ? to : (this.tape?.to ?? to), Math.max(from, at));
+    const moment = Math.min(this.#around ? to : (this.tape?.to ?? to), Math.max(from, this.earliest, at));
     if (this.#wanted !== null) this.#wanted = moment;
     else if (this.#around && (moment < this.#part.from || moment > this.#part.to))
       void this.openIn(this.#around, moment, this.#part.nodes);
@@ -177,6 +182,7 @@ export class Replay {
     this.#around = around;
     this.source = source;
     this.tape = tape;
+    this.earliest = 0;
     this.seek(at);
   }
 }

@@ -15,7 +15,7 @@ export interface ScenarioDraft {
   scenario: Scenario;
   /** All its reports are closed, so it has its expectations. */
   isComplete: boolean;
-  /** Why a run of it may not pass. */
+  /** What was left out, and why a run of it may not pass. */
   warnings: string[];
 }
 
@@ -36,12 +36,21 @@ export async function draftOf(
   const reports = await valuesOf(reportIds.map((id) => exporter.report(id)));
   if (typeof reports === 'string') return reports;
   const reported = reports.flatMap((one) => one.faults);
-  const faults = await valuesOf(
-    [...new Set(reported.map(({ id }) => id))].map((id) => api.fault(id)),
+  // A run cannot judge a fault without an effect. That is only known once the fault has ended.
+  const idle = reported.filter((one) => one.doubt && one.ended_at_ms !== null);
+  const ids = new Set(
+    reported.map(({ id }) => id).filter((id) => !idle.some((one) => one.id === id)),
   );
+  const faults = await valuesOf([...ids].map((id) => api.fault(id)));
+  const warnings = [
+    ...new Set(idle.map(({ doubt }) => stop(`A fault without an effect is left out: ${doubt}`))),
+  ];
   if (typeof faults === 'string') return faults;
   const steps = stepsOf(faults, snapshot);
-  if (steps.length === 0) return 'no fault has taken effect';
+  if (steps.length === 0)
+    return reportIds.length > 0
+      ? (idle[0]?.doubt ?? 'no fault has taken effect')
+      : 'choose an incident';
 
   const names = steps
     .flatMap((step) => step.faults ?? [])
@@ -61,8 +70,7 @@ export async function draftOf(
     summary: 'These faults were made by hand.',
     order,
   };
-  if (reports.some((one) => !one.closed_at_ms))
-    return { scenario, isComplete: false, warnings: [] };
+  if (reports.some((one) => !one.closed_at_ms)) return { scenario, isComplete: false, warnings };
 
   const plan = await api.planExperiment(order);
   const risks = plan.ok ? plan.value.steps.flatMap((step) => step.plan?.risks ?? []) : [];
@@ -72,9 +80,6 @@ export async function draftOf(
   scenario.accept = [...accept];
   order.expect = expectationsOf(reports, steps, accept.has('quorum_loss'));
   scenario.summary += ' The cluster met these expectations, and the times have a margin.';
-  const warnings = reported.flatMap(({ doubt }) =>
-    doubt ? `A run may end with “cannot tell”: ${doubt}` : [],
-  );
-  if (!plan.ok) warnings.push(`chaosd cannot plan it now: ${plan.sentence}`);
-  return { scenario, isComplete: true, warnings: [...new Set(warnings)].map(stop) };
+  if (!plan.ok) warnings.push(stop(`chaosd cannot plan it now: ${plan.sentence}`));
+  return { scenario, isComplete: true, warnings };
 }

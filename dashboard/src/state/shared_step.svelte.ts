@@ -5,7 +5,7 @@ const kReadEveryMs = 1_000;
 const kAfterFailureMs = 5_000;
 
 /** The part of chaosd's record of the lesson that a browser chooses. */
-export type Position = Pick<LessonRecord, 'step' | 'table' | 'nodes'>;
+export type Position = Pick<LessonRecord, 'step' | 'nodes'>;
 
 /** Reads and changes the lesson's step, which chaosd keeps so that all browsers show the same. */
 export class SharedStep {
@@ -42,7 +42,7 @@ export class SharedStep {
 
   /** Moves the lesson, unless it has changed since `revision`. It stays there for `keepS`. */
   async move(revision: number, to: Position, keepS: number): Promise<Outcome<LessonRecord>> {
-    const order = { revision, step: to.step, table: to.table, nodes: to.nodes, duration_s: keepS };
+    const order = { revision, ...to, duration_s: keepS };
     const outcome = await this.#take(this.#api.changeLesson(order));
     if (!outcome.ok) await this.read();
     return outcome;

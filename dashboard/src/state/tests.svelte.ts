@@ -24,6 +24,8 @@ export class Tests {
   );
   /** The faults that were made by hand are to be downloaded as soon as their scenario is complete. */
   wantsFile = $state.raw(false);
+  /** The reports whose faults that scenario repeats; null: the latest. */
+  included = $state.raw<string[] | null>(null);
   readonly #exporter: ExporterApi;
   readonly #chaos: ChaosApi;
 

@@ -206,12 +206,25 @@ export function valueOf({ fields }: Draft, { name, value }: Field): number | str
   return given === undefined ? value : given;
 }
 
+/** What a button does to its target, where a kind's word is no verb. */
+const kOrders: Partial<Record<FaultKind, string>> = {
+  'net.loss': 'Drop packets of',
+  'net.bandwidth': 'Limit the bandwidth of',
+  'cpu.throttle': 'Limit the CPU of',
+  'memory.pressure': 'Limit the memory of',
+  'disk.fill': 'Fill the disk of',
+  'disk.slow': 'Slow the disk of',
+  'disk.stall': 'Stall the disk of',
+  'client.ambiguous': 'Lose commit replies of',
+};
+
 /** Returns the words on the button of a fault: "Kill n2", or with its delay "Add 100 ms to n4". */
 export function orderName(draft: Draft, targets: string): string {
   const { word, fields } = entryOf(draft.kind);
   const field = fields.find(({ name }) => name === 'latency_ms');
   const delay = field ? valueOf(draft, field) : null;
-  return typeof delay === 'number' ? `Add ${count(delay)} ms to ${targets}` : `${word} ${targets}`;
+  if (typeof delay === 'number') return `Add ${count(delay)} ms to ${targets}`;
+  return `${kOrders[draft.kind] ?? word} ${targets}`;
 }
 
 /** The order for chaosd; null while something is missing. */

@@ -29,12 +29,12 @@ export interface Cut {
   voters: number[];
 }
 
-/** Places a client on each side, in the map's order. It prefers a node with a copy of the counter. */
+/** Places a client on each side. Only the minority's prefers a node with a replica, for old data. */
 export function cutOf(partition: Partition, regions: Region[], voters: number[]): Cut {
   const order = regions.flatMap(({ nodes }) => nodes);
   const clients = partition.sides.map(({ nodes: side, majority }): CutClient => {
     const own = order.filter((id) => side.includes(id));
-    const node = own.find((id) => voters.includes(id)) ?? own[0] ?? 0;
+    const node = own.find((id) => voters.includes(id) !== majority) ?? own[0] ?? 0;
     const region = regions.find(({ nodes }) => nodes.includes(node));
     const place = region?.nodes.every((id) => side.includes(id)) ? region.name : '';
     const [name, where] = place ? [`region ${place}`, `in ${place}`] : [`n${node}`, `on n${node}`];
@@ -53,25 +53,33 @@ export function resultsOf(
   return results.filter((one) => one.action === action && side.includes(one.node_id));
 }
 
-/** Words a result. `error` is the server's own text, unless the time has simply run out. */
+/** Words a result. `note` has the server's own error, unless the time has simply run out. */
 export function resultWords(result: CounterResult): {
   figure: string;
   rest: string;
   tone: Colour;
-  error: string;
+  note: string;
 } {
   const { action, outcome, took_ms: ms, value, error } = result;
-  const took = ms < 1_000 ? `${ms} ms` : `${Math.round(ms / 1_000)} s`;
-  if (outcome === 'answered' && action === 'read_old') {
+  if (outcome === 'answered') {
     const when = result.cut_since_ms === null ? 'some seconds earlier' : 'before the cut';
-    return { figure: count(value), rest: `, from ${when}`, tone: 'risk', error };
+    const rest = { add: 'committed', read: 'came back', read_old: `from ${when}` }[action];
+    return { figure: count(value), rest, tone: action === 'read_old' ? 'risk' : 'good', note: '' };
   }
-  if (outcome === 'answered')
-    return { figure: count(value), rest: `, in ${took}`, tone: 'good', error };
   if (outcome !== 'no_answer')
-    return { figure: outcome === 'not_sent' ? 'not sent' : 'error', rest: '', tone: 'hurt', error };
-  const rest = ` after ${took}${action === 'add' ? '; outcome unknown' : ''}`;
-  return { figure: 'no answer', rest, tone: 'hurt', error: error.startsWith('57014') ? '' : error };
+    return {
+      figure: outcome === 'not_sent' ? 'Not sent' : 'Error',
+      rest: '',
+      tone: 'hurt',
+      note: error,
+    };
+  const note = `${action === 'add' ? 'It may still commit later.' : ''} ${error.startsWith('57014') ? '' : error}`;
+  return {
+    figure: 'No answer',
+    rest: `after ${Math.round(ms / 1_000)} s`,
+    tone: 'hurt',
+    note: note.trim(),
+  };
 }
 
 /** Returns a read that has missed a write which was confirmed before the read was sent. */

@@ -58,31 +58,30 @@ const kLatency: Plan = {
 const kTables: Plan = {
  column: 'silent', name: 'Tables', term: 'tables', tone: 'hurt', share: 1, least: 4, format: (some) => `${count(some)} gave no answer` };
 const kMissing = rangesLane('underreplicated', 'Under-replicated', 'underreplicated', 'risk', 1.4);
-const kUnavailable = rangesLane('unavailable', 'Without quorum', 'quorum', 'hurt');
+const kUnavailable = rangesLane('unavailable', 'Unavailable ranges', 'unavailable', 'hurt');
 const kUnled = rangesLane('unled', 'No leaseholder', 'unled', 'risk');
 const kLeases = rangesLane('leases', 'Leases', 'leaseholder', 'none', 1.7);
 /** A lane without a colour is at least this many times as high as its lowest value. */
 const kHeadroom = 3;
 
-/** Returns the main lanes, with that of the tables if they are measured; with `isAll`, all lanes. */
-export function lanesOf(scene: Scene, span: Span, nodeId: number | null, isAll = false): Lane[] {
+/** Which lanes are wanted beside the two main ones: none, that of under-replicated ranges, or all. */
+export type More = 'none' | 'missing' | 'all';
+
+/** Returns the lanes of the cluster, or of one node. */
+export function lanesOf(scene: Scene, span: Span, nodeId: number | null, more: More = 'none'): Lane[] {
   const { name, failed, term } = clientsOf(scene.snapshot);
   const clients = { term, share: 1 };
-  const plans: Plan[] = [
-    { ...clients, column: 'failing', name: failed, tone: 'hurt', least: 25, format: percent },
-    kLatency,
-    nodeId === null ? kMissing : kLeases,
-  ];
-  if (isAll && nodeId === null) {
-    const format = (rate: number) => `${count(Math.round(rate))} per second`;
-    const rate: Plan = { ...clients, column: 'rate', name, tone: 'none', least: 1, format };
-    plans.push(kUnavailable, kUnled, rate);
-  }
-  const lanes = plans.map((plan) =>
-    laneOf(plan, nodeId === null ? plan.column : nodeColumn(nodeId, plan.column), scene, span),
-  );
-  const checks = nodeId === null && scene.snapshot.table_checks;
-  return checks ? [tablesLane(checks, scene, span), ...lanes] : lanes;
+  const failing: Plan = { ...clients, column: 'failing', name: failed, tone: 'hurt', least: 25, format: percent };
+  if (nodeId !== null)
+    return [failing, kLatency, kLeases].map((plan) => laneOf(plan, nodeColumn(nodeId, plan.column), scene, span));
+  const format = (rate: number) => `${count(Math.round(rate))} per second`;
+  const rate: Plan = { ...clients, column: 'rate', name, tone: 'none', least: 1, format };
+  const others = { none: [], missing: [kMissing], all: [kMissing, kLatency, kUnled, rate] }[more];
+  const lanes = [kUnavailable, failing, ...others].map((plan) => laneOf(plan, plan.column, scene, span));
+  const checks = scene.snapshot.table_checks;
+  // An outage that was only measured must not hide behind a green line.
+  const isNeeded = more === 'all' || (!lanes[0]?.peak && scene.history.highest('silent', span.from, span.to) > 0);
+  return checks && isNeeded ? [...lanes, tablesLane(checks, scene, span)] : lanes;
 }
 
 /** Returns the lane of the tables that did not answer. It names an outage, or else a pause. */
@@ -129,7 +128,9 @@ function laneOf({ least, ...plan }: Plan, column: string, scene: Scene, span: Sp
   const max = Math.max(least, value, plan.tone === 'none' ? lowest * kHeadroom : 0);
   const isCalm = plan.tone === 'none' && value <= max * 0.6;
   const lasted = column === 'failing' ? failedFor(scene.whole, to) : '';
-  const text = `${isCalm || lasted ? 'Up to ' : ''}${plan.format(value)}${lasted}`;
+  // The banner has the present value, which may be lower.
+  const hasFallen = plan.tone !== 'none' && values.slice(top).some((one) => one && one < value);
+  const text = `${isCalm || lasted || hasFallen ? 'Up to ' : ''}${plan.format(value)}${lasted}`;
   return { ...plan, column, max, peak: { from, to, plateau, value, text, isCalm } };
 }
 

@@ -27,7 +27,7 @@ export interface Layout {
   cardPadding: number;
   cardGap: number;
   regionGap: number;
-  /** The middle of each card, from left to right. A wrapped map draws no path, and has none. */
+  /** The middle of each card, from left to right. A wrapped map has them only in columns. */
   middles: number[];
   /** How many cards a row of a wrapped map has. */
   across: number;
@@ -83,7 +83,11 @@ function wrappedLayout(regions: number[], squares: Amounts, { width, em }: Room)
     ...grid,
     across,
     hasColumns,
-    middles: [],
+    middles: hasColumns
+      ? regions.flatMap((size, index) =>
+          Array<number>(size).fill(index * (cardWidth + cardGap) + cardWidth / 2),
+        )
+      : [],
     footHeight: 0,
   };
 }

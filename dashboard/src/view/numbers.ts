@@ -2,7 +2,6 @@ import { recentClients } from '../stream/load';
 import type { Snapshot } from '../stream/types';
 import { count, kUnknown, nodeNames, percent } from './format';
 import { nodesAt } from './node_state';
-import { placeNames } from './places';
 import type { Scene } from './scene';
 import { clientsOf, type Term, type Tone } from './words';
 
@@ -66,15 +65,8 @@ function clients({ snapshot }: Scene): Figure {
     value: percent(failing, '').replace('under ', '<'),
     unit: failing === null ? '' : '%',
     tone: failing ? 'hurt' : 'none',
-    note: (snapshot.judgement?.all_clients?.where ?? leftOut(snapshot)) || notes[source],
+    note: snapshot.judgement?.all_clients?.where || notes[source],
   };
-}
-
-function leftOut({ nodes }: Snapshot): string {
-  const ids = nodes
-    .filter(({ status }) => (status?.clients_now ?? status?.clients)?.left_out)
-    .map((node) => node.node_id);
-  return ids.length > 0 ? `except ${placeNames(nodes, ids)}` : '';
 }
 
 function ranges({ snapshot, ranges: listed }: Scene): Figure {

@@ -96,7 +96,7 @@ export function planWords(
   const outcome = forecast.sentence;
   const harmless = worst
     ? entryOf(kind).does.replace(/\.$/, '')
-    : 'No table would lose its majority';
+    : 'No table would lose its quorum';
   return {
     title: loses ? worst + lost : harmless,
     text: [...[outcome, ...harms.map((one) => one.sentence)].map(stop), reverted].join(' '),

@@ -1,13 +1,14 @@
 import type { Snapshot } from '../stream/types';
-import { count, duration, nodeNames, plural, stopwatch } from './format';
+import { count, duration, nodeNames, stopwatch } from './format';
 import { kDefaultTimeUntilDeadMs } from './leave_dead';
 import { capital, stop } from './words';
 
-/** Describes the bar under the nodes: the countdown to a node's death, then the rebuilding. */
+/** Describes the bar under the nodes: the countdown to the rebuilding, then its progress. */
 export interface RebuildBar {
   stage: string;
   tone: 'good' | 'risk' | 'hurt' | 'plain';
-  /** The large figure, and the words after it. */
+  /** The large figure, and the words before and after it. */
+  lead?: string;
   figure: string;
   text: string;
   /** The words at the right end. With a tone, they get its sign. */
@@ -40,15 +41,15 @@ export function rebuildBarOf(snapshot: Snapshot, now: number): RebuildBar | null
   const { rebuild } = snapshot.judgement ?? {};
   const { replacement } = snapshot.healing ?? {};
   if (!rebuild) return null;
-  const { stage, outlook, dead_at_ms: deadAt } = rebuild;
+  const { stage, outlook } = rebuild;
   const { total = 0, rebuilt = 0, done_at_ms: doneAt = null } = replacement ?? {};
   const bar: RebuildBar = {
     stage,
     tone: 'good',
     figure: replacement ? `${count(rebuilt)} of ${count(total)}` : 'Not known:',
     text: replacement
-      ? `${total === 1 ? 'copy' : 'copies'} rebuilt`
-      : 'how many copies are rebuilt',
+      ? `${total === 1 ? 'replica' : 'replicas'} rebuilt`
+      : 'how many replicas are rebuilt',
     outlook,
     outlookTone: null,
     share: rebuilt > 0 && total > 0 ? Math.min(1, rebuilt / total) : null,
@@ -58,22 +59,44 @@ export function rebuildBarOf(snapshot: Snapshot, now: number): RebuildBar | null
       .trim(),
     note: settingNote(snapshot.cluster),
   };
+  // Each node has its own countdown, which ends at the first replica that is rebuilt in its place.
+  const starts = (snapshot.judgement?.next ?? []).filter(({ code }) => code === 'copying');
+  const waiting = (replacement?.lost ?? [])
+    .filter((one) => !one.back_at_ms && one.dead_at_ms && one.left > 0 && one.left === one.replicas)
+    .map(({ node_id: id }) => {
+      const start = starts.find(({ nodes }) => nodes.includes(id));
+      return { id, ms: (start?.at_ms ?? now) - now };
+    })
+    .sort((a, b) => a.ms - b.ms);
+  const later = (some: typeof waiting) =>
+    some
+      .map(({ id, ms }) => `n${id}’s ${ms > 0 ? `in about ${stopwatch(ms)}` : 'soon'}`)
+      .join(', ');
   switch (stage) {
-    case 'waiting': {
-      const text = `until the cluster declares ${nodeNames(rebuild.nodes)} dead`;
-      const whole = snapshot.cluster.time_until_store_dead_ms;
-      if (!deadAt || !whole) return { ...bar, tone: 'risk', figure: 'Waiting', text, share: null };
-      const share = Math.min(1, Math.max(0, 1 - (deadAt - now) / whole));
-      return { ...bar, tone: 'risk', figure: stopwatch(Math.max(0, deadAt - now)), text, share };
+    case 'waiting':
+    case 'copying': {
+      if (stage === 'copying' || rebuilt > 0)
+        return {
+          ...bar,
+          stage: 'copying',
+          share: bar.share ?? 0,
+          outlook: later(waiting) || (doneAt ? timeLeft(doneAt - now) : ''),
+        };
+      const [[first, ...others], whole] = [waiting, snapshot.cluster.time_until_store_dead_ms];
+      if (!first || !whole) {
+        const text = `until the cluster declares ${nodeNames(rebuild.nodes)} dead`;
+        return { ...bar, tone: 'risk', figure: 'Waiting', text, share: null };
+      }
+      return {
+        ...bar,
+        tone: 'risk',
+        lead: `Re-replication starts${first.ms > 0 ? ' in about' : ''}`,
+        figure: first.ms > 0 ? stopwatch(first.ms) : 'soon',
+        text: others.length > 0 ? `for n${first.id}’s replicas` : '',
+        outlook: later(others),
+        share: Math.min(1, Math.max(0, 1 - first.ms / whole)),
+      };
     }
-    case 'copying':
-      // The copies of a node that is not dead yet wait for that, however fast the others are made.
-      if (
-        rebuild.nodes.length > 1 &&
-        replacement?.lost.some((one) => !one.back_at_ms && Number(one.dead_at_ms) > now)
-      )
-        return { ...bar, share: bar.share ?? 0, outlook: 'some wait until their node is dead' };
-      return { ...bar, share: bar.share ?? 0, outlook: doneAt ? timeLeft(doneAt - now) : outlook };
     case 'rebuilt':
       return { ...bar, outlook: outlook || 'done', outlookTone: 'good' };
     case 'partly':
@@ -86,24 +109,4 @@ export function rebuildBarOf(snapshot: Snapshot, now: number): RebuildBar | null
     case 'unknown':
       return { ...bar, tone: 'plain' };
   }
-}
-
-/**
- * Returns the words for the empty place beside the nodes, or null if there is none. A cluster of
- * three always keeps that place, so that no node moves when the copies have nowhere to go.
- */
-export function emptyPlaceOf(
-  snapshot: Snapshot,
-  nodes: number,
-): { isNeeded: boolean; title: string; text: string } | null {
-  if (snapshot.judgement?.rebuild?.stage !== 'nowhere')
-    return nodes === 3 ? { isNeeded: false, title: '', text: 'Room for a fourth node' } : null;
-  const { nodes_needed: needed = 1, needed_in: place } = snapshot.healing?.replacement ?? {};
-  const one = nodes === 3 ? 'A fourth node' : 'Another node';
-  const who = needed > 1 ? plural(needed, 'more node') : one;
-  return {
-    isNeeded: true,
-    title: 'No free node',
-    text: `${who}${place ? ` in ${place}` : ''} would take the copies`,
-  };
 }

@@ -1,5 +1,5 @@
 import type { CheckedTable, Range, Ranges, Snapshot, TableRanges } from '../stream/types';
-import { count, duration, plural } from './format';
+import { count, plural } from './format';
 import { placesOf } from './places';
 import { withSharedRange } from './shared_range';
 
@@ -15,7 +15,7 @@ export interface TableLook {
 
 const kTableLooks: Record<TableLook['state'], Pick<TableLook, 'sign' | 'meaning'>> = {
   available: { sign: '✓', meaning: 'available' },
-  degraded: { sign: '!', meaning: 'lacks a copy' },
+  degraded: { sign: '!', meaning: 'lacks a replica' },
   one_side: { sign: '◐', meaning: 'works on one side' },
   unavailable: { sign: '✕', meaning: 'unavailable' },
   unknown: { sign: '?', meaning: 'not known' },
@@ -163,13 +163,4 @@ export function unavailableOf(looks: TableLook[], snapshot: Snapshot): Unavailab
     .sort()
     .map((name) => ({ name, check: checks?.tables.find((one) => one.name === name) }));
   return { listed, more: total - listed.length };
-}
-
-/** Says how long a table has not answered: as a span, if it went unasked for a while before that. */
-export function silenceOf({ silence }: CheckedTable, now: number): string {
-  const kUnaskedMsMax = 6_000;
-  if (!silence) return 'no answer';
-  const [least, most] = [now - silence.since_ms, now - silence.answered_at_ms];
-  if (most - least <= kUnaskedMsMax) return `no answer for ${duration(least)}`;
-  return `no answer for ${Math.max(0, Math.floor(least / 1_000))}–${Math.ceil(most / 1_000)} s`;
 }

@@ -92,7 +92,7 @@ export function countOf(write: Write, table: string, isApart = false): Count {
   // Replicas that are behind are counted only as far as the commit depends on them.
   const needed = Math.min(reached, Math.floor(voters.length / 2) + 1);
   const answering = outcome === 'commits' ? Math.max(reached - behind.length, needed) : reached;
-  const share = `${answering} of ${voters.length} ${voters.length === 1 ? 'copy' : 'copies'}`;
+  const share = `${answering} of ${voters.length} ${voters.length === 1 ? 'replica' : 'replicas'}`;
   const title = `${share} ${answering === 1 ? 'answers' : 'answer'}`;
   const through = side && isApart ? ` through ${side.majority ? 'the majority' : side.name}` : '';
   const what = side ? `the write${through}` : `a write to ${table}`;
@@ -148,12 +148,12 @@ export function hopsOf(write: Write, beyond: number[], snapshot: Snapshot): Hop[
   const copyTo = (id: number) => {
     if (leaseholder === null && !waits) return hop(id, 'unsure', 'leads?');
     if (behind.includes(id)) return hop(id, 'unsure', 'may lag');
-    return hop(id, outcome === 'unsure' ? 'unsure' : 'yes', 'copy');
+    return hop(id, outcome === 'unsure' ? 'unsure' : 'yes', 'replicates');
   };
   // Only a leaseholder sends copies, so only it can miss an answer.
   const silent = leaseholder === null ? [] : voters.filter((id) => !answering.includes(id));
   return [
-    ...(gateway === target ? [] : [hop(target, 'yes', 'pass on', gateway)]),
+    ...(gateway === target ? [] : [hop(target, 'yes', 'forwards', gateway)]),
     ...answering.filter((id) => id !== target).map(copyTo),
     ...silent.filter((id) => !beyond.includes(id)).map((id) => hop(id, 'none', 'no answer')),
     ...(silent.some((id) => beyond.includes(id)) ? [hop(null, 'none', 'no answer')] : []),

@@ -32,7 +32,8 @@ export class Page {
   /** While a program is dead on purpose, failed connections are no complaint. */
   outage = false;
 
-  static async open(url, pictures) {
+  /** Opens the page as on a later visit, or with `lesson` as on the first. */
+  static async open(url, pictures, { lesson = false } = {}) {
     const page = new Page();
     page.#pictures = pictures;
     page.#profile = await mkdtemp(join(tmpdir(), "faultline-e2e-"));
@@ -46,6 +47,10 @@ export class Page {
       headless: true,
       viewport: { width: 1440, height: 900 },
     });
+    if (!lesson)
+      await page.#context.addInitScript(() => {
+        if (location.protocol.startsWith("http")) localStorage["faultline.lesson"] ??= "closed";
+      });
     page.tab = page.#context.pages()[0] ?? (await page.#context.newPage());
     page.#listen();
     await page.tab.goto(url);
@@ -173,7 +178,7 @@ export class Page {
     );
   }
 
-  /** Opens "Break…" with this fault, and waits for its plan. duration: the text of a button. */
+  /** Opens "Break…" with this fault, and waits for its plan. duration: the text of a choice. */
   async plan(action, ids, duration = "5 min") {
     if (
       (await this.answer.count()) === 0 ||
@@ -181,7 +186,8 @@ export class Page {
     )
       await this.button("Break…").click();
     await this.button(action).click();
-    await this.button(duration).click();
+    await this.tab.getByLabel("Duration").selectOption({ label: duration });
+    await this.unfoldMore();
     for (const chip of await this.tab
       .getByRole("group", { name: "Nodes", exact: true })
       .getByRole("button")
@@ -194,12 +200,18 @@ export class Page {
       .map((id) => `n${id}`)
       .join(", ")
       .replace(/, (n\d+)$/, " and $1");
-    const order = this.button(`${action} ${names}`);
+    const order = this.button(new RegExp(`^${action} (${names}|region \\w+) for`));
     await until(
       `${action} ${names} is planned`,
       async () => (await order.getAttribute("aria-disabled")) === "false",
     );
     return order;
+  }
+
+  /** Shows the part of "Break…" that is folded away. */
+  async unfoldMore() {
+    const more = this.button("More");
+    if ((await more.getAttribute("aria-expanded")) === "false") await more.click();
   }
 
   /** Breaks something, and confirms where it asks. Returns the question, or null. */

@@ -16,8 +16,8 @@
   /** Lost writes have no lane. */
   const kColumns: Partial<Record<Check['name'], string[]>> = {
     clients_back_within_s: ['failing'],
-    tables_back_within_s: ['silent'],
-    ranges_without_quorum: ['unavailable', 'underreplicated'],
+    tables_back_within_s: ['silent', 'unavailable'],
+    ranges_without_quorum: ['unavailable'],
     healed_within_s: ['underreplicated'],
     rebuilt_within_s: ['underreplicated'],
   };

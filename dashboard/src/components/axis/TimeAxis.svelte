@@ -57,13 +57,14 @@
     if (nodeId !== null && !desk.offline) void desk.recorded.loadNodes();
   });
 
-  /** In a low window, the clients of a cut take the room of all lanes but two. */
-  let windowHeight = $state.raw(0);
-  const isLow = $derived(desk.showsClients && !hasAll && windowHeight < 860);
+  /** A rebuilding and the expectations of a run need the lane of under-replicated ranges. */
+  const isHealing = $derived(
+    desk.teaches ? desk.lesson?.showsRebuild : scene?.run || scene?.snapshot.judgement?.rebuild?.stays_down,
+  );
 
   const lanes = $derived.by((): PlacedLane[] => {
     if (!scene || !span) return [];
-    const all = lanesOf(scene, span, nodeId, hasAll).slice(0, isLow ? 2 : undefined);
+    const all = lanesOf(scene, span, nodeId, hasAll ? 'all' : isHealing ? 'missing' : 'none');
     let bottom = rowTop(Math.max(1, rows), em);
     const unit = (floor - bottom) / all.reduce((sum, lane) => sum + lane.share, 0);
     return all.map((lane) => {
@@ -122,13 +123,11 @@
   });
 </script>
 
-<svelte:window bind:innerHeight={windowHeight} />
-
 <section
   aria-labelledby="time-title"
-  style:--more-lanes={hasAll && nodeId === null ? 3 : 0}
-  style:--axis={desk.showsClients ? '0rem' : undefined}
-  style:--least={isLow ? '6.75rem' : scene?.snapshot.table_checks ? '10.5rem' : '8.75rem'}
+  style:--more-lanes={hasAll && nodeId === null ? 4 : 0}
+  style:--axis={desk.showsClients || desk.teaches ? '0rem' : undefined}
+  style:--least={desk.showsClients ? '6.75rem' : isHealing ? '10rem' : '8.75rem'}
   style:--more-rows={Math.min(kRowsMax, Math.max(1, rows)) - 1}
 >
   <h2 id="time-title" class="sr-only">Faults and their effects on one time axis</h2>

@@ -10,7 +10,7 @@
   const desk = useDesk();
   const { replay } = desk;
   const scene = $derived(desk.chartScene);
-  const from = $derived(scene?.history.from ?? 0);
+  const from = $derived(Math.max(scene?.history.from ?? 0, replay.tape ? replay.earliest : 0));
   const to = $derived(scene ? (scene.past ? (scene.history.to ?? scene.now) : scene.now) : 1);
   const share = (at: number) =>
     (100 * (Math.min(to, Math.max(from, at)) - from)) / (to - from || 1);

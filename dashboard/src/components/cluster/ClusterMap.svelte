@@ -2,8 +2,8 @@
   import { useDesk } from '../../state/context';
   import { clientsAt, cracksOf } from '../../view/map';
   import { layoutOf } from '../../view/map_layout';
-  import type { Place } from '../../view/places';
-  import { emptyPlaceOf, rebuildBarOf } from '../../view/rebuild_bar';
+  import { toggled, type Place } from '../../view/places';
+  import { rebuildBarOf } from '../../view/rebuild_bar';
   import { crackOf } from '../../view/wires';
   import { capital } from '../../view/words';
   import { later } from '../later.svelte';
@@ -16,67 +16,79 @@
   const desk = useDesk();
   /** Stands for the room until the browser has measured it. */
   const kFirstRoom = { width: 900, height: 400, em: 13 };
+  const kLessonShare = 0.56;
 
   let stage = $state.raw<HTMLElement>();
   let width = $state.raw(0);
   let height = $state.raw(0);
+  let windowHeight = $state.raw(0);
   let footHeight = $state.raw(0);
   let menu = $state.raw<{ place: Place; anchor: HTMLElement } | null>(null);
 
-  const { snapshot, regions, order, squares, latencies } = $derived(desk.followed);
+  const { snapshot, regions, order, squares, latencies, writes } = $derived(desk.followed);
   const room = $derived(
     stage && width > 0
       ? { width, height, em: parseFloat(getComputedStyle(stage).fontSize) }
       : kFirstRoom,
   );
-  const empty = $derived(snapshot && emptyPlaceOf(snapshot, order.length));
-  /** The number of cards in each region. The empty place stands at the end of the last one. */
-  const sizes = $derived(
-    regions.map(
-      ({ nodes }, index) => nodes.length + Number(!!empty && index === regions.length - 1),
-    ),
-  );
+  const { teaches, lesson } = $derived(desk);
+  const sizes = $derived(regions.map(({ nodes }) => nodes.length));
+  const trip = $derived(lesson?.trip);
   const cut = $derived(desk.showsClients ? desk.lesson?.clients.cut : null);
+  const clients = $derived(trip?.clients ?? cut?.clients);
   const layout = $derived.by(() => {
     const { most, room: places } = squares ?? { room: 1, most: 0 };
+    // In the lesson the cards keep their size, whatever a chapter shows under them.
+    if (teaches)
+      return layoutOf(
+        sizes,
+        { most, room: places },
+        { ...room, height: kLessonShare * windowHeight },
+      );
     // The clients take the room that the cards keep for copies to come.
     if (cut) return layoutOf(sizes, { most, room: most }, { ...room, footHeight });
     return layoutOf(sizes, { most, room: places }, room);
   });
   const { isWrapped, isDense } = $derived(layout);
-  /** The empty place belongs under the name of a region only if the cluster has no other. */
-  const spare = $derived(empty && regions.length > 1 ? layout.cardWidth + layout.cardGap : 0);
 
   const cracks = $derived(cracksOf(order, snapshot?.judgement?.partition?.sides ?? []));
   const middle = (id: number) => layout.middles[order.indexOf(id)] ?? 0;
-  const cuts = $derived(isWrapped ? [] : cracks.map(([a, b]) => (middle(a) + middle(b)) / 2));
+  const cuts = $derived(
+    cracks.flatMap(([a, b]) => (middle(a) === middle(b) ? [] : (middle(a) + middle(b)) / 2)),
+  );
 
   const bar = $derived.by(() => {
-    if (desk.hasLesson && desk.lesson?.refillBar) return desk.lesson.refillBar;
-    const staysDown = snapshot?.judgement?.rebuild?.stays_down;
-    const wanted = (desk.hasLesson && desk.lesson?.picture) || (staysDown ? 'bar' : 'path');
-    return wanted === 'bar' && desk.scene
-      ? rebuildBarOf(desk.scene.snapshot, desk.scene.now)
-      : null;
+    const isWanted = teaches ? lesson?.showsRebuild : snapshot?.judgement?.rebuild?.stays_down;
+    return isWanted && desk.scene ? rebuildBarOf(desk.scene.snapshot, desk.scene.now) : null;
   });
 
   const hasMenus = $derived(desk.canAct);
-  function press(chosen: Place, { currentTarget }: MouseEvent): void {
+  /** While "Break…" is open, a click on the map chooses its target. */
+  const targets = $derived(
+    hasMenus && desk.view.panel === 'break' ? desk.faults.draft.nodes : null,
+  );
+  function press(chosen: Place, { currentTarget, shiftKey }: MouseEvent): void {
     if (!hasMenus) return desk.open('node', chosen.nodes);
-    // The menu and the break panel would each plan a fault, so close the panel.
-    if (desk.view.panel === 'break') desk.open('story');
+    if (targets)
+      return desk.faults.change({
+        nodes: shiftKey ? toggled(targets, chosen) : chosen.nodes,
+        role: null,
+      });
     const anchor = currentTarget as HTMLElement;
     menu = menu?.anchor === anchor ? null : { place: chosen, anchor };
   }
   $effect(() => {
     if (!hasMenus || desk.view.panel === 'break') menu = null;
   });
-  const expanded = (name: string) => (hasMenus ? menu?.place.name === name : null);
+  const expanded = (name: string) => (hasMenus && !targets ? menu?.place.name === name : null);
+  const picked = (ids: number[]) => targets && ids.every((id) => targets.includes(id));
 </script>
+
+<svelte:window bind:innerHeight={windowHeight} />
 
 <section class={['map', { old: desk.isOld }]} aria-label="Map of the cluster" data-testid="map">
   <div
-    class={['stage', { wrapped: isWrapped, columns: layout.hasColumns }]}
+    class={['stage', { taught: teaches, wrapped: isWrapped, columns: layout.hasColumns }]}
     style:--card-width="{layout.cardWidth}px"
     style:--card-padding="{layout.cardPadding}px"
     style:--card-gap="{layout.cardGap}px"
@@ -93,16 +105,16 @@
     bind:offsetHeight={height}
   >
     <div class="regions">
-      {#each regions as region, index (region.name)}
+      {#each regions as region (region.name)}
         {@const name = `region ${region.name}`}
-        {@const isLast = index === regions.length - 1}
         <div class="region">
           {#if region.name}
-            <h2 style:margin-right="{isLast && !isWrapped ? spare : 0}px">
+            <h2>
               <button
                 type="button"
-                class="bare"
-                aria-haspopup={hasMenus ? 'dialog' : undefined}
+                class={targets ? 'chip' : 'bare'}
+                aria-pressed={picked(region.nodes)}
+                aria-haspopup={hasMenus && !targets ? 'dialog' : undefined}
                 aria-expanded={expanded(name)}
                 onclick={(event) => press({ name, nodes: region.nodes }, event)}
                 >{capital(name)}</button
@@ -115,7 +127,7 @@
                 {@const node = snapshot?.nodes.find((one) => one.node_id === id)}
                 {#if node && snapshot}
                   <div class="column">
-                    {#if !isWrapped}<MapClients
+                    {#if !isWrapped && !teaches}<MapClients
                         {id}
                         clients={clientsAt(node, snapshot, latencies.get(id))}
                         isShort={isDense}
@@ -123,7 +135,8 @@
                     <MapNode
                       {node}
                       {snapshot}
-                      zone={zone.name}
+                      zone={teaches ? '' : zone.name}
+                      picked={picked([id])}
                       {layout}
                       expanded={expanded(`n${id}`)}
                       onclick={(event) => press({ name: `n${id}`, nodes: [id] }, event)}
@@ -132,19 +145,13 @@
                 {/if}
               {/each}
             {/each}
-            {#if empty && isLast && (empty.isNeeded || !isWrapped)}
-              <p class={['place', { needed: empty.isNeeded }]} data-testid="empty-place">
-                <b>{empty.title}</b>
-                <span class={['quiet', { 'sr-only': isDense }]}>{empty.text}</span>
-              </p>
-            {/if}
           </div>
         </div>
       {/each}
       {#if cuts.length > 0}
         <!-- The line of a single cut goes on between the paths of its two sides. -->
         <svg
-          class={{ long: cuts.length === 1 && !bar && !cut }}
+          class={{ long: cuts.length === 1 && !bar && !cut && !isWrapped }}
           role="img"
           aria-label="The network is cut"
           data-testid="cut"
@@ -158,14 +165,23 @@
         </svg>
       {/if}
     </div>
-    <div class={['foot', { grown: cut }]} bind:offsetHeight={footHeight}>
-      {#if cut && desk.lesson && later.parts}
-        <later.parts.SideClients
-          lesson={desk.lesson}
-          {cut}
-          cracks={cuts.map((x) => x / room.width)}
-        />
-      {:else if bar}<RebuildBar {bar} />{:else}<MapPath {layout} em={room.em} {cuts} />{/if}
+    <div class={['foot', { grown: clients }]} bind:offsetHeight={footHeight}>
+      {#if clients && lesson && later.parts}
+        {#if trip && layout.middles.length > 0}<later.parts.TripWires
+            {lesson}
+            {trip}
+            {layout}
+            em={room.em}
+            {cuts}
+          />{/if}
+        <later.parts.CounterClients {lesson} {clients} />
+      {:else if bar}<RebuildBar {bar} />
+      {:else if teaches && !lesson?.hasBegun}
+        {#if writes[0] && !isWrapped && later.parts}<later.parts.OneTable
+            middles={writes[0].voters.map(middle)}
+            em={room.em}
+          />{/if}
+      {:else}<MapPath {layout} em={room.em} cuts={isWrapped ? [] : cuts} />{/if}
     </div>
   </div>
   {#if menu && later.parts}
@@ -239,20 +255,6 @@
     display: flex;
     flex-direction: column;
   }
-  .place {
-    display: grid;
-    place-content: center;
-    gap: 0.25em;
-    margin-top: 2.4em;
-    padding: var(--card-padding);
-    border: 1px dashed var(--line);
-    border-radius: 0.9em;
-    text-align: center;
-    text-wrap: balance;
-  }
-  .needed {
-    border-color: var(--lead);
-  }
   svg {
     overflow: visible;
   }
@@ -283,11 +285,24 @@
   .grown {
     height: auto;
   }
+  .grown:not(:has(:global(svg))) {
+    padding-top: 1.25em;
+  }
   /* Many clients, or a long error, may need more room than there is. */
-  .stage:has(.grown) {
+  .stage:has(.grown),
+  .taught {
     justify-content: safe center;
     overflow: hidden auto;
     scrollbar-width: thin;
+  }
+  .taught:not(.wrapped) {
+    padding-top: clamp(0rem, 12vh - 5.4rem, 2rem);
+  }
+  .map > .stage.taught {
+    justify-content: flex-start;
+  }
+  .taught h2 {
+    margin-bottom: 0.35em;
   }
 
   /* On a phone each region has its own rows, and the count or the bar comes first. */
@@ -316,13 +331,10 @@
     --across: 1;
     display: grid;
     grid-template-columns: repeat(3, minmax(0, 1fr));
+    align-items: start;
     gap: var(--card-gap);
   }
-  .wrapped .place {
-    margin: 0;
-    font-size: var(--tiny);
-  }
-  .wrapped .foot {
+  .wrapped .foot:not(.grown) {
     order: -1;
     height: auto;
     padding-block: 0.875rem 0.5rem;

@@ -5,6 +5,7 @@
   import type { Layout } from '../../view/map_layout';
   import { amountOf, containerOf, hindranceOf, toneOf } from '../../view/node_card';
   import { stateOf, versionsDiffer } from '../../view/node_state';
+  import { later } from '../later.svelte';
   import Icon from '../shared/Icon.svelte';
   import NodeSwitch from '../shared/NodeSwitch.svelte';
   import Square from '../shared/Square.svelte';
@@ -17,10 +18,13 @@
     layout: Layout;
     /** Whether the node's menu is open; null if the node has no menu. */
     expanded: boolean | null;
+    /** Whether it is the target of a fault; null while no target is being chosen. */
+    picked: boolean | null;
     onclick: (event: MouseEvent) => void;
   }
-  const { node, snapshot, zone, layout, expanded, onclick }: Props = $props();
-  const { followed } = useDesk();
+  const { node, snapshot, zone, layout, expanded, picked, onclick }: Props = $props();
+  const desk = useDesk();
+  const { followed } = desk;
   const kShortWords: Record<string, string> = { 'Catching up': 'Behind', Restarted: 'Done' };
 
   const id = $derived(node.node_id);
@@ -34,11 +38,21 @@
   const isLive = $derived(status.word === 'Live');
   const isOff = $derived(tone !== 'good' && (status.gone || status.unsure));
   const version = $derived(versionsDiffer(snapshot) ? node.version.split('-')[0] : '');
+  /** While the lesson draws the counter, the other replicas fade and show nothing. */
+  const trip = $derived(desk.lesson?.trip);
+  const disc = $derived(trip?.discs.get(id));
+  const does = $derived(
+    picked !== null
+      ? 'choose as the target'
+      : expanded === null
+        ? 'details'
+        : 'other faults and details',
+  );
   /** What stands beside the number of replicas: the most urgent of these. */
   const extra = $derived.by((): [text: string, tone: string] | null => {
     if (holding?.stuck) return [`✕ ${count(holding.stuck)}`, 'hurt'];
     if (hindrance) return [hindrance, 'did'];
-    if (holding?.rebuilt) return [`+${count(holding.rebuilt)}`, 'good'];
+    if (holding?.rebuilt && !trip) return [`${count(holding.rebuilt)} new`, 'good'];
     return version ? [version, 'plain'] : null;
   });
 </script>
@@ -73,7 +87,8 @@
     type="button"
     class="more"
     id="node-{id}"
-    aria-label="n{id}, {status.word}: {expanded === null ? 'details' : 'other faults and details'}"
+    aria-label="n{id}, {status.word}: {does}"
+    aria-pressed={picked}
     aria-haspopup={expanded === null ? undefined : 'dialog'}
     aria-expanded={expanded}
     {onclick}
@@ -90,10 +105,11 @@
       {#if !isDense}{@render word()}{/if}
     </span>
   </span>
-  <span class="squares" data-testid="squares">
-    {#each holding?.squares ?? [] as square, index (index)}
-      <Square {...square} />
+  <span class={['squares', { faded: trip }]} data-testid="squares">
+    {#each holding?.squares.filter(({ fill }) => !trip || fill !== 'new') ?? [] as square, index (index)}
+      <Square {...trip ? { fill: 'copy' } : square} />
     {/each}
+    {#if disc && later.parts}<later.parts.Disc {disc} />{/if}
   </span>
   <span class="sum">
     <span class="line">
@@ -169,6 +185,12 @@
     border-color: var(--ink);
     box-shadow: 0 0 0 1px var(--ink);
   }
+  .more[aria-pressed='true'] {
+    border-color: var(--did);
+    box-shadow:
+      0 0 0 1.5px var(--did),
+      0 0 0 5px var(--did-bar);
+  }
   .top,
   .line {
     display: flex;
@@ -208,7 +230,11 @@
     height: 0.92em;
     stroke-width: 2.2;
   }
+  .faded > :global(i) {
+    opacity: 0.25;
+  }
   .squares {
+    position: relative;
     display: grid;
     grid-template-columns: repeat(var(--columns), var(--stride));
     grid-auto-rows: var(--pitch);
@@ -257,6 +283,13 @@
   }
   .dense.hindered .extra {
     white-space: normal;
+  }
+  /* A phone needs the room for the counter's clients. */
+  .wrapped .faded:not(:has(:global(b))) {
+    height: 1.2em;
+  }
+  .wrapped .faded > :global(i) {
+    display: none;
   }
   .wrapped {
     --switch-height: 2rem;

@@ -79,13 +79,11 @@
       {/if}
     {/each}
   {/if}
-  <div class={['counts', { wrapped: layout.isWrapped }]}>
+  <div class={['counts', { wrapped: layout.isWrapped }]} title={caveat}>
     {#if partition?.evidence}
       <p class={['evidence', partition.stale_reads ? 'hurt t' : 'quiet']} data-testid="stale-reads">
         {partition.evidence}
       </p>
-    {:else if !layout.isWrapped}
-      <p class="caveat quiet" title={caveat}>Diagram only</p>
     {/if}
     {#each writes as write, index (index)}<MapCount {write} table={table.short} {isApart} />{/each}
   </div>
@@ -139,13 +137,6 @@
     align-items: center;
     gap: 1.5em;
     height: 2.4em;
-  }
-  /* The empty end balances the caveat, so that the count stands in the middle. */
-  .caveat,
-  .counts:has(.caveat)::after {
-    content: '';
-    flex: 0 1 6.5em;
-    white-space: nowrap;
   }
   .counts:not(.wrapped) .evidence {
     flex: 0 0 9em;

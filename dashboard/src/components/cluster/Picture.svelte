@@ -9,7 +9,7 @@
 </script>
 
 <div class={['picture', { switched: desk.fitsMap, mapped: desk.showsMap }]}>
-  {#if desk.fitsMap}
+  {#if desk.fitsMap && !desk.teaches}
     <div class="tools">
       {#if desk.showsMap}<FollowRow />{/if}
       <div class="switch" role="group" aria-label="Picture">

@@ -2,12 +2,13 @@
   import type { RebuildBar } from '../../view/rebuild_bar';
   import Icon from '../shared/Icon.svelte';
 
-  /** Draws the countdown to a node's death, and then how many of its copies are rebuilt. */
+  /** Draws the countdown to the rebuilding, and then how many replicas are rebuilt. */
   const { bar }: { bar: RebuildBar } = $props();
 </script>
 
 <div class={['rebuild', bar.tone]} data-testid="rebuild" data-stage={bar.stage}>
   <p class="line">
+    {bar.lead}
     <b class="t num" data-testid="rebuild-figure">{bar.figure}</b>
     <span>{bar.text}</span>
     {#if bar.outlookTone && bar.outlook}
@@ -21,7 +22,7 @@
   <div
     class={['bar', { still: bar.share === null }]}
     role="progressbar"
-    aria-label={bar.text}
+    aria-label={bar.lead ?? bar.text}
     aria-valuenow={bar.share === null ? undefined : Math.round(100 * bar.share)}
     aria-valuetext={bar.figure}
   >

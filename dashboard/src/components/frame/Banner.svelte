@@ -5,9 +5,12 @@
   import Numbers from './Numbers.svelte';
   import WithCode from '../shared/WithCode.svelte';
 
-  /** Says in one sentence and four numbers how the cluster is doing. */
+  /** Says in one sentence and a few numbers how the cluster is doing. */
   const desk = useDesk();
-  const headline = $derived(desk.headline);
+  const headline = $derived({
+    ...desk.headline,
+    ...(desk.teaches && !desk.isOld && desk.lesson?.banner),
+  });
 </script>
 
 <section class={['band', headline.colour, { past: desk.isPast }]} aria-label="State of the cluster">

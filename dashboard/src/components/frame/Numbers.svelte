@@ -4,10 +4,15 @@
   import { figuresOf, kNoFigures } from '../../view/numbers';
   import Term from '../shared/Term.svelte';
 
-  /** The four numbers of the banner. Each keeps its place and its label. */
+  /** The numbers of the banner. The lesson and an outage show only those that matter most. */
   const desk = useDesk();
   const { cluster, replay } = desk;
-  const figures = $derived(desk.scene ? figuresOf(desk.scene) : kNoFigures);
+  const all = $derived(desk.scene ? figuresOf(desk.scene) : kNoFigures);
+  const figures = $derived.by(() => {
+    if (!desk.teaches && all[0]?.tone !== 'hurt') return all;
+    const rebuilds = desk.teaches && desk.lesson?.showsRebuild;
+    return all.filter(({ id }) => id !== 'margin' && (id !== 'ranges' || rebuilds));
+  });
   /** Nothing of it is current. */
   const age = $derived(
     !replay.tape && cluster.stale && cluster.dataAgeMs !== null ? ago(cluster.dataAgeMs) : '',
@@ -18,7 +23,7 @@
   {#each figures as figure, index (figure.id)}
     {@const note = age || figure.note}
     <div>
-      <dt><Term term={figure.term} text={figure.label} end={index > 1} /></dt>
+      <dt><Term term={figure.term} text={figure.label} end={index > 1 || figures.length < 3} /></dt>
       <dd data-testid="number-{figure.id}">
         <b class={['num', age ? 'old' : figure.tone !== 'none' && `t ${figure.tone}`]}
           >{figure.value}</b
@@ -35,7 +40,9 @@
   dl {
     flex: none;
     display: grid;
-    grid-template-columns: minmax(10.25rem, max-content) minmax(8rem, max-content) 8.25rem 6.5rem;
+    grid-auto-flow: column;
+    grid-template-columns: minmax(10.25rem, max-content);
+    grid-auto-columns: minmax(8.25rem, max-content);
     margin-right: -0.75rem;
     padding-top: 0.5rem;
     color: var(--quiet);
@@ -96,13 +103,14 @@
   }
   @media (max-width: 700px) {
     dl {
-      grid-template-columns: 1.3fr 1.1fr 1.1fr 1fr;
+      grid-template-columns: 1.2fr;
+      grid-auto-columns: 1fr;
       font-size: min(var(--tiny), 3.4vw);
     }
     div:first-child {
       margin-right: 0.75rem;
     }
-    dt :global(button) {
+    dl:has(div + div + div) dt :global(button) {
       width: 5.8em;
       text-align: left;
       white-space: normal;

@@ -40,17 +40,10 @@
     if (panel === 'story') details?.blur();
     else details?.focus();
   }
-  /** In a maintenance or an outage, the lesson would invite somebody to kill another node. */
-  const isIllTimed = $derived(
-    (desk.scene?.maintenance?.ended_at_ms === null || desk.followed.unavailable !== null) && !desk.lesson?.hasBegun,
-  );
-  const isTaught = $derived(
-    desk.hasLesson &&
-      desk.preferences.lesson &&
-      panel === 'story' &&
-      !faults.isRunning &&
-      !isIllTimed,
-  );
+  function closeLesson(): void {
+    details?.focus({ preventScroll: true });
+    desk.closeLesson();
+  }
 </script>
 
 <aside aria-label="Lesson, story and details">
@@ -61,8 +54,8 @@
   {:else if !replay.tape && desk.whyNoFaults && !desk.watchOnly && cluster.snapshot}
     <p class="notice t plain" id="why-not" data-testid="why-not">{desk.whyNoFaults}</p>
   {/if}
-  {#if isTaught && desk.view.tab === 'cluster' && later.parts && desk.lesson}
-    <later.parts.LessonCard lesson={desk.lesson} onclose={() => details?.focus({ preventScroll: true })} />
+  {#if desk.showsLesson && later.parts && desk.lesson}
+    <later.parts.LessonCard lesson={desk.lesson} onclose={closeLesson} />
   {/if}
   <!-- It scrolls, so the keyboard must reach it. -->
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
@@ -73,7 +66,7 @@
     tabindex="0"
     bind:this={details}
   >
-    {#if panel === 'story'}<Overview />
+    {#if panel === 'story'}{#if !desk.teaches}<Overview />{/if}
     {:else}
       <section>
         <div class="cap">
@@ -105,7 +98,7 @@
     flex: none;
     padding: var(--inset) var(--pad) var(--inset) calc(var(--pad) - 0.25rem);
   }
-  aside > :global(section),
+  aside > :global(section:has(+ .details > section)),
   .details > :global(section:not(:last-child)) {
     border-bottom: 1px solid var(--line);
   }

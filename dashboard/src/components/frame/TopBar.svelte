@@ -51,9 +51,9 @@
   </nav>
   <div class="row where">
     {#if past && !desk.offline && replay.source}<span class="file">{replay.source}</span>{/if}
-    {#if isSimulated}<span>CockroachDB, simulated</span>{/if}
+    {#if isSimulated}<span title="Faultline’s simulator plays CockroachDB">Simulated</span>{/if}
     {#if desk.watchOnly}<span class="say plain"><Icon name="eye" />Watch only</span>{/if}
-    <span class="row mode">
+    <span class="row mode" hidden={desk.teaches && mode === 'Live'}>
       <i class={['dot', { off: mode !== 'Live' }]}></i>
       <span data-testid="mode">{mode}</span>
       {#if second !== null}<time>{past ? dayAndTime(second) : timeOfDay(second)}</time>{/if}
@@ -140,6 +140,9 @@
   }
   .mode {
     gap: 0.375rem;
+  }
+  .mode[hidden] {
+    display: none;
   }
   .off {
     background: none;

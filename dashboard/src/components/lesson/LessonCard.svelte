@@ -1,126 +1,138 @@
 <script lang="ts">
   import { useDesk } from '../../state/context';
   import type { Lesson } from '../../state/lesson.svelte';
-  import { kStartOver, kStep, kStepsCount, type Action } from '../../view/lesson_steps';
-  import WatchLink from './WatchLink.svelte';
+  import { kChapters } from '../../view/lesson';
+  import type { Action } from '../../view/lesson_page';
+  import TableList from '../operate/TableList.svelte';
+  import Icon from '../shared/Icon.svelte';
+  import Glyph from './Glyph.svelte';
   import Letter from './Letter.svelte';
   import OwnCluster from './OwnCluster.svelte';
+  import WatchLink from './WatchLink.svelte';
 
-  /** Shows the lesson's current step, which explains the map. The buttons change the step. */
+  /** Lists the lesson's chapters. The open one explains the map, and has one button that leads on. */
   const { lesson, onclose }: { lesson: Lesson; onclose: () => void } = $props();
   const desk = useDesk();
-  const { page, step, back } = $derived(lesson);
-  const [before, point, after] = $derived(page.text);
-  const isIdle = $derived(!lesson.busy && !desk.faults.busy && !desk.isOld);
-  const isRecap = $derived(step === kStep.healed && page.points !== undefined);
+  const { page, step, hasBegun } = $derived(lesson);
   let isShared = $state.raw(false);
+  /** A phone shows only the open chapter, unless the reader asks for all. */
+  let showsAll = $state.raw(false);
   let next = $state.raw<HTMLElement>();
 
-  $effect(() => lesson.show());
-  $effect(() => lesson.takeNotes());
-  $effect(() => {
-    if (desk.canAct) lesson.readAfterHealing();
-  });
+  $effect(() => lesson.observe());
 
   function allows(action: Action | null): action is Action {
-    if (action === null || !isIdle) return false;
-    if (action.does === 'press' && lesson.clients.waiting[action.node]) return false;
-    const breaks = action.does === 'kill' || action.does === 'cut';
-    return action.does === 'follow' || (!desk.watchOnly && (!breaks || desk.whyNoFaults === null));
+    if (action === null || desk.faults.busy || desk.isOld || desk.watchOnly) return false;
+    if (action.does === 'press') return !lesson.clients.waiting[action.node];
+    return (action.does !== 'kill' && action.does !== 'cut') || desk.whyNoFaults === null;
   }
 
-  function press(action: Action | null): void {
+  async function press(action: Action | null): Promise<void> {
     if (!allows(action)) return;
-    // The button of a guess goes away, and would take the focus with it.
-    if (action.does === 'guess') next?.focus({ preventScroll: true });
-    void lesson.act(action);
-  }
-
-  function close(): void {
-    if (step === kStep.healed) press(kStartOver);
-    onclose();
-    desk.closeLesson();
+    showsAll = false;
+    await lesson.act(action);
+    // The button may have gone with its chapter, and taken the focus with it.
+    if (action.does === 'open' || document.activeElement === document.body)
+      document.getElementById('lesson-next')?.focus({ preventScroll: true });
   }
 </script>
 
-{#snippet startOver(isBare: boolean)}
-  {#if !desk.watchOnly}
-    <button
-      class={{ bare: isBare }}
-      type="button"
-      aria-disabled={!allows(kStartOver)}
-      onclick={() => press(kStartOver)}>Start over</button
-    >
-  {/if}
-{/snippet}
-
-<section
-  class={['lesson', { recap: isRecap, long: page.points ?? page.choices }]}
-  aria-label="Lesson"
->
+<section class={['lesson', { begun: hasBegun, folded: hasBegun && !showsAll }]} aria-label="Lesson">
   <div class="cap">
-    <h2>
-      {isRecap
-        ? 'Lesson complete'
-        : `Lesson, step ${Math.min(step, kStepsCount)} of ${kStepsCount}`}
-    </h2>
-    {#if lesson.hasBegun && !isRecap}<span class="narrow">{@render startOver(true)}</span>{/if}
+    <h2>Lesson</h2>
+    {#if hasBegun}
+      <button
+        class="bare narrow"
+        type="button"
+        aria-expanded={showsAll}
+        onclick={() => (showsAll = !showsAll)}>Chapters</button
+      >
+    {/if}
     <button
       class="bare"
       type="button"
       aria-label="Share a link for watching only"
+      title="Share a link for watching only"
       aria-expanded={isShared}
-      onclick={() => (isShared = !isShared)}>Share</button
+      onclick={() => (isShared = !isShared)}><Icon name="eye" /></button
     >
-    <button class="bare" type="button" aria-label="Close the lesson" onclick={close}>Close</button>
+    <button
+      class="bare"
+      type="button"
+      aria-label="Close the lesson"
+      title="Close the lesson"
+      onclick={onclose}><Icon name="no" /></button
+    >
   </div>
   {#if isShared}<WatchLink />{/if}
-  <div class="steps wide">
-    {#each { length: kStepsCount }, index (index)}<i class={{ on: index < step }}></i>{/each}
-    {#if lesson.hasBegun && !isRecap}{@render startOver(true)}{/if}
-  </div>
-  <h3>{page.title}</h3>
-  <!-- The last page has a count that changes every second, which is not read aloud. -->
-  <p class="text" data-testid="lesson" aria-live={isRecap ? 'off' : 'polite'}>
-    {#if desk.isOld}The lesson waits for current data.{:else}{before}<b>{point}</b>{after}{/if}
-  </p>
-  {#if page.points}
-    <ul data-testid="points">
-      {#each page.points as [mark, claim, evidence] (mark)}
-        <li><Letter {mark} isQuiet={isRecap} /> <span><b>{claim}</b> {evidence}</span></li>
-      {/each}
-    </ul>
+  <ol>
+    {#each kChapters as chapter, index (chapter.step)}
+      {@const isFirst = !hasBegun && index === 0}
+      <li class={{ open: chapter.step === step }}>
+        {#if desk.watchOnly || chapter.step === step}
+          <h3 class="title"><Glyph {index} />{chapter.title}</h3>
+        {:else}
+          <button
+            class={['title', { go: isFirst && !lesson.isFinished }]}
+            type="button"
+            id={isFirst ? 'lesson-next' : undefined}
+            onclick={() => press({ does: 'open', step: chapter.step })}
+            ><Glyph {index} /><span>{chapter.title}</span><Icon name="next" /></button
+          >
+        {/if}
+        {#if chapter.step === step && page}
+          <div class="text">
+            <div class="text" data-testid="lesson" aria-live="polite">
+              {#each desk.isOld ? ['The lesson waits for current data.'] : page.text as text, at (at)}
+                <p>
+                  {#each text.split('*') as part, place (place)}{#if place % 2}<b>{part}</b
+                      >{:else}{part}{/if}{/each}
+                </p>
+              {/each}
+              {#each page.points ?? [] as [mark, claim, evidence] (mark)}
+                <p class="point"><Letter {mark} /> <span><b>{claim}</b> {evidence}</span></p>
+              {/each}
+            </div>
+            {#if desk.watchOnly}<p>You are watching. Somebody else leads the lesson.</p>
+            {:else}
+              {#if page.choices}
+                <div class="choices" role="group" aria-label="Your guess">
+                  {#each page.choices as guess (guess)}
+                    <button
+                      class="breaks"
+                      type="button"
+                      onclick={() => (next?.focus(), lesson.note({ guess }))}>{guess}</button
+                    >
+                  {/each}
+                </div>
+              {/if}
+              <button
+                class={['next', { go: page.action?.does !== 'finish' }]}
+                type="button"
+                id="lesson-next"
+                title="The key N leads here"
+                aria-disabled={!allows(page.action)}
+                bind:this={next}
+                onclick={({ detail: clicks }) =>
+                  (clicks < 2 || page.action?.does === 'press') && press(page.action)}
+                >{page.button}</button
+              >
+            {/if}
+            {#if desk.teaches && desk.scene && desk.followed.unavailable}<TableList
+                scene={desk.scene}
+              />{/if}
+          </div>
+        {/if}
+      </li>
+    {/each}
+  </ol>
+  {#if lesson.problem ?? lesson.failure}
+    <p class="t hurt" role="alert">
+      {lesson.problem ?? `The lesson cannot be read: ${lesson.failure}.`}
+    </p>
   {/if}
-  {#if page.choices && !desk.watchOnly}
-    <div class="choices" role="group" aria-label="Your guess">
-      {#each page.choices as choice (choice)}
-        <button class="breaks" type="button" onclick={() => press({ does: 'guess', choice })}
-          >{choice}</button
-        >
-      {/each}
-    </div>
-  {/if}
-  {#if lesson.problem}<p class="problem" role="alert">{lesson.problem}</p>{/if}
-  {#if isRecap}
-    <OwnCluster isDemo={desk.followed.snapshot?.cluster.simulated === true}
-      >{@render startOver(false)}</OwnCluster
-    >
-  {:else if desk.watchOnly && page.action?.does !== 'follow'}
-    <p class="quiet small">You are watching. Somebody else leads the lesson.</p>
-  {:else}
-    <div class="moves">
-      <button type="button" aria-disabled={!allows(back)} onclick={() => press(back)}>Back</button>
-      <button
-        class={['next', { go: page.action?.does !== 'guess' }]}
-        type="button"
-        id="lesson-next"
-        title="The key N leads here"
-        aria-disabled={!allows(page.action)}
-        data-testid="lesson-next"
-        bind:this={next}
-        onclick={() => press(page.action)}>{page.button}</button
-      >
-    </div>
+  {#if lesson.isFinished && !hasBegun}
+    <OwnCluster isDemo={desk.followed.snapshot?.cluster.simulated === true} />
   {/if}
 </section>
 
@@ -131,113 +143,127 @@
     scrollbar-width: thin;
   }
   .cap {
-    gap: 1rem;
+    gap: 0.75rem;
+  }
+  .cap button {
+    min-width: 1.5rem;
   }
   h2 {
     flex: 1;
   }
-  .steps {
-    display: flex;
+  ol {
+    display: grid;
     gap: 0.25rem;
+    margin: 0.5rem -0.75rem;
+  }
+  .title {
+    display: flex;
     align-items: center;
-    height: 1.5rem;
-    margin-bottom: 0.25rem;
+    gap: 0.875rem;
+    width: 100%;
+    height: clamp(3rem, 8.4vh, 4.75rem);
+    padding: 0 0.75rem;
+    border: 0;
+    border-radius: 0.625rem;
+    font-size: 0.9375rem;
+    line-height: 1.25;
+    text-align: left;
+    white-space: normal;
   }
-  .steps button {
-    margin-left: 0.5rem;
+  .begun .title {
+    height: clamp(2.875rem, 11vh - 2.4rem, 3.75rem);
   }
-  i {
+  button.title:not(.go) {
+    background: none;
+  }
+  button.title:not(.go):hover {
+    background: var(--line);
+  }
+  .title span {
     flex: 1;
-    height: 0.1875rem;
-    border-radius: 0.125rem;
-    background: var(--edge);
   }
-  .on {
-    background: var(--ink);
+  .open {
+    border-radius: 0.75rem;
+    background: var(--card);
+    box-shadow:
+      0 0 0 1px var(--line),
+      var(--shadow);
   }
-  /* Four lines hold the text of most steps, so that the buttons keep their place. */
   .text {
-    min-height: 6em;
-    margin: 0.375rem 0 0.75rem;
+    display: grid;
+    gap: 0.625rem;
     color: var(--quiet);
-    line-height: 1.5;
+    line-height: 1.45;
     overflow-wrap: anywhere;
+  }
+  li > .text {
+    --list-height: 19vh;
+    padding: 0 0.75rem 0.875rem;
   }
   b {
     color: var(--ink);
     font-weight: 500;
   }
-  .long .text {
-    min-height: 0;
+  .point {
+    display: flex;
+    gap: 0.625rem;
   }
-  ul,
+  .point b {
+    display: block;
+  }
   .choices {
     display: grid;
     gap: 0.375rem;
-    margin-bottom: 0.75rem;
-  }
-  li {
-    display: flex;
-    gap: 0.625rem;
-    color: var(--quiet);
-  }
-  li,
-  .recap .text {
-    font-size: var(--small);
-    line-height: 1.4;
-  }
-  .recap li b {
-    display: block;
-  }
-  .problem {
-    margin-bottom: 0.75rem;
-    color: var(--hurt);
-  }
-  .moves {
-    display: flex;
-    gap: 0.5rem;
-  }
-  .choices button,
-  .moves button {
-    height: 2.25rem;
   }
   .next {
-    flex: 1;
+    height: 2.375rem;
     padding: 0;
     font-size: var(--text);
   }
-  /* On a phone the card replaces the two main buttons, so that it is seen together with the nodes. */
+  /* On a phone the lesson replaces the two main buttons, so that it is seen together with the nodes. */
   @media (max-width: 700px) {
-    section.lesson:not(.recap) {
+    section.lesson {
       position: fixed;
       inset: auto 0 0;
       z-index: 5;
-      padding-block: 0.625rem 0.75rem;
+      max-height: 60%;
+      padding-block: 0.375rem 0;
       border-top: 1px solid var(--edge);
-      border-radius: 0.875rem 0.875rem 0 0;
-      background: var(--card);
       box-shadow: 0 -6px 20px #0002;
     }
-    :global(body:has(section.lesson:not(.recap)) header .acts),
-    .lesson:not(:has(ul)) h3 {
+    :global(body:has(section.lesson) header .acts),
+    .folded li:not(.open),
+    .folded h3 {
       display: none;
     }
+    .lesson .title,
+    .next {
+      height: 2.625rem;
+    }
+    .folded .open {
+      background: none;
+      box-shadow: none;
+    }
+    ol {
+      gap: 0;
+      margin-block: 0.125rem;
+    }
     .text {
-      min-height: 0;
-      margin: 0.125rem 0 0.625rem;
-      line-height: 1.4;
+      gap: 0.375rem;
+      font-size: var(--small);
+      line-height: 1.3;
+    }
+    .point b {
+      display: inline;
+    }
+    .point b::after {
+      content: ':';
     }
     .choices {
       grid-auto-flow: column;
-      margin-bottom: 0.5rem;
     }
     .choices button {
-      padding: 0 0.375rem;
-      white-space: normal;
-    }
-    .choices button,
-    .moves button {
-      height: 2.75rem;
+      padding: 0;
     }
   }
 </style>

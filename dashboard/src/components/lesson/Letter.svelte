@@ -1,9 +1,9 @@
 <script lang="ts">
   /** Draws C, A, P or a number in a circle. */
-  const { mark, isQuiet = false }: { mark: string; isQuiet?: boolean } = $props();
+  const { mark }: { mark: string } = $props();
 </script>
 
-<i class={{ soft: isQuiet }} data-testid="letter">{mark}</i>
+<i data-testid="letter">{mark}</i>
 
 <style>
   i {
@@ -16,11 +16,5 @@
     color: var(--page);
     background: var(--ink);
     font: 600 var(--tiny) / 1 var(--sans);
-  }
-  @media (forced-colors: none) {
-    .soft {
-      color: var(--ink);
-      background: var(--line);
-    }
   }
 </style>

@@ -3,7 +3,7 @@
   import { useDesk } from '../../state/context';
   import type { Node, Snapshot } from '../../stream/types';
   import { count, duration, kUnknown, plural, since } from '../../view/format';
-  import { hasCut, membersOf, stateOf } from '../../view/node_state';
+  import { hasCut, membersOf, stateOf, versionsDiffer } from '../../view/node_state';
   import {
     awaitsRemoval,
     isCounted,
@@ -43,6 +43,7 @@
     if (unsure) return 'plain';
     return code === 'live' && !hasCut(node) ? 'good' : 'risk';
   }
+  const hasVersions = $derived(versionsDiffer(snapshot));
 </script>
 
 <div>
@@ -73,7 +74,7 @@
         <th scope="col">Node</th>
         <th scope="col">Zone</th>
         <th scope="col" class="wide">Address</th>
-        <th scope="col" class="wide">Version</th>
+        {#if hasVersions}<th scope="col" class="wide">Version</th>{/if}
         <th scope="col" class="status">Status</th>
         <th scope="col" class="number wide">Replicas</th>
         <th scope="col" class="number wide">Leases</th>
@@ -99,7 +100,9 @@
           </th>
           <td>{zoneOf(node) || kUnknown}</td>
           <td class="wide quiet address" title={node.address}><code>{node.address}</code></td>
-          <td class="wide quiet version" title={node.version}>{node.version || kUnknown}</td>
+          {#if hasVersions}<td class="wide quiet version" title={node.version}
+              >{node.version || kUnknown}</td
+            >{/if}
           <td>
             <span class="say">
               {#if sign}<span aria-hidden="true">{sign}</span>{:else}<i class="dot"></i>{/if}
@@ -138,7 +141,7 @@
     </tbody>
   </table>
   <p class="quiet small age" data-testid="evidence-age">
-    {#if age}Checked up to {age} ago. Choose an answer to ask again.{/if}
+    {#if age}Checked up to {age} ago. Click an answer to refresh it.{/if}
   </p>
 </div>
 

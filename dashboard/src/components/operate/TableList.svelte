@@ -2,48 +2,39 @@
   import { useDesk } from '../../state/context';
   import { count } from '../../view/format';
   import type { Scene } from '../../view/scene';
-  import { silenceOf } from '../../view/tables';
   import { capital, stop } from '../../view/words';
   import Icon from '../shared/Icon.svelte';
-  import Square from '../shared/Square.svelte';
   import WithCode from '../shared/WithCode.svelte';
 
-  /** Lists the unavailable tables with the evidence for each, and says how much is measured. */
+  /** Lists the unavailable tables with the judge's one duration, and says if some are not measured. */
   const { scene }: { scene: Scene } = $props();
   const desk = useDesk();
   const { unavailable, tables } = $derived(desk.followed);
   const checks = $derived(scene.snapshot.table_checks);
+  const isPartly = $derived(checks && checks.tables_measured !== checks.tables_total);
+  const lasted = $derived(scene.incident?.downtime?.unavailable?.text);
 </script>
 
 {#snippet table(name: string)}
   {@const short = tables.find((one) => one.name === name)?.short ?? name}
-  <button
-    type="button"
-    class="bare"
-    title="Follow {name} on the map"
-    onclick={() => desk.show({ tab: 'cluster', follow: name })}
+  <button type="button" class="bare" onclick={() => desk.show({ tab: 'cluster', follow: name })}
     ><span class="sr-only">{name.slice(0, -short.length)}</span>{short}</button
   >
 {/snippet}
 
-{#if unavailable || checks}
+{#if desk.followed.hasTableNews || isPartly}
   <section class={['small', desk.isOld ? 'plain' : 'hurt']} id="table-list" tabindex="-1">
     {#if unavailable}
       {@const { listed, more } = unavailable}
-      <h2 class="title">Unavailable tables{desk.isOld ? ', as of the last data' : ''}</h2>
+      <div class="head">
+        <h2>Unavailable tables{desk.isOld ? ', as of the last data' : ''}</h2>
+        {#if lasted}<span class="say num"><Icon name="clock" />for {lasted}</span>{/if}
+      </div>
       <ul aria-label="Unavailable tables">
         {#each listed as { name, check } (name)}
           <li>
             {@render table(name)}
-            {#if check?.state === 'silent'}
-              <span class="say num end"><Icon name="clock" />{silenceOf(check, scene.now)}</span>
-            {:else}
-              <span class="say plain end"
-                ><Square fill="stuck" />no quorum{check?.state === 'answers'
-                  ? '; its last check got an answer'
-                  : ''}</span
-              >
-            {/if}
+            <span class="why">{check?.state === 'silent' ? 'no answer' : 'no quorum'}</span>
           </li>
         {/each}
       </ul>
@@ -51,10 +42,10 @@
     {:else}
       <h2 class="cap">Tables</h2>
     {/if}
-    <p class="quiet" data-testid="measured">
-      {#if checks}{stop(capital(checks.sentence))}
-      {:else}No table is measured; that takes <code>--collector.tables</code>.{/if}
-    </p>
+    {#if !checks}<p class="quiet">
+        No table is measured; that takes <code>--collector.tables</code>.
+      </p>
+    {:else if isPartly}<p class="quiet">{stop(capital(checks.sentence))}</p>{/if}
     {#each [checks?.problem, checks?.disagreement] as text, index (index)}
       {#if text}<p class="t risk"><WithCode text={stop(capital(text))} /></p>{/if}
     {/each}
@@ -63,31 +54,44 @@
 
 <style>
   section {
-    --square: 0.75rem;
     display: flex;
     flex-direction: column;
     gap: 0.375rem;
     outline-offset: -2px;
     overflow-wrap: anywhere;
   }
-  .title {
-    font-size: var(--title);
+  .head {
+    display: flex;
+    flex-wrap: wrap;
+    justify-content: space-between;
+    color: var(--ink);
+  }
+  /* Whether a table was measured or computed shows only where the reader points. */
+  .why {
+    position: absolute;
+    right: 0;
+    padding-left: 0.25rem;
+    color: var(--hurt);
+    background: var(--rail);
+    line-height: 1.5rem;
+    pointer-events: none;
+  }
+  li:not(:hover, :focus-within) .why {
+    clip-path: inset(50%);
   }
   code {
     white-space: nowrap;
   }
   ul {
     display: grid;
-    grid-template-columns: repeat(auto-fill, minmax(min(100%, 17rem), 1fr));
-    column-gap: 2rem;
+    grid-template-columns: repeat(auto-fill, minmax(min(100%, 7.5rem), 1fr));
+    column-gap: 1rem;
     max-height: var(--list-height, none);
     overflow-y: auto;
   }
   li {
     display: flex;
     position: relative;
-    flex-wrap: wrap;
-    gap: 0 0.5rem;
     padding-block: 0.125rem;
     border-top: 1px solid var(--line);
   }

@@ -11,18 +11,22 @@
   } from '../../view/catalogue';
   import { duration, plural } from '../../view/format';
   import { kNoMarks, marksOf, marksSentence } from '../../view/marks';
-  import { placeNames } from '../../view/places';
+  import { placeNames, placesOf } from '../../view/places';
   import { planWords } from '../../view/plan';
   import { capital } from '../../view/words';
+  import Letter from '../lesson/Letter.svelte';
+  import Icon from '../shared/Icon.svelte';
+  import WithCode from '../shared/WithCode.svelte';
   import Answer from './Answer.svelte';
   import Conditions from './Conditions.svelte';
   import FaultParameters from './FaultParameters.svelte';
   import PlacePicker from './PlacePicker.svelte';
 
-  /** Every fault that chaosd can inject, with its plan before it happens. */
+  /** Asks for a target and a fault, and shows the plan. All else that chaosd can do is under More. */
   const desk = useDesk();
   const { faults, cluster } = desk;
-  const kGroups = new Set(kFaults.map((one) => capital(one.family)));
+  const kUsual = ['kill', 'stop', 'pause', 'net.partition', 'net.latency', 'net.loss', 'disk.slow', 'disk.stall'];
+  let hasMore = $state.raw(false);
 
   const draft = $derived(faults.draft);
   const entry = $derived(entryOf(draft.kind));
@@ -34,6 +38,10 @@
   const unsupported = $derived(
     kFaults.filter(({ kind }) => support.get(kind)?.support === 'unsupported'),
   );
+  const offered = $derived(
+    kFaults.filter((one) => !unsupported.includes(one) && (hasMore || one === entry || kUsual.includes(one.kind))),
+  );
+  const hasMap = $derived(desk.showsMap && desk.view.tab === 'cluster');
   const durations = $derived.by(() => {
     const choices = durationChoices(faults.capabilities?.max_duration_s ?? Infinity);
     return [...new Set([...choices, draft.durationS])].sort((a, b) => a - b);
@@ -70,7 +78,13 @@
   $effect(() => faults.refresh());
 
   const words = $derived(planWords(faults.planned, draft, watch.impact?.tables ?? []));
-  const name = $derived(orderName(draft, placeNames(nodes, targets) || 'a node'));
+  const whom = $derived.by(() => {
+    const region = placesOf(nodes).regions.find((one) => targets.length > 1 && one.nodes.join() === targets.join());
+    return region ? `region ${region.name}` : placeNames(nodes, targets);
+  });
+  const name = $derived(orderName(draft, whom || 'a node'));
+  /** The duration of a restart is only its deadline. */
+  const lasts = $derived(draft.kind === 'restart' ? '' : ` for ${duration(draft.durationS * 1_000)}`);
   const chosen = $derived(support.get(draft.kind));
   const remark = $derived.by(() => {
     const isLimited = chosen?.support === 'degraded';
@@ -102,90 +116,95 @@
   }
 </script>
 
-<div class="pick">
-  {#each kGroups as group (group)}
-    {@const able = kFaults.filter(
-      (one) => capital(one.family) === group && !unsupported.includes(one),
-    )}
-    {#if able.length > 0}
-      <h3>{group}</h3>
-      <div class="chips" role="group" aria-label={group}>
-        {#each able as one (one.kind)}
-          <button
-            class="chip"
-            type="button"
-            aria-pressed={draft.kind === one.kind}
-            title={one.does}
-            onclick={() => choose(one.kind)}>{one.name}</button
-          >
-        {/each}
-      </div>
-    {/if}
-  {/each}
-  <FaultParameters {draft} {nodes} {change}>
-    <PlacePicker
-      {nodes}
-      chosen={draft.nodes}
-      change={(ids) => change({ nodes: ids, role: null })}
-    />
-    <h3>For</h3>
-    <div class="chips" role="group" aria-label="For">
-      {#each durations as seconds (seconds)}
-        <button
-          class="chip"
-          type="button"
-          aria-pressed={draft.durationS === seconds}
-          onclick={() => change({ durationS: seconds })}>{duration(seconds * 1_000)}</button
-        >
-      {/each}
-    </div>
-  </FaultParameters>
-  <h3><label for="role">Role</label></h3>
-  <select
-    id="role"
-    value={role}
-    disabled={isPartition}
-    onchange={({ currentTarget }) =>
-      change({ role: roles[currentTarget.selectedIndex]?.role ?? null, nodes: [] })}
-  >
-    {#each roles as one (one.name)}<option>{one.name}</option>{/each}
+<h3 class="row"><Letter mark="1" /><span>Target{#if whom}: <b class="t did">{whom}</b>{/if}</span></h3>
+{#if hasMap}<p class="quiet small">Pick a node or a region on the map.</p>{/if}
+{#if hasMore || !hasMap}
+  <div class="pick"><PlacePicker {nodes} chosen={draft.nodes} change={(ids) => change({ nodes: ids, role: null })} /></div>
+{/if}
+<h3 class="row"><Letter mark="2" />Fault</h3>
+{#each new Set(offered.map((one) => one.family)) as family (family)}
+  <div class="faults" role="group" aria-label={capital(family)}>
+    <p class="quiet small">{capital(family)}</p>
+    {#each offered.filter((one) => one.family === family) as one (one.kind)}
+      <button type="button" aria-pressed={draft.kind === one.kind} title={one.does} onclick={() => choose(one.kind)}>{one.name}</button>
+    {/each}
+  </div>
+{/each}
+<div class="row quiet small">
+  <label for="duration">Duration</label>
+  <select id="duration" value={draft.durationS} onchange={({ currentTarget }) => change({ durationS: Number(currentTarget.value) })}>
+    {#each durations as seconds (seconds)}<option value={seconds}>{duration(seconds * 1_000)}</option>{/each}
   </select>
-  <p class="does">
-    <b>{entry.name}:</b>
-    {entry.does}
-    {remark}
-  </p>
+  <button class="bare end" type="button" aria-expanded={hasMore} onclick={() => (hasMore = !hasMore)}>More<Icon name="down" /></button>
 </div>
-<Conditions conditions={plan?.conditions} />
-{#if unsupported.length > 0}
-  <details class="small quiet">
-    <summary>Not possible here: {plural(unsupported.length, 'kind')} of fault</summary>
-    <ul>
-      {#each unsupported as one (one.kind)}
-        <li><b>{one.name}</b>: {support.get(one.kind)?.reason}</li>
-      {/each}
-    </ul>
-  </details>
+{#if hasMore}
+  <div class="pick">
+    <FaultParameters {draft} {nodes} {change} />
+    <h3><label for="role">Role</label></h3>
+    <select
+      id="role"
+      value={role}
+      disabled={isPartition}
+      onchange={({ currentTarget }) =>
+        change({ role: roles[currentTarget.selectedIndex]?.role ?? null, nodes: [] })}
+    >
+      {#each roles as one (one.name)}<option>{one.name}</option>{/each}
+    </select>
+  </div>
+  <p class="quiet small"><b>{entry.name}:</b> {entry.does} <WithCode text={remark} /></p>
+  <Conditions conditions={plan?.conditions} />
+  {#if unsupported.length > 0}
+    <details class="small quiet">
+      <summary>Not possible here: {plural(unsupported.length, 'kind')} of fault</summary>
+      <ul>
+        {#each unsupported as one (one.kind)}
+          <li><b>{one.name}</b>: <WithCode text={support.get(one.kind)?.reason ?? ''} /></li>
+        {/each}
+      </ul>
+    </details>
+  {/if}
 {/if}
 <div class="foot">
+  {#if entry.family === 'clients' || draft.fields['path'] === 'sql'}
+    <p class="t risk small" data-testid="needs-clients">
+      This spares the test writes. It has no effect unless your own application is connected to {whom || 'the node'}.
+    </p>
+  {/if}
   <Answer title={words.title} tone={words.tone}>
-    {words.text}
+    <WithCode text={words.text} />
     {desk.showsMap ? '' : marksSentence(desk.marked, plan?.forecast?.quorum_lost)}
   </Answer>
   <button
     class="go order"
     type="button"
     aria-disabled={!words.ready || faults.busy}
-    onclick={inject}>{name}</button
+    onclick={inject}>{name}{lasts}</button
   >
 </div>
 
 <style>
-  .does {
+  .row {
+    gap: 0.5rem;
+  }
+  h3.row {
+    font-size: var(--text);
+  }
+  .faults {
+    display: grid;
+    grid-template-columns: repeat(3, minmax(0, 1fr));
+    gap: 0.125rem 0.375rem;
+  }
+  .faults p {
     grid-column: 1 / -1;
-    padding-top: 0.4em;
-    border-top: 1px solid var(--line);
-    color: var(--quiet);
+  }
+  .faults button {
+    padding: 0;
+  }
+  .faults [aria-pressed='true'] {
+    border-color: var(--did);
+    color: var(--did);
+    background: var(--did-soft);
+    font-weight: 600;
   }
   /* The answer and its button are always in view, and the button keeps its place. */
   .foot {

@@ -29,7 +29,9 @@
       if (list.open && !open) list.scrollIntoView();
     }}
   >
-    <summary>{held} of {conditions.length} conditions were seen to hold</summary>
+    <summary
+      >{held < conditions.length ? `${held} of ` : ''}{conditions.length} safety checks passed</summary
+    >
     <ul>
       {#each conditions as one (one.name)}
         {@const [icon, tone] = kLooks[one.state]}

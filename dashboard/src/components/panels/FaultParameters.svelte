@@ -1,5 +1,4 @@
 <script lang="ts">
-  import type { Snippet } from 'svelte';
   import type { Node } from '../../stream/types';
   import { entryOf, limitsOf, valueOf, type Draft } from '../../view/catalogue';
   import { toggled } from '../../view/places';
@@ -9,10 +8,8 @@
     draft: Draft;
     nodes: Node[];
     change: (part: Partial<Draft>) => void;
-    /** The rows for the nodes and the duration. The numbers come first, where they are in view. */
-    children: Snippet;
   }
-  const { draft, nodes, change, children }: Props = $props();
+  const { draft, nodes, change }: Props = $props();
   const kPeersMax = 20;
 
   const entry = $derived(entryOf(draft.kind));
@@ -38,7 +35,6 @@
     <span id="{field.name}-limits">{limitsOf(field)}</span>
   </p>
 {/each}
-{@render children()}
 {#if entry.peers !== 'none'}
   <h3>Peers</h3>
   <div class="chips" role="group" aria-label="Peers">

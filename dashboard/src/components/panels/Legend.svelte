@@ -1,24 +1,11 @@
 <script lang="ts">
   import { kLegend } from '../../view/legend';
 
-  /** Explains the page's words and marks. `brief` shows only the first section until a click. */
-  const { brief = false }: { brief?: boolean } = $props();
-  let isWhole = $state.raw(false);
-  const parts = $derived(Object.entries(kLegend).slice(0, brief && !isWhole ? 1 : undefined));
+  /** Explains the page's words and marks. */
 </script>
 
-{#each parts as [heading, entries], index (heading)}
-  <div class={['cap', { later: index > 0 || !brief }]}>
-    <h2>{heading}</h2>
-    {#if brief && index === 0}
-      <button
-        class="bare"
-        type="button"
-        aria-expanded={isWhole}
-        onclick={() => (isWhole = !isWhole)}>{isWhole ? 'Fewer words' : 'All words'}</button
-      >
-    {/if}
-  </div>
+{#each Object.entries(kLegend) as [heading, entries] (heading)}
+  <h2 class="cap">{heading}</h2>
   <dl>
     {#each entries as [name, meaning] (name)}
       <dt>{name}</dt>
@@ -28,11 +15,8 @@
 {/each}
 
 <style>
-  .later {
-    margin-top: 1rem;
-  }
   h2 {
-    font: inherit;
+    margin-top: 1rem;
   }
   dl {
     display: grid;

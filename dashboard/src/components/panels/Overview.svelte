@@ -3,7 +3,6 @@
   import { hasCut } from '../../view/node_state';
   import { isRunning } from '../../view/run';
   import { isActive } from '../../view/scene';
-  import AskPanel from './AskPanel.svelte';
   import ExperimentSteps from '../tests/ExperimentSteps.svelte';
   import { later } from '../later.svelte';
   import MaintenanceNodes from '../operate/MaintenanceNodes.svelte';
@@ -39,19 +38,15 @@
   {#if desk.action && later.parts}
     <later.parts.NextAction action={desk.action} {scene}><Story {scene} /></later.parts.NextAction>
   {/if}
-  {#if tab === 'operate' && !scene.past && !desk.action?.unplanned}
-    <section>
-      <h2 class="cap">Can I stop it?</h2>
-      <AskPanel />
-    </section>
-  {/if}
   {#if tab !== 'operate' && (scene.maintenance || scene.snapshot.reservations?.length)}
     <section>
       <h2 class="cap">Maintenance</h2>
       <MaintenanceNodes /><Reservations />
     </section>
   {/if}
-  {#if scene.run}<section><ExperimentSteps run={scene.run} {scene} /></section>{/if}
+  {#if scene.run && (tab !== 'operate' || isRunning(scene.run.experiment))}<section>
+      <ExperimentSteps run={scene.run} {scene} />
+    </section>{/if}
   {#if tab !== 'operate' && hasUndrawnCut}<section><Mesh snapshot={scene.snapshot} /></section>{/if}
   {#if !desk.action}<Story {scene} />{/if}
   {#if tab === 'cluster' && isCalm && later.parts}<later.parts.Suggestions />{/if}

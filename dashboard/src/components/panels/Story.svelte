@@ -26,11 +26,8 @@
   const start = $derived(incident?.started_at_ms ?? scene.now);
   const zero = $derived(zeroOf(scene) ?? start);
   const isLastTime = $derived(lines.length > 0 && !isActive(scene) && !scene.past);
-  const isTaught = $derived(
-    desk.view.tab === 'cluster' && desk.hasLesson && desk.preferences.lesson,
-  );
   /** An empty story would take the lesson's room, or deny the trouble that an action is about. */
-  const isLeftOut = $derived(all.length === 0 && (isTaught || desk.action !== null));
+  const isLeftOut = $derived(all.length === 0 && (desk.showsLesson || desk.action !== null));
   let heading = $state.raw<HTMLElement>();
 
   function end({ open }: Line): void {
@@ -98,7 +95,7 @@
         {/if}
       {/if}
       {#if incident?.has_report && !scene.run && desk.canAct}
-        <button class="chip" type="button" onclick={() => desk.saveAsScenario()}>Save as scenario</button>
+        <button class="chip" type="button" onclick={() => desk.saveAsScenario(incident.id)}>Save as scenario</button>
       {/if}
     {:else if all.length === 0}
       <p class="quiet small">

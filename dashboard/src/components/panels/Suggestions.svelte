@@ -4,7 +4,6 @@
   import { lengthOf } from '../../view/expectations';
   import { duration } from '../../view/format';
   import { scenariosOf, whyNotOn } from '../../state/scenario_choice';
-  import Legend from './Legend.svelte';
 
   /** Where to begin, for a reader who has never broken anything. Each opens its plan first. */
   const desk = useDesk();
@@ -30,9 +29,7 @@
   }
 </script>
 
-{#if desk.hasLesson && desk.preferences.lesson}
-  <section><Legend brief /></section>
-{:else if desk.whyNoFaults === null && possible.length > 0}
+{#if !desk.showsLesson && desk.whyNoFaults === null && possible.length > 0}
   <section>
     <h2 class="cap">Good to try</h2>
     {#if desk.hasLesson}

@@ -30,6 +30,12 @@
   .followed {
     background: var(--ink);
   }
+  .leads {
+    z-index: 1;
+    box-shadow: 0 0 0 1px var(--card);
+    pointer-events: none;
+    scale: 1.5;
+  }
   .hollow {
     border: 1px solid var(--tone, var(--lead));
     background: none;

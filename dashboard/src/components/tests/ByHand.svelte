@@ -9,24 +9,25 @@
   import { capital, stop } from '../../view/words';
   import ScenarioCard from './ScenarioCard.svelte';
 
-  /** Shows the latest faults that were made by hand as a scenario, and downloads it when asked. */
+  /** Shows the chosen faults that were made by hand as a scenario, and downloads it when asked. */
   const { scene }: { scene: Scene } = $props();
   const desk = useDesk();
   const { tests } = desk;
   const kAgainMs = 5_000;
-  let leftOut = $state.raw<string[]>([]);
+  let isOutdated = $state.raw(false);
   let draft = $state.raw<ScenarioDraft | string | null>(null);
 
   const series = $derived(seriesOf(tests.reports ?? []));
+  const ids = $derived(tests.included ?? series.slice(-1).map(({ id }) => id));
 
   /** Writes the draft anew. Returns whether that must be repeated, because it is not complete. */
   async function write(signal: AbortSignal): Promise<boolean> {
     await tests.loadReports();
-    const ids = series.map(({ id }) => id).filter((id) => !leftOut.includes(id));
     const next =
       tests.problem ?? (await draftOf(desk, ids, desk.cluster.snapshot ?? scene.snapshot));
     if (signal.aborted) return false;
     draft = next;
+    isOutdated = false;
     if (typeof next === 'string' || !next.isComplete) return true;
     if (tests.wantsFile) download(next.scenario);
     tests.wantsFile = false;
@@ -34,7 +35,7 @@
   }
 
   $effect(() => {
-    void leftOut;
+    void tests.included;
     const end = new AbortController();
     let timer: ReturnType<typeof setTimeout> | undefined;
     const repeat = async () => {
@@ -48,16 +49,19 @@
   });
 
   function toggle(id: string): void {
-    leftOut = leftOut.includes(id) ? leftOut.filter((one) => one !== id) : [...leftOut, id];
-    draft = null;
+    tests.included = series
+      .map((one) => one.id)
+      .filter((one) => (one === id) !== ids.includes(one));
+    isOutdated = true;
   }
 </script>
 
 {#if series.length > 1}
-  <div role="group" aria-label="Faults to include">
+  <div role="group" aria-labelledby="included">
+    <h2 id="included">Incidents to include</h2>
     {#each series as { id, title, started_at_ms: at } (id)}
       <label class="row small"
-        ><input type="checkbox" checked={!leftOut.includes(id)} onchange={() => toggle(id)} /><span
+        ><input type="checkbox" checked={ids.includes(id)} onchange={() => toggle(id)} /><span
           class="quiet num">{timeOfDay(at)}</span
         >{title}</label
       >
@@ -70,7 +74,8 @@
   <p role="alert">There is no scenario to save. {stop(capital(draft))}</p>
 {:else}
   <ScenarioCard scenario={draft.scenario} {scene}>
-    {#if !draft.isComplete}
+    {#if isOutdated}<p class="t did" role="status">Writing it anew…</p>
+    {:else if !draft.isComplete}
       <p class="t did" role="status">
         It gets its expectations{tests.wantsFile ? ', and is downloaded,' : ''} when the faults have ended
         and the cluster has healed.

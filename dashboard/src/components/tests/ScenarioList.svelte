@@ -40,7 +40,7 @@
             {#if report.headline && placesFor(one.order, nodes).length > 1}
               <br />{report.headline}.
             {/if}
-          {:else if tests.reports}No report yet{/if}
+          {/if}
         </p>
       </li>
     {/each}
@@ -61,7 +61,7 @@
   <button
     type="button"
     aria-pressed={tests.pane === 'by_hand'}
-    onclick={() => (tests.pane = 'by_hand')}>Faults made by hand</button
+    onclick={() => ((tests.included = null), (tests.pane = 'by_hand'))}>Faults made by hand</button
   >
 {/if}
 {@render rows(all.filter((one) => !impossible.includes(one)))}

@@ -17,6 +17,9 @@
   });
   /** Undecided expectations mostly share one reason, so only the first shows it without a click. */
   const explained = $derived(expectations.find((one) => one.state === 'cannot_tell'));
+  const phases = $derived(
+    incident.phases?.toSorted((a, b) => (a.after_ms ?? Infinity) - (b.after_ms ?? Infinity) || 0),
+  );
 </script>
 
 <section class={['verdict', result]} aria-label="Verdict">
@@ -37,9 +40,9 @@
   {#if incident.downtime?.disagreement}<p class="t risk">
       {stop(capital(incident.downtime.disagreement))}
     </p>{/if}
-  {#if incident.phases && result !== 'open'}
+  {#if phases && result !== 'open'}
     <p class="small phases" data-testid="phases">
-      {#each incident.phases as { code, name, text, meaning }, index (code)}
+      {#each phases as { code, name, text, meaning }, index (code)}
         <span title={capital(meaning)}>{index > 0 ? '→ ' : ''}{name}: <b>{text}</b></span>
       {/each}
     </p>
@@ -53,7 +56,7 @@
         <span>{capital(shortNameOf(check))}</span>
         {#if state === 'cannot_tell' && check !== explained}
           <details class="quiet small">
-            <summary>Cannot tell either</summary>{capital(sentence)}
+            <summary>Why</summary>{capital(sentence)}
           </details>
         {:else if state !== 'open' || isSettled}
           <span class="quiet small">{capital(sentence)}</span>
