@@ -24,13 +24,15 @@ std::vector<NodeId> Recovery::next(const ClusterSnapshot& snapshot, const Headli
       since_ = snapshot.at;
       follows_outage_ = shown.code >= HeadlineCode::quorum_suspected;
     } else if (!returns && (is_lost || code == NodeCode::cut_off)) {
-      if (away_.insert(node.id).second) follows_outage_ = false;
+      if (away_.insert(node.id).second) follows_outage_ = has_ended_outage_ = false;
       rejoining_.erase(node.id);
     }
     is_any_away = is_any_away || (is_member(node) && away_.contains(node.id));
   }
   if (is_over(snapshot, shown)) rejoining_.clear();
-  if (is_any_away && (!follows_outage_ || is_quorum_lost)) return {};
+  has_ended_outage_ =
+      !rejoining_.empty() && (has_ended_outage_ || (follows_outage_ && !is_quorum_lost));
+  if (is_any_away && !has_ended_outage_) return {};
   return {rejoining_.begin(), rejoining_.end()};
 }
 

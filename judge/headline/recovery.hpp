@@ -27,6 +27,7 @@ class Recovery {
   std::set<NodeId> rejoining_;
   WallTime since_;  ///< When the last of `rejoining_` returned.
   bool follows_outage_ = false;
+  bool has_ended_outage_ = false;  ///< It stays set while liveness wavers in the next seconds.
 };
 
 }  // namespace faultline::judge

@@ -102,7 +102,12 @@ TEST(HeadlineOfARecovery, IsOneAlsoIfTheOutageEndsWithoutTheSecondNode) {
   set_lost(script, 0);
   script.verdict = "degraded";
   script.nodes[0].errors = 5;
-  for (int second = 4; second < 10; ++second)
+  EXPECT_EQ(held_at(script, 4).title, "Recovering");
+  set_lost(script, 9);
+  EXPECT_THAT(held_at(script, 6).text, ::testing::StartsWith("n2 is rejoining. 9 ranges have no"));
+  set_lost(script, 0);
+  script.verdict = "degraded";
+  for (int second = 7; second < 10; ++second)
     EXPECT_EQ(held_at(script, second).title, "Recovering");
   script.nodes[0].errors = 0;
   EXPECT_EQ(held_at(script, 15).title, "n3 is down; every table is available");
