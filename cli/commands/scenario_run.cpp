@@ -1,6 +1,7 @@
 #include "cli/commands/scenario_run.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "cli/commands/consent.hpp"
@@ -316,6 +317,12 @@ RunEnd ScenarioRunner::run(const Scenario& scenario) {
   return end;
 }
 
+/// Prints a line of progress. Good news is told late, but the printed times never go back.
+void ScenarioRunner::say_at(WallTime at, const std::string& sentence) {
+  said_at_ = std::max(said_at_, at);
+  session_.say(clock_text(said_at_) + "  " + printable(sentence));
+}
+
 /// Prints the new lines of the run's story. chaosd has told of the faults themselves.
 void ScenarioRunner::tell_story(const std::string& run) {
   if (!is_past(story_due_)) return;
@@ -327,7 +334,7 @@ void ScenarioRunner::tell_story(const std::string& run) {
   for (auto& told = lines_told_[run]; told < story.size(); ++told) {
     const auto& line = story[told];
     if (line.code != LineCode::fault_began && line.code != LineCode::fault_ended)
-      session_.say(clock_text(line.at) + "  " + printable(line.sentence));
+      say_at(line.at, line.sentence);
   }
 }
 
@@ -347,10 +354,7 @@ RunEnd ScenarioRunner::run_faults(const Scenario& scenario, workload::WorkloadRu
   }
   trial.watch();
   const SteadyTime began = from_now(0s);
-  const auto say = [this](WallTime at, const std::string& sentence) {
-    session_.say(clock_text(at) + "  " + printable(sentence));
-  };
-  ChaosWatch watch{session_.chaosd(), interrupt_, say};
+  ChaosWatch watch{session_.chaosd(), interrupt_, std::bind_front(&ScenarioRunner::say_at, this)};
   api::ExperimentRecord experiment = *created;
   const auto outcome = watch.until_over(experiment, from_now(longest_run(*created) + kRevertMargin),
                                         [&] { tell_story(created->id + ".1"); });

@@ -58,6 +58,7 @@ class ScenarioRunner {
   [[nodiscard]] RunEnd run(const Scenario& scenario);
 
  private:
+  void say_at(WallTime at, const std::string& sentence);
   void tell_story(const std::string& run);
   /// Whether the exporter will have what the expectations are about.
   [[nodiscard]] Status check_expectations(const Scenario& scenario);
@@ -87,6 +88,7 @@ class ScenarioRunner {
   const Options options_;
   SteadyTime story_due_;
   std::map<std::string, std::size_t> lines_told_;  ///< For each run.
+  WallTime said_at_;
 };
 
 }  // namespace faultline::cli
