@@ -212,7 +212,9 @@ void Door::onConnection(const std::shared_ptr<Tcp::Peer>& peer) {
   peer->putData(ParserData, std::make_shared<Http::RequestParser>(0));
   peer->setIdle(true);
   const auto client = clients_->admit(peer->fd());
-  if (client && client->socket() >= 0) return peer->putData(kClient, client);
+  // Pistache gets a pointer to our pointer: the thread sanitizer cannot see a release inside it.
+  if (client && client->socket() >= 0)
+    return peer->putData(kClient, std::make_shared<std::shared_ptr<Client>>(client));
   const std::string refusal = serialize(
       error_reply({ErrorCode::unavailable, "too many connections; try again in some seconds"}));
   ::send(peer->fd(), refusal.data(), refusal.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
@@ -220,8 +222,9 @@ void Door::onConnection(const std::shared_ptr<Tcp::Peer>& peer) {
 }
 
 void Door::onInput(const char* bytes, std::size_t size, const std::shared_ptr<Tcp::Peer>& peer) {
-  const auto client = std::static_pointer_cast<Client>(peer->tryGetData(kClient));
-  if (!client) return;
+  const auto held = std::static_pointer_cast<std::shared_ptr<Client>>(peer->tryGetData(kClient));
+  if (!held) return;
+  const std::shared_ptr<Client> client = *held;
   ReadResult result = client->read({bytes, size});
   if (std::holds_alternative<std::monostate>(result)) return;
   auto* const request = std::get_if<HttpRequestIn>(&result);
