@@ -85,7 +85,9 @@ def test_nothing_begins_and_what_was_refused_does_not_begin_later(daemon, disk, 
         engaged = wire.call(lever, "PUT", {"engaged": True, "reason": "now"}, token=OPERATOR)
         assert "engaged, but only until" in wire.problem(engaged, 503)["detail"]
         await_fault(api.fault, earlier["id"], "reverted", 30)
-        wire.problem(wire.call(lever, "PUT", {"engaged": False}, token=OPERATOR), 503)
+        wire.problem(
+            wire.call(lever, "PUT", {"engaged": False, "reason": "later"}, token=OPERATOR), 503
+        )
     daemon.stop()
     daemon.start(ready="/-/ready")
     assert [one["id"] for one in api.faults("all")] == [earlier["id"]]
