@@ -10,7 +10,7 @@ Status QueuedFile::append(std::string lines) {
     if (!written) refused_lines_ += lines;
     return written ? written : count_failure(written.error());
   });
-  const auto written = pending.await(patience_);
+  auto written = pending.await(patience_);
   if (written || written.error().code != ErrorCode::timeout) return written;
   log_->warn("the disk is slow, a record will follow path={}", file_.path());
   return kDone;

@@ -61,13 +61,13 @@ void add_restart_plan(Program& program) {
 
 void add_survival(Program& program) {
   const auto flags = std::make_shared<AdviceFlags>();
-  auto& command = program.add(
-      "survival", "Say whether each database can lose a node, zone or region",
-      [flags](Session& session) {
-        const api::SurvivalRequest request{parse_enum<SurvivalLevel>(flags->require),
-                                           flags->databases};
-        return print_advice(session, *flags, request, survival_text);
-      });
+  auto& command =
+      program.add("survival", "Say whether each database can lose a node, zone or region",
+                  [flags](Session& session) {
+                    const api::SurvivalRequest request{parse_enum<SurvivalLevel>(flags->require),
+                                                       flags->databases};
+                    return print_advice(session, *flags, request, survival_text);
+                  });
   command
       .add_option("--require", flags->require,
                   "Exit with 1 unless every database survives this loss")
