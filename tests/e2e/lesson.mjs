@@ -149,7 +149,12 @@ class Play {
     await page.untilText(page.detail, /^Break one and watch it heal/, kStepMs);
     await page.tab.getByText('One table').waitFor();
     const isShort = async () => {
-      const { length } = (await page.tab.locator('body').innerText()).match(/\S*\w\S*/g);
+      // What was last announced to screen readers is not on the screen.
+      const length = await page.tab.locator('body').evaluate((body) => {
+        const wordsIn = (one) => one.innerText.match(/\S*\w\S*/g)?.length ?? 0;
+        const unseen = [...body.querySelectorAll('.sr-only[aria-atomic]')];
+        return unseen.reduce((sum, one) => sum - wordsIn(one), wordsIn(body));
+      });
       return length < kWordsMax && length;
     };
     console.log(`        it has ${await until('it has few words', isShort, kStepMs)} words`);
