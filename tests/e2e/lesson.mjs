@@ -245,7 +245,7 @@ class Play {
     const [large] = await this.running();
     assert.equal(await this.counterAt(large), this.raised);
     await page.tab.reload();
-    await page.tab.getByTestId('trip').getByText('stopped here').waitFor();
+    await page.tab.locator('[data-testid=stopped].red').waitFor({ timeout: kStepMs });
     const old = await this.press('minority', 'read_old', 'Read old data');
     const small = Number(await page.tab.getByTestId('minority').getAttribute('data-through'));
     const statement = await this.result('minority', 'read_old').getAttribute('title');
