@@ -33,9 +33,10 @@ NodeHistory follow_start(NodeHistory history, std::optional<ClusterTime> seen_st
 bool may_be_running(const NodeView& node) {
   const auto code = node.status.code;
   const auto process = node.process.state;
+  // A node that our fault has cut off stops being a member once its replicas are rebuilt.
+  const bool counts = is_member(node) || (node.status.ours && process == ProcessState::reachable);
   return code != NodeCode::down && code != NodeCode::paused && code != NodeCode::restarting &&
-         is_member(node) && process != ProcessState::unreachable &&
-         process != ProcessState::unresponsive;
+         counts && process != ProcessState::unreachable && process != ProcessState::unresponsive;
 }
 
 }  // namespace faultline

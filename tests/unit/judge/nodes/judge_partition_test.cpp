@@ -74,6 +74,19 @@ class FiveNodes : public ::testing::Test {
   std::int64_t stale = 0;
 };
 
+TEST_F(FiveNodes, ASideStaysWhenTheMajorityHasRebuiltAllItsReplicas) {
+  cut_off_us();
+  run(10);
+  for (const std::size_t node : {3U, 4U}) {
+    script.nodes[node].more.update(
+        {{"up", false}, {"membership", "dead"}, {"liveness", {{"state", "dead"}}}});
+  }
+  const auto partition = partition_at(20);
+  ASSERT_EQ(partition.sides.size(), 2U);
+  EXPECT_THAT(partition.sides.back().nodes, ElementsAre(NodeId{4}, NodeId{5}));
+  EXPECT_EQ(partition.sides.back().state, SideState::refuses);
+}
+
 TEST_F(FiveNodes, TheMajorityGoesOnAndTheMinorityRefuses) {
   cut_off_us();
   EXPECT_EQ(partition_at(1).sentence, "Region eu is the majority. Region us is cut off.");
