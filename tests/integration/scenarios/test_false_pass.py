@@ -154,7 +154,7 @@ def test_an_exporter_that_is_killed_during_a_fault_cannot_tell(stand, tmp_path):
     gap = next(one for one in report["unseen"] if one["what"] == "everything")
     assert gap["from_ms"] < report["faults"][0]["ended_at_ms"] <= gap["to_ms"]
     seconds = gap["sentence"].split(":")[0]
-    assert "Cannot tell" in run.out and seconds in run.out
+    assert "Cannot tell" in run.out and seconds[0].upper() + seconds[1:] in run.out
     run.assert_files_say("cannot_tell", seconds)
 
 
