@@ -27,7 +27,9 @@ def commands():
 
 def test_help_and_version_are_commands():
     assert run("help").stdout == run("--help").stdout
-    assert (run().returncode, run().stderr) == (2, run("--help").stdout)
+    plain = run()
+    assert plain.returncode == 2 and len(plain.stderr.splitlines()) <= 30
+    assert "  demo  " in plain.stderr and "`faultline --help` has" in plain.stderr
     assert run("help", "can-i", "stop").stdout == run("can-i", "stop", "--help").stdout
     version = json.loads(run("version", "--json").stdout)["version"]
     assert version in run("version").stdout

@@ -69,12 +69,12 @@ def test_a_silent_table_is_an_outage_while_all_gauges_are_green(tmp_path, relaye
     flag = "--tables.include=defaultdb.orders,defaultdb.typo"
     with watching(tmp_path, relayed, flag) as (daemon, run):
         checks_when(daemon, "tables_measured")
-        assert "--tables.include names defaultdb.typo" in run("status")
+        assert "--tables.include names defaultdb.typo" in " ".join(run("status").split())
         replace_checks(relayed, "SELECT pg_sleep(60)")
         state = checks_when(daemon, "disagreement")
         picture.assert_valid(state, "Snapshot")
         assert state["judgement"]["headline"]["title"] == "defaultdb.orders is unavailable"
-        assert "no answer for" in run("status")
+        assert "That is measured: their checks get no answer." in run("status")
         faultline("can-i", "stop", "n1", code=3, FAULTLINE_EXPORTER=daemon.url)
         assert "measurement and computation disagree" in run("doctor")
         assert wire.metrics(daemon).value("faultline_tables", state="silent") == 1
