@@ -317,7 +317,8 @@ RunEnd ScenarioRunner::run(const Scenario& scenario) {
   return end;
 }
 
-/// Prints a line of progress. Good news is told late, but the printed times never go back.
+/// Prints a line of progress. A line that arrives late gets the time of the line before it, so
+/// that the printed times run forwards.
 void ScenarioRunner::say_at(WallTime at, const std::string& sentence) {
   said_at_ = std::max(said_at_, at);
   session_.say(clock_text(said_at_) + "  " + printable(sentence));

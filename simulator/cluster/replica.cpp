@@ -599,7 +599,7 @@ void Replica::want_lease() {
     wants_lease_ = false;
     return;
   }
-  // The lease of a node without a replica has ended, although that node's epoch goes on.
+  // The lease of a node without a replica has ended, although that node's epoch is unchanged.
   if (!leader_leases && lease().holder != host_.self() && lease().epoch != 0 &&
       descriptor().store_on(lease().holder) != 0) {
     const auto record = host_.liveness(lease().holder);

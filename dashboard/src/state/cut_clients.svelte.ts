@@ -13,7 +13,7 @@ const kStayMs = 60_000;
 interface Wishes {
   /** Whether they stay after their cut; null if it has no wish. */
   keeps: () => boolean | null;
-  /** Whether it needs the counter, also without a cut. */
+  /** Whether the counter must be read even while there is no partition. */
   reads: () => boolean;
 }
 
