@@ -45,6 +45,10 @@ def rate(host: str, port: int, seconds: int, flags: list[str]) -> float:
     return float(re.findall(r"tps = ([\d.]+)", said.stdout)[-1])
 
 
+def against_toxiproxy(what: str, ratio: float, note: str) -> Figure:
+    return Figure(what, ratio, "× Toxiproxy's rate", note=note, at_least=1.3)
+
+
 def start_postgres(folder: pathlib.Path) -> subprocess.Popen[bytes]:
     shutil.chown(folder, "nobody")
     data = folder / "data"
@@ -132,13 +136,7 @@ def measure_proxy(build: pathlib.Path, host: str, rounds: int, seconds: int) -> 
             ]
             ours, theirs = map(statistics.median, zip(*turns, strict=True))
             note = f"Toxiproxy {theirs:,.0f} a second, proxy {ours:,.0f} a second"
-            yield Figure(
-                f"pgbench {name} on loopback: Toxiproxy's rate",
-                theirs / ours,
-                "× the proxy's",
-                1,
-                note,
-            )
+            yield against_toxiproxy(f"pgbench {name} through the proxy", ours / theirs, note)
         yield Figure("the proxy: RSS", rss_mb(proxy.process.pid), "MB", 30)
         yield measure_switching(proxy, host)
     yield measure_sweep(build, url)
@@ -183,8 +181,8 @@ def measure(build: pathlib.Path, quick: bool = False) -> Iterator[Figure]:
                     relay.wait(30)
                 middle = {way: statistics.median(seen) for way, seen in rates.items()}
                 note = ", ".join(f"{way} {one:,.0f} a second" for way, one in middle.items())
-                ratio = middle["Toxiproxy"] / middle["relay"]
-                yield Figure(f"pgbench {name}: Toxiproxy's rate", ratio, "× the relay's", 1, note)
+                ratio = middle["relay"] / middle["Toxiproxy"]
+                yield against_toxiproxy(f"pgbench {name} through the relay", ratio, note)
             theirs = f"Toxiproxy {rss_mb(running[1].pid):.1f} MB"
             yield Figure("the relay: RSS", resident, "MB", 30, theirs)
             with network.inside(1):

@@ -10,9 +10,18 @@ class Figure:
     unit: str
     at_most: float | None = None  # The goal of the design, where it has one for this very number.
     note: str = ""
+    at_least: float | None = None  # The goal of a number that is better when it is higher.
+
+    @property
+    def goal(self) -> str:
+        if self.at_least is not None:
+            return f"≥ {self.at_least:g} {self.unit}"
+        return "" if self.at_most is None else f"≤ {self.at_most:g} {self.unit}"
 
     @property
     def met(self):
+        if self.at_least is not None:
+            return self.value >= self.at_least
         return self.at_most is None or self.value <= self.at_most
 
 
@@ -31,9 +40,8 @@ def spread(what, seconds, median_ms=None, p99_ms=None, note=""):
 def table(figures):
     rows = [("what", "measured", "goal", "", "note")]
     for one in figures:
-        goal = "" if one.at_most is None else f"≤ {one.at_most:g} {one.unit}"
-        verdict = "" if one.at_most is None else "met" if one.met else "MISSED"
-        rows.append((one.what, f"{one.value:.3g} {one.unit}".strip(), goal.strip(), verdict, one.note))
+        verdict = "" if not one.goal else "met" if one.met else "MISSED"
+        rows.append((one.what, f"{one.value:.3g} {one.unit}".strip(), one.goal.strip(), verdict, one.note))
     widths = [max(len(row[column]) for row in rows) for column in range(5)]
     lines = ["| " + " | ".join(cell.ljust(width) for cell, width in zip(row, widths)) + " |" for row in rows]
     lines.insert(1, "|" + "|".join("-" * (width + 2) for width in widths) + "|")

@@ -69,6 +69,6 @@ def measure(build, quick=False):
         yield Figure(f"{name}: SQL statements per node and second", asked / seconds / nodes, "", 0.1, f"over {seconds} s")
         times, failures = scrape_times(types.SimpleNamespace(exporter=daemon), 50 if quick else 500)
         yield Figure(f"{name}: scrape, median", 1000 * percentile(times, 0.5), "ms")
-        yield Figure(f"{name}: scrape, p99", 1000 * percentile(times, 0.99), "ms", 25, f"{len(times)} times")
+        yield Figure(f"{name}: scrape, p99", 1000 * percentile(times, 0.99), "ms", 10, f"{len(times)} times")
         yield Figure(f"{name}: scrape, failures", failures, "", 0)
         yield Figure(f"{name}: RSS", rss_mb(daemon.process.pid), "MB", 100)
