@@ -1,4 +1,4 @@
-# What makes builds by Clang quicker (docs/decisions/0012-compile-less.md). GCC gets no precompiled header, because it gains little.
+# What makes builds by Clang quicker (docs/development/decisions/0012-compile-less.md). GCC gets no precompiled header, because it gains little.
 
 option(FAULTLINE_SHARED_CODE "Compile cmake/shared_code.hpp once for all targets (Clang)" OFF)
 # Off for users, because filling the cache slows a first start down.

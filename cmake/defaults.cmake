@@ -1,6 +1,6 @@
 # What a plain `cmake -B build` gets. Whatever a preset, a -D option or CMake's own variables choose is left alone.
 
-# File by file, a build takes many times as long (docs/decisions/0012-compile-less.md).
+# File by file, a build takes many times as long (docs/development/decisions/0012-compile-less.md).
 set(CMAKE_UNITY_BUILD ON CACHE BOOL "Compile the files of a target together")
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 0 CACHE STRING "How many files to compile together; 0 means all")
 if(CMAKE_BUILD_TYPE OR DEFINED ENV{CMAKE_BUILD_TYPE})

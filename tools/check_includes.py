@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Checks which folder may include which, and which folders may include a third-party library.
 
-To allow a new dependency, change the tables below and add a decision note to docs/decisions/."""
+To allow a new dependency, change the tables below and add a decision note to
+docs/development/decisions/."""
 
 import pathlib
 import re

@@ -1,4 +1,4 @@
-# Tests every change, and makes a release of each tag such as v1.2.3 that passes them (docs/RELEASING.md).
+# Tests every change, and makes a release of each tag such as v1.2.3 that passes them (docs/development/releasing.md).
 name: CI
 
 on:

@@ -31,8 +31,8 @@ inline constexpr std::array kCauseNames{"other",         "socket_denied",    "cl
 static_assert(kCauseNames.size() == static_cast<std::size_t>(ErrorCause::user_not_read) + 1);
 
 /// Records what the sources ask and what the nodes answer, in the format that
-/// docs/reference/captures.md describes. It keeps the lines redacted and compressed in memory, and
-/// sends nothing itself. Any thread may call it.
+/// docs/development/captures.md describes. It keeps the lines redacted and compressed in memory,
+/// and sends nothing itself. Any thread may call it.
 class Capture final : public sources::Transport {
  public:
   /// `clock` outlives this.

@@ -21,8 +21,8 @@ struct Metric {
   std::string_view collector = {};
 };
 
-/// Every metric that the exporter can write, in the order in which the page and docs/METRICS.md,
-/// which is printed from it, list them.
+/// Every metric that the exporter can write, in the order in which the page and
+/// docs/reference/metrics.md, which is printed from it, list them.
 inline constexpr Metric kCatalogue[] = {
     {"faultline_up", Kind::gauge, "", "Whether at least one node's process answers the exporter."},
     {"faultline_snapshot_timestamp_seconds", Kind::gauge, "",

@@ -19,7 +19,8 @@ class PqxxConnection {
   explicit PqxxConnection(const Parameters& parameters);
   ~PqxxConnection();
 
-  /// Returns libpq's handle, for what libpqxx has no call for (see docs/decisions/0025).
+  /// Returns libpq's handle, for what libpqxx has no call for (see
+  /// docs/development/decisions/0025).
   [[nodiscard]] pg_conn* handle() const;
 
   /// Returns false if the server reports no usable PostgreSQL version, which libpqxx refuses.

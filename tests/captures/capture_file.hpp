@@ -49,7 +49,7 @@ struct Conclusion {
   nlohmann::json fields;
 };
 
-/// Holds the content of a capture file. docs/reference/captures.md describes the format.
+/// Holds the content of a capture file. docs/development/captures.md describes the format.
 struct CaptureFile {
   WallTime began_at;
   std::vector<std::string> sql;

@@ -12,7 +12,7 @@ namespace faultline::capture {
 /// Holds what Faultline concludes from a capture.
 struct Replayed {
   /// The last `concluded`, `state` and `pages`, and the `verdicts` in their order.
-  /// docs/reference/captures.md describes them.
+  /// docs/development/captures.md describes them.
   nlohmann::json result;
   /// One sentence for each answer that does not parse, and for each difference from the live run.
   std::vector<std::string> problems;

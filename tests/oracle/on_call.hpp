@@ -10,7 +10,7 @@ inline constexpr auto kNeverWhole = "clusters that the advice did not make whole
 
 /// Plays the person on call at the end of a history. From then on, only chaosd's faults end by
 /// themselves. The person carries out the next action until there is none, and reads nothing but
-/// its codes and nodes. docs/reference/oracle.md says what must hold.
+/// its codes and nodes. docs/development/oracle.md says what must hold.
 void follow_advice(Stage& stage, Findings& findings);
 
 }  // namespace faultline::oracle

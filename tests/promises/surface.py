@@ -163,7 +163,7 @@ def of_document(value: Any, path: str) -> Iterator[Item]:
 
 def of_metrics(root: pathlib.Path) -> Iterator[Item]:
     """Other tests hold these tables and this page to the programs."""
-    for name in ("docs/METRICS.md", "chaosd/metrics/README.md"):
+    for name in ("docs/reference/metrics.md", "chaosd/metrics/README.md"):
         for row in re.findall(r"^\| (`.*)\| [^|]*\|$", (root / name).read_text(), re.M):
             metrics, *kind, labels = row.split("|")
             for metric in re.findall(r"`(\w+)`", metrics):

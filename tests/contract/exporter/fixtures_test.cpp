@@ -182,7 +182,7 @@ std::string label_names(std::string_view labels) {
   return text + "`";
 }
 
-/// Returns docs/METRICS.md, as the catalogue has it.
+/// Returns docs/reference/metrics.md, as the catalogue has it.
 std::string render_documentation() {
   std::string text =
       "# Metrics of faultline-exporter\n\n"
@@ -196,7 +196,7 @@ std::string render_documentation() {
       "cluster of `--targets.file`, without the metrics about the exporter itself\n"
       "(`faultline_build_info`, `faultline_stream_…` and `process_…`). What other exporters call\n"
       "`probe_success` is `faultline_up`. chaosd has [metrics of its own]"
-      "(../chaosd/metrics/README.md).\n\n"
+      "(../../chaosd/metrics/README.md).\n\n"
       "<!-- A test writes this page from exporter/metrics/catalogue.hpp. -->\n\n"
       "| Metric | Kind | Labels | What it says |\n|---|---|---|---|\n";
   for (const auto& metric : metrics::kCatalogue) {
@@ -207,7 +207,7 @@ std::string render_documentation() {
 }
 
 TEST(Fixtures, TheDocumentationOfTheMetrics) {
-  expect_file("docs/METRICS.md", render_documentation());
+  expect_file("docs/reference/metrics.md", render_documentation());
 }
 
 }  // namespace

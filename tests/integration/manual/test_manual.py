@@ -58,6 +58,12 @@ def test_the_index_links_to_every_page():
     assert indexed_pages() - {target for target, _ in links(DOCS / "README.md")} == set()
 
 
+def test_the_contributors_index_links_to_every_page_beside_it():
+    index = DOCS / "development/README.md"
+    pages = set(tracked(":(glob)docs/development/*.md")) - {index}
+    assert pages and pages - {target for target, _ in links(index)} == set()
+
+
 def test_the_readme_links_to_every_page_beside_the_index():
     pages = {page for page in indexed_pages() if page.parent == DOCS}
     assert pages - {target for target, _ in links(ROOT / "README.md")} == set()
@@ -100,7 +106,7 @@ def test_every_link_that_the_product_prints_is_promised():
 
 
 def test_a_flag_that_commands_share_is_described_once():
-    described = [tuple(filter(None, row)) for row in rows(DOCS / "COMMAND_LINE.md")]
+    described = [tuple(filter(None, row)) for row in rows(DOCS / "reference/command-line.md")]
     assert len(described) == len(set(described))
     assert sum(row[0] == "`--cockroach.user`" for row in described) == 1
 
