@@ -39,7 +39,8 @@ def test_a_stale_page_is_named_with_the_command_that_writes_it(tmp_path):
     assert manual(page).returncode == 0
     text = page.read_text()
     assert text.startswith("Ours.\n") and text.endswith("Ours, too.\n") and "\nold\n" not in text
-    assert re.search(r"`--probe.rate` \| `4` \| .* \| `FAULTLINE_PROBE_RATE` \|", text)
+    assert re.search(r"^\| `--probe.rate` \| `4` \| [^|`]+ \|$", text, re.M)
+    assert re.search(r"^\| `--url` \| .* \(`COCKROACH_URL`\) \|$", text, re.M)
     assert manual("--check", page).returncode == 0
 
 
@@ -109,6 +110,21 @@ def test_a_flag_that_commands_share_is_described_once():
     described = [tuple(filter(None, row)) for row in rows(DOCS / "reference/command-line.md")]
     assert len(described) == len(set(described))
     assert sum(row[0] == "`--cockroach.user`" for row in described) == 1
+
+
+def test_only_variables_that_do_not_follow_from_the_rule_are_named():
+    page = DOCS / "reference/command-line.md"
+    meanings = {row[0].strip("`"): row[-1] for row in rows(page)}
+    assert meanings["--nodes N"].endswith("(`FAULTLINE_DEMO_NODES`)")
+    assert meanings["--json"].endswith("(no variable)")
+    for flag in ("--token-file FILE", "--cockroach.user", "--explain"):
+        assert not re.search(r"\((`[A-Z_]+`|no variable)\)", meanings[flag])
+
+
+def test_aliases_and_the_kinds_of_fault_are_listed_once():
+    text = (DOCS / "reference/command-line.md").read_text()
+    assert text.count("faultline can-i drain") == 1 and "## faultline can-i drain" not in text
+    assert "## faultline can-i decommission" in text and text.count("\nKinds:") == 1
 
 
 def test_every_kind_of_fault_has_its_row():
