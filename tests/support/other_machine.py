@@ -105,7 +105,7 @@ def open_the_demo(machine, faultline):
     page = until(lambda: machine.get(8088, "/"), 30, "the page is served")
     script = page.split('src="./assets/')[1].split('"')[0]
     assert machine.get(8088, f"/assets/{script}")
-    assert "**Means.**" in machine.get(8088, "/runbooks/FaultlineNodeDown.md")
+    assert "**Meaning.**" in machine.get(8088, "/runbooks/FaultlineNodeDown.md")
 
 
 def try_the_demo(machine, faultline):

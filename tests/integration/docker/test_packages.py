@@ -86,7 +86,7 @@ def test_packages_are_installed_started_removed_and_purged(machine):
     assert "FAULTLINE_EXPORTER_ADDRESS=127.0.0.1:8095" in machine.run("cat /proc/$(cat /tmp/faultline-chaosd.pid)/environ", user="faultline-chaosd")
     machine.start("faultline-page")
     until(lambda: "<title>" in machine.get(8088, "/"), 20, "Caddy serves the page")
-    assert "**Means.**" in machine.get(8088, "/runbooks/FaultlineNodeDown.md"), "the page that alerts link to"
+    assert "**Meaning.**" in machine.get(8088, "/runbooks/FaultlineNodeDown.md"), "the page that alerts link to"
     assert " 200 " in machine.get(8088, "/api/v1/state")
     assert " 200 " in machine.get(8088, "/api/chaos/v1/faults")
     machine.run("/usr/lib/faultline-chaosd/helper_image")  # Nothing to do without Docker, which is no error.
