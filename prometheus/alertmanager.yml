@@ -1,5 +1,5 @@
-# Pages, tickets, and what mutes what. In the demo the receivers do nothing, and Alertmanager's own page shows what fires: configure
-# yours (PagerDuty, Slack, …) in their place. Every rule compares `cluster`, so a fault in staging never mutes production.
+# Routes critical alerts to a pager and warnings to tickets. The demo's receivers do nothing, so see Alertmanager's UI for what fires, and
+# replace them with yours (PagerDuty, Slack, …). Every rule compares `cluster`, so a fault in staging never mutes production.
 route:
   receiver: ticket
   group_by: [cluster, alertname]
@@ -18,12 +18,12 @@ receivers:
   - name: none
 
 inhibit_rules:
-  # While a cluster is unavailable, what is wrong with its nodes is no news.
+  # While a cluster is unavailable, alerts about its nodes add nothing.
   - source_matchers: [alertname = FaultlineClusterUnavailable]
     target_matchers: [chaos_expected =~ "node|cluster"]
     equal: [cluster]
 
-  # A fault explains alerts about its own node, and those about its cluster. Lost availability is never muted: that is the finding.
+  # A fault explains alerts about its own node, and those about its cluster. Loss of availability is never muted.
   - source_matchers: [alertname = FaultlineFaultActive]
     target_matchers: [chaos_expected = node]
     equal: [cluster, node_id]
@@ -31,7 +31,7 @@ inhibit_rules:
     target_matchers: [chaos_expected = cluster]
     equal: [cluster]
 
-  # A node that comes and goes may count as down all the time.
+  # A flapping node may also count as down.
   - source_matchers: [alertname = FaultlineNodeFlapping]
     target_matchers: [alertname = FaultlineNodeDown]
     equal: [cluster, node_id]

@@ -3,7 +3,7 @@ global:
   scrape_interval: 5s
   evaluation_interval: 5s
   external_labels:
-    # Every alert links to its page there. Caddy serves docs/runbooks at /runbooks. compose/ sets the variable; Prometheus before
+    # Every alert links to its runbook there. Caddy serves docs/runbooks at /runbooks. compose/ sets the variable; Prometheus before
     # 3.0 needs --enable-feature=expand-external-labels for it, or write the address here.
     runbooks: ${FAULTLINE_RUNBOOKS_URL}
 

@@ -17,7 +17,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $labels.cluster }}: {{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk left (store {{ $labels.store }}).'
-          description: A node whose disk is full stops.
+          description: When the disk is full, the node exits.
           runbook_url: '{{ $externalLabels.runbooks }}/CockroachDiskFull.md'
 
       - alert: CockroachDiskSpaceLow
@@ -39,8 +39,8 @@ groups:
           severity: warning
           chaos_expected: cluster
         annotations:
-          summary: '{{ $labels.cluster }}: {{ $labels.instance }} stalls writes (store {{ $labels.store }}).'
-          description: 'The storage engine stalled writes {{ $value | humanize }} times in 5 minutes, because the disk is too slow for them.'
+          summary: '{{ $labels.cluster }}: {{ $labels.instance }} is stalling writes (store {{ $labels.store }}).'
+          description: 'The storage engine stalled writes {{ $value | humanize }} times in 5 minutes, because the disk cannot keep up.'
           runbook_url: '{{ $externalLabels.runbooks }}/CockroachWriteStalls.md'
 
       - alert: CockroachDiskSlow
@@ -50,8 +50,8 @@ groups:
           severity: warning
           chaos_expected: cluster
         annotations:
-          summary: '{{ $labels.cluster }}: the disk of {{ $labels.instance }} hangs (store {{ $labels.store }}).'
-          description: Disk operations took seconds. If one takes 20 s, the node ends itself.
+          summary: '{{ $labels.cluster }}: the disk of {{ $labels.instance }} is stalling (store {{ $labels.store }}).'
+          description: Disk operations took several seconds. If one takes 20 s, the node exits.
           runbook_url: '{{ $externalLabels.runbooks }}/CockroachDiskSlow.md'
 
       # 0: there is no such certificate. Those that clients present are left out: they may be made to last for hours.
@@ -71,7 +71,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $labels.cluster }}: the {{ $labels.certificate }} certificate of {{ $labels.instance }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.'
-          description: Without it, nodes and clients can no longer connect. Certificates that were made together expire together.
+          description: Once it expires, nodes and clients cannot connect. Certificates that were issued together expire together.
           runbook_url: '{{ $externalLabels.runbooks }}/CockroachCertificateExpires.md'
 
       - alert: CockroachCertificateExpiresSoon
@@ -113,7 +113,7 @@ groups:
           chaos_expected: cluster
         annotations:
           summary: '{{ $labels.cluster }}: liveness heartbeats of {{ $labels.instance }} take {{ $value | humanizeDuration }}.'
-          description: When they take several seconds, the node is no longer live, and gets no new replicas or leases. Before v25.2 it also loses its leases.
+          description: When they take several seconds, the node loses liveness and gets no new replicas or leases. Before v25.2 it also loses its leases.
           runbook_url: '{{ $externalLabels.runbooks }}/CockroachHeartbeatsSlow.md'
 
       - alert: CockroachBreakersTripped
@@ -124,7 +124,7 @@ groups:
           severity: warning
           chaos_expected: cluster
         annotations:
-          summary: '{{ $labels.cluster }}: replicas on {{ $labels.instance }} refuse requests: {{ $value | humanize }}.'
+          summary: '{{ $labels.cluster }}: replicas on {{ $labels.instance }} are rejecting requests: {{ $value | humanize }}.'
           description: Their circuit breakers have tripped, because they could not replicate writes for a minute or more.
           runbook_url: '{{ $externalLabels.runbooks }}/CockroachBreakersTripped.md'
 
@@ -148,8 +148,8 @@ groups:
           severity: warning
           chaos_expected: cluster
         annotations:
-          summary: '{{ $labels.cluster }}: ranges have had too few replicas for an hour: {{ $value | humanize }}.'
-          description: The cluster cannot replace them by itself.
+          summary: '{{ $labels.cluster }}: ranges have been under-replicated for an hour: {{ $value | humanize }}.'
+          description: The cluster has not been able to re-replicate them.
           runbook_url: '{{ $externalLabels.runbooks }}/CockroachRangesUnderreplicated.md'
 
       - alert: CockroachClockOffset
@@ -160,7 +160,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.cluster }}: the clock of {{ $labels.instance }} is {{ $value | humanizeDuration }} off.'
-          description: A node ends itself at 80 % of --max-offset, which is 400 ms by default.
+          description: A node exits when its offset reaches 80 % of --max-offset (400 ms by default).
           runbook_url: '{{ $externalLabels.runbooks }}/CockroachClockOffset.md'
 
       - alert: CockroachCPUHigh
@@ -171,7 +171,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.cluster }}: {{ $labels.instance }} has used {{ $value | humanizePercentage }} of its CPU for hours.'
-          description: An overloaded node makes the whole cluster slow, and may lose its leases.
+          description: An overloaded node slows down the entire cluster, and may lose its leases.
           runbook_url: '{{ $externalLabels.runbooks }}/CockroachCPUHigh.md'
 
       - alert: CockroachReadAmplification
@@ -193,7 +193,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.cluster }}: {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors.'
-          description: Without free ones, the node accepts no connections and cannot open files.
+          description: When they run out, the node cannot accept connections or open files.
           runbook_url: '{{ $externalLabels.runbooks }}/CockroachFileDescriptors.md'
 
       - alert: CockroachVersionsDiffer
@@ -220,8 +220,8 @@ groups:
           severity: warning
           chaos_expected: cluster
         annotations:
-          summary: '{{ $labels.cluster }}: {{ $value | humanizePercentage }} of the SQL statements fail.'
-          description: The limit of 5 % is ours. Set your own, from what your applications promise.
+          summary: '{{ $labels.cluster }}: {{ $value | humanizePercentage }} of SQL statements are failing.'
+          description: The threshold of 5 % is a default. Adjust it to the error rate that your applications tolerate.
           runbook_url: '{{ $externalLabels.runbooks }}/CockroachStatementsFail.md'
 
       # 1 % of fewer than 100 statements is less than one. An upgrade may change the buckets, and the
@@ -241,7 +241,7 @@ groups:
           chaos_expected: cluster
         annotations:
           summary: '{{ $labels.cluster }}: 1 % of the SQL statements through {{ $labels.instance }} take longer than {{ $value | humanizeDuration }}.'
-          description: The limit of 1 s is ours. Set your own, from what your applications promise.
+          description: The threshold of 1 s is a default. Adjust it to the latency that your applications tolerate.
           runbook_url: '{{ $externalLabels.runbooks }}/CockroachStatementsSlow.md'
 
       - alert: CockroachIntentBuildup
@@ -252,7 +252,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.cluster }}: {{ $labels.instance }} holds {{ $value | humanize }} write intents.'
-          description: A very large transaction locks so many rows that others wait for it.
+          description: A very large transaction has locked many rows, and blocks other transactions.
           runbook_url: '{{ $externalLabels.runbooks }}/CockroachIntentBuildup.md'
 
       - alert: CockroachBackupFailed
@@ -261,7 +261,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.cluster }}: a scheduled backup has failed.'
-          description: The alert stays for 6 hours after the last failure. Check that a later backup has succeeded.
+          description: The alert keeps firing for 6 hours after the last failure. Check that a later backup has succeeded.
           runbook_url: '{{ $externalLabels.runbooks }}/CockroachBackupFailed.md'
 
       - alert: CockroachChangefeedFailed
@@ -269,8 +269,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.cluster }}: a changefeed has failed and does not restart by itself.'
-          description: Changes are lost for its consumers if it is not started again before they are garbage-collected.
+          summary: '{{ $labels.cluster }}: a changefeed has failed and will not restart by itself.'
+          description: Recreate it before the changes are garbage-collected, or its consumers will miss them.
           runbook_url: '{{ $externalLabels.runbooks }}/CockroachChangefeedFailed.md'
 
       - alert: CockroachChangefeedBehind
@@ -282,7 +282,7 @@ groups:
           chaos_expected: cluster
         annotations:
           summary: '{{ $labels.cluster }}: a changefeed is {{ $value | humanizeDuration }} behind.'
-          description: Its consumers see old data.
+          description: Its consumers see stale data.
           runbook_url: '{{ $externalLabels.runbooks }}/CockroachChangefeedBehind.md'
 
       - alert: CockroachChangefeedPaused
@@ -293,7 +293,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.cluster }}: changefeeds have been paused for an hour: {{ $value | humanize }}.'
-          description: A paused changefeed keeps old versions of rows from being deleted.
+          description: A paused changefeed prevents garbage collection of old row versions.
           runbook_url: '{{ $externalLabels.runbooks }}/CockroachChangefeedPaused.md'
 
       # Without these metrics none of the alerts above can fire.

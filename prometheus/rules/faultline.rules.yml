@@ -46,9 +46,9 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: some or all data is unavailable.'
           description: >-
-            Reads and writes hang on ranges without quorum or a leader.
+            Reads and writes hang on ranges that have no quorum or no leader.
             {{- with printf "max(faultline_ranges_without_quorum{cluster=%q}) > 0" $labels.cluster | query }} Ranges without quorum: {{ . | first | value | humanize }}.{{ end }}
-            {{- with printf "max by (node_id, address) (faultline_node_info{cluster=%q}) and on (node_id) max by (node_id) (faultline_node_process{cluster=%q,state=~\"unreachable|unresponsive\"}) == 1" $labels.cluster $labels.cluster | query }} Nodes that do not answer:{{ range sortByLabel "node_id" . }} n{{ .Labels.node_id }} ({{ .Labels.address }}){{ end }}.{{ end }}
+            {{- with printf "max by (node_id, address) (faultline_node_info{cluster=%q}) and on (node_id) max by (node_id) (faultline_node_process{cluster=%q,state=~\"unreachable|unresponsive\"}) == 1" $labels.cluster $labels.cluster | query }} Nodes not responding:{{ range sortByLabel "node_id" . }} n{{ .Labels.node_id }} ({{ .Labels.address }}){{ end }}.{{ end }}
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineClusterUnavailable.md'
 
       # The counter starts at 0 again with the exporter; the loss remains.
@@ -58,7 +58,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $labels.cluster }}: writes that the database acknowledged are missing.'
-          description: '{{ $value | humanize }} of the probe''s writes were acknowledged, and a later read did not find them. The alert stays for a day.'
+          description: '{{ $value | humanize }} test writes were acknowledged, but a later read did not find them. The alert keeps firing for a day.'
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineWritesLost.md'
 
       - alert: FaultlineNodesPartitioned
@@ -73,8 +73,8 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: nodes that are up cannot connect to each other.'
           description: >-
-            Clients get errors while the usual metrics look healthy. Pairs without a connection: {{ $value | humanize }}.
-            {{- with printf "max by (node_id, address) (faultline_node_info{cluster=%q}) and on (node_id) max by (node_id) (faultline_node_peers_lost{cluster=%q}) > 0" $labels.cluster $labels.cluster | query }} Nodes concerned:{{ range sortByLabel "node_id" . }} n{{ .Labels.node_id }} ({{ .Labels.address }}){{ end }}.{{ end }}
+            Clients get errors while the usual metrics look healthy. Node pairs that cannot connect: {{ $value | humanize }}.
+            {{- with printf "max by (node_id, address) (faultline_node_info{cluster=%q}) and on (node_id) max by (node_id) (faultline_node_peers_lost{cluster=%q}) > 0" $labels.cluster $labels.cluster | query }} Affected nodes:{{ range sortByLabel "node_id" . }} n{{ .Labels.node_id }} ({{ .Labels.address }}){{ end }}.{{ end }}
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineNodesPartitioned.md'
 
       # An outage of this cluster would go unnoticed. The target may be down, or gone from the configuration or the discovery.
@@ -92,7 +92,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $labels.cluster }}: no faultline-exporter can be scraped for this cluster.'
-          description: Until one can be scraped, no other Faultline alert of this cluster fires.
+          description: No other Faultline alert can fire for this cluster until an exporter can be scraped.
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineClusterNotMonitored.md'
 
       # A rolling restart takes a node away for a minute or two, so a node that is down is a ticket after 5 minutes.
@@ -117,9 +117,9 @@ groups:
           summary: '{{ $labels.cluster }}: n{{ $labels.node_id }}{{ with printf "last_over_time(faultline_node_info{cluster=%q,node_id=%q}[1h])" $labels.cluster $labels.node_id | query }} ({{ . | first | label "address" }}){{ end }} is down.'
           description: >-
             {{ with printf "faultline_node_process{cluster=%q,node_id=%q,state=\"reachable\"} == 1" $labels.cluster $labels.node_id | query -}}
-            Its process answers, but the cluster does not call the node live: look at its disk, its clock and its network.
+            Its process responds, but the cluster does not consider the node live. Check its disk, clock and network.
             {{- else -}}
-            Its process does not answer: it is stopped, paused or cut off.
+            Its process does not respond. It is stopped, paused or unreachable.
             {{- end }}
             {{- with printf "max(faultline_verdict_can_lose_nodes{cluster=%q}) == 0" $labels.cluster | query }} If one more node fails, data becomes unavailable.{{ end }}
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineNodeDown.md'
@@ -152,8 +152,8 @@ groups:
           severity: warning
           chaos_expected: node
         annotations:
-          summary: '{{ $labels.cluster }}: all writes through n{{ $labels.node_id }}{{ with printf "last_over_time(faultline_node_info{cluster=%q,node_id=%q}[1h])" $labels.cluster $labels.node_id | query }} ({{ . | first | label "address" }}){{ end }} fail.'
-          description: The node is live and answers, but the probe cannot write through it. Clients that are connected to it get errors.
+          summary: '{{ $labels.cluster }}: all test writes through n{{ $labels.node_id }}{{ with printf "last_over_time(faultline_node_info{cluster=%q,node_id=%q}[1h])" $labels.cluster $labels.node_id | query }} ({{ . | first | label "address" }}){{ end }} fail.'
+          description: The node is live and responds, but test writes through it fail. Clients that are connected to it get errors.
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineNodeWritesFail.md'
 
       # 6 minutes within 10, in one piece or not. A node that dies or returns unsettles the cluster for some seconds.
@@ -164,8 +164,8 @@ groups:
           severity: warning
           chaos_expected: cluster
         annotations:
-          summary: '{{ $labels.cluster }}: it stays unknown whether all data is available.'
-          description: What the nodes report does not fit together. An outage may be behind it, and would not be a page.
+          summary: '{{ $labels.cluster }}: it is still unknown whether all data is available.'
+          description: The reports of the nodes contradict each other. This may hide an outage, which would not trigger a paging alert.
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineClusterUnsettled.md'
 
       - alert: FaultlineStoreMissing
@@ -176,8 +176,8 @@ groups:
           severity: warning
           chaos_expected: node
         annotations:
-          summary: '{{ $labels.cluster }}: n{{ $labels.node_id }}{{ with printf "last_over_time(faultline_node_info{cluster=%q,node_id=%q}[1h])" $labels.cluster $labels.node_id | query }} ({{ . | first | label "address" }}){{ end }} runs without a store that holds replicas.'
-          description: 'Stores missing: {{ $value | humanize }}. Their ranges have one replica fewer.'
+          summary: '{{ $labels.cluster }}: n{{ $labels.node_id }}{{ with printf "last_over_time(faultline_node_info{cluster=%q,node_id=%q}[1h])" $labels.cluster $labels.node_id | query }} ({{ . | first | label "address" }}){{ end }} is missing a store that holds replicas.'
+          description: 'Stores missing: {{ $value | humanize }}. Their ranges are missing a replica.'
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineStoreMissing.md'
 
       # A drain takes some minutes, and a restart follows it.
@@ -189,8 +189,8 @@ groups:
           severity: warning
           chaos_expected: node
         annotations:
-          summary: '{{ $labels.cluster }}: n{{ $labels.node_id }}{{ with printf "last_over_time(faultline_node_info{cluster=%q,node_id=%q}[1h])" $labels.cluster $labels.node_id | query }} ({{ . | first | label "address" }}){{ end }} stays drained.'
-          description: It takes no clients and no leases until it is restarted.
+          summary: '{{ $labels.cluster }}: n{{ $labels.node_id }}{{ with printf "last_over_time(faultline_node_info{cluster=%q,node_id=%q}[1h])" $labels.cluster $labels.node_id | query }} ({{ . | first | label "address" }}){{ end }} is still drained.'
+          description: It accepts no clients or leases until it is restarted.
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineNodeDrained.md'
 
       # While a node is down, FaultlineNodeDown says it. This is what no missing node explains.
@@ -206,8 +206,8 @@ groups:
           severity: warning
           chaos_expected: cluster
         annotations:
-          summary: '{{ $labels.cluster }}: all nodes are up, but the loss of one makes data unavailable.'
-          description: At least one range has no replica to spare. Do not restart a node before this is resolved.
+          summary: '{{ $labels.cluster }}: all nodes are up, but losing one could make data unavailable.'
+          description: At least one range has no replica to spare. Do not restart any node until this is resolved.
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineQuorumAtRisk.md'
 
       - alert: FaultlineForecastMissing
@@ -221,8 +221,8 @@ groups:
           severity: warning
           chaos_expected: cluster
         annotations:
-          summary: '{{ $labels.cluster }}: a node is down, and it is unknown whether one more can be lost.'
-          description: The exporter does not know where the replicas are. Treat every other node as indispensable.
+          summary: '{{ $labels.cluster }}: a node is down, and it is unknown whether the cluster can lose another.'
+          description: The exporter does not know where the replicas are. Do not stop any other node.
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineForecastMissing.md'
 
       - alert: FaultlineExporterDown
@@ -254,10 +254,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.cluster }}: the exporter {{ $labels.instance }} runs but cannot see the whole cluster.'
+          summary: '{{ $labels.cluster }}: the exporter {{ $labels.instance }} is running but has an incomplete view of the cluster.'
           description: >-
-            Metrics that it cannot read are absent, and alerts on them do not fire.
-            {{- with printf "faultline_scrape_collector_success{cluster=%q,job=%q,instance=%q} == 0" $labels.cluster $labels.job $labels.instance | query }} Not read:{{ range sortByLabel "collector" . }} {{ .Labels.collector }}{{ end }}.{{ end }}
+            Metrics that it cannot read are absent, so alerts on them cannot fire.
+            {{- with printf "faultline_scrape_collector_success{cluster=%q,job=%q,instance=%q} == 0" $labels.cluster $labels.job $labels.instance | query }} Failing sources:{{ range sortByLabel "collector" . }} {{ .Labels.collector }}{{ end }}.{{ end }}
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineExporterBlind.md'
 
       - alert: FaultlineReloadFailed
@@ -268,7 +268,7 @@ groups:
           severity: warning
         annotations:
           summary: 'The exporter {{ $labels.instance }} of the scrape job {{ $labels.job }} could not reload its files.'
-          description: It still uses the earlier targets and web config, and may not start again with the new ones. Its log names the mistake.
+          description: It is still using the previous targets and web config, and may fail to start with the new ones. Its log has the error.
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineReloadFailed.md'
 
       # Clusters without the label are taken for one, and a healthy one would hide the outage of another.
@@ -278,7 +278,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'The scrape job {{ $labels.job }} does not set the label cluster.'
+          summary: 'The scrape job {{ $labels.job }} does not set the cluster label.'
           description: The alerts need it to tell clusters apart. Add it to the job's labels.
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineClusterLabelMissing.md'
 
@@ -290,7 +290,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.cluster }}: the gate has delayed pod {{ $labels.waiting_pod }} for 10 minutes or more.'
-          description: A drain or a rollout cannot go on, and may soon fail or be forced. `faultline status` says what the pod waits for.
+          description: A drain or a rollout is blocked, and may soon fail or be forced. `faultline status` shows what the pod is waiting for.
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlinePodWaitsTooLong.md'
 
       - alert: FaultlineGateDoesNotProtect
@@ -300,8 +300,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.cluster }}: the gate for drains and rollouts has a problem of the kind {{ $labels.kind }}.'
-          description: Pods may be stopped unchecked, or wait without need. `faultline doctor` names the cause.
+          summary: '{{ $labels.cluster }}: the gate for drains and rollouts reports the problem {{ $labels.kind }}.'
+          description: Pods may be stopped unchecked, or blocked unnecessarily. `faultline doctor` names the cause.
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineGateDoesNotProtect.md'
 
       # Only Kubernetes' API server knows this, and it cannot name the database. Its counter appears with the first failure.
@@ -317,8 +317,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'Kubernetes (scrape job {{ $labels.job }}) could not call the gate, and let an eviction pass unchecked.'
-          description: Until it can, only the PodDisruptionBudget protects the database from drains.
+          summary: 'Kubernetes (scrape job {{ $labels.job }}) could not call the gate, and allowed an eviction unchecked.'
+          description: Until the gate is reachable, only the PodDisruptionBudget protects the database from drains.
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineGateUnreachable.md'
 
       - alert: FaultlineFaultOverdue
@@ -329,7 +329,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $labels.cluster }}: the fault on {{ $labels.target }} is past its deadline and has not been reverted.'
-          description: chaosd keeps trying, or does not answer. Revert the fault by hand if necessary.
+          description: chaosd is still retrying, or is not responding. Revert the fault manually if necessary.
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineFaultOverdue.md'
 
       - alert: FaultlineChaosdSilent
@@ -341,8 +341,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.cluster }}: chaosd does not answer while a fault is active.'
-          description: Until chaosd is back, nodes that it stopped, killed or paused stay so after the deadline.
+          summary: '{{ $labels.cluster }}: chaosd is not responding while a fault is active.'
+          description: Until chaosd is back, nodes that it stopped, killed or paused stay that way past the deadline.
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineChaosdSilent.md'
 
       # Alertmanager mutes what a fault explains while this fires. A node needs some time after its fault to start,
@@ -353,6 +353,6 @@ groups:
         labels:
           severity: info
         annotations:
-          summary: '{{ $labels.cluster }}: {{ if $labels.node_id }}n{{ $labels.node_id }}{{ else }}a target that is no known node{{ end }} has a fault that was injected on purpose.'
-          description: Alerts that the fault explains are muted until 10 minutes after its end.
+          summary: '{{ $labels.cluster }}: {{ if $labels.node_id }}n{{ $labels.node_id }}{{ else }}a target that is not a known node{{ end }} has a fault that was injected on purpose.'
+          description: Alerts that the fault explains are muted until 10 minutes after it ends.
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineFaultActive.md'

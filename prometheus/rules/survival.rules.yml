@@ -13,6 +13,6 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Database {{ $labels.database }} of {{ $labels.cluster }} would not survive the loss of some {{ $labels.level }}."
-          description: All nodes are up, and some ranges have had too many of their voters in one place for an hour. `faultline survival` lists them.
+          summary: "Database {{ $labels.database }} of {{ $labels.cluster }} would not survive the loss of one {{ $labels.level }}."
+          description: All nodes are up, and some ranges have had too many voters in one failure domain for an hour. `faultline survival` lists them.
           runbook_url: "{{ $externalLabels.runbooks }}/FaultlineSurvivalGoalMissed.md"

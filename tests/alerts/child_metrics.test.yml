@@ -80,6 +80,6 @@ tests:
         exp_alerts:
           - exp_labels: { chaos_expected: cluster, cluster: prod, severity: warning }
             exp_annotations:
-              summary: "prod: 8% of the SQL statements fail."
-              description: The limit of 5 % is ours. Set your own, from what your applications promise.
+              summary: "prod: 8% of SQL statements are failing."
+              description: The threshold of 5 % is a default. Adjust it to the error rate that your applications tolerate.
               runbook_url: https://runbooks.example/CockroachStatementsFail.md

@@ -48,7 +48,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "prod", instance: "n1:8080", severity: "critical", store: "1"}
             exp_annotations:
-              description: 'A node whose disk is full stops.'
+              description: 'When the disk is full, the node exits.'
               runbook_url: 'https://runbooks.example/CockroachDiskFull.md'
               summary: 'prod: n1:8080 has 9% of its disk left (store 1).'
       - eval_time: 25h
@@ -64,23 +64,23 @@ tests:
         exp_alerts:
           - exp_labels: {chaos_expected: "cluster", cluster: "prod", instance: "n1:8080", severity: "warning", store: "1"}
             exp_annotations:
-              description: 'The storage engine stalled writes 6 times in 5 minutes, because the disk is too slow for them.'
+              description: 'The storage engine stalled writes 6 times in 5 minutes, because the disk cannot keep up.'
               runbook_url: 'https://runbooks.example/CockroachWriteStalls.md'
-              summary: 'prod: n1:8080 stalls writes (store 1).'
+              summary: 'prod: n1:8080 is stalling writes (store 1).'
       - eval_time: 25h
         alertname: CockroachDiskSlow
         exp_alerts:
           - exp_labels: {chaos_expected: "cluster", cluster: "prod", instance: "n1:8080", severity: "warning", store: "1"}
             exp_annotations:
-              description: 'Disk operations took seconds. If one takes 20 s, the node ends itself.'
+              description: 'Disk operations took several seconds. If one takes 20 s, the node exits.'
               runbook_url: 'https://runbooks.example/CockroachDiskSlow.md'
-              summary: 'prod: the disk of n1:8080 hangs (store 1).'
+              summary: 'prod: the disk of n1:8080 is stalling (store 1).'
       - eval_time: 25h
         alertname: CockroachCertificateExpires
         exp_alerts:
           - exp_labels: {certificate: "node", cluster: "prod", instance: "n1:8080", severity: "critical"}
             exp_annotations:
-              description: 'Without it, nodes and clients can no longer connect. Certificates that were made together expire together.'
+              description: 'Once it expires, nodes and clients cannot connect. Certificates that were issued together expire together.'
               runbook_url: 'https://runbooks.example/CockroachCertificateExpires.md'
               summary: 'prod: the node certificate of n1:8080 expires in 2d 22h 50m 0s.'
       - eval_time: 25h
@@ -114,7 +114,7 @@ tests:
         exp_alerts:
           - exp_labels: {chaos_expected: "cluster", cluster: "prod", instance: "n1:8080", severity: "warning"}
             exp_annotations:
-              description: 'When they take several seconds, the node is no longer live, and gets no new replicas or leases. Before v25.2 it also loses its leases.'
+              description: 'When they take several seconds, the node loses liveness and gets no new replicas or leases. Before v25.2 it also loses its leases.'
               runbook_url: 'https://runbooks.example/CockroachHeartbeatsSlow.md'
               summary: 'prod: liveness heartbeats of n1:8080 take 600ms.'
       - eval_time: 25h
@@ -124,7 +124,7 @@ tests:
             exp_annotations:
               description: 'Their circuit breakers have tripped, because they could not replicate writes for a minute or more.'
               runbook_url: 'https://runbooks.example/CockroachBreakersTripped.md'
-              summary: 'prod: replicas on n1:8080 refuse requests: 1.'
+              summary: 'prod: replicas on n1:8080 are rejecting requests: 1.'
       - eval_time: 25h
         alertname: CockroachRequestsStuck
         exp_alerts:
@@ -138,15 +138,15 @@ tests:
         exp_alerts:
           - exp_labels: {chaos_expected: "cluster", cluster: "prod", severity: "warning"}
             exp_annotations:
-              description: 'The cluster cannot replace them by itself.'
+              description: 'The cluster has not been able to re-replicate them.'
               runbook_url: 'https://runbooks.example/CockroachRangesUnderreplicated.md'
-              summary: 'prod: ranges have had too few replicas for an hour: 7.'
+              summary: 'prod: ranges have been under-replicated for an hour: 7.'
       - eval_time: 25h
         alertname: CockroachClockOffset
         exp_alerts:
           - exp_labels: {cluster: "prod", instance: "n1:8080", severity: "warning"}
             exp_annotations:
-              description: 'A node ends itself at 80 % of --max-offset, which is 400 ms by default.'
+              description: 'A node exits when its offset reaches 80 % of --max-offset (400 ms by default).'
               runbook_url: 'https://runbooks.example/CockroachClockOffset.md'
               summary: 'prod: the clock of n1:8080 is 250ms off.'
       - eval_time: 25h
@@ -154,7 +154,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "prod", instance: "n1:8080", severity: "warning"}
             exp_annotations:
-              description: 'An overloaded node makes the whole cluster slow, and may lose its leases.'
+              description: 'An overloaded node slows down the entire cluster, and may lose its leases.'
               runbook_url: 'https://runbooks.example/CockroachCPUHigh.md'
               summary: 'prod: n1:8080 has used 81% of its CPU for hours.'
       - eval_time: 25h
@@ -170,7 +170,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "prod", instance: "n1:8080", severity: "warning"}
             exp_annotations:
-              description: 'Without free ones, the node accepts no connections and cannot open files.'
+              description: 'When they run out, the node cannot accept connections or open files.'
               runbook_url: 'https://runbooks.example/CockroachFileDescriptors.md'
               summary: 'prod: n1:8080 uses 81% of its file descriptors.'
       - eval_time: 25h
@@ -186,15 +186,15 @@ tests:
         exp_alerts:
           - exp_labels: {chaos_expected: "cluster", cluster: "prod", severity: "warning"}
             exp_annotations:
-              description: 'The limit of 5 % is ours. Set your own, from what your applications promise.'
+              description: 'The threshold of 5 % is a default. Adjust it to the error rate that your applications tolerate.'
               runbook_url: 'https://runbooks.example/CockroachStatementsFail.md'
-              summary: 'prod: 6% of the SQL statements fail.'
+              summary: 'prod: 6% of SQL statements are failing.'
       - eval_time: 25h
         alertname: CockroachStatementsSlow
         exp_alerts:
           - exp_labels: {chaos_expected: "cluster", cluster: "prod", instance: "n1:8080", severity: "warning"}
             exp_annotations:
-              description: 'The limit of 1 s is ours. Set your own, from what your applications promise.'
+              description: 'The threshold of 1 s is a default. Adjust it to the latency that your applications tolerate.'
               runbook_url: 'https://runbooks.example/CockroachStatementsSlow.md'
               summary: 'prod: 1 % of the SQL statements through n1:8080 take longer than 1.25s.'
       - eval_time: 25h
@@ -202,7 +202,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "prod", instance: "n1:8080", severity: "warning"}
             exp_annotations:
-              description: 'A very large transaction locks so many rows that others wait for it.'
+              description: 'A very large transaction has locked many rows, and blocks other transactions.'
               runbook_url: 'https://runbooks.example/CockroachIntentBuildup.md'
               summary: 'prod: n1:8080 holds 10M write intents.'
       - eval_time: 25h
@@ -210,7 +210,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "prod", severity: "warning"}
             exp_annotations:
-              description: 'The alert stays for 6 hours after the last failure. Check that a later backup has succeeded.'
+              description: 'The alert keeps firing for 6 hours after the last failure. Check that a later backup has succeeded.'
               runbook_url: 'https://runbooks.example/CockroachBackupFailed.md'
               summary: 'prod: a scheduled backup has failed.'
       - eval_time: 25h
@@ -218,15 +218,15 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "prod", severity: "warning"}
             exp_annotations:
-              description: 'Changes are lost for its consumers if it is not started again before they are garbage-collected.'
+              description: 'Recreate it before the changes are garbage-collected, or its consumers will miss them.'
               runbook_url: 'https://runbooks.example/CockroachChangefeedFailed.md'
-              summary: 'prod: a changefeed has failed and does not restart by itself.'
+              summary: 'prod: a changefeed has failed and will not restart by itself.'
       - eval_time: 25h
         alertname: CockroachChangefeedBehind
         exp_alerts:
           - exp_labels: {chaos_expected: "cluster", cluster: "prod", severity: "warning"}
             exp_annotations:
-              description: 'Its consumers see old data.'
+              description: 'Its consumers see stale data.'
               runbook_url: 'https://runbooks.example/CockroachChangefeedBehind.md'
               summary: 'prod: a changefeed is 10m 1s behind.'
       - eval_time: 25h
@@ -234,7 +234,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "prod", severity: "warning"}
             exp_annotations:
-              description: 'A paused changefeed keeps old versions of rows from being deleted.'
+              description: 'A paused changefeed prevents garbage collection of old row versions.'
               runbook_url: 'https://runbooks.example/CockroachChangefeedPaused.md'
               summary: 'prod: changefeeds have been paused for an hour: 1.'
       - eval_time: 25h

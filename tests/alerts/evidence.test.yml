@@ -166,14 +166,14 @@ tests:
         exp_alerts:
           - exp_labels: { cluster: prod, node_id: "2", severity: warning, chaos_expected: node }
             exp_annotations:
-              summary: "prod: n2 runs without a store that holds replicas."
-              description: "Stores missing: 1. Their ranges have one replica fewer."
+              summary: "prod: n2 is missing a store that holds replicas."
+              description: "Stores missing: 1. Their ranges are missing a replica."
               runbook_url: https://runbooks.example/FaultlineStoreMissing.md
       - alertname: FaultlineNodeDrained
         eval_time: 20m
         exp_alerts:
           - exp_labels: { cluster: prod, node_id: "3", severity: warning, chaos_expected: node }
             exp_annotations:
-              summary: "prod: n3 (db3:26257) stays drained."
-              description: It takes no clients and no leases until it is restarted.
+              summary: "prod: n3 (db3:26257) is still drained."
+              description: It accepts no clients or leases until it is restarted.
               runbook_url: https://runbooks.example/FaultlineNodeDrained.md

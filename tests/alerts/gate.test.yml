@@ -15,7 +15,7 @@ tests:
           - exp_labels: {cluster: prod, waiting_pod: crdb/cockroachdb-1, severity: warning}
             exp_annotations:
               summary: 'prod: the gate has delayed pod crdb/cockroachdb-1 for 10 minutes or more.'
-              description: A drain or a rollout cannot go on, and may soon fail or be forced. `faultline status` says what the pod waits for.
+              description: A drain or a rollout is blocked, and may soon fail or be forced. `faultline status` shows what the pod is waiting for.
               runbook_url: /runbooks/FaultlinePodWaitsTooLong.md
       - {eval_time: 17m, alertname: FaultlinePodWaitsTooLong, exp_alerts: []}
 
@@ -39,8 +39,8 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: prod, kind: unseen_pods, severity: warning}
             exp_annotations:
-              summary: 'prod: the gate for drains and rollouts has a problem of the kind unseen_pods.'
-              description: Pods may be stopped unchecked, or wait without need. `faultline doctor` names the cause.
+              summary: 'prod: the gate for drains and rollouts reports the problem unseen_pods.'
+              description: Pods may be stopped unchecked, or blocked unnecessarily. `faultline doctor` names the cause.
               runbook_url: /runbooks/FaultlineGateDoesNotProtect.md
 
   - name: a replica of the gate that moves is silent
@@ -62,8 +62,8 @@ tests:
         exp_alerts: &unreachable
           - exp_labels: {job: apiserver, severity: warning}
             exp_annotations:
-              summary: Kubernetes (scrape job apiserver) could not call the gate, and let an eviction pass unchecked.
-              description: Until it can, only the PodDisruptionBudget protects the database from drains.
+              summary: Kubernetes (scrape job apiserver) could not call the gate, and allowed an eviction unchecked.
+              description: Until the gate is reachable, only the PodDisruptionBudget protects the database from drains.
               runbook_url: /runbooks/FaultlineGateUnreachable.md
       - {eval_time: 30m, alertname: FaultlineGateUnreachable, exp_alerts: []}
       - {eval_time: 40m, alertname: FaultlineGateUnreachable, exp_alerts: *unreachable}

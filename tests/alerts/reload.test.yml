@@ -15,7 +15,7 @@ tests:
           - exp_labels: {job: faultline, instance: "a:8095", severity: warning}
             exp_annotations:
               summary: The exporter a:8095 of the scrape job faultline could not reload its files.
-              description: It still uses the earlier targets and web config, and may not start again with the new ones. Its log names the mistake.
+              description: It is still using the previous targets and web config, and may fail to start with the new ones. Its log has the error.
               runbook_url: /runbooks/FaultlineReloadFailed.md
       - {eval_time: 20m, alertname: FaultlineReloadFailed, exp_alerts: []}
 

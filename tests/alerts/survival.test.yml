@@ -17,8 +17,8 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: prod, database: shop, level: zone, severity: warning}
             exp_annotations:
-              summary: Database shop of prod would not survive the loss of some zone.
-              description: All nodes are up, and some ranges have had too many of their voters in one place for an hour. `faultline survival` lists them.
+              summary: Database shop of prod would not survive the loss of one zone.
+              description: All nodes are up, and some ranges have had too many voters in one failure domain for an hour. `faultline survival` lists them.
               runbook_url: /runbooks/FaultlineSurvivalGoalMissed.md
 
   - name: a long rolling restart is silent

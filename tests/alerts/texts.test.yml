@@ -70,7 +70,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "out", severity: "critical"}
             exp_annotations:
-              description: 'Reads and writes hang on ranges without quorum or a leader. Ranges without quorum: 40. Nodes that do not answer: n2 (crdb-2:26257) n3 (crdb-3:26257).'
+              description: 'Reads and writes hang on ranges that have no quorum or no leader. Ranges without quorum: 40. Nodes not responding: n2 (crdb-2:26257) n3 (crdb-3:26257).'
               runbook_url: 'https://runbooks.example/FaultlineClusterUnavailable.md'
               summary: 'out: some or all data is unavailable.'
       - eval_time: 20m
@@ -78,7 +78,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "lost", severity: "critical"}
             exp_annotations:
-              description: '3 of the probe''s writes were acknowledged, and a later read did not find them. The alert stays for a day.'
+              description: '3 test writes were acknowledged, but a later read did not find them. The alert keeps firing for a day.'
               runbook_url: 'https://runbooks.example/FaultlineWritesLost.md'
               summary: 'lost: writes that the database acknowledged are missing.'
       - eval_time: 20m
@@ -86,7 +86,7 @@ tests:
         exp_alerts:
           - exp_labels: {chaos_expected: "cluster", cluster: "cut", severity: "critical"}
             exp_annotations:
-              description: 'Clients get errors while the usual metrics look healthy. Pairs without a connection: 1. Nodes concerned: n1 (crdb-1:26257) n3 (crdb-3:26257).'
+              description: 'Clients get errors while the usual metrics look healthy. Node pairs that cannot connect: 1. Affected nodes: n1 (crdb-1:26257) n3 (crdb-3:26257).'
               runbook_url: 'https://runbooks.example/FaultlineNodesPartitioned.md'
               summary: 'cut: nodes that are up cannot connect to each other.'
       - eval_time: 20m
@@ -94,7 +94,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "gone", severity: "critical"}
             exp_annotations:
-              description: 'Until one can be scraped, no other Faultline alert of this cluster fires.'
+              description: 'No other Faultline alert can fire for this cluster until an exporter can be scraped.'
               runbook_url: 'https://runbooks.example/FaultlineClusterNotMonitored.md'
               summary: 'gone: no faultline-exporter can be scraped for this cluster.'
       - eval_time: 20m
@@ -102,22 +102,22 @@ tests:
         exp_alerts:
           - exp_labels: {chaos_expected: "node", cluster: "down", node_id: "2", severity: "warning"}
             exp_annotations:
-              description: 'Its process does not answer: it is stopped, paused or cut off. If one more node fails, data becomes unavailable.'
+              description: 'Its process does not respond. It is stopped, paused or unreachable. If one more node fails, data becomes unavailable.'
               runbook_url: 'https://runbooks.example/FaultlineNodeDown.md'
               summary: 'down: n2 (crdb-2:26257) is down.'
           - exp_labels: {chaos_expected: "node", cluster: "out", node_id: "2", severity: "warning"}
             exp_annotations:
-              description: 'Its process does not answer: it is stopped, paused or cut off.'
+              description: 'Its process does not respond. It is stopped, paused or unreachable.'
               runbook_url: 'https://runbooks.example/FaultlineNodeDown.md'
               summary: 'out: n2 (crdb-2:26257) is down.'
           - exp_labels: {chaos_expected: "node", cluster: "out", node_id: "3", severity: "warning"}
             exp_annotations:
-              description: 'Its process does not answer: it is stopped, paused or cut off.'
+              description: 'Its process does not respond. It is stopped, paused or unreachable.'
               runbook_url: 'https://runbooks.example/FaultlineNodeDown.md'
               summary: 'out: n3 (crdb-3:26257) is down.'
           - exp_labels: {chaos_expected: "node", cluster: "stalled", node_id: "4", severity: "warning"}
             exp_annotations:
-              description: 'Its process answers, but the cluster does not call the node live: look at its disk, its clock and its network.'
+              description: 'Its process responds, but the cluster does not consider the node live. Check its disk, clock and network.'
               runbook_url: 'https://runbooks.example/FaultlineNodeDown.md'
               summary: 'stalled: n4 is down.'
       - eval_time: 20m
@@ -133,25 +133,25 @@ tests:
         exp_alerts:
           - exp_labels: {chaos_expected: "node", cluster: "writes", node_id: "2", severity: "warning"}
             exp_annotations:
-              description: 'The node is live and answers, but the probe cannot write through it. Clients that are connected to it get errors.'
+              description: 'The node is live and responds, but test writes through it fail. Clients that are connected to it get errors.'
               runbook_url: 'https://runbooks.example/FaultlineNodeWritesFail.md'
-              summary: 'writes: all writes through n2 (crdb-2:26257) fail.'
+              summary: 'writes: all test writes through n2 (crdb-2:26257) fail.'
       - eval_time: 20m
         alertname: FaultlineQuorumAtRisk
         exp_alerts:
           - exp_labels: {chaos_expected: "cluster", cluster: "thin", severity: "warning"}
             exp_annotations:
-              description: 'At least one range has no replica to spare. Do not restart a node before this is resolved.'
+              description: 'At least one range has no replica to spare. Do not restart any node until this is resolved.'
               runbook_url: 'https://runbooks.example/FaultlineQuorumAtRisk.md'
-              summary: 'thin: all nodes are up, but the loss of one makes data unavailable.'
+              summary: 'thin: all nodes are up, but losing one could make data unavailable.'
       - eval_time: 20m
         alertname: FaultlineForecastMissing
         exp_alerts:
           - exp_labels: {chaos_expected: "cluster", cluster: "stalled", severity: "warning"}
             exp_annotations:
-              description: 'The exporter does not know where the replicas are. Treat every other node as indispensable.'
+              description: 'The exporter does not know where the replicas are. Do not stop any other node.'
               runbook_url: 'https://runbooks.example/FaultlineForecastMissing.md'
-              summary: 'stalled: a node is down, and it is unknown whether one more can be lost.'
+              summary: 'stalled: a node is down, and it is unknown whether the cluster can lose another.'
       - eval_time: 20m
         alertname: FaultlineExporterDown
         exp_alerts:
@@ -165,14 +165,14 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "frozen", instance: "c:8095", job: "faultline", severity: "warning"}
             exp_annotations:
-              description: 'Metrics that it cannot read are absent, and alerts on them do not fire.'
+              description: 'Metrics that it cannot read are absent, so alerts on them cannot fire.'
               runbook_url: 'https://runbooks.example/FaultlineExporterBlind.md'
-              summary: 'frozen: the exporter c:8095 runs but cannot see the whole cluster.'
+              summary: 'frozen: the exporter c:8095 is running but has an incomplete view of the cluster.'
           - exp_labels: {cluster: "pair", instance: "b:8095", job: "faultline", severity: "warning"}
             exp_annotations:
-              description: 'Metrics that it cannot read are absent, and alerts on them do not fire. Not read: gossip placement.'
+              description: 'Metrics that it cannot read are absent, so alerts on them cannot fire. Failing sources: gossip placement.'
               runbook_url: 'https://runbooks.example/FaultlineExporterBlind.md'
-              summary: 'pair: the exporter b:8095 runs but cannot see the whole cluster.'
+              summary: 'pair: the exporter b:8095 is running but has an incomplete view of the cluster.'
       - eval_time: 20m
         alertname: FaultlineClusterLabelMissing
         exp_alerts:
@@ -180,13 +180,13 @@ tests:
             exp_annotations:
               description: 'The alerts need it to tell clusters apart. Add it to the job''s labels.'
               runbook_url: 'https://runbooks.example/FaultlineClusterLabelMissing.md'
-              summary: 'The scrape job crdb does not set the label cluster.'
+              summary: 'The scrape job crdb does not set the cluster label.'
       - eval_time: 20m
         alertname: FaultlineFaultOverdue
         exp_alerts:
           - exp_labels: {cluster: "lab", severity: "critical", target: "crdb-2"}
             exp_annotations:
-              description: 'chaosd keeps trying, or does not answer. Revert the fault by hand if necessary.'
+              description: 'chaosd is still retrying, or is not responding. Revert the fault manually if necessary.'
               runbook_url: 'https://runbooks.example/FaultlineFaultOverdue.md'
               summary: 'lab: the fault on crdb-2 is past its deadline and has not been reverted.'
       - eval_time: 20m
@@ -194,14 +194,14 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "lab", severity: "warning"}
             exp_annotations:
-              description: 'Until chaosd is back, nodes that it stopped, killed or paused stay so after the deadline.'
+              description: 'Until chaosd is back, nodes that it stopped, killed or paused stay that way past the deadline.'
               runbook_url: 'https://runbooks.example/FaultlineChaosdSilent.md'
-              summary: 'lab: chaosd does not answer while a fault is active.'
+              summary: 'lab: chaosd is not responding while a fault is active.'
       - eval_time: 20m
         alertname: FaultlineFaultActive
         exp_alerts:
           - exp_labels: {cluster: "lab", node_id: "3", severity: "info"}
             exp_annotations:
-              description: 'Alerts that the fault explains are muted until 10 minutes after its end.'
+              description: 'Alerts that the fault explains are muted until 10 minutes after it ends.'
               runbook_url: 'https://runbooks.example/FaultlineFaultActive.md'
               summary: 'lab: n3 has a fault that was injected on purpose.'
