@@ -8,7 +8,7 @@
 #   … --profile wal-failover up -d                               one more node, with a second disk
 
 x-node: &node
-  image: ${COCKROACH_IMAGE:-cockroachdb/cockroach:v25.4.11}  # Without a licence it is limited from the 7th day on: see docs/reference/compose.md.
+  image: ${COCKROACH_IMAGE:-cockroachdb/cockroach:v25.4.11}  # Without a licence, it is throttled after 7 days: see docs/reference/compose.md.
   # "no", because otherwise Docker restarts a killed node and ends the fault early.
   restart: "no"
   stop_grace_period: 60s  # Enough time to drain.
@@ -112,7 +112,7 @@ services:
       # So that `up -d` fails if the time could not be set.
       time-until-store-dead: {condition: service_completed_successfully}
 
-  # With a second disk, where it writes its log while the first one hangs: compare a stall of this node with one of crdb-2.
+  # With a second disk, where it writes its log while the first one stalls: compare a stall of this node with one of crdb-2.
   crdb-wal:
     <<: *node
     profiles: [wal-failover]
@@ -149,7 +149,7 @@ services:
       crdb-2: {condition: service_healthy}
       crdb-3: {condition: service_healthy}
 
-  # Runs once. Shortens the time after which the cluster declares a node dead and rebuilds its replicas; the default is 5 minutes.
+  # Runs once. Shortens the time after which the cluster declares a node dead and re-replicates its ranges; the default is 5 minutes.
   # Current releases allow 25 s or more. Older ones, such as v23.1, refuse less than 1m15s, and then get that.
   time-until-store-dead:
     image: ${COCKROACH_IMAGE:-cockroachdb/cockroach:v25.4.11}
@@ -171,7 +171,7 @@ services:
           fi
           sleep 1
         done
-        echo "$$setting could not be set to $$value: $${said:-crdb-1 did not answer}" >&2
+        echo "$$setting could not be set to $$value: $${said:-crdb-1 did not respond}" >&2
         exit 1
     labels: {io.faultline.role: init}
     depends_on:
@@ -311,7 +311,7 @@ services:
       exporter: {condition: service_healthy}
       chaosd: {condition: service_healthy}
 
-  # A secure cluster, set up as docs/PRODUCTION.md says, with its own exporter, chaosd and page. `up -d secure-page` starts it alone.
+  # A secure cluster, set up as docs/PRODUCTION.md says, with its own exporter, chaosd and web UI. `up -d secure-page` starts it alone.
   # Runs once. Creates the certificates: one for all nodes, root's, and that of the user faultline, which only the exporter gets.
   secure-certs:
     image: ${COCKROACH_IMAGE:-cockroachdb/cockroach:v25.4.11}

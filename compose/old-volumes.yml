@@ -1,4 +1,4 @@
-# The nodes on the volumes without a release line in their names. COCKROACH_IMAGE must be the image that wrote them: see
+# Runs the nodes on volumes without a release line in their names. COCKROACH_IMAGE must be the image that wrote them: see
 # docs/reference/compose.md.
 #
 #   COCKROACH_IMAGE=… docker compose -f compose/docker-compose.yml -f compose/old-volumes.yml up -d

@@ -1,5 +1,5 @@
 # Three CockroachDB nodes, with the names, ports and flags of CockroachDB's own tutorial for Docker.
-# It knows nothing of Faultline: no labels. With Docker Desktop and rootless Docker, Faultline
+# The containers have no Faultline labels. With Docker Desktop and rootless Docker, Faultline
 # reaches the nodes through their published ports. See docs/UP.md. With FAULTLINE_DISKS=/mnt/ their
 # stores are /mnt/roach1 and so on, where docs/FAULTS.md mounts disks that can be stalled.
 #

@@ -1,8 +1,8 @@
-# CockroachDB as its own chart installs it: `helm install cockroachdb cockroachdb/cockroachdb`.
+# The defaults match CockroachDB's own chart: `helm install cockroachdb cockroachdb/cockroachdb`.
 cockroachdb:
   # Value of the label `cluster` in all metrics.
   cluster: cockroachdb
-  # Namespace of the nodes. Default: that of this release.
+  # Namespace of the nodes. Default: the namespace of this release.
   namespace: ""
   # SQL addresses. The other nodes are found through gossip. The default is looked up in `namespace`.
   sql: [cockroachdb-public:26257]
@@ -11,7 +11,7 @@ cockroachdb:
   # SQL user, and the Secret with its password under the key `password`. Default: no password.
   user: root
   passwordSecret: ""
-  # Secret with a postgresql:// URL under the key `url`, instead of `sql` and `user`. It is read at the start.
+  # Secret with a postgresql:// URL under the key `url`, instead of `sql` and `user`. It is read at startup.
   urlSecret: ""
   # Secret with ca.crt, tls.crt and tls.key, such as cockroachdb-client-secret; or with ca.crt,
   # client.USER.crt and client.USER.key. Default: an insecure cluster.
@@ -28,7 +28,7 @@ cockroachdb:
 
 exporter:
   image: faultline-exporter:0.7.0
-  # More flags, such as --collector.probe for a small load of writes that shows what clients experience.
+  # More flags, such as --collector.probe for test writes that show what clients experience.
   args: []
   # Requires a token to reserve and release nodes: `operator` in the Secret RELEASE-exporter-tokens.
   tokens: false
@@ -36,32 +36,32 @@ exporter:
   tokensSecret: ""
   # Secret with a web config under the key `web.yml`, for a login or TLS. See docs/reference/helm.md.
   webConfigSecret: ""
-  # If that has a login: Secret with the `username` and `password` for chaosd and the ServiceMonitor.
+  # If the web config has a login: Secret with the `username` and `password` for chaosd and the ServiceMonitor.
   loginSecret: ""
-  # If that has TLS: Secret with tls.crt, tls.key and ca.crt for RELEASE-exporter.NAMESPACE.svc.
+  # If the web config has TLS: Secret with tls.crt, tls.key and ca.crt for RELEASE-exporter.NAMESPACE.svc.
   # It is mounted at /run/exporter/tls. The web UI, chaosd and the ServiceMonitor get only ca.crt.
   tlsSecret: ""
   # With chaosd: size of the volume for reports and recordings, of the class chaosd.storageClassName.
-  # If it is "", and without chaosd, they last as long as the pod.
+  # If it is "", or without chaosd, they are lost with the pod.
   storage: 1Gi
   resources:
     requests: {cpu: 20m, memory: 32Mi}
     limits: {memory: 256Mi}
 
-# Makes drains and rollouts wait until a node can stop (docs/KUBERNETES.md). It needs Kubernetes 1.28.
+# Blocks evictions and rollouts until the node is safe to stop (docs/KUBERNETES.md). It needs Kubernetes 1.28.
 # It adds a second pod with the values of `exporter`, and a disruption budget for the two.
 gate:
-  # "off"; warn, which only shows what would have waited; or enforce, which also sets exporter.tokens.
+  # "off"; warn, which only reports what would be blocked; or enforce, which also sets exporter.tokens.
   mode: "off"
-  # By default Helm makes the gate's certificate. With Argo CD, let cert-manager issue it, or name a
+  # By default Helm generates the gate's certificate. With Argo CD, let cert-manager issue it, or name a
   # Secret with tls.crt and tls.key for RELEASE-gate.NAMESPACE.svc. A renewal needs no restart.
   certManager: false
   tlsSecret: ""
   # The CA of that Secret, as PEM. Default: its ca.crt, if Helm can read it.
   caBundle: ""
-  # If pods of several regions have the same name and namespace: how this region's hosts end.
+  # If pods of several regions have the same name and namespace: the DNS suffix of this region's hosts.
   domain: ""
-  # Two ways to let only the API server call: a Secret with the ca.crt of its client certificate, and
+  # Two ways to admit only the API server: a Secret with the ca.crt of its client certificate, and
   # the `from` of a NetworkPolicy, such as [{ipBlock: {cidr: 10.0.0.0/28}}]. That policy opens port 8095.
   clientCaSecret: ""
   allowFrom: []
@@ -78,7 +78,7 @@ chaosd:
   # its tokens under `viewer` and `operator`, without a line break.
   tokensSecret: ""
   args: []
-  # Size of the volume for the journal, by which faults are reverted after a crash.
+  # Size of the volume for the journal, which chaosd needs to revert faults after a crash.
   storage: 100Mi
   storageClassName: ""
   resources:
@@ -89,14 +89,14 @@ chaosd:
 # listens on the pod's loopback, which only `kubectl port-forward` reaches, unless it has a login.
 page:
   enabled: true
-  # Opens the web UI's Service, with the user faultline and the password in the Secret RELEASE-login.
+  # Exposes the web UI's Service, with the user faultline and the password in the Secret RELEASE-login.
   # It is also on if `host` is not localhost, or `service.type` is not ClusterIP.
   # For another user, set FAULTLINE_USER and FAULTLINE_PASSWORD_HASH in `extraEnv`.
   login: false
   # The same with a Secret of your own, which has the password's bcrypt hash under the key `hash`.
   loginSecret: ""
   image: faultline-page:0.7.0
-  # host:port under which browsers open it. The default suits `kubectl port-forward`.
+  # The host:port at which browsers open it. The default suits `kubectl port-forward`.
   host: localhost:8088
   resources:
     requests: {cpu: 10m, memory: 32Mi}
@@ -143,7 +143,7 @@ fullnameOverride: ""
 commonLabels: {}
 # The DNS domain of the Kubernetes cluster, for callers that use the full name of a Service.
 clusterDomain: cluster.local
-# Of chaosd's.
+# The ServiceAccount of chaosd.
 serviceAccount:
   annotations: {}
 
