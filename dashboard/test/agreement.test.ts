@@ -27,7 +27,7 @@ test('the margin says what it counts on', () => {
   );
   expect(noteOf('margin', five())).toBe('');
   expect(noteOf('margin', returned)).toBe('after catching up');
-  expect(noteOf('margin', n1CutOff())).toBe('without the cut');
+  expect(noteOf('margin', n1CutOff())).toBe('ignoring the partition');
 });
 
 test('a write does not enter through a node that is still reconnecting', () => {

@@ -58,5 +58,7 @@ test('the shipped drill is offered only with a Prometheus, and says what it expe
   if (!drill) throw new Error('the drill is not shipped');
   expect(whyNotHere(drill, null, false)).toContain('--prometheus.address');
   expect(whyNotHere(drill, null, true)).toBeNull();
-  expect(drill.order.expect?.alerts?.map(alertPromise)[0]).toBe('a page does not fire in step 1');
+  expect(drill.order.expect?.alerts?.map(alertPromise)[0]).toBe(
+    'a paging alert does not fire in step 1',
+  );
 });

@@ -109,6 +109,6 @@ test('a fault without an effect is left out, with a note', async () => {
   const { desk } = deskWith(null, fetcher as typeof fetch);
   expect(await draftOf(desk, ['r-1'], healthySnapshot())).toMatchObject({
     scenario: { title: 'Kill n1' },
-    warnings: ['A fault without an effect is left out: no client was connected.'],
+    warnings: ['A fault that had no effect is left out: no client was connected.'],
   });
 });

@@ -133,7 +133,7 @@ describe('a fault that is being put together', () => {
 
   test('names the parameter that is out of its limits', () => {
     const loss: Draft = { ...draft, kind: 'net.loss', fields: { percent: 101 } };
-    expect(fieldProblem(loss)).toBe('Loss must be a whole number, 1 to 100 %.');
+    expect(fieldProblem(loss)).toBe('Loss must be an integer, 1 to 100 %.');
     for (const { kind } of kFaults) expect(fieldProblem({ ...draft, kind })).toBeNull();
   });
 

@@ -64,11 +64,11 @@ test('the lane Tables tells answers, a pause, an outage and no measurement apart
     (_, last) => lanesOf(sceneOf(all.slice(0, last + 1)), kSpan, null, 'all').at(-1)?.peak?.text,
   );
   expect(texts).toEqual([
-    'None is measured now',
-    '2 of 4 tables asked, and no answer missed',
+    'No table is being checked',
+    '2 of 4 tables responded to every check',
     '1 paused',
-    'At least 1 of 4 does not answer',
-    '1 gave no answer',
+    'At least 1 of 4 does not respond',
+    '1 did not respond',
   ]);
   expect(sceneOf(all).history.column('silent')).toEqual([null, 0, null, 1, 0]);
 });

@@ -176,7 +176,7 @@ test("a viewer's token opens no chapter, and the card says why", async () => {
   await lesson.act({ does: 'open', step: kStep.cut });
   expect([lesson.step, lesson.problem]).toEqual([
     kStep.write,
-    'The lesson cannot go on: not allowed.',
+    'The lesson cannot continue: not allowed.',
   ]);
 });
 
@@ -215,10 +215,10 @@ test('the second chapter kills as many nodes as the quorum takes, and then start
 
 test.each([
   ['waiting', 'The cluster waits', 'Start n2 and finish'],
-  ['rebuilt', 'nobody had to help', 'Start n2 and finish'],
-  ['partly', 'no node has taken the others', 'Start n2 and finish'],
+  ['rebuilt', 'no operator had to step in', 'Start n2 and finish'],
+  ['partly', 'no node has taken the rest', 'Start n2 and finish'],
   ['nowhere', 'this cluster has none', 'Start n2 and finish'],
-  ['no_quorum', 'cannot be rebuilt', 'Start n2'],
+  ['no_quorum', 'cannot be re-replicated', 'Start n2'],
 ] as const)('the stage %s has its own words, and a way on', async (stage, words, button) => {
   const { lesson } = await atStep(kStep.rebuild, n2Killed(stage));
   expect([textOf(lesson), lesson.page?.button]).toEqual([expect.stringContaining(words), button]);
@@ -304,7 +304,7 @@ test('the minority keeps its disc and its old value, also when its replica is re
     'n1  gateway',
     'n2 42 replica',
     'n3 42 replica',
-    'n4 41 before the cut',
+    'n4 41 last known',
   ]);
 });
 
@@ -316,7 +316,7 @@ test('it stays true if the read of old data hangs', async () => {
 
 test('it does not call consistency kept after a stale read', async () => {
   const { lesson } = await inCut([...kWrites, [4, 'read', 41], [4, 'read_old', 41]]);
-  expect(textOf(lesson)).toContain('missed a confirmed write');
+  expect(textOf(lesson)).toContain('missed an acknowledged write');
   expect([lesson.page?.points, lesson.page?.refusal]).toEqual([undefined, undefined]);
 });
 
@@ -338,7 +338,7 @@ test('under the link for watching, the page follows the lesson and cannot heal',
   const { chaosd, desk, lesson } = await atStep(kStep.lose);
   await desk.heal();
   expect([desk.teaches, lesson.step, chaosd.orders]).toEqual([true, kStep.lose, []]);
-  expect(desk.whyNoFaults).toBe('This link is for watching only.');
+  expect(desk.whyNoFaults).toBe('This is a watch-only link.');
 });
 
 test('"Healing failed" stays until all is well, and no longer', async () => {

@@ -94,7 +94,7 @@ test('a follower that catches up is not counted as answering', () => {
   const counts = (...ids: number[]) => writes(...ids).map((write) => countOf(write, 'accounts'));
   expect(counts(3)).toMatchObject([
     {
-      title: '2 of 3 replicas answer',
+      title: '2 of 3 replicas respond',
       text: 'a write to accounts commits; n3 may still be behind',
       tone: 'risk',
     },
@@ -102,5 +102,5 @@ test('a follower that catches up is not counted as answering', () => {
   const hops = writes(3).flatMap((write) => hopsOf(write, [], five()));
   expect(hops.map((hop) => hop.text)).toEqual(['forwards', 'may lag', 'replicates']);
   expect(counts(3, 4)[0]?.text).toContain('n3 and n4 may still be behind');
-  expect(counts(5)[0]?.title).toBe('3 of 3 replicas answer');
+  expect(counts(5)[0]?.title).toBe('3 of 3 replicas respond');
 });

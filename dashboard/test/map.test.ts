@@ -54,21 +54,21 @@ describe('a write', () => {
   test('goes from a node without a copy to the leaseholder, and on to the others', () => {
     expect(path(five(), accounts())).toEqual(['1 forwards 2, 2 replicates 3, 2 replicates 4']);
     expect(counts(five(), accounts())).toEqual([
-      '3 of 3 replicas answer: a write to accounts commits',
+      '3 of 3 replicas respond: a write to accounts commits',
     ]);
   });
 
   test('is not called committed until the new leaseholder is known', () => {
     const ranges = accounts({ state: 'underreplicated', leaseholder: 2 });
     expect(counts(without(2), ranges)).toEqual([
-      '2 of 3 replicas answer: which one leads is not known',
+      '2 of 3 replicas respond: the leaseholder is not known',
     ]);
   });
 
   test('waits without quorum, and has no leaseholder', () => {
     const ranges = accounts({ state: 'unavailable', leaseholder: 4 });
     expect(counts(without(2, 3), ranges)).toEqual([
-      '1 of 3 replicas answers: a write to accounts waits',
+      '1 of 3 replicas responds: a write to accounts waits',
     ]);
     expect(writes(without(2, 3), ranges)[0]?.leaseholder).toBeNull();
     expect(path(without(2, 3), ranges)).toEqual(['1 forwards 4']);
@@ -86,16 +86,16 @@ describe('a write', () => {
   test('has a path and a count on each side of a partition', () => {
     const ranges = accounts({ state: 'underreplicated' });
     expect(counts(five(split), ranges)).toEqual([
-      '2 of 3 replicas answer: the write commits',
-      '1 of 3 replicas answers: the write waits',
+      '2 of 3 replicas respond: the write commits',
+      '1 of 3 replicas responds: the write waits',
     ]);
     expect(path(five(split), ranges, kOrder)).toEqual([
-      '1 forwards 2, 2 replicates 3, 2 no answer cut',
+      '1 forwards 2, 2 replicates 3, 2 no response cut',
       '5 forwards 4',
     ]);
     const apart = writes(five(split), ranges).map((write) => countOf(write, 'accounts', true).text);
     expect(apart).toEqual([
-      'the write through the majority commits',
+      'the write through the majority side commits',
       'the write through region us waits',
     ]);
   });
@@ -189,7 +189,7 @@ describe('the map', () => {
     const summary = (snapshot: Snapshot, ranges = accounts()) =>
       summaryOf(looksOf(snapshot, ranges), snapshot);
     expect(summary(five())).toMatchObject({ text: 'The table is available', tone: 'good' });
-    expect(summary(unsure())).toMatchObject({ text: 'Cannot tell which tables work' });
+    expect(summary(unsure())).toMatchObject({ text: 'Cannot tell which tables are available' });
     expect(summary(five(split)).text).toBe('The table works in region eu only');
     expect(summary(without(2, 3), accounts({ state: 'unavailable' }))).toMatchObject({
       text: '1 of 1 table unavailable',

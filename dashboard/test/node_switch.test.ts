@@ -103,6 +103,6 @@ test('a Start without effect says so', async () => {
   const { desk, press } = await deskFor(withN2({ state: 'exited' }), json(202, {}));
   await press(2);
   await pass(30_000);
-  expect(desk.faults.error).toMatch(/^Start n2 has shown no effect/);
+  expect(desk.faults.error).toMatch(/^Start n2 has had no effect/);
   expect(desk.switches.of(2)?.word).toBe('Start');
 });

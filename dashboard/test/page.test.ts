@@ -227,7 +227,7 @@ test('without contact, it says since when, and offers to try again', async () =>
   await tick();
   expect(headline()).toBe('No contact with the exporter for 4 s');
   expect(screen.getByTestId('number-ranges').textContent).toContain('4 s ago');
-  button('Try now').click();
+  button('Retry now').click();
   expect(retryNow).toHaveBeenCalledOnce();
 });
 
@@ -331,7 +331,7 @@ test('Help explains the words and every mark', async () => {
   await tick();
   const meaning = (name: string) =>
     screen.getByText(name, { selector: 'dl:not(.numbers) > dt' }).nextElementSibling?.textContent;
-  expect(meaning('Leaseholder')).toBe('the replica that leads');
+  expect(meaning('Leaseholder')).toBe('the replica that serves reads and writes');
   for (const name of ['Gateway', 'p99', 'Under-replicated', '★', '+', 'Dead', 'Amber'])
     expect(meaning(name)).toMatch(/\w+ \w+/);
 });
@@ -345,7 +345,7 @@ test.each(['cluster', 'operate'] as const)('%s has one list that says what was s
   const rows = screen.getByRole('list', { name: 'Unavailable tables' }).children;
   expect([...rows].map((row) => row.textContent)).toEqual([
     'bank.t0 no quorum',
-    'bank.t1 no answer',
+    'bank.t1 no response',
     'bank.t2 no quorum',
   ]);
   expect(document.getElementById('table-list')?.textContent).toMatch(/And 1 more.\s+3 of 4 tables/);
@@ -407,5 +407,5 @@ test('a pass in spite of an outage says that the scenario allowed it', async () 
     }),
   );
   await tick();
-  expect(screen.getByRole('region', { name: 'Verdict' }).textContent).toContain(`Passed ${note}`);
+  expect(screen.getByRole('region', { name: 'Result' }).textContent).toContain(`Passed ${note}`);
 });

@@ -29,7 +29,7 @@ function wordsWith(answer: string | null, risks: Plan['risks'] = [], kind = 'kil
 }
 
 test('a plan is not called safe while a node is catching up', () => {
-  expect(wordsWith('yes').title).toBe('No table would lose its quorum');
+  expect(wordsWith('yes').title).toBe('No table would lose quorum');
   const sentence = 'n2 is still catching up';
   const words = wordsWith('cannot_tell', [{ kind: 'unknown_impact', ranges: null, sentence }]);
   expect(words.title).toBe('Cannot tell whether this is safe');

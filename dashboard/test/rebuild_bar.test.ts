@@ -23,7 +23,7 @@ describe('the bar', () => {
   test('ends at the first rebuilt replica, although the node is not dead yet', () => {
     expect(rebuildBarOf(rebuilding('waiting', 1), kZero)).toMatchObject({
       figure: '1 of 66',
-      text: 'replicas rebuilt',
+      text: 'replicas re-replicated',
     });
   });
 

@@ -95,7 +95,7 @@ test('only a file of an earlier release is sent to the exporter, for its story',
 test('if the exporter does not judge it, the file is shown, and why it has no story', async () => {
   const { desk } = await openedFile(false, json(413, { detail: 'it is over 64 MiB' }));
   expect(desk.scene?.snapshot.ranges_total).toBe(65);
-  expect(desk.replay.error).toMatch(/^No timeline: .*: it is over 64 MiB\.$/);
+  expect(desk.replay.error).toMatch(/^There is no timeline, .*: it is over 64 MiB\.$/);
 });
 
 test('a file may have a byte order mark, UTF-16, CRLF and blank lines', async () => {

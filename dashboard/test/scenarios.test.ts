@@ -34,7 +34,7 @@ test('a scenario of `faultline run` becomes an experiment with what it teaches',
     expect: { ranges_without_quorum: 0, clients_back_within_s: 20 },
   });
   expect(sizeOf(order.steps)).toBe('1 step, 1 min');
-  expect(expectedRows(order).map((row) => row.text)).toEqual(['Every range keeps its quorum', 'Clients back within 20 s']);
+  expect(expectedRows(order).map((row) => row.text)).toEqual(['No range loses quorum', 'Clients back within 20 s']);
 });
 
 test('a scenario with a workload or checks is left to the command line', () => {
@@ -55,7 +55,7 @@ test.each(kScenarios)('the file that is shown of $title reads as the same scenar
 test('no length is promised where it depends on the cluster', () => {
   expect(sizeOf([{ wait_s: 30 }])).toBe('1 step, 30 s');
   expect(sizeOf([{ wait_s: 30 }, { until: 'healed' }])).toBe('2 steps, until it has healed');
-  expect(sizeOf([{ revert_when: 'rebuilt' }])).toBe('1 step, until the replicas are rebuilt');
+  expect(sizeOf([{ revert_when: 'rebuilt' }])).toBe('1 step, until re-replication is complete');
   expect(sizeOf([{ revert_when: 'alerts_decided' }])).toBe('1 step, until the alerts are decided');
   expect(sizeOf([{ for_each: 'zone', faults: [] }])).toBe('one zone after the other');
 });

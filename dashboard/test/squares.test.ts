@@ -88,7 +88,7 @@ describe('the squares', () => {
     expect(key(drawn(rebuilding('rebuilt', 66), rangesWith(66)))).toEqual([
       'replica',
       'accounts',
-      'rebuilt',
+      'new replica',
     ]);
   });
 });

@@ -21,7 +21,7 @@ const state = async () => (await fetch(`${url}/api/v1/state`)).json();
 const page = await Page.open(url, pictures);
 
 async function takeLesson(clients) {
-  await page.untilText(page.tab.getByTestId('tables'), /^All \d+ tables answer/, kSettleMs);
+  await page.untilText(page.tab.getByTestId('tables'), /^All \d+ tables respond/, kSettleMs);
   await page.tab.keyboard.press('n');
   for (const [name, check] of await lessonOn(page, { url, exporter: url, state }, clients)) {
     console.log(name);

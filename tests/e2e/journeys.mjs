@@ -118,7 +118,7 @@ journey(
     assert.match(await page.text(page.answer), /stop|quorum/);
     await noFindings(page, "plan");
     await page.tab.getByText(/safety checks passed/).click();
-    await page.tab.getByText("Fails: every range keeps a majority").waitFor();
+    await page.tab.getByText("Fails: every range keeps a quorum").waitFor();
     await order.click();
     const dialog = page.tab.getByRole("dialog");
     await dialog.waitFor();
@@ -126,7 +126,7 @@ journey(
     await dialog.waitFor({ state: "detached" });
     assert.equal(await page.word(3), "Live", "Escape cancels");
     assert.match(await page.act("Kill", [2, 3, 4]), /quorum|majority/);
-    await page.untilHeadline(/unavailable|no quorum|No node answers/, kSettleMs);
+    await page.untilHeadline(/unavailable|no quorum|No node responds/, kSettleMs);
     await until("the title is red", async () =>
       /^■/.test(await page.tab.title()),
     );
@@ -235,7 +235,7 @@ journey(
       return data;
     });
     await page.tab.dispatchEvent("body", "drop", { dataTransfer: dropped });
-    await page.tab.getByText(/^notes.txt is not a recording/).waitFor();
+    await page.tab.getByText(/^notes.txt is not a Faultline recording/).waitFor();
     await healthy(page);
   },
 );
@@ -257,7 +257,7 @@ journey(
     await page.button("End the run").click();
     await page.tab.getByText(/^Rolling restart was stopped/).waitFor();
     await healthy(page);
-    const verdict = page.tab.getByRole("region", { name: "Verdict" });
+    const verdict = page.tab.getByRole("region", { name: "Result" });
     const link = verdict.getByRole("link", { name: /^Read the report/ });
     await link.waitFor({ timeout: 2 * kSettleMs });
     const word = await page.text(verdict.getByTestId("result"));

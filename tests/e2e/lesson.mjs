@@ -11,7 +11,7 @@ const kStepMs = 240_000;
 const kPhone = { width: 390, height: 844 };
 const kWordsMax = 110;
 /** How the last chapter ends, by the number of nodes. */
-const kEndings = { 3: /takes a fourth node/, 5: /no node has taken the others/ };
+const kEndings = { 3: /needs a fourth node/, 5: /no node has taken the rest/ };
 
 const idsIn = (text) => [...text.matchAll(/\bn(\d+)/g)].map(([, id]) => Number(id));
 const secondsSince = (ms) => Math.round((Date.now() - ms) / 1_000);
@@ -73,7 +73,9 @@ class Play {
   async inject(words) {
     await this.next(words);
     if (!this.isReal) return;
-    const consent = this.page.tab.getByRole('dialog').getByRole('button', { name: /^(Kill|Cut)/ });
+    const consent = this.page.tab
+      .getByRole('dialog')
+      .getByRole('button', { name: /^(Kill|Isolate)/ });
     await consent.click({ timeout: kStepMs });
   }
 
@@ -187,7 +189,7 @@ class Play {
     assert.equal(await this.counterAt(1), value);
     await until('the write travels to the followers', async () => (await hops()) >= 3);
     await page.tab.getByText('Committed at 2 of 3').waitFor();
-    await page.tab.getByText(/^Only the clients’ answers are measured/).waitFor();
+    await page.tab.getByText(/^Only the clients’ results are measured/).waitFor();
 
     await page.tab.emulateMedia({ reducedMotion: 'reduce' });
     const raised = String(await this.add());
@@ -209,7 +211,7 @@ class Play {
     await this.inject('Next: kill n');
     await lessonSays(page, /is down.*still a quorum/);
     // On a slow machine, replicas are rebuilt between the kills, and the lesson offers another.
-    const isDecided = ({ text, button }) => /stops answering/.test(text) || /too$/.test(button);
+    const isDecided = ({ text, button }) => /stops responding/.test(text) || /too$/.test(button);
     while (/too$/.test((await untilShown(page, 'the kill shows', isDecided)).button)) {
       const before = (await this.running()).length;
       await this.inject('Kill n.* too');
@@ -228,19 +230,19 @@ class Play {
 
   /** Asks both sides of a partition, up to the read that the minority refuses. */
   async tryBothSides() {
-    await lessonSays(this.page, /what will Read answer/);
+    await lessonSays(this.page, /what will Read return/);
     await this.page.button('The old value').click();
     await untilShown(this.page, 'the leases have moved', ({ button }) => /^Add 1/.test(button));
     this.raised = await this.add();
     await this.press('majority', 'read', 'Read (in|on)');
-    assert.equal(await this.press('minority', 'add', 'Add 1'), 'No answer');
-    assert.equal(await this.press('minority', 'read', 'Read (in|on)'), 'No answer');
+    assert.equal(await this.press('minority', 'add', 'Add 1'), 'No response');
+    assert.equal(await this.press('minority', 'read', 'Read (in|on)'), 'No response');
   }
 
   async cutNetwork() {
     const { page, clients } = this;
     await this.settle();
-    await this.inject('Next: cut off');
+    await this.inject('Next: isolate');
     await this.tryBothSides();
     const [large] = await this.running();
     assert.equal(await this.counterAt(large), this.raised);
@@ -268,9 +270,9 @@ class Play {
   /** A second browser opens the link for watching only. */
   async secondBrowser() {
     const { page } = this;
-    await page.button('Share a link for watching only').click();
-    const link = await page.tab.getByRole('textbox', { name: /link for watching/ }).inputValue();
-    await page.button('Share a link for watching only').click();
+    await page.button('Share a watch-only link').click();
+    const link = await page.tab.getByRole('textbox', { name: /Watch-only link/ }).inputValue();
+    await page.button('Share a watch-only link').click();
     const viewer = await Page.open(link, page.pictures);
     try {
       const calls = new Set();
@@ -299,7 +301,7 @@ class Play {
     for (const key of ['n', 'Enter']) await page.tab.keyboard.press(key);
     const { text } = await lessonSays(page, /both clients read \d+/);
     const value = Number(/read (\d+)/.exec(text)[1]);
-    assert.ok(value === this.raised || /can commit later/.test(text), text);
+    assert.ok(value === this.raised || /can still commit later/.test(text), text);
     for (const node of this.nodes) assert.ok((await this.counterAt(node)) >= value);
   }
 
@@ -309,7 +311,7 @@ class Play {
     await this.settle();
     await this.inject('Next: kill n\\d+ and leave it down');
     const began = Date.now();
-    const ending = kEndings[this.nodes.length] ?? /nobody had to help/;
+    const ending = kEndings[this.nodes.length] ?? /no operator had to step in/;
     const [countdown, rebuilt] = [new Set(), new Set()];
     await untilShown(page, `the lesson says ${ending}`, ({ text, bar }) => {
       const [left, some] = [
@@ -338,7 +340,7 @@ class Play {
     }
     await this.looksRight('rebuild');
     await this.next('(Start n\\d+ and finish|Finish)');
-    await page.tab.getByText('Now your own cluster').waitFor({ timeout: kStepMs });
+    await page.tab.getByText('Now try your own cluster').waitFor({ timeout: kStepMs });
     await until('no fault is left', async () => (await openFaults(stage)).length === 0, kStepMs);
   }
 
@@ -346,8 +348,8 @@ class Play {
   async outOfOrder() {
     const { page } = this;
     const began = Date.now();
-    await this.open('Cut the network');
-    await this.inject('Cut off');
+    await this.open('Partition the network');
+    await this.inject('Isolate');
     await this.tryBothSides();
     console.log(
       `        the minority refused a read after ${secondsSince(began)} s; the goal is 45 s`,
@@ -372,9 +374,9 @@ class Play {
     );
     assert.match(chapter, /^Lose a node/);
     assert.ok(idsIn(button).length > 0 && !idsIn(button).includes(id), button);
-    await this.open('Cut the network');
+    await this.open('Partition the network');
     await this.next(`Start n${id}`);
-    await untilShown(page, 'the third chapter can begin', (shown) => /^Cut off/.test(shown.button));
+    await untilShown(page, 'the third chapter can begin', (shown) => /^Isolate/.test(shown.button));
     await page.untilHeadline(/^All is well/, kStepMs);
   }
 }

@@ -15,7 +15,7 @@ try {
   await page.row(5).waitFor({ timeout: kSettleMs });
   await page.untilHeadline(/^All is well/, kSettleMs);
   await page.act("Partition", 2);
-  await page.untilWord(2, "Cut off", kSettleMs);
+  await page.untilWord(2, "Isolated", kSettleMs);
   await page.tab.getByTestId("cut").waitFor({ timeout: kSettleMs });
   await page.untilText(page.tab.getByTestId("clients-n2"), /fail/, kSettleMs);
   assert.deepEqual(await page.axeFindings("partition-map"), []);

@@ -94,8 +94,8 @@ async function filmLesson(page) {
   await page.tab.getByText("One table").waitFor();
   await page.tab.locator("#lesson-next").blur();
   await film(2_000);
-  await page.tab.getByRole("button", { name: "Cut the network" }).click();
-  await next("Cut off");
+  await page.tab.getByRole("button", { name: "Partition the network" }).click();
+  await next("Isolate");
   await ready("Add 1").waitFor({ timeout: kSettleMs });
   await pause(5_000); // The leaseholder is read.
   await film(1_500);

@@ -49,7 +49,7 @@ async function compare(page, stage, id) {
   );
   const outage = report.downtime.unavailable?.text;
   assert.equal(figure('with data unavailable'), outage);
-  const affected = figure("of failed writes in the probe's own table");
+  const affected = figure('of failed test writes');
   assert.deepEqual(
     (await page.tab.getByTestId('failed-for').allInnerTexts()).map((text) => text.trim()),
     report.clients.affected_ms > 0 ? [`Test writes failed for ${affected}.`] : [],
@@ -82,7 +82,7 @@ export async function sameNumbers(page, stage, healthy) {
     await stage.faultline(...order);
     const { id } = await stage.closedIncident(kCloseMs);
     assert.notEqual(id, before);
-    await page.tab.getByRole('heading', { name: /^Last time/ }).waitFor();
+    await page.tab.getByRole('heading', { name: /^Last incident/ }).waitFor();
     await until('the report is closed', async () => {
       const answer = await fetch(`${stage.url}/api/v1/reports/${id}`);
       return (await answer.json()).closed_at_ms;

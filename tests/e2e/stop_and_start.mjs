@@ -40,7 +40,7 @@ async function choose(url) {
 
 /** Needs a healthy cluster with tables in the database bank. `look` sees the page in the outage. */
 export async function stopAndStart(page, url, clients, look = async () => {}) {
-  await page.untilText(page.tab.getByTestId('tables'), /^All \d+ tables answer/, kSettleMs);
+  await page.untilText(page.tab.getByTestId('tables'), /^All \d+ tables respond/, kSettleMs);
   const { names, gateway, nodes } = await until('a table has three replicas', () => choose(url));
   assert.match(await page.figure('unavailable'), /^0 of \d+/);
   await page.untilText(page.row(gateway), /\d+ replicas.* \d+ leases?/);
@@ -57,7 +57,7 @@ export async function stopAndStart(page, url, clients, look = async () => {}) {
     const waits = await Promise.all(names.map((name) => clients.readWaits(gateway, name)));
     hanging = names.filter((_, index) => waits[index]).sort();
     computed = await listed(page, 'no quorum');
-    measured = (await listed(page, 'no answer')).sort();
+    measured = (await listed(page, 'no response')).sort();
     return hanging.length > 0 && hanging.join() === measured.join() && computed.length === 0;
   };
   await until('the page names the tables that hang', agrees, kSettleMs).catch((error) => {
@@ -82,7 +82,7 @@ export async function stopAndStart(page, url, clients, look = async () => {}) {
   for (const id of nodes) await page.button(`Start n${id}`).dblclick();
   await page.untilText(page.number('unavailable'), /^0 of/, kSettleMs);
   for (const name of hanging) await clients.commits(gateway, name);
-  await page.untilText(page.tab.getByTestId('tables'), /^All \d+ tables answer/, kSettleMs);
+  await page.untilText(page.tab.getByTestId('tables'), /^All \d+ tables respond/, kSettleMs);
   for (const id of nodes) await page.button(`Stop n${id}`).waitFor({ timeout: kSettleMs });
 }
 

@@ -113,9 +113,9 @@ export class Desk {
   readonly watchOnly: boolean = $derived(isWatchLink(location.search) || this.monitors);
   /** Why nothing can be broken now; null if it can. */
   readonly whyNoFaults: string | null = $derived.by(() => {
-    if (this.watchOnly && !this.monitors) return 'This link is for watching only.';
+    if (this.watchOnly && !this.monitors) return 'This is a watch-only link.';
     return !this.cluster.live || this.cluster.stale
-      ? 'Nothing can be broken now: the web UI would not see what it does.'
+      ? 'Faults are disabled, because the web UI has no current data to show their effects.'
       : whyNoFaults(this.cluster.snapshot, this.faults.capabilities);
   });
 

@@ -19,7 +19,7 @@ const kKeys: Key[] = [
   {
     keys: ['b'],
     name: 'B',
-    does: 'Break something; or ask what can be stopped',
+    does: 'Break something, or ask which nodes are safe to stop',
     live: true,
     panel: true,
     run: (desk) => desk.toggle(desk.watchOnly ? 'ask' : 'break'),
@@ -88,11 +88,11 @@ const kKeys: Key[] = [
     does: 'Map or ranges',
     run: (desk) => desk.show({ tab: 'cluster', grid: !desk.view.grid }),
   },
-  { keys: ['0'], name: '0', does: 'Show the whole time', run: (desk) => desk.show({ span: null }) },
+  { keys: ['0'], name: '0', does: 'Zoom out', run: (desk) => desk.show({ span: null }) },
   {
     keys: ['w'],
     name: 'W',
-    does: 'Large, for a wall',
+    does: 'Wall display',
     run: (desk) => desk.show({ wall: !desk.view.wall }),
   },
   {
@@ -101,7 +101,7 @@ const kKeys: Key[] = [
     does: 'Full screen',
     run: toggleFullScreen,
   },
-  { keys: ['t'], name: 'T', does: 'Colours', run: (desk) => desk.preferences.nextTheme() },
+  { keys: ['t'], name: 'T', does: 'Change the theme', run: (desk) => desk.preferences.nextTheme() },
   {
     keys: ['?'],
     name: '?',

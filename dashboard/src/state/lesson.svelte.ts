@@ -231,7 +231,7 @@ export class Lesson {
     const outcome = await this.#shared.move(revision, to, Math.min(faultS + kKeepS, kKeepSMax));
     if (outcome.ok) return outcome.value;
     if (outcome.status !== kConflict)
-      this.problem = `The lesson cannot go on: ${outcome.sentence}.`;
+      this.problem = `The lesson cannot continue: ${outcome.sentence}.`;
     return null;
   }
 
@@ -267,7 +267,7 @@ export class Lesson {
       return outcome;
     };
     const isWanted = () => this.#shared.record?.revision === record.revision;
-    const title = `${action.does === 'kill' ? 'Kill' : 'Cut off'} ${name}`;
+    const title = `${action.does === 'kill' ? 'Kill' : 'Isolate'} ${name}`;
     await faults.planAndInject(title, order, {
       asks: snapshot.cluster.simulated !== true,
       isWanted,

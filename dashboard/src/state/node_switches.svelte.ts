@@ -60,7 +60,7 @@ export class NodeSwitches {
     if (isOrdered && word === 'Stop') this.#pending.set(id, 'Stopping');
     if (isOrdered && !(await this.#changesFrom(word, id)))
       faults.fail(
-        `${word} n${id} has shown no effect in ${duration(kEffectMs)}. See the logs of chaosd and of the node`,
+        `${word} n${id} has had no effect after ${duration(kEffectMs)}. Check the logs of chaosd and of the node`,
       );
     this.#pending.delete(id);
   }

@@ -74,7 +74,7 @@ export class Replay {
     if (!read)
       return this.#fail(
         request,
-        `${file.name} is not a recording of Faultline, is damaged, or needs a newer release.`,
+        `${file.name} is not a Faultline recording, is damaged, or needs a newer release.`,
       );
     const judged = read.isJudged ? null : await this.#api.judge(file);
     const tape = (judged?.ok && (await Tape.read(judged.value))) || read;
@@ -85,8 +85,8 @@ export class Replay {
     );
     this.#show(tape, null, first ? first.started_at_ms - kBeforeMs : tape.to, file.name);
     if (judged && !tape.isJudged) {
-      const why = judged.ok ? 'its answer cannot be read' : judged.sentence;
-      this.error = `No timeline: an earlier release recorded this, and the exporter did not judge it: ${why}.`;
+      const why = judged.ok ? 'its response cannot be read' : judged.sentence;
+      this.error = `There is no timeline, because the exporter could not evaluate this recording from an earlier release: ${why}.`;
     }
   }
 

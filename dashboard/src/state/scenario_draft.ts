@@ -43,7 +43,7 @@ export async function draftOf(
   );
   const faults = await valuesOf([...ids].map((id) => api.fault(id)));
   const warnings = [
-    ...new Set(idle.map(({ doubt }) => stop(`A fault without an effect is left out: ${doubt}`))),
+    ...new Set(idle.map(({ doubt }) => stop(`A fault that had no effect is left out: ${doubt}`))),
   ];
   if (typeof faults === 'string') return faults;
   const steps = stepsOf(faults, snapshot);
@@ -58,7 +58,7 @@ export async function draftOf(
   const whole = capital(
     names.map((one) => one.charAt(0).toLowerCase() + one.slice(1)).join(', then '),
   );
-  const title = whole.length <= kTitleMax ? whole : `${names.length} faults made by hand`;
+  const title = whole.length <= kTitleMax ? whole : `${names.length} manual faults`;
   const order: ExperimentOrder = {
     name: title,
     steady_state: { ranges_underreplicated: 0 },
@@ -67,7 +67,7 @@ export async function draftOf(
   const scenario: Scenario = {
     title,
     teaches: '',
-    summary: 'These faults were made by hand.',
+    summary: 'These faults were injected manually.',
     order,
   };
   if (reports.some((one) => !one.closed_at_ms)) return { scenario, isComplete: false, warnings };
@@ -79,7 +79,7 @@ export async function draftOf(
   if (reports.some(({ ranges }) => ranges.without_quorum_max)) accept.add('quorum_loss');
   scenario.accept = [...accept];
   order.expect = expectationsOf(reports, steps, accept.has('quorum_loss'));
-  scenario.summary += ' The cluster met these expectations, and the times have a margin.';
+  scenario.summary += ' The cluster met these expectations, and the time limits include a margin.';
   if (!plan.ok) warnings.push(stop(`chaosd cannot plan it now: ${plan.sentence}`));
   return { scenario, isComplete: true, warnings };
 }

@@ -58,7 +58,7 @@ export function drillOf(incident: Incident | null): AlertFindings {
 export function alertPromise(expected: AlertExpectation): string {
   const { alertname, ...others } = expected.match ?? {};
   const labels = Object.entries(others).map(([label, value]) => `${label}="${value}"`);
-  const kind = expected.pages ? 'a page' : 'an alert';
+  const kind = expected.pages ? 'a paging alert' : 'an alert';
   const subject = [alertname ?? kind, labels.join(' and ')].filter(Boolean).join(' with ');
   const within = (verb: string, limit?: number | null) =>
     limit ? [`${verb} within ${duration(limit * 1_000)}`] : [];

@@ -56,12 +56,12 @@ type Labels<Kind extends FaultKind> = Record<
 
 /** The words of each kind, in the order in which the kinds are offered. */
 const kWords: { [Kind in FaultKind]: [name: string, word: string, does: string, Labels<Kind>] } = {
-  kill: ['Kill', 'Kill', 'The process ends at once, as in a crash.', {}],
-  stop: ['Stop', 'Stop', 'The node drains, then it ends.', {}],
-  pause: ['Pause', 'Pause', 'The process stands still and does not answer.', {}],
-  restart: ['Restart', 'Restart', 'The node drains, ends and starts again.', {}],
-  'net.partition': ['Partition', 'Partition', 'Cut off from the nodes that you choose.', {}],
-  'net.isolate': ['Isolate', 'Isolate', 'Cut off from every other node.', {}],
+  kill: ['Kill', 'Kill', 'The process is killed at once, as in a crash.', {}],
+  stop: ['Stop', 'Stop', 'The node drains and then shuts down.', {}],
+  pause: ['Pause', 'Pause', 'The process freezes and does not respond.', {}],
+  restart: ['Restart', 'Restart', 'The node drains, shuts down and starts again.', {}],
+  'net.partition': ['Partition', 'Partition', 'The node cannot reach the peers that you choose.', {}],
+  'net.isolate': ['Isolate', 'Isolate', 'The node cannot reach any other node.', {}],
   'net.loss': ['Loss', 'Packet loss on', 'Some packets are dropped.', { percent: ['Loss', '%'] }],
   'net.latency': [
     'Latency',
@@ -99,7 +99,7 @@ const kWords: { [Kind in FaultKind]: [name: string, word: string, does: string, 
     'Reads and writes of the store are slow.',
     { write_kb_s: ['Writes', 'KB/s'], read_kb_s: ['Reads', 'KB/s'], iops: ['IOPS', 'per second'] },
   ],
-  'disk.stall': ['Stall', 'Stalled disk on', 'The disk does not answer.', {}],
+  'disk.stall': ['Stall', 'Stalled disk on', 'The disk does not respond.', {}],
   'client.reset': [
     'Reset',
     'Reset clients of',
@@ -109,7 +109,7 @@ const kWords: { [Kind in FaultKind]: [name: string, word: string, does: string, 
   'client.silence': [
     'Silence',
     'Silence clients of',
-    'Open connections go silent; new ones work.',
+    'Open connections stop responding; new ones work.',
     {},
   ],
   'client.ambiguous': [
@@ -130,7 +130,7 @@ const kChoices: Choice[] = [
   {
     name: 'reply',
     label: 'Reply',
-    options: { close: 'the connection ends', error: 'error 40003' },
+    options: { close: 'the connection closes', error: 'error 40003' },
   },
   {
     name: 'on_restart',
@@ -260,7 +260,7 @@ export function fieldProblem(draft: Draft): string | null {
     const given = valueOf(draft, one);
     if (given === null && one.value === null) continue;
     if (!Number.isInteger(given) || Number(given) < one.min || Number(given) > one.max)
-      return `${one.label} must be a whole number, ${limitsOf(one)}.`;
+      return `${one.label} must be an integer, ${limitsOf(one)}.`;
   }
   return null;
 }

@@ -16,7 +16,7 @@ export interface Contact {
 export const kOpening: Headline = {
   ...kUnsure,
   title: 'Opening the recording',
-  text: 'It replays in a moment.',
+  text: 'The replay starts in a moment.',
 };
 
 /** Instead of the sentence about the cluster, while the page has no current data. */
@@ -34,7 +34,7 @@ export function contactHeadline({
         status.phase === 'live'
           ? `The exporter's data is ${duration(dataAgeMs)} old`
           : `No contact with the exporter for ${duration(dataAgeMs)}`,
-      text: `The cluster itself may be fine. Everything below is as of then.${retry}`,
+      text: `The cluster itself may be fine. Everything below shows the last known state.${retry}`,
     };
   if (status.phase === 'live')
     return {
@@ -61,6 +61,6 @@ export function withoutNodes(snapshot: Snapshot): Headline {
     title: trouble ? 'The exporter cannot read the cluster' : 'No nodes yet',
     text: trouble
       ? `It keeps trying. A new cluster must be initialized once with “cockroach init”. ${errors.slice(0, 2).join('; ')}`
-      : 'The exporter has found no node.',
+      : 'The exporter has not found any nodes.',
   };
 }

@@ -62,8 +62,8 @@ export function resultWords(result: CounterResult): {
 } {
   const { action, outcome, took_ms: ms, value, error } = result;
   if (outcome === 'answered') {
-    const when = result.cut_since_ms === null ? 'some seconds earlier' : 'before the cut';
-    const rest = { add: 'committed', read: 'came back', read_old: `from ${when}` }[action];
+    const when = result.cut_since_ms === null ? 'a few seconds ago' : 'before the partition';
+    const rest = { add: 'committed', read: 'returned', read_old: `from ${when}` }[action];
     return { figure: count(value), rest, tone: action === 'read_old' ? 'risk' : 'good', note: '' };
   }
   if (outcome !== 'no_answer')
@@ -75,7 +75,7 @@ export function resultWords(result: CounterResult): {
     };
   const note = `${action === 'add' ? 'It may still commit later.' : ''} ${error.startsWith('57014') ? '' : error}`;
   return {
-    figure: 'No answer',
+    figure: 'No response',
     rest: `after ${Math.round(ms / 1_000)} s`,
     tone: 'hurt',
     note: note.trim(),

@@ -44,7 +44,7 @@ export const kShortNames: Record<Limit, (limit: number) => string> = {
   clients_back_within_s: (seconds) => `clients back within ${duration(seconds * 1_000)}`,
   healed_within_s: (seconds) => `healed within ${duration(seconds * 1_000)}`,
   tables_back_within_s: (seconds) => `tables back within ${duration(seconds * 1_000)}`,
-  rebuilt_within_s: (seconds) => `replicas rebuilt within ${duration(seconds * 1_000)}`,
+  rebuilt_within_s: (seconds) => `re-replicated within ${duration(seconds * 1_000)}`,
   p99_ms: (most) => `p99 at most ${most} ms`,
   writes_failed_percent: (most) =>
     most === 0 ? 'no write fails' : `at most ${most} % of writes fail`,
@@ -76,7 +76,7 @@ export function sizeOf(steps: StepOrder[]): string {
   if (steps.some((step) => step.revert_when === 'alerts_decided'))
     return `${plural(steps.length, 'step')}, until the alerts are decided`;
   if (steps.some((step) => step.revert_when))
-    return `${plural(steps.length, 'step')}, until the replicas are rebuilt`;
+    return `${plural(steps.length, 'step')}, until re-replication is complete`;
   if (isOpenEnded(steps)) return `${plural(steps.length, 'step')}, until it has healed`;
   return `${plural(steps.length, 'step')}, ${duration(lengthOf(steps) * 1_000)}`;
 }

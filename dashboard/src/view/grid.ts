@@ -85,7 +85,7 @@ export function labelsOf(rows: Row[], snapshot: Snapshot): Label[] {
     if (down > 0) return { sign: '✕', word: `${down} of ${nodes.length} down`, ours, nodes };
     const unsure = row.nodes.some((id) => byId.get(id)?.unsure);
     const isBehind = row.nodes.some((id) => byId.get(id)?.stage === 'catching_up');
-    return { sign: '', word: unsure ? 'Unsure' : isBehind ? 'Catching up' : 'Live', ours, nodes };
+    return { sign: '', word: unsure ? 'Uncertain' : isBehind ? 'Catching up' : 'Live', ours, nodes };
   });
 }
 
@@ -186,7 +186,7 @@ function countsOnly(snapshot: Snapshot, rows: Row[], columnsMax: number): Table[
     });
     return { size: 1, id: null, unavailable: false, moving: false, marked: false, cells };
   });
-  return [{ name: 'only counted: where each range is, is not known', columns }];
+  return [{ name: 'counts only: the location of each range is not known', columns }];
 }
 
 function oneByOne(

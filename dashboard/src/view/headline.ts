@@ -23,7 +23,7 @@ const kToneIcons: Record<Tone, IconName> = { none: 'ok', did: 'bolt', risk: 'war
 export function headlineOf(scene: Scene): Headline {
   const { snapshot, maintenance } = scene;
   if (!snapshot.judgement) {
-    const text = 'This comes from an earlier release of the exporter, which gives no judgement.';
+    const text = 'This data is from an earlier release of the exporter, so it has no details.';
     return { ...kUnsure, title: snapshot.verdict.sentence, text };
   }
   const { headline } = snapshot.judgement;
@@ -51,7 +51,7 @@ export function forTester(headline: Headline, scene: Scene): Headline {
   const drill = drillOf(scene.incident);
   const isCalm = isActive(scene) ? headline.tone !== 'hurt' : headline.colour === 'good';
   const isIdle = !scene.incident && scene.snapshot.judgement?.headline.code === 'all_well';
-  if (isIdle && isCalm && !isWatchOnly(scene.snapshot)) return { ...headline, text: 'That is computed. Run a scenario to test it.' };
+  if (isIdle && isCalm && !isWatchOnly(scene.snapshot)) return { ...headline, text: 'This is computed from the replica placement. Run a scenario to test it.' };
   if (!drill || !isCalm) return headline;
   const { title, text, outcome } = drill;
   const colour = outcome === 'missed' ? 'hurt' : outcome === 'fired' ? 'did' : 'risk';

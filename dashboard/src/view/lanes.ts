@@ -56,7 +56,7 @@ const kLatency: Plan = {
   format: (ms) => `${count(Math.round(ms))} ms`,
 };
 const kTables: Plan = {
- column: 'silent', name: 'Tables', term: 'tables', tone: 'hurt', share: 1, least: 4, format: (some) => `${count(some)} gave no answer` };
+ column: 'silent', name: 'Tables', term: 'tables', tone: 'hurt', share: 1, least: 4, format: (some) => `${count(some)} did not respond` };
 const kMissing = rangesLane('underreplicated', 'Under-replicated', 'underreplicated', 'risk', 1.4);
 const kUnavailable = rangesLane('unavailable', 'Unavailable ranges', 'unavailable', 'hurt');
 const kUnled = rangesLane('unled', 'No leaseholder', 'unled', 'risk');
@@ -97,11 +97,11 @@ function tablesLane(checks: NonNullable<TableChecks>, scene: Scene, span: Span):
   let peak: Peak | null = lane.peak ?? (paused.peak && { ...paused.peak, tone: 'risk' });
   if (silent > 0) {
     const share = total === null ? count(silent) : `${count(silent)} of ${count(total)}`;
-    const text = `${measured === total ? '' : 'At least '}${share} ${silent === 1 ? 'does' : 'do'} not answer`;
+    const text = `${measured === total ? '' : 'At least '}${share} ${silent === 1 ? 'does' : 'do'} not respond`;
     peak = { ...present, text, isCalm: false };
   } else if (!peak) {
     const some = measured === total ? plural(measured, 'table') : `${count(measured)} of ${count(total)} tables`;
-    const text = measured === 0 ? 'None is measured now' : `${some} asked, and no answer missed`;
+    const text = measured === 0 ? 'No table is being checked' : `${some} responded to every check`;
     peak = { ...present, text, isCalm: true, tone: 'plain' };
   }
   return { ...lane, peak, pauses };

@@ -36,7 +36,7 @@ export function leaveDeadOf(snapshot: Snapshot, nodes: number[], maxS = Infinity
   }
   const caveats = [
     setting === null && `The time until a node is declared dead cannot be read; it is ${waits}.`,
-    durationS < deadS + copyingS && `The copying may not finish, because ${limit}.`,
+    durationS < deadS + copyingS && `Re-replication may not finish, because ${limit}.`,
   ];
   return { durationS, fits, caveat: caveats.filter(Boolean).join(' ') };
 }

@@ -94,7 +94,7 @@ function repair(seen: Seen): Offer | null {
 /** Returns the button that injects the first fault of a chapter, or null if none can be chosen. */
 function firstFault(step: number, { write, place }: Seen): Offer | null {
   if (step === kStep.cut)
-    return place ? { button: `Cut off ${place.name}`, action: { does: 'cut', step, place } } : null;
+    return place ? { button: `Isolate ${place.name}`, action: { does: 'cut', step, place } } : null;
   const id = write?.leaseholder ?? write?.voters[0];
   if (id === undefined) return null;
   const button = `Kill n${id}${step === kStep.rebuild ? ' and leave it down' : ''}`;
@@ -117,12 +117,12 @@ function finish({ down: nodes }: Seen): Offer {
 /** Returns the page of a chapter before its fault. */
 function opening(step: number, seen: Seen, question: string): Page {
   const [needed, offer] = [repair(seen), firstFault(step, seen)];
-  if (needed) return { text: [question, 'This chapter begins with all nodes.'], ...needed };
+  if (needed) return { text: [question, 'This chapter needs all nodes to be up.'], ...needed };
   if (offer) return { text: [question], ...offer };
   const why =
     step === kStep.cut && seen.write
-      ? 'No part of this cluster can be cut off while the rest goes on.'
-      : 'It is not known where the replicas are.';
+      ? 'No part of this cluster can be isolated without stopping the rest.'
+      : 'The location of the replicas is not known.';
   return { text: [why], ...next(step + 1, seen) };
 }
 
@@ -153,7 +153,7 @@ function loseNodes(seen: Seen): Page {
   const nodes = left.slice(Math.floor(write.voters.length / 2));
   if (nodes.length === 0) {
     const rule =
-      'A minority cannot know whether its data is current, so its range *stops answering*.';
+      'A minority cannot know whether its data is current, so the range *stops responding*.';
     return { text: [`${names} ${rule}`], ...start(down), isDone: true };
   }
   return {
@@ -170,7 +170,7 @@ function cutNetwork(seen: Seen): Page {
   const heal = healing(seen);
   if (heal?.action || (heal && !seen.isDone)) return { ...duringCut(seen, heal), isDone: true };
   if (seen.isDone) return { text: afterCut(seen), ...(repair(seen) ?? next(kStep.rebuild, seen)) };
-  return opening(kStep.cut, seen, 'What if all nodes run, but some *cannot reach the others*?');
+  return opening(kStep.cut, seen, 'What if all nodes are up, but some *cannot reach the others*?');
 }
 
 function watchRebuild(seen: Seen): Page {
@@ -185,8 +185,10 @@ function watchRebuild(seen: Seen): Page {
     );
   const names = nodeNames(down);
   const waits = [
-    leaveDead.fits ? `The cluster waits, in case ${names} will return.` : leaveDead.caveat,
-    'Then it *re-replicates*: it rebuilds each missing replica on another node.',
+    leaveDead.fits
+      ? `The cluster waits, in case ${names} ${down.length > 1 ? 'return' : 'returns'}.`
+      : leaveDead.caveat,
+    'Then it *re-replicates*: it creates a new replica on another node for each missing one.',
   ];
   const isFull = membersOf(snapshot.nodes).length - goneNodes(snapshot).size < 3;
   const texts = {
@@ -194,14 +196,16 @@ function watchRebuild(seen: Seen): Page {
     copying: waits,
     returned: waits,
     unknown: waits,
-    rebuilt: [`Other nodes now hold every replica that ${names} had, and *nobody had to help*.`],
-    partly: ['Some replicas are rebuilt, but *no node has taken the others*.'],
+    rebuilt: [
+      `Other nodes now hold every replica that ${names} had, and *no operator had to step in*.`,
+    ],
+    partly: ['Some replicas are re-replicated, but *no node has taken the rest*.'],
     nowhere: [
       isFull
-        ? 'A node never holds two replicas of one range, so rebuilding *takes a fourth node*.'
-        : 'A new replica needs a node that may take it, and *this cluster has none*.',
+        ? 'A node never holds two replicas of one range, so re-replication *needs a fourth node*.'
+        : 'A new replica needs a node that can accept it, and *this cluster has none*.',
     ],
-    no_quorum: ['A range without quorum *cannot be rebuilt*. It waits until a node returns.'],
+    no_quorum: ['A range without quorum *cannot be re-replicated*. It waits until a node returns.'],
   };
   const stage = snapshot.judgement?.rebuild?.stage ?? 'unknown';
   const offer = stage === 'no_quorum' ? start(down.slice(-1)) : finish(seen);
@@ -210,7 +214,7 @@ function watchRebuild(seen: Seen): Page {
 
 export const kChapters = [
   { step: kStep.write, title: 'Follow a write', pageOf: followWrite },
-  { step: kStep.lose, title: 'Lose a node, then the majority', pageOf: loseNodes },
-  { step: kStep.cut, title: 'Cut the network (CAP)', pageOf: cutNetwork },
-  { step: kStep.rebuild, title: 'Watch it rebuild', pageOf: watchRebuild },
+  { step: kStep.lose, title: 'Lose a node, then quorum', pageOf: loseNodes },
+  { step: kStep.cut, title: 'Partition the network (CAP)', pageOf: cutNetwork },
+  { step: kStep.rebuild, title: 'Watch it re-replicate', pageOf: watchRebuild },
 ];

@@ -6,7 +6,7 @@ import type { Offer, Page, Seen } from './lesson_page';
 import { goneNodes } from './node_state';
 import { capital } from './words';
 
-const kGuesses = ['The new value', 'The old value', 'No answer'];
+const kGuesses = ['The new value', 'The old value', 'No response'];
 /** After healing, a client reads at most this often until it gets an answer. */
 const kReadsMax = 5;
 /** The lesson waits no longer than this for the majority to take over the leases. */
@@ -30,14 +30,18 @@ export function duringCut(seen: Seen, heal: Offer): Page {
   const small = cut?.clients.find((one) => !one.isMajority);
   if (counter === null && serves && sides.some(({ state }) => state === 'refuses')) {
     const evidence = `${partition?.evidence || 'CockroachDB is built to keep it'}.`;
-    return { text: [], points: capPoints(evidence, 'The minority takes no writes.'), ...heal };
+    return {
+      text: [],
+      points: capPoints(evidence, 'The minority side accepts no writes.'),
+      ...heal,
+    };
   }
   if (!counter || !partition || !large || !small)
-    return { text: ['Only a side with *a majority of the replicas* can go on.'], ...heal };
+    return { text: ['Only a side with *a quorum of the replicas* can keep working.'], ...heal };
   if (results.length > 0) return tryBothSides(seen, large, small, heal);
   const isSettled = serves || snapshot.timestamp - partition.since_ms > kSettleMsMax;
   return {
-    text: [`Suppose you add 1 ${large.where}. Guess: *what will Read answer ${small.where}?*`],
+    text: [`Suppose you add 1 ${large.where}. Guess: *what will Read return ${small.where}?*`],
     ...(guess ? {} : { choices: kGuesses }),
     ...(isSettled ? press(large, 'add') : { button: 'The leases are moving…', action: null }),
   };
@@ -48,7 +52,7 @@ function press({ node, where }: CutClient, action: CounterAction): Offer {
 }
 
 function answerWords({ outcome, value }: CounterResult): string {
-  return outcome === 'answered' ? count(value) : outcome === 'failed' ? 'an error' : 'no answer';
+  return outcome === 'answered' ? count(value) : outcome === 'failed' ? 'an error' : 'no response';
 }
 
 /** Asks for one press at a time, and explains them when all have a result. */
@@ -61,16 +65,20 @@ function tryBothSides(seen: Seen, large: CutClient, small: CutClient, heal: Offe
   const adds = resultsOf(results, large, 'add');
   const added = adds.find(({ value }) => value !== null);
   if (!added && adds.length > 2)
-    return { text: ['The majority confirms no write either.'], ...heal };
+    return { text: ['The majority side has not acknowledged a write either.'], ...heal };
   if (!added)
-    return ask(large, 'add', 'No write is confirmed yet. The leases may still be moving.');
+    return ask(large, 'add', 'No write has been acknowledged yet. The leases may still be moving.');
   const later = results.slice(results.indexOf(added));
   const [kept] = resultsOf(later, large, 'read');
   const [write] = resultsOf(results, small, 'add');
   const read = resultsOf(later, small, 'read').at(-1);
   const old = resultsOf(results, small, 'read_old').at(-1);
   if (!kept && !read)
-    return ask(large, 'read', `The majority has raised the counter to *${count(added.value)}*.`);
+    return ask(
+      large,
+      'read',
+      `The majority side has raised the counter to *${count(added.value)}*.`,
+    );
   if (!write) return ask(small, 'add', 'Now try *the other side* of the partition.');
   if (!read)
     return ask(
@@ -78,23 +86,23 @@ function tryBothSides(seen: Seen, large: CutClient, small: CutClient, heal: Offe
       'read',
       `The write got *${answerWords(write)}*. Can ${small.name} at least read?`,
     );
-  const gave = `Read ${small.where} gave *${answerWords(read)}*.`;
-  if (!old) return ask(small, 'read_old', `${gave} What if old data will do?`);
+  const gave = `Read ${small.where} got *${answerWords(read)}*.`;
+  if (!old) return ask(small, 'read_old', `${gave} What if old data is good enough?`);
 
   const stale = staleRead(results);
   if (stale) {
-    const missed = `Read gave ${count(stale.value)} on n${stale.node_id}, and so *missed a confirmed write*.`;
+    const missed = `Read got ${count(stale.value)} on n${stale.node_id}, so it *missed an acknowledged write*.`;
     return { text: [`${missed} CockroachDB promises that this never happens.`], ...heal };
   }
-  if (answerWords(read) !== 'no answer')
-    return { text: [`${gave} A side that is cut off is expected to give no answer.`], ...heal };
+  if (answerWords(read) !== 'no response')
+    return { text: [`${gave} An isolated side is expected not to respond.`], ...heal };
   const verdict =
     guess === kGuesses.at(-1) ? 'You guessed right.' : `You guessed ${guess?.toLowerCase()}.`;
   return {
     text: guess ? [`${verdict} ${gave}`] : [],
     points: capPoints(
-      `${capital(small.name)} refuses to answer rather than pass an old value off as current.`,
-      `It runs, but ${old.value === null ? 'did not even return' : 'can only serve'} old data.`,
+      `${capital(small.name)} does not respond, rather than pass off an old value as current.`,
+      `It is up, but ${old.value === null ? 'did not even return' : 'can only serve'} old data.`,
     ),
     refusal: read,
     ...heal,
@@ -121,13 +129,13 @@ export function afterCut(seen: Seen): string[] {
     readsAfterCut(seen, client).find(({ value }) => value !== null),
   );
   if (!first || others.some((one) => one?.value !== first.value))
-    return ['The nodes *find each other again*, and the minority catches up.'];
+    return ['The nodes *reconnect*, and the minority side catches up.'];
   const adds = seen.results
     .slice(0, seen.results.indexOf(first))
     .filter((one) => one.action === 'add');
   const confirmed = adds.flatMap(({ value }) => value ?? []).at(-1) ?? Infinity;
   const isHigher =
     Number(first.value) > confirmed && adds.some((one) => one.outcome === 'no_answer');
-  const why = ` That is more than ${count(confirmed)}: a write without an answer can commit later.`;
+  const why = ` That is more than ${count(confirmed)}: a write that got no response can still commit later.`;
   return [`After healing, *both clients read ${count(first.value)}*.${isHigher ? why : ''}`];
 }

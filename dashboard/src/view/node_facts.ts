@@ -76,7 +76,7 @@ function clients(node: Node, snapshot: Snapshot, age: (at: number | null) => str
   return {
     name: 'Clients',
     term,
-    value: `${name}: ${failing === null ? 'none has ended' : `${percent(failing)} fail`}${slow}`,
+    value: `${name}: ${failing === null ? 'none has finished' : `${percent(failing)} fail`}${slow}`,
     source: `${term === 'probe' ? 'the probe' : 'its metrics'}, ${age(load.at_ms)}`,
     odd: false,
   };
@@ -96,9 +96,9 @@ export function disagreementOf(node: Node, facts: Fact[], now: number): Disagree
 export function nextOf({ liveness }: Node, now: number): string {
   const { state, expires_at_ms: expires, next_state: next, next_at_ms: at } = liveness;
   if (next !== null && at !== null && at > now)
-    return `It counts as ${next} in ${countdown(at - now)}.`;
+    return `It will be marked ${next} in ${countdown(at - now)}.`;
   if (next !== null) return `Next state: ${next}.`;
   if (state === 'live' && expires !== null && expires > now)
-    return `Its liveness record expires in ${countdown(expires - now)}. Then other nodes take over its ranges.`;
+    return `Its liveness record expires in ${countdown(expires - now)}. Then other nodes take over its leases.`;
   return '';
 }

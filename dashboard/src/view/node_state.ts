@@ -3,32 +3,32 @@ import { isOpen } from './words';
 
 export const kNodeWords: Record<NodeStatus['code'], [sign: string, word: string, meaning: string]> =
   {
-    live: ['', 'Live', 'it runs, and the cluster counts on it'],
+    live: ['', 'Live', 'it is running, and the cluster considers it live'],
     back: [
       '↻',
       'Back',
-      'it was away a moment ago and serves again; the cluster still prefers other nodes',
+      'it was unavailable a moment ago and is serving again, but the cluster still prefers other nodes',
     ],
-    starting: ['↻', 'Starting', 'it runs, and has not joined the others yet'],
-    restarting: ['↻', 'Restarts', 'its container is being started again'],
-    draining: ['↓', 'Draining', 'it hands its clients and leases over before it stops'],
-    leaving: ['↓', 'Leaving', 'its replicas move to other nodes for good'],
-    silent: ['?', 'Silent', 'it accepts connections and does not answer'],
+    starting: ['↻', 'Starting', 'it is running, but has not joined the cluster yet'],
+    restarting: ['↻', 'Restarting', 'its container is restarting'],
+    draining: ['↓', 'Draining', 'it is handing over its clients and leases before it stops'],
+    leaving: ['↓', 'Leaving', 'it is being decommissioned, so its replicas are moving to other nodes'],
+    silent: ['?', 'Unresponsive', 'it accepts connections but does not respond'],
     paused: ['‖', 'Paused', 'its process is frozen'],
-    down: ['✕', 'Down', 'its process has ended'],
-    cut_off: ['✕', 'Cut off', 'it runs, but does not reach most other nodes'],
+    down: ['✕', 'Down', 'its process has exited'],
+    cut_off: ['✕', 'Isolated', 'it is running, but cannot reach most other nodes'],
     suspect: ['?', 'Suspect', 'it has not renewed its liveness record'],
-    dead: ['✕', 'Dead', 'it has been away for so long that its replicas are replaced'],
-    decommissioned: ['–', 'Decommissioned', 'it has left the cluster for good'],
-    unknown: ['?', 'Unknown', 'nothing current is known of it'],
+    dead: ['✕', 'Dead', 'it has been unavailable for so long that the cluster replaces its replicas'],
+    decommissioned: ['–', 'Decommissioned', 'it has left the cluster permanently'],
+    unknown: ['?', 'Unknown', 'there is no current data about it'],
   };
 
 /** These say more about a node that serves. */
 export const kStageWords: Partial<Record<NodeStage, (typeof kNodeWords)['live']>> = {
-  waiting: ['', 'Waiting', 'it is live, and its restart is still to come'],
+  waiting: ['', 'Waiting', 'it is live, and has not been restarted yet'],
   reserved: ['', 'Reserved', 'it is live, and somebody is about to stop it'],
   catching_up: ['', 'Catching up', 'it is live, but may still lack writes that it missed'],
-  restarted: ['✓', 'Restarted', 'it is live, and has had its turn in this maintenance'],
+  restarted: ['✓', 'Restarted', 'it is live, and has already been restarted in this maintenance'],
 };
 
 /** Of an earlier release, which gave none. */

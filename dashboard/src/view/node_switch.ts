@@ -22,14 +22,15 @@ export function switchOf(node: Node, snapshot: Snapshot): Switch {
     target: target?.name ?? '',
   });
   const likely = ['down', 'dead', 'paused'].includes(stateOf(node).code) ? 'Start' : 'Stop';
-  if (!target) return button(likely, `chaosd knows no container or process of ${name}.`);
+  if (!target) return button(likely, `chaosd has not found a container or process for ${name}.`);
   const fault = openFaultsOf(node, snapshot.faults).find(({ kind }) => entryOf(kind).stopsNode);
   if (fault?.state === 'queued' || fault?.state === 'injecting') return button('Stopping');
   if (fault?.state === 'active') return button('Start');
   if (fault?.state === 'reverting' || target.state === 'restarting') return button('Starting');
   if (target.state === 'running') return button('Stop');
-  if (target.state === 'unknown') return button(likely, `chaosd cannot tell whether ${name} runs.`);
+  if (target.state === 'unknown')
+    return button(likely, `chaosd cannot tell whether ${name} is running.`);
   if (target.runtime === 'kubernetes' && !fault)
-    return button('Start', `No fault has stopped ${name}, so only Kubernetes can start it.`);
+    return button('Start', `${name} was not stopped by a fault, so only Kubernetes can start it.`);
   return button('Start', target.state === 'removed' ? `The container of ${name} was removed.` : '');
 }

@@ -42,7 +42,7 @@ function unavailable({ snapshot }: Scene): Figure {
   // A table that does not answer has such a range, whatever was computed.
   if (!lost && checks?.tables_silent)
     return { ...kUnavailable, value: '1+', unit, tone: 'hurt', note: 'measured' };
-  if (lost === null) return { ...kUnavailable, note: 'not known now' };
+  if (lost === null) return { ...kUnavailable, note: 'not known' };
   return {
     ...kUnavailable,
     value: `${count(lost)}${lost && judgement?.at_least ? '+' : ''}`,
@@ -71,7 +71,7 @@ function clients({ snapshot }: Scene): Figure {
 
 function ranges({ snapshot, ranges: listed }: Scene): Figure {
   const missing = snapshot.ranges_underreplicated;
-  if (missing === null) return { ...kRanges, note: 'not known now' };
+  if (missing === null) return { ...kRanges, note: 'not known' };
   const isOnMap = listed?.tables.some((table) => table.underreplicated + table.unavailable > 0) ?? true;
   return {
     ...kRanges,
@@ -86,7 +86,7 @@ function margin({ snapshot }: Scene): Figure {
   const nodes = snapshot.verdict.can_lose_nodes;
   // Beside a cut link, the loss of any node may stop some ranges.
   if (nodes === null || (nodes > 0 && snapshot.connectivity?.sentence))
-    return { ...kMargin, note: 'not known now' };
+    return { ...kMargin, note: 'not known' };
   const note = nodes > 0 ? provisoOf(snapshot) : '';
   return {
     ...kMargin,
@@ -101,7 +101,7 @@ function margin({ snapshot }: Scene): Figure {
 function provisoOf(snapshot: Snapshot): string {
   const { nodes, healing } = snapshot;
   if (nodes.some(({ status }) => status?.unsure && status.code === 'cut_off'))
-    return 'without the cut';
+    return 'ignoring the partition';
   const state = healing?.catch_up?.state;
   if (state === 'checking' || state === 'behind') return 'after catching up';
   const reserved = nodesAt('reserved', snapshot);

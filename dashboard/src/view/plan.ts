@@ -96,12 +96,12 @@ export function planWords(
   const outcome = forecast.sentence;
   const harmless = worst
     ? entryOf(kind).does.replace(/\.$/, '')
-    : 'No table would lose its quorum';
+    : 'No table would lose quorum';
   return {
     title: loses ? worst + lost : harmless,
     text: [...[outcome, ...harms.map((one) => one.sentence)].map(stop), reverted].join(' '),
     brief:
-      kind === 'net.partition' ? 'Every node runs, but the network is cut.' : entryOf(kind).does,
+      kind === 'net.partition' ? 'All nodes keep running, but the network is partitioned.' : entryOf(kind).does,
     tone: loses ? 'hurt' : 'none',
     ready: true,
   };

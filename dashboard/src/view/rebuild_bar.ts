@@ -48,8 +48,8 @@ export function rebuildBarOf(snapshot: Snapshot, now: number): RebuildBar | null
     tone: 'good',
     figure: replacement ? `${count(rebuilt)} of ${count(total)}` : 'Not known:',
     text: replacement
-      ? `${total === 1 ? 'replica' : 'replicas'} rebuilt`
-      : 'how many replicas are rebuilt',
+      ? `${total === 1 ? 'replica' : 'replicas'} re-replicated`
+      : 'how many replicas are re-replicated',
     outlook,
     outlookTone: null,
     share: rebuilt > 0 && total > 0 ? Math.min(1, rebuilt / total) : null,

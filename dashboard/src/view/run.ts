@@ -104,7 +104,7 @@ export function whom({ node_id: id, target, select }: FaultOrder, snapshot: Snap
   const ids = id ? [id] : select?.node_ids;
   if (ids) return placeNames(snapshot.nodes, ids);
   if (select?.role === 'most_leases') return 'the node with the most leases';
-  if (select?.role === 'quorum') return 'enough nodes to lose a quorum';
+  if (select?.role === 'quorum') return 'enough nodes to lose quorum';
   if (select?.locality) return placeName(String(select.locality));
   if (select?.mode === 'all' && Object.values(select).filter(Boolean).length === 1)
     return 'all nodes';

@@ -36,7 +36,7 @@ function stepText(step: StepOrder, snapshot: Snapshot): string {
     const limit = step.revert_when ? 'for up to' : 'for';
     const end =
       step.revert_when === 'rebuilt'
-        ? 'until the replicas are rebuilt'
+        ? 'until re-replication is complete'
         : `${one.kind === 'restart' ? 'within' : limit} ${duration(one.duration_s * 1_000)}`;
     const start = one.after_s ? `, starting ${duration(one.after_s * 1_000)} into the step` : '';
     return `${entryOf(one.kind).word} ${target} ${end}${start}`;
@@ -84,8 +84,8 @@ export function runningRows(order: ExperimentOrder, run: Run, now: number): Row[
 }
 
 const kNoneAllowed: Partial<Record<Limit, string>> = {
-  ranges_without_quorum: 'Every range keeps its quorum',
-  writes_lost: 'No confirmed write is lost',
+  ranges_without_quorum: 'No range loses quorum',
+  writes_lost: 'No acknowledged write is lost',
   stale_reads: 'No read is stale',
 };
 

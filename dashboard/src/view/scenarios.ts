@@ -29,7 +29,7 @@ export function whyNotHere(
     return 'it has a workload or checks, which run only on the command line, with “faultline run”';
   }
   if (order.expect?.alerts && !readsAlerts)
-    return 'it needs your Prometheus; give --prometheus.address, or --alert-rules to the demo';
+    return 'it needs your Prometheus; set --prometheus.address, or start the demo with --alert-rules';
   const kinds = new Set(order.steps.flatMap((step) => step.faults ?? []).map(({ kind }) => kind));
   const missing = capabilities?.faults.find(
     (one) => one.support === 'unsupported' && kinds.has(one.kind),

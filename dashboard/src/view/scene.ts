@@ -68,10 +68,10 @@ export function whyNoFaults(
   capabilities: Capabilities | null,
 ): string | null {
   const source = snapshot?.sources.find((one) => one.name === 'containers');
-  if (!source) return 'The exporter is not connected to chaosd, so nothing can be broken here.';
+  if (!source) return 'The exporter is not connected to chaosd, so you cannot inject faults here.';
   if (!source.ok || source.stale) {
     const why = source.error === '' ? '' : ` (${source.error})`;
-    return `chaosd does not respond${why}, so nothing can be broken now.`;
+    return `chaosd does not respond${why}, so you cannot inject faults right now.`;
   }
   if (capabilities?.lever_engaged)
     return 'The emergency stop is engaged: chaosd refuses new faults.';

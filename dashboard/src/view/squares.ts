@@ -160,8 +160,8 @@ export function keyOf({ per, nodes }: Squares, followed: string): [Square, strin
   const entries: [Square, string][] = [
     [{ fill: 'copy' }, per > 1 ? `= ${per} replicas` : 'replica'],
     [{ fill: 'copy', followed: true }, followed],
-    [{ fill: 'hollow' }, 'out of reach'],
-    [{ fill: 'new' }, 'rebuilt'],
+    [{ fill: 'hollow' }, 'unreachable'],
+    [{ fill: 'new' }, 'new replica'],
     [{ fill: 'stuck' }, 'no quorum'],
     [{ fill: 'would' }, 'would lose quorum'],
   ];

@@ -15,8 +15,8 @@ export interface TableLook {
 
 const kTableLooks: Record<TableLook['state'], Pick<TableLook, 'sign' | 'meaning'>> = {
   available: { sign: '✓', meaning: 'available' },
-  degraded: { sign: '!', meaning: 'lacks a replica' },
-  one_side: { sign: '◐', meaning: 'works on one side' },
+  degraded: { sign: '!', meaning: 'under-replicated' },
+  one_side: { sign: '◐', meaning: 'available on one side' },
   unavailable: { sign: '✕', meaning: 'unavailable' },
   unknown: { sign: '?', meaning: 'not known' },
 };
@@ -129,10 +129,10 @@ export function summaryOf(
   if (checks?.tables_paused)
     return { text: `${plural(checks.tables_paused, 'table')} paused`, tone: 'risk', stopped };
   if (looks.some(({ state }) => state === 'unknown'))
-    return { text: 'Cannot tell which tables work', tone: 'plain', stopped };
+    return { text: 'Cannot tell which tables are available', tone: 'plain', stopped };
   if (!looks.some(({ state }) => state === 'one_side')) {
     const isMeasured = checks?.tables_measured === looks.length;
-    const [one, many] = isMeasured ? ['answers', 'answer'] : ['is available', 'available'];
+    const [one, many] = isMeasured ? ['responds', 'respond'] : ['is available', 'available'];
     return { text: `${all} ${isOne ? one : many}`, tone: 'good', stopped };
   }
   const large = judgement?.partition?.sides[0]?.name;

@@ -37,7 +37,7 @@ function oldDisc({ results, counter }: Seen, client: CutClient): Disc {
   if (read) return { label: 'last read here', value: count(read.value), isOld: true };
   const first = results.find((one) => one.action === 'add' && !client.side.includes(one.node_id));
   const before = first ? first.value && first.value - 1 : (counter?.value ?? null);
-  return { label: 'before the cut', value: before === null ? '?' : count(before), isOld: true };
+  return { label: 'last known', value: before === null ? '?' : count(before), isOld: true };
 }
 
 /** Returns the picture, or null without a counter. `writes` are those to the counter's range. */
@@ -70,7 +70,7 @@ export function tripOf(seen: Seen, writes: Write[]): Trip | null {
     if (answering.includes(id))
       discs.set(id, { label: role, value: count(counter.value), ...(was && { was }) });
     else
-      discs.set(id, side ? oldDisc(seen, side) : { label: 'no answer', value: '?', isOld: true });
+      discs.set(id, side ? oldDisc(seen, side) : { label: 'no response', value: '?', isOld: true });
   }
   const alone = { node: gateway, side: own.reach, isMajority: true, name: '', where: '' };
   const commitS = times[Math.floor(voters.length / 2)] ?? 0;

@@ -29,7 +29,9 @@ function presentAbsences({ snapshot, now }: Scene, span: Span): Trouble[] {
     .filter((group) => group.length > 0)
     .map((group) => {
       const from = Math.max(...group.map((one) => one.from));
-      const word = group.every(({ code }) => code === 'down' || code === 'dead') ? 'down' : 'away';
+      const word = group.every(({ code }) => code === 'down' || code === 'dead')
+        ? 'down'
+        : 'unavailable';
       const names = nodeNames(group.map(({ id }) => id));
       return { from, to: now, name: `${names} ${word} for ${stopwatch(now - from)}` };
     });

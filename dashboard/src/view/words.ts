@@ -71,26 +71,26 @@ export function clientsOf({ judgement }: Snapshot): { name: string; failed: stri
 /** The words of the database, explained on hover, focus and touch. */
 export const kGlossary = {
   range:
-    'A slice of a table, up to about 512 MB. The cluster copies and moves data range by range.',
+    'A slice of a table, up to about 512 MB. The cluster replicates and moves data range by range.',
   replica: 'One copy of a range, on one node.',
-  nonvoter: 'A replica that does not count for quorum.',
+  nonvoter: 'A replica that does not count towards quorum.',
   leaseholder: 'The replica that serves the reads and writes of its range.',
   quorum:
     'More than half of the voting replicas of a range. Without it, the range cannot be read or written.',
-  unavailable: 'Ranges without quorum: most of their replicas are out of reach, so reads and writes of their rows wait.',
-  tables: 'Tables that did not answer when the exporter asked them. Amber is a pause of a few seconds, as when a lease moves. Red is an outage.',
+  unavailable: 'Ranges without quorum: most of their replicas are unreachable, so reads and writes of their rows wait.',
+  tables: 'Tables that did not respond to the exporter’s check. Amber is a pause of a few seconds, as when a lease moves. Red is an outage.',
   underreplicated:
-    'Ranges with a replica on a node that is down. They still work; the cluster makes new replicas after a while.',
+    'Ranges with a replica on a node that is down. They are still available, and the cluster re-replicates them after a while.',
   unled:
     'Ranges whose leaseholder was on a node that is down. They wait until another node takes over. An idle range may not get one until it is used, and the nodes report it up to 10 s late.',
   liveness:
     'A record that every node renews every few seconds. When it expires, other nodes take over.',
-  p99: '99 of 100 are faster than this.',
-  margin: 'This number of nodes can fail, whichever they are, and every range keeps its quorum.',
+  p99: '99 of 100 requests are faster than this.',
+  margin: 'How many more nodes can fail, whichever they are, without any range losing quorum.',
   probe:
-    'Measured by the exporter, which writes to a table of its own through every node all the time. It says nothing of your tables. Nodes that do not answer do not count, because a load balancer avoids them. Nodes that are cut off do count.',
+    'The exporter continuously sends test writes through every node to a separate table, so this says nothing about your tables. Unresponsive nodes are left out, because a load balancer avoids them. Isolated nodes are included.',
   cluster:
-    'All SQL statements, as the nodes count them. Turn on the probe (--collector.probe) for writes only.',
+    'All SQL statements, as the nodes count them. Turn on --collector.probe to measure test writes instead.',
 } as const;
 
 export type Term = keyof typeof kGlossary;

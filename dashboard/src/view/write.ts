@@ -93,19 +93,20 @@ export function countOf(write: Write, table: string, isApart = false): Count {
   const needed = Math.min(reached, Math.floor(voters.length / 2) + 1);
   const answering = outcome === 'commits' ? Math.max(reached - behind.length, needed) : reached;
   const share = `${answering} of ${voters.length} ${voters.length === 1 ? 'replica' : 'replicas'}`;
-  const title = `${share} ${answering === 1 ? 'answers' : 'answer'}`;
-  const through = side && isApart ? ` through ${side.majority ? 'the majority' : side.name}` : '';
+  const title = `${share} ${answering === 1 ? 'responds' : 'respond'}`;
+  const through =
+    side && isApart ? ` through ${side.majority ? 'the majority side' : side.name}` : '';
   const what = side ? `the write${through}` : `a write to ${table}`;
   if (outcome === 'unsure') {
     const text = `it is not known whether ${what} succeeds`;
-    return { title: `${share} may answer`, text, answering, tone: 'plain' };
+    return { title: `${share} may respond`, text, answering, tone: 'plain' };
   }
   if (outcome === 'waits') {
     const isSmall = side?.majority === false && 2 * reached > voters.length;
-    const text = `${what} waits${isSmall ? ', because most nodes are out of reach' : ''}`;
+    const text = `${what} waits${isSmall ? ', because most nodes are unreachable' : ''}`;
     return { title, text, answering, tone: 'hurt' };
   }
-  const fate = leaseholder === null ? 'which one leads is not known' : `${what} commits`;
+  const fate = leaseholder === null ? 'the leaseholder is not known' : `${what} commits`;
   const lag = behind.length > 0 ? `; ${nodeNames(behind)} may still be behind` : '';
   const tone = answering === voters.length && behind.length === 0 ? 'good' : 'risk';
   return { title, text: fate + lag, answering, tone };
@@ -118,7 +119,7 @@ export function roleOf(id: number, range: Range, writes: Write[]): [text: string
   if (!range.replicas.includes(id)) return isGateway ? ['gateway', 'gateway'] : ['', ''];
   // A leaseholder has an arrow to this node, which says that it gets no answer.
   const hasArrow = writes.some((one) => one.leaseholder !== null);
-  if (!write) return hasArrow ? ['replica', 'silent'] : ['no answer', 'silent'];
+  if (!write) return hasArrow ? ['replica', 'no reply'] : ['no response', 'no reply'];
   if (write.leaseholder === id) return ['★ leaseholder', '★ leads'];
   if (!write.voters.includes(id)) return ['non-voter', 'no vote'];
   if (write.outcome === 'waits' && write.answering.length === 1) return ['replica, alone', 'alone'];
@@ -155,7 +156,7 @@ export function hopsOf(write: Write, beyond: number[], snapshot: Snapshot): Hop[
   return [
     ...(gateway === target ? [] : [hop(target, 'yes', 'forwards', gateway)]),
     ...answering.filter((id) => id !== target).map(copyTo),
-    ...silent.filter((id) => !beyond.includes(id)).map((id) => hop(id, 'none', 'no answer')),
-    ...(silent.some((id) => beyond.includes(id)) ? [hop(null, 'none', 'no answer')] : []),
+    ...silent.filter((id) => !beyond.includes(id)).map((id) => hop(id, 'none', 'no response')),
+    ...(silent.some((id) => beyond.includes(id)) ? [hop(null, 'none', 'no response')] : []),
   ];
 }

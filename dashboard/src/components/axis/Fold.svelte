@@ -14,7 +14,7 @@
     >Timeline<Icon name="down" /></button
   >
   <p class="row end">
-    {#if desk.lesson?.trip}Only the clients’ answers are measured. The paths and discs are an
+    {#if desk.lesson?.trip}Only the clients’ results are measured. The paths and discs are an
       illustration.
     {:else}<Square fill="copy" />{(desk.followed.squares?.per ?? 1) > 1
         ? `= ${desk.followed.squares?.per} replicas`

@@ -156,7 +156,7 @@
     {#if scene && span}
       <div class="over">
         <AxisTicks {scene} {span} {scale} {nowName} {hovered} byClock={operates} />
-        {#if rows === 0}<p class="none quiet">None in this time</p>{/if}
+        {#if rows === 0}<p class="none quiet">None in this period</p>{/if}
         <FaultBars {bars} now={scene.now} {scale} />
         {#if restarts.length > 0}<RestartBars bars={restarts} {scale} />{/if}
         <LaneNotes {lanes} {scale} now={scene.now} {hovered} {values} table={drawing?.table} />

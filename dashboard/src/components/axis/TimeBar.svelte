@@ -81,7 +81,7 @@
     {/each}
     <input
       type="range"
-      aria-label="Moment"
+      aria-label="Replay position"
       aria-valuetext={scene ? timeOfDay(scene.now) : 'nothing recorded'}
       min={from}
       max={to}

@@ -153,7 +153,7 @@
         <svg
           class={{ long: cuts.length === 1 && !bar && !cut && !isWrapped }}
           role="img"
-          aria-label="The network is cut"
+          aria-label="Network partition"
           data-testid="cut"
         >
           {#each cuts as x, index (index)}

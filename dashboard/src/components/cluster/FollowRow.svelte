@@ -63,7 +63,7 @@
 {#if squares}
   <ul
     class={['key quiet', silent && snapshot && toneOf(silent, snapshot)]}
-    aria-label="Key"
+    aria-label="Legend"
     data-testid="key"
   >
     {#each keyOf(squares, followedName) as [square, text], index (index)}

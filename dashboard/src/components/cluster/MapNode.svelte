@@ -25,7 +25,11 @@
   const { node, snapshot, zone, layout, expanded, picked, onclick }: Props = $props();
   const desk = useDesk();
   const { followed } = desk;
-  const kShortWords: Record<string, string> = { 'Catching up': 'Behind', Restarted: 'Done' };
+  const kShortWords: Record<string, string> = {
+    'Catching up': 'Behind',
+    Restarted: 'Done',
+    Unresponsive: 'No reply',
+  };
 
   const id = $derived(node.node_id);
   const tone = $derived(toneOf(node, snapshot));

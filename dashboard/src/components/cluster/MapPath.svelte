@@ -38,12 +38,12 @@
   const whyNoPath = $derived(
     table
       ? `With ${count(ranges?.total ?? null)} ranges, the path of a single write is not drawn.`
-      : stop(capital(ranges?.reason || 'where the ranges are is not known yet')),
+      : stop(capital(ranges?.reason || 'the location of the ranges is not known yet')),
   );
   const caveat = $derived(
     `The path follows from where the replicas are; it is not traced.${
       snapshot?.judgement?.clients.source === 'probe'
-        ? ' The clients above are Faultline’s test writes, which go to a table of their own.'
+        ? ' The clients above are Faultline’s test writes, which go to a separate table.'
         : ''
     }`,
   );

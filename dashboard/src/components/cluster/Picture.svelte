@@ -12,7 +12,7 @@
   {#if desk.fitsMap && !desk.teaches}
     <div class="tools">
       {#if desk.showsMap}<FollowRow />{/if}
-      <div class="switch" role="group" aria-label="Picture">
+      <div class="switch" role="group" aria-label="View">
         {#each ['Map', 'Ranges'] as name (name)}
           <button
             type="button"

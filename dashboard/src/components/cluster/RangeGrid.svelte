@@ -144,7 +144,7 @@
             text="non-voter"
             end
           />{/if}
-        {#if anyDown}<i class="gone"></i><span>on a node that is {isCut ? 'cut off' : 'down'}</span
+        {#if anyDown}<i class="gone"></i><span>on a node that is {isCut ? 'isolated' : 'down'}</span
           >{/if}
         {#if desk.marked.size > 0}<i class="would"></i><span>would lose quorum</span>{/if}
       </p>

@@ -17,7 +17,7 @@
     <a class="button" href="#report">Back to the report</a>
   {:else}
     {#if cluster.retryInMs !== null}
-      <button type="button" onclick={retry}>Try now</button>
+      <button type="button" onclick={retry}>Retry now</button>
     {:else if replay.tape}
       <button type="button" onclick={() => desk.backToLive()}>Back to live</button>
     {:else if desk.watchOnly}

@@ -46,11 +46,11 @@
   }
 </script>
 
-<aside aria-label="Lesson, story and details">
+<aside aria-label="Lesson, timeline and details">
   {#if faults.error}
     <p class="notice t hurt" role="alert" data-testid="error">{faults.error}</p>
   {:else if later.hasFailed}
-    <p class="notice t hurt" role="alert">A part of the web UI did not load. Reload the page.</p>
+    <p class="notice t hurt" role="alert">Part of the web UI did not load. Reload it in your browser.</p>
   {:else if !replay.tape && desk.whyNoFaults && !desk.watchOnly && cluster.snapshot}
     <p class="notice t plain" id="why-not" data-testid="why-not">{desk.whyNoFaults}</p>
   {/if}

@@ -51,7 +51,9 @@
   </nav>
   <div class="row where">
     {#if past && !desk.offline && replay.source}<span class="file">{replay.source}</span>{/if}
-    {#if isSimulated}<span title="Faultline’s simulator plays CockroachDB">Simulated</span>{/if}
+    {#if isSimulated}<span title="This is Faultline’s simulator, not a real CockroachDB cluster"
+        >Simulated</span
+      >{/if}
     {#if desk.watchOnly}<span class="say plain"><Icon name="eye" />Watch only</span>{/if}
     <span class="row mode" hidden={desk.teaches && mode === 'Live'}>
       <i class={['dot', { off: mode !== 'Live' }]}></i>

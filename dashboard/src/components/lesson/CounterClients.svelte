@@ -23,8 +23,8 @@
     const bare = clients.find(({ side }) => !side.some((id) => voters.includes(id)));
     if (problem || !isCut || !bare || voters.length === 0) return problem;
     return cut?.voters.includes(bare.node)
-      ? `The partition has lasted so long that the majority has rebuilt the replica ${bare.where}, which does not know that yet`
-      : `The counter has no current replica ${bare.where}, so even old data may get no answer there`;
+      ? `The partition has lasted so long that the other side has replaced the replica ${bare.where}, which does not know that yet`
+      : `The counter has no current replica ${bare.where}, so even a read of old data may get no response there`;
   });
 </script>
 

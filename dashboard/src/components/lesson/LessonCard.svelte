@@ -51,8 +51,8 @@
     <button
       class="bare"
       type="button"
-      aria-label="Share a link for watching only"
-      title="Share a link for watching only"
+      aria-label="Share a watch-only link"
+      title="Share a watch-only link"
       aria-expanded={isShared}
       onclick={() => (isShared = !isShared)}><Icon name="eye" /></button
     >
@@ -83,7 +83,7 @@
         {#if chapter.step === step && page}
           <div class="text">
             <div class="text" data-testid="lesson" aria-live="polite">
-              {#each desk.isOld ? ['The lesson waits for current data.'] : page.text as text, at (at)}
+              {#each desk.isOld ? ['The lesson is waiting for current data.'] : page.text as text, at (at)}
                 <p>
                   {#each text.split('*') as part, place (place)}{#if place % 2}<b>{part}</b
                       >{:else}{part}{/if}{/each}
@@ -93,7 +93,7 @@
                 <p class="point"><Letter {mark} /> <span><b>{claim}</b> {evidence}</span></p>
               {/each}
             </div>
-            {#if desk.watchOnly}<p>You are watching. Somebody else leads the lesson.</p>
+            {#if desk.watchOnly}<p>You are watching. Someone else is leading the lesson.</p>
             {:else}
               {#if page.choices}
                 <div class="choices" role="group" aria-label="Your guess">
@@ -110,7 +110,7 @@
                 class={['next', { go: page.action?.does !== 'finish' }]}
                 type="button"
                 id="lesson-next"
-                title="The key N leads here"
+                title="Press N to jump to this button"
                 aria-disabled={!allows(page.action)}
                 bind:this={next}
                 onclick={({ detail: clicks }) =>

@@ -7,7 +7,7 @@
 </script>
 
 <div>
-  <h3>Now your own cluster</h3>
+  <h3>Now try your own cluster</h3>
   <CodeBox title="This command only watches" text={kCommand} />
   <p class="quiet small">
     {isDemo ? 'Stop the demo first.' : ''} Use the URL that you give to <code>cockroach sql</code>.

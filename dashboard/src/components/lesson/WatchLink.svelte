@@ -17,9 +17,9 @@
 </script>
 
 <div>
-  <span role="status">{isCopied ? 'Copied' : 'Copy'} this link for watching only:</span>
+  <span role="status">{isCopied ? 'Copied' : 'Copy'} this watch-only link:</span>
   <input
-    aria-label="The link for watching only"
+    aria-label="Watch-only link"
     type="text"
     readonly
     value={link}
@@ -27,7 +27,7 @@
   />
   {#if isLocalHost(location.hostname)}
     <p class="t risk">
-      This link works only on this computer. Others need an address of it that they can reach.
+      This link works only on this computer. To share it, use an address that others can reach.
     </p>
   {/if}
 </div>

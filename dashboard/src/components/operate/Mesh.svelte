@@ -15,13 +15,13 @@
   const kWord = {
     connected: 'reaches',
     cut: 'cannot reach',
-    down: 'has lost',
+    down: 'has lost contact with',
     unknown: 'may reach',
   };
 </script>
 
-<h2 class="cap">Who reaches whom, as last reported, in ms</h2>
-{#if nodes.length === 0}<p class="quiet small">No node reports a cut connection.</p>{/if}
+<h2 class="cap">Latency between nodes in ms, as last reported</h2>
+{#if nodes.length === 0}<p class="quiet small">No node reports a link failure.</p>{/if}
 <table class="num" data-testid="mesh" hidden={nodes.length === 0}>
   <thead>
     <tr>

@@ -108,7 +108,7 @@
               {#if sign}<span aria-hidden="true">{sign}</span>{:else}<i class="dot"></i>{/if}
               {word}
             </span>
-            {#if !gone && hasCut(node)}<span class="quiet">with a cut link</span>
+            {#if !gone && hasCut(node)}<span class="quiet">with a failed link</span>
             {:else if changed}<span class="quiet wide">since {since(changed, now)}</span>{/if}
           </td>
           <td class="number num wide">{count(node.ranges)}</td>

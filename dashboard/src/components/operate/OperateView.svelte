@@ -33,7 +33,7 @@
         {:else}
           <p class="quiet small">
             The restart plan and the survival table {desk.isOld || watch.problem
-              ? 'are not known now.'
+              ? 'are not available right now.'
               : 'are being computed.'}
             {stop(capital(watch.problem))}
           </p>

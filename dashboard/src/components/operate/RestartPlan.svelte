@@ -29,7 +29,7 @@
   {/each}
 </ol>
 <p class="quiet small">
-  {isReady ? 'Replicas move, so ask again before each batch.' : stop(capital(plan.reason))}
+  {isReady ? 'Replicas move, so check again before each batch.' : stop(capital(plan.reason))}
   {#if batches.length > kShownMax}<code>faultline restart-plan</code> lists all batches.{/if}
 </p>
 

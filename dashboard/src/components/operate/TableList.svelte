@@ -34,7 +34,7 @@
         {#each listed as { name, check } (name)}
           <li>
             {@render table(name)}
-            <span class="why">{check?.state === 'silent' ? 'no answer' : 'no quorum'}</span>
+            <span class="why">{check?.state === 'silent' ? 'no response' : 'no quorum'}</span>
           </li>
         {/each}
       </ul>
@@ -43,7 +43,7 @@
       <h2 class="cap">Tables</h2>
     {/if}
     {#if !checks}<p class="quiet">
-        No table is measured; that takes <code>--collector.tables</code>.
+        Table checks are off. Turn them on with <code>--collector.tables</code>.
       </p>
     {:else if isPartly}<p class="quiet">{stop(capital(checks.sentence))}</p>{/if}
     {#each [checks?.problem, checks?.disagreement] as text, index (index)}

@@ -37,7 +37,7 @@
 {#snippet again(remark: string)}
   <p class="row quiet small">
     {remark}
-    <button class="chip end" type="button" onclick={() => watch.askAgain()}>Ask again</button>
+    <button class="chip end" type="button" onclick={() => watch.askAgain()}>Refresh</button>
   </p>
 {/snippet}
 
@@ -46,7 +46,7 @@
 </div>
 {#if chosen.length === 0}
   <Answer title="Choose a node or a zone" tone="none">
-    The answer says which ranges would lose their quorum.
+    The answer shows which ranges would lose quorum.
   </Answer>
 {:else if impact && watch.checking}
   <Answer title={capital(kChecking)} tone="none">{stop(capital(impact.sentence))}</Answer>
@@ -55,7 +55,7 @@
     {[impact.answer_sentence, impact.wait_for, noteBeside(impact.note, impact.conditions)].map(capital).map(stop).join(' ')}
     {desk.showsMap ? '' : marksSentence(desk.marked, impact.quorum_lost)}
   </Answer>
-  {@render again(`As of ${timeOfDay(impact.at_ms)}. Ask again right before you stop it.`)}
+  {@render again(`As of ${timeOfDay(impact.at_ms)}. Refresh right before you stop it.`)}
   <Conditions conditions={impact.conditions} open />
 {:else}
   <Answer title={whyNot ? kTitles.cannot_tell : 'Asking…'} tone={whyNot ? 'risk' : 'none'}>

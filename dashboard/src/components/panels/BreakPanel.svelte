@@ -167,7 +167,7 @@
 <div class="foot">
   {#if entry.family === 'clients' || draft.fields['path'] === 'sql'}
     <p class="t risk small" data-testid="needs-clients">
-      This spares the test writes. It has no effect unless your own application is connected to {whom || 'the node'}.
+      This fault does not affect the test writes. It has no effect unless your own application is connected to {whom || 'the node'}.
     </p>
   {/if}
   <Answer title={words.title} tone={words.tone}>

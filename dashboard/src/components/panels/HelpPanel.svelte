@@ -4,7 +4,7 @@
   import Legend from './Legend.svelte';
 
   const desk = useDesk();
-  const kTheme = { auto: 'as the system', light: 'light', dark: 'dark' };
+  const kTheme = { auto: 'system', light: 'light', dark: 'dark' };
 
   function openFile(event: Event & { currentTarget: HTMLInputElement }): void {
     const file = event.currentTarget.files?.[0];
@@ -15,13 +15,13 @@
 <h2>View</h2>
 <div class="chips">
   <button class="chip" type="button" onclick={() => desk.preferences.nextTheme()}
-    >Colours: {kTheme[desk.preferences.theme]}</button
+    >Theme: {kTheme[desk.preferences.theme]}</button
   >
   <button
     class="chip"
     type="button"
     aria-pressed={desk.view.wall}
-    onclick={() => desk.show({ wall: !desk.view.wall })}>For a wall</button
+    onclick={() => desk.show({ wall: !desk.view.wall })}>Wall display</button
   >
   {#if desk.hasLesson}
     <button class="chip" type="button" onclick={() => desk.openLesson()}>Lesson</button>
@@ -46,8 +46,8 @@
     /></label
   >
 </div>
-<p class="quiet small">Or drop a recording anywhere on the page.</p>
-<h2>Keys</h2>
+<p class="quiet small">Or drop a recording anywhere in this window.</p>
+<h2>Keyboard shortcuts</h2>
 <dl>
   {#each keysFor(desk) as key (key.name)}
     <dt><kbd>{key.name}</kbd></dt>

@@ -51,7 +51,7 @@
           >
           <td>
             <b>{fact.value}</b>
-            {#if fact.odd}<b class="t risk" title="It does not agree with the others">≠</b>{/if}
+            {#if fact.odd}<b class="t risk" title="This source disagrees with the others">≠</b>{/if}
             <small>{fact.source}</small>
           </td>
         </tr>
@@ -59,7 +59,7 @@
     </tbody>
   </table>
   {#if odd}
-    <Answer title="They have disagreed for {duration(odd.sinceMs)}" tone="risk">{odd.text}</Answer>
+    <Answer title="The sources have disagreed for {duration(odd.sinceMs)}" tone="risk">{odd.text}</Answer>
   {:else if next && node.liveness.state !== 'live'}
     <p>{next}</p>
   {/if}
@@ -97,7 +97,7 @@
     {/each}
   </ul>
 {:else}
-  <p>This node is not known now.</p>
+  <p>There is no current data about this node.</p>
 {/if}
 
 <style>

@@ -40,7 +40,7 @@
   <section>
     <div class="cap">
       <h2 tabindex="-1" bind:this={heading}>
-        {isLastTime ? `Last time, ${ago(scene.now - start)}` : 'What happened'}
+        {isLastTime ? `Last incident, ${ago(scene.now - start)}` : 'What happened'}
       </h2>
       {#if all.length > brief.length}
         {@const more = scene.maintenance ? 'Show the last incident' : 'Show all'}
@@ -101,7 +101,7 @@
       <p class="quiet small">
         {scene.snapshot.judgement
           ? 'Nothing has happened so far.'
-          : 'There is no timeline without a judgement.'}
+          : 'This data is from an earlier release, so it has no timeline.'}
       </p>
     {/if}
   </section>

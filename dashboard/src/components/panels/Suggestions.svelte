@@ -9,7 +9,7 @@
   const desk = useDesk();
   const kTries: { kind: FaultKind; name: string; then: string }[] = [
     { kind: 'kill', name: 'Kill a node', then: 'its leases move' },
-    { kind: 'net.isolate', name: 'Isolate a node', then: 'it runs, alone' },
+    { kind: 'net.isolate', name: 'Isolate a node', then: 'it keeps running' },
     { kind: 'pause', name: 'Pause a node', then: 'it looks alive' },
   ];
   const possible = $derived(kTries.filter(({ kind }) => desk.faults.supports(kind)));
@@ -31,7 +31,7 @@
 
 {#if !desk.showsLesson && desk.whyNoFaults === null && possible.length > 0}
   <section>
-    <h2 class="cap">Good to try</h2>
+    <h2 class="cap">Things to try</h2>
     {#if desk.hasLesson}
       <button type="button" onclick={() => desk.openLesson()}>Take the lesson</button>
     {/if}

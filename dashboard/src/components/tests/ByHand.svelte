@@ -69,16 +69,16 @@
   </div>
 {/if}
 {#if draft === null}
-  <p class="quiet" role="status">Writing the scenario, and checking its plan…</p>
+  <p class="quiet" role="status">Generating the scenario and checking its plan…</p>
 {:else if typeof draft === 'string'}
   <p role="alert">There is no scenario to save. {stop(capital(draft))}</p>
 {:else}
   <ScenarioCard scenario={draft.scenario} {scene}>
-    {#if isOutdated}<p class="t did" role="status">Writing it anew…</p>
+    {#if isOutdated}<p class="t did" role="status">Updating the scenario…</p>
     {:else if !draft.isComplete}
       <p class="t did" role="status">
-        It gets its expectations{tests.wantsFile ? ', and is downloaded,' : ''} when the faults have ended
-        and the cluster has healed.
+        Expectations are added{tests.wantsFile ? ', and the file is downloaded,' : ''} when the faults
+        have ended and the cluster has healed.
       </p>
     {/if}
     {#each draft.warnings as warning (warning)}<p class="t risk">{warning}</p>{/each}

@@ -26,7 +26,7 @@
         >
       </li>
     {:else}
-      <li class="quiet">There is no report of an earlier run.</li>
+      <li class="quiet">There are no earlier runs with a report.</li>
     {/each}
   </ul>
 </div>

@@ -8,7 +8,7 @@
   const desk = useDesk();
   const { faults, tests } = desk;
   const { reports } = $derived(tests);
-  const kState = { running: 'not over yet', complete: '', incomplete: 'incomplete' };
+  const kState = { running: 'in progress', complete: '', incomplete: 'incomplete' };
   const kFormats = ['html', 'md', 'json', 'junit'] as const;
 
   function resultOf(report: ReportEntry): string {
@@ -31,13 +31,13 @@
       const order = run.ok ? run.value.definition : null;
       if (order) await faults.run(order, () => tests.follow(order));
       else
-        tests.problem = `It cannot run again: ${run.ok ? 'chaosd has not kept it' : run.sentence}.`;
+        tests.problem = `Cannot run it again: ${run.ok ? 'chaosd has no record of it' : run.sentence}.`;
       return;
     }
     const report = await desk.exporter.report(id);
     const [first] = report.ok ? report.value.faults : [];
     if (!report.ok || !first)
-      return void (tests.problem = 'It cannot run again: the report is gone.');
+      return void (tests.problem = 'Cannot run it again: the report is missing.');
     const alike = report.value.faults.filter((fault) => fault.kind === first.kind);
     faults.change({
       kind: first.kind,

@@ -5,7 +5,7 @@
   /** Lists the steps or the expectations of a scenario, each with its number or its state. */
   const { title, rows, id }: { title: string; rows: Row[]; id: string } = $props();
   const kLooks = {
-    planned: ['open', 'plain', 'To come'],
+    planned: ['open', 'plain', 'Pending'],
     running: ['busy', 'did', 'Running'],
     done: ['ok', 'plain', 'Done'],
     open: ['open', 'plain', 'Not decided yet'],

@@ -61,9 +61,9 @@
       {:else if isKnown}{(!isMoved && scenario.summary) || stop(capital(sizeOf(order.steps)))}{/if}
       {#if !goesOn}
         {#if why !== null}<b>Not possible here: {why}.</b>
-        {:else if desk.watchOnly}<b>This page only watches, so it runs no scenario.</b>
-        {:else if tests.saved.includes(scenario)}This is what chaosd was sent, without accepted
-          risks, a workload or checks.{/if}
+        {:else if desk.watchOnly}<b>This web UI is watch-only, so it cannot run scenarios.</b>
+        {:else if tests.saved.includes(scenario)}This is the scenario as chaosd received it, without
+          its accepted risks, workload or checks.{/if}
       {/if}
     </p>
   </div>

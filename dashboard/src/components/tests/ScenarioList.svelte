@@ -61,7 +61,7 @@
   <button
     type="button"
     aria-pressed={tests.pane === 'by_hand'}
-    onclick={() => ((tests.included = null), (tests.pane = 'by_hand'))}>Faults made by hand</button
+    onclick={() => ((tests.included = null), (tests.pane = 'by_hand'))}>Manual faults</button
   >
 {/if}
 {@render rows(all.filter((one) => !impossible.includes(one)))}

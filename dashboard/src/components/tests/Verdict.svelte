@@ -22,7 +22,7 @@
   );
 </script>
 
-<section class={['verdict', result]} aria-label="Verdict">
+<section class={['verdict', result]} aria-label="Result">
   <h2 class={['t', look.tone]}>
     <span aria-hidden="true">{look.sign}</span> <span data-testid="result">{look.word}</span>
   </h2>
