@@ -1,5 +1,6 @@
-"""Reads the repository's Markdown: its links, headings, tables and commands."""
+"""Reads the repository's Markdown: its links, headings, tables, commands and their output."""
 
+import difflib
 import pathlib
 import re
 import subprocess
@@ -48,8 +49,33 @@ def rows(page):
     return [[cell.strip() for cell in line.split("|")] for line in lines]
 
 
-def commands(page):
-    """Returns the lines of the page's `sh` blocks in order, without comments."""
-    blocks = [text for language, text in FENCED.findall(page.read_text()) if language == "sh"]
-    lines = re.sub(r"\s*\\\n\s*", " ", "".join(blocks)).splitlines()
-    return [line for line in (re.sub(r"(^|\s)#.*", "", one).strip() for one in lines) if line]
+def examples(page):
+    """Returns the page's commands in order, each with the output that is shown below it."""
+    found = []
+    for language, text in FENCED.findall(page.read_text()):
+        text = re.sub(r"\s*\\\n\s*", " ", text)
+        if language == "sh":
+            lines = (re.sub(r"(^|\s)#.*", "", line).strip() for line in text.splitlines())
+            found += [(line, "") for line in lines if line]
+        elif language == "console":
+            found += re.findall(r"^\$ (.*)\n((?:(?!\$ ).*\n)*)", text, re.M)
+    return found
+
+
+def wording(text):
+    """Returns the text on one line, without what differs between runs of the demo."""
+    text = " ".join(text.split())
+    text = re.sub(r"bank\.\w+(?:(?:, | and )bank\.\w+)*", "TABLES", text)
+    text = re.sub(r"\d+(?:\.\d+)?", "#", text)
+    return re.sub(
+        r"(?:up to |# to |(?:# min )?# (?:s|min) to )?(?:# min )?# (?:s|min)\b", "TIME", text
+    )
+
+
+def assert_printed_as_shown(shown, printed):
+    """Compares a page's sample with all that a command printed. In the sample, … is any text."""
+    pattern = ".*".join(re.escape(wording(part)) for part in shown.split("…"))
+    lines = difflib.ndiff(shown.splitlines(), printed.splitlines())
+    assert re.fullmatch(pattern, wording(printed)), (
+        "the page (-) and the program (+) differ:\n" + "\n".join(lines)
+    )

@@ -14,6 +14,7 @@ import pytest
 from cluster import BIN, ROOT, free_ports
 from drills import as_manifests, get
 from launched import launcher
+from manual_pages import assert_printed_as_shown, examples
 
 RUN = [BIN / "faultline", "run", "--steady-timeout=3m"]
 # Like Cockroach Labs' starter rules, and one over a metric that the simulator does not count.
@@ -154,6 +155,9 @@ def test_a_starter_rule_misses_a_lost_quorum(launch: Any, tmp_path: pathlib.Path
     ), done.stdout
     assert re.search(r"not met +UnavailableRanges fires within 20 s.*did not fire", done.stdout)
     assert re.search(r"not met .*InstanceDown was pending for \d+ s of its 15 min", done.stdout)
+    # The README shows the whole drill with such rules. This scenario is its second step, shortened.
+    shown = dict(examples(ROOT / "README.md"))["faultline run alert-drill"]
+    assert_printed_as_shown(shown, done.stdout)
 
 
 def test_a_group_gives_its_labels_to_its_rules_on_any_prometheus(

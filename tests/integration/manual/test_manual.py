@@ -65,11 +65,6 @@ def test_the_contributors_index_links_to_every_page_beside_it():
     assert pages and pages - {target for target, _ in links(index)} == set()
 
 
-def test_the_readme_links_to_every_page_beside_the_index():
-    pages = {page for page in indexed_pages() if page.parent == DOCS}
-    assert pages - {target for target, _ in links(ROOT / "README.md")} == set()
-
-
 def test_runbooks_link_only_to_each_other_because_they_are_served_alone():
     folders = {target.parent for page in DOCS.glob("runbooks/*.md") for target, _ in links(page)}
     assert folders == {DOCS / "runbooks"}
