@@ -85,10 +85,14 @@ class DockerRuntime final : public Runtime {
   /// Checks the version of the Engine.
   [[nodiscard]] Status meet(Deadline deadline);
   [[nodiscard]] Result<std::vector<TargetInfo>> list_all(Deadline deadline);
-  /// Inspects the containers of `ids`, or else those of the list at `path`.
+  /// Inspects the containers of `ids`, or else those of the list at `path` but `except`.
   [[nodiscard]] Result<std::vector<nlohmann::json>> inspect_all(std::set<std::string> ids,
                                                                 const std::string& path,
-                                                                Deadline deadline);
+                                                                Deadline deadline,
+                                                                const std::string& except = {});
+  /// Describes the container that the Engine has returned for `id`, if chaosd may act on it.
+  [[nodiscard]] Result<TargetInfo> as_target(const std::string& id, const nlohmann::json& inspected,
+                                             Deadline deadline);
   [[nodiscard]] bool may_break(const TargetInfo& container) const;
   /// Succeeds for a container outside the closed list on which a fault of an earlier run is open.
   [[nodiscard]] Status check_left_over(const TargetInfo& container, Deadline deadline);
@@ -161,13 +165,14 @@ bool DockerRuntime::may_break(const TargetInfo& container) const {
 
 Result<std::vector<nlohmann::json>> DockerRuntime::inspect_all(std::set<std::string> ids,
                                                                const std::string& path,
-                                                               Deadline deadline) {
+                                                               Deadline deadline,
+                                                               const std::string& except) {
   const auto listed = ids.empty() ? engine_.list(path, deadline) : nlohmann::json::array();
   if (!listed) return listed.error();
   for (const auto& item : *listed) {
     const auto id = container_id(wire::text_at(item, "Id"));
     if (!id) return unreadable("a listed container has no Id");
-    ids.insert(*id);
+    if (*id != except) ids.insert(*id);
   }
   std::vector<net::HttpRequest> requests;
   for (const auto& id : ids)
@@ -200,17 +205,21 @@ Result<std::vector<TargetInfo>> DockerRuntime::list_all(Deadline deadline) {
 
 Result<TargetInfo> DockerRuntime::inspect(const std::string& id, Deadline deadline) {
   const auto inspected = engine_.inspect(id, deadline);
-  if (!inspected) return inspected.error();
-  auto container = read_container(*inspected);
+  return inspected ? as_target(id, *inspected, deadline) : inspected.error();
+}
+
+Result<TargetInfo> DockerRuntime::as_target(const std::string& id, const nlohmann::json& inspected,
+                                            Deadline deadline) {
+  auto container = read_container(inspected);
   if (!container) return container;
   // When a container is gone, the Engine answers with one that has its id as a name.
   if (only_.is_used() && container->id != split_host(id).first) {
     return Error{ErrorCode::not_found, "container " + id.substr(0, 12) + " no longer exists"};
   }
-  if (may_break(*container)) return described(*inspected, deadline);
+  if (may_break(*container)) return described(inspected, deadline);
   if (only_.is_used()) {
     if (auto ours = check_left_over(*container, deadline); !ours) return ours.error();
-    return described(*inspected, deadline);
+    return described(inspected, deadline);
   }
   // Not `not_found`: if chaosd had another --docker.label before, it may still be broken by us.
   return Error{ErrorCode::forbidden,
@@ -230,12 +239,13 @@ Status DockerRuntime::check_left_over(const TargetInfo& container, Deadline dead
 Result<TargetInfo> DockerRuntime::examine(const std::string& id, Deadline deadline) {
   const std::string plain = split_host(id).first;
   auto known = known_node(plain);
-  keep_node(plain, {"", known.node, known.places,
-                    known.places_of_run});  // A script may have started another node.
-  auto target = inspect(id, deadline);
-  const auto inspected = target ? engine_.inspect(id, deadline) : target.error();
+  // A script may have started another node. /proc tells that far sooner than the Engine's ps.
+  if (!is_only_node(known.node.pid, known.node.command, plain))
+    keep_node(plain, {"", known.node, known.places, known.places_of_run});
+  const auto inspected = engine_.inspect(id, deadline);
+  auto target = inspected ? as_target(id, *inspected, deadline) : inspected.error();
   const auto running =
-      inspected ? inspect_all({}, "/containers/json", deadline) : inspected.error();
+      target ? inspect_all({}, "/containers/json", deadline, plain) : target.error();
   if (!running) return running.error();
   known = target->undescribed.empty() ? known_node(plain) : KnownNodes::Entry{};
   Result<std::vector<std::string>> places = known.places;

@@ -55,18 +55,35 @@ std::string cgroup_of(const fs::path& process, const std::string& container) {
   return cgroups ? cgroup_folder(*cgroups, container) : "";
 }
 
-/// Finds the container's node in /proc. The pids that Podman lists count within the container.
-std::optional<std::pair<std::string, NodeCommand>> find_node(const std::string& container) {
+/// Returns the folders in /proc of the processes in `cgroup` and below it, or of all processes if
+/// this program cannot read that cgroup.
+std::vector<fs::path> processes_in(const fs::path& cgroup) {
+  std::vector<fs::path> processes;
   std::error_code none;
-  for (const fs::path& process : fs::directory_iterator{"/proc", none}) {
+  for (fs::recursive_directory_iterator file{cgroup, none}, end; file != end;
+       file.increment(none)) {
+    if (file->path().filename() != "cgroup.procs") continue;
+    const auto listed = read_file(file->path());
+    for (const auto& pid : NodeCommand::of(listed ? *listed : "").words)
+      processes.push_back(fs::path{"/proc"} / pid);
+  }
+  if (!processes.empty()) return processes;
+  return {fs::directory_iterator{"/proc", none}, {}};
+}
+
+/// Finds the container's nodes in /proc. The pids that Podman lists count within the container.
+std::vector<std::pair<std::string, NodeCommand>> find_nodes(const std::string& container,
+                                                            const std::string& cgroup) {
+  std::vector<std::pair<std::string, NodeCommand>> nodes;
+  for (const auto& process : processes_in(cgroup)) {
     if (cgroup_of(process, container).empty()) continue;
     const auto arguments = read_file(process / "cmdline");
     if (!arguments) continue;
     const auto words = split(*arguments, '\0');
     const NodeCommand command{{words.begin(), words.end()}};
-    if (command.is_node()) return std::pair{process.string(), command};
+    if (command.is_node()) nodes.emplace_back(process.string(), command);
   }
-  return std::nullopt;
+  return nodes;
 }
 
 }  // namespace
@@ -176,15 +193,25 @@ std::string cgroup_folder(std::string_view cgroups, const std::string& container
   return {};
 }
 
+bool is_only_node(std::int64_t pid, const NodeCommand& command, const std::string& container) {
+  const std::string process = "/proc/" + std::to_string(pid);
+  const auto cgroup = cgroup_of(process, container);
+  if (cgroup.empty()) return false;
+  auto nodes = find_nodes(container, cgroup);
+  if (nodes.size() != 1 || nodes.front().first != process) return false;
+  std::erase(nodes.front().second.words, "");
+  return nodes.front().second.words == command.words;
+}
+
 Result<std::vector<std::string>> places_of_process(std::int64_t pid, const std::string& container,
                                                    bool with_stores) {
   std::vector places{cgroup_of("/proc/" + std::to_string(pid), container)};
   if (places.front().empty())
     return Error{ErrorCode::unsupported, "its container has no cgroup of its own"};
   if (!with_stores) return places;
-  const auto node = find_node(container);
-  if (!node) return Error{ErrorCode::unsupported, "no node was found in its cgroup"};
-  const auto& [process, command] = *node;
+  const auto nodes = find_nodes(container, places.front());
+  if (nodes.empty()) return Error{ErrorCode::unsupported, "no node was found in its cgroup"};
+  const auto& [process, command] = nodes.front();
   const auto mountinfo = read_file(process + "/mountinfo");
   std::error_code denied;
   const auto folder = fs::read_symlink(process + "/cwd", denied);

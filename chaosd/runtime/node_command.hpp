@@ -39,6 +39,10 @@ struct NodeCommand {
   [[nodiscard]] std::vector<std::string> stores() const;
 };
 
+/// Returns whether /proc shows that `pid` runs `command`, and that the container has no other node.
+/// It is false if this program cannot see the container's processes.
+[[nodiscard]] bool is_only_node(std::int64_t pid, const NodeCommand& command,
+                                const std::string& container);
 /// Reads from /proc where a container's node has its I/O limits and its stores. The first line
 /// is the folder of its cgroup. Each further line is "TYPE ROOT POINT" of a store's mount, as in
 /// mountinfo. It fails if this program cannot see `pid` as a process of that container, or may not

@@ -5,7 +5,7 @@ import subprocess
 
 import pytest
 
-from bench import BESIDE, docker, look
+from bench import BESIDE, NODE, docker, look
 from support.cluster import BIN, until
 from test_network_faults import NetBench, helper  # noqa: F401  the fixture
 
@@ -151,6 +151,28 @@ def test_a_store_in_memory_is_refused_in_the_plan(bench):
     finally:
         docker("rm", "-f", *targets)
         docker("volume", "rm", volume)
+
+
+def test_each_plan_sees_the_nodes_that_run_in_the_container_now(bench):
+    target = bench.container("changing", "--tmpfs=/memory", command=("sleep", "86400"))
+
+    def start_node(store):
+        docker("exec", "-d", target, "sh", "-c", f'echo $$ > {store}.pid; exec "$@"{store}', "sh", *NODE[:-1], "--store=")
+        until(lambda: f"--store={store}" in docker("top", target), 20, "the node runs")
+
+    def plan():
+        return bench.call("/plans", method="POST", json_body={"kind": "kill", "target": target, "duration_s": 60})
+
+    start_node("/data")
+    bench.start_chaosd()
+    bench.await_targets(target)
+    for _ in range(2):
+        assert plan().status == 200 and "whether the stores" not in plan().text
+    start_node("/memory")
+    assert "several nodes run there" in plan().text
+    docker("exec", target, "sh", "-c", "kill -9 $(cat /data.pid)")
+    until(lambda: "/data" not in docker("top", target), 20, "the first node has exited")
+    assert plan().status == 409 and "is in memory (tmpfs)" in plan().text
 
 
 def test_the_command_exits_with_1_when_a_fault_could_not_be_injected(bench, small_disk, tmp_path):
