@@ -141,8 +141,10 @@ int main(int argc, char** argv) {
   const auto gate = open_gate(config, main_cluster, book);
   if (!gate) return complain(gate.error());
   const auto gate_stats = [&] { return *gate ? (*gate)->stats() : metrics::GateStats{}; };
+  metrics::LastScrape last_scrape;
   const auto render = [&](const stream::StreamStats& stats, const stream::Collect& collect) {
-    const auto page = metrics::render_exporter(self_stats(stats, **recorder, gate_stats()));
+    const auto page =
+        metrics::render_exporter(self_stats(stats, **recorder, gate_stats()), &last_scrape);
     if (!config.watch_main) return page;
     return main_cluster.render_metrics(collect) + page;
   };

@@ -79,7 +79,7 @@ std::string WatchedCluster::render_metrics(const stream::Collect& collect) const
   if (board_.is_frozen()) return metrics::render_frozen(board_.latest().get());
   const auto now = clock_.wall();
   return metrics::render_cluster(board_.latest().get(), event_counts(), now, collect,
-                                 survival_.now(board_.basis().get(), now));
+                                 survival_.now(board_.basis().get(), now), &last_scrape_);
 }
 
 Result<TableLeases> WatchedCluster::leaseholders(const std::string& table) {

@@ -8,6 +8,7 @@
 
 #include "common/cluster/ranges.hpp"
 #include "exporter/config/config.hpp"
+#include "exporter/metrics/page.hpp"
 #include "exporter/observer.hpp"
 #include "exporter/questions/clusters.hpp"
 #include "exporter/safety/survival.hpp"
@@ -88,6 +89,7 @@ class WatchedCluster final : public stream::Cluster {
   const std::shared_ptr<questions::Reservations> reservations_;
   observe::Observer observer_;
   mutable questions::SurvivalGauges survival_;
+  mutable metrics::LastScrape last_scrape_;
 };
 
 }  // namespace faultline::exporter

@@ -1,18 +1,13 @@
 #include "exporter/metrics/page.hpp"
 
 #include <algorithm>
-#include <limits>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
 
-#include <prometheus/metric_family.h>
-#include <prometheus/text_serializer.h>
-
-#include "common/base/utf8.hpp"
 #include "common/cluster/links.hpp"
-#include "exporter/metrics/catalogue.hpp"
+#include "exporter/metrics/families.hpp"
 #include "exporter/observe/nodes/standing.hpp"
 #include "exporter/safety/survival.hpp"
 
@@ -20,92 +15,12 @@ namespace faultline::metrics {
 
 namespace {
 
-using prometheus::ClientMetric;
-using prometheus::MetricFamily;
-using Labels = std::vector<ClientMetric::Label>;
-
 double seconds(WallTime time) { return static_cast<double>(to_ms(time)) / 1000.0; }
 double age(WallTime then, WallTime now) { return std::max(0.0, seconds(now) - seconds(then)); }
 
-/// Families by catalogue position: whatever the order of adding, each name comes once.
-class Page {
- public:
-  template <class Number>
-  void add(MetricName name, Labels labels, Number value) {
-    ClientMetric sample;
-    sample.label = cleaned(std::move(labels));
-    sample.gauge.value = sample.counter.value = static_cast<double>(value);
-    family_of(name).metric.push_back(std::move(sample));
-  }
-  /// Unknown is absent.
-  template <class Number>
-  void add(MetricName name, Labels labels, const std::optional<Number>& value) {
-    if (value) add(name, std::move(labels), *value);
-  }
-
-  /// `counts` are of each bucket alone, the last one without limit.
-  template <class Limits, class Counts>
-  void add_histogram(MetricName name, Labels labels, const Limits& limits, const Counts& counts,
-                     double sum) {
-    ClientMetric sample;
-    sample.label = cleaned(std::move(labels));
-    std::uint64_t below = 0;
-    for (std::size_t i = 0; i < counts.size(); ++i) {
-      below += static_cast<std::uint64_t>(counts[i]);
-      const auto limit = i < limits.size() ? limits[i] : std::numeric_limits<double>::infinity();
-      sample.histogram.bucket.push_back({below, limit});
-    }
-    sample.histogram.sample_count = below;
-    sample.histogram.sample_sum = sum;
-    family_of(name).metric.push_back(std::move(sample));
-  }
-
-  /// One series for each state of `Enum`, 1 for the one that holds.
-  template <class Enum>
-  void add_states(MetricName name, const Labels& labels, Enum holds) {
-    for (const auto state : kNames<Enum>) {
-      Labels all = labels;
-      all.push_back({"state", std::string{state}});
-      add(name, std::move(all), state == to_string(holds));
-    }
-  }
-
-  [[nodiscard]] std::vector<MetricFamily> take() {
-    std::vector<MetricFamily> list;
-    for (auto& [position, family] : families_) list.push_back(std::move(family));
-    return list;
-  }
-
- private:
-  /// The serializer escapes, and leaves bytes that no reader takes.
-  static Labels cleaned(Labels labels) {
-    for (auto& label : labels) label.value = valid_utf8(label.value);
-    return labels;
-  }
-
-  static prometheus::MetricType type_of(Kind kind) {
-    if (kind == Kind::counter) return prometheus::MetricType::Counter;
-    if (kind == Kind::histogram) return prometheus::MetricType::Histogram;
-    return prometheus::MetricType::Gauge;
-  }
-
-  MetricFamily& family_of(MetricName name) {
-    auto& family = families_[name.position];
-    const auto& metric = kCatalogue[name.position];
-    if (family.metric.empty()) {
-      family.name = std::string{metric.name};
-      family.help = std::string{metric.help};
-      family.type = type_of(metric.kind);
-    }
-    return family;
-  }
-
-  std::map<std::size_t, MetricFamily> families_;
-};
-
 Labels node_label(NodeId id) { return {{"node_id", std::to_string(id.value)}}; }
 
-void add_sources(Page& page, const ClusterSnapshot& snapshot, WallTime now) {
+void add_sources(Families& page, const ClusterSnapshot& snapshot, WallTime now) {
   for (const auto& source : snapshot.sources) {
     const Labels labels{{"collector", source.name}};
     const bool off = !source.off.empty();
@@ -117,13 +32,13 @@ void add_sources(Page& page, const ClusterSnapshot& snapshot, WallTime now) {
   }
 }
 
-void add_opinion(Page& page, const std::string& name, const Opinion& opinion) {
+void add_opinion(Families& page, const std::string& name, const Opinion& opinion) {
   const Labels labels{{"opinion", name}};
   page.add("faultline_ranges_unavailable_valid", labels, opinion.valid);
   if (opinion.valid) page.add("faultline_ranges_unavailable", labels, opinion.ranges_unavailable);
 }
 
-void add_cluster(Page& page, const ClusterSnapshot& snapshot) {
+void add_cluster(Families& page, const ClusterSnapshot& snapshot) {
   const auto& cluster = snapshot.cluster;
   if (cluster.cluster_id || cluster.version) {
     page.add("faultline_cluster_info",
@@ -156,7 +71,7 @@ void add_cluster(Page& page, const ClusterSnapshot& snapshot) {
   }
 }
 
-void add_rebuild(Page& page, const ClusterSnapshot& snapshot) {
+void add_rebuild(Families& page, const ClusterSnapshot& snapshot) {
   const auto& counts = snapshot.healing.replacement;
   const auto& rebuild = snapshot.judgement.rebuild;
   if (!counts || !rebuild) return;
@@ -173,14 +88,14 @@ void add_rebuild(Page& page, const ClusterSnapshot& snapshot) {
   }
 }
 
-void add_survival(Page& page, const std::vector<DatabaseSurvival>& databases) {
+void add_survival(Families& page, const std::vector<DatabaseSurvival>& databases) {
   constexpr std::size_t kDatabasesMax = 200;
   const auto gauge = [](AdviceAnswer answer) {
     return answer == AdviceAnswer::unknown ? std::nullopt
                                            : std::optional{answer == AdviceAnswer::yes};
   };
   for (const auto level : questions::kSurvivalLevels) {
-    const ClientMetric::Label label{"level", std::string{to_string(level)}};
+    const Labels::value_type label{"level", std::string{to_string(level)}};
     page.add("faultline_survives", {label}, gauge(questions::all_survive(databases, level)));
     for (std::size_t i = 0; i < std::min(databases.size(), kDatabasesMax); ++i) {
       page.add("faultline_database_survives", {{"database", databases[i].name}, label},
@@ -189,14 +104,14 @@ void add_survival(Page& page, const std::vector<DatabaseSurvival>& databases) {
   }
 }
 
-void add_node(Page& page, const NodeView& node, WallTime now) {
+void add_node(Families& page, const NodeView& node, WallTime now) {
   const auto labels = node_label(node.id);
   Labels info = labels;
   info.push_back({"address", node.address});
   info.push_back({"sql_address", node.sql_address});
   info.push_back({"locality", node.locality});
   info.push_back({"version", node.version});
-  page.add("faultline_node_info", std::move(info), 1);
+  page.add("faultline_node_info", info, 1);
   page.add_states("faultline_node_liveness", labels, node.liveness.state);
   page.add_states("faultline_node_process", labels, node.process.state);
   page.add_states("faultline_node_container", labels, node.container.state);
@@ -211,7 +126,7 @@ void add_node(Page& page, const NodeView& node, WallTime now) {
   page.add("faultline_node_peers_lost", labels, node.connectivity.peers_lost);
 }
 
-void add_probe(Page& page, const NodeView& node) {
+void add_probe(Families& page, const NodeView& node) {
   if (!node.probe.read_at) return;
   for (const auto operation :
        {ProbeOperation::select, ProbeOperation::write, ProbeOperation::read}) {
@@ -227,7 +142,7 @@ void add_probe(Page& page, const NodeView& node) {
   page.add("faultline_probe_reads_stale_total", node_label(node.id), node.probe.stale_reads);
 }
 
-void add_ledger(Page& page, const LedgerCounts& counts) {
+void add_ledger(Families& page, const LedgerCounts& counts) {
   const auto add = [&](MetricName name, const char* result, std::int64_t count) {
     page.add(name, {{"result", result}}, count);
   };
@@ -241,7 +156,7 @@ void add_ledger(Page& page, const LedgerCounts& counts) {
   page.add("faultline_probe_writes_phantom_total", {}, counts.phantom);
 }
 
-void add_table_checks(Page& page, const TableChecks& checks, WallTime now) {
+void add_table_checks(Families& page, const TableChecks& checks, WallTime now) {
   const auto count = [&](TableState state, std::int64_t tables) {
     page.add("faultline_tables", {{"state", std::string{to_string(state)}}}, tables);
   };
@@ -264,7 +179,7 @@ void add_table_checks(Page& page, const TableChecks& checks, WallTime now) {
     page.add("faultline_table_silence_seconds", {{"table", name}}, lasted);
 }
 
-void add_faults(Page& page, const ClusterSnapshot& snapshot) {
+void add_faults(Families& page, const ClusterSnapshot& snapshot) {
   std::map<std::string_view, std::int64_t> by_state;
   // Two faults of one kind on one target, as one that ended and the next, are one series.
   std::map<std::pair<FaultKind, std::string>, const FaultView*> active;
@@ -291,7 +206,7 @@ void add_faults(Page& page, const ClusterSnapshot& snapshot) {
   }
 }
 
-void add_reservations(Page& page, const ClusterSnapshot& snapshot) {
+void add_reservations(Families& page, const ClusterSnapshot& snapshot) {
   std::set<std::pair<NodeId, std::string>> held;
   for (const auto& one : snapshot.reservations) {
     for (const auto node : one.nodes) held.emplace(node, one.holder);
@@ -302,16 +217,13 @@ void add_reservations(Page& page, const ClusterSnapshot& snapshot) {
   }
 }
 
-/// Returns every family that has a value, in the catalogue's order, each once.
-std::vector<MetricFamily> cluster_families(const ClusterSnapshot* snapshot,
-                                           const observe::EventCounts& events, WallTime now,
-                                           const std::vector<DatabaseSurvival>& survival) {
-  Page page;
+void add_all(Families& page, const ClusterSnapshot* snapshot, const observe::EventCounts& events,
+             WallTime now, const std::vector<DatabaseSurvival>& survival) {
   page.add("faultline_up", {}, snapshot != nullptr && observe::any_answers(*snapshot));
   for (std::size_t i = 0; i < events.size(); ++i) {
     page.add("faultline_events_total", {{"kind", std::string{kNames<EventKind>[i]}}}, events[i]);
   }
-  if (snapshot == nullptr) return page.take();
+  if (snapshot == nullptr) return;
   page.add("faultline_snapshot_timestamp_seconds", {}, seconds(snapshot->at));
   add_sources(page, *snapshot, now);
   add_cluster(page, *snapshot);
@@ -329,47 +241,9 @@ std::vector<MetricFamily> cluster_families(const ClusterSnapshot* snapshot,
   }
   add_faults(page, *snapshot);
   add_reservations(page, *snapshot);
-  return page.take();
 }
 
-/// Without what comes from other collectors than those; none given: everything.
-std::vector<MetricFamily> only_of(std::vector<MetricFamily> families,
-                                  const std::vector<std::string>& collect) {
-  if (collect.empty()) return families;
-  const auto unwanted = [&](std::string_view collector) {
-    return std::find(collect.begin(), collect.end(), collector) == collect.end();
-  };
-  for (auto& family : families) {
-    const auto metric = std::ranges::find(kCatalogue, family.name, &Metric::name);
-    if (!metric->collector.empty() && unwanted(metric->collector)) family.metric.clear();
-    std::erase_if(family.metric, [&](const ClientMetric& series) {
-      return std::any_of(series.label.begin(), series.label.end(), [&](const auto& label) {
-        return label.name == "collector" && unwanted(label.value);
-      });
-    });
-  }
-  std::erase_if(families, [](const auto& family) { return family.metric.empty(); });
-  return families;
-}
-
-}  // namespace
-
-std::string render_cluster(const ClusterSnapshot* snapshot, const observe::EventCounts& events,
-                           WallTime now, const std::vector<std::string>& collect,
-                           const std::vector<DatabaseSurvival>& survival) {
-  return prometheus::TextSerializer{}.Serialize(
-      only_of(cluster_families(snapshot, events, now, survival), collect));
-}
-
-std::string render_frozen(const ClusterSnapshot* last) {
-  Page page;
-  page.add("faultline_up", {}, 0);
-  if (last != nullptr) page.add("faultline_snapshot_timestamp_seconds", {}, seconds(last->at));
-  return prometheus::TextSerializer{}.Serialize(page.take());
-}
-
-std::string render_exporter(const SelfStats& self) {
-  Page page;
+void add_exporter(Families& page, const SelfStats& self) {
   page.add("faultline_build_info", {{"version", self.version}, {"compiler", self.compiler}}, 1);
   page.add("faultline_config_last_reload_successful", {}, !self.has_reload_failed);
   page.add("faultline_config_last_reload_success_timestamp_seconds", {}, seconds(self.loaded_at));
@@ -401,7 +275,38 @@ std::string render_exporter(const SelfStats& self) {
   page.add("process_open_fds", {}, self.process.open_fds);
   page.add("process_max_fds", {}, self.process.max_fds);
   page.add("process_start_time_seconds", {}, self.process.start_time_seconds);
-  return prometheus::TextSerializer{}.Serialize(page.take());
+}
+
+}  // namespace
+
+LastScrape::LastScrape() : families_(std::make_unique<Families>()) {}
+LastScrape::~LastScrape() = default;
+
+std::string LastScrape::renew(const std::function<void(Families&)>& add,
+                              const std::vector<std::string>& collect) {
+  const std::scoped_lock lock{mutex_};
+  families_->begin(collect);
+  add(*families_);
+  return families_->text();
+}
+
+std::string render_cluster(const ClusterSnapshot* snapshot, const observe::EventCounts& events,
+                           WallTime now, const std::vector<std::string>& collect,
+                           const std::vector<DatabaseSurvival>& survival, LastScrape* last) {
+  const auto add = [&](Families& page) { add_all(page, snapshot, events, now, survival); };
+  return last != nullptr ? last->renew(add, collect) : LastScrape{}.renew(add, collect);
+}
+
+std::string render_frozen(const ClusterSnapshot* last) {
+  Families page;
+  page.add("faultline_up", {}, 0);
+  if (last != nullptr) page.add("faultline_snapshot_timestamp_seconds", {}, seconds(last->at));
+  return page.text();
+}
+
+std::string render_exporter(const SelfStats& self, LastScrape* last) {
+  const auto add = [&](Families& page) { add_exporter(page, self); };
+  return last != nullptr ? last->renew(add) : LastScrape{}.renew(add);
 }
 
 }  // namespace faultline::metrics

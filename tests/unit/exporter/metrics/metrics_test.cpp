@@ -137,6 +137,40 @@ TEST(Metrics, ANodeThatIsGoneTakesItsSeriesWithIt) {
   EXPECT_THAT(render_cluster(&snapshot, {}, cluster.now), Not(HasSubstr("node_id=\"3\"")));
 }
 
+TEST(Metrics, WhatIsKeptOfTheLastScrapeNeverChangesTheNext) {
+  test::ToyCluster cluster{3, 65};
+  auto snapshot = cluster.look();
+  auto now = cluster.now;
+  LastScrape last;
+  std::set<std::string> seen;
+  const auto scrape = [&](const std::vector<std::string>& collect = {}) {
+    const auto fresh = render_cluster(&snapshot, {}, now, collect);
+    EXPECT_TRUE(seen.insert(fresh).second) << "this step has changed nothing";
+    for (int i = 0; i < 2; ++i)
+      EXPECT_EQ(render_cluster(&snapshot, {}, now, collect, {}, &last), fresh);
+  };
+  scrape();
+  now += milliseconds{1};
+  scrape();
+  snapshot.nodes[0].locality = "region=\"far\"";
+  scrape();
+  snapshot.nodes[1].process.state = ProcessState::unresponsive;
+  scrape();
+  snapshot.nodes[0].probe.read_at = now;
+  scrape();
+  snapshot.nodes[0].probe.operations[1].buckets[2] += 1;
+  scrape();
+  snapshot.nodes[0].probe.operations[1].seconds_sum += 0.5;
+  scrape();
+  scrape({"gossip"});
+  snapshot.nodes[0].version = "not UTF-8: \xff";
+  scrape();
+  snapshot.nodes.pop_back();
+  scrape();
+  snapshot.nodes.clear();
+  scrape();
+}
+
 TEST(Metrics, AFaultPastItsDeadlineIsOverdueAndNotActive) {
   test::ToyCluster cluster{1, 1, 1};
   auto snapshot = cluster.look();
