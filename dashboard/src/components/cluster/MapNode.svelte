@@ -40,6 +40,8 @@
   const hindrance = $derived(hindranceOf(node, snapshot));
   const { isDense } = $derived(layout);
   const isLive = $derived(status.word === 'Live');
+  // "Unresponsive" does not fit beside the name even on a wide card.
+  const isShort = $derived(isDense || status.code === 'silent');
   const isOff = $derived(tone !== 'good' && (status.gone || status.unsure));
   const version = $derived(versionsDiffer(snapshot) ? node.version.split('-')[0] : '');
   /** While the lesson draws the counter, the other replicas fade and show nothing. */
@@ -62,7 +64,7 @@
 </script>
 
 {#snippet word()}
-  <span data-testid="word">{(isDense && kShortWords[status.word]) || status.word}</span>
+  <span data-testid="word">{(isShort && kShortWords[status.word]) || status.word}</span>
 {/snippet}
 {#snippet remark()}
   {#if extra}<b class={['extra t', extra[1]]}>{extra[0]}</b>{/if}
