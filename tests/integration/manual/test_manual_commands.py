@@ -29,7 +29,7 @@ OTHER_TESTS = {
 PROMISED = {
     "faultline can-i stop n3": (0, "Yes"),
     "faultline scenarios": (0, "isolate-one-node"),
-    "faultline plan kill n3 --for 2m": (0, "can be injected without confirmation"),
+    "faultline plan kill n3 --for 2m": (0, "This can be injected without confirmation"),
 }
 # How soon clients are back and the cluster has healed depends on the machine.
 BY_SPEED = {"clients_back_within_s", "healed_within_s"}
