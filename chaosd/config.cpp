@@ -37,10 +37,10 @@ void add_access_flags(check::Options& options, ChaosdConfig& config, RawFlags& r
               "Address to listen on; other than loopback only with --web.token-file",
               check::is_endpoint("127.0.0.1:8096"));
   options.add("web.token-file", raw.token_file,
-              "Lines \"viewer|operator|admin TOKEN\"; read again when it changes",
+              "File with lines \"viewer|operator|admin TOKEN\"; read again when it changes",
               check::is_readable_file());
   options.add_list("web.allow-origin", config.access.origins,
-                   "Origin of a page that may call chaosd, for example http://localhost:5173",
+                   "Origin of a web UI that may call chaosd, for example http://localhost:5173",
                    check::is_origin());
   options.add_list("web.allow-host", config.access.hosts,
                    "Host name of chaosd, with or without port, that callers may use",
@@ -67,7 +67,7 @@ void add_runtime_flags(check::Options& options, ChaosdConfig& config, RawFlags& 
                      return "use the 64 digits that `docker ps --no-trunc` shows";
                    });
   options.add("docker.helper-image", config.docker_helper_image,
-              "Image of faultline-nethold, the helper for network and disk faults");
+              "Image of faultline-nethold, the helper for network, disk and client faults");
   options.add("process.file", config.process_file,
               "YAML file with the local processes, for --runtime process",
               check::is_readable_file());

@@ -82,7 +82,7 @@ void heal_before_exit(ChaosService& service, const Signals& signals, const Logge
     if (signals.came_within(50ms)) break;
   }
   const auto left = service.faults(true).size();
-  if (left > 0) log->error("ending with active faults, the next run reverts them count={}", left);
+  if (left > 0) log->error("exiting with active faults, the next run reverts them count={}", left);
 }
 
 /// Prints the error with the name of its flag.

@@ -77,7 +77,7 @@ Result<report::Report> make_report(const Lines& lines, std::string_view id) {
   lines([&](std::string_view line) { reader.feed(line); });
   if (!reader.has_snapshot()) {
     return Error{ErrorCode::malformed,
-                 "this is no recording of Faultline, or an empty one (each line of a recording is "
+                 "this file is empty or is not a Faultline recording (each line of a recording is "
                  "a JSON object)"};
   }
   const auto all = judge.entries();

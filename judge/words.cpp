@@ -12,8 +12,8 @@ namespace {
 std::string word_of(NodeCode code) {
   // A node that is starting does not serve yet, so it is still called down.
   if (code == NodeCode::starting || code == NodeCode::restarting) return "down";
-  if (code == NodeCode::cut_off) return "cut off";
-  return code == NodeCode::unknown ? "not answering" : std::string{to_string(code)};
+  if (code == NodeCode::cut_off) return "isolated";
+  return code == NodeCode::unknown ? "not responding" : std::string{to_string(code)};
 }
 
 std::map<std::string, std::vector<NodeId>> nodes_by_word(const std::map<NodeId, NodeCode>& gone) {
@@ -24,7 +24,7 @@ std::map<std::string, std::vector<NodeId>> nodes_by_word(const std::map<NodeId, 
 
 std::string end_words(FaultKind kind, const NamedNodes& subject) {
   const FaultRow& row = row_of(kind);
-  if (spares_node(kind)) return "the clients of " + subject.name + " are left alone again";
+  if (spares_node(kind)) return "the client fault on " + subject.name + " ends";
   if (row.share == Share::run) return subject.with("starts again", "start again");
   if (row.share == Share::freeze) return subject.with("runs again", "run again");
   return subject.with("is", "are") +
@@ -95,7 +95,7 @@ std::string delay_of(const FaultGroup& group) {
 }
 
 std::string client_words(ClientSource source) {
-  return source == ClientSource::probe ? "the probe's writes" : "statements";
+  return source == ClientSource::probe ? "test writes" : "statements";
 }
 
 std::string ranges_have(const Sample& sample) {

@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=../schema/scenario.schema.json
-# Cockroach Labs' "Performance under Adversity" on your own cluster: one run, states of rising severity.
+# Cockroach Labs' "Performance under Adversity" on your own cluster: one run with faults of increasing severity.
 #
 # State 1, the baseline, is the time before the first step. State 2, load from inside (backups, changefeeds, schema changes), is no
 # fault: start a backup yourself if you want it. States 3 to 7 are the steps below.
 #
 # Watch: the report's chart has a band for each state. Compare how far the rate falls, and how long it stays there.
-# The demo declares a node dead after 45 s, so there the cluster also begins to rebuild replicas in states 4, 6 and 7.
+# The demo declares a node dead after 45 s, so there the cluster also begins re-replication in states 4, 6 and 7.
 # Learn: which state is the first one that your clients notice.
 title: Performance under adversity
 accept: [quorum_loss, majority_of_nodes]

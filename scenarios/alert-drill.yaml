@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schema/scenario.schema.json
-# One node is away for two minutes, which must page nobody. Then a quorum is lost, which must page within two minutes.
+# One node is down for two minutes, which must page nobody. Then quorum is lost, which must page within two minutes.
 #
-# Watch: how long data is unavailable before the first page. Try it with `faultline demo --alert-rules demo`.
+# Watch: how long data is unavailable before the first paging alert. Try it with `faultline demo --alert-rules demo`.
 # Learn: a rule can look right, and yet page for a restart or miss a real outage.
 title: Alert drill
 accept: [quorum_loss, majority_of_nodes]

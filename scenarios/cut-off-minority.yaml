@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../schema/scenario.schema.json
-# The nodes of region us lose the connection to all other nodes for 30 s. Write the locality of a minority of yours.
+# The nodes of region us lose the connection to all other nodes for 30 s. Replace the locality with that of a minority of your nodes.
 #
-# Watch: both sides run. The large side keeps every table, unless a range has most of its replicas on the small one. No read returns old data.
-# Learn: after a split only the side with the majority of the nodes goes on. Clients must be able to reach that side.
-title: Cut off a minority of the nodes
+# Watch: both sides keep running. The large side keeps every table, unless a range has most of its replicas on the small one. No read returns stale data.
+# Learn: in a partition, only the side with the majority of the nodes keeps serving. Clients must be able to reach that side.
+title: Partition a minority of the nodes
 accept: [quorum_loss]
 
 steady-state:

@@ -2,7 +2,7 @@
 # Node 3 dies for 8 s, returns for 8 s, and dies again, four times.
 #
 # Watch: its leases leave each time, and come back only when it has been up for a while.
-# Learn: a node that keeps coming back costs clients more than one that stays away. Stop such a node and repair it.
+# Learn: a node that keeps coming back costs clients more than one that stays down. Stop such a node and repair it.
 title: A node that keeps crashing
 
 steady-state:

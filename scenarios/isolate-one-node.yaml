@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../schema/scenario.schema.json
-# The node with the most leases runs, and no other node can reach it for 30 s.
+# The node with the most leases keeps running, but no other node can reach it for 30 s.
 #
-# Watch: its process is up and its container runs, but the cluster calls it suspect. It cannot serve anything without the others.
-# Learn: a node that is cut off is as lost as one that is down, and it returns without a restart.
+# Watch: its process and its container are running, but the cluster reports it as suspect. It cannot serve anything without the others.
+# Learn: an isolated node is as unavailable as one that is down, but it returns without a restart.
 title: Isolate one node
 
 steady-state:

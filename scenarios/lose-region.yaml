@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema/scenario.schema.json
-# Every node in region us dies for 30 s. Write the locality of a region of yours.
+# Every node in region us dies for 30 s. Replace the locality with one of your regions.
 #
 # Watch: ranges with most of their replicas in the lost region stop. The demo has none in us; on five nodes, try region=eu.
 # Learn: a database survives the loss of any region only with three regions and SURVIVE REGION FAILURE.

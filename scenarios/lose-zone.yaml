@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schema/scenario.schema.json
-# Every node in zone b of region eu dies for 30 s. Write the locality of a zone of yours.
+# Every node in zone b of region eu dies for 30 s. Replace the locality with one of your zones.
 #
-# Watch: how many nodes go at once, and whether any range had two replicas there.
+# Watch: how many nodes go down at once, and whether any range had two replicas there.
 # Learn: if each range has its replicas in different zones, losing a zone is like losing a node.
 title: Lose a zone
 

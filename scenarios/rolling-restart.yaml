@@ -2,7 +2,7 @@
 # Every node is drained, stopped and started again, one after the other, as in an upgrade.
 #
 # Watch: leases leave a node before it stops, so clients of the other nodes notice nothing.
-# Learn: a restart is safe if the node drains first, and if the next one waits until all ranges have all replicas again.
+# Learn: a restart is safe if the node drains first, and if the next one waits until all ranges are fully replicated again.
 title: Rolling restart
 
 steady-state:

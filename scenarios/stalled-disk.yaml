@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schema/scenario.schema.json
-# The disk of node 2 stops answering: for 3 s, for 10 s, and for 25 s.
+# The disk of node 2 stops responding: for 3 s, for 10 s, and for 25 s.
 #
-# Watch: after 3 s nothing has changed. After 10 s other nodes hold its leases. After 20 s the node has ended itself.
+# Watch: after 3 s nothing has changed. After 10 s other nodes hold its leases. After 20 s the node has exited.
 # Learn: CockroachDB tolerates a short stall, and prefers a dead node to one with a disk that hangs.
 # In Docker, the store needs a disk of its own: see docs/FAULTS.md.
 title: A disk that stalls for 3, 10 and 25 seconds
@@ -11,7 +11,7 @@ steady-state:
 
 method:
   - faults:
-      # One of 2 s would end before chaosd has proven it.
+      # A stall of 2 s would end before chaosd has verified its effect.
       - {kind: disk.stall, node_id: 2, duration_s: 3}
     wait_s: 30
   - faults:

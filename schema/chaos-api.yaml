@@ -61,7 +61,7 @@ paths:
     get:
       operationId: listTargets
       tags: [looking]
-      summary: All containers or processes that have the opt-in label
+      summary: All containers, pods or processes that chaosd may inject faults into
       x-faultline-role: viewer
       responses:
         "200":
@@ -208,7 +208,7 @@ paths:
         Takes the body of POST /api/chaos/v1/faults, selects the targets and asks the exporter for the effect on ranges.
         `guard.verdict` is the result that POST /faults would have: `allow`, `needs_acceptance` (send `plan_hash` as
         `accept_plan`) or `refuse`. Takes at most a second, plus up to 8 s while the exporter waits for renewed liveness records, and 4 s per fault with the role `leaseholder`.
-        For 6 s after a yes, POST /faults with the same fault does not wait for them again. If the exporter
+        For 6 s after an approval, POST /faults with the same fault does not wait for them again. If the exporter
         does not respond or cannot tell, the risk is `unknown_impact`. Such calls are handled one at a time; after 30 s of waiting they return 503
         without any effect.
       x-faultline-role: viewer
@@ -403,7 +403,7 @@ paths:
       summary: Run several faults in steps, once or on a schedule
       description: |
         The faults of a step have the fields of POST /faults and start together. The next step starts when all of them have ended
-        and `wait_s` has passed, and with `until` when the cluster has healed. `for_each` is expanded anew for every run. `workload` and
+        and `wait_s` has passed, and with `until` when the cluster has healed. `for_each` is expanded again for every run. `workload` and
         `checks` are refused: only `faultline run` runs them. Each step is planned when the experiment is created, when a run starts and when it is injected. If
         a plan must be accepted, the response is 409 `plan_not_accepted` with the plan of each step. Send the same body with that
         response's `plan_hash` as `accept_plan`. Each step is then allowed as long as its plan does not change. A run that is not
@@ -411,7 +411,7 @@ paths:
 
         A run is aborted and its faults are reverted when an `abort` condition is met or cannot be checked for about five seconds,
         when one of its faults fails or ends early, when the cluster does not heal in a step's `timeout_s`, when the emergency stop is engaged, and when chaosd restarts. A run does not start while
-        a condition is met, or while `steady_state` does not hold. The report of each run judges `expect`. Unknown fields outside of
+        a condition is met, or while `steady_state` is not met. The report of each run evaluates `expect`. Unknown fields outside of
         the faults are an error.
       x-faultline-role: operator
       parameters:
@@ -426,7 +426,7 @@ paths:
               once:
                 value:
                   name: lose one, then drain one
-                  hypothesis: No range loses its quorum.
+                  hypothesis: No range loses quorum.
                   steps:
                     - {faults: [{kind: kill, target: crdb-2, duration_s: 30}], wait_s: 60}
                     - {faults: [{kind: stop, target: crdb-3, duration_s: 60}, {kind: pause, node_id: 4, duration_s: 15}]}
@@ -473,8 +473,8 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "409":
           description: |
-            A step is not possible now (a target has an active fault or is not running, or the emergency stop is engaged), the steady state does
-            not hold, too many experiments are active, or plans must be accepted. In the last case `code` is plan_not_accepted, with `plan_hash` and `plans`.
+            A step is not possible now (a target has an active fault or is not running, or the emergency stop is engaged), the steady state is
+            not met, too many experiments are active, or plans must be accepted. In the last case `code` is plan_not_accepted, with `plan_hash` and `plans`.
             Also if an expectation of an experiment without a schedule needs the probe, which has not begun to write; if the probe is off, that is 422.
           content:
             application/problem+json:
@@ -497,7 +497,7 @@ paths:
       summary: List the steps of an experiment with their plans, without running it
       description: |
         Takes the body of POST /api/chaos/v1/experiments, expands `for_each`, and plans every step as POST /plans does, on the cluster
-        as it is now. Only the first plan waits for renewed liveness records; the others go by the forecast, and wait for them at their turn. The
+        as it is now. Only the first plan waits for renewed liveness records; the others use the forecast, and wait for them at their turn. The
         steady state is not checked. 503 if planning takes more than 20 s.
       x-faultline-role: viewer
       parameters:
@@ -1007,7 +1007,7 @@ components:
         bandwidth: affect what the target sends.
         cpu.throttle, memory.pressure: lower the container's limits.
         disk.fill: fills the volume of the store. If the node stops meanwhile, it is started again.
-        disk.slow, disk.stall: limit the container's I/O on the disk of its store; stall blocks it. CockroachDB stops by itself when a
+        disk.slow, disk.stall: limit the container's I/O on the disk of its store; stall blocks it. CockroachDB exits when a
         sync takes 20 s. The fault then stays active until its deadline, and the node is started again.
         client.*: hit only the SQL clients of the node. reset: resets their open connections. silence: drops the packets of those.
         ambiguous: loses the replies to some commits that took effect; it is refused on a node that offers TLS.
@@ -1038,7 +1038,7 @@ components:
       required: [kind, duration_s]
       description: |
         Exactly one of target, node_id and select is required, except in a step with for_each. A plan and an injection refuse the same
-        faults, with the field /kind: one that may end the node (stop, kill, restart, memory.pressure, disk.*) if its data would be lost, as
+        faults, with the field /kind: one that may stop the node (stop, kill, restart, memory.pressure, disk.*) if its data would be lost, as
         with --rm or a store in memory (409); a limit that would change nothing (409); and what the target cannot have (501), such as
         net.* in a shared network, or disk.* without a volume.
       properties:
@@ -1054,7 +1054,7 @@ components:
           type: [integer, "null"]
           minimum: 0
           maximum: 3600
-          description: Only in a step. The fault begins this long after the step, or some seconds later if its plan waits for evidence. The default is 0.
+          description: Only in a step. The fault begins this long after the step, or a few seconds later if its plan waits for evidence. The default is 0.
         grace_s:
           type: [integer, "null"]
           minimum: 0
@@ -1081,7 +1081,7 @@ components:
           enum: [close, error, null]
           description: "client.ambiguous: what the client gets in place of the reply. close (default): its connection ends. error: error 40003."
         latency_ms: {type: [integer, "null"], minimum: 1, maximum: 60000, description: "net.latency: added to a round trip. With path sql at most 5000, including jitter_ms."}
-        jitter_ms: {type: [integer, "null"], minimum: 0, maximum: 60000, description: "net.latency. The default is 0, and netem has at most 2147. In Docker, packets keep their order, so a busy link's delay is near the upper end."}
+        jitter_ms: {type: [integer, "null"], minimum: 0, maximum: 60000, description: "net.latency. The default is 0, and netem allows at most 2147. In Docker, packets keep their order, so a busy link's delay is near the upper end."}
         path:
           type: [string, "null"]
           enum: [all, sql, null]
@@ -1132,7 +1132,7 @@ components:
         expires_at_ms: {type: integer}
         ended_at_ms: {type: [integer, "null"]}
         overdue: {type: boolean, description: More than two seconds past its deadline and not reverted.}
-        degraded: {type: string, description: "What this machine cannot do of it. Omitted if it is done in full."}
+        degraded: {type: string, description: "The part of the fault that this machine cannot inject. Omitted if the fault is injected completely."}
         peers: {type: array, items: {type: string}, description: "The targets that a network fault names. Omitted if it names none."}
         delay_ms: {type: integer, description: "The delay that a net.latency adds between nodes. Omitted for the path sql, and for other kinds."}
         simulated: {type: boolean, description: "True: the simulator acts as if it had this fault. Otherwise omitted."}
@@ -1156,7 +1156,7 @@ components:
     FaultForecast:
       type: object
       required: [quorum_lost, lease_lost, under_replicated]
-      description: "The number of ranges that lose their quorum, their lease or a replica. Null: unknown."
+      description: "The number of ranges that lose quorum, their lease or a replica. Null: unknown."
       properties:
         quorum_lost: {type: integer}
         lease_lost: {type: [integer, "null"]}
@@ -1197,7 +1197,7 @@ components:
         sentence: {type: string}
     Outcome:
       type: object
-      description: For the whole cluster, whatever the cause, as the exporter reports it. Null means unknown, not zero.
+      description: For the entire cluster, whatever the cause, as the exporter reports it. Null means unknown, not zero.
       required: [ranges_unavailable, under_replicated, can_lose_nodes, verdicts, watched_ms, unwatched_ms, blind, together_with]
       properties:
         ranges_unavailable: {type: [integer, "null"], description: "The fault's forecast.actual in the exporter's report."}
@@ -1205,7 +1205,7 @@ components:
         can_lose_nodes: {type: [integer, "null"], description: The minimum.}
         verdicts:
           type: array
-          description: All verdicts that occurred, in the order of their first occurrence.
+          description: All cluster states that occurred, in the order of their first occurrence.
           items: {type: string, enum: [available, degraded, settling, unavailable, unreachable, unknown]}
         watched_ms: {type: integer}
         unwatched_ms: {type: integer, description: "The time in effect that the report does not cover."}
@@ -1234,13 +1234,13 @@ components:
           description: |
             most_leases: the match with the most leases. gateway: the node that the exporter currently reads from. leaseholder: nodes
             with leases of `table`; mode one selects the one with the most, then the lowest node id. quorum: just enough nodes for
-            a range to lose its quorum, in any mode; they are chosen again when the fault begins. If the exporter does not know, the
+            a range to lose quorum, in any mode; they are chosen again when the fault begins. If the exporter does not know, the
             fault is refused (409).
         table:
           type: [string, "null"]
           maxLength: 256
           description: "For the role leaseholder: database.table or database.schema.table with at most 1000 ranges. Quote names that contain dots."
-        mode: {type: string, enum: [one, all, random, percent], description: "Except for `all`, only running targets are selected."}
+        mode: {type: string, enum: [one, all, random, percent], description: "How many of the matching targets to select. Except for `all`, only running targets are selected."}
         count: {type: [integer, "null"], minimum: 1, description: For mode random.}
         percent: {type: [integer, "null"], minimum: 1, maximum: 100, description: "For mode percent, rounded up."}
         seed: {type: [integer, "null"], minimum: 0, description: The same seed repeats a random choice.}
@@ -1269,7 +1269,7 @@ components:
         caveats:
           type: array
           items: {type: string}
-          description: Where a fault does not do quite what its name says, such as clients that it cannot reach, or where a time may be too short for the rebuilding. They need no acceptance.
+          description: Where a fault does not do quite what its name says, such as clients that it cannot reach, or where a time may be too short for re-replication. They need no acceptance.
         conditions:
           type: array
           description: The conditions of the exporter's answer, as in impact.schema.json. Empty if it gave none.
@@ -1329,7 +1329,7 @@ components:
         can_lose_nodes_after: {type: [integer, "null"]}
         sentence: {type: string}
         without_free_node: {type: [integer, "null"], description: "Replicas of these nodes that no other node could take if they stayed down. Null: unknown."}
-        time_until_store_dead_ms: {type: [integer, "null"], description: "After this time the cluster declares a node dead and rebuilds its replicas. Null: unknown."}
+        time_until_store_dead_ms: {type: [integer, "null"], description: "After this time the cluster declares a node dead and re-replicates its data. Null: unknown."}
         rebuild: {type: string, description: "One sentence on what happens if these nodes stay down. Empty: unknown."}
     PlanNotAccepted:
       description: The problem with the code `plan_not_accepted`.
@@ -1382,7 +1382,7 @@ components:
       additionalProperties: false
       description: |
         What the exporter must report before a run begins. Without it, or with null, nothing is checked. An experiment without a
-        schedule is refused with 409 while it does not hold; a scheduled run is then recorded as `refused`.
+        schedule is refused with 409 while it is not met; a scheduled run is then recorded as `refused`.
       properties:
         nodes_up: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: At least this many nodes are up.}
         can_lose_nodes: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: "At least this number of nodes can fail without a loss of quorum."}
@@ -1391,17 +1391,17 @@ components:
     Expectations:
       type: object
       additionalProperties: false
-      description: "What every run must keep. The exporter's report of the run judges it. Null: not expected."
+      description: "What every run must meet. The exporter's report of the run evaluates it. Null: not expected."
       properties:
         ranges_without_quorum: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: The number of ranges that may be without quorum at any one time.}
-        writes_lost: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: The number of the probe's acknowledged writes that may be lost.}
+        writes_lost: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: The number of acknowledged test writes that may be lost.}
         stale_reads: {type: [integer, "null"], minimum: 0, maximum: 1000000000, description: The number of the probe's reads that may miss a write which another node had acknowledged.}
         clients_back_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "The time from the first fault until clients are back at 80 percent of their earlier rate."}
-        tables_back_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "The longest time for which one table may not serve, in an outage or while a lease moves. That time is a span, and only its upper end can meet the limit."}
-        healed_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "After the last fault has ended, all ranges have all replicas and the cluster is called available. That includes the 30 s in which a node that has returned is suspect."}
-        rebuilt_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "The time from the first fault until the replicas of the dead nodes are rebuilt on other nodes. It includes the time until the cluster declares them dead."}
-        p99_ms: {type: [integer, "null"], minimum: 1, maximum: 3600000, description: "The p99 latency of the probe's successful writes, in the worst second from the first fault to the end of the report."}
-        writes_failed_percent: {type: [number, "null"], minimum: 0, maximum: 100, description: "The share of the probe's writes that may fail from the first fault to the end of the report. Only nodes that a load balancer would use count."}
+        tables_back_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "The longest time for which a table may be unavailable, in an outage or while a lease moves. That time is measured as a range, and its upper bound must be within the limit."}
+        healed_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "After the last fault has ended, all ranges are fully replicated and the cluster is reported as available. That includes the 30 s in which a node that has returned is suspect."}
+        rebuilt_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "The time from the first fault until the replicas of the dead nodes are re-replicated to other nodes. It includes the time until the cluster declares them dead."}
+        p99_ms: {type: [integer, "null"], minimum: 1, maximum: 3600000, description: "The p99 latency of successful test writes, in the worst second from the first fault to the end of the report."}
+        writes_failed_percent: {type: [number, "null"], minimum: 0, maximum: 100, description: "The share of test writes that may fail from the first fault to the end of the report. Only nodes that a load balancer would use count."}
         alerts: {type: [array, "null"], minItems: 1, maxItems: 16, items: {$ref: "#/components/schemas/AlertExpectation"}, description: "What the alerts of your Prometheus must do. The exporter needs --prometheus.address."}
     AlertExpectation:
       type: object
@@ -1413,11 +1413,11 @@ components:
           maxProperties: 16
           additionalProperties: {type: string, minLength: 1, maxLength: 200}
           description: "Labels that the alert must have, such as alertname and severity. A value may list several, separated by vertical bars. Without any label, it is every alert whose severity is not info or none."
-        pages: {type: [boolean, "null"], description: "True: it is about the alerts that page somebody. Without match, Faultline chooses them by their severity. Alerts that are firing already are left out."}
+        pages: {type: [boolean, "null"], description: "If true, the expectation applies to paging alerts. Without match, Faultline chooses them by their severity. Alerts that are already firing are left out."}
         fires_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: The time from the first fault until such an alert fires.}
         resolves_within_s: {type: [integer, "null"], minimum: 1, maximum: 86400, description: "The time from the end of the last fault until none of them fires any more. One must have fired."}
         silent: {type: [boolean, "null"], description: "True: no such alert may fire."}
-        step: {type: [integer, "null"], minimum: 1, maximum: 1000, description: "Only the faults of this step count, from 1, and only the time until the next step with faults."}
+        step: {type: [integer, "null"], minimum: 1, maximum: 1000, description: "Limits the expectation to the faults of this step, and to the time until the next step with faults. The first step is 1."}
     ExperimentStep:
       type: object
       additionalProperties: false
@@ -1431,7 +1431,7 @@ components:
         revert_when:
           type: [string, "null"]
           enum: [rebuilt, alerts_decided, null]
-          description: "Reverts the step's faults before duration_s is over. rebuilt: 5 s after the replicas of its nodes are rebuilt on other nodes. alerts_decided: once the expected alerts that name this step no longer depend on them; the next step then waits for Prometheus. Needs the exporter."
+          description: "Reverts the step's faults before duration_s is over. rebuilt: 5 s after the replicas of its nodes are re-replicated to other nodes. alerts_decided: once the expected alerts that name this step have been evaluated; the next step then waits for Prometheus. Needs the exporter."
         wait_s:
           type: [integer, "null"]
           minimum: 0
@@ -1509,8 +1509,8 @@ components:
         verdict:
           type: [string, "null"]
           enum: [degraded, unavailable, unreachable, null]
-          description: The exporter's verdict is this or worse. Settling does not count.
-        ranges_unavailable: {type: [integer, "null"], minimum: 1, maximum: 1000000000, description: "At least this number of ranges without quorum, by the exporter's worst valid value."}
+          description: The cluster state is this or worse. The state settling is ignored.
+        ranges_unavailable: {type: [integer, "null"], minimum: 1, maximum: 1000000000, description: "At least this number of ranges without quorum, by the exporter's highest valid count."}
         promql:
           type: [string, "null"]
           minLength: 1
@@ -1518,7 +1518,7 @@ components:
           description: |
             Needs --prometheus.address. Works like the expression of an alert rule: the condition is met if the result has any series.
             Use absent() to detect missing series.
-        for_s: {type: [integer, "null"], minimum: 0, maximum: 3600, description: "The default is 0: at the first check."}
+        for_s: {type: [integer, "null"], minimum: 0, maximum: 3600, description: "How long the condition must be true before the run is aborted. The default is 0."}
     ExperimentState:
       type: string
       enum: [scheduled, running, stopping, done, stopped, aborted, refused]

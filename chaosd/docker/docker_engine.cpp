@@ -17,7 +17,7 @@ Status expect(const Result<net::HttpResponse>& answer, std::initializer_list<int
     return Error{ErrorCode::conflict, "the Docker Engine refuses it: " + message};
   }
   return Error{ErrorCode::upstream,
-               "the Docker Engine answered " + std::to_string(answer->status) + ": " + message};
+               "the Docker Engine returned " + std::to_string(answer->status) + ": " + message};
 }
 
 Result<std::string> container_id(const std::string& id) {
@@ -51,7 +51,7 @@ Result<net::HttpResponse> DockerEngine::send(const net::HttpRequest& request, De
 Result<net::HttpResponse> DockerEngine::checked(Result<net::HttpResponse> answer) const {
   if (!answer) return named(answer.error());
   if (answer->status != 404 || !engine_error(answer->body).empty()) return answer;
-  return named({ErrorCode::upstream, "the answer 404 there is not from a Docker Engine"});
+  return named({ErrorCode::upstream, "its 404 response is not from a Docker Engine"});
 }
 
 Result<net::HttpResponse> DockerEngine::ping(Deadline deadline) {

@@ -102,7 +102,7 @@ Result<DockerHolds::Lines> DockerHolds::await_log(const std::string& id, const I
     if (!lines && (looks == 1 || !is_late())) return lines;
     if (lines && !lines->empty() && is_last(lines->back())) return lines;
     if (is_late()) {
-      return Error{ErrorCode::timeout, "the helper did not answer before the deadline"};
+      return Error{ErrorCode::timeout, "the helper did not respond before the deadline"};
     }
     if (looks % kLooksUntilInspect == 0) {
       const auto holder = inspect(id, deadline);
@@ -181,7 +181,7 @@ Result<HoldReport> DockerHolds::ask(const FaultId& fault, const NetRules* rules,
   if (const auto asked = act(*holder); !asked) {
     const auto code = asked.error().code;
     if (code != ErrorCode::not_found && code != ErrorCode::conflict) return asked.error();
-    return Error{ErrorCode::not_found, "the helper ended just now"};
+    return Error{ErrorCode::not_found, "the helper exited just now"};
   }
   return await_report(holder->id, last->number, deadline, rules);
 }
@@ -233,7 +233,7 @@ Result<ClientHits> DockerHolds::hits(const Hold& hold, bool ends, Deadline deadl
   const auto holder = name ? inspect(*name, deadline) : name.error();
   if (!holder) return holder.error();
   if (ends && !end(holder->id, deadline))
-    return Error{ErrorCode::timeout, "the helper did not end"};
+    return Error{ErrorCode::timeout, "the helper did not exit"};
   const auto said = log(holder->id, deadline);
   return said ? read_hits(said->empty() ? "" : said->back()) : said.error();
 }
@@ -318,8 +318,8 @@ Result<DockerHolds::Lines> DockerHolds::run(const std::string& name, const Holde
   if (auto removed = remove(*id, patience); !removed && lines) return removed.error();
   if (!lines && lines.error().code == ErrorCode::not_found) {
     return Error{ErrorCode::upstream,
-                 "the helper ended without an answer; build its image again "
-                 "with `faultline helper-image`"};
+                 "the helper exited without a response; build its image again with `faultline "
+                 "helper-image`"};
   }
   if (!lines) return lines;
   lines->pop_back();

@@ -75,7 +75,7 @@ std::vector<std::string> read_addresses(const std::string& name, const json& ins
 }  // namespace
 
 Error unreadable(const std::string& why) {
-  return {ErrorCode::upstream, "cannot read the Docker Engine's answer: " + why};
+  return {ErrorCode::upstream, "cannot read the Docker Engine's response: " + why};
 }
 
 bool is_target(const TargetInfo& container, const std::string& label) {

@@ -107,7 +107,7 @@ std::vector<std::string> read_log(std::string_view body) {
 
 Result<HeldLine> read_held_line(const std::string& line) {
   if (line.starts_with("removed ")) {
-    return Error{ErrorCode::not_found, "the helper ended: " + line};
+    return Error{ErrorCode::not_found, "the helper exited: " + line};
   }
   if (!line.starts_with("held ")) {
     return Error{ErrorCode::upstream, "the helper said: " + line.substr(0, 200)};

@@ -39,7 +39,7 @@ class HostGate {
   Sight sight_ = Sight::never_asked;
   bool trial_running_ = false;
   std::optional<SteadyTime> trial_at_;
-  std::string why_ = "it has not answered yet";
+  std::string why_ = "it has not responded yet";
 };
 
 }  // namespace faultline::chaos

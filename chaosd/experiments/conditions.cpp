@@ -21,11 +21,12 @@ int badness(VerdictState verdict) {
 
 Finding evaluate(const VerdictCondition& condition, const ClusterState& state) {
   if (state.verdict == VerdictState::unknown) {
-    return {Truth::unknown, "the exporter has no verdict: " + state.sentence};
+    return {Truth::unknown, "the exporter does not know the cluster state: " + state.sentence};
   }
   const bool met = badness(state.verdict) >= badness(condition.verdict);
-  return {met ? Truth::yes : Truth::no,
-          "the verdict is " + std::string{to_string(state.verdict)} + " (" + state.sentence + ")"};
+  return {met ? Truth::yes : Truth::no, "the cluster state is " +
+                                            std::string{to_string(state.verdict)} + " (" +
+                                            state.sentence + ")"};
 }
 
 Finding evaluate(const RangesCondition& condition, const ClusterState& state) {

@@ -31,7 +31,7 @@ std::string obstacle_to(const AlertExpectation& one, const AlertSelection& selec
   }
   // Pages that are firing are left out, for as long as another one remains.
   if (!firing.empty() && (one.pages != true || std::ssize(firing) >= selection.rules))
-    return *firing.begin() + " is firing already, so the run would prove nothing about it";
+    return *firing.begin() + " is already firing, so the run would prove nothing about it";
   if (!selection.stall.empty()) return "the rule " + selection.stall;
   return one.silent == true && !selection.failure.empty() ? "the rule " + selection.failure : "";
 }

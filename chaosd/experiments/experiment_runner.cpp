@@ -347,8 +347,9 @@ void ExperimentRunner::revert_if_served(const Experiment& experiment) {
   progress.is_step_reverted =
       rebuilds ? is_rebuilt(experiment) : !alerts_of_step(experiment).needs_faults;
   if (!progress.is_step_reverted) return;
-  (void)ledger_.request_undo_of(experiment.id, rebuilds ? "the replicas are rebuilt on other nodes"
-                                                        : "the expected alerts are decided");
+  (void)ledger_.request_undo_of(experiment.id, rebuilds
+                                                   ? "re-replication has finished"
+                                                   : "the expected alerts have been evaluated");
 }
 
 bool ExperimentRunner::is_rebuilt(const Experiment& experiment) {
@@ -384,8 +385,7 @@ bool ExperimentRunner::waits_for_alerts(Experiment& experiment, Rest& rest) {
     rest.alerts_decided_at = now;
     return false;
   }
-  if (const std::string reason = "waiting for the alerts of Prometheus";
-      experiment.reason != reason) {
+  if (const std::string reason = "waiting for Prometheus alerts"; experiment.reason != reason) {
     say_waits_for(experiment, reason);
     keep(experiment);
   }

@@ -26,14 +26,14 @@ std::string hash_of(const std::vector<std::optional<Plan>>& plans) {
 Error not_judged(const std::string& expectation) {
   return {ErrorCode::invalid,
           expectation +
-              " cannot be judged: the exporter does not measure clients; start it with "
+              " cannot be evaluated: the exporter does not measure clients; start it with "
               "--collector.probe, or leave it out",
           "/expect/" + expectation};
 }
 
 Error not_judged_yet(const std::string& expectation) {
   return {ErrorCode::conflict,
-          expectation + " cannot be judged yet: the probe has not begun to write; try again",
+          expectation + " cannot be evaluated yet: the probe has not begun to write; try again",
           "/expect/" + expectation};
 }
 
@@ -164,7 +164,7 @@ Result<std::vector<std::optional<Plan>>> ExperimentService::plans_of(
     if (step.faults.empty()) continue;
     if (service_.steady_now() > deadline) {
       return not_now.value_or(Error{ErrorCode::unavailable,
-                                    "nothing was done: the exporter answers too slowly to plan " +
+                                    "nothing was done: the exporter responds too slowly to plan " +
                                         std::to_string(steps.size()) + " steps in " +
                                         std::to_string(kPlanMost.count()) + " s; try again"});
     }

@@ -43,7 +43,7 @@ Result<Outage> outage_of(const ExperimentStep& step, const Plan& plan) {
     if (!target.node_id) {
       return Error{ErrorCode::conflict,
                    "cannot tell whether the replicas of " + target.target +
-                       " can be rebuilt: its node id is not known; see `faultline status`",
+                       " can be re-replicated: its node id is not known; see `faultline status`",
                    outage.field};
     }
     outage.nodes.insert(*target.node_id);
@@ -57,7 +57,7 @@ std::string what_is_unknown(const Result<Impact>& impact) {
   if (!impact) return impact.error().message;
   if (!impact->valid && !impact->reason.empty()) return impact->reason;
   if (!impact->valid || !impact->without_free_node)
-    return "the exporter does not know which nodes are free; see `faultline doctor`";
+    return "the exporter does not know which nodes can take replicas; see `faultline doctor`";
   if (!impact->time_until_store_dead)
     return "the exporter has not read server.time_until_store_dead; see `faultline doctor`";
   return "";
@@ -67,13 +67,13 @@ std::string what_is_unknown(const Result<Impact>& impact) {
 std::string why_no_place(const Outage& outage, const Impact& impact) {
   if (impact.quorum_lost > 0) {
     return fmt::format(
-        "without {}, {} would lose quorum and could not be rebuilt; take fewer nodes down",
+        "without {}, {} would lose quorum and could not be re-replicated; take fewer nodes down",
         outage.names, counted(*impact.quorum_lost, "range"));
   }
   if (impact.without_free_node == 0) return "";
   return fmt::format(
-      "{} of {} would have no free node to be rebuilt on; add {} to the cluster, or try "
-      "`faultline demo --nodes {}`",
+      "{} of {} would have no node to move to; add {} to the cluster, or try `faultline demo "
+      "--nodes {}`",
       counted(*impact.without_free_node, "replica"), outage.names,
       outage.nodes.size() == 1 ? "a node" : "nodes", outage.nodes.size() == 1 ? 6 : 9);
 }
@@ -102,7 +102,7 @@ Status check_time(const char* key, std::chrono::seconds time, const Impact& impa
   }
   if (time > dead_after) return kDone;
   return Error{ErrorCode::unsupported,
-               fmt::format("{} is {}, but this cluster begins to rebuild replicas only after {} s; "
+               fmt::format("{} is {}, but this cluster begins re-replication only after {} s; "
                            "allow more time, or lower server.time_until_store_dead",
                            key, time.count(), dead_after.count()),
                field};
@@ -114,7 +114,7 @@ Status check_outage(const Outage& outage, const Expectations& expect, Exporter& 
   if (const auto unknown = what_is_unknown(impact); !unknown.empty()) {
     return Error{
         ErrorCode::conflict,
-        "cannot tell whether the replicas of " + outage.names + " can be rebuilt: " + unknown,
+        "cannot tell whether the replicas of " + outage.names + " can be re-replicated: " + unknown,
         outage.field};
   }
   if (const auto why = why_no_place(outage, *impact); !why.empty()) {
@@ -150,7 +150,7 @@ Status check_rebuilding(const Expectations& expect, const std::vector<Experiment
   }
   if (exporter == nullptr) {
     return Error{ErrorCode::unsupported,
-                 "only an exporter can tell whether replicas can be rebuilt; start chaosd with "
+                 "only an exporter can tell whether re-replication is possible; start chaosd with "
                  "--exporter.address",
                  expect.rebuilt_within ? kExpectationField : "/steps"};
   }

@@ -16,7 +16,7 @@ std::string describe(const FaultParams& params, FaultKind kind) {
     for (const auto& peer : params.peers) add_item(names, ", ", peer.name);
     add("with " + names);
   } else if (row.peers == PeerRule::optional) {
-    add("with everybody");
+    add("with all hosts");
   }
   if (std::ranges::any_of(row.choices, [](const auto& one) {
         return one.name == "direction" && one.words.size() > 1;

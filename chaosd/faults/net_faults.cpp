@@ -68,7 +68,7 @@ Result<NetPicture> with_simulated_peers(NetPicture picture, Runtime& runtime,
     const auto found = runtime.inspect(peer.id, deadline);
     if (!found) return found.error();
     if (found->simulated != true) {
-      return Error{ErrorCode::unsupported, "its peer " + peer.name + " is no simulated node"};
+      return Error{ErrorCode::unsupported, "its peer " + peer.name + " is not a simulated node"};
     }
     add(picture.rules.peers, found->addresses);
   }
@@ -198,7 +198,7 @@ Result<std::string> NetFault::follow(Runtime& runtime, const FaultOrder& order,
   if (traits.is_simulated) return std::string{};  // Its addresses are fixed.
   if (!held.laid) {
     return Error{ErrorCode::unsupported,
-                 "its helper does not say what it holds; build its image again with "
+                 "its helper does not say which rules it has applied; build its image again with "
                  "`faultline helper-image`"};
   }
   const auto seen = look(runtime, order, deadline);

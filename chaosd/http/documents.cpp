@@ -85,8 +85,7 @@ api::Problem not_accepted(const std::string& changed, bool was_accepted, const s
                           const std::string& hash) {
   return problem_of(409, api::kPlanNotAccepted,
                     (was_accepted ? changed : "this needs acceptance: ") + why +
-                        "; to do it all the same, send accept_plan \"" + hash +
-                        "\" with the same body");
+                        "; to do it anyway, send accept_plan \"" + hash + "\" with the same body");
 }
 
 }  // namespace

@@ -26,9 +26,9 @@ const char* title_of(int status) {
     case 422: return "A field cannot be used";
     case 431: return "The headers are too large";
     case 501: return "Not supported here";
-    case 502: return "The runtime answered with an error";
+    case 502: return "The runtime returned an error";
     case 503: return "Not available now";
-    case 504: return "The runtime did not answer in time";
+    case 504: return "The runtime did not respond in time";
     default: return "Internal error";
   }
 }

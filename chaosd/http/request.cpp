@@ -27,9 +27,8 @@ Status AccessRules::check_source(const HttpRequestIn& request) const {
     return Error{ErrorCode::forbidden, "this Host is not allowed; add it with --web.allow-host"};
   }
   if (net::origin_allowed(request.origin, *request.host, origins)) return kDone;
-  return Error{
-      ErrorCode::forbidden,
-      "requests from pages of this Origin are not allowed; add it with --web.allow-origin"};
+  return Error{ErrorCode::forbidden,
+               "requests from this Origin are not allowed; add it with --web.allow-origin"};
 }
 
 Result<Role> AccessRules::identify(const HttpRequestIn& request) const {

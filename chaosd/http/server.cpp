@@ -216,7 +216,7 @@ void Door::onConnection(const std::shared_ptr<Tcp::Peer>& peer) {
   if (client && client->socket() >= 0)
     return peer->putData(kClient, std::make_shared<std::shared_ptr<Client>>(client));
   const std::string refusal = serialize(
-      error_reply({ErrorCode::unavailable, "too many connections; try again in some seconds"}));
+      error_reply({ErrorCode::unavailable, "too many connections; try again in a few seconds"}));
   ::send(peer->fd(), refusal.data(), refusal.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
   ::shutdown(peer->fd(), SHUT_RDWR);  // Pistache sees it as closed, and closes it.
 }

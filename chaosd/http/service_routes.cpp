@@ -22,7 +22,7 @@ Reply move_lever(const Call& call) {
   const auto moved = service.set_lever(engaged, reason);
   if (!moved) {
     Error error = moved.error();
-    if (engaged) error.message = "engaged, but only until chaosd ends: " + error.message;
+    if (engaged) error.message = "engaged, but only until chaosd exits: " + error.message;
     return error_reply(error);
   }
   return json_reply(200, api::encode(service.lever()),
@@ -54,7 +54,7 @@ Reply say_ready(const Call& call) {
   }
   std::string words = "ready\n";
   for (const auto& host : capabilities.hosts) {
-    if (!host.ok) words += "host " + host.name + " does not answer: " + host.detail + "\n";
+    if (!host.ok) words += "host " + host.name + " does not respond: " + host.detail + "\n";
   }
   return {200, words, "text/plain"};
 }

@@ -102,7 +102,7 @@ std::string why_not_injected(const ChaosObject& object) {
   return "Chaos Mesh has not injected " + kubectl_name(object) +
          (missing.empty() ? "" : " into " + listed(missing)) +
          (object.trouble.empty()
-              ? "; its controller may be away, or not be allowed in this namespace"
+              ? "; its controller may be down, or not be allowed in this namespace"
               : ": " + object.trouble);
 }
 
@@ -199,7 +199,7 @@ Result<std::vector<ChaosObject>> read_chaos_objects(std::string_view body,
   const auto document = wire::parse_json(body);
   if (!document) return document.error();
   if (!at(*document, "items").is_array()) {
-    return Error{ErrorCode::malformed, "the API server's answer is not a list of objects"};
+    return Error{ErrorCode::malformed, "the API server's response is not a list of objects"};
   }
   std::vector<ChaosObject> all;
   for (const auto& item : list_at(*document, "items")) {
@@ -304,7 +304,8 @@ Result<HoldReport> ChaosObjects::hold(const HoldOrder& order, Deadline deadline)
 Result<HoldReport> ChaosObjects::renew(const FaultId& fault, Deadline deadline) {
   const auto objects = find(fault, deadline);
   if (!objects) return objects.error();
-  if (objects->empty()) return Error{ErrorCode::not_found, "its objects in Chaos Mesh are gone"};
+  if (objects->empty())
+    return Error{ErrorCode::not_found, "its objects in Chaos Mesh were removed"};
   return report_of(*objects);
 }
 

@@ -27,7 +27,7 @@ using wire::text_at;
 constexpr const char* kClusterLabel = "crdb.cockroachlabs.com/cluster";
 
 Error unreadable(const std::string& what) {
-  return {ErrorCode::malformed, "the API server's answer is not " + what};
+  return {ErrorCode::malformed, "the API server's response is not " + what};
 }
 
 /// "500m", "2", "1.5Gi": in whole units of one.
@@ -168,7 +168,7 @@ Stores read_stores(const json& pod, const json& container, Pod& place) {
       if (stores.size() == 1) place.volume = text_at(*mount, "mountPath");
     } else if (!store.ends_with_pod && !is("hostPath")) {
       return Error{ErrorCode::unsupported,
-                   "the volume of " + path + " is not of a kind that is known to last"};
+                   "the volume of " + path + " is not of a kind that is known to be persistent"};
     }
   }
   if (!paths && stores.front().survives_stop && !stores.front().ends_with_pod) return paths.error();

@@ -74,7 +74,7 @@ api::Capabilities ChaosService::capabilities() const {
     api::FaultSupport one{.kind = kind, .support = support.support, .reason = support.reason};
     if (!health.ok) {
       one.support = Support::unsupported;
-      one.reason = "the runtime does not answer: " + health.detail;
+      one.reason = "the runtime does not respond: " + health.detail;
     }
     if (support.simulated) one.simulated = true;
     for (const auto& [path, why] : support.without) {
@@ -327,7 +327,7 @@ Result<std::vector<FaultView>> ChaosService::open(std::vector<Draft> drafts,
 }
 
 Result<FaultView> ChaosService::undo(const FaultId& id) {
-  return ledger_.request_undo(id, "undone on request");
+  return ledger_.request_undo(id, "reverted on request");
 }
 
 std::vector<FaultView> ChaosService::heal(const std::string& reason) {
@@ -346,7 +346,7 @@ Result<StartOutcome> ChaosService::start(const std::string& name) {
   }
   const auto undone = ledger_.request_undo_if(
       [&](const FaultRecord& record) { return record.target_id == target->id; },
-      "undone on request");
+      "reverted on request");
   if (!undone.empty()) outcome.fault = undone.front();
   // The end of a fault brings a node back only if such a fault can have stopped it.
   const auto may_have_stopped_it = [](const FaultView& fault) {

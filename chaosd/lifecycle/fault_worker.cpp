@@ -430,7 +430,7 @@ void FaultWorker::check(Job& job) {
       return;
     }
   }
-  job.progress.undo_reason = target ? "it ended early" : "the target is gone";
+  job.progress.undo_reason = target ? "it ended early" : "the target no longer exists";
   job.progress.undo_requested = true;
   undo(job);
 }
@@ -575,7 +575,7 @@ void FaultWorker::await_node(Job& job) {
 void FaultWorker::check_marks(Job& job, const Result<TargetInfo>& target) {
   const Fault& fault = fault_of(job.record.view.kind);
   job.progress.check_at = clock_.now().steady + kKeepEvery;
-  if (!target) return lose_marks(job, "the target is gone", false);
+  if (!target) return lose_marks(job, "the target no longer exists", false);
   if (!fault.traits.ends_with_the_run) return keep_marks(job);
   const bool other_run = !runtime_->is_same_run(job.record.touched_instance, target->instance);
   const bool down = is_down(target->state);
@@ -624,9 +624,9 @@ void FaultWorker::keep_marks(Job& job) {
   if (kept.error().code == ErrorCode::conflict) return lose_marks(job, kept.error().message, true);
   // It ended at its deadline, which is also ours, or someone else removed it.
   if (kept.error().code == ErrorCode::not_found && !deadline_passed(job.record, clock_.now())) {
-    return lose_marks(job, "what held it ended", true);
+    return lose_marks(job, "the helper that applied it exited", true);
   }
-  log_->warn("fault could not be kept up fault={} error={}", job.record.view.id.value,
+  log_->warn("fault could not be maintained fault={} error={}", job.record.view.id.value,
              kept.error().message);
 }
 

@@ -147,7 +147,7 @@ Status Guard::confirm_back(const FaultView& fault, std::optional<WallTime> since
   }
   if (!connected || state->well.contains(node->id)) return kDone;
   return Error{ErrorCode::conflict,
-               "CockroachDB does not call " + name + " live with all its connections"};
+               "CockroachDB does not report " + name + " as live with all its connections"};
 }
 
 void Guard::probe_again() const {

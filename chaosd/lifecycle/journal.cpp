@@ -51,7 +51,8 @@ Result<FaultRecord> from_json(const json& object) {
   record.deadline = {reader.text("boot_id"),
                      milliseconds{reader.integer("deadline_since_boot_ms")}};
   for (const auto& [name, value] : wire::at(object, "params/numbers").items()) {
-    if (!value.is_number_integer()) reader.fail("params", "has " + name + ", which is no number");
+    if (!value.is_number_integer())
+      reader.fail("params", "has " + name + ", which is not a number");
     if (!reader.error()) record.params.numbers[name] = value.get<std::int64_t>();
   }
   if (reader.error()) return *reader.error();

@@ -52,7 +52,7 @@ std::string what_became_of(const std::set<NodeId>& nodes, const std::vector<Targ
   }
   std::vector<std::string> parts;
   if (!paused.empty()) parts.push_back(nodes_with_verb(paused, "was", "were") + " paused");
-  if (!silent.empty()) parts.push_back(node_names(silent) + " stopped answering");
+  if (!silent.empty()) parts.push_back(node_names(silent) + " stopped responding");
   if (!ended.empty()) parts.push_back(node_names(ended) + " died");
   return listed(parts);
 }

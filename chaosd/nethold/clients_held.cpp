@@ -67,7 +67,7 @@ Result<NetRules> for_clients(NetRules rules) {
   const auto sockets = list_sockets();
   const auto ports = ask_ports(rules, sockets);
   if (ports.sql.empty())
-    return Error{ErrorCode::unsupported, "none of its ports answers as a SQL port"};
+    return Error{ErrorCode::unsupported, "none of its ports responds as a SQL port"};
   for (const Link& out : sockets.links) {
     if (!has(rules.ports, out.remote.port()) && !has(ports.sql, out.remote.port())) continue;
     if (ports.has_other) break;

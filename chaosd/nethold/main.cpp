@@ -29,7 +29,7 @@ using Options = std::map<std::string, std::string>;
 
 constexpr const char* kUsage =
     "faultline-nethold holds one fault of faultline-chaosd in its network namespace or on its\n"
-    "volume. It removes the fault at its deadline, when chaosd is silent for one lease, or on\n"
+    "volume. It removes the fault at its deadline, when chaosd does not renew its lease, or on\n"
     "SIGTERM.\n"
     "  hold --fault=ID --deadline-ms=N --lease-ms=N --rules=effect=drop,port=N,...\n"
     "  replace --rules=…   replaces the rules of the helper in this container\n"

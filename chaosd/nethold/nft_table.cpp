@@ -308,7 +308,7 @@ Result<std::int64_t> NftTable::packets() {
       socket_.ask(netlink::message(NFT_MSG_GETOBJ, 0, netlink::counter_of(marks_.table)));
   if (!found && found.error().code != ErrorCode::not_found) return found.error();
   if (!found || found->empty()) {
-    return Error{ErrorCode::not_found, "the table " + marks_.table + " is gone"};
+    return Error{ErrorCode::not_found, "the table " + marks_.table + " was removed"};
   }
   const auto bytes =
       netlink::content_of(NFTA_COUNTER_PACKETS, netlink::content_of(NFTA_OBJ_DATA, found->front()));

@@ -207,7 +207,7 @@ Result<std::int64_t> Shaper::packets() {
     }
     const Cache cache{all};
     const Class ours{rtnl_class_get(all, device, handle(major_, 1))};
-    if (!ours) return Error{ErrorCode::not_found, "our queueing discipline is gone"};
+    if (!ours) return Error{ErrorCode::not_found, "our queueing discipline was removed"};
     for (const auto counter : {RTNL_TC_PACKETS, RTNL_TC_QLEN})
       packets += static_cast<std::int64_t>(rtnl_tc_get_stat(TC_CAST(ours.get()), counter));
   }

@@ -66,7 +66,7 @@ class ThrottleHeld final : public Held {
   /// Fails if the limits need a standby and it is gone.
   [[nodiscard]] Status tend() override {
     if (!presence_ || presence_->sees_other()) return kDone;
-    return Error{ErrorCode::upstream, "the helper that stood by to lift the limits is gone"};
+    return Error{ErrorCode::upstream, "the helper that stood by to lift the limits has exited"};
   }
 
   /// How many limits are lowered.
@@ -139,7 +139,7 @@ class ThrottleHeld final : public Held {
         way->gets_on = *done >= way->task.most;
         if (!trial_->ended(kLetOut)) {
           return Error{ErrorCode::conflict,
-                       "its disk did not answer a small test before the fault began"};
+                       "its disk did not respond to a small test before the fault began"};
         }
       }
       ways_.push_back(*way);

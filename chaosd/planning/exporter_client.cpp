@@ -80,7 +80,7 @@ void take_node(ClusterState& state, const NodeView& node, bool is_gateway) {
 }
 
 Error unusable(const std::string& why) {
-  return {ErrorCode::upstream, "the exporter's answer cannot be used: " + why};
+  return {ErrorCode::upstream, "the exporter's response cannot be used: " + why};
 }
 
 milliseconds time_left_until(Deadline deadline) {
@@ -91,7 +91,7 @@ milliseconds time_left_until(Deadline deadline) {
 
 Result<ClusterState> state_of(const client::Received<ClusterSnapshot>& snapshot) {
   if (const auto required = wire::read<RequiredOfState>(snapshot.document); !required) {
-    return Error{ErrorCode::upstream, "the exporter's answer is not the state of a cluster: " +
+    return Error{ErrorCode::upstream, "the exporter's response is not the state of a cluster: " +
                                           required.error().message};
   }
   ClusterState state;
@@ -165,7 +165,7 @@ Result<FaultFigures> figures_of(const report::Report& report, const FaultId& fau
 
 Error HttpExporter::failure_of(client::ExporterClient& exporter, std::string_view path) const {
   const auto& [no_answer, status, problem] = exporter.connection().last_failure();
-  if (no_answer) return {no_answer->code, "the exporter does not answer: " + no_answer->message};
+  if (no_answer) return {no_answer->code, "the exporter does not respond: " + no_answer->message};
   const std::string route{path};
   if (status == 0) return unusable("it is not the document of " + route);
   if (status == 400) return {ErrorCode::invalid, problem.detail};
@@ -181,7 +181,7 @@ Error HttpExporter::failure_of(client::ExporterClient& exporter, std::string_vie
                                         (detail.empty() ? "; use a newer one" : detail)};
   }
   return {ErrorCode::upstream,
-          "the exporter answered " + std::to_string(status) + " to " + route + detail};
+          "the exporter returned " + std::to_string(status) + " to " + route + detail};
 }
 
 // A client is for one thread and keeps no connection, so each call has its own.
@@ -219,7 +219,7 @@ Result<Impact> HttpExporter::ask(const ImpactQuestion& question, milliseconds wa
 Result<Impact> HttpExporter::impact(const ImpactQuestion& question, bool patient) {
   const SteadyTime now = clock_.now().steady;
   if (now < no_impact_before_.load()) {
-    return Error{ErrorCode::timeout, "the exporter did not answer a moment ago"};
+    return Error{ErrorCode::timeout, "the exporter did not respond a moment ago"};
   }
   // Briefly at first, so that an exporter that hangs costs little.
   const Deadline deadline = now + kImpactLimit;
@@ -250,7 +250,7 @@ Result<TableLeases> HttpExporter::leaseholders(const std::string& table) {
       return Error{ErrorCode::conflict, leases->table + " has no range with a lease"};
     }
     if (clock_.now().steady >= deadline) {
-      return Error{ErrorCode::timeout, "the exporter had no answer from the cluster in time"};
+      return Error{ErrorCode::timeout, "the exporter got no response from the cluster in time"};
     }
     (void)::poll(nullptr, 0, kBetweenQuestionsMs);
   }

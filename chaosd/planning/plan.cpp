@@ -27,7 +27,7 @@ api::Forecast forecast_of(const Impact& impact) {
 std::string quorum_sentence(const Impact& impact) {
   std::string text = counted(*impact.quorum_lost, "range") + " would lose quorum";
   if (!impact.system_ranges.empty()) {
-    text += ", among them ranges that the cluster itself needs:";
+    text += ", including system ranges that the cluster needs:";
     for (const auto& name : impact.system_ranges) text += " " + name;
   }
   for (const auto& reason : impact.reasons) {
@@ -61,7 +61,7 @@ std::string unknown_reason(const PlanInput& input, const Result<Impact>& impact)
     return "the node id of " + target.name + " is not known" + (cause.empty() ? "" : ": " + cause);
   }
   if (!impact) return impact.error().message;
-  return impact->reason.empty() ? "the exporter cannot judge it now" : impact->reason;
+  return impact->reason.empty() ? "the exporter cannot evaluate it now" : impact->reason;
 }
 
 /// The closest fault that the exporter can judge, and not a milder one.
@@ -98,9 +98,9 @@ std::string forecast_sentence(const PlanInput& input, const Impact& impact) {
   for (const auto& one : input.targets) {
     if (one.node_id && !spares_node(one.kind)) nodes.insert(*one.node_id);
   }
-  const std::string drop_out = nodes.size() == 1   ? "it drops out"
-                               : nodes.size() == 2 ? "both drop out"
-                                                   : "they all drop out";
+  const std::string drop_out = nodes.size() == 1   ? "it becomes unavailable"
+                               : nodes.size() == 2 ? "both become unavailable"
+                                                   : "they all become unavailable";
   const std::string actions = actions_of(input.targets);
   if (impact.quorum_lost > 0) {
     return actions + "If " + drop_out + ", " + counted(*impact.quorum_lost, "range") +

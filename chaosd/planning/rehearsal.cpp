@@ -12,7 +12,7 @@ namespace {
 /// Refuses to end a process whose data would be lost, and adds what else that may cost.
 Status weigh_ending(const TargetInfo& target, std::vector<api::PlannedRisk>& risks) {
   const auto lost = [](const std::string& why, const std::string& remedy) {
-    return Error{ErrorCode::conflict, why + ", so its data would be lost when its process ends, " +
+    return Error{ErrorCode::conflict, why + ", so its data would be lost when its process exits, " +
                                           "and the fault could not be reverted; " + remedy};
   };
   if (target.removed_when_down) return lost("it was made with --rm", "create it without --rm");
@@ -27,12 +27,12 @@ Status weigh_ending(const TargetInfo& target, std::vector<api::PlannedRisk>& ris
     risks.push_back({api::Risk::unknown_impact,
                      {},
                      "cannot tell whether the stores of " + target.name +
-                         " survive its end: " + target.stores.error().message});
+                         " survive when it stops: " + target.stores.error().message});
   }
   if (!target.in_namespaces.empty()) {
     risks.push_back({api::Risk::other_containers,
                      {},
-                     "if " + target.name + " ends, its network or processes are lost for " +
+                     "if " + target.name + " stops, its network or processes are lost for " +
                          listed(target.in_namespaces) + ", which you must then restart"});
   }
   return kDone;
@@ -55,12 +55,12 @@ Status weigh_disk(const TargetInfo& target, const FaultRow& row, Rehearsal& foun
     found.risks.push_back(
         {api::Risk::other_containers,
          {},
-         its_disk + " may also hold volumes of " + listed(target.on_disk) + harm});
+         its_disk + " may also contain volumes of " + listed(target.on_disk) + harm});
   }
   if (disk == StoreDisk::not_touched) return kDone;
   if (disk != StoreDisk::own) {
     found.risks.push_back(
-        {api::Risk::machine, {}, its_disk + " also holds other folders of its machine" + harm});
+        {api::Risk::machine, {}, its_disk + " also contains other folders of its machine" + harm});
   }
   if (stalls) found.risks.push_back({api::Risk::machine, {}, waits + " until the fault ends"});
   return kDone;

@@ -71,7 +71,7 @@ Status wait_stopped(const ProcessSpec& spec, const Pidfd& process, bool stopped,
     return stat ? too_late(spec, stopped ? "did not pause" : "did not run again") : stat.error();
   }
   if (!stopped) return kDone;
-  return Error{ErrorCode::conflict, spec.name + " ended while it was being paused"};
+  return Error{ErrorCode::conflict, spec.name + " exited while it was being paused"};
 }
 
 Status end_by_kill(const ProcessSpec& spec, const Pidfd& process, Deadline deadline) {
@@ -176,7 +176,7 @@ TargetInfo ProcessRuntime::target_of(const ProcessSpec& spec, const Seen& seen) 
   const auto open = std::find_if(spec.addresses.begin(), spec.addresses.end(), answers);
   if (open == spec.addresses.end()) return target;
   target.state = ContainerState::unknown;
-  target.reason = "there is no process id in " + spec.pid_file + ", but something answers at " +
+  target.reason = "there is no process id in " + spec.pid_file + ", but something responds at " +
                   *open + "; correct pid_file in the process file";
   return target;
 }
@@ -286,7 +286,7 @@ Status ProcessRuntime::start(const std::string& id, Deadline deadline) {
   if (!begun) return named(spec, begun.error());
   if (!*begun || (*begun)->wait_end(std::min<Deadline>(deadline, now() + kFirstBreath))) {
     return Error{ErrorCode::upstream,
-                 spec.name + " ended as soon as it was started; see " + spec.log_file};
+                 spec.name + " exited as soon as it was started; see " + spec.log_file};
   }
   return kDone;
 }

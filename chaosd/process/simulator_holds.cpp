@@ -63,7 +63,7 @@ Result<SimulatorAnswer> ask_simulator(const ProcessSpec& spec, json request, Dea
   std::string line;
   if (!std::getline(node, line)) {
     return Error{ErrorCode::unavailable,
-                 spec.name + " does not answer at " + address + ": " + node.error().message()};
+                 spec.name + " does not respond at " + address + ": " + node.error().message()};
   }
   auto answer = wire::read_leniently<SimulatorAnswer>(json::parse(line, nullptr, false),
                                                       wire::Texts::verbatim);
@@ -134,7 +134,7 @@ Result<const ProcessSpec*> SimulatorHolds::find(const std::string& target_id) co
   const auto found = nodes_.find(target_id);
   if (found != nodes_.end()) return &found->second;
   return Error{ErrorCode::unsupported,
-               needs_containers(target_id + " shares this machine's network and disk, and is no "
+               needs_containers(target_id + " shares this machine's network and disk, and is not a "
                                             "simulated node (crdbsim start, with its address)")};
 }
 
@@ -186,7 +186,7 @@ Status SimulatorHolds::release(const Hold& hold, Deadline deadline) {
   const auto node = find(hold.target_id);
   if (!node)
     return Error{ErrorCode::unavailable,
-                 hold.target_id + " is no simulated node of the process file; add it again"};
+                 hold.target_id + " is not a simulated node of the process file; add it again"};
   const auto answer =
       ask_simulator(**node, {{"verb", "release"}, {"fault", hold.fault.value}}, deadline, true);
   if (answer) return kDone;
@@ -215,10 +215,9 @@ Result<DiskThrottle> SimulatorHolds::look_at_disk(const HoldOrder& order, Deadli
   std::error_code ignored;
   const auto errors = "/proc/" + std::to_string((*process)->pid()) + "/fd/2";
   if (!std::filesystem::equivalent(errors, spec.log_file, ignored)) {
-    return Error{ErrorCode::conflict,
-                 spec.name + " does not write to " + spec.log_file +
-                     ", which would show that it ended itself and must be started again; correct "
-                     "log_file in the process file"};
+    return Error{ErrorCode::conflict, spec.name + " does not write to " + spec.log_file +
+                                          ", which would show that it exited and must be started "
+                                          "again; correct log_file in the process file"};
   }
   return DiskThrottle{"0:0", {}, {}};
 }

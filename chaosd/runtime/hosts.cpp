@@ -55,7 +55,7 @@ Result<Runtime*> Hosts::of(const std::string& id, Deadline deadline) const {
   }
   if (error->code == ErrorCode::not_found) return *error;
   return Error{ErrorCode::unavailable, "container " + id.substr(0, 12) +
-                                           " is on none of the hosts that answer, but " +
+                                           " is on none of the hosts that respond, but " +
                                            error->message};
 }
 

@@ -57,7 +57,7 @@ Audit::Audit(const std::string& directory, Logger log, std::int64_t bytes_max,
       disk_wait_(disk_wait) {
   if (const auto found = check(directory); found && !found->is_whole()) {
     was_whole_ = false;
-    log_->warn("the audit log is not whole found={}", found->sentence());
+    log_->warn("the audit log is incomplete found={}", found->sentence());
   }
   for (const int age : {1, 0}) {
     const auto text = read_file(path_of(age));

@@ -124,7 +124,7 @@ Status keep_leaseholders(const Selector& selector, std::vector<Candidate>& match
 /// join lists tend to use the first.
 Status keep_quorum(const Selector& selector, std::vector<Candidate>& matching) {
   const auto refusal = [](ErrorCode code, const std::string& why) {
-    return Error{code, "cannot choose nodes that cost a quorum: " + why, "/select/role"};
+    return Error{code, "cannot choose nodes whose loss would break quorum: " + why, "/select/role"};
   };
   if (!selector.costs_quorum)
     return refusal(ErrorCode::unsupported, "start chaosd with --exporter.address");

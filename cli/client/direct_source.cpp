@@ -92,7 +92,7 @@ Result<ClusterSnapshot> DirectSource::state() {
   for (const auto& problem : closed) advice += ". " + judge::step_text(problem);
   return Error{ErrorCode::unavailable,
                "the cluster cannot be read at " + cluster_.config().sql.front() + " (" +
-                   (why.empty() ? "no answer within " + duration_text(patience_.longest) : why) +
+                   (why.empty() ? "no response within " + duration_text(patience_.longest) : why) +
                    ")" + advice};
 }
 

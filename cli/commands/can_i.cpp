@@ -184,17 +184,19 @@ CLI::App& add_question(Program& program, CLI::App& group, const std::string& nam
   question->direct.add_to(command);
   add_locality(command, question->locality, "All nodes in this locality, such as zone=eu-b");
   command.add_flag("--explain", question->explains,
-                   "Show each condition of a yes, with its evidence and age");
-  auto* wait = add_duration(command, "--wait", question->wait,
-                            "Ask until the answer has been yes for --stable, at most this long");
-  add_duration(command, "--stable", question->stable, "With --wait: how long yes must hold")
+                   "Show each safety check, with its evidence and age");
+  auto* wait = add_duration(
+      command, "--wait", question->wait,
+      "Keep asking for at most this long, until it has been safe to stop for --stable");
+  add_duration(command, "--stable", question->stable,
+               "With --wait: how long it must stay safe to stop")
       ->default_str("10s")
       ->needs(wait);
   question->wait_flag = wait;
   if (question->is_decommission) return command;
   auto* reserve = add_duration(command, "--reserve", question->reserve,
-                               "After a yes, the nodes count as gone for others until they have "
-                               "restarted, at most this long");
+                               "If it is safe to stop, reserve the nodes for at most this long; "
+                               "others treat them as unavailable until they have restarted");
   command
       .add_option("--holder", question->holder,
                   "Who holds the reservation; the default is user@host")
@@ -208,18 +210,19 @@ CLI::App& add_question(Program& program, CLI::App& group, const std::string& nam
 
 void add_can_i(Program& program) {
   const std::string of_stop =
-      "It exits with 0 for yes, with 1 for no, and with 3 if it cannot tell. Every node that a\n"
-      "yes depends on must renew its liveness record after you ask, which takes a few seconds.\n"
+      "It exits with 0 for yes, with 1 for no, and with 3 if it cannot tell. Every node that must\n"
+      "stay up has to renew its liveness record after you ask, which takes a few seconds.\n"
       "The answer comes from a running faultline-exporter (--exporter) or, with --url or a\n"
       "--cockroach flag, from the cluster itself, which takes longer with many ranges.\n"
-      "--output json: {answer: yes|no|unknown, reason, wait_for, note, conditions, impact}, as in\n"
-      "schema/impact.schema.json. --reserve needs an exporter, and adds reservation and kept.";
+      "--output json: {answer: yes|no|unknown, reason, wait_for, note, conditions, impact}.\n"
+      "schema/impact.schema.json describes impact, whose own answer is cannot_tell for unknown.\n"
+      "--reserve needs an exporter, and adds reservation and kept.";
   auto& group = program.add_group("can-i", "Ask before you do something to the cluster");
   add_question(program, group, "stop", "Say whether nodes can be stopped without an outage")
       .footer(of_stop);
   add_question(program, group, "restart", "The same as stop").footer(of_stop);
   add_question(program, group, "drain", "The same as stop").footer(of_stop);
-  add_question(program, group, "decommission", "Say whether the other nodes can hold every replica")
+  add_question(program, group, "decommission", "Say whether the other nodes can take every replica")
       .footer(
           "It exits with 0 for yes, with 1 for no, and with 3 if it cannot tell. The answer is\n"
           "based on the number of nodes and their free space, and lists what Faultline cannot "

@@ -38,7 +38,7 @@ Status consent(const std::vector<api::Plan>& plans, Paint paint, const Interrupt
   if (dangers.empty()) dangers = "chaosd does not say that it is allowed";
   const Error refused{ErrorCode::conflict, "nothing was injected: " + dangers};
   if (!can_ask()) return Error{refused.code, refused.message + "; " + otherwise};
-  if (is_agreed(text + "Inject it all the same?", interrupt)) return kDone;
+  if (is_agreed(text + "Inject it anyway?", interrupt)) return kDone;
   return refused;
 }
 

@@ -91,7 +91,7 @@ std::string demo_tour(const launch::DemoCluster& cluster, const launch::Wiring& 
       cluster.nodes_count >= kNodesToRebuild ? "lose-node-for-good" : "lose-one-node";
   const char* const too_few = cluster.nodes_count >= kNodesToRebuild
                                   ? ""
-                                  : "  These are too few nodes to rebuild every replica of a dead "
+                                  : "  These are too few nodes to re-replicate all data of a dead "
                                     "node. To see that, start\n"
                                     "  the demo with --nodes 6.\n";
   return "  " + std::to_string(cluster.nodes_count) +
@@ -197,7 +197,7 @@ Status stop_demo(const DemoFlags& flags) {
     if (!runs.empty()) run = runs.front();
   }
   if (!run || run->command != "demo") {
-    print_out("demo: nothing runs\n");
+    print_out("demo: nothing is running\n");
     return kDone;
   }
   (void)run->supervisor.send(SIGTERM);
@@ -261,7 +261,7 @@ void add_demo(Program& program) {
       });
   command
       .add_option("action", flags->action,
-                  "stop: end the running demo, or what remains of one that was killed")
+                  "stop: stop the running demo, or what remains of one that was killed")
       ->check(CLI::IsMember({"start", "stop"}));
   add_number_flag(command, "nodes", "How many nodes to simulate", {kDemoNodesLeast, kDemoNodesMost},
                   [flags](int count) { flags->nodes_count = count; })
@@ -273,15 +273,16 @@ void add_demo(Program& program) {
   add_port_flag(command, "prometheus-port", flags->prometheus_port);
   command
       .add_option("--enter-with", flags->enter_with,
-                  "In a container: what to put before the commands that the demo suggests")
+                  "In a container: a prefix for the commands that the demo suggests, such as "
+                  "docker exec NAME")
       ->envname("FAULTLINE_DEMO_ENTER_WITH")
       ->type_name("COMMAND");
   command.footer(
       "This starts simulated CockroachDB nodes, the exporter, chaosd and the web UI on this\n"
       "machine, where other commands find them without flags. It needs neither root nor Docker.\n"
       "A daemon that dies is restarted, but a node is not. The cluster declares a node dead after\n"
-      "45 s, or after 5 minutes with --alert-rules. With six nodes or more, all its replicas are\n"
-      "then rebuilt on the others.\n"
+      "45 s, or after 5 minutes with --alert-rules. With six nodes or more, all its data is\n"
+      "then re-replicated to the others.\n"
       "It exits with 0 when you stop it, and with 1 if it could not start.");
 }
 

@@ -69,8 +69,8 @@ std::vector<Check> check_access(client::ExporterClient& exporter) {
 std::vector<Check> check_gate(client::ExporterClient& exporter) {
   const auto gate = exporter.gate();
   if (!gate && gate.error().code != ErrorCode::not_found)
-    return {
-        {Finding::problem, "cannot tell whether the gate protects: " + gate.error().message, ""}};
+    return {{Finding::problem,
+             "cannot tell whether the gate protects the nodes: " + gate.error().message, ""}};
   if (!gate || gate->mode == "off") return {};
   std::vector<Check> checks;
   for (const auto& [kind, sentence] : gate->problems) {
@@ -327,7 +327,7 @@ void add_doctor(Program& program) {
                   [flags, given](Session& session) { return run_doctor(session, *flags, *given); });
   auto* const path = command.add_option_function<std::string>(
       "--capture", [given](const std::string& text) { given->path = text; },
-      "First save what the nodes answer, with names replaced, for a bug report; needs --url");
+      "First save the nodes' responses, with names replaced, for a bug report; needs --url");
   auto* const duration = command.add_option_function<std::string>(
       "--for", [given](const std::string& text) { given->duration = text; },
       "How long to capture, such as 10m for a restart; otherwise about 15 s");
@@ -335,11 +335,10 @@ void add_doctor(Program& program) {
   flags->add_to(command);
   command.footer(
       "It checks that the daemons reach each other, whether the guard and the probe are on,\n"
-      "which kinds of fault work, and that no fault hangs.\n"
+      "which kinds of fault work, and that no fault is overdue.\n"
       "With --url or a --cockroach flag, it checks only the cluster, and also tests each\n"
-      "assumption that a yes of can-i rests on. That only reads, and takes under a minute.\n"
-      "It exits with 1 if it finds a problem or an assumption does not hold, and otherwise with "
-      "0.\n"
+      "assumption that can-i relies on. That only reads, and takes under a minute.\n"
+      "It exits with 1 if it finds a problem or an assumption is false, and otherwise with 0.\n"
       "--output json: {checks: [{result: ok|warning|problem, sentence, advice}], assumptions:\n"
       "[{name, result: holds|does_not_hold|cannot_be_tested, sentence}]}.");
 }

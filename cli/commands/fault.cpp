@@ -66,7 +66,7 @@ int follow(Session& session, Interrupt& interrupt, ReceivedFaults faults, const 
   if (outcome.end == ChaosWatch::End::done) return code_for(faults);
   return fail(kNotReverted, "the fault may still be in effect" +
                                 (outcome.trouble.empty() ? "" : ": " + outcome.trouble) +
-                                "; run `faultline heal` when chaosd answers");
+                                "; run `faultline heal` when chaosd responds");
 }
 
 int inject(Session& session, const Request& request) {
@@ -78,8 +78,8 @@ int inject(Session& session, const Request& request) {
   Interrupt interrupt;
   if (needs_consent(planned->plan)) {
     if (!request.yes) {
-      const auto agreed = consent({planned->plan}, session.paint(), interrupt,
-                                  "add --yes to inject it all the same");
+      const auto agreed =
+          consent({planned->plan}, session.paint(), interrupt, "add --yes to inject it anyway");
       if (interrupt.seen()) return fail(kInterrupted, "interrupted; nothing was injected");
       if (!agreed) return fail(agreed.error());
     }
@@ -91,25 +91,25 @@ int inject(Session& session, const Request& request) {
   const auto answer = session.chaosd().inject(planned->order);
   if (answer) return follow(session, interrupt, *answer, request);
   if (answer.error().code != ErrorCode::timeout) return fail(in_terms_of_flags(answer.error()));
-  return fail(kNotReverted, answer.error().message +
-                                "; the fault may be injected all the same, see `faultline status`");
+  return fail(kNotReverted,
+              answer.error().message + "; the fault may still be injected, see `faultline status`");
 }
 
 }  // namespace
 
 void add_fault(Program& program) {
   const auto request = std::make_shared<Request>();
-  auto& command = program.add("fault", "Inject a fault, which ends by itself",
+  auto& command = program.add("fault", "Inject a fault, which ends automatically",
                               [request](Session& session) { return inject(session, *request); });
   add_fault_flags(command, request->wish);
-  command.add_flag("--yes", request->yes, "Do not ask, even if ranges lose their quorum");
+  command.add_flag("--yes", request->yes, "Do not ask, even if ranges lose quorum");
   command.add_flag("--wait", request->wait, "Wait until the fault is reverted");
   command.footer(
       fault_kinds_text() +
       "The command returns once the fault is active, and chaosd reverts the fault at its\n"
       "deadline. If you press Ctrl-C before the command returns, it is reverted at once.\n"
       "It exits with 1 if the fault could not be injected or had no effect, with 3 if it was\n"
-      "refused, and with 4 if it may not be reverted, or its node did not come back.\n"
+      "refused, and with 4 if it may still be active, or its node did not come back.\n"
       "--output json: {faults: [FaultRecord]} as in schema/chaos-api.yaml.");
 }
 

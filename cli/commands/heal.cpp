@@ -91,7 +91,7 @@ int await_reverted(Session& session, const Interrupt& interrupt, ReceivedFaults 
       if (std::ranges::none_of(faults, &api::Fault::has_lost_node)) return kOk;
       return fail(kNotReverted, "a node has not come back; its fault stays open until it does");
     case ChaosWatch::End::interrupted:
-      return fail(kInterrupted, "interrupted; chaosd goes on reverting, see `faultline status`");
+      return fail(kInterrupted, "interrupted; chaosd continues to revert, see `faultline status`");
     case ChaosWatch::End::late: break;
   }
   return fail(kNotReverted, "not everything was reverted within 60 s" +

@@ -66,8 +66,8 @@ Result<Made> read_any(const std::string& path, const std::string& id) {
   if (!ending) return wrong(ending.error());
   if (!made)
     return wrong({ErrorCode::invalid,
-                  made.error().message + (ending->whole ? "" : "; it is cut off or damaged")});
-  if (!ending->whole) warn(path + " is cut off or damaged; it was read as far as possible");
+                  made.error().message + (ending->whole ? "" : "; it is truncated or damaged")});
+  if (!ending->whole) warn(path + " is truncated or damaged; it was read as far as possible");
   return Made{std::move(made).value(), *reader};
 }
 

@@ -155,8 +155,8 @@ Result<RestartSummary> restart_nodes(Session& session, ClusterSource& cluster,
   terminal.say(choice_text(chosen, flags));
   if (*exporter == nullptr) {
     terminal.say(
-        "There is no exporter that answers for this cluster, so reservations are neither made nor "
-        "seen. Stop no other node meanwhile, or give --exporter.");
+        "No exporter for this cluster responds, so reservations are neither made nor seen. Do not "
+        "stop other nodes meanwhile, or give --exporter.");
   }
   if (!flags.is_dry) {
     const auto listing =
@@ -252,7 +252,7 @@ void add_rolling_restart(Program& program) {
   command
       .add_option_function<std::string>(
           "--started-before", take_time,
-          "Go on with an interrupted run, which has printed this time")
+          "Resume an interrupted rolling restart, with the time that it printed")
       ->type_name("TIME");
   add_duration(command, "--wait", flags->options.rules.wait,
                "How long to wait until a batch can stop, and until it has caught up")
@@ -263,9 +263,10 @@ void add_rolling_restart(Program& program) {
   add_duration(command, "--pause", flags->options.pause,
                "Watch the nodes for this long between batches, and stop if one goes down");
   add_duration(command, "--stable", flags->options.stable,
-               "How long can-i must say yes before each batch");
-  command.add_flag("--reboot", flags->options.rules.reboots,
-                   "Your command reboots the machine: it may exit with 255, and act later");
+               "How long each batch must stay safe to stop before it is restarted");
+  command.add_flag(
+      "--reboot", flags->options.rules.reboots,
+      "Your command reboots the machine: it may exit with 255, and the reboot may begin later");
   flags->direct.add_to(command);
   command.footer(
       "Your command follows --, and runs without a shell.\n"

@@ -264,13 +264,14 @@ void add_run(Program& program) {
   add_locality(command, request->locality,
                "Break this zone or region in place of the scenario's, such as region=eu");
   command
-      .add_option("--pages", request->pages,
-                  "In an alert drill: the alerts that page somebody, such as severity=warning. Can "
-                  "be repeated")
+      .add_option(
+          "--pages", request->pages,
+          "In an alert drill: which alerts count as paging alerts, such as severity=warning. Can "
+          "be repeated")
       ->type_name("LABEL=VALUE")
       ->delimiter(',')
       ->allow_extra_args(false);
-  command.add_flag("--yes", request->options.yes, "Do not ask, even if ranges lose their quorum");
+  command.add_flag("--yes", request->options.yes, "Do not ask, even if ranges lose quorum");
   command.add_flag("--allow-commands", request->allow_commands,
                    "Let scenarios run their workload and commands on this machine");
   command.add_flag("--dry-run", request->dry_run,

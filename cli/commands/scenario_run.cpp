@@ -137,7 +137,7 @@ RunEnd ScenarioRunner::dry_run(const Scenario& scenario) {
     asks = asks || needs_consent(*step.plan);
   }
   if (asks && !scenario.accept.empty()) {
-    text += "\nThe scenario consents to " + listed(scenario.accept) + ".\n";
+    text += "\nThe scenario accepts " + listed(scenario.accept) + ".\n";
   }
   if (const auto state = session_.exporter().state()) {
     const auto why = why_not_steady(scenario, *state);
@@ -227,7 +227,7 @@ Status ScenarioRunner::agree(const Scenario& scenario, const std::vector<api::Pl
   const auto by_scenario = [&](const auto& plan) { return is_accepted(plan, scenario.accept); };
   if (options_.yes || std::ranges::all_of(plans, by_scenario)) return kDone;
   return consent(plans, session_.paint(), interrupt_,
-                 "add `accept` to " + scenario.path + ", or --yes, to run it all the same");
+                 "add `accept` to " + scenario.path + ", or --yes, to run it anyway");
 }
 
 Result<client::Received<ClusterSnapshot>> ScenarioRunner::await_steady(const Scenario& scenario) {
@@ -345,10 +345,10 @@ RunEnd ScenarioRunner::run_faults(const Scenario& scenario, workload::WorkloadRu
   if (!created) {
     const Error& error = created.error();
     if (error.code == ErrorCode::timeout) {
-      return failed(result, kNotReverted,
-                    error.message +
-                        "; it may run all the same: see `faultline status`, or run "
-                        "`faultline heal`");
+      return failed(
+          result, kNotReverted,
+          error.message +
+              "; it may still be running: see `faultline status`, or run `faultline heal`");
     }
     if (interrupt_.seen()) return failed(result, kInterrupted, "interrupted; nothing was broken");
     return failed(result, exit_code_of(error), error.message);
@@ -366,7 +366,7 @@ RunEnd ScenarioRunner::run_faults(const Scenario& scenario, workload::WorkloadRu
       return with_report_so_far(result, created->id + ".1", trial);
     case ChaosWatch::End::late:
       return failed(result, kNotReverted,
-                    "a fault may not be reverted" +
+                    "a fault may still be active" +
                         (outcome.trouble.empty() ? "" : ": " + outcome.trouble) +
                         "; run `faultline heal`");
     case ChaosWatch::End::done: break;
@@ -387,7 +387,7 @@ RunEnd ScenarioRunner::revert(const RunEnd& result, api::ExperimentRecord& exper
       return failed(result, kInterrupted, "interrupted; every fault is reverted");
     case ChaosWatch::End::interrupted:
       return failed(result, kInterrupted,
-                    "interrupted; chaosd goes on reverting, see `faultline status`");
+                    "interrupted; chaosd continues to revert, see `faultline status`");
     case ChaosWatch::End::late: break;
   }
   return failed(result, kNotReverted,
@@ -414,7 +414,7 @@ RunEnd ScenarioRunner::conclude(RunEnd result, const api::Experiment& experiment
   }
   if (!report) {
     const auto from = last.started_at.value_or(WallTime{});
-    const auto sentence = "nothing is known of the whole run, from +0 s to " +
+    const auto sentence = "nothing is known about the run, from +0 s to " +
                           report::offset_text(took) + ": " + report.error().message;
     result.unseen = {{from, from + took, UnseenPart::everything, sentence}};
     return failed(result, kCouldNotRun, "cannot tell: " + sentence);

@@ -101,9 +101,8 @@ void add_scenarios(Program& program) {
   show.footer("--output json: {file, text}.");
   command.footer(
       "Nothing is broken. To write your own, start from `faultline scenarios show NAME`.\n"
-      "--output json: {scenarios: [{name, file, title, can_run, reason}], trouble}; can_run "
-      "is\n"
-      "null if the daemons do not answer.");
+      "--output json: {scenarios: [{name, file, title, can_run, reason}], trouble}; can_run is\n"
+      "null if the daemons do not respond.");
 }
 
 }  // namespace faultline::cli

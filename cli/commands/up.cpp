@@ -58,7 +58,7 @@ Status agree_to_list(const Interrupt& interrupt) {
         ErrorCode::invalid,
         "there is no terminal to ask on; add --yes to let Faultline break these containers"};
   }
-  if (is_agreed("Go on?", interrupt)) return kDone;
+  if (is_agreed("Continue?", interrupt)) return kDone;
   return Error{ErrorCode::conflict, "nothing was started"};
 }
 
@@ -85,7 +85,7 @@ Result<std::string> provide_helper_image(const Installation& installation,
   if (!image) return image.error();
   const std::string name = image->own_name();
   if (image->is_on(engine, name)) return name;
-  print_out("Building the image " + name + " for network and disk faults.\n");
+  print_out("Building the image " + name + " for network, disk and client faults.\n");
   if (auto built = image->build(engine, name); !built) return built.error();
   return name;
 }
@@ -115,7 +115,7 @@ Result<Attachment> attach_containers(const UpFlags& flags, const std::string& fo
   }
   print_out(discovery_text(*found));
   if (flags.probe) {
-    print_out("The probe will write to a database of its own; --no-probe turns it off.\n");
+    print_out("Test writes will go to a separate database; --no-probe turns them off.\n");
   }
   if (auto agreed = flags.yes ? Status{kDone} : agree_to_list(interrupt); !agreed) {
     return agreed.error();
@@ -130,7 +130,8 @@ Result<Attachment> attach_containers(const UpFlags& flags, const std::string& fo
     attached.chaosd_arguments.push_back("--docker.helper-image=" + *image);
     attached.has_helper = true;
   } else {
-    print_out(printable("There is no image for network and disk faults: " + image.error().message) +
+    print_out(printable("There is no image for network, disk and client faults: " +
+                        image.error().message) +
               ".\nThe other faults work.\n");
   }
   if (auto written = attached.names->step(); !written) return written.error();
@@ -167,7 +168,7 @@ void print_addresses(const launch::RunRecord& run, const launch::Wiring& wiring,
         "  It only watches. To inject faults, start it with --containers or --compose-project.\n";
   }
   if (!flags.probe) {
-    text += "  --probe would measure what clients see; it writes to a database of its own.\n";
+    text += "  --probe would measure what clients see; it writes to a separate database.\n";
   }
   text += "  Ask:      " + command + " status\n";
   if (!wiring.chaosd_program.empty()) {
@@ -241,7 +242,7 @@ int run_up(UpFlags& flags) {
     return fail(kNotReverted, "a fault of the last run may still be in effect (" +
                                   status.error().message + "); see " +
                                   supervisor.folder().file("chaosd.log") +
-                                  " and start again, or start afresh with another --dir");
+                                  " and start again, or start fresh with another --dir");
   }
 
   const auto chaosd =
@@ -322,9 +323,9 @@ void add_up(Program& program) {
   auto& command = program.add_offline("up", "Run Faultline for your own cluster, until Ctrl-C",
                                       [flags] { return run_up(*flags); });
   flags->cluster.add_cluster_to(command, "The cluster");
-  command.add_flag("--probe", flags->probe,
-                   "Measure what clients see: write and read through every node, in a database "
-                   "of its own");
+  command.add_flag(
+      "--probe", flags->probe,
+      "Measure what clients see: write and read through every node, in a separate database");
   command
       .add_flag("--no-probe", flags->no_probe,
                 "Turn off the test writes, which are on by default with containers")
@@ -344,7 +345,8 @@ void add_up(Program& program) {
 
 void add_helper_image(Program& program) {
   program
-      .add_offline("helper-image", "Build the image that chaosd needs for network and disk faults",
+      .add_offline("helper-image",
+                   "Build the image that chaosd needs for network, disk and client faults",
                    build_helper_image)
       .footer(
           "It is made of the installed faultline-nethold, on the Engine that `docker` uses; "

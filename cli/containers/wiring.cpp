@@ -40,9 +40,11 @@ std::string cost_of_published_ports(const Discovery& found) {
       "Docker, so published ports are used.\n";
   if (hidden.empty()) return text;
   return text + "Without a published SQL port: " + listed(hidden) +
-         ".\nOf these, only what the other nodes say is known: no metrics, no writes of the probe. "
-         "While the\nnodes with a port are down or cut off, nothing is seen, and a report says "
-         "\"cannot tell\".\nPublish the SQL and HTTP port of each node to see everything.\n";
+         ".\n"
+         "Of these, only what the other nodes say is known: no metrics, no test writes. While the\n"
+         "nodes with a port are down or isolated, nothing is seen, and a report says \"cannot "
+         "tell\".\n"
+         "Publish the SQL and HTTP port of each node to see everything.\n";
 }
 
 /// Returns the container's address in its chosen network, or, if it came later, in another node's.

@@ -164,7 +164,7 @@ Tested test_gauges_on_pages(const Answers& answers) {
   if (unread.empty() && std::ranges::any_of(snapshot->nodes, observe::may_be_up))
     return {Outcome::holds, ""};
   return {Outcome::cannot_be_tested,
-          "no page was read" + (unread.empty() ? "" : " of " + node_names(unread)),
+          "no metrics were read" + (unread.empty() ? "" : " of " + node_names(unread)),
           basis->looks.pages_missing || basis->gauges.first_pages_due};
 }
 
@@ -189,7 +189,7 @@ Tested test_gauges_in_sql(const Answers& answers) {
       return {Outcome::does_not_hold, std::move(why)};
   }
   if (!status->part->nodes.empty()) return {Outcome::holds, ""};
-  return {Outcome::cannot_be_tested, "no node has written its status lately"};
+  return {Outcome::cannot_be_tested, "no node has written its status recently"};
 }
 
 /// Tests how long liveness records last. A record that lasts longer than assumed would seem newer
@@ -206,7 +206,7 @@ Tested test_liveness_pace(const Answers& answers) {
     const auto* view = observe::find_node(answers.now.snapshot->nodes, node.id);
     const auto assumed = observe::record_holds(view != nullptr ? view->version : "");
     if (holds_most > assumed + timings::kClockOffsetMax) {
-      return {Outcome::does_not_hold, "a record of " + name + " holds for " +
+      return {Outcome::does_not_hold, "a record of " + name + " is valid for " +
                                           report::duration(holds_most) + ", and not for " +
                                           report::duration(assumed)};
     }
@@ -221,7 +221,7 @@ Tested test_liveness_pace(const Answers& answers) {
     }
   }
   if (late) return *late;
-  if (apart_most.count() == 0) return {Outcome::cannot_be_tested, "no record holds"};
+  if (apart_most.count() == 0) return {Outcome::cannot_be_tested, "no liveness record is valid"};
   return {Outcome::holds, "every " + report::duration(apart_most)};
 }
 
@@ -242,7 +242,7 @@ Tested test_breakers(const Answers& answers) {
     return {Outcome::does_not_hold,
             nodes_with_verb(tripped, "counts", "count") + " a tripped breaker"};
   if (unread.empty()) return {Outcome::holds, ""};
-  return {Outcome::cannot_be_tested, "that gauge was not read of " + node_names(unread)};
+  return {Outcome::cannot_be_tested, "that gauge was not read from " + node_names(unread)};
 }
 
 Tested test_leaders(const Answers& answers) {
@@ -290,8 +290,9 @@ constexpr auto kAssumptionTests = std::to_array<AssumptionTest>({
     {"gauges_in_sql", "every Raft metric can be read over SQL", test_gauges_in_sql},
     {"liveness_pace", "every node renews its liveness record at the assumed pace",
      test_liveness_pace},
-    {"breakers", "no replica's circuit breaker is tripped at rest", test_breakers},
-    {"raft_leaders", "every range has a Raft leader at rest", test_leaders},
+    {"breakers", "no replica's circuit breaker is tripped while the cluster is stable",
+     test_breakers},
+    {"raft_leaders", "every range has a Raft leader while the cluster is stable", test_leaders},
     {"finalization_settings", "the settings that finalize an upgrade can be read",
      test_finalization_settings},
 });
@@ -314,8 +315,8 @@ Assumption test_question(ClusterSource& cluster, const ClusterSnapshot& state) {
 constexpr const char* kNeedsUrl = "that needs --url";
 
 std::string_view words_of(Outcome outcome) {
-  if (outcome == Outcome::holds) return "holds";
-  return outcome == Outcome::does_not_hold ? "does not hold" : "cannot be tested here";
+  if (outcome == Outcome::holds) return "passed";
+  return outcome == Outcome::does_not_hold ? "failed" : "cannot be tested here";
 }
 
 std::string sentence_of(const Assumption& one) {
@@ -376,15 +377,15 @@ std::vector<Check> check_assumptions(const std::vector<Assumption>& assumptions,
   const auto broken = std::ranges::count(assumptions, Outcome::does_not_hold, &Assumption::outcome);
   if (broken > 0) {
     checks.push_back({Finding::problem,
-                      counted(broken, "assumption") + (broken == 1 ? " does" : " do") +
-                          " not hold, so a yes may be wrong or never come",
+                      counted(broken, "assumption") + (broken == 1 ? " is" : " are") +
+                          " false, so `can-i` may approve an unsafe stop, or never approve one",
                       "if the cluster is healthy, " + send});
   }
   return checks;
 }
 
 std::string assumptions_text(const std::vector<Assumption>& assumptions, Paint paint) {
-  std::vector<std::vector<Cell>> rows{{{"RESULT"}, {"WHAT A YES ASSUMES"}}};
+  std::vector<std::vector<Cell>> rows{{{"RESULT"}, {"WHAT CAN-I ASSUMES"}}};
   for (const auto& one : assumptions) {
     if (one.detail == kNeedsUrl) continue;
     const auto other = one.outcome == Outcome::does_not_hold ? Tone::bad : Tone::faint;

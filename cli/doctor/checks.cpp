@@ -91,7 +91,8 @@ Check check_node(const ClusterSnapshot& state, const NodeView& node, const Setup
   }
   if (status == NodeCode::unknown && !is_reached) {
     return {Finding::problem, seen,
-            "check the network first; if the way to the cluster is slow, give a longer --timeout"};
+            "check the network first; if the connection to the cluster is slow, give a longer "
+            "--timeout"};
   }
   const bool has_failed =
       node.status.gone &&
@@ -102,7 +103,7 @@ Check check_node(const ClusterSnapshot& state, const NodeView& node, const Setup
     return {finding, seen, judge::running_text(step->step)};
   return {finding, seen,
           has_failed ? "follow the steps of `faultline status`"
-                     : "wait some seconds; if it stays, read the log of " + name};
+                     : "wait a few seconds; if it persists, read the log of " + name};
 }
 
 std::vector<Check> check_versions(const ClusterSnapshot& state) {
@@ -135,7 +136,7 @@ std::vector<Check> check_setup(const ClusterSnapshot& state) {
 
 /// What does not work without the source.
 std::string lost_without(const std::string& source) {
-  if (source == "process") return "whether processes answer";
+  if (source == "process") return "whether processes respond";
   if (source == "metrics") return "ranges and leases by node, and the load of clients";
   if (source == "gossip") return "which nodes are live";
   if (source == "placement") return "`can-i stop`, the plans of faults, and ranges without quorum";
@@ -143,7 +144,7 @@ std::string lost_without(const std::string& source) {
   if (source == "cluster_log") return "the cluster's own events";
   if (source == "containers") return "containers and faults";
   if (source == "alerts") return "whether an outage makes your alerts fire";
-  if (source == "probe") return "what clients go through, and whether writes are lost";
+  if (source == "probe") return "what clients experience, and whether writes are lost";
   return "what it reads";
 }
 
@@ -165,11 +166,12 @@ Check check_source(const SourceHealth& source) {
 Check check_tables(const TableChecks& tables) {
   if (!tables.disagreement.empty()) {
     return {Finding::problem, "measurement and computation disagree: " + tables.disagreement,
-            "stop no node, and save `faultline doctor --url URL --capture FILE` for a bug report"};
+            "do not stop any node, and save `faultline doctor --url URL --capture FILE` for a bug "
+            "report"};
   }
   if (tables.problem.empty()) return {Finding::ok, lower(tables.sentence), ""};
   return {Finding::warning, lower(tables.sentence) + ": " + tables.problem,
-          "whether a table is available is only computed while it is not measured"};
+          "without table checks, availability is only computed from replica placement"};
 }
 
 /// One line for each reason, with the kinds of fault that it keeps from running.
@@ -213,7 +215,7 @@ Check check_probe(const ClusterSnapshot& state, bool has_chaosd, const SetupAdvi
   for (const auto& source : state.sources) {
     if (source.name != "probe") continue;
     return {Finding::warning, "the probe is on, and has not begun to write",
-            "it needs a node that answers, a login and its grants"};
+            "it needs a node that responds, a login and its grants"};
   }
   return {has_chaosd ? Finding::warning : Finding::ok,
           "the probe is off: lost writes are not counted, and scenarios that ask for them are "
@@ -225,7 +227,7 @@ Check check_exporter_follows(const ClusterSnapshot& state, const SetupAdvice& ad
   for (const auto& source : state.sources) {
     if (source.name != "containers") continue;
     if (source.ok) return {Finding::ok, "the exporter follows chaosd", ""};
-    return {Finding::warning, "chaosd answers here, but not to the exporter",
+    return {Finding::warning, "chaosd responds here, but not to the exporter",
             "check the exporter's --chaosd.address and --chaosd.token-file"};
   }
   return {Finding::warning, "the exporter does not follow chaosd: faults get no report",
@@ -241,7 +243,8 @@ std::vector<Check> check_targets_are_nodes(const ClusterSnapshot& state,
   }
   if (targets.empty()) return {};  // check_targets reports that case.
   if (matched.empty()) {
-    return {{Finding::warning, "chaosd knows the node of no target: no plan can be judged",
+    return {{Finding::warning,
+             "chaosd does not know the node id of any target, so no plan can be evaluated",
              "start chaosd with --exporter.address; if it has that, check that the targets' names "
              "are the hosts that the nodes advertise"}};
   }
@@ -320,20 +323,20 @@ std::vector<Check> check_chaosd(const Result<api::Capabilities>& capabilities,
                  std::string{advice.chaosd}}};
   }
   const auto& able = *capabilities;
-  std::vector<Check> checks{{Finding::ok, "chaosd answers", ""}};
+  std::vector<Check> checks{{Finding::ok, "chaosd responds", ""}};
   const auto runtime = "its runtime " + able.runtime.spelling;
   const auto& detail = able.runtime_detail;
   if (able.runtime_ok) {
-    checks.push_back({Finding::ok, runtime + " answers: " + detail, ""});
+    checks.push_back({Finding::ok, runtime + " responds: " + detail, ""});
   } else {
-    checks.push_back({Finding::problem, runtime + " does not answer: " + detail,
+    checks.push_back({Finding::problem, runtime + " does not respond: " + detail,
                       "start it, or check chaosd's --docker.host or --kubernetes.config, and its "
                       "permission to use it"});
   }
   for (const auto& host : able.hosts) {
     if (host.ok) continue;
     checks.push_back({Finding::warning,
-                      "Docker host " + host.name + " does not answer: " + host.detail,
+                      "Docker host " + host.name + " does not respond: " + host.detail,
                       "its targets cannot be broken or reverted until it does"});
   }
   for (auto& check : check_fault_kinds(able)) checks.push_back(std::move(check));
@@ -341,7 +344,7 @@ std::vector<Check> check_chaosd(const Result<api::Capabilities>& capabilities,
     checks.push_back({Finding::ok, "the guard asks before quorum is lost", ""});
   } else {
     checks.push_back({Finding::warning,
-                      "the guard is " + able.guard.spelling + ": faults may cost quorum",
+                      "the guard is " + able.guard.spelling + ": faults may cause a loss of quorum",
                       "start chaosd with --exporter.address and --guard=enforce"});
   }
   if (const auto& mode = able.mode; mode != "normal") {
@@ -383,7 +386,7 @@ std::vector<Check> check_faults(const std::vector<api::Fault>& faults) {
       // As is any pod that takes some seconds to start. chaosd decides when that has failed.
       checks.push_back({Finding::warning,
                         name + " is past its deadline, and still " + fault.state.spelling,
-                        "wait some seconds; if it stays, read chaosd's log"});
+                        "wait a few seconds; if it persists, read chaosd's log"});
     }
   }
   return checks;
@@ -467,12 +470,12 @@ std::vector<Check> check_stores(const ClusterSnapshot& state) {
   for (const auto& store : state.cluster.missing_stores) {
     const auto id = store.node;
     const auto node = id ? node_name(*id) : "its node";
-    checks.push_back(
-        {Finding::problem,
-         "store " + std::to_string(store.id.value) + (id ? " of " + node : "") +
-             " is missing, and ranges have replicas on it",
-         "restart " + node +
-             " with all its --store flags, or stop no node until those replicas are replaced"});
+    checks.push_back({Finding::problem,
+                      "store " + std::to_string(store.id.value) + (id ? " of " + node : "") +
+                          " is missing, and ranges have replicas on it",
+                      "restart " + node +
+                          " with all its --store flags, or do not stop any node until those "
+                          "replicas are replaced"});
   }
   // The computed verdict is valid only if every replica is on a known store, so none is missing.
   if (!checks.empty() || state.verdict.computed.valid) return checks;
@@ -507,7 +510,7 @@ bool are_tables_named(const Ranges& ranges) {
 Check missing_table_names() {
   return {Finding::warning,
           "some table names cannot be read, so answers show ids and `survival --database` may not "
-          "answer",
+          "be able to tell",
           "unless those tables were dropped, grant the user CONNECT on each database, or "
           "VIEWSYSTEMTABLE"};
 }

@@ -26,7 +26,7 @@ struct SetupAdvice {
 inline constexpr SetupAdvice kOnMachines{
     .chaosd = "`faultline up --containers 'NAME*'` starts one",
     .targets =
-        "start `faultline up --containers 'NAME*'` anew, or give each node's container the label "
+        "restart `faultline up --containers 'NAME*'`, or give each node's container the label "
         "io.faultline.target=true (chaosd's --docker.label; for processes --process.file, for pods "
         "--kubernetes.label)",
     .probe = "add --probe to `faultline up`, or --collector.probe to the exporter",

@@ -264,12 +264,13 @@ std::optional<std::string> demo_advice(const Ranges& ranges, int nodes_count,
       std::ranges::max_element(tables, {}, [](const auto& one) { return one.second; });
   if (most == tables.end()) return std::nullopt;
   return fmt::format(
-      "\n  The replicas are in place. In the web UI:\n"
-      "    1. Kill {0}. Some seconds later the cluster notices. No range loses its quorum.\n"
-      "    2. Kill {1} before {0} is declared dead. Ranges with replicas on both lose their "
-      "quorum.\n"
+      "\n"
+      "  The replicas are in place. In the web UI:\n"
+      "    1. Kill {0}. A few seconds later the cluster notices. No range loses quorum.\n"
+      "    2. Kill {1} before {0} is declared dead. Ranges with replicas on both lose quorum.\n"
       "    3. Start {0}. Quorum is back in seconds. Every fault also ends at its deadline.\n"
-      "  Ask:      {2} can-i stop {0} {1}\n\n",
+      "  Ask:      {2} can-i stop {0} {1}\n"
+      "\n",
       node_name(most->first.first), node_name(most->first.second), command);
 }
 

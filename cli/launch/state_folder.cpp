@@ -28,7 +28,7 @@ constexpr std::chrono::seconds kJanitorPatience{60};
 Status check_not_running(const std::string& folder) {
   const auto run = run_in(folder);
   if (!run || !run->supervisor.is_running()) return kDone;
-  const auto where = " runs already (pid " + std::to_string(run->supervisor.pid) + ", " +
+  const auto where = " is already running (pid " + std::to_string(run->supervisor.pid) + ", " +
                      run->page_url() + "): stop it with Ctrl-C there";
   if (run->command == "demo") {
     return Error{ErrorCode::conflict, "a demo" + where + " or with `faultline demo stop`"};
@@ -117,7 +117,8 @@ Result<std::unique_ptr<StateFolder>> StateFolder::open(RunRecord run, bool is_te
   if (!lock) return lock.error();
   std::error_code error;
   run.folder = std::filesystem::canonical(run.folder, error);
-  if (error) return Error{ErrorCode::unavailable, "the state folder is gone: " + error.message()};
+  if (error)
+    return Error{ErrorCode::unavailable, "the state folder was removed: " + error.message()};
   if (const auto earlier = run_in(run.folder)) end_processes_of(*earlier, run.folder, true);
   run.supervisor = *self;
   std::unique_ptr<StateFolder> folder{

@@ -130,7 +130,7 @@ void Supervisor::restart_ended() {
     } else if (steady_now() >= *one.restart_at) {
       one.restart_at.reset();
       const auto launched = launch(one);
-      if (one.pid != 0) tell(one.child.name + " runs again, pid " + std::to_string(one.pid));
+      if (one.pid != 0) tell(one.child.name + " is running again, pid " + std::to_string(one.pid));
       if (one.pid == 0) why = launched.error().message;
     }
     if (why.empty()) continue;

@@ -31,7 +31,7 @@ constexpr std::string_view kOther = "Other commands";
 
 constexpr auto kGuides = std::to_array<Guide>({
     {"demo", kStart, "demo\ndemo --nodes 6"},
-    {"up", kStart, "up --url \"$URL\"\nup --containers"},
+    {"up", kStart, "up --url \"$URL\"\nup --containers 'roach*'"},
     {"status", kWatch, "status\nstatus --watch\nstatus --json"},
     {"doctor", kWatch, "doctor\ndoctor --url \"$URL\""},
     {"can-i", kAsk, "can-i stop n3\ncan-i decommission n4"},

@@ -76,7 +76,7 @@ Error Installation::missing(const std::filesystem::path& path, std::string_view 
     return {ErrorCode::not_found, "cannot find the other parts of Faultline: mount /proc"};
   }
   std::error_code ignored;
-  std::string remedy = "unpack the whole archive of Faultline, or run `make install` again";
+  std::string remedy = "unpack the entire archive of Faultline, or run `make install` again";
   if (prefix_ == "/usr") remedy = "install the package " + std::string{package};
   if (std::filesystem::exists(prefix_ / "CMakeCache.txt", ignored)) {
     remedy = path.filename() == "faultline-nethold" ? "`make helper` builds it"

@@ -26,9 +26,9 @@ constexpr const char* kExitCodes = R"(Exit codes:
   0    done; the answer is yes
   1    the answer is no, or something is wrong
   2    invalid input
-  3    could not run: a daemon does not answer or refuses, the answer is
+  3    could not run: a daemon does not respond or refuses, the answer is
        unknown, or the output cannot be written
-  4    a fault may not be reverted
+  4    a fault may still be active
   130  interrupted with Ctrl-C
 
 Settings come from flags, then the environment, then ~/.config/faultline.yaml with lines such
@@ -129,9 +129,9 @@ Program::Program()
     app_.add_option(flag, value, help)->envname(variable)->type_name(type)->capture_default_str();
   };
   add_setting("--exporter", settings_.exporter, "URL",
-              "Where faultline-exporter answers: its own port, or Caddy's");
+              "Address of faultline-exporter: its own port, or the web UI's");
   add_setting("--chaosd", settings_.chaosd, "URL",
-              "Where faultline-chaosd answers: its own port, or Caddy's, which adds the token");
+              "Address of faultline-chaosd: its own port, or the web UI's, which adds the token");
   const auto add_login = [&](const std::string& flag, LoginSettings& login) {
     const auto variable = config::Options::environment_name(flag.substr(2));
     add_setting(flag + "-user", login.user, "NAME",
@@ -146,8 +146,7 @@ Program::Program()
               "File with a token for chaosd in its first line");
   add_setting("--exporter-token-file", settings_.exporter_token_file, "FILE",
               "File with a token for the exporter, to reserve and release nodes");
-  add_setting("--ca-file", settings_.ca_file, "FILE",
-              "Certificates that https URLs are checked with");
+  add_setting("--ca-file", settings_.ca_file, "FILE", "CA certificates for verifying https URLs");
   add_setting("--cert-file", settings_.cert_file, "FILE", "Client certificate for https URLs");
   add_setting("--key-file", settings_.key_file, "FILE", "Key of that certificate");
   app_.add_option("-o,--output", settings_.output, "Text for people, or JSON for programs")

@@ -13,7 +13,7 @@ namespace faultline::cli {
 namespace {
 
 /// Decommissioning a node that is down can cost a quorum, so it is never advised without asking.
-constexpr auto kIfLost = ". If a node is lost for good, ask `faultline can-i decommission`";
+constexpr auto kIfLost = ". If a node is permanently lost, ask `faultline can-i decommission`";
 
 std::string advice_without_restart(const RestartTracker::Node& node) {
   const auto name = node_name(node.course.id);
@@ -76,14 +76,14 @@ std::optional<Obstacle> obstacle_to_return(const RestartTracker& tracker, const 
   if (!catch_up.sentence.empty()) {
     return Obstacle{
         .reason = catch_up.sentence,
-        .advice = "Go on with a longer --wait, or see --catch-up.limit if that never ends"};
+        .advice = "Resume with a longer --wait, or see --catch-up.limit if that never ends"};
   }
   const auto watched = nodes_in_both(back, tracker.all_that([&](const Node& node) {
     return node.seen.is_serving && (now < node.course.watch_until || !node.course.served_after_end);
   }));
   if (watched.empty()) return Obstacle{nodes_with_verb(back, "is", "are") + " not ready"};
   return Obstacle{nodes_with_verb(watched, "is", "are") +
-                      " back, and watched for a while in case the command causes another stop",
+                      " back, and being watched in case the command causes another stop",
                   RestartResult::cannot_tell, Obstacle::Lasts::for_a_time};
 }
 
@@ -107,8 +107,8 @@ Obstacle obstacle_to_asking(const RestartTracker& tracker, const std::vector<Res
     if (reserved.empty()) continue;
     return {because(reserved, "it is", "they are") + " reserved by " + other.holder,
             RestartResult::failed, perhaps,
-            "Go on when that reservation has ended, or end it with `faultline release " + other.id +
-                "`"};
+            "Resume when that reservation has ended, or end it with `faultline release " +
+                other.id + "`"};
   }
   if (const auto reserved = nodes_in_both(left, held); !reserved.empty()) {
     return {because(reserved, "its", "their") + " batch is not back from the earlier run",
@@ -118,9 +118,9 @@ Obstacle obstacle_to_asking(const RestartTracker& tracker, const std::vector<Res
     return node.can_restart() && !node.seen.is_serving && now < node.left_alone_until;
   }));
   if (!watched.empty()) {
-    return {nodes_with_verb(watched, "does not serve, and is", "do not serve, and are") +
+    return {nodes_with_verb(watched, "is not serving, and is", "are not serving, and are") +
                 " left alone for " + duration_text(kCommandActsWithin) +
-                " in case somebody else is at work there",
+                " in case somebody else is working there",
             RestartResult::cannot_tell, for_a_time};
   }
   const auto down = nodes_in_both(left, tracker.all_that([](const Node& node) {
@@ -146,15 +146,16 @@ Obstacle obstacle_to_asking(const RestartTracker& tracker, const std::vector<Res
 
 std::string while_commands_run(const Obstacle& obstacle, const RestartTracker& tracker) {
   if (obstacle.result == RestartResult::interrupted) {
-    return with_note("Stopping when the running commands have ended; Ctrl-C again ends them now",
-                     obstacle.advice);
+    return with_note(
+        "Stopping when the running commands have finished; press Ctrl-C again to end them now",
+        obstacle.advice);
   }
   const auto running =
       nodes_in_both(tracker.in_state(RestartState::command_running),
                     tracker.all_that(std::not_fn(&RestartTracker::Node::has_stopped)));
   return with_note(
-      "Stopping when the running commands have ended, because " + obstacle.reason +
-          ". The yes may no longer hold. Bring back any other node that is down",
+      "Stopping when the running commands have finished, because " + obstacle.reason +
+          ". It may no longer be safe to stop. Bring back any other node that is down",
       running.empty()
           ? ""
           : "To keep " + node_names(running) +
@@ -170,13 +171,12 @@ std::string what_is_left(const RestartTracker& tracker,
   });
   if (!open.empty()) {
     text = node_names(open) +
-           " may still stop at any time, so stop no other node, and cancel the restart on the "
-           "machine if another is down";
+           " may still stop at any time, so do not stop another node, and cancel the restart on "
+           "the machine if another is down";
   }
   for (const auto id : tracker.in_state(RestartState::outcome_unknown)) {
     if (!tracker.node(id).is_drained()) continue;
-    text =
-        with_note(node_name(id) + " is drained, and a run that goes on repeats its command", text);
+    text = with_note(node_name(id) + " is drained, and a resumed run repeats its command", text);
   }
   for (const auto& id : reservations) {
     text.append(text.empty() ? "" : ". ").append("The reservation ").append(id);

@@ -140,7 +140,7 @@ void RestartTracker::see(const ClusterSnapshot& snapshot, const std::vector<Node
   if (!cluster_id_) cluster_id_ = cluster_id;
   if (cluster_id && cluster_id != cluster_id_) {
     fail("another cluster (" + *cluster_id +
-         ") answers now; check the address, and that the nodes have kept their stores");
+         ") responds now; check the address, and that the nodes have kept their stores");
     return;
   }
   catch_up_ = snapshot.healing.catch_up.state;
@@ -202,11 +202,11 @@ void RestartTracker::check_identity(Node& node, const NodeView& view,
   if (!node.is_chosen || node.seen.is_serving) return;
   if ((has_left || (is_leaving && !node.was_leaving)) && must_stay_reserved(node.course.state)) {
     fail(name + (has_left ? " has been" : " is being") +
-         " decommissioned during its restart; go on when its replicas have moved");
+         " decommissioned during its restart; resume when its replicas have moved");
   }
   if (const auto& why = view.process.reason; why.starts_with(sources::another_cluster_at(""))) {
     node.is_replaced = true;
-    fail(name + " is gone, and " + why + "; check its store and its --join before you go on");
+    fail(name + " is missing, and " + why + "; check its store and its --join before you resume");
   }
   const auto successor = std::ranges::find_if(snapshot.nodes, [&](const NodeView& other) {
     return nodes_.at(other.id).has_joined && has_replaced(claim_in(other), claim_in(view));
@@ -215,7 +215,7 @@ void RestartTracker::check_identity(Node& node, const NodeView& view,
     node.is_replaced = true;
     fail(name + " came back as the new node " + node_name(successor->id) +
          ", so it has lost its store; check that the command keeps the store, and decommission " +
-         name + " before you go on");
+         name + " before you resume");
   }
 }
 
@@ -229,7 +229,7 @@ void RestartTracker::check_bystander(const Node& node) {
   if (node.course.state == RestartState::done) {
     fail(what + " after it was done; see whether it crashed or was evicted");
   } else if (meant.empty()) {
-    fail(what + " although it was not its turn; find out why before you go on");
+    fail(what + " although it was not its turn; find out why before you resume");
   } else {
     fail(what + " while it was the turn of " + node_names(meant) +
          "; check that the command restarts the right node");

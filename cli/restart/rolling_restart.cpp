@@ -212,7 +212,7 @@ RollingRestart::Step RollingRestart::choose_batch() {
   if (tracker_.running() == before && can_restart && !reservations_.is_lost() &&
       host_.now() - answered <= kYesServesFor)
     return std::nullopt;
-  return Obstacle{"the cluster may have changed since the yes for " + node_names(batch)};
+  return Obstacle{"the cluster may have changed since the approval for " + node_names(batch)};
 }
 
 RollingRestart::Step RollingRestart::check_preconditions() {
@@ -223,7 +223,7 @@ RollingRestart::Step RollingRestart::check_preconditions() {
   return Obstacle{nodes_with_verb(other->nodes, "is", "are") +
                       " reserved for another rolling restart, by " + other->holder,
                   RestartResult::failed, Lasts::for_good,
-                  "Let it finish. If it has ended, go on with its --started-before, or run "
+                  "Let it finish. If it has ended, resume it with its --started-before, or run "
                   "`faultline release " +
                       other->id + "`"};
 }
@@ -324,8 +324,9 @@ RollingRestart::Step RollingRestart::get_yes() {
   const auto answer = answer_of(client::Received<Impact>{*impact, {}});
   steady_->hear(answer, asked, host_.now());
   if (!steady_->is_over()) {
-    return Obstacle{.reason = "the yes for " + node_names(planned_.front()) + " has not held for " +
-                              duration_text(options_.stable) + " yet (--stable)",
+    return Obstacle{.reason = "stopping " + node_names(planned_.front()) +
+                              " has not been safe for " + duration_text(options_.stable) +
+                              " yet (--stable)",
                     .is_yes = true};
   }
   progress_.say("Yes: " + with_note(answer.reason, answer.note));
@@ -346,7 +347,8 @@ Result<Impact> RollingRestart::ask_about_batch(bool reserves) {
     return answer->impact;
   }
   if (answer.error().code != ErrorCode::forbidden || options_.must_reserve) return answer.error();
-  progress_.warn("Nothing is reserved, so stop no other node meanwhile: " + answer.error().message);
+  progress_.warn("Nothing is reserved, so do not stop other nodes meanwhile: " +
+                 answer.error().message);
   can_reserve_ = false;  // The exporter's answers still count the reservations of others.
   return ask_about_batch(false);
 }
@@ -373,7 +375,7 @@ void RollingRestart::run_commands() {
         ended = {CommandEnd::cut_short, is_late ? "did not end within " +
                                                       duration_text(options_.command_timeout) +
                                                       " (--command-timeout)"
-                                                : "was cut short"};
+                                                : "was interrupted"};
       }
       if (ended) tracker_.end_command(each.first, *ended, process.output(), host_.now());
       return ended.has_value();

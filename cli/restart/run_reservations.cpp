@@ -62,7 +62,7 @@ ClusterSource::Reply<api::Reserved> RunReservations::reserve(const std::vector<N
     if (is_exporter_old_) {
       answer->note =
           "This exporter ends a reservation at the node's first restart, even while the command "
-          "runs, so update it and stop no other node meanwhile";
+          "runs, so update it and do not stop other nodes meanwhile";
     }
   }
   ids_.insert(request.id);

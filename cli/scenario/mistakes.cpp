@@ -25,7 +25,7 @@ constexpr auto kScenarioExamples = std::to_array<ScenarioExample>({
     {"", "abort: [{verdict: unavailable, for_s: 10}]"},
     {"", "accept: [quorum_loss]"},
     {"", "workload: {command: [./load.sh]}"},
-    {"", "checks: [{name: it answers, sql: SELECT 1}]"},
+    {"", "checks: [{name: it responds, sql: SELECT 1}]"},
     {"/steady-state", "{can_lose_nodes: 1, nodes_up: 3}"},
     {"/steady-state", "{ranges_without_quorum: 0, ranges_underreplicated: 0}"},
     {kStepPart, "{faults: [{kind: kill, node_id: 2, duration_s: 30}], wait_s: 10}"},
@@ -67,7 +67,7 @@ constexpr auto kScenarioExamples = std::to_array<ScenarioExample>({
     {"/abort/0", "{ranges_unavailable: 1}"},
     {"/abort/0", "{promql: up == 0}"},
     {"/workload", "{command: [./load.sh, --fast], warmup_s: 2, ready_s: 15, grace_s: 10}"},
-    {"/checks/0", "{name: it answers, sql: SELECT 1, equals: 1, when: [before, after]}"},
+    {"/checks/0", "{name: it responds, sql: SELECT 1, equals: 1, when: [before, after]}"},
     {"/checks/0", "{name: shop, http: 'https://localhost/health', status: 200, ca_file: ca.crt}"},
     {"/checks/0", "{name: orders, command: [./check.sh], max_gap_s: 15, every_s: 5, timeout_s: 5}"},
 });

@@ -32,14 +32,15 @@ std::string plan_text(const api::Plan& plan, bool asks_first, Paint paint) {
     return text + "chaosd refuses this: " + refusal_text(plan) + "\n";
   }
   if (!verdict.known()) {
-    text += "chaosd's verdict is \"" + verdict.spelling + "\", which this release does not know.\n";
+    text +=
+        "chaosd's decision is \"" + verdict.spelling + "\", which this release does not know.\n";
   }
   if (asks_first) {
     if (plan.answer == ImpactAnswer::cannot_tell) text += "Cannot tell whether this is safe. ";
-    return text + "This needs your consent before it is injected.\n";
+    return text + "This needs your confirmation before it is injected.\n";
   }
   if (plan.answer != ImpactAnswer::yes) return text + caution_text(plan) + "\n";
-  return text + "Nothing speaks against it.\n";
+  return text + "This can be injected without confirmation.\n";
 }
 
 std::string step_title(const api::ExpandedStep& step, std::size_t number) {
@@ -48,8 +49,8 @@ std::string step_title(const api::ExpandedStep& step, std::size_t number) {
     append_part(parts, " and ", fault.kind.spelling + " for " + duration_text(fault.duration));
     if (fault.after) parts += " after " + duration_text(*fault.after);
   }
-  if (step.revert_when == "rebuilt") parts += ", or until the replicas are rebuilt";
-  if (step.revert_when == "alerts_decided") parts += ", or until the alerts are decided";
+  if (step.revert_when == "rebuilt") parts += ", or until re-replication finishes";
+  if (step.revert_when == "alerts_decided") parts += ", or until the alerts have been evaluated";
   if (step.wait.count() > 0) append_part(parts, ", then ", "wait " + duration_text(step.wait));
   if (step.until) append_part(parts, ", then ", "wait until " + *step.until);
   if (step.until && step.timeout) parts += ", at most " + duration_text(*step.timeout);

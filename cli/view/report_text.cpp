@@ -152,8 +152,8 @@ ComparedRows compared(const report::Report& one, bool by_phases) {
     rows.insert(rows.end(),
                 {{"noticed by the cluster after", or_unknown(times.detected, report::duration)},
                  {"clients back after", or_unknown(times.clients_back, report::duration)},
-                 {"quorum everywhere after", or_unknown(times.quorum, report::duration)},
-                 {"all replicas after",
+                 {"quorum restored after", or_unknown(times.quorum, report::duration)},
+                 {"fully replicated after",
                   or_unknown(times.replicated, report::duration, !one.unseen.empty())}});
   }
   const auto& clients = one.clients;
@@ -234,13 +234,13 @@ std::string incident_text(const IncidentView& incident, Paint paint) {
   const bool partly = incident.at_least;
   const auto lost = [&](std::int64_t number) {
     return number > 0 || incident.writes_checked ? report::with_commas(number)
-                                                 : "0 found; not all are read back";
+                                                 : "0 found; not all are verified";
   };
   const auto outage = incident.downtime ? incident.downtime->unavailable : std::nullopt;
   if (outage) text += "  " + padded("data unavailable for", 32) + printable(outage->text) + "\n";
   // The clients of an unavailable table wait, and the figures of clients need not show them.
   const char* const clients =
-      incident.writes_lost ? "the probe's writes failed for" : "statements failed for";
+      incident.writes_lost ? "test writes failed for" : "statements failed for";
   if (incident.all_clients) {
     const auto by_side = [](const AllClients& all) { return printable(all.sentence); };
     row(clients, incident.all_clients, by_side, partly);
@@ -248,8 +248,8 @@ std::string incident_text(const IncidentView& incident, Paint paint) {
     row(clients, incident.clients_affected, report::duration, partly);
   }
   row("ranges without quorum, at worst", incident.without_quorum_max, report::with_commas, partly);
-  if (!outage) row("some had no quorum for", incident.without_quorum, report::duration, partly);
-  row("the probe's writes lost", incident.writes_lost, lost, false);
+  if (!outage) row("quorum lost for", incident.without_quorum, report::duration, partly);
+  row("test writes lost", incident.writes_lost, lost, false);
   constexpr std::size_t kLinesMost = 10;
   const auto end = std::span{incident.story}.last(std::min(kLinesMost, incident.story.size()));
   return text + expectation_lines(incident.expectations, paint) +

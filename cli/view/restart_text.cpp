@@ -92,7 +92,7 @@ std::string restart_summary_text(const RestartSummary& summary, Paint paint) {
     return text + paint(Tone::good, "Done: " + summary.reason + ".") + "\n";
   return text + paint(Tone::bad, "Stopped: " + summary.reason + ".") + "\n" +
          paint(Tone::plain, "The cluster now: " + other_findings(summary) + ".") +
-         "\nTo go on, repeat the command with --started-before " + summary.started_before + "\n";
+         "\nTo resume, repeat the command with --started-before " + summary.started_before + "\n";
 }
 
 }  // namespace faultline::cli

@@ -51,7 +51,7 @@ std::string failing_text(const Judgement& judged, bool with_share) {
   const auto share = judged.recent_clients ? judged.recent_clients->failed_share : all.failed_share;
   if (share.value_or(0) <= 0) return "";
   return (with_share ? report::percent(*share) : "some") + " of " +
-         (judged.clients.source == ClientSource::probe ? "the probe's writes" : "the statements") +
+         (judged.clients.source == ClientSource::probe ? "the test writes" : "the statements") +
          " fail" + (all.where.empty() ? "" : ", " + printable(all.where));
 }
 
@@ -73,9 +73,9 @@ std::string table_checks_text(const ClusterSnapshot& state, Paint paint) {
   const auto silent = checks ? checks->tables_silent : 0;
   std::string text;
   if (const auto all = state.outage.tables_unavailable; all > 0) {
-    text = silent == 0     ? "That is computed from where the replicas are.\n"
-           : silent >= all ? "That is measured: their checks get no answer.\n"
-                           : "Some got no answer to a check, and the others have no quorum.\n";
+    text = silent == 0     ? "That is computed from replica placement.\n"
+           : silent >= all ? "That is measured: their checks get no response.\n"
+                           : "Some did not respond to a check, and the others have no quorum.\n";
   }
   if (!checks) return text;
   if (checks->tables_measured != checks->tables_total || !checks->problem.empty()) {
@@ -103,7 +103,7 @@ std::string rebuild_text(const ClusterSnapshot& state) {
   std::string text;
   if (!waits || counts->rebuilt > 0) {
     text = report::with_commas(counts->rebuilt) + " of " +
-           report::count(counts->total, "copy", "copies") + " rebuilt";
+           report::count(counts->total, "replica", "replicas") + " re-replicated";
     if (counts->done_at > state.at)
       text += "; about " + duration_text(*counts->done_at - state.at) + " left";
     if (!waits && !rebuild->outlook.empty()) text += "; " + printable(rebuild->outlook);
@@ -190,7 +190,7 @@ std::string action_text(const ClusterSnapshot& state, Paint paint) {
       if (!located.insert(node.id).second) continue;
       const auto& since = node.status.gone_since;
       text += "  " + node_name(node.id) + " is at " + printable(node.address) +
-              (since ? ", and has been gone since " + clock_text(*since) : "") + ".\n";
+              (since ? ", and has been unavailable since " + clock_text(*since) : "") + ".\n";
     }
   }
   text += part("Meanwhile", action->leave_alone.value_or(Remark{}), "", Tone::strong);
@@ -324,8 +324,8 @@ std::string reservation_text(const Reservation& reservation) {
 }
 
 std::string lost_writes_text(std::int64_t lost) {
-  return report::count(lost, "acknowledged write", "acknowledged writes") + " of the probe " +
-         (lost == 1 ? "was lost" : "were lost");
+  return report::count(lost, "acknowledged test write", "acknowledged test writes") +
+         (lost == 1 ? " was lost" : " were lost");
 }
 
 }  // namespace faultline::cli

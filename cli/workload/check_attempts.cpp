@@ -102,7 +102,7 @@ Attempt judge_rows(const sql::Rows& rows, const std::optional<Expected>& expecte
   }
   if (!is_one) {
     if (rows.size() == 1) attempt.sentence += " of " + counted(std::ssize(rows.front()), "column");
-    return {Attempt::End::wrong, attempt.sentence + ", not one value", attempt.output};
+    return {Attempt::End::wrong, attempt.sentence + ", not a single value", attempt.output};
   }
   const sql::Cell& value = rows.front().front();
   if (value && is_expected(*value, *expected)) return attempt;
@@ -124,7 +124,7 @@ Attempt SqlCheck::attempt(milliseconds timeout) {
   if (judged) return *judged;
   const Error& error = judged.error();
   return {Attempt::End::failed, error.code == ErrorCode::timeout
-                                    ? "got no answer within " + report::duration(timeout)
+                                    ? "got no response within " + report::duration(timeout)
                                     : "got an error: " + error.message};
 }
 
@@ -201,12 +201,12 @@ Result<net::HttpRequest> request_of(const Check& check) {
 
 Attempt attempt_http(const Check& check, net::HttpClient& client, milliseconds timeout) {
   const auto request = request_of(check);
-  if (!request) return {Attempt::End::unknown, "could not be made: " + request.error().message};
+  if (!request) return {Attempt::End::unknown, "could not be run: " + request.error().message};
   const auto response = client.call(*request, std::chrono::steady_clock::now() + timeout);
   if (!response) {
     return {Attempt::End::failed, response.error().code == ErrorCode::timeout
-                                      ? "got no answer within " + report::duration(timeout)
-                                      : "got no answer: " + response.error().message};
+                                      ? "got no response within " + report::duration(timeout)
+                                      : "got no response: " + response.error().message};
   }
   const int status = response->status;
   const bool passed = check.status ? status == *check.status : status >= 200 && status <= 299;

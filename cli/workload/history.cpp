@@ -54,7 +54,7 @@ void History::notice_delay(const Attempt& attempt) {
 
 void History::miss(When when, WallTime from, WallTime to, milliseconds time) {
   const Attempt missed{Attempt::End::unknown,
-                       time_in_words(when) + " it was not made for " + report::duration(time) +
+                       time_in_words(when) + " it did not run for " + report::duration(time) +
                            ", because faultline run was suspended or its machine too busy",
                        "", from, to};
   add_span(when, missed);
@@ -114,7 +114,7 @@ report::Check History::result(bool is_whole) const {
   }
   if (last_) made.output = last_->output;
   if (!is_whole || !last_ || gap_since_) {
-    made.sentence = last_ ? "the run ended before this check was finished" : "it was not made";
+    made.sentence = last_ ? "the run ended before this check was finished" : "it did not run";
     return made;
   }
   made.state = CheckState::passed;

@@ -186,7 +186,7 @@ Attempt WorkloadRunner::attempt_command(const Check& check, When when, milliseco
   Command command = command_of(check.command, when);
   command.deadline = steady_now() + timeout;
   const auto end = run_command(command);
-  if (!end) return {Attempt::End::unknown, "could not be made: " + end.error().message};
+  if (!end) return {Attempt::End::unknown, "could not be run: " + end.error().message};
   if (end->by != CommandEnd::By::itself) {
     return {Attempt::End::failed,
             "did not end within " + report::duration(timeout) + " (timeout_s)", end->output};
@@ -239,8 +239,9 @@ report::Check WorkloadRunner::workload_result() const {
   } else {
     const bool is_early = end.status != 0 || !healed_at_ || to < *healed_at_;
     made.state = is_early ? CheckState::failed : CheckState::passed;
-    made.sentence = "it " + launch::end_in_words(end.status) + " after " + ran +
-                    (is_early ? "; it must run until it gets SIGTERM" : ", when all had healed");
+    made.sentence =
+        "it " + launch::end_in_words(end.status) + " after " + ran +
+        (is_early ? "; it must run until it gets SIGTERM" : ", when the cluster had healed");
     if (is_early)
       made.spans.push_back({to, std::max(to, healed_at_.value_or(to)), CheckState::failed});
   }

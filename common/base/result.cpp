@@ -25,7 +25,7 @@ std::string_view to_string(ErrorCode code) {
 
 void ensure_failed(const char* condition, const char* why, const char* file, int line) {
   // Not through spdlog: the logger may be what is broken.
-  std::fprintf(stderr, "%s:%d: broken promise: %s (%s)\n", file, line, why, condition);
+  std::fprintf(stderr, "%s:%d: assertion failed: %s (%s)\n", file, line, why, condition);
   std::abort();
 }
 

@@ -64,7 +64,7 @@ Result<json> Connection::call(const std::string& method, const std::string& path
 
 Error Connection::another_program(const std::string& detail) const {
   return {ErrorCode::upstream,
-          "what answers at " + service_.shown + " is not " + name_ + detail + "; set " + flag_};
+          "the server at " + service_.shown + " is not " + name_ + detail + "; set " + flag_};
 }
 
 Result<std::string> Connection::send(const std::string& method, const std::string& path,
@@ -111,7 +111,7 @@ Error Connection::no_answer(const Error& cause) const {
     return {cause.code, "cannot connect to " + name_ + where + "check " + flag_ +
                             ", --ca-file, --cert-file and --key-file"};
   }
-  return {cause.code, name_ + " does not answer" + where +
+  return {cause.code, name_ + " does not respond" + where +
                           "start it with `faultline demo` or `faultline up`, forward its port from "
                           "Kubernetes, or set " +
                           flag_};

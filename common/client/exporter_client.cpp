@@ -131,7 +131,7 @@ Result<Received<api::Reserved>> ExporterClient::reserve(const api::ReserveReques
   auto answer = received<api::Reserved>(with_401_as_forbidden(
       connection_.post(target, nullptr, {{"impact", kObject}}, options.limit)));
   if (answer && answer->impact.answer == ImpactAnswer::yes && !answer->reservation) {
-    return connection_.another_program(" (it says yes and reserves nothing)");
+    return connection_.another_program(" (it approves the stop but reserves nothing)");
   }
   return answer;
 }

@@ -21,11 +21,11 @@ constexpr std::size_t kQueryBytesMax = 4U << 20U;
 
 Error lacks(int status, const std::string& what) {
   return {ErrorCode::upstream,
-          "Prometheus answered " + std::to_string(status) + " without " + what};
+          "Prometheus returned " + std::to_string(status) + " without " + what};
 }
 
 Error no_answer(const Error& error) {
-  return {error.code, "Prometheus does not answer: " + error.message};
+  return {error.code, "Prometheus does not respond: " + error.message};
 }
 
 Error too_many(std::size_t most, const std::string& what) {
@@ -38,7 +38,7 @@ Result<json> document_of(int status, std::string_view body, const std::string& w
                          const json::parser_callback_t& keeps = nullptr) {
   if (status == 401 || status == 403) {
     return Error{ErrorCode::upstream,
-                 "Prometheus answered " + std::to_string(status) +
+                 "Prometheus returned " + std::to_string(status) +
                      "; check --prometheus.user and --prometheus.password-file, or "
                      "--prometheus.token-file and --prometheus.headers-file"};
   }
@@ -161,9 +161,10 @@ Result<std::int64_t> read_series_count(int status, std::string_view body) {
   if (!document) return document.error();
   const auto type = wire::text_at(*document, "data/resultType");
   if (!type.empty() && type != "vector") {
-    return Error{ErrorCode::invalid, "the query returns a " + type +
-                                         "; write it like the expression of an alert rule, which "
-                                         "returns a vector that is empty while all is well"};
+    return Error{ErrorCode::invalid,
+                 "the query returns a " + type +
+                     "; write it like the expression of an alert rule, which returns a vector that "
+                     "is empty while the cluster is healthy"};
   }
   const auto& result = wire::at(*document, "data/result");
   if (type.empty() || !result.is_array()) return lacks(status, what);

@@ -38,11 +38,11 @@ std::string alert_words(const AlertLabels& match) {
 
 std::string why_no_rule(const AlertExpectation& expected, const AlertSelection& selection) {
   if (selection.rules == 0 && expected.pages == true && expected.match.empty())
-    return "Prometheus has no rule that could page for an outage";
+    return "Prometheus has no paging alert for an outage";
   if (selection.rules == 0) return "Prometheus has no rule for " + alert_words(expected.match);
   if (expected.silent != true || selection.unsure_label.empty()) return "";
   return "no rule for " + alert_words(expected.match) + " is known to give its alerts the label " +
-         selection.unsure_label + ", so their silence would prove nothing";
+         selection.unsure_label + ", so it would prove nothing if none fired";
 }
 
 }  // namespace faultline

@@ -14,14 +14,14 @@ bool is_expected(const Expectations& expect) {
   return (expect.*Member).has_value();
 }
 
-constexpr auto kNoProbeWrites = "there is no probe that writes";
+constexpr auto kNoProbeWrites = "there are no test writes";
 constexpr auto kProbeNotMeasured =
-    "the probe's writes were not measured; enable it with --collector.probe";
+    "test writes were not measured; enable them with --collector.probe";
 
 constexpr std::array<ExpectationNeed, 5> kExpectationNeeds{{
     {"writes_lost", is_expected<&Expectations::writes_lost>, &Measured::ledger,
-     "there is no ledger of writes",
-     "there is no ledger of writes; enable the probe with --collector.probe"},
+     "test writes are not recorded",
+     "test writes are not recorded; enable the probe with --collector.probe"},
     {"stale_reads", is_expected<&Expectations::stale_reads>, &Measured::ledger, kNoProbeWrites,
      "no read is checked; enable the probe with --collector.probe"},
     {"p99_ms", is_expected<&Expectations::p99>, &Measured::probe_writes, kNoProbeWrites,
@@ -29,8 +29,8 @@ constexpr std::array<ExpectationNeed, 5> kExpectationNeeds{{
     {"writes_failed_percent", is_expected<&Expectations::writes_failed_percent>,
      &Measured::probe_writes, kNoProbeWrites, kProbeNotMeasured},
     {"clients_back_within_s", is_expected<&Expectations::clients_back_within>, &Measured::clients,
-     "there are no client figures",
-     "there are no client figures; enable the probe with --collector.probe"},
+     "there are no client measurements",
+     "there are no client measurements; enable the probe with --collector.probe"},
 }};
 
 }  // namespace

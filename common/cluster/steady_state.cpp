@@ -19,9 +19,8 @@ std::string why_not_steady(const SteadyState& wanted, const SteadyState& now) {
       return std::string{"the steady state cannot be checked: the exporter does not know "} + name;
     }
     if (at_least ? *found >= *limit : *found <= *limit) continue;
-    return std::string{"the steady state does not hold: "} + name + " is " +
-           std::to_string(*found) + " and must be at " + (at_least ? "least " : "most ") +
-           std::to_string(*limit);
+    return std::string{"the steady state is not met: "} + name + " is " + std::to_string(*found) +
+           " and must be at " + (at_least ? "least " : "most ") + std::to_string(*limit);
   }
   return "";
 }

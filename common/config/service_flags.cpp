@@ -57,7 +57,7 @@ void ServiceFlags::add_to(Options& options, const std::string& address_help) {
   options.add(flag("address"), address_, address_help);
   options.add(flag("user"), user_, "User for basic authentication at --" + flag("address"));
   options.add(flag("password-file"), password_file_, "File with that user's password");
-  options.add(flag("ca-file"), tls_.authority, "Certificates that an https URL is checked with");
+  options.add(flag("ca-file"), tls_.authority, "CA certificates for verifying an https URL");
   options.add(flag("cert-file"), tls_.certificate, "Client certificate for an https URL");
   options.add(flag("key-file"), tls_.key, "Key of that certificate");
 }
@@ -65,7 +65,7 @@ void ServiceFlags::add_to(Options& options, const std::string& address_help) {
 void ServiceFlags::add_header_flags_to(Options& options) {
   options.add(flag("token-file"), token_file_, "File with a bearer token for --" + flag("address"));
   options.add(flag("headers-file"), headers_file_,
-              "File with further headers, one in each line, such as X-Scope-OrgID: tenant");
+              "File with additional headers, one per line, such as X-Scope-OrgID: tenant");
 }
 
 std::string ServiceFlags::read_headers_into(net::HttpService& service) const {

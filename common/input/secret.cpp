@@ -21,7 +21,7 @@ Result<Secret> input::read_secret(const std::string& path, SecretKind kind) {
   const auto has_text = [](std::string_view line) { return !without_blanks_after(line).empty(); };
   const auto first = std::ranges::find_if(lines, has_text);
   if (first == lines.end()) {
-    return Error{ErrorCode::invalid, "is empty; use a file that holds the secret"};
+    return Error{ErrorCode::invalid, "is empty; use a file that contains the secret"};
   }
   if (first->find('\0') != std::string_view::npos) {
     return Error{ErrorCode::invalid, "is not text; save the secret as UTF-8"};

@@ -157,7 +157,7 @@ Result<std::string> read_text_file(const std::string& path) {
   if (is_wide(bytes) && has_narrow_key(bytes)) {
     return Error{
         ErrorCode::invalid,
-        "begins in UTF-16 and goes on in UTF-8, as after >> in a shell; write it anew in UTF-8"};
+        "begins in UTF-16 and continues in UTF-8, as after >> in a shell; save it again as UTF-8"};
   }
   return decoded(bytes);
 }

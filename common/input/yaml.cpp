@@ -130,7 +130,7 @@ class YamlBuilder {
   MeasuredYaml read_alias(int depth) {
     const auto found = anchors_.find(view_of(event_.data.alias.anchor));
     if (found == anchors_.end()) {
-      refuse("the alias has no whole anchor before it; a value that begins with * needs quotes");
+      refuse("the alias has no complete anchor before it; a value that begins with * needs quotes");
     }
     has_aliases_ = true;
     if (found->second.top_key != top_key_) aliased_keys_.insert(found->second.top_key);

@@ -100,7 +100,7 @@ Result<net::HttpResponse> ApiServer::send(const std::string& method, const std::
       if (const auto at = why.find("/proc/self/fd/"); at != std::string::npos) {
         why.replace(at, std::string::npos, login_->source);
       }
-      return Error{answer.error().code, "the Kubernetes API server does not answer: " + why};
+      return Error{answer.error().code, "the Kubernetes API server does not respond: " + why};
     }
     if (answer->status == 401 && is_renewed_by(deadline)) continue;
     if (answer->status != 429) return answer;
@@ -133,7 +133,7 @@ Result<std::string> ApiServer::read(Result<net::HttpResponse> answer) const {
   const auto code = answer->status == 409                            ? ErrorCode::conflict
                     : answer->status == 400 || answer->status == 422 ? ErrorCode::invalid
                                                                      : ErrorCode::upstream;
-  return Error{code, "the Kubernetes API server answered " + std::to_string(answer->status) +
+  return Error{code, "the Kubernetes API server returned " + std::to_string(answer->status) +
                          (message.empty() ? "" : ": " + message)};
 }
 

@@ -131,7 +131,7 @@ void Exchange::give_up() {
     error_ = Error{ErrorCode::timeout, "looking up " + to_.host + " takes too long"};
   } else {
     error_ =
-        Error{ErrorCode::timeout, "no answer from " + request_.endpoint + " before the deadline"};
+        Error{ErrorCode::timeout, "no response from " + request_.endpoint + " before the deadline"};
   }
 }
 
@@ -315,7 +315,7 @@ bool Exchange::is_within_limit(std::size_t bytes) {
 
 /// Fails the request because of its answer, and returns false.
 bool Exchange::reject(ErrorCode code, const std::string& what) {
-  error_ = Error{code, "the answer of " + request_.endpoint + " is " + what};
+  error_ = Error{code, "the response from " + request_.endpoint + " is " + what};
   return false;
 }
 

@@ -65,7 +65,7 @@ Result<std::unique_ptr<HttpLineStream>> HttpLineStream::open(AddressBook& book,
   if (!exchange.is_over() && !exchange.has_head()) exchange.give_up();
   if (!exchange.has_head()) return *exchange.error();
   if (const int status = exchange.response().status; status != 200) {
-    return Error{ErrorCode::upstream, request.endpoint + " answered " + std::to_string(status)};
+    return Error{ErrorCode::upstream, request.endpoint + " returned " + std::to_string(status)};
   }
   return stream;
 }

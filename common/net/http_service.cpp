@@ -46,7 +46,7 @@ Result<HttpService> HttpService::from_url(std::string_view text, const std::stri
 }
 
 HttpRequest HttpService::request(const std::string& target) const {
-  FAULTLINE_ENSURE(!is_https || trust != nullptr, "a login for https is never sent in clear");
+  FAULTLINE_ENSURE(!is_https || trust != nullptr, "a login for https is never sent unencrypted");
   HttpRequest made{endpoint, "GET", path + target, {{"Accept", "application/json"}}};
   made.tls = trust;
   if (has_login()) {

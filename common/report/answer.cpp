@@ -121,7 +121,8 @@ Fate fate_of(const Report& report) {
   const auto& ranges = report.ranges;
   if (report.writes && report.writes->lost > 0)
     return {false,
-            count(report.writes->lost, "confirmed write was", "confirmed writes were") + " lost."};
+            count(report.writes->lost, "acknowledged write was", "acknowledged writes were") +
+                " lost."};
   if (has_outage(report)) {
     const auto tables = std::ssize(ranges.tables);
     std::string what = "Some data was";
@@ -134,7 +135,7 @@ Fate fate_of(const Report& report) {
   if (report.state == State::running) return {std::nullopt, "The test is not over."};
   if (!ranges.without_quorum_max || has_gap(report, UnseenPart::quorum))
     return {std::nullopt, "Some of that time was not observed."};
-  if (!doubt_in(report).empty()) return {std::nullopt, "A fault had no effect that could be seen."};
+  if (!doubt_in(report).empty()) return {std::nullopt, "A fault had no visible effect."};
   if (std::ranges::count(report.faults, FaultState::failed, &Fault::state) > 0)
     return {std::nullopt, "A fault could not be injected."};
   if (!cut_short(report).empty()) return {std::nullopt, "The test was stopped early."};
@@ -186,11 +187,11 @@ KeyFigure lost_writes(const Report& report) {
   const auto& writes = report.writes;
   if (!writes) return {"?", kLabel, "No test writes were made, so this was not checked."};
   const auto confirmed =
-      count(writes->acknowledged, "confirmed test write", "confirmed test writes");
+      count(writes->acknowledged, "acknowledged test write", "acknowledged test writes");
   if (writes->lost > 0) return {with_commas(writes->lost), kLabel, "Of " + confirmed + ".", false};
   if (writes->read_back != true || writes->acknowledged == 0)
-    return {"?", kLabel, "The test writes could not all be checked."};
-  return {"0", kLabel, "We checked all " + confirmed + ".", true};
+    return {"?", kLabel, "The test writes could not all be verified."};
+  return {"0", kLabel, "We verified all " + confirmed + ".", true};
 }
 
 KeyFigure disruption(const Report& report) {
@@ -208,7 +209,7 @@ KeyFigure disruption(const Report& report) {
   if (paused && paused->at_least >= failed_for.value_or(milliseconds{0}))
     return {paused->text, kLabel, "That was the longest pause of a table."};
   if (!failed_for || (is_partly && failed_for->count() == 0))
-    return {"?", kLabel, "What clients experienced was not measured all the time."};
+    return {"?", kLabel, "The effect on clients was not measured for part of the time."};
   if (failed_for->count() == 0) return {"0 s", kLabel, "None of the " + what + " failed.", true};
   return {duration(*failed_for), kLabel,
           share + " of the " + what + " failed meanwhile." +
@@ -216,7 +217,7 @@ KeyFigure disruption(const Report& report) {
 }
 
 KeyFigure recovery(const Report& report) {
-  constexpr auto kLabel = "to regain full strength";
+  constexpr auto kLabel = "until fully replicated";
   constexpr double kSecondsMax = 1e9;
   const auto end = end_of_faults(report);
   if (report.state != State::complete || !report.healed_at || !end)
@@ -338,7 +339,7 @@ Answer answer_of(const Report& report) {
         "The cluster survived " + first + ", but not " + (first == trial ? "each time" : trial);
   }
   const auto end = end_of_faults(report);
-  answer.text = "We caused that on purpose" +
+  answer.text = "Faultline injected this on purpose" +
                 (end ? ", for " + duration(*end - report.faults.front().started_at) : "") + ". ";
   if (report.layout && !report.layout->other_causes.empty())
     answer.text += "Apart from the test, " + report.layout->other_causes + ". ";

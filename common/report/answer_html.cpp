@@ -93,8 +93,8 @@ std::string picture_html(const Layout& layout, const Answer& answer) {
             "<div class=\"cards\">" + html + "</div></div>";
   }
   return text + "</div><figcaption>Each square is " +
-         (per_square == 1 ? "one copy" : with_commas(per_square) + " copies") +
-         " of a piece of the data.</figcaption></figure>\n";
+         (per_square == 1 ? "one replica" : with_commas(per_square) + " replicas") +
+         " of a range, which is a piece of the data.</figcaption></figure>\n";
 }
 
 std::string look_of(std::optional<bool> is_good) {

@@ -291,8 +291,8 @@ std::string chart_row(const Report& report, const Axis& axis, const ChartKind& k
   }
   std::string name{kind.name};
   const bool is_probe = report.clients.source == ClientSource::probe;
-  if (kind.series == "failed") name = is_probe ? "Probe's failures" : "Failed statements";
-  if (kind.series == "p99" && is_probe) name = "Probe's p99";
+  if (kind.series == "failed") name = is_probe ? "Failed test writes" : "Failed statements";
+  if (kind.series == "p99" && is_probe) name = "Test write p99";
   const std::string detail = highest_text(series, highest, known);
   const double scale = highest > 0 ? highest : 1;
   const auto path = [&](const char* shape, bool area) {

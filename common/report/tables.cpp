@@ -82,7 +82,7 @@ Table downtime_table(const Report& report) {
   Table table{"Your tables", {"Table", "Unavailable for", "Longest pause", "How we know"}, {}};
   if (!report.downtime) return table;
   for (const auto& one : report.downtime->tables) {
-    std::string how = one.measured ? "Measured: no answer." : "";
+    std::string how = one.measured ? "Measured: no response." : "";
     if (one.computed) how += std::string{how.empty() ? "" : " "} + "Computed: no quorum.";
     table.rows.push_back({one.name, one.unavailable ? one.unavailable->text : "",
                           one.paused ? one.paused->text : "", how});
@@ -147,22 +147,22 @@ Table time_table(const Report& report) {
     return std::string{is_unseen(report, part) ? kUnknown : always};
   };
   const auto& times = report.times;
-  const std::string who = report.clients.source == ClientSource::probe ? "the probe" : "clients";
-  const auto back = until(times.clients_back, UnseenPart::clients, "it was never less");
+  const std::string who = report.clients.source == ClientSource::probe ? "test writes" : "clients";
+  const auto back = until(times.clients_back, UnseenPart::clients, "it never fell below that");
   return {
       "Time until",
       {"", "After the first fault"},
       {{"the cluster noticed", until(times.detected, UnseenPart::everything, "0 s")},
-       {who + " had 80 % of the rate before", report.clients.rate_before ? back : kUnknown},
+       {who + " had 80 % of their earlier rate", report.clients.rate_before ? back : kUnknown},
        {"every range had quorum", until(times.quorum, UnseenPart::quorum, "quorum was never lost")},
-       {"every range had all replicas",
+       {"every range was fully replicated",
         until(times.replicated, UnseenPart::quorum, "none was missing")}}};
 }
 
 Table client_table(const Report& report) {
   const auto& clients = report.clients;
   Table table{clients.source == ClientSource::probe
-                  ? "The probe's writes through each node, also through those that were down"
+                  ? "Test writes through each node, including nodes that were down"
                   : "What clients saw: statements, as the nodes count them",
               {"Node", "Errors", "Longest gap", "p99 before", "p99, worst second",
                "p99 without the worst 5 % of seconds", "Ratio"},
@@ -233,21 +233,20 @@ std::string promise_text(const Expectation& expectation) {
   if (name == "clients_back_within_s") return "Clients are back" + within;
   if (name == "tables_back_within_s") return "Every table is back" + within;
   if (name == "healed_within_s") return "The cluster heals" + within;
-  if (name == "rebuilt_within_s") return "The copies are rebuilt" + within;
+  if (name == "rebuilt_within_s") return "Re-replication finishes" + within;
   if (name == "ranges_without_quorum") {
-    return most == 0 ? "Every range keeps its quorum"
+    return most == 0 ? "Every range keeps quorum"
                      : "At most " + count(most, "range loses", "ranges lose") + " quorum";
   }
   if (name == "stale_reads") {
-    return most == 0 ? "No read returns old data"
-                     : "At most " + count(most, "read returns", "reads return") + " old data";
+    return most == 0 ? "No read returns stale data"
+                     : "At most " + count(most, "read returns", "reads return") + " stale data";
   }
   if (name == "p99_ms")
-    return "The p99 of the probe's writes stays within " + with_commas(most) + " ms";
+    return "The p99 latency of test writes stays within " + with_commas(most) + " ms";
   if (name == "writes_failed_percent") {
     const auto limit = decimal(expectation.expected_exact.value_or(static_cast<double>(most)));
-    return most == 0 ? "No write of the probe fails"
-                     : "At most " + limit + " % of the probe's writes fail";
+    return most == 0 ? "No test write fails" : "At most " + limit + " % of test writes fail";
   }
   if (name != "writes_lost") return name;
   return most == 0 ? "No acknowledged write is lost"
@@ -293,22 +292,22 @@ std::vector<Figure> figures_of(const Report& report) {
   const auto* outage = outage_span(report);
   std::vector<Figure> all{
       figure(clients.all ? clients.all->failed_share : clients.failed_share_max, percent,
-             is_probe ? "of the probe's writes failed" : "of statements failed", clients_unseen),
+             is_probe ? "of test writes failed" : "of statements failed", clients_unseen),
       figure(clients.all ? clients.all->affected : clients.affected, duration,
-             is_probe ? "of failed writes in the probe's own table" : "clients affected",
-             clients_unseen),
+             is_probe ? "of failed test writes" : "clients affected", clients_unseen),
       figure(ranges.without_quorum_max, with_commas, of_all + "ranges without quorum, at worst",
              quorum_unseen),
       outage != nullptr ? Figure{outage->text, "with data unavailable"}
                         : figure(ranges.without_quorum, duration, "of lost quorum", quorum_unseen),
       figure(report.writes ? std::optional{report.writes->lost} : std::nullopt, with_commas,
-             "of the probe's writes lost", !report.writes || report.writes->read_back == false)};
+             "test writes lost", !report.writes || report.writes->read_back == false)};
   if (report.reads) {
     all.push_back({with_commas(report.reads->stale),
                    "of " + with_commas(report.reads->checked) + " checked reads were stale"});
   }
   if (!report.phases) {
-    all.push_back(figure(report.times.replicated, duration, "to all replicas", quorum_unseen));
+    all.push_back(
+        figure(report.times.replicated, duration, "until fully replicated", quorum_unseen));
   }
   if (clients.failed_share > 0)
     all.front().label += clients.all ? " while affected" : " in the worst second";

@@ -58,7 +58,7 @@ Result<json> parse_json(std::string_view text) {
                                            std::to_string(error.byte) +
                                            where_and_why(text, error.byte)};
   } catch (const json::exception&) {
-    return Error{ErrorCode::malformed, "the JSON holds a number that is out of range"};
+    return Error{ErrorCode::malformed, "the JSON contains a number that is out of range"};
   }
 }
 

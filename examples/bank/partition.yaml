@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../schema/scenario.schema.json
-# Money is moved while the node that serves the accounts is cut off from the others for 30 s.
+# Money is moved while the node that serves the accounts is partitioned from the others for 30 s.
 title: Transfers during a partition
 
 steady-state:

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../schema/scenario.schema.json
-# Orders are paid while one commit in ten loses its reply, and then while open connections are silent.
+# Orders are paid while one commit in ten loses its reply, and then while open connections stop responding.
 title: Payments that are retried blindly
 
 workload: {command: [./blind.py]}
@@ -13,5 +13,5 @@ method:
 
 checks:
   - {name: the table is empty, command: [./shop.py, prepare], when: [before]}
-  - {name: payments go on, command: [./shop.py, recent], when: [during], max_gap_s: 8}
+  - {name: payments continue, command: [./shop.py, recent], when: [during], max_gap_s: 8}
   - {name: no order is paid twice, command: [./shop.py, audit], when: [after]}

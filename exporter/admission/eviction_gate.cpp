@@ -31,7 +31,7 @@ constexpr seconds kYesSeemsUnusedAfter{10};
 /// A replica that cannot decide for this long leaves the reviews to the other replica.
 constexpr seconds kStepsBackAfter{30};
 
-constexpr auto kRepairHelps = "waiting helps only if that passes, so run `faultline doctor`";
+constexpr auto kRepairHelps = "waiting helps only if that is temporary, so run `faultline doctor`";
 constexpr auto kBudgetRefuses = "probably because a disruption budget refuses the eviction";
 
 std::string evictions_holder(const Review& review) {
@@ -204,7 +204,8 @@ std::optional<EvictionGate::Finding> EvictionGate::look_at_node(Case& one,
   if (nodes.empty() && (!node || !pod.is_ready)) {
     const auto basis = cluster_.board().basis();
     if (!basis || !basis->liveness_known)
-      return Finding{denied, "its container runs, and no live node says that its node is down",
+      return Finding{denied,
+                     "its container is running, and no live node reports that its node is down",
                      kRepairHelps};
     if (basis->looks.gossip >= one.arrived) return Finding{passed};
     cluster_.read_again({.nodes = {}, .from = {}, .asked = one.arrived});
@@ -217,7 +218,7 @@ std::optional<EvictionGate::Finding> EvictionGate::look_at_node(Case& one,
   const bool has_had_its_turn =
       !own || cluster_.clock().wall() >= own->since + kYesSeemsUnusedAfter;
   if (const auto next = history_.waiting_behind(pod.uid); next && has_had_its_turn) {
-    return Finding{denied, std::string{"its last yes was not used, "} + kBudgetRefuses +
+    return Finding{denied, std::string{"its last approval was not used, "} + kBudgetRefuses +
                                ", so pod " + *next + " goes first"};
   }
   // A pod that was deleted without asking the gate may serve until its grace period is over.
@@ -271,8 +272,8 @@ EvictionGate::Finding EvictionGate::explain_denial(const Case& one, const Impact
     } else if (const auto yes = reservation_of(pod.uid); yes && !pod.is_terminating) {
       found.behind.push_back(pod.uid);
       if (answer.at < yes->since + kYesSeemsUnusedAfter) continue;
-      found.reason += "; pod " + pod.name + " has not used its yes, " + kBudgetRefuses +
-                      ", and makes way in about a minute";
+      found.reason += "; pod " + pod.name + " has not used its approval, " + kBudgetRefuses +
+                      ", and gives up its turn in about a minute";
     }
   }
   const bool is_guess =

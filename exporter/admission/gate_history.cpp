@@ -94,7 +94,7 @@ void GateHistory::set_problems(std::vector<api::GateProblem> problems) {
     if (std::ranges::count(before, kind, &api::GateProblem::kind) == 0)
       log_->error("gate does not protect kind={} reason='{}'", kind, sentence);
   }
-  if (logged_.empty() && !before.empty()) log_->info("gate protects again");
+  if (logged_.empty() && !before.empty()) log_->info("gate is protecting again");
 }
 
 std::optional<std::string> GateHistory::waiting_behind(const std::string& uid) const {

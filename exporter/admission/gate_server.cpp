@@ -183,7 +183,7 @@ class RunningGate final : public GateServer, public KubernetesView {
     is_open_ = gate_.is_ready() && open_port();
     if (is_open_) return accept();
     listener_.close();
-    log_->warn("gate takes no reviews address={}", options_.listen_address);
+    log_->warn("gate does not accept reviews address={}", options_.listen_address);
   }
 
   void accept() {

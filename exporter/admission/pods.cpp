@@ -46,7 +46,7 @@ Result<Pod> pod_in(const nlohmann::json& object) {
   Pod pod{text_at(object, "metadata/namespace"), text_at(object, "metadata/name"),
           text_at(object, "metadata/uid"), labels_in(object)};
   if (pod.uid.empty())
-    return Error{ErrorCode::upstream, "the Kubernetes API server's answer is not a pod"};
+    return Error{ErrorCode::upstream, "the Kubernetes API server's response is not a pod"};
   for (const auto& ip : list_at(object, "status/podIPs")) pod.ips.push_back(text_at(ip, "ip"));
   for (const auto& owner : list_at(object, "metadata/ownerReferences")) {
     if (!wire::is_true_at(owner, "controller")) continue;
@@ -88,7 +88,8 @@ Result<PodList> PodSource::read(Deadline deadline) {
     const auto document = wire::parse_json(page);
     if (!document) return document.error();
     if (wire::text_at(*document, "kind") != "PodList")
-      return Error{ErrorCode::upstream, "the Kubernetes API server's answer is not a list of pods"};
+      return Error{ErrorCode::upstream,
+                   "the Kubernetes API server's response is not a list of pods"};
     for (const auto& item : list_at(*document, "items")) {
       auto pod = pod_in(item);
       if (!pod) return pod.error();

@@ -232,13 +232,13 @@ void add_cluster_flags(config::Options& options, ClusterConfig& to) {
                 return matchers ? "" : matchers.error().message;
               });
   options.add_switch("prometheus.optional", to.is_prometheus_optional,
-                     "Act as if there were no --prometheus.address until it has answered once");
+                     "Act as if there were no --prometheus.address until it has responded once");
   options.add_switch("collector.probe", to.collect_probe,
-                     "Write and read through every node, in a database of its own");
+                     "Send test writes and reads through every node, in a separate database");
   options.add_switch("collector.tables", to.collect_tables,
-                     "Ask up to 32 ranges of your tables whether they answer; reads no rows");
+                     "Check whether up to 32 ranges of your tables respond; reads no rows");
   options.add_list("tables.include", to.included_tables,
-                   "Table that is always asked, as database.table; turns --collector.tables on",
+                   "Table that is always checked, as database.table; turns --collector.tables on",
                    [](const std::string& text) {
                      const auto name = sources::parse_table_name(text);
                      return name ? "" : name.error().message;

@@ -32,13 +32,12 @@ void add_web_flags(config::Options& options, Config& to) {
                    "Where to listen; :8095 is all addresses, port 0 a free port", listen_complaint);
   options.add("web.telemetry-path", to.web.telemetry_path, "Path of the metrics", is_http_path());
   options.add_list("web.allow-origin", to.web.allowed_origins,
-                   "Origin of a page that may use the stream, such as https://faultline.example",
+                   "Origin of a web UI that may use the stream, such as https://faultline.example",
                    is_origin());
-  options.add_list(
-      "web.allow-host", to.web.allowed_hosts,
-      "Host, with or without port, under which /ws and /api may be called; localhost, IP "
-      "addresses and the hosts of --web.allow-origin always may",
-      is_host("exporter:8095"));
+  options.add_list("web.allow-host", to.web.allowed_hosts,
+                   "Host name, with or without port, that clients may use for /ws and /api; "
+                   "localhost, IP addresses and the hosts of --web.allow-origin are always allowed",
+                   is_host("exporter:8095"));
   options.add("web.page-url", to.web.page_url,
               "Address of the web UI, to which / links; default: the first --web.allow-origin",
               [](const std::string& url) -> std::string {
@@ -50,12 +49,13 @@ void add_web_flags(config::Options& options, Config& to) {
               "in exporter-toolkit's format",
               is_readable_file());
   options.add("web.token-file", to.token_file,
-              "Lines \"operator TOKEN\"; only those tokens can then reserve and release nodes",
+              "File with lines \"operator TOKEN\"; a token is then needed to reserve or release "
+              "nodes and to use the counter",
               is_readable_file());
   options.add_switch("web.enable-lifecycle", to.web.enable_lifecycle,
-                     "Answer POST /-/reload; SIGHUP reloads always");
+                     "Enable POST /-/reload; SIGHUP always reloads");
   options.add_switch("web.enable-counter", to.collect.has_counter,
-                     "Let the web UI increase and read a counter in the probe's database through "
+                     "Let the web UI increment and read a counter in the probe's database through "
                      "any node, to try both sides of a partition; needs --collector.probe");
 }
 
@@ -63,12 +63,11 @@ void add_collector_flags(config::Options& options, CollectorConfig& to) {
   for (auto& [name, help, on] : to.switches) {
     options.add_switch("collector." + std::string{name}, on, std::string{help});
   }
-  options.add_number("probe.rate", to.probe_rate, "Writes of the probe per node and second", 1,
-                     100);
+  options.add_number("probe.rate", to.probe_rate, "Test writes per node per second", 1, 100);
   options.add_duration("probe.interval", to.probe_interval,
                        "Deprecated, use --probe.rate: time between two writes through one node",
                        milliseconds{50}, milliseconds{60'000});
-  options.add_duration("probe.timeout", to.probe_timeout, "Deadline of one statement of the probe",
+  options.add_duration("probe.timeout", to.probe_timeout, "Timeout of each test write or read",
                        milliseconds{200}, milliseconds{8'000});
 }
 
@@ -99,7 +98,8 @@ void add_kubernetes_flags(config::Options& options, Config& to) {
 
 void add_gate_flags(config::Options& options, GateOptions& to) {
   using namespace config;
-  options.add("gate.mode", to.mode, "Whether evictions and rollouts wait for a yes",
+  options.add("gate.mode", to.mode,
+              "Block evictions and rollouts until the node is safe to stop: off, warn or enforce",
               is_one_of({"off", "warn", "enforce"}));
   options.add("gate.listen-address", to.listen_address, "Where the gate listens", listen_complaint);
   options.add("gate.cert-file", to.cert_file, "The gate's certificate", is_readable_file());
@@ -177,12 +177,12 @@ std::optional<int> parse_config(int argc, const char* const* argv, Config& to) {
                   "Shows the state of a CockroachDB cluster to Prometheus and browsers."};
   add_cluster_flags(options, to.main);
   options.add("targets.file", to.targets_file,
-              "YAML file with more clusters by name, for /probe?target=NAME; without a flag of "
-              "cockroach.* or chaosd.* only those are watched",
+              "YAML file with more clusters by name, for /probe?target=NAME; without a cockroach.* "
+              "or chaosd.* flag, only these clusters are monitored",
               is_readable_file());
   options.add("names.file", to.names_file,
-              "Lines \"NAME ADDRESS\" for hosts that DNS does not know, such as containers; read "
-              "again when it changes",
+              "File with lines \"NAME ADDRESS\" for hosts that DNS does not know, such as "
+              "containers; read again when it changes",
               is_readable_file());
   add_web_flags(options, to);
   add_collector_flags(options, to.collect);

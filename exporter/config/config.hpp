@@ -23,16 +23,16 @@ struct CollectorSwitch {
   bool on = true;
 };
 inline constexpr std::array kCollectorSwitches{
-    CollectorSwitch{"process", "Check whether every process answers"},
-    CollectorSwitch{"metrics", "Read every node's own gauges"},
+    CollectorSwitch{"process", "Check whether each node's process responds"},
+    CollectorSwitch{"metrics", "Read each node's own metrics"},
     CollectorSwitch{"gossip", "Read nodes and liveness from gossip"},
-    CollectorSwitch{"placement", "Read where the ranges are"},
-    CollectorSwitch{"containers", "Follow containers and faults of chaosd"},
+    CollectorSwitch{"placement", "Read which nodes hold the replicas of each range"},
+    CollectorSwitch{"containers", "Read containers and faults from chaosd"},
     CollectorSwitch{"alerts", "Read the alerts of --prometheus.address"},
     CollectorSwitch{"kv-status", "Read what nodes and stores report about themselves"},
     CollectorSwitch{"cluster-log",
                     "Read what the cluster logs about its ranges and nodes; needs the privilege "
-                    "VIEWSYSTEMTABLE, which opens every system table",
+                    "VIEWSYSTEMTABLE, which grants access to every system table",
                     false}};
 
 struct CollectorConfig {

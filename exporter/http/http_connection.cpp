@@ -48,7 +48,7 @@ void HttpConnection::read_body(std::uint64_t limit, milliseconds patience, const
                    [self = shared_from_this(), too_large, then = std::move(then)](error_code error,
                                                                                   std::size_t) {
                      if (error == http::error::body_limit) return self->refuse(too_large);
-                     error ? self->refuse(problem(400, "malformed", "the body is cut off"))
+                     error ? self->refuse(problem(400, "malformed", "the body is truncated"))
                            : then();
                    });
 }

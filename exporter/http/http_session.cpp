@@ -181,7 +181,7 @@ class HttpSession final : public HttpConnection {
     if (!is_origin_allowed(page)) return refuse(foreign_origin());
     if (parser_->content_length().value_or(0) > kUploadMax) return refuse(upload_too_large());
     if (context_.uploads.use_count() > kUploadsMax) {
-      return refuse(problem(503, "busy", "other recordings are being judged; try again later"));
+      return refuse(problem(503, "busy", "other recordings are being evaluated; try again later"));
     }
     upload_ = context_.uploads;
     read_body(kUploadMax, kUploadTime, upload_too_large(), [this, page]() mutable {

@@ -160,7 +160,7 @@ Reply counter_page(Cluster& cluster, bool sends, Query& query) {
   auto* counter = cluster.counter();
   if (counter == nullptr || !query.all("target").empty()) {
     return problem(404, "not_found",
-                   "there is no counter; --web.enable-counter gives the main cluster one");
+                   "there is no counter; --web.enable-counter enables it for the main cluster");
   }
   const SnapshotPtr latest = cluster.board().latest();
   if (!latest) return not_yet("nothing has been read from the cluster yet");
@@ -233,7 +233,7 @@ Reply judgement_page(std::string_view body) {
   const auto unpacked = body.starts_with(kGzip) ? gunzip(body, kUploadMax + 1).text : "";
   if (body.starts_with(kGzip)) body = unpacked;
   if (body.size() > kUploadMax) return upload_too_large();
-  if (body.starts_with(kGzip)) return problem(400, "malformed", "this file is packed twice");
+  if (body.starts_with(kGzip)) return problem(400, "malformed", "this file is compressed twice");
   recording::Replay replay;
   std::string lines;
   const auto ending = recording::LineReader::of(body).each([&](std::string_view line) {
@@ -242,7 +242,7 @@ Reply judgement_page(std::string_view body) {
   });
   if (!ending) return problem(400, to_string(ending.error().code), ending.error().message);
   if (replay.snapshot().is_null()) {
-    return problem(400, "malformed", "this is no recording of Faultline: it has no snapshot");
+    return problem(400, "malformed", "this is not a Faultline recording: it has no snapshot");
   }
   return {.content_type = "application/x-ndjson", .body = judge::with_judgement(lines)};
 }

@@ -310,7 +310,7 @@ Reply Routes::ready() const {
   return {.status = 503,
           .content_type = kText,
           .body = begins ? "No snapshot yet.\n"
-                         : "No node is known yet: the cluster does not answer.\n"};
+                         : "No node is known yet: the cluster does not respond.\n"};
 }
 
 Reply Routes::landing() const {
@@ -329,10 +329,10 @@ Reply Routes::landing() const {
     body += link_to(kRangesPath, "where the ranges are");
     body += link_to(AlertsView::kPath, "the alerts of your Prometheus, with --prometheus.address");
     body += link_to("/api/v1/impact?nodes=1", "what the loss of node 1 would do to the ranges");
-    body += link_to("/api/v1/decommission?nodes=1", "whether the others can hold its replicas");
+    body += link_to("/api/v1/decommission?nodes=1", "whether the others can take its replicas");
     body += link_to(api::RestartPlanRequest::kPath, "batches of nodes that can be down together");
     body += link_to(api::SurvivalRequest::kPath, "which losses each database survives");
-    body += link_to(api::kOverviewPath, "which nodes could stop, by the evidence at hand");
+    body += link_to(api::kOverviewPath, "which nodes could stop, based on current data");
     body += link_to(api::ReserveRequest::kPath, "who has reserved which nodes");
     body += link_to("/api/v1/leaseholders?table=system.public.users",
                     "which nodes hold the leases of a table");
@@ -353,12 +353,12 @@ Reply Routes::landing() const {
   body += link_to(kTargetsPath, "the targets, for Prometheus' http_sd_configs");
   body += link_to(api::ExporterAccess::kPath, "whether reserving nodes needs a token");
   body += link_to(api::GateStatus::kPath, "whether the gate for Kubernetes protects the nodes");
-  body += link_to(kHealthyPath, "whether the exporter makes progress");
+  body += link_to(kHealthyPath, "whether the exporter is making progress");
   body += link_to(kReadyPath, "whether it has read anything");
   if (has_main()) {
     body +=
-        "<li><code>/ws</code> the stream: a WebSocket, whole snapshots without "
-        "subprotocol, deltas and events with <code>faultline.v1</code></li>\n";
+        "<li><code>/ws</code> the stream: a WebSocket, complete snapshots without subprotocol, "
+        "deltas and events with <code>faultline.v1</code></li>\n";
   }
   return {.content_type = "text/html; charset=utf-8",
           .body = body + "</ul>\n",

@@ -15,10 +15,11 @@ std::string weakening_of(const WebConfig& last, const WebConfig& next) {
     return "tls_server_config was added or removed; restart the exporter";
   }
   if (!last.users.empty() && next.users.empty()) {
-    return "basic_auth_users is gone; send SIGHUP to serve without logins";
+    return "basic_auth_users was removed; send SIGHUP to serve without logins";
   }
   if (last.tls && last.tls->client_must_have_cert && !next.tls->client_must_have_cert) {
-    return "RequireAndVerifyClientCert is gone; send SIGHUP to serve without client certificates";
+    return "RequireAndVerifyClientCert was removed; send SIGHUP to serve without client "
+           "certificates";
   }
   return "";
 }

@@ -180,7 +180,7 @@ std::string read_users(const input::Yaml& map, WebConfig& to) {
   for (const auto& item : map.entries()) {
     const auto& name = item.first.text();
     if (name.empty() || name.find(':') != std::string::npos) {
-      return "basic_auth_users has a name that is empty or holds a colon";
+      return "basic_auth_users has a name that is empty or contains a colon";
     }
     const std::string hash{input::without_blanks_around(item.second.text())};
     if (!is_bcrypt(hash)) {

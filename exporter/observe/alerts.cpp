@@ -138,7 +138,7 @@ ChosenRules choose_rules(const AlertsPart& part, AlertLabels match) {
   }
   if (!wants_pages || chosen.rules.empty()) return chosen;
   chosen.pages = match.empty() ? keep_most_urgent(chosen) : "The alerts that you chose";
-  chosen.pages += " count as pages: " + rule_names(chosen.rules, kPagesNamedMax) + ".";
+  chosen.pages += " count as paging alerts: " + rule_names(chosen.rules, kPagesNamedMax) + ".";
   if (!heartbeats.empty())
     chosen.pages +=
         " Heartbeats, which read no metric, are left out: " + rule_names(heartbeats, 3) + ".";
@@ -191,7 +191,7 @@ void note_blind(AlertSelection& to, const Rules& rules, const AlertsPart& part) 
     }
     const auto& sight = part.sights.at(rule->query);
     blind.sentence.append(explained > 1 ? "; " : "").append(sight.is_partial ? "a part of " : "");
-    blind.sentence += rule->name + " can see nothing, because " + sight.reason;
+    blind.sentence += rule->name + " has no data, because " + sight.reason;
   }
   if (!others.empty()) blind.sentence += "; series are also missing for " + rule_names(others, 10);
   to.blind = std::move(blind);

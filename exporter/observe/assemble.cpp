@@ -51,7 +51,7 @@ FaultView aged(FaultView fault, bool heard, WallTime now) {
   if (!is_open(fault.state) || now <= fault.expires_at + kUndoingTakes) return fault;
   fault.overdue = true;
   if (!heard)
-    fault.reason = "chaosd does not answer: it is not known whether the fault was reverted";
+    fault.reason = "chaosd does not respond: it is not known whether the fault was reverted";
   return fault;
 }
 
@@ -180,7 +180,7 @@ std::string lasting_cuts(const Connectivity& connectivity, const std::vector<Nod
   if (!connectivity.sentence.empty()) return connectivity.sentence;
   if (!ends.empty()) return "some connections of " + few_node_names(ends) + " keep failing";
   if (unseen.empty()) return {};
-  return "reads of the status of " + few_node_names(unseen) + " keep timing out";
+  return "requests for the status of " + few_node_names(unseen) + " keep timing out";
 }
 
 /// Adds the forecast to the snapshot, and returns the pace one run later.

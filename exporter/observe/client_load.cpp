@@ -68,7 +68,7 @@ ClientLoad load_of(const StatementCounts& counts, WallTime from, WallTime to) {
 
 /// Rates are added; quantiles are those of all statements together.
 ClientLoad sum_of(const std::map<NodeId, ClientLoad>& nodes, const StatementCounts& counts) {
-  ClientLoad all = unknown("no node has figures yet");
+  ClientLoad all = unknown("no node has measurements yet");
   for (const auto& [id, load] : nodes) {
     if (!load.valid) continue;
     all.valid = true;
@@ -123,7 +123,7 @@ LoadTrack<Part> follow(const std::optional<poll::Reading<Part>>& reading,
   if (!reading->part) return {nullptr, {}, unknown("never read")};
   if (reading->part == before.part) {
     if (!before.all.at || machine.time_at(now) - *before.all.at <= age_max) return before;
-    return {reading->part, {}, unknown("the last figures are too old")};
+    return {reading->part, {}, unknown("the last measurements are too old")};
   }
   const auto old = before.part ? samples_of(*before.part, machine) : Samples{};
   const auto at = newest(samples_of(*reading->part, machine));
@@ -150,7 +150,8 @@ template <class Part>
 ClientLoad load_at(NodeId id, const LoadTrack<Part>& track) {
   const auto found = track.nodes.find(id);
   if (found != track.nodes.end()) return found->second;
-  return unknown(track.all.valid ? "the last read had no figures of this node" : track.all.reason);
+  return unknown(track.all.valid ? "the last read had no measurements of this node"
+                                 : track.all.reason);
 }
 
 /// As a load balancer decides: by /health?ready=1, or by a connection that fails.

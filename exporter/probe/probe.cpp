@@ -216,7 +216,7 @@ void Probe::give_up(Lane& lane, const Due& due) {
   if (lane.worked_at >= due.since) return;
   note(lane, due.operation,
        {Error{ErrorCode::timeout, std::to_string(kOpenMax - options_.open_elsewhere) +
-                                      " statements are waiting for an answer"}});
+                                      " statements are waiting for a response"}});
   if (due.operation != ProbeOperation::write) return;
   ++lane.writes.tried;
   ++lane.writes.failed;
@@ -364,7 +364,7 @@ void Probe::publish(SteadyTime now) {
   part->ledger.rate = options_.rate;
   if (const auto before = latest({}).part;
       before && part->ledger.stale_reads > before->ledger.stale_reads) {
-    log_->error("reads returned old data stale_reads={}", part->ledger.stale_reads);
+    log_->error("reads returned stale data stale_reads={}", part->ledger.stale_reads);
   }
   part->lost_lately = lost_at_ && now - *lost_at_ < kLossIsNews;
   poll::Reading<ProbePart> reading{std::move(part), health(), ++seconds_};

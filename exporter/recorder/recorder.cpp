@@ -176,7 +176,7 @@ Result<std::string> Recorder::read(const recording::Window& window) {
       if (cutter.unreadable() > unreadable && !segment->path.empty()) note_damage(segment->path);
       if (lines.size() + cutter.size() > kAnswerMax) {
         return Error{ErrorCode::too_large,
-                     "the answer would have more than 64 MiB; use a larger step, or less time",
+                     "the response would be larger than 64 MiB; use a larger step, or less time",
                      "step"};
       }
     }

@@ -51,7 +51,7 @@ bool is_of_newer_version(const std::string& path) {
 }  // namespace
 
 Shelf::~Shelf() {
-  if (!flush()) log_->error("ending with reports that could not be stored dir={}", folder_);
+  if (!flush()) log_->error("exiting with reports that could not be stored dir={}", folder_);
 }
 
 void Shelf::add(const report::Report& report) {

@@ -79,7 +79,7 @@ Status ReservationConfigMap::read() {
   if (!text && text.error().code != ErrorCode::not_found) return text.error();
   const auto object = wire::parse_json(text ? *text : "{}");
   if (!object || (text && wire::text_at(*object, "metadata/resourceVersion").empty()))
-    return Error{ErrorCode::upstream, "the Kubernetes API server's answer is not a ConfigMap"};
+    return Error{ErrorCode::upstream, "the Kubernetes API server's response is not a ConfigMap"};
   object_ = text ? *text : "";
   auto entries = entries_in(*object, place_.prefix);
   const bool had_reservations = entries_.contains(kReleasedKey) && entries_.size() > 1;

@@ -41,7 +41,7 @@ Impact refused_for(const Reservation& other, Impact impact) {
   impact.answer = ImpactAnswer::no;
   impact.answer_sentence = nodes_with_verb(other.nodes, "is", "are") + " reserved by " +
                            other.holder + " (" + other.id +
-                           "), and a rolling restart shares no node";
+                           "), and a rolling restart cannot share a node with another reservation";
   impact.reasons = {{ReasonCode::reserved, impact.answer_sentence, other.nodes}};
   impact.wait_for = "Ask again when that reservation has ended";
   for (auto& one : impact.conditions) {

@@ -90,14 +90,14 @@ Status Reservations::load() {
   const std::scoped_lock lock{mutex_};
   if (!contents) {
     if (std::exchange(read_error_, contents.error().message).empty())
-      log_->error("reservations cannot be read; no answer is yes error='{}'", read_error_);
+      log_->error("reservations cannot be read; no stop is approved error='{}'", read_error_);
     return contents.error();
   }
   const auto before = stored_;
   stored_.adopt(*contents);
   for (const auto& record : stored_.changes_since(before).written) {
     if (!record.reservation.nodes.empty()) continue;
-    log_->error("a reservation cannot be read; no answer is yes until it ends id={}",
+    log_->error("a reservation cannot be read; no stop is approved until it ends id={}",
                 record.reservation.id);
   }
   read_at_ = began;

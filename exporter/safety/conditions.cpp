@@ -20,7 +20,7 @@ using observe::Observation;
 
 /// The advice of a check that knows of nothing to mend.
 constexpr auto kAskAgain =
-    "Ask again in some seconds; if that does not help, run `faultline doctor`";
+    "Ask again in a few seconds; if that does not help, run `faultline doctor`";
 
 /// Holds what one check has found. The fields from `code` on matter only if it prevents a yes.
 struct Checked {
@@ -35,7 +35,7 @@ struct Checked {
 };
 
 constexpr auto kNotAwaited = "not checked, because the answer was decided without this evidence";
-constexpr auto kNeedsPlacement = "not checked, because it is not known where the replicas are";
+constexpr auto kNeedsPlacement = "not checked, because the replica placement is not known";
 
 /// Holds the inputs of the checks, and the nodes that the checks so far have left to rely on.
 struct Inquiry {
@@ -133,7 +133,7 @@ std::optional<Checked> placement_is_known(Inquiry& in) {
     return found;
   return Checked{
       unknown,
-      nodes_with_verb(nodes.hanging, "does", "do") + " not answer, and " + found.evidence,
+      nodes_with_verb(nodes.hanging, "does", "do") + " not respond, and " + found.evidence,
       found.age,
       ReasonCode::not_heard,
       nodes.hanging,
@@ -147,7 +147,7 @@ std::optional<Checked> quorum_remains(Inquiry& in) {
   if (!in.counts_ranges()) return Checked{unknown, kNeedsPlacement};
   const auto lost = in.reliance.ranges_lost(in.nodes.possible);
   return Checked{lost == 0 ? holds : fails,
-                 (lost == 0 ? "no range" : counted(lost, "range")) + " would lack a quorum" +
+                 (lost == 0 ? "no range" : counted(lost, "range")) + " would lose quorum" +
                      in.reliance.without,
                  in.age_of(in.basis.placement_read_at),
                  ReasonCode::quorum_lost,
@@ -165,14 +165,15 @@ std::optional<Checked> voters_are_live(Inquiry& in) {
         in.counts_ranges() ? in.reliance.ranges_lost(nodes.awaited) == 0 : in.those(hangs).empty();
   }
   found.nodes = found.pending ? nodes.unheard : nodes.hanging;
-  found.evidence = found.pending ? "it is not certain that " +
-                                       nodes_with_verb(found.nodes, "is", "are") + " alive and well"
-                                 : nodes_with_verb(found.nodes, "does", "do") + " not answer";
+  found.evidence = found.pending
+                       ? "it is not certain that " + nodes_with_verb(found.nodes, "is", "are") +
+                             " live and healthy"
+                       : nodes_with_verb(found.nodes, "does", "do") + " not respond";
   if (in.needs(nodes.unheard, found)) return found;
 
   std::string assumption;
   const bool must_renew = needs_renewal(in.basis, in.question);
-  if (!must_renew) assumption = "During a fault, a node that answers counts as live";
+  if (!must_renew) assumption = "During a fault, a node that responds counts as live";
   add_assumptions(assumption, in, &NodeRecord::ready);
   add_assumptions(assumption, in, &NodeRecord::stores);
   const auto now = in.question.asked + in.question.waited;
@@ -258,7 +259,7 @@ std::optional<Checked> voters_are_connected(Inquiry& in) {
 
 std::optional<Checked> voters_are_healthy(Inquiry& in) {
   return by_records(in, &NodeRecord::health, ReasonCode::not_heard,
-                    "no overload, full disk, clock offset or crash loop shows on ");
+                    "no overload, full disk, clock offset or crash loop was found on ");
 }
 
 /// This includes the nodes that stop, which need new connections to rejoin. It has no part unless a
@@ -330,7 +331,7 @@ std::optional<Checked> faults_are_known(Inquiry& in) {
                    .wait_for = "Check the exporter's address and token for chaosd"};
   }
   return age ? Checked{holds, "chaosd has listed its faults and scenarios", age}
-             : Checked{unknown, "chaosd has not answered yet"};
+             : Checked{unknown, "chaosd has not responded yet"};
 }
 
 std::optional<Checked> readings_are_current(Inquiry& in) {
@@ -394,7 +395,7 @@ std::optional<Checked> no_voter_is_arriving(Inquiry& in) {
                    false,
                    advice_while_leaving(basis, {replaced.begin(), replaced.end()})};
   }
-  return Checked{holds, "the ranges that replace a voter can spare the new one"};
+  return Checked{holds, "the ranges that are replacing a voter keep quorum without the new one"};
 }
 
 /// Says which answers of those that rely on all nodes need a condition.
@@ -413,8 +414,8 @@ struct Requirement {
 
 /// The conditions of a yes. The first that fails or is unknown gives the answer its reason.
 constexpr auto kRequirements = std::to_array<Requirement>({
-    {"placement_known", "it is known where the replicas are", placement_is_known, Needed::always},
-    {"quorum_remains", "every range keeps a majority of its voting replicas", quorum_remains,
+    {"placement_known", "the replica placement is known", placement_is_known, Needed::always},
+    {"quorum_remains", "every range keeps a quorum of its voting replicas", quorum_remains,
      Needed::always},
     {"voters_live", "the remaining nodes are live", voters_are_live, Needed::always},
     {"certificates_accepted", "new connections accept the nodes' certificates",
@@ -423,14 +424,14 @@ constexpr auto kRequirements = std::to_array<Requirement>({
      Needed::for_yes},
     {"no_stuck_writes", "the remaining nodes have no stuck writes", no_writes_are_stuck,
      Needed::for_yes},
-    {"voters_connected", "the remaining nodes reach each other", voters_are_connected,
+    {"voters_connected", "the remaining nodes can reach each other", voters_are_connected,
      Needed::for_yes},
     {"voters_healthy", "no remaining node is overloaded or about to fail", voters_are_healthy,
      Needed::for_yes},
-    {"tables_answer", "the tables that are measured answer", tables_answer, Needed::for_yes},
+    {"tables_answer", "the checked tables respond", tables_answer, Needed::for_yes},
     {kNotReserved, "nobody has reserved a remaining node for maintenance", voters_are_not_reserved,
      Needed::unless_outage},
-    {"cluster_settled", "nothing shows an outage", cluster_is_settled, Needed::unless_outage},
+    {"cluster_settled", "there is no sign of an outage", cluster_is_settled, Needed::unless_outage},
     {"faults_known", "chaosd's faults and scenarios are known", faults_are_known,
      Needed::unless_outage},
     {"readings_current", "the data behind this answer is current", readings_are_current,

@@ -192,9 +192,9 @@ std::optional<Conclusion> by_count(const ImpactBasis& basis, const observe::Node
   }
   if (found.without_place > moves.in_change) {
     return Conclusion{AdviceAnswer::unknown,
-                      "no node is free for " +
+                      "no node can take " +
                           counted(found.without_place - moves.in_change, "range") +
-                          ", because some ranges seem confined to " +
+                          ", because some ranges seem to be constrained to " +
                           report::localities_of(found.needed) + judge::kInferredLocality + full,
                       add + ". " + how_to_check_zones(leaving)};
   }
@@ -208,7 +208,7 @@ std::optional<Conclusion> by_count(const ImpactBasis& basis, const observe::Node
   if (found.in_doubt > 0) {
     return Conclusion{
         AdviceAnswer::unknown,
-        "the cluster does not use the nodes that are free for " + counted(found.in_doubt, "range") +
+        "the cluster does not use the nodes that could take " + counted(found.in_doubt, "range") +
             ", so a zone constraint may rule them out",
         step_to_add("a node with the locality of " + names) + ". " + how_to_check_zones(leaving)};
   }
@@ -216,7 +216,7 @@ std::optional<Conclusion> by_count(const ImpactBasis& basis, const observe::Node
     return std::nullopt;
   return Conclusion{AdviceAnswer::unknown,
                     left + ", which is enough only if num_replicas is below 3 everywhere",
-                    "Look at SHOW ALL ZONE CONFIGURATIONS"};
+                    "Check SHOW ALL ZONE CONFIGURATIONS"};
 }
 
 Conclusion by_space(const Moves& moves, const std::string& replicas, const std::string& names) {
@@ -239,14 +239,14 @@ Conclusion by_space(const Moves& moves, const std::string& replicas, const std::
     return {AdviceAnswer::no, load + " do not fit: the other nodes have " + free, add};
   }
   if (!overfull.empty()) {
-    const auto full = node_names(overfull) + ", without the room";
+    const auto full = node_names(overfull) + ", where there is not enough space";
     return {AdviceAnswer::no, "some of " + load + " can only go to " + full, add};
   }
   if (!tight.empty()) {
     return {AdviceAnswer::unknown, load + " may fill " + node_names(tight), add};
   }
   return {AdviceAnswer::yes, "the other " + counted(std::ssize(moves.takers), "node") +
-                                 " can hold " + load + ", and have " + free};
+                                 " can take " + load + ", and have " + free};
 }
 
 std::vector<std::string> what_cannot_be_known(const ImpactBasis& basis,
@@ -269,7 +269,7 @@ std::vector<std::string> what_cannot_be_known(const ImpactBasis& basis,
     constraints += "; none would be left in " + listed({emptied.begin(), emptied.end()});
   }
   return {constraints, "the size of each range: all replicas of a store count as equally large",
-          "how much the data grows meanwhile, and whether the other nodes bear the load"};
+          "how much the data grows meanwhile, and whether the other nodes can handle the load"};
 }
 
 }  // namespace
@@ -305,12 +305,12 @@ Result<Decommission> decommission(const ImpactBasis& basis, const ImpactQuestion
   if (found.answer == AdviceAnswer::yes && moves.users_reduced > 0) {
     add_item(found.note, "; ",
              counted(moves.users_reduced, "range") +
-                 " of your tables would go on with fewer replicas: only " +
+                 " of your tables would continue with fewer replicas: only " +
                  std::to_string(moves.reduced_to) + ", whatever num_replicas says");
   }
   if (found.answer == AdviceAnswer::yes && moves.reduced > 0) {
     add_item(found.note, "; ",
-             counted(moves.reduced, "system range") + " would go on with fewer replicas");
+             counted(moves.reduced, "system range") + " would continue with fewer replicas");
   }
   found.replicas_to_move = placed.replicas;
   found.ranges_without_place =

@@ -67,7 +67,8 @@ std::string gone_sentence(ReasonCode code, const std::vector<NodeId>& nodes,
                           const ImpactBasis& basis) {
   const auto are = nodes_with_verb(nodes, "is", "are");
   if (code == ReasonCode::down) return are + " down";
-  const std::string gone = nodes.size() == 1 ? " and counts as gone" : " and count as gone";
+  const std::string gone =
+      nodes.size() == 1 ? " and counts as unavailable" : " and count as unavailable";
   if (code == ReasonCode::draining) return are + " draining" + gone;
   if (code == ReasonCode::decommissioning) return are + " being decommissioned" + gone;
   if (code == ReasonCode::next_in_scenario) return are + " next in a running scenario" + gone;

@@ -185,7 +185,7 @@ Impact with_age_of_descriptors(Impact answer) {
   constexpr std::chrono::seconds kWorthSaying{30};
   if (answer.answer != ImpactAnswer::yes || answer.placement_age < kWorthSaying) return answer;
   add_item(answer.note, ". ",
-           "This rests on range descriptors that were read " +
+           "This is based on range descriptors that were read " +
                duration_text(*answer.placement_age, DurationForm::seconds) + " ago");
   return answer;
 }
@@ -225,7 +225,7 @@ Status check(const ImpactBasis& basis, const ImpactQuestion& question) {
     if (is_asked(id)) {
       return Error{ErrorCode::invalid,
                    "names " + node_name(id) +
-                       ", which is also in nodes; a node cannot be cut off from itself",
+                       ", which is also in nodes; a node cannot be partitioned from itself",
                    "from"};
     }
   }
@@ -235,7 +235,7 @@ Status check(const ImpactBasis& basis, const ImpactQuestion& question) {
       basis.nodes, [&](const auto& node) { return node.is_member && !is_asked(node.id); });
   if (cut && no_other_node) {
     return Error{ErrorCode::invalid,
-                 "names every node; leave at least one out for the others to be cut off from",
+                 "names every node; leave at least one out to form the other side of the partition",
                  "nodes"};
   }
   return kDone;
@@ -256,7 +256,7 @@ Remedy advice_after_no(const NodesByEvidence& nodes, const ImpactBasis& basis,
 
 std::string without_asked(const Impact& impact) {
   const auto names = node_names(impact.nodes);
-  return impact.fault == ImpactFault::partition ? " with " + names + " cut off"
+  return impact.fault == ImpactFault::partition ? " with " + names + " partitioned"
                                                 : " without " + names;
 }
 
@@ -272,7 +272,7 @@ ImpactReason reason_for_no(const Impact& impact) {
                   counted(*impact.ranges_total, "range") + " would lose quorum" +
                   without_asked(impact);
   if (!impact.system_ranges.empty()) {
-    sentence += ", among them system ranges (" + listed(impact.system_ranges) + ")";
+    sentence += ", including system ranges (" + listed(impact.system_ranges) + ")";
   }
   return {ReasonCode::quorum_lost, sentence, impact.nodes, impact.quorum_lost};
 }
@@ -289,12 +289,12 @@ Impact with_answer(Impact impact, const ImpactBasis& basis, const ImpactQuestion
   impact.pending = list.pending;
   if (!list.obstacle) {
     impact.answer = ImpactAnswer::yes;
-    const auto all = "all " + counted(*impact.ranges_total, "range") + " keep their quorum";
+    const auto all = "all " + counted(*impact.ranges_total, "range") + " keep quorum";
     impact.reasons = {
         {ReasonCode::quorum_kept, all + without_asked(impact), impact.nodes, impact.ranges_total}};
     if (impact.can_lose_nodes_after == 0)
       impact.note =
-          "Stop no other node until " + nodes_with_verb(impact.nodes, "is", "are") + " back";
+          "Do not stop another node until " + nodes_with_verb(impact.nodes, "is", "are") + " back";
     if (!list.note.empty()) add_item(impact.note, ". ", list.note);
   } else if (list.obstacle->code == ReasonCode::quorum_lost &&
              *impact.quorum_lost + *impact.quorum_lost_already > 0) {
@@ -329,7 +329,7 @@ std::string doing(ImpactFault fault) {
     case ImpactFault::kill: return "killing";
     case ImpactFault::stop: return "stopping";
     case ImpactFault::pause: return "pausing";
-    case ImpactFault::partition: return "cutting off";
+    case ImpactFault::partition: return "partitioning";
     case ImpactFault::isolate: return "isolating";
   }
   FAULTLINE_ENSURE(false, "the switch covers every fault");
@@ -343,19 +343,19 @@ std::string act(const Impact& impact) {
 /// Returns the prediction as a sentence, built from the other fields of `impact`.
 std::string sentence_of(const Impact& impact) {
   if (!impact.quorum_lost) {
-    return "Unknown what " + act(impact) + " would do: " + impact.reason;
+    return "It is not known what " + act(impact) + " would do: " + impact.reason;
   }
   const auto lost = *impact.quorum_lost;
-  std::string text = act(impact) + " would cost " +
+  std::string text = act(impact) + " would leave " +
                      (lost == 0 ? "no range" : counted(lost, "range")) +
-                     (lost > 1 ? " their quorum" : " its quorum");
+                     (lost > 1 ? " without quorum" : " without quorum");
   if (!impact.system_ranges.empty()) {
     text += " (";
     for (const auto& name : impact.system_ranges) text += name + ", ";
     text.replace(text.size() - 2, 2, ")");
   }
   if (std::ranges::count(impact.system_ranges, "liveness") > 0) {
-    text += "; without liveness records the whole cluster stops";
+    text += "; without liveness records the entire cluster stops";
   }
   if (impact.lease_lost > 0) text += "; " + counted(*impact.lease_lost, "lease") + " would be lost";
   if (*impact.under_replicated > 0) {

@@ -81,7 +81,7 @@ class Prover {
       const bool is_free =
           !cannot_rejoin_ && basis.placement != nullptr && trade_of(id).cost_now == 0;
       if (is_free) return std::nullopt;
-      return "more ranges may lose their quorum without " + node_name(id);
+      return "more ranges may lose quorum without " + node_name(id);
     }
     const auto lost_with = [&](const std::set<NodeId>& up) {
       const auto stays = [&](NodeId one) { return one != id && up.contains(one); };
@@ -182,7 +182,7 @@ class Prover {
     const auto cost = "up to " + counted(best.cost_now, "more range") + " would be unavailable";
     const std::vector<NodeId> awaited{best.awaited.begin(), best.awaited.end()};
     if (best.cost_now == 0) {
-      needed.detail = "No other range loses its quorum meanwhile.";
+      needed.detail = "No other range loses quorum meanwhile.";
       needed.proof = proof_of(RiskyStep::restart_with_stores, needed.nodes);
     } else if (best.cost_then == 0 && !awaited.empty()) {
       const auto are = nodes_with_verb(awaited, "is", "are");

@@ -19,7 +19,7 @@ namespace {
 using observe::ImpactBasis;
 using sources::VoterGroup;
 
-constexpr std::string_view kWaitingIsUseless = "This does not change by waiting: ";
+constexpr std::string_view kWaitingIsUseless = "Waiting will not help: ";
 
 /// Says why ranges stand in the way even when all nodes are back. The worst comes first,
 /// and waiting mends none of the first three.
@@ -138,14 +138,13 @@ std::string advice_on(Shortage shortage, const Causes& causes, const ImpactBasis
     case Shortage::too_many_stop: return "Stop them one after another, and ask before each one";
     case Shortage::single_voter:
       return "Some of these ranges have only one replica. Raise their num_replicas to 3, or ask "
-             "again in a minute if it is that high already";
+             "again in a minute if it is already 3 or more";
     case Shortage::voter_lost:
-      return with_steps(
-          "Ask again when the replicas that these ranges have lost are rebuilt on other nodes",
-          basis, {});
+      return with_steps("Ask again when these ranges have been re-replicated to other nodes", basis,
+                        {});
     case Shortage::being_copied: break;
   }
-  return "Ask again in a minute: some of these ranges are being copied";
+  return "Ask again in a minute: some of these ranges are being re-replicated";
 }
 
 std::vector<NodeId> those_in(std::vector<NodeId> nodes, const std::set<NodeId>& wanted) {

@@ -164,16 +164,15 @@ void conclude_plan(RestartPlan& plan, std::int64_t without_quorum) {
   plan.answer = plan.blocked.empty() && without_quorum == 0 ? AdviceAnswer::yes : AdviceAnswer::no;
   if (plan.answer == AdviceAnswer::yes) {
     const auto batches = plan.batches.size();
-    plan.reason = "all " + counted(plan.ranges_total.value_or(0), "range") +
-                  " keep their quorum in " + std::to_string(batches) +
-                  (batches == 1 ? " batch" : " batches");
+    plan.reason = "all " + counted(plan.ranges_total.value_or(0), "range") + " keep quorum in " +
+                  std::to_string(batches) + (batches == 1 ? " batch" : " batches");
     return;
   }
   plan.reason = without_quorum > 0
                     ? counted(without_quorum, "range") + (without_quorum == 1 ? " has" : " have") +
-                          " no quorum without the nodes that are gone"
+                          " no quorum without the nodes that are unavailable"
                     : nodes_with_verb(plan.blocked, "is", "are") +
-                          " in no batch: even alone, a stop would cost ranges their quorum";
+                          " in no batch: even stopping one alone would cause a loss of quorum";
 }
 
 /// Returns the test for ranges that cannot lose any one node, if only the nodes in `up` are there.

@@ -336,8 +336,8 @@ Result<Survival> weigh_survival(const ImpactBasis& basis, const ImpactQuestion& 
     if (found.answer == AdviceAnswer::yes) confirm_advice(found, *list);
   } else {
     found.answer = AdviceAnswer::yes;
-    found.reason = "it is known where all " + counted(found.ranges_total.value_or(0), "range") +
-                   " have their replicas";
+    found.reason = "the replica placement of all " +
+                   counted(found.ranges_total.value_or(0), "range") + " is known";
     // The list says yes of each database that survives.
     const auto survives = [](const auto& one) { return one.node.survives == AdviceAnswer::yes; };
     if (basis.verdict.state != VerdictState::unavailable &&

@@ -68,7 +68,7 @@ void add_waiting(std::vector<Problem>& problems, const ProcessPart& processes,
     if (probe.awaits_init && !may_be_starting) waiting.push_back(&probe);
     is_new = is_new && (probe.awaits_init || !probe.http);
   }
-  const std::string waits = waiting.size() == 1 ? " waits" : " wait";
+  const std::string waits = waiting.size() == 1 ? " is waiting" : " are waiting";
   if (is_new) {
     add_closed(problems, ProblemCode::awaits_init, waiting,
                waiting.size() == 1 ? "the node at " : "the nodes at ",
@@ -95,7 +95,7 @@ void add_refusals(std::vector<Problem>& problems, const ProcessPart& processes,
   if (gossip.cause == ErrorCause::turned_away)
     problems.push_back({ProblemCode::logins_refused, {}, gossip.error});
   if (!gossip.read_at && mute.size() == processes.probes.size() && problems.empty() &&
-      contains(gossip.error, "no answer from"))
+      contains(gossip.error, "no response from"))
     add_closed(problems, ProblemCode::logins_hang, mute, "no login at ", " has finished");
 }
 

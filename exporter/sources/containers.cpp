@@ -21,7 +21,7 @@ Result<ChaosView> ContainersSource::read(Deadline deadline) {
   if (!answer) return answer.error();
   if (answer->status != 200) {
     const bool refused = answer->status == 401 || answer->status == 403;
-    return Error{ErrorCode::upstream, "chaosd answers " + std::to_string(answer->status) +
+    return Error{ErrorCode::upstream, "chaosd returned " + std::to_string(answer->status) +
                                           (refused ? "; check --chaosd.token-file" : "")};
   }
   // Mostly the same again, which need not be parsed.

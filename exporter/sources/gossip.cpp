@@ -139,7 +139,7 @@ Result<GossipView> GossipSource::read(Deadline deadline) {
 }
 
 Status check_kv_layer(GatewaySession& session, Deadline deadline) {
-  const std::string off = "off while the key-value layer does not answer: ";
+  const std::string off = "off while the key-value layer does not respond: ";
   const auto soon = std::chrono::steady_clock::now() + kKvCheckBudget;
   const auto rows = session.query(GossipSource::kStatement, std::min(deadline, soon), deadline);
   if (!rows) {

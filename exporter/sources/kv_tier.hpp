@@ -33,7 +33,7 @@ class Breaker {
   void failed(SteadyTime now, const std::string& why) {
     if (++failures_ < kFailuresMax) return;
     retry_at_ = now + pause_;
-    why_ = "left alone for " + duration_text(pause_, DurationForm::seconds) + " after " +
+    why_ = "paused for " + duration_text(pause_, DurationForm::seconds) + " after " +
            std::to_string(failures_) + " failures in a row, the last: " + why;
     pause_ = std::min(pause_ * 2, kPauseMax);
   }

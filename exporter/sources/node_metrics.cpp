@@ -125,8 +125,8 @@ Result<MetricsPart> MetricsSource::collected() {
   }
   std::string why = "no node's HTTP address is known yet";
   if (!refused.empty()) why = "no node reports the address of its metrics: " + refused;
-  if (closed != nullptr) why = "no node gives its metrics: " + *closed;
-  if (!part.pages.empty()) why = "no node gives its metrics: " + part.pages.front().error;
+  if (closed != nullptr) why = "no node serves its metrics: " + *closed;
+  if (!part.pages.empty()) why = "no node serves its metrics: " + part.pages.front().error;
   return Error{ErrorCode::unavailable, why};
 }
 

@@ -47,7 +47,7 @@ void NodePages::ask(const std::map<std::string, PageOwner>& addresses, bool in_t
     const bool has_turn = !in_turns || ++place % kTurns == 0;
     const auto closed = closed_.find(address);
     if (page.is_asked && owner.is_silent) {
-      page.last = NodeMetrics{address, {}, address + " does not answer", clock_.now()};
+      page.last = NodeMetrics{address, {}, address + " does not respond", clock_.now()};
     }
     if (page.is_asked || (closed != closed_.end() && clock_.steady() < closed->second.retry_at)) {
       continue;
@@ -117,7 +117,7 @@ void NodePages::take(NodeMetrics page, const Result<net::HttpResponse>& answer,
   if (!answer) {
     page.error = answer.error().message;
   } else if (answer->status != 200) {
-    page.error = "/_status/vars answers " + std::to_string(answer->status);
+    page.error = "/_status/vars returned " + std::to_string(answer->status);
   } else if (auto vars = reader.finish()) {
     page.vars = std::move(vars).value();
     closed_.erase(page.http);

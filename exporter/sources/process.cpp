@@ -61,7 +61,8 @@ ProcessProbe judge_process(const Member& member, const HttpAnswer& ready, const 
       if (status != 200) probe.reason = not_ready_reason(status);
       probe.is_draining = status == 503 && contains((*ready)->body, "shutting down");
       probe.awaits_init = status == 503 && contains((*ready)->body, "waiting for cluster init");
-      if (probe.awaits_init) probe.reason = "not ready (503): it waits for cluster initialization";
+      if (probe.awaits_init)
+        probe.reason = "not ready (503): it is waiting for cluster initialization";
     } else {
       probe.reason = "HTTP port: " + ready->error().message;
     }
@@ -72,7 +73,7 @@ ProcessProbe judge_process(const Member& member, const HttpAnswer& ready, const 
                          : "its HTTP address is unknown: only the SQL port was checked";
   } else if (is_silent(greeted) || (!greeted && is_silent(ready))) {
     probe.state = ProcessState::unresponsive;
-    probe.reason = "it accepts connections but does not answer";
+    probe.reason = "it accepts connections but does not respond";
   } else {
     probe.reason = (greeted ? greeted : ready)->error().message;
     probe.refused = connect_error == ECONNREFUSED;

@@ -113,7 +113,7 @@ Status PqxxSession::check_size() {
   connection_->received =
       std::max(connection_->received, bytes_received(::PQsocket(connection_->pg())));
   if (connection_->received - connection_->received_before <= options_.limits.bytes) return kDone;
-  return Error{ErrorCode::too_large, "the answer of " + address_ + " is over the limit of " +
+  return Error{ErrorCode::too_large, "the response from " + address_ + " is over the limit of " +
                                          std::to_string(options_.limits.bytes >> 20U) + " MB"};
 }
 
@@ -248,7 +248,7 @@ PqxxSession::Ended PqxxSession::advance() {
   if (phase_ == Phase::connecting && !was_heard()) addresses_->mark_silent();
   return Error{ErrorCode::timeout, phase_ == Phase::looking_up
                                        ? "looking up " + address_ + " takes too long"
-                                       : "no answer from " + address_ + " before the deadline"};
+                                       : "no response from " + address_ + " before the deadline"};
 }
 
 PqxxSession::Ended PqxxSession::look_up() {
@@ -362,7 +362,8 @@ PqxxSession::Ended PqxxSession::take_single_rows() {
       if (const auto taken = (*on_row_)(copy_cells(result.get())); !taken) return taken.error();
     } else if (status == PGRES_SINGLE_TUPLE) {
       if (rows_.size() == options_.limits.rows) {
-        return Error{ErrorCode::too_large, "the answer of " + address_ + " is over the limit of " +
+        return Error{ErrorCode::too_large, "the response from " + address_ +
+                                               " is over the limit of " +
                                                std::to_string(rows_.size()) + " rows"};
       }
       rows_.push_back(copy_cells(result.get()));

@@ -17,7 +17,7 @@ void SessionPool::send(const std::string& statement, milliseconds timeout, Done 
   const auto at = static_cast<std::size_t>(idle - slots_.begin());
   if (at == limit_) {
     return done({Error{ErrorCode::timeout,
-                       std::to_string(limit_) + " statements are waiting for an answer"}});
+                       std::to_string(limit_) + " statements are waiting for a response"}});
   }
   if (idle == slots_.end()) slots_.push_back({dial_(address_), {}, {}, {}});
   auto& slot = slots_[at];

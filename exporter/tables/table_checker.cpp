@@ -170,7 +170,7 @@ void TableChecker::take(Gateway& gateway, const Check& check, const sql::Answer&
   if (!is_failure_of_range(error)) return note_refusal(gateway, check.key, answer);
   // The session's own words would name the timeout that it began with.
   const auto message = gateway.is_brief && error.sqlstate == "57014"
-                           ? "no answer within " + std::to_string(kBriefTimeout.count()) + " ms"
+                           ? "no response within " + std::to_string(kBriefTimeout.count()) + " ms"
                            : error.message;
   if (!gateway.is_balanced) return note_result(gateway, check, message);
   // A failure counts only through a node of the majority, so the node must name itself.
@@ -258,7 +258,7 @@ void TableChecker::publish() {
     health = {true, "", {}, wiring_.clock.now(), 0.0};
   } else if (health.ok && gateways_.all().empty()) {
     health.ok = false;
-    health.error = "no node answers";
+    health.error = "no node responds";
   } else if (health.ok) {
     health.error.clear();
   }

@@ -110,7 +110,7 @@ void Hub::join(asio::ip::tcp::socket socket, ConnectionSlot slot, Protocol proto
 }
 
 void Hub::say_goodbye() {
-  const Frame last = encode_close(CloseCode::going_away, "the exporter stops");
+  const Frame last = encode_close(CloseCode::going_away, "the exporter is shutting down");
   for (const auto& client : clients_) client->close(last);
 }
 

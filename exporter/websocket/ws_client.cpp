@@ -83,7 +83,7 @@ void WsClient::look_after(SteadyTime now) {
   if (gone()) return;
   if (closing_since_ && now - *closing_since_ > kCloseMax) return hang_up();
   const auto stalled = outbox_.stalled_since();
-  if (stalled && now - *stalled > hub_.options().write_max) drop("it reads nothing");
+  if (stalled && now - *stalled > hub_.options().write_max) drop("it is not reading");
 }
 
 void WsClient::flush() {

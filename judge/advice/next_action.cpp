@@ -175,10 +175,10 @@ Remark risk_in(const NextAction& action, const ClusterSnapshot& snapshot) {
   const auto lacking = snapshot.ranges_underreplicated.value_or(0);
   if (lacking == 0 && action.code == ActionCode::mend_network) {
     return {"Clients of these nodes may get errors",
-            "Some ranges may lose their quorum if another node fails."};
+            "Some ranges may lose quorum if another node fails."};
   }
   if (lacking == 0) return {};
-  Remark risk{report::count(lacking, "range lacks", "ranges lack") + " a replica"};
+  Remark risk{report::count(lacking, "range is missing", "ranges are missing") + " a replica"};
   if (snapshot.verdict.can_lose_nodes == 0)
     risk.text = "No redundancy is left. If one more node fails, data can become unavailable.";
   return risk;
@@ -198,22 +198,22 @@ void add_outlook(NextAction& action, const ClusterSnapshot& snapshot) {
     action.outlook_at = next->at;
   } else if (judgement.ranges_without_quorum > 0 && action.code != ActionCode::look_closer &&
              action.code != ActionCode::wait) {
-    action.outlook = {"The outage goes on", "Ranges without quorum cannot be rebuilt."};
+    action.outlook = {"The outage continues", "Ranges without quorum cannot be re-replicated."};
   } else if (judgement.rebuild && counts && !ends_by_itself) {
     const auto& rebuild = *judgement.rebuild;
     if (rebuild.stage == RebuildStage::waiting && counts->rebuilt == 0) {
       const auto death = std::ranges::find(judgement.next, LineCode::node_dead, &StoryLine::code);
       const auto who =
           named_nodes(death != judgement.next.end() ? death->nodes : rebuild.nodes, {});
-      action.outlook = {
-          capital(who.name) + " will be declared dead",
-          "About then, the cluster rebuilds " + copies(counts->to_come()) + " on other nodes."};
+      action.outlook = {capital(who.name) + " will be declared dead",
+                        "At about that time, the cluster re-replicates " +
+                            copies(counts->to_come()) + " to other nodes."};
       action.outlook_at = rebuild.dead_at;
     } else if (rebuild.stage == RebuildStage::waiting || rebuild.stage == RebuildStage::copying) {
-      action.outlook = {"The cluster rebuilds " + copies(counts->to_come())};
+      action.outlook = {"The cluster re-replicates " + copies(counts->to_come())};
       action.outlook_at = counts->done_at;
     } else if (rebuild.stage == RebuildStage::nowhere || rebuild.stage == RebuildStage::partly) {
-      action.outlook = {"The missing copies are not rebuilt"};
+      action.outlook = {"The ranges stay under-replicated"};
     }
   } else if (action.code == ActionCode::mend_network) {
     action.outlook = {"The nodes keep trying to connect", "No replica moves while they are live."};

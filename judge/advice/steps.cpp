@@ -32,65 +32,66 @@ constexpr auto kEffect = Origin::effect;
 constexpr auto kRoutine = Origin::routine;
 
 constexpr auto kStepsForAccess = std::to_array<StepRow>({
-    {ProblemCode::nothing_answers, ActionCode::look_closer, kFailure, "Check whether the nodes run",
-     "If they run and clients work, only Faultline is cut off. Otherwise start all nodes, and "
-     "check the network between them."},
+    {ProblemCode::nothing_answers, ActionCode::look_closer, kFailure,
+     "Check whether the nodes are running",
+     "If they are running and clients work, only Faultline has lost its connection. Otherwise "
+     "start all nodes, and check the network between them."},
     {ProblemCode::certificate_expired, ActionCode::correct_setup, kFailure,
-     "Renew the certificate, and stop no node until then",
+     "Renew the certificate, and do not stop any node until then",
      "Open connections still work, but new ones fail, so a node that stops cannot rejoin: "
      "{detail}. Replace the file on each node, and send the process SIGHUP to load it without a "
      "restart. Clients and Faultline need a renewed CA certificate too."},
     {ProblemCode::certificate_refused, ActionCode::correct_setup, kFailure,
-     "Check the certificates, and stop no node until then",
+     "Check the certificates, and do not stop any node until then",
      "New connections fail: {detail}. If other clients can connect, correct Faultline's CA "
      "certificate or address. Otherwise replace the node's certificate, and send the process "
      "SIGHUP to load it without a restart."},
     {ProblemCode::awaits_init, ActionCode::correct_setup, kRoutine,
      "Run `cockroach init` once, but only if this is a new cluster",
-     "No cluster was seen: {detail}. If these nodes had data or are to join a cluster, check their "
+     "No cluster was seen: {detail}. If these nodes had data or should join a cluster, check their "
      "disks, --store and --join instead, because that command would create a second cluster."},
     {ProblemCode::cannot_join, ActionCode::correct_setup, kFailure,
-     "Check --store and --join of the nodes that wait",
-     "Unless its log shows that it is still starting, such a node has an empty store and reaches "
-     "no running node of its --join list: {detail}. If it had data, mount its disk first. Do not "
-     "initialize it, because that would create a second cluster."},
+     "Check --store and --join of the waiting nodes",
+     "Unless its log shows that it is still starting, a waiting node has an empty store and cannot "
+     "reach any running node in its --join list: {detail}. If it had data, mount its disk first. "
+     "Do not initialize it, because that would create a second cluster."},
     {ProblemCode::addresses_silent, ActionCode::start_node, kFailure, "Start the nodes at {detail}",
-     "Nothing responds there. If they run already, check their machines and network."},
+     "Nothing responds there. If they are already running, check their machines and network."},
 });
 
 constexpr auto kStepsForQuorum = std::to_array<StepRow>({
     {ProblemCode::stopped, ActionCode::start_node, kFailure, "Start {nodes}",
-     "If {it runs|they run} already, check {its|their} machine and network."},
+     "If {it is|they are} already running, check {its|their} machine and network."},
     {ProblemCode::hangs, ActionCode::check_node, kFailure, "Check the machine of {nodes}",
      "A node that does not respond may be paused, overloaded or behind a firewall."},
     {ProblemCode::gone_unseen, ActionCode::start_node, kFailure,
-     "Start {nodes}, or mend {its|their} network if {it runs|they run}",
+     "Start {nodes}, or fix {its|their} network if {it is|they are} running",
      "{It is|They are} not live. Faultline cannot connect to every node directly, so it cannot "
      "tell why."},
     {ProblemCode::partitioned, ActionCode::mend_network, kFailure,
-     "Mend the network between {detail} and the other nodes",
+     "Fix the network between {detail} and the other nodes",
      "Check firewalls, routes and certificates, in both directions."},
-    {ProblemCode::cut_off, ActionCode::mend_network, kFailure, "Mend the network of {nodes}",
-     "Check firewalls, routes and certificates. The DB Console's page Network shows which "
+    {ProblemCode::cut_off, ActionCode::mend_network, kFailure, "Fix the network of {nodes}",
+     "Check firewalls, routes and certificates. The DB Console's Network page shows which "
      "connections fail."},
-    {ProblemCode::link_cut, ActionCode::mend_network, kFailure, "Mend the link between {nodes}",
+    {ProblemCode::link_cut, ActionCode::mend_network, kFailure, "Fix the link between {nodes}",
      "Check firewalls, routes and certificates, in both directions."},
-    {ProblemCode::links_fail, ActionCode::mend_network, kFailure, "Mend the network of {nodes}",
-     "{It counts|They count} failed connections. The DB Console's page Network shows to which "
-     "nodes. Check firewalls, routes and certificates."},
+    {ProblemCode::links_fail, ActionCode::mend_network, kFailure, "Fix the network of {nodes}",
+     "{It reports|They report} failed connections. The DB Console's Network page shows which nodes "
+     "are affected. Check firewalls, routes and certificates."},
     {ProblemCode::not_live, ActionCode::check_node, kFailure, "Check {nodes}",
      "A node that does not renew its liveness record may have a slow disk, a wrong clock or a "
      "broken network."},
     {ProblemCode::shrinks_unsafely, ActionCode::recommission_node, kFailure, "Recommission {nodes}",
-     "The decommissioning shrinks ranges that have no live voter to spare, which can cost their "
-     "quorum. Run `cockroach node recommission {ids}`, and decommission only once the replicas are "
-     "back or rebuilt."},
+     "Decommissioning removes replicas from ranges that have no live voter to spare, so they can "
+     "lose quorum. Run `cockroach node recommission {ids}`, and decommission only after the "
+     "replicas are back or re-replicated."},
     {ProblemCode::quorum_gone, ActionCode::look_closer, kFailure, "Find the old store of {nodes}",
      "{detail} A node cannot return without its store. Restore a backup, or see `cockroach debug "
-     "recover`, only if no node can give these ranges their quorum back."},
+     "recover`, only if no node can restore quorum for these ranges."},
     {ProblemCode::reserved_but_needed, ActionCode::start_node, kRoutine,
      "Start {nodes} despite the reservation",
-     "Ranges need {it|them} for their quorum, so the maintenance must wait. Tell whoever holds the "
+     "Ranges need {it|them} for quorum, so the maintenance must wait. Tell whoever holds the "
      "reservation."},
     {ProblemCode::fault_must_end, ActionCode::heal_fault, kRoutine, "Heal the fault on {nodes}",
      "The fault was injected on purpose. `faultline heal` ends it now."},
@@ -111,114 +112,116 @@ constexpr auto kStepsForQuorum = std::to_array<StepRow>({
      "disks. Only a restart brings a store back, and more ranges may be unavailable meanwhile."},
     {ProblemCode::accepts_no_clients, ActionCode::correct_setup, kRoutine,
      "Find out why the nodes were drained",
-     "Faultline cannot log in: {detail}. If another node serves, give Faultline its address. Only "
-     "a restart ends a drain. Drained nodes still vote, so a range with three replicas can spare "
-     "only one of them at a time, and none while another is down."},
+     "Faultline cannot log in: {detail}. If another node accepts clients, give Faultline its "
+     "address. Only a restart ends a drain. Drained nodes still vote, so a range with three "
+     "replicas can tolerate only one restart at a time, and none while another is down."},
     {ProblemCode::logins_refused, ActionCode::correct_setup, kFailure,
      "Find out why logins are refused",
-     "The last answer was from {detail}. If there are too many clients, close idle sessions or "
-     "shrink the connection pools. That needs no restart of a node."},
+     "The last response was from {detail}. If there are too many clients, close idle sessions or "
+     "shrink the connection pools. You do not need to restart any node."},
     {ProblemCode::logins_hang, ActionCode::correct_setup, kRoutine,
      "Give Faultline the nodes' HTTP addresses with --cockroach.http",
-     "Connections are accepted, but {detail}. A node's /health?ready=1 shows whether it waits for "
-     "the cluster's initialization, or is not live."},
+     "Connections are accepted, but {detail}. A node's /health?ready=1 shows whether it is waiting "
+     "for `cockroach init` or is not live."},
     {ProblemCode::ranges_do_not_serve, ActionCode::look_closer, kEffect,
-     "Find the ranges that do not serve",
-     "{detail} The DB Console's page Problem Ranges lists them. Check the disks and the network of "
+     "Find the ranges that cannot serve requests",
+     "{detail} The DB Console's Problem Ranges page lists them. Check the disks and the network of "
      "the nodes that hold them."},
 });
 
 constexpr auto kStepsForHealth = std::to_array<StepRow>({
     {ProblemCode::disk_full, ActionCode::free_space, kFailure, "Free or add disk space on {nodes}",
-     "A node stops when its disk is full. Remove old logs and other files that are not the "
-     "store's, or enlarge the disk."},
+     "A node stops when its disk is full. Remove old logs and other files that do not belong to "
+     "the store, or enlarge the disk."},
     {ProblemCode::clock_off, ActionCode::check_node, kFailure, "Correct the clock of {nodes}",
      "Check the time synchronization on every node, because one wrong clock also shows on the "
      "others. A node stops when its clock is too far off."},
     {ProblemCode::crash_loop, ActionCode::check_node, kFailure,
      "Find out why {nodes} {keeps|keep} crashing",
-     "The log of the node or of its service names the cause, such as a lack of memory. A node is "
-     "trusted again after two minutes without a crash, or ten after an upgrade."},
+     "The log of the node or of its service names the cause, such as a lack of memory. Faultline "
+     "considers a node stable after two minutes without a crash, or ten minutes after an upgrade."},
     {ProblemCode::crashed_after_upgrade, ActionCode::check_node, kFailure,
      "Find out why {nodes} crashed after the upgrade",
      "The log of the node or of its service names the cause. Do not upgrade another node "
-     "meanwhile. A node is trusted again after ten minutes without a crash, or once it is rolled "
-     "back."},
+     "meanwhile. Faultline considers a node stable after ten minutes without a crash, or once it "
+     "is rolled back."},
     {ProblemCode::few_files, ActionCode::check_node, kFailure,
-     "Raise the limit of open files on {nodes}",
-     "`prlimit` does that without a restart, and LimitNOFILE for the next start. Also look for "
-     "clients that do not close their connections."},
+     "Raise the open file limit on {nodes}",
+     "`prlimit` raises it without a restart, and LimitNOFILE sets it for the next start. Also look "
+     "for clients that do not close their connections."},
     {ProblemCode::disk_slow, ActionCode::check_node, kFailure, "Check the disk of {nodes}",
-     "Look for errors or throttling in `dmesg` and in the provider's console. A node stops when a "
-     "write takes 20 s."},
+     "Look for errors or throttling in `dmesg` and in your cloud provider's console. A node stops "
+     "when a write takes 20 s."},
     {ProblemCode::overloaded, ActionCode::check_node, kFailure, "Reduce the write load on {nodes}",
      "Pause bulk jobs such as imports and index builds, or give the disk more throughput."},
     {ProblemCode::writes_stuck, ActionCode::check_node, kFailure,
      "Find the ranges that are stuck on {nodes}",
-     "The DB Console's page Problem Ranges lists them."},
+     "The DB Console's Problem Ranges page lists them."},
     {ProblemCode::links_unseen, ActionCode::mend_network, kEffect, "Check the network of {nodes}",
-     "Reads of {its|their} status keep timing out, as they do in a partial partition or under "
-     "overload. The DB Console's page Network shows which connections fail."},
+     "Requests for {its|their} status keep timing out, as they do in a partial partition or under "
+     "overload. The DB Console's Network page shows which connections fail."},
 });
 
 constexpr auto kStepsForOpenWork = std::to_array<StepRow>({
     {ProblemCode::store_missing, ActionCode::wait, kEffect, "Keep {nodes} running for now",
-     "{It runs|They run} without a store. That takes a restart, which is not safe yet: {detail}."},
+     "{It is|They are} running with a store missing. Fixing that takes a restart, which is not "
+     "safe yet: {detail}."},
     {ProblemCode::drained, ActionCode::wait, kRoutine, "Keep {nodes} running for now",
      "Only a restart ends a drain, and that is not safe yet: {detail}."},
     {ProblemCode::replaced, ActionCode::check_node, kFailure, "Look for the old store of {nodes}",
      "{detail} That also happens when a machine starts without its data disk. With its store, the "
      "node can still return."},
     {ProblemCode::no_free_node, ActionCode::add_node, kRoutine, "Add {detail}",
-     "A range needs three voters on different nodes to lose one. Decommission no node until the "
-     "new replicas are made."},
+     "A range needs three voters on different nodes to survive the loss of one. Do not "
+     "decommission any node until the new replicas exist."},
     {ProblemCode::no_room_to_leave, ActionCode::add_node, kRoutine, "Add {detail}",
-     "Wait until no range lacks a replica, and then ask again."},
+     "Wait until all ranges are fully replicated, and then ask again."},
     {ProblemCode::decommissioning_stuck, ActionCode::add_node, kRoutine,
      "Add {detail}, or recommission {nodes}",
      "The decommissioning of {nodes} cannot finish, because no node that is up can take the "
      "replicas. To keep {it|them}, run `cockroach node recommission {ids}`, and start {it if it "
      "is|those that are} down."},
     {ProblemCode::decommissioning_done, ActionCode::wait, kRoutine,
-     "Leave the decommissioning of {nodes} open for now",
+     "Do not finish decommissioning {nodes} yet",
      "{It holds|They hold} no replicas any more, but the cluster may need {it|them} while other "
-     "nodes are not well."},
+     "nodes are unhealthy."},
     {ProblemCode::lost_without_place, ActionCode::add_node, kRoutine,
-     "If {nodes} {is|are} lost for good, add {detail}",
-     "No other node can take some of the replicas. Wait until they are rebuilt before you "
+     "If {nodes} {is|are} permanently lost, add {detail}",
+     "No other node can take some of the replicas. Wait until they are re-replicated before you "
      "decommission {it|them}."},
     {ProblemCode::store_unclaimed, ActionCode::look_closer, kEffect,
-     "Find the node that runs without one of its stores",
+     "Find the node that is running without one of its stores",
      "Compare each node's --store flags with its mounted disks."},
     {ProblemCode::copying_stalled, ActionCode::check_zones, kRoutine,
      "Check the zone configurations",
-     "Replicas are due to be copied, but none has been lately. Compare SHOW ALL ZONE "
-     "CONFIGURATIONS with the localities and the free space of the nodes, and add a node where one "
-     "is lacking."},
+     "Ranges are waiting for re-replication, but it has made no progress recently. Compare SHOW "
+     "ALL ZONE CONFIGURATIONS with the localities and the free space of the nodes, and add a node "
+     "where one is needed."},
     {ProblemCode::catching_up, ActionCode::wait, kRoutine,
-     "Wait until {nodes} {has|have} caught up", "Ask before you stop another node."},
+     "Wait until {nodes} {has|have} caught up",
+     "Run `faultline can-i stop` before you stop another node."},
     {ProblemCode::decommissioning, ActionCode::wait, kRoutine,
      "Wait for the decommissioning of {nodes}",
      "{Its|Their} replicas are moving to other nodes. If that has stalled, `cockroach node "
-     "recommission {ids}` ends it."},
+     "recommission {ids}` cancels it."},
     {ProblemCode::lost_with_place, ActionCode::wait, kRoutine,
-     "If {nodes} {is|are} lost for good, wait until the replicas are rebuilt",
-     "Other nodes take them once {it counts|they count} as dead."},
-    {ProblemCode::copying, ActionCode::wait, kRoutine, "Wait until the new replicas are made",
+     "If {nodes} {is|are} permanently lost, wait for re-replication",
+     "Other nodes take over the replicas once {it is|they are} declared dead."},
+    {ProblemCode::copying, ActionCode::wait, kRoutine, "Wait until the new replicas are created",
      "Ranges get more replicas after a node has joined or num_replicas was raised."},
     {ProblemCode::few_replicas, ActionCode::check_zones, kRoutine, "Raise num_replicas",
-     "A range needs three voters to lose one. SHOW ALL ZONE CONFIGURATIONS shows which zones ask "
-     "for fewer."},
+     "A range needs three voters to survive the loss of one. SHOW ALL ZONE CONFIGURATIONS shows "
+     "which zones ask for fewer."},
     {ProblemCode::writes_lost, ActionCode::look_closer, kEffect, "Find out why writes were lost",
-     "Somebody may have changed or restored the probe's table. If not, keep the disks and logs of "
-     "the nodes as they are, and check your own data."},
+     "Somebody may have changed or restored the table that Faultline uses for test writes. If not, "
+     "keep the disks and logs of the nodes as they are, and check your own data."},
     {ProblemCode::not_read, ActionCode::wait, kRoutine, "Ask again in half a minute",
      "If that does not help, run `faultline doctor`."},
     {ProblemCode::degraded, ActionCode::look_closer, kRoutine,
      "Run `faultline doctor` before you stop any node", "{detail}"},
-    {ProblemCode::versions_differ, ActionCode::wait, kRoutine, "Hold the upgrade of {nodes}",
-     "{It runs|They run} an older version than other nodes, but it is not known to be safe to go "
-     "on: {detail}."},
+    {ProblemCode::versions_differ, ActionCode::wait, kRoutine, "Pause the upgrade of {nodes}",
+     "{It runs|They run} an older version than other nodes, but it may not be safe to continue: "
+     "{detail}."},
     {ProblemCode::upgrade_open, ActionCode::wait, kRoutine, "Do not finalize the upgrade yet",
      "All nodes run the new version, but finalizing cannot be undone, and {detail}."},
     {ProblemCode::localities_differ, ActionCode::correct_setup, kRoutine,
@@ -258,22 +261,23 @@ constexpr auto kRiskyRows = std::to_array<RiskyRow>({
     {RiskyStep::restart_with_stores, ActionCode::restart_node,
      "Restart {nodes} with all its stores{proviso}",
      "Compare its --store flags with its mounted disks first. If the disk is lost, leave the node "
-     "running: the cluster rebuilds the replicas where there is room. {detail}"},
+     "running: the cluster re-replicates its data to nodes that have room. {detail}"},
     {RiskyStep::restart_drained, ActionCode::restart_node, "Restart {nodes} once it has drained",
      "Only a restart ends a drain. {detail}"},
     {RiskyStep::return_to_old_store, ActionCode::restart_node,
      "If that store exists, stop {detail} and start {nodes} on it",
-     "Mount the disk while the process is stopped. Ranges may come to need {detail}, so ask "
+     "Mount the disk while the process is stopped. Ranges may need {detail} by then, so ask "
      "`faultline can-i stop {detail}` first."},
     {RiskyStep::decommission_replaced, ActionCode::remove_node,
-     "If that store is lost for good, decommission {nodes}",
-     "Faultline cannot see whether it is, and this cannot be undone. `cockroach node decommission "
-     "{ids}` rebuilds its replicas on other nodes."},
+     "If that store is permanently lost, decommission {nodes}",
+     "Faultline cannot tell whether the store is lost, and decommissioning cannot be undone. "
+     "`cockroach node decommission {ids}` re-replicates its data to other nodes."},
     {RiskyStep::finish_decommissioning, ActionCode::remove_node, "Finish decommissioning {nodes}",
      "{It holds|They hold} no replicas any more. Run `cockroach node decommission {ids}`."},
     {RiskyStep::continue_upgrade, ActionCode::finish_upgrade, "Finish the upgrade on {nodes}",
      "{It runs|They run} an older version than other nodes. If you are not rolling back, restart "
-     "one node at a time, beginning with {detail}. Ask `faultline can-i stop` before each."},
+     "one node at a time, beginning with {detail}. Ask `faultline can-i stop` before each "
+     "restart."},
     {RiskyStep::finalize_upgrade, ActionCode::finish_upgrade,
      "If the new version has passed your tests, finalize the upgrade",
      "All nodes run the new version. {detail} finalizes it, which cannot be undone."},
@@ -332,7 +336,8 @@ ActionStep step_for(const Problem& problem) {
   const auto& row = step_row(problem.code);
   ActionStep step{row.action, words(row), problem.nodes};
   if (problem.is_last_known)
-    step.step.text = "This was seen before the node went down, so do it first. " + step.step.text;
+    step.step.text =
+        "This was seen before the node went down, so do this step first. " + step.step.text;
   if (problem.may_be_fault) step.step.text += " The injected fault may be the cause.";
   return step;
 }

@@ -112,7 +112,7 @@ std::string cut_words(const Watch& watch, const std::string& what) {
 
 std::string earlier_words(const AlertTrack& track) {
   if (track.earlier().empty()) return "";
-  return *track.earlier().begin() + " was active before the fault, which proves nothing";
+  return *track.earlier().begin() + " was active before the fault, so it proves nothing";
 }
 
 std::string first_of(std::initializer_list<std::string> reasons) {
@@ -176,7 +176,7 @@ Finding finding_for(const Watch& watch, const char* name, std::chrono::seconds l
   Finding finding{{name, limit.count(), {}, {}, ""}};
   auto subject = alert_words(watch.expected.match);
   if (watch.expected.pages == true) {
-    subject = limit.count() > 0 ? "A page" : "No page";
+    subject = limit.count() > 0 ? "A paging alert" : "No paging alert";
   } else if (!watch.expected.match.contains("alertname")) {
     subject.replace(0, 2, limit.count() > 0 ? "An" : "No");
   }
@@ -213,7 +213,7 @@ Finding fires(const Watch& watch, std::chrono::seconds limit) {
       {track.gap_in({track.start(), due}), changed_words(track),
        watch.earlier_hold < limit ? first_of({earlier_words(track), left_out_words(watch)}) : "",
        is_blind_late ? "" : blind_words(watch, limit),
-       is_late ? "" : cut_words(watch, "that time was over")});
+       is_late ? "" : cut_words(watch, "the time limit was reached")});
   finding.broken = finding.lacks.empty();
   return finding;
 }
@@ -256,7 +256,8 @@ Finding resolves(const Watch& watch, std::chrono::seconds limit) {
                               WallTime::max()})});
   finding.is_seen = !is_firing;
   if (!track.failure().empty()) finding.lacks = "the rule " + track.failure();
-  if (finding.lacks.empty() && is_firing) finding.lacks = cut_words(watch, "that time was over");
+  if (finding.lacks.empty() && is_firing)
+    finding.lacks = cut_words(watch, "the time limit was reached");
   return finding;
 }
 
@@ -268,7 +269,8 @@ Finding stays_silent(const Watch& watch) {
   if (const auto* alert = first_fired(track)) {
     const auto after = fired_at(*alert).value_or(track.start()) - track.start();
     one.actual = in_seconds(after);
-    one.sentence = alert->name + " fired " + duration(after) + " after the fault; expected silence";
+    one.sentence =
+        alert->name + " fired " + duration(after) + " after the fault; expected no alert";
     finding.broken = true;
     return finding;
   }
@@ -284,7 +286,7 @@ Finding stays_silent(const Watch& watch) {
                 track.rules() ? why_no_rule(watch.expected, *track.rules()) : "",
                 track.failure().empty() ? "" : "the rule " + track.failure(), earlier_words(track),
                 is_none_left ? left_out_words(watch) : "", blind_words(watch, lasted),
-                finding.is_seen ? "" : cut_words(watch, "Prometheus had decided on every alert")});
+                finding.is_seen ? "" : cut_words(watch, "Prometheus had evaluated every alert")});
   return finding;
 }
 
@@ -389,15 +391,16 @@ std::string AlertExpectations::notes_on(const ExperimentView& run,
     if (key.first != id_of(run) || !rules) continue;
     note(rules->pages);
     if (cluster.nodes > 0)
-      note("The result holds for a cluster of " + counted(cluster.nodes, "node") +
-           (cluster.simulated ? "; start the demo with --nodes and the size of yours." : "."));
+      note("The result applies to a cluster of " + counted(cluster.nodes, "node") +
+           (cluster.simulated ? "; start the demo with --nodes set to the size of your cluster."
+                              : "."));
     if (!rules->node_counts.empty())
-      note("The size matters to " + rules->node_counts +
-           ", where a count of nodes is compared with a number.");
+      note("The cluster's size matters to " + rules->node_counts +
+           ", where the number of nodes is compared with a constant.");
     if (rules->blind) note("Note that " + rules->blind->sentence + ".");
     if (rules->unchecked && watch.ended_at)
       note("Prometheus did not say whether " + counted(*rules->unchecked, "rule") +
-           " can see any series.");
+           " can match any series.");
   }
   return text;
 }

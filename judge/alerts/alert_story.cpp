@@ -144,16 +144,16 @@ void AlertStory::judge_outages(AlertFindings& findings, bool is_over) const {
   const std::string alert = track_.earlier().empty() ? "alert" : "new alert";
   if (missed == 0) {
     findings.outcome = AlertOutcome::fired;
-    add_sentence(findings.title, notice <= first.began_after ? "An alert was firing when that began"
-                                 : gap.empty()
-                                     ? "The first alert fired after " + time_into(first, *notice)
-                                     : "An alert fired after " + time_into(first, *notice));
+    add_sentence(findings.title,
+                 notice <= first.began_after ? "An alert was already firing when the outage began"
+                 : gap.empty() ? "The first alert fired after " + time_into(first, *notice)
+                               : "An alert fired after " + time_into(first, *notice));
     add_sentence(findings.text, "That was " + name_of_alert_at(*notice));
     if (first.ended_by && notice > first.ended_by) {
       add_sentence(findings.text, "Data was available again by then");
     } else if (findings.unalerted >= std::chrono::seconds{1}) {
       add_sentence(findings.text,
-                   "For " + unalerted().text + " data was unavailable while none fired");
+                   "For " + unalerted().text + " data was unavailable with no alert firing");
     }
   } else if (!gap.empty() || (is_over && !track_.has_evaluated(end))) {
     add_sentence(findings.title, "Cannot tell whether an alert fired");

@@ -39,7 +39,7 @@ void add_rebuilding(std::vector<StoryLine>& lines, const ClusterSnapshot& snapsh
   if (counts.done_at > snapshot.at) {
     const bool is_whole = counts.rebuilt + counts.to_come() == counts.total;
     lines.push_back({*counts.done_at, LineCode::rebuilt, Tone::none,
-                     is_whole ? "Full strength expected" : "Rebuilding will stall"});
+                     is_whole ? "Full replication expected" : "Re-replication will stall"});
   }
 }
 
@@ -66,7 +66,7 @@ std::vector<StoryLine> expected_next(const ClusterSnapshot& snapshot) {
       line.code = LineCode::fault_overdue;
       line.tone = Tone::risk;
       line.sentence = "Cannot tell when the " + report::describe(last) +
-                      " ends: " + (last.reason.empty() ? "chaosd does not answer" : last.reason);
+                      " ends: " + (last.reason.empty() ? "chaosd does not respond" : last.reason);
     }
     for (const auto& step : snapshot.outlook) {
       const bool is_its = std::count(step.faults.begin(), step.faults.end(), last.id) > 0;

@@ -91,7 +91,7 @@ Found quorum_is_lost(const Facts& facts) {
     text += (text.empty() ? "This stops " : ", which stops ") + listed(outage.system);
   if (number == 0 && outage.tables_total > 0) {
     add_item(text, "; ",
-             outage.probe_table ? "the probe's table is affected, but none of yours"
+             outage.probe_table ? "Faultline's test table is affected, but none of your tables"
                                 : "no range of your tables has lost quorum");
   }
   return Headline{Code::quorum_lost, Tone::hurt,     false,
@@ -123,8 +123,9 @@ Found nodes_do_not_serve(const Facts& facts) {
   const auto& first = problems->front();
   if (first.code != ProblemCode::awaits_init && first.code != ProblemCode::accepts_no_clients)
     return std::nullopt;
-  return Headline{Code::not_known,        Tone::hurt, true, "Nodes run, but do not serve",
-                  sentence(first.detail), first.nodes};
+  return Headline{
+      Code::not_known,        Tone::hurt, true, "Nodes are running, but not serving clients",
+      sentence(first.detail), first.nodes};
 }
 
 Found quorum_is_suspected(const Facts& facts) {
@@ -142,14 +143,14 @@ Found reads_were_stale(const Facts& facts) {
   if (!ledger || !ledger->stale_at || facts.snapshot.at - *ledger->stale_at > kIsNews) {
     return std::nullopt;
   }
-  return Headline{Code::stale_reads,
-                  Tone::hurt,
-                  false,
-                  "Reads have returned old data",
-                  "A read of the probe missed a write that the database had acknowledged, and a "
-                  "later read found it. " +
-                      facts.verdict(),
-                  {}};
+  return Headline{
+      Code::stale_reads,
+      Tone::hurt,
+      false,
+      "Reads have returned stale data",
+      "A test read missed a write that the database had acknowledged, and a later read found it. " +
+          facts.verdict(),
+      {}};
 }
 
 /// Applies from the loss of a node until clients are served again. Whether clients fail meanwhile
@@ -180,7 +181,7 @@ Found one_side_writes(const Facts& facts) {
   return Headline{Code::clients_fail,
                   Tone::hurt,
                   false,
-                  capital(cut_off) + " cut off: only " + larger.name + " can write",
+                  capital(cut_off) + " isolated: only " + larger.name + " can write",
                   partition->sentence,
                   facts.nodes};
 }
@@ -194,8 +195,9 @@ Found nodes_reconnect(const Facts& facts) {
       facts.failing ? Tone::hurt : Tone::risk,
       true,
       capital(named_nodes(nodes, facts.snapshot.nodes).with("is", "are")) + " reconnecting",
-      std::string{"The cut has ended. "} + (commits ? "The majority goes on. " : "") +
-          "A node counts as cut off until it is seen to work again.",
+      std::string{"The partition has ended. "} +
+          (commits ? "The majority side keeps serving. " : "") +
+          "A node counts as isolated until it is seen to serve requests again.",
       nodes};
 }
 
@@ -244,7 +246,7 @@ Found clients_have_errors(const Facts& facts) {
       facts.source != ClientSource::probe ||
       !std::ranges::all_of(facts.snapshot.faults, spares_node, &FaultView::kind);
   const auto cause = facts.who.empty() && may_be_fault ? open_fault_words(facts, {}) : facts.who;
-  const std::string some = facts.source == ClientSource::probe ? "Some of " : "Many ";
+  const std::string some = facts.source == ClientSource::probe ? "Some " : "Many ";
   const std::string quorum = facts.snapshot.judgement.ranges_without_quorum
                                  ? "every range has quorum"
                                  : "quorum is not known now";
@@ -366,7 +368,7 @@ Found replicas_are_missing(const Facts& facts) {
   const auto& cuts = facts.snapshot.connectivity.sentence;
   std::string title = cuts.empty() ? "Available, but degraded" : capital(cuts);
   if (facts.sample.underreplicated > 0)
-    title = "Ranges miss a replica; " + availability_words(facts);
+    title = "Some ranges are under-replicated; " + availability_words(facts);
   return Headline{Code::replicas_missing, Tone::risk, false, title, facts.verdict(), {}};
 }
 
@@ -527,9 +529,11 @@ Headline as_held(Headline held, const Headline& now, const Facts& facts) {
       facts.sample.without_quorum.value_or(computed.ranges_unavailable.value_or(1)) == 0;
   const bool still_down = held.code <= HeadlineCode::leases_moving && held.nodes == facts.nodes;
   if (held.code > now.code && held.code >= HeadlineCode::node_down && has_quorum && !still_down) {
-    held.text = "That was a moment ago. The latest readings are better; checking that this lasts.";
+    held.text =
+        "That was a moment ago. The latest readings are better, and Faultline is checking that "
+        "this lasts.";
     if (held.code == HeadlineCode::quorum_lost) held.title = "Quorum was lost";
-    if (held.code == HeadlineCode::quorum_suspected) held.title = "Some ranges did not answer";
+    if (held.code == HeadlineCode::quorum_suspected) held.title = "Some ranges did not respond";
   }
   return held;
 }
@@ -540,7 +544,7 @@ Headline as_recovery(Headline held, const Headline& now, const std::vector<NodeI
   const auto& catch_up = facts.sample.catch_up;
   std::string state = availability_words(facts);
   if (facts.snapshot.judgement.tables_with_quorum == Availability::one_side) {
-    state = "the majority goes on";
+    state = "the majority side keeps serving";
   } else if (now.code == Code::leases_moving) {
     state = "clients may wait";
   } else if (now.tone == Tone::hurt) {
@@ -577,7 +581,7 @@ Headline with_loss(Headline now, const Sample& sample) {
   const auto lost = sample.ledger ? sample.ledger->lost : 0;
   if (lost == 0) return now;
   std::string text =
-      "The database confirmed them to the probe, and a later read did not find them.";
+      "The database acknowledged these test writes, but a later read did not find them.";
   if (now.code != HeadlineCode::all_well) text += " Now: " + now.title + ".";
   if (now.code == HeadlineCode::quorum_lost) text += " " + now.text;
   return {HeadlineCode::writes_lost,

@@ -141,20 +141,20 @@ std::string Rebuilds::outlook_of(const RebuildSample& sample) const {
     case RebuildStage::waiting:
       if (counts.rebuilt > 0) {
         return report::with_commas(counts.rebuilt) + " of " + copies(counts.total) +
-               " rebuilt already";
+               " already re-replicated";
       }
-      return "then it rebuilds " +
+      return "then it re-replicates " +
              (counts.to_come() < counts.total ? report::with_commas(counts.to_come()) + " of "
                                               : "") +
              copies(counts.total);
     case RebuildStage::copying:
-      return counts.to_come() == 0 ? "waits for the range descriptors to confirm that" : "";
+      return counts.to_come() == 0 ? "waiting for the range descriptors to confirm it" : "";
     case RebuildStage::rebuilt:
       return progress_->copying_since && progress_->done_at > progress_->copying_since
                  ? "done in " + report::duration(*progress_->done_at - *progress_->copying_since)
                  : "done";
     case RebuildStage::partly:
-      return report::count(counts.total - counts.rebuilt, "has", "have") + " no free node";
+      return report::count(counts.total - counts.rebuilt, "has", "have") + " no node to move to";
     case RebuildStage::nowhere:
       return "waits until " + nodes.with("returns", "return") +
              (counts.nodes_needed > 1 ? " or nodes are added" : " or a node is added");
@@ -164,30 +164,31 @@ std::string Rebuilds::outlook_of(const RebuildSample& sample) const {
   return "";
 }
 
-std::string copies(std::int64_t number) { return report::count(number, "copy", "copies"); }
+std::string copies(std::int64_t number) { return report::count(number, "replica", "replicas"); }
 
 std::string no_free_node_words(std::int64_t number) {
-  return report::count(number, "copy has", "copies have") + " no free node";
+  return report::count(number, "replica has", "replicas have") + " no node to move to";
 }
 
 std::string advice_on_places(const Replacement& counts) {
   std::string text;
   if (counts.without_quorum > 0)
-    return copies(counts.without_quorum) + " cannot be rebuilt without quorum.";
+    return copies(counts.without_quorum) + " cannot be re-replicated without quorum.";
   if (counts.without_free_node > 0) {
     const bool is_one = counts.without_free_node == 1;
     text = copies(counts.without_free_node) +
            (counts.only_system_ranges ? " of system ranges" : "") + (is_one ? " has" : " have") +
-           " no free node, because " +
-           (counts.needed_in.empty()
-                ? "the copies of a range must be on different nodes. "
-                : "some ranges seem confined to " + counts.needed_in + kInferredLocality + ". ") +
-           (is_one ? "To rebuild it, add " : "To rebuild them, add ") +
+           " no node to move to, because " +
+           (counts.needed_in.empty() ? "the replicas of a range must be on different nodes. "
+                                     : "some ranges seem to be constrained to " + counts.needed_in +
+                                           kInferredLocality + ". ") +
+           (is_one ? "To re-replicate it, add " : "To re-replicate them, add ") +
            report::nodes_in(counts.nodes_needed, counts.needed_in) + ".";
   }
   if (counts.not_taken > 0) {
-    text += " The cluster does not rebuild " + copies(counts.not_taken) +
-            ", although nodes are free. Check whether a zone configuration rules these nodes out.";
+    text += " The cluster is not re-replicating " + copies(counts.not_taken) +
+            ", although other nodes have room. Check whether a zone configuration excludes these "
+            "nodes.";
   }
   return std::string{trimmed(text)};
 }

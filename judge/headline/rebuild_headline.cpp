@@ -36,7 +36,8 @@ std::optional<Headline> rebuild_headline(const RebuildSample& sample,
   const auto is_down = capital(who) + "; every table is available";
   const auto ranges = snapshot.ranges_underreplicated.value_or(0);
   const auto lacking =
-      ranges > 0 ? report::count(ranges, "range lacks", "ranges lack") + " a copy." : "";
+      ranges > 0 ? report::count(ranges, "range is missing", "ranges are missing") + " a replica."
+                 : "";
   const auto placeless =
       counts.without_free_node > 0 ? " " + no_free_node_words(counts.without_free_node) + "." : "";
   switch (rebuild.stage) {
@@ -50,28 +51,29 @@ std::optional<Headline> rebuild_headline(const RebuildSample& sample,
       if (rebuild.stage == RebuildStage::waiting && (counts.rebuilt == 0 || begun.empty()))
         return headline(Tone::risk, is_down, lacking + placeless);
       return headline(Tone::risk,
-                      "The cluster is rebuilding the copies of " +
+                      "The cluster is re-replicating the data of " +
                           named_nodes({begun.begin(), begun.end()}, snapshot.nodes).name,
                       tables_work + placeless);
     }
     case RebuildStage::rebuilt:
       if (snapshot.ranges_underreplicated != 0) return std::nullopt;
-      return headline(Tone::none, "Full strength again, without " + nodes.name, "");
+      return headline(Tone::none, "Fully replicated again, without " + nodes.name, "");
     case RebuildStage::partly:
-      return headline(Tone::risk,
-                      report::count(counts.rebuilt, "copy is", "copies are") + " rebuilt; " +
-                          report::count(counts.total - counts.rebuilt, "needs", "need") +
-                          " another node",
-                      tables_work);
+      return headline(
+          Tone::risk,
+          report::count(counts.rebuilt, "replica is", "replicas are") + " re-replicated; " +
+              report::count(counts.total - counts.rebuilt, "needs", "need") + " another node",
+          tables_work);
     case RebuildStage::nowhere:
       if (sample.dead.size() < rebuild.nodes.size()) {
         return headline(Tone::risk, is_down,
-                        "Bring " + nodes.name + " back: no other node is free for " +
-                            (nodes.is_one ? "its" : "their") + " copies.");
+                        "Bring " + nodes.name + " back: no other node can take " +
+                            (nodes.is_one ? "its" : "their") + " replicas.");
       }
-      return headline(Tone::risk,
-                      capital(nodes.with("is", "are")) + " dead, and there is nowhere to rebuild",
-                      tables_work);
+      return headline(
+          Tone::risk,
+          capital(nodes.with("is", "are")) + " dead, and re-replication needs another node",
+          tables_work);
     case RebuildStage::unknown:
     case RebuildStage::no_quorum:
     case RebuildStage::returned: return std::nullopt;

@@ -80,8 +80,9 @@ std::optional<StoryLine> Consistency::add(const Sample* before, const Sample& sa
   }
   reads_.checked = std::max(reads_.checked, reads_.stale);
   if (!is_first) return std::nullopt;
-  return line_with_count(sample.at, LineCode::stale_reads, Tone::hurt, stale,
-                         report::count(stale, "read", "reads") + " of the probe returned old data");
+  return line_with_count(
+      sample.at, LineCode::stale_reads, Tone::hurt, stale,
+      report::count(stale, "read", "reads") + " by the probe returned stale data");
 }
 
 void Consistency::add_partition(const Sample& sample) {

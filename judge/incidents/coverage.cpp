@@ -23,7 +23,7 @@ std::string why_gap(const Sample& before, const Sample& sample, const Incident& 
   if (before.boot != sample.boot) return "the exporter was restarted";
   const auto& id = sample.cluster.cluster_id;
   if (id && before.cluster.cluster_id.value_or(*id) != id)
-    return "a cluster with another id answers";
+    return "a cluster with another id responded";
   if (sample.set_back) return "the clock was set back";
   const auto pause = sample.at - before.at;
   if (sample.damaged && pause > kBetweenLooks) return "the recording is damaged";
@@ -111,13 +111,13 @@ void Coverage::follow_stray(const Sample& sample, const Incident& incident) {
     return fault.ended_at.value_or(sample.at) > from;
   };
   if (std::ranges::none_of(incident.faults, was_open)) return;
-  add(from, sample.at, UnseenPart::quorum, "a node without a fault may have been cut off");
+  add(from, sample.at, UnseenPart::quorum, "a node without a fault may have been isolated");
 }
 
 void Coverage::add(const ClientRow& row) {
   if (!row.figures.failed_share) return;
   if (row.from - clients_until_ > kBetweenLooks) {
-    add(clients_until_, row.from, UnseenPart::clients, "there were no figures");
+    add(clients_until_, row.from, UnseenPart::clients, "there were no measurements");
   }
   clients_until_ = std::max(clients_until_, row.at);
 }
@@ -125,14 +125,14 @@ void Coverage::add(const ClientRow& row) {
 void Coverage::finish(WallTime to, WallTime healed, ClientSource source) {
   end_doubt(to);
   if (source != ClientSource::none && healed - clients_until_ > kBetweenLooks) {
-    add(clients_until_, healed, UnseenPart::clients, "there were no figures");
+    add(clients_until_, healed, UnseenPart::clients, "there were no measurements");
   }
 }
 
 void Coverage::end_doubt(WallTime to) {
   if (doubt_since_ && (suspected_ || to - *doubt_since_ > kBetweenLooks)) {
     add(*doubt_since_, to, UnseenPart::quorum,
-        suspected_ && had_silence_ ? "tables did not answer, but no loss of quorum was computed"
+        suspected_ && had_silence_ ? "tables did not respond, but no loss of quorum was computed"
         : suspected_               ? "there may have been an outage in that time"
                      : "it was not known which nodes were up, or where the replicas were");
   }
@@ -142,8 +142,8 @@ void Coverage::end_doubt(WallTime to) {
 void Coverage::add(WallTime from, WallTime to, UnseenPart what, const std::string& why) {
   const auto same = std::ranges::count(unseen_, what, &UnseenPeriod::what);
   if (static_cast<std::size_t>(same) >= kUnseenMax) return;
-  constexpr std::array kSubjects{"nothing was seen", "there was no data on quorum",
-                                 "clients were not measured", "writes were not read back"};
+  constexpr std::array kSubjects{"nothing was observed", "there was no data on quorum",
+                                 "clients were not measured", "writes were not verified"};
   const auto after = [&](WallTime at) { return "+" + report::duration(at - started_); };
   const auto when =
       after(from) == after(to) ? " at " + after(to) : " from " + after(from) + " to " + after(to);

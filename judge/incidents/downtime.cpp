@@ -253,7 +253,7 @@ void DowntimeMeter::follow_silence(const CheckedTable& checked, WallTime now, Wa
 }
 
 std::string DowntimeMeter::basis() const {
-  const std::string computed = "computed from where the replicas are.";
+  const std::string computed = "computed from replica placement.";
   if (!most_ || most_->ranges_measured == 0) {
     return "No table was measured, so outages are " + computed +
            (most_ && !most_->problem.empty() ? " " + sentence(most_->problem) : "");

@@ -97,7 +97,7 @@ Finding clients_back(std::chrono::seconds limit, const Report& report, const Evi
   if (!report.clients.rate_before || !evidence.dip) {
     return {{kName, limit.count(), {}, {}, ""},
             false,
-            "there are no client figures from before and after the first fault"};
+            "there are no client measurements from before and after the first fault"};
   }
   const auto& [time, open_since] = *evidence.dip;
   std::string since = " after a fault";
@@ -105,7 +105,7 @@ Finding clients_back(std::chrono::seconds limit, const Report& report, const Evi
   const bool one_step =
       report.faults.empty() || report.faults.back().started_at - report.started_at < kTogether;
   if (!report.clients.all && one_step && in_full > time && duration(*in_full) != duration(time)) {
-    since += ", and in full at " + report::offset_text(*in_full);
+    since += ", and fully recovered at " + report::offset_text(*in_full);
   }
   auto finding = within(kName, limit, time, !open_since, "back at 80 % of their rate", since);
   // A dip may not have begun yet.
@@ -113,16 +113,15 @@ Finding clients_back(std::chrono::seconds limit, const Report& report, const Evi
   if (open_since) finding.expectation.due = *open_since + limit;
   if (finding.lacks.empty()) finding.lacks = unseen(evidence, UnseenPart::clients);
   if (report.clients.source != ClientSource::probe) return finding;
-  finding.expectation.sentence.insert(0, "the probe's writes are ");
+  finding.expectation.sentence.insert(0, "test writes are ");
   if (time.count() == 0 && !open_since && report.clients.failed_share_max <= 1 - kBackAt) {
     finding.expectation.sentence =
-        "the probe's writes never fell below 80 % of their rate; expected back within " +
-        duration(limit);
+        "test writes never fell below 80 % of their rate; expected back within " + duration(limit);
   }
   if (report.clients.all) finding.expectation.sentence.insert(0, "behind a load balancer, ");
   const auto outage = evidence.outages.of_tables.longest();
   if (finding.lacks.empty() && (!outage.at_most || outage.at_most > limit))
-    finding.lacks = "tables that the probe does not write to were unavailable for " + outage.text;
+    finding.lacks = "tables that get no test writes were unavailable for " + outage.text;
   return finding;
 }
 
@@ -143,7 +142,7 @@ Finding tables_back(std::chrono::seconds limit, const Report& report, const Evid
   finding.lacks = unseen(evidence, UnseenPart::everything);
   if (!finding.lacks.empty()) return finding;
   if (!report.ranges.without_quorum_max || report.unseen.size() >= kUnseenMax) {
-    finding.lacks = "too little is known of the ranges' quorum";
+    finding.lacks = "too little is known about the ranges' quorum";
   } else if (!wait.at_most) {
     finding.lacks = "the start or the end of an outage was not seen";
   } else if (wait.at_most > limit) {
@@ -177,7 +176,7 @@ Finding healed(std::chrono::seconds limit, const Report& report, const Evidence&
   if (evidence.last_end) finding.expectation.due = end + limit;
   if (evidence.overlapped && finding.broken) {
     finding.broken = false;
-    finding.lacks = "a fault that is not of this run ended later";
+    finding.lacks = "a fault from outside this run ended later";
   }
   if (const auto gap = unseen(evidence, UnseenPart::everything); !gap.empty()) {
     finding.broken = finding.broken && window.wrong_at > end + limit;
@@ -193,11 +192,11 @@ Finding rebuilt(std::chrono::seconds limit, const Report& report, const Evidence
   const WallTime start = report.started_at;
   auto finding =
       within("rebuilt_within_s", limit, done_at.value_or(unfinished_at.value_or(start)) - start,
-             done_at.has_value(), "rebuilt", " after the first fault");
-  finding.expectation.sentence.insert(0, "the copies are ");
+             done_at.has_value(), "re-replicated", " after the first fault");
+  finding.expectation.sentence.insert(0, "the replicas are ");
   finding.expectation.due = start + limit;
   if (!done_at) {
-    finding.lacks = unfinished_at ? "the node returned before its copies were rebuilt"
+    finding.lacks = unfinished_at ? "the node returned before its data was re-replicated"
                                   : "no node with replicas was seen to be down";
   }
   if (const auto gap = unseen(evidence, UnseenPart::everything); !gap.empty()) finding.lacks = gap;
@@ -247,7 +246,7 @@ Finding few_failed(double most, const Report& report, const Evidence& evidence) 
   finding.is_seen = evidence.last_end && percent <= most;
   finding.expectation.actual = round_to(percent, 3);
   finding.expectation.sentence = report::with_commas(effect.failed) + " of " +
-                                 count(effect.tried, "write", "writes") + " of the probe failed (" +
+                                 count(effect.tried, "test write", "test writes") + " failed (" +
                                  report::decimal(round_to(percent, 3)) + " %); expected at most " +
                                  report::decimal(most) + " %";
   return finding;
@@ -271,7 +270,7 @@ Expectation decide(Finding finding, const Report& report) {
     one.sentence += "; the run is not over";
     if (finding.is_seen && lacks.empty()) one.met_so_far = true;
   } else if (one.state == ExpectationState::cannot_tell) {
-    one.sentence = "cannot tell: " + lacks + "; as far as seen, " + one.sentence;
+    one.sentence = "cannot tell: " + lacks + "; as far as observed, " + one.sentence;
   } else {
     one.met = !finding.broken;
   }

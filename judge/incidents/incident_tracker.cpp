@@ -71,8 +71,8 @@ std::string doubt_about(const FaultView& fault, const Incident& incident, bool w
                          (row.effect == NodeEffect::stalls && left > timings::kRecordExpiredAfter);
   if (was_shown || !must_show) return "";
   return name +
-         " had no effect that the database showed: the node stayed live, and neither lost a "
-         "connection nor failed a write";
+         " had no effect that was visible in the database: the node stayed live, and neither lost "
+         "a connection nor failed a write";
 }
 
 /// Returns the cluster as it was at `sample`. `nodes` may be from a moment later.
@@ -263,8 +263,7 @@ void IncidentTracker::close(WallTime at) {
   const auto& writes = write_check_.writes();
   if (writes && writes->read_back == true && writes->lost == 0 && writes->acknowledged > 0) {
     story_.append(line_with_count(window_.to, LineCode::writes_proven, Tone::none,
-                                  writes->acknowledged,
-                                  "No acknowledged write of the probe was lost"));
+                                  writes->acknowledged, "No acknowledged test write was lost"));
   }
 }
 
@@ -314,7 +313,7 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
   report::Report all;
   all.id = run != nullptr ? id_of(*run) : incident_.id();
   all.state = is_closed() ? window_.state : report::State::running;
-  all.reason = is_open() || is_closed() ? window_.reason : "reading back the probe's writes";
+  all.reason = is_open() || is_closed() ? window_.reason : "verifying the test writes";
   all.cluster = cluster_;
   all.from = window_.from;
   all.to = std::max(window_.to, window_.from);

@@ -152,7 +152,7 @@ RecoveryPhase Phases::clients_back(const report::Report& report, const Effect& e
     all.wrong_at = all.wrong_at.value_or(report.started_at);
   }
   if (effect.silent_at) {
-    phase.meaning += " and no table was silent";
+    phase.meaning += " and every table responded";
     const bool is_fine = !effect.is_silent && (all.fine_since || !all.wrong_at);
     all.fine_since = is_fine ? std::max(all.fine_since, effect.silent_at) : std::nullopt;
     all.wrong_at = all.wrong_at.value_or(report.started_at);

@@ -57,10 +57,11 @@ std::vector<StoryLine> RebuildStory::lines_for(const Sample& sample,
     lines.push_back({sample.at, code, tone, std::move(sentence), rebuild.nodes, {}, count});
   };
   const auto left = counts.total - counts.rebuilt;
-  const auto are_rebuilt = report::count(counts.rebuilt, "copy is", "copies are") + " rebuilt";
+  const auto are_rebuilt =
+      report::count(counts.rebuilt, "replica is", "replicas are") + " re-replicated";
   const auto stage = rebuild.stage;
   if ((stage == RebuildStage::waiting || stage == RebuildStage::copying) && counts.rebuilt > 0) {
-    write(LineCode::copying, Tone::none, counts.rebuilt, "The first copy is rebuilt");
+    write(LineCode::copying, Tone::none, counts.rebuilt, "The first replica is re-replicated");
   } else if (stage == RebuildStage::rebuilt) {
     write(LineCode::rebuilt, Tone::none, counts.rebuilt,
           (counts.rebuilt > 1 ? "All " : "") + are_rebuilt);
@@ -68,10 +69,10 @@ std::vector<StoryLine> RebuildStory::lines_for(const Sample& sample,
     write(LineCode::rebuilt, Tone::none, counts.rebuilt, are_rebuilt);
     write(LineCode::no_free_node, Tone::risk, left, no_free_node_words(left));
   } else if (stage == RebuildStage::nowhere && !sample.rebuild->dead.empty()) {
-    write(LineCode::no_free_node, Tone::risk, left, "No node is free for the copies");
+    write(LineCode::no_free_node, Tone::risk, left, "No node can take the replicas");
   } else if (stage == RebuildStage::returned && left > 0) {
     write(LineCode::copying, Tone::none, counts.rebuilt,
-          "The rebuilding ends after " + report::with_commas(counts.rebuilt) + " of " +
+          "Re-replication stops after " + report::with_commas(counts.rebuilt) + " of " +
               copies(counts.total) + ", because " + rebuild.outlook);
   }
   if (!rebuild.evidence.empty() && sample.ledger && sample.ledger->lost == 0)
@@ -118,10 +119,10 @@ std::string RebuildStory::summary(WallTime started_at) const {
   const std::string text = " " + who.with("was", "were") +
                            (were_dead ? " declared dead" : " down") + ", and the cluster ";
   if (!is_done) {
-    return text + "rebuilt " + (sum.rebuilt > 0 ? report::with_commas(sum.rebuilt) : "none") +
+    return text + "re-replicated " + (sum.rebuilt > 0 ? report::with_commas(sum.rebuilt) : "none") +
            " of" + its + copies(sum.replicas) + ".";
   }
-  return text + "had rebuilt" + its + copies(sum.rebuilt) + " on other nodes at " +
+  return text + "had re-replicated" + its + copies(sum.rebuilt) + " to other nodes at " +
          report::offset_text(*sum.result.done_at - started_at) + ".";
 }
 

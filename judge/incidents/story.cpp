@@ -191,7 +191,8 @@ void Story::add_ranges(const Sample& sample, const Effect& effect) {
       (replicas_.severity == 0 || sample.gone.size() > gone_when_counted_)) {
     gone_when_counted_ = sample.gone.size();
     replicas_.severity = missing;
-    const auto text = report::count(missing, "range misses", "ranges miss") + " a replica";
+    const auto text =
+        report::count(missing, "range is missing", "ranges are missing") + " a replica";
     news_.push_back(
         line_with_count(sample.at, LineCode::replicas_missing, Tone::risk, missing, text));
   }
@@ -212,7 +213,7 @@ void Story::add_ranges(const Sample& sample, const Effect& effect) {
   if (const auto at = replicas_.has_mended(has_quorum && sample.underreplicated == 0, sample.at)) {
     const auto since = not_before_quorum(effect.replicated_since.value_or(*at), effect);
     news_.push_back(
-        {since, LineCode::replicas_back, Tone::none, "All ranges have all their replicas again"});
+        {since, LineCode::replicas_back, Tone::none, "All ranges are fully replicated again"});
   }
 }
 
@@ -232,15 +233,15 @@ void Story::add_tables(const Sample& sample) {
   }
   if (const auto silent = sample.tables_silent(); silent > 0 && !was_silent) {
     news_.push_back(line_with_count(sample.at, LineCode::tables_silent, Tone::hurt, silent,
-                                    "Tables do not answer their checks"));
+                                    "Tables do not respond to their checks"));
   }
   const auto at = tables_.has_mended(all_answer, sample.at);
   if (!at) return;
   const auto waited = std::ssize(std::exchange(waiting_, {}));
   news_.push_back(was_silent ? StoryLine{*at, LineCode::tables_back, Tone::none,
-                                         "Every measured table answers again"}
+                                         "Every checked table responds again"}
                              : line_with_count(*at, LineCode::tables_paused, Tone::none, waited,
-                                               "Tables answer again after a pause"));
+                                               "Tables respond again after a pause"));
 }
 
 void Story::add_clients(const Sample& sample, const Effect& effect, const ClientRow* clients) {
@@ -293,15 +294,16 @@ void Story::add_slowness(const ClientRow& clients, const Baseline& before,
   if (*p99 < kSlower * std::max(*before.p99_ms, slowest_ms_)) return;
   slowest_ms_ = *p99;
   append(line_with_count(clients.at, LineCode::clients_slow, Tone::risk, std::llround(*p99),
-                         "The p99 of " + client_words(clients.figures.source) + " rises from " +
-                             report::latency(*before.p99_ms) + " to " + report::latency(*p99)));
+                         "The p99 latency of " + client_words(clients.figures.source) +
+                             " rises from " + report::latency(*before.p99_ms) + " to " +
+                             report::latency(*p99)));
 }
 
 void Story::add_losses(WallTime at, std::int64_t lost) {
   if (lost <= lost_) return;
   const std::string in_all = std::exchange(lost_, lost) > 0 ? " in all" : "";
-  const auto writes = report::count(lost, "acknowledged write of the probe is",
-                                    "acknowledged writes of the probe are");
+  const auto writes =
+      report::count(lost, "acknowledged test write is", "acknowledged test writes are");
   append(line_with_count(at, LineCode::writes_lost, Tone::hurt, lost, writes + " lost" + in_all));
 }
 

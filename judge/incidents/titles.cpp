@@ -175,10 +175,10 @@ std::string did(const Report& report, const Effect& effect, bool partly) {
     hits.commits += fault.hits.value_or(ClientHits{}).commits;
   }
   if (hits.connections > 0) return report::describe(hits);
-  if (partly) return "was not seen in full";
+  if (partly) return "was only partly observed";
   if (report.downtime && report.downtime->paused)
     return "paused tables for " + report.downtime->paused->text;
-  if (!report::doubt_in(report).empty()) return "tested nothing, as far as the database shows";
+  if (!report::doubt_in(report).empty()) return "had no effect that was visible in the database";
   constexpr double kSlower = 2;
   constexpr double kLeastMs = 10;  // Below this latency, a ratio is noise.
   if (clients.p99_before_ms &&
@@ -187,7 +187,7 @@ std::string did(const Report& report, const Effect& effect, bool partly) {
            report::latency(*clients.p99_before_ms) + " to " + report::latency(*clients.p99_max_ms);
   }
   if (clients.failed_share && effect.without_quorum_max) return "did not affect clients";
-  if (effect.without_quorum_max) return "cost no range its quorum";
+  if (effect.without_quorum_max) return "caused no loss of quorum";
   return "was recorded, but its effect is unknown";
 }
 
@@ -196,7 +196,7 @@ std::string now_sentence(const Report& report) {
   if (report.state == report::State::incomplete) return "Incomplete: " + report.reason + ".";
   const auto& system = report.ranges.system;
   return (system.empty() ? "" : "The loss of quorum stopped " + listed(system) + ". ") +
-         "Every range has quorum and all its replicas again.";
+         "Every range has quorum and is fully replicated again.";
 }
 
 std::string doubt_sentence(const Report& report) {
@@ -207,14 +207,14 @@ std::string doubt_sentence(const Report& report) {
 std::string sides_sentence(const Report& report) {
   const auto& all = report.clients.all;
   if (!all || all->affected.count() == 0 || report.state == report::State::running) return "";
-  std::string text = " The probe's writes failed for " + all->sentence + ".";
+  std::string text = " Test writes failed for " + all->sentence + ".";
   if (report.partitions.empty()) return text;
   const Side& side = report.partitions.front().sides.back();
   const auto failed = side.writes_failed.value_or(0);
   if (side.majority || failed == 0) return text;
-  return text + " During the cut, " + with_commas(failed) + " of " +
-         count(failed + side.writes_succeeded.value_or(0), "write", "writes") +
-         " of the probe through " + side.name + " failed.";
+  return text + " During the partition, " + with_commas(failed) + " of " +
+         count(failed + side.writes_succeeded.value_or(0), "test write", "test writes") +
+         " through " + side.name + " failed.";
 }
 
 /// Waits until the times are final, so that a summary does not change with every second.
@@ -228,28 +228,26 @@ std::string outage_sentence(const Report& report, const Downtime& downtime) {
 std::string probe_limit_sentence(const Report& report, const Effect& effect,
                                  const Outages& outages) {
   if (std::ranges::any_of(report.faults, spares_node, &report::Fault::kind))
-    return " Faults of clients spare the probe, so only your checks show what they did.";
+    return " Client faults do not affect test writes, so only your own checks show their effect.";
   const bool understates = report.clients.source == ClientSource::probe &&
                            outages.of_tables.total().at_least > failed_for(effect) + kGoodNewsAfter;
-  return understates
-             ? " The probe writes only to its own table, so it did not see the whole outage."
-             : "";
+  return understates ? " Test writes go only to Faultline's own table, so they do not show the "
+                       "entire outage."
+                     : "";
 }
 
 std::string loss_sentence(const Report& report) {
   const auto& writes = report.writes;
-  if (!writes) return " Whether writes were lost is unknown: the probe was off.";
+  if (!writes) return " It is not known whether writes were lost, because test writes were off.";
   if (writes->lost > 0) {
     return " " +
-           count(writes->lost, "acknowledged write of the probe was",
-                 "acknowledged writes of the probe were") +
+           count(writes->lost, "acknowledged test write was", "acknowledged test writes were") +
            " lost.";
   }
   if (report.state == report::State::running) return "";
   if (writes->acknowledged == 0) return " No write was acknowledged.";
   if (writes->read_back != true) return " Cannot tell whether writes were lost.";
-  return " None of " + with_commas(writes->acknowledged) +
-         " acknowledged writes of the probe was lost.";
+  return " None of " + with_commas(writes->acknowledged) + " acknowledged test writes was lost.";
 }
 
 }  // namespace
@@ -261,18 +259,18 @@ std::string effect_text(const Effect& effect, const OutageTimes& outages, Client
     text = share_words(effect, source) + " failed" + lasted(time, partly);
   } else if (effect.failed_share()) {
     // Clients avoid a node that is down, so writes through it do not count.
-    text = source == ClientSource::probe ? "none of the probe's writes through other nodes failed"
+    text = source == ClientSource::probe ? "no test writes through other nodes failed"
                                          : "no statements failed";
   }
   if (effect.without_quorum_max || effect.silent_at) {
     const auto time = " for " + outages.total().text;
     add_item(text, "; ",
              effect.without_quorum_max > 0 ? quorum_words(effect, time)
-             : effect.silent_at            ? "tables did not answer" + time
+             : effect.silent_at            ? "tables did not respond" + time
                                            : "every range had quorum");
   }
   if (text.empty()) return "unknown";
-  return partly ? "as far as seen, " + text : text;
+  return partly ? "as far as observed, " + text : text;
 }
 
 void write_title(Report& report, const Causes& causes, const Effect& effect,

@@ -27,9 +27,9 @@ std::string trouble_of(const Sample& sample, bool clients_below) {
     return count(*sample.without_quorum, "range has", "ranges have") + " no quorum";
   }
   if (sample.tables_silent() > 0)
-    return count(sample.tables_silent(), "table does", "tables do") + " not answer";
+    return count(sample.tables_silent(), "table does", "tables do") + " not respond";
   if (sample.quorum == Quorum::suspected) return "at least one range seems to have no quorum";
-  if (clients_below) return "clients have less than 80 % of their rate before";
+  if (clients_below) return "clients are below 80 % of their earlier rate";
   if (sample.underreplicated > 0) {
     return count(*sample.underreplicated, "range is", "ranges are") + " under-replicated";
   }
@@ -54,10 +54,11 @@ std::string why_not_healed(const Sample& sample, const ClusterSnapshot& snapshot
   if (sample.cuts && !sample.cuts->empty()) return *sample.cuts;
   if (sample.catch_up.is_awaited()) return sample.catch_up.sentence;
   if (!sample.available) {
-    return "the exporter does not call the cluster available (" + snapshot.verdict.sentence + ")";
+    return "the exporter does not report the cluster as available (" + snapshot.verdict.sentence +
+           ")";
   }
   if (sample.without_quorum == 0 && sample.underreplicated == 0) return "";
-  return "it is not known whether every range has all its replicas";
+  return "it is not known whether every range is fully replicated";
 }
 
 void Window::check_end(const Sample& sample, const Incident& incident) {
@@ -83,7 +84,7 @@ void Window::add(const Sample& sample, const Incident& incident, bool clients_be
   if (!reason.empty() && is_over) wrong_at = sample.at;
   if (reason.empty()) reason = sample.catch_up.sentence;
   if (reason.empty() && !sample.available && (incident.has_report() || !sample.without_quorum)) {
-    reason = "the exporter does not call the cluster available";
+    reason = "the exporter does not report the cluster as available";
   }
   if (!reason.empty() || after_gap) well_but_open.clear();
   if (!reason.empty() || after_gap || !is_over) well_since.reset();
@@ -95,7 +96,7 @@ void Window::add(const Sample& sample, const Incident& incident, bool clients_be
   if (!reason.empty()) return;
   if (!well_since)
     well_since = *std::lower_bound(well_but_open.begin(), well_but_open.end(), *ended);
-  reason = awaits_alerts ? "healed; waiting for the alerts of Prometheus"
+  reason = awaits_alerts ? "healed; waiting for Prometheus alerts"
                          : "healed just now; waiting 10 s to be sure";
   if (!awaits_alerts && sample.at - *well_since >= kWellFor) end(sample.at, "");
 }

@@ -241,7 +241,8 @@ void describe_maintenance(MaintenanceView& view, const std::vector<MaintenanceOw
   const auto silent = std::ranges::find_if(
       owners, [](const MaintenanceOwner& who) { return who.is_silent && who.has_work_left(); });
   if (silent != owners.end()) {
-    add("The run has not gone on. If it has stopped, resume it with --started-before " +
+    add("The rolling restart has stalled. If its command has exited, resume it with "
+        "--started-before " +
         report::iso_time(silent->run->started_before) + ".");
   }
   const auto awaited = awaited_nodes_sentence(view);

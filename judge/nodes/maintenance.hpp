@@ -38,7 +38,7 @@ struct MaintenanceOwner {
 };
 
 /// Follows reservations and delayed pods from one snapshot to the next, and tells them as one
-/// story. docs/reference/maintenance.md has the rules. The judge owns it.
+/// story. The judge owns it.
 class MaintenanceStory {
  public:
   /// Writes `judgement.maintenance` and each node's `status.stage`. Needs all other judgements.

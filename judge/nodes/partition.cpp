@@ -26,21 +26,21 @@ std::string sentence_of_side(const Side& side, const NamedNodes& subject, bool a
   const auto verb = [&](const char* one, const char* many) {
     return std::string{subject.is_one ? one : many};
   };
-  std::string text = subject.with("is", "are") + (side.majority ? " the majority" : " cut off");
+  std::string text =
+      subject.with("is", "are") + (side.majority ? " on the majority side" : " isolated");
   if (side.stale_reads > 0) {
-    text += " and " + verb("has", "have") + " answered with old data";
+    text += " and " + verb("has", "have") + " returned stale data";
   } else if (side.state == SideState::serves) {
-    text += " and " + verb("goes", "go") + " on";
+    text += " and " + verb("keeps", "keep") + " serving";
   } else if (side.state == SideState::partly) {
-    text +=
-        side.majority
-            ? " and " + verb("goes", "go") + " on, but some writes fail"
-            : " and " + verb("serves", "serve") +
-                  " only some statements, refusing the others instead of answering with old data";
+    text += side.majority
+                ? " and " + verb("keeps", "keep") + " serving, but some writes fail"
+                : " and " + verb("serves", "serve") +
+                      " only some statements, rejecting the others instead of returning stale data";
   } else if (side.state == SideState::refuses) {
     text += answers_reads || side.majority
                 ? ", and no write succeeds there"
-                : " and " + verb("refuses", "refuse") + " instead of answering with old data";
+                : " and " + verb("rejects", "reject") + " requests instead of returning stale data";
   }
   return sentence(text);
 }

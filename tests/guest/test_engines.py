@@ -74,7 +74,7 @@ def rootless(request):
 def test_a_rootless_engine_has_faults_and_says_which_it_lacks(rootless, disks):
     options = "--user=1234", "--read-only", "--cap-drop=ALL", "-p=127.0.0.1:26300:26257"
     one, two = rootless.node("one", *options, "-v", f"{disks['ext4']}:/data"), rootless.node("two")
-    assert "survive its end" not in rootless.plan("kill", one).text
+    assert "survive when it stops" not in rootless.plan("kill", one).text
     assert "Delegate=" in rootless.plan("disk.stall", one).text
     assert rootless.capabilities()["memory.pressure"]["support"] == "supported"
     caveats = rootless.plan("net.latency", one, path="sql", latency_ms=9).json["caveats"]

@@ -300,7 +300,7 @@ Result<sources::ProcessPart> HealthChecks::read(Deadline deadline) {
       Way::Connection connection{address};
       auto node = way_.reach(connection);
       if (way_.blinding.hides(BlindSource::health, World::host_at(address)))
-        node = Error{ErrorCode::timeout, "no answer"};
+        node = Error{ErrorCode::timeout, "no response"};
       if (node) return net::HttpResponse{is_ready(**node) ? 200 : 503};
       if (node.error().code == ErrorCode::timeout) {
         clock_.waited = budget;
@@ -343,7 +343,7 @@ Result<sources::MetricsPart> GaugeReads::read(Deadline deadline) {
     part.pages.push_back({way_.drops(http) ? "" : http, gauges_of(way_, **node), {}, now});
   }
   if (std::ranges::none_of(part.pages, [](const auto& page) { return page.vars.has_value(); })) {
-    return Error{ErrorCode::unavailable, "no node gives its metrics"};
+    return Error{ErrorCode::unavailable, "no node serves its metrics"};
   }
   for (const auto& [address, known] : known_) {
     if (!known.identity.sql.empty()) part.identities.push_back(known.identity);

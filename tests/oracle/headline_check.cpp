@@ -35,11 +35,9 @@ const std::vector<Phrase>& known_phrases() {
       {"redundancy is left: # range", {at_risk}},
       {"# range under-replicated", {underreplicated}},
       {"# ranges under-replicated", {underreplicated}},
-      {"# range lacks a copy", {underreplicated}},
-      {"# ranges lack a copy", {underreplicated}},
-      {"rebuilt; # need", {lost_copies}},
-      {"# copy", {lost_copies}},
-      {"# copies", {lost_copies}},
+      {"# range is missing a replica", {underreplicated}},
+      {"# ranges are missing a replica", {underreplicated}},
+      {"re-replicated; # need", {lost_copies}},
       {"# of # acknowledged write", {no_writes_lost, writes}},
       {"report # range", {gauge_unavailable}},
       {"reports # range", {gauge_unavailable}},
@@ -52,7 +50,7 @@ const std::vector<Phrase>& known_phrases() {
       {"# ranges have no quorum", {without_quorum}},
       {"# range without quorum", {without_quorum}},
       {"# ranges without quorum", {without_quorum}},
-      {"reading again where # range", {without_quorum_least}},
+      {"checking where # range", {without_quorum_least}},
       {"table #", {lost_table_id}},
       {"at least # tables", {tables_lost_least}},
       {"# tables are unavailable", {tables_lost}},
@@ -63,21 +61,23 @@ const std::vector<Phrase>& known_phrases() {
       {"# of # nodes may be up", {nodes_in_doubt}},
       {"# of # node may be up", {nodes_in_doubt}},
       {"# more may be", {nodes_in_doubt}},
-      {"# of # nodes answer", {nodes_answering}},
-      {"# of # node answer", {nodes_answering}},
+      {"# of # nodes respond", {nodes_answering}},
+      {"# of # node respond", {nodes_answering}},
       {"settling: # of # node", {nodes_up_least}},
       {"# of # node", {nodes_up}},
       {"(# accept", {nodes_silent}},
       {"store #", {missing_store}},
       {"# acknowledged write", {writes_lost}},
+      {"# acknowledged test write", {writes_lost}},
       {"step # of #", {step, step}},
-      {"# replica waits for", {gauge_snapshots}},
-      {"# replicas wait for", {gauge_snapshots}},
+      {"# replica is waiting for", {gauge_snapshots}},
+      {"# replicas are waiting for", {gauge_snapshots}},
       {"snapshot (down from #)", {gauge_snapshots}},
-      {"# replica takes no", {gauge_stalled}},
-      {"# replicas take no", {gauge_stalled}},
+      {"# replica is not accepting", {gauge_stalled}},
+      {"# replicas are not accepting", {gauge_stalled}},
       {"# raft log entr", {gauge_entries}},
-      {"outstanding (down from #)", {gauge_entries}}};
+      {"outstanding (down from #)", {gauge_entries}},
+      {"# replica", {lost_copies}}};
   return kAll;
 }
 
@@ -93,7 +93,7 @@ std::optional<std::int64_t> take_number(std::string_view& rest, bool word_start)
     if (is_digit(0)) number = (10 * number.value_or(0)) + (rest[0] - '0');
   }
   // That one is a condition, not a count.
-  if (number || !word_start || rest.starts_with("one more node lost")) return number;
+  if (number || !word_start || rest.starts_with("one more node may")) return number;
   const auto* word = std::ranges::find(kWords, rest.substr(0, rest.find_first_of(" .,;:")));
   if (word == kWords.end()) return std::nullopt;
   rest.remove_prefix(word->size());

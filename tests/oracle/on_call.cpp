@@ -214,7 +214,8 @@ class OnCall {
       // Whoever is on call can see what became of a disk.
       if (contains(step.step.title, "old store")) continue;
       if (step.step.title.starts_with("If that store exists") && host_without_disk() == 0) continue;
-      if (step.step.title.starts_with("If that store is lost") && host_without_disk() != 0)
+      if (step.step.title.starts_with("If that store is permanently lost") &&
+          host_without_disk() != 0)
         continue;
       if (step.nodes != std::vector{NodeId{kFormerNode}}) return step;
     }

@@ -50,7 +50,7 @@ class ProbedTable::Session final : public sql::AsyncSession {
     if (MachineClock{world_}.steady() < deadline_) return std::nullopt;
     sent_ = sent_ || was_connected;  // An open connection takes it, also if nobody reads it.
     connection_.host = 0;
-    return Error{ErrorCode::timeout, "no answer from " + connection_.address};
+    return Error{ErrorCode::timeout, "no response from " + connection_.address};
   }
 
   [[nodiscard]] bool was_sent() const override { return sent_; }

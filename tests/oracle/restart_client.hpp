@@ -75,7 +75,7 @@ class ExporterLine final : public cli::ClusterSource {
     return true;
   }
   [[nodiscard]] bool is_away() const { return stage_.exporter() == nullptr; }
-  static Error no_answer() { return {ErrorCode::unavailable, "the exporter does not answer"}; }
+  static Error no_answer() { return {ErrorCode::unavailable, "the exporter does not respond"}; }
 
   Stage& stage_;
   std::function<void()> await_step_;

@@ -3,7 +3,7 @@
 namespace faultline::oracle {
 
 Result<model::Node*> Way::reach(Connection& connection) {
-  const Error silence{ErrorCode::timeout, "no answer from " + connection.address};
+  const Error silence{ErrorCode::timeout, "no response from " + connection.address};
   if (drops(connection.address)) return silence;
   if (is_reset) {
     connection.host = 0;
@@ -35,7 +35,7 @@ Result<model::Node*> Way::reach_sql(Connection& connection) {
   if (drains && was_open) return node;
   connection.host = 0;
   if (drains) return Error{ErrorCode::unavailable, "server is not accepting clients"};
-  return Error{ErrorCode::timeout, "no answer from " + connection.address};
+  return Error{ErrorCode::timeout, "no response from " + connection.address};
 }
 
 bool Way::drops(const std::string& address) const {

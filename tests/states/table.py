@@ -77,10 +77,10 @@ TABLE = (
             native="lost|no", computed="lost", probe="no")),)),
 
     # Neither holds the liveness lease. Else, as recorded, the other one is not live until that lease happens to move.
-    Row("two that cannot see each other", nodes=5, broken="two without the liveness lease", before=(acts.tables,),
+    Row("two that cannot reach each other", nodes=5, broken="two without the liveness lease", before=(acts.tables,),
         network=True, phases=(
         Phase(acts.part_pair, seconds=35, report=Report(
-            verdict="degraded: n[0-9] and n[0-9] cannot see each other",
+            verdict="degraded: n[0-9] and n[0-9] cannot reach each other",
             broken="reachable live", rest="reachable live",
             native="0", computed="0", probe="no")),)),
 
@@ -97,11 +97,11 @@ TABLE = (
             verdict="unavailable: ^1 range without quorum: 2 of 3 nodes are up$",
             broken="unreachable suspect: expired", rest="reachable suspect: not live",
             native="no", computed="lost", probe="lost|some|no"),
-            newcomer="unavailable: 2 of 3 nodes answer, but no node reports itself live"),)),
+            newcomer="unavailable: 2 of 3 nodes respond, but no node reports itself live"),)),
 
     Row("all paused", nodes=3, broken="all", probe=True, phases=(
         Phase(acts.pause, gone="broken", report=Report(
-            verdict="unreachable: ^Cluster unreachable: 0 of 3 nodes answer",
+            verdict="unreachable: ^Cluster unreachable: 0 of 3 nodes respond",
             broken="unresponsive suspect|unknown", rest="",
             native="no", computed="lost|no", probe="lost|some|no"),
             newcomer="unreachable"),)),
@@ -160,7 +160,7 @@ SHORT = {
     ("a range whose only replica is dead", "26.1"),
     ("two of three dead", "25.4"),
     ("five split 2|3", "22.1"),
-    ("two that cannot see each other", "24.3"),
+    ("two that cannot reach each other", "24.3"),
     ("one dead that held the liveness lease", "23.1"),
     ("draining", "22.2"),
 }

@@ -17,7 +17,7 @@ export type ChaosDocument =
  * bandwidth: affect what the target sends.
  * cpu.throttle, memory.pressure: lower the container's limits.
  * disk.fill: fills the volume of the store. If the node stops meanwhile, it is started again.
- * disk.slow, disk.stall: limit the container's I/O on the disk of its store; stall blocks it. CockroachDB stops by itself when a
+ * disk.slow, disk.stall: limit the container's I/O on the disk of its store; stall blocks it. CockroachDB exits when a
  * sync takes 20 s. The fault then stays active until its deadline, and the node is started again.
  * client.*: hit only the SQL clients of the node. reset: resets their open connections. silence: drops the packets of those.
  * ambiguous: loses the replies to some commits that took effect; it is refused on a node that offers TLS.
@@ -192,7 +192,7 @@ export interface Experiment {
   last_run: ExperimentRun | null;
 }
 /**
- * What every run must keep. The exporter's report of the run judges it. Null: not expected.
+ * What every run must meet. The exporter's report of the run evaluates it. Null: not expected.
  */
 export interface Expectations {
   /**
@@ -200,7 +200,7 @@ export interface Expectations {
    */
   ranges_without_quorum?: number | null;
   /**
-   * The number of the probe's acknowledged writes that may be lost.
+   * The number of acknowledged test writes that may be lost.
    */
   writes_lost?: number | null;
   /**
@@ -212,23 +212,23 @@ export interface Expectations {
    */
   clients_back_within_s?: number | null;
   /**
-   * The longest time for which one table may not serve, in an outage or while a lease moves. That time is a span, and only its upper end can meet the limit.
+   * The longest time for which a table may be unavailable, in an outage or while a lease moves. That time is measured as a range, and its upper bound must be within the limit.
    */
   tables_back_within_s?: number | null;
   /**
-   * After the last fault has ended, all ranges have all replicas and the cluster is called available. That includes the 30 s in which a node that has returned is suspect.
+   * After the last fault has ended, all ranges are fully replicated and the cluster is reported as available. That includes the 30 s in which a node that has returned is suspect.
    */
   healed_within_s?: number | null;
   /**
-   * The time from the first fault until the replicas of the dead nodes are rebuilt on other nodes. It includes the time until the cluster declares them dead.
+   * The time from the first fault until the replicas of the dead nodes are re-replicated to other nodes. It includes the time until the cluster declares them dead.
    */
   rebuilt_within_s?: number | null;
   /**
-   * The p99 latency of the probe's successful writes, in the worst second from the first fault to the end of the report.
+   * The p99 latency of successful test writes, in the worst second from the first fault to the end of the report.
    */
   p99_ms?: number | null;
   /**
-   * The share of the probe's writes that may fail from the first fault to the end of the report. Only nodes that a load balancer would use count.
+   * The share of test writes that may fail from the first fault to the end of the report. Only nodes that a load balancer would use count.
    */
   writes_failed_percent?: number | null;
   /**
@@ -250,7 +250,7 @@ export interface AlertExpectation {
     [k: string]: string;
   } | null;
   /**
-   * True: it is about the alerts that page somebody. Without match, Faultline chooses them by their severity. Alerts that are firing already are left out.
+   * If true, the expectation applies to paging alerts. Without match, Faultline chooses them by their severity. Alerts that are already firing are left out.
    */
   pages?: boolean | null;
   /**
@@ -266,7 +266,7 @@ export interface AlertExpectation {
    */
   silent?: boolean | null;
   /**
-   * Only the faults of this step count, from 1, and only the time until the next step with faults.
+   * Limits the expectation to the faults of this step, and to the time until the next step with faults. The first step is 1.
    */
   step?: number | null;
 }
@@ -331,7 +331,7 @@ export interface ExperimentStep {
    */
   faults?: FaultRequest[] | null;
   /**
-   * Reverts the step's faults before duration_s is over. rebuilt: 5 s after the replicas of its nodes are rebuilt on other nodes. alerts_decided: once the expected alerts that name this step no longer depend on them; the next step then waits for Prometheus. Needs the exporter.
+   * Reverts the step's faults before duration_s is over. rebuilt: 5 s after the replicas of its nodes are re-replicated to other nodes. alerts_decided: once the expected alerts that name this step have been evaluated; the next step then waits for Prometheus. Needs the exporter.
    */
   revert_when?: 'rebuilt' | 'alerts_decided' | null;
   /**
@@ -349,7 +349,7 @@ export interface ExperimentStep {
 }
 /**
  * Exactly one of target, node_id and select is required, except in a step with for_each. A plan and an injection refuse the same
- * faults, with the field /kind: one that may end the node (stop, kill, restart, memory.pressure, disk.*) if its data would be lost, as
+ * faults, with the field /kind: one that may stop the node (stop, kill, restart, memory.pressure, disk.*) if its data would be lost, as
  * with --rm or a store in memory (409); a limit that would change nothing (409); and what the target cannot have (501), such as
  * net.* in a shared network, or disk.* without a volume.
  *
@@ -370,7 +370,7 @@ export interface FaultRequest {
    */
   duration_s: number;
   /**
-   * Only in a step. The fault begins this long after the step, or some seconds later if its plan waits for evidence. The default is 0.
+   * Only in a step. The fault begins this long after the step, or a few seconds later if its plan waits for evidence. The default is 0.
    */
   after_s?: number | null;
   /**
@@ -406,7 +406,7 @@ export interface FaultRequest {
    */
   latency_ms?: number | null;
   /**
-   * net.latency. The default is 0, and netem has at most 2147. In Docker, packets keep their order, so a busy link's delay is near the upper end.
+   * net.latency. The default is 0, and netem allows at most 2147. In Docker, packets keep their order, so a busy link's delay is near the upper end.
    */
   jitter_ms?: number | null;
   /**
@@ -483,7 +483,7 @@ export interface Selector {
   /**
    * most_leases: the match with the most leases. gateway: the node that the exporter currently reads from. leaseholder: nodes
    * with leases of `table`; mode one selects the one with the most, then the lowest node id. quorum: just enough nodes for
-   * a range to lose its quorum, in any mode; they are chosen again when the fault begins. If the exporter does not know, the
+   * a range to lose quorum, in any mode; they are chosen again when the fault begins. If the exporter does not know, the
    * fault is refused (409).
    *
    */
@@ -493,7 +493,7 @@ export interface Selector {
    */
   table?: string | null;
   /**
-   * Except for `all`, only running targets are selected.
+   * How many of the matching targets to select. Except for `all`, only running targets are selected.
    */
   mode: 'one' | 'all' | 'random' | 'percent';
   /**
@@ -542,11 +542,11 @@ export interface Schedule {
  */
 export interface AbortCondition {
   /**
-   * The exporter's verdict is this or worse. Settling does not count.
+   * The cluster state is this or worse. The state settling is ignored.
    */
   verdict?: 'degraded' | 'unavailable' | 'unreachable' | null;
   /**
-   * At least this number of ranges without quorum, by the exporter's worst valid value.
+   * At least this number of ranges without quorum, by the exporter's highest valid count.
    */
   ranges_unavailable?: number | null;
   /**
@@ -556,13 +556,13 @@ export interface AbortCondition {
    */
   promql?: string | null;
   /**
-   * The default is 0: at the first check.
+   * How long the condition must be true before the run is aborted. The default is 0.
    */
   for_s?: number | null;
 }
 /**
  * What the exporter must report before a run begins. Without it, or with null, nothing is checked. An experiment without a
- * schedule is refused with 409 while it does not hold; a scheduled run is then recorded as `refused`.
+ * schedule is refused with 409 while it is not met; a scheduled run is then recorded as `refused`.
  *
  */
 export interface SteadyState {
@@ -636,7 +636,7 @@ export interface Fault {
    */
   overdue: boolean;
   /**
-   * What this machine cannot do of it. Omitted if it is done in full.
+   * The part of the fault that this machine cannot inject. Omitted if the fault is injected completely.
    */
   degraded?: string;
   /**
@@ -700,7 +700,7 @@ export interface ExperimentMark {
   step: number;
 }
 /**
- * The number of ranges that lose their quorum, their lease or a replica. Null: unknown.
+ * The number of ranges that lose quorum, their lease or a replica. Null: unknown.
  */
 export interface FaultForecast {
   quorum_lost: number;
@@ -733,7 +733,7 @@ export interface Plan {
    */
   checking?: boolean;
   /**
-   * Where a fault does not do quite what its name says, such as clients that it cannot reach, or where a time may be too short for the rebuilding. They need no acceptance.
+   * Where a fault does not do quite what its name says, such as clients that it cannot reach, or where a time may be too short for re-replication. They need no acceptance.
    */
   caveats?: string[];
   /**
@@ -813,7 +813,7 @@ export interface Forecast {
    */
   without_free_node?: number | null;
   /**
-   * After this time the cluster declares a node dead and rebuilds its replicas. Null: unknown.
+   * After this time the cluster declares a node dead and re-replicates its data. Null: unknown.
    */
   time_until_store_dead_ms?: number | null;
   /**
@@ -830,7 +830,7 @@ export interface KeptForecast {
   sentence: string;
 }
 /**
- * For the whole cluster, whatever the cause, as the exporter reports it. Null means unknown, not zero.
+ * For the entire cluster, whatever the cause, as the exporter reports it. Null means unknown, not zero.
  */
 export interface Outcome {
   /**
@@ -846,7 +846,7 @@ export interface Outcome {
    */
   can_lose_nodes: number | null;
   /**
-   * All verdicts that occurred, in the order of their first occurrence.
+   * All cluster states that occurred, in the order of their first occurrence.
    */
   verdicts: ('available' | 'degraded' | 'settling' | 'unavailable' | 'unreachable' | 'unknown')[];
   watched_ms: number;

@@ -10,11 +10,11 @@ export type Frame =
  */
 export type NodeStage = 'none' | 'waiting' | 'reserved' | 'down' | 'catching_up' | 'restarted';
 /**
- * The last good answer of the user's Prometheus, with times by the exporter's clock. It is also the response of /api/v1/alerts. null: no alerts are read.
+ * The last successful response of the user's Prometheus, with times by the exporter's clock. It is also the response of /api/v1/alerts. null: no alerts are read.
  */
 export type Alerts = {
   /**
-   * null: there has been no good answer.
+   * null: there has been no successful response.
    */
   read_at_ms: number | null;
   /**
@@ -60,7 +60,7 @@ export type TableChecks = {
    */
   tables_measured: number;
   /**
-   * The ranges that are being asked, also while one waits for its turn in an outage.
+   * The ranges that are being checked, also while one waits for its turn in an outage.
    */
   ranges_measured: number;
   tables_paused: number;
@@ -70,7 +70,7 @@ export type TableChecks = {
    */
   checked_at_ms: number | null;
   /**
-   * By name. There are at most 64, with at least one for each range that is asked. Empty in the summary of a recording.
+   * By name. There are at most 64, with at least one for each range that is checked. Empty in the summary of a recording.
    */
   tables: CheckedTable[];
   /**
@@ -79,7 +79,7 @@ export type TableChecks = {
   disagreement: string;
 } | null;
 /**
- * The present or else the last period in which a table did not answer. It began between answered_at_ms and since_ms, and ended between failed_at_ms and back_at_ms. null: there was none.
+ * The present or else the last period in which a table did not respond. It began between answered_at_ms and since_ms, and ended between failed_at_ms and back_at_ms. null: there was none.
  */
 export type TableSilence = {
   /**
@@ -87,23 +87,23 @@ export type TableSilence = {
    */
   answered_at_ms: number;
   /**
-   * When the first check without an answer was sent.
+   * When the first check without a response was sent.
    */
   since_ms: number;
   /**
-   * When the latest check without an answer was sent.
+   * When the latest check without a response was sent.
    */
   failed_at_ms: number;
   /**
-   * When the next answer came. null until then.
+   * When the next response came. null until then.
    */
   back_at_ms: number | null;
   /**
-   * The nodes through which the table did not answer.
+   * The nodes through which the table did not respond.
    */
   gateways: number[];
   /**
-   * The table has been silent, and not only paused.
+   * The table has been unresponsive, and not only paused.
    */
   is_outage: boolean;
 } | null;
@@ -134,7 +134,7 @@ export type AlertFindings = {
    */
   alerts: AlertHistory[];
   /**
-   * When Prometheus did not answer, or did not evaluate its rules.
+   * When Prometheus did not respond, or did not evaluate its rules.
    */
   unseen: TimeSpan[];
   read_until_ms: number | null;
@@ -145,7 +145,7 @@ export type AlertFindings = {
 export type DurationSpan = {
   at_least_ms: number;
   /**
-   * null: it goes on, or one of its ends has no bound.
+   * null: it has not ended, or one of its ends has no bound.
    */
   at_most_ms: number | null;
   /**
@@ -214,11 +214,11 @@ export interface Snapshot {
    */
   ranges_total: number | null;
   /**
-   * Ranges without quorum: the worst valid verdict. null: unknown.
+   * Ranges without quorum: the highest count of all valid counting methods. null: unknown.
    */
   ranges_unavailable: number | null;
   /**
-   * Ranges with a voter on a node that is not up (computed), or the native sum when that is all there is.
+   * Ranges with fewer replicas than their zone configuration asks for, or with a voter on a node that is not up (computed), or the native sum when that is all there is.
    */
   ranges_underreplicated: number | null;
   /**
@@ -250,11 +250,11 @@ export interface Snapshot {
   experiments?: Experiment[];
   outage?: Outage;
   /**
-   * By time; empty without descriptors, and while chaosd does not answer.
+   * By time; empty without descriptors, and while chaosd does not respond.
    */
   outlook?: Outlook[];
   /**
-   * Nodes that somebody is about to stop, oldest first. They count as gone in questions, and not in the verdict.
+   * Nodes that somebody is about to stop, oldest first. They count as unavailable for can-i, but not for the cluster state.
    */
   reservations?: Reservation[];
   delayed_stops?: DelayedStop[];
@@ -294,7 +294,7 @@ export interface Cluster {
    */
   nodes_expected: number;
   /**
-   * Of these, nodes that count as up (see Node.up); while less than 15 s of doubt would cost the quorum, nodes in doubt are included.
+   * Of these, nodes that count as up (see Node.up); while less than 15 s of doubt would mean a loss of quorum, nodes in doubt are included.
    */
   nodes_up: number;
   /**
@@ -352,7 +352,7 @@ export interface UpgradeSettings {
   auto_upgrade_enabled: boolean | null;
 }
 /**
- * Whether every range keeps its quorum if one place is lost, computed from the range descriptors.
+ * Whether every range keeps quorum if one place is lost, computed from the range descriptors.
  */
 export interface PlaceLoss {
   level: 'node' | 'zone' | 'region';
@@ -368,7 +368,7 @@ export interface PlaceLoss {
 }
 export interface Verdict {
   /**
-   * available: every range has quorum and all replicas; degraded: every range has quorum, but replicas or nodes are missing; settling: a recent change, not judged yet; unavailable: at least one range without quorum; unreachable: no node responds; unknown: not enough data yet.
+   * available: every range has quorum and all replicas; degraded: every range has quorum, but replicas or nodes are missing; settling: a recent change, not evaluated yet; unavailable: at least one range without quorum; unreachable: no node responds; unknown: not enough data yet.
    */
   state: 'available' | 'degraded' | 'settling' | 'unavailable' | 'unreachable' | 'unknown';
   /**
@@ -384,7 +384,7 @@ export interface Verdict {
   computed: Opinion;
   probe: Opinion;
   /**
-   * While a node is down, at most so many ranges have quorum only with a node that is still catching up. null: unknown.
+   * While a node is down, at most this many ranges have quorum only with a node that is still catching up. null: unknown.
    */
   ranges_may_stall?: number | null;
   /**
@@ -397,7 +397,7 @@ export interface Verdict {
   cannot_serve?: boolean;
 }
 /**
- * One way of counting ranges without quorum. native: sum of the gauge ranges_unavailable over the nodes that report themselves live; computed: cached range descriptors x nodes that are up; probe: whether the range that the probe writes to answers (off by default); it reports 0 only if computed agrees.
+ * One way of counting ranges without quorum. native: sum of the gauge ranges_unavailable over the nodes that report themselves live; computed: cached range descriptors x nodes that are up; probe: whether the range that the probe writes to responds (off by default); it reports 0 only if computed agrees.
  */
 export interface Opinion {
   valid: boolean;
@@ -430,11 +430,11 @@ export interface Node {
   version: string;
   started_at_ms: number | null;
   /**
-   * Whether the node counts as up. A node that the cluster calls live is up, whether or not the exporter can connect to it; null while that is in doubt.
+   * Whether the node counts as up. A node that the cluster reports as live is up, whether or not the exporter can connect to it; null while that is in doubt.
    */
   up?: boolean | null;
   /**
-   * Whether the cluster calls the node live (gossip_nodes.is_live). The last answer stands for up to 15 s while no node's gossip can be trusted; null when unknown.
+   * Whether the cluster reports the node as live (gossip_nodes.is_live). The last value is kept for up to 15 s while no node's gossip can be trusted; null when unknown.
    */
   is_live: boolean | null;
   /**
@@ -455,11 +455,11 @@ export interface Node {
   probe?: NodeProbe;
   connectivity: NodeConnectivity;
   /**
-   * By store_id, from crdb_internal.kv_store_status (source kv_status); null when unknown, as while the key-value layer does not answer or the node has stopped writing.
+   * By store_id, from crdb_internal.kv_store_status (source kv_status); null when unknown, as while the key-value layer does not respond or the node has stopped writing.
    */
   stores: Store[] | null;
   /**
-   * Only a member counts in the cluster's figures, verdict and answers. dead and never_joined: the node holds no replicas, and was not decommissioned. decommissioning: it is down and holds no replicas, and its decommissioning was not finished. Older recordings lack this field; there, every node is a member whose liveness is not decommissioned.
+   * Only a member counts in the cluster's figures, state and answers. dead and never_joined: the node holds no replicas, and was not decommissioned. decommissioning: it is down and holds no replicas, and its decommissioning was not finished. Older recordings lack this field; there, every node is a member whose liveness is not decommissioned.
    */
   membership?: 'member' | 'dead' | 'never_joined' | 'decommissioning' | 'decommissioned';
   /**
@@ -467,7 +467,7 @@ export interface Node {
    */
   stores_missing?: number | null;
   /**
-   * A load balancer would send clients to it: it has answered and been ready for 3 s.
+   * A load balancer would send clients to it: it has responded and been ready for 3 s.
    */
   serving?: boolean;
   status?: NodeStatus;
@@ -505,7 +505,7 @@ export interface NodeLiveness {
  */
 export interface NodeProcess {
   /**
-   * unresponsive: connections are accepted but not answered (paused, stalled); unreachable: connections fail.
+   * unresponsive: connections are accepted but get no response (paused, stalled); unreachable: connections fail.
    */
   state: 'reachable' | 'unresponsive' | 'unreachable' | 'unknown';
   reason: string;
@@ -606,7 +606,7 @@ export interface NodeConnectivity {
 export interface PeerLink {
   node_id: number;
   /**
-   * cut: both answer the exporter and cannot connect to each other; down: the peer does not run; unknown: the gauges do not show which peer it is.
+   * cut: both respond to the exporter but cannot connect to each other; down: the peer does not run; unknown: the gauges do not show which peer it is.
    */
   state: 'connected' | 'cut' | 'down' | 'unknown';
   latency_ms: number | null;
@@ -627,7 +627,7 @@ export interface Store {
  */
 export interface NodeStatus {
   /**
-   * back: it serves, and gets no leases yet; leaving: it is being decommissioned; silent: it accepts connections and says nothing.
+   * back: it serves, and gets no leases yet; leaving: it is being decommissioned; silent: it accepts connections but does not respond.
    */
   code:
     | 'live'
@@ -649,7 +649,7 @@ export interface NodeStatus {
    */
   gone: boolean;
   /**
-   * It does not answer, and the cluster has not decided that it is down.
+   * It does not respond, and the cluster has not decided that it is down.
    */
   unsure: boolean;
   /**
@@ -660,16 +660,16 @@ export interface NodeStatus {
   clients?: ClientsOfNode;
   clients_now?: ClientsOfNode;
   /**
-   * When a node that is gone went. Omitted if that is not known.
+   * When the node became unavailable. Omitted if that is not known.
    */
   gone_since_ms?: number;
 }
 /**
- * What the clients of one node went through in the last 4 seconds, from the same source as the judgement's clients. As clients_now: their part of the judgement's all_clients, in its period.
+ * What the clients of one node experienced in the last 4 seconds, from the same source as the judgement's clients. As clients_now: their part of the judgement's all_clients, in its period.
  */
 export interface ClientsOfNode {
   /**
-   * wait: the node does not answer; idle: no statement has ended.
+   * wait: the node does not respond; idle: no statement has ended.
    */
   code: 'succeed' | 'some_fail' | 'all_fail' | 'wait' | 'not_connected' | 'idle' | 'unknown';
   /**
@@ -677,12 +677,12 @@ export interface ClientsOfNode {
    */
   failed_share: number | null;
   /**
-   * They suffer, and the judgement's clients do not count them, because a load balancer would avoid the node.
+   * They are affected, but the judgement's clients do not count them, because a load balancer would avoid the node.
    */
   left_out: boolean;
 }
 /**
- * The probe's writes through this node, in the last second.
+ * Test writes through this node, in the last second.
  */
 export interface ClientLoad {
   valid: boolean;
@@ -742,7 +742,7 @@ export interface ClientLoad1 {
  */
 export interface Connectivity {
   /**
-   * Every node that answers reports its connections, and the reports fit together.
+   * Every node that responds reports its connections, and the reports are consistent.
    */
   valid: boolean;
   /**
@@ -750,15 +750,15 @@ export interface Connectivity {
    */
   reason: string;
   /**
-   * The pairs whose connections are counted as failed, for whatever reason. links says which of them are really cut.
+   * The pairs whose connections are counted as failed, for whatever reason. links says which of these links have really failed.
    */
   cuts: Cut[];
   /**
-   * The links between running nodes that have failed and were not seen to work since. The others are whole if valid is true.
+   * The links between running nodes that have failed and were not seen to work since. The others are healthy if valid is true.
    */
   links?: LinkRecord[] | null;
   /**
-   * Connections that have been lost for at least 10 s, as text, such as "n2 and n4 cannot see each other"; else empty.
+   * Connections that have been lost for at least 10 s, as text, such as "n2 and n4 cannot reach each other"; else empty.
    */
   sentence: string;
 }
@@ -898,7 +898,7 @@ export interface Fault {
    */
   overdue: boolean;
   /**
-   * What this machine cannot do of it; left out if it is done in full.
+   * The part of the fault that this machine cannot inject; left out if the fault is injected completely.
    */
   degraded?: string;
   /**
@@ -978,12 +978,12 @@ export interface Target {
   reason?: string;
 }
 /**
- * The results of the probe's writes since the exporter's start; all null while it is off.
+ * The results of the test writes since the exporter started; all null while the probe is off.
  */
 export interface Ledger {
   on: boolean;
   /**
-   * The database confirmed them.
+   * The database acknowledged them.
    */
   acknowledged: number | null;
   /**
@@ -1016,7 +1016,7 @@ export interface Ledger {
    */
   phantom: number | null;
   /**
-   * Every write that was acknowledged from then until checked_until_ms has been looked for, by a read that began at checked_until_ms or later.
+   * Every write that was acknowledged from then until checked_until_ms has been verified, by a read that began at checked_until_ms or later.
    */
   checked_from_ms?: number | null;
   /**
@@ -1024,7 +1024,7 @@ export interface Ledger {
    */
   checked_until_ms?: number | null;
   /**
-   * Reads that were answered, of a row whose write another node had acknowledged before the read began.
+   * Reads that succeeded, of a row whose write another node had acknowledged before the read began.
    */
   reads_checked?: number | null;
   /**
@@ -1041,7 +1041,7 @@ export interface Ledger {
   rate?: number | null;
 }
 /**
- * The probe's writes through all nodes, in the last second.
+ * Test writes through all nodes, in the last second.
  */
 export interface ClientLoad2 {
   valid: boolean;
@@ -1125,19 +1125,19 @@ export interface ClientLoad4 {
   p99_ms: number | null;
 }
 /**
- * When all ranges will have all their replicas again, and what that waits for.
+ * When all ranges will be fully replicated again, and what that waits for.
  */
 export interface Healing {
   /**
-   * healed: nothing is missing; waiting: until a node counts as dead, returns or has caught up; copying: new replicas are being made; blocked: it does not heal unless a node returns or is added.
+   * healed: nothing is missing; waiting: until a node is declared dead, returns or has caught up; copying: new replicas are being made; blocked: it does not heal unless a node returns or is added.
    */
   state: 'healed' | 'waiting' | 'copying' | 'blocked' | 'unknown';
   /**
-   * Such as "n2 counts as dead in 3:10, then 53 ranges are copied"; empty when nothing is missing.
+   * Such as "n2 is declared dead in 3:10, then 53 ranges are re-replicated"; empty when nothing is missing.
    */
   sentence: string;
   /**
-   * Ranges that miss a replica.
+   * Ranges that are missing a replica.
    */
   ranges: number | null;
   /**
@@ -1208,11 +1208,11 @@ export interface Replacement {
    */
   without_quorum: number;
   /**
-   * Those for which a node is free, although the cluster has copied nothing for 90 s.
+   * Those that another node could take, although the cluster has re-replicated nothing for 90 s.
    */
   not_taken: number;
   /**
-   * How many more nodes would give every replica a place.
+   * How many more nodes are needed to re-replicate every replica.
    */
   nodes_needed: number;
   /**
@@ -1220,7 +1220,7 @@ export interface Replacement {
    */
   needed_in?: string;
   /**
-   * All replicas without a free node belong to system ranges.
+   * All replicas that no node can take belong to system ranges.
    */
   only_system_ranges?: boolean;
   /**
@@ -1228,7 +1228,7 @@ export interface Replacement {
    */
   confirmed?: boolean;
   /**
-   * When all replicas that have a place are expected to be rebuilt. null until a rate was measured, and when nothing is being copied.
+   * When all replicas that another node can take are expected to be re-replicated. null until a rate was measured, and when nothing is being re-replicated.
    */
   done_at_ms: number | null;
 }
@@ -1246,7 +1246,7 @@ export interface LostNode {
    */
   left: number;
   /**
-   * The end of its liveness record plus server.time_until_store_dead. The copying can begin up to 19 s earlier. null: unknown.
+   * The end of its liveness record plus server.time_until_store_dead. Re-replication can begin up to 19 s earlier. null: unknown.
    */
   dead_at_ms: number | null;
   /**
@@ -1284,7 +1284,7 @@ export interface Experiment {
   expect: Expectations;
 }
 /**
- * What the run must keep to pass. null: not asked for.
+ * What the run must meet to pass. null: not asked for.
  */
 export interface Expectations {
   /**
@@ -1312,7 +1312,7 @@ export interface Expectations {
    */
   p99_ms?: number | null;
   /**
-   * At most, of the probe's writes in the whole run. Omitted if it is not asked for.
+   * At most, of test writes in the entire run. Omitted if it is not asked for.
    */
   writes_failed_percent?: number | null;
   /**
@@ -1320,11 +1320,11 @@ export interface Expectations {
    */
   alerts?: AlertExpectation[];
   /**
-   * The longest time for which one table may not serve, in an outage or while a lease moves. That time is a span, and only its upper end can meet the limit. Omitted if it is not asked for.
+   * The longest time for which a table may be unavailable, in an outage or while a lease moves. That time is measured as a range, and its upper bound must be within the limit. Omitted if it is not asked for.
    */
   tables_back_within_s?: number | null;
   /**
-   * All replicas of the nodes that the run took down are rebuilt on other nodes within this time after the first fault. Omitted if it is not asked for.
+   * All replicas of the nodes that the run took down are re-replicated to other nodes within this time after the first fault. Omitted if it is not asked for.
    */
   rebuilt_within_s?: number | null;
 }
@@ -1379,12 +1379,12 @@ export interface Outlook {
   ranges_underreplicated: number;
 }
 /**
- * A yes that is kept for its holder.
+ * An approval to stop nodes, which is kept for its holder.
  */
 export interface Reservation {
   id: string;
   /**
-   * Empty: it was stored and cannot be read, so no answer is yes until it ends.
+   * Empty: it was stored and cannot be read, so no stop is approved until it ends.
    */
   nodes: number[];
   /**
@@ -1411,7 +1411,7 @@ export interface RestartRun {
    */
   started_before_ms: number;
   /**
-   * It waits at least so long between two batches.
+   * It waits at least this long between two batches.
    */
   pause_ms: number;
 }
@@ -1444,7 +1444,7 @@ export interface AlertSelection {
   };
   rules: number;
   /**
-   * Says which rules were taken for pages. Omitted unless match has the label __pages__.
+   * Says which rules were treated as paging alerts. Omitted unless match has the label __pages__.
    */
   pages?: string;
   /**
@@ -1534,7 +1534,7 @@ export interface AlertSelection1 {
   };
   rules: number;
   /**
-   * Says which rules were taken for pages. Omitted unless match has the label __pages__.
+   * Says which rules were treated as paging alerts. Omitted unless match has the label __pages__.
    */
   pages?: string;
   /**
@@ -1606,13 +1606,13 @@ export interface CheckedTable {
    */
   name: string;
   /**
-   * paused: it does not answer, but a lease may only be moving. silent: that has lasted too long, so it is an outage. unknown: it was not asked lately or since an outage began, its checks are refused, or it has never answered.
+   * paused: it does not respond, but a lease may only be moving. silent: that has lasted too long, so it is an outage. unknown: it was not checked recently or since an outage began, its checks are refused, or it has never responded.
    */
   state: 'unknown' | 'answers' | 'paused' | 'silent';
   ranges: number;
   ranges_asked: number;
   /**
-   * Computed for the ranges that are asked. null: unknown.
+   * Computed for the ranges that are checked. null: unknown.
    */
   has_quorum: boolean | null;
   silence: TableSilence;
@@ -1624,7 +1624,7 @@ export interface Judgement {
   headline: Headline;
   clients: ClientsNow;
   /**
-   * null also while that is not judged yet.
+   * null also while that is not evaluated yet.
    */
   ranges_without_quorum: number | null;
   /**
@@ -1632,7 +1632,7 @@ export interface Judgement {
    */
   at_least: boolean;
   /**
-   * Nodes are gone, and all of them are only cut off.
+   * Nodes are unavailable, but all of them are only isolated.
    */
   partitioned: boolean;
   /**
@@ -1644,11 +1644,11 @@ export interface Judgement {
    */
   incident: Incident | null;
   /**
-   * null: there is none, or the cuts do not form sides.
+   * null: there is none, or the link failures do not form sides.
    */
   partition?: Partition | null;
   /**
-   * By the last readings no fault is active, every range has all replicas, and every node is live and no longer suspect.
+   * By the last readings no fault is active, every range is fully replicated, and every node is live and no longer suspect.
    */
   healed?: boolean;
   /**
@@ -1656,7 +1656,7 @@ export interface Judgement {
    */
   not_healed?: string;
   /**
-   * One for each side of partition, in their order; without sides, one for the whole cluster.
+   * One for each side of partition, in their order; without sides, one for the entire cluster.
    */
   writes?: WriteOutcomes[];
   recent_clients?: RecentClients;
@@ -1701,7 +1701,7 @@ export interface Headline {
     | 'unreachable'
     | 'writes_lost';
   /**
-   * did: a fault or its end; risk: one step from an outage; hurt: clients suffer.
+   * did: a fault or its end; risk: one step from an outage; hurt: clients are affected.
    */
   tone: 'none' | 'did' | 'risk' | 'hurt';
   /**
@@ -1720,7 +1720,7 @@ export interface Headline {
  */
 export interface ClientsNow {
   /**
-   * probe: the probe's writes through the nodes that a load balancer would use; cluster: all statements, as the nodes count them.
+   * probe: test writes through the nodes that a load balancer would use; cluster: all statements, as the nodes count them.
    */
   source: 'probe' | 'cluster' | 'none';
   /**
@@ -1769,7 +1769,7 @@ export interface StoryLine {
     | 'tables_back'
     | 'tables_paused';
   /**
-   * did: a fault or its end; risk: one step from an outage; hurt: clients suffer.
+   * did: a fault or its end; risk: one step from an outage; hurt: clients are affected.
    */
   tone: 'none' | 'did' | 'risk' | 'hurt';
   sentence: string;
@@ -1794,7 +1794,7 @@ export interface Incident {
   has_report: boolean;
   started_at_ms: number;
   /**
-   * Since when all is well; it can become null again until the incident is closed.
+   * Since when the cluster has been healthy; it can become null again until the incident is closed.
    */
   healed_at_ms: number | null;
   /**
@@ -1871,7 +1871,7 @@ export interface Incident {
    */
   all_clients?: AllClients | null;
   /**
-   * The probe's acknowledged writes; null until all of them have been read back.
+   * Acknowledged test writes; null until all of them have been read back.
    */
   writes_checked?: number | null;
 }
@@ -1959,7 +1959,7 @@ export interface AlertSpan {
   to_ms: number | null;
 }
 /**
- * The outages and pauses of an incident. Data is unavailable while a range is computed to have no quorum, or a table is measured to be silent. paused is the longest time for which a table did not answer without that being an outage. Releases before 0.6.0 omit it.
+ * The outages and pauses of an incident. Data is unavailable while a range is computed to have no quorum, or a table is measured to be unresponsive. paused is the longest time for which a table did not respond without that being an outage. Releases before 0.6.0 omit it.
  */
 export interface Downtime {
   unavailable: DurationSpan;
@@ -2002,7 +2002,7 @@ export interface TableDowntime {
   unavailable: DurationSpan;
   paused: DurationSpan;
   /**
-   * Its checks got no answer.
+   * Its checks got no response.
    */
   measured: boolean;
   /**
@@ -2034,7 +2034,7 @@ export interface RecoveryPhase {
   meaning: string;
 }
 /**
- * The probe's writes on all sides, in an incident with a partition. The other figures of clients leave out nodes that a load balancer would avoid.
+ * Test writes on all sides, in an incident with a partition. The other figures of clients leave out nodes that a load balancer would avoid.
  */
 export interface AllClients {
   /**
@@ -2056,7 +2056,7 @@ export interface AllClients {
   sentence: string;
 }
 /**
- * How long writes through the nodes of one side failed, in the whole incident.
+ * How long writes through the nodes of one side failed, in the entire incident.
  */
 export interface SideAffected {
   nodes: number[];
@@ -2104,14 +2104,14 @@ export interface Side {
    */
   majority: boolean;
   /**
-   * All, some or none of the probe's writes through its nodes succeeded in the last seconds.
+   * All, some or none of the test writes through its nodes succeeded in the last seconds.
    */
   state: 'serves' | 'partly' | 'refuses' | 'unknown';
   clients: ClientsNow;
   writes_succeeded: number | null;
   writes_failed: number | null;
   /**
-   * That its nodes answered.
+   * The reads that its nodes responded to.
    */
   reads_checked: number | null;
   stale_reads: number | null;
@@ -2139,12 +2139,12 @@ export interface RecentClients {
    */
   failed_share: number | null;
   /**
-   * Some data is unavailable, or the headline still says so. Statements that succeed then do not show that clients are well.
+   * Some data is unavailable, or the headline still says so. Statements that succeed then do not show that clients are unaffected.
    */
   in_outage: boolean;
 }
 /**
- * The period of clients, with the probe's writes on every side of a partition: no load balancer moves clients across it.
+ * The period of clients, with test writes on every side of a partition: no load balancer moves clients across it.
  */
 export interface AllClientsNow {
   /**
@@ -2162,7 +2162,7 @@ export interface AllClientsNow {
 export interface Maintenance {
   started_at_ms: number;
   /**
-   * It is done, or nothing shows that it goes on. It becomes null again if it does.
+   * It is done, or nothing shows that it continues. It becomes null again if it resumes.
    */
   ended_at_ms: number | null;
   /**
@@ -2208,7 +2208,7 @@ export interface MaintenanceNode {
  */
 export interface Rebuild {
   /**
-   * waiting: no node is dead yet, and some replicas have a free node. copying: they are being rebuilt. rebuilt: the range descriptors show that all are. partly: some are rebuilt, and the rest have no place. nowhere: none has a place. no_quorum: the rest wait for quorum. returned: the nodes came back after some replicas were rebuilt. unknown: it is not known which nodes are up.
+   * waiting: no node is dead yet, and other nodes can take some replicas. copying: they are being re-replicated. rebuilt: the range descriptors show that all are. partly: some are re-replicated, and no node can take the rest. nowhere: no node can take any. no_quorum: the rest wait for quorum. returned: the nodes came back after some replicas were re-replicated. unknown: it is not known which nodes are up.
    */
   stage:
     'unknown' | 'waiting' | 'copying' | 'rebuilt' | 'partly' | 'nowhere' | 'no_quorum' | 'returned';
@@ -2229,11 +2229,11 @@ export interface Rebuild {
    */
   outlook: string;
   /**
-   * Says which replicas have no place, and what would help; empty if all have one.
+   * Says which replicas no node can take, and what would help; empty if there are none.
    */
   advice: string;
   /**
-   * Such as "0 of 412 acknowledged writes were lost"; empty until the probe has read its writes back after the copying.
+   * Such as "0 of 412 acknowledged writes were lost"; empty until the probe has verified its writes after re-replication.
    */
   evidence: string;
 }
@@ -2327,7 +2327,7 @@ export interface DeltaFrame {
   type: 'delta';
   base_seq: number;
   /**
-   * Merge patch of the top level, without nodes. Arrays are replaced as a whole.
+   * Merge patch of the top level, without nodes. Arrays are replaced completely.
    */
   set: {};
   /**
@@ -2398,7 +2398,7 @@ export interface Event {
   count?: number;
 }
 /**
- * Where the ranges are. Sent to clients that have sent {"type":"subscribe","ranges":true}: first whole, then what has changed.
+ * Where the ranges are. Sent to clients that have sent {"type":"subscribe","ranges":true}: first the complete list, then what has changed.
  */
 export interface RangesFrame {
   v: 1;
@@ -2406,7 +2406,7 @@ export interface RangesFrame {
   seq: number;
   type: 'ranges';
   /**
-   * true: replaces everything. false: `ranges` are new or changed, `removed` are gone; the other fields are always whole.
+   * true: replaces everything. false: `ranges` are new or changed, `removed` no longer exist; the other fields are always complete.
    */
   whole: boolean;
   removed: number[];
@@ -2433,7 +2433,7 @@ export interface Ranges {
    */
   reason: string;
   /**
-   * In key order; system holds all ranges that belong to no table of a user.
+   * In key order; system contains all ranges that belong to no table of a user.
    */
   tables: TableRanges[];
   /**
@@ -2470,7 +2470,7 @@ export interface TableRanges {
   } | null;
 }
 /**
- * The range that begins before the table and holds its first rows, or all of them. Left out if there is none.
+ * The range that begins before the table and contains its first rows, or all of them. Left out if there is none.
  */
 export interface Range {
   id: number;

@@ -17,8 +17,8 @@ namespace {
 std::string stopped_by(const std::string& system) {
   if (system == "liveness") return "node liveness (which can stop every table)";
   if (system == "meta") return "range lookups (which can stop every table)";
-  if (system == "timeseries") return "the metrics of DB Console";
-  if (system == "system") return "the joining of nodes";
+  if (system == "timeseries") return "DB Console metrics";
+  if (system == "system") return "node joins";
   return "some logins, jobs or schema changes";
 }
 

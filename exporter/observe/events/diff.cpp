@@ -146,7 +146,7 @@ void add_connectivity(EventList& list, const ClusterSnapshot& before,
   if (cuts.empty() && !are_links_whole(after.connectivity)) return;
   const auto severity = cuts.empty() ? Severity::info : Severity::warning;
   list.add_of_cluster(EventKind::connectivity, severity, cuts.empty() ? "mended" : "cut",
-                      cuts.empty() ? "All nodes can see each other again" : cuts);
+                      cuts.empty() ? "All nodes can reach each other again" : cuts);
 }
 
 /// Two gateways have reported different states for longer than it takes to read both.
@@ -296,7 +296,8 @@ std::vector<ClusterEvent> range_events(RangeCounts& last, const ClusterSnapshot&
   const auto had_missing = last.underreplicated.value_or(missing.value_or(0));
   if (missing > 0 && had_missing == 0) {
     add(Severity::warning, "replicas_missing", missing,
-        counted(*missing, "range") + (missing == 1 ? " misses" : " miss") + " a replica");
+        counted(*missing, "range") + (missing == 1 ? " is missing" : " are missing") +
+            " a replica");
   }
   if (lost > had_lost) {
     const auto more = *lost - had_lost;
@@ -307,7 +308,7 @@ std::vector<ClusterEvent> range_events(RangeCounts& last, const ClusterSnapshot&
   if (lost == 0 && had_lost > 0)
     add(Severity::info, "quorum_back", {}, "All ranges have quorum again");
   if (missing == 0 && had_missing > 0)
-    add(Severity::info, "replicas_back", {}, "All ranges have all replicas again");
+    add(Severity::info, "replicas_back", {}, "All ranges are fully replicated again");
   if (lost) last.unavailable = lost;
   if (missing) last.underreplicated = missing;
   return std::move(list.events);

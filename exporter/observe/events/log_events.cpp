@@ -39,8 +39,8 @@ std::string replica_sentence(const Group& group) {
   const bool one = group.ranges.size() == 1;
   const bool added = type.starts_with("add_");
   std::string sentence = ranges_of(group) + (added ? (one ? " gets" : " get")
-                                             : one ? " gives up"
-                                                   : " give up");
+                                             : one ? " drops"
+                                                   : " drop");
   sentence += type.ends_with("_non_voter") ? " a non-voting replica on " : " a replica on ";
   sentence += name_of(group.first->node);
   return group.first->reason.empty() ? sentence : sentence + ": " + group.first->reason;
@@ -55,7 +55,7 @@ std::string range_sentence(const Group& group) {
            (one && other ? ": r" + std::to_string(*other) + " begins" : "");
   }
   if (type == "merge") {
-    return ranges_of(group) + (one ? " takes in" : " take in") +
+    return ranges_of(group) + (one ? " merges with" : " merge with") +
            (one && other ? " r" + std::to_string(*other) : " their neighbours");
   }
   if (type == "unsafe_quorum_recovery") {

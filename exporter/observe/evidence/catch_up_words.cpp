@@ -23,14 +23,14 @@ std::string backlog_words(const CatchUp& catch_up, const CatchUpFindings& found,
     parts.push_back(report::count(count, one, many) +
                     (most > count ? " (down from " + report::with_commas(most) + ")" : ""));
   };
-  add(catch_up.snapshots.value_or(0), wait.snapshots_most, "replica waits for a snapshot",
-      "replicas wait for a snapshot");
-  add(backlog.sum.paused + (found.any_down ? 0 : backlog.sum.probed), 0, "replica takes no writes",
-      "replicas take no writes");
+  add(catch_up.snapshots.value_or(0), wait.snapshots_most, "replica is waiting for a snapshot",
+      "replicas are waiting for a snapshot");
+  add(backlog.sum.paused + (found.any_down ? 0 : backlog.sum.probed), 0,
+      "replica is not accepting writes", "replicas are not accepting writes");
   add(found.lags ? catch_up.entries_behind.value_or(0) : 0, wait.entries_most,
       "Raft log entry is outstanding", "Raft log entries are outstanding");
   if (!found.holding.empty())
-    parts.push_back("flow control holds writes back (kvflowcontrol.send_queue.bytes on " +
+    parts.push_back("flow control is delaying writes (kvflowcontrol.send_queue.bytes on " +
                     few_node_names({found.holding.begin(), found.holding.end()}) + ")");
   if (const auto& nodes = backlog.overloaded; !nodes.empty())
     parts.push_back("the storage of " + few_node_names({nodes.begin(), nodes.end()}) +
@@ -72,9 +72,9 @@ std::string advice_while_waiting(const CatchUp& catch_up, const CatchUpFindings&
                                  const StuckWrites& stuck) {
   const std::string way_out = ". If that never happens, see --catch-up.limit";
   const auto or_level = [](const std::string& what, milliseconds time) {
-    return ", or " + what + " has stayed level for " +
+    return ", or " + what + " has not changed for " +
            counted(std::chrono::ceil<std::chrono::minutes>(time).count(), "minute") +
-           ", which only an exporter or --wait can see";
+           ", which only an exporter or --wait can observe";
   };
   if (!stuck.nodes().empty()) {
     const auto level = or_level("the count of tripped breakers", StuckWrites::kLevelFor);
@@ -97,9 +97,9 @@ std::string leftovers_sentence(const StuckWrites& stuck) {
     nodes.push_back(id);
     count += std::min<std::int64_t>(tripped, std::numeric_limits<std::int32_t>::max());
   }
-  return "This answer takes " + counted(count, "tripped circuit breaker") + " on " +
-         few_node_names(nodes) + (count == 1 ? " for a leftover" : " for leftovers") +
-         ", because the count has stayed level and nothing else shows stuck writes";
+  return "This answer treats " + counted(count, "tripped circuit breaker") + " on " +
+         few_node_names(nodes) + (count == 1 ? " as stale" : " as stale") +
+         ", because the count has not changed and nothing else shows stuck writes";
 }
 
 std::string what_a_yes_rests_on(const CatchUpFindings& found, bool is_awaited) {
@@ -108,20 +108,20 @@ std::string what_a_yes_rests_on(const CatchUpFindings& found, bool is_awaited) {
   const auto add = [&](const std::string& more) { add_item(text, ". ", more); };
   if (const auto why = why_gauges_cannot_tell(found, true); !why.empty()) {
     add("It is not certain that all replicas have caught up, because " + why +
-        "; this answer rests on liveness, and on waiting for a minute after a node has returned");
+        "; this answer relies on liveness, and on waiting for a minute after a node has returned");
   } else if (!backlog.has_flow_states) {
-    add("That replicas have caught up rests on raftlog_behind and the snapshot queue, because "
-        "this release has no raft_flows metrics");
+    add("The catch-up check relies on raftlog_behind and the snapshot queue, because this release "
+        "has no raft_flows metrics");
   }
   if (is_awaited) return text;
   if (backlog.sum.snapshots > 0)
-    add("This answer takes " + counted(backlog.sum.snapshots, "pending snapshot") +
-        " for rebalancing");
+    add("This answer treats " + counted(backlog.sum.snapshots, "pending snapshot") +
+        " as rebalancing");
   if (!found.any_down && backlog.sum.entries > found.in_flight) {
     const auto most = std::ranges::max(
         backlog.leaders, {}, [](const LeaderGauges& leader) { return leader.followers.entries; });
-    add("This answer takes a backlog of " + report::with_commas(backlog.sum.entries) +
-        " Raft log entries for the cluster's usual load (raftlog_behind is highest on " +
+    add("This answer treats a backlog of " + report::with_commas(backlog.sum.entries) +
+        " Raft log entries as the cluster's usual load (raftlog_behind is highest on " +
         node_name(most.id) + ")");
   }
   return text;
@@ -130,7 +130,7 @@ std::string what_a_yes_rests_on(const CatchUpFindings& found, bool is_awaited) {
 }  // namespace
 
 std::string rests_on_limit(milliseconds limit, const std::string& overruled) {
-  return "This answer rests on --catch-up.limit, which ends the wait after " +
+  return "This answer relies on --catch-up.limit, which ends the wait after " +
          report::duration(limit) + ", although " + overruled;
 }
 
@@ -150,7 +150,7 @@ void describe_catch_up(DoubtedFollowers& followers, const CatchUpFindings& found
   followers.rests_on = what_a_yes_rests_on(found, catch_up.is_awaited());
   auto& unstuck = followers.unstuck_rests_on;
   if (!backlog.unread.empty())
-    unstuck = "Stuck writes may not show, because " + why_gauges_cannot_tell(found, true);
+    unstuck = "Stuck writes may go undetected, because " + why_gauges_cannot_tell(found, true);
   if (!stuck.leftovers().empty()) add_item(unstuck, ". ", leftovers_sentence(stuck));
   if (const auto& nodes = stuck.nodes(); !nodes.empty()) {
     add_item(catch_up.sentence, "; ",

@@ -134,7 +134,7 @@ std::optional<Observation> CrashLoops::observation_of(NodeId id, ObserverTime no
       const auto since = is_on_trial ? after_upgrade : std::prev(watch.stops.end(), kStopsOfALoop);
       return Observation{ConditionState::fails,
                          now,
-                         "{nodes} went down repeatedly in the last minutes" + on_version,
+                         "{nodes} went down repeatedly in the last few minutes" + on_version,
                          ProblemCode::crash_loop,
                          false,
                          since->at};
@@ -149,10 +149,9 @@ std::optional<Observation> CrashLoops::observation_of(NodeId id, ObserverTime no
     }
   }
   if (std::ssize(watch.stops) < kStopsOfALoop) return std::nullopt;
-  return Observation::assuming(
-      now,
-      "This answer assumes that {nodes} will stay up, after going down repeatedly "
-      "in the last quarter of an hour");
+  return Observation::assuming(now,
+                               "This answer assumes that {nodes} will stay up, after going down "
+                               "repeatedly in the last 15 minutes");
 }
 
 std::string CrashLoops::objection_to_upgrade(NodeId id) const {

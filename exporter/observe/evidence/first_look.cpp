@@ -22,11 +22,10 @@ FirstLook follow_first_look(FirstLook look, const RaftBacklog& backlog, bool any
   const bool awaits_more = (awaits_receiver || has_long_queue) && watched < kCatchUpWithoutEvidence;
   look.is_over = (is_own && !has_signs) || (is_newer && !awaits_more);
   look.saw_signs = look.saw_signs || has_signs;
-  look.reason =
-      has_signs ? "Faultline has just begun to watch, and waits for newer Raft metrics, because "
-                  "the first ones show replicas that are missing or behind"
-                : "Faultline has just begun to watch, and waits for newer Raft metrics, because "
-                  "it has not read them all from the nodes themselves";
+  look.reason = has_signs ? "Faultline has just started, and is waiting for newer Raft metrics, "
+                            "because the first ones show replicas that are missing or behind"
+                          : "Faultline has just started, and is waiting for newer Raft metrics, "
+                            "because it has not read them all from the nodes themselves";
   return look;
 }
 

@@ -70,7 +70,7 @@ std::vector<HealthSign> signs_in(const sources::NodeVars& vars,
                        "the clock of {nodes} is far off (clock-offset.meannanos)");
   if (vars.files_max > 0 && vars.files_open > *vars.files_max - (*vars.files_max / kLastShare))
     signs.emplace_back(ProblemCode::few_files,
-                       "{nodes} can open hardly any more files (sys.fd.open)");
+                       "{nodes} is close to the open file limit (sys.fd.open)");
   return signs;
 }
 
@@ -114,7 +114,7 @@ void NodeHealth::follow(const std::vector<NodeView>& nodes, const Readings& read
     }
     watch.seen.state = ConditionState::fails;
     watch.seen.reason = listed(reasons);
-    watch.seen.wait_for = "Ask again when that is mended; if it is harmless, see --catch-up.limit";
+    watch.seen.wait_for = "Ask again when that is fixed; if it is harmless, see --catch-up.limit";
     watch.seen.fails_since = since;
     watch.trouble = watch.seen;
     watch.trouble_seen_at = now;

@@ -15,7 +15,7 @@ namespace {
 constexpr sql::ServerVersion kLeaderLeasesSince{25, 2};
 
 std::string slow_leases_on(const std::string& nodes) {
-  return "requests on " + nodes + " wait for a lease (requests.slow.lease)";
+  return "requests on " + nodes + " are waiting for a lease (requests.slow.lease)";
 }
 
 std::string refusals_of(const std::vector<NodeId>& nodes) {

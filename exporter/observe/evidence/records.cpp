@@ -57,7 +57,7 @@ Observation observe_readiness(const NodeView& node, const Nodes& nodes, MachineO
   if (node.process.ready) return {ConditionState::holds, machine.to_observer(node.process.read_at)};
   return Observation::assuming(
       machine.to_observer(node.liveness.read_at),
-      "A drain may not show yet, because the readiness of {nodes} could not be read");
+      "A drain may not be visible yet, because the readiness of {nodes} could not be read");
 }
 
 Observation observe_stores(const NodeView& node, const Contact& contact, const NodeHistory& history,
@@ -76,7 +76,7 @@ Observation observe_stores(const NodeView& node, const Contact& contact, const N
     return {ConditionState::holds, readings.machine.to_observer(node.replication.read_at)};
   return Observation::assuming(
       std::nullopt,
-      "A missing store would not show, because the stores of {nodes} could not be read");
+      "A missing store would go undetected, because the stores of {nodes} could not be read");
 }
 
 /// Returns one of the two findings of the Raft gauges, whose rule is in catch_up.cpp.
@@ -125,7 +125,7 @@ Observation observe_links(NodeId id, const Links& links, const Nodes& nodes) {
     case State::explained: return assume(kExplained);
     case State::may_be_explained:
       return assume(std::string{kExplained} +
-                    ", although the counts also fit one more lost peer (with "
+                    ", although the counts could also mean that one more peer is unreachable (with "
                     "server.child_metrics.enabled, the nodes name their peers)");
     case State::not_counted:
       return assume(
@@ -142,9 +142,10 @@ Observation observe_links(NodeId id, const Links& links, const Nodes& nodes) {
   Observation seen{ConditionState::fails, evidence.counted_at,
                    "{nodes} cannot connect to some of the nodes that are up", ProblemCode::cut_off};
   if (evidence.state == State::broken) seen.fails_since = evidence.since;
-  seen.wait_for = "Ask again when the nodes reach each other";
+  seen.wait_for = "Ask again when the nodes can reach each other";
   if (std::ranges::any_of(nodes.views, awaits_removal))
-    seen.wait_for += " (dead nodes may be dialled until they are decommissioned)";
+    seen.wait_for +=
+        " (nodes may keep trying to connect to dead nodes until they are decommissioned)";
   return seen;
 }
 
@@ -160,7 +161,9 @@ void discard_old_evidence(NodeRecord& record, const EvidenceMemory& memory, Obse
     if (!seen->allows_yes() || (!is_first_look && seen->at.value_or(now) >= record.disturbed_at))
       continue;
     *seen = {ConditionState::unknown, seen->at,
-             is_first_look ? look.reason : "the metrics of {nodes} are from before the last return",
+             is_first_look
+                 ? look.reason
+                 : "the metrics of {nodes} are from before the last time that a node came back",
              ProblemCode::not_read, is_first_look};
   }
 }

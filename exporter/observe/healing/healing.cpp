@@ -187,10 +187,10 @@ std::string clause(Remedy remedy, const Remedied& some, const ClusterSnapshot& s
                       : nodes + " return" + in() + ", when their faults end";
     case Remedy::copy:
       if (!has_begun(some, now)) {
-        return nodes + (one_node ? " counts" : " count") + " as dead" + in() + ", then " + ranges +
-               (one ? " is" : " are") + " copied";
+        return nodes + (one_node ? " is declared" : " are declared") + " dead" + in() + ", then " +
+               ranges + (one ? " is" : " are") + " re-replicated";
       }
-      return ranges + (one ? " is" : " are") + " being copied" +
+      return ranges + (one ? " is" : " are") + " being re-replicated" +
              (done_at ? ", about " + duration_text(*done_at - now, DurationForm::clock) + " left"
                       : "");
     case Remedy::unknown:
@@ -199,10 +199,10 @@ std::string clause(Remedy remedy, const Remedied& some, const ClusterSnapshot& s
       return ranges + (one ? " has" : " have") +
              " fewer live replicas than the zone configuration asks for";
     case Remedy::no_room:
-      return ranges + (one ? " waits" : " wait") + " for " + nodes + ": no other node is free";
+      return ranges + (one ? " waits" : " wait") + " for " + nodes +
+             ": no other node can take the replicas";
     case Remedy::not_taken:
-      return ranges + (one ? " waits" : " wait") +
-             ": no free node that its zone configuration allows";
+      return ranges + (one ? " waits" : " wait") + ": the zone configuration allows no other node";
     case Remedy::no_quorum:
       return ranges + (one ? " has" : " have") + " no quorum until " +
              (one_node ? nodes : "one of " + nodes) + " returns";
@@ -313,7 +313,7 @@ Healing forecast_healing(const ClusterSnapshot& snapshot, HealingPlan plan, cons
     plan.remedies[Remedy::wants_more].ranges = *missing - planned;
   } else if (!missing || *missing != planned) {
     const auto& reason = snapshot.verdict.computed.reason;
-    healing.sentence = "It is not known which ranges miss a replica";
+    healing.sentence = "It is not known which ranges are under-replicated";
     if (!reason.empty()) healing.sentence += ": " + reason;
     return healing;
   }

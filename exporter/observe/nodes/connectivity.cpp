@@ -10,7 +10,7 @@ namespace faultline::observe {
 
 namespace {
 
-constexpr auto kUnclear = "the counts of lost connections do not show which nodes are cut off";
+constexpr auto kUnclear = "the counts of lost connections do not show which nodes are isolated";
 constexpr std::size_t kWholeRowsMax = 16;  ///< Nodes; beyond, a row lists its problems only.
 
 bool is_gone(const NodeView& node) { return is_member(node) && !may_be_up(node); }
@@ -227,7 +227,7 @@ std::string words_for(const std::vector<LinkPair>& pairs) {
     unseen[b].insert(a);
   }
   if (pairs.size() == 1)
-    return node_names({pairs[0].first, pairs[0].second}) + " cannot see each other";
+    return node_names({pairs[0].first, pairs[0].second}) + " cannot reach each other";
   // Nodes that miss the same nodes are one side.
   const auto most =
       std::ranges::max_element(unseen, {}, [](const auto& one) { return one.second.size(); });
@@ -237,7 +237,7 @@ std::string words_for(const std::vector<LinkPair>& pairs) {
     if (misses == missed) side.insert(id);
   }
   if (side.size() * missed.size() == pairs.size())
-    return node_names({side.begin(), side.end()}) + " cannot see " +
+    return node_names({side.begin(), side.end()}) + " cannot reach " +
            node_names({missed.begin(), missed.end()});
   constexpr std::size_t kNamed = 3;
   std::string text;
@@ -246,7 +246,7 @@ std::string words_for(const std::vector<LinkPair>& pairs) {
   }
   const auto more = pairs.size() - std::min(pairs.size(), kNamed);
   if (more > 0) text += " and " + std::to_string(more) + " more pairs";
-  return text + " cannot see each other";
+  return text + " cannot reach each other";
 }
 
 }  // namespace faultline::observe

@@ -20,11 +20,11 @@ std::string why_not(const sources::GossipView& view, const std::map<NodeId, Self
   const std::string name = node_name(view.witness);
   if (const auto found = reports.find(view.witness); found != reports.end()) {
     // What it said before it fell silent is recent, and may be wrong already.
-    if (found->second.silent) return name + " does not answer";
+    if (found->second.silent) return name + " does not respond";
     if (found->second.not_live()) return name + " reports itself not live";
   }
   const auto* own = row_of(view, view.witness);
-  if (own == nullptr) return name + " has no liveness record of itself yet";
+  if (own == nullptr) return name + " has no liveness record for itself yet";
   if (own->expires_at <= view.database_now)
     return "the liveness record of " + name + " has expired";
   return {};
@@ -79,7 +79,7 @@ NodeLiveness judge_liveness(NodeId id, const std::vector<Witness>& witnesses,
   }
   if (worst && states.size() > 1) worst->disagreement = std::move(reports);
   if (worst) return *worst;
-  if (any_valid(witnesses)) return unknown_because("no node has a liveness record of it");
+  if (any_valid(witnesses)) return unknown_because("no node has a liveness record for it");
   if (report.answers && report.not_live()) {
     auto liveness = unknown_because("it reports itself not live");
     liveness.state = Liveness::suspect;
@@ -90,10 +90,10 @@ NodeLiveness judge_liveness(NodeId id, const std::vector<Witness>& witnesses,
     if (row == nullptr || !report.silent) continue;
     auto liveness = liveness_of(*row, witness, time_until_store_dead);
     if (liveness.state != Liveness::suspect && liveness.state != Liveness::dead) continue;
-    liveness.reason += ", and its process does not answer";
+    liveness.reason += ", and its process does not respond";
     return liveness;
   }
-  if (witnesses.empty()) return unknown_because("gossip was not read lately");
+  if (witnesses.empty()) return unknown_because("gossip was not read recently");
   return unknown_because("gossip cannot be trusted: " + witnesses.front().reason);
 }
 

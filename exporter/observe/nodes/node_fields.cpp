@@ -122,7 +122,7 @@ NodeProcess process_of(NodeId id, const Readings& readings, const Directory& dir
   NodeProcess process;
   if (before != nullptr) process.since = before->process.since;
   if (fresh(readings.process, now, kProcessAgeMax) == nullptr) {
-    process.reason = readings.process ? "not probed lately" : "the process probe is off";
+    process.reason = readings.process ? "not probed recently" : "the process probe is off";
   } else if (const auto* probe = process_probe_of(id, readings, directory, now)) {
     process.state = probe->state;
     process.reason = probe->reason;
@@ -184,7 +184,7 @@ NodeReplication replication_of(const NodeView& node, const SelfReport& report,
     replication.read_at = readings.machine.time_at(page->read_at);
   }
   if (report.silent) {
-    replication.reason = "the node does not answer";
+    replication.reason = "the node does not respond";
   } else if (page == nullptr) {
     replication.reason = replication.read_at ? "its metrics are too old" : "never read";
   } else if (replication.live_nodes == 0 || report.not_live()) {

@@ -177,10 +177,10 @@ Opinion native_opinion(const Nodes& nodes) {
   if (!read_at) return invalid(missing.empty() ? "no node reports its metrics" : missing, {});
   if (sum > 0) return {true, sum, "", read_at};
   if (!missing.empty()) return invalid(missing, read_at);
-  if (counted == 0) return invalid("no node counts any range", read_at);
+  if (counted == 0) return invalid("no node reports any ranges", read_at);
   if (nodes.counts.up * 2 <= nodes.counts.expected) {
     // Gauges are up to 10 s old, and a node without its majority counts nothing.
-    return invalid("too few nodes are up to trust a zero", read_at);
+    return invalid("too few nodes are up to trust a count of zero", read_at);
   }
   return {true, 0, "", read_at};
 }
@@ -267,10 +267,11 @@ Opinion probe_opinion(const Readings& readings, const Opinion& computed, Observe
   if (!writes.work) {
     // Nodes that cannot be reached from here may serve others.
     const auto& error = readings.probe->health.error;
-    return invalid(error.empty() ? "the probe has not written lately" : error, worked_at);
+    return invalid(error.empty() ? "the probe has not written recently" : error, worked_at);
   }
   if (computed.valid && computed.ranges_unavailable == 0) return {true, 0, "", worked_at};
-  return invalid("the probe's own ranges answer, which does not show the others", worked_at);
+  return invalid("the ranges of the test table respond, which says nothing about other ranges",
+                 worked_at);
 }
 
 Opinions weigh_opinions(const Inventory& inventory, const Nodes& nodes, const Readings& readings,

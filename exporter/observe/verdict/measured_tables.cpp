@@ -150,12 +150,13 @@ std::string disagreement_of(const sources::KeyChoice& choice, KeySet silent, Key
   std::string text;
   if (silent.any()) {
     text = tables_with_verb(tables_of_keys(choice, silent), "does", "do") +
-           " not answer, although a quorum is computed from where the replicas are";
+           " not respond, although replica placement indicates quorum";
   }
   if (answering.none()) return text;
   add_item(text, "; ",
-           tables_with_verb(tables_of_keys(choice, answering), "still answers", "still answer") +
-               ", although no quorum is computed; a leaseholder can answer while writes wait");
+           tables_with_verb(tables_of_keys(choice, answering), "still responds", "still respond") +
+               ", although replica placement indicates a loss of quorum; a leaseholder can respond "
+               "while writes wait");
   return text;
 }
 
@@ -173,7 +174,7 @@ std::string problem_of(const poll::Reading<sources::TablesPart>& reading) {
     if (refused[i]) refusal = results[i].refusal;
     if (results[i].answered_at || results[i].error.empty()) continue;
     never.set(i);
-    text = " not answered since the checks began (" + results[i].error + ")";
+    text = " not responded since the checks began (" + results[i].error + ")";
   }
   if (never.any()) text.insert(0, tables_with_verb(tables_of_keys(*choice, never), "has", "have"));
   if (refused.any()) {
@@ -204,7 +205,7 @@ std::string coverage_of(const TableChecks& checks, std::int64_t outdated) {
               part_of(checks.ranges_measured, checks.ranges_total, "range", "ranges");
   if (outdated == 0) return text;
   return text + ", but " + report::count(outdated, "table has", "tables have") +
-         " not been asked since the outage began";
+         " not been checked since the outage began";
 }
 
 /// Adds the tables and their counts to `measured`.
@@ -247,12 +248,12 @@ void sum_up_tables(const sources::KeyChoice& choice, const std::vector<JudgedKey
   checks.disagreement = disagreement_of(choice, disagreeing & silent, disagreeing & ~silent);
   if (paused.any()) {
     measured.evidence.paused =
-        tables_with_verb(tables_of_keys(choice, paused), "has", "have") + " not answered just now";
+        tables_with_verb(tables_of_keys(choice, paused), "has", "have") + " not responded just now";
   }
   if (silent.none()) return;
   measured.silent = tables_of_keys(choice, silent);
   checks.tables_silent = std::ssize(measured.silent);
-  measured.evidence.silent = tables_with_verb(measured.silent, "does", "do") + " not answer";
+  measured.evidence.silent = tables_with_verb(measured.silent, "does", "do") + " not respond";
   if (!witnesses.empty())
     measured.evidence.silent += " through " + node_names({witnesses.begin(), witnesses.end()});
 }

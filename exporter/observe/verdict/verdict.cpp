@@ -33,7 +33,7 @@ std::string up_text(std::int64_t count, std::int64_t all) {
   return of_nodes(count, all, "is up", "are up");
 }
 std::string answer_text(const NodeCounts& nodes) {
-  return of_nodes(nodes.answering, nodes.expected, "answers", "answer");
+  return of_nodes(nodes.answering, nodes.expected, "responds", "respond");
 }
 
 std::optional<Finding> from_processes(const NodeCounts& nodes, const Opinions& opinions) {
@@ -43,7 +43,7 @@ std::optional<Finding> from_processes(const NodeCounts& nodes, const Opinions& o
   // That address may be a load balancer, with any number of nodes behind it.
   std::string sentence =
       "Cluster unreachable: " +
-      (nodes.expected == 1 ? "its only known address does not answer" : answer_text(nodes));
+      (nodes.expected == 1 ? "its only known address does not respond" : answer_text(nodes));
   if (nodes.silent > 0) {
     sentence += " (" + std::to_string(nodes.silent) +
                 (nodes.silent == 1 ? " accepts connections but does not respond)"
@@ -64,7 +64,7 @@ std::optional<Finding> from_quorum(const NodeCounts& nodes, const Opinions& opin
   if (opinions.probe.valid && opinions.probe.ranges_unavailable.value_or(0) > 0) {
     return Finding{
         VerdictState::unavailable,
-        "Writes of the probe are not answered: at least one range is suspected to have no quorum"};
+        "Test writes get no response: at least one range is suspected to have no quorum"};
   }
   // Without descriptors the number of ranges is unknown, but half of the nodes cannot hold a
   // majority of every range. A dead node is left out, because it may hold no replica.
@@ -103,12 +103,12 @@ std::optional<Finding> from_doubts(const NodeCounts& nodes, const Opinions& opin
     return Finding{VerdictState::settling, "Settling: " + sentence};
   }
   if (opinions.perhaps_moved > 0) {
-    return Finding{VerdictState::settling, "Settling: reading again where " +
+    return Finding{VerdictState::settling, "Settling: checking where " +
                                                counted(opinions.perhaps_moved, "range") +
                                                " moved when " + opinions.departed + " left"};
   }
   if (opinions.lost_early > 0) {
-    return Finding{VerdictState::settling, "Settling: reading again whether " +
+    return Finding{VerdictState::settling, "Settling: checking whether " +
                                                counted(opinions.lost_early, "new range") +
                                                " had replicas on other nodes"};
   }
@@ -143,7 +143,7 @@ Finding from_health(const NodeCounts& nodes, const Opinions& opinions, bool has_
     const auto up = up_text(nodes.up, nodes.expected);
     if (!may_be_lost) return {state, "Available: " + up};
     return {VerdictState::unknown,
-            "Cluster status unknown: " + up + ", and it was not read yet which ranges have quorum"};
+            "Cluster status unknown: " + up + ", and it is not yet known which ranges have quorum"};
   }
   if (const auto ranges = opinions.stalls.ranges.value_or(0); ranges > 0) {
     return {VerdictState::degraded,
@@ -153,7 +153,7 @@ Finding from_health(const NodeCounts& nodes, const Opinions& opinions, bool has_
     return {VerdictState::degraded, "Degraded, although every range has quorum"};
   const auto can_lose = nodes_to_spare(opinions);
   if (can_lose == 0 && opinions.quorum->can_lose_nodes > 0) {
-    return {VerdictState::degraded, "Available, but one more node lost may stall writes"};
+    return {VerdictState::degraded, "Available, but losing one more node may stall writes"};
   }
   if (can_lose == 0 && nodes.expected == 1) return {state, "Available, with a single node"};
   if (can_lose == 0) {
@@ -210,8 +210,8 @@ Verdict judge(const NodeCounts& nodes, const Opinions& opinions, const std::stri
   }
   if (const auto lost = opinions.writes_lost; lost > 0) {
     // The sentence keeps a loss. The state does not: it would hide what happens next, for good.
-    finding.add(counted(lost, "acknowledged write") + " of the probe " +
-                (lost == 1 ? "was lost" : "were lost"));
+    finding.add(counted(lost, "acknowledged test write") +
+                (lost == 1 ? " was lost" : " were lost"));
     if (opinions.lost_lately && finding.state == VerdictState::available) {
       finding.state = VerdictState::degraded;
     }

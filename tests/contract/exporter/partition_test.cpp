@@ -38,7 +38,7 @@ std::map<int, Moment> recorded() {
 }
 
 TEST(RecordedPartition, IsNamedWhileItLastsAndNeverAnythingElse) {
-  const std::string kCut = "n1 and n2 cannot see each other";
+  const std::string kCut = "n1 and n2 cannot reach each other";
   ToyCluster cluster{5, 65};
   std::map<int, std::string> reported;
   std::map<std::int64_t, Gauges> latest;

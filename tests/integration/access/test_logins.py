@@ -205,7 +205,7 @@ def test_the_exporter_keeps_its_protection_while_its_files_are_not_whole(cleanup
 
     whole = (live / "web.yml").read_text()
     (live / "web.yml").write_text(whole[: whole.index("basic_auth_users")])
-    until(lambda: is_kept_with("basic_auth_users is gone"), 20, "half a config is noticed")
+    until(lambda: is_kept_with("basic_auth_users was removed"), 20, "half a config is noticed")
     shutil.copy(new / "node.crt", live)
     (live / "web.yml").write_text(whole)
     until(lambda: is_kept_with("key_file"), 20, "a certificate without its key is noticed")

@@ -98,10 +98,10 @@ def test_the_shipped_rules_pass_the_shipped_drill(launch: Any, tmp_path: pathlib
     jsonschema.validate(demo.state(), {"$defs": parts, "$ref": "#/$defs/Snapshot"})
     assert report["alerts"]["outcome"] == "fired"
     cases = [one.attrib["name"] for one in xml.etree.ElementTree.parse(junit).iter("testcase")]
-    assert sum(" page fires" in name for name in cases) == 2, cases
-    assert "count as pages: FaultlineClusterNotMonitored" in report["alerts"]["text"]
+    assert sum(" paging alert fires" in name for name in cases) == 2, cases
+    assert "count as paging alerts: FaultlineClusterNotMonitored" in report["alerts"]["text"]
     assert report["faults"][-1]["ended_at_ms"] < report["faults"][-1]["planned_end_ms"]
-    assert "The size matters to FaultlineQuorumAtRisk," in report["alerts"]["text"]
+    assert "The cluster's size matters to FaultlineQuorumAtRisk," in report["alerts"]["text"]
     assert re.match(r"Killing n\d and then losing two nodes ", report["title"]), report["title"]
     [entry] = get(demo.url + "/api/v1/reports").json["reports"]
     if not report.get("unseen"):  # Otherwise it is not known that the first step was survived.
@@ -122,9 +122,9 @@ def test_a_result_names_its_size_and_depends_only_on_rules_that_could_decide_it(
     assert prefixed["state"] == "cannot_tell", prefixed
     assert "TooFewNodes fired" in restart["sentence"]
     for words in [
-        "holds for a cluster of 3 nodes; start the demo with --nodes",
-        "The size matters to Recorded and TooFewNodes,",
-        "Misspelt can see nothing",
+        "applies to a cluster of 3 nodes; start the demo with --nodes",
+        "The cluster's size matters to Recorded and TooFewNodes,",
+        "Misspelt has no data",
         "cockroachdb_sql_failure_count has no series (sql_failure_count exists)",
     ]:
         assert words in report["alerts"]["text"]
@@ -139,9 +139,9 @@ def test_a_starter_rule_misses_a_lost_quorum(launch: Any, tmp_path: pathlib.Path
 
     plan = [*RUN, "alert-drill", "--dry-run"]
     said = demo.run(*plan, seconds=300).stdout
-    assert "severity count as pages: ClockOffset, InstanceDown and UnavailableRanges." in said
+    assert "severity count as paging alerts: ClockOffset, InstanceDown and UnavailableRanges." in said
     said = demo.run(*plan, "--pages=alertname=InstanceDown", seconds=300).stdout
-    assert "count as pages: InstanceDown." in said
+    assert "count as paging alerts: InstanceDown." in said
     refused = demo.run(*RUN, "alert-drill", "--pages=severity=page", seconds=300)
     assert refused.returncode == 3, refused
     assert 'Prometheus has no rule for an alert with severity="page"' in refused.stderr

@@ -221,13 +221,13 @@ def test_thousands_of_rules_and_alerts_in_pages(drill: Drill) -> None:
 def test_a_hang_delays_nothing_else_and_proves_no_silence(drill: Drill) -> None:
     def hang() -> None:
         drill.prometheus.process.signal(signal.SIGSTOP)
-        until(lambda: "does not answer" in drill.state()["alerts"]["error"], 60, "a read fails")
+        until(lambda: "does not respond" in drill.state()["alerts"]["error"], 60, "a read fails")
         until(lambda: drill.state()["cluster"]["nodes_up"] == 3, 120, "the node is seen to be back")
         drill.prometheus.process.signal(signal.SIGCONT)
 
     report = drill.run(hang)
     assert states(report)[::2] == ["met", "cannot_tell"], report["expectations"]
-    assert "Prometheus does not answer" in report["expectations"][2]["sentence"]
+    assert "Prometheus does not respond" in report["expectations"][2]["sentence"]
     assert report["alerts"]["unseen"] and not report["unseen"]
 
 

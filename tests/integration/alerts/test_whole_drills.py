@@ -67,5 +67,5 @@ def test_a_rule_that_pages_for_each_node_fails_early(launch: Any, tmp_path: path
 def test_a_rule_for_another_job_decides_nothing(launch: Any, tmp_path: pathlib.Path) -> None:
     report = drill(launch, [critical(tmp_path, Down=(SHOP_DOWN, "0s"))], ["cannot_tell"] * 2)
     for one in report["expectations"]:
-        assert "Down can see nothing" in one["sentence"]
+        assert "Down has no data" in one["sentence"]
         assert 'job="cockroachdb|faultline"' in one["sentence"]

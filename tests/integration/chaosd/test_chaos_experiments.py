@@ -95,7 +95,7 @@ def test_a_verdict_aborts_the_run_and_undoes_it_long_before_its_time(watched):
         "name": "until it is degraded", "abort": [{"verdict": "degraded"}],
         "steps": [{"faults": [fault("kill", watched.name(2), 120)]}, {"faults": [fault("kill", watched.name(3), 120)]}]})
     aborted = when(watched.api, experiment, "aborted", 40)
-    assert aborted["reason"].startswith("abort condition 1 is met: the verdict is degraded"), aborted
+    assert aborted["reason"].startswith("abort condition 1 is met: the cluster state is degraded"), aborted
     [record] = aborted["runs"][0]["records"]
     assert record["target"] == watched.name(2) and record["state"] == "reverted", "there was no second step"
     assert record["reason"] == "its experiment ends: " + aborted["reason"]
@@ -196,7 +196,7 @@ def test_a_prometheus_that_falls_silent_ends_the_run(sleeping):
     until(lambda: sleepers[0].state() == "paused", 20, "the fault is active")
     prometheus.silent.set()
     aborted = when(api, experiment, "aborted", 40)
-    assert "cannot be evaluated: Prometheus does not answer" in aborted["reason"] and sleepers[0].state() == "running"
+    assert "cannot be evaluated: Prometheus does not respond" in aborted["reason"] and sleepers[0].state() == "running"
 
 
 def test_faults_of_one_step_are_in_effect_together_and_heal_stops_all_of_it(sleeping):

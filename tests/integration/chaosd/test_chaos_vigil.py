@@ -55,7 +55,7 @@ def test_another_death_that_would_cost_quorum_undoes_the_fault(watched):
     ended = until(lambda: (lambda f: f if f["state"] == "reverted" else None)(watched.api.fault(fault)), 20,
                   "the pause is undone because another node died")
     # The exporter may tell of it before the runtime has seen the process end.
-    assert " died, " in ended["reason"] or " stopped answering, " in ended["reason"], ended
+    assert " died, " in ended["reason"] or " stopped responding, " in ended["reason"], ended
     assert f"n{first}" in ended["reason"] and ended["reason"].endswith(": undone"), ended
     assert ended["ended_at_ms"] < ended["expires_at_ms"] - 60_000
     until(lambda: watched.api.target(watched.cluster.node(2).name)["state"] == "running", 20, "n2 runs again")

@@ -90,11 +90,11 @@ def test_what_is_simulated_says_so_and_what_is_not_possible_says_why(lab):
         "disk.stall",
     }
     for more, why in [
-        ({"kind": "net.isolate", "target": "sleeper-1"}, "is no simulated node"),
-        ({"kind": "disk.stall", "target": "sleeper-1"}, "is no simulated node"),
+        ({"kind": "net.isolate", "target": "sleeper-1"}, "is not a simulated node"),
+        ({"kind": "disk.stall", "target": "sleeper-1"}, "is not a simulated node"),
         ({"kind": "net.latency", "latency_ms": 9, "path": "sql"}, "only traffic between nodes"),
         ({"kind": "cpu.throttle", "percent": 9}, "use --runtime docker"),
-        ({"kind": "net.partition", "peers": ["sleeper-1"]}, "sleeper-1 is no simulated node"),
+        ({"kind": "net.partition", "peers": ["sleeper-1"]}, "sleeper-1 is not a simulated node"),
         ({"kind": "disk.slow", "read_kb_s": 8}, "give write_kb_s or iops"),
     ]:
         answer = lab.api.post("faults", {"target": "crdb-3", "duration_s": 60, **more})

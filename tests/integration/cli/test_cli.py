@@ -181,7 +181,7 @@ def test_chaosd_itself_refuses_an_expectation_that_needs_the_probe(stand, name, 
 @pytest.mark.parametrize("arguments", [["can-i", "stop", "n1"], ["status"], ["heal"], ["fault", "kill", "n1", "--for=1s"]])
 def test_a_daemon_that_is_away_is_named_with_its_flag(arguments, tmp_path):
     done = Cli(tmp_path).run(*arguments, code="could_not_run")
-    assert "does not answer at http://127.0.0.1:1" in done.stderr and "set --" in done.stderr
+    assert "does not respond at http://127.0.0.1:1" in done.stderr and "set --" in done.stderr
 
 
 def test_without_arguments_the_commands_fit_one_screen(tmp_path):

@@ -141,7 +141,7 @@ def test_tools_demo_keeps_its_folder_refuses_a_second_and_stops(front, tmp_path,
     front.start()
     second = front.run(*front.argv)
     assert second.returncode == 1
-    assert "runs already" in second.stderr
+    assert "is already running" in second.stderr
     assert f"http://localhost:{front.ports['port']}" in second.stderr
     assert http_status(front.url + "/") == 200
 
@@ -152,7 +152,7 @@ def test_tools_demo_keeps_its_folder_refuses_a_second_and_stops(front, tmp_path,
     assert front.process.wait(30) and front.process.exit_code == 0
     assert still_running(family) == []
     assert (tmp_path / "the demo/crdb-1.log").exists()
-    assert "nothing runs" in front.run(*front.argv, "stop").stdout
+    assert "nothing is running" in front.run(*front.argv, "stop").stdout
 
 
 def test_a_folder_with_files_of_the_user_is_refused_and_left_alone(front, tmp_path):

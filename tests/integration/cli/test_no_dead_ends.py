@@ -32,7 +32,7 @@ def test_without_daemons_the_scenarios_are_listed_and_none_is_said_to_run(tmp_pa
 
 def test_a_name_is_a_shipped_scenario_unless_there_is_such_a_file(tmp_path):
     found = faultline(tmp_path, "run", "lose-one-node")
-    assert found.returncode == 3 and "chaosd does not answer" in found.stderr, found
+    assert found.returncode == 3 and "chaosd does not respond" in found.stderr, found
     unknown = faultline(tmp_path, "run", "lose-one-nod")
     assert unknown.returncode == 2 and "did you mean lose-one-node" in unknown.stderr, unknown
     (tmp_path / "lose-one-node").write_text("titel: mine\n")

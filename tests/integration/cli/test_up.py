@@ -45,7 +45,7 @@ def test_it_watches_is_found_without_flags_and_keeps_its_recording(launch, healt
 
     second = launch(url_of(nowhere()), HOME=tmp_path)
     refused = second.run(*second.argv)
-    assert refused.returncode == 3 and "runs already" in refused.stderr
+    assert refused.returncode == 3 and "is already running" in refused.stderr
 
     family = up.family()
     assert up.stop() == 0

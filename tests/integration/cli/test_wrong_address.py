@@ -43,7 +43,7 @@ def stranger():
 def test_any_json_object_is_not_an_answer(stranger, document):
     stranger.reply = 200, document
     for command in COMMANDS:
-        assert f"what answers at http://{stranger.address} is not " in stranger.run(command), (
+        assert f"the server at http://{stranger.address} is not " in stranger.run(command), (
             command
         )
     said = stranger.run("doctor", code=1)

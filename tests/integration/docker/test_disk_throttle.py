@@ -137,7 +137,7 @@ def test_the_limits_go_whoever_dies(bench, small_disk, who):  # noqa: F811
         bench.start_chaosd()
     found = bench.await_fault(fault, "reverted", seconds=30)
     if who != "chaosd":
-        assert "what held it ended" in found["reason"]
+        assert "the helper that applied it exited" in found["reason"]
     until(lambda: not bench.helpers(), 20, "no helper is left")
     assert netns.fingerprint(target) == before
 

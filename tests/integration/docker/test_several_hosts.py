@@ -167,7 +167,7 @@ def test_a_host_that_is_silent_costs_the_other_nothing_and_its_targets_are_unkno
     hosts = bench.hosts()
     assert hosts["eu"]["ok"] and not hosts["us"]["ok"], hosts
     ready = wire.call(f"{bench.chaosd.url}/-/ready")
-    assert ready.status == 200 and b"host us does not answer" in ready.body
+    assert ready.status == 200 and b"host us does not respond" in ready.body
     metrics = wire.call(f"{bench.chaosd.url}/metrics").body.decode()
     assert 'faultline_chaosd_docker_host_up{docker_host="us"} 0' in metrics
     assert 'faultline_chaosd_docker_host_up{docker_host="eu"} 1' in metrics

@@ -48,9 +48,9 @@ def test_a_table_is_named_and_its_ranges_lose_and_regain_replicas(tmp_path):
 
         until(agreed, 20, "ranges miss a replica, as many as the headline says")
         healing = until(lambda: (found := wire.state(exporter)["healing"])["state"] == "blocked" and found, 20, "two nodes have no room")
-        assert healing["sentence"].endswith(" wait for n2: no other node is free") and healing["done_at_ms"] is None
+        assert healing["sentence"].endswith(" wait for n2: no other node can take the replicas") and healing["done_at_ms"] is None
         events = wire.call(exporter.url + "/api/v1/timeline").json["events"]
-        assert any(event["kind"] == "range_change" and "miss a replica" in event["sentence"] for event in events)
+        assert any(event["kind"] == "range_change" and "are missing a replica" in event["sentence"] for event in events)
 
         frames = wire.listen(exporter, lambda got: any(frame["type"] == "ranges" and frame["ranges"]["leases_read_at_ms"] for frame in got), 30,
                              "faultline.v1", send=[{"type": "subscribe", "ranges": True}])

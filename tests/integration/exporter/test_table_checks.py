@@ -74,7 +74,7 @@ def test_a_silent_table_is_an_outage_while_all_gauges_are_green(tmp_path, relaye
         state = checks_when(daemon, "disagreement")
         picture.assert_valid(state, "Snapshot")
         assert state["judgement"]["headline"]["title"] == "defaultdb.orders is unavailable"
-        assert "That is measured: their checks get no answer." in run("status")
+        assert "That is measured: their checks get no response." in run("status")
         faultline("can-i", "stop", "n1", code=3, FAULTLINE_EXPORTER=daemon.url)
         assert "measurement and computation disagree" in run("doctor")
         assert wire.metrics(daemon).value("faultline_tables", state="silent") == 1

@@ -50,7 +50,7 @@ def test_all_hold_in_a_healthy_cluster_and_doctor_only_reads(cluster):
         results = examine(cluster)[1]
         return {result for result, _ in results.values()} == {"holds"} and results
 
-    assert "keep their quorum" in until(all_hold, 120, "every assumption holds")["question"][1]
+    assert "keep quorum" in until(all_hold, 120, "every assumption holds")["question"][1]
     sent = [one for relay in cluster.sql for one in relay.statements]
     assert sent and all(one.startswith("SELECT ") for one in sent)
 
@@ -163,7 +163,7 @@ def test_a_slow_gateway_and_hidden_settings_break_no_assumption(relayed):
     for relay in relayed.sql:
         relay.change = change
     results = examine(relayed)[1]
-    assert "holds for" not in results["liveness_pace"][1]
+    assert "is valid for" not in results["liveness_pace"][1]
     assert results["finalization_settings"][0] == "cannot_be_tested"
 
 
@@ -175,7 +175,7 @@ def test_it_exits_with_1_and_names_a_release_that_is_newer_than_any_it_knows(rel
     on_pages(kv_replica_circuit_breaker_num_tripped_replicas=1)(relayed)
     said = faultline("doctor", f"--cockroach.sql={relayed.address}", code=1)
     assert re.search(r"(?m)^warning .* has the newer v99\.", said), said
-    assert re.search(r"(?m)^does not hold +no replica's circuit breaker", said), said
+    assert re.search(r"(?m)^failed +no replica's circuit breaker", said), said
 
 
 def test_many_askers_cost_one_scan_of_the_liveness_range_in_five_seconds(cluster, tmp_path):

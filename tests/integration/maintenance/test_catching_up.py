@@ -41,7 +41,7 @@ def never_yes_and_says(words, address, *command):
 
 def test_on_the_recorded_pages_a_backlog_is_no_yes_and_ordinary_load_is():
     with WithGauges(raftlog_behind=740000, queue_raftsnapshot_pending=9) as cluster:
-        words = "9 replicas wait for a snapshot and 740,000 Raft log entries"
+        words = "9 replicas are waiting for a snapshot and 740,000 Raft log entries"
         never_yes_and_says(words, cluster.address(2), "can-i", "stop", "n3")
         never_yes_and_says(words, cluster.address(2), "restart-plan")
         cluster.gauges = {"raftlog_behind": 1200}
@@ -49,7 +49,7 @@ def test_on_the_recorded_pages_a_backlog_is_no_yes_and_ordinary_load_is():
             cluster.address(2), "can-i", "stop", "n3", "--wait=50s", "--stable=0s"
         )
         assert code == YES, text
-        assert "rests on raftlog_behind" in text
+        assert "relies on raftlog_behind" in text
 
 
 def test_on_the_recorded_pages_a_zone_that_wants_more_is_not_healed(tmp_path):
@@ -89,7 +89,7 @@ def test_all_wait_for_a_node_that_needs_a_snapshot_and_writes_do_stall_without_i
             truth.ask(first, f"UPSERT INTO shop.orders VALUES ({row})", seconds=60)
         cluster.restart(second.number)
 
-        words = f"n{lagging} is still catching up: 1 replica waits for a snapshot"
+        words = f"n{lagging} is still catching up: 1 replica is waiting for a snapshot"
         state = picture.state_when(
             stand.exporter,
             lambda s: words in s["judgement"].get("not_healed", ""),

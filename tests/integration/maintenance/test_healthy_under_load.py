@@ -74,4 +74,4 @@ def test_a_bulk_job_prevents_a_yes_only_with_long_queues(tmp_path: pathlib.Path)
         assert code == 0, text
         code, text = ask_with(40 << 20)
         assert code == 3, text
-        assert "flow control holds writes back" in text
+        assert "flow control is delaying writes" in text

@@ -46,8 +46,8 @@ def test_the_yes_ends_with_the_links_and_returns_with_them(tmp_path, nodes, cuts
             assert api.post_accepting({"kind": "net.partition", **cut}).status == 202
         until(lambda: ask() == ("unknown", "fails"), 180, "the cuts prevent a yes")
         line = re.compile(
-            r"cannot connect.*\nAsk again when the nodes reach each other(?s:.*)"
-            r"\nfails +\d.* voters_connected: the remaining nodes reach each other\n"
+            r"cannot connect.*\nAsk again when the nodes can reach each other(?s:.*)"
+            r"\nfails +\d.* voters_connected: the remaining nodes can reach each other\n"
         )
         until(lambda: line.search(faultline(*question, "--explain", code=None)), 60, "it says why")
         api.post("heal", {})
@@ -85,7 +85,7 @@ def test_a_replaced_node_that_still_has_replicas_hides_no_cut(tmp_path: pathlib.
         cut = {"kind": "net.partition", "target": "crdb-1", "peers": ["crdb-2"], "duration_s": 300}
         assert api.post_accepting(cut).status == 202
         until(
-            lambda: "cannot see each other" in wire.state(watcher)["verdict"]["sentence"],
+            lambda: "cannot reach each other" in wire.state(watcher)["verdict"]["sentence"],
             90,
             "the verdict names the cut",
         )

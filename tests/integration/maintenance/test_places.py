@@ -90,7 +90,7 @@ def test_an_outage_ends_with_the_reserved_node_that_status_names(tmp_path: pathl
         assert f"Next action: Start {crashed}." in said and f"Leave {first} running" in said
         situation.await_words(step, "can-i", "stop", first)
         situation.cluster.restart(3)
-        situation.await_words(f"If {crashed} is lost for good, add a node", "status")
+        situation.await_words(f"If {crashed} is permanently lost, add a node", "status")
 
 
 def test_an_empty_node_that_is_switched_off_is_not_started(tmp_path: pathlib.Path) -> None:

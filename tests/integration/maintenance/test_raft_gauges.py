@@ -77,7 +77,7 @@ def test_after_a_restart_neither_entries_nor_a_snapshot_get_a_yes_and_writes_may
 
     second.relay.gauges = {"range_snapshots_recv_in_progress": 1, "replicas_uninitialized": 1}
     first.relay.gauges, third.relay.gauges = {"raft_flows_state_snapshot": 1}, {}
-    words = f"n{second.id} is still catching up: 1 replica waits for a snapshot"
+    words = f"n{second.id} is still catching up: 1 replica is waiting for a snapshot"
     says(cluster, words, "can-i", "stop", third.address)
 
     ranges = truth.ranges_count(first)
@@ -109,7 +109,7 @@ def test_stuck_writes_name_their_node_and_only_the_operators_limit_gets_a_yes(cl
     says(cluster, f"n{third.id} reports stuck writes", "can-i", "stop", first.address)
 
     question = ("can-i", "stop", first.address, "--wait=50s", "--stable=0s")
-    limit, named = "--catch-up.limit=1s", "rests on --catch-up.limit"
+    limit, named = "--catch-up.limit=1s", "relies on --catch-up.limit"
     (tmp_path / "limited").mkdir()
     with exporter_of(first.address, tmp_path / "limited", limit) as limited:
         until(lambda: named in run(*question, limit, f"--cockroach.sql={first.address}"), 90, named)

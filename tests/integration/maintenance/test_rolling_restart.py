@@ -131,7 +131,7 @@ def test_it_goes_on_after_ctrl_c_and_kill_and_restarts_the_node_of_its_url(clust
             assert run.wait(120) and run.exit_code == code, run.log.read_text()
         finally:
             run.kill()
-        assert "There is no exporter" in run.log.read_text()
+        assert "No exporter" in run.log.read_text()
         flags = ["--yes", *re.search(r"--started-before \S+Z", run.log.read_text())[0].split()]
         until(
             lambda pids=pids: (

@@ -27,13 +27,13 @@ def test_nodes_that_were_never_initialised_wait_for_init(tmp_path):
         daemon = exporter(tmp_path, cluster.nodes).start()
         stack.callback(daemon.stop)
         step = "Run `cockroach init` once, but only if this is a new cluster"
-        assert f"Next action: {step}" in status_with(daemon, "Nodes run, but do not serve")
+        assert f"Next action: {step}" in status_with(daemon, "Nodes are running, but not serving clients")
         assert step in faultline("doctor", f"--exporter={daemon.url}", code=1)
         assert step in faultline("can-i", "stop", "n1", f"--exporter={daemon.url}", code=3)
         first = cluster.node(1)
         direct = ("doctor", f"--cockroach.sql={first.address}")
         said = faultline(*direct, f"--cockroach.http={first.http_address}", code=1)
-        assert "waits for `cockroach init`" in said and "check the address" not in said, said
+        assert "is waiting for `cockroach init`" in said and "check the address" not in said, said
         assert "--cockroach.http" in faultline(*direct, code=1)
 
         parts.initialise(first)
@@ -49,11 +49,11 @@ def test_nodes_that_lost_their_stores_are_never_told_to_init(tmp_path):
             shutil.rmtree(node.store)
         stand.cluster.restart(3)
         said = status_with(stand.exporter, "Next action: Check --store and --join")
-        assert "waits to join a cluster" in said and "cockroach init" not in said, said
+        assert "is waiting to join a cluster" in said and "cockroach init" not in said, said
 
         for other in (1, 2):
             stand.cluster.restart(other)
-        said = status_with(stand.exporter, "n1, n2 and n3 wait to join a cluster")
+        said = status_with(stand.exporter, "n1, n2 and n3 are waiting to join a cluster")
         assert "cockroach init" not in said, said
 
 
@@ -64,7 +64,7 @@ def test_drained_nodes_are_not_taken_for_a_lack_of_quorum(tmp_path):
         drain = [first.binary, "node", "drain", "1", "--insecure", f"--host={first.address}"]
         subprocess.run(drain, check=True, capture_output=True, timeout=120)
         with exporter_of(first.address, tmp_path, f"--cockroach.http={first.http_address}") as late:
-            said = status_with(late, "Nodes run, but do not serve")
+            said = status_with(late, "Nodes are running, but not serving clients")
         assert "Next action: Find out why the nodes were drained" in said, said
         assert "Problem Ranges" not in said and "Leave n1 running" not in said, said
 

@@ -45,7 +45,7 @@ def test_other_exporters_are_no_loss_and_deleted_rows_are_one(tmp_path):
         lost = state["ledger"]["lost"]
         assert lost > 16
         assert state["verdict"]["state"] == "degraded"
-        assert f"{lost} acknowledged writes of the probe were lost" in state["verdict"]["sentence"]
+        assert f"{lost} acknowledged test writes were lost" in state["verdict"]["sentence"]
         assert wire.metrics(stand.exporter).value("faultline_probe_writes_lost_total") == lost
 
 

@@ -50,7 +50,7 @@ def test_a_stale_read_fails_the_run_and_is_no_lost_write(tmp_path):
                 200,
                 "the node that is cut off has answered with old data",
             )
-            assert "is cut off and has answered with old data" in str(state["judgement"])
+            assert "is isolated and has returned stale data" in str(state["judgement"])
             for fault in stand.api.faults():
                 stand.api.delete(f"faults/{fault['id']}")
             out, _ = run.communicate(timeout=300)

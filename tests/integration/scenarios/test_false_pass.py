@@ -166,7 +166,7 @@ def test_an_exporter_that_stays_away_cannot_tell(stand, tmp_path):
     assert (said["result"], said["report"]) == ("cannot_tell", None)
     [gap] = said["unseen"]
     assert gap["to_ms"] - gap["from_ms"] >= 3000 and gap["sentence"] in run.errors
-    run.assert_files_say("cannot_tell", "from +0 s to +", "does not answer")
+    run.assert_files_say("cannot_tell", "from +0 s to +", "does not respond")
 
 
 def test_rows_that_are_deleted_as_the_fault_ends_fail_that_run_and_no_other(stand, tmp_path):
@@ -210,7 +210,7 @@ def test_lost_writes_fail_status_and_doctor(stand, tmp_path):
     state = picture.state_when(stand.exporter, lambda s: s["ledger"]["lost"], 60, "a loss is found")
     assert state["verdict"]["state"] != "available"
     for command in ("status", "doctor"):
-        assert "of the probe w" in cli.call(command).ends_with(1).out
+        assert "acknowledged test write" in cli.call(command).ends_with(1).out
 
 
 def test_a_run_without_expectations_says_so_and_an_interrupted_one_is_not_green(stand, tmp_path):
@@ -226,7 +226,7 @@ def test_a_run_without_expectations_says_so_and_an_interrupted_one_is_not_green(
 @pytest.mark.parametrize(
     ("flag", "code", "why"),
     [
-        ("--repeat=1", 3, "chaosd does not answer"),
+        ("--repeat=1", 3, "chaosd does not respond"),
         ("--repeat=0", 2, "--repeat"),
         ("--token-file=/nonexistent", 2, "--token-file"),
         ("--junti", 2, "unknown flag"),

@@ -62,9 +62,9 @@ def test_fewer_nodes_are_refused_and_nothing_is_broken(launch: Any, nodes: int) 
     refused = demo.run(*RUN, SHIPPED, seconds=300)
     assert refused.returncode == 3, refused
     [sentence] = refused.stderr.splitlines()
-    assert "no free node" in sentence and "add a node" in sentence
+    assert "no node to move to" in sentence and "add a node" in sentence
     assert demo.run(*RUN, SHIPPED, "--dry-run").returncode == 3
     listed = json.loads(demo.run(BIN / "faultline", "scenarios", "--output=json").stdout)
     [entry] = [one for one in listed["scenarios"] if one["name"] == SHIPPED.stem]
-    assert entry["can_run"] is False and "no free node" in entry["reason"]
+    assert entry["can_run"] is False and "no node to move to" in entry["reason"]
     assert faults_of(demo) == []

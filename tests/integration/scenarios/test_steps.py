@@ -63,7 +63,7 @@ def test_each_zone_has_its_turn_when_the_cluster_has_healed(stand, tmp_path):
     assert "step 1 of 4: waiting for 1 s" in said
     assert f"step 4 of 4 ({ZONES[2]}): waiting until the cluster has healed" in said
     verdict = re.search(r"^(Passed|Cannot tell).*", said, re.MULTILINE | re.DOTALL)[0].splitlines()
-    assert any("At most 99.5 % of the probe's writes fail" in line for line in verdict)
+    assert any("At most 99.5 % of test writes fail" in line for line in verdict)
     assert len(verdict) <= 15
     [command] = re.findall(r"etails: faultline (report \S+)", said)
     assert "Noticed: " in faultline(stand, *command.split(), code=(0,)).stdout

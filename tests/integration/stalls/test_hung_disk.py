@@ -101,7 +101,7 @@ def test_chaosd_reverts_when_it_is_stopped_and_does_not_wait_for_ever(daemon, di
         daemon.process.signal(signal.SIGTERM)
         until(lambda: sleepers[0].state() == "running", 30, "the fault is reverted")
         # The kernel keeps a process until its last write has returned.
-        until(lambda: "a disk may hang" in daemon.log.read_text(), 60, "it gives up")
+        until(lambda: "a disk may be hanging" in daemon.log.read_text(), 60, "it gives up")
     assert daemon.process.wait(30)
 
 

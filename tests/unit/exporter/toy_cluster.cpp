@@ -233,14 +233,14 @@ void ToyCluster::poll() {
       probe.reason = node.state == State::paused ? "it accepts connections and says nothing"
                                                  : "connection refused";
       probe.refused = node.state == State::killed;
-      metrics.pages.push_back({http(node.id), {}, "no answer", observed(now)});
+      metrics.pages.push_back({http(node.id), {}, "no response", observed(now)});
     }
     metrics.identities.push_back({sql(node.id), node.id, http(node.id)});
     process.probes.push_back(probe);
   }
   readings.process = good(std::move(process), now);
   if (asked.empty()) {
-    fail(readings.metrics, "no node gives its metrics");
+    fail(readings.metrics, "no node serves its metrics");
   } else {
     readings.metrics = good(std::move(metrics), now);
   }
@@ -248,7 +248,7 @@ void ToyCluster::poll() {
   std::stable_sort(asked.begin(), asked.end(), [&](const Node* a, const Node* b) {
     return is_live_itself(*a) > is_live_itself(*b);
   });
-  if (asked.empty()) fail(readings.gossip, "no answer before the deadline");
+  if (asked.empty()) fail(readings.gossip, "no response before the deadline");
   if (!asked.empty()) readings.gossip = good(view_of(*asked[0]), now, sql(asked[0]->id));
   if (asked.size() < 2) fail(readings.second_gossip, "there is no other node to ask");
   if (asked.size() > 1) readings.second_gossip = good(view_of(*asked[1]), now, sql(asked[1]->id));

@@ -128,7 +128,7 @@ TEST(DockerRuntime, AnUnsupportedEngineIsRefusedInOneSentence) {
         Row{"Api-Version: 1.41\r\nOstype: windows\r\n", "", "it serves windows containers"},
         Row{"Api-Version: latest\r\n", "", "does not seem to be a Docker Engine"},
         Row{"", R"({"Version":"1.11.2","ApiVersion":"1.23","Os":"linux"})", "but 1.24 is needed"},
-        Row{"", "OK", "cannot read the Docker Engine's answer"}}) {
+        Row{"", "OK", "cannot read the Docker Engine's response"}}) {
     net::AddressBook book;
     FakeEngine engine{[v = version](const std::string&) {
                         return FakeEngine::Answer{200, v};

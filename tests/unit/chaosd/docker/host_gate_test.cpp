@@ -14,7 +14,7 @@ using namespace std::chrono_literals;
 using Entry = HostGate::Entry;
 using ::testing::HasSubstr;
 
-const Status kSilent = Error{ErrorCode::timeout, "no answer"};
+const Status kSilent = Error{ErrorCode::timeout, "no response"};
 
 class Gate : public ::testing::Test {
  protected:
@@ -40,7 +40,7 @@ TEST_F(Gate, ASilentHostIsTriedByOneCallerAndTheOthersFailAtOnce) {
   const auto other = gate.enter(in(1h));
   ASSERT_FALSE(other);
   EXPECT_EQ(other.error().code, ErrorCode::unavailable);
-  EXPECT_EQ(other.error().message, "no answer");
+  EXPECT_EQ(other.error().message, "no response");
 }
 
 TEST_F(Gate, WhileTheFirstIsTryingTheOthersWaitForItsAnswer) {
@@ -54,7 +54,7 @@ TEST_F(Gate, TheFirstMayStaySilentAndTheOthersDoNotWaitForIt) {
   EXPECT_EQ(entered(), Entry::trial);
   const auto other = gate.enter(in(10ms));
   ASSERT_FALSE(other);
-  EXPECT_THAT(other.error().message, HasSubstr("it has not answered yet"));
+  EXPECT_THAT(other.error().message, HasSubstr("it has not responded yet"));
 }
 
 TEST_F(Gate, WhatTheWatchHearsOpensAndClosesIt) {
@@ -82,7 +82,7 @@ TEST_F(Gate, EachChangeIsOneLine) {
   gate.leave(Entry::free, kSilent);
   const std::string text = said.str();
   EXPECT_EQ(std::count(text.begin(), text.end(), '\n'), 2) << text;
-  EXPECT_THAT(text, HasSubstr("Docker host does not answer host=eu error=no answer"));
+  EXPECT_THAT(text, HasSubstr("Docker host does not respond host=eu error=no response"));
 }
 
 }  // namespace

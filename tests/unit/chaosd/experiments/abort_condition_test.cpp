@@ -52,12 +52,12 @@ TEST(AbortConditions, AnUnknownNumberOfRangesIsNotZero) {
 }
 
 TEST(AbortConditions, WithoutAnAnswerOfTheExporterTheyAreUnknown) {
-  const Error silent{ErrorCode::timeout, "the exporter does not answer"};
+  const Error silent{ErrorCode::timeout, "the exporter does not respond"};
   for (const auto& condition :
        {AbortCondition{VerdictCondition{}}, AbortCondition{RangesCondition{}}}) {
     const auto found = evaluate(condition, silent, kNoQuery);
     EXPECT_EQ(found.truth, Truth::unknown);
-    EXPECT_EQ(found.sentence, "the exporter does not answer");
+    EXPECT_EQ(found.sentence, "the exporter does not respond");
   }
 }
 

@@ -40,8 +40,8 @@ TEST_F(ExpectedAlerts, AnEntryAsksForOneThingOfAStepThatExists) {
 
 TEST_F(ExpectedAlerts, NeedAPrometheusThatAnswers) {
   EXPECT_THAT(refusal(R"({"silent":true})"), HasSubstr("--prometheus.address"));
-  exporter.alerts_view = AlertsView{.error = "Prometheus answered 401"};
-  EXPECT_THAT(refusal(R"({"silent":true})"), HasSubstr("Prometheus answered 401"));
+  exporter.alerts_view = AlertsView{.error = "Prometheus returned 401"};
+  EXPECT_THAT(refusal(R"({"silent":true})"), HasSubstr("Prometheus returned 401"));
 }
 
 TEST_F(ExpectedAlerts, NeedAHealthyRuleThatIsNotFiring) {
@@ -49,14 +49,14 @@ TEST_F(ExpectedAlerts, NeedAHealthyRuleThatIsNotFiring) {
   EXPECT_THAT(silence_with({}), HasSubstr("Prometheus has no rule for Down"));
   EXPECT_THAT(silence_with({.rules = 1, .failure = "Down failed: oops"}), HasSubstr("oops"));
   EXPECT_THAT(silence_with({.rules = 1, .stall = "Down is late"}), HasSubstr("Down is late"));
-  EXPECT_THAT(silence_with({.rules = 1, .active = {firing}}), HasSubstr("is firing already"));
+  EXPECT_THAT(silence_with({.rules = 1, .active = {firing}}), HasSubstr("is already firing"));
   EXPECT_EQ(silence_with({.rules = 1}), "");
 }
 
 TEST_F(ExpectedAlerts, APageThatIsFiringIsNoObstacleWhileAnotherRemains) {
   const ActiveAlert firing{"Always", "", "", AlertState::firing, {}, {}};
   exporter.alerts_view = AlertsView{.selections = {{.rules = 1, .active = {firing}}}};
-  EXPECT_THAT(refusal(R"({"pages":true,"silent":true})"), HasSubstr("is firing already"));
+  EXPECT_THAT(refusal(R"({"pages":true,"silent":true})"), HasSubstr("is already firing"));
   exporter.alerts_view->selections[0].rules = 2;
   EXPECT_EQ(refusal(R"({"pages":true,"silent":true})"), "");
 }

@@ -122,7 +122,7 @@ TEST_F(Runner, AFaultThatIsUndoneOnRequestAbortsTheRun) {
   ASSERT_TRUE(life->service.undo(get(id).runs[0].records[0].id));
   pass(10s);
   EXPECT_EQ(state(id), State::aborted);
-  EXPECT_THAT(get(id).reason, HasSubstr("ended before its deadline: undone on request"));
+  EXPECT_THAT(get(id).reason, HasSubstr("ended before its deadline: reverted on request"));
   EXPECT_EQ(container("n2"), ContainerState::running);
 }
 
@@ -258,8 +258,9 @@ TEST_F(RunnerAborts, AConditionThatIsMetUndoesTheStep) {
   exporter.state_answer = bad();
   pass(1s);
   EXPECT_EQ(state(id), State::aborted);
-  EXPECT_EQ(get(id).reason,
-            "abort condition 1 is met: the verdict is unavailable (14 ranges without quorum)");
+  EXPECT_EQ(
+      get(id).reason,
+      "abort condition 1 is met: the cluster state is unavailable (14 ranges without quorum)");
   EXPECT_EQ(container("n1"), ContainerState::running);
   EXPECT_EQ(get(id).runs[0].records[0].reason, "its experiment ends: " + get(id).reason);
   pass(10s);
@@ -299,12 +300,12 @@ TEST_F(RunnerAborts, ANonEmptyQueryResultAbortsTheRun) {
 TEST_F(RunnerAborts, ASilentExporterAbortsTheRunAfterAWhile) {
   const auto id = create(two_steps(R"("abort":[{"verdict":"unreachable"}])"));
   pass(1s);
-  exporter.state_answer = Error{ErrorCode::timeout, "the exporter does not answer"};
+  exporter.state_answer = Error{ErrorCode::timeout, "the exporter does not respond"};
   pass(3s);
   EXPECT_EQ(state(id), State::running) << "a short silence is tolerated";
   pass(3s);
   EXPECT_EQ(state(id), State::aborted);
-  EXPECT_EQ(get(id).reason, "abort condition 1 cannot be evaluated: the exporter does not answer");
+  EXPECT_EQ(get(id).reason, "abort condition 1 cannot be evaluated: the exporter does not respond");
   EXPECT_EQ(container("n1"), ContainerState::running);
 }
 

@@ -151,11 +151,11 @@ TEST_F(RunnerConditions, AnInvalidQueryIsRefused) {
 }
 
 TEST_F(RunnerConditions, WithoutPrometheusTheRunIsRefusedAndNotTheExperiment) {
-  queries.answer = Error{ErrorCode::timeout, "Prometheus does not answer"};
+  queries.answer = Error{ErrorCode::timeout, "Prometheus does not respond"};
   const auto id = create(two_steps(R"("abort":[{"promql":"up == 0"}])"));
   pass(1s);
   EXPECT_EQ(state(id), State::refused);
-  EXPECT_THAT(get(id).reason, HasSubstr("Prometheus does not answer"));
+  EXPECT_THAT(get(id).reason, HasSubstr("Prometheus does not respond"));
 }
 
 }  // namespace

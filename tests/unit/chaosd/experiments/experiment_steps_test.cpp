@@ -165,7 +165,7 @@ TEST_F(ExperimentSteps, TheNextStepWaitsUntilTheClusterHasStayedHealed) {
             "waiting until the cluster has healed: 3 ranges are under-replicated");
   set_healed("");
   pass(8s);
-  exporter.state_answer = Error{ErrorCode::timeout, "the exporter does not answer"};
+  exporter.state_answer = Error{ErrorCode::timeout, "the exporter does not respond"};
   pass(1s);
   set_healed("");
   pass(9s);

@@ -76,7 +76,7 @@ TEST_F(Rebuilding, ThatWasReportedBeforeTheFaultEndsNothing) {
 TEST_F(Rebuilding, ThatASilentExporterCannotReportLeavesTheFaultToItsDeadline) {
   create(body(kill_n1_until_rebuilt()));
   pass(2s);
-  exporter.state_answer = Error{ErrorCode::timeout, "the exporter does not answer"};
+  exporter.state_answer = Error{ErrorCode::timeout, "the exporter does not respond"};
   pass(36s);
   EXPECT_EQ(container("n1"), ContainerState::exited);
   pass(4s);
@@ -98,9 +98,8 @@ TEST_F(Rebuilding, WithoutAFreeNodeIsRefusedWithWhatWouldHelp) {
        {body(kill_n1_until_rebuilt()), expecting(step_of(fault("kill", "n1", 40)))}) {
     const auto error = refusal(text);
     EXPECT_EQ(error.code, ErrorCode::unsupported);
-    EXPECT_THAT(
-        error.message,
-        HasSubstr("43 replicas of n1 would have no free node to be rebuilt on; add a node"));
+    EXPECT_THAT(error.message,
+                HasSubstr("43 replicas of n1 would have no node to move to; add a node"));
   }
 }
 
@@ -118,7 +117,8 @@ TEST_F(Rebuilding, ThatIsNotKnownToBePossibleIsRefusedForNow) {
     impact.without_free_node = lacks_setting ? std::optional{0} : std::nullopt;
     const auto error = refusal(body(kill_n1_until_rebuilt()));
     EXPECT_EQ(error.code, ErrorCode::conflict);
-    EXPECT_THAT(error.message, HasSubstr("cannot tell whether the replicas of n1 can be rebuilt"));
+    EXPECT_THAT(error.message,
+                HasSubstr("cannot tell whether the replicas of n1 can be re-replicated"));
   }
 }
 
@@ -129,9 +129,8 @@ TEST_F(Rebuilding, OfRangesWithoutQuorumIsRefused) {
 }
 
 TEST_F(Rebuilding, ThatWouldBeginTooLateIsRefused) {
-  EXPECT_THAT(
-      refusal(body(kill_n1_until_rebuilt(10))).message,
-      HasSubstr("duration_s is 10, but this cluster begins to rebuild replicas only after"));
+  EXPECT_THAT(refusal(body(kill_n1_until_rebuilt(10))).message,
+              HasSubstr("duration_s is 10, but this cluster begins re-replication only after"));
   EXPECT_THAT(refusal(expecting(kill_n1_until_rebuilt(), 9)).message,
               HasSubstr("rebuilt_within_s is 9, but"));
 }

@@ -30,7 +30,7 @@ TEST(SteadyStateTest, HoldsWhenEveryLimitIsKept) {
 
 TEST(SteadyStateTest, NamesTheLimitThatIsNotKept) {
   EXPECT_EQ(why_not_steady({6, {}, {}, {}}, five_nodes()),
-            "the steady state does not hold: nodes_up is 5 and must be at least 6 "
+            "the steady state is not met: nodes_up is 5 and must be at least 6 "
             "(Available, can lose 1 more node)");
   EXPECT_THAT(why_not_steady({5, 2, 0, 0}, five_nodes()), HasSubstr("can_lose_nodes is 1"));
   EXPECT_THAT(why_not_steady({{}, {}, {}, 2}, five_nodes()),
@@ -42,8 +42,8 @@ TEST(SteadyStateTest, UnknownDoesNotHold) {
   state.ranges_unavailable.reset();
   EXPECT_THAT(why_not_steady({{}, {}, 0, {}}, state),
               HasSubstr("the exporter does not know ranges_without_quorum"));
-  EXPECT_EQ(why_not_steady({}, Error{ErrorCode::timeout, "no answer"}),
-            "the steady state cannot be checked: no answer");
+  EXPECT_EQ(why_not_steady({}, Error{ErrorCode::timeout, "no response"}),
+            "the steady state cannot be checked: no response");
 }
 
 class Beginning : public ExperimentTest {};
@@ -87,7 +87,7 @@ TEST_F(Beginning, AScheduledRunIsRefusedWhileTheSteadyStateDoesNotHold) {
   pass(2s);
   ASSERT_THAT(get(id).runs, SizeIs(1));
   EXPECT_EQ(get(id).runs[0].state, State::refused);
-  EXPECT_THAT(get(id).runs[0].reason, HasSubstr("the steady state does not hold"));
+  EXPECT_THAT(get(id).runs[0].reason, HasSubstr("the steady state is not met"));
   EXPECT_THAT(world.calls, IsEmpty());
   ClusterState healed = FakeExporter::calm();
   healed.under_replicated = 0;

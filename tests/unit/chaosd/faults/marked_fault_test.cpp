@@ -180,7 +180,7 @@ TEST_F(MarkedLife, LimitsOfADiskGoBackEvenWhenWhatHeldThemWasRemovedByForce) {
   world.holds.clear();
   life->pass(10s);
   EXPECT_EQ(life->fault(id).state, FaultState::reverted);
-  EXPECT_THAT(life->fault(id).reason, HasSubstr("what held it ended"));
+  EXPECT_THAT(life->fault(id).reason, HasSubstr("the helper that applied it exited"));
   EXPECT_EQ(world.fingerprint(), before);
 }
 
@@ -308,7 +308,7 @@ TEST_F(MarkedLife, AHelperThatSomeoneElseRemovedEndsTheFault) {
   world.holds.clear();
   life->pass(6s);
   EXPECT_EQ(life->fault(id).state, FaultState::reverted);
-  EXPECT_THAT(life->fault(id).reason, HasSubstr("what held it ended"));
+  EXPECT_THAT(life->fault(id).reason, HasSubstr("the helper that applied it exited"));
 }
 
 TEST_F(MarkedLife, TheLeaseIsRenewedSeveralTimesWithinItsLength) {

@@ -84,7 +84,7 @@ TEST_F(PodFault, AllOthersAreFollowedAndOneThatIsAwayIsWaitedFor) {
 TEST_F(PodFault, WhatSomeoneElseHasEndedIsNotCalledActive) {
   const auto fault = inject(FaultKind::cpu_throttle);
   world.holds_meet_packets = false;
-  expect_ended(fault, "what held it ended");
+  expect_ended(fault, "the helper that applied it exited");
 }
 
 TEST_F(PodFault, WhoHasNoAddressIsLeftOutAndAMachineSNetworkIsLeftAlone) {

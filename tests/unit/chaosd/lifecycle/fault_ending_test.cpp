@@ -37,7 +37,7 @@ TEST_P(FaultEnding, TheNextFaultIsAcceptedOnceTheLastHasEnded) {
   life->watch.step();
   work_for(100ms);
   EXPECT_EQ(life->fault(id).state, FaultState::reverted);
-  EXPECT_EQ(life->fault(id).reason, "undone on request");
+  EXPECT_EQ(life->fault(id).reason, "reverted on request");
   EXPECT_EQ(life->fault(id).ended_at, undone_at);
   EXPECT_TRUE(life->open(request_for(GetParam(), "n2")));
 }

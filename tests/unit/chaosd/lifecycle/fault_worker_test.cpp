@@ -127,7 +127,7 @@ TEST_F(FaultLife, ARefusedInjectionIsFailedWithTheReason) {
 }
 
 TEST_F(FaultLife, AnInjectionThatTimedOutButHadItsEffectIsUndone) {
-  world.late_errors["stop"] = {ErrorCode::timeout, "no answer"};
+  world.late_errors["stop"] = {ErrorCode::timeout, "no response"};
   const auto id = life->inject(FaultKind::stop, "n1").id;
   life->pass(1s);
   EXPECT_EQ(life->fault(id).state, FaultState::failed);
@@ -136,7 +136,7 @@ TEST_F(FaultLife, AnInjectionThatTimedOutButHadItsEffectIsUndone) {
 }
 
 TEST_F(FaultLife, ADrainThatEndsAfterItsTimeoutIsUndoneWhenItEnds) {
-  world.errors["stop"] = {ErrorCode::timeout, "no answer"};
+  world.errors["stop"] = {ErrorCode::timeout, "no response"};
   const auto id = life->inject(FaultKind::stop, "n1", 40).id;
   life->pass(5s);
   EXPECT_EQ(life->fault(id).state, FaultState::reverting);
@@ -150,11 +150,11 @@ TEST_F(FaultLife, ADrainThatEndsAfterItsTimeoutIsUndoneWhenItEnds) {
 TEST_F(FaultLife, AnEffectThatAppearsAfterATimeoutIsUndone) {
   for (const auto kind : {FaultKind::kill, FaultKind::pause}) {
     for (const char* verb : {"kill", "pause"}) {
-      world.errors[verb] = {ErrorCode::timeout, "no answer"};
+      world.errors[verb] = {ErrorCode::timeout, "no response"};
     }
     const auto id = life->inject(kind, "n1", 60).id;
     life->work();
-    world.errors["inspect"] = {ErrorCode::timeout, "no answer"};
+    world.errors["inspect"] = {ErrorCode::timeout, "no response"};
     life->pass(30s);
     EXPECT_EQ(life->fault(id).state, FaultState::revert_failed);
     world.errors.clear();
@@ -172,7 +172,7 @@ TEST_F(FaultLife, AnEffectThatAppearsAfterATimeoutIsUndone) {
 TEST_F(FaultLife, SilenceAfterAnEffectThatWasProvenProlongsNothing) {
   const auto id = life->inject(FaultKind::kill, "n1", 5).id;
   life->work();
-  world.errors["inspect"] = {ErrorCode::timeout, "no answer"};
+  world.errors["inspect"] = {ErrorCode::timeout, "no response"};
   life->pass(30s);
   world.errors.clear();
   world.start("n1");
@@ -196,7 +196,7 @@ TEST_F(FaultLife, ATargetThatIsGoneEndsTheFault) {
   world.targets.erase("id-n1");
   life->pass(1s);
   EXPECT_EQ(life->fault(id).state, FaultState::reverted);
-  EXPECT_THAT(life->fault(id).reason, HasSubstr("the target is gone"));
+  EXPECT_THAT(life->fault(id).reason, HasSubstr("the target no longer exists"));
 }
 
 TEST_F(FaultLife, ATargetStartedBySomeoneElseEndsTheFaultEarly) {

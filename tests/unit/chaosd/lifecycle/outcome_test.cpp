@@ -14,7 +14,7 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::StartsWith;
 
-const Error kAway{ErrorCode::timeout, "the exporter does not answer"};
+const Error kAway{ErrorCode::timeout, "the exporter does not respond"};
 
 ClusterState seeing(VerdictState verdict, std::optional<std::int64_t> can_lose) {
   ClusterState state;
@@ -45,7 +45,7 @@ TEST(AnOutcome, KeepsItsFiguresAndSaysWhyThereAreNoNewer) {
   add_figures(outcome, FaultFigures{12, 39, 2s, false});
   add_figures(outcome, kAway);
   EXPECT_EQ(outcome.ranges_unavailable, 12);
-  EXPECT_EQ(outcome.blind, "the exporter does not answer");
+  EXPECT_EQ(outcome.blind, "the exporter does not respond");
   add_figures(outcome, FaultFigures{0, 39, std::nullopt, false});
   EXPECT_EQ(outcome.watched, 0ms);
   EXPECT_THAT(outcome.blind, HasSubstr("too old"));
@@ -198,7 +198,7 @@ TEST_F(Scored, WithoutTheExporterTheOutcomeIsUnknownAndNotZero) {
   EXPECT_EQ(ended["state"], "reverted");
   EXPECT_TRUE(ended["outcome"]["ranges_unavailable"].is_null());
   EXPECT_EQ(ended["outcome"]["watched_ms"], 0);
-  EXPECT_EQ(ended["outcome"]["blind"], "the exporter does not answer");
+  EXPECT_EQ(ended["outcome"]["blind"], "the exporter does not respond");
   EXPECT_THAT(ended["score"].get<std::string>(), StartsWith("unknown"));
 }
 

@@ -93,7 +93,7 @@ TEST_F(VigilTest, ADeathThatOnlyTheExporterReportsCounts) {
   exporter.impact_answer = FakeExporter::losing_quorum(12);
   look();
   EXPECT_EQ(exporter.impact_questions.back().nodes, (std::set{NodeId{2}, NodeId{4}, NodeId{5}}));
-  EXPECT_THAT(life->fault(id).reason, HasSubstr("n4 and n5 stopped answering"));
+  EXPECT_THAT(life->fault(id).reason, HasSubstr("n4 and n5 stopped responding"));
   EXPECT_THAT(world.holds, IsEmpty());
 }
 
@@ -177,8 +177,8 @@ TEST_F(VigilTest, ATargetOfAnotherFaultDoesNotCountAsDead) {
 TEST_F(VigilTest, WithoutTheExporterTheFaultStaysAndOneEventSaysSo) {
   const auto id = inject(FaultKind::pause, "n2");
   const auto before = life->newest_seq();
-  exporter.state_answer = Error{ErrorCode::timeout, "the exporter does not answer: no answer"};
-  exporter.impact_answer = Error{ErrorCode::timeout, "the exporter does not answer: no answer"};
+  exporter.state_answer = Error{ErrorCode::timeout, "the exporter does not respond: no response"};
+  exporter.impact_answer = Error{ErrorCode::timeout, "the exporter does not respond: no response"};
   look();
   look();
   kill("n3");
@@ -205,7 +205,7 @@ TEST_F(VigilTest, WithoutRangeReportsTheVerdictDecides) {
   exporter.impact_answer = blind;
   ClusterState gone = FakeExporter::with_down({NodeId{3}});
   gone.verdict = VerdictState::unavailable;
-  gone.sentence = "No quorum: 1 of 3 nodes answers";
+  gone.sentence = "No quorum: 1 of 3 nodes responds";
   exporter.state_answer = gone;
   look();
   EXPECT_THAT(life->fault(id).reason,

@@ -206,11 +206,11 @@ TEST_F(ExporterClientTest, AfterATimeoutItIsLeftAloneForAWhile) {
   past.advance(-std::chrono::hours{1});  // Every deadline has passed before the question.
   HttpExporter late{{"unix:" + exporter.path()}, book, past};
   const ImpactQuestion question{{NodeId{1}}, ImpactFault::kill, {}};
-  EXPECT_THAT(late.impact(question, true).error().message, HasSubstr("does not answer"));
+  EXPECT_THAT(late.impact(question, true).error().message, HasSubstr("does not respond"));
   EXPECT_THAT(late.impact(question, true).error().message,
-              HasSubstr("did not answer a moment ago"));
+              HasSubstr("did not respond a moment ago"));
   past.advance(HttpExporter::kRestAfterTimeout);
-  EXPECT_THAT(late.impact(question, true).error().message, HasSubstr("does not answer"));
+  EXPECT_THAT(late.impact(question, true).error().message, HasSubstr("does not respond"));
 }
 
 }  // namespace

@@ -41,7 +41,7 @@ TEST(Plan, OfAFaultThatOnlyHindersANodeSaysThatItIsTheWorstCase) {
   EXPECT_EQ(make_plan(input, impact).forecast.value_or(api::Forecast{}).sentence, impact.sentence);
   input.targets.front().kind = FaultKind::net_loss;
   EXPECT_EQ(make_plan(input, impact).forecast.value_or(api::Forecast{}).sentence,
-            "Packet loss on n2. Even if it drops out, every range keeps quorum.");
+            "Packet loss on n2. Even if it becomes unavailable, every range keeps quorum.");
 }
 
 TEST(Plan, OfLatencySaysFirstWhatItAddsAndPromisesQuorumOnlyWithAYes) {
@@ -55,9 +55,9 @@ TEST(Plan, OfLatencySaysFirstWhatItAddsAndPromisesQuorumOnlyWithAYes) {
   };
   auto impact = FakeExporter::harmless();
   EXPECT_EQ(sentence(impact),
-            "Adds 100 ms to n2 and n3. Even if both drop out, every range keeps quorum.");
+            "Adds 100 ms to n2 and n3. Even if both become unavailable, every range keeps quorum.");
   EXPECT_EQ(sentence(FakeExporter::losing_quorum(14)),
-            "Adds 100 ms to n2 and n3. If both drop out, 14 ranges would lose quorum.");
+            "Adds 100 ms to n2 and n3. If both become unavailable, 14 ranges would lose quorum.");
   impact.answer = ImpactAnswer::cannot_tell;
   EXPECT_THAT(sentence(impact), HasSubstr("It is not certain that every range keeps quorum"));
 }
@@ -66,7 +66,7 @@ TEST(Plan, PassesOnWhatHappensIfTheNodesStayDown) {
   auto impact = FakeExporter::harmless();
   impact.without_free_node = 43;
   impact.time_until_store_dead = milliseconds{45'000};
-  impact.rebuild = "43 replicas have no free node.";
+  impact.rebuild = "43 replicas have no node to move to.";
   const auto forecast = make_plan(kill_of_n2(), impact).forecast.value_or(api::Forecast{});
   EXPECT_EQ(forecast.without_free_node, 43);
   EXPECT_EQ(forecast.time_until_store_dead, milliseconds{45'000});
@@ -82,14 +82,14 @@ TEST(Plan, LosingQuorumNeedsAcceptanceAndSaysHowMuch) {
 
 TEST(Plan, OnlyTheExportersYesNeedsNoAcceptanceWhateverTheCounts) {
   auto impact = FakeExporter::harmless();
-  impact.answer_sentence = "n3 does not answer";
+  impact.answer_sentence = "n3 does not respond";
   for (const auto& [answer, risk] : {std::pair{ImpactAnswer::cannot_tell, Risk::unknown_impact},
                                      {ImpactAnswer::no, Risk::quorum_loss}}) {
     impact.answer = answer;
     const auto plan = make_plan(kill_of_n2(), impact);
     EXPECT_EQ(plan.guard.verdict, GuardVerdict::needs_acceptance);
     EXPECT_THAT(risks_of(plan), Contains(risk));
-    EXPECT_THAT(plan.guard.reasons, ElementsAre("n3 does not answer"));
+    EXPECT_THAT(plan.guard.reasons, ElementsAre("n3 does not respond"));
   }
 }
 

@@ -48,7 +48,7 @@ TEST_F(ProcessRuntimeTest, WithoutAPidFileATargetWhosePortAnswersIsUnknown) {
   const auto target = runtime.inspect("process:n1", in(1s));
   ASSERT_TRUE(target);
   EXPECT_EQ(target->state, ContainerState::unknown);
-  EXPECT_THAT(target->reason, HasSubstr("something answers at localhost:"));
+  EXPECT_THAT(target->reason, HasSubstr("something responds at localhost:"));
   ::close(listener);
   EXPECT_EQ(state(runtime, "n1"), ContainerState::exited);
 }

@@ -141,7 +141,7 @@ TEST_F(SeveralHosts, AHostThatIsAwayIsReportedEverywhereAndTheOthersAreReady) {
   lose("us");
   const auto ready = ask("GET", "/-/ready");
   EXPECT_EQ(ready.status, 200);
-  EXPECT_THAT(ready.body, HasSubstr("host us does not answer: Docker host us: no answer"));
+  EXPECT_THAT(ready.body, HasSubstr("host us does not respond: Docker host us: no answer"));
   const auto said = json_of(ask("GET", "/api/chaos/v1/capabilities"));
   EXPECT_EQ(said["runtime_ok"], true);
   EXPECT_EQ(said["runtime_detail"], "eu: Docker Engine 1; Docker host us: no answer");

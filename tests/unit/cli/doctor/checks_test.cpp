@@ -67,7 +67,8 @@ TEST(Checks, DaemonsThatDoNotKnowOfEachOtherAreNamedWithTheirFlags) {
   state["ledger"] = nullptr;
   const json targets{{"targets", json::array({{{"name", "crdb-1"}, {"node_id", nullptr}}})}};
   const auto checks = check_wiring(client::read_state(state), targets_in(targets));
-  for (const char* words : {"knows the node of no target", "does not follow", "probe is off"}) {
+  for (const char* words :
+       {"does not know the node id of any target", "does not follow", "probe is off"}) {
     EXPECT_EQ(finding(checks, words), Finding::warning);
   }
   for (const char* flag : {"--exporter.address", "--chaosd.address", "--probe"}) {
@@ -93,7 +94,7 @@ TEST(Checks, NodesWithoutATargetAreNamed) {
 TEST(Checks, LostWritesAreAProblem) {
   auto state = fixture("snapshot.json");
   state["ledger"] = {{"on", true}, {"lost", 222}};
-  EXPECT_EQ(finding(check_exporter(client::read_state(state)), "222 acknowledged writes"),
+  EXPECT_EQ(finding(check_exporter(client::read_state(state)), "222 acknowledged test writes"),
             Finding::problem);
 }
 
@@ -200,7 +201,7 @@ TEST(Checks, ChaosdsGuardRuntimeModeAndLever) {
   able["lever_engaged"] = true;
   const auto checks = check_chaosd(api::decode<api::Capabilities>(able));
   EXPECT_EQ(finding(checks, "guard asks"), Finding::ok);
-  EXPECT_EQ(finding(checks, "does not answer"), Finding::problem);
+  EXPECT_EQ(finding(checks, "does not respond"), Finding::problem);
   EXPECT_EQ(finding(checks, "heal-only"), Finding::warning);
   EXPECT_EQ(finding(checks, "emergency stop"), Finding::warning);
   EXPECT_EQ(checks_json(checks)["checks"][0]["result"], "ok");

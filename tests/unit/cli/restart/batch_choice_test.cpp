@@ -36,7 +36,7 @@ class RestartOfAnyNode : public RollingRestartTest {
     refuse = [id](const Batch& batch) -> std::optional<Impact> {
       if (std::ranges::count(batch, NodeId{id}) == 0) return std::nullopt;
       auto no = refusal_of(ImpactAnswer::no, "1 range would lose quorum", batch);
-      no.wait_for = "This does not change by waiting: raise num_replicas";
+      no.wait_for = "Waiting will not help: raise num_replicas";
       no.waiting_is_useless = true;
       return no;
     };
@@ -92,8 +92,7 @@ TEST_F(RestartOfAnyNode, ANodeThatCannotStopKeepsNoOtherFromRestartingAndIsNotWa
   const auto summary = run();
   EXPECT_THAT(touched, testing::UnorderedElementsAre(2, 3, 4, 5, 6));
   EXPECT_EQ(summary.result, RestartResult::failed);
-  EXPECT_EQ(summary.reason,
-            "1 range would lose quorum. This does not change by waiting: raise num_replicas");
+  EXPECT_EQ(summary.reason, "1 range would lose quorum. Waiting will not help: raise num_replicas");
   EXPECT_LT(now(), SteadyTime{3min});
 }
 
@@ -127,7 +126,7 @@ TEST_F(RestartOfAnyNode, ANodeThatStopsServingDuringTheRunIsLeftAloneForAWhile) 
   after(20, [this] { node(2).liveness.state = Liveness::draining; });
   EXPECT_EQ(run().result, RestartResult::done);
   EXPECT_GE(touched_at.at(1), 94s);
-  EXPECT_THAT(said, HasSubstr("in case somebody else is at work there"));
+  EXPECT_THAT(said, HasSubstr("in case somebody else is working there"));
 }
 
 TEST_F(RestartOfAnyNode, ANodeThatIsBeingDecommissionedIsBackAlthoughItIsNeverReady) {
@@ -192,13 +191,13 @@ TEST_F(RestartOfAnyNode, TheLastLinesSayEachFindingOnce) {
     start_again(id);
     snapshot.healing.catch_up.state = CatchUpState::behind;
     snapshot.healing.catch_up.sentence = "n1 reports stuck writes";
-    snapshot.verdict.sentence = "Degraded; n1 reports stuck writes; n2 is cut off";
+    snapshot.verdict.sentence = "Degraded; n1 reports stuck writes; n2 is isolated";
   };
   const auto summary = run();
   EXPECT_EQ(summary.cluster, snapshot.verdict.sentence);
   const auto text = restart_summary_text(summary, Paint{false});
   EXPECT_THAT(text, HasSubstr("(--wait), n1 reports stuck writes"));
-  EXPECT_THAT(text, HasSubstr("The cluster now: Degraded; n2 is cut off.\n"));
+  EXPECT_THAT(text, HasSubstr("The cluster now: Degraded; n2 is isolated.\n"));
 }
 
 TEST(BatchChoice, ANodeInDoubtGetsEverySecondQuestionAndEveryOtherNodeGetsOne) {

@@ -242,7 +242,7 @@ TEST_F(RestartCommands, ANodeThatIsDecommissionedInItsTurnStopsTheRun) {
 TEST_F(RestartCommands, AnotherClusterAtTheAddressStopsTheRun) {
   snapshot.cluster.cluster_id = "a";
   after(5, [this] { snapshot.cluster.cluster_id = "b"; });
-  expect_stop_after_n1("another cluster (b) answers now");
+  expect_stop_after_n1("another cluster (b) responds now");
 }
 
 }  // namespace

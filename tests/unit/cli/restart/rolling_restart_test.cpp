@@ -111,10 +111,11 @@ TEST_F(RollingRestartTest, ANodeThatIsLeftOutIsAFailure) {
   node(2).up = false;
   const auto summary = run();
   EXPECT_EQ(summary.result, RestartResult::failed);
-  EXPECT_EQ(summary.reason,
-            "n2 cannot be restarted now, because it is down. Start n2. If a node is lost for good, "
-            "ask `faultline can-i decommission`. A node that "
-            "is down gets its command only if you name it");
+  EXPECT_EQ(
+      summary.reason,
+      "n2 cannot be restarted now, because it is down. Start n2. If a node is permanently lost, "
+      "ask `faultline can-i decommission`. A node that "
+      "is down gets its command only if you name it");
   EXPECT_THAT(touched, ElementsAre(1, 4, 5, 3, 6));
 }
 
@@ -159,7 +160,7 @@ TEST_F(RollingRestartTest, SaysWhenAReadOnlyProxyTakesNoReservation) {
 TEST_F(RollingRestartTest, WithoutTheRightToReserveItStillRespectsOthers) {
   refusal = ErrorCode::forbidden;
   after(10, [this] { reserve_for("another", 2); });
-  EXPECT_THAT(run().reason, HasSubstr("because it is reserved by another. Go on when"));
+  EXPECT_THAT(run().reason, HasSubstr("because it is reserved by another. Resume when"));
   EXPECT_THAT(touched, ElementsAre(1, 4, 5, 3, 6));
 }
 

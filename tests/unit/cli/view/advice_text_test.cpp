@@ -37,7 +37,7 @@ TEST(AdviceText, TheAgeOfTheDescriptorsIsSaidOnce) {
   Advice answer;
   answer.placement_age = std::chrono::seconds{90};
   EXPECT_EQ(closing_lines(answer), "The range descriptors were read 1 min 30 s ago.\n");
-  answer.note = "This rests on range descriptors that were read 90 s ago";
+  answer.note = "This is based on range descriptors that were read 90 s ago";
   EXPECT_EQ(closing_lines(answer), answer.note + ".\n");
 }
 

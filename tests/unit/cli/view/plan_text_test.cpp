@@ -53,7 +53,8 @@ TEST(PlanText, OnlyAPlanThatWasJudgedHarmlessSaysThatNothingSpeaksAgainstIt) {
   const auto last_words = [](const std::string& risk, bool has_forecast) {
     return shown_plan(plan("allow", risk, has_forecast));
   };
-  EXPECT_THAT(last_words("lease_loss", true), HasSubstr("Nothing speaks against it"));
+  EXPECT_THAT(last_words("lease_loss", true),
+              HasSubstr("This can be injected without confirmation"));
   for (const auto& text : {last_words("unknown_impact", false), last_words("lease_loss", false),
                            last_words("unknown_impact", true)}) {
     EXPECT_THAT(text, HasSubstr("Cannot tell whether this is safe"));
@@ -70,7 +71,8 @@ TEST(PlanText, NamesTheTarget) {
 TEST(PlanText, TheAnswerOfChaosdCountsAndNotTheKindsOfItsRisks) {
   auto newer = written_plan("allow", "lease_loss", true);
   newer["risks"][0]["kind"] = "cache_loss";
-  EXPECT_THAT(shown_plan(api::decode<api::Plan>(newer)), HasSubstr("Nothing speaks against it"));
+  EXPECT_THAT(shown_plan(api::decode<api::Plan>(newer)),
+              HasSubstr("This can be injected without confirmation"));
   EXPECT_TRUE(is_accepted(api::decode<api::Plan>(newer), {}));
   newer["answer"] = "probably";
   EXPECT_THAT(shown_plan(api::decode<api::Plan>(newer)), HasSubstr("Cannot tell"));

@@ -33,7 +33,7 @@ TEST(ReportText, BeginsWithTheResultAndSaysEachExpectationInWords) {
                   "Losing n3 stopped 7 % of writes for 4 s\n"
                   "All writes work again.\n"
                   "  met          No acknowledged write is lost (writes_lost): 0 lost\n"
-                  "  not met      Every range keeps its quorum (ranges_without_quorum): 14 ranges\n"
+                  "  not met      Every range keeps quorum (ranges_without_quorum): 14 ranges\n"
                   "  cannot tell  The cluster heals within 60 s (healed_within_s): not seen\n"));
   EXPECT_THAT(text, testing::EndsWith("  +3.9 s       n3 is down\n"));
 }
@@ -44,7 +44,7 @@ TEST(VerdictText, KeepsWhatFailedHoweverMuchWasExpected) {
   const auto text = verdict_text(made, Paint{});
   EXPECT_EQ(std::ranges::count(text, '\n'), 13);
   EXPECT_THAT(text, testing::StartsWith("Failed: 1 of 33 expectations not met.\n"));
-  EXPECT_THAT(text, ContainsRegex("not met +Every range keeps its quorum.*\n  cannot tell "));
+  EXPECT_THAT(text, ContainsRegex("not met +Every range keeps quorum.*\n  cannot tell "));
   EXPECT_THAT(text, testing::EndsWith("23 more lines, and the details: faultline report e-1.1\n"));
 }
 
@@ -72,7 +72,7 @@ TEST(ReportText, ComparesTheFiguresAndNeverShowsUnknownAsZero) {
   unproven.writes = report::Writes{.acknowledged = 9, .read_back = false};
   const auto text = comparison_text(proven, unproven, Paint{});
   EXPECT_THAT(text, HasSubstr("clients back after            4.1 s    0.9 s"));
-  EXPECT_THAT(text, HasSubstr("quorum everywhere after       unknown  unknown"));
+  EXPECT_THAT(text, HasSubstr("quorum restored after         unknown  unknown"));
   EXPECT_THAT(text, ContainsRegex("acknowledged writes lost +0 +unknown"));
 }
 

@@ -55,7 +55,7 @@ TEST(StatusText, CountsDownToTheFirstCopyAndThenCountsTheCopies) {
   counts.rebuilt = 38;
   counts.done_at = state.at + std::chrono::seconds{20};
   EXPECT_THAT(status_text(state, Paint{}),
-              HasSubstr("n2: 38 of 65 copies rebuilt; about 20 s left"));
+              HasSubstr("n2: 38 of 65 replicas re-replicated; about 20 s left"));
 }
 
 TEST(StatusText, UnknownIsNotZeroAndALowerBoundSaysSo) {
@@ -94,7 +94,7 @@ TEST(StatusText, NamesUnavailableTablesAndLostWrites) {
   state.ledger = LedgerCounts{.lost = 222};
   const auto text = status_text(state, Paint{});
   EXPECT_THAT(text, HasSubstr("tables: bank.public.cards, bank.public.loans and 9 more\n"));
-  EXPECT_THAT(text, HasSubstr("222 acknowledged writes of the probe were lost\n"));
+  EXPECT_THAT(text, HasSubstr("222 acknowledged test writes were lost\n"));
 }
 
 TEST(StatusText, TheIncidentHasTheJudgesNumbers) {
@@ -106,10 +106,10 @@ TEST(StatusText, TheIncidentHasTheJudgesNumbers) {
   const auto text = status_text(state, Paint{});
   EXPECT_THAT(text, ContainsRegex("statements failed for +21 s\n"));
   EXPECT_THAT(text, ContainsRegex("ranges without quorum, at worst +14\n"));
-  EXPECT_THAT(text, ContainsRegex("some had no quorum for +66 s\n"));
-  EXPECT_THAT(text, ContainsRegex("the probe's writes lost +unknown\n"));
+  EXPECT_THAT(text, ContainsRegex("quorum lost for +66 s\n"));
+  EXPECT_THAT(text, ContainsRegex("test writes lost +unknown\n"));
   incident.writes_lost = 0;
-  EXPECT_THAT(status_text(state, Paint{}), HasSubstr("0 found; not all are read back"));
+  EXPECT_THAT(status_text(state, Paint{}), HasSubstr("0 found; not all are verified"));
   incident.writes_checked = 420;
   EXPECT_THAT(status_text(state, Paint{}), ContainsRegex("writes lost +0\n"));
   incident.at_least = true;
@@ -123,10 +123,10 @@ TEST(StatusText, APartitionHasTheFiguresOfAllClients) {
   state.judgement.partition.emplace();
   state.judgement.incident.emplace().all_clients.emplace().sentence = "28 s in region us";
   const auto text = status_text(state, Paint{});
-  EXPECT_THAT(text, HasSubstr("40 % of the probe's writes fail, all in region us\n"));
+  EXPECT_THAT(text, HasSubstr("40 % of the test writes fail, all in region us\n"));
   EXPECT_THAT(text, ContainsRegex("failed for +28 s in region us\n"));
   EXPECT_THAT(status_facts(state),
-              testing::Contains("some of the probe's writes fail, all in region us"));
+              testing::Contains("some of the test writes fail, all in region us"));
 }
 
 TEST(StatusText, OfAHealthyClusterFits80ColumnsAndHasNoHistory) {

@@ -78,7 +78,7 @@ TEST(Application, NumbersAreComparedByTheirExactValue) {
 }
 
 TEST(Application, OnlyOneValueCanBeEqual) {
-  EXPECT_EQ(judge_rows({}, Expected{"0"}).sentence, "returned 0 rows, not one value");
+  EXPECT_EQ(judge_rows({}, Expected{"0"}).sentence, "returned 0 rows, not a single value");
   EXPECT_EQ(judge_rows({sql::Row{sql::Cell{}}}, Expected{"0"}).sentence, "returned NULL, not 0");
 }
 
@@ -168,7 +168,7 @@ TEST(Application, SecondsWithoutAnAttemptAreNotSeen) {
   EXPECT_EQ(result_of_attempts("+     +", 3s).state, CheckState::passed);
   const auto missed = result_of_attempts("+      +", 3s);
   EXPECT_EQ(missed.state, CheckState::cannot_tell);
-  EXPECT_THAT(missed.sentence, HasSubstr("was not made for 6 s"));
+  EXPECT_THAT(missed.sentence, HasSubstr("did not run for 6 s"));
 }
 
 TEST(Application, SecondsInWhichTheRunStoodStillAreNeitherPassedNorAGap) {

@@ -71,7 +71,7 @@ TEST(TextFile, InUtf16WithUtf8AppendedIsRefused) {
   EXPECT_TRUE(read_text_file(folder.write("wide", wide)));
   const auto mixed = read_text_file(folder.write("mixed", wide + "\nbasic_auth_users:\n  a: b\n"));
   ASSERT_FALSE(mixed);
-  EXPECT_THAT(mixed.error().message, HasSubstr("begins in UTF-16 and goes on in UTF-8"));
+  EXPECT_THAT(mixed.error().message, HasSubstr("begins in UTF-16 and continues in UTF-8"));
 }
 
 TEST(BlanksAfterText, AreRemovedAndBytesOfAnotherEncodingStay) {

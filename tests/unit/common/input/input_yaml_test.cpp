@@ -86,7 +86,7 @@ TEST(Yaml, AMistakeIsNamedInAPersonsWords) {
       {"a: \"C:\\certs\"\n", "line 1: an escape in double quotes is not valid"},
       {"// why\n{\"a\": 1}\n", "line 1: a comment begins with #"},
       {"a: {{ name }}\n", "line 1: a key must be a word"},
-      {"a: &a [*a]\n", "line 1: the alias has no whole anchor"},
+      {"a: &a [*a]\n", "line 1: the alias has no complete anchor"},
       {"a: {<<: b}\n", "line 1: << merges a map"},
       {"a: 1\nb: Z\xFCrich\n", "line 2: the text is not UTF-8, but in an encoding such as Windows"},
       {{"abc: 1\n\0", 8}, "line 2: the file has a NUL byte"},

@@ -60,9 +60,8 @@ TEST(ReportFormats, ARunKeepsWhatItPromised) {
   EXPECT_EQ(report.id, "e-3.1");
   EXPECT_EQ(report.outcome, Outcome::met);
   ASSERT_EQ(report.expectations.size(), 3);
-  EXPECT_EQ(
-      report.expectations[2].sentence,
-      "the probe's writes are back at 80 % of their rate 5 s after a fault; expected within 10 s");
+  EXPECT_EQ(report.expectations[2].sentence,
+            "test writes are back at 80 % of their rate 5 s after a fault; expected within 10 s");
   const auto junit = to_junit(report);
   EXPECT_TRUE(has(junit, "tests=\"4\" failures=\"0\" errors=\"0\"")) << junit;
   EXPECT_TRUE(has(junit, "name=\"every fault is reverted\"/>")) << junit;
@@ -74,7 +73,7 @@ TEST(ReportFormats, ABrokenPromiseIsAFailedTestCaseThatSaysBy) {
   const auto junit = to_junit(report);
   EXPECT_TRUE(has(junit, "tests=\"4\" failures=\"1\" errors=\"0\"")) << junit;
   EXPECT_TRUE(has(junit,
-                  "name=\"clients_back_within_s\"><failure message=\"the probe&#39;s writes are "
+                  "name=\"clients_back_within_s\"><failure message=\"test writes are "
                   "back at 80 % of their "
                   "rate 5 s after a fault; expected within 3 s\"/>"))
       << junit;
@@ -113,9 +112,9 @@ TEST(ReportFormats, AFaultThatIsNotRevertedIsAFailure) {
   Story story;
   story.run(0);
   story.fault("f-1", "kill", 2, 0, 20)["state"] = "revert_failed";
-  story.faults[0]["reason"] = "the engine does not answer";
+  story.faults[0]["reason"] = "the engine does not respond";
   const auto junit = to_junit(report_of(story.run(30)));
-  EXPECT_TRUE(has(junit, "Kill n2 (f-1) is revert_failed: the engine does not answer")) << junit;
+  EXPECT_TRUE(has(junit, "Kill n2 (f-1) is revert_failed: the engine does not respond")) << junit;
 }
 
 TEST(ReportFormats, JsonCanBeReadBackAndGivesTheSameFiles) {

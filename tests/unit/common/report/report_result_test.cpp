@@ -60,7 +60,7 @@ TEST(ReportResult, APartitionIsToldBySideWithItsStaleReads) {
   side.name = "region us";
   side.sentence = "It refuses";
   for (const auto format : {Format::md, Format::html}) {
-    for (const char* part : {"No read returns old data", "of 1,204 checked reads were stale",
+    for (const char* part : {"No read returns stale data", "of 1,204 checked reads were stale",
                              "region us", "It refuses"}) {
       EXPECT_THAT(write(made, format), HasSubstr(part)) << to_string(format);
     }
@@ -75,22 +75,22 @@ TEST(ReportResult, HtmlBeginsWithItAndHasNoRawKey) {
 
 TEST(ReportResult, WithAGapFiguresAreLowerBoundsAndZeroIsUnknown) {
   const auto seen = to_markdown(passed_run());
-  EXPECT_THAT(seen, HasSubstr("**20 %** of the probe's writes failed"));
-  EXPECT_THAT(seen, HasSubstr("**4 s** of failed writes in the probe's own table"));
+  EXPECT_THAT(seen, HasSubstr("**20 %** of test writes failed"));
+  EXPECT_THAT(seen, HasSubstr("**4 s** of failed test writes"));
   EXPECT_THAT(seen, HasSubstr("quorum was never lost"));
   const auto partly = to_markdown(run_with_a_gap());
-  EXPECT_THAT(partly, HasSubstr("**at least 4 s** of failed writes"));
+  EXPECT_THAT(partly, HasSubstr("**at least 4 s** of failed test writes"));
   EXPECT_THAT(partly, HasSubstr("**?** ranges without quorum"));
   EXPECT_THAT(partly, Not(HasSubstr("never lost")));
 }
 
 TEST(ReportResult, NoWriteIsLostOnlyIfAllWereReadBack) {
   auto made = passed_run();
-  EXPECT_THAT(to_markdown(made), HasSubstr("**0** of the probe's writes lost"));
+  EXPECT_THAT(to_markdown(made), HasSubstr("**0** test writes lost"));
   made.writes = Writes{.acknowledged = 105, .read_back = false};
-  EXPECT_THAT(to_markdown(made), HasSubstr("**?** of the probe's writes lost"));
+  EXPECT_THAT(to_markdown(made), HasSubstr("**?** test writes lost"));
   made.writes = Writes{.acknowledged = 105, .lost = 3, .read_back = false};
-  EXPECT_THAT(to_markdown(made), HasSubstr("**at least 3** of the probe's writes lost"));
+  EXPECT_THAT(to_markdown(made), HasSubstr("**at least 3** test writes lost"));
 }
 
 TEST(ReportResult, JunitIsGreenOnlyIfTheRunPassed) {

@@ -71,7 +71,7 @@ TEST(Report, OneKilledNodeIsMeasuredFromItsStartUntilEverythingHasHealed) {
   const auto report = report_of(one_killed().run(75).text);
   EXPECT_EQ(report.id, "f-1");
   EXPECT_EQ(report.state, State::complete) << report.reason;
-  EXPECT_EQ(report.title, "Killing n2 stopped 50 % of the probe's writes for 4 s");
+  EXPECT_EQ(report.title, "Killing n2 stopped 50 % of test writes for 4 s");
   EXPECT_EQ(report.from, from_ms(Story::at(-30)));
   EXPECT_EQ(report.healed_at, from_ms(Story::at(62)));
   EXPECT_EQ(report.to, from_ms(Story::at(72)));
@@ -160,9 +160,9 @@ TEST(Report, FaultsThatOverlapAreOneReportUnderEachId) {
   EXPECT_EQ(report.title, "Losing two nodes left 4 ranges without quorum for 29 to 43 s");
   ASSERT_EQ(report.faults.size(), 2);
   EXPECT_EQ(report.faults[0].effect,
-            "none of the probe's writes through other nodes failed; every range had quorum");
+            "no test writes through other nodes failed; every range had quorum");
   EXPECT_EQ(report.faults[1].effect,
-            "10 % of the probe's writes failed for 30 s; 4 ranges without quorum for 29 to 37 s");
+            "10 % of test writes failed for 30 s; 4 ranges without quorum for 29 to 37 s");
   EXPECT_EQ(report.times.quorum, seconds{37});
   EXPECT_EQ(to_json_text(report), to_json_text(report_of(story.text, "f-1")));
   EXPECT_EQ(make_report(story.text, "f-3").error().code, ErrorCode::not_found);
@@ -229,8 +229,8 @@ TEST(Report, WithoutClientFiguresTheyAreUnknownAndNotZero) {
   EXPECT_EQ(report.clients.affected, std::nullopt);
   EXPECT_EQ(report.times.clients_back, std::nullopt);
   EXPECT_FALSE(report.writes);
-  EXPECT_EQ(report.title, "Killing n2 cost no range its quorum");
-  EXPECT_NE(report.summary.find("the probe was off"), std::string::npos) << report.summary;
+  EXPECT_EQ(report.title, "Killing n2 caused no loss of quorum");
+  EXPECT_NE(report.summary.find("test writes were off"), std::string::npos) << report.summary;
 }
 
 TEST(Report, WithoutAProbeTheNodesOwnCountsAreUsedAndNamedSo) {
@@ -303,15 +303,14 @@ TEST(Report, AnExporterThatStoodStillDidNotMeasureClients) {
   });
   const auto report = report_of(text);
   EXPECT_EQ(report.clients.failed_share, 0);
-  EXPECT_EQ(report.title, "Pausing n2 was not seen in full");
+  EXPECT_EQ(report.title, "Pausing n2 was only partly observed");
 }
 
 TEST(Report, ANodeThatWasKnownIsNotForgottenByTheNextExporter) {
   auto story = one_killed();
   story.run(75).boot = "b2";
   story.faults[0]["node_id"] = nullptr;
-  EXPECT_EQ(report_of(story.run(80).text).title,
-            "Killing n2 stopped 50 % of the probe's writes for 4 s");
+  EXPECT_EQ(report_of(story.run(80).text).title, "Killing n2 stopped 50 % of test writes for 4 s");
 }
 
 TEST(Report, LostTimeIsAGapInEverySeriesAndANote) {
@@ -321,8 +320,8 @@ TEST(Report, LostTimeIsAGapInEverySeriesAndANote) {
   const auto report = report_of(story.skip(43).run(50).text);
   EXPECT_EQ(report.notes,
             (std::vector<std::string>{
-                "Nothing was seen from +20 s to +35 s: the exporter recorded nothing.",
-                "Nothing was seen from +40 s to +43 s: the exporter was restarted."}));
+                "Nothing was observed from +20 s to +35 s: the exporter recorded nothing.",
+                "Nothing was observed from +40 s to +43 s: the exporter was restarted."}));
   ASSERT_FALSE(report.series.empty());
   for (const auto& series : report.series) {
     const auto gap = std::find_if(series.points.begin(), series.points.end(),
@@ -348,7 +347,7 @@ TEST(Report, ARecordingThatBeginsDuringTheFaultSaysWhatCannotBeCompared) {
   const auto report = report_of(cutter.finish());
   ASSERT_EQ(report.notes.size(), 1);
   EXPECT_EQ(report.notes[0],
-            "Nothing was seen from +0 s to +5 s: the recording begins after the first fault.");
+            "Nothing was observed from +0 s to +5 s: the recording begins after the first fault.");
   EXPECT_EQ(report.times.clients_back, std::nullopt);
   EXPECT_EQ(report.state, State::complete);
 }

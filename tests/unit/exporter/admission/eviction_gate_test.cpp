@@ -35,8 +35,9 @@ TEST_F(GatedCluster, AYesThatIsNotUsedMakesWayButOnlyOnceItCanNoLongerAct) {
   const auto last_yes = steady();
   while (evict("db-2") == denied) {
     ASSERT_LT(steady(), last_yes + 75s);
-    EXPECT_THAT(sentence,
-                HasSubstr("pod db-1 has not used its yes, probably because a disruption budget"));
+    EXPECT_THAT(
+        sentence,
+        HasSubstr("pod db-1 has not used its approval, probably because a disruption budget"));
     watch(4s);
     ASSERT_EQ(evict("db-1"), denied);
     EXPECT_THAT(sentence, HasSubstr("so pod db-2 goes first"));

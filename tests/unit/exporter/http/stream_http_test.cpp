@@ -175,7 +175,7 @@ TEST_F(RoutesTest, ReadyOnlyOnceANodeIsKnown) {
   ASSERT_TRUE(unread.sources[0].read_at) << "as when only chaosd has answered";
   board_.publish(share(unread), {});
   EXPECT_EQ(get("/-/ready").status, 503);
-  EXPECT_NE(get("/-/ready").body.find("does not answer"), std::string::npos);
+  EXPECT_NE(get("/-/ready").body.find("does not respond"), std::string::npos);
   board_.publish(share(sample_snapshot(2)), {});
   EXPECT_EQ(get("/-/ready").status, 200);
 }

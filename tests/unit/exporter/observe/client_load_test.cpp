@@ -101,7 +101,7 @@ TEST_F(Traffic, OfANodeThatDoesNotGiveItsMetricsIsUnknown) {
   now += seconds{10};
   read({{1, 200}});
   EXPECT_FALSE(node(2).valid);
-  EXPECT_THAT(node(2).reason, HasSubstr("no figures of this node"));
+  EXPECT_THAT(node(2).reason, HasSubstr("no measurements of this node"));
 }
 
 TEST_F(Traffic, ExpiresWithItsReading) {

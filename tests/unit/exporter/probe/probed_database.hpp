@@ -42,7 +42,7 @@ struct ProbedDatabase {
       if (database.hangs(statement) && database.clock.steady() < deadline) return std::nullopt;
       if (database.clock.steady() < answer_at) return std::nullopt;
       --database.open;
-      if (database.hangs(statement)) return Error{ErrorCode::timeout, "no answer from " + door};
+      if (database.hangs(statement)) return Error{ErrorCode::timeout, "no response from " + door};
       return database.answer(door, statement);
     }
     bool was_sent() const override { return !database.closed.contains(door); }

@@ -75,7 +75,7 @@ TEST_F(Reserving, AReservedNodeCountsAsGoneForOtherNodesOnly) {
     const auto other = ask(1);
     EXPECT_EQ(other.answer, ImpactAnswer::no);
     EXPECT_EQ(other.reasons.back().sentence,
-              "n3 is reserved by ops@a and ops@b and counts as gone");
+              "n3 is reserved by ops@a and ops@b and counts as unavailable");
     EXPECT_EQ(other.wait_for, "Ask again when the reservation of n3 has ended");
   }
 }

@@ -37,7 +37,7 @@ TEST(Decommission, EachReplicaNeedsANodeWithoutOneOfItsRange) {
   EXPECT_THAT(said_of(three, {1, 2, 3}), StartsWith("no: no node would be left"));
   auto four = with_one_table(4);
   EXPECT_THAT(said_of(four, {3}),
-              StartsWith("yes: the other 3 nodes can hold the 1 replica (10 GiB)"));
+              StartsWith("yes: the other 3 nodes can take the 1 replica (10 GiB)"));
   EXPECT_THAT(removal_of(four, {3}).cannot_know.at(0), HasSubstr("left in region=r,zone=z2"));
   EXPECT_THAT(said_of(four, {2, 3}), StartsWith("no"));
   EXPECT_EQ(said_of(four, {4}), "yes: no replica is on n4");
@@ -71,12 +71,12 @@ TEST(Decommission, RangesWithMoreReplicasThanNodesGoOnWithFewer) {
   cluster.add("/Min", {1, 2, 3, 4, 5});
   const auto found = removal_of(cluster, {5});
   EXPECT_EQ(found.answer, AdviceAnswer::yes);
-  EXPECT_THAT(found.note, HasSubstr("1 system range would go on with fewer replicas"));
+  EXPECT_THAT(found.note, HasSubstr("1 system range would continue with fewer replicas"));
   EXPECT_THAT(said_of(cluster, {3, 4, 5}), StartsWith("no"));
   cluster.add("/Table/107", {1, 2, 3, 4, 5});
   EXPECT_THAT(said_of(cluster, {5}), StartsWith("yes"));
   EXPECT_THAT(removal_of(cluster, {5}).note,
-              HasSubstr("1 range of your tables would go on with fewer replicas: only 3"));
+              HasSubstr("1 range of your tables would continue with fewer replicas: only 3"));
 }
 
 TEST(Decommission, NoRangeShrinksWithoutALiveVoterToSpare) {
@@ -137,7 +137,8 @@ TEST(Decommission, TheDataMustFitWhereItCanGo) {
   five.use(5, 99);
   EXPECT_THAT(said_of(five, {3}), testing::MatchesRegex("no: .*n4 and n5 are full"));
   EXPECT_EQ(removal_of(five, {3}).wait_for,
-            "Add a node, or disk space on n4 and n5. Wait until no range lacks a replica, and then "
+            "Add a node, or disk space on n4 and n5. Wait until all ranges are fully replicated, "
+            "and then "
             "ask again");
 }
 

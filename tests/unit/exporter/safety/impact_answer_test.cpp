@@ -40,8 +40,8 @@ TEST(ImpactAnswer, InACalmClusterItIsYesAfterOneRenewalAndNotBefore) {
   const auto answer = cluster.ask(kThirdNode);
   EXPECT_EQ(answer.answer, ImpactAnswer::yes);
   EXPECT_EQ(cluster.question.waited, 2400ms) << "the records are renewed 4.5 s after the start";
-  EXPECT_EQ(answer.answer_sentence, "all 30 ranges keep their quorum without n3");
-  EXPECT_EQ(answer.note, "Stop no other node until n3 is back");
+  EXPECT_EQ(answer.answer_sentence, "all 30 ranges keep quorum without n3");
+  EXPECT_EQ(answer.note, "Do not stop another node until n3 is back");
 }
 
 TEST(ImpactAnswer, ANodeThatFrozeJustBeforeTheQuestionIsNamedWithoutWaiting) {
@@ -64,7 +64,7 @@ TEST(ImpactAnswer, AnAnswerToUsIsNoSignThatANodeReachesItsPeers) {
   auto basis = cluster.toy.basis;
   basis.nodes.at(1).renewed_at = cluster.question.asked - 1ms;
   const auto answer = [&] { return impact(basis, cluster.question, cluster.toy.now).value(); };
-  EXPECT_THAT(answer().answer_sentence, HasSubstr("it is not certain that n2 is alive"));
+  EXPECT_THAT(answer().answer_sentence, HasSubstr("it is not certain that n2 is live and healthy"));
   EXPECT_TRUE(answer().pending);
   cluster.question.ignores_chaosd = true;
   EXPECT_EQ(answer().answer, ImpactAnswer::cannot_tell);
@@ -180,12 +180,12 @@ TEST(ImpactAnswer, IsNoYesWhileChaosdRunsAndDoesNotTellItsFaults) {
   poll::Reading<ChaosView> chaosd;
   chaosd.reads = 1;
   chaosd.health.code = ErrorCode::upstream;
-  chaosd.health.error = "chaosd answers 401";
+  chaosd.health.error = "chaosd returned 401";
   cluster.bend = [&](Readings& all) { all.containers = chaosd; };
   cluster.watch(2s);
   const auto refused = cluster.ask(kThirdNode);
   EXPECT_EQ(refused.answer, ImpactAnswer::cannot_tell);
-  EXPECT_THAT(refused.answer_sentence, HasSubstr("not known (chaosd answers 401)"));
+  EXPECT_THAT(refused.answer_sentence, HasSubstr("not known (chaosd returned 401)"));
   chaosd.health.code = ErrorCode::unavailable;
   chaosd.health.error = "connection refused";
   cluster.watch(200ms);
@@ -262,7 +262,8 @@ TEST(ImpactAnswer, InAnOutageItIsNoAlsoForANodeThatAddsNothingToIt) {
 }
 
 TEST(ImpactAnswer, RangesWithTooFewReplicasAreNotWorthWaitingForUnlessTheyAreCopied) {
-  for (const auto& [voters, words] : {std::pair{1, "does not change"}, {2, "being copied"}}) {
+  for (const auto& [voters, words] :
+       {std::pair{1, "Waiting will not help"}, {2, "being re-replicated"}}) {
     AskedCluster cluster{3, voters};
     cluster.watch(2s);
     EXPECT_THAT(cluster.ask(kThirdNode).wait_for, HasSubstr(words));

@@ -123,9 +123,10 @@ TEST(Impact, NamesTheSystemsRangesThatAreLostAndListsThemFirst) {
   ASSERT_EQ(answer.ranges.size(), 2U);
   EXPECT_EQ(answer.ranges[0].range_id, 92);
   EXPECT_EQ(answer.placement_age, milliseconds{500});
-  EXPECT_EQ(answer.sentence,
-            "Killing n1 would cost 2 ranges their quorum (liveness); without liveness records the "
-            "whole cluster stops; 7 leases would be lost");
+  EXPECT_EQ(
+      answer.sentence,
+      "Killing n1 would leave 2 ranges without quorum (liveness); without liveness records the "
+      "entire cluster stops; 7 leases would be lost");
 }
 
 TEST(Impact, NamesTheTablesOfUsers) {
@@ -166,7 +167,7 @@ TEST(Impact, WhatIsNotKnownIsSaidSo) {
   EXPECT_EQ(unread.quorum_lost, std::nullopt);
   EXPECT_EQ(unread.ranges_total, std::nullopt);
   EXPECT_EQ(unread.sentence,
-            "Unknown what killing n1 would do: the range descriptors were never read");
+            "It is not known what killing n1 would do: the range descriptors were never read");
   EXPECT_EQ(impact({}, kill({1}), from_ms(0)).error().code, ErrorCode::unavailable);
 }
 

@@ -62,7 +62,7 @@ TEST(Proofs, OneCrashOnTheNewVersionHoldsTheUpgradeEvenJustAfterADrain) {
   EXPECT_THAT(cluster.steps_after(1min), ElementsAre("Find out why n1 crashed after the upgrade"));
   EXPECT_THAT(cluster.stop(2).answer_sentence, HasSubstr("n1 has crashed on its new version"));
   EXPECT_EQ(cluster.stop(1).answer, ImpactAnswer::yes) << "it can be rolled back";
-  EXPECT_THAT(cluster.steps_after(16min), ElementsAre("Hold the upgrade of n2 and n3"));
+  EXPECT_THAT(cluster.steps_after(16min), ElementsAre("Pause the upgrade of n2 and n3"));
   EXPECT_THAT(cluster.action().step.text, HasSubstr("n1 has crashed on v22.2.1"));
 }
 
@@ -78,7 +78,7 @@ TEST(Proofs, ARollbackIsNotTurnedAround) {
   Upgraded cluster;
   for (const int node : {1, 2}) cluster.restart(node, true, true);
   cluster.restart(1, true, false);
-  EXPECT_THAT(cluster.steps_after(1min), ElementsAre("Hold the upgrade of n1 and n3"));
+  EXPECT_THAT(cluster.steps_after(1min), ElementsAre("Pause the upgrade of n1 and n3"));
   EXPECT_EQ(cluster.stop(2).answer, ImpactAnswer::yes);
   cluster.restart(2, true, false);
   EXPECT_THAT(cluster.steps_after(1min), IsEmpty());
@@ -103,7 +103,7 @@ TEST(Proofs, AStoreIsLookedForBeforeItsNodeIsDecommissioned) {
   cluster.node(4).address = cluster.node(3).address;
   EXPECT_THAT(steps_of(cluster), ElementsAre("Look for the old store of n3",
                                              "If that store exists, stop n4 and start n3 on it",
-                                             "If that store is lost for good, decommission n3"));
+                                             "If that store is permanently lost, decommission n3"));
   cluster.add("/Table/107", {1, 3, 4});
   EXPECT_THAT(steps_of(cluster), testing::Not(Contains(HasSubstr("stop n4")))) << "it is needed";
 }
@@ -184,7 +184,7 @@ TEST(Proofs, AnEmptyNodeIsKeptWhileAnotherIsDown) {
   cluster.known.absences = {{NodeId{4}, ReasonCode::decommissioning}};
   EXPECT_THAT(steps_of(cluster), ElementsAre("Finish decommissioning n4"));
   cluster.node(2).up = false;
-  EXPECT_THAT(steps_of(cluster), Contains("Leave the decommissioning of n4 open for now"));
+  EXPECT_THAT(steps_of(cluster), Contains("Do not finish decommissioning n4 yet"));
 }
 
 }  // namespace

@@ -58,17 +58,17 @@ TEST(Remedy, ANodeIsNotWaitedForIfItsReturnWouldNotBeEnough) {
 TEST(Remedy, ItSaysWhatHelpsIfANodeStaysDown) {
   auto three = with_range(3, {1, 2, 3});
   three.node(3).up = false;
-  EXPECT_THAT(advice(three, {1}), HasSubstr("If n3 is lost for good, add a node"));
+  EXPECT_THAT(advice(three, {1}), HasSubstr("If n3 is permanently lost, add a node"));
   auto four = with_range(4, {1, 2, 3});
   four.node(3).up = false;
-  EXPECT_THAT(advice(four, {1}), HasSubstr("wait until the replicas are rebuilt"));
+  EXPECT_THAT(advice(four, {1}), HasSubstr("wait for re-replication"));
 }
 
 TEST(Remedy, ANodeThatWasReplacedOrRemovedDoesNotReturn) {
   auto replaced = with_range(4, {1, 2, 3});
   replaced.node(3).up = false;
   replaced.node(4).address = replaced.node(3).address;
-  EXPECT_THAT(advice(replaced, {1}), HasSubstr("these ranges have lost are rebuilt"));
+  EXPECT_THAT(advice(replaced, {1}), HasSubstr("these ranges have been re-replicated"));
   auto removed = with_range(3, {1, 2, 3});
   removed.node(3).up = removed.node(3).is_member = false;
   EXPECT_THAT(advice(removed, {1}), HasSubstr("no node that is up can take one. Add a node"));
@@ -81,7 +81,7 @@ TEST(Remedy, ReplicasAreWaitedForOnlyIfANodeCanTakeThem) {
   two.known.underreplicated = 1;
   EXPECT_TRUE(stop(two, {1}).waiting_is_useless);
   auto three = with_range(3, {1, 2});
-  EXPECT_THAT(advice(three, {1}), HasSubstr("being copied"));
+  EXPECT_THAT(advice(three, {1}), HasSubstr("being re-replicated"));
   three.use(3, 99);
   EXPECT_THAT(advice(three, {1}), HasSubstr("Add a node")) << "n3 is full";
 }
@@ -139,7 +139,7 @@ TEST(Remedy, WhatOnlyTheUserCanChangeIsNotWaitedFor) {
   auto locked_out = with_range(3, {1, 2, 3});
   auto& looks = locked_out.known.looks;
   looks.has_chaosd = looks.chaosd_answers = true;
-  looks.chaosd_error = "chaosd answers 401";
+  looks.chaosd_error = "chaosd returned 401";
   EXPECT_THAT(stop(locked_out, {1}).wait_for, HasSubstr("token for chaosd"));
 }
 

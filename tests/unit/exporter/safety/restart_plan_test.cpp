@@ -130,8 +130,10 @@ TEST(RestartPlan, WithoutEvidenceThereIsNone) {
     EXPECT_TRUE(plan.batches.empty());
     return plan.reason;
   };
-  EXPECT_THAT(reason_if([](LaidOut& c) { c.node(2).renewed_at = {}; }), HasSubstr("n2 is alive"));
-  EXPECT_THAT(reason_if([](LaidOut& c) { c.node(3).in_doubt = true; }), HasSubstr("n3 is alive"));
+  EXPECT_THAT(reason_if([](LaidOut& c) { c.node(2).renewed_at = {}; }),
+              HasSubstr("n2 is live and healthy"));
+  EXPECT_THAT(reason_if([](LaidOut& c) { c.node(3).in_doubt = true; }),
+              HasSubstr("n3 is live and healthy"));
   EXPECT_THAT(reason_if([](LaidOut& c) { c.known.looks.ranges = {}; }), HasSubstr("in time"));
   EXPECT_THAT(reason_if([](LaidOut& c) { c.add("", {9}); }), HasSubstr("unknown nodes"));
   EXPECT_THAT(reason_if([](LaidOut& c) { c.known.verdict.state = VerdictState::unavailable; }),

@@ -125,20 +125,22 @@ TEST(Pages, AreTheMostUrgentAlertsThatThereAre) {
   const auto warning = rule("W", {{"severity", "warning"}});
   const auto info = rule("I", {{"severity", "info"}});
   EXPECT_EQ(pages_among({critical, warning, rule("N")}),
-            "Alerts with the severity Critical count as pages: C.");
+            "Alerts with the severity Critical count as paging alerts: C.");
   EXPECT_THAT(pages_among({rule("E", {{"severity", "error"}}), warning, rule("N")}),
-              HasSubstr("pages: E and N."));
-  EXPECT_THAT(pages_among({warning, info}), HasSubstr("pages: W."));
+              HasSubstr("paging alerts: E and N."));
+  EXPECT_THAT(pages_among({warning, info}), HasSubstr("paging alerts: W."));
   EXPECT_EQ(pages_among({info}), "");
-  EXPECT_THAT(pages_among({critical, warning}, {{"severity", "warning"}}), HasSubstr("pages: W."));
+  EXPECT_THAT(pages_among({critical, warning}, {{"severity", "warning"}}),
+              HasSubstr("paging alerts: W."));
 }
 
 TEST(Pages, LeaveOutAHeartbeatAndNameIt) {
   auto heartbeat = rule("Watchdog", {{"severity", "critical"}});
   heartbeat.query = "vector(1)";
-  EXPECT_EQ(pages_among({heartbeat, rule("N")}),
-            "No rule is critical, so alerts without a severity count as pages: N. Heartbeats, "
-            "which read no metric, are left out: Watchdog.");
+  EXPECT_EQ(
+      pages_among({heartbeat, rule("N")}),
+      "No rule is critical, so alerts without a severity count as paging alerts: N. Heartbeats, "
+      "which read no metric, are left out: Watchdog.");
 }
 
 TEST(PromQl, SelectorsAreToldFromFunctionsLabelsNumbersAndTexts) {

@@ -109,7 +109,7 @@ TEST(LogEvents, TheSameOfSeveralRangesIsOneEvent) {
   EXPECT_EQ(events[0].kind, EventKind::replica_change);
   EXPECT_EQ(events[0].sentence, "2 ranges (r72, r80) get a replica on n3: range under-replicated");
   EXPECT_EQ(events[0].at, from_ms(1'795'423'341'000));
-  EXPECT_EQ(events[1].sentence, "r72 gives up a replica on n4: range under-replicated");
+  EXPECT_EQ(events[1].sentence, "r72 drops a replica on n4: range under-replicated");
   EXPECT_EQ(observe::log_events(part, 2, {}).size(), 1U) << "each entry is reported once";
   EXPECT_TRUE(observe::log_events(part, 3, {}).empty());
 }

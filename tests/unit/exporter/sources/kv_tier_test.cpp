@@ -62,7 +62,7 @@ TEST_F(Tier, ReadsAtRestNeedNoCheckUntilOneFails) {
     clock.advance(seconds{60});
   }
   EXPECT_EQ(checks, 1);
-  inner.error = Error{ErrorCode::timeout, "no answer"};
+  inner.error = Error{ErrorCode::timeout, "no response"};
   expired_at = {"a:1", "b:1"};
   EXPECT_FALSE(read());
   EXPECT_FALSE(read());
@@ -108,13 +108,13 @@ TEST_F(Tier, ARefusedLoginIsAFailureAndNoReasonToBeOff) {
 }
 
 TEST_F(Tier, ThreeFailuresInARowOpenTheBreakerAndItsPauseGrows) {
-  inner.error = Error{ErrorCode::timeout, "no answer"};
+  inner.error = Error{ErrorCode::timeout, "no response"};
   for (int i = 0; i < Breaker::kFailuresMax; ++i) {
     EXPECT_FALSE(read());
     EXPECT_EQ(tier.off(), "") << "it was asked";
   }
   EXPECT_FALSE(read());
-  EXPECT_THAT(tier.off(), HasSubstr("left alone for 15 s after 3 failures in a row"));
+  EXPECT_THAT(tier.off(), HasSubstr("paused for 15 s after 3 failures in a row"));
   EXPECT_EQ(inner.reads, 3);
   clock.advance(Breaker::kPause);
   EXPECT_FALSE(read());

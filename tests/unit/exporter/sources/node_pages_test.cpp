@@ -89,7 +89,7 @@ TEST_F(FetchedPages, ThatAreDamagedGiveNoValuesAndSayWhy) {
   fetch();
   EXPECT_TRUE(pages.latest().empty());
   EXPECT_EQ(why_closed(0),
-            "the answer of " + servers[0]->address() + " is damaged gzip: it ends early");
+            "the response from " + servers[0]->address() + " is damaged gzip: it ends early");
   EXPECT_THAT(why_closed(1), HasSubstr("damaged gzip: incorrect data check"));
   EXPECT_THAT(why_closed(2), HasSubstr("damaged gzip: incorrect header check"));
   EXPECT_THAT(why_closed(3), HasSubstr("encoding that was not asked for"));

@@ -179,7 +179,7 @@ TEST_F(TableChecking, ASilentTableIsAnOutageWhateverTheGaugesSay) {
   EXPECT_NE(can_stop(), ImpactAnswer::yes);
   asked.watch(12s);
   EXPECT_EQ(snapshot().verdict.sentence,
-            "Unavailable: table 100 does not answer through n1, n3 and n5");
+            "Unavailable: table 100 does not respond through n1, n3 and n5");
   auto judged = snapshot();
   judge::Judge{}.see(judged);
   EXPECT_EQ(judged.judgement.headline.title, "table 100 is unavailable");
@@ -188,7 +188,8 @@ TEST_F(TableChecking, ASilentTableIsAnOutageWhateverTheGaugesSay) {
   EXPECT_NE(can_stop(), ImpactAnswer::yes);
   EXPECT_EQ(checks().disagreement, "");
   asked.watch(35s);
-  EXPECT_THAT(checks().disagreement, HasSubstr("table 100 does not answer, although a quorum"));
+  EXPECT_THAT(checks().disagreement,
+              HasSubstr("table 100 does not respond, although replica placement indicates quorum"));
   EXPECT_THAT(cluster.nodes_asked, ElementsAre(1, 3, 5));
   respond_for_first_table({});
   asked.watch(4s);
@@ -204,14 +205,15 @@ TEST_F(TableChecking, AnAnswerDoesNotOverruleAComputedLossOfQuorum) {
   EXPECT_EQ(snapshot().verdict.state, VerdictState::unavailable);
   EXPECT_GT(snapshot().outage.tables_unavailable, 0);
   EXPECT_EQ(checks().tables_silent, 0);
-  EXPECT_THAT(checks().disagreement, HasSubstr("although no quorum is computed"));
+  EXPECT_THAT(checks().disagreement,
+              HasSubstr("although replica placement indicates a loss of quorum"));
 }
 
 TEST_F(TableChecking, AKeyThatHasNeverAnsweredIsUnknown) {
   respond_for_first_table(error_with("22023"));
   asked.watch(40s);
   EXPECT_EQ(first().state, TableState::unknown);
-  EXPECT_EQ(checks().problem, "table 100 has not answered since the checks began (22023)");
+  EXPECT_EQ(checks().problem, "table 100 has not responded since the checks began (22023)");
   EXPECT_EQ(can_stop(), ImpactAnswer::yes);
 }
 
@@ -231,7 +233,7 @@ TEST_F(TableChecking, ATableThatWasNotAskedSinceQuorumWasLostHasNotAnswered) {
   EXPECT_EQ(tables_in(TableState::answers), 0);
   EXPECT_EQ(checks().tables_measured, 11 - tables_in(TableState::unknown));
   EXPECT_EQ(checks().ranges_measured, 11);
-  EXPECT_THAT(checks().sentence, HasSubstr("not been asked since the outage began"));
+  EXPECT_THAT(checks().sentence, HasSubstr("not been checked since the outage began"));
   EXPECT_THAT(metrics::render_cluster(&snapshot(), {}, snapshot().at),
               testing::Not(testing::ContainsRegex("state=.answers.. [1-9]")));
 }
@@ -284,7 +286,7 @@ TEST_F(TableChecking, AnUnknownErrorOfEveryKeyIsARefusalAndSeldomRepeated) {
 TEST_F(TableChecking, GatewaysThatHangSayNothingAboutTables) {
   asked.watch(3s);
   cluster.respond = [](int, const std::string&) {
-    return Response{Error{ErrorCode::timeout, "no answer"}, TableChecker::kDeadline};
+    return Response{Error{ErrorCode::timeout, "no response"}, TableChecker::kDeadline};
   };
   asked.watch(50s);
   EXPECT_EQ(checks().tables_measured, 0);

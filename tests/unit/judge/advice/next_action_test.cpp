@@ -51,7 +51,7 @@ TEST_F(NextActionOf, ACrashIsToStartTheNode) {
   EXPECT_EQ(action().step.title, "Start n2");
   EXPECT_TRUE(action().unplanned);
   EXPECT_EQ(action().since, from_ms(5'000));
-  EXPECT_EQ(action().risk.title, "66 ranges lack a replica");
+  EXPECT_EQ(action().risk.title, "66 ranges are missing a replica");
   EXPECT_THAT(action().risk.text, HasSubstr("No redundancy is left"));
 }
 
@@ -63,7 +63,7 @@ TEST_F(NextActionOf, AnOutageNamesAllNodesAndPromisesNoRebuilding) {
   EXPECT_EQ(action().step.title, "Start n2 and n3");
   EXPECT_EQ(action().since, from_ms(4'000));
   EXPECT_EQ(action().risk.title, "20 ranges have no quorum");
-  EXPECT_EQ(action().outlook.title, "The outage goes on");
+  EXPECT_EQ(action().outlook.title, "The outage continues");
 }
 
 TEST_F(NextActionOf, OurFaultIsToWaitUnlessItIsOverdueOrRangesNeedItsNode) {
@@ -87,7 +87,7 @@ TEST_F(NextActionOf, ATotalOutageBesideAFaultOfClientsHasBothSteps) {
   fault.kind = FaultKind::client_reset;
   fault.state = FaultState::active;
   cluster.verdict.state = VerdictState::unreachable;
-  EXPECT_EQ(action().step.title, "Check whether the nodes run");
+  EXPECT_EQ(action().step.title, "Check whether the nodes are running");
   EXPECT_EQ(action().steps.value().at(1).step.title, "Wait, or heal the fault");
   EXPECT_TRUE(action().unplanned);
 }
@@ -106,9 +106,9 @@ TEST_F(NextActionOf, ADecommissioningHasStalledOnlyIfALaterReadingHasTheSameCoun
 TEST_F(NextActionOf, ASilentTableIsToFindItsRanges) {
   cluster.verdict.state = VerdictState::unavailable;
   cluster.verdict.cannot_serve = true;
-  cluster.verdict.sentence = "bank.cards does not answer";
-  EXPECT_EQ(action().step.title, "Find the ranges that do not serve");
-  EXPECT_THAT(action().step.text, HasSubstr(".cards does not answer"));
+  cluster.verdict.sentence = "bank.cards does not respond";
+  EXPECT_EQ(action().step.title, "Find the ranges that cannot serve requests");
+  EXPECT_THAT(action().step.text, HasSubstr(".cards does not respond"));
   cluster.table_checks.emplace().tables_silent = 1;
   cluster.healing.catch_up.state = CatchUpState::checking;
   EXPECT_EQ(action().code, ActionCode::wait) << "nodes have just returned";

@@ -56,7 +56,7 @@ class Drill : public ::testing::Test {
       meddle(now, rules);
       const bool hangs = now >= hang.first && now < hang.second;
       if (!hangs) view = {second(now), "", scrape_interval, rules, {rules}, delay};
-      view.error = hangs ? "Prometheus does not answer" : "";
+      view.error = hangs ? "Prometheus does not respond" : "";
       script.more["alerts"] = wire::to_json(view);
       beside(now, script);
       script.run(now);
@@ -222,7 +222,7 @@ TEST_F(Drill, APrometheusThatHangsGivesNeitherAPassNorAMiss) {
     EXPECT_EQ(findings().outcome, AlertOutcome::cannot_tell);
     EXPECT_EQ(result_of(kFires).state, State::cannot_tell);
     EXPECT_EQ(result_of(kSilent).state, State::cannot_tell);
-    EXPECT_THAT(result_of(kSilent).sentence, HasSubstr("Prometheus does not answer"));
+    EXPECT_THAT(result_of(kSilent).sentence, HasSubstr("Prometheus does not respond"));
   }
 }
 
@@ -265,20 +265,20 @@ TEST_F(Drill, SilenceWaitsForRulesThatLookIntoThePast) {
 }
 
 TEST_F(Drill, ARuleWithoutSeriesLeavesOpenWhatItCouldHaveDecided) {
-  BlindRules blind{1, 10s, "Shop can see nothing"};
+  BlindRules blind{1, 10s, "Shop has no data"};
   meddle = [&](int, AlertSelection& rules) {
     rules.rules = 2;
     rules.blind = blind;
   };
-  EXPECT_THAT(findings().text, HasSubstr("Shop can see nothing"));
+  EXPECT_THAT(findings().text, HasSubstr("Shop has no data"));
   for (const char* expected : {kFires, kSilent})
-    EXPECT_THAT(result_of(expected).sentence, HasSubstr("cannot tell: Shop can see nothing"));
+    EXPECT_THAT(result_of(expected).sentence, HasSubstr("cannot tell: Shop has no data"));
   blind.needs = 600s;
   EXPECT_EQ(result_of(kSilent).state, State::met);
   EXPECT_EQ(result_of(kFires).state, State::not_met);
   blind.count = 2;
   EXPECT_EQ(result_of(kSilent).state, State::cannot_tell);
-  blind = {1, 0s, "Shop can see nothing"};
+  blind = {1, 0s, "Shop has no data"};
   set_active(7, 35, 0s);
   EXPECT_EQ(result_of(kFires).state, State::met);
   EXPECT_EQ(result_of(kSilent).state, State::not_met);
@@ -286,7 +286,7 @@ TEST_F(Drill, ARuleWithoutSeriesLeavesOpenWhatItCouldHaveDecided) {
 
 TEST_F(Drill, ARuleThatWouldBeLateWithAnySeriesLeavesNothingOpen) {
   for (const int count : {1, 2}) {
-    BlindRules blind{count, 0s, "Shop can see nothing", 20s};
+    BlindRules blind{count, 0s, "Shop has no data", 20s};
     meddle = [&](int, AlertSelection& rules) {
       rules.rules = 2;
       rules.blind = blind;

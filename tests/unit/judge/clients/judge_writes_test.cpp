@@ -46,7 +46,7 @@ TEST_F(RunWithWrites, P99IsMetOnlyWhenTheRunIsOver) {
   const auto end = in_the_end();
   EXPECT_EQ(end.met, true);
   EXPECT_EQ(end.sentence, "p99 of 50 ms in the worst second; expected at most 50 ms");
-  EXPECT_EQ(report::promise_text(end), "The p99 of the probe's writes stays within 50 ms");
+  EXPECT_EQ(report::promise_text(end), "The p99 latency of test writes stays within 50 ms");
 }
 
 TEST_F(RunWithWrites, OneSlowSecondBreaksP99AtOnce) {
@@ -73,9 +73,9 @@ TEST_F(RunWithWrites, TheShareOfFailedWritesIsThatOfTheWholeRun) {
   const auto end = in_the_end();
   EXPECT_EQ(end.met, true);
   EXPECT_THAT(end.sentence,
-              HasSubstr("4 of 900 writes of the probe failed (0.444 %); expected at most 0.5 %"));
+              HasSubstr("4 of 900 test writes failed (0.444 %); expected at most 0.5 %"));
   EXPECT_EQ(end.expected, 1);
-  EXPECT_EQ(report::promise_text(end), "At most 0.5 % of the probe's writes fail");
+  EXPECT_EQ(report::promise_text(end), "At most 0.5 % of test writes fail");
 }
 
 TEST_F(RunWithWrites, TooManyFailedWritesFailTheRun) {
@@ -109,7 +109,7 @@ TEST_F(RunWithWrites, NeitherIsMetWithAGapOrWithoutTheProbe) {
     script.probe = false;
     script.traffic = true;
     begin({{name, 50}});
-    EXPECT_THAT(in_the_end().sentence, HasSubstr("cannot be checked: the probe's writes")) << name;
+    EXPECT_THAT(in_the_end().sentence, HasSubstr("cannot be checked: test writes")) << name;
   }
 }
 

@@ -42,8 +42,8 @@ TEST(HeldHeadline, DoesNotCallTablesAvailableWhileACutIsBeingMade) {
 TEST(HeldHeadline, NamesACutBetweenLiveNodes) {
   Script script;
   script.verdict = "degraded";
-  script.more["connectivity"]["sentence"] = "n1 and n3 cannot see each other";
-  EXPECT_EQ(held_at(script.skip(0), 2).title, "n1 and n3 cannot see each other");
+  script.more["connectivity"]["sentence"] = "n1 and n3 cannot reach each other";
+  EXPECT_EQ(held_at(script.skip(0), 2).title, "n1 and n3 cannot reach each other");
 }
 
 TEST(HeldHeadline, EndsWhenTheNodeHasCaughtUp) {

@@ -125,8 +125,8 @@ TEST(Headline, WhenOnlyTheProbesRangesAreLostItSaysSo) {
   auto script = two_killed({{"probe_table", true}});
   script.nodes[0].errors = 10;
   EXPECT_EQ(last_of(script.run(10)).headline.text,
-            "n2 and n3 are down; the probe's table is affected, but none of yours.");
-  EXPECT_THAT(sentences_of(script), Contains("The probe's writes begin to fail"));
+            "n2 and n3 are down; Faultline's test table is affected, but none of your tables.");
+  EXPECT_THAT(sentences_of(script), Contains("Test writes begin to fail"));
 }
 
 TEST(Headline, WritesThatHangAreALowerBound) {
@@ -183,7 +183,7 @@ TEST(Story, LostWritesAreToldAsTheirTotal) {
   script.run(0).fault("f-1", "pause", 2, 0, 20);
   script.run(1).lost = 5;
   script.run(2).lost = 8;
-  EXPECT_THAT(sentences_of(script.run(3)), Contains(HasSubstr("8 acknowledged writes")));
+  EXPECT_THAT(sentences_of(script.run(3)), Contains(HasSubstr("8 acknowledged test writes")));
 }
 
 TEST(Story, GoodNewsIsDatedAsInTheFiguresAlthoughTheGaugesLagBehind) {
@@ -233,13 +233,12 @@ TEST(Story, LinesAreOnlyAppended) {
     EXPECT_TRUE(std::equal(before.begin(), before.end(), story.begin()));
     before = story;
   }
-  EXPECT_THAT(
-      sentences_of(script),
-      ElementsAre("Kill n2 and n3", "n2 and n3 are down", "9 ranges have no quorum", "Kill n1",
-                  "n1 is down", "59 ranges have no quorum", "The probe's writes begin to fail",
-                  "n1, n2 and n3 start again", "n1, n2 and n3 are back",
-                  "Every range has quorum again", "The probe's writes succeed again",
-                  "No acknowledged write of the probe was lost"));
+  EXPECT_THAT(sentences_of(script),
+              ElementsAre("Kill n2 and n3", "n2 and n3 are down", "9 ranges have no quorum",
+                          "Kill n1", "n1 is down", "59 ranges have no quorum",
+                          "Test writes begin to fail", "n1, n2 and n3 start again",
+                          "n1, n2 and n3 are back", "Every range has quorum again",
+                          "Test writes succeed again", "No acknowledged test write was lost"));
 }
 
 TEST(Story, ANodeThatAnswersAndIsCalledNotLiveOnceMakesNoPeak) {
@@ -280,7 +279,7 @@ TEST(Next, NobodyIsPromisedToEndAFaultWhileChaosdDoesNotAnswer) {
   EXPECT_EQ(last_of(script.run(5)).next.at(0).sentence, "n2 starts again");
   script.more["sources"] = {{{"name", "containers"}, {"ok", false}}};
   EXPECT_EQ(last_of(script.run(12)).next.at(0).sentence,
-            "Cannot tell when the kill of n2 ends: chaosd does not answer");
+            "Cannot tell when the kill of n2 ends: chaosd does not respond");
 }
 
 ClientsOfNode clients_of(Script& script, std::size_t node) {

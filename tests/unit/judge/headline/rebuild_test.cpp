@@ -91,25 +91,26 @@ TEST_F(NodeLeftDead, IsAwaitedThenRebuiltUntilTheClusterHasFullStrength) {
   kill_for(300);
   const auto waiting = at(20);
   EXPECT_EQ(rebuild_at(20).stage, RebuildStage::waiting);
-  EXPECT_EQ(rebuild_at(20).outlook, "then it rebuilds 40 copies");
-  EXPECT_EQ(waiting.headline.text, "40 ranges lack a copy. Do not stop another node.");
+  EXPECT_EQ(rebuild_at(20).outlook, "then it re-replicates 40 replicas");
+  EXPECT_EQ(waiting.headline.text, "40 ranges are missing a replica. Do not stop another node.");
   EXPECT_EQ(waiting.next.at(0).sentence, "Re-replication of n2 expected");
   EXPECT_EQ(waiting.next.at(1).sentence, "n2 will be declared dead");
   declare_dead();
   script.run(47);
   set_counts(10);
-  EXPECT_EQ(at(55).headline.title, "The cluster is rebuilding the copies of n2");
+  EXPECT_EQ(at(55).headline.title, "The cluster is re-replicating the data of n2");
   set_counts(40);
   EXPECT_EQ(rebuild_at(56).evidence, "") << "the probe has not read its writes back yet";
   const auto done = at(60);
-  EXPECT_EQ(done.headline.title, "Full strength again, without n2");
+  EXPECT_EQ(done.headline.title, "Fully replicated again, without n2");
   EXPECT_EQ(done.headline.tone, Tone::none);
   EXPECT_EQ(done.headline.text,
             "The cluster can lose another node. 0 of 1,650 acknowledged writes were lost.");
   EXPECT_EQ(rebuild_at(60).outlook, "done in 11 s");
-  EXPECT_THAT(story_at(60), IsSupersetOf({"n2 is declared dead", "The first copy is rebuilt",
-                                          "All 40 copies are rebuilt",
-                                          "0 of 1,650 acknowledged writes were lost"}));
+  EXPECT_THAT(story_at(60),
+              IsSupersetOf({"n2 is declared dead", "The first replica is re-replicated",
+                            "All 40 replicas are re-replicated",
+                            "0 of 1,650 acknowledged writes were lost"}));
 }
 
 TEST_F(NodeLeftDead, IsNotDeclaredDeadByAnEarlyCopy) {
@@ -117,7 +118,7 @@ TEST_F(NodeLeftDead, IsNotDeclaredDeadByAnEarlyCopy) {
   script.run(35);
   set_counts(3);
   EXPECT_EQ(rebuild_at(38).stage, RebuildStage::waiting);
-  EXPECT_EQ(rebuild_at(38).outlook, "3 of 40 copies rebuilt already");
+  EXPECT_EQ(rebuild_at(38).outlook, "3 of 40 replicas already re-replicated");
   EXPECT_THAT(story_at(38), ::testing::Not(::testing::Contains("n2 is declared dead")));
 }
 
@@ -137,7 +138,7 @@ TEST_F(NodeLeftDead, HasNoCountdownAfterItsFirstCopyAndEachNodeHasItsOwn) {
   EXPECT_THAT(next, ::testing::ElementsAre(Pair(Script::at(45), "n2 will be declared dead"),
                                            Pair(Script::at(58), "Re-replication of n4 expected"),
                                            Pair(Script::at(70), "n4 will be declared dead")));
-  EXPECT_EQ(at(30).headline.title, "The cluster is rebuilding the copies of n2");
+  EXPECT_EQ(at(30).headline.title, "The cluster is re-replicating the data of n2");
 }
 
 TEST_F(NodeLeftDead, IsNotExpectedToDieIfItsFaultEndsEarlier) {
@@ -150,27 +151,29 @@ TEST_F(NodeLeftDead, IsFollowedWithoutAFaultOfOurs) {
   EXPECT_TRUE(rebuild_at(15).stays_down);
   declare_dead();
   set_counts(40);
-  EXPECT_THAT(story_at(50), IsSupersetOf({"n2 is declared dead", "All 40 copies are rebuilt"}));
+  EXPECT_THAT(story_at(50),
+              IsSupersetOf({"n2 is declared dead", "All 40 replicas are re-replicated"}));
 }
 
 TEST_F(NodeLeftDead, SaysFromTheStartThatNoNodeIsFree) {
   kill_for(300);
   set_counts(0, 40);
   EXPECT_EQ(rebuild_at(10).stage, RebuildStage::nowhere);
-  EXPECT_THAT(at(10).headline.text, HasSubstr("Bring n2 back: no other node is free"));
-  EXPECT_THAT(rebuild_at(10).advice, HasSubstr("To rebuild them, add a node."));
+  EXPECT_THAT(at(10).headline.text,
+              HasSubstr("Bring n2 back: no other node can take its replicas"));
+  EXPECT_THAT(rebuild_at(10).advice, HasSubstr("To re-replicate them, add a node."));
   declare_dead();
-  EXPECT_EQ(at(50).headline.title, "n2 is dead, and there is nowhere to rebuild");
-  EXPECT_THAT(story_at(50), Contains("No node is free for the copies"));
+  EXPECT_EQ(at(50).headline.title, "n2 is dead, and re-replication needs another node");
+  EXPECT_THAT(story_at(50), Contains("No node can take the replicas"));
 }
 
 TEST_F(NodeLeftDead, PromisesOnlyTheCopiesThatHaveAFreeNode) {
   kill_for(300);
   set_counts(0, 30);
-  EXPECT_EQ(rebuild_at(10).outlook, "then it rebuilds 10 of 40 copies");
+  EXPECT_EQ(rebuild_at(10).outlook, "then it re-replicates 10 of 40 replicas");
   declare_dead();
   set_counts(10, 30);
-  EXPECT_EQ(at(50).headline.title, "10 copies are rebuilt; 30 need another node");
+  EXPECT_EQ(at(50).headline.title, "10 replicas are re-replicated; 30 need another node");
 }
 
 TEST_F(NodeLeftDead, IsNotCalledRebuiltOnTheWordOfGaugesAlone) {
@@ -188,8 +191,8 @@ TEST_F(NodeLeftDead, TellsHowFarItGotWhenTheNodeReturnsHalfway) {
   bring_back(55);
   EXPECT_EQ(rebuild_at(57).stage, RebuildStage::returned);
   EXPECT_THAT(story_at(60),
-              Contains("The rebuilding ends after 15 of 40 copies, because n2 is back"));
-  EXPECT_THAT(report_at(90).summary, HasSubstr("the cluster rebuilt 15 of its 40 copies"));
+              Contains("Re-replication stops after 15 of 40 replicas, because n2 is back"));
+  EXPECT_THAT(report_at(90).summary, HasSubstr("the cluster re-replicated 15 of its 40 replicas"));
 }
 
 TEST_F(NodeLeftDead, MeetsItsExpectationWhenAllCopiesAreRebuiltInTime) {
@@ -201,7 +204,7 @@ TEST_F(NodeLeftDead, MeetsItsExpectationWhenAllCopiesAreRebuiltInTime) {
   const auto report = report_at(100);
   EXPECT_EQ(report.result, RunResult::passed);
   EXPECT_EQ(report.expectations.at(0).actual, 70);
-  EXPECT_THAT(report.summary, HasSubstr("had rebuilt its 40 copies on other nodes"));
+  EXPECT_THAT(report.summary, HasSubstr("had re-replicated its 40 replicas to other nodes"));
 }
 
 TEST_F(NodeLeftDead, BreaksItsExpectationAsSoonAsTheLimitHasPassed) {
@@ -240,7 +243,7 @@ TEST(SlowLink, HasItsDelayAndItsEffectInTheStory) {
   const auto story = judgement.incident.value_or(IncidentView{}).story;
   ASSERT_EQ(story.size(), 2U);
   EXPECT_EQ(story.front().sentence, "Latency on n2 and n3: 100 ms");
-  EXPECT_EQ(story.back().sentence, "The p99 of the probe's writes rises from 3.0 ms to 195 ms");
+  EXPECT_EQ(story.back().sentence, "The p99 latency of test writes rises from 3.0 ms to 195 ms");
   EXPECT_THAT(judgement.headline.title, HasSubstr("(100 ms)"));
 }
 

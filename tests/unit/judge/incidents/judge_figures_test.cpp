@@ -111,7 +111,7 @@ TEST_F(RegionCutOff, AfterTheEndTheMajorityGoesOnAndTheOthersMustBeSeenToWork) {
   EXPECT_EQ(ended.partition, std::nullopt);
   EXPECT_EQ(ended.headline.title, "Recovering");
   EXPECT_THAT(ended.headline.text,
-              ::testing::StartsWith("Region us is rejoining. The majority goes on."));
+              ::testing::StartsWith("Region us is rejoining. The majority side keeps serving."));
   EXPECT_EQ(ended.tables_with_quorum, Availability::one_side);
   EXPECT_EQ(ended.writes.value().at(0).with_quorum, WriteOutcome::commits);
   EXPECT_EQ(ended.all_clients, (AllClientsNow{0.4, "all in region us"}));

@@ -74,7 +74,7 @@ TEST_F(QuietRun, CannotTellIfAnIsolatedNodeShowsNothingWhileAnotherDoes) {
   const auto report = ended_at(15);
   EXPECT_EQ(report.result, RunResult::cannot_tell);
   EXPECT_THAT(report.summary,
-              HasSubstr("The isolation of n2 had no effect that the database showed"));
+              HasSubstr("The isolation of n2 had no effect that was visible in the database"));
 }
 
 TEST_F(QuietRun, PassesIfAFaultOfClientsHasHitOneOnAnyNode) {
@@ -166,7 +166,7 @@ TEST_F(QuietRun, FailsIfWritesAreLostWhileItWaitsForItsFirstFault) {
   begin("net.latency", 2, 90, 0);
   const auto report = ended_at(93);
   EXPECT_EQ(report.result, RunResult::failed);
-  EXPECT_THAT(report.summary, HasSubstr("698 acknowledged writes of the probe were lost"));
+  EXPECT_THAT(report.summary, HasSubstr("698 acknowledged test writes were lost"));
 }
 
 TEST_F(QuietRun, FailsIfRangesLoseQuorumMeanwhile) {

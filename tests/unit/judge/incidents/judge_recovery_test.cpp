@@ -85,12 +85,12 @@ TEST_F(LoseOneNode, OtherTimesAgreeWithThePhasesOrSayHowTheyDiffer) {
   writes_fail(1, 7);
   const auto text = report::to_markdown(recover());
   for (const char* part :
-       {"for 5 s in all", "Clients back: +7 s", "+7 s | The probe's writes succeed again",
-        "4 s after a fault, and in full at +7 s",
+       {"for 5 s in all", "Clients back: +7 s", "+7 s | Test writes succeed again",
+        "4 s after a fault, and fully recovered at +7 s",
         "ended (at +60 s, when every node was trusted again)"}) {
     EXPECT_THAT(text, HasSubstr(part));
   }
-  EXPECT_THAT(text, Not(HasSubstr("to all replicas")));
+  EXPECT_THAT(text, Not(HasSubstr("until fully replicated")));
 }
 
 TEST_F(LoseOneNode, OneBadSecondLaterIsNamedAndDoesNotUndoTheRecovery) {
@@ -106,14 +106,15 @@ TEST_F(LoseOneNode, GoodNewsThatIsToldAfterALaterLineKeepsItsTime) {
   kill();
   script.run(6).fault("f-2", "net.latency", 3, 6, 20);
   EXPECT_EQ(make_report(script.run(10).text)->story.back().sentence,
-            "The probe's writes succeed again (since +4 s)");
+            "Test writes succeed again (since +4 s)");
 }
 
 TEST_F(LoseOneNode, MissingReplicasAreToldAgainWhenAnotherNodeIsGone) {
   kill();
   set_down(script.run(10), 1, true);
   script.underreplicated = 55;
-  EXPECT_EQ(make_report(script.run(11).text)->story.back().sentence, "55 ranges miss a replica");
+  EXPECT_EQ(make_report(script.run(11).text)->story.back().sentence,
+            "55 ranges are missing a replica");
 }
 
 TEST_F(LoseOneNode, OneBadSecondLongAfterAHarmlessFaultIsNoRecovery) {

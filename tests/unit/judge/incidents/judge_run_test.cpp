@@ -45,11 +45,11 @@ class RunOfOnePause : public ::testing::Test {
 TEST_F(RunOfOnePause, PassesWhenAllWasSeenAndNotBefore) {
   EXPECT_THAT(states(until(20)), ElementsAre(kOpen, kOpen, kOpen, kOpen));
   end();
-  EXPECT_EQ(until(30).reason, "reading back the probe's writes");
+  EXPECT_EQ(until(30).reason, "verifying the test writes");
   EXPECT_EQ(until(30).result, RunResult::open);
   const auto report = until(31);
   EXPECT_EQ(report.result, RunResult::passed);
-  EXPECT_THAT(report.summary, HasSubstr("None of 1,800 acknowledged writes of the probe was lost"));
+  EXPECT_THAT(report.summary, HasSubstr("None of 1,800 acknowledged test writes was lost"));
 }
 
 TEST_F(RunOfOnePause, TheLiveNumbersAreThoseOfTheReport) {
@@ -76,7 +76,7 @@ TEST_F(RunOfOnePause, AnExporterThatWasKilledSaysWhichSecondsAreMissing) {
   EXPECT_EQ(report.result, RunResult::cannot_tell);
   EXPECT_THAT(states(report), ElementsAre(kUnsure, kUnsure, kUnsure, kUnsure));
   EXPECT_EQ(report.unseen.at(0).sentence,
-            "nothing was seen from +1 s to +22 s: the exporter was restarted");
+            "nothing was observed from +1 s to +22 s: the exporter was restarted");
   EXPECT_EQ(report.times.clients_back, std::nullopt);
 }
 

@@ -89,12 +89,13 @@ TEST_F(FiveNodes, ASideStaysWhenTheMajorityHasRebuiltAllItsReplicas) {
 
 TEST_F(FiveNodes, TheMajorityGoesOnAndTheMinorityRefuses) {
   cut_off_us();
-  EXPECT_EQ(partition_at(1).sentence, "Region eu is the majority. Region us is cut off.");
+  EXPECT_EQ(partition_at(1).sentence, "Region eu is on the majority side. Region us is isolated.");
   const auto partition = partition_at(11);
   EXPECT_EQ(partition.sentence,
-            "Region eu is the majority and goes on. Region us is cut off and refuses instead of "
-            "answering with old data.");
-  EXPECT_EQ(at(11).judgement.headline.title, "Region us is cut off: only region eu can write");
+            "Region eu is on the majority side and keeps serving. Region us is isolated and "
+            "rejects requests instead of "
+            "returning stale data.");
+  EXPECT_EQ(at(11).judgement.headline.title, "Region us is isolated: only region eu can write");
   EXPECT_EQ(partition.evidence, "0 of 30 reads were stale");
   ASSERT_EQ(partition.sides.size(), 2U);
   EXPECT_EQ(partition.sides[0].writes_succeeded, 300);
@@ -106,7 +107,7 @@ TEST_F(FiveNodes, TheMajorityGoesOnAndTheMinorityRefuses) {
   heal(11);
   EXPECT_EQ(at(12).judgement.partition, std::nullopt);
   EXPECT_THAT(at(40).judgement.incident.value().summary,
-              ::testing::HasSubstr("200 of 200 writes of the probe through region us failed"));
+              ::testing::HasSubstr("200 of 200 test writes through region us failed"));
 }
 
 TEST_F(FiveNodes, AWriteCommitsOnlyThroughTheMajorityAndOnlyOnceTheOthersAreGivenUp) {
@@ -168,8 +169,8 @@ TEST_F(FiveNodes, TheStorySaysThroughWhichSideWritesSucceedAgain) {
   std::vector<std::string> said;
   const auto snapshot = at(20);
   for (const auto& line : snapshot.judgement.incident.value().story) said.push_back(line.sentence);
-  EXPECT_THAT(
-      said, ::testing::Contains("The probe's writes succeed again through region eu (since +3 s)"));
+  EXPECT_THAT(said,
+              ::testing::Contains("Test writes succeed again through region eu (since +3 s)"));
 }
 
 TEST_F(FiveNodes, TitleSummaryStoryAndPhasesCountTheSideThatIsCutOff) {
@@ -180,13 +181,13 @@ TEST_F(FiveNodes, TitleSummaryStoryAndPhasesCountTheSideThatIsCutOff) {
   script.nodes[0].errors = 0;
   for (const std::size_t i : {3U, 4U}) script.nodes[i].more["process"] = {{"ready", false}};
   const auto made = report_of_run();
-  EXPECT_EQ(made.title, "Partitioning region us stopped 40 % of the probe's writes for 30 s");
+  EXPECT_EQ(made.title, "Partitioning region us stopped 40 % of test writes for 30 s");
   EXPECT_THAT(made.summary, ::testing::HasSubstr("for 30 s in region us, 5 s in region eu."));
   EXPECT_EQ(made.phases.value().at(1).text, "+30 s in region us");
   const auto text = report::to_markdown(made);
-  for (const char* part : {"**40 %** of the probe's", "**30 s** of failed writes",
-                           "+5 s | The probe's writes succeed again through region eu",
-                           "+30 s | The probe's writes succeed again through every node"}) {
+  for (const char* part : {"**40 %** of test writes", "**30 s** of failed test writes",
+                           "+5 s | Test writes succeed again through region eu",
+                           "+30 s | Test writes succeed again through every node"}) {
     EXPECT_THAT(text, ::testing::HasSubstr(part));
   }
 }
@@ -204,9 +205,9 @@ TEST_F(FiveNodes, FaultsOfOneOrderAreOneLineEvenIfTheyArriveApart) {
 TEST_F(FiveNodes, ASideThatAnswersReadsIsNotSaidToRefuse) {
   cut_off_us();
   answers[4] = true;
-  EXPECT_THAT(partition_at(5).sentence, HasSubstr("us is cut off, and no write succeeds there."));
+  EXPECT_THAT(partition_at(5).sentence, HasSubstr("us is isolated, and no write succeeds there."));
   stale = 1;
-  EXPECT_THAT(partition_at(6).sentence, HasSubstr("us is cut off and has answered with old data"));
+  EXPECT_THAT(partition_at(6).sentence, HasSubstr("us is isolated and has returned stale data"));
 }
 
 TEST_F(FiveNodes, ACutBetweenTwoNodesHasNoSides) {
@@ -229,7 +230,7 @@ TEST_F(FiveNodes, CutsThatNoFaultMadeCountWhenTheyHaveLasted) {
         {{"nodes", {node, 5}}, {"since_ms", Script::at(0)}});
   }
   EXPECT_EQ(at(9).judgement.partition, std::nullopt);
-  EXPECT_THAT(partition_at(10).sentence, HasSubstr("n5 is cut off"));
+  EXPECT_THAT(partition_at(10).sentence, HasSubstr("n5 is isolated"));
 }
 
 TEST_F(FiveNodes, NoStaleReadIsMetWithTheNumberThatWasChecked) {

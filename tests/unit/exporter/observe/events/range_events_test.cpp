@@ -26,14 +26,14 @@ struct RangeEvents : testing::Test {
 
 TEST_F(RangeEvents, TellThatQuorumIsLostAndBackAndNothingInBetween) {
   EXPECT_THAT(look(0, 0), IsEmpty());
-  EXPECT_THAT(look(0, 30), ElementsAre("30 ranges miss a replica"));
+  EXPECT_THAT(look(0, 30), ElementsAre("30 ranges are missing a replica"));
   EXPECT_THAT(look(0, 0, false), IsEmpty()) << "not known is not whole";
   EXPECT_THAT(look(4, 50), ElementsAre("4 ranges lose quorum: their writes fail"));
   EXPECT_EQ(events[0].severity, Severity::critical);
   EXPECT_THAT(look(5, 50), ElementsAre("1 more range loses quorum: its writes fail"));
   EXPECT_THAT(look(2, 40), IsEmpty());
   EXPECT_THAT(look(0, 30), ElementsAre("All ranges have quorum again"));
-  EXPECT_THAT(look(0, 0), ElementsAre("All ranges have all replicas again"));
+  EXPECT_THAT(look(0, 0), ElementsAre("All ranges are fully replicated again"));
 }
 
 TEST_F(RangeEvents, TheFirstSnapshotIsNoChange) { EXPECT_THAT(look(4, 50), IsEmpty()); }

@@ -31,8 +31,9 @@ TEST_P(CatchUpAfter, NoYesNoPlanAndNotHealedUntilTheLastSnapshotHasArrived) {
   const auto answer = cluster.stop(3);
   EXPECT_EQ(answer.answer, ImpactAnswer::cannot_tell);
   EXPECT_EQ(answer.reasons.front().code, ReasonCode::catching_up);
-  EXPECT_THAT(answer.answer_sentence,
-              HasSubstr("n2 is still catching up: 9 replicas wait for a snapshot and 740,000"));
+  EXPECT_THAT(
+      answer.answer_sentence,
+      HasSubstr("n2 is still catching up: 9 replicas are waiting for a snapshot and 740,000"));
   EXPECT_EQ(cluster.snapshot().healing.state, HealingState::waiting);
   EXPECT_EQ(cluster.snapshot().verdict.can_lose_nodes, 0);
   EXPECT_EQ(cluster.stop(2).answer, ImpactAnswer::yes) << "no range relies on it";
@@ -44,7 +45,7 @@ TEST_P(CatchUpAfter, NoYesNoPlanAndNotHealedUntilTheLastSnapshotHasArrived) {
   cluster.leader_shows(1, 0);  // A new leader does not know how far behind a follower is.
   cluster.watch(15s);
   EXPECT_THAT(cluster.stop(3).answer_sentence,
-              HasSubstr("1 replica waits for a snapshot (down from 9)"));
+              HasSubstr("1 replica is waiting for a snapshot (down from 9)"));
   cluster.leader_shows(0, 90);
   cluster.watch(1s);
   EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
@@ -67,7 +68,7 @@ TEST(CatchUpAtAFirstLook, AnySignOfAnAbsenceWaitsForGaugesThatWereCountedSince) 
     cluster.read();
     const auto early = cluster.stop(3);
     EXPECT_EQ(early.answer, ImpactAnswer::cannot_tell);
-    EXPECT_THAT(early.answer_sentence, HasSubstr("has just begun to watch"));
+    EXPECT_THAT(early.answer_sentence, HasSubstr("has just started"));
     cluster.watch(3s);
     EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
   }
@@ -98,7 +99,7 @@ TEST(CatchingUp, LoadAndRebalancingGetAYes) {
   cluster.watch(11s);
   EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
   EXPECT_EQ(cluster.snapshot().verdict.state, VerdictState::available);
-  EXPECT_THAT(cluster.stop(3).note, HasSubstr("2 pending snapshots for rebalancing"));
+  EXPECT_THAT(cluster.stop(3).note, HasSubstr("2 pending snapshots as rebalancing"));
 }
 
 TEST(CatchingUp, WithoutGaugesAYesWaitsAMinuteAndSaysWhatItRestsOn) {
@@ -198,12 +199,12 @@ TEST(CatchingUp, TimeExcusesNoFollowerThatDoesNotReplicate) {
     const char* words;
   };
   for (const auto& sign :
-       {Sign{1, "raft.flows.state_snapshot", "1", "1 replica waits for a snapshot"},
-        Sign{2, "range.snapshots.recv-in-progress", "1", "1 replica waits for a snapshot"},
-        Sign{2, "range.snapshots.recv-queue", "1", "1 replica waits for a snapshot"},
-        Sign{1, "raft.flows.state_probe", "5", "5 replicas take no writes"},
-        Sign{1, "admission.raft.paused_replicas", "1", "1 replica takes no writes"},
-        Sign{1, "kvflowcontrol.send_queue.bytes", "2e+07", "flow control holds writes back"},
+       {Sign{1, "raft.flows.state_snapshot", "1", "1 replica is waiting for a snapshot"},
+        Sign{2, "range.snapshots.recv-in-progress", "1", "1 replica is waiting for a snapshot"},
+        Sign{2, "range.snapshots.recv-queue", "1", "1 replica is waiting for a snapshot"},
+        Sign{1, "raft.flows.state_probe", "5", "5 replicas are not accepting writes"},
+        Sign{1, "admission.raft.paused_replicas", "1", "1 replica is not accepting writes"},
+        Sign{1, "kvflowcontrol.send_queue.bytes", "2e+07", "flow control is delaying writes"},
         Sign{2, "admission.io.overload", "1.2", "the storage of n2 is overloaded"}}) {
     LoadedCluster cluster;
     cluster.restart_n2();
@@ -255,8 +256,8 @@ TEST(CatchingUp, TheOperatorsLimitEndsEachWaitAndTheYesNamesIt) {
     EXPECT_EQ(cluster.wait(3min), 122s);
     const auto answer = cluster.stop(3);
     EXPECT_EQ(answer.answer, ImpactAnswer::yes);
-    EXPECT_THAT(answer.note, HasSubstr("rests on --catch-up.limit"));
-    EXPECT_THAT(answer.note, HasSubstr("1 replica waits for a snapshot"));
+    EXPECT_THAT(answer.note, HasSubstr("relies on --catch-up.limit"));
+    EXPECT_THAT(answer.note, HasSubstr("1 replica is waiting for a snapshot"));
     EXPECT_EQ(cluster.snapshot().verdict.state, VerdictState::degraded);
   }
 }
@@ -273,7 +274,7 @@ TEST(CatchingUp, WritesThatGetStuckAfterTheOperatorsLimitAreWaitedForAnew) {
   cluster.wait(1min);
   EXPECT_NE(cluster.stop(3).answer, ImpactAnswer::yes);
   cluster.wait(2min);
-  EXPECT_THAT(cluster.stop(3).note, HasSubstr("rests on --catch-up.limit"));
+  EXPECT_THAT(cluster.stop(3).note, HasSubstr("relies on --catch-up.limit"));
 }
 
 TEST(CatchingUp, WritesMayStallWhenANodeIsLostWhileAnotherIsBehind) {
@@ -337,7 +338,7 @@ TEST(CatchingUp, AReleaseIsNotAskedForGaugesThatCameLater) {
     if (is_current) cluster.run_current_release("");
     cluster.restart_n2();
     EXPECT_LE(cluster.wait(1min), 12s);
-    EXPECT_EQ(cluster.stop(3).note, "Stop no other node until n3 is back");
+    EXPECT_EQ(cluster.stop(3).note, "Do not stop another node until n3 is back");
   }
 }
 

@@ -55,10 +55,11 @@ TEST_F(Trouble, EachGaugeOfANodePreventsAYesAtOnceAndReachesTheHeadlineLater) {
     const char* value;
     const char* words;
   };
-  for (const auto& sign : {Sign{"admission.io.overload", "1.2", "the storage of n2 is overloaded"},
-                           Sign{"clock-offset.meannanos", "-3e+08", "the clock of n2 is far off"},
-                           Sign{"sys.fd.open", "990", "n2 can open hardly any more files"},
-                           Sign{"requests.slow.lease", "4", "requests on n2 wait for a lease"}}) {
+  for (const auto& sign :
+       {Sign{"admission.io.overload", "1.2", "the storage of n2 is overloaded"},
+        Sign{"clock-offset.meannanos", "-3e+08", "the clock of n2 is far off"},
+        Sign{"sys.fd.open", "990", "n2 is close to the open file limit"},
+        Sign{"requests.slow.lease", "4", "requests on n2 are waiting for a lease"}}) {
     cluster.show([&](auto node, Vars& vars) {
       vars.files_max = 1000;
       if (node == 2) add_gauge(vars, sign.gauge, {}, sign.value);
@@ -131,7 +132,7 @@ TEST_F(Trouble, ADiskThatIsAlmostFullPreventsAYesUntilTheOperatorsLimit) {
   };
   EXPECT_THAT(cluster.stop(3).answer_sentence, HasSubstr("a disk of n2 is almost full"));
   watch(2min);
-  EXPECT_THAT(cluster.stop(3).note, HasSubstr("rests on --catch-up.limit"));
+  EXPECT_THAT(cluster.stop(3).note, HasSubstr("relies on --catch-up.limit"));
 }
 
 TEST_F(Trouble, WritesThatAreHeldBackFromAFollowerPreventAYes) {
@@ -139,7 +140,7 @@ TEST_F(Trouble, WritesThatAreHeldBackFromAFollowerPreventAYes) {
     if (node == 1) vars.bytes_held_back = std::int64_t{3} << 30U;
   });
   watch(30s);
-  EXPECT_THAT(cluster.stop(3).answer_sentence, HasSubstr("flow control holds writes back"));
+  EXPECT_THAT(cluster.stop(3).answer_sentence, HasSubstr("flow control is delaying writes"));
   EXPECT_NE(headline().code, HeadlineCode::all_well);
 }
 
@@ -170,7 +171,7 @@ TEST_F(Trouble, ShortQueuesThatKeepGrowingPreventAYes) {
     vars.bytes_held_back = (cluster.second() - from) * 250'000;
   });
   watch(40s);
-  EXPECT_THAT(cluster.stop(3).answer_sentence, HasSubstr("flow control holds writes back"));
+  EXPECT_THAT(cluster.stop(3).answer_sentence, HasSubstr("flow control is delaying writes"));
 }
 
 TEST_F(Trouble, RangesThatANodeCountsTwiceWhileItCatchesUpLackNoLeader) {

@@ -21,11 +21,11 @@ TEST(TrippedBreaker, ALevelCountGetsAYesThatNamesItAndDelaysOnlyTheRestartOfItsN
   LoadedCluster cluster;
   cluster.trip_n3();
   cluster.wait(1min);
-  EXPECT_THAT(cluster.stop(2).wait_for, HasSubstr("has stayed level for 2 minutes"));
+  EXPECT_THAT(cluster.stop(2).wait_for, HasSubstr("has not changed for 2 minutes"));
   EXPECT_LE(cluster.wait(5min), 62s);
   EXPECT_EQ(cluster.snapshot().verdict.state, VerdictState::available);
-  EXPECT_THAT(cluster.stop(2).note, HasSubstr("1 tripped circuit breaker on n3 for a leftover"));
-  EXPECT_THAT(restart_plan(cluster.toy.basis, {}, 1, cluster.toy.now).note, HasSubstr("leftover"));
+  EXPECT_THAT(cluster.stop(2).note, HasSubstr("1 tripped circuit breaker on n3 as stale"));
+  EXPECT_THAT(restart_plan(cluster.toy.basis, {}, 1, cluster.toy.now).note, HasSubstr("as stale"));
 
   cluster.restart_n2();
   EXPECT_LE(cluster.wait(1min), 12s);

@@ -83,7 +83,7 @@ TEST(Healing, WaitsUntilTheNodeCountsAsDeadAndThenCopies) {
   EXPECT_EQ(healing.state, HealingState::waiting);
   EXPECT_EQ(healing.ranges, snapshot.ranges_underreplicated);
   EXPECT_THAT(healing.sentence,
-              MatchesRegex("n2 counts as dead in 4:[0-9]+, then 30 ranges are copied"));
+              MatchesRegex("n2 is declared dead in 4:[0-9]+, then 30 ranges are re-replicated"));
   EXPECT_GT(healing.done_at, cluster.now + seconds{280});
   EXPECT_LT(healing.done_at, cluster.now + seconds{400});
 }
@@ -103,10 +103,10 @@ TEST(Healing, AFaultThatEndsBeforeBringsTheNodeBack) {
   ended.ended_at = cluster.now;
   EXPECT_EQ(with_fault(cluster, ended).sentence, "n2 is starting");
   const auto late = with_fault(cluster, fault_on_second(cluster, seconds{3600}));
-  EXPECT_THAT(late.sentence, StartsWith("n2 counts as dead"));
+  EXPECT_THAT(late.sentence, StartsWith("n2 is declared dead"));
   auto overdue = fault_on_second(cluster, seconds{60});
   overdue.state = FaultState::revert_failed;
-  EXPECT_THAT(with_fault(cluster, overdue).sentence, StartsWith("n2 counts as dead"));
+  EXPECT_THAT(with_fault(cluster, overdue).sentence, StartsWith("n2 is declared dead"));
 }
 
 TEST(Healing, TheEndOfAFaultIsShownEvenIfChaosdsClockWasSetBack) {
@@ -128,7 +128,7 @@ TEST(Healing, WithoutASpareNodeItIsBlockedUntilTheNodeReturns) {
   cluster.set(2, State::killed);
   const auto& healing = cluster.watch(seconds{20}).healing;
   EXPECT_EQ(healing.state, HealingState::blocked);
-  EXPECT_EQ(healing.sentence, "30 ranges wait for n2: no other node is free");
+  EXPECT_EQ(healing.sentence, "30 ranges wait for n2: no other node can take the replicas");
   EXPECT_EQ(healing.done_at, std::nullopt);
   EXPECT_EQ(with_fault(cluster, fault_on_second(cluster, seconds{60})).state,
             HealingState::waiting);
@@ -186,7 +186,7 @@ struct Copying : testing::Test {
 TEST_F(Copying, IsForecastFromItsOwnSpeed) {
   const auto began = look(20, dead_at, dead_at - seconds{5});
   EXPECT_EQ(began.state, HealingState::copying);
-  EXPECT_EQ(began.sentence, "20 ranges are being copied, about 0:11 left")
+  EXPECT_EQ(began.sentence, "20 ranges are being re-replicated, about 0:11 left")
       << "a pass of 20 s, from 9 s ago";
   const auto later = look(15, dead_at + seconds{30}, dead_at + seconds{30});
   EXPECT_EQ(later.done_at, dead_at + seconds{120}) << "five in 30 s";
@@ -201,7 +201,7 @@ TEST_F(Copying, ThatDoesNotGoOnIsBlockedByAZoneConfiguration) {
   EXPECT_EQ(look(1, dead_at + seconds{10}, dead_at + seconds{10}).state, HealingState::copying);
   const auto stalled = look(1, dead_at + seconds{101}, dead_at + seconds{100});
   EXPECT_EQ(stalled.state, HealingState::blocked);
-  EXPECT_EQ(stalled.sentence, "r26 waits: no free node that its zone configuration allows");
+  EXPECT_EQ(stalled.sentence, "r26 waits: the zone configuration allows no other node");
 }
 
 TEST_F(Copying, TakesOnePassOfTheScannerAndIsNotBlockedBeforeTwo) {
@@ -219,8 +219,9 @@ TEST_F(Copying, IsUnknownWhileTheNumbersDoNotAgree) {
   snapshot.verdict.computed.reason = "the range descriptors were never read";
   const auto healing = forecast_healing(snapshot, {}, pace);
   EXPECT_EQ(healing.state, HealingState::unknown);
-  EXPECT_EQ(healing.sentence,
-            "It is not known which ranges miss a replica: the range descriptors were never read");
+  EXPECT_EQ(
+      healing.sentence,
+      "It is not known which ranges are under-replicated: the range descriptors were never read");
 }
 
 }  // namespace

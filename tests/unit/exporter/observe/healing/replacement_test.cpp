@@ -211,10 +211,11 @@ TEST_F(ReplacementTest, FindsNoFreeNodeForTheSystemRangesAmongFiveNodes) {
   basis.time_until_store_dead = seconds{45};
   const auto impact = questions::with_rebuild_forecast(asked, basis);
   EXPECT_EQ(impact.without_free_node, 1);
-  EXPECT_EQ(impact.rebuild,
-            "If n2 stays down for 45 s, the cluster declares it dead and rebuilds 1 of its 2 "
-            "copies on other nodes. 1 copy of system ranges has no free node, because the copies "
-            "of a range must be on different nodes. To rebuild it, add a node.");
+  EXPECT_EQ(
+      impact.rebuild,
+      "If n2 stays down for 45 s, the cluster declares it dead and re-replicates 1 of its 2 "
+      "replicas to other nodes. 1 replica of system ranges has no node to move to, because the "
+      "replicas of a range must be on different nodes. To re-replicate it, add a node.");
   asked.valid = false;
   EXPECT_EQ(questions::with_rebuild_forecast(asked, basis).without_free_node, std::nullopt);
 }
@@ -294,7 +295,7 @@ TEST(ReplacementInToyCluster, FollowsTheGaugesOfALargeClusterUntilTheDescriptors
   EXPECT_EQ(counts.rebuilt, 1'500);
   EXPECT_FALSE(counts.confirmed);
   EXPECT_EQ(by_gauges.ranges_underreplicated, 1) << "only the descriptors can show a zero";
-  EXPECT_THAT(by_gauges.healing.sentence, HasSubstr("being copied"));
+  EXPECT_THAT(by_gauges.healing.sentence, HasSubstr("being re-replicated"));
   const auto confirmed = cluster.look().healing.replacement.value_or(Replacement{});
   EXPECT_TRUE(confirmed.confirmed);
   EXPECT_EQ(confirmed.rebuilt, 1'500);

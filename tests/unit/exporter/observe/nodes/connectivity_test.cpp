@@ -96,7 +96,7 @@ TEST(Links, OnePairAndOneIsolatedNodeHaveOneExplanation) {
   EXPECT_THAT(*only_explanation({{n(1), 0}, {n(2), 1}, {n(3), 0}, {n(4), 1}}),
               ElementsAre(LinkPair{n(2), n(4)}));
   const auto star = only_explanation({{n(1), 1}, {n(2), 1}, {n(3), 1}, {n(4), 3}});
-  EXPECT_EQ(words_for(*star), "n4 cannot see n1, n2 and n3");
+  EXPECT_EQ(words_for(*star), "n4 cannot reach n1, n2 and n3");
   EXPECT_TRUE(only_explanation({{n(1), 0}, {n(2), 0}})->empty());
 }
 
@@ -147,9 +147,10 @@ TEST(Links, ASplitIsNamedBySides) {
   const std::map<NodeId, std::int64_t> lost{{n(1), 3}, {n(2), 3}, {n(3), 2}, {n(4), 2}, {n(5), 2}};
   const auto pairs = between({n(1), n(2)}, {n(3), n(4), n(5)}, lost);
   ASSERT_TRUE(pairs);
-  EXPECT_EQ(words_for(*pairs), "n1 and n2 cannot see n3, n4 and n5");
+  EXPECT_EQ(words_for(*pairs), "n1 and n2 cannot reach n3, n4 and n5");
   EXPECT_EQ(between({n(1)}, {n(3), n(4)}, lost), std::nullopt);
-  EXPECT_EQ(words_for({{n(1), n(2)}, {n(3), n(4)}}), "n1 and n2, n3 and n4 cannot see each other");
+  EXPECT_EQ(words_for({{n(1), n(2)}, {n(3), n(4)}}),
+            "n1 and n2, n3 and n4 cannot reach each other");
   EXPECT_EQ(words_for({}), "");
 }
 
@@ -167,7 +168,7 @@ TEST(Connectivity, TwoNodesThatCannotSeeEachOtherAreNamedAfterTheHold) {
   EXPECT_EQ(early.nodes[1].connectivity.peers[1].state, LinkState::connected);
   const auto& late = cluster.watch(seconds{11});
   EXPECT_EQ(late.verdict.state, VerdictState::degraded);
-  EXPECT_THAT(late.verdict.sentence, HasSubstr("; n2 and n4 cannot see each other"));
+  EXPECT_THAT(late.verdict.sentence, HasSubstr("; n2 and n4 cannot reach each other"));
   cluster.mend(2, 4);
   EXPECT_EQ(cluster.look().verdict.state, VerdictState::available);
 }
@@ -200,7 +201,7 @@ std::string first_words_on_cut(seconds healthy_for, seconds at_n2, seconds at_n4
 
 TEST(Connectivity, ACutThatIsSeenLateIsNamedAtOnceIfBothEndsSayThatItHasLasted) {
   EXPECT_EQ(first_words_on_cut(seconds{20}, seconds{15}, seconds{15}),
-            "n2 and n4 cannot see each other");
+            "n2 and n4 cannot reach each other");
   EXPECT_EQ(first_words_on_cut(seconds{20}, seconds{15}, seconds{2}), "");
   EXPECT_EQ(first_words_on_cut(seconds{2}, seconds{15}, seconds{15}), "")
       << "the nodes have just become live";

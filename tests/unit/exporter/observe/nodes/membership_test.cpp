@@ -65,7 +65,7 @@ TEST_P(BesideANonMember, AllIsWellAndTheHeadlineSaysHowToRemoveIt) {
 TEST_P(BesideANonMember, AnswersAndPlansDoNotNameIt) {
   dial_n4();
   cluster.watch(2s);
-  EXPECT_EQ(cluster.ask({NodeId{3}}).answer_sentence, "all 30 ranges keep their quorum without n3");
+  EXPECT_EQ(cluster.ask({NodeId{3}}).answer_sentence, "all 30 ranges keep quorum without n3");
   const auto plan = questions::restart_plan(cluster.toy.basis, {}, 1, cluster.toy.now);
   EXPECT_EQ(plan.batches.size(), 3U);
   EXPECT_TRUE(plan.left_out.empty());
@@ -98,7 +98,7 @@ TEST_P(BesideANonMember, ItHidesNoCutWhetherItIsDialledOrNot) {
     cluster.toy.cut(1, 2);
     cluster.watch(17s);
     EXPECT_NE(stop_n3(), ImpactAnswer::yes) << is_dialled;
-    EXPECT_THAT(snapshot().verdict.sentence, HasSubstr("n1 and n2 cannot see each other"));
+    EXPECT_THAT(snapshot().verdict.sentence, HasSubstr("n1 and n2 cannot reach each other"));
   }
 }
 
@@ -138,7 +138,7 @@ TEST(DeadNode, IsAMemberUntilItsLastReplicaIsGoneAndStaysTheStory) {
   cluster.toy.move_off(5);
   watch(30s);
   EXPECT_EQ(judged.nodes.at(4).membership, NodeMembership::dead);
-  EXPECT_EQ(judged.judgement.headline.title, "Full strength again, without n5");
+  EXPECT_EQ(judged.judgement.headline.title, "Fully replicated again, without n5");
   EXPECT_TRUE(judged.judgement.incident.value().closed_at);
   EXPECT_EQ(cluster.ask({NodeId{3}}).answer, ImpactAnswer::yes);
   cluster.toy.set(5, ToyCluster::State::up);

@@ -209,7 +209,7 @@ TEST(Faults, OfASilentChaosdBecomeOverdueAtTheirDeadline) {
   };
   EXPECT_FALSE(after(seconds{30}).overdue);
   EXPECT_TRUE(after(seconds{45}).overdue);
-  EXPECT_THAT(after(seconds{1}).reason, HasSubstr("chaosd does not answer"));
+  EXPECT_THAT(after(seconds{1}).reason, HasSubstr("chaosd does not respond"));
 }
 
 TEST(Standing, TheLastNodeToProveItselfAtTheStartIsNoAlarm) {

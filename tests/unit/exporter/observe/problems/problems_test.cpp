@@ -29,7 +29,7 @@ TEST(Problems, AReservedNodeIsRoutineUntilAnOutageNeedsIt) {
 TEST(Problems, InAnOutageEachNodeHasItsOwnStep) {
   for (const auto& [state, step] :
        {std::pair{State::paused, "Check the machine of n3"},
-        {State::isolated, "Mend the network between n3 and the other nodes"}}) {
+        {State::isolated, "Fix the network between n3 and the other nodes"}}) {
     Advised cluster{5};
     cluster.toy.set(2, State::killed);
     cluster.toy.set(3, state);
@@ -57,23 +57,23 @@ TEST(Problems, ADrainedNodeIsRestartedOnlyIfTheRangesCanSpareIt) {
   cluster.toy.set(2, State::killed);
   EXPECT_THAT(
       cluster.steps_after(20s),
-      ElementsAre("Start n2", "If n2 is lost for good, add a node", "Keep n3 running for now"));
+      ElementsAre("Start n2", "If n2 is permanently lost, add a node", "Keep n3 running for now"));
 }
 
 TEST(Problems, OneCutLinkNamesBothEnds) {
   Advised cluster{5};
   cluster.toy.cut(1, 3);
-  EXPECT_THAT(cluster.steps_after(40s), ElementsAre("Mend the link between n1 and n3"));
+  EXPECT_THAT(cluster.steps_after(40s), ElementsAre("Fix the link between n1 and n3"));
 }
 
 TEST(Problems, ANodeThatRestartsBesideACutIsNoEndOfIt) {
   Advised cluster{5};
   cluster.toy.cut(1, 3);
-  EXPECT_THAT(cluster.steps_after(40s), ElementsAre("Mend the link between n1 and n3"));
+  EXPECT_THAT(cluster.steps_after(40s), ElementsAre("Fix the link between n1 and n3"));
   cluster.toy.set(5, State::killed);
   cluster.toy.set(5, State::up);
   cluster.toy.cut(1, 5);
-  EXPECT_THAT(cluster.steps_after(4s), testing::Contains("Mend the link between n1 and n3"));
+  EXPECT_THAT(cluster.steps_after(4s), testing::Contains("Fix the link between n1 and n3"));
 }
 
 TEST(Problems, EachSignOfBadHealthHasTheSameStepInTheActionAndInARefusal) {
@@ -89,7 +89,7 @@ TEST(Problems, EachSignOfBadHealthHasTheSameStepInTheActionAndInARefusal) {
   });
   const auto steps = cluster.steps_after(40s);
   EXPECT_THAT(steps,
-              ElementsAre("Free or add disk space on n3", "Raise the limit of open files on n3"));
+              ElementsAre("Free or add disk space on n3", "Raise the open file limit on n3"));
   for (const auto& step : steps) EXPECT_THAT(cluster.stop(1).wait_for, HasSubstr(step));
 }
 
@@ -121,7 +121,7 @@ TEST(Problems, ANodeThatIsMarkedAsDecommissionedIsAMemberWhileRangesNameIt) {
     view.rows.at(3).membership = sources::Membership::decommissioned;
   });
   EXPECT_THAT(cluster.steps_after(30s),
-              ElementsAre("If n4 is lost for good, wait until the replicas are rebuilt"));
+              ElementsAre("If n4 is permanently lost, wait for re-replication"));
   EXPECT_EQ(cluster.state.cluster.nodes_expected, 4);
   EXPECT_EQ(cluster.state.nodes.at(3).liveness.state, Liveness::dead);
   cluster.toy.move_off(4);
@@ -134,7 +134,7 @@ TEST(Problems, ANodeThatIsMarkedAsDecommissionedIsAMemberWhileRangesNameIt) {
 TEST(Problems, AHigherReplicationFactorIsRoutine) {
   Advised cluster{5};
   cluster.show([](auto /*node*/, Vars& vars) { vars.ranges_underreplicated = 2; });
-  EXPECT_THAT(cluster.steps_after(60s), ElementsAre("Wait until the new replicas are made"));
+  EXPECT_THAT(cluster.steps_after(60s), ElementsAre("Wait until the new replicas are created"));
   EXPECT_TRUE(cluster.is_routine());
 }
 
@@ -160,7 +160,7 @@ TEST(Problems, TheStepThatFinalizesAnUpgradeFitsTheSettingsThatHoldIt) {
 TEST(Problems, RangesWithoutAVoterToSpareGetNewNodesAndAreNotShrunk) {
   Advised cluster{5, 5};
   for (const int node : {4, 5}) cluster.toy.set(node, State::killed);
-  const std::string add = "If n4 and n5 are lost for good, add 2 nodes";
+  const std::string add = "If n4 and n5 are permanently lost, add 2 nodes";
   EXPECT_THAT(cluster.steps_after(20s), ElementsAre("Start n4 and n5", add));
   EXPECT_THAT(cluster.stop(3).wait_for, HasSubstr(add));
   cluster.toy.decommission(5, sources::Membership::decommissioning);
@@ -171,7 +171,7 @@ TEST(Problems, AMildFaultExplainsNoFailureOfItsNodeOrOfAnother) {
   for (const auto& [state, step] :
        {std::pair{State::paused, "Check the machine of n1"},
         {State::killed, "Start n1"},
-        {State::isolated, "Mend the network between n1 and the other nodes"}}) {
+        {State::isolated, "Fix the network between n1 and the other nodes"}}) {
     for (const int target : {1, 2}) {
       Advised cluster{4};
       cluster.inject(FaultKind::net_latency, target).delay = 20ms;
@@ -196,7 +196,7 @@ TEST(Problems, AFaultHidesNoCutAndNoBadHealthThatItCannotCause) {
     if (node == 2) vars.files_open = vars.files_max = 1000;
   });
   EXPECT_THAT(cluster.steps_after(40s),
-              ElementsAre("Mend the link between n1 and n3", "Raise the limit of open files on n2",
+              ElementsAre("Fix the link between n1 and n3", "Raise the open file limit on n2",
                           "Wait, or heal the fault"));
 }
 
@@ -242,9 +242,8 @@ TEST(Problems, TheLastTroubleOfANodeOutlivesIt) {
   });
   cluster.steps_after(12s);
   cluster.toy.set(3, State::killed);
-  EXPECT_THAT(cluster.steps_after(2min),
-              ElementsAre("Raise the limit of open files on n3", "Start n3",
-                          "If n3 is lost for good, add a node"));
+  EXPECT_THAT(cluster.steps_after(2min), ElementsAre("Raise the open file limit on n3", "Start n3",
+                                                     "If n3 is permanently lost, add a node"));
   cluster.show([](auto /*node*/, Vars& /*vars*/) {});
   cluster.toy.set(3, State::up);
   EXPECT_THAT(cluster.steps_after(1min), IsEmpty());
@@ -259,9 +258,8 @@ TEST(Problems, FreeNodesAreCountedAsTheyAreAfterARecommissioning) {
   for (const int node : {4, 5, 6})
     cluster.known.absences.push_back({NodeId{node}, ReasonCode::decommissioning});
   cluster.node(2).up = false;
-  EXPECT_THAT(steps_of(cluster),
-              ElementsAre("Start n2", HasSubstr("ecommission n4, n5 and n6"),
-                          "If n2 is lost for good, wait until the replicas are rebuilt"));
+  EXPECT_THAT(steps_of(cluster), ElementsAre("Start n2", HasSubstr("ecommission n4, n5 and n6"),
+                                             "If n2 is permanently lost, wait for re-replication"));
 }
 
 TEST(Problems, ADeadNodeWithoutReplicasHasNone) {

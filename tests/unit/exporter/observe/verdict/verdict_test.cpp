@@ -68,14 +68,14 @@ const Case kCases[] = {
        given.opinions.native = given.opinions.computed = {};
      },
      VerdictState::unknown,
-     "Cluster status unknown: 3 of 5 nodes are up, and it was not read yet which ranges have "
+     "Cluster status unknown: 3 of 5 nodes are up, and it is not yet known which ranges have "
      "quorum"},
     {"OutOfReach", [](Given& given) { given.remarks = "cannot connect to n2, n3 from here"; },
      VerdictState::available,
      "Available, can lose 1 more node; cannot connect to n2, n3 from here"},
-    {"Cut", [](Given& given) { given.cuts = "n1 and n2 cannot see each other"; },
+    {"Cut", [](Given& given) { given.cuts = "n1 and n2 cannot reach each other"; },
      VerdictState::degraded,
-     "Available, but another node may not be safe to stop; n1 and n2 cannot see each other"},
+     "Available, but another node may not be safe to stop; n1 and n2 cannot reach each other"},
     {"StoreMissing", [](Given& given) { given.opinions.lost_stores = "store 6 of n2 is missing"; },
      VerdictState::degraded, "Available, can lose 1 more node; store 6 of n2 is missing"},
     {"TwoLost",
@@ -99,24 +99,24 @@ const Case kCases[] = {
        given.opinions.native = given.opinions.computed = {};
      },
      VerdictState::unknown,
-     "Cluster status unknown: 2 of 4 nodes are up, and it was not read yet which ranges have "
+     "Cluster status unknown: 2 of 4 nodes are up, and it is not yet known which ranges have "
      "quorum"},
     {"ProbeFails",
      [](Given& given) {
        given.opinions.probe = {true, 1, "", kJudgedAt};
      },
      VerdictState::unavailable,
-     "Writes of the probe are not answered: at least one range is suspected to have no quorum"},
+     "Test writes get no response: at least one range is suspected to have no quorum"},
     {"WritesLost",
      [](Given& given) {
        given.opinions.writes_lost = 222;
        given.opinions.lost_lately = true;
      },
      VerdictState::degraded,
-     "Available, can lose 1 more node; 222 acknowledged writes of the probe were lost"},
+     "Available, can lose 1 more node; 222 acknowledged test writes were lost"},
     {"WriteLostLongAgo", [](Given& given) { given.opinions.writes_lost = 1; },
      VerdictState::available,
-     "Available, can lose 1 more node; 1 acknowledged write of the probe was lost"},
+     "Available, can lose 1 more node; 1 acknowledged test write was lost"},
     {"WritesLostAndNoQuorum",
      [](Given& given) {
        given.lose(2);
@@ -125,21 +125,21 @@ const Case kCases[] = {
        given.opinions.lost_lately = true;
      },
      VerdictState::unavailable,
-     "No quorum: 1 of 3 nodes is up; 2 acknowledged writes of the probe were lost"},
+     "No quorum: 1 of 3 nodes is up; 2 acknowledged test writes were lost"},
     {"AllSilent",
      [](Given& given) {
        given.nodes.answering = given.nodes.up = 0;
        given.nodes.silent = 3;
      },
      VerdictState::unreachable,
-     "Cluster unreachable: 0 of 3 nodes answer (3 accept connections but do not respond)"},
+     "Cluster unreachable: 0 of 3 nodes respond (3 accept connections but do not respond)"},
     {"NoNodeLive",
      [](Given& given) {
        given.lose(1);
        given.nodes.denied = given.opinions.doubt_is_young = true;
        given.opinions.computed = {};
      },
-     VerdictState::settling, "Settling: 2 of 3 nodes answer, but no node reports itself live yet"},
+     VerdictState::settling, "Settling: 2 of 3 nodes respond, but no node reports itself live yet"},
     {"NoNodeLiveForLong",
      [](Given& given) {
        given.lose(1);
@@ -147,14 +147,14 @@ const Case kCases[] = {
        given.opinions.computed = {};
      },
      VerdictState::unavailable,
-     "Unavailable: 2 of 3 nodes answer, but no node reports itself live"},
+     "Unavailable: 2 of 3 nodes respond, but no node reports itself live"},
     {"LoginsFailForLong",
      [](Given& given) {
        given.nodes.denied = given.nodes.logins_fail = true;
        given.opinions.computed = {};
      },
      VerdictState::unavailable,
-     "Unavailable: 3 of 3 nodes answer, but logins fail as they do without quorum"},
+     "Unavailable: 3 of 3 nodes respond, but logins fail as they do without quorum"},
     {"ASurvivorInDoubt",
      [](Given& given) {
        given.lose(2);
@@ -168,9 +168,9 @@ const Case kCases[] = {
        given.opinions.perhaps_moved = 20;
        given.opinions.departed = "n4 and n5";
      },
-     VerdictState::settling, "Settling: reading again where 20 ranges moved when n4 and n5 left"},
+     VerdictState::settling, "Settling: checking where 20 ranges moved when n4 and n5 left"},
     {"NewRange", [](Given& given) { given.opinions.lost_early = 1; }, VerdictState::settling,
-     "Settling: reading again whether 1 new range had replicas on other nodes"},
+     "Settling: checking whether 1 new range had replicas on other nodes"},
     {"GaugesYoung", [](Given& given) { given.claim(GaugeClaim::too_young); },
      VerdictState::settling, "Settling: nodes report 1 range without quorum"},
     {"GaugesConfirmed", [](Given& given) { given.claim(GaugeClaim::confirmed); },
@@ -179,7 +179,7 @@ const Case kCases[] = {
      VerdictState::degraded,
      "Available, can lose 1 more node; only n2 reports 1 range without quorum"},
     {"NoWitness", [](Given& given) { given.nodes.confirmed = false; }, VerdictState::unknown,
-     "Cluster status unknown: 3 of 3 nodes answer"},
+     "Cluster status unknown: 3 of 3 nodes respond"},
 };
 
 class VerdictOf : public testing::TestWithParam<Case> {};
