@@ -7,14 +7,15 @@ faultline_library(faultline_common
     api/codecs.cpp api/plan.cpp api/reservations.cpp
     base/clock.cpp base/descriptor.cpp base/duration_text.cpp base/files.cpp base/gzip.cpp base/io_queue.cpp base/log.cpp base/printable.cpp base/process_id.cpp base/renewed.cpp
     base/result.cpp base/standard_output.cpp base/startup_pages.cpp base/text.cpp base/url_secrets.cpp base/utf8.cpp
-    cluster/alerts.cpp cluster/fault_kinds.cpp cluster/identity.cpp cluster/measured.cpp cluster/node_history.cpp cluster/node_names.cpp
+    cluster/alerts.cpp cluster/fault_kinds.cpp cluster/hit_counter.cpp cluster/identity.cpp cluster/measured.cpp cluster/node_history.cpp cluster/node_names.cpp
     cluster/membership.cpp cluster/steady_state.cpp cluster/explanations.cpp cluster/links.cpp cluster/node_status.cpp
     cluster/localities.cpp
     config/man_page.cpp config/options.cpp
     input/secret.cpp input/text.cpp input/token_book.cpp
-    net/address_book.cpp net/allowed_host.cpp net/names_file.cpp net/tcp_socket.cpp
-    pgwire/client_fault.cpp pgwire/commit_hits.cpp pgwire/commit_watch.cpp pgwire/reading_words.cpp
-    pgwire/generated_names.cpp pgwire/statements.cpp pgwire/transaction.cpp
+    net/address_book.cpp net/allowed_host.cpp net/event_loop.cpp net/names_file.cpp net/tcp_socket.cpp
+    pgwire/broken_connection.cpp pgwire/client_fault.cpp pgwire/fault_policy.cpp pgwire/generated_names.cpp pgwire/interceptor.cpp
+    pgwire/lost_reply.cpp pgwire/open_transaction.cpp pgwire/reading_words.cpp pgwire/refused_commit.cpp pgwire/refused_statement.cpp
+    pgwire/session_tracker.cpp pgwire/statements.cpp pgwire/transaction.cpp
     poll/wakeup.cpp
     recording/line_reader.cpp recording/recording.cpp recording/summary.cpp
     report/answer.cpp report/answer_html.cpp report/chart.cpp report/checks.cpp report/formats.cpp report/html.cpp report/sentences.cpp report/tables.cpp

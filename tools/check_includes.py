@@ -17,7 +17,7 @@ MAY_INCLUDE = {
     "common/cluster": ["common/base"],
     "common/input": ["common/base"],
     "common/poll": ["common/base"],
-    "common/pgwire": ["common/cluster"],
+    "common/pgwire": ["common/cluster", "common/net"],
     "common/wire": ["common/cluster"],
     "common/net": ["common/input"],
     "common/api": ["common/wire"],

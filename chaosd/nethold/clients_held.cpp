@@ -11,6 +11,7 @@
 #include "common/base/clock.hpp"
 #include "common/base/encodings.hpp"
 #include "common/net/tcp_socket.hpp"
+#include "common/pgwire/messages.hpp"
 #include "common/pgwire/relay.hpp"
 
 namespace faultline::nethold {
@@ -98,7 +99,7 @@ class ClientsHeld final : public Held {
 
   [[nodiscard]] Status install() override {
     if (rules_.effect == NetEffect::ambiguous) {
-      const auto find = [ports = rules_.ports](tcp::socket& client) {
+      const auto find = [ports = rules_.ports](int client) {
         return original_destination(client, ports);
       };
       auto relay = Relay::create({}, find, fault_);
@@ -226,7 +227,7 @@ class ClientsHeld final : public Held {
   void hit(const Link& link, bool may_be_ours) {
     ClientFault::Client client{std::nullopt, {}, link.remote.address().to_string()};
     if (applications_.contains(link)) client.application = applications_.at(link);
-    if (is_own_application(client.application.value_or(""))) return;
+    if (pg::is_own_application(client.application.value_or(""))) return;
     hit_.insert(link);
     if (relay_) return;
     if (const auto socket = net::find_tcp_socket(*link.local.data(), *link.remote.data()))
@@ -240,7 +241,7 @@ class ClientsHeld final : public Held {
     for (const auto& [link, is_marked, application] : read_logins(logins_)) {
       if (is_marked || !has(rules_.ports, link.local.port())) continue;
       const auto address = link.remote.address().to_string();
-      if (is_own_application(application)) {
+      if (pg::is_own_application(application)) {
         fault_->doubt(address);
       } else {
         fault_->note_login(application, address);

@@ -108,9 +108,8 @@ Result<std::unique_ptr<Held>> hold_relay(const std::string& fault_id, chaos::Net
   // Half of the delay in each direction.
   const Lateness late{std::chrono::microseconds{rules.delay} / 2,
                       std::chrono::microseconds{rules.jitter} / 2};
-  auto relay = Relay::create(late, [ports = rules.ports](tcp::socket& client) {
-    return original_destination(client, ports);
-  });
+  auto relay = Relay::create(
+      late, [ports = rules.ports](int client) { return original_destination(client, ports); });
   if (!relay) return relay.error();
   return std::unique_ptr<Held>{std::make_unique<RelayHeld>(
       std::move(rules), std::move(table).value(), std::move(relay).value())};

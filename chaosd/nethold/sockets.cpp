@@ -17,7 +17,7 @@
 #include "chaosd/nethold/netlink.hpp"
 #include "common/base/descriptor.hpp"
 #include "common/base/text.hpp"
-#include "common/pgwire/client_fault.hpp"
+#include "common/net/tcp_socket.hpp"
 #include "common/pgwire/messages.hpp"
 
 namespace faultline::nethold {
@@ -100,7 +100,7 @@ std::optional<std::pair<Link, bool>> sender_of(std::string_view packet) {
   const Link link{{address_from(packet.substr(source + size, size)), word_at(packet, ports + 2)},
                   {address_from(packet.substr(source, size)), word_at(packet, ports)}};
   // The last two bits of the class signal congestion.
-  return std::pair{link, ((is_v4 ? first : first >> 4U) & 0xfcU) == kOwnTrafficClass};
+  return std::pair{link, ((is_v4 ? first : first >> 4U) & 0xfcU) == net::kOwnTrafficClass};
 }
 
 }  // namespace
@@ -207,14 +207,14 @@ std::vector<Login> read_logins(const Descriptor& tap) {
   return all;
 }
 
-std::optional<tcp::endpoint> original_destination(tcp::socket& client,
+std::optional<tcp::endpoint> original_destination(int client,
                                                   const std::vector<std::int64_t>& ports) {
-  boost::system::error_code error;
-  tcp::endpoint found = client.local_endpoint(error);
+  tcp::endpoint found;
+  auto size = static_cast<socklen_t>(found.capacity());
+  if (::getsockname(client, found.data(), &size) != 0) return std::nullopt;
   const int level = found.protocol() == tcp::v6() ? IPPROTO_IPV6 : IPPROTO_IP;
-  auto size = static_cast<socklen_t>(found.size());
   // The number is the same in both families.
-  if (::getsockopt(client.native_handle(), level, SO_ORIGINAL_DST, found.data(), &size) != 0 ||
+  if (::getsockopt(client, level, SO_ORIGINAL_DST, found.data(), &size) != 0 ||
       std::find(ports.begin(), ports.end(), found.port()) == ports.end()) {
     return std::nullopt;
   }

@@ -57,6 +57,6 @@ struct Login {
 /// SO_ORIGINAL_DST of a connection that the kernel's rules redirected, if it was to one of `ports`.
 /// A connection that was made to the relay itself has none.
 [[nodiscard]] std::optional<tcp::endpoint> original_destination(
-    tcp::socket& client, const std::vector<std::int64_t>& ports);
+    int client, const std::vector<std::int64_t>& ports);
 
 }  // namespace faultline::nethold

@@ -1,4 +1,3 @@
-#include <algorithm>
 #include <cstdio>
 #include <memory>
 
@@ -83,9 +82,8 @@ Result<std::optional<ProxyFault>> read_proxy_flags(ProxyFlags& flags) {
 /// Says on stderr what a fault has hit, because stdout is the command's.
 void tell_hits(const ClientFault& fault) {
   auto text = "faultline: the fault " + report::describe(fault.hits());
-  const auto all = fault.candidates();
-  const auto first = std::ranges::find(all, true, &ClientFault::Candidate::was_hit);
-  if (first != all.end() && !first->label.empty()) text += ", first at " + printable(first->label);
+  if (const auto first = fault.first_hit(); !first.empty())
+    text += ", first at " + printable(first);
   if (fault.order.percent < 100) text += ", with seed=" + std::to_string(fault.order.seed);
   std::fprintf(stderr, "%s\n", text.c_str());
 }
@@ -120,14 +118,13 @@ int run_proxy(ProxyFlags& flags) {
   if (commands.command.empty()) return serve_until_interrupted(proxy, *fault, interrupt);
   const auto ran = proxy::attempt(proxy, commands, *fault, interrupt.descriptor());
   if (interrupt.seen()) return kInterrupted;
+  if (!ran.hint.empty()) std::fprintf(stderr, "faultline: %s\n", ran.hint.c_str());
   if (ran.code == 0 && proxy.has_missed()) {
     return fail(kCouldNotRun,
                 "the fault hit nothing, so this success shows nothing; check that the command uses "
-                "DATABASE_URL, and what skip and match leave");
+                "DATABASE_URL, and that skip and match leave a commit to hit");
   }
   if (*fault && proxy.fault()) tell_hits(*proxy.fault());
-  if (ran.command_code != 0 && proxy.has_missed() && proxy.lacks_cockroachdb())
-    std::fprintf(stderr, "faultline: %s\n", proxy::kNeedsCockroachdb);
   if (ran.has_hung && proxy.fault() && !proxy.has_missed())
     return fail(kNo, "after the fault had hit, " + ran.sentence);
   return ran.code ? *ran.code : fail(kCouldNotRun, ran.sentence);
@@ -148,16 +145,17 @@ CLI::Option* add_sweep_flags(CLI::App& command, ProxyFlags& flags) {
   };
   add_number(
       "--occurrences", flags.order.occurrences,
-      "How many occurrences of a transaction with the same statements and effects are tried");
+      "How many occurrences of a transaction with the same statements and effects are tested");
   add_number("--max-tries", flags.order.tries_max,
-             "The most tries of a sweep; up to six of each transaction count");
+             "The most test cases in a test run; at most six for each transaction are counted");
   command.add_flag("--require-retry", flags.order.requires_retry,
-                   "Fail a try in which the application does not retry after error 40001");
+                   "Fail a test case in which the application does not retry after error 40001");
   command
       .add_flag("--each-try", flags.order.shows_each_try,
-                "Print the result of each try, in place of a summary by transaction")
+                "Print the result of each test case, in place of a summary by transaction")
       ->needs(sweeps);
-  command.add_option("--junit", flags.order.junit, "Write the sweep's results as JUnit XML")
+  command
+      .add_option("--junit", flags.order.junit, "Write the results of the test run as JUnit XML")
       ->type_name("FILE")
       ->needs(sweeps);
   return sweeps;
@@ -187,20 +185,21 @@ void add_proxy(Program& program) {
       ->type_name("COMMAND");
   command
       .add_option("--check", commands.check,
-                  "Shell command that judges each run; it gets FAULTLINE_COMMAND_EXIT_CODE and "
-                  "FAULTLINE_RIVAL_RUNS")
+                  "Shell command that verifies the data after each run; it gets "
+                  "FAULTLINE_COMMAND_EXIT_CODE and FAULTLINE_RIVAL_RUNS")
       ->type_name("COMMAND");
   command
-      .add_option("--rival", commands.rival,
-                  "Shell command that changes the data between a rollback and its error 40001")
+      .add_option(
+          "--rival", commands.rival,
+          "Shell command that acts as a concurrent writer, between a rollback and its error 40001")
       ->type_name("COMMAND");
   add_duration(command, "--timeout", commands.timeout,
                "How long each command may take; 1m with --each-commit");
   add_sweep_flags(command, *flags)->excludes(kind);
   command
-      .add_flag(
-          "--as-try", flags->as_try,
-          "Judge --fault as one try of a sweep, with its exit codes; --require-retry implies it")
+      .add_flag("--as-try", flags->as_try,
+                "Run --fault as one test case, with the exit codes of a test run; --require-retry "
+                "implies it")
       ->needs(kind);
   command
       .add_option("--port", flags->order.port,
@@ -208,9 +207,9 @@ void add_proxy(Program& program) {
       ->type_name("PORT");
   command.footer(
       "The command follows --, and gets DATABASE_URL, the PG* variables and FAULTLINE_FAULT_URL.\n"
-      "Its exit code is returned, or 3 for a success in which the fault hit nothing. A sweep\n"
-      "exits with 1 if a try failed, and with 3 if it cannot tell. Without a command, the proxy\n"
-      "prints its URLs and runs until Ctrl-C.");
+      "Its exit code is returned, or 3 for a success in which the fault hit nothing. A test run\n"
+      "(--each-commit) exits with 1 if a test case failed, and with 3 if it cannot tell. Without\n"
+      "a command, the proxy prints its URLs and runs until Ctrl-C.");
 }
 
 }  // namespace faultline::cli

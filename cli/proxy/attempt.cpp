@@ -61,16 +61,17 @@ Attempt attempt(Proxy& proxy, const Commands& commands, const std::optional<Prox
     if (!login) prepared.sentence += ", and the proxy " + login.error().message;
     if (prepared.code != 0 || !login) return in_vain(prepared);
   }
+  proxy.dialect().clear();
   auto wanted = fault;
-  if (wanted) wanted->order.awaits_rival = !commands.rival.empty();
+  if (wanted) wanted->order.awaits_writer = !commands.rival.empty();
   const auto armed = wanted ? proxy.arm(*wanted) : nullptr;
   std::int64_t rival_runs = 0;
   Attempt rival{0, 0, ""};
   std::jthread rival_thread{[&] {
-    while (armed && armed->order.awaits_rival && armed->await_rollback(rival_runs + 1)) {
+    while (armed && armed->order.awaits_writer && armed->await_rollback(rival_runs + 1)) {
       if (rival.code == 0) rival = run_directly("--rival", commands.rival);
       armed->release(++rival_runs);
-      proxy.go_on();
+      proxy.send_released();
     }
   }};
   workload::Command command{commands.command, ".", proxy_variables(proxy)};
@@ -79,13 +80,16 @@ Attempt attempt(Proxy& proxy, const Commands& commands, const std::optional<Prox
                            "PGREQUIRE",  "PGCHANNELBINDING", "PGGSSENCMODE"};
   auto ran = run_one("the command", command, commands, proxy, interrupt);
   ran.command_code = ran.code.value_or(0);
+  const auto last = proxy.fault();
+  if (ran.command_code != 0 && !proxy.is_cockroachdb())
+    ran.hint = proxy.dialect().explain_failure(last && last->hits().connections > 0);
   ran.command_output = std::exchange(ran.output, {});
   // A sweep's log needs the last commits. Any other fault would only hold the sessions up.
   const bool keeps_log = armed && armed->order.keeps_log;
   if (!keeps_log) proxy.disarm();
   const bool is_settled = (commands.check.empty() && !keeps_log) || proxy.settle();
   if (armed) armed->disarm();
-  proxy.go_on();
+  proxy.send_released();
   rival_thread.join();
   if (rival.code != 0) return in_vain(rival);
   if (ran.code && !is_settled)
@@ -94,8 +98,11 @@ Attempt attempt(Proxy& proxy, const Commands& commands, const std::optional<Prox
   direct["FAULTLINE_COMMAND_EXIT_CODE"] = std::to_string(ran.command_code);
   direct["FAULTLINE_RIVAL_RUNS"] = std::to_string(rival_runs);
   const auto checked = run_directly("--check", commands.check);
-  return {checked.code,   ran.command_code,   ran.sentence + ", and " + checked.sentence,
-          checked.output, ran.command_output, checked.last};
+  ran.code = checked.code;
+  ran.sentence += ", and " + checked.sentence;
+  ran.output = checked.output;
+  ran.last = checked.last;
+  return ran;
 }
 
 }  // namespace faultline::cli::proxy

@@ -34,7 +34,7 @@ Result<Asked> read_http(const Caller& caller, std::string received) {
     boost::beast::error_code error;
     received.erase(0, parser.put(boost::asio::buffer(received), error));
     if (more.empty() || received.size() > kBodyMax || (error && error != http::error::need_more))
-      return Error{ErrorCode::malformed, "this is no HTTP request of up to 64 KiB"};
+      return Error{ErrorCode::malformed, "this is not an HTTP request of up to 64 KiB"};
   }
   return parser.release();
 }

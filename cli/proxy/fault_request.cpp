@@ -54,12 +54,13 @@ Status check_word(const Kind& kind, const std::string& name, const std::string& 
     return value.empty() ? refusal(name + " is empty; give a part of a statement") : Status{kDone};
   if (kind.row == FaultKind::client_ambiguous && known.emplace_back("transaction") == name) {
     if (pg::TransactionId::parse(value)) return kDone;
-    return refusal("transaction must be an id as a sweep prints it, such as 5d41402a-bc4b2a76");
+    return refusal(
+        "transaction must be an id as --each-commit prints it, such as 5d41402a-bc4b2a76");
   }
   for (const auto& one : row.numbers) {
     if (known.emplace_back(one.name) != name) continue;
     if (parse_integer(value) >= one.least && parse_integer(value) <= one.most) return kDone;
-    return refusal(name + " must be a whole number from " + std::to_string(one.least) + " to " +
+    return refusal(name + " must be an integer from " + std::to_string(one.least) + " to " +
                    std::to_string(one.most));
   }
   for (const auto& one : row.choices) {
@@ -111,8 +112,8 @@ Result<ProxyFault> read_proxy_fault(const std::string& kind, const FaultWords& w
   order.repeat = number("repeat", 0);
   order.within = std::chrono::seconds{number("within_s", 0)};
   order.generated = pg::GeneratedNames{word("generated")};
-  if (words.contains("repeat") && !order.names_place())
-    return refusal("repeat needs transaction and at=statement, as a sweep prints them");
+  if (words.contains("repeat") && !order.targets_one_statement())
+    return refusal("repeat needs transaction and at=statement, as --each-commit prints them");
   if (order.outcome && order.at_statement)
     return refusal("outcome is known only at the commit; leave out at=statement");
   return ProxyFault{order, std::chrono::seconds{number("duration_s", 0)}};

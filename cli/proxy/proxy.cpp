@@ -202,6 +202,7 @@ void Proxy::serve(Caller caller) {
                         : log_in(caller, first + rest, far.has_value());
   if (done) return;
   const auto state = done.error().sqlstate.text();
+  dialect_.observe_failed_login(state, done.error().message);
   caller.write(pg::error("FATAL", state.empty() ? "08001" : state,
                          "faultline proxy: " + done.error().message));
 }
@@ -246,7 +247,9 @@ Status Proxy::log_in(Caller& caller, const std::string& startup, bool is_known) 
     std::erase_if(by_cancel_key_, [](const auto& one) { return one.second.expired(); });
     by_cancel_key_[key] = *session;
   }
-  relay_.adopt(std::move(caller.socket), *session, parameters["application_name"],
+  const auto observe = [this](const pg::Report& report) { dialect_.observe(report); };
+  relay_.adopt(std::move(caller.socket), *session,
+               std::make_shared<pg::Interceptor>(parameters["application_name"], observe),
                pg::message('R', pg::number(0)) + (*session)->parameter_messages() +
                    pg::message('K', key) + pg::message('Z', "I"),
                std::move(caller.tls));

@@ -10,18 +10,12 @@
 #include <vector>
 
 #include "cli/proxy/client_tls.hpp"
+#include "cli/proxy/dialect_watch.hpp"
 #include "cli/proxy/fault_request.hpp"
 #include "cli/proxy/upstream.hpp"
 #include "common/base/descriptor.hpp"
 
 namespace faultline::cli::proxy {
-
-/// The message for the user if Proxy::lacks_cockroachdb() is true.
-inline constexpr const char* kNeedsCockroachdb =
-    "this server is not CockroachDB, and the command stopped after asking for its version or for "
-    "something that it lacks. An adapter such as django-cockroachdb or TypeORM's cockroachdb "
-    "driver "
-    "needs CockroachDB; here, use the one for PostgreSQL";
 
 /// A new connection to the proxy, while it logs in or makes its request.
 struct Caller {
@@ -69,14 +63,11 @@ class Proxy {
   /// Returns whether faults were armed, and none of them has hit anything.
   [[nodiscard]] bool has_missed() const;
   [[nodiscard]] bool is_cockroachdb() const { return is_cockroachdb_; }
-  /// Returns whether the clients of the last fault seem to have stopped for want of CockroachDB.
-  [[nodiscard]] bool lacks_cockroachdb() const {
-    return !is_cockroachdb_ && fault() && fault()->may_need_cockroachdb();
-  }
+  [[nodiscard]] DialectWatch& dialect() { return dialect_; }
   /// Waits until the server has finished what clients have asked. Returns whether it has in time.
   [[nodiscard]] bool settle() { return relay_.settle(kLoginLimit); }
   /// Sends the errors that the fault has released.
-  void go_on() { relay_.go_on(); }
+  void send_released() { relay_.send_released(); }
 
  private:
   Proxy() = default;
@@ -106,6 +97,7 @@ class Proxy {
   std::shared_ptr<ClientFault> fault_;
   bool earlier_has_hit_ = false;
   std::map<std::string, std::weak_ptr<Upstream>> by_cancel_key_;
+  DialectWatch dialect_;
   relay::Relay relay_;
   std::jthread acceptor_;
 };

@@ -96,10 +96,10 @@ const char* in_words(Reaction reaction) {
   switch (reaction) {
     case Reaction::retried: return "the application retried";
     case Reaction::gave_up: return "the application gave up";
-    case Reaction::went_on: return "the application went on";
+    case Reaction::went_on: return "the application continued";
     case Reaction::went_on_without_write: break;
   }
-  return "the application went on without its write";
+  return "the application continued without its write";
 }
 
 }  // namespace faultline::cli::proxy

@@ -38,7 +38,7 @@ struct TriedTransaction {
     const auto problem = worst->result.problem;
     const auto verdict = ": " + verdict_of(problem) + (gravity_of(*worst) == 1 ? " in " : " ");
     return "  " + worst->label + verdict + std::to_string(std::ranges::count(problems, problem)) +
-           " of " + std::to_string(problems.size()) + " tries\n";
+           " of " + std::to_string(problems.size()) + " test cases\n";
   }
 };
 

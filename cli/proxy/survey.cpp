@@ -74,17 +74,17 @@ Survey::Survey(Log first, Log second, SweepOrder order, bool is_cockroachdb)
   const std::string by = !words.contains("exclude") ? "match"
                          : words.contains("match")  ? "match or exclude"
                                                     : "exclude";
-  add_limit("Not tried, because " + by + " leaves them out", unmatched);
-  add_limit("Not tried with error 40001, because CockroachDB retries implicit transactions itself",
+  add_limit("Not tested, because " + by + " leaves them out", unmatched);
+  add_limit("Not tested with error 40001, because CockroachDB retries implicit transactions itself",
             implicit);
   if (words.contains("reply"))
-    limits_.emplace_back("Not tried, because reply is set: the other reply, and error 40001.");
+    limits_.emplace_back("Not tested, because reply is set: the other reply, and error 40001.");
   if (std::ranges::any_of(usual_,
                           [](const auto& one) { return one.is_block && one.writes.empty(); }))
-    limits_.emplace_back("Not tried: the transactions that only read.");
+    limits_.emplace_back("Not tested: the transactions that only read.");
   if (std::ranges::any_of(usual_, &Transaction::is_released)) {
     limits_.emplace_back(
-        "RELEASE SAVEPOINT cockroach_restart stood for the commit, as on CockroachDB. On "
+        "RELEASE SAVEPOINT cockroach_restart counted as the commit, as on CockroachDB. On "
         "PostgreSQL "
         "itself, ignoring an error of the COMMIT after it loses writes.");
   }
@@ -121,7 +121,7 @@ void Survey::plan() {
   }
   add_limit("Of a transaction that repeats, only the first " +
                 (most == 1 ? "occurrence is" : counted(most, "occurrence") + " are") +
-                " tried (--occurrences)",
+                " tested (--occurrences)",
             repeated);
 }
 
@@ -133,7 +133,7 @@ void Survey::compare_runs() {
     if (is_chosen(one) && !one.is_late && !kinds_.contains(one.id.with_any_values()))
       once.insert(one.label());
   }
-  add_limit("Not tried, because only the first run made them", once);
+  add_limit("Not tested, because only the first run made them", once);
   std::set<std::string> idle;
   for (const auto& [shape, effect] : effects_) {
     const auto earlier = first_effects.find(shape);
@@ -141,7 +141,7 @@ void Survey::compare_runs() {
     if (count != effect.count) unsteady_.insert(shape);
     if (count > 0 && effect.count == 0) idle.insert(effect.label);
   }
-  add_limit("Tried without their effect, because they changed rows only in the first run", idle);
+  add_limit("Tested without their effect, because they changed rows only in the first run", idle);
   has_spent_state_ =
       std::ranges::any_of(first_, changes_rows) && std::ranges::none_of(usual_, changes_rows);
 }

@@ -10,6 +10,7 @@
 
 #include "cli/launch/folders.hpp"
 #include "cli/program/session.hpp"
+#include "cli/proxy/name_patterns.hpp"
 #include "cli/proxy/repeat_line.hpp"
 #include "cli/proxy/summary.hpp"
 #include "cli/proxy/survey.hpp"
@@ -60,7 +61,7 @@ std::string in_tries(std::vector<std::string> numbers) {
     numbers.resize(kNumbersMax);
     numbers.push_back(std::to_string(count - kNumbersMax) + " more");
   }
-  return (numbers.size() == 1 ? "In try " : "In tries ") + listed(numbers) + ", ";
+  return (numbers.size() == 1 ? "In test case " : "In test cases ") + listed(numbers) + ", ";
 }
 
 /// Replaces the last line of a terminal.
@@ -100,10 +101,10 @@ class Sweep {
     std::string text;
     for (const auto& sentence : survey_->limits()) text += sentence + "\n";
     if (!answers_.empty())
-      text += "Not tried, because they only follow a fault: " + listed_labels(answers_) + ".\n";
+      text += "Not tested, because they only follow a fault: " + listed_labels(answers_) + ".\n";
     if (!unretried_.empty()) {
       text += in_tries(unretried_) + "the application did not retry after error 40001 (" +
-              listed_labels(unretried_labels_) + "); --require-retry fails that.\n";
+              listed_labels(unretried_labels_) + "); with --require-retry, that is a failure.\n";
     }
     if (!unchecked_.empty()) {
       text +=
@@ -132,6 +133,7 @@ class Sweep {
     const auto earlier = proxy_.fault();
     Run run{attempt(proxy_, commands, fault, interrupt_.descriptor())};
     if (proxy_.fault() == earlier) return run;  // --before has failed.
+    if (!run.ended.hint.empty()) run.ended.sentence += "; " + run.ended.hint;
     if (run.has_passed() && linger.count() > 0) interrupt_.wait(linger);
     proxy_.disarm();
     run.log = proxy_.fault()->log();
@@ -165,8 +167,7 @@ class Sweep {
         std::ranges::includes(first.names, second.names) ||
         std::ranges::includes(second.names, first.names))
       return;
-    const auto list =
-        pg::GeneratedNames::learn({first.names, second.names, run_for_survey().names});
+    const auto list = learn_name_patterns({first.names, second.names, run_for_survey().names});
     if (list.empty()) return;
     order_.words["generated"] = list;
     for (Try& one : only_) one.words.front()["generated"] = list;
@@ -187,16 +188,16 @@ class Sweep {
     auto first = run_for_survey();
     if (!first.has_passed()) {
       first.print_output();
-      const bool lacks = first.ended.command_code != 0 && proxy_.lacks_cockroachdb();
-      return std::string{kFirstCase} + " must pass, but " + first.ended.sentence +
-             (lacks ? std::string{"; "} + kNeedsCockroachdb : "");
+      return std::string{kFirstCase} + " must pass, but " + first.ended.sentence;
     }
     auto second = run_for_survey();
     allow_for_generated_names(first, second);
     if (!second.has_passed()) {
       second.print_output();
       return "the first run without faults passed, but in the second " + second.ended.sentence +
-             (interrupt_.seen() ? "" : std::string{". State may outlive a run"} + kResetState);
+             (interrupt_.seen() || !second.ended.hint.empty()
+                  ? ""
+                  : std::string{". State may outlive a run"} + kResetState);
     }
     note_late(first);
     note_late(second);
@@ -207,7 +208,7 @@ class Sweep {
     }
     if (survey_->commits() > 0) return {};
     if (!late_.empty()) return what_was_missed();
-    if (order_.words.contains("exclude")) return "exclude leaves no commit of the command to try";
+    if (order_.words.contains("exclude")) return "exclude leaves no commit of the command to test";
     return std::string{"the command committed no write through the proxy"} +
            (order_.words.contains("match") ? " that matches" : "; it must connect to DATABASE_URL");
   }
@@ -222,13 +223,13 @@ class Sweep {
   std::string what_was_missed() {
     if (!late_.empty()) {
       answers_.clear();
-      return "these commits came after the command had ended, and were not tried: " +
+      return "these commits came after the command had ended, and were not tested: " +
              listed_labels(late_) +
              ". Wait for them inside the command, or leave them out with --set exclude=TEXT";
     }
     auto doubt = confirm_answers();
     if (left_out_.empty()) return doubt;
-    return "the runs differ, so commits that only some of them make were not tried: " +
+    return "the runs differ, so commits that only some of them make were not tested: " +
            listed_labels(left_out_);
   }
 
@@ -242,12 +243,12 @@ class Sweep {
   std::string confirm_answers() {
     constexpr int kRunsToBeSure = 3;
     for (int i = 0; i < kRunsToBeSure && !answers_.empty(); ++i) {
-      if (interrupt_.seen()) return "the sweep was interrupted before its last runs";
+      if (interrupt_.seen()) return "the test run was interrupted before its end";
       const auto run = run_without_fault();
       note_strangers(run);
       if (run.has_passed()) continue;
       run.print_output();
-      return "these commits were not tried, and may not need a fault: " +
+      return "these commits were not tested, and may not need a fault: " +
              listed_labels(std::exchange(answers_, {})) + ". In a last run without faults, " +
              run.ended.sentence;
     }
@@ -262,12 +263,13 @@ class Sweep {
     print_out("Without faults, the command passes with " + counted(survey_->commits(), "commit") +
               ".\n");
     if (only_.empty()) {
-      print_out("The sweep needs " + total + " tries" +
-                (fits ? "" : ", so it cannot pass with " + std::to_string(left) + kTooMany) +
-                ".\n");
+      print_out(
+          "The test run needs " + total + " test cases" +
+          (fits ? "" : ", so it cannot pass with a limit of " + std::to_string(left) + kTooMany) +
+          ".\n");
     }
     for (const Try& wanted : tries) {
-      auto so_far = "only " + std::to_string(tried_.size()) + " of " + total + " tries ran";
+      auto so_far = "only " + std::to_string(tried_.size()) + " of " + total + " test cases ran";
       if (interrupt_.seen()) return so_far;
       if (wanted.is_counted && left-- == 0) return so_far + kTooMany;
       if (const auto why = why_to_stop(); !why.empty()) return so_far + why;
@@ -406,17 +408,17 @@ int sweep(Proxy& proxy, const SweepOrder& order, const Interrupt& interrupt) {
   std::string summary;
   if (failed > 0) {
     summary =
-        "Failed: " + std::to_string(failed) + " of the tries broke the application." +
+        "Failed: " + std::to_string(failed) + " of the test cases broke the application." +
         (failed > 1 && !order.shows_each_try ? " --each-try and --junit list them all.\n" : "\n");
   }
   if (has_doubt)
     summary += (failed > 0 ? "There may be more: " : "Cannot tell: ") + doubt->message + ".\n";
   if (summary.empty() && !order.only_kind.empty())
-    summary = "Passed: the application survived this try.\n";
+    summary = "Passed: the application survived this test case.\n";
   if (summary.empty()) {
     summary = (order.commands.check.empty() ? "Passed: the command ended as it should in all "
                                             : "Passed: the application survived all ") +
-              std::to_string(all.tries_done()) + " tries.\n";
+              std::to_string(all.tries_done()) + " test cases.\n";
   }
   summary += all.limits();
   print_out(summary);

@@ -170,7 +170,7 @@ Status Upstream::await_login(int stop) {
     }
     if (!await_socket(socket(), step == PGRES_POLLING_READING ? POLLIN : POLLOUT, deadline, stop))
       return Error{ErrorCode::timeout, "cannot log in at " + address_ +
-                                           ": it did not answer within " +
+                                           ": it did not respond within " +
                                            counted(kLoginLimit.count(), "second")};
   }
   tls_ = static_cast<SSL*>(::PQsslStruct(connection_, "OpenSSL"));

@@ -4,6 +4,7 @@
 #include <array>
 #include <cstring>
 
+#include <linux/filter.h>
 #include <linux/inet_diag.h>
 #include <linux/rtnetlink.h>
 #include <linux/sock_diag.h>
@@ -60,6 +61,19 @@ std::optional<TcpSocket> find_tcp_socket(const sockaddr& local, const sockaddr& 
   const bool is_open = answer.socket.idiag_inode != 0 && answer.socket.idiag_state != TCP_LISTEN;
   return TcpSocket{is_open ? std::optional{answer.socket.idiag_uid} : std::nullopt,
                    std::chrono::milliseconds{info.tcpi_last_data_recv}};
+}
+
+bool silence(int socket) {
+  sock_filter drop{BPF_RET, 0, 0, 0};
+  const sock_fprog filter{1, &drop};
+  return ::setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof filter) == 0;
+}
+
+void listen_again(int socket) {
+  const int one = 1;
+  if (::setsockopt(socket, SOL_SOCKET, SO_DETACH_FILTER, &one, sizeof one) != 0) return;
+  (void)::setsockopt(socket, SOL_SOCKET, SO_KEEPALIVE, &one, sizeof one);
+  (void)::setsockopt(socket, IPPROTO_TCP, TCP_KEEPIDLE, &one, sizeof one);
 }
 
 }  // namespace faultline::net

@@ -1,58 +1,49 @@
 #include "common/pgwire/client_fault.hpp"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
-#include <linux/filter.h>
-#include <netinet/in.h>
-#include <netinet/tcp.h>
-#include <sys/socket.h>
-
-#include "common/base/printable.hpp"
 #include "common/base/text.hpp"
+#include "common/pgwire/messages.hpp"
 
 namespace faultline {
 
 namespace {
-
-constexpr std::chrono::seconds kIdleAfter{5};
-constexpr std::size_t kUnsettledMax = 10'000;
-constexpr std::size_t kApplicationsMax = 16;
 
 std::uint64_t next_fault_id() {
   static std::atomic<std::uint64_t> last{0};
   return ++last;
 }
 
-std::string shown_name(const std::string& application) {
-  constexpr std::size_t kNameMax = 63;  // As in PostgreSQL.
-  return application.empty() ? "(unnamed)" : printable(application.substr(0, kNameMax));
+std::unique_ptr<pg::FaultPolicy> policy_of(ClientFault& fault) {
+  const auto& order = fault.order;
+  if (order.effect == ClientFault::Effect::drain)
+    return pg::broken_connection(fault, pg::Action::replace);
+  if (!order.hits_transactions()) return pg::broken_connection(fault, pg::Action::hold);
+  if (order.at_statement) return pg::refused_statement(fault);
+  return order.committed ? pg::lost_reply(fault) : pg::refused_commit(fault);
 }
 
 }  // namespace
 
-bool silence(int socket) {
-  sock_filter drop{BPF_RET, 0, 0, 0};
-  const sock_fprog filter{1, &drop};
-  return ::setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof filter) == 0;
-}
-
-void listen_again(int socket) {
-  const int one = 1;
-  if (::setsockopt(socket, SOL_SOCKET, SO_DETACH_FILTER, &one, sizeof one) != 0) return;
-  (void)::setsockopt(socket, SOL_SOCKET, SO_KEEPALIVE, &one, sizeof one);
-  (void)::setsockopt(socket, IPPROTO_TCP, TCP_KEEPIDLE, &one, sizeof one);
-}
-
 ClientFault::ClientFault(Order asked)
-    : order(std::move(asked)), id(next_fault_id()), left_(order.count), random_(order.seed) {
+    : order(std::move(asked)),
+      id(next_fault_id()),
+      policy(policy_of(*this)),
+      left_(order.count),
+      random_(order.seed) {
   draw();
 }
 
 void ClientFault::draw() {
   // A distribution of the standard library would give each library other hits for one seed.
   is_chosen_ = std::cmp_less(random_() % 100, order.percent);
+}
+
+bool ClientFault::is_due() const {
+  const auto reserved = reservations_.use_count() - 1;
+  return left_ > reserved && seen_ >= order.skip && is_chosen_ &&
+         (reserved == 0 || order.percent == 100);
 }
 
 bool ClientFault::is_near(std::size_t candidates) const {
@@ -66,8 +57,33 @@ void ClientFault::disarm() {
   rolled_back_.notify_all();
 }
 
-bool ClientFault::matches(std::string_view text) const {
-  return order.match.empty() || contains(lower(text), lower(order.match));
+bool ClientFault::may_hit(const pg::OpenTransaction& open, const pg::Statement* next,
+                          std::uint32_t bound) const {
+  const auto& seen = open.seen;
+  if (next != nullptr && order.transaction) {
+    const auto place = seen.place_of(*next, bound);
+    return order.transaction->names(place.id) && place.repeat == order.repeat;
+  }
+  if (next != nullptr) {
+    const bool counts = !order.hits_transactions() || next->writes >= pg::Statement::Writes::maybe;
+    return (order.match.empty() ? counts : matches(*next)) && open.excluded_by != id &&
+           !excludes(*next);
+  }
+  // By itself, client.ambiguous counts only certain writes, and scripts rely on what `skip` counts.
+  const bool counts_all = order.effect == Effect::retry || order.identifies_transactions();
+  return order.hits_transactions() && (open.write || (counts_all && !seen.writes.empty())) &&
+         !open.was_offered && is_selected(open) && !order.targets_one_statement() &&
+         !(order.at_statement && seen.is_block) &&
+         (!order.transaction || order.transaction->names(seen.id)) &&
+         (!order.outcome || open.is_forecast || *order.outcome == seen.outcome());
+}
+
+bool ClientFault::is_selected(const pg::OpenTransaction& open) const {
+  return (order.match.empty() || open.matched_by == id) && open.excluded_by != id;
+}
+
+bool ClientFault::matches(const pg::Statement& statement) const {
+  return !order.match.empty() && contains(lower(statement.text), lower(order.match));
 }
 
 bool ClientFault::excludes(const pg::Statement& statement) const {
@@ -77,64 +93,35 @@ bool ClientFault::excludes(const pg::Statement& statement) const {
   });
 }
 
-bool ClientFault::takes(const std::string& label, bool can_be_hit) {
+bool ClientFault::offer(const std::string& label, bool can_be_hit) {
   const std::lock_guard lock(mutex_);
   const bool is_hit = can_be_hit && is_due();
   if (is_hit || (seen_ >= order.skip && !is_chosen_)) draw();
   seen_ += 1;
-  if (candidates_.size() < kCandidatesKept) candidates_.push_back({label, is_hit});
-  if (is_hit) left_ -= 1;
-  if (is_hit && order.within.count() > 0) {
-    const auto now = std::chrono::steady_clock::now();
-    if (!first_hit_at_) first_hit_at_ = now;
-    if (now - *first_hit_at_ >= order.within) left_ = 0;
-  }
-  if (is_hit && order.hits_transactions()) settled_.commits += 1;
-  return is_hit;
+  if (!is_hit) return false;
+  const auto now = std::chrono::steady_clock::now();
+  if (!first_hit_at_) std::tie(first_hit_, first_hit_at_) = std::pair{label, now};
+  left_ = order.within.count() > 0 && now - *first_hit_at_ >= order.within ? 0 : left_ - 1;
+  if (order.hits_transactions()) note_commit();
+  return true;
 }
 
-void ClientFault::count(const Client& client, ClientHits& hits) const {
-  if (!client.application) hits.unread = hits.unread.value_or(0) + 1;
-  if (!client.application && doubted_.contains(client.address)) return;
-  hits.connections += 1;
-  if (client.quiet_for >= kIdleAfter) hits.idle = hits.idle.value_or(0) + 1;
-  auto& names = hits.applications;
-  if (!client.application || names.size() >= kApplicationsMax) return;
-  const auto name = shown_name(*client.application);
-  if (std::ranges::count(names, name) == 0) names.push_back(name);
+std::string ClientFault::error_message() const {
+  // Applications match the message too, so it has the phrases of both servers.
+  constexpr std::string_view kRetry =
+      "restart transaction: TransactionRetryWithProtoRefreshError: injected by Faultline "
+      "(RETRY_SERIALIZABLE; could not serialize access due to concurrent update; "
+      "could not serialize access due to read/write dependencies among transactions)";
+  if (order.effect == Effect::retry) return pg::error("ERROR", "40001", kRetry);
+  if (!order.as_error) return {};
+  return pg::error("ERROR", "40003", "result is ambiguous: Faultline lost the reply");
 }
 
-void ClientFault::note_hit(Client client) {
-  const std::lock_guard lock(mutex_);
-  const bool is_clear = client.application && client.quiet_for < kIdleAfter;
-  if (is_clear || unsettled_.size() >= kUnsettledMax) return count(client, settled_);
-  unsettled_.push_back(std::move(client));
-}
-
-void ClientFault::note_unread() {
-  const std::lock_guard lock(mutex_);
-  settled_.unread = settled_.unread.value_or(0) + 1;
-}
-
-/// Whoever logs in from the address of a hit is taken for its client. Where the hits may be our
-/// own, each application accounts for only one of them.
-void ClientFault::note_login(const std::string& application, const std::string& address) {
-  const std::lock_guard lock(mutex_);
-  const auto hit = std::ranges::find_if(unsettled_, [&](const Client& one) {
-    return one.address == address && one.application.value_or(application) == application;
-  });
-  const bool is_known = std::ranges::count(settled_.applications, shown_name(application)) > 0;
-  if (hit == unsettled_.end() || (is_known && doubted_.contains(address))) return;
-  unsettled_.erase(hit);
-  count({application}, settled_);
-}
-
-void ClientFault::doubt(const std::string& address) {
-  const std::lock_guard lock(mutex_);
-  doubted_.insert(address);
-}
-
-void ClientFault::note_end(pg::Transaction ended) {
+void ClientFault::note_end(const pg::OpenTransaction& open, bool is_committed) {
+  if (open.seen.id.statements == 0) return;
+  auto ended = open.seen;
+  ended.matches = is_selected(open);
+  ended.is_committed = is_committed;
   const std::lock_guard lock(mutex_);
   ended.is_late = is_disarmed_;
   // Reads only help to find a statement again, so they must not use up the room for writes.
@@ -144,20 +131,8 @@ void ClientFault::note_end(pg::Transaction ended) {
 
 void ClientFault::note_names(const pg::Statement& statement) {
   const std::lock_guard lock(mutex_);
-  if (names_.size() < kLogMax) names_.insert(statement.names.begin(), statement.names.end());
-}
-
-void ClientFault::note_dialect(const pg::Statement& statement, bool has_failed) {
-  constexpr std::array kOwnWords{"crdb_", "unique_rowid", "as of system time", "[show ",
-                                 "upsert into"};
-  if (statement.touches_data()) may_need_cockroachdb_ = false;
-  if (!has_failed && (statement.touches_data() || statement.label != "SELECT")) return;
-  const auto has = [text = lower(statement.text)](const char* word) {
-    return contains(text, word);
-  };
-  const bool is_setting = statement.label == "SET" || statement.label == "SHOW";
-  if (has_failed ? is_setting || std::ranges::any_of(kOwnWords, has) : has(" version()"))
-    may_need_cockroachdb_ = true;
+  if (statement.touches_data() && names_.size() < kLogMax)
+    names_.insert(statement.names.begin(), statement.names.end());
 }
 
 pg::Names ClientFault::names() const {
@@ -182,16 +157,9 @@ std::vector<pg::Transaction> ClientFault::log() const {
   return log_;
 }
 
-ClientHits ClientFault::hits() const {
+std::string ClientFault::first_hit() const {
   const std::lock_guard lock(mutex_);
-  auto all = settled_;
-  for (const Client& client : unsettled_) count(client, all);
-  return all;
-}
-
-std::vector<ClientFault::Candidate> ClientFault::candidates() const {
-  const std::lock_guard lock(mutex_);
-  return candidates_;
+  return first_hit_;
 }
 
 }  // namespace faultline

@@ -4,36 +4,20 @@
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
-#include <deque>
 #include <mutex>
 #include <optional>
 #include <random>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "common/cluster/client_hits.hpp"
-#include "common/pgwire/transaction.hpp"
+#include "common/cluster/hit_counter.hpp"
+#include "common/pgwire/fault_policy.hpp"
 
 namespace faultline {
 
-/// The traffic class (DSCP 7, which is for local use) of Faultline's own SQL connections. Faults of
-/// clients spare them by it, even with TLS and from the application's own address.
-inline constexpr int kOwnTrafficClass = 0x1c;
-
-/// Returns whether an application_name is that of Faultline's own SQL connections.
-[[nodiscard]] inline bool is_own_application(std::string_view name) {
-  return name == "faultline-exporter" || name == "faultline-run";
-}
-
-/// Makes the kernel drop all that a connection receives, unacknowledged. Returns whether it does.
-bool silence(int socket);
-/// Ends a silence. A keepalive then finds out whether the client has given up meanwhile.
-void listen_again(int socket);
-
 /// A fault of SQL clients: it chooses what is hit, and counts that. Any thread may use it.
-class ClientFault {
+class ClientFault : public HitCounter {
  public:
   enum class Effect : std::uint8_t { reset, silence, ambiguous, retry, drain };
 
@@ -55,34 +39,19 @@ class ClientFault {
     std::int64_t repeat = 0;
     std::chrono::seconds within{0};  ///< It hits for so long after its first hit; 0: for ever.
     pg::GeneratedNames generated = {};
-    bool keeps_log = false;     ///< Every transaction that ends is kept for `log`.
-    bool awaits_rival = false;  ///< Error 40001 waits for `release`.
+    bool keeps_log = false;      ///< Every transaction that ends is kept for `log`.
+    bool awaits_writer = false;  ///< Error 40001 waits until a concurrent writer has run.
 
     /// Returns whether it hits transactions, and not connections.
     [[nodiscard]] bool hits_transactions() const {
       return effect == Effect::ambiguous || effect == Effect::retry;
     }
-    /// Returns whether it counts all that may have written, and not only what is known to have.
-    [[nodiscard]] bool counts_possible_writes() const {
-      return effect == Effect::retry || is_of_sweep();
-    }
     /// Returns whether it has to tell transactions apart, which takes more reading.
-    [[nodiscard]] bool is_of_sweep() const { return transaction || outcome || keeps_log; }
-    /// Returns whether it is after one statement of a block, and so after no commit.
-    [[nodiscard]] bool names_place() const { return at_statement && transaction; }
-  };
-
-  /// A commit or a statement that the fault could have hit.
-  struct Candidate {
-    std::string label;  ///< Its verb and table.
-    bool was_hit = false;
-  };
-
-  /// What is known of the client of a connection.
-  struct Client {
-    std::optional<std::string> application;  ///< Empty: its login was not read.
-    std::chrono::nanoseconds quiet_for{0};   ///< The time since its last request.
-    std::string address = {};
+    [[nodiscard]] bool identifies_transactions() const {
+      return transaction || outcome || keeps_log;
+    }
+    /// Returns whether it targets one statement of a block, and therefore no commit.
+    [[nodiscard]] bool targets_one_statement() const { return at_statement && transaction; }
   };
 
   explicit ClientFault(Order asked);
@@ -91,32 +60,31 @@ class ClientFault {
   [[nodiscard]] bool is_armed() const { return left_ > 0; }
   /// Returns whether it will hit the very next candidate, if it can. That is known in advance, so
   /// that a session which is not hit can be left alone.
-  [[nodiscard]] bool is_due() const { return is_armed() && seen_ >= order.skip && is_chosen_; }
+  [[nodiscard]] bool is_due() const;
   /// Returns whether it may hit one of so many next candidates.
   [[nodiscard]] bool is_near(std::size_t candidates) const;
   void disarm();
-  /// Returns whether a statement contains `match`, whatever the case.
-  [[nodiscard]] bool matches(std::string_view text) const;
+
+  /// Returns whether a transaction is a candidate: at its commit, or else at the statement `next`
+  /// with the parameters `bound`. Nothing is held, split, put in a block or hit without this test.
+  [[nodiscard]] bool may_hit(const pg::OpenTransaction& open, const pg::Statement* next = nullptr,
+                             std::uint32_t bound = 0) const;
+  /// Returns whether there is a `match`, and a statement contains it in any case.
+  [[nodiscard]] bool matches(const pg::Statement& statement) const;
   /// Returns whether a statement or its label contains a text of `exclude`.
   [[nodiscard]] bool excludes(const pg::Statement& statement) const;
-  /// Counts a candidate, and decides whether it is hit.
-  [[nodiscard]] bool takes(const std::string& label, bool can_be_hit = true);
-
-  /// Counts a connection that was hit.
-  void note_hit(Client client);
-  /// Counts a connection that passes because it cannot be read.
-  void note_unread();
-  /// Takes note of a new session. It shows that a client has noticed a hit, and gives its name.
-  void note_login(const std::string& application, const std::string& address = {});
-  /// Takes note that Faultline's own connections may come from this address without their mark.
-  void doubt(const std::string& address);
+  /// Counts a candidate, and returns whether it is hit.
+  [[nodiscard]] bool offer(const std::string& label, bool can_be_hit = true);
+  /// Keeps other sessions from taking the hit that is due, for as long as the result lives.
+  /// A procedure that commits fails inside an injected block, so it must then get its hit.
+  [[nodiscard]] std::shared_ptr<const void> reserve_hit() const { return reservations_; }
+  /// Returns the ErrorResponse that a hit gives its client. If it is empty, the connection closes.
+  [[nodiscard]] std::string error_message() const;
 
   /// Keeps a transaction that has ended, up to kLogMax of them.
-  void note_end(pg::Transaction ended);
+  void note_end(const pg::OpenTransaction& open, bool is_committed);
   /// Keeps the names in a statement, for `names`.
   void note_names(const pg::Statement& statement);
-  /// Takes note of a statement that has run or failed, for `may_need_cockroachdb`.
-  void note_dialect(const pg::Statement& statement, bool has_failed);
   /// Takes note that a transaction was rolled back for error 40001, and returns its number.
   [[nodiscard]] std::int64_t note_rollback();
   /// Waits for the rollback with this number. Returns false if the fault is disarmed first.
@@ -125,42 +93,35 @@ class ClientFault {
   void release(std::int64_t number) { released_ = number; }
   [[nodiscard]] bool has_released(std::int64_t number) const { return released_ >= number; }
 
-  [[nodiscard]] ClientHits hits() const;
-  /// Returns the first kCandidatesKept candidates, in their order.
-  [[nodiscard]] std::vector<Candidate> candidates() const;
+  /// Returns the verb and the table of the first hit, or nothing.
+  [[nodiscard]] std::string first_hit() const;
   /// Returns the transactions in the order in which they have ended.
   [[nodiscard]] std::vector<pg::Transaction> log() const;
   [[nodiscard]] pg::Names names() const;
-  /// Returns whether the clients have touched no data since they asked for the server's version, or
-  /// since the server refused a setting or SQL that only CockroachDB has.
-  [[nodiscard]] bool may_need_cockroachdb() const { return may_need_cockroachdb_; }
 
-  static constexpr std::size_t kCandidatesKept = 10'000;
   static constexpr std::size_t kLogMax = 200'000;
   const Order order;
   const std::uint64_t id;  ///< No other fault of this process has it, and it is not 0.
+  const std::unique_ptr<pg::FaultPolicy> policy;
 
  private:
-  void count(const Client& client, ClientHits& hits) const;
+  [[nodiscard]] bool is_selected(const pg::OpenTransaction& open) const;
   void draw();
 
   std::atomic<std::int64_t> left_;
   std::atomic<std::int64_t> seen_{0};
   std::atomic<bool> is_chosen_{false};  ///< What `percent` says about the next candidate.
   std::atomic<std::int64_t> released_{0};
-  std::atomic<bool> may_need_cockroachdb_{false};
+  const std::shared_ptr<const void> reservations_ = std::make_shared<char>();
   std::condition_variable rolled_back_;
   mutable std::mutex mutex_;  // Guards all that follows.
   std::mt19937 random_;
-  std::vector<Candidate> candidates_;
+  std::string first_hit_;
   std::vector<pg::Transaction> log_;
   pg::Names names_;
   std::optional<SteadyTime> first_hit_at_;
   std::int64_t rollbacks_ = 0;
   bool is_disarmed_ = false;
-  ClientHits settled_;
-  std::deque<Client> unsettled_;  ///< Hits about which a login may still tell more.
-  std::set<std::string> doubted_;
 };
 
 }  // namespace faultline

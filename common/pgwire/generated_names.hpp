@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <set>
 #include <string>
 #include <string_view>
@@ -17,10 +16,6 @@ class GeneratedNames {
   GeneratedNames() = default;
   /// Reads patterns as a shell has them, and exceptions, as in "test_*,!test_results".
   explicit GeneratedNames(std::string_view list);
-
-  /// Returns such a list for the names that only one of three runs has. It is empty unless both
-  /// later runs have new names, because a first run often differs.
-  [[nodiscard]] static std::string learn(const std::array<Names, 3>& runs);
 
   /// Returns the pattern that stands for a name, or nothing if the name is not generated.
   [[nodiscard]] std::string_view pattern_of(const std::string& name) const;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -18,11 +19,26 @@ inline constexpr std::uint32_t kCancelRequest = 80'877'102;
 inline constexpr std::uint32_t kSslRequest = 80'877'103;
 inline constexpr std::uint32_t kGssRequest = 80'877'104;
 
+/// Returns whether an application_name is that of Faultline's own SQL connections.
+inline bool is_own_application(std::string_view name) {
+  return name == "faultline-exporter" || name == "faultline-run";
+}
+
+inline bool is_one_of(char type, std::string_view types) {
+  return std::ranges::count(types, type) > 0;
+}
+
 inline std::size_t number_at(std::string_view bytes, std::size_t at) {
   std::size_t number = 0;
   for (const char byte : bytes.substr(at, kLengthBytes))
     number = (number << 8U) | static_cast<unsigned char>(byte);
   return number;
+}
+
+/// Returns the size of the message that `bytes` begin with, or that of a header if it is
+/// incomplete.
+inline std::size_t size_of(std::string_view bytes) {
+  return bytes.size() < kHeaderBytes ? kHeaderBytes : 1 + number_at(bytes, 1);
 }
 
 inline std::string number(std::size_t value) {
@@ -47,6 +63,13 @@ inline std::string message(char type, std::string_view body = {}) {
 inline std::string error(const char* severity, std::string_view code, std::string_view sentence) {
   return message('E', 'S' + text(severity) + 'V' + text(severity) + 'C' + text(code) + 'M' +
                           text(sentence) + '\0');
+}
+
+/// Returns a field of an ErrorResponse's body, such as 'C' for the SQLSTATE.
+inline std::string_view error_field(std::string_view body, char name) {
+  auto field = take_text(body);
+  while (!field.empty() && field.front() != name) field = take_text(body);
+  return field.substr(field.empty() ? 0 : 1);
 }
 
 /// Returns the parameters of a startup message, such as user and application_name.

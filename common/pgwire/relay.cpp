@@ -1,121 +1,117 @@
 #include "common/pgwire/relay.hpp"
 
 #include <algorithm>
-#include <array>
-#include <deque>
-#include <string>
-#include <string_view>
+#include <cstring>
+#include <future>
 
 #include <fcntl.h>
 #include <poll.h>
-#include <boost/asio/executor_work_guard.hpp>
-#include <boost/asio/ip/v6_only.hpp>
-#include <boost/asio/post.hpp>
+#include <sys/epoll.h>
 
-#include "common/base/clock.hpp"
-#include "common/pgwire/commit_watch.hpp"
+#include "common/net/tcp_socket.hpp"
 
 namespace faultline::relay {
 
-namespace asio = boost::asio;
 using namespace std::chrono_literals;
-using boost::system::error_code;
+using std::chrono::steady_clock;
 
 namespace {
 
 constexpr int kSocketBuffer = 65536;  // Else the kernel holds megabytes for a silent reader.
-constexpr auto kPause = 50ms;         // Until it accepts again.
 // What a piece costs beside its bytes, so that many small ones count as what they are.
 constexpr std::size_t kPieceCost = 96;
 
-void tune(tcp::socket& socket) {
-  error_code ignored;
-  socket.set_option(tcp::no_delay{true}, ignored);
-  socket.set_option(tcp::socket::send_buffer_size{kSocketBuffer}, ignored);
-  socket.set_option(tcp::socket::receive_buffer_size{kSocketBuffer}, ignored);
-  socket.non_blocking(true, ignored);
+void set_option(const Descriptor& socket, int level, int name, const auto& value) {
+  (void)::setsockopt(socket.get(), level, name, &value, sizeof value);
+}
+
+/// An accepted socket has the options of its listener.
+Descriptor tuned(Descriptor socket) {
+  set_option(socket, IPPROTO_TCP, TCP_NODELAY, 1);
+  set_option(socket, SOL_SOCKET, SO_SNDBUF, kSocketBuffer);
+  set_option(socket, SOL_SOCKET, SO_RCVBUF, kSocketBuffer);
+  return socket;
+}
+
+Descriptor socket_for(const tcp::endpoint& at) {
+  return tuned(
+      Descriptor{::socket(at.protocol().family(), SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)});
+}
+
+/// Turns the result of recv or send into that of Session.
+std::optional<std::size_t> bytes_moved(ssize_t size) {
+  if (size > 0) return static_cast<std::size_t>(size);
+  return size < 0 && (errno == EAGAIN || errno == EINTR) ? std::optional{0UL} : std::nullopt;
 }
 
 }  // namespace
 
-/// One client, and the connection to the node that was opened for it. Its handlers own it.
+/// One client, and the connection to the node that was opened for it. It is removed once it waits
+/// for nothing. If it did not end by itself, both ends are then reset.
 class Relay::Connection : public std::enable_shared_from_this<Connection> {
  public:
-  Connection(Relay& relay, tcp::socket client)
-      : relay_(relay), client_(std::move(client)), server_(relay.io_) {
-    relay_.connections_.insert(this);
+  Connection(Relay& relay, Descriptor client) : relay_(relay) {
+    up_.from = std::move(client);
+    up_.watch.handler = [this](std::uint32_t events) { on_ready(up_, events); };
+    down_.watch.handler = [this](std::uint32_t events) { on_ready(down_, events); };
     relay_.connections_count_ += 1;
-    if (relay_.fault_ != nullptr) watch_.emplace();
   }
-  /// If it did not end by itself, both ends are reset.
   ~Connection() {
-    reset();
+    close();
     relay_.held_ -= up_.held + down_.held;
-    relay_.connections_.erase(this);
     relay_.connections_count_ -= 1;
-    relay_.notice_drained();
-  }
-  Connection(const Connection&) = delete;
-  Connection& operator=(const Connection&) = delete;
-
-  void begin(const tcp::endpoint& destination) {
-    error_code ignored;  // It cannot connect then.
-    server_.open(destination.protocol(), ignored);
-    tune(client_);
-    tune(server_);
-    server_.async_connect(destination, [self = shared_from_this()](error_code error) {
-      // One that was accepted and reset at once may have said why.
-      if (error && error != asio::error::connection_reset) return;
-      self->read(self->up_);
-      self->read(self->down_);
-    });
   }
 
-  void begin(std::shared_ptr<Session> session, std::string application, std::string_view greeting,
-             std::shared_ptr<Session> client_tls) {
-    error_code error;
-    server_.assign(tcp::v4(), ::fcntl(session->socket(), F_DUPFD_CLOEXEC, 0), error);
-    if (error) return;
-    down_.source = up_.sink = std::move(session);
-    up_.source = down_.sink = std::move(client_tls);
-    watch_.emplace(std::move(application));
-    tune(client_);
+  void begin(const tcp::endpoint& server) {
+    if (relay_.fault_ != nullptr) interceptor_ = std::make_shared<pg::Interceptor>();
+    down_.from = socket_for(server);
+    is_connecting_ = true;
+    const auto size = static_cast<socklen_t>(server.size());
+    if (::connect(down_.from.get(), server.data(), size) != 0 && errno != EINPROGRESS) close();
+    update();
+  }
+
+  void begin(std::shared_ptr<Session> server, std::shared_ptr<pg::Interceptor> interceptor,
+             std::string_view greeting, std::shared_ptr<Session> client_tls) {
+    down_.from = Descriptor{::fcntl(server->socket(), F_DUPFD_CLOEXEC, 0)};
+    down_.session = std::move(server);
+    up_.session = std::move(client_tls);
+    interceptor_ = std::move(interceptor);
     push(down_, greeting);
-    read(up_);
-    read(down_);
+    update();
   }
 
   /// Passes no more requests, and has the node close the session once it has replied.
   void drain() {
     if (!std::exchange(up_.ended, true)) is_draining_ = true;
-    const bool awaits = watch_ && watch_->awaits_reply() && !watch_->has_ended() && !down_.ended;
+    const bool awaits = awaits_reply() && !interceptor_->has_ended() && !down_.ended;
     if (!awaits && std::exchange(is_draining_, false)) push(up_, {});
+    update();
   }
 
   /// Resets, silences or ends the connection, if the fault chooses it.
-  void strike(ClientFault& fault) {
-    if (!watch_ || !watch_->is_users() || up_.ended || !fault.takes({})) return;
-    fault.note_hit({watch_->application()});
-    if (fault.order.effect == ClientFault::Effect::drain) return end_in_order();
-    suffer(fault);
+  void offer_to(ClientFault& fault) {
+    constexpr auto kDrainWait = 11s;  // A draining node waits so long for an open transaction.
+    if (!interceptor_ || !interceptor_->tracker().is_following() || up_.ended || !fault.offer({}))
+      return;
+    fault.note_hit({interceptor_->tracker().application()});
+    if (fault.order.effect != ClientFault::Effect::drain) return break_socket(fault);
+    pass(interceptor_->drain(false, &fault));
+    later(steady_clock::now() + kDrainWait,
+          [this] { pass(interceptor_->drain(true, relay_.fault_.get())); });
   }
 
   /// Returns whether the server may still act on something that the client has done.
-  [[nodiscard]] bool is_busy() {
-    pollfd unread{client_.native_handle(), POLLIN, 0};
-    return up_.ended || (watch_ && watch_->awaits_reply()) || ::poll(&unread, 1, 0) > 0;
+  [[nodiscard]] bool is_busy() const {
+    pollfd unread{up_.from.get(), POLLIN, 0};
+    return up_.ended || awaits_reply() || ::poll(&unread, 1, 0) > 0;
   }
 
-  /// Goes on with what has waited for the fault.
-  void go_on() {
-    if (watch_) pass(watch_->from_client({}, relay_.fault_.get()));
-  }
-
-  /// Goes on after a fault has ended.
+  /// Continues with what has waited for the fault.
   void resume() {
-    if (std::exchange(is_silent_, false)) listen_again(client_.native_handle());
-    if (std::exchange(down_.is_paused, false)) write(down_);
-    go_on();
+    if (!relay_.fault_ && std::exchange(is_silent_, false)) net::listen_again(up_.from.get());
+    if (down_.waits_for == Wait::end_of_silence) write(down_);
+    if (interceptor_) pass(interceptor_->from_client({}, relay_.fault_.get()));
   }
 
  private:
@@ -123,107 +119,118 @@ class Relay::Connection : public std::enable_shared_from_this<Connection> {
     SteadyTime due;
     std::string bytes;  ///< Empty: the end of the stream.
   };
-  /// One direction.
+  enum class Wait : std::uint8_t { nothing, time, socket, end_of_silence };
+  /// One direction, with the socket that it reads. It writes to the socket of the other direction.
   struct Flow {
-    Flow(tcp::socket& sender, tcp::socket& receiver)
-        : from(sender), to(receiver), timer(sender.get_executor()) {}
-    tcp::socket& from;
-    tcp::socket& to;
-    std::shared_ptr<Session> source;  ///< Reads `from`, unless that is a plain socket of our own.
-    std::shared_ptr<Session> sink;    ///< Writes `to` likewise.
-    asio::steady_timer timer;
+    Descriptor from;
+    std::shared_ptr<Session> session;  ///< Reads and writes `from`, unless that is a plain socket.
+    net::EventLoop::Watch watch;
     std::deque<Piece> pieces;
+    Wait waits_for = Wait::nothing;  ///< Why the first piece has not been written.
     std::size_t held = 0;
     std::size_t written = 0;  ///< Of the first piece.
-    bool reads = false;
-    bool ended = false;      ///< Nothing is read any more.
-    bool is_shut = false;    ///< Nothing is written any more.
-    bool is_paused = false;  ///< Its pieces wait for the end of a silence.
+    bool ended = false;       ///< Nothing is read any more.
+    bool is_shut = false;     ///< Nothing is written any more.
   };
 
-  void reset() {
-    for (Flow* const flow : {&up_, &down_}) {
-      error_code ignored;
-      flow->ended = true;
-      flow->from.set_option(tcp::socket::linger{true, 0}, ignored);
-      flow->from.close(ignored);  // The socket's own destructor would lift that option.
-    }
+  Flow& other(const Flow& flow) { return &flow == &up_ ? down_ : up_; }
+  [[nodiscard]] bool awaits_reply() const {
+    return interceptor_ && interceptor_->tracker().is_following() &&
+           interceptor_->tracker().awaits_reply();
   }
-
-  /// Ends the session as a draining node does, which waits so long for an open transaction.
-  void end_in_order() {
-    constexpr auto kDrainWait = 11s;
-    if (watch_) pass(watch_->drain(false, relay_.fault_.get()));
-    const auto timer = std::make_shared<asio::steady_timer>(relay_.io_, kDrainWait);
-    timer->async_wait([this, timer, alive = weak_from_this()](error_code) {
-      if (const auto self = alive.lock(); self && watch_)
-        pass(watch_->drain(true, relay_.fault_.get()));
-    });
-  }
-
-  void suffer(const ClientFault& fault) {
-    if (fault.order.effect == ClientFault::Effect::reset) return reset();
-    if (fault.order.effect == ClientFault::Effect::silence && !std::exchange(is_silent_, true))
-      silence(client_.native_handle());
-  }
-
-  /// Both work as those of Session do.
-  std::optional<std::size_t> read_some(Flow& flow, std::span<char> bytes) {
-    if (flow.source) return flow.source->read(bytes);
-    error_code error;
-    const auto size = flow.from.read_some(asio::buffer(bytes.data(), bytes.size()), error);
-    return error && error != asio::error::would_block ? std::nullopt : std::optional{size};
-  }
-  std::optional<std::size_t> write_some(Flow& flow, std::string_view bytes) {
-    if (flow.sink && flow.to.is_open()) return flow.sink->write(bytes);
-    error_code error;
-    const auto size = flow.to.write_some(asio::buffer(bytes), error);
-    return error && error != asio::error::would_block ? std::nullopt : std::optional{size};
-  }
-
-  [[nodiscard]] bool has_room(const Flow& flow) const {
-    if (&flow == &up_ && watch_ && watch_->holds_request()) return false;
+  [[nodiscard]] bool may_read(const Flow& flow) const {
+    if (flow.ended || (&flow == &up_ && interceptor_ && interceptor_->holds_request()))
+      return false;
     return flow.held < kEnough || (flow.held < kMost && relay_.held_ < kMostTogether);
   }
 
+  void later(SteadyTime due, std::function<void()> task) {
+    const auto if_alive = [this, alive = weak_from_this(), task = std::move(task)] {
+      if (alive.expired() || !up_.from) return;
+      task();
+      update();
+    };
+    relay_.loop_.schedule(if_alive, due);
+  }
+
+  /// Waits for the sockets that can make progress. While bytes flow, this makes no system call.
+  void update() {
+    bool waits = false;
+    for (Flow* const flow : {&up_, &down_}) {
+      const bool writes = is_connecting_ ? flow == &down_ : other(*flow).waits_for == Wait::socket;
+      const auto events =
+          (may_read(*flow) && !is_connecting_ ? EPOLLIN : 0U) | (writes ? EPOLLOUT : 0U);
+      if (!flow->from || !relay_.loop_.watch(flow->from.get(), flow->watch, events)) close();
+      waits |= events != 0 || flow->waits_for == Wait::time;
+    }
+    if (waits && up_.from) return;
+    relay_.loop_.schedule(
+        [&all = relay_.connections_, self = weak_from_this()] { all.erase(self.lock()); });
+  }
+
+  void close() {
+    for (Flow* const flow : {&up_, &down_}) {
+      relay_.loop_.watch(flow->from.get(), flow->watch, 0);
+      if (!up_.is_shut || !down_.is_shut)
+        set_option(flow->from, SOL_SOCKET, SO_LINGER, linger{1, 0});
+      flow->from.reset();
+      flow->ended = true;
+    }
+  }
+
+  void break_socket(const ClientFault& fault) {
+    if (fault.order.effect == ClientFault::Effect::reset) close();
+    if (fault.order.effect == ClientFault::Effect::silence && !std::exchange(is_silent_, true))
+      net::silence(up_.from.get());
+    update();
+  }
+
+  void on_ready(Flow& flow, std::uint32_t events) {
+    if (std::exchange(is_connecting_, false)) {
+      int error = 0;
+      socklen_t size = sizeof error;
+      (void)::getsockopt(flow.from.get(), SOL_SOCKET, SO_ERROR, &error, &size);
+      // A server that accepts and resets at once may have said why.
+      if (error != 0 && error != ECONNRESET) close();
+    }
+    if (events != EPOLLIN && other(flow).waits_for == Wait::socket) write(other(flow));
+    if (events != EPOLLOUT && may_read(flow)) read(flow);
+    update();
+  }
+
   void read(Flow& flow) {
-    if (flow.reads || flow.ended || !has_room(flow)) return;
-    flow.reads = true;
-    // Without a buffer while nothing arrives.
-    flow.from.async_wait(
-        tcp::socket::wait_read, [this, &flow, self = shared_from_this()](error_code) {
-          flow.reads = false;
-          if (flow.ended || !has_room(flow)) return;
-          std::array<char, kPiece> bytes;  // NOLINT(cppcoreguidelines-pro-type-member-init)
-          const auto size = read_some(flow, bytes);
-          if (!size) return pass_end(flow);
-          if (*size > 0) pass(flow, {bytes.data(), *size});
-          read(flow);
-        });
-  }
-
-  void pass(Flow& flow, std::string_view bytes) {
-    if (!watch_) return push(flow, bytes);
+    std::array<char, kPiece> buffer;  // NOLINT(cppcoreguidelines-pro-type-member-init)
+    const auto size = flow.session ? flow.session->read(buffer)
+                                   : bytes_moved(::recv(flow.from.get(), buffer.data(), kPiece, 0));
+    const std::string_view bytes{buffer.data(), size.value_or(0)};
     ClientFault* const fault = relay_.fault_.get();
-    pass(&flow == &up_ ? watch_->from_client(bytes, fault) : watch_->from_server(bytes, fault));
+    if (size == 0U) return;
+    if (!size) {
+      flow.ended = true;
+      if (interceptor_ && &flow == &down_) pass({"", interceptor_->server_closed(fault)});
+      push(flow, {});
+    } else if (!interceptor_ || (interceptor_->is_passive(fault) && !is_draining_)) {
+      // The bytes leave first and without a copy, so the peer does not wait for the tracker.
+      push(flow, bytes);
+      if (interceptor_) interceptor_->follow(bytes, &flow == &up_, fault);
+    } else {
+      pass(&flow == &up_ ? interceptor_->from_client(bytes, fault)
+                         : interceptor_->from_server(bytes, fault));
+    }
   }
 
-  void pass(const CommitWatch::Output& output) {
-    if (!watch_) return;
+  void pass(const pg::Interceptor::Output& output) {
     if (!output.to_server.empty()) push(up_, output.to_server);
     if (!output.to_client.empty()) push(down_, output.to_client);
-    if (watch_->is_struck() && relay_.fault_) suffer(*relay_.fault_);
-    if (is_draining_ || watch_->has_ended()) drain();
-    read(up_);
+    if (interceptor_->is_connection_hit() && relay_.fault_) break_socket(*relay_.fault_);
+    if (is_draining_ || interceptor_->has_ended()) drain();
+    update();
   }
 
-  void pass_end(Flow& flow) {
-    flow.ended = true;
-    if (watch_ && &flow == &down_) {
-      watch_->note_closed(relay_.fault_.get());
-      pass({"", watch_->rest()});
-    }
-    push(flow, {});
+  std::optional<std::size_t> write_some(Flow& flow, std::string_view bytes) {
+    const Flow& to = other(flow);
+    if (to.session && to.from) return to.session->write(bytes);
+    return bytes_moved(::send(to.from.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL));
   }
 
   void push(Flow& flow, std::string_view bytes) {
@@ -236,196 +243,151 @@ class Relay::Connection : public std::enable_shared_from_this<Connection> {
     std::uniform_int_distribution<std::int64_t> spread{-relay_.late_.jitter.count(),
                                                        relay_.late_.jitter.count()};
     const auto late = relay_.late_.delay + std::chrono::microseconds{spread(relay_.random_)};
-    auto due = std::chrono::steady_clock::now() + std::max(late, 0us);
-    if (!flow.pieces.empty())
-      due = std::max(due, flow.pieces.back().due);  // They keep their order.
-    flow.pieces.push_back({due, std::string{bytes}});
+    flow.pieces.push_back({steady_clock::now() + late, std::string{bytes}});
     flow.held += bytes.size() + kPieceCost;
     relay_.held_ += bytes.size() + kPieceCost;
-    if (flow.pieces.size() == 1) write(flow);
+    if (flow.waits_for == Wait::nothing) write(flow);
   }
 
-  /// Sends the first piece when it is due, and then the next.
+  /// Writes the pieces in their order, as far as they are due and the socket takes them.
   void write(Flow& flow) {
-    flow.timer.expires_at(flow.pieces.front().due);
-    flow.timer.async_wait(
-        [this, &flow, self = shared_from_this()](error_code) { write_due(flow); });
-  }
-
-  void write_due(Flow& flow) {
-    flow.is_paused = is_silent_ && &flow == &down_;
-    if (flow.is_paused) return;
-    const std::string_view bytes = flow.pieces.front().bytes;
-    const auto sent = bytes.empty() ? std::nullopt : write_some(flow, bytes.substr(flow.written));
-    if (!sent) return end(flow);
-    flow.written += *sent;
-    if (flow.written < bytes.size()) {
-      return flow.to.async_wait(tcp::socket::wait_write, [this, &flow, self = shared_from_this()](
-                                                             error_code) { write_due(flow); });
+    for (flow.waits_for = Wait::nothing; !flow.pieces.empty(); flow.pieces.pop_front()) {
+      const auto& [due, bytes] = flow.pieces.front();
+      if (is_silent_ && &flow == &down_) flow.waits_for = Wait::end_of_silence;
+      if (due > steady_clock::now()) flow.waits_for = Wait::time;
+      if (flow.waits_for == Wait::time) later(due, [this, &flow] { write(flow); });
+      if (flow.waits_for != Wait::nothing) return;
+      const auto rest = std::string_view{bytes}.substr(flow.written);
+      const auto sent = rest.empty() ? std::nullopt : write_some(flow, rest);
+      if (!sent) return shut(flow);
+      flow.written += *sent;
+      flow.waits_for = *sent < rest.size() ? Wait::socket : Wait::nothing;
+      if (flow.waits_for != Wait::nothing) return;
+      flow.held -= flow.written + kPieceCost;
+      relay_.held_ -= std::exchange(flow.written, 0) + kPieceCost;
     }
-    const auto gone = std::exchange(flow.written, 0) + kPieceCost;
-    flow.held -= gone;
-    relay_.held_ -= gone;
-    flow.pieces.pop_front();
-    if (!flow.pieces.empty()) write(flow);
-    read(flow);
   }
 
-  void end(Flow& flow) {
-    error_code ignored;
+  void shut(Flow& flow) {
     flow.ended = flow.is_shut = true;
-    flow.to.shutdown(tcp::socket::shutdown_send, ignored);
+    (void)::shutdown(other(flow).from.get(), SHUT_WR);
     relay_.held_ -= std::exchange(flow.held, 0);
     flow.pieces.clear();
-    if (!up_.is_shut || !down_.is_shut) return;
-    client_.close(ignored);
-    server_.close(ignored);
   }
 
   Relay& relay_;
-  tcp::socket client_;
-  tcp::socket server_;
-  Flow up_{client_, server_};
-  Flow down_{server_, client_};
-  std::optional<CommitWatch> watch_;
+  Flow up_;                                       ///< From the client.
+  Flow down_;                                     ///< From the server.
+  std::shared_ptr<pg::Interceptor> interceptor_;  ///< Null in a relay that only delays.
+  bool is_connecting_ = false;
   bool is_draining_ = false;
   bool is_silent_ = false;
 };
 
 Result<std::unique_ptr<Relay>> Relay::create(Lateness late, Find destination,
                                              std::shared_ptr<ClientFault> fault) {
-  std::unique_ptr<Relay> relay{new Relay{late, std::move(destination), std::move(fault)}};
-  try {
-    relay->listen({tcp::v4(), 0});
-  } catch (const boost::system::system_error& error) {
-    return Error{ErrorCode::unavailable, std::string{"the relay cannot listen: "} + error.what()};
-  }
-  relay->port_ = relay->listeners_.front().local_endpoint().port();
-  try {
-    relay->listen({tcp::v6(), relay->port_});
-  } catch (const boost::system::system_error&) {
-    // This machine has no IPv6.
-  }
-  relay->start();
-  return relay;
+  auto relay = std::make_unique<Relay>(late, std::move(destination));
+  int error = 0;
+  relay->call([&] {
+    relay->fault_ = std::move(fault);
+    if (!relay->listen({tcp::v4(), 0})) error = errno;
+    (void)relay->listen({tcp::v6(), relay->port_});  // This machine may have no IPv6.
+  });
+  if (error == 0) return relay;
+  return Error{ErrorCode::unavailable,
+               std::string{"the relay cannot listen: "} + std::strerror(error)};
 }
 
-Relay::~Relay() { io_.stop(); }
-
-void Relay::start() {
-  thread_ = std::jthread{[this, busy = asio::make_work_guard(io_)] { io_.run(); }};
-}
-
-void Relay::adopt(Descriptor client, std::shared_ptr<Session> server, std::string application,
-                  std::string greeting, std::shared_ptr<Session> client_tls) {
-  asio::post(io_, [this, client = std::move(client), server = std::move(server),
-                   application = std::move(application), greeting = std::move(greeting),
-                   client_tls = std::move(client_tls)]() mutable {
-    tcp::socket socket{io_};
-    error_code error;
-    socket.assign(tcp::v4(), client.get(), error);
-    if (error) return;
-    (void)client.release();
-    std::make_shared<Connection>(*this, std::move(socket))
-        ->begin(server, application, greeting, client_tls);
+void Relay::adopt(Descriptor client, std::shared_ptr<Session> server,
+                  std::shared_ptr<pg::Interceptor> interceptor, std::string_view greeting,
+                  std::shared_ptr<Session> client_tls) {
+  call([&] {
+    add_connection(tuned(std::move(client)))
+        .begin(std::move(server), std::move(interceptor), greeting, std::move(client_tls));
   });
 }
 
 void Relay::arm(std::shared_ptr<ClientFault> fault, std::chrono::milliseconds duration) {
-  std::promise<void> promise;
-  const auto armed = promise.get_future();
-  asio::post(io_,
-             [this, fault = std::move(fault), duration, promise = std::move(promise)]() mutable {
-               replace_fault(fault);
-               fault_end_.expires_at(duration > 0ms ? std::chrono::steady_clock::now() + duration
-                                                    : SteadyTime::max());
-               fault_end_.async_wait([this, fault](error_code cancelled) {
-                 if (!cancelled && fault == fault_) replace_fault(nullptr);
-               });
-               promise.set_value();
-             });
-  armed.wait();
+  const auto end = [this, id = fault ? fault->id : 0] {
+    if (fault_ && fault_->id == id) replace_fault(nullptr);
+  };
+  call([&] { replace_fault(std::move(fault)); });
+  if (duration > 0ms) loop_.schedule(end, steady_clock::now() + duration);
+}
+
+bool Relay::drain(std::chrono::milliseconds patience) {
+  call([this] { std::ranges::for_each(connections_, &Connection::drain); });
+  return await([this] { return connections_.empty(); }, patience);
+}
+
+bool Relay::settle(std::chrono::milliseconds patience) {
+  return await([this] { return std::ranges::none_of(connections_, &Connection::is_busy); },
+               patience);
+}
+
+void Relay::send_released() {
+  loop_.schedule([this] { std::ranges::for_each(connections_, &Connection::resume); });
+}
+
+void Relay::call(const std::function<void()>& task, std::chrono::milliseconds delay) {
+  const auto once = std::make_shared<std::packaged_task<void()>>(task);
+  const auto done = once->get_future();
+  loop_.schedule([once] { (*once)(); }, steady_clock::now() + delay);
+  done.wait();
+}
+
+bool Relay::await(const std::function<bool()>& condition, std::chrono::milliseconds patience) {
+  const auto end = steady_clock::now() + patience;
+  bool is_true = false;
+  for (auto delay = 0ms; !is_true && steady_clock::now() < end; delay = 1ms)
+    call([&] { is_true = condition(); }, delay);
+  return is_true;
 }
 
 void Relay::replace_fault(std::shared_ptr<ClientFault> fault) {
   if (const auto ended = std::exchange(fault_, nullptr)) ended->disarm();
-  for (Connection* const connection : connections_) connection->resume();
+  std::ranges::for_each(connections_, &Connection::resume);
   fault_ = std::move(fault);
-  if (fault_ && !fault_->order.hits_transactions() && !fault_->order.at_statement) strike();
+  if (fault_ && !fault_->order.hits_transactions() && !fault_->order.at_statement)
+    hit_connections();
 }
 
-void Relay::strike() {
-  for (Connection* const connection : connections_) connection->strike(*fault_);
-  if (fault_->order.every == 0s) return;
-  next_strike_.expires_after(fault_->order.every);
-  next_strike_.async_wait([this, id = fault_->id](error_code cancelled) {
-    if (!cancelled && fault_ && fault_->id == id) strike();
-  });
+void Relay::hit_connections() {
+  for (const auto& connection : connections_) connection->offer_to(*fault_);
+  const auto again = [this, id = fault_->id] {
+    if (fault_ && fault_->id == id) hit_connections();
+  };
+  if (fault_->order.every > 0s) loop_.schedule(again, steady_clock::now() + fault_->order.every);
 }
 
-bool Relay::drain(std::chrono::milliseconds patience) {
-  std::promise<void> promise;
-  const auto drained = promise.get_future();
-  asio::post(io_, [this, promise = std::move(promise)]() mutable {
-    drained_ = std::move(promise);
-    for (Connection* const connection : connections_) connection->drain();
-    notice_drained();
-  });
-  return drained.wait_for(patience) == std::future_status::ready;
+bool Relay::listen(tcp::endpoint at) {
+  auto socket = socket_for(at);
+  auto size = static_cast<socklen_t>(at.size());
+  if (at.protocol() == tcp::v6()) set_option(socket, IPPROTO_IPV6, IPV6_V6ONLY, 1);
+  if (::bind(socket.get(), at.data(), size) != 0 || ::listen(socket.get(), SOMAXCONN) != 0 ||
+      ::getsockname(socket.get(), at.data(), &size) != 0)
+    return false;
+  port_ = at.port();
+  Listener& listener = listeners_.emplace_back(Listener{std::move(socket)});
+  listener.watch.handler = [this, &listener](std::uint32_t) { accept(listener); };
+  return loop_.watch(listener.socket.get(), listener.watch, EPOLLIN);
 }
 
-bool Relay::settle(std::chrono::milliseconds patience) {
-  const auto answer = std::make_shared<std::promise<bool>>();
-  auto is_settled = answer->get_future();
-  asio::post(io_, [this, answer, end = std::chrono::steady_clock::now() + patience] {
-    look_until_settled(answer, end);
-  });
-  return is_settled.get();
+void Relay::accept(Listener& listener) {
+  const int from = listener.socket.get();
+  Descriptor client{is_full() ? -1
+                              : ::accept4(from, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK)};
+  if (!client) {  // Clients wait until a connection or a descriptor is free.
+    loop_.watch(from, listener.watch, 0);
+    loop_.schedule([this, from, &listener] { loop_.watch(from, listener.watch, EPOLLIN); },
+                   steady_clock::now() + 50ms);
+  } else if (const auto destination = destination_(client.get())) {
+    add_connection(std::move(client)).begin(*destination);
+  }
 }
 
-void Relay::look_until_settled(const std::shared_ptr<std::promise<bool>>& answer, Deadline end) {
-  const bool is_settled = std::ranges::none_of(connections_, &Connection::is_busy);
-  if (is_settled || std::chrono::steady_clock::now() >= end) return answer->set_value(is_settled);
-  const auto timer = std::make_shared<asio::steady_timer>(io_, 1ms);
-  timer->async_wait([this, answer, end, timer](error_code) { look_until_settled(answer, end); });
-}
-
-void Relay::go_on() {
-  asio::post(io_, [this] {
-    for (Connection* const connection : connections_) connection->go_on();
-  });
-}
-
-void Relay::notice_drained() {
-  if (!drained_ || !connections_.empty()) return;
-  drained_->set_value();
-  drained_.reset();
-}
-
-void Relay::listen(const tcp::endpoint& at) {
-  tcp::acceptor listener{io_, at.protocol()};
-  if (at.protocol() == tcp::v6()) listener.set_option(asio::ip::v6_only{true});
-  // An accepted socket has what its listener has; the window is agreed on before that.
-  listener.set_option(tcp::acceptor::receive_buffer_size{kSocketBuffer});
-  listener.bind(at);
-  listener.listen();
-  accept(listeners_.emplace_back(std::move(listener)));
-}
-
-void Relay::accept(tcp::acceptor& listener) {
-  if (is_full()) return accept_later(listener);
-  listener.async_accept([this, &listener](error_code error, tcp::socket client) {
-    if (error) return accept_later(listener);  // No descriptor is free.
-    if (const auto destination = destination_(client)) {
-      std::make_shared<Connection>(*this, std::move(client))->begin(*destination);
-    }
-    accept(listener);
-  });
-}
-
-void Relay::accept_later(tcp::acceptor& listener) {
-  const auto timer = std::make_shared<asio::steady_timer>(io_, kPause);
-  timer->async_wait([this, &listener, timer](error_code) { accept(listener); });
+Relay::Connection& Relay::add_connection(Descriptor client) {
+  return **connections_.insert(std::make_shared<Connection>(*this, std::move(client))).first;
 }
 
 }  // namespace faultline::relay

@@ -1,27 +1,13 @@
 #pragma once
 
-#include <atomic>
-#include <chrono>
-#include <cstdint>
-#include <functional>
-#include <future>
 #include <list>
-#include <memory>
-#include <optional>
-#include <random>
 #include <set>
-#include <span>
-#include <string>
 #include <thread>
 
-#include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/steady_timer.hpp>
 
-#include "common/base/clock.hpp"
-#include "common/base/descriptor.hpp"
-#include "common/base/result.hpp"
-#include "common/pgwire/client_fault.hpp"
+#include "common/net/event_loop.hpp"
+#include "common/pgwire/interceptor.hpp"
 
 namespace faultline::relay {
 
@@ -51,7 +37,7 @@ class Session {
 class Relay {
  public:
   /// The original address of an accepted connection; empty closes it.
-  using Find = std::function<std::optional<tcp::endpoint>(tcp::socket& client)>;
+  using Find = std::function<std::optional<tcp::endpoint>(int client)>;
   static constexpr std::size_t kMostConnections = 1000;  ///< More wait to be accepted.
   /// A direction of a connection may always hold `kEnough`, so that one slow reader never stops the
   /// others, and `kMost` while all together hold less than `kMostTogether`.
@@ -65,10 +51,8 @@ class Relay {
   [[nodiscard]] static Result<std::unique_ptr<Relay>> create(
       Lateness late, Find destination, std::shared_ptr<ClientFault> fault = {});
   /// Makes a relay that does not listen.
-  Relay() { start(); }
-  ~Relay();
-  Relay(const Relay&) = delete;
-  Relay& operator=(const Relay&) = delete;
+  explicit Relay(Lateness late = {}, Find destination = {})
+      : late_(late), destination_(std::move(destination)) {}
 
   [[nodiscard]] std::uint16_t port() const { return port_; }
   [[nodiscard]] bool hears_ipv6() const { return listeners_.size() == 2; }
@@ -76,8 +60,9 @@ class Relay {
   [[nodiscard]] bool is_full() const { return connections_count_ >= kMostConnections; }
   /// Takes over a client that has logged in, and sends it `greeting` first. `client_tls` reads and
   /// writes the client's socket if that is encrypted.
-  void adopt(Descriptor client, std::shared_ptr<Session> server, std::string application,
-             std::string greeting, std::shared_ptr<Session> client_tls = nullptr);
+  void adopt(Descriptor client, std::shared_ptr<Session> server,
+             std::shared_ptr<pg::Interceptor> interceptor, std::string_view greeting,
+             std::shared_ptr<Session> client_tls = nullptr);
   /// Ends the present fault, and begins `fault` unless that is null. It ends after `duration`, if
   /// that is not 0. Returns once it is in effect.
   void arm(std::shared_ptr<ClientFault> fault, std::chrono::milliseconds duration = {});
@@ -87,36 +72,36 @@ class Relay {
   /// have left. The other sessions stay open. Returns whether that happened in time.
   [[nodiscard]] bool settle(std::chrono::milliseconds patience);
   /// Sends the errors that the fault has released.
-  void go_on();
+  void send_released();
 
  private:
   class Connection;
-  Relay(Lateness late, Find destination, std::shared_ptr<ClientFault> fault)
-      : late_(late), destination_(std::move(destination)), fault_(std::move(fault)) {}
-  void start();
+  struct Listener {
+    Descriptor socket;
+    net::EventLoop::Watch watch = {};
+  };
+  /// Runs a task on the relay's thread, and waits for it.
+  void call(const std::function<void()>& task, std::chrono::milliseconds delay = {});
+  /// Waits until a condition is true on the relay's thread. Returns whether it was in time.
+  bool await(const std::function<bool()>& condition, std::chrono::milliseconds patience);
   void replace_fault(std::shared_ptr<ClientFault> fault);
-  void strike();
-  void listen(const tcp::endpoint& at);
-  void accept(tcp::acceptor& listener);
-  void accept_later(tcp::acceptor& listener);
-  void notice_drained();
-  void look_until_settled(const std::shared_ptr<std::promise<bool>>& answer, Deadline end);
+  void hit_connections();
+  [[nodiscard]] bool listen(tcp::endpoint at);
+  void accept(Listener& listener);
+  Connection& add_connection(Descriptor client);
 
-  const Lateness late_ = {};
+  const Lateness late_;
   const Find destination_;
   std::uint16_t port_ = 0;
   // What follows belongs to the thread.
   std::shared_ptr<ClientFault> fault_;
   std::minstd_rand random_{std::random_device{}()};
-  std::set<Connection*> connections_;
-  std::optional<std::promise<void>> drained_;  ///< Kept when the last connection has gone.
   std::atomic<std::size_t> connections_count_{0};
   std::atomic<std::size_t> held_{0};
-  boost::asio::io_context io_{1};  // Destroys the connections.
-  std::list<tcp::acceptor> listeners_;
-  boost::asio::steady_timer next_strike_{io_};
-  boost::asio::steady_timer fault_end_{io_};
-  std::jthread thread_;
+  net::EventLoop loop_;
+  std::list<Listener> listeners_;
+  std::set<std::shared_ptr<Connection>> connections_;
+  std::jthread thread_{[this](const std::stop_token& stop) { loop_.run(stop); }};
 };
 
 }  // namespace faultline::relay

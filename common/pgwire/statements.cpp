@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <initializer_list>
 
 #include "common/base/text.hpp"
@@ -12,9 +11,29 @@ namespace faultline::pg {
 
 namespace {
 
-char capital(char letter) {
+constexpr char capital(char letter) {
   return letter >= 'a' && letter <= 'z' ? static_cast<char>(letter - 'a' + 'A') : letter;
 }
+
+/// Returns a hash that ignores case, so that a token is compared with a keyword in one step.
+constexpr std::uint64_t key_of(std::string_view word) {
+  constexpr std::size_t kLongerThanKeywords = 20;
+  std::uint64_t key = word.size();
+  for (const char letter : word.substr(0, kLongerThanKeywords))
+    key = (key ^ static_cast<unsigned char>(capital(letter))) * 1'099'511'628'211U;
+  return key;
+}
+
+struct Keyword {
+  consteval Keyword(const char* word) : key(key_of(word)) {}  // NOLINT(*-explicit-*)
+  std::uint64_t key;
+};
+
+struct Token : std::string_view {
+  Token() = default;
+  explicit Token(std::string_view text) : std::string_view(text), key(key_of(text)) {}
+  std::uint64_t key = 0;
+};
 
 bool begins_name(char letter) {
   return (capital(letter) >= 'A' && capital(letter) <= 'Z') || letter == '_' ||
@@ -23,9 +42,8 @@ bool begins_name(char letter) {
 
 bool is_in_name(char letter) { return begins_name(letter) || (letter >= '0' && letter <= '9'); }
 
-bool is_word(std::string_view token, std::initializer_list<std::string_view> words) {
-  return std::ranges::any_of(
-      words, [&](std::string_view word) { return std::ranges::equal(token, word, {}, capital); });
+bool is_word(const Token& token, std::initializer_list<Keyword> words) {
+  return std::ranges::count(words, token.key, &Keyword::key) > 0;
 }
 
 /// Cuts SQL into words, quoted texts and single other characters. A copy looks ahead.
@@ -34,7 +52,7 @@ class Tokens {
   explicit Tokens(std::string_view sql) : sql_(sql) {}
 
   /// Returns the next token, which is empty at the end.
-  std::string_view next() {
+  Token next() {
     skip_blanks_and_comments();
     const auto begin = at_;
     if (at_ == sql_.size()) return {};
@@ -48,11 +66,11 @@ class Tokens {
         ++at_;
       if (take("$")) skip_past(sql_.substr(begin, at_ - begin));
     }
-    return sql_.substr(begin, at_ - begin);
+    return Token{sql_.substr(begin, at_ - begin)};
   }
 
   /// Returns the next token that is none of these words.
-  std::string_view next_after(std::initializer_list<std::string_view> words) {
+  Token next_after(std::initializer_list<Keyword> words) {
     auto token = next();
     while (is_word(token, words)) token = next();
     return token;
@@ -82,13 +100,14 @@ class Tokens {
 
   void skip_blanks_and_comments() {
     for (int depth = 0; at_ < sql_.size();) {
-      if (take("/*")) {
+      const char letter = sql_[at_];
+      if (letter == '/' && take("/*")) {
         ++depth;
       } else if (depth > 0 && take("*/")) {
         --depth;
-      } else if (depth > 0 || std::isspace(static_cast<unsigned char>(sql_[at_])) != 0) {
+      } else if (depth > 0 || letter == ' ' || (letter >= '\t' && letter <= '\r')) {
         ++at_;
-      } else if (take("--")) {
+      } else if (letter == '-' && take("--")) {
         skip_past("\n");
       } else {
         return;
@@ -102,12 +121,12 @@ class Tokens {
 
 constexpr std::size_t kLabelMax = 200;
 
-bool changes_rows(std::string_view verb) {
+bool changes_rows(const Token& verb) {
   return is_word(verb, {"INSERT", "UPDATE", "DELETE", "UPSERT", "MERGE"});
 }
 
 /// Returns the verb with the name that follows it, such as "DELETE shop.orders".
-std::string label_of(std::string_view verb, Tokens rest) {
+std::string label_of(const Token& verb, Tokens rest) {
   if (!begins_name(verb.front())) return {};
   std::string label{verb};
   std::ranges::transform(label, label.begin(), capital);
@@ -116,15 +135,16 @@ std::string label_of(std::string_view verb, Tokens rest) {
     for (const char* joint = " "; !name.empty() && !name.ends_with('\''); joint = ".") {
       if (!begins_name(name.front()) && name.front() != '"') break;
       label.append(joint).append(name);
-      name = rest.next() == "." ? rest.next() : "";
+      name = rest.next() == "." ? rest.next() : Token{};
     }
   }
   std::erase(label, '"');
-  return label.substr(0, kLabelMax);
+  label.resize(std::min(label.size(), kLabelMax));
+  return label;
 }
 
 /// Returns whether the statement is a query, which writes only if a part of it does.
-bool is_query(std::string_view verb, Tokens rest) {
+bool is_query(const Token& verb, Tokens rest) {
   if (!is_word(verb, {"COPY"}))
     return is_word(verb, {"SELECT", "WITH", "VALUES", "TABLE", "(", "DECLARE", "EXPLAIN"});
   auto token = rest.next();
@@ -136,11 +156,11 @@ bool is_query(std::string_view verb, Tokens rest) {
 /// CockroachDB takes every name with this prefix for its retry savepoint.
 bool is_retry_savepoint(std::string_view name) {
   constexpr std::string_view kPrefix = "COCKROACH_RESTART";
-  return is_word(name.substr(name.starts_with('"') ? 1 : 0, kPrefix.size()), {kPrefix});
+  return key_of(name.substr(name.starts_with('"') ? 1 : 0, kPrefix.size())) == key_of(kPrefix);
 }
 
 /// Returns what the first words of a statement say.
-Statement read_beginning(std::string_view verb, Tokens rest) {
+Statement read_beginning(const Token& verb, Tokens rest) {
   using enum Statement::Role;
   using enum Statement::Writes;
   Statement one;
@@ -180,13 +200,13 @@ Statement read_beginning(std::string_view verb, Tokens rest) {
 }
 
 /// The last tokens of a statement, the newest first.
-using Recent = std::array<std::string_view, 4>;
+using Recent = std::array<Token, 4>;
 
 bool is_name(std::string_view token) {
   return !token.empty() && !token.ends_with('\'') && (begins_name(token[0]) || token[0] == '"');
 }
 
-bool is_value(std::string_view token) {
+bool is_value(const Token& token) {
   return !token.empty() && (token.ends_with('\'') || token[0] == '$' ||
                             (is_in_name(token[0]) && !begins_name(token[0])) ||
                             is_word(token, {"NULL", "TRUE", "FALSE", "DEFAULT"}));
@@ -263,8 +283,7 @@ void read_query_token(const Recent& recent, const Tokens& rest, int depth, State
 }
 
 /// Reads to the end of a statement.
-void read_rest(std::string_view verb, Tokens& tokens, const GeneratedNames* generated,
-               Statement& one) {
+void read_rest(const Token& verb, Tokens& tokens, const GeneratedNames* generated, Statement& one) {
   const bool queries = is_query(verb, tokens);
   const bool fetches = is_word(verb, {"FETCH", "MOVE"});
   bool reads_catalog = false;
@@ -285,7 +304,7 @@ void read_rest(std::string_view verb, Tokens& tokens, const GeneratedNames* gene
     if (!queries) continue;
     read_query_token(recent, tokens, depth, one);
     if (is_word(token, {"FROM"})) one.reads_table = true;
-    if ((is_word(token.substr(0, 3), {"PG_"}) || is_word(token, {"INFORMATION_SCHEMA"})) &&
+    if ((is_word(Token{token.substr(0, 3)}, {"PG_"}) || is_word(token, {"INFORMATION_SCHEMA"})) &&
         (is_word(recent[1], {"FROM", "JOIN"}) || Tokens{tokens}.next() != "("))
       reads_catalog = true;
   }

@@ -30,23 +30,26 @@ struct Statement {
   bool needs_block = false;  ///< It is about a savepoint, and so fails outside a block.
   std::uint32_t shape = 0;   ///< The hash of its words, without its values and comments.
   std::uint32_t values = 0;  ///< The hash of its values.
-  std::string label;         ///< Its verb and table, such as "INSERT payments". It has no value.
-  std::string text;          ///< Its beginning, as far as that was asked for.
+  std::string label = {};    ///< Its verb and table, such as "INSERT payments". It has no value.
+  std::string text = {};     ///< Its beginning, as far as that was asked for.
   std::size_t end = 0;       ///< The offset after it and its semicolon.
-  std::string retry_savepoint;     ///< The name of CockroachDB's retry savepoint, if it sets that.
-  std::vector<std::string> names;  ///< The words of its shape, if they were asked for.
+  std::string retry_savepoint =
+      {};  ///< The name of CockroachDB's retry savepoint, if it sets that.
+  std::vector<std::string> names = {};  ///< The words of its shape, if they were asked for.
 
   /// Returns whether it reads or may write the user's data, and so can meet a conflict.
   [[nodiscard]] bool touches_data() const { return reads_table || writes >= Writes::maybe; }
   /// Returns whether it runs code that may itself commit.
   [[nodiscard]] bool is_procedure() const { return label == "DO" || label.starts_with("CALL"); }
+  /// Returns whether it neither begins nor ends a transaction.
+  [[nodiscard]] bool is_ordinary() const { return role == Role::other; }
   [[nodiscard]] bool is_commit() const {
     return role == Role::commits || role == Role::commits_prepared;
   }
   [[nodiscard]] bool ends_transaction() const { return is_commit() || role == Role::rolls_back; }
   /// Returns whether the session is in a transaction block after this statement.
   [[nodiscard]] bool leaves_in_block(bool was_in_block) const {
-    return role == Role::other ? was_in_block : !ends_transaction() || keeps_block;
+    return is_ordinary() ? was_in_block : !ends_transaction() || keeps_block;
   }
 };
 

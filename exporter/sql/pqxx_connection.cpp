@@ -14,7 +14,7 @@
 
 #include <netinet/in.h>
 
-#include "common/pgwire/client_fault.hpp"
+#include "common/net/tcp_socket.hpp"
 
 namespace faultline::sql {
 
@@ -78,7 +78,7 @@ PGconn* begin_login(const Parameters& parameters) {
   const auto ignore = [](void*, const PGresult*) {};
   ::PQsetNoticeReceiver(handle, ignore, nullptr);
   for (const auto& [level, name] : {std::pair{IPPROTO_IP, IP_TOS}, {IPPROTO_IPV6, IPV6_TCLASS}})
-    (void)::setsockopt(::PQsocket(handle), level, name, &kOwnTrafficClass, sizeof(int));
+    (void)::setsockopt(::PQsocket(handle), level, name, &net::kOwnTrafficClass, sizeof(int));
   return handle;
 }
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "common/pgwire/commit_watch.hpp"
+#include "common/pgwire/client_fault.hpp"
 #include "simulator/cluster/types.hpp"
 
 namespace faultline::sim::host {

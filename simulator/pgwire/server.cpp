@@ -21,6 +21,8 @@
 #include <vector>
 
 #include "common/base/descriptor.hpp"
+#include "common/net/tcp_socket.hpp"
+#include "common/pgwire/interceptor.hpp"
 #include "simulator/pgwire/connection.hpp"
 #include "simulator/pgwire/tls.hpp"
 
@@ -138,12 +140,12 @@ class Server::Impl {
     const auto now = std::chrono::steady_clock::now();
     const std::lock_guard lock(mutex_);
     if (std::exchange(fault_, fault) != fault) {
-      for (const auto& client : clients_) listen_again(client->descriptor);
+      for (const auto& client : clients_) net::listen_again(client->descriptor);
       due_ = now;
     }
     if (!fault || fault->order.effect == ClientFault::Effect::ambiguous || now < due_) return;
     due_ = fault->order.every.count() > 0 ? now + fault->order.every : decltype(due_)::max();
-    const auto hit = fault->order.effect == ClientFault::Effect::reset ? reset : silence;
+    const auto hit = fault->order.effect == ClientFault::Effect::reset ? reset : net::silence;
     for (const auto& client : clients_) {
       const bool is_open = client->is_users && !client->finished && !client->flags.gone;
       const auto quiet = quiet_for(client->descriptor);
@@ -320,10 +322,10 @@ class Server::Impl {
   void converse(int descriptor, Client& client, Connection& connection) {
     std::array<char, 65536> buffer{};
     Channel channel(descriptor);
-    CommitWatch watch;
-    const auto pass = [&](const CommitWatch::Output& output) {
+    pg::Interceptor interceptor;
+    const auto pass = [&](const pg::Interceptor::Output& output) {
       connection.feed(output.to_server);
-      return channel.send_all(output.to_client) && !watch.has_ended();
+      return channel.send_all(output.to_client) && !interceptor.has_ended();
     };
     while (!connection.is_closed()) {
       if (connection.waits_for_login()) {
@@ -336,11 +338,11 @@ class Server::Impl {
           if (!client.is_ending) return;
           connection.shut_down();
         } else {
-          if (!pass(watch.from_client({buffer.data(), static_cast<std::size_t>(got)},
-                                      client_fault().get())))
+          if (!pass(interceptor.from_client({buffer.data(), static_cast<std::size_t>(got)},
+                                            client_fault().get())))
             return;
-          if (!client.is_users && watch.is_users()) {
-            client.application = watch.application();
+          if (!client.is_users && interceptor.tracker().is_following()) {
+            client.application = interceptor.tracker().application();
             client.is_users = true;
           }
         }
@@ -348,7 +350,7 @@ class Server::Impl {
       bool more = true;
       while (more) {
         more = connection.step();
-        const auto output = watch.from_server(connection.take_output(), client_fault().get());
+        const auto output = interceptor.from_server(connection.take_output(), client_fault().get());
         if (!pass(output)) return;
         more = more || !output.to_server.empty();
       }
@@ -356,7 +358,7 @@ class Server::Impl {
       auto peer = channel.start_tls(*hooks_.tls);
       if (peer == nullptr) return;
       connection.tls_established(std::move(peer));
-      watch = {};
+      interceptor = {};
     }
   }
 

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "common/base/result.hpp"
-#include "common/pgwire/commit_watch.hpp"
+#include "common/pgwire/client_fault.hpp"
 #include "simulator/sql/catalog.hpp"
 
 namespace faultline::sim::pgwire {

@@ -23,7 +23,7 @@
 #include "common/base/utf8.hpp"
 #include "common/input/text.hpp"
 #include "common/input/yaml.hpp"
-#include "common/pgwire/commit_watch.hpp"
+#include "common/pgwire/interceptor.hpp"
 #include "common/recording/line_reader.hpp"
 #include "common/wire/json_read.hpp"
 
@@ -198,7 +198,7 @@ void run_relay(std::string_view bytes) {
   // The fault is armed for these turns.
   const auto play = [&](const ClientFault::Order& order, std::size_t piece, int from, int to) {
     ClientFault fault{order};
-    auto watch = bytes.starts_with('\0') ? CommitWatch{} : CommitWatch{"fuzz"};
+    auto watch = bytes.starts_with('\0') ? pg::Interceptor{} : pg::Interceptor{"fuzz"};
     std::array<std::string, 2> given;
     std::array<std::string, 2> passed;
     for (int number = 0; const auto turn : split(bytes, '\xff')) {
@@ -207,13 +207,17 @@ void run_relay(std::string_view bytes) {
       given.at(is_client ? 0 : 1) += turn;
       for (std::size_t at = 0; at < turn.size(); at += piece) {
         const auto part = turn.substr(at, piece);
+        const bool is_passive = watch.is_passive(armed);
         const auto output =
             is_client ? watch.from_client(part, armed) : watch.from_server(part, armed);
+        FAULTLINE_ENSURE(!is_passive || (output.to_server == (is_client ? part : "") &&
+                                         output.to_client == (is_client ? "" : part)),
+                         "the relay may forward the bytes of a passive session by itself");
         passed[0] += output.to_server;
         passed[1] += output.to_client;
       }
     }
-    passed[1] += watch.rest();
+    passed[1] += watch.server_closed(nullptr);
     FAULTLINE_ENSURE(from < to || passed == given, "only an armed fault changes a byte");
     FAULTLINE_ENSURE(fault.hits().commits <= order.count, "count is a limit");
     return std::pair{passed, fault.hits().commits};

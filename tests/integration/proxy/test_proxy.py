@@ -60,6 +60,55 @@ def test_a_success_without_a_hit_gives_3(postgres):
     )
 
 
+@pytest.mark.parametrize(
+    ("statements", "is_said"),
+    [
+        (["SET enable_experimental_alter_column_type_general = true"], True),
+        (
+            ["BEGIN", "SET sql_safe_updates = false", "SELECT * FROM t", "END", "DELETE FROM t"],
+            True,
+        ),
+        (["SELECT set_config('vectorize', 'off', false)"], True),
+        (["SELECT crdb_internal.cluster_id()"], True),
+        (["SHOW RANGES FROM TABLE t"], True),
+        (["BEGIN; UPSERT INTO t VALUES (1, 1); COMMIT", "SELECT * FROM t"], True),
+        (["SELECT * FROM t AS OF SYSTEM TIME '-1s'"], True),
+        (["SELECT unique_rowid()"], True),
+        (["CREATE TABLE made (a STRING)"], True),
+        (["CREATE TABLE made (a INT, INDEX by_a (a))"], True),
+        (["CREATE TABLE made (a INT) WITH (ttl_expire_after = '1 day')"], True),
+        (["SHOW crdb_version", "SELECT * FROM t"], False),
+        (["SET statement_timeout = 'soon'"], False),
+        (["SELEC 'upsert into'"], False),
+        (["SELECT * FROM missing WHERE a = 'crdb_internal'"], False),
+    ],
+)
+def test_a_command_that_needs_cockroachdb_is_told_in_both_protocols(postgres, statements, is_said):
+    client = f"""
+import contextlib, os, psycopg, sys
+link = psycopg.connect(os.environ["DATABASE_URL"], autocommit=True)
+for sql in {statements}:
+    with contextlib.suppress(psycopg.Error):
+        link.execute(sql, prepare=True)
+sys.exit(1)"""
+    psql = ["sh", "-c", 'psql "$@"; false', "psql", *(f"-c{sql}" for sql in statements)]
+    for words in (
+        ["--", *psql],
+        ["--fault=client.retry", "--set=match=none", "--", sys.executable, "-c", client],
+    ):
+        if sys.executable in words and ";" in statements[0]:
+            continue  # The extended protocol takes one statement at a time.
+        done = run(postgres.urls["plain"], *words)
+        assert done.returncode == 1 and ("needs CockroachDB" in done.stderr) == is_said, done
+
+
+def test_a_setting_of_cockroachdb_in_a_login_is_told_unless_the_command_succeeds(postgres):
+    script = "PGOPTIONS='-c serial_normalization=rowid' psql -c ''"
+    for ending, is_said in (("", True), ("; true", False)):
+        done = run(postgres.urls["plain"], "--", "sh", "-c", script + ending)
+        assert ("needs CockroachDB" in done.stderr) == is_said, done
+
+
 @pytest.mark.parametrize("committed", [True, False])
 def test_one_commit_of_a_pipeline_is_hit_and_the_connection_goes_on(postgres, proxy, committed):
     with connect(proxy) as link:
@@ -174,7 +223,7 @@ def test_what_is_wrong_gets_one_sentence(postgres, tmp_path):
             ([good.replace(PASSWORD, PASSWORD + "x")], 3, "password authentication failed"),
             ([other_ca], 3, "certificate verify failed"),
             ([f"postgresql://127.0.0.1:{closed}"], 3, "Connection refused"),
-            ([f"postgresql://127.0.0.1:{silent.getsockname()[1]}"], 3, "did not answer"),
+            ([f"postgresql://127.0.0.1:{silent.getsockname()[1]}"], 3, "did not respond"),
         ):
             done = run(*words)
             assert (done.returncode, done.stderr.count("\n")) == (

@@ -101,6 +101,34 @@ def test_a_session_that_is_not_hit_stays_as_it_would_have_been(postgres, proxy, 
 
 
 @pytest.mark.parametrize("prepare", [False, True])
+@pytest.mark.parametrize(
+    "fault", [{"kind": "client.retry"}, {"committed": False, "reply": "error"}]
+)
+@pytest.mark.parametrize(
+    ("choice", "statement"),
+    [
+        ({"exclude": "book_now"}, "CALL book_now()"),
+        ({"exclude": "call book_now"}, "CALL /* only its label matches */ book_now()"),
+        ({"exclude": "book(1)"}, "DO $$ BEGIN CALL book(1); COMMIT; END $$"),
+        # The first part of this id is that of the procedure, and the second is not.
+        ({"transaction": "c6d6be2b-00000001"}, "CALL book_now()"),
+    ],
+)
+def test_a_procedure_that_the_fault_leaves_out_may_commit(
+    postgres, proxy, choice, statement, fault, prepare
+):
+    with connect(proxy.url) as link:
+        proxy.arm(**fault, **choice)
+        for _ in range(2):
+            link.execute(statement, prepare=prepare)
+        assert proxy.disarm()["commits"] == 0
+        proxy.arm(**fault)
+        with pytest.raises((errors.SerializationFailure, errors.StatementCompletionUnknown)):
+            link.execute(statement, prepare=prepare)
+    assert postgres.ask(COUNT) == [2]
+
+
+@pytest.mark.parametrize("prepare", [False, True])
 @pytest.mark.parametrize("committed", [False, True])
 def test_error_40003_at_a_release_aborts_the_block(proxy, simulated, committed, prepare):
     with Proxy(simulated) as other:

@@ -99,8 +99,8 @@ def test_a_try_says_what_the_application_did(book):
     code, said, _ = book("no_retry_at_commit")
     assert code == 0 and "at statement 1 (INSERT t): passed (the application retried)" in said
     assert "at COMMIT: passed (the application gave up)" in said
-    assert "In try 6, the application did not retry after error 40001" in said
-    assert "closes: FAILED (the application went on without its write)" in book("hopeful")[1]
+    assert "In test case 6, the application did not retry after error 40001" in said
+    assert "closes: FAILED (the application continued without its write)" in book("hopeful")[1]
 
 
 @pytest.mark.parametrize("sweeps", [1, pytest.param(20, marks=pytest.mark.soak)])
@@ -143,7 +143,9 @@ def test_the_check_decides_and_learns_the_exit_code(sweep, tmp_path):
 def test_without_a_check_the_verdict_says_so_and_names_the_double_write(sweep):
     code, said, _ = sweep("--before", "./shop.py prepare", "--", "./blind.py", "1")
     assert code == 0 and "Nothing checked the data" in said
-    assert "In tries 1 and 2, INSERT example_payments took effect twice, and once without" in said
+    assert (
+        "In test cases 1 and 2, INSERT example_payments took effect twice, and once without" in said
+    )
 
 
 def test_a_commit_of_the_first_start_alone_is_named_and_passes(sweep, tmp_path):
@@ -199,11 +201,15 @@ def test_a_server_outside_the_command_keeps_its_connection(sweep, postgres):
         ([], "exit 5", "must pass, but the command ended with exit code 5"),
         (["--before=false"], ADD, "--before ended"),
         (["--timeout=1s"], "sleep 600", "did not end within"),
-        (["--max-tries=1"], f"{ADD}; true", "needs 6 tries, so it cannot pass with 1"),
+        (
+            ["--max-tries=1"],
+            f"{ADD}; true",
+            "needs 6 test cases, so it cannot pass with a limit of 1",
+        ),
         ([], f"mkdir $0/once && {ADD}", "State may outlive a run"),
         ([], f"! mkdir $0/once || {ADD}", "only the first of two runs changed any row"),
         ([], f"! {{ mkdir $0/1 || mkdir $0/2; }} || {ADD}", "did not reach that commit"),
-        ([], f"{ADD}; mkdir $0/1 || mkdir $0/2 || {EMPTY}; true", "were not tried: DELETE t"),
+        ([], f"{ADD}; mkdir $0/1 || mkdir $0/2 || {EMPTY}; true", "were not tested: DELETE t"),
         ([], f"{RUNS_AT_MOST_8} || exit 4; {ADD} || {EMPTY}", "may not need a fault: DELETE t"),
     ],
 )

@@ -57,8 +57,8 @@ def test_the_retry_protocol_gets_one_verdict_on_both_servers(
 ) -> None:
     for url in (postgres.urls["plain"], simulated):
         code, said = sweep(EMPTY, CHECK, *HABITS, "blind_helper", url=url)
-        assert code == 1 and "INSERT t: FAILED 2 of 7 tries" in said, said
-        assert ("stood for the commit" in said) == (url != simulated)
+        assert code == 1 and "INSERT t: FAILED 2 of 7 test cases" in said, said
+        assert ("counted as the commit" in said) == (url != simulated)
         code, said = sweep(EMPTY, CHECK, "--require-retry", *HABITS, "helper", "SAVEPOINT", url=url)
         assert code == 0, said
 
@@ -72,7 +72,7 @@ def test_the_poll_that_finds_a_job_is_tried(sweep: Sweep, postgres: Postgres, po
     )
     flags = "--set=reply=close", "--set=exclude=INSERT jobs", "--set=exclude=into t"
     code, said = sweep(f"{EMPTY} -c 'DELETE FROM jobs'", CHECK, *flags, *HABITS, "worker", poll)
-    assert code == 1 and "FAILED 1 of 6 tries" in said and "commit 4 " in said, said
+    assert code == 1 and "FAILED 1 of 6 test cases" in said and "commit 4 " in said, said
     assert "because exclude leaves them out: INSERT jobs; INSERT t." in said
 
 
@@ -97,7 +97,7 @@ def test_a_retry_may_find_that_the_rival_has_left_nothing_to_write(sweep: Sweep)
 
 def test_a_loop_that_runs_out_must_say_so(sweep: Sweep) -> None:
     code, said = sweep(EMPTY, f"{CHECK} || exit 7", *HABITS, "bounded", "0")
-    assert code == 1 and "went on without its write after 3 errors" in said, said
+    assert code == 1 and "continued without its write after 3 errors" in said, said
     code, said = sweep(EMPTY, CHECK, "--require-retry", *HABITS, "bounded", "1")
     assert code == 0, said
 
@@ -105,20 +105,20 @@ def test_a_loop_that_runs_out_must_say_so(sweep: Sweep) -> None:
 @pytest.mark.parametrize("prefix", ["test_", "tmp"])
 def test_a_generated_name_makes_no_new_transaction(sweep: Sweep, prefix: str) -> None:
     code, said = sweep(EMPTY, CHECK, "--require-retry", *HABITS, "names", prefix)
-    assert code == 0 and "*, INSERT t: passed 8 of 8" in said and "Not tried" not in said, said
+    assert code == 0 and "*, INSERT t: passed 8 of 8" in said and "Not tested" not in said, said
 
 
 def test_a_commit_after_the_end_of_the_command_prevents_a_pass(sweep: Sweep) -> None:
     [port] = free_ports(1)
     worker = f"--check=psql -h 127.0.0.1 -p {port} -c 'DELETE FROM t WHERE false' -c 'UPDATE t SET a = 2'"
     code, said = sweep(EMPTY, worker, f"--port={port}", "--set=reply=close", "--", "sh", "-c", ADD)
-    assert code == 3 and "had ended, and were not tried: UPDATE t. Wait" in said, said
+    assert code == 3 and "had ended, and were not tested: UPDATE t. Wait" in said, said
 
 
 def test_the_sweep_stops_once_runs_fail_without_a_hit(sweep: Sweep, tmp_path: pathlib.Path) -> None:
     script = f"test ! -e $0/dead && {{ {ADD} || touch $0/dead; }}"
     code, said = sweep(EMPTY, "--", "sh", "-c", script, str(tmp_path))
-    assert code == 3 and "only 2 of 6 tries ran, because runs now fail" in said, said
+    assert code == 3 and "only 2 of 6 test cases ran, because runs now fail" in said, said
 
 
 @pytest.mark.parametrize(

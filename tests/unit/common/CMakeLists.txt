@@ -11,7 +11,7 @@ faultline_test(unit_common LABEL unit
 
 faultline_test(unit_input LABEL unit ONE_THREAD
   SOURCES
-    input/input_property_test.cpp input/input_text_test.cpp input/input_yaml_test.cpp pgwire/client_fault_test.cpp pgwire/commit_watch_test.cpp
+    input/input_property_test.cpp input/input_text_test.cpp input/input_yaml_test.cpp pgwire/client_fault_test.cpp pgwire/interceptor_test.cpp
     pgwire/statements_test.cpp
     recording/line_reader_test.cpp
   LINKS faultline_yaml)

@@ -9,7 +9,7 @@ TEST(ClientFault, OneSeedGivesTheSameHits) {
   const auto hits_with = [](std::uint32_t seed) {
     ClientFault fault{{.percent = 50, .seed = seed}};
     std::string hits;
-    while (hits.size() < 64) hits += fault.takes("") ? 'x' : '.';
+    while (hits.size() < 64) hits += fault.offer("") ? 'x' : '.';
     return hits;
   };
   EXPECT_EQ(hits_with(1), hits_with(1));

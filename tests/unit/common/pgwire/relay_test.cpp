@@ -36,7 +36,7 @@ std::string hear(const Descriptor& file, std::size_t most = 1) {
 class RelayTest : public ::testing::Test {
  protected:
   void begin(Lateness late) {
-    auto made = Relay::create(late, [this](tcp::socket&) { return destination; });
+    auto made = Relay::create(late, [this](int) { return destination; });
     ASSERT_TRUE(made) << made.error().message;
     relay = std::move(made).value();
   }

@@ -66,10 +66,7 @@ TEST(Statements, TheShapeIgnoresValuesAndHowTheyAreWritten) {
 }
 
 TEST(Statements, TheShapeIgnoresGeneratedNamesAndNoOthers) {
-  const auto list = GeneratedNames::learn(
-      {Names{"test_ab", "test_log"}, Names{"test_7_c", "test_log"}, Names{"test_de", "test_log"}});
-  ASSERT_EQ(list, "test_*,!test_log");
-  const GeneratedNames generated{list};
+  const GeneratedNames generated{"test_*,!test_log"};
   const auto shape = [&](const std::string& table) {
     return read_statements("DELETE FROM " + table, 0, &generated).at(0).shape;
   };
@@ -77,7 +74,6 @@ TEST(Statements, TheShapeIgnoresGeneratedNamesAndNoOthers) {
   EXPECT_NE(shape("test_x"), shape("test_log"));
   EXPECT_EQ(shape("run_1798889061"), shape("run_1798889062"));
   EXPECT_NE(shape("t1"), shape("t2"));
-  EXPECT_EQ(GeneratedNames::learn({Names{"migration"}, Names{"a"}, Names{"a"}}), "");
 }
 
 TEST(Statements, OnlyTheRetrySavepointCommits) {

@@ -1,4 +1,4 @@
-#include "common/pgwire/commit_watch.hpp"
+#include "common/pgwire/interceptor.hpp"
 
 #include <optional>
 #include <string>
@@ -9,6 +9,7 @@
 namespace faultline {
 namespace {
 
+using pg::Interceptor;
 using namespace std::string_literals;
 
 std::string length_of(std::size_t size) {
@@ -49,10 +50,10 @@ void expect_turns(const std::vector<Turn>& turns, std::int64_t commits,
                   const ClientFault::Order& order = {.as_error = true}) {
   for (std::size_t size = 1; size < 200; size += 1 + size / 20) {
     ClientFault fault{order};
-    auto watch = order.match.empty() ? CommitWatch{} : CommitWatch{"shop"};
+    auto watch = order.match.empty() ? Interceptor{} : Interceptor{"shop"};
     for (const Turn& turn : turns) {
-      CommitWatch::Output all;
-      const auto add = [&](const CommitWatch::Output& more) {
+      Interceptor::Output all;
+      const auto add = [&](const Interceptor::Output& more) {
         all.to_server += more.to_server;
         all.to_client += more.to_client;
       };
@@ -71,7 +72,7 @@ void expect_turns(const std::vector<Turn>& turns, std::int64_t commits,
 
 Turn login() { return {startup(), message('R', "\0\0\0\0"s) + ready()}; }
 
-TEST(CommitWatch, LosesTheReplyToAnExplicitCommitAndToNoStatementBeforeIt) {
+TEST(Interceptor, LosesTheReplyToAnExplicitCommitAndToNoStatementBeforeIt) {
   expect_turns({{ssl_request(), "N"},
                 login(),
                 {query(), tag("BEGIN") + ready("T")},
@@ -82,7 +83,7 @@ TEST(CommitWatch, LosesTheReplyToAnExplicitCommitAndToNoStatementBeforeIt) {
                1);
 }
 
-TEST(CommitWatch, LosesTheReplyToASingleStatementInBothProtocols) {
+TEST(Interceptor, LosesTheReplyToASingleStatementInBothProtocols) {
   const auto rows = message('1') + message('2') + message('D', "a value");
   const auto notice = message('N', "a notice");
   expect_turns(
@@ -95,7 +96,7 @@ TEST(CommitWatch, LosesTheReplyToASingleStatementInBothProtocols) {
       3);
 }
 
-TEST(CommitWatch, LeavesAloneWhatCommitsNoWrite) {
+TEST(Interceptor, LeavesAloneWhatCommitsNoWrite) {
   const auto error = message('E', "C40001\0\0"s);
   expect_turns({login(),
                 {query(), tag("BEGIN") + tag("SELECT 5") + tag("COMMIT") + ready()},
@@ -109,14 +110,14 @@ TEST(CommitWatch, LeavesAloneWhatCommitsNoWrite) {
                0);
 }
 
-TEST(CommitWatch, HoldsNothingBackThatTheClientWaitsFor) {
+TEST(Interceptor, HoldsNothingBackThatTheClientWaitsFor) {
   expect_turns({login(),
                 {execute() + message('H'), bound() + tag("INSERT 0 1")},
                 {message('S'), ready(), ambiguous() + ready()}},
                1);
 }
 
-TEST(CommitWatch, SendsNothingAfterACommitOfAPipelineWhoseConnectionEnds) {
+TEST(Interceptor, SendsNothingAfterACommitOfAPipelineWhoseConnectionEnds) {
   const auto asked = execute() + message('S');
   const auto wrote = bound() + tag("INSERT 0 1") + ready();
   const auto read = bound() + tag("SELECT 1") + ready();
@@ -131,7 +132,7 @@ Turn open_write() {
   return {query("BEGIN; INSERT INTO t"), tag("BEGIN") + tag("INSERT 0 1") + ready("T")};
 }
 
-TEST(CommitWatch, HitsTheReleaseOfTheRetrySavepointAndAbortsItsBlock) {
+TEST(Interceptor, HitsTheReleaseOfTheRetrySavepointAndAbortsItsBlock) {
   expect_turns({login(),
                 open_write(),
                 {query("RELEASE SAVEPOINT cockroach_restart"),
@@ -144,7 +145,7 @@ TEST(CommitWatch, HitsTheReleaseOfTheRetrySavepointAndAbortsItsBlock) {
                1);
 }
 
-TEST(CommitWatch, RemembersAWriteAcrossARollbackToASavepoint) {
+TEST(Interceptor, RemembersAWriteAcrossARollbackToASavepoint) {
   expect_turns({login(),
                 open_write(),
                 {query(), message('E', "C23505\0\0"s) + ready("E")},
@@ -153,7 +154,7 @@ TEST(CommitWatch, RemembersAWriteAcrossARollbackToASavepoint) {
                1);
 }
 
-TEST(CommitWatch, TellsASuspendedWriteFromASuspendedRead) {
+TEST(Interceptor, TellsASuspendedWriteFromASuspendedRead) {
   const auto suspended = bound() + message('s');
   expect_turns({login(),
                 {execute("SELECT 1") + message('S'), suspended + ready()},
@@ -162,7 +163,7 @@ TEST(CommitWatch, TellsASuspendedWriteFromASuspendedRead) {
                1);
 }
 
-TEST(CommitWatch, RollsBackInPlaceOfACommitThatMustNotTakeEffect) {
+TEST(Interceptor, RollsBackInPlaceOfACommitThatMustNotTakeEffect) {
   const auto undone = tag("ROLLBACK") + ready();
   const auto begun = tag("BEGIN") + ready("T");
   const auto update = query("UPDATE t");
@@ -176,7 +177,7 @@ TEST(CommitWatch, RollsBackInPlaceOfACommitThatMustNotTakeEffect) {
                2, {.as_error = true, .committed = false});
 }
 
-TEST(CommitWatch, ClosesASuspendedPortalBeforeItsOwnRollback) {
+TEST(Interceptor, ClosesASuspendedPortalBeforeItsOwnRollback) {
   const auto limited = message('P', "\0SELECT 1"s) + message('B', "p\0\0"s) + message('E', "p\0"s);
   expect_turns({login(),
                 open_write(),
@@ -186,10 +187,10 @@ TEST(CommitWatch, ClosesASuspendedPortalBeforeItsOwnRollback) {
                1, {.as_error = true, .committed = false});
 }
 
-TEST(CommitWatch, Error40001WaitsForTheRival) {
+TEST(Interceptor, Error40001WaitsForTheConcurrentWriter) {
   ClientFault fault{
-      {.effect = ClientFault::Effect::retry, .committed = false, .awaits_rival = true}};
-  CommitWatch watch{"shop"};
+      {.effect = ClientFault::Effect::retry, .committed = false, .awaits_writer = true}};
+  Interceptor watch{"shop"};
   (void)watch.from_client(open_write().asked, &fault);
   (void)watch.from_server(open_write().answered, &fault);
   EXPECT_EQ(watch.from_client(query("COMMIT"), &fault).to_server, query("ROLLBACK"));
@@ -199,7 +200,7 @@ TEST(CommitWatch, Error40001WaitsForTheRival) {
   EXPECT_NE(watch.from_client({}, &fault).to_client.find("C40001"), std::string::npos);
 }
 
-TEST(CommitWatch, ChoosesByTextAndByNumber) {
+TEST(Interceptor, ChoosesByTextAndByNumber) {
   const auto row = tag("SELECT 1") + ready();
   const Turn pay{query("select PAY(1)"), row};
   expect_turns({{query("INSERT INTO log"), tag("INSERT 0 1") + ready()},
@@ -210,7 +211,7 @@ TEST(CommitWatch, ChoosesByTextAndByNumber) {
                1, {.as_error = true, .skip = 1, .count = 1, .match = "pay"});
 }
 
-TEST(CommitWatch, PassesUnchangedWhatItMustNotOrCannotRead) {
+TEST(Interceptor, PassesUnchangedWhatItMustNotOrCannotRead) {
   const Turn write{query(), tag("INSERT 0 1") + ready()};
   expect_turns({login(), write}, 0, {.percent = 0});
   expect_turns({{startup("faultline-exporter"), ready()}, write}, 0);
@@ -219,20 +220,62 @@ TEST(CommitWatch, PassesUnchangedWhatItMustNotOrCannotRead) {
   expect_turns({login(), {query(), tag("INSERT 0 1") + "X\0\0\0\1"s}, write}, 0);
 }
 
-TEST(CommitWatch, GivesUpWhatItHoldsWhenTheServerCloses) {
-  ClientFault fault{{}};
-  CommitWatch watch{"shop"};
-  (void)watch.from_client(query(), &fault);
-  EXPECT_EQ(watch.from_server(tag("INSERT 0 1") + "Z", &fault).to_client, "");
-  EXPECT_TRUE(watch.awaits_reply());
-  EXPECT_EQ(watch.rest(), tag("INSERT 0 1") + "Z");
+TEST(Interceptor, AnImpossibleReplyIsCountedAndTheRestOfTheSessionPasses) {
+  const auto wrote = tag("INSERT 0 1") + ready();
+  for (const auto& impossible : {message('2'), message('G') + message('G'), ready() + wrote}) {
+    ClientFault fault{{}};
+    Interceptor watch{"shop"};
+    (void)watch.from_client(query(), &fault);
+    EXPECT_EQ(watch.from_server(impossible + wrote, &fault).to_client, impossible + wrote);
+    EXPECT_EQ(watch.tracker().state(), pg::SessionState::unreadable);
+    EXPECT_EQ(fault.hits(), (ClientHits{.unread = 1}));
+  }
 }
 
-TEST(CommitWatch, KeepsNothingOfAMessageOfAHundredMegabytes) {
+TEST(Interceptor, AnImpossibleReplyInsideAnInjectedBlockEndsTheConnection) {
+  ClientFault fault{{.committed = false}};
+  Interceptor watch{"shop"};
+  (void)watch.from_client(query("UPDATE t"), &fault);
+  EXPECT_EQ(watch.from_server(message('2'), &fault).to_client, "");
+  EXPECT_TRUE(watch.has_ended());
+}
+
+TEST(Interceptor, AProcedureInAnInjectedBlockKeepsTheLastHitForItself) {
+  ClientFault fault{{.committed = false, .count = 1}};
+  Interceptor first{"shop"};
+  Interceptor second{"shop"};
+  const auto call = query("CALL book_now()");
+  EXPECT_EQ(first.from_client(call, &fault).to_server, query("BEGIN") + call);
+  EXPECT_EQ(second.from_client(call, &fault).to_server, call);
+  (void)first.from_server(tag("BEGIN") + ready("T") + message('E', "C2D000\0\0"s), &fault);
+  EXPECT_EQ(fault.hits().commits, 1);
+}
+
+TEST(Interceptor, AFaultHitsATransactionThatBeganOnTheDirectPath) {
+  ClientFault fault{{.as_error = true}};
+  Interceptor watch{"shop"};
+  ASSERT_TRUE(watch.is_passive(nullptr));
+  watch.follow(open_write().asked, true, nullptr);
+  watch.follow(open_write().answered, false, nullptr);
+  ASSERT_FALSE(watch.is_passive(&fault));
+  (void)watch.from_client(query("COMMIT"), &fault);
+  EXPECT_EQ(watch.from_server(tag("COMMIT") + ready(), &fault).to_client, ambiguous() + ready());
+}
+
+TEST(Interceptor, GivesUpWhatItHoldsWhenTheServerCloses) {
+  ClientFault fault{{}};
+  Interceptor watch{"shop"};
+  (void)watch.from_client(query(), &fault);
+  EXPECT_EQ(watch.from_server(tag("INSERT 0 1") + "Z", &fault).to_client, "");
+  EXPECT_TRUE(watch.tracker().awaits_reply());
+  EXPECT_EQ(watch.server_closed(&fault), tag("INSERT 0 1") + "Z");
+}
+
+TEST(Interceptor, KeepsNothingOfAMessageOfAHundredMegabytes) {
   constexpr std::size_t kPieces = 1'600;
   const std::string piece(65'536, 'Z');
   ClientFault fault{{}};
-  CommitWatch watch{"shop"};
+  Interceptor watch{"shop"};
   (void)watch.from_client('Q' + length_of(kPieces * piece.size()), &fault);
   for (std::size_t i = 0; i < kPieces; ++i) {
     const auto sent = watch.from_client(piece, &fault).to_server;

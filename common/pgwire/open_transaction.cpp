@@ -1,0 +1,46 @@
+#include "common/pgwire/open_transaction.hpp"
+
+#include <algorithm>
+
+#include "common/pgwire/client_fault.hpp"
+
+namespace faultline::pg {
+
+void OpenTransaction::add(const Statement& statement, std::uint32_t bound, const ClientFault* fault,
+                          bool has_written, Yield yield) {
+  using enum Statement::Writes;
+  constexpr std::size_t kSetUpMax = 32;
+  if (statement.role == Statement::Role::begins && !seen.is_block) set_up.clear();
+  if (statement.sets_up && seen.id.statements == 0 && set_up.size() < kSetUpMax &&
+      !statement.text.empty() &&
+      (statement.retry_savepoint.empty() || std::ranges::count(set_up, statement.text) == 0))
+    set_up.push_back(statement.text);
+  const bool surely_writes = has_written || statement.writes == always;
+  if (!surely_writes && statement.writes != maybe) yield = Yield::unchanged;
+  record(statement, bound, fault, has_written ? Yield::full : yield);
+  if (fault != nullptr && fault->excludes(statement)) excluded_by = fault->id;
+  const bool matches = fault != nullptr && fault->matches(statement);
+  if (matches) matched_by = fault->id;
+  const bool counts =
+      surely_writes || (matches && (statement.writes == if_matched || statement.writes == maybe));
+  if (counts && (matches || !write)) write = statement.label;
+}
+
+void OpenTransaction::record(const Statement& statement, std::uint32_t bound,
+                             const ClientFault* fault, Yield yield) {
+  if (statement.touches_data()) was_offered = false;
+  if (statement.touches_data() && fault != nullptr && fault->order.keeps_log)
+    seen.keep(seen.place_of(statement, bound));
+  seen.add(statement, bound, yield);
+}
+
+OpenTransaction OpenTransaction::with(std::span<const Statement> statements, std::uint32_t bound,
+                                      const ClientFault* fault, bool will_run) const {
+  auto longer = *this;
+  longer.is_forecast = will_run;
+  for (const Statement& one : statements)
+    longer.add(one, bound, fault, will_run && one.writes == Statement::Writes::by_tag);
+  return longer;
+}
+
+}  // namespace faultline::pg
