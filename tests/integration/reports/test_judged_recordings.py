@@ -71,8 +71,8 @@ def test_a_segment_on_disk_is_judged(exporter):
 def test_what_cannot_be_judged_is_refused_in_one_sentence(exporter):
     url = exporter.url
     for answer, status, part in [
-        (judge(url, b""), 400, "no recording"),
-        (judge(url, b'{"type":"snapshot"}\n\xff'), 400, "no recording"),
+        (judge(url, b""), 400, "not a Faultline recording"),
+        (judge(url, b'{"type":"snapshot"}\n\xff'), 400, "not a Faultline recording"),
         (judge(url, gzip.compress(b"\n" * (LIMIT + 1), 1)), 413, "64 MiB"),
         (judge(url, b"x", Origin="http://elsewhere.example"), 403, "--web.allow-origin"),
         (judge(url, b"x", Host="elsewhere.example"), 403, "--web.allow-host"),
