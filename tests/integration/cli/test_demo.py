@@ -121,7 +121,7 @@ def test_daemons_are_started_again_and_nothing_outlives_kill_9(launch):
     before = demo.pids()
     for name in ("chaosd", "exporter", "caddy"):
         os.kill(before[name], signal.SIGKILL)
-    demo.await_line("runs again", count=3)
+    demo.await_line("is running again", count=3)
     assert "chaosd was killed by signal 9; starting it again" in demo.said()
     changed = {name for name, pid in demo.pids().items() if pid != before[name]}
     assert changed == {"chaosd", "exporter", "caddy"}

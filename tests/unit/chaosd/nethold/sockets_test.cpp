@@ -10,7 +10,7 @@ TEST(Sockets, AConnectionThatNoRuleRedirectedHasNoDestination) {
   const tcp::acceptor listener{io, {boost::asio::ip::address_v4::loopback(), 0}};
   tcp::socket client{io};
   client.connect(listener.local_endpoint());
-  EXPECT_FALSE(original_destination(client, {26257}).has_value());
+  EXPECT_FALSE(original_destination(client.native_handle(), {26257}).has_value());
 }
 
 }  // namespace
