@@ -52,7 +52,7 @@ def test_six_nodes_rebuild_the_replicas_and_then_the_fault_ends(
     assert met["rebuilt_within_s"] is True and met["writes_lost"] is True
     assert "rebuilt" in junit.read_text()
     [fault] = faults_of(demo)
-    assert fault["state"] == "reverted" and "rebuilt" in fault["reason"]
+    assert fault["state"] == "reverted" and "re-replication has finished" in fault["reason"]
     assert fault["created_at_ms"] + 45_000 < fault["ended_at_ms"] < fault["expires_at_ms"]
 
 
