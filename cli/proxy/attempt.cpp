@@ -81,13 +81,14 @@ Attempt attempt(Proxy& proxy, const Commands& commands, const std::optional<Prox
   auto ran = run_one("the command", command, commands, proxy, interrupt);
   ran.command_code = ran.code.value_or(0);
   const auto last = proxy.fault();
-  if (ran.command_code != 0 && !proxy.is_cockroachdb())
-    ran.hint = proxy.dialect().explain_failure(last && last->hits().connections > 0);
   ran.command_output = std::exchange(ran.output, {});
   // A sweep's log needs the last commits. Any other fault would only hold the sessions up.
   const bool keeps_log = armed && armed->order.keeps_log;
   if (!keeps_log) proxy.disarm();
   const bool is_settled = (commands.check.empty() && !keeps_log) || proxy.settle();
+  // The relay may read a reply after it has forwarded it. Both calls above wait for its thread.
+  if (ran.command_code != 0 && !proxy.is_cockroachdb())
+    ran.hint = proxy.dialect().explain_failure(last && last->hits().connections > 0);
   if (armed) armed->disarm();
   proxy.send_released();
   rival_thread.join();
