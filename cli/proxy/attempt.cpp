@@ -67,13 +67,15 @@ Attempt attempt(Proxy& proxy, const Commands& commands, const std::optional<Prox
   const auto armed = wanted ? proxy.arm(*wanted) : nullptr;
   std::int64_t rival_runs = 0;
   Attempt rival{0, 0, ""};
-  std::jthread rival_thread{[&] {
-    while (armed && armed->order.awaits_writer && armed->await_rollback(rival_runs + 1)) {
+  const auto run_rivals = [&] {
+    while (armed->await_rollback(rival_runs + 1)) {
       if (rival.code == 0) rival = run_directly("--rival", commands.rival);
       armed->release(++rival_runs);
       proxy.send_released();
     }
-  }};
+  };
+  auto rival_thread =
+      armed && armed->order.awaits_writer ? std::jthread{run_rivals} : std::jthread{};
   workload::Command command{commands.command, ".", proxy_variables(proxy)};
   // These would lead past the proxy, or ask it for what only the server has.
   command.not_inherited = {"PGHOSTADDR", "PGSERVICE",        "PGSSL",
@@ -91,7 +93,7 @@ Attempt attempt(Proxy& proxy, const Commands& commands, const std::optional<Prox
     ran.hint = proxy.dialect().explain_failure(last && last->hits().connections > 0);
   if (armed) armed->disarm();
   proxy.send_released();
-  rival_thread.join();
+  if (rival_thread.joinable()) rival_thread.join();
   if (rival.code != 0) return in_vain(rival);
   if (ran.code && !is_settled)
     return {std::nullopt, 0, "the server still runs a statement of the command, which has ended"};
