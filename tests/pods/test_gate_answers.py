@@ -239,7 +239,9 @@ class TestWhileTheBudgetRefusesAfterTheGate:
         for _ in range(2):
             until_answer(space, PODS[0], by_the_budget)
             assert len(reservations(space)) == 1
-        until_answer(space, PODS[1], f"^429 .*{PODS[0]} has not used its approval.*disruption budget")
+        until_answer(
+            space, PODS[1], f"^429 .*{PODS[0]} has not used its approval.*disruption budget"
+        )
         until_answer(space, PODS[0], f"^429 .* pod {PODS[1]} goes first")
 
         def gets_its_turn():

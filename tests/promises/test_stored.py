@@ -192,9 +192,7 @@ def test_a_recording_gives_its_report(stored):
 
 @pytest.mark.parametrize("stored", ["6232c3d"], indirect=True)
 def test_a_stored_report_still_says_that_no_write_was_lost(stored):
-    assert re.search(
-        r"\b0 +test writes lost", faultline("report", stored / "report.json")
-    )
+    assert re.search(r"\b0 +test writes lost", faultline("report", stored / "report.json"))
 
 
 @pytest.mark.parametrize("stored", ["6232c3d"], indirect=True)

@@ -139,7 +139,9 @@ def test_a_starter_rule_misses_a_lost_quorum(launch: Any, tmp_path: pathlib.Path
 
     plan = [*RUN, "alert-drill", "--dry-run"]
     said = demo.run(*plan, seconds=300).stdout
-    assert "severity count as paging alerts: ClockOffset, InstanceDown and UnavailableRanges." in said
+    assert (
+        "severity count as paging alerts: ClockOffset, InstanceDown and UnavailableRanges." in said
+    )
     said = demo.run(*plan, "--pages=alertname=InstanceDown", seconds=300).stdout
     assert "count as paging alerts: InstanceDown." in said
     refused = demo.run(*RUN, "alert-drill", "--pages=severity=page", seconds=300)

@@ -43,9 +43,7 @@ def stranger():
 def test_any_json_object_is_not_an_answer(stranger, document):
     stranger.reply = 200, document
     for command in COMMANDS:
-        assert f"the server at http://{stranger.address} is not " in stranger.run(command), (
-            command
-        )
+        assert f"the server at http://{stranger.address} is not " in stranger.run(command), command
     said = stranger.run("doctor", code=1)
     assert "is not the exporter" in said and "is not chaosd" in said
 

@@ -27,7 +27,9 @@ def test_nodes_that_were_never_initialised_wait_for_init(tmp_path):
         daemon = exporter(tmp_path, cluster.nodes).start()
         stack.callback(daemon.stop)
         step = "Run `cockroach init` once, but only if this is a new cluster"
-        assert f"Next action: {step}" in status_with(daemon, "Nodes are running, but not serving clients")
+        assert f"Next action: {step}" in status_with(
+            daemon, "Nodes are running, but not serving clients"
+        )
         assert step in faultline("doctor", f"--exporter={daemon.url}", code=1)
         assert step in faultline("can-i", "stop", "n1", f"--exporter={daemon.url}", code=3)
         first = cluster.node(1)
