@@ -347,8 +347,7 @@ std::string sentence_of(const Impact& impact) {
   }
   const auto lost = *impact.quorum_lost;
   std::string text = act(impact) + " would leave " +
-                     (lost == 0 ? "no range" : counted(lost, "range")) +
-                     (lost > 1 ? " without quorum" : " without quorum");
+                     (lost == 0 ? "no range" : counted(lost, "range")) + " without quorum";
   if (!impact.system_ranges.empty()) {
     text += " (";
     for (const auto& name : impact.system_ranges) text += name + ", ";

@@ -98,8 +98,8 @@ std::string leftovers_sentence(const StuckWrites& stuck) {
     count += std::min<std::int64_t>(tripped, std::numeric_limits<std::int32_t>::max());
   }
   return "This answer treats " + counted(count, "tripped circuit breaker") + " on " +
-         few_node_names(nodes) + (count == 1 ? " as stale" : " as stale") +
-         ", because the count has not changed and nothing else shows stuck writes";
+         few_node_names(nodes) +
+         " as stale, because the count has not changed and nothing else shows stuck writes";
 }
 
 std::string what_a_yes_rests_on(const CatchUpFindings& found, bool is_awaited) {
