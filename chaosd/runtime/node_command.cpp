@@ -56,18 +56,12 @@ std::string cgroup_of(const fs::path& process, const std::string& container) {
 }
 
 /// Returns the folders in /proc of the processes in `cgroup` and below it, or of all processes if
-/// this program cannot read that cgroup.
+/// this program cannot read all of that cgroup.
 std::vector<fs::path> processes_in(const fs::path& cgroup) {
   std::vector<fs::path> processes;
-  std::error_code none;
-  for (fs::recursive_directory_iterator file{cgroup, none}, end; file != end;
-       file.increment(none)) {
-    if (file->path().filename() != "cgroup.procs") continue;
-    const auto listed = read_file(file->path());
-    for (const auto& pid : NodeCommand::of(listed ? *listed : "").words)
-      processes.push_back(fs::path{"/proc"} / pid);
-  }
+  for (const auto& pid : pids_in_cgroup(cgroup)) processes.push_back(fs::path{"/proc"} / pid);
   if (!processes.empty()) return processes;
+  std::error_code none;
   return {fs::directory_iterator{"/proc", none}, {}};
 }
 
@@ -191,6 +185,22 @@ std::string cgroup_folder(std::string_view cgroups, const std::string& container
       return root + std::string{path.substr(0, path.find('/', id))};
   }
   return {};
+}
+
+std::vector<std::string> pids_in_cgroup(const std::string& folder) {
+  std::vector<std::string> pids;
+  std::error_code unread;
+  for (fs::recursive_directory_iterator file{folder, unread}, end; file != end;
+       file.increment(unread)) {
+    if (file->path().filename() != "cgroup.procs") continue;
+    const auto listed = read_file(file->path());
+    if (!listed) return {};
+    for (const auto pid : split(*listed, '\n')) {
+      if (!pid.empty()) pids.emplace_back(pid);
+    }
+  }
+  if (unread) return {};
+  return pids;
 }
 
 bool is_only_node(std::int64_t pid, const NodeCommand& command, const std::string& container) {

@@ -52,6 +52,8 @@ struct NodeCommand {
                                                                  bool with_stores = true);
 /// Returns the folder of a container's cgroup from /proc/PID/cgroup, or "" if it is not there.
 [[nodiscard]] std::string cgroup_folder(std::string_view cgroups, const std::string& container);
+/// Returns the pids in the cgroup at `folder` and below it, or none if a part cannot be read.
+[[nodiscard]] std::vector<std::string> pids_in_cgroup(const std::string& folder);
 /// Returns the path that a field of mountinfo stands for.
 [[nodiscard]] std::string path_in_mountinfo(std::string_view field);
 /// Returns whether `path` is `folder`, or lies in it.

@@ -1,8 +1,11 @@
 // What is read of a node from its process, and from the Engine's answers.
+#include <fstream>
+
 #include <gmock/gmock.h>
 
 #include "chaosd/docker/node_json.hpp"
 #include "tests/unit/chaosd/docker/docker_fake_engine.hpp"
+#include "tests/unit/chaosd/temporary_folder.hpp"
 
 namespace faultline::chaos {
 namespace {
@@ -145,6 +148,19 @@ TEST(PlacesOfProcess, TheCgroupIsThatOfTheContainerAndBelowThoseOfTheMachine) {
             "/sys/fs/cgroup/blkio/db/c0ffee");
   for (const char* other : {"0::/system.slice/ssh.service", "0::/../c0ffee", ""})
     EXPECT_EQ(cgroup_folder(other, "c0ffee"), "") << other;
+}
+
+TEST(PlacesOfProcess, ACgroupThatIsReadOnlyInPartListsNoProcess) {
+  const TemporaryFolder cgroup;
+  std::filesystem::create_directories(cgroup.path() + "/below");
+  std::ofstream{cgroup.path() + "/cgroup.procs"} << "7\n8\n";
+  std::ofstream{cgroup.path() + "/below/cgroup.procs"} << "9\n";
+  EXPECT_THAT(pids_in_cgroup(cgroup.path()), ::testing::UnorderedElementsAre("7", "8", "9"));
+
+  // Not even root can read a folder as a file.
+  std::filesystem::create_directories(cgroup.path() + "/unreadable/cgroup.procs");
+  EXPECT_THAT(pids_in_cgroup(cgroup.path()), IsEmpty());
+  EXPECT_THAT(pids_in_cgroup(cgroup.path() + "/missing"), IsEmpty());
 }
 
 }  // namespace
