@@ -15,6 +15,7 @@ std::string in_units(std::int64_t count, const char* unit, std::int64_t rest = 0
 }
 
 std::string as_flag_value(std::int64_t ms) {
+  if (ms == 0) return "0s";
   if (ms % 3'600'000 == 0) return in_units(ms / 3'600'000, "h");
   if (ms % 60'000 == 0) return in_units(ms / 60'000, "m");
   return ms % 1'000 == 0 ? in_units(ms / 1'000, "s") : in_units(ms, "ms");

@@ -18,6 +18,7 @@ TEST(Words, ListsReadLikeASentence) {
 TEST(Words, DurationsHaveTwoUnitsAtMost) {
   EXPECT_EQ(duration_text(milliseconds{400}), "0 s");
   EXPECT_EQ(duration_text(seconds{43}), "43 s");
+  EXPECT_EQ(duration_text(seconds{0}, DurationForm::flag), "0s");
   EXPECT_EQ(duration_text(seconds{190}), "3 min 10 s");
   EXPECT_EQ(duration_text(seconds{7200}), "2 h");
   EXPECT_EQ(duration_text(seconds{-5}), "0 s");
