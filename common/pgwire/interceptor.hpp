@@ -7,7 +7,7 @@
 
 namespace faultline::pg {
 
-/// Is told the result of each statement of a client, whether or not a fault is armed.
+/// A function that gets the result of each statement, whether or not a fault is armed.
 using StatementObserver = std::function<void(const Report&)>;
 
 /// Sits in one connection, asks the fault's policy about its messages, and carries out the answers.
