@@ -23,6 +23,8 @@ const kOutage =
 /** The browser also notes each fault that chaosd refuses until its plan is accepted: the page asks then. */
 const kRefused =
   /Failed to load resource: the server responded with a status of 409/;
+/** Chromium cancels the requests that are connecting whenever Docker adds or removes an interface. The page must go on. */
+const kNewInterface = /Failed to load resource: net::ERR_NETWORK_CHANGED/;
 
 export class Page {
   #context;
@@ -78,6 +80,7 @@ export class Page {
     this.tab.on("console", (message) => {
       if (!["error", "warning"].includes(message.type())) return;
       if (kRefused.test(message.text())) return;
+      if (kNewInterface.test(message.text())) return;
       if (this.outage && kOutage.test(message.text())) return;
       this.complaints.push(`console: ${message.text()}`);
     });
