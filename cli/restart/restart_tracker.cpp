@@ -29,6 +29,14 @@ bool has_caught_up(NodeId id, const ClusterSnapshot& snapshot) {
   return !catch_up.is_awaited() || (!awaited.empty() && std::ranges::count(awaited, id) == 0);
 }
 
+/// Returns what the cluster's state of catching up says about a node that is done.
+const char* catch_up_words(CatchUpState state) {
+  if (state == CatchUpState::unknown)
+    return ", but the Raft metrics do not confirm that it has caught up";
+  return state == CatchUpState::caught_up ? ", and has caught up"
+                                          : ", and the remaining wait is for other nodes";
+}
+
 /// Returns whether the node's process is there, though it may hang or not be ready.
 bool is_running(const NodeView& node) {
   return node.up == true || node.process.state == ProcessState::reachable ||
@@ -260,10 +268,7 @@ void RestartTracker::finish(Node& node) {
   shown.evidence = std::string{shown.batch ? "it" : "without a command of this run, it"} +
                    " started again at " +
                    report::iso_time(as_wall(node.history.started_at).value_or(WallTime{})) +
-                   " with " + shown.version +
-                   (catch_up_ == CatchUpState::caught_up
-                        ? ", and has caught up"
-                        : ", but the Raft metrics do not confirm that it has caught up");
+                   " with " + shown.version + catch_up_words(catch_up_);
   news_.push_back(node_name(shown.node_id) + " is done: " + shown.evidence);
 }
 

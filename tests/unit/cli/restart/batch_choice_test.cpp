@@ -162,6 +162,7 @@ TEST_F(RestartOfAnyNode, TroubleOnAnotherNodeIsNoWaitForTheRestartedOne) {
   const auto summary = run();
   EXPECT_EQ(summary.result, RestartResult::done);
   EXPECT_THAT(summary.reason, HasSubstr("do not confirm that every replica has caught up"));
+  EXPECT_THAT(said, HasSubstr("with v25.4.1, and the remaining wait is for other nodes"));
   EXPECT_EQ(touched_at.at(1), 25s);
 }
 

@@ -74,6 +74,7 @@ TEST_F(RollingRestartTest, DoesNotSayThatNodesCaughtUpWithoutTheRaftMetrics) {
   const auto summary = run();
   EXPECT_EQ(summary.result, RestartResult::done);
   EXPECT_THAT(summary.reason, HasSubstr("the Raft metrics do not confirm"));
+  EXPECT_THAT(said, HasSubstr("but the Raft metrics do not confirm that it has caught up"));
 }
 
 TEST_F(RollingRestartTest, ADryRunBeginsWithItsOwnReservationAndLeavesNoNodeOut) {
