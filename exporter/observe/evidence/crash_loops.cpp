@@ -5,6 +5,7 @@
 #include <iterator>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "common/cluster/node_history.hpp"
 #include "common/cluster/node_status.hpp"
 #include "exporter/sql/dialect.hpp"
