@@ -283,6 +283,11 @@ TEST(Oracle, NodesThatCannotFinishStartingWithoutTheirStoresAreNamed) {
   EXPECT_TRUE(findings.counts.contains("step check_node"));
 }
 
+TEST(Oracle, AReplacedNodeIsNotDecommissionedWhileSystemRangesGrow) {
+  for (const auto seed : {3'467'809'465U, 3'467'809'863U})
+    EXPECT_EQ(play(make_neglected_history(seed)).broken, std::vector<std::string>{}) << seed;
+}
+
 TEST(Oracle, AnUnseenPartitionIsMendedBeforeARestartBringsAStoreBack) {
   EXPECT_EQ(play(make_neglected_history(400390117)).broken, std::vector<std::string>{});
 }

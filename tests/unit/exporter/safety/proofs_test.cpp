@@ -108,6 +108,17 @@ TEST(Proofs, AStoreIsLookedForBeforeItsNodeIsDecommissioned) {
   EXPECT_THAT(steps_of(cluster), testing::Not(Contains(HasSubstr("stop n4")))) << "it is needed";
 }
 
+TEST(Proofs, AReplacedNodeAmongFiveIsNotDecommissionedWhileItsRangesMayGrow) {
+  auto cluster = LaidOut::in_zones(5, 5);
+  cluster.add("/Table/106", {1, 2, 3, 4, 5});
+  cluster.node(3).up = false;
+  cluster.node(5).address = cluster.node(3).address;
+  EXPECT_THAT(steps_of(cluster), Contains("If that store is permanently lost, decommission n3"));
+  cluster.add("/Table/107", {1, 2, 3});
+  EXPECT_THAT(steps_of(cluster), testing::Not(Contains(HasSubstr("decommission"))));
+  EXPECT_THAT(steps_of(cluster), Contains(HasSubstr("wait for re-replication")));
+}
+
 TEST(Proofs, AReplacedNodeIsNotDecommissionedWhileAnotherIsDown) {
   auto cluster = LaidOut::in_zones(6, 6);
   cluster.add("/Table/106", {1, 2, 3, 4, 5});
