@@ -116,7 +116,7 @@ TEST(Proofs, AReplacedNodeAmongFiveIsNotDecommissionedWhileItsRangesMayGrow) {
   EXPECT_THAT(steps_of(cluster), Contains("If that store is permanently lost, decommission n3"));
   cluster.add("/Table/107", {1, 2, 3});
   EXPECT_THAT(steps_of(cluster), testing::Not(Contains(HasSubstr("decommission"))));
-  EXPECT_THAT(steps_of(cluster), Contains(HasSubstr("wait for re-replication")));
+  EXPECT_THAT(steps_of(cluster), Contains("If n3 is permanently lost, add a node"));
 }
 
 TEST(Proofs, AReplacedNodeIsNotDecommissionedWhileAnotherIsDown) {
