@@ -4,6 +4,8 @@ faultline_test(captures LABEL contract
 
 # It captures a simulated cluster in real time, and replays that with the program above.
 if("simulator" IN_LIST FAULTLINE_PARTS AND NOT FAULTLINE_SANITIZE)
+  faultline_program(stepped_capture OUTPUT stepped-capture SOURCES stepped_capture.cpp LINKS faultline_cli)
+  faultline_program_under_test(stepped_capture)
   add_test(NAME captures_live
     COMMAND /usr/bin/python3 -m pytest -q -p no:cacheprovider ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(captures_live PROPERTIES LABELS contract TIMEOUT 600

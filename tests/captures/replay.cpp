@@ -111,7 +111,8 @@ void parse_answers(const CaptureFile& file, Replayed& into) {
   }
 }
 
-/// Returns what the replay concluded, once a second and at the end.
+/// Returns what the replay concluded at the start, whenever the live run did, and at the end.
+/// Without conclusions of a live run, it concludes once a second.
 std::vector<Conclusion> watch_again(const CaptureFile& file, Replayed& into) {
   constexpr milliseconds kLookEvery{1'000};
   RecordedNodes nodes{file};
@@ -130,8 +131,11 @@ std::vector<Conclusion> watch_again(const CaptureFile& file, Replayed& into) {
     cluster.look();
     found.push_back({now, conclusions(cluster, RecordedNodes::kStart)});
   };
+  auto live = file.conclusions.begin();
   const auto look_until = [&](milliseconds end) {
-    while (found.back().at + kLookEvery < end) look(found.back().at + kLookEvery);
+    for (; live != file.conclusions.end() && live->at < end; ++live) look(live->at);
+    while (file.conclusions.empty() && found.back().at + kLookEvery < end)
+      look(found.back().at + kLookEvery);
   };
   look(milliseconds{0});
   for (const auto& read : file.reads) {

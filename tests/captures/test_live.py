@@ -94,6 +94,16 @@ def replayed(path):
     return json.JSONDecoder().raw_decode(done.stdout, done.stdout.index("{\n"))[0]
 
 
+def replayed_without_the_live_run(path):
+    """What `doctor` concluded at a moment depends on the order of its threads, which is not recorded.
+
+    The test with stepped-capture compares a replay with its run."""
+    lines = gzip.decompress(path.read_bytes()).splitlines(keepends=True)
+    reads = path.with_name("reads")
+    reads.write_bytes(b"".join(line for line in lines if "concluded" not in json.loads(line)))
+    return replayed(reads)
+
+
 def test_no_marker_is_captured_and_the_replay_answers_as_the_cluster_does(cluster, tmp_path):
     path = tmp_path / "capture.gz"
 
@@ -115,7 +125,7 @@ def test_no_marker_is_captured_and_the_replay_answers_as_the_cluster_does(cluste
     pages = [line["address"] for line in lines if "page" in line]
     assert len(set(pages)) == 3 and min(map(pages.count, pages)) >= 2
 
-    concluded = replayed(path)["concluded"]
+    concluded = replayed_without_the_live_run(path)["concluded"]
     assert concluded["ranges"] == truth.ranges_count(cluster.node(1))
     third = truth.node_ids(cluster.nodes)[3]
     assert (concluded["n1.stop"], concluded[f"n{third}.stop"]) == ("yes", "no")
@@ -149,7 +159,33 @@ def test_a_restart_is_captured_until_ctrl_c(cluster, tmp_path):
     assert any("refused" in line.get("error", {}).get("wording", "") for line in lines)
     seen = [line["concluded"].get(f"{name}.process") for line in lines if "concluded" in line]
     assert "unreachable" in seen
-    assert replayed(path)["concluded"][f"{name}.process"] == "reachable"
+    assert replayed_without_the_live_run(path)["concluded"][f"{name}.process"] == "reachable"
+
+
+def test_the_replay_of_a_restart_concludes_what_the_run_did(cluster, tmp_path):
+    path, log = tmp_path / "capture.gz", tmp_path / "log"
+    argv = [BIN / "stepped-capture", path, f"{HOST}:{cluster.node(1).sql_port}"]
+    name = f"n{truth.node_ids(cluster.nodes)[2]}"
+
+    def latest():
+        whole_lines = log.read_text().split("\n")[:-1]
+        return json.loads(whole_lines[-1]) if whole_lines else {}
+
+    def until_node_is(process, liveness):
+        wanted = {f"{name}.process": process, f"{name}.liveness": liveness}
+        until(lambda: wanted.items() <= latest().items(), 120, f"it concludes {wanted}")
+
+    with (
+        log.open("w") as output,
+        subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=output) as stepped,
+    ):
+        until(lambda: latest().get(f"{name}.stop") == "yes", 120, "the node can stop")
+        cluster.kill(2)
+        until_node_is("unreachable", "suspect")
+        cluster.restart(2)
+        until_node_is("reachable", "live")
+    assert stepped.returncode == 0
+    assert replayed(path)["concluded"] == latest()
 
 
 def test_a_capture_that_fails_leaves_the_file_as_it_was(tmp_path):
