@@ -1,6 +1,5 @@
 // The browser, and functions for the parts of the page.
 import { mkdtemp, rm } from "node:fs/promises";
-import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { AxeBuilder } from "@axe-core/playwright";
@@ -23,8 +22,6 @@ const kOutage =
 /** The browser also notes each fault that chaosd refuses until its plan is accepted: the page asks then. */
 const kRefused =
   /Failed to load resource: the server responded with a status of 409/;
-/** Chromium cancels the requests that are connecting whenever Docker adds or removes an interface. The page must go on. */
-const kNewInterface = /Failed to load resource: net::ERR_NETWORK_CHANGED/;
 
 export class Page {
   #context;
@@ -39,12 +36,8 @@ export class Page {
     const page = new Page();
     page.#pictures = pictures;
     page.#profile = await mkdtemp(join(tmpdir(), "faultline-e2e-"));
-    const executablePath = [
-      "/usr/bin/chromium",
-      "/usr/bin/chromium-browser",
-    ].find(existsSync);
     page.#context = await chromium.launchPersistentContext(page.#profile, {
-      executablePath,
+      executablePath: join(import.meta.dirname, "chromium"),
       args: kArguments,
       headless: true,
       viewport: { width: 1440, height: 900 },
@@ -80,7 +73,6 @@ export class Page {
     this.tab.on("console", (message) => {
       if (!["error", "warning"].includes(message.type())) return;
       if (kRefused.test(message.text())) return;
-      if (kNewInterface.test(message.text())) return;
       if (this.outage && kOutage.test(message.text())) return;
       this.complaints.push(`console: ${message.text()}`);
     });
