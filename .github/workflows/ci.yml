@@ -54,7 +54,7 @@ jobs:
           init-shell: none
           generate-run-shell: false
       - name: Get Chaos Mesh's definitions for tests/kubernetes
-        if: matrix.tier == 'submission'
+        if: matrix.tier == 'submission' || matrix.tier == 'release'
         run: |
           git init -q "$RUNNER_TEMP/chaos-mesh" && cd "$RUNNER_TEMP/chaos-mesh"
           git fetch -q --depth 1 https://github.com/chaos-mesh/chaos-mesh 608b61e7c1b16c01a242e8ddc93c768ea77d783a

@@ -16,7 +16,8 @@ set(after_quick AFTER ctest page)
 set(integration LOAD 2 NEEDS conda-tools ${after_quick})
 set(on_release GROUP integration STARTS release ${integration})
 # The Docker Engine needs the processor itself, so only steps of the lowest priority may fill every core beside its tests.
-set(docker GROUP docker STARTS release LOAD 3 ENGINE NEEDS engine ${after_quick} AFTER asan plain-cmake)
+set(with_engine LOAD 3 ENGINE NEEDS engine ${after_quick} AFTER asan plain-cmake)
+set(docker GROUP docker STARTS release ${with_engine})
 
 # These steps run when another one needs them.
 set(tier preparation)
@@ -25,11 +26,13 @@ step(packages AFTER basic-packages COMMAND tools/install_deps build test)
 step(npm NEEDS basic-packages AFTER packages COMMAND tools/build page npm e2e)
 step(conda-tools IF "command -v micromamba || ! echo micromamba is not installed" COMMAND tools/conda_tools)
 step(demo-build COMPUTES NEEDS basic-packages AFTER packages COMMAND tools/build demo)
-# Docker waits for this step, so its load keeps a part of the machine free for it. It turns the tests on for the oracle, because
-# configuring the folder later would disturb the tests that install from it. So would packages that `engine` installs later.
+compile_step(helper-build demo "nethold chaosd_crashing" NEEDS ctest-build)
+compile_step(oracle-build demo oracle NEEDS ctest-build AFTER helper-build ctest)
+# It turns the tests on for the oracle, because configuring the folder later would disturb the tests that install from it. So would
+# packages that `engine` installs later.
 step(release-build COMPUTES IDLE LOAD 3 NEEDS packages npm AFTER demo-build ctest engine
   COMMAND sh -c "cmake --preset release -DFAULTLINE_TESTS=ON && tools/build programs")
-step(oracle-build COMPUTES IDLE NEEDS release-build COMMAND cmake --build build/release --parallel ${compilers} --target oracle)
+step(fresh-oracle-build COMPUTES IDLE NEEDS release-build COMMAND cmake --build build/release --parallel ${compilers} --target oracle)
 step(engine ENGINE NEEDS packages COMMAND tools/base_image)
 step(engine-stop COMMAND tools/dockerd stop build/docker)
 set_tests_properties(engine-stop PROPERTIES FIXTURES_CLEANUP engine)
@@ -43,8 +46,28 @@ step(ctest COMPUTES LOAD 9 NEEDS ctest-build COMMAND ${ctest} build/demo -E ${sl
 step(alerts IDLE NEEDS basic-packages AFTER demo-build COMMAND tools/check_alerts)
 step(page LOAD 4 NEEDS npm AFTER ctest-build COMMAND ${vitest})
 
-# This tier is defined before `submission`, which takes every file of tests that is left.
+# Each area has one journey with the real programs here, and the oracle tests its rules in virtual time. The longest come first.
+set(tier submission)
+step(e2e-lesson GROUP e2e STARTS demo LOAD 3 ${after_quick} COMMAND tools/with_node npm --prefix tests/e2e run lesson)
+pytest_steps(OPTIONS GROUP docker-areas STARTS demo ${with_engine} NEEDS helper-build AGAIN ${docker} FILES
+  integration/docker/test_compose.py integration/docker/test_docker_runtime.py integration/docker/test_up_containers.py)
+pytest_steps(OPTIONS GROUP areas STARTS demo ${integration} AGAIN ${on_release} FILES
+  kubernetes/test_helm_gate.py integration/maintenance/test_rolling_restart.py integration/alerts/test_alert_drill.py
+  integration/outages/test_gateway.py integration/chaosd/test_chaos_guard.py integration/scenarios/test_steps.py
+  integration/reports/test_reports.py integration/probe/test_stored_probe.py integration/proxy/test_sweep.py
+  integration/access/test_exporter_tokens.py integration/exporter/test_healthy.py integration/exporter/test_stream.py caddy
+  integration/manual/test_manual.py integration/manual/test_manual_paths.py integration/packaging/test_compose_file.py)
+pytest_steps(OPTIONS GROUP areas STARTS demo ${integration} AFTER oracle-build NEEDS helper-build AGAIN ${on_release}
+  FILES integration/packaging/test_install.py)
+step(promises LOAD 3 NEEDS ctest-build ${after_quick} COMMAND ${ctest} build/demo/tests -R ${slow_in_ctest} -LE oracle)
+step(oracle IDLE NEEDS oracle-build COMMAND ${ctest} build/demo/tests/oracle --parallel 1)
+step(rules-together COMPUTES IDLE NEEDS packages npm conda-tools AFTER oracle-build COMMAND tools/lint --together)
+step(gcc-syntax COMPUTES IDLE NEEDS packages AFTER oracle-build COMMAND tools/check_gcc)
+
+# This tier takes every file of tests that is left.
 set(tier release)
+step(e2e-rest GROUP e2e STARTS demo LOAD 3 ${after_quick} AFTER e2e-main
+  COMMAND env "FAULTLINE_E2E_JOURNEYS=^(?!.*(${main_in_browser}))" ${browser})
 step(e2e-saved-scenario GROUP e2e STARTS demo LOAD 3 COMMAND tools/with_node npm --prefix tests/e2e run saved-scenario)
 compile_step(asan-build asan tests NEEDS packages npm AFTER release-build)
 step(asan COMPUTES LOAD 9 NEEDS asan-build COMMAND ${ctest} build/asan -LE oracle)
@@ -56,17 +79,12 @@ foreach(preset asan tsan)
   step(${preset}-proxy GROUP sanitized-proxy STARTS release LOAD 4 NEEDS ${preset}-proxy-build
     COMMAND env FAULTLINE_BUILD=${root}/build/${preset} ASAN_OPTIONS=exitcode=66 UBSAN_OPTIONS=exitcode=66 ${pytest} tests/integration/proxy)
 endforeach()
-step(fresh-oracle IDLE NEEDS oracle-build COMMAND bash -c
+step(fresh-oracle IDLE NEEDS fresh-oracle-build COMMAND bash -c
   "FAULTLINE_ORACLE_SEED=\${FAULTLINE_ORACLE_SEED:-$SRANDOM} FAULTLINE_ORACLE_HISTORIES=3000 build/release/tests/oracle/oracle")
 step(rules COMPUTES IDLE NEEDS packages npm AFTER conda-tools release-build COMMAND tools/lint)
 step(plain-cmake COMPUTES LOAD 9 NEEDS basic-packages npm COMMAND sh -c
   "cmake -B build/plain && cmake --build build/plain --parallel ${compilers} &&
    ctest --test-dir build/plain --output-on-failure -L contract")
-pytest_steps(OPTIONS ${on_release} FILES integration/outages/test_soak.py integration/packaging/test_publish.py
-  integration/alerts/test_prometheus_trouble.py integration/alerts/test_whole_drills.py)
-pytest_steps(OPTIONS ${docker} FILES
-  integration/docker/test_ssh_restart.py integration/docker/test_package_unit.py integration/docker/test_archive_image.py
-  integration/docker/test_random_life.py)
 foreach(share 1 2 3 4)
   step(crash-matrix-${share} ${docker}
     COMMAND env FAULTLINE_MATRIX=sample FAULTLINE_MATRIX_SHARE=${share}/4 ${pytest} tests/integration/docker/test_crash_matrix.py)
@@ -77,36 +95,18 @@ pytest_steps(OPTIONS GROUP compose-from-source STARTS release COMPUTES LOAD 11 E
 # Its cgroup comes before other programs, so only steps without deadlines run meanwhile.
 step(pods STARTS release COMPUTES LOAD 12 ENGINE NEEDS engine conda-tools IF "tools/kubernetes check"
   COMMAND setpriv --pdeathsig TERM tools/kubernetes test tests/pods)
-
-set(tier submission)
-step(e2e-lesson GROUP e2e STARTS demo LOAD 3 ${after_quick} COMMAND tools/with_node npm --prefix tests/e2e run lesson)
-step(e2e-rest GROUP e2e STARTS demo LOAD 3 ${after_quick} AFTER e2e-main
-  COMMAND env "FAULTLINE_E2E_JOURNEYS=^(?!.*(${main_in_browser}))" ${browser})
-pytest_steps(OPTIONS ${journey} ${after_quick} FILES
-  contract/simulator integration/scenarios/test_steps.py integration/reports/test_reports.py integration/exporter/test_healthy.py
-  integration/exporter/test_stream.py)
-step(promises LOAD 3 NEEDS ctest-build ${after_quick} COMMAND ${ctest} build/demo/tests -R ${slow_in_ctest} -LE oracle)
-step(oracle IDLE NEEDS oracle-build COMMAND ${ctest} build/release/tests/oracle --parallel 1)
-compile_step(asan-common-build asan "unit_common unit_input unit_fuzz_corpus" NEEDS packages AFTER release-build)
-step(asan-common COMPUTES LOAD 3 NEEDS asan-common-build COMMAND ${ctest} build/asan --parallel 1 -L "^unit_(common|input|fuzz_corpus)$")
 step(tools COMPUTES IDLE NEEDS packages npm AFTER release-build COMMAND ${pytest} tests/tools)
-step(rules-together COMPUTES IDLE NEEDS packages npm conda-tools AFTER release-build COMMAND tools/lint --together)
 # The chaosd of each stack takes the nodes of every stack for its targets, so only one stack runs at a time.
-pytest_steps(OPTIONS ${docker} AFTER tests/integration/docker/test_compose.py FILES integration/docker/test_compose_rebuilding.py)
+pytest_steps(OPTIONS ${docker} AFTER tests/integration/docker/test_compose.py-again FILES integration/docker/test_compose_rebuilding.py)
 # The longest files are named, so that they begin first.
 pytest_steps(OPTIONS ${docker} FILES
-  integration/docker/test_node_containers.py integration/docker/test_disk_throttle.py integration/docker/test_compose.py
-  integration/docker/test_network_faults.py integration/docker/test_several_hosts.py integration/docker/test_*.py)
-# These files need programs that only the release build has, or optimised ones for their sizes and time limits.
-pytest_steps(OPTIONS ${on_release} FILES
-  kubernetes integration/chaosd/test_nethold.py integration/maintenance/test_restarts.py integration/outages/test_total_outage.py
-  integration/exporter/test_leaseholders.py integration/reports/test_judged_recordings.py)
+  integration/docker/test_node_containers.py integration/docker/test_disk_throttle.py integration/docker/test_network_faults.py
+  integration/docker/test_several_hosts.py integration/docker/test_*.py)
 # These may call Ninja in the folder in which the oracle compiles.
-pytest_steps(OPTIONS ${on_release} AFTER oracle-build FILES integration/packaging/test_*.py)
-# All others run while the release build compiles.
-pytest_steps(OPTIONS GROUP integration STARTS demo ${integration} AGAIN GROUP integration-again STARTS release ${integration} FILES
-  states caddy integration/alerts/test_*.py integration/manual/test_*.py integration/scenarios/test_*.py integration/outages/test_*.py
-  integration/maintenance/test_*.py integration/*/test_*.py integration/test_*.py)
+pytest_steps(OPTIONS ${on_release} AFTER fresh-oracle-build FILES integration/packaging/test_*.py)
+pytest_steps(OPTIONS ${on_release} FILES
+  states contract/simulator kubernetes/test_*.py integration/alerts/test_*.py integration/manual/test_*.py integration/scenarios/test_*.py
+  integration/outages/test_*.py integration/maintenance/test_*.py integration/*/test_*.py integration/test_*.py)
 
 set(tier on-request)
 step(unit NEEDS packages COMMAND tools/unit_tests)

@@ -32,9 +32,11 @@ def steps_of(tmp_path_factory):
 def test_each_file_of_tests_is_in_one_step_of_test_all_or_in_a_guest(steps_of):
     by_ctest = [ROOT / "tests/promises", ROOT / "tests/captures"]
     runs = collections.Counter(path for folder in by_ctest for path in folder.glob("test_*.py"))
-    steps = steps_of("quick|submission|release").values()
-    repeats = {"sanitized-proxy", "integration-again"}
-    last_words = {step["command"][-1] for step in steps if not repeats & set(step["LABELS"])}
+    last_words = {
+        step["command"][-1]
+        for name, step in steps_of("quick|submission|release").items()
+        if "sanitized-proxy" not in step["LABELS"] and not name.endswith("-again")
+    }
     for path in (ROOT / word for word in last_words if word.startswith("tests/")):
         runs.update(path.rglob("test_*.py") if path.is_dir() else [path])
     in_guests = re.findall(r"tests/guest/test_\w+\.py", (ROOT / "tests/guest/run").read_text())
@@ -47,26 +49,23 @@ def test_make_test_needs_no_docker_and_only_the_demos_programs(steps_of):
     assert needed == {"basic-packages", "npm", "demo-build"}
 
 
-def awaited_by(name, steps):
-    """Returns the steps of a run that end before this one begins."""
-    direct = set(steps[name].get("DEPENDS", ())) & set(steps)
-    return direct.union(*(awaited_by(other, steps) for other in direct))
+def test_ci_builds_the_product_once_and_has_gcc_check_it(steps_of):
+    steps = steps_of("quick|submission")
+    commands = " ".join(word for step in steps.values() for word in step["command"])
+    environments = " ".join(one for step in steps.values() for one in step.get("ENVIRONMENT", ()))
+    assert set(re.findall(r"(?:--preset |build/(?!docker))(\w+)", commands + environments)) == {
+        "demo"
+    }
+    assert "tools/check_gcc" in commands and "tests/integration/packaging/test_install.py" in steps
 
 
-def test_after_the_quick_tier_docker_waits_only_for_the_release_build(steps_of):
-    steps, quick = steps_of("quick|submission"), set(steps_of("quick"))
-    awaited = awaited_by("tests/integration/docker/test_compose.py", steps) - quick
-    assert awaited == {"packages", "engine", "release-build"}
-
-
-def test_what_runs_on_the_demo_build_waits_for_no_other_and_is_repeated_for_a_release(steps_of):
-    steps, release = steps_of("quick|submission"), steps_of("release")
-    on_demo = [
+def test_the_journeys_of_ci_are_repeated_on_the_programs_of_a_release(steps_of):
+    release = steps_of("release")
+    journeys = [
         name
-        for name, step in steps.items()
-        if "integration" in step["LABELS"] and step["ENVIRONMENT"][0].endswith("/build/demo")
+        for name, step in steps_of("submission").items()
+        if name.startswith("tests/") and "submission" in step["LABELS"]
     ]
-    assert "tests/integration/cli/test_flags.py" in on_demo
-    for name in on_demo:
-        assert "release-build" not in awaited_by(name, steps)
+    assert "tests/integration/docker/test_compose.py" in journeys
+    for name in journeys:
         assert release[f"{name}-again"]["ENVIRONMENT"] == [f"FAULTLINE_BUILD={ROOT}/build/release"]

@@ -1,5 +1,5 @@
 """Drills with a real Prometheus behind a path and a login, which hangs, restarts, reloads its rules,
-has another clock, or has thousands of rules. `make test-all` runs this file."""
+has another clock, or has thousands of rules."""
 
 import base64
 import contextlib

@@ -1,4 +1,4 @@
-"""The shipped drill with rules that were not written for it. `make test-all` runs this file."""
+"""The shipped drill with rules that were not written for it."""
 
 import json
 import pathlib
