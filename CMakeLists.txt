@@ -1,6 +1,6 @@
 cmake_minimum_required(VERSION 3.22)
 include(cmake/defaults.cmake)
-project(faultline VERSION 0.7.0 LANGUAGES CXX)
+project(faultline VERSION 0.8.0 LANGUAGES CXX)
 
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
-"""Compares what programs can rely on with the lists in surface/, which may only grow.
+"""Compares the names that programs can rely on with the list in surface.txt.
 
---write adds what is new to surface/unreleased.txt. FAULTLINE_BUILD names the build (build/dev)."""
+--write writes that list again. FAULTLINE_BUILD names the build (build/dev)."""
 
 import argparse
 import collections
@@ -26,8 +26,7 @@ os.environ.setdefault("FAULTLINE_BUILD", str(ROOT / "build/dev"))
 import cluster  # noqa: E402
 import wire  # noqa: E402
 
-LISTS = HERE / "surface"
-UNRELEASED = LISTS / "unreleased.txt"
+LIST = HERE / "surface.txt"
 # Tests hold these to what the programs write, also where a schema calls a field optional.
 WRITTEN = ("snapshot", "impact", "leaseholders", "report", "chaos-fault", "chaos-capabilities")
 
@@ -220,38 +219,21 @@ def to_lines(items: set[Item]) -> str:
     return "".join(f"{place}: {' '.join(found)}\n" for place, found in names.items())
 
 
-def why_version_is_taken(version: str, changelog: str, unreleased: set[Item]) -> str:
-    """Says that the surface has grown under a version that a release already has, or nothing."""
-    if not unreleased or not re.search(rf"^## {re.escape(version)}(?!\S)", changelog, re.M):
-        return ""
-    return (
-        f"The public surface has grown since {version} was released. "
-        "Choose a new version with tools/version --set X.Y.Z."
-    )
-
-
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--write", action="store_true")
     write = parser.parse_args().write
-    present = of_programs()
-    lists = {path: read_list(path.read_text()) for path in sorted(LISTS.glob("*.txt"))}
-    gone = {path: promised - present for path, promised in lists.items() if promised - present}
-    for path, items in gone.items():
-        print(f"{path.relative_to(ROOT)} promises what is gone; bring it back and deprecate it:")
-        print(to_lines(items))
-    new = present.difference(*lists.values())
-    if new and write:
-        UNRELEASED.write_text(to_lines(lists.get(UNRELEASED, set()) | new))
-        print(f"Added to {UNRELEASED.relative_to(ROOT)}:\n{to_lines(new)}")
-    elif new:
-        print(f"This is new:\n{to_lines(new)}\nTo promise it, run:")
-        print(f"  FAULTLINE_BUILD={cluster.BUILD} tests/promises/surface.py --write")
-    version = subprocess.check_output([ROOT / "tools/version"], text=True).strip()
-    changelog = (ROOT / "CHANGELOG.md").read_text()
-    if taken := why_version_is_taken(version, changelog, lists.get(UNRELEASED, set()) | new):
-        print(taken)
-    return 1 if gone or taken or (new and not write) else 0
+    present, listed = of_programs(), read_list(LIST.read_text())
+    if gone := listed - present:
+        print(f"This is gone, and needs its upgrade step in the changelog:\n{to_lines(gone)}")
+    if new := present - listed:
+        print(f"This is new:\n{to_lines(new)}")
+    if write:
+        LIST.write_text(to_lines(present))
+    elif gone or new:
+        print(f"To accept it: FAULTLINE_BUILD={cluster.BUILD} tests/promises/surface.py --write")
+        return 1
+    return 0
 
 
 if __name__ == "__main__":

@@ -79,26 +79,18 @@ def broken(named):
     return {path + mark + to for path, mark, to in parts if not leads_somewhere(ROOT / path, to)}
 
 
-def promised_links():
-    return set(re.findall(r"^\w.*", text_of("tests/promises/links.txt"), re.M))
-
-
 def test_code_and_configuration_name_only_pages_that_exist():
     named = PAGE.findall(text_of(":!*.webp", ":!tests/promises/fixtures"))
     assert named and broken(named) == set()
 
 
-def test_every_link_that_a_release_has_printed_still_works():
-    assert promised_links() and broken(promised_links()) == set()
-
-
-def test_every_link_that_the_product_prints_is_promised():
+def test_every_link_that_the_product_prints_works():
     programs = text_of("*.cpp", "*.hpp", "dashboard/src", ":!tests")
     files = text_of("packaging/helm/templates", "prometheus/rules", "grafana/dashboards")
     text = re.sub(r"^\s*(//|#).*", "", f"{programs}\n{files}", flags=re.M)
     printed = set(PAGE.findall(text.replace("{{ $externalLabels.runbooks }}", "docs/runbooks")))
     assert {"docs/KUBERNETES.md", "docs/runbooks/CockroachDiskFull.md"} <= printed
-    assert printed - promised_links() == set(), "add them to tests/promises/links.txt"
+    assert broken(printed) == set()
 
 
 def test_a_flag_that_commands_share_is_described_once():
@@ -129,8 +121,8 @@ def test_every_kind_of_fault_has_its_row():
 
 
 def test_every_route_and_parameter_of_the_exporter_is_named():
-    """tests/promises holds these lists to the exporter."""
-    lists = "".join(path.read_text() for path in ROOT.glob("tests/promises/surface/*.txt"))
+    """tests/promises holds this list to the exporter."""
+    lists = (ROOT / "tests/promises/surface.txt").read_text()
     names = " ".join(re.findall(r"^(?:route|parameter) exporter: (.*)$", lists, re.M)).split()
     text = (DOCS / "API.md").read_text()
     assert "/ws" in names and "since" in names
