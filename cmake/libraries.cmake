@@ -32,6 +32,7 @@ _faultline_find(zlib1g-dev ZLIB)
 _faultline_find(libcurl4-openssl-dev CURL 7.88)
 _faultline_find(libcli11-dev CLI11)
 _faultline_find(prometheus-cpp-dev prometheus-cpp)  # Its package has no version file.
+_faultline_find(libutfcpp-dev utf8cpp)
 _faultline_find(pkg-config PkgConfig)
 _faultline_find_module(libyaml-dev LIBYAML yaml-0.1)
 if("exporter" IN_LIST FAULTLINE_PARTS)

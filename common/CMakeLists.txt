@@ -40,7 +40,7 @@ faultline_library(faultline_relay SOURCES pgwire/relay.cpp LINKS faultline_commo
 
 # Apart, so that only the programs that read YAML need libyaml.
 faultline_library(faultline_yaml
-  SOURCES input/yaml.cpp input/yaml_mistake.cpp input/yaml_source.cpp
+  SOURCES input/yaml.cpp
   LINKS faultline_common PkgConfig::LIBYAML)
 
 faultline_library(faultline_kubernetes SOURCES kubernetes/api_server.cpp kubernetes/login.cpp LINKS faultline_http faultline_yaml)

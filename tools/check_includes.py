@@ -95,6 +95,7 @@ FENCES = {
     "nlohmann/": ["common/wire", "common/kubernetes", "exporter/admission", "exporter/reservations", "common/api/codec", "common/client", "judge/recorded", "common/recording", "common/report", "chaosd/http", "chaosd/docker", "chaosd/kubernetes", "chaosd/kubernetes/chaos_mesh", "chaosd/process/simulator_holds", "chaosd/lifecycle/journal", "simulator", "bench", "tests", "exporter/http", "exporter/websocket", "cli"],
     "curl/": ["common/net"],
     "netlink/": ["chaosd/nethold"],
+    "utf8.h": ["common/base/utf8.cpp"],
     "yaml.h": ["common/input"],
     "CLI/": ["common/config", "exporter/config", "chaosd/config", "simulator/main.cpp", "simulator/config", "bench", "cli", "tests/unit/cli"],
 }

@@ -17,9 +17,7 @@ bool is_whole_line(std::string_view line) {
 }  // namespace
 
 std::string as_written(std::string_view saved) {
-  // A crash can leave zeros at the start of a file, which must not be mistaken for UTF-16.
-  const bool has_zeros = saved.substr(0, 2).find('\0') != std::string_view::npos;
-  const std::string text = has_zeros ? std::string{saved} : input::decoded(saved);
+  const auto text = input::with_plain_lines(saved);
   const auto lines = split(text, '\n');
   std::string out;
   for (const auto& saved_line : lines) {

@@ -13,6 +13,7 @@
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/base/url_secrets.hpp"
+#include "common/base/utf8.hpp"
 #include "common/cluster/node_names.hpp"
 #include "common/config/options.hpp"
 #include "common/input/text.hpp"
@@ -50,6 +51,7 @@ std::optional<std::int64_t> duration_in(std::string_view text, std::int64_t unit
   std::string tight;
   bool after_digit_and_space = false;
   for (auto rest = text; !rest.empty();) {
+    const auto* const begin = rest.begin();
     const char32_t code = take_code_point(rest);
     const auto is_digit = [](char32_t one) { return one >= '0' && one <= '9'; };
     if (code == ' ' || input::is_typographic_space(code)) {
@@ -58,7 +60,7 @@ std::optional<std::int64_t> duration_in(std::string_view text, std::int64_t unit
     }
     if (after_digit_and_space && is_digit(code)) return std::nullopt;
     after_digit_and_space = false;
-    append_utf8(tight, code);
+    tight.append(begin, rest.begin());
   }
   const auto duration = config::parse_duration(lower(tight));
   if (!duration || duration->count() % unit_ms != 0) return std::nullopt;

@@ -1,5 +1,7 @@
 #include "common/base/printable.hpp"
 
+#include "common/base/utf8.hpp"
+
 namespace faultline {
 
 namespace {
@@ -15,10 +17,12 @@ bool steers_a_terminal(char32_t code) {
 std::string printable(std::string_view text) {
   std::string out;
   out.reserve(text.size());
-  while (!text.empty()) {
-    const char32_t code = take_code_point(text);
+  const auto valid = valid_utf8(text);
+  for (std::string_view rest = valid; !rest.empty();) {
+    const auto* const begin = rest.begin();
+    const char32_t code = take_code_point(rest);
     if (!steers_a_terminal(code)) {
-      append_utf8(out, code >= kStrayByte ? U'\uFFFD' : code);
+      out.append(begin, rest.begin());
     } else if (code == '\n' || code == '\r' || code == '\t') {
       out += code == '\n' ? "\\n" : code == '\r' ? "\\r" : "\\t";
     } else {

@@ -7,6 +7,7 @@
 #include "common/base/encodings.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
+#include "common/base/utf8.hpp"
 #include "common/config/options.hpp"
 #include "common/wire/json_lenient.hpp"
 #include "common/wire/json_read.hpp"

@@ -10,6 +10,7 @@
 #include "common/base/log.hpp"
 #include "common/base/renewed.hpp"
 #include "common/base/text.hpp"
+#include "common/base/utf8.hpp"
 #include "common/input/text.hpp"
 
 namespace faultline {
@@ -23,17 +24,8 @@ Result<Secret> input::read_secret(const std::string& path, SecretKind kind) {
   if (first == lines.end()) {
     return Error{ErrorCode::invalid, "is empty; use a file that contains the secret"};
   }
-  if (first->find('\0') != std::string_view::npos) {
-    return Error{ErrorCode::invalid, "is not text; save the secret as UTF-8"};
-  }
-  if (kind == SecretKind::token && has_other_encoding(*first)) {
-    return Error{ErrorCode::invalid, std::string{kOtherEncoding}};
-  }
   if (kind == SecretKind::token && words_in(*first).size() != 1) {
     return Error{ErrorCode::invalid, "must have the token and nothing else in its first line"};
-  }
-  if (has_other_encoding(*first)) {
-    make_logger("files")->warn("a password is sent as it is, but {} path={}", kOtherEncoding, path);
   }
   if (const auto more = std::find_if(std::next(first), lines.end(), has_text);
       more != lines.end()) {
@@ -66,12 +58,12 @@ Result<RenewedSecret> RenewedSecret::from_file(const std::string& flag, const st
 namespace faultline::input {
 
 std::string pem_problem(const std::string& path, const std::string& reported) {
-  constexpr std::string_view kBegin = "-----BEGIN ";
   std::error_code no_regular_file;
   if (std::filesystem::file_size(path, no_regular_file) > kFileBytesMax) return reported;
   const auto bytes = read_file(path);
-  if (!bytes || !contains(decoded(*bytes), kBegin)) return reported;
-  if (!contains(*bytes, kBegin)) return "it is saved as UTF-16 or UTF-32, not as UTF-8";
+  if (!bytes) return reported;
+  if (!contains(*bytes, "-----BEGIN "))
+    return reported + (valid_utf8(*bytes) == *bytes ? "" : ", and it is not UTF-8 text");
   if (!contains(*bytes, "\n") && contains(*bytes, "\r")) return "its lines end in CR, not in LF";
   if (contains(*bytes, "\xC2\xA0")) return "it has no-break spaces";
   return reported;

@@ -71,9 +71,6 @@ Result<TokenBook::Tokens> TokenBook::read_lines(std::string_view text, bool may_
     text.remove_prefix(std::min(end + 1, text.size()));
     if (line.empty() || line.starts_with('#')) continue;
     const std::string where = "line " + std::to_string(number) + " of the token file ";
-    if (input::has_other_encoding(line)) {
-      return Error{ErrorCode::invalid, where + std::string{input::kOtherEncoding}};
-    }
     const auto words = input::words_in(line);
     const auto role = role_named(words.empty() ? "" : words.front());
     if (!role) {

@@ -4,12 +4,12 @@
 #include <map>
 #include <set>
 
+#include <yaml.h>
+
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/base/url_secrets.hpp"
 #include "common/input/text.hpp"
-#include "common/input/yaml_mistake.hpp"
-#include "common/input/yaml_source.hpp"
 
 namespace faultline::input {
 
@@ -17,6 +17,33 @@ namespace {
 
 std::string_view view_of(const yaml_char_t* text) {
   return text == nullptr ? "" : reinterpret_cast<const char*>(text);
+}
+
+/// Returns a "line N: what" error. `line` counts from 0, as libyaml's marks do.
+Error mistake_in_line(std::size_t line, const std::string& what,
+                      ErrorCode code = ErrorCode::malformed) {
+  return {code, "line " + std::to_string(line + 1) + ": " + what};
+}
+
+/// Returns whether the line has the form "name: …", "name : …" or "- …".
+bool looks_like_an_entry(std::string_view line) {
+  const auto words = words_in(line);
+  if (words.empty()) return false;
+  return words[0] == "-" || (words[0].size() > 1 && words[0].ends_with(':')) ||
+         (words.size() > 1 && words[1] == ":");
+}
+
+/// Returns whether the line is indented with a no-break space, or has one after its key or dash.
+/// YAML takes that space for a letter, and would read another document than the one that people
+/// see.
+bool has_misleading_space(std::string_view line) {
+  if (!looks_like_an_entry(line)) return false;
+  const auto words = words_in(line);
+  if (contains("\"'", words[0].substr(0, 1))) return false;
+  const auto* const value = words.size() > 1 ? words[1].begin() : line.end();
+  const auto is_odd = [](char byte) { return static_cast<unsigned char>(byte) > 0x7F; };
+  return std::any_of(line.begin(), words[0].begin(), is_odd) ||
+         std::any_of(words[0].end(), value, is_odd);
 }
 
 /// Holds a value, and the size and depth that it has once its aliases are expanded.
@@ -33,13 +60,31 @@ enum class YamlRole : unsigned char { key, value, item };
 /// Builds values from libyaml's events. Its own loader has no limits and allows duplicate keys.
 class YamlBuilder {
  public:
-  explicit YamlBuilder(const std::string& source) : parser_(source), mistakes_(source) {}
-  ~YamlBuilder() { yaml_event_delete(&event_); }
+  /// `text` outlives this.
+  explicit YamlBuilder(std::string_view text) : text_(text), lines_(split(text, '\n')) {
+    const int made = yaml_parser_initialize(&parser_);
+    FAULTLINE_ENSURE(made != 0, "libyaml fails here only without memory");
+    yaml_parser_set_encoding(&parser_, YAML_UTF8_ENCODING);
+    const auto* const bytes = text.empty() ? "" : text.data();
+    yaml_parser_set_input_string(&parser_, reinterpret_cast<const yaml_char_t*>(bytes),
+                                 text.size());
+  }
+  ~YamlBuilder() {
+    yaml_event_delete(&event_);
+    yaml_parser_delete(&parser_);
+  }
   YamlBuilder(const YamlBuilder&) = delete;
   YamlBuilder& operator=(const YamlBuilder&) = delete;
 
   /// Returns a list of the documents that are not empty. Throws an Error.
   Yaml read_stream(bool allows_several) {
+    for (std::size_t at = 0; at < lines_.size(); ++at) {
+      // libyaml compares each %TAG with all earlier ones, which takes quadratic time.
+      if (lines_[at].starts_with("%TAG"))
+        throw mistake_in_line(at, "tags are not supported; remove %TAG");
+      if (has_misleading_space(lines_[at]))
+        throw mistake_in_line(at, "YAML does not take a no-break space for a space; replace it");
+    }
     Yaml::Value all{.kind = Yaml::Kind::list};
     advance();
     while (advance() == YAML_DOCUMENT_START_EVENT) {
@@ -63,8 +108,40 @@ class YamlBuilder {
 
   yaml_event_type_t advance() {
     yaml_event_delete(&event_);
-    if (yaml_parser_parse(&parser_.get(), &event_) == 0) throw mistakes_.explain(parser_.get());
+    if (yaml_parser_parse(&parser_, &event_) == 0) throw syntax_error();
     return event_.type;
+  }
+
+  /// Returns libyaml's own message, which has no part of the text in it.
+  [[nodiscard]] Error syntax_error() const {
+    auto at = std::min(parser_.problem_mark.line, lines_.size() - 1);
+    if (parser_.error == YAML_READER_ERROR)
+      at = static_cast<std::size_t>(
+          std::ranges::count(text_.substr(0, parser_.problem_offset), '\n'));
+    std::string what = "not valid YAML: ";
+    what += parser_.problem == nullptr ? "no memory is left" : parser_.problem;
+    if (parser_.context != nullptr) {
+      what += std::string{" "} + parser_.context;
+      const auto begins = parser_.context_mark.line;
+      if (begins < at) what += " that begins in line " + std::to_string(begins + 1);
+    }
+    if (contains(what, "mapping values")) what += "; a value with \": \" in it needs quotes";
+    if (trimmed(lines_[at].substr(0, lines_[at].find('\t'))).empty() && contains(lines_[at], "\t"))
+      what += "; indent with spaces, not tabs";
+    return mistake_in_line(at, what);
+  }
+
+  /// Refuses a quoted text that runs over a later key or entry of its parent, which stands at
+  /// `column`. YAML forbids that, but libyaml would take the entry for a part of the text.
+  void check_quote_is_closed(std::size_t column) const {
+    const auto style = event_.data.scalar.style;
+    if (style != YAML_SINGLE_QUOTED_SCALAR_STYLE && style != YAML_DOUBLE_QUOTED_SCALAR_STYLE)
+      return;
+    const auto last = std::min(event_.end_mark.line, lines_.size() - 1);
+    for (auto at = event_.start_mark.line + 1; at <= last; ++at) {
+      if (lines_[at].find_first_not_of(" \t") <= column && looks_like_an_entry(lines_[at]))
+        refuse("the quote is not closed");
+    }
   }
 
   [[nodiscard]] int line() const { return static_cast<int>(event_.start_mark.line) + 1; }
@@ -140,20 +217,17 @@ class YamlBuilder {
   }
 
   ValueAndDepth read_text(std::size_t column, YamlRole role) {
-    if (const auto seen = mistakes_.see_text(event_, column); !seen) throw Error{seen.error()};
+    check_quote_is_closed(column);
     if (role != YamlRole::key && is_null_event())
       return {Yaml::Value{.kind = Yaml::Kind::null, .line = line()}, 0};
     const auto& scalar = event_.data.scalar;
-    auto text = without_stand_ins({reinterpret_cast<const char*>(scalar.value), scalar.length});
-    if (!text) refuse("the text " + std::string{kOtherEncoding});
-    // Text that was copied from a web page may contain zero-width characters.
-    if (role == YamlRole::key && scalar.style == YAML_PLAIN_SCALAR_STYLE) {
-      text = std::string{without_blanks_around(*text)};
-    }
-    count(text->size());
+    std::string_view text{reinterpret_cast<const char*>(scalar.value), scalar.length};
+    // Text that was copied from a web page may have unseen characters around it.
+    if (scalar.style == YAML_PLAIN_SCALAR_STYLE) text = without_blanks_around(text);
+    count(text.size());
     const bool is_plain =
         scalar.style == YAML_PLAIN_SCALAR_STYLE && view_of(scalar.tag) != YAML_STR_TAG;
-    return {Yaml::Value{Yaml::Kind::text, is_plain, line(), std::move(*text)}, 0};
+    return {Yaml::Value{Yaml::Kind::text, is_plain, line(), std::string{text}}, 0};
   }
 
   ValueAndDepth read_list(int depth) {
@@ -221,8 +295,9 @@ class YamlBuilder {
            instead;
   }
 
-  LibyamlParser parser_;
-  YamlMistakes mistakes_;
+  const std::string_view text_;
+  const std::vector<std::string_view> lines_;
+  yaml_parser_t parser_{};
   yaml_event_t event_{};
   std::map<std::string, MeasuredYaml, std::less<>> anchors_;
   int top_key_ = 0;
@@ -232,20 +307,8 @@ class YamlBuilder {
 };
 
 Result<Yaml> parse_stream(std::string_view text, bool allows_several) {
-  const auto line_at = [](std::string_view all, std::size_t at) {
-    return static_cast<std::size_t>(std::ranges::count(all.substr(0, at), '\n'));
-  };
-  if (const auto zero = text.find('\0'); zero != std::string_view::npos) {
-    return mistake_in_line(line_at(text, zero),
-                           "the file has a NUL byte and is not text; save it as UTF-8");
-  }
-  const std::string source = for_libyaml(text);
-  // Refuse %TAG early: libyaml compares each with all earlier ones, which takes quadratic time.
-  if (const auto tag = ("\n" + source).find("\n%TAG"); tag != std::string::npos) {
-    return mistake_in_line(line_at(source, tag), "tags are not supported; remove %TAG");
-  }
   try {
-    return YamlBuilder{source}.read_stream(allows_several);
+    return YamlBuilder{text}.read_stream(allows_several);
   } catch (const Error& error) {
     return error;
   }

@@ -61,7 +61,7 @@ class Yaml {
   std::shared_ptr<const Value> value_;
 };
 
-/// Parses the single document in a text that `decoded` returned; no document gives a YAML null. It
+/// Parses the single document in a text `with_plain_lines`; no document gives a YAML null. It
 /// refuses input rather than drop any of it. Fails with `malformed` or `too_large` and "line N:
 /// cause", which may name a key but never a value. Time and memory grow linearly. Pure.
 [[nodiscard]] Result<Yaml> parse_yaml(std::string_view text);

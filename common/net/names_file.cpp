@@ -43,7 +43,6 @@ Result<NamedAddresses> parse_names(std::string_view text) {
     const auto wrong = [&](std::string_view what) {
       return Error{ErrorCode::invalid, "line " + std::to_string(number) + " " + std::string{what}};
     };
-    if (input::has_other_encoding(text_of_line)) return wrong(input::kOtherEncoding);
     const std::string name{words[0]};
     const std::string address{words.size() > 1 ? words[1] : ""};
     if (is_numeric(name) || words.size() > 2 || !(address.empty() || is_numeric(address))) {

@@ -9,6 +9,7 @@
 
 #include "common/base/gzip.hpp"
 #include "common/base/text.hpp"
+#include "common/base/utf8.hpp"
 #include "common/input/text.hpp"
 #include "common/wire/frame_json.hpp"
 #include "common/wire/json_read.hpp"
@@ -51,13 +52,16 @@ class LineSplitter {
   /// Adds text. Returns false if the callback wants no more lines, or if a line is too long.
   bool add(std::string_view text) {
     while (!text.empty()) {
-      const auto end = text.find('\n');
-      const auto part = text.substr(0, end);
+      const auto until_lf = text.substr(0, text.find('\n'));
+      const auto part = until_lf.substr(0, until_lf.find('\r'));
+      const auto end = part.size();
       is_too_long_ = line_.size() + part.size() > kLineBytesMax;
       if (is_too_long_) return false;
       line_ += part;
-      if (end == text.npos) break;
-      if (!end_line()) return false;
+      if (end == text.size()) break;
+      const bool ends_crlf = is_after_cr_ && line_.empty() && text[end] == '\n';
+      is_after_cr_ = text[end] == '\r';
+      if (!ends_crlf && !end_line()) return false;
       text.remove_prefix(end + 1);
     }
     return true;
@@ -88,6 +92,7 @@ class LineSplitter {
   std::string line_;
   std::size_t number_ = 1;
   bool is_too_long_ = false;
+  bool is_after_cr_ = false;
 };
 
 }  // namespace
@@ -125,9 +130,8 @@ Status LineReader::each_piece(const OnPiece& on_piece) const {
 
 Result<Ending> LineReader::each_while(const OnPiece& on_line) const {
   LineSplitter lines{on_line};
-  input::Decoder decoder;
   std::optional<GzipReader> gzip;
-  const OnPiece on_text = [&](std::string_view text) { return lines.add(decoder.add(text)); };
+  const OnPiece on_text = [&](std::string_view text) { return lines.add(text); };
   bool is_first = true;
   bool goes_on = true;
   const auto read = each_piece([&](std::string_view piece) {
@@ -136,7 +140,6 @@ Result<Ending> LineReader::each_while(const OnPiece& on_line) const {
     return goes_on;
   });
   if (!read) return read.error();
-  goes_on = goes_on && lines.add(decoder.finish());
   if (lines.is_too_long()) {
     return Error{ErrorCode::too_large,
                  "line " + std::to_string(lines.number()) +
@@ -149,16 +152,20 @@ Result<Ending> LineReader::each_while(const OnPiece& on_line) const {
 }
 
 Result<Ending> LineReader::each(const std::function<void(std::string_view)>& on_line) const {
-  Status version = kDone;
+  Status readable = kDone;
+  bool is_first = true;
   auto ending = each_while([&](std::string_view line) {
-    if (may_be_newer(line)) {
+    // A later line that is no text is damage, which the readers pass over.
+    if (std::exchange(is_first, false) && valid_utf8_bytes(line) < line.size()) {
+      readable = input::not_utf8(1);
+    } else if (may_be_newer(line)) {
       const auto frame = wire::read_frame(line);
-      if (!frame && frame.error().code == ErrorCode::invalid) version = frame.error();
+      if (!frame && frame.error().code == ErrorCode::invalid) readable = frame.error();
     }
-    if (version) on_line(line);
-    return version.has_value();
+    if (readable) on_line(line);
+    return readable.has_value();
   });
-  if (!version) return version.error();
+  if (!readable) return readable.error();
   return ending;
 }
 

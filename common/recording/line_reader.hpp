@@ -20,7 +20,7 @@ struct Ending {
   bool whole = true;  ///< False if the recording is cut off or damaged, and was read in part.
 };
 
-/// Reads the lines of a recording: plain or gzipped, in UTF-8 or UTF-16, with any line ends. It
+/// Reads the lines of a recording: plain or gzipped, in UTF-8, with any line ends. It
 /// holds one line at a time. Error messages are meant to follow "PATH: ". Use it from one thread.
 class LineReader {
  public:
@@ -30,7 +30,8 @@ class LineReader {
   [[nodiscard]] static LineReader of(std::string_view bytes);
 
   /// Calls `on_line` for each line that is not blank, always from the start of the recording. Fails
-  /// with `too_large` at a line above the limit, and with `invalid` at a frame of another version.
+  /// with `too_large` at a line above the limit, and with `invalid` at a frame of another version
+  /// or a first line that is not UTF-8.
   [[nodiscard]] Result<Ending> each(const std::function<void(std::string_view)>& on_line) const;
 
   /// Returns the whole text if it may be one JSON document, such as a saved report. For a recording

@@ -98,13 +98,10 @@ test('if the exporter does not judge it, the file is shown, and why it has no st
   expect(desk.replay.error).toMatch(/^There is no timeline, .*: it is over 64 MiB\.$/);
 });
 
-test('a file may have a byte order mark, UTF-16, CRLF and blank lines', async () => {
-  const text = `\ufeff${lineOf(outage(1))}\r\n \r\n`;
-  for (const bytes of [Buffer.from(text), Buffer.from(text, 'utf16le')]) {
-    const { desk } = deskWith(null);
-    await desk.replay.openFile(new File([bytes], 'saved.ndjson'));
-    expect(desk.scene?.incident?.id).toBe('f-2');
-  }
+test('a file may have a byte order mark, CRLF and blank lines', async () => {
+  const { desk } = deskWith(null);
+  await desk.replay.openFile(new File([`\ufeff${lineOf(outage(1))}\r\n \r\n`], 'saved.ndjson'));
+  expect(desk.scene?.incident?.id).toBe('f-2');
 });
 
 test('a file of the recorder opens, also if the exporter has not closed it', async () => {

@@ -34,14 +34,11 @@ Result<FileText> text_of_file(const std::string& path) {
   const Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
   if (!file) return input::unreadable(errno);
   std::string text;
-  input::Decoder decoder;
   std::optional<GzipReader> gzip;
   std::size_t file_bytes = 0;
-  // UTF-32 takes four bytes for a character of ours.
-  const auto fits = [&] { return text.size() <= kTextBytesMax && file_bytes <= 5 * kTextBytesMax; };
+  const auto fits = [&] { return text.size() <= kTextBytesMax && file_bytes <= kTextBytesMax; };
   const auto on_text = [&](std::string_view piece) {
-    file_bytes += gzip ? piece.size() : 0;
-    text += decoder.add(piece);
+    text += piece;
     return fits();
   };
   const auto read = input::read_pieces(file.get(), [&](std::string_view piece) {
@@ -54,8 +51,8 @@ Result<FileText> text_of_file(const std::string& path) {
     return wrong("has more than " + std::to_string(kTextBytesMax >> 20U) +
                  " MiB of text, which no capture has");
   }
-  text += decoder.finish();
-  return FileText{std::move(text), !gzip || gzip->is_whole(), gzip && gzip->is_damaged()};
+  return FileText{input::with_plain_lines(text), !gzip || gzip->is_whole(),
+                  gzip && gzip->is_damaged()};
 }
 
 /// Builds a CaptureFile from the lines after the first.

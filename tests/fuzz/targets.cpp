@@ -174,13 +174,9 @@ void check_yaml(const input::Yaml& value, int depth) {
   }
 }
 
-/// What users save: YAML in any encoding, and the lines of a recording.
+/// What users save: YAML, and the lines of a recording.
 void run_input(std::string_view bytes) {
-  const auto text = input::decoded(bytes);
-  input::Decoder decoder;
-  std::string in_parts;
-  for (const char& byte : bytes) in_parts += decoder.add({&byte, 1});
-  FAULTLINE_ENSURE(in_parts + decoder.finish() == text, "a text may come in parts");
+  const auto text = input::with_plain_lines(bytes);
   if (const auto yaml = input::parse_yaml(text)) {
     check_yaml(*yaml, 0);
   } else {

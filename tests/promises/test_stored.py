@@ -109,7 +109,6 @@ def test_a_stored_idempotency_key_is_known(stored, start_chaosd):
     "saved",
     [
         pytest.param(lambda text: ("\ufeff" + text.replace("\n", " \r\n\r\n")).encode(), id="crlf"),
-        pytest.param(lambda text: text.rstrip("\n").encode("utf-16"), id="utf-16"),
         pytest.param(lambda text: text.rstrip("\n").encode(), id="no last line end"),
     ],
 )

@@ -13,6 +13,7 @@ NOTICES = {
     "nlohmann-json3": "Niels Lohmann",
     "npm-svelte": "Svelte Contributors",
     "npm-uplot": "Leon Sorokin",
+    "utfcpp": "Nemanja Trifunovic",
 }
 IN_THE_PAGE = [name for name in NOTICES if name.startswith("npm-")]
 COMPILED_IN = [name for name in NOTICES if name not in IN_THE_PAGE]

@@ -19,6 +19,7 @@ HEADERS = [
     "pqxx/pqxx",
     "prometheus/metric_family.h",
     "spdlog/spdlog.h",
+    "utf8cpp/utf8.h",
 ]
 FOLDER = "share/faultline/licences"
 PREFACE = """\

@@ -74,7 +74,7 @@ export class Replay {
     if (!read)
       return this.#fail(
         request,
-        `${file.name} is not a Faultline recording, is damaged, or needs a newer release.`,
+        `${file.name} is not a Faultline recording in UTF-8, is damaged, or needs a newer release.`,
       );
     const judged = read.isJudged ? null : await this.#api.judge(file);
     const tape = (judged?.ok && (await Tape.read(judged.value))) || read;

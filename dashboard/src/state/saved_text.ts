@@ -1,4 +1,4 @@
-// Reads the text of a recording, however it was saved.
+// Reads the text of a recording, packed or not.
 
 const kGzipStart = [0x1f, 0x8b];
 /** The size of the gzip header that the recorder writes, which has no file name. */
@@ -21,9 +21,7 @@ async function unpacked(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
   return new Uint8Array(await new Response(plain).arrayBuffer());
 }
 
-/** Returns a file's text. It may be gzipped (--recorder.dir) or UTF-16 (PowerShell's `>`). */
+/** Returns a file's text, which is UTF-8 and may be gzipped (--recorder.dir). */
 export async function textOf(file: Blob): Promise<string> {
-  const bytes = await unpacked(new Uint8Array(await file.arrayBuffer()));
-  const encoding = bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8';
-  return new TextDecoder(encoding).decode(bytes);
+  return new TextDecoder().decode(await unpacked(new Uint8Array(await file.arrayBuffer())));
 }

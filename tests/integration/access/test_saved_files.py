@@ -17,7 +17,7 @@ TITLE = "Zürich 💥 \x1b[31mred\n# heading"
 MISTAKES = {
     "a: 1\n---\nb: 2\n---\n": "line 2: the file has more than one document",
     "a: 1\nb: 2\na: 3\n": "line 3: a is given twice, first in line 1",
-    'a: 1\nb: "x\nc: 3\n': "line 2: the quote is not closed",
+    'a: 1\nb: "x\nc: 3\n': "a quoted scalar that begins in line 2",
     "[" * 1_000_000: "the limit on depth",
     "#" * 2_000_000: "the limit on a file's size, 1 MiB",
 }
@@ -36,7 +36,7 @@ def stand(tmp_path):
 
 
 def save_on_windows(path, text):
-    path.write_bytes(text.replace("\n", " \r\n").encode("utf-16"))
+    path.write_bytes(text.replace("\n", " \r\n").encode("utf-8-sig"))
     return path
 
 
@@ -80,9 +80,7 @@ def test_what_would_be_read_in_part_is_refused_with_file_line_and_cause(tmp_path
 
 
 def test_a_web_config_after_an_empty_document_asks_for_its_logins(tmp_path):
-    text = (
-        f"---\n# managed by a tool\n---\nbasic_auth_users:\n  alice:\xa0{bcrypt('secret')}\n---\n"
-    )
+    text = f"---\n# managed by a tool\n---\nbasic_auth_users:\n  alice: {bcrypt('secret')}\n---\n"
     config = save_on_windows(tmp_path / "web.yaml", text)
     flags = [f"--cockroach.sql={HOST}:{free_ports(1)[0]}", f"--web.config.file={config}"]
     daemon = exporter(tmp_path, [], extra=flags)
@@ -116,7 +114,9 @@ def test_a_scenario_as_python_writes_it_runs_and_its_title_stays_text(stand, tmp
         "duration_s": "1s",
     }
     scenario = tmp_path / "scenario.json"
-    scenario.write_text(json.dumps({"title": TITLE, "method": [{"faults": [fault]}]}))
+    scenario.write_text(
+        json.dumps({"title": TITLE, "method": [{"faults": [fault]}]}, ensure_ascii=False)
+    )
     (tmp_path / "token").write_text(OPERATOR)
     variables = {
         "FAULTLINE_EXPORTER": stand.exporter.url,

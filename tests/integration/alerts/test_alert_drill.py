@@ -132,7 +132,7 @@ def test_a_result_names_its_size_and_depends_only_on_rules_that_could_decide_it(
 
 def test_a_starter_rule_misses_a_lost_quorum(launch: Any, tmp_path: pathlib.Path) -> None:
     rules, scenario = tmp_path / "starter [1].yml", tmp_path / "scenario.yaml"
-    rules.write_text(as_manifests(STARTER_RULES), encoding="utf-16")
+    rules.write_text(as_manifests(STARTER_RULES), encoding="utf-8-sig")
     demo = start(launch, rules)
     assert "ClockOffset: clock_offset_meannanos" in demo.said()
     assert "UnavailableRanges" not in demo.said()

@@ -281,7 +281,7 @@ def test_a_token_and_headers_follow_their_files_and_stay_secret(
 ) -> None:
     token, headers = tmp_path / "bearer", tmp_path / "headers"
     token.write_text("old-secret\n")
-    headers.write_text("# Mimir\r\nX-Scope-OrgID: secret-tenant \r\n", encoding="utf-16")
+    headers.write_text("# Mimir\r\nX-Scope-OrgID: secret-tenant \r\n", encoding="utf-8-sig")
     drill.relay.required = {"Authorization": "Bearer new-secret", "X-Scope-OrgID": "secret-tenant"}
     exporter = drill.stand.exporter
     exporter.stop()

@@ -7,13 +7,11 @@
 #include "common/base/renewed.hpp"
 #include "common/input/text.hpp"
 #include "tests/unit/common/base/renewed_folder.hpp"
-#include "tests/unit/common/input/saved_as.hpp"
 
 namespace faultline::input {
 namespace {
 
 using testing::HasSubstr;
-using testing_files::saved_wide;
 
 class SavedSecret : public testing::Test {
  protected:
@@ -30,16 +28,14 @@ TEST_F(SavedSecret, IsTheSameHoweverItWasSaved) {
   for (const std::string& bytes :
        {std::string{"sésame"}, std::string{"\uFEFFsésame\r\n"}, std::string{"sésame \t\r\n\r\n"},
         std::string{"sésame\u00A0\u200B\n"}, std::string{"\n \nsésame\rnotes"},
-        std::string{"\u200Bsésame"}, saved_wide("\uFEFFsésame\r\n", 2, false),
-        saved_wide("sésame", 2, true), saved_wide("\uFEFFsésame", 2, false) + "\n",
-        saved_wide("\uFEFFsésame\n", 4, false)}) {
+        std::string{"\u200Bsésame"}}) {
     EXPECT_EQ(secret_of("token-file", bytes), "sésame");
     EXPECT_EQ(secret_of("password-file", bytes), "sésame");
   }
 }
 
-TEST_F(SavedSecret, APasswordKeepsItsSpacesAndBytes) {
-  EXPECT_EQ(secret_of("password-file", " open  s\xE9same\xA0\n"), " open  s\xE9same\xA0");
+TEST_F(SavedSecret, APasswordKeepsItsSpaces) {
+  EXPECT_EQ(secret_of("password-file", " open  sésame\n"), " open  sésame");
 }
 
 TEST_F(SavedSecret, ATokenIsOneWord) {
@@ -48,13 +44,8 @@ TEST_F(SavedSecret, ATokenIsOneWord) {
               testing::AllOf(HasSubstr("token and nothing else"), Not(HasSubstr("hunter2"))));
 }
 
-TEST_F(SavedSecret, ATokenInAnotherEncodingIsNamedSo) {
-  EXPECT_THAT(secret_of("token-file", "hunter2\xA0\n"), HasSubstr("such as Windows-1252"));
-}
-
 TEST_F(SavedSecret, WhatHasNoneIsRefused) {
   EXPECT_THAT(secret_of("password-file", "\uFEFF \r\n"), HasSubstr("is empty"));
-  EXPECT_THAT(secret_of("password-file", {"abc\0def", 7}), HasSubstr("is not text"));
 }
 
 TEST(TextFile, IsReadUpToTheLimitAndNoFurther) {
@@ -65,13 +56,15 @@ TEST(TextFile, IsReadUpToTheLimitAndNoFurther) {
   EXPECT_THAT(read_text_file(folder.path("")).error().message, HasSubstr("is a folder"));
 }
 
-TEST(TextFile, InUtf16WithUtf8AppendedIsRefused) {
+TEST(TextFile, ThatIsNotUtf8IsRefusedWithItsLine) {
   testing_files::RenewedFolder folder;
-  const auto wide = saved_wide("\uFEFFtitle: 简体中文为上›\n# logins", 2, false);
-  EXPECT_TRUE(read_text_file(folder.write("wide", wide)));
-  const auto mixed = read_text_file(folder.write("mixed", wide + "\nbasic_auth_users:\n  a: b\n"));
-  ASSERT_FALSE(mixed);
-  EXPECT_THAT(mixed.error().message, HasSubstr("begins in UTF-16 and continues in UTF-8"));
+  const auto refusal = [&](const std::string& bytes) {
+    const auto text = read_text_file(folder.write("file", bytes));
+    return text ? "" : text.error().message;
+  };
+  EXPECT_EQ(refusal("a\r\nb\rZ\xFCrich\n"), "is not UTF-8 text in line 3; save it as UTF-8");
+  EXPECT_THAT(refusal({"\xFF\xFEk\0", 4}), HasSubstr("not UTF-8 text in line 1"));
+  EXPECT_THAT(refusal({"k\0\n\0", 4}), HasSubstr("not UTF-8 text in line 1"));
 }
 
 TEST(BlanksAfterText, AreRemovedAndBytesOfAnotherEncodingStay) {

@@ -22,7 +22,7 @@ inline nlohmann::json as_json(const Yaml& value) {
 
 /// Parses `bytes` as a YAML file, and returns the content as JSON text, or else the error message.
 inline std::string reading_of(std::string_view bytes) {
-  const auto yaml = parse_yaml(decoded(bytes));
+  const auto yaml = parse_yaml(with_plain_lines(bytes));
   return yaml ? as_json(*yaml).dump() : yaml.error().message;
 }
 

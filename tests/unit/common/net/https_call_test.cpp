@@ -6,7 +6,6 @@
 
 #include "common/base/files.hpp"
 #include "common/net/http_call.hpp"
-#include "tests/unit/common/input/saved_as.hpp"
 #include "tests/unit/common/net/tls_peer.hpp"
 
 namespace faultline::net {
@@ -176,8 +175,7 @@ TEST_F(HttpsCall, HowACertificateWasSavedIsNamedIfThatIsTheCause) {
   auto with_cr = clean;
   std::ranges::replace(with_cr, '\n', '\r');
   EXPECT_EQ(complaint("\uFEFF" + clean), "");
-  EXPECT_THAT(complaint(testing_files::saved_wide("\uFEFF" + clean, 2, false)),
-              HasSubstr("UTF-16"));
+  EXPECT_THAT(complaint({"\xFF\xFE-\0-\0", 6}), HasSubstr("not UTF-8"));
   EXPECT_THAT(complaint(with_cr), HasSubstr("its lines end in CR"));
   EXPECT_THAT(complaint("\u00A0" + clean), HasSubstr("no-break spaces"));
 }

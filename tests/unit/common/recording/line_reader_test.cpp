@@ -10,7 +10,6 @@
 #include "common/base/gzip.hpp"
 #include "common/recording/recording.hpp"
 #include "tests/unit/common/base/renewed_folder.hpp"
-#include "tests/unit/common/input/saved_as.hpp"
 
 namespace faultline::recording {
 namespace {
@@ -31,12 +30,18 @@ std::string packed_whole(std::string_view text) {
   return start + writer.finish();
 }
 
+TEST(LineReader, RefusesARecordingThatIsNotUtf8) {
+  const auto read = LineReader::of({"\xFF\xFE[\0]\0", 6}).each([](std::string_view) {});
+  ASSERT_FALSE(read);
+  EXPECT_EQ(read.error().message, "is not UTF-8 text in line 1; save it as UTF-8");
+}
+
 TEST(LineReader, GivesTheSameLinesHoweverTheyWereSaved) {
   const std::string windows = "\uFEFF[\"💥\"]\r\n \r\n[2]\r\n\r\n";
-  const auto wide = testing_files::saved_wide(windows, 2, false);
   testing_files::RenewedFolder folder;
-  for (const std::string& bytes : {std::string{"[\"💥\"]\n[2]"}, windows, wide, packed_whole(wide),
-                                   packed_whole("[\"💥\"]\n") + packed_whole("[2]\n")}) {
+  for (const std::string& bytes :
+       {std::string{"[\"💥\"]\n[2]"}, windows, std::string{"[\"💥\"]\r[2]\r"}, packed_whole(windows),
+        packed_whole("[\"💥\"]\n") + packed_whole("[2]\n")}) {
     const auto expected = ElementsAre("[\"💥\"]", "[2]", "whole");
     EXPECT_THAT(everything_in(LineReader::of(bytes)), expected);
     EXPECT_THAT(everything_in(LineReader::open(folder.write("a", bytes)).value()), expected);
