@@ -85,7 +85,7 @@ _package(exporter NAME faultline-exporter TARGET exporter DEPENDS "adduser, ca-c
   TEXT "It shows which nodes are up, which ranges have lost their quorum, and which
     nodes can be stopped. By default it only reads.")
 install(FILES ${PROJECT_SOURCE_DIR}/prometheus/rules/faultline.rules.yml ${PROJECT_SOURCE_DIR}/prometheus/rules/cockroachdb.rules.yml
-  ${PROJECT_SOURCE_DIR}/prometheus/rules/deprecated.rules.yml ${PROJECT_SOURCE_DIR}/prometheus/rules/survival.rules.yml
+  ${PROJECT_SOURCE_DIR}/prometheus/rules/survival.rules.yml
   ${PROJECT_SOURCE_DIR}/prometheus/alertmanager.yml DESTINATION ${data}/prometheus COMPONENT exporter)
 install(FILES ${PROJECT_SOURCE_DIR}/grafana/dashboards/faultline.json DESTINATION ${data}/grafana COMPONENT exporter)
 

@@ -41,7 +41,7 @@ void mark_interrupted(report::Report& report) {
     one.sentence = "cannot tell: the run was interrupted";
   }
   if (report::result_of(report) == RunResult::failed) return;
-  report::set_result(report, RunResult::cannot_tell);
+  report.result = RunResult::cannot_tell;
   report.summary = "This report ends before the cluster was seen to heal.";
 }
 

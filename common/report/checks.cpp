@@ -41,19 +41,10 @@ std::vector<std::string> check_counts(const std::vector<Check>& all, CheckState 
 
 }  // namespace
 
-void set_result(Report& report, RunResult result) {
-  const bool ran_to_end = report.state != State::running && cut_short(report).empty();
-  report.result = result;
-  report.outcome = result == RunResult::passed ? Outcome::met : Outcome::none;
-  if (result == RunResult::failed || (result == RunResult::cannot_tell && ran_to_end)) {
-    report.outcome = Outcome::not_met;
-  }
-}
-
 void add_checks(Report& report, std::vector<Check> checks) {
   if (checks.empty()) return;
   report.checks = std::move(checks);
-  set_result(report, result_with_checks(report));
+  report.result = result_with_checks(report);
 }
 
 const std::vector<Check>& checks_of(const Report& report) {

@@ -10,11 +10,6 @@ namespace faultline::report {
 
 // These pure functions set and word a report's result, including the user's workload and checks.
 
-/// Sets `result`, and `outcome`, which says the same to scripts of earlier releases. `outcome` has
-/// no word for "cannot tell". A test must not pass because of that, so it is `not_met` then, unless
-/// the run has not reached its end.
-void set_result(Report& report, RunResult result);
-
 /// Adds the user's checks to the report and updates its result. Checks count as expectations do:
 /// one that failed fails the run, and a run passes only if all of them passed.
 void add_checks(Report& report, std::vector<Check> checks);

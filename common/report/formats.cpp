@@ -147,7 +147,7 @@ std::string to_json_text(const std::vector<Entry>& entries) {
 }
 
 bool looks_like_report(std::string_view text) {
-  const auto& own_key = wire::key_of<&Report::outcome>();
+  const auto& own_key = wire::key_of<&Report::expectations>();
   if (const auto document = wire::parse_json(text)) return document->contains(own_key);
   return contains(text, wire::dump(own_key)) &&
          !contains(text, wire::dump(wire::key_of<&wire::FrameHead::boot>()));
@@ -165,7 +165,7 @@ Result<Report> read_report(std::string_view text) {
 
 Entry entry_of(const Report& report) {
   Entry entry{report.id,      report.title,      report.state,
-              report.outcome, report.started_at, report.started_at};
+              report.started_at, report.started_at};
   entry.result = result_of(report);
   entry.result_note = result_note(report);
   entry.headline = answer_of(report).headline;

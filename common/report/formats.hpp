@@ -70,7 +70,6 @@ struct Entry {
   std::string id;
   std::string title;
   State state = State::running;
-  Outcome outcome = Outcome::none;
   WallTime started_at;
   std::optional<WallTime> ended_at;            ///< Of the last fault.
   std::optional<std::string> experiment = {};  ///< Its name, if the report is of a run.
@@ -78,7 +77,7 @@ struct Entry {
   std::string headline = {};  ///< Whether the cluster survived, and what was lost.
   std::string result_note = {};
   static constexpr std::array kLeftOutIfEmpty{"result_note"};
-  FAULTLINE_FIELDS(id, title, state, outcome, started_at, ended_at, experiment, result, headline,
+  FAULTLINE_FIELDS(id, title, state, started_at, ended_at, experiment, result, headline,
                    result_note);
 };
 [[nodiscard]] Entry entry_of(const Report& report);

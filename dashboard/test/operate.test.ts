@@ -123,7 +123,7 @@ test('the list of scenarios says which region the last run has lost', async () =
   snapshot.nodes = fleet(6);
   const desk = await open(snapshot);
   const headline = 'The cluster survived the loss of region us';
-  const report = { title: '', state: 'complete', outcome: 'met', result: 'passed' } as const;
+  const report = { title: '', state: 'complete', result: 'passed' } as const;
   const times = { started_at_ms: snapshot.timestamp, ended_at_ms: snapshot.timestamp };
   const experiment = kScenarios.find((one) => one.title === 'Lose a region')?.order.name ?? null;
   desk.tests.reports = [{ id: 'e-1.1', ...report, ...times, experiment, headline }];

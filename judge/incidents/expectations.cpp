@@ -317,7 +317,7 @@ void check_expectations(Report& report, const Expectations& expect, const Eviden
   if (const auto most = expect.p99) add(fast_enough(*most, report, evidence));
   if (const auto most = expect.writes_failed_percent) add(few_failed(*most, report, evidence));
   for (const auto& finding : evidence.alerts) add(finding);
-  report::set_result(report, result_by_expectations(report));
+  report.result = result_by_expectations(report);
 }
 
 }  // namespace faultline::judge

@@ -34,7 +34,7 @@ struct Evidence {
   std::vector<Finding> alerts = {};
 };
 
-/// Sets the report's `expectations`, `result` and `outcome` from its other fields. An expectation
+/// Sets the report's `expectations` and `result` from its other fields. An expectation
 /// is broken as soon as that is seen. It is met only when the run is over and was seen in full.
 void check_expectations(report::Report& report, const Expectations& expect,
                         const Evidence& evidence);

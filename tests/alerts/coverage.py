@@ -8,12 +8,11 @@ import yaml
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 RULES = [ROOT / "prometheus/rules" / name for name in ("faultline.rules.yml", "cockroachdb.rules.yml", "survival.rules.yml")]
-DEPRECATED = ROOT / "prometheus/rules/deprecated.rules.yml"
 ALL_ALERTS = re.compile(r'ALERTS\{alertstate="firing"[,}]')
 
 
-def rules(paths=RULES):
-    for path in paths:
+def rules():
+    for path in RULES:
         for group in yaml.safe_load(path.read_text())["groups"]:
             yield from (rule for rule in group["rules"] if "alert" in rule)
 
@@ -21,8 +20,6 @@ def rules(paths=RULES):
 def cases():
     """(names that fire, whether it looks at all alerts, names that it asks for, metrics that it has) of every test."""
     for file in sorted((ROOT / "tests/alerts").glob("*.test.yml")):
-        if file.name == "deprecated.test.yml":  # Of other rules with the same names.
-            continue
         for case in yaml.safe_load(file.read_text())["tests"]:
             texts, samples = case.get("alert_rule_test", []), case.get("promql_expr_test", [])
             fires = {check["alertname"] for check in texts if check.get("exp_alerts")}
@@ -87,7 +84,7 @@ def problems():
     for orphan in sorted(set().union(*(fires | asked for fires, _, asked, _ in tested)) - names):
         yield f"{orphan}: tested, but there is no such alert"
     for page in sorted((ROOT / "docs/runbooks").glob("[A-Z]*.md")):
-        if page.stem not in names | {rule["alert"] for rule in rules([DEPRECATED])} | {"README"}:
+        if page.stem not in names | {"README"}:
             yield f"{page.name}: a runbook without an alert"
 
 

@@ -178,7 +178,7 @@ def test_a_recording_gives_its_report(stored):
     old = json.loads((stored / "report.json").read_text())
     printed = faultline("report", stored / "recording.ndjson", "--format", "json")
     new, _ = json.JSONDecoder().raw_decode(printed)  # A note on standard error may follow.
-    assert set(old) <= set(new)
+    assert set(old) - {"outcome"} <= set(new)
     measured = only(old, "id", "started_at_ms", "cluster", "ranges")
     measured["faults"] = [
         only(one, "id", "kind", "target", "state", "started_at_ms", "ended_at_ms")
@@ -207,7 +207,7 @@ def test_what_was_saved_again_is_read_or_its_mistake_is_named(stored):
     ):
         again.write_text(text)
         assert faultline("report", again) == faultline("report", report)
-    again.write_text('{\n"outcome": "x",\n}')
+    again.write_text('{\n"expectations": "x",\n}')
     assert "in line 3" in faultline("report", again, code=2)
     again.write_text(
         json.dumps({**document, "title": "Zürich"}, ensure_ascii=False), "cp1252", "replace"

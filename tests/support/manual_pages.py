@@ -15,9 +15,9 @@ def tracked(*patterns):
 
 
 def indexed_pages():
-    """Returns the guides and reference pages. COST.md only forwards a released link."""
+    """Returns the guides and reference pages."""
     pages = tracked(":(glob)docs/*.md", "docs/reference/*.md")
-    return set(pages) - {ROOT / "docs/README.md", ROOT / "docs/COST.md"}
+    return set(pages) - {ROOT / "docs/README.md"}
 
 
 def anchors(page):

@@ -63,8 +63,7 @@ export interface ReportEntry {
   id: string;
   title: string;
   state: 'running' | 'complete' | 'incomplete';
-  outcome: 'met' | 'not_met' | 'none';
-  result?: Incident['result'];
+  result: NonNullable<Incident['result']>;
   /** Explains a pass in spite of an outage. */
   result_note?: string;
   started_at_ms: number;

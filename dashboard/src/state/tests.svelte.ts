@@ -1,6 +1,5 @@
 import type { ChaosApi, ExperimentOrder } from '../api/chaos_api';
 import type { ExporterApi, ReportEntry } from '../api/exporter_api';
-import { asksForReports } from '../view/address';
 import type { Scenario } from '../view/scenarios';
 
 const kSavedMax = 10;
@@ -19,9 +18,7 @@ export class Tests {
   /** The name of the scenario that the user chose. */
   chosen = $state.raw<string | null>(null);
   /** What the main area shows. */
-  pane = $state.raw<'scenario' | 'reports' | 'by_hand'>(
-    asksForReports(location.search) ? 'reports' : 'scenario',
-  );
+  pane = $state.raw<'scenario' | 'reports' | 'by_hand'>('scenario');
   /** The faults that were made by hand are to be downloaded as soon as their scenario is complete. */
   wantsFile = $state.raw(false);
   /** The reports whose faults that scenario repeats; null: the latest. */

@@ -1,7 +1,5 @@
 const kPanels = ['story', 'break', 'ask', 'node', 'help'] as const;
 export const kTabs = ['cluster', 'operate', 'tests'] as const;
-/** Earlier releases had these panels. Their addresses now open the tab Tests. */
-const kTestPanels = ['scenarios', 'reports'];
 
 /** What the main area shows. */
 export type Tab = (typeof kTabs)[number];
@@ -39,11 +37,10 @@ export function readAddress(search: string): View {
     .map(Number)
     .filter((id) => Number.isInteger(id) && id > 0);
   const panel = kPanels.find((one) => one === query.get('panel'));
-  const tab = kTestPanels.includes(query.get('panel') ?? '') ? 'tests' : query.get('tab');
   const [from, to] = [time('from'), time('to')];
   const needsNodes = panel === 'node' && nodes.length === 0;
   return {
-    tab: kTabs.find((one) => one === tab) ?? 'cluster',
+    tab: kTabs.find((one) => one === query.get('tab')) ?? 'cluster',
     panel: panel && !needsNodes ? panel : 'story',
     nodes,
     at: time('at'),
@@ -57,13 +54,7 @@ export function readAddress(search: string): View {
 /** Returns whether the address asks for a tab, or for something that only the tab Cluster has. */
 export function choosesTab(search: string): boolean {
   const query = new URLSearchParams(search);
-  const isOld = kTestPanels.includes(query.get('panel') ?? '');
-  return isOld || ['tab', 'view', 'follow', 'mode', 'at'].some((name) => query.has(name));
-}
-
-/** Returns whether the address is that of the former panel of reports. */
-export function asksForReports(search: string): boolean {
-  return new URLSearchParams(search).get('panel') === 'reports';
+  return ['tab', 'view', 'follow', 'mode', 'at'].some((name) => query.has(name));
 }
 
 /** The query for `view`; other parameters of the address stay. `home` is the page's default tab. */

@@ -27,10 +27,9 @@ export const kResultLooks: Record<Incident['result'], Look> = {
   nothing_checked: { sign: '–', word: 'Nothing was checked', tone: 'plain' },
 };
 
-/** Returns how a report ended; null if it judges nothing. Earlier releases only gave `outcome`. */
-export function lookOf({ outcome, result }: ReportEntry): Look | null {
-  const ended = result ?? ({ met: 'passed', not_met: 'failed', none: 'open' } as const)[outcome];
-  return ended === 'open' || ended === 'nothing_checked' ? null : kResultLooks[ended];
+/** Returns how a report ended; null if it judges nothing. */
+export function lookOf({ result }: ReportEntry): Look | null {
+  return result === 'open' || result === 'nothing_checked' ? null : kResultLooks[result];
 }
 
 /** The expectations that are one number. */

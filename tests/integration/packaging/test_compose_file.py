@@ -59,16 +59,13 @@ def test_the_secure_cluster_alone_builds_all_that_it_needs():
     assert needed == {one["image"] for one in started if "build" in one}
 
 
-def test_stores_are_named_after_the_release_line_and_old_ones_are_not_declared():
+def test_stores_are_named_after_the_release_line():
     [image] = {one["image"] for one in SERVICES.values() if "COCKROACH_IMAGE" in one["image"]}
     [line] = re.findall(r":(v\d+\.\d+)\.\d+}", image)
     for name, node in NODES.items():
         store = node["volumes"][0].removeprefix("${FAULTLINE_DISKS:-}")
         assert store == f"{name}-{line}:/cockroach/cockroach-data"
     assert NODES["crdb-wal"]["volumes"][1].endswith(f"/{line}:/cockroach/second-disk")
-    old = yaml.safe_load((COMPOSE / "old-volumes.yml").read_text())
-    assert set(old["services"]) == set(old["volumes"]) == set(NODES)
-    assert not set(old["volumes"]) & set(FILE["volumes"]), "`down -v` would delete them"
 
 
 def test_each_exporter_keeps_its_reports_in_a_volume_of_its_own():

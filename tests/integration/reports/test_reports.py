@@ -31,7 +31,7 @@ def test_a_killed_node_gets_a_report_that_outlives_a_killed_exporter(tmp_path):
         fault = wire.Chaos(stand.chaosd.url, OPERATOR).inject("kill", "crdb-2", 15)
         until(lambda: wire.state(exporter)["faults"] and report(), 20, "the fault has a report")
         [entry] = until(lambda: get("reports").json["reports"], 20, "it is listed")
-        assert (entry["id"], entry["state"], entry["outcome"]) == (fault["id"], "running", "none")
+        assert (entry["id"], entry["state"], entry["result"]) == (fault["id"], "running", "open")
         assert report()["state"] == "running" and report()["healed_at_ms"] is None
 
         # Killed in the middle: at most the last second is lost.

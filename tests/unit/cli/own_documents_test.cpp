@@ -59,25 +59,22 @@ TEST(OwnDocuments, UpShowsAnErrorOfTheClusterOnlyAfterAnAttempt) {
   EXPECT_THAT(line(), testing::EndsWith("keeps trying: refused\\n"));
 }
 
-TEST(ReportOutcome, ACheckThatCannotTellIsNotMetAsSuchAnExpectationIs) {
+TEST(ReportResult, ACheckThatCannotTellCountsAsSuchAnExpectationDoes) {
   for (const auto own : {RunResult::passed, RunResult::nothing_checked}) {
     report::Report made;
     made.state = report::State::complete;
-    report::set_result(made, own);
+    made.result = own;
     report::add_checks(made, {{"sum", report::CheckKind::sql, report::CheckState::cannot_tell}});
     EXPECT_EQ(made.result, RunResult::cannot_tell);
-    EXPECT_EQ(made.outcome, report::Outcome::not_met);
   }
 }
 
-TEST(ReportOutcome, AnInterruptedRunIsNeverMet) {
+TEST(ReportResult, AnInterruptedRunNeverPasses) {
   report::Report made;
-  mark_interrupted(made);
-  EXPECT_EQ(made.outcome, report::Outcome::none);
   made.state = report::State::complete;
-  report::set_result(made, RunResult::passed);
+  made.result = RunResult::passed;
   mark_interrupted(made);
-  EXPECT_EQ(made.outcome, report::Outcome::not_met);
+  EXPECT_EQ(made.result, RunResult::cannot_tell);
 }
 
 }  // namespace
