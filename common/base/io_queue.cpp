@@ -31,7 +31,9 @@ bool IoQueue::is_late(milliseconds patience) const {
 
 bool IoQueue::drain(milliseconds patience) {
   std::unique_lock lock(mutex_);
-  while (!jobs_.empty() && changed_.wait_for(lock, patience) == std::cv_status::no_timeout) {
+  // A new job also signals, but only a finished one is progress.
+  for (auto seen = finished_count_; !jobs_.empty(); seen = finished_count_) {
+    if (!changed_.wait_for(lock, patience, [&] { return finished_count_ != seen; })) break;
   }
   return jobs_.empty();
 }
@@ -45,6 +47,7 @@ void IoQueue::work_until(const std::stop_token& stop) {
     lock.lock();
     bytes_ -= job.bytes;
     jobs_.pop_front();
+    ++finished_count_;
     changed_.notify_all();
   }
 }

@@ -59,6 +59,7 @@ class IoQueue {
   std::condition_variable_any changed_;
   std::deque<Job> jobs_;  ///< The first one may be running.
   std::size_t bytes_ = 0;
+  std::size_t finished_count_ = 0;
   std::jthread thread_;  ///< Starts with the first job.
 };
 

@@ -44,6 +44,17 @@ TEST_F(HungIoQueue, LateWritesAreDoneInOrder) {
   EXPECT_THAT(written, testing::ElementsAre(1, 2));
 }
 
+TEST_F(HungIoQueue, NewWritesDoNotProlongTheWaitForAHungOne) {
+  std::jthread logging{[this](const std::stop_token& stop) {
+    for (int i = 0; i < 10'000 && !stop.stop_requested(); ++i)
+      (void)queue.post(write(i)).result.wait_for(2ms);
+  }};
+  EXPECT_FALSE(queue.drain(50ms));
+  logging = {};
+  resume();
+  EXPECT_LT(written.size(), 10'000);
+}
+
 TEST_F(HungIoQueue, PatienceCountsFromTheOldestWrite) {
   EXPECT_EQ(queue.post(write(1)).since, first.since);
   resume();
