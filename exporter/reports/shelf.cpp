@@ -162,9 +162,14 @@ void Shelf::load() {
 void Shelf::remove_old() {
   std::size_t bytes = 0;
   for (const auto& item : kept_) bytes += item.bytes.size();
-  while (kept_.size() > kFilesMax || (folder_.empty() && kept_.size() > 1 && bytes > kMemoryMax)) {
+  // Reports that are in their files take no memory, so they stay. So does the newest.
+  for (auto item = kept_.begin(); bytes > kMemoryMax && std::next(item) != kept_.end();) {
+    if (item->waits) log_->warn("dropping a report that cannot be stored id={}", item->entry.id);
+    bytes -= item->bytes.size();
+    item = item->bytes.empty() ? std::next(item) : kept_.erase(item);
+  }
+  while (kept_.size() > kFilesMax) {
     const auto& oldest = kept_.front();
-    bytes -= oldest.bytes.size();
     const auto remove = [path = path_of(oldest.entry)] {
       ::unlink(path.c_str());
       return kDone;

@@ -22,7 +22,7 @@ namespace faultline::reports {
 class Shelf {
  public:
   static constexpr std::size_t kFilesMax = 1'000;
-  static constexpr std::size_t kMemoryMax = 1U << 20U;  ///< Without a folder; some hundred reports.
+  static constexpr std::size_t kMemoryMax = 1U << 20U;  ///< Some hundred reports without a file.
 
   /// An empty `folder`: in memory. It is made when there is something to write.
   Shelf(std::string folder, Logger log) : folder_(std::move(folder)), log_(std::move(log)) {}

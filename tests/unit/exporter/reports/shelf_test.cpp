@@ -48,7 +48,7 @@ TEST_F(ShelfTest, AReportThatMetAFullDiskIsStoredLater) {
   EXPECT_TRUE(opened().find("f-1"));
 }
 
-TEST_F(ShelfTest, ReportsThatWaitForTheDiskPushNoOthersOut) {
+TEST_F(ShelfTest, ReportsThatWaitForTheDiskHaveALimitAndPushNoStoredOneOut) {
   auto shelf = opened();
   shelf.add(made("stored", 1'000));
   {
@@ -56,7 +56,8 @@ TEST_F(ShelfTest, ReportsThatWaitForTheDiskPushNoOthersOut) {
     for (int i = 0; i < 14; ++i) shelf.add(made("f-" + std::to_string(i), 2'000 + i, 20'000));
   }
   EXPECT_TRUE(shelf.flush());
-  EXPECT_EQ(opened().entries().size(), 15);
+  EXPECT_TRUE(opened().find("stored") && opened().find("f-13") && opened().find("f-7"));
+  EXPECT_FALSE(opened().find("f-0"));
 }
 
 TEST_F(ShelfTest, WhatWaitsIsStoredAtTheEnd) {
