@@ -1,6 +1,5 @@
 #include "chaosd/nethold/netlink.hpp"
 
-#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <limits>
@@ -8,7 +7,9 @@
 #include <arpa/inet.h>
 #include <linux/netfilter.h>
 #include <linux/netfilter/nfnetlink.h>
-#include <linux/netlink.h>
+#include <netlink/attr.h>
+#include <netlink/msg.h>
+#include <netlink/netlink.h>
 #include <sys/socket.h>
 
 #include "common/base/result.hpp"
@@ -17,24 +18,28 @@ namespace faultline::nethold::netlink {
 
 namespace {
 
-constexpr std::size_t kHeadBytes = sizeof(nlmsghdr) + sizeof(nfgenmsg);
-constexpr std::size_t kDatagramBytesMax = 65'536;
+using Message = std::unique_ptr<nl_msg, decltype(&nlmsg_free)>;
 
-std::size_t aligned(std::size_t size) { return (size + 3) / 4 * 4; }
+Message with_room_for(std::size_t bytes) {
+  constexpr std::size_t kHeadersBytes = 64;
+  Message made{nlmsg_alloc_size(kHeadersBytes + bytes), &nlmsg_free};
+  FAULTLINE_ENSURE(made != nullptr, "libnl fails here only without memory");
+  return made;
+}
 
-template <class Value>
-Value value_at(std::string_view bytes) {
-  Value value{};
-  bytes.copy(reinterpret_cast<char*>(&value), sizeof value);
-  return value;
+/// Returns the attributes of a message whose own header has `head_bytes`.
+std::string attributes_of(nl_msg* message, int head_bytes) {
+  const auto* const head = nlmsg_hdr(message);
+  return {reinterpret_cast<const char*>(nlmsg_attrdata(head, head_bytes)),
+          static_cast<std::size_t>(nlmsg_attrlen(head, head_bytes))};
 }
 
 std::string framed(int type, int flags, nfgenmsg about, std::string_view attributes) {
-  nlmsghdr head{};
-  head.nlmsg_len = static_cast<std::uint32_t>(kHeadBytes + attributes.size());
-  head.nlmsg_type = static_cast<std::uint16_t>(type);
-  head.nlmsg_flags = static_cast<std::uint16_t>(NLM_F_REQUEST | flags);
-  return bytes_of(head).append(bytes_of(about)).append(attributes);
+  auto payload = bytes_of(about).append(attributes);
+  const auto made = with_room_for(payload.size());
+  const auto* const head = nlmsg_put(made.get(), 0, 0, type, 0, NLM_F_REQUEST | flags);
+  nlmsg_append(made.get(), payload.data(), payload.size(), NLMSG_ALIGNTO);
+  return {reinterpret_cast<const char*>(head), head->nlmsg_len};
 }
 
 Error error_of(int reason) {
@@ -43,29 +48,27 @@ Error error_of(int reason) {
   return {code, std::string{"nftables: "} + std::strerror(reason)};
 }
 
-/// Appends the datagram's messages to `answers`. Returns the first errno that it reports, or 0.
-int read_datagram(std::string_view bytes, std::vector<std::string>& answers) {
-  while (!bytes.empty()) {
-    const auto head = value_at<nlmsghdr>(bytes);
-    if (head.nlmsg_len < kHeadBytes || head.nlmsg_len > bytes.size()) return EBADMSG;
-    if (head.nlmsg_type != NLMSG_ERROR && head.nlmsg_type != NLMSG_DONE) {
-      answers.emplace_back(bytes.substr(kHeadBytes, head.nlmsg_len - kHeadBytes));
-    } else if (const int code = value_at<int>(bytes.substr(sizeof head)); code < 0) {
-      return -code;
-    }
-    bytes.remove_prefix(std::min(aligned(head.nlmsg_len), bytes.size()));
-  }
-  return 0;
+int keep_answer(nl_msg* message, void* answers) {
+  static_cast<std::vector<std::string>*>(answers)->push_back(
+      attributes_of(message, sizeof(nfgenmsg)));
+  return NL_OK;
+}
+
+/// Keeps the kernel's errno, of which libnl's own codes tell less.
+int keep_first_error(sockaddr_nl* /*peer*/, nlmsgerr* error, void* first) {
+  auto& reason = *static_cast<int*>(first);
+  if (reason == 0) reason = -error->error;
+  return NL_SKIP;
 }
 
 }  // namespace
 
 std::string raw(int type, std::string_view bytes) {
-  const std::size_t size = sizeof(nlattr) + bytes.size();
-  FAULTLINE_ENSURE(size <= std::numeric_limits<std::uint16_t>::max(), "long lists are split");
-  auto all = bytes_of(nlattr{static_cast<std::uint16_t>(size), static_cast<std::uint16_t>(type)});
-  all.append(bytes).resize(aligned(size));
-  return all;
+  FAULTLINE_ENSURE(sizeof(nlattr) + bytes.size() <= std::numeric_limits<std::uint16_t>::max(),
+                   "long lists are split");
+  const auto made = with_room_for(bytes.size());
+  nla_put(made.get(), type, static_cast<int>(bytes.size()), bytes.data());
+  return attributes_of(made.get(), 0);
 }
 
 std::string text(int type, const std::string& value) { return raw(type, value + '\0'); }
@@ -77,15 +80,10 @@ std::string nested(int type, std::string_view attributes) {
 }
 
 std::string_view content_of(int type, std::string_view attributes) {
-  while (!attributes.empty()) {
-    const auto head = value_at<nlattr>(attributes);
-    if (head.nla_len < sizeof head || head.nla_len > attributes.size()) break;
-    if ((head.nla_type & NLA_TYPE_MASK) == type) {
-      return attributes.substr(sizeof head, head.nla_len - sizeof head);
-    }
-    attributes.remove_prefix(std::min(aligned(head.nla_len), attributes.size()));
-  }
-  return {};
+  const auto* const found = nla_find(reinterpret_cast<const nlattr*>(attributes.data()),
+                                     static_cast<int>(attributes.size()), type);
+  if (found == nullptr) return {};
+  return {static_cast<const char*>(nla_data(found)), static_cast<std::size_t>(nla_len(found))};
 }
 
 std::string message(int type, int flags, std::string_view attributes) {
@@ -94,17 +92,22 @@ std::string message(int type, int flags, std::string_view attributes) {
 }
 
 Result<Socket> Socket::create() {
-  Descriptor file{::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, NETLINK_NETFILTER)};
-  if (!file) return error_of(errno);
+  constexpr std::size_t kDatagramBytesMax = 65'536;
+  Handle handle{nl_socket_alloc(), &nl_socket_free};
+  if (!handle || nl_connect(handle.get(), NETLINK_NETFILTER) < 0) return error_of(errno);
+  nl_socket_set_nonblocking(handle.get());
+  nl_socket_disable_seq_check(handle.get());
+  nl_socket_set_msg_buf_size(handle.get(), kDatagramBytesMax);
+  const int file = nl_socket_get_fd(handle.get());
   // With this option, an error message from the kernel does not repeat the request.
   const int yes = 1;
-  ::setsockopt(file.get(), SOL_NETLINK, NETLINK_CAP_ACK, &yes, sizeof yes);
+  ::setsockopt(file, SOL_NETLINK, NETLINK_CAP_ACK, &yes, sizeof yes);
   // A transaction must fit one datagram. In a user namespace, the system's limit on buffers holds.
   const int room = 4 << 20;
-  if (::setsockopt(file.get(), SOL_SOCKET, SO_SNDBUFFORCE, &room, sizeof room) != 0) {
-    ::setsockopt(file.get(), SOL_SOCKET, SO_SNDBUF, &room, sizeof room);
+  if (::setsockopt(file, SOL_SOCKET, SO_SNDBUFFORCE, &room, sizeof room) != 0) {
+    ::setsockopt(file, SOL_SOCKET, SO_SNDBUF, &room, sizeof room);
   }
-  return Socket{std::move(file)};
+  return Socket{std::move(handle)};
 }
 
 Status Socket::commit(const std::string& messages) {
@@ -117,18 +120,15 @@ Status Socket::commit(const std::string& messages) {
 /// The kernel answers within send(), and continues a list within recv(), so there is no wait.
 /// Everything is read even after an error, or the rest would be taken for the next answer.
 Result<std::vector<std::string>> Socket::ask(const std::string& request) {
-  if (::send(file_.get(), request.data(), request.size(), 0) < 0) return error_of(errno);
+  auto* const socket = handle_.get();
+  if (nl_sendto(socket, std::string{request}.data(), request.size()) < 0) return error_of(errno);
   std::vector<std::string> answers;
-  std::string buffer(kDatagramBytesMax, '\0');
   int first_error = 0;
-  for (;;) {
-    const auto size = ::recv(file_.get(), buffer.data(), buffer.size(), 0);
-    if (size < 0 && errno == EAGAIN) break;
-    if (size < 0 && errno != ENOBUFS) return error_of(errno);
-    const int reason =
-        size < 0 ? ENOBUFS
-                 : read_datagram({buffer.data(), static_cast<std::size_t>(size)}, answers);
-    if (first_error == 0) first_error = reason;
+  nl_socket_modify_cb(socket, NL_CB_VALID, NL_CB_CUSTOM, keep_answer, &answers);
+  nl_socket_modify_err_cb(socket, NL_CB_CUSTOM, keep_first_error, &first_error);
+  for (int code = 0; (code = nl_recvmsgs_default(socket)) != -NLE_AGAIN;) {
+    if (code < 0 && code != -NLE_NOMEM) return error_of(EBADMSG);
+    if (code < 0 && first_error == 0) first_error = ENOBUFS;
   }
   if (first_error != 0) return error_of(first_error);
   return answers;

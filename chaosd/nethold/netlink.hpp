@@ -1,15 +1,17 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include "common/base/descriptor.hpp"
 #include "common/base/result.hpp"
 
-/// Implements the netlink protocol of nftables. Messages and attributes are byte strings, and a
+struct nl_sock;
+
+/// Speaks to nftables through libnl. Messages and attributes are byte strings, and a
 /// list is their concatenation. The numbers come from <linux/netfilter/nf_tables.h>.
 namespace faultline::nethold::netlink {
 
@@ -42,9 +44,10 @@ class Socket {
   [[nodiscard]] Result<std::vector<std::string>> ask(const std::string& request);
 
  private:
-  explicit Socket(Descriptor file) : file_(std::move(file)) {}
+  using Handle = std::unique_ptr<nl_sock, void (*)(nl_sock*)>;
+  explicit Socket(Handle handle) : handle_(std::move(handle)) {}
 
-  Descriptor file_;
+  Handle handle_;
 };
 
 }  // namespace faultline::nethold::netlink
