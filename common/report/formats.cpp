@@ -164,8 +164,7 @@ Result<Report> read_report(std::string_view text) {
 }
 
 Entry entry_of(const Report& report) {
-  Entry entry{report.id,      report.title,      report.state,
-              report.started_at, report.started_at};
+  Entry entry{report.id, report.title, report.state, report.started_at, report.started_at};
   entry.result = result_of(report);
   entry.result_note = result_note(report);
   entry.headline = answer_of(report).headline;

@@ -211,7 +211,7 @@ struct Report {
   std::string title;
   std::string summary;
   State state = State::running;
-  std::string reason;  ///< Why it is not complete.
+  std::string reason;                   ///< Why it is not complete.
   std::optional<Outcome> outcome = {};  ///< Only stored reports have it; read `result_of`.
   Cluster cluster;
   WallTime from;
@@ -242,7 +242,7 @@ struct Report {
   std::optional<Downtime> downtime = {};
   static constexpr std::array kLeftOutIfEmpty{"result", "checks", "closed_at_ms", "unseen",
                                               "story",  "reads",  "partitions",   "phases",
-                                              "layout", "alerts", "downtime", "outcome"};
+                                              "layout", "alerts", "downtime",     "outcome"};
   static constexpr int kVersion = 1;
   FAULTLINE_FIELDS(id, title, summary, state, reason, outcome, cluster, from, to, started_at,
                    healed_at, experiment, faults, times, clients, ranges, writes, expectations,

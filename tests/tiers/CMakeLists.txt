@@ -49,22 +49,33 @@ step(page LOAD 4 NEEDS npm AFTER ctest-build COMMAND ${vitest})
 # Each area has one journey with the real programs here, and the oracle tests its rules in virtual time. The longest come first.
 set(tier submission)
 step(e2e-lesson GROUP e2e STARTS demo LOAD 3 ${after_quick} COMMAND tools/with_node npm --prefix tests/e2e run lesson)
-pytest_steps(OPTIONS GROUP docker-areas STARTS demo ${with_engine} NEEDS helper-build AGAIN ${docker} FILES
-  integration/docker/test_compose.py integration/docker/test_docker_runtime.py integration/docker/test_up_containers.py)
-pytest_steps(OPTIONS GROUP areas STARTS demo ${integration} AGAIN ${on_release} FILES
-  kubernetes/test_helm_gate.py integration/maintenance/test_rolling_restart.py integration/alerts/test_alert_drill.py
-  integration/outages/test_gateway.py integration/chaosd/test_chaos_guard.py integration/scenarios/test_steps.py
-  integration/reports/test_reports.py integration/probe/test_stored_probe.py integration/proxy/test_sweep.py
-  integration/access/test_exporter_tokens.py integration/exporter/test_healthy.py integration/exporter/test_stream.py caddy
-  integration/manual/test_manual.py integration/manual/test_manual_paths.py integration/packaging/test_compose_file.py)
-pytest_steps(OPTIONS GROUP areas STARTS demo ${integration} AFTER oracle-build NEEDS helper-build AGAIN ${on_release}
-  FILES integration/packaging/test_install.py)
+set(in_docker GROUP areas STARTS demo ${with_engine} NEEDS helper-build)
+set(area GROUP areas STARTS demo ${integration})
+area_step(compose integration/docker/test_compose.py OPTIONS ${in_docker} ONLY "two_of_three_cards or the_browser_needs or only_the_page")
+area_step(up-containers integration/docker/test_up_containers.py OPTIONS ${in_docker})
+area_step(alert-drills integration/alerts/test_alert_drill.py OPTIONS ${area} ONLY "a_starter_rule")
+area_step(rolling-restart integration/maintenance/test_rolling_restart.py OPTIONS ${area})
+area_step(scenarios integration/scenarios/test_steps.py OPTIONS ${area})
+area_step(reports integration/reports/test_reports.py OPTIONS ${area})
+area_step(docker-runtime integration/docker/test_docker_runtime.py OPTIONS ${in_docker})
+area_step(access integration/access/test_exporter_tokens.py OPTIONS ${area})
+area_step(exporter integration/exporter/test_healthy.py integration/exporter/test_stream.py OPTIONS ${area})
+area_step(caddy caddy OPTIONS ${area})
+area_step(proxy integration/proxy/test_sweep.py OPTIONS ${area} ONLY "a_blind_retry")
+area_step(outages integration/outages/test_gateway.py OPTIONS ${area})
+area_step(chart kubernetes/test_helm_gate.py OPTIONS ${area})
+area_step(guard integration/chaosd/test_chaos_guard.py OPTIONS ${area})
+area_step(probe integration/probe/test_stored_probe.py OPTIONS ${area})
+area_step(manual integration/manual/test_manual.py integration/manual/test_manual_paths.py OPTIONS ${area})
+# It installs from the folder in which the other steps compile.
+area_step(packaging integration/packaging/test_install.py integration/packaging/test_compose_file.py
+  OPTIONS ${area} NEEDS helper-build AFTER oracle-build)
 step(promises LOAD 3 NEEDS ctest-build ${after_quick} COMMAND ${ctest} build/demo/tests -R ${slow_in_ctest} -LE oracle)
 step(oracle IDLE NEEDS oracle-build COMMAND ${ctest} build/demo/tests/oracle --parallel 1)
 step(rules-together COMPUTES IDLE NEEDS packages npm conda-tools AFTER oracle-build COMMAND tools/lint --together)
 step(gcc-syntax COMPUTES IDLE NEEDS packages AFTER oracle-build COMMAND tools/check_gcc)
 
-# This tier takes every file of tests that is left.
+# This tier runs every file of tests that `quick` does not, on the programs of a release.
 set(tier release)
 step(e2e-rest GROUP e2e STARTS demo LOAD 3 ${after_quick} AFTER e2e-main
   COMMAND env "FAULTLINE_E2E_JOURNEYS=^(?!.*(${main_in_browser}))" ${browser})
@@ -97,15 +108,15 @@ step(pods STARTS release COMPUTES LOAD 12 ENGINE NEEDS engine conda-tools IF "to
   COMMAND setpriv --pdeathsig TERM tools/kubernetes test tests/pods)
 step(tools COMPUTES IDLE NEEDS packages npm AFTER release-build COMMAND ${pytest} tests/tools)
 # The chaosd of each stack takes the nodes of every stack for its targets, so only one stack runs at a time.
-pytest_steps(OPTIONS ${docker} AFTER tests/integration/docker/test_compose.py-again FILES integration/docker/test_compose_rebuilding.py)
+pytest_steps(OPTIONS ${docker} AFTER tests/integration/docker/test_compose.py FILES integration/docker/test_compose_rebuilding.py)
 # The longest files are named, so that they begin first.
 pytest_steps(OPTIONS ${docker} FILES
-  integration/docker/test_node_containers.py integration/docker/test_disk_throttle.py integration/docker/test_network_faults.py
-  integration/docker/test_several_hosts.py integration/docker/test_*.py)
+  integration/docker/test_node_containers.py integration/docker/test_disk_throttle.py integration/docker/test_compose.py
+  integration/docker/test_network_faults.py integration/docker/test_several_hosts.py integration/docker/test_*.py)
 # These may call Ninja in the folder in which the oracle compiles.
 pytest_steps(OPTIONS ${on_release} AFTER fresh-oracle-build FILES integration/packaging/test_*.py)
 pytest_steps(OPTIONS ${on_release} FILES
-  states contract/simulator kubernetes/test_*.py integration/alerts/test_*.py integration/manual/test_*.py integration/scenarios/test_*.py
+  states contract/simulator kubernetes caddy integration/alerts/test_*.py integration/manual/test_*.py integration/scenarios/test_*.py
   integration/outages/test_*.py integration/maintenance/test_*.py integration/*/test_*.py integration/test_*.py)
 
 set(tier on-request)

@@ -51,9 +51,9 @@ function(step name)
 endfunction()
 
 # pytest_steps(FILES path... OPTIONS options of step) adds a step for each file or folder below tests/ that has none yet.
-# A path may have wildcards, and must match something. With AGAIN and options, the tier `release` repeats each step with those.
+# A path may have wildcards, and must match something.
 function(pytest_steps)
-  cmake_parse_arguments(ARG "" "" "FILES;OPTIONS;AGAIN" ${ARGN})
+  cmake_parse_arguments(ARG "" "" "FILES;OPTIONS" ${ARGN})
   foreach(pattern IN LISTS ARG_FILES)
     file(GLOB paths RELATIVE ${root} ${root}/tests/${pattern})
     if(NOT paths)
@@ -62,12 +62,17 @@ function(pytest_steps)
     foreach(path IN LISTS paths)
       if(NOT TEST ${path})
         step(${path} ${ARG_OPTIONS} COMMAND ${pytest} ${path})
-        if(ARG_AGAIN)
-          step(${path}-again TIER release ${ARG_AGAIN} COMMAND ${pytest} ${path})
-        endif()
       endif()
     endforeach()
   endforeach()
+endfunction()
+
+# area_step(area path... OPTIONS options of step [ONLY expression]) adds the journey of an area: some files below tests/, or those of
+# their tests that pytest's -k selects.
+function(area_step area)
+  cmake_parse_arguments(ARG "" "ONLY" "OPTIONS" ${ARGN})
+  list(TRANSFORM ARG_UNPARSED_ARGUMENTS PREPEND tests/)
+  step(${area}-journey ${ARG_OPTIONS} COMMAND ${pytest} ${ARG_UNPARSED_ARGUMENTS} "-k=${ARG_ONLY}")
 endfunction()
 
 # compile_step(name preset "target..." [options of step]) compiles tests of a preset.

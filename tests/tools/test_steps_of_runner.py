@@ -32,11 +32,8 @@ def steps_of(tmp_path_factory):
 def test_each_file_of_tests_is_in_one_step_of_test_all_or_in_a_guest(steps_of):
     by_ctest = [ROOT / "tests/promises", ROOT / "tests/captures"]
     runs = collections.Counter(path for folder in by_ctest for path in folder.glob("test_*.py"))
-    last_words = {
-        step["command"][-1]
-        for name, step in steps_of("quick|submission|release").items()
-        if "sanitized-proxy" not in step["LABELS"] and not name.endswith("-again")
-    }
+    steps = steps_of("quick|release").values()
+    last_words = {step["command"][-1] for step in steps if "sanitized-proxy" not in step["LABELS"]}
     for path in (ROOT / word for word in last_words if word.startswith("tests/")):
         runs.update(path.rglob("test_*.py") if path.is_dir() else [path])
     in_guests = re.findall(r"tests/guest/test_\w+\.py", (ROOT / "tests/guest/run").read_text())
@@ -56,16 +53,4 @@ def test_ci_builds_the_product_once_and_has_gcc_check_it(steps_of):
     assert set(re.findall(r"(?:--preset |build/(?!docker))(\w+)", commands + environments)) == {
         "demo"
     }
-    assert "tools/check_gcc" in commands and "tests/integration/packaging/test_install.py" in steps
-
-
-def test_the_journeys_of_ci_are_repeated_on_the_programs_of_a_release(steps_of):
-    release = steps_of("release")
-    journeys = [
-        name
-        for name, step in steps_of("submission").items()
-        if name.startswith("tests/") and "submission" in step["LABELS"]
-    ]
-    assert "tests/integration/docker/test_compose.py" in journeys
-    for name in journeys:
-        assert release[f"{name}-again"]["ENVIRONMENT"] == [f"FAULTLINE_BUILD={ROOT}/build/release"]
+    assert "tools/check_gcc" in commands and "tests/integration/packaging/test_install.py" in commands
