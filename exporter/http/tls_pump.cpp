@@ -11,6 +11,8 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
 
+#include "common/base/printable.hpp"
+#include "common/base/text.hpp"
 #include "common/input/secret.hpp"
 
 namespace faultline::stream {
@@ -153,6 +155,37 @@ Status ask_for_certificates(asio::ssl::context& context, const WebConfig::Tls& c
   return kDone;
 }
 
+/// Limits the suites and the curves to those of the config. TLS 1.3 has suites of its own, which
+/// all stay unless the config names one. If it names no other, only TLS 1.3 remains.
+Status limit_algorithms(SSL_CTX* context, const WebConfig::Tls& config) {
+  const auto wrong = [&](const std::string& why) {
+    ERR_clear_error();
+    return Error{ErrorCode::invalid, config.source + why, "--web.config.file"};
+  };
+  std::string of_12;
+  std::string of_13;
+  for (const auto& suite : config.cipher_suites) {
+    const std::string name = OPENSSL_cipher_name(suite.c_str());
+    if (name == "(NONE)" || contains(suite, "NULL") || contains(suite, "_anon_")) {
+      return wrong("cipher_suites has \"" + printable(suite) +
+                   "\", which is unknown or insecure; use names such as "
+                   "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384");
+    }
+    add_item(contains(suite, "_WITH_") ? of_12 : of_13, ":", name);
+  }
+  if (of_12.empty() && !of_13.empty()) {
+    if (config.max_version == "TLS12") return wrong("cipher_suites has no suite of TLS 1.2");
+    SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
+  }
+  std::string curves;
+  for (const auto& curve : config.curves) add_item(curves, ":", curve);
+  const bool is_set = (of_12.empty() || SSL_CTX_set_cipher_list(context, of_12.c_str()) == 1) &&
+                      (of_13.empty() || SSL_CTX_set_ciphersuites(context, of_13.c_str()) == 1) &&
+                      (curves.empty() || SSL_CTX_set1_groups_list(context, curves.data()) == 1);
+  if (is_set) return kDone;
+  return wrong("cipher_suites or curve_preferences has nothing that this OpenSSL supports");
+}
+
 }  // namespace
 
 Result<TlsContext> make_tls_context(const WebConfig::Tls& config) {
@@ -163,6 +196,7 @@ Result<TlsContext> make_tls_context(const WebConfig::Tls& config) {
   const int most = config.max_version == "TLS12" ? TLS1_2_VERSION : TLS1_3_VERSION;
   SSL_CTX_set_max_proto_version(context->native_handle(), most);
   SSL_CTX_set_options(context->native_handle(), SSL_OP_NO_RENEGOTIATION);
+  if (auto set = limit_algorithms(context->native_handle(), config); !set) return set.error();
   // Without a callback OpenSSL would prompt for a passphrase on the terminal.
   SSL_CTX_set_default_passwd_cb(context->native_handle(), [](char*, int, int, void*) { return 0; });
   error_code error;

@@ -21,14 +21,9 @@ struct Unsupported {
 
 /// What exporter-toolkit has and this server has not: left aside it would be weaker than it says.
 constexpr std::array kUnsupportedTls{
-    Unsupported{"cert", "use cert_file"},
-    Unsupported{"key", "use key_file"},
-    Unsupported{"client_ca", "use client_ca_file"},
-    Unsupported{"client_cas", "use client_ca_file"},
-    Unsupported{"client_allowed_sans", "use a separate CA for the clients that may connect"},
-    Unsupported{"cipher_suites", "remove it; OpenSSL's defaults are used"},
-    Unsupported{"prefer_server_cipher_suites", "remove it; OpenSSL's default order is used"},
-    Unsupported{"curve_preferences", "remove it; OpenSSL's defaults are used"}};
+    Unsupported{"cert", "use cert_file"}, Unsupported{"key", "use key_file"},
+    Unsupported{"client_ca", "use client_ca_file"}, Unsupported{"client_cas", "use client_ca_file"},
+    Unsupported{"client_allowed_sans", "use a separate CA for the clients that may connect"}};
 
 std::string unsupported_key(const input::Yaml& map) {
   for (const auto& [key, instead] : kUnsupportedTls) {
@@ -56,7 +51,8 @@ std::string unknown_key(const input::Yaml& map, const std::string& where,
 /// Empty, or what is wrong: a list or a map where a text belongs would be taken for no value.
 std::string value_without_text(const input::Yaml& map, const std::string& where) {
   for (const auto& [key, value] : map.entries()) {
-    if (value.is_text() || value.is_null()) continue;
+    const bool takes_list = key.text() == "cipher_suites" || key.text() == "curve_preferences";
+    if (value.is_text() || value.is_null() || takes_list) continue;
     return "line " + std::to_string(key.line()) + ": " + where + input::shown_key(key.text()) +
            " must be one text";
   }
@@ -110,13 +106,38 @@ std::string read_client_auth(const input::Yaml& map, const std::filesystem::path
   return "";
 }
 
+/// exporter-toolkit takes a section without content for one that is left out.
+bool has_content(const input::Yaml& section) {
+  return section && !section.is_null() && !(section.is_map() && section.entries().empty());
+}
+
+std::string read_algorithms(const input::Yaml& map, WebConfig::Tls& to) {
+  for (const auto& [name, field] : {std::pair{"cipher_suites", &to.cipher_suites},
+                                    std::pair{"curve_preferences", &to.curves}}) {
+    const auto list = map[name];
+    if (!list || list.is_null()) continue;
+    if (!list.is_list()) return std::string{"tls_server_config."} + name + " must be a list";
+    for (const auto& item : list.items()) field->push_back(item.text());
+  }
+  for (auto& curve : to.curves) {
+    if (curve == "CurveP256" || curve == "CurveP384" || curve == "CurveP521") {
+      curve.replace(0, std::string_view{"CurveP"}.size(), "P-");
+    } else if (curve != "X25519") {
+      return "tls_server_config.curve_preferences has \"" + input::shown_key(curve) +
+             "\"; use X25519, CurveP256, CurveP384 or CurveP521";
+    }
+  }
+  return "";
+}
+
 std::string read_tls(const input::Yaml& map, const std::filesystem::path& folder, WebConfig& to) {
   if (!map.is_map()) return "tls_server_config must be a map with cert_file and key_file";
   auto text = unsupported_key(map);
   if (text.empty()) {
-    text = unknown_key(map, "tls_server_config.",
-                       {"cert_file", "key_file", "min_version", "max_version", "client_auth_type",
-                        "client_ca_file"});
+    text = unknown_key(
+        map, "tls_server_config.",
+        {"cert_file", "key_file", "min_version", "max_version", "client_auth_type",
+         "client_ca_file", "cipher_suites", "curve_preferences", "prefer_server_cipher_suites"});
   }
   if (text.empty()) text = value_without_text(map, "tls_server_config.");
   if (!text.empty()) return text;
@@ -129,6 +150,7 @@ std::string read_tls(const input::Yaml& map, const std::filesystem::path& folder
   }
   text = read_versions(map, tls);
   if (text.empty()) text = read_client_auth(map, folder, tls);
+  if (text.empty()) text = read_algorithms(map, tls);
   to.tls = tls;
   return text;
 }
@@ -174,7 +196,7 @@ std::string read_http(const input::Yaml& map, WebConfig& to) {
 }
 
 std::string read_users(const input::Yaml& map, WebConfig& to) {
-  if (!map.is_map() || map.entries().empty()) {
+  if (!map.is_map()) {
     return "basic_auth_users must be a map of names to bcrypt hashes; leave it out for no login";
   }
   for (const auto& item : map.entries()) {
@@ -202,12 +224,12 @@ Result<WebConfig> read_root(const input::Yaml& root, const std::filesystem::path
   }
   auto text =
       unknown_key(root, "", {"tls_server_config", "http_server_config", "basic_auth_users"});
-  if (text.empty() && root["tls_server_config"]) {
+  if (text.empty() && has_content(root["tls_server_config"])) {
     text = read_tls(root["tls_server_config"], folder, config);
   }
-  if (text.empty() && root["http_server_config"])
+  if (text.empty() && has_content(root["http_server_config"]))
     text = read_http(root["http_server_config"], config);
-  if (text.empty() && root["basic_auth_users"]) {
+  if (text.empty() && has_content(root["basic_auth_users"])) {
     text = read_users(root["basic_auth_users"], config);
   }
   if (!text.empty()) return Error{ErrorCode::invalid, text};

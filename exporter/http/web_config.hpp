@@ -3,6 +3,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "common/base/result.hpp"
 
@@ -19,6 +20,8 @@ struct WebConfig {
     std::string client_ca_file;  ///< Who signs clients' certificates; empty: none is asked.
     bool client_must_have_cert =
         false;  ///< With client_ca_file; else one that is given is checked.
+    std::vector<std::string> cipher_suites = {};  ///< By their IANA names; empty: OpenSSL's.
+    std::vector<std::string> curves = {};         ///< By OpenSSL's names; empty: OpenSSL's.
     std::string source = "--web.config.file: tls_server_config.";  ///< Before a field in an error.
   };
   std::optional<Tls> tls;                      ///< Empty: plain HTTP.

@@ -199,3 +199,22 @@ def test_a_web_config_that_is_wrong_stops_the_program_at_start(tmp_path):
                              capture_output=True, text=True, timeout=20)
         assert run.returncode == 2 and complaint in run.stderr and "secret" not in run.stderr, (text, run)
         assert run.stderr.count("\n") == 1, run.stderr
+
+
+def test_only_the_listed_cipher_suites_are_offered(guarded):
+    cert = certificate(guarded.folder, "one")
+    guarded.config.write_text(
+        "basic_auth_users: {}\nhttp_server_config:\ntls_server_config:\n  cert_file: one.crt\n  key_file: one.key\n"
+        "  cipher_suites: [TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384]\n  curve_preferences: [CurveP256]\n")
+    start_and_wait(guarded, cert, {})
+
+    def handshake(cipher):
+        context = ssl.create_default_context(cafile=str(cert))
+        context.maximum_version = ssl.TLSVersion.TLSv1_2
+        context.set_ciphers(cipher)
+        with socket.create_connection((HOST, guarded.daemon.port), 30) as plain, context.wrap_socket(plain, server_hostname=HOST) as tls:
+            return tls.cipher()[0]
+
+    assert handshake("HIGH") == "ECDHE-ECDSA-AES256-GCM-SHA384"
+    with pytest.raises(ssl.SSLError):
+        handshake("ECDHE-ECDSA-AES128-SHA")

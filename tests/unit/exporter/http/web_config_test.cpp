@@ -81,8 +81,7 @@ TEST_F(WebConfigFile, WhatOthersSupportAndThisDoesNotIsRefusedByName) {
   const auto tls = [&](const std::string& line) {
     return complaint("tls_server_config:\n  cert_file: a\n  key_file: b\n  " + line + "\n");
   };
-  for (const std::string key : {"client_cas", "client_ca", "client_allowed_sans", "cipher_suites",
-                                "prefer_server_cipher_suites", "curve_preferences", "cert"}) {
+  for (const std::string key : {"client_cas", "client_ca", "client_allowed_sans", "cert"}) {
     EXPECT_THAT(tls(key + ": [x]"), HasSubstr("tls_server_config." + key + " is not supported"));
   }
   EXPECT_THAT(tls("min_version: TLS11"), HasSubstr("use TLS12 or TLS13"));
@@ -115,7 +114,7 @@ TEST_F(WebConfigFile, WhatIsWrongIsNamedAndNoSecretIsTold) {
       complaint("basic_auth_users:\n  alice: hunter2\n"),
       testing::AllOf(HasSubstr("basic_auth_users.alice"), testing::Not(HasSubstr("hunter2"))));
   EXPECT_THAT(complaint("basic_auth_users:\n  'a:b': x\n"), HasSubstr("colon"));
-  EXPECT_THAT(complaint("basic_auth_users: {}\n"), HasSubstr("leave it out"));
+  EXPECT_THAT(complaint("basic_auth_users: [alice]\n"), HasSubstr("leave it out"));
   EXPECT_THAT(complaint("- a\n"), HasSubstr("must be a map"));
   EXPECT_THAT(complaint("a: [\n"), HasSubstr("line"));
   EXPECT_THAT(complaint("basic_auth_users:\n  alice: [1]\n"), HasSubstr("line 2"));
@@ -127,6 +126,12 @@ TEST_F(WebConfigFile, WhatIsWrongIsNamedAndNoSecretIsTold) {
 constexpr const char* kRight = "Basic YWxpY2U6b3BlbiBzZXNhbWU=";
 constexpr const char* kWrong = "Basic YWxpY2U6b3BlbiBzZXNhbQ==";
 constexpr const char* kStranger = "Basic Ym9iOm9wZW4gc2VzYW1l";
+
+TEST_F(WebConfigFile, ASectionWithoutContentIsLeftOut) {
+  const auto config = read("basic_auth_users: {}\ntls_server_config:\nhttp_server_config: {}\n");
+  ASSERT_TRUE(config);
+  EXPECT_TRUE(config->users.empty() && !config->tls);
+}
 
 TEST(GateTest, WithoutUsersEverybodyMay) { EXPECT_EQ(Gate{{}}.knows(""), true); }
 
