@@ -5,8 +5,6 @@
 #include <cerrno>
 #include <csignal>
 #include <filesystem>
-#include <iomanip>
-#include <sstream>
 
 #include <libpq-fe.h>
 #include <openssl/err.h>
@@ -76,14 +74,6 @@ sql::Parameters libpq_parameters(const sql::ConnectionUrl& url, const Login& log
   return all;
 }
 
-/// Only in this form does an empty value keep libpq from taking that of its variable.
-std::string as_keywords(const sql::Parameters& parameters) {
-  std::ostringstream text;
-  for (const auto& [name, value] : parameters)
-    text << name << '=' << std::quoted(value, '\'') << ' ';
-  return text.str();
-}
-
 /// Reads libpq's "connection to server at … failed: FATAL:  28P01: …".
 Error login_error(std::string_view text) {
   constexpr std::string_view kBeforeCause = " failed: ";
@@ -146,7 +136,7 @@ std::shared_ptr<Upstream> Upstream::log_in(const sql::ConnectionUrl& url, const 
 }
 
 Upstream::Upstream(const sql::Parameters& parameters)
-    : connection_(::PQconnectStart(as_keywords(parameters).c_str())) {
+    : connection_(::PQconnectStart(sql::as_keywords(parameters).c_str())) {
   ::PQsetErrorVerbosity(connection_, PQERRORS_VERBOSE);  // Only then does it give the SQLSTATE.
   ::PQsetNoticeProcessor(
       connection_, [](void*, const char*) {}, nullptr);

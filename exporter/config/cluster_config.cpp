@@ -102,7 +102,11 @@ void take_login(ClusterConfig& config, sql::ConnectionUrl url, const Wins& wins)
     if (login.sslmode() == "disable") login.tls.erase("sslmode");
   }
   const bool has_ca = login.tls.contains("sslrootcert") || !login.certs_dir.empty();
-  login.tls.try_emplace("sslmode", has_ca ? "verify-full" : "prefer");
+  // A password goes only to a verified server, unless the user's own sslmode says otherwise.
+  const bool has_password = !login.password.empty() || !config.given.password_file.empty() ||
+                            login.tls.contains("passfile");
+  login.has_own_sslmode = login.tls.contains("sslmode");
+  login.tls.try_emplace("sslmode", has_ca || has_password ? "verify-full" : "prefer");
   if (!has_ca && login.sslmode().starts_with("verify")) {
     login.tls["sslrootcert"] = default_authority();
   }

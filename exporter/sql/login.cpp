@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <iomanip>
 #include <memory>
+#include <sstream>
 #include <string_view>
 #include <tuple>
 #include <vector>
@@ -56,12 +58,18 @@ bool mentions(const std::string& text, const std::array<const char*, kCount>& wo
                      [&](const char* word) { return contains(text, word); });
 }
 
+bool may_send_password(const Login& login) {
+  return login.has_own_sslmode || login.sslmode() == "verify-full";
+}
+
 /// Returns advice if the login has neither a password nor a certificate; otherwise "".
 std::string missing_credentials(const Login& login) {
   if (!login.password.empty() || client_certificate(login)) return "";
   if (login.certs_dir.empty()) {
-    return "there is neither a password nor a client certificate; put one into the URL, or set "
-           "--cockroach.password-file or --cockroach.certs-dir";
+    return std::string{
+               "there is neither a password nor a client certificate; put one into the URL, or set "
+               "--cockroach.password-file or --cockroach.certs-dir"} +
+           (may_send_password(login) ? "" : "; PGPASSWORD and ~/.pgpass need a CA or an sslmode");
   }
   return login.certs_dir + " has neither client." + login.user +
          ".crt nor tls.crt; add the client's certificate, or set --cockroach.user or "
@@ -123,6 +131,11 @@ Error cause_of_failed_login(const std::string& what, const Login& login) {
                   (by_url ? "use sslmode=verify-full in the URL" : "set --cockroach.certs-dir"));
   }
   if (contains(what, "does not support SSL")) {
+    if (!login.has_own_sslmode && (!login.password.empty() || login.tls.contains("passfile"))) {
+      return denied(
+          "the node does not support TLS, and a password is not sent without it: remove "
+          "the password, or use a URL with sslmode=disable");
+    }
     return denied(std::string{"the node is insecure and does not support TLS: "} +
                   (by_url ? "use sslmode=disable in the URL" : "remove --cockroach.certs-dir"));
   }
@@ -173,7 +186,7 @@ net::TlsFiles Login::http_trust() const {
 bool Login::operator==(const Login& other) const {
   const auto parts = [](const Login& login) {
     return std::tie(login.user, login.certs_dir, login.tls, login.key_password, login.options,
-                    login.http_cert_name);
+                    login.http_cert_name, login.has_own_sslmode);
   };
   return parts(*this) == parts(other) && password.current() == other.password.current();
 }
@@ -213,6 +226,7 @@ Credentials credentials_of(const Login& login) {
   given["user"] = login.user;
   given["sslmode"] = login.sslmode();
   if (!login.password.empty()) given["password"] = login.password.current().reveal();
+  if (!may_send_password(login)) given.insert({{"password", ""}, {"passfile", "/dev/null/none"}});
   if (login.sslmode() == "disable") return made;
   if (!login.certs_dir.empty()) given.try_emplace("sslrootcert", login.certs_dir + "/ca.crt");
   const auto client = client_certificate(login);
@@ -230,6 +244,13 @@ Credentials credentials_of(const Login& login) {
   // Without one, OpenSSL would wait for the passphrase of an encrypted key on the terminal.
   given["sslpassword"] = login.key_password.empty() ? "none" : login.key_password.reveal();
   return made;
+}
+
+std::string as_keywords(const Parameters& parameters) {
+  std::ostringstream text;
+  for (const auto& [name, value] : parameters)
+    text << name << '=' << std::quoted(value, '\'') << ' ';
+  return text.str();
 }
 
 Error explain_login(const std::string& words, const std::string& address, const Login& login) {

@@ -26,6 +26,7 @@ struct Login {
   std::string options = {};  ///< Startup options of a connection URL, such as "-c cluster=system".
   std::string http_cert_name =
       {};  ///< The name in the nodes' HTTP certificate; empty: the host's name.
+  bool has_own_sslmode = false;  ///< The sslmode in `tls` is the user's, and not our default.
 
   [[nodiscard]] std::string sslmode() const;
   /// Returns what the nodes' HTTPS pages are checked with. Its `authority` is a certs directory or
@@ -53,8 +54,13 @@ struct Credentials {
   /// private copy in memory, which must stay open until the login is over.
   Descriptor key_copy;
 };
-/// Returns libpq's login parameters, from the current password and certificate files.
+/// Returns libpq's login parameters, from the current password and certificate files. libpq may
+/// look for a password itself (PGPASSWORD, ~/.pgpass) only with verified TLS or the user's sslmode.
 [[nodiscard]] Credentials credentials_of(const Login& login);
+
+/// Writes parameters as libpq's keywords. Only in this form does an empty value keep libpq from
+/// taking that of its variable.
+[[nodiscard]] std::string as_keywords(const Parameters& parameters);
 
 /// Turns libpq's message about a failed login into an error without secrets: `unauthorized` for
 /// refused logins and certificates (with the flag or file to look at), `timeout` when the cluster

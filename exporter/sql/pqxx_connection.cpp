@@ -66,15 +66,7 @@ struct PqxxConnection::State {
 namespace {
 
 PGconn* begin_login(const Parameters& parameters) {
-  std::vector<const char*> names;
-  std::vector<const char*> values;
-  for (const auto& [name, value] : parameters) {
-    names.push_back(name.c_str());
-    values.push_back(value.c_str());
-  }
-  names.push_back(nullptr);
-  values.push_back(nullptr);
-  PGconn* const handle = ::PQconnectStartParams(names.data(), values.data(), 0);
+  PGconn* const handle = ::PQconnectStart(as_keywords(parameters).c_str());
   const auto ignore = [](void*, const PGresult*) {};
   ::PQsetNoticeReceiver(handle, ignore, nullptr);
   for (const auto& [level, name] : {std::pair{IPPROTO_IP, IP_TOS}, {IPPROTO_IPV6, IPV6_TCLASS}})

@@ -119,7 +119,8 @@ TEST(Application, AUrlKeepsItsQueryAndItsLastSlash) {
 }
 
 TEST(Application, CommandsGetTheLoginAsAUrl) {
-  const auto access = SqlAccess::create({"--url=postgresql://me:p%40ss@a:1,b:2/shop"}, false);
+  const auto access =
+      SqlAccess::create({"--url=postgresql://me:p%40ss@a:1,b:2/shop?sslmode=prefer"}, false);
   ASSERT_TRUE(access) << access.error().message;
   EXPECT_EQ(access->variables()["FAULTLINE_SQL_URL"],
             "postgresql://me:p%40ss@a:1,b:2/shop?sslmode=prefer");
