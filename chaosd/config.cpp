@@ -39,6 +39,7 @@ void add_access_flags(check::Options& options, ChaosdConfig& config, RawFlags& r
   options.add("web.token-file", raw.token_file,
               "File with lines \"viewer|operator|admin TOKEN\"; read again when it changes",
               check::is_readable_file());
+  options.add_switch("web.allow-owner", config.access.allows_owner, kAllowOwnerHelp);
   options.add_list("web.allow-origin", config.access.origins,
                    "Origin of a web UI that may call chaosd, for example http://localhost:5173",
                    check::is_origin());

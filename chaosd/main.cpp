@@ -104,10 +104,6 @@ int check_audit(const std::string& directory) {
 
 void log_listening(const ChaosdConfig& config, std::uint16_t port, const std::string& run,
                    const Logger& log) {
-  if (!config.access.tokens) {
-    log->warn("no --web.token-file is set: everyone who can connect to {} can inject faults",
-              config.listen_address);
-  }
   log->info("listening address={} port={} runtime={} run={}", config.listen_address, port,
             to_string(config.runtime), run);
 }

@@ -126,7 +126,7 @@ services:
     environment: {COCKROACH_ENGINE_MAX_SYNC_DURATION_DEFAULT: 40s}  # As CockroachDB's documentation recommends with WAL failover.
     volumes:
       - ${FAULTLINE_DISKS:-}crdb-wal-v25.4:/cockroach/cockroach-data
-      - ${FAULTLINE_SECOND_DISK:-/dev/shm/faultline-second-disk}/v25.4:/cockroach/second-disk
+      - ${FAULTLINE_SECOND_DISK:-crdb-wal-second-disk-v25.4}:/cockroach/second-disk
 
   # Runs once. Also succeeds if the cluster is already initialized.
   init:
@@ -210,6 +210,7 @@ services:
     # Every flag has a variable. As a map, because the secure cluster's exporter changes some of them.
     environment: &exporter-flags
       FAULTLINE_WEB_LISTEN_ADDRESS: "0.0.0.0:8095"
+      FAULTLINE_WEB_TOKEN_FILE: /run/faultline/tokens
       FAULTLINE_WEB_ALLOW_HOST: exporter
       FAULTLINE_WEB_ALLOW_ORIGIN: "http://localhost:${FAULTLINE_PORT:-8088},http://127.0.0.1:${FAULTLINE_PORT:-8088},${FAULTLINE_ORIGIN:-http://localhost:8088}"
       FAULTLINE_COCKROACH_SQL: "crdb-1:26257,crdb-2:26257,crdb-3:26257"
@@ -293,9 +294,12 @@ services:
     ports: ["127.0.0.1:${FAULTLINE_PORT:-8088}:8088"]
     entrypoint: [sh, -c]
     command:
-      - FAULTLINE_CHAOS_TOKEN=$$(cat /run/faultline/token) exec caddy run --config /etc/caddy/Caddyfile --adapter caddyfile
+      - >-
+        FAULTLINE_CHAOS_TOKEN=$$(cat /run/faultline/token) FAULTLINE_VIEWER_TOKEN=$$(cat /run/faultline/viewer)
+        FAULTLINE_EXPORTER_TOKEN=$$(cat /run/faultline/exporter) exec caddy run --config /etc/caddy/Caddyfile --adapter caddyfile
     environment: &page-settings
       FAULTLINE_SITE_ADDRESS: "${FAULTLINE_SITE_ADDRESS:-http://localhost:8088, http://127.0.0.1:8088}"
+      FAULTLINE_OPEN: "${FAULTLINE_SITE_ADDRESS:-true}"  # Only "true" opens it, so another address needs a login.
       FAULTLINE_BIND: "0.0.0.0"
       FAULTLINE_PAGE: /srv/page
       FAULTLINE_RUNBOOKS: /srv/runbooks
@@ -445,6 +449,7 @@ services:
     environment:
       <<: *page-settings
       FAULTLINE_SITE_ADDRESS: "http://localhost:8088, http://127.0.0.1:8088"
+      FAULTLINE_OPEN: "true"
       FAULTLINE_EXPORTER: "secure-exporter:8095"
       FAULTLINE_CHAOSD: "secure-chaosd:8096"
     depends_on:
@@ -504,6 +509,7 @@ volumes:
   crdb-5-v25.4:
   crdb-6-v25.4:
   crdb-wal-v25.4:
+  crdb-wal-second-disk-v25.4:
   secure-1-v25.4:
   secure-2-v25.4:
   secure-3-v25.4:

@@ -10,7 +10,7 @@ info:
 
     Requests of a browser need a known Host and, if present, a known Origin (`--web.allow-host`, `--web.allow-origin`;
     localhost and the web UI's own origin are known). `x-faultline-role` is the minimum role for a call. Without
-    `--web.token-file`, on loopback, every client has the role operator.
+    `--web.token-file`, chaosd's own user and root are operators, unless they call through a proxy, and others are viewers.
 
     A connection carries one request and is closed after the response. A body has a Content-Length, or is chunked
     (deprecated) and has no trailers.
@@ -1609,6 +1609,7 @@ components:
         mode: {type: string, enum: [normal, heal-only, read-only]}
         guard: {type: string, enum: ["off", warn, enforce]}
         lever_engaged: {type: boolean, description: New faults are refused.}
+        role: {type: string, enum: [viewer, operator, admin], description: The caller's role.}
         runtime: {type: string, enum: [docker, process, kubernetes]}
         runtime_ok: {type: boolean}
         runtime_detail: {type: string, description: "Its version, or why it does not respond."}

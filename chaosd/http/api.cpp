@@ -153,12 +153,8 @@ std::optional<Reply> Api::dispatch(const HttpRequestIn& request, const Responder
   if (route.needs != Role::anyone) {
     const auto who = access_.identify(request);
     if (!who) return error_reply(who.error());
-    handling.role = *who;
-    if (*who < route.needs) {
-      return error_reply(
-          {ErrorCode::forbidden, "this needs the role " + std::string{to_string(route.needs)} +
-                                     "; the caller is " + std::string{to_string(*who)}});
-    }
+    handling.role = call.role = *who;
+    if (*who < route.needs) return error_reply(access_.refusal(*who, route.needs));
   }
   if (const auto mode = check_mode(route, request); !mode) {
     return error_reply(mode.error());

@@ -72,6 +72,7 @@ struct Call {
   std::string id = {};                            ///< What stands for "{id}" in the path.
   std::map<std::string, std::string> query = {};  ///< Percent-decoded.
   std::optional<OnceKey> once = {};               ///< It came with an Idempotency-Key.
+  Role role = Role::anyone;
 
   /// A parameter of the query as a whole number in a range; nothing when it is absent.
   [[nodiscard]] Result<std::optional<std::int64_t>> number(const std::string& name,

@@ -32,16 +32,20 @@ Status AccessRules::check_source(const HttpRequestIn& request) const {
 }
 
 Result<Role> AccessRules::identify(const HttpRequestIn& request) const {
-  if (!tokens) return Role::fault_operator;
-  const Error refused{ErrorCode::unauthorized,
-                      request.authorization
-                          ? "the token is not valid"
-                          : "a token is needed: send Authorization: Bearer TOKEN, or call the web "
-                            "UI's address with the header X-Faultline: 1"};
-  if (!request.authorization) return refused;
-  const auto role = tokens->role_of(bearer_token(*request.authorization));
-  if (!role) return refused;
-  return *role;
+  const std::string authorization = request.authorization.value_or("");
+  const Credential caller{bearer_token(authorization),
+                          request.is_owners_socket && !request.is_forwarded};
+  if (const auto role = role_of_caller(caller, tokens, allows_owner)) return *role;
+  return Error{ErrorCode::unauthorized,
+               request.authorization ? "the token is not valid"
+                                     : "a token is needed: send Authorization: Bearer TOKEN"};
+}
+
+Error AccessRules::refusal(Role has, Role needs) const {
+  if (!tokens && needs == Role::fault_operator) return {ErrorCode::forbidden, kOnlyTheOwner};
+  return {ErrorCode::forbidden, "this needs the role " + std::string{to_string(needs)} +
+                                    "; the caller is " + std::string{to_string(has)} +
+                                    ", so send a token with that role (faultline --token-file)"};
 }
 
 }  // namespace faultline::chaos

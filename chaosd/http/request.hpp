@@ -27,6 +27,8 @@ struct HttpRequestIn {
   std::string remote;
   std::optional<std::string> idempotency_key = {};
   std::optional<std::string> request_id = {};  ///< What the caller calls it.
+  bool is_forwarded = false;                   ///< A header shows that a proxy has sent it.
+  bool is_owners_socket = false;               ///< See net::is_from_owner.
 };
 
 struct Reply {
@@ -47,13 +49,16 @@ using Responder = std::function<void(Reply)>;
 /// Checks callers. A page of another site can make a browser send requests to chaosd, and can let
 /// its own name point to chaosd's address: hence the lists of Hosts and Origins. Any thread.
 struct AccessRules {
-  std::optional<TokenBook> tokens;   ///< Empty: every caller is operator (loopback only).
+  std::optional<TokenBook> tokens;   ///< Empty: only the owner can change anything.
   std::vector<std::string> hosts;    ///< "name" (any port) or "name:port", beside localhost.
   std::vector<std::string> origins;  ///< "scheme://host[:port]", beside the page's own.
+  bool allows_owner = false;         ///< The owner needs no token.
 
   [[nodiscard]] Status check_source(const HttpRequestIn& request) const;
   /// `unauthorized` if a token is needed and missing or wrong.
   [[nodiscard]] Result<Role> identify(const HttpRequestIn& request) const;
+  /// Returns the error for a caller whose role is too low.
+  [[nodiscard]] Error refusal(Role has, Role needs) const;
 };
 
 }  // namespace faultline::chaos

@@ -10,6 +10,7 @@
 
 #include "chaosd/http/reply.hpp"
 #include "common/base/text.hpp"
+#include "common/net/tcp_socket.hpp"
 
 namespace faultline::chaos {
 
@@ -78,6 +79,9 @@ std::optional<Reply> RequestReader::read_head(const std::string& head) {
     if (first == last) continue;
     if (std::next(first) != last) return malformed(std::string{name} + " is given twice");
     value->emplace(first->value());
+  }
+  for (const auto& field : fields) {
+    if (net::is_header_of_proxy(field.name_string())) request.is_forwarded = true;
   }
   if (encoding && lower(*encoding) != "chunked") {
     return problem_reply(411, "malformed",

@@ -18,6 +18,7 @@
 #include "chaosd/http/reply.hpp"
 #include "chaosd/http/request_reader.hpp"
 #include "common/base/descriptor.hpp"
+#include "common/net/tcp_socket.hpp"
 
 namespace faultline::chaos {
 
@@ -234,6 +235,7 @@ void Door::onInput(const char* bytes, std::size_t size, const std::shared_ptr<Tc
   try {
     if (request == nullptr) return api_->refuse(std::get<Reply>(std::move(result)), respond);
     request->remote = peer->address().host();
+    request->is_owners_socket = net::is_from_owner(client->socket());
     api_->handle(*request, respond);
   } catch (const std::exception& exception) {  // It would end the process.
     log_->error("request failed error={}", exception.what());

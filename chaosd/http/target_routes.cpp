@@ -17,6 +17,7 @@ Reply get_capabilities(const Call& call) {
   auto document = call.parts.service.capabilities();
   document.guard = call.parts.guard.mode();
   document.lever_engaged = call.parts.service.lever().engaged;
+  document.role = to_string(call.role);
   return json_reply(200, api::encode(document));
 }
 

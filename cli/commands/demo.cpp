@@ -148,8 +148,9 @@ Status run_demo(DemoFlags& flags) {
   if (status && prometheus) status = ports.take({&flags.prometheus_port});
   if (!status) return status;
   if (prometheus) prometheus->port = flags.prometheus_port.first;
-  const auto wiring = flags.shared.wiring(*parts, *chaosd, run.folder);
+  auto wiring = flags.shared.wiring(*parts, *chaosd, run.folder);
   if (!wiring) return wiring.error();
+  wiring->is_open = true;  // The cluster is simulated, and ends with the demo.
   const auto release = launch::own_variable("CRDBSIM_PROFILE").value_or("25.4");
   launch::DemoCluster cluster{*simulator,        run.folder,           release,
                               flags.nodes_count, flags.sql_port.first, flags.http_port.first};
@@ -161,10 +162,10 @@ Status run_demo(DemoFlags& flags) {
   supervisor.announce();
   const auto enter = flags.enter_with.empty() ? "" : flags.enter_with + " ";
   const auto command = enter + launch::command_for(run, installation);
-  const auto warning =
-      enter.empty()
-          ? flags.shared.warning()
-          : "The web UI has no login, and other containers on its network can reach it.\n";
+  const char* const warning = wiring->page_host == launch::kLoopback
+                                  ? ""
+                                  : "The web UI has no login and listens on all addresses: whoever "
+                                    "reaches its port can use it.\n";
   print_out(
       fmt::format("\nFaultline is up after {:.1f} s:   {}\n\n{}\n{}Ctrl-C stops everything.\n",
                   launch::seconds_since(began), run.page_url(),

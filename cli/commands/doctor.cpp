@@ -54,18 +54,6 @@ std::vector<Check> check_ranges(Session& session, DirectSource* asked,
 }
 
 /// An earlier exporter does not say.
-std::vector<Check> check_access(client::ExporterClient& exporter) {
-  const auto access = exporter.access();
-  if (!access && access.error().code != ErrorCode::not_found)
-    return {{Finding::warning, "cannot tell who may reserve nodes: " + access.error().message, ""}};
-  if (!access || access->has_tokens || !access->listens_beyond_loopback) return {};
-  return {{Finding::warning,
-           "the exporter listens beyond loopback, and whoever can read it can reserve and release "
-           "nodes",
-           "give it --web.token-file, and use --exporter-token-file here"}};
-}
-
-/// An earlier exporter does not say.
 std::vector<Check> check_gate(client::ExporterClient& exporter) {
   const auto gate = exporter.gate();
   if (!gate && gate.error().code != ErrorCode::not_found)
@@ -157,7 +145,6 @@ int examine(Session& session, DirectSource* asked, const std::vector<Check>& las
     add({check_licence(*state, seen.licence_seconds)});
   }
   if (asked == nullptr) {
-    if (state) add(check_access(session.exporter()));
     if (state) add(check_gate(session.exporter()));
     add(check_chaosd(able, advice));
     if (able) add(check_open_faults(session.chaosd()));

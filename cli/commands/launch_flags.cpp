@@ -35,7 +35,7 @@ void LaunchFlags::add_to(CLI::App& command, const std::string& dir_help) {
   add_port_flag(command, "exporter-port", exporter_port);
   add_port_flag(command, "chaosd-port", chaosd_port);
   add_checked_flag(command, "bind",
-                   "Address of the web UI. It has no login, so use 0.0.0.0 only in a container",
+                   "Address of the web UI. It has no TLS, so use 0.0.0.0 only in a container",
                    "127.0.0.1 or 0.0.0.0",
                    [this](const std::string& host) {
                      page_port.host = host;
@@ -51,18 +51,11 @@ void LaunchFlags::add_to(CLI::App& command, const std::string& dir_help) {
 
 Result<launch::Wiring> LaunchFlags::wiring(launch::Parts parts, std::string chaosd_program,
                                            const std::string& folder) const {
-  const auto token =
-      chaosd_program.empty() ? Result<std::string>{""} : launch::write_tokens(folder);
-  if (!token) return token.error();
+  const auto tokens = launch::write_tokens(folder);
+  if (!tokens) return tokens.error();
   return launch::Wiring{
       std::move(parts),    std::move(chaosd_program), folder, page_port.host, page_port.first,
-      exporter_port.first, chaosd_port.first,         *token};
-}
-
-std::string LaunchFlags::warning() const {
-  if (page_port.host == launch::kLoopback) return "";
-  return "The web UI has no login and listens on all addresses: whoever reaches its port can use "
-         "it.\n";
+      exporter_port.first, chaosd_port.first,         *tokens};
 }
 
 void add_port_flag(CLI::App& command, const std::string& flag, launch::PortRequest& wish) {

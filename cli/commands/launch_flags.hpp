@@ -22,11 +22,9 @@ struct LaunchFlags {
 
   /// Adds the flags to `command`. Their environment variables are named FAULTLINE_COMMAND_FLAG.
   void add_to(CLI::App& command, const std::string& dir_help);
-  /// Returns the daemons' wiring, and writes new tokens if there is a chaosd. Take the ports first.
+  /// Returns the daemons' wiring, and writes new tokens. Take the ports first.
   [[nodiscard]] Result<launch::Wiring> wiring(launch::Parts parts, std::string chaosd_program,
                                               const std::string& folder) const;
-  /// Returns a warning for the first output if other machines can reach the web UI, or else "".
-  [[nodiscard]] std::string warning() const;
 };
 
 /// Adds --FLAG N and its environment variable. If either is given, only that port is used.

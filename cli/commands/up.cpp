@@ -162,7 +162,10 @@ Status start_daemons(launch::Supervisor& supervisor, const launch::Wiring& wirin
 
 void print_addresses(const launch::RunRecord& run, const launch::Wiring& wiring,
                      const UpFlags& flags, const std::string& command, bool has_helper) {
-  std::string text = "\nFaultline is up:   " + run.page_url() + "\n\n";
+  // A browser sends a fragment to no server. Under "localhost", another user could listen on ::1.
+  std::string text = "\nFaultline is up:   " + run.url() + "/#token=" + wiring.tokens.of_operator +
+                     "\n\n  Keep this link to yourself. Others can watch at " + run.page_url() +
+                     "\n";
   if (wiring.chaosd_program.empty()) {
     text +=
         "  It only watches. To inject faults, start it with --containers or --compose-project.\n";
@@ -177,7 +180,7 @@ void print_addresses(const launch::RunRecord& run, const launch::Wiring& wiring,
     text += "  More:     " + command + " scenarios\n";
   }
   text += "  Metrics:  http://" + launch::on_loopback(wiring.exporter_port) + "/metrics\n";
-  text += "  State:    " + run.folder + " (reports and logs)\n\n" + flags.shared.warning();
+  text += "  State:    " + run.folder + " (reports and logs)\n\n";
   text +=
       wiring.chaosd_program.empty() ? "Ctrl-C stops it." : "Ctrl-C reverts every fault and stops.";
   print_out(text + "\n");

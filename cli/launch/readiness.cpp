@@ -46,7 +46,7 @@ client::ExporterClient LocalClient::exporter(int port) { return {{on_loopback(po
 client::ChaosClient LocalClient::chaosd(const Wiring& wiring) {
   to_chaosd_.emplace("chaosd", "--chaosd", net::HttpService{on_loopback(wiring.chaosd_port)},
                      book_);
-  to_chaosd_->use_token(Secret{wiring.operator_token});
+  to_chaosd_->use_token(Secret{wiring.tokens.of_operator});
   return client::ChaosClient{*to_chaosd_};
 }
 

@@ -12,7 +12,7 @@ namespace faultline::cli::launch {
 
 namespace {
 
-constexpr const char* kTokensFile = "/chaosd.tokens";
+constexpr const char* kTokensFile = "/chaosd.tokens";  ///< The exporter reads it, too.
 constexpr const char* kViewerTokenFile = "/exporter.token";
 
 /// Returns the prefixes of variables that, if inherited, could disconnect our daemons.
@@ -26,7 +26,9 @@ std::vector<std::string> hosts_of_page(int port) {
 
 Child daemon_on(const Wiring& wiring, const std::string& name, const std::string& program,
                 int port) {
-  Child child{name, {program, "--web.listen-address=" + on_loopback(port)}};
+  Child child{name,
+              {program, "--web.listen-address=" + on_loopback(port), "--web.allow-owner",
+               "--web.token-file=" + wiring.folder + kTokensFile}};
   child.not_inherited = variables_of_wiring();
   for (const auto& host : hosts_of_page(wiring.page_port)) {
     child.argv.push_back("--web.allow-origin=http://" + host);
@@ -39,8 +41,7 @@ Child chaosd_with(const Wiring& wiring, const std::string& flag) {
   for (const auto& host : hosts_of_page(wiring.page_port)) {
     child.argv.push_back("--web.allow-host=" + host);
   }
-  child.argv.insert(child.argv.end(), {"--web.token-file=" + wiring.folder + kTokensFile,
-                                       "--state-dir=" + wiring.folder + "/chaosd", flag});
+  child.argv.insert(child.argv.end(), {"--state-dir=" + wiring.folder + "/chaosd", flag});
   return child;
 }
 
@@ -101,23 +102,28 @@ Child Wiring::caddy() const {
     child.variables["FAULTLINE_WATCH_ONLY"] = "true";
   } else {
     child.variables["FAULTLINE_CHAOSD"] = on_loopback(chaosd_port);
-    child.variables["FAULTLINE_CHAOS_TOKEN"] = operator_token;
+    child.variables["FAULTLINE_VIEWER_TOKEN"] = tokens.of_viewer;
+  }
+  if (is_open) {
+    child.variables.insert({{"FAULTLINE_OPEN", "true"},
+                            {"FAULTLINE_CHAOS_TOKEN", tokens.of_operator},
+                            {"FAULTLINE_EXPORTER_TOKEN", tokens.of_operator}});
   }
   return child;
 }
 
 std::string on_loopback(int port) { return std::string{kLoopback} + ":" + std::to_string(port); }
 
-Result<std::string> write_tokens(const std::string& folder) {
-  auto of_operator = random_token();
-  const auto of_viewer = random_token();
-  if (!of_operator) return of_operator;
+Result<Tokens> write_tokens(const std::string& folder) {
+  const auto of_operator = random_token();
+  const auto of_viewer = of_operator ? random_token() : of_operator;
   if (!of_viewer) return of_viewer.error();
   auto status = write_private_file(folder + kTokensFile,
                                    "operator " + *of_operator + "\nviewer " + *of_viewer + "\n");
   if (status) status = write_private_file(folder + kViewerTokenFile, *of_viewer + "\n");
+  if (status) status = write_private_file(folder + kOperatorTokenFile, *of_operator + "\n");
   if (!status) return status.error();
-  return of_operator;
+  return Tokens{*of_operator, *of_viewer};
 }
 
 }  // namespace faultline::cli::launch

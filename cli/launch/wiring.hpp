@@ -21,6 +21,14 @@ struct Parts {
   [[nodiscard]] static Result<Parts> of(const Installation& installation, const std::string& page);
 };
 
+/// The file in a run's folder from which its owner's commands take their token.
+inline constexpr const char* kOperatorTokenFile = "/operator.token";
+
+struct Tokens {
+  std::string of_operator;
+  std::string of_viewer;
+};
+
 /// Holds the ports and paths that connect the exporter, chaosd and Caddy. Each function is pure,
 /// and returns a child to which the caller adds the flags for the cluster.
 struct Wiring {
@@ -31,7 +39,8 @@ struct Wiring {
   int page_port = 0;
   int exporter_port = 0;
   int chaosd_port = 0;
-  std::string operator_token = {};
+  Tokens tokens = {};
+  bool is_open = false;  ///< Whoever reaches the web UI is an operator.
 
   [[nodiscard]] Child exporter() const;
   /// Returns a chaosd whose guard asks the exporter whether a fault is safe.
@@ -44,8 +53,8 @@ struct Wiring {
 /// Returns the loopback address with this port, such as "127.0.0.1:8095".
 [[nodiscard]] std::string on_loopback(int port);
 
-/// Writes new tokens for chaosd and the exporter into the folder, and returns the operator's.
-[[nodiscard]] Result<std::string> write_tokens(const std::string& folder);
+/// Writes new tokens for chaosd and the exporter into the folder.
+[[nodiscard]] Result<Tokens> write_tokens(const std::string& folder);
 
 /// Returns 192 random bits as hexadecimal digits.
 [[nodiscard]] Result<std::string> random_token();

@@ -131,7 +131,7 @@ Program::Program()
   add_setting("--exporter", settings_.exporter, "URL",
               "Address of faultline-exporter: its own port, or the web UI's");
   add_setting("--chaosd", settings_.chaosd, "URL",
-              "Address of faultline-chaosd: its own port, or the web UI's, which adds the token");
+              "Address of faultline-chaosd: its own port, or the web UI's");
   const auto add_login = [&](const std::string& flag, LoginSettings& login) {
     const auto variable = config::Options::environment_name(flag.substr(2));
     add_setting(flag + "-user", login.user, "NAME",

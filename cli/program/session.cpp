@@ -11,6 +11,7 @@
 
 #include "cli/client/interrupt.hpp"
 #include "cli/client/node_choice.hpp"
+#include "cli/program/local_token.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/standard_output.hpp"
 #include "common/base/text.hpp"
@@ -29,7 +30,10 @@ bool terminal_has_colours() {
          terminal != nullptr && std::string_view{terminal} != "dumb";
 }
 
-Result<RenewedSecret> token_in(const std::string& flag, const std::string& path) {
+/// Returns the token of a flag, or else the one that this machine has generated for `service`.
+Result<RenewedSecret> token_in(const std::string& flag, const std::string& given,
+                               const std::string& daemon, net::HttpService& service) {
+  const auto path = given.empty() ? local_token_file(daemon, service) : given;
   if (path.empty()) return RenewedSecret{};
   return RenewedSecret::from_file(flag, input::path_from("", path));
 }
@@ -106,12 +110,13 @@ Result<std::unique_ptr<Session>> Session::create(const Settings& settings) {
   if (settings.output != "text" && settings.output != "json") {
     return Error{ErrorCode::invalid, "--output is \"" + settings.output + "\"; use text or json"};
   }
-  auto token = token_in("token-file", settings.token_file);
-  if (!token) return token.error();
-  auto exporter_token = token_in("exporter-token-file", settings.exporter_token_file);
-  if (!exporter_token) return exporter_token.error();
   lend_login(*exporter, *chaosd);
   lend_login(*chaosd, *exporter);
+  auto token = token_in("token-file", settings.token_file, "chaosd", *chaosd);
+  if (!token) return token.error();
+  auto exporter_token =
+      token_in("exporter-token-file", settings.exporter_token_file, "exporter", *exporter);
+  if (!exporter_token) return exporter_token.error();
   for (auto* service : {&*exporter, &*chaosd}) {
     if (auto added = add_trust(*service, settings); !added) return added.error();
   }

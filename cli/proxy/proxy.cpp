@@ -20,16 +20,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// Returns what the kernel knows of the other end of a loopback connection, or of a listener.
-std::optional<net::TcpSocket> far_end(const Descriptor& socket) {
-  sockaddr here{};
-  sockaddr there{AF_INET, {}};
-  socklen_t size = sizeof here;
-  ::getsockname(socket.get(), &here, &size);
-  if (::getpeername(socket.get(), &there, &size) != 0) std::swap(here, there);
-  return net::find_tcp_socket(there, here);
-}
-
 /// Asks for a password in clear text, which does not leave this machine.
 std::string ask_password(const Caller& caller) {
   caller.write(pg::message('R', pg::number(3)));
@@ -116,8 +106,8 @@ Result<std::unique_ptr<Proxy>> Proxy::create(sql::ConnectionUrl url, std::uint16
   }
   proxy->port_ = ntohs(at.sin_port);
   proxy->has_credentials_ = trial->has_credentials();
-  proxy->gives_password_ =
-      proxy->has_credentials_ || !trial->status() || !far_end(proxy->listener_);
+  proxy->knows_users_ = net::listening_user(ntohs(at.sin_port)).has_value();
+  proxy->gives_password_ = proxy->has_credentials_ || !trial->status() || !proxy->knows_users_;
   proxy->acceptor_ = std::jthread{[self = proxy.get()] { self->accept_callers(); }};
   return proxy;
 }
@@ -179,8 +169,7 @@ void Proxy::accept_callers() {
 /// The secrets can show in `ps`, as the arguments of a client. So another user is turned away even
 /// with them, wherever the kernel tells whose a socket is.
 void Proxy::serve(Caller caller) {
-  const auto far = far_end(caller.socket);
-  const bool is_stranger = far && far->owner != ::geteuid() && far->owner != uid_t{0};
+  const bool is_stranger = knows_users_ && !net::is_from_owner(caller.socket.get());
   auto first = caller.read(pg::kStartupHeaderBytes);
   const auto code = [&] { return first.empty() ? 0 : pg::number_at(first, pg::kLengthBytes); };
   for (int asked = 0; asked < 2 && (code() == pg::kSslRequest || code() == pg::kGssRequest);
@@ -199,7 +188,7 @@ void Proxy::serve(Caller caller) {
   const auto done = is_stranger
                         ? Error{ErrorCode::forbidden, "it serves only the user who started it", "",
                                 SqlState{"28000"}}
-                        : log_in(caller, first + rest, far.has_value());
+                        : log_in(caller, first + rest, knows_users_);
   if (done) return;
   const auto state = done.error().sqlstate.text();
   dialect_.observe_failed_login(state, done.error().message);

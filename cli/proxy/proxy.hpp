@@ -83,6 +83,7 @@ class Proxy {
   sql::ConnectionUrl server_;
   bool has_credentials_ = true;  ///< The URL's role needs a password or a certificate.
   bool gives_password_ = true;   ///< A client may be asked for `password_`.
+  bool knows_users_ = false;     ///< The kernel tells whose a socket is.
   std::string password_;
   std::string real_password_;  ///< From the URL, or from where libpq has found one.
   std::string control_token_;

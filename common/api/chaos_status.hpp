@@ -60,8 +60,9 @@ struct Capabilities {
   bool lever_engaged = false;
   std::vector<HostHealth> hosts = {};
   std::vector<FaultSupport> faults = {};
+  std::string role = {};  ///< The caller's: "viewer", "operator" or "admin".
   FAULTLINE_FIELDS(runtime, runtime_ok, runtime_detail, max_duration, mode, guard, lever_engaged,
-                   hosts, faults);
+                   hosts, faults, role);
 };
 
 /// The request to engage or release the emergency stop.

@@ -154,11 +154,6 @@ Status ExporterClient::release(const std::string& id) {
   return released ? Status{kDone} : released.error();
 }
 
-Result<Received<api::ExporterAccess>> ExporterClient::access() {
-  return received<api::ExporterAccess>(connection_.get(
-      std::string{api::ExporterAccess::kPath}, {{"has_tokens", nlohmann::json::value_t::boolean}}));
-}
-
 Result<Received<api::GateStatus>> ExporterClient::gate() {
   return received<api::GateStatus>(connection_.get(std::string{api::GateStatus::kPath},
                                                    {{"problems", nlohmann::json::value_t::array}}));

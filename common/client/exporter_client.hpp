@@ -53,7 +53,6 @@ class ExporterClient {
                                                   const AskOptions& options);
   [[nodiscard]] Result<Received<Survival>> ask(const api::SurvivalRequest& request,
                                                const AskOptions& options);
-  [[nodiscard]] Result<Received<api::ExporterAccess>> access();
   [[nodiscard]] Result<Received<api::GateStatus>> gate();
   // The calls for reservations fail with `forbidden` after both HTTP 401 and 403.
   [[nodiscard]] Result<Received<api::Reserved>> reserve(const api::ReserveRequest& request,

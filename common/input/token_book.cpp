@@ -105,6 +105,13 @@ std::optional<Role> TokenBook::role_of(std::string_view token) const {
   return found ? std::optional{found->role} : std::nullopt;
 }
 
+std::optional<Role> role_of_caller(Credential caller, const std::optional<TokenBook>& tokens,
+                                   bool allows_owner) {
+  if (!tokens) return caller.is_owner ? Role::fault_operator : Role::viewer;
+  if (caller.token.empty() && caller.is_owner && allows_owner) return Role::fault_operator;
+  return tokens->role_of(caller.token);
+}
+
 std::string_view bearer_token(std::string_view authorization) {
   constexpr std::string_view kScheme = "bearer ";
   if (lower(authorization.substr(0, kScheme.size())) != kScheme) return {};

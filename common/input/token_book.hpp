@@ -45,6 +45,28 @@ class TokenBook {
   Renewed<Tokens> tokens_;
 };
 
+/// Says what a request shows of its caller.
+struct Credential {
+  std::string_view token;
+  bool is_owner = false;  ///< The daemon's own user or root calls on loopback, without a proxy.
+};
+
+/// Returns a caller's role at either daemon, or nothing if a token is missing or wrong. Without
+/// `tokens`, the owner is an operator and everybody else a viewer. With them, the token decides,
+/// but the owner needs none if `allows_owner` is set.
+[[nodiscard]] std::optional<Role> role_of_caller(Credential caller,
+                                                 const std::optional<TokenBook>& tokens,
+                                                 bool allows_owner);
+
+/// The refusal of a change for a caller who is not the owner, at a daemon without tokens.
+inline constexpr const char* kOnlyTheOwner =
+    "without --web.token-file, only the daemon's own user and root can change anything, on "
+    "loopback and without a proxy";
+
+/// The help of the flag --web.allow-owner, which both daemons have.
+inline constexpr const char* kAllowOwnerHelp =
+    "With --web.token-file, the daemon's own user and root need no token on loopback";
+
 /// Returns the token of an Authorization header, or "" if the scheme is not Bearer.
 [[nodiscard]] std::string_view bearer_token(std::string_view authorization);
 

@@ -10,8 +10,10 @@
 #include <linux/sock_diag.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <unistd.h>
 
 #include "common/base/descriptor.hpp"
+#include "common/base/text.hpp"
 
 namespace faultline::net {
 
@@ -26,6 +28,15 @@ in_port_t copy_end(const sockaddr& end, void* address) {
     std::memcpy(address, &reinterpret_cast<const sockaddr_in6&>(end).sin6_addr, sizeof(in6_addr));
   }
   return four.sin_port;
+}
+
+bool is_on_loopback(const sockaddr_storage& end) {
+  constexpr unsigned char kNetwork = 127;
+  std::array<unsigned char, sizeof(in6_addr)> bytes{};
+  copy_end(reinterpret_cast<const sockaddr&>(end), bytes.data());
+  if (end.ss_family != AF_INET6) return end.ss_family == AF_INET && bytes[0] == kNetwork;
+  const auto& six = reinterpret_cast<const sockaddr_in6&>(end).sin6_addr;
+  return IN6_IS_ADDR_LOOPBACK(&six) || (IN6_IS_ADDR_V4MAPPED(&six) && bytes[12] == kNetwork);
 }
 
 }  // namespace
@@ -58,9 +69,35 @@ std::optional<TcpSocket> find_tcp_socket(const sockaddr& local, const sockaddr& 
     if (one->rta_type == INET_DIAG_INFO)
       std::memcpy(&info, RTA_DATA(one), std::min(RTA_PAYLOAD(one), sizeof info));
   }
-  const bool is_open = answer.socket.idiag_inode != 0 && answer.socket.idiag_state != TCP_LISTEN;
+  const bool is_open = answer.socket.idiag_inode != 0;
   return TcpSocket{is_open ? std::optional{answer.socket.idiag_uid} : std::nullopt,
-                   std::chrono::milliseconds{info.tcpi_last_data_recv}};
+                   std::chrono::milliseconds{info.tcpi_last_data_recv},
+                   answer.socket.idiag_state == TCP_LISTEN};
+}
+
+std::optional<uid_t> listening_user(std::uint16_t port) {
+  const sockaddr_in at{AF_INET, htons(port), {htonl(INADDR_LOOPBACK)}, {}};
+  const auto found = find_tcp_socket(reinterpret_cast<const sockaddr&>(at), {AF_INET, {}});
+  return found ? found->owner : std::nullopt;
+}
+
+bool is_from_owner(int socket) {
+  sockaddr_storage here{};
+  sockaddr_storage there{};
+  auto& our_end = reinterpret_cast<sockaddr&>(here);
+  auto& far_end = reinterpret_cast<sockaddr&>(there);
+  socklen_t size = sizeof here;
+  if (::getsockname(socket, &our_end, &size) != 0 || ::getpeername(socket, &far_end, &size) != 0 ||
+      !is_on_loopback(there))
+    return false;
+  const auto far = find_tcp_socket(far_end, our_end);
+  return far && !far->is_listener && (far->owner == ::geteuid() || far->owner == uid_t{0});
+}
+
+bool is_header_of_proxy(std::string_view name) {
+  const auto plain = lower(name);
+  return plain.starts_with("x-forwarded-") || plain == "forwarded" || plain == "via" ||
+         plain == "x-real-ip";
 }
 
 bool silence(int socket) {

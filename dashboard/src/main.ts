@@ -2,7 +2,7 @@ import font from '@fontsource-variable/inter/files/inter-latin-wght-normal.woff2
 import { mount } from 'svelte';
 import 'uplot/dist/uPlot.min.css';
 import './app.css';
-import { besidePage } from './api/beside_page';
+import { besidePage, takeToken } from './api/beside_page';
 import { ChaosApi } from './api/chaos_api';
 import { ExporterApi } from './api/exporter_api';
 import App from './App.svelte';
@@ -25,6 +25,9 @@ async function live(): Promise<void> {
   // The style sheet does not name the font, because a report carries it and may load no file.
   document.fonts.add(new FontFace('Inter', `url("${font}")`, { weight: '100 900', display: 'swap' }));
   const desk = new Desk(new ChaosApi(), new ExporterApi());
+  takeToken();
+  // A link that differs only in its fragment does not load the page again.
+  addEventListener('hashchange', () => takeToken() && void desk.faults.loadCapabilities());
   const dial = () => new WebSocket(besidePage('/ws').replace(/^http/, 'ws'), kProtocol);
   const feed = new ClusterFeed({ dial, listener: batched(desk.listener) });
   feed.start();

@@ -35,7 +35,7 @@ void add_web_flags(config::Options& options, Config& to) {
                    "Origin of a web UI that may use the stream, such as https://faultline.example",
                    is_origin());
   options.add_list("web.allow-host", to.web.allowed_hosts,
-                   "Host name, with or without port, that clients may use for /ws and /api; "
+                   "Host name, with or without port, that clients may use; "
                    "localhost, IP addresses and the hosts of --web.allow-origin are always allowed",
                    is_host("exporter:8095"));
   options.add("web.page-url", to.web.page_url,
@@ -49,9 +49,10 @@ void add_web_flags(config::Options& options, Config& to) {
               "in exporter-toolkit's format",
               is_readable_file());
   options.add("web.token-file", to.token_file,
-              "File with lines \"operator TOKEN\"; a token is then needed to reserve or release "
-              "nodes and to use the counter",
+              "File with lines \"operator TOKEN\", for changes such as reserving a node; without "
+              "it, only the exporter's own user and root can make them, on loopback",
               is_readable_file());
+  options.add_switch("web.allow-owner", to.web.allows_owner, kAllowOwnerHelp);
   options.add_switch("web.enable-lifecycle", to.web.enable_lifecycle,
                      "Enable POST /-/reload; SIGHUP always reloads");
   options.add_switch("web.enable-counter", to.collect.has_counter,

@@ -14,6 +14,7 @@
 
 #include "common/api/exporter.hpp"
 #include "common/net/allowed_host.hpp"
+#include "common/net/tcp_socket.hpp"
 #include "exporter/http/http_connection.hpp"
 #include "exporter/http/reservation_access.hpp"
 
@@ -48,8 +49,7 @@ Reply too_many_waiting() {
 
 class HttpSession final : public HttpConnection {
  public:
-  HttpSession(asio::ip::tcp::socket socket, asio::ip::address peer, ConnectionSlot slot,
-              HttpContext& context)
+  HttpSession(asio::ip::tcp::socket socket, Peer peer, ConnectionSlot slot, HttpContext& context)
       : HttpConnection(std::move(socket), std::move(slot),
                        {context.options.idle_max, kWriteMax, kDrainTime, kDrainMax, true}),
         peer_(std::move(peer)),
@@ -79,8 +79,16 @@ class HttpSession final : public HttpConnection {
     const auto& request = parser_->get();
     const auto& tokens = context_.options.tokens;
     const auto token = presented_token(authorization, request[http::field::cookie]);
-    return {peer_.to_string(), std::string{request["X-Forwarded-For"]}, gate.user_in(authorization),
-            !token.empty(), tokens ? tokens->find(token) : std::nullopt};
+    const bool is_forwarded = std::any_of(request.begin(), request.end(), [](const auto& field) {
+      return net::is_header_of_proxy(field.name_string());
+    });
+    return {peer_.address.to_string(),
+            std::string{request["X-Forwarded-For"]},
+            gate.user_in(authorization),
+            !token.empty(),
+            tokens ? tokens->find(token) : std::nullopt,
+            role_of_caller({token, peer_.is_owner && !is_forwarded}, tokens,
+                           context_.options.allows_owner)};
   }
 
   void turn_away() {
@@ -109,23 +117,21 @@ class HttpSession final : public HttpConnection {
       return upgrade();
     }
     if (path == kJudgementPath && request.method() == http::verb::post) return receive(page);
+    if (!only_reads() && !resume_ && Routes::can_change(path)) {
+      if (const auto refusal = refusal_of_change(page)) return refuse(*refusal);
+    }
     if (Routes::is_history(path)) return serve_aside(page);
     if (path == api::kOverviewPath) return serve_in_turn(context_.overviews, page);
-    if (caller_) return change_reservations(page, *caller_);
-    if (path == kCounterPath && !only_reads() && !resume_) {
-      if (const auto refusal = refusal_of_counter(page)) return refuse(*refusal);
-    }
+    if (caller_) return change_reservations(page);
     Reply reply = resume_ ? resume_() : context_.routes.answer(page);
     if (reply.resume) resume_ = reply.resume;
     reply.is_pending ? serve_soon() : answer(std::move(reply));
   }
 
-  [[nodiscard]] std::optional<Reply> refusal_of_counter(const Request& page) const {
+  [[nodiscard]] std::optional<Reply> refusal_of_change(const Request& page) const {
     if (!is_origin_allowed(page)) return foreign_origin();
-    if (!context_.options.tokens) return std::nullopt;
     const auto gate = context_.web.current()->gate;
-    return refusal_of(identify(*gate, parser_->get()[http::field::authorization]),
-                      "use the counter");
+    return refusal_of(identify(*gate, parser_->get()[http::field::authorization]));
   }
 
   [[nodiscard]] bool has_body() const {
@@ -144,11 +150,7 @@ class HttpSession final : public HttpConnection {
     send(std::move(reply), parser_->get().keep_alive() && !has_body() && only_reads());
   }
 
-  void change_reservations(Request page, const Caller& caller) {
-    if (!is_origin_allowed(page)) return refuse(foreign_origin());
-    if (context_.options.tokens) {
-      if (const auto refusal = refusal_of(caller)) return refuse(*refusal);
-    }
+  void change_reservations(Request page) {
     page.accept_encoding = {};  // The log's line is made from the reply.
     if (has_body() && page.query.empty() && page.method == "POST") {
       return refuse(problem(
@@ -264,14 +266,14 @@ class HttpSession final : public HttpConnection {
   Waiting waiting_;                ///< Of this request.
   std::optional<Caller> caller_;   ///< Only while a request would change the reservations.
   std::function<Reply()> resume_;  ///< As in Reply, for this request.
-  asio::ip::address peer_;
+  Peer peer_;
   HttpContext& context_;
   std::shared_ptr<const int> upload_;  ///< Until the connection ends, which it does after a POST.
 };
 
 }  // namespace
 
-void serve_http(asio::ip::tcp::socket socket, const asio::ip::address& peer, ConnectionSlot slot,
+void serve_http(asio::ip::tcp::socket socket, const Peer& peer, ConnectionSlot slot,
                 HttpContext& context) {
   std::make_shared<HttpSession>(std::move(socket), peer, std::move(slot), context)
       ->read(context.options.header_max);

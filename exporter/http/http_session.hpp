@@ -64,9 +64,14 @@ struct HttpContext {
   std::shared_ptr<const int> uploads = std::make_shared<const int>();
 };
 
-/// Serves one connection until it ends or becomes a WebSocket. Behind TLS, the socket does not know
-/// its `peer`.
-void serve_http(boost::asio::ip::tcp::socket socket, const boost::asio::ip::address& peer,
-                ConnectionSlot slot, HttpContext& context);
+/// Describes the other end of a connection, which the socket does not know behind TLS.
+struct Peer {
+  boost::asio::ip::address address;
+  bool is_owner = false;  ///< See net::is_from_owner.
+};
+
+/// Serves one connection until it ends or becomes a WebSocket.
+void serve_http(boost::asio::ip::tcp::socket socket, const Peer& peer, ConnectionSlot slot,
+                HttpContext& context);
 
 }  // namespace faultline::stream

@@ -80,14 +80,16 @@ std::string presented_token(std::string_view authorization, std::string_view coo
   return std::string{bearer_token(authorization)};
 }
 
-std::optional<Reply> refusal_of(const Caller& caller, const std::string& purpose) {
-  if (caller.token && caller.token->role >= Role::fault_operator) return std::nullopt;
+std::optional<Reply> refusal_of(const Caller& caller) {
+  if (caller.role >= Role::fault_operator) return std::nullopt;
   if (caller.token) {
     return problem(403, "forbidden", "this token can only read; use one with the role operator");
   }
-  return problem(401, "unauthorized",
-                 caller.shows_token ? "the token is not valid" : "a token is needed to " + purpose,
-                 {{"WWW-Authenticate", "Bearer realm=\"faultline-exporter\""}});
+  if (caller.role) return problem(403, "forbidden", kOnlyTheOwner);
+  return problem(
+      401, "unauthorized",
+      caller.shows_token ? "the token is not valid" : "a token is needed to change anything",
+      {{"WWW-Authenticate", "Bearer realm=\"faultline-exporter\""}});
 }
 
 std::string reservation_log_line(const Caller& caller, std::string_view method,

@@ -9,22 +9,21 @@
 
 namespace faultline::stream {
 
-/// Identifies who asks to reserve or release nodes. It holds no secret.
+/// Identifies who asks for a change. It holds no secret.
 struct Caller {
   std::string address;
   std::string forwarded_for;  ///< As the request says; anybody can send that header.
   std::string login;
   bool shows_token = false;
   std::optional<TokenBook::Entry> token = {};  ///< Empty unless the token is valid.
+  std::optional<Role> role = {};               ///< Empty if a token is missing or wrong.
 };
 
 /// Returns the token of the Cookie or Authorization header; empty if neither has one. Pure.
 [[nodiscard]] std::string presented_token(std::string_view authorization, std::string_view cookies);
 
-/// Returns the 401 or 403 reply if the caller's token may change nothing. `purpose` follows "a
-/// token is needed to". Pure.
-[[nodiscard]] std::optional<Reply> refusal_of(
-    const Caller& caller, const std::string& purpose = "reserve or release nodes");
+/// Returns the 401 or 403 reply if the caller may change nothing. Pure.
+[[nodiscard]] std::optional<Reply> refusal_of(const Caller& caller);
 
 /// Returns the log line for a request to `target` and its uncompressed reply. The line is empty for
 /// a renewal that only extends a reservation. Pure.

@@ -110,7 +110,7 @@ Routes::Routes(const StreamOptions& options, Clusters clusters, RenderMetrics re
 }
 
 bool Routes::is_host_allowed(std::string_view path, std::string_view host) const {
-  if (path != kStreamPath && !path.starts_with("/api/")) return true;
+  if (listens_beyond_loopback_ && path != kStreamPath && !path.starts_with("/api/")) return true;
   // An attacker cannot rebind an IP address; programs that speak HTTP/1.0 may send no Host.
   const std::string name{host_in(host)};
   return host.empty() || net::is_numeric(name) || net::host_is_allowed(host, hosts_) ||
@@ -134,6 +134,10 @@ bool Routes::is_history(std::string_view path) {
 
 bool Routes::is_reservation(std::string_view path) {
   return is_at_or_below(path, api::ReserveRequest::kPath);
+}
+
+bool Routes::can_change(std::string_view path) {
+  return is_reservation(path) || path == kCounterPath || path == kReloadPath;
 }
 
 Reply Routes::page(const Request& request) {

@@ -40,8 +40,10 @@ class Routes {
   /// Whether a page is about reservations, whose changes wait for the disk. Any thread may answer
   /// it.
   [[nodiscard]] static bool is_reservation(std::string_view path);
-  /// Whether a request under this name may read the stream and the API: a page of another site
-  /// could otherwise read them by DNS rebinding. Prometheus uses any name for the other pages.
+  /// Whether a method other than GET and HEAD changes something at this path.
+  [[nodiscard]] static bool can_change(std::string_view path);
+  /// Whether a request under this name is answered: a page of another site could otherwise read by
+  /// DNS rebinding. Beyond loopback, Prometheus may use any name outside the stream and the API.
   [[nodiscard]] bool is_host_allowed(std::string_view path, std::string_view host) const;
   /// Whether there is a main cluster, which the stream is about.
   [[nodiscard]] bool has_main() const { return clusters_.has_main; }

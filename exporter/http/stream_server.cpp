@@ -8,6 +8,7 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
 
+#include "common/net/tcp_socket.hpp"
 #include "exporter/http/http_session.hpp"
 #include "exporter/http/listener.hpp"
 #include "exporter/http/web.hpp"
@@ -90,7 +91,8 @@ class StreamServer::Impl {
     return kDone;
   }
 
-  void serve(tcp::socket socket, const asio::ip::address& peer, const ConnectionSlot& slot) {
+  void serve(tcp::socket socket, const asio::ip::address& address, const ConnectionSlot& slot) {
+    const Peer peer{address, net::is_from_owner(socket.native_handle())};
     const auto tls = web_.current()->tls;
     if (!tls) return serve_http(std::move(socket), peer, slot, context_);
     serve_tls(std::move(socket), slot, tls, {options_.header_max, 3 * options_.write_max},

@@ -29,7 +29,8 @@ struct StreamOptions : HubOptions {
   std::vector<std::string> allowed_hosts = {};
   /// TLS and logins, as exporter-toolkit has them; empty: neither.
   std::string web_config_file = {};
-  std::optional<TokenBook> tokens = {};  ///< Empty: whoever can read can reserve and release.
+  std::optional<TokenBook> tokens = {};  ///< Empty: only the owner can change anything.
+  bool allows_owner = false;             ///< The owner needs no token.
   bool enable_lifecycle = false;         ///< POST /-/reload is answered.
   std::string page_url = {};             ///< Where / links to; empty: the first of the origins.
 

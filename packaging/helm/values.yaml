@@ -31,7 +31,8 @@ exporter:
   # More flags, such as --collector.probe for test writes that show what clients experience.
   args: []
   # Requires a token to reserve and release nodes: `operator` in the Secret RELEASE-exporter-tokens.
-  tokens: false
+  # Without tokens, no other pod can do so.
+  tokens: true
   # The same with a Secret of your own, which has lines "operator TOKEN" under the key `tokens`.
   tokensSecret: ""
   # Secret with a web config under the key `web.yml`, for a login or TLS. See docs/reference/helm.md.

@@ -160,4 +160,4 @@ def start_site(caddy, page, chaosd_stub, exporter_stub, tmp_path_factory):
 
 @pytest.fixture(scope="session")
 def site(start_site):
-    return start_site()
+    return start_site(FAULTLINE_OPEN="true")

@@ -264,7 +264,7 @@ def test_a_user_without_a_hash_locks(start_site):
 
 
 def test_without_a_token_none_is_made_up(start_site, chaosd_stub):
-    site = start_site(FAULTLINE_CHAOS_TOKEN="")
+    site = start_site(FAULTLINE_CHAOS_TOKEN="", FAULTLINE_OPEN="true")
     wire.call(site.url + "/api/chaos/v1/targets")
     assert "Authorization" not in chaosd_stub.last()[2]
 
@@ -301,18 +301,21 @@ def test_over_https_with_a_password_the_token_is_lent(start_site, chaosd_stub):
     assert chaosd_stub.last()[2].get_all("Authorization") == ["Bearer the-operators"]
 
 
-def test_over_https_reserving_and_releasing_need_a_password(start_site, chaosd_stub):
+@pytest.mark.parametrize("login, lent", [
+    ({}, False),
+    ({"FAULTLINE_OPEN": "http://ops.example"}, False),
+    ({"FAULTLINE_OPEN": "true"}, True),
+    ({"FAULTLINE_USER": "ops", "FAULTLINE_PASSWORD_HASH": PASSWORD_HASH}, True),
+])
+def test_without_a_login_only_the_viewers_token_is_lent(start_site, chaosd_stub, login, lent):
     # This stub takes every method.
-    public = {"FAULTLINE_SITE_ADDRESS": "https://localhost:{port}", "FAULTLINE_EXPORTER": chaosd_stub.address}
-    bare = start_site(**public)
-    assert over_tls(bare.port, "/api/v1/reservations")[0] == 200
-    guarded = start_site(**public, FAULTLINE_USER="ops", FAULTLINE_PASSWORD_HASH=PASSWORD_HASH)
-    for method, path in (("POST", "/api/v1/reservations?nodes=1"), ("POST", "/api/v1/counter"), ("DELETE", "/api/v1/reservations/r-1")):
-        status, _, body = over_tls(bare.port, path, method=method)
-        assert status == 403 and "read-only" in json.loads(body)["detail"]
-        assert over_tls(guarded.port, path, method=method)[0] == 401
-        assert over_tls(guarded.port, path, basic("ops", "s3cret"), method)[0] in (200, 202)
-        assert chaosd_stub.last()[:2] == (method, path)
+    site = start_site(FAULTLINE_VIEWER_TOKEN="the-viewers", FAULTLINE_EXPORTER_TOKEN="the-exporters",
+                      FAULTLINE_EXPORTER=chaosd_stub.address, **login)
+    wire.call(site.url + "/api/chaos/v1/heal", "POST", headers=basic("ops", "s3cret"))
+    assert chaosd_stub.last()[2].get_all("Authorization") == ["Bearer the-operators" if lent else "Bearer the-viewers"]
+    wire.call(site.url + "/api/v1/reservations?nodes=1", "POST", headers=basic("ops", "s3cret"))
+    assert chaosd_stub.last()[2]["Cookie"] == ("faultline_token=the-exporters" if lent else None)
+    assert chaosd_stub.last()[2]["X-Forwarded-For"], "a daemon without tokens must not take Caddy for its owner"
 
 
 def test_an_alert_finds_its_runbook_and_a_browser_shows_it(site):

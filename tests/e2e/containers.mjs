@@ -1,5 +1,6 @@
 // Stop and Start on the cards of containers:
 //   node containers.mjs URL    of the compose file with three nodes (tests/integration/docker/test_compose.py)
+//   node containers.mjs LINK    of `faultline up`, which only watches without its token
 //   node containers.mjs URL lesson    first takes the whole lesson, on the profile six
 import { strict as assert } from 'node:assert';
 import { execFile } from 'node:child_process';
@@ -17,7 +18,8 @@ const pictures = fileURLToPath(new URL('../../build/e2e/containers', import.meta
 await mkdir(pictures, { recursive: true });
 const docker = async (...words) => (await promisify(execFile)('docker', words)).stdout.trim();
 
-const url = process.argv[2];
+const link = new URL(process.argv[2]);
+const url = link.origin;
 const state = async () => (await fetch(`${url}/api/v1/state`)).json();
 const page = await Page.open(url, pictures);
 
@@ -45,19 +47,34 @@ async function takeLesson(clients) {
   await untilRebalanced();
 }
 
+/** The page says how to get the link, and then takes its token out of the address. */
+async function openLink() {
+  const notice = page.tab.getByTestId('needs-token');
+  await page.untilText(notice, /faultline up/, kSettleMs);
+  assert.equal(await page.button('Heal everything').count(), 0);
+  await page.picture('watching');
+  await page.tab.goto(link.href);
+  await notice.waitFor({ state: 'detached' });
+  assert.doesNotMatch(page.tab.url(), /token/);
+  await page.tab.reload();
+  await page.untilHeadline(/^All is well/, kSettleMs);
+  await page.picture('with-the-link');
+}
+
 try {
   await page.untilHeadline(/^All is well/, kSettleMs);
+  if (link.hash) await openLink();
   const { targets, nodes } = await state();
   const nameOf = (id) => targets.find((target) => target.node_id === id).name;
   // No SQL port is published, so the clients run in the nodes' containers.
   const program = await docker('inspect', '--format={{.Path}}', nameOf(1));
-  const sql = [program, 'sql', '--insecure', '--host=127.0.0.1:26257'];
-  const clients = new Clients((id) => ['docker', 'exec', nameOf(id), ...sql]);
+  const addressOf = (id) => nodes.find((node) => node.node_id === id).sql_address;
+  const sql = (id) => ['exec', nameOf(id), program, 'sql', '--insecure', `--host=${addressOf(id)}`];
+  const clients = new Clients((id) => ['docker', ...sql(id)]);
   const tables = ['accounts', 'cards'].map(
     (name) => `TABLE bank.${name} (id INT8 PRIMARY KEY, note STRING)`,
   );
-  for (const what of ['DATABASE bank', ...tables])
-    await docker('exec', nameOf(1), ...sql, '-e', `CREATE ${what}`);
+  for (const what of ['DATABASE bank', ...tables]) await docker(...sql(1), '-e', `CREATE ${what}`);
   if (process.argv[3] === 'lesson') await takeLesson(clients);
   // Before v25.2, the last replica serves reads for as long as the liveness range has a quorum.
   const [major, minor] = /v(\d+)\.(\d+)/.exec(nodes[0].version).slice(1).map(Number);

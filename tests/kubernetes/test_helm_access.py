@@ -97,7 +97,7 @@ def install(scene, tmp_path):
         yield start
 
 
-def test_by_default_only_a_port_forward_can_inject_a_fault(install, scene):
+def test_by_default_only_a_port_forward_with_the_token_can_inject_a_fault(install, scene):
     chart = rendered(CHAOSD)
     port = install(chart)
     with pytest.raises(ConnectionRefusedError):
@@ -113,7 +113,10 @@ def test_by_default_only_a_port_forward_can_inject_a_fault(install, scene):
     assert scene.left() == {}
 
     assert ("Service", "faultline-page") in chart, "the port-forward names it"
-    assert status(FORWARDED, port, FAULTS, KILL) == 202
+    assert status(FORWARDED, port, FAULTS) == 200
+    assert status(FORWARDED, port, FAULTS, KILL) == 403
+    operators = "Bearer " + secret(chart, "faultline-tokens", "operator")
+    assert status(FORWARDED, port, FAULTS, KILL, Authorization=operators) == 202
     until(scene.left, 60, "the fault is injected")
 
 
@@ -172,7 +175,10 @@ def test_the_page_is_restarted_when_a_secret_changes(tmp_path, changed):
 def test_the_exporter_answers_other_namespaces_and_passes_on_no_fault(tmp_path):
     port, no_node = free_ports(2)
     flags = [f"--web.listen-address={HOST}:{port}", f"--cockroach.sql={HOST}:{no_node}"]
-    flags += flags_of(rendered(CHAOSD), "exporter", "--web.allow")
+    chart = rendered(CHAOSD)
+    (tmp_path / "tokens").write_text(secret(chart, "faultline-exporter-tokens", "tokens"))
+    for flag in flags_of(chart, "exporter", ("--web.allow", "--web.token-file")):
+        flags.append(flag.replace("/run/exporter/tokens", str(tmp_path)))
     exporter = Daemon("exporter", tmp_path, [BIN / "faultline-exporter", *flags], port)
     try:
         exporter.start(seconds=60)
@@ -181,6 +187,7 @@ def test_the_exporter_answers_other_namespaces_and_passes_on_no_fault(tmp_path):
             assert status(HOST, port, "/api/v1/timeline", Host=host) == 200
         assert status(HOST, port, "/api/v1/timeline", Host="other.tools.svc") == 403
         assert status(HOST, port, FAULTS, "") in (404, 405)
+        assert status(HOST, port, "/api/v1/reservations?nodes=1", "") == 401
     finally:
         exporter.stop()
 

@@ -17,7 +17,7 @@ def database(space):
 def test_warning_denies_nothing_and_reserves_nothing(space):
     gate.install(space, "warn")
     budget = f"/apis/policy/v1/namespaces/{space.name}/poddisruptionbudgets/cockroachdb-budget"
-    space.until_it_passes("can-i", "stop", PODS[0], "--reserve=1h")
+    space.until_it_passes("can-i", "stop", PODS[0], "--reserve=1h", gate.token(space))
     before = gate.reservations(space).keys()
     warnings = gate.warnings_of_eviction(space, PODS[1], dry_run=True)
     assert f"Warning: Faultline would delay pod {PODS[1]} because" in warnings

@@ -11,7 +11,7 @@ COMMAND = "kubectl delete pod {pod} --namespace {namespace}"
 def test_each_pod_is_replaced_and_no_second_is_without_writes(space):
     assert COMMAND in (ROOT / "docs/MAINTENANCE.md").read_text()
     space.start_database(down_s=17)
-    gate.install(space, "enforce")  # It requires a token, and must not be in the way.
+    gate.install(space, "enforce")  # It must not be in the way.
     before = space.pods()
 
     with space.write_load() as load:

@@ -62,14 +62,13 @@ def test_a_published_page_needs_a_login_without_chaosd(space):
     [port] = api("GET", f"{space.path}/services/faultline-page")[1]["spec"]["ports"]
     [pod] = space.pods("faultline-page").values()
     page = f"http://{pod['status']['hostIP']}:{port['nodePort']}"
-    space.until_it_passes(*RESERVE, f"--exporter={page}", *login(space))
+    space.until_it_passes(*RESERVE, f"--exporter={page}", *login(space), token(space))
     assert wire.call(page).status == wire.call(f"{page}/api/v1/state").status == 401
     assert_strangers_change_nothing(space, page)
-    space.until_released(f"--exporter={page}", *login(space))
+    space.until_released(f"--exporter={page}", *login(space), token(space))
 
 
 def test_with_tokens_everybody_reads_but_only_an_operator_reserves(space):
-    space.install("--reuse-values", "exporter.tokens=true")
     space.until_it_passes(*RESERVE, token(space))
     assert_strangers_change_nothing(space, space.exporter)
     space.until_released(token(space))

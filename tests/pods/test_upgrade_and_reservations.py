@@ -7,6 +7,7 @@ import pytest
 
 import wire
 from cluster import until, until_it_can_tell
+from gate import token
 from namespace import PODS, ROOT, api
 
 OLD_CHART = ROOT / "tests/promises/fixtures/3620b1e/chart"
@@ -24,7 +25,7 @@ def assert_n3_is_reserved_until_released(space):
     space.until_it_passes("can-i", "stop", "n3")
     second = until_it_can_tell(lambda: space.faultline("can-i", "stop", "n2", code=None))
     assert second.returncode == 1 and "n3 is reserved" in second.stdout, second
-    space.until_released()
+    space.until_released(token(space))
     space.until_it_passes("can-i", "stop", "n2")
 
 
@@ -60,7 +61,9 @@ def assert_old_values_apply(space):
 def test_an_upgrade_keeps_the_values_secrets_volumes_and_reservations(space):
     space.install(OLD_VALUES, chart=OLD_CHART)
     assert_old_values_apply(space)
-    space.until_it_passes("can-i", "stop", "n3", "--reserve=1h")
+    # That chart has no tokens for the exporter. A port-forward arrives as root on loopback.
+    with space.port_forward("faultline-exporter", 8095) as exporter:
+        space.until_it_passes("can-i", "stop", "n3", "--reserve=1h", f"--exporter={exporter}")
     before = what_must_stay(space)
 
     space.install(OLD_VALUES)
@@ -74,7 +77,7 @@ def test_a_new_pod_without_a_volume_gives_no_second_yes(space):
     space.install("page.enabled=false")
     [(name, pod)] = space.pods("faultline-exporter").items()
     assert not any("persistentVolumeClaim" in volume for volume in pod["spec"].get("volumes", []))
-    space.until_it_passes("can-i", "stop", "n3", "--reserve=1h")
+    space.until_it_passes("can-i", "stop", "n3", "--reserve=1h", token(space))
 
     space.kubectl("delete", "pod", name)
 

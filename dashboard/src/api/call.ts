@@ -29,8 +29,8 @@ export async function call<T>(
   read: (answer: Response) => Promise<T | null>,
 ): Promise<Outcome<T>> {
   // Caddy adds the operator's token only where a page of another site cannot send this header.
-  // Calls to the exporter have none, or the browser would not use what index.html preloads.
-  const headers: Record<string, string> = program === 'chaosd' ? { 'X-Faultline': 'page' } : {};
+  // Reads from the exporter have none, or the browser would not use what index.html preloads.
+  const headers: Record<string, string> = program === 'chaosd' || method !== 'GET' ? { 'X-Faultline': 'page' } : {};
   const init: RequestInit = { method, headers, signal: AbortSignal.timeout(deadlineMs) };
   if (body instanceof Blob) init.body = body;
   else if (body !== undefined) {

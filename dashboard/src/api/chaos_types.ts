@@ -132,6 +132,10 @@ export interface Capabilities {
    * New faults are refused.
    */
   lever_engaged: boolean;
+  /**
+   * The caller's role.
+   */
+  role?: 'viewer' | 'operator' | 'admin';
   runtime: 'docker' | 'process' | 'kubernetes';
   runtime_ok: boolean;
   /**

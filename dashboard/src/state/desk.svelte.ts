@@ -109,8 +109,10 @@ export class Desk {
   readonly title: string = $derived(pageTitle(this.tone, this.headline));
   /** There is no chaosd, so the page monitors a cluster and teaches nothing. */
   readonly monitors: boolean = $derived(this.scene !== null && isWatchOnly(this.scene.snapshot));
-  /** The page offers nothing that changes the cluster: it monitors, or its address says so. */
-  readonly watchOnly: boolean = $derived(isWatchLink(location.search) || this.monitors);
+  /** The page offers nothing that changes the cluster: it monitors, may not, or its address says so. */
+  readonly watchOnly: boolean = $derived.by(
+    () => isWatchLink(location.search) || this.monitors || this.faults.needsToken,
+  );
   /** Why nothing can be broken now; null if it can. */
   readonly whyNoFaults: string | null = $derived.by(() => {
     if (this.watchOnly && !this.monitors) return 'This is a watch-only link.';

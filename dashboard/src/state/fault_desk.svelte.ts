@@ -53,6 +53,8 @@ export class FaultDesk {
   readonly api: ChaosApi;
   readonly #say: (sentence: string) => void;
   capabilities = $state.raw<Capabilities | null>(null);
+  /** chaosd lets this browser change nothing. */
+  needsToken = $state.raw(false);
   draft = $state.raw<Draft>(kFirstDraft);
   planned = $state.raw<Planned>({ state: 'none' });
   question = $state.raw<Question | null>(null);
@@ -67,6 +69,7 @@ export class FaultDesk {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #request = 0;
   #chaosAnswers = false;
+  #boot = '';
   #wasWell = false;
   /** The error that healing ended with; it is void once there is nothing to heal. */
   #healError: string | null = null;
@@ -88,7 +91,9 @@ export class FaultDesk {
     if (running !== this.#running) void this.#follow(running);
     if (this.healing && !running && !snapshot.faults.some(isOpen)) this.healing = false;
     const answers = snapshot.sources.some((source) => source.name === 'containers' && source.ok);
-    if (answers && !this.#chaosAnswers) void this.#loadCapabilities();
+    // A new `faultline up` has new tokens.
+    if (answers && (!this.#chaosAnswers || snapshot.boot !== this.#boot)) void this.loadCapabilities();
+    this.#boot = snapshot.boot;
     this.#chaosAnswers = answers;
     const isWell = answers && snapshot.judgement?.headline.code === 'all_well';
     if (isWell && (!this.#wasWell || this.error === this.#healError)) this.error = null;
@@ -269,8 +274,9 @@ export class FaultDesk {
     this.definition = definition && { ...definition, steps: steps ?? definition.steps };
   }
 
-  async #loadCapabilities(): Promise<void> {
+  async loadCapabilities(): Promise<void> {
     const outcome = await this.api.capabilities();
+    this.needsToken = outcome.ok ? outcome.value.role === 'viewer' : outcome.status === 401;
     if (outcome.ok) this.capabilities = outcome.value;
     else setTimeout(() => (this.#chaosAnswers = false), kPlanAgainMs); // The next snapshot asks again.
   }

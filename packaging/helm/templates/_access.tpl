@@ -42,11 +42,10 @@ https://{{ include "faultline.exporter-tls-name" . }}:8095
 {{- end }}
 
 {{/*
-Who can open the page. With chaosd its Caddy adds the operator's token to requests, so it then never
-listens on the pod's address without a login.
+Who can open the page. With chaosd it never listens on the pod's address without a login.
   own-login  page.extraEnv sets Caddy's user.
   login      The chart sets it: on request, or because other values publish the page.
-  loopback   Only `kubectl port-forward` reaches it, which Kubernetes authorises.
+  loopback   Only `kubectl port-forward` reaches it, and faults need the link with the token.
   open       Without chaosd, it offers other pods no more than the exporter's Service does.
              An empty user in page.extraEnv keeps it open behind a proxy that has the login.
 */}}

@@ -6,7 +6,9 @@
 {{- if eq $access "login" }}
 {{- $_ := set $secrets "FAULTLINE_PASSWORD_HASH" (dict "name" (include "faultline.page-login-secret" .) "key" "hash") }}
 {{- end }}
-{{- if .Values.chaosd.enabled }}
+{{- if and .Values.chaosd.enabled (eq $access "loopback") }}
+{{- $_ := set $secrets "FAULTLINE_VIEWER_TOKEN" (dict "name" (include "faultline.chaosd-tokens-secret" .) "key" "viewer") }}
+{{- else if .Values.chaosd.enabled }}
 {{- $_ := set $secrets "FAULTLINE_CHAOS_TOKEN" (dict "name" (include "faultline.chaosd-tokens-secret" .) "key" "operator") }}
 {{- end }}
 {{- range .Values.page.extraEnv }}{{ $_ := unset $secrets .name }}{{ end }}

@@ -5,7 +5,6 @@ import shutil
 
 import pytest
 
-import network
 import wire
 from cluster import HOST, OPERATOR, ROOT, VIEWER, Cluster, exporter, free_ports, until
 from faultline_cli import faultline
@@ -138,17 +137,3 @@ def test_tokens_pass_through_caddy_which_adds_none(cleanup, tmp_path, nodes, tok
     run_until_listening(cleanup, "caddy", argv, tmp_path / "caddy.log", port, env)
     lines = reserve_and_release(daemon, tmp_path, f"--exporter=http://{IN_URL}@{HOST}:{port}")
     assert all(f"forwarded_for='{HOST}' login='not checked: alice'" in line for line in lines)
-
-
-@pytest.mark.skipif(bool(network.why_not()), reason=str(network.why_not()))
-def test_doctor_warns_of_an_open_port_without_tokens(cleanup, tmp_path, tokens):
-    cleanup.enter_context(contextlib.closing(network.Network(1)))
-
-    def warns(host, *flags):
-        daemon = exporter(tmp_path, [], extra=[f"--cockroach.sql={HOST}:1", *flags])
-        daemon.argv[1] = f"--web.listen-address={host}:{daemon.port}"
-        urls = [f"--exporter={start(cleanup, daemon).url}", f"--chaosd={daemon.url}"]
-        until(lambda: shows_status(*urls), 30, "the exporter answers")
-        return "listens beyond loopback" in faultline("doctor", *urls, code=None)
-
-    assert (warns(""), warns("", tokens), warns(HOST)) == (True, False, False)

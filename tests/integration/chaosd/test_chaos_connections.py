@@ -108,7 +108,7 @@ class Site:
         self.process = Process("caddy", [shutil.which("caddy"), "run", "--config", config, "--adapter", "caddyfile"],
                                directory / "caddy.log", env={
             "FAULTLINE_SITE_ADDRESS": f"http://127.0.0.1:{self.port}", "FAULTLINE_CHAOSD": chaosd_address,
-            "FAULTLINE_CHAOS_TOKEN": OPERATOR, "XDG_DATA_HOME": str(directory), "XDG_CONFIG_HOME": str(directory)})
+            "FAULTLINE_CHAOS_TOKEN": OPERATOR, "FAULTLINE_OPEN": "true", "XDG_DATA_HOME": str(directory), "XDG_CONFIG_HOME": str(directory)})
         until(lambda: not port_is_free(self.port), 20, "Caddy listens")
 
     def attack(self, path_size, header, body):

@@ -44,6 +44,16 @@ def remove_project(project):
     is_gone("network", [], [])
 
 
+def run_in_browser(script, url, *arguments, seconds=600):
+    """Runs a script of tests/e2e on the web UI."""
+    if not shutil.which("chromium") and not shutil.which("chromium-browser"):
+        pytest.skip("chromium is not installed")
+    subprocess.run([ROOT / "tools/build", "e2e"], check=True)
+    command = [ROOT / "tools/with_node", "node", ROOT / "tests/e2e" / script, url]
+    done = subprocess.run([*command, *arguments], capture_output=True, text=True, timeout=seconds)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
 class Stack:
     """The compose project and its page's address."""
 
@@ -104,13 +114,7 @@ class Stack:
             stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=1800)
 
     def run_in_browser(self, script, *arguments, seconds=600):
-        """Runs a script of tests/e2e on the web UI."""
-        if not shutil.which("chromium") and not shutil.which("chromium-browser"):
-            pytest.skip("chromium is not installed")
-        subprocess.run([ROOT / "tools/build", "e2e"], check=True)
-        command = [ROOT / "tools/with_node", "node", ROOT / "tests/e2e" / script, self.url]
-        done = subprocess.run([*command, *arguments], capture_output=True, text=True, timeout=seconds)
-        assert done.returncode == 0, done.stdout + done.stderr
+        run_in_browser(script, self.url, *arguments, seconds=seconds)
 
     def chaos(self, path, **options):
         return wire.call(self.url + "/api/chaos/" + path, **options)

@@ -10,7 +10,7 @@ import pytest
 
 from bench import docker, look
 from compose_stack import PREFIX, PROJECT, Stack
-from support import wire
+from support import stranger, wire
 from support.cluster import ROOT, parts, until
 from support.licence_checks import COMPILED_IN, IN_THE_PAGE, check_licences, unpacked
 from support.server import older_than
@@ -103,6 +103,19 @@ def test_exactly_the_database_nodes_are_targets_and_each_has_its_node_id(stack):
 def test_the_browser_needs_no_token_and_a_wrong_one_is_refused(stack):
     assert stack.chaos("v1/targets").status == 200
     wire.problem(stack.chaos("v1/targets", token="wrong"), 401)
+
+
+@stranger.needs_root
+def test_another_user_changes_something_only_through_the_page(stack):
+    heal = "/api/chaos/v1/heal"
+    assert stranger.status("POST", stack.url + heal) == 202
+    assert stranger.status("DELETE", stack.url + stranger.RELEASE) == 404
+    for role, port, method, path in (("chaosd", 8096, "POST", heal), ("exporter", 8095, "DELETE", stranger.RELEASE)):
+        ours = (f"--filter=label=io.faultline.role={role}", f"--filter=label=com.docker.compose.project={PROJECT}")
+        container = docker("ps", "-q", *ours)
+        request = f"{method} {path} HTTP/1.0\\r\\nHost: localhost\\r\\n\\r\\n"
+        script = f"exec 3<>/dev/tcp/127.0.0.1/{port}; printf '{request}' >&3; read -r line <&3; echo $line"
+        assert " 401 " in docker("exec", "-u", str(stranger.NOBODY), container, "bash", "-c", script)
 
 
 def test_a_stopped_node_is_seen_to_go_and_is_started_again_on_request(stack):

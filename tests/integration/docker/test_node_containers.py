@@ -189,7 +189,7 @@ def chaosds(up, engine, images, tmp_path_factory):
         apart.start_chaosd(
             f"--docker.containers={ids}", f"--docker.helper-image={images['nethold']}"
         )
-        yield [up.url, apart.chaosd.url]
+        yield [f"http://127.0.0.1:{up.ports['chaosd-port']}", apart.chaosd.url]
     finally:
         apart.close()
 

@@ -33,13 +33,14 @@ class Machine:
         [command] = [value for key, _, value in lines if key == "ExecStart"]
         files = "".join(f"[ ! -e {value[1:]} ] || . {value[1:]}; " for key, _, value in lines if key == "EnvironmentFile")
         self.run(f"install -d -o {service} /var/lib/{service}")
-        self.run(f"echo $$ >/tmp/{service}.pid; set -a; {settings}; {files} exec {command} 2>/tmp/{service}.log",
-                 user=service, background=True)
+        as_user = f"setpriv --reuid={service} --regid={service} --clear-groups"
+        self.run(f"echo $$ >/tmp/{service}.pid; set -a; {settings}; {files} exec {as_user} {command} 2>/tmp/{service}.log", background=True)
 
-    def get(self, port, path):
+    def get(self, port, path, method="GET", user="root", token=""):
         """Without curl, which a minimal Debian does not have."""
-        request = f"GET {path} HTTP/1.0\\r\\nHost: localhost:{port}\\r\\n\\r\\n"
-        return self.run(f"exec 3<>/dev/tcp/127.0.0.1/{port} && printf '{request}' >&3 && cat <&3 || true")
+        login = f"Authorization: Bearer {token}\\r\\n" if token else ""
+        request = f"{method} {path} HTTP/1.0\\r\\nHost: localhost:{port}\\r\\n{login}\\r\\n"
+        return self.run(f"exec 3<>/dev/tcp/127.0.0.1/{port} && printf '{request}' >&3 && cat <&3 || true", user=user)
 
     def traces(self):
         """Files with our name, and accounts."""
@@ -58,6 +59,24 @@ def machine(engine, packages):
         yield Machine()
     finally:
         subprocess.run(["docker", "rm", "-f", NAME], check=True, capture_output=True)
+
+
+def check_who_can_change_something(machine):
+    heal, release = "/api/chaos/v1/heal", "/api/v1/reservations/r-1"
+    for port, path, method, status in ((8088, heal, "POST", 403), (8096, heal, "POST", 401),
+                                       (8088, release, "DELETE", 401), (8095, release, "DELETE", 401)):
+        assert f" {status} " in machine.get(port, path, method, user="nobody").splitlines()[0]
+    assert machine.run("find /etc/faultline /etc/default/faultline-* -type f -readable", user="nobody") == ""
+    assert " 202 " in machine.get(8088, heal, "POST", token=machine.run("cat /etc/faultline/chaosd/operator").strip())
+    machine.run("useradd -G faultline-operators alice")
+    for user, is_refused in (("root", False), ("alice", False), ("nobody", True)):
+        for command in ("heal", "can-i stop n1 --reserve=1m --timeout=3s"):
+            assert ("token" in machine.run(f"faultline {command} 2>&1 || true", user=user)) == is_refused, (user, command)
+
+    tokens = machine.run("cat /etc/faultline/*/*")
+    machine.run("chmod 644 /etc/default/faultline-*; dpkg -i /packages/faultline-*.deb")
+    assert machine.run("cat /etc/faultline/*/*") == tokens, "an upgrade keeps them"
+    assert machine.run("stat -c %a /etc/default/faultline-*").split() == ["600"] * 3
 
 
 def test_packages_are_installed_started_removed_and_purged(machine):
@@ -89,13 +108,14 @@ def test_packages_are_installed_started_removed_and_purged(machine):
     assert "**Meaning.**" in machine.get(8088, "/runbooks/FaultlineNodeDown.md"), "the page that alerts link to"
     assert " 200 " in machine.get(8088, "/api/v1/state")
     assert " 200 " in machine.get(8088, "/api/chaos/v1/faults")
+    check_who_can_change_something(machine)
     machine.run("/usr/lib/faultline-chaosd/helper_image")  # Nothing to do without Docker, which is no error.
 
     machine.run("kill $(cat /tmp/*.pid)")
     machine.run("apt-get remove -y -qq 'faultline*'")
     files, accounts = machine.traces()
-    # The exporter had no data.
-    assert files == [f"/etc/default/{name}" for name in SERVICES] + ["/var/lib/faultline-chaosd", "/var/lib/faultline-page"]
-    assert accounts == ["docker", *SERVICES]
+    kept = [f"{folder}/{name}" for folder in ("/etc/default", "/var/lib") for name in SERVICES]
+    assert files == sorted(["/etc/faultline", *kept])
+    assert accounts == sorted(["docker", "faultline-operators", *SERVICES])
     machine.run("apt-get purge -y -qq 'faultline*'")
     assert machine.traces() == ([], [])

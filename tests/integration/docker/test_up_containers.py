@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import signal
 import subprocess
 
@@ -9,8 +10,8 @@ import pytest
 import yaml
 
 from bench import docker, engine_api, inspect, look
-from compose_stack import compose_command, remove_project
-from support import wire
+from compose_stack import compose_command, remove_project, run_in_browser
+from support import stranger, wire
 from support.cluster import BIN, ROOT, free_ports, until
 from support.launched import launcher, still_running
 
@@ -81,8 +82,13 @@ def await_healthy(up, targets=NODES):
     until(is_healthy, 120, "three live nodes, each with its target")
 
 
+def link_of(up):
+    return re.search(r"http://\S+#token=\w+", up.said())[0]
+
+
 def chaos(up, path, body=None):
-    how = {} if body is None else {"method": "POST", "json_body": body}
+    token = link_of(up).partition("#token=")[2]
+    how = {} if body is None else {"method": "POST", "json_body": body, "token": token}
     return wire.call(f"{up.url}/api/chaos/{path if '?' in path else 'v1/' + path}", **how)
 
 
@@ -143,6 +149,18 @@ def test_one_command_to_the_page_with_the_daemons_wired_and_the_helper_built(lau
         return {one["kind"]: one["support"] for one in kinds}["net.partition"] != "unsupported"
 
     until(can_partition, 60, "chaosd does not refuse partitions")
+
+
+@stranger.needs_root
+def test_another_user_only_watches_and_the_link_stops_and_starts_nodes(launch):
+    up = launch(PATTERN, "--yes", page=ROOT / "dashboard/dist").start()
+    await_healthy(up)
+    direct = f"http://127.0.0.1:{up.ports['chaosd-port']}"
+    assert stranger.status("GET", up.url + "/api/chaos/v1/faults") == 200
+    assert stranger.status("POST", up.url + stranger.STOP + THREE) == 403
+    assert stranger.status("POST", direct + stranger.STOP + THREE) == 401
+    assert wire.call(direct + "/api/chaos/v1/heal", "POST").status == 202
+    run_in_browser("containers.mjs", link_of(up))
 
 
 @pytest.mark.soak

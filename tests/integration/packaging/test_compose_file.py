@@ -65,7 +65,7 @@ def test_stores_are_named_after_the_release_line():
     for name, node in NODES.items():
         store = node["volumes"][0].removeprefix("${FAULTLINE_DISKS:-}")
         assert store == f"{name}-{line}:/cockroach/cockroach-data"
-    assert NODES["crdb-wal"]["volumes"][1].endswith(f"/{line}:/cockroach/second-disk")
+    assert NODES["crdb-wal"]["volumes"][1].endswith(f"-{line}}}:/cockroach/second-disk")
 
 
 def test_each_exporter_keeps_its_reports_in_a_volume_of_its_own():

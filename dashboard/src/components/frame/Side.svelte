@@ -1,6 +1,7 @@
 <script lang="ts">
   import { tick } from 'svelte';
   import { useDesk } from '../../state/context';
+  import { isWatchLink } from '../../view/watch_link';
   import AskPanel from '../panels/AskPanel.svelte';
   import HelpPanel from '../panels/HelpPanel.svelte';
   import { later } from '../later.svelte';
@@ -51,6 +52,11 @@
     <p class="notice t hurt" role="alert" data-testid="error">{faults.error}</p>
   {:else if later.hasFailed}
     <p class="notice t hurt" role="alert">Part of the web UI did not load. Reload it in your browser.</p>
+  {:else if faults.needsToken && !isWatchLink(location.search)}
+    <p class="notice t plain" data-testid="needs-token">
+      You can only watch. To inject faults, open the link with a token that <code>faultline up</code>,
+      Helm or the Debian package printed. It ends in <code>#token=…</code>
+    </p>
   {:else if !replay.tape && desk.whyNoFaults && !desk.watchOnly && cluster.snapshot}
     <p class="notice t plain" id="why-not" data-testid="why-not">{desk.whyNoFaults}</p>
   {/if}

@@ -55,8 +55,25 @@ TEST(TokenBook, ShortTokensBlanksAndEmptyFilesAreRefused) {
   }
 }
 
-TEST(Identify, WithoutATokenFileEveryCallerIsOperator) {
-  EXPECT_EQ(AccessRules{}.identify({}).value(), Role::fault_operator);
+TEST(Identify, WithoutTokensOnlyTheOwnerIsAnOperatorAndNotThroughAProxy) {
+  HttpRequestIn request;
+  EXPECT_EQ(AccessRules{}.identify(request).value(), Role::viewer);
+  request.is_owners_socket = true;
+  EXPECT_EQ(AccessRules{}.identify(request).value(), Role::fault_operator);
+  request.is_forwarded = true;
+  EXPECT_EQ(AccessRules{}.identify(request).value(), Role::viewer);
+}
+
+TEST(Identify, WithTokensTheOwnerNeedsOneUnlessAllowed) {
+  auto rules = control_with_tokens();
+  HttpRequestIn request;
+  request.is_owners_socket = true;
+  EXPECT_FALSE(rules.identify(request));
+  rules.allows_owner = true;
+  EXPECT_EQ(rules.identify(request).value(), Role::fault_operator);
+  EXPECT_FALSE(rules.identify({}));
+  request.authorization = "Bearer viewer-token-0123456789";
+  EXPECT_EQ(rules.identify(request).value(), Role::viewer);
 }
 
 TEST(Identify, TheSchemeIsNotCaseSensitiveAndTheTokenIs) {

@@ -51,6 +51,7 @@ class ApiTest : public ChaosdTest {
     in.authorization = std::string{"Bearer "} + kOperator;
     in.body = body;
     if (!body.empty()) in.content_type = "application/json";
+    in.is_owners_socket = true;
     in.remote = "192.0.2.1";
     return in;
   }

@@ -91,12 +91,13 @@ TEST(LastingFolder, FollowsXdgAndWorksWithoutAHome) {
 }
 
 TEST(Wiring, TheTokenIsInNoCommandLineAndAWatcherKnowsNoChaosd) {
-  Wiring wiring{{}, "chaosd", "/state", kLoopback, 1, 2, 3, "sesame"};
+  Wiring wiring{{}, "chaosd", "/state", kLoopback, 1, 2, 3, {"sesame", "peek"}};
   for (const auto& child : {wiring.exporter(), wiring.chaosd(), wiring.caddy()}) {
     EXPECT_THAT(child.argv, Each(Not(HasSubstr("sesame"))));
   }
   EXPECT_THAT(wiring.chaosd().argv, Contains("--exporter.address=127.0.0.1:2"));
   EXPECT_EQ(wiring.caddy().variables.at("HOME"), "/state/caddy");
+  EXPECT_FALSE(wiring.caddy().variables.contains("FAULTLINE_CHAOS_TOKEN"));
   wiring.chaosd_program.clear();
   EXPECT_THAT(wiring.exporter().argv, Each(Not(HasSubstr("chaosd"))));
   EXPECT_TRUE(wiring.caddy().variables.contains("FAULTLINE_WATCH_ONLY"));

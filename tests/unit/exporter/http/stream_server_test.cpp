@@ -64,7 +64,7 @@ TEST_F(StreamServerTest, OneConnectionServesPageAfterPage) {
   EXPECT_EQ(json::parse(peer.get("/api/v1/state").body).at("seq"), 1);
 }
 
-TEST_F(StreamServerTest, TheApiAndTheStreamNeedAHostThatIsAllowedAndTheMetricsDoNot) {
+TEST_F(StreamServerTest, OnLoopbackEveryRouteNeedsAHostThatIsAllowed) {
   options_.allowed_hosts = {"exporter"};
   options_.allowed_origins = {"https://faultline.example"};
   start();
@@ -82,14 +82,14 @@ TEST_F(StreamServerTest, TheApiAndTheStreamNeedAHostThatIsAllowedAndTheMetricsDo
   for (const auto* host : {"evil.example:8095", "127.0.0.1.evil.example", "x"}) {
     EXPECT_EQ(status("/api/v1/state", host), 403) << host;
     EXPECT_EQ(status("/ws", host), 403) << host;
-    EXPECT_EQ(status("/metrics", host), 200) << host;
+    EXPECT_EQ(status("/metrics", host), 403) << host;
   }
 }
 
 TEST_F(StreamServerTest, HeadAnswersTheHeaderOfGetAndNoBody) {
   start();
   Peer peer{port()};
-  peer.send("HEAD /metrics HTTP/1.1\r\nHost: x\r\n\r\n");
+  peer.send("HEAD /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n");
   const auto head = peer.read_answer(true);
   EXPECT_EQ(head.status, 200);
   EXPECT_EQ(head["Content-Length"], "10");
@@ -99,7 +99,7 @@ TEST_F(StreamServerTest, HeadAnswersTheHeaderOfGetAndNoBody) {
 TEST_F(StreamServerTest, OtherMethodsAndBodiesAreRefusedAndTheConnectionCloses) {
   start();
   Peer post{port()};
-  post.send("POST /metrics HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\n\r\nhello");
+  post.send("POST /metrics HTTP/1.1\r\nHost: localhost\r\nContent-Length: 5\r\n\r\nhello");
   const auto refused = post.read_answer();
   EXPECT_EQ(refused.status, 405);
   EXPECT_EQ(refused["Allow"], "GET, HEAD");
@@ -369,6 +369,9 @@ TEST_F(StreamServerTest, StoppingSaysGoodbyeAndWaitsForNoAnswer) {
 TEST_F(StreamServerTest, WithoutAHostItListensOnEveryAddress) {
   options_.listen_addresses = {":0"};
   start();
+  Peer prometheus{port()};
+  prometheus.send("GET /metrics HTTP/1.1\r\nHost: any.name\r\n\r\n");
+  EXPECT_EQ(prometheus.read_answer().status, 200);
   Peer peer{port()};  // Over IPv4.
   EXPECT_EQ(peer.upgrade().status, 101);
 }
