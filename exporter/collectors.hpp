@@ -171,6 +171,7 @@ struct Collectors {
 
   std::atomic<SteadyTime> hurried_at{};
   std::atomic<SteadyTime> next_gauges{};
+  std::atomic<SteadyTime> scan_asked_at{};
   sources::MetricsSource metrics_source{roster, nodes,
                                         dial("metrics", kQuickStatement, sql::kSmallAnswers),
                                         observer_clock, links.is_unwatched};

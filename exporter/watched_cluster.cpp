@@ -132,6 +132,14 @@ void WatchedCluster::read_again(const questions::ImpactQuestion& question) {
   if (!basis) return;
   if (config_.collect_tables) collectors_->tables.hurry();
   if (basis->looks.lacks_ranges(asked, now)) collectors_->placement.pace().hurry();
+  if (question.needs_scan) {
+    // To ask while the scan runs would cause a second one.
+    const auto last = collectors_->placement.reading();
+    if (last && last->health.ok && last->health.began >= collectors_->scan_asked_at.load()) {
+      collectors_->scan_asked_at = now;
+      collectors_->placement.pace().hurry();
+    }
+  }
   if (now < collectors_->next_gauges.load()) return;
   const bool pages = basis->lacks_pages(asked);
   const bool status = basis->lacks_status(asked, now);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <string>
 
 namespace faultline::cli {
 
@@ -58,6 +59,11 @@ std::vector<Batch> BatchChoice::propose(const RestartPlan& plan,
 }
 
 void BatchChoice::note_refusal(const Batch& batch, const Impact& answer) {
+  // To split a batch while the ranges are scanned would take a large cluster node by node.
+  const auto& conditions = answer.conditions;
+  if (answer.pending &&
+      std::ranges::count(conditions, std::string{kPlacementCurrent}, &SafetyCondition::name) > 0)
+    return;
   ++refusals_[batch];
   ++refusals_total_;
   blamed_ = nodes_blamed(answer, batch);

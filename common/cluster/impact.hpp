@@ -49,6 +49,9 @@ struct ImpactReason {
 /// Says what is known of a condition. Only `holds` and `assumed` allow a yes.
 FAULTLINE_ENUM(ConditionState, unknown, fails, assumed, holds);
 
+/// Names the condition that an answer has only while its range descriptors are too old for it.
+inline constexpr auto kPlacementCurrent = "placement_current";
+
 /// One of the conditions of a yes, which exporter/safety/conditions.cpp lists.
 struct SafetyCondition {
   std::string name;

@@ -27,8 +27,6 @@ struct NodeHistory {
   std::optional<SteadyTime> restart_suspected_at = {};
   /// The node's last absence; a restart counts as one. Code that sees the node caught up resets it.
   std::optional<TimeAway> away = {};
-  /// When the node was last seen being decommissioned, if that was in the last minutes.
-  std::optional<ObserverTime> leaving_at = {};
 
   /// The last states that were not unknown.
   ProcessState process = ProcessState::unknown;

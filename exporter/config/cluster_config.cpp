@@ -249,7 +249,7 @@ void add_cluster_flags(config::Options& options, ClusterConfig& to) {
                    });
   options.add_duration(
       "catch-up.limit", to.catch_up_limit,
-      "Rely on nodes after waiting this long, even if the Raft metrics do not show "
+      "Rely on nodes after waiting this long, even if their metrics cannot be read or do not show "
       "that they have caught up; 0s: never",
       milliseconds{0}, std::chrono::hours{24});
 }

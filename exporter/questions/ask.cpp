@@ -17,6 +17,12 @@ bool awaits_evidence(const auto& answer) { return answer.pending; }
 bool awaits_evidence(const Overview& /*answer*/) { return false; }
 bool awaits_evidence(const api::Reserved& answer) { return answer.impact.pending; }
 
+std::vector<SafetyCondition> conditions_of(const auto& answer) { return answer.conditions; }
+std::vector<SafetyCondition> conditions_of(const Overview& /*answer*/) { return {}; }
+std::vector<SafetyCondition> conditions_of(const api::Reserved& answer) {
+  return answer.impact.conditions;
+}
+
 template <class Answer, class Rule>
 Attempt<Answer> attempt(Cluster& cluster, const AskOptions& options, ImpactQuestion question,
                         const Rule& rule) {
@@ -36,6 +42,8 @@ Attempt<Answer> attempt(Cluster& cluster, const AskOptions& options, ImpactQuest
   }
   Result<Answer> answer = rule(basis, question, clock.wall());
   if (!answer || !awaits_evidence(*answer) || question.waited >= options.wait_max) return answer;
+  question.needs_scan = std::ranges::count(conditions_of(*answer), std::string{kPlacementCurrent},
+                                           &SafetyCondition::name) > 0;
   cluster.read_again(question);
   return std::nullopt;
 }

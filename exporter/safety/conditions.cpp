@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <memory>
 #include <utility>
 
 #include "common/base/text.hpp"
@@ -32,6 +33,7 @@ struct Checked {
   std::optional<std::int64_t> ranges = {};
   bool pending = true;
   std::string wait_for = kAskAgain;
+  bool waiting_is_useless = false;
 };
 
 constexpr auto kNotAwaited = "not checked, because the answer was decided without this evidence";
@@ -46,6 +48,7 @@ struct Inquiry {
   const WallTime now;
   const std::string placement_doubt = doubt_of_all(basis, now);
   std::set<NodeId> trusted = nodes.possible;
+  std::shared_ptr<ReplicaMoves> moves = reliance.moves;
 
   [[nodiscard]] bool remains(NodeId id) const {
     return question.fault == ImpactFault::partition || std::ranges::count(question.nodes, id) == 0;
@@ -55,6 +58,19 @@ struct Inquiry {
   }
   [[nodiscard]] std::optional<milliseconds> age_of(std::optional<ObserverTime> at) const {
     return basis.age_of(at, now);
+  }
+
+  /// Returns the first risk that moving replicas bring to a batch. Needs the range descriptors.
+  [[nodiscard]] std::optional<MoveRisk> risk_with(const std::set<NodeId>& relied_on) {
+    if (!moves) moves = std::make_shared<ReplicaMoves>(basis, question);
+    for (const auto& batch : reliance.batches) {
+      if (auto risk = moves->risk_of(batch, relied_on)) return risk;
+    }
+    return std::nullopt;
+  }
+  /// Returns whether every range keeps quorum with these nodes, now and after replicas have moved.
+  [[nodiscard]] bool suffice(const std::set<NodeId>& relied_on) {
+    return counts_ranges() && reliance.ranges_lost(relied_on) == 0 && !risk_with(relied_on);
   }
 
   /// Returns the nodes that remain, are still relied on, and match.
@@ -74,6 +90,12 @@ struct Inquiry {
     for (const auto id : doubted) trusted.erase(id);
     if (!counts_ranges()) return true;
     found.ranges = reliance.ranges_lost(trusted);
+    if (found.ranges == 0 && risk_with(trusted)) {
+      found.ranges.reset();
+      found.evidence +=
+          ", and replicas can move, so that a range may lose quorum" + reliance.without;
+      return true;
+    }
     const auto ranges = counted(*found.ranges, "range");
     found.evidence += found.code == ReasonCode::catching_up
                           ? "; writes to up to " + ranges + " may stall"
@@ -156,13 +178,35 @@ std::optional<Checked> quorum_remains(Inquiry& in) {
                  false};
 }
 
+/// An approval is used for minutes, so it must not rest on where the replicas happen to be.
+std::optional<Checked> quorum_lasts(Inquiry& in) {
+  if (in.reliance.batches.empty()) return std::nullopt;
+  if (!in.placement_doubt.empty()) return Checked{unknown, kNeedsPlacement};
+  if (in.counts_ranges() && in.reliance.ranges_lost(in.nodes.possible) > 0)
+    return Checked{unknown, kNotAwaited};
+  const auto risk = in.risk_with(in.nodes.possible);
+  if (!risk) return Checked{holds, "no move of a replica gives these nodes a range's majority"};
+  const auto names = few_node_names(risk->nodes);
+  Checked found{unknown, "", {}, ReasonCode::unsettled, risk->nodes, {}, false};
+  if (risk->why_not_apart.empty()) {
+    found.evidence = "some ranges have no voter to spare, and their replicas can move to " + names;
+    found.waiting_is_useless = in.basis.underreplicated == 0 && in.basis.missing_stores.empty();
+    found.wait_for =
+        "Raise their num_replicas to 3, or ask again when they have all their replicas";
+    return found;
+  }
+  found.evidence = "replicas can move, so that a range may lose quorum without " + names + " (" +
+                   risk->why_not_apart + ")";
+  found.wait_for = advice_on_moves(in.nodes.gone, risk->nodes, in.basis, in.now);
+  return found;
+}
+
 std::optional<Checked> voters_are_live(Inquiry& in) {
   const auto& nodes = in.nodes;
   Checked found{.evidence = {}, .code = ReasonCode::not_heard};
   if (!nodes.hanging.empty()) {
     const auto hangs = [&](const NodeRecord& node) { return !nodes.awaited.contains(node.id); };
-    found.pending =
-        in.counts_ranges() ? in.reliance.ranges_lost(nodes.awaited) == 0 : in.those(hangs).empty();
+    found.pending = in.counts_ranges() ? in.suffice(nodes.awaited) : in.those(hangs).empty();
   }
   found.nodes = found.pending ? nodes.unheard : nodes.hanging;
   found.evidence = found.pending
@@ -204,12 +248,12 @@ Checked objection_of(const Inquiry& in, const std::vector<NodeId>& nodes, Condit
 }
 
 /// Returns whether the ranges can do without the objecting nodes, once all others have shown life.
-bool others_may_suffice(const Inquiry& in, Observation NodeRecord::*observation) {
+bool others_may_suffice(Inquiry& in, Observation NodeRecord::*observation) {
   auto awaited = in.nodes.awaited;
   for (const auto& node : in.basis.nodes) {
     if (!node.caught_up.allows_yes() || !(node.*observation).allows_yes()) awaited.erase(node.id);
   }
-  return in.counts_ranges() && in.reliance.ranges_lost(awaited) == 0;
+  return in.suffice(awaited);
 }
 
 /// Checks one observation of the nodes that are still relied on. It stops relying on those for
@@ -233,8 +277,11 @@ Checked by_records(Inquiry& in, Observation NodeRecord::*observation, ReasonCode
       assumption = "This answer does not rely on " + few_node_names(nodes) + ": " + found.evidence;
     if (!in.needs(nodes, found)) continue;
     // The counts of connections also fail for some seconds when a node comes or goes.
-    found.pending = state == unknown || observation == &NodeRecord::links || awaits_gauges(in) ||
-                    others_may_suffice(in, observation);
+    const bool can_come = std::ranges::none_of(in.basis.nodes, [&](const NodeRecord& node) {
+      return (node.*observation).stays_unknown && std::ranges::binary_search(nodes, node.id);
+    });
+    found.pending = (can_come && (state == unknown || observation == &NodeRecord::links)) ||
+                    awaits_gauges(in) || others_may_suffice(in, observation);
     return found;
   }
   add_assumptions(assumption, in, observation);
@@ -342,7 +389,7 @@ std::optional<Checked> readings_are_current(Inquiry& in) {
     return Checked{unknown, "the range descriptors could not be read in time", age};
   if (looks.gossip < in.question.asked)
     return Checked{unknown, "the liveness records could not be read in time"};
-  if (looks.ranges == SteadyTime::max())
+  if (looks.ranges == SteadyTime::max() && looks.ranges_if_needed < in.question.asked)
     return Checked{assumed,
                    "the range descriptors could not be read again, or are too many for that", age};
   return Checked{holds,
@@ -351,51 +398,23 @@ std::optional<Checked> readings_are_current(Inquiry& in) {
                  age};
 }
 
-/// While a node that may be down is being decommissioned, its ranges may get a replacement voter at
-/// any moment. For a while they have both voters, and need the new one, which may be on a node that
-/// stops.
-std::optional<Checked> no_voter_is_arriving(Inquiry& in) {
-  const auto& basis = in.basis;
-  const auto& up = in.nodes.possible;
-  if (in.reliance.batches.empty()) return std::nullopt;
-  if (!in.placement_doubt.empty()) return Checked{unknown, kNeedsPlacement};
-  std::set<NodeId> replaced;
-  for (const auto& absence : basis.absences) {
-    if (absence.code == ReasonCode::decommissioning) replaced.insert(absence.node);
-  }
-  for (const auto& node : basis.nodes) {
-    if (node.up && !node.in_doubt && node.links.allows_yes()) replaced.erase(node.id);
-  }
-  if (replaced.empty()) return Checked{holds, "no node that is down is being decommissioned"};
-  const auto& groups = basis.placement->groups;
-  const observe::Seating seating{groups, basis.stores};
-  const auto leaves = seating.attendance(replaced);
-  for (const auto& batch : in.reliance.batches) {
-    const auto is_stopped = [&](NodeId id) { return std::ranges::count(batch, id) > 0; };
-    const auto stops =
-        seating.attendance([&](auto id) { return up.contains(id) && is_stopped(id); });
-    const auto left =
-        seating.attendance([&](auto id) { return up.contains(id) && !is_stopped(id); });
-    const auto takers = std::ranges::count_if(up, is_stopped);
-    std::int64_t ranges = 0;
-    for (std::size_t i = 0; i < groups.size(); ++i) {
-      const auto group = groups[i];
-      if (observe::voters_up(group, leaves) > 0 && observe::voters_up(group, stops) < takers &&
-          observe::voters_to_spare(group, left) == 0)
-        ranges += group.ranges;
-    }
-    if (ranges == 0) continue;
-    return Checked{unknown,
-                   counted(ranges, "range") + " may get a voter on " + node_names(batch) +
-                       " at any moment, and need it",
-                   {},
-                   ReasonCode::unsettled,
-                   batch,
-                   ranges,
-                   false,
-                   advice_while_leaving(basis, {replaced.begin(), replaced.end()})};
-  }
-  return Checked{holds, "the ranges that are replacing a voter keep quorum without the new one"};
+/// One node beside healthy ones needs only the number of voters, for which old descriptors do. Any
+/// other stop depends on where the voters are. This has no part unless it waits for a scan.
+std::optional<Checked> placement_is_current(Inquiry& in) {
+  const auto& looks = in.basis.looks;
+  const auto& batches = in.reliance.batches;
+  const bool stops_several = std::ranges::any_of(batches, [](auto& one) { return one.size() > 1; });
+  const auto needed = in.question.only_proposes ? SteadyTime{} : in.question.asked;
+  if (batches.empty() || (!stops_several && in.nodes.gone.empty()) ||
+      looks.ranges != SteadyTime::max() || looks.ranges_if_needed >= needed ||
+      !in.placement_doubt.empty() || !needs_renewal(in.basis, in.question))
+    return std::nullopt;
+  Checked found{unknown, "the answer depends on where the replicas are, and the range descriptors ",
+                in.age_of(in.basis.placement_read_at)};
+  found.pending = !looks.ranges_fail;
+  found.evidence += found.pending ? "must be read again first" : "cannot be read again";
+  if (found.pending) found.wait_for = "Ask again in a minute, or with --wait";
+  return found;
 }
 
 /// Says which answers of those that rely on all nodes need a condition.
@@ -417,6 +436,8 @@ constexpr auto kRequirements = std::to_array<Requirement>({
     {"placement_known", "the replica placement is known", placement_is_known, Needed::always},
     {"quorum_remains", "every range keeps a quorum of its voting replicas", quorum_remains,
      Needed::always},
+    {"quorum_lasts", "every range keeps its quorum wherever its replicas move", quorum_lasts,
+     Needed::for_yes},
     {"voters_live", "the remaining nodes are live", voters_are_live, Needed::always},
     {"certificates_accepted", "new connections accept the nodes' certificates",
      certificates_are_accepted, Needed::for_yes},
@@ -436,8 +457,8 @@ constexpr auto kRequirements = std::to_array<Requirement>({
      Needed::unless_outage},
     {"readings_current", "the data behind this answer is current", readings_are_current,
      Needed::unless_outage},
-    {"no_voter_arriving", "no range is about to need a node that stops", no_voter_is_arriving,
-     Needed::for_yes},
+    {kPlacementCurrent, "the range descriptors show where the replicas are now",
+     placement_is_current, Needed::for_yes},
 });
 
 bool is_explained_outage(const Inquiry& in) {
@@ -486,6 +507,7 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
     list.obstacle = {found->code, found->evidence, found->nodes, found->ranges};
     list.pending = found->pending;
     list.wait_for = found->wait_for;
+    list.waiting_is_useless = found->waiting_is_useless;
   }
   if (is_outage && list.allows_no) {
     list.pending = false;

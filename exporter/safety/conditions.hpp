@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -9,6 +10,7 @@
 
 #include "common/cluster/advice.hpp"
 #include "exporter/safety/evidence.hpp"
+#include "exporter/safety/replica_moves.hpp"
 
 namespace faultline::questions {
 
@@ -23,6 +25,7 @@ struct Reliance {
   std::function<std::int64_t(const std::set<NodeId>&)> ranges_lost = {};
   std::string without = {};                       ///< The end of a sentence, such as " without n3".
   std::vector<std::vector<NodeId>> batches = {};  ///< The nodes that stop together.
+  std::shared_ptr<ReplicaMoves> moves = {};       ///< May be given, to share it among many answers.
 };
 
 /// Holds the result of checking all conditions.
@@ -35,6 +38,7 @@ struct Checklist {
   std::string wait_for = {};
   bool pending = false;   ///< Evidence is on its way that may change the result.
   std::string note = {};  ///< The assumptions that every yes must mention.
+  bool waiting_is_useless = false;
 };
 
 [[nodiscard]] Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& question,

@@ -20,6 +20,9 @@ struct ImpactQuestion {
   bool ignores_chaosd = false;  ///< chaosd's faults and scenarios make no node count as gone.
   milliseconds renewed_within = {};  ///< A liveness renewal this long before `asked` counts too.
   bool sees_reservations = true;     ///< False for a command that reads the cluster itself.
+  /// Nothing stops on this answer without another question, so it is not worth a scan.
+  bool only_proposes = false;
+  bool needs_scan = false;  ///< The last attempt to answer it lacked newer range descriptors.
 };
 
 /// Checks the question's nodes. Fails with `invalid` for an unknown node, and with `unavailable` if

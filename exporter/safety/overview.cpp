@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <memory>
 #include <set>
 
 #include "common/base/text.hpp"
@@ -55,7 +56,10 @@ class Dependence {
 
 }  // namespace
 
-Result<Overview> overview(const ImpactBasis& basis, const ImpactQuestion& question, WallTime now) {
+Result<Overview> overview(const ImpactBasis& basis, const ImpactQuestion& given, WallTime now) {
+  auto question = given;
+  question.only_proposes = true;
+  const auto moves = basis.placement ? std::make_shared<ReplicaMoves>(basis, question) : nullptr;
   Overview all{now};
   Dependence dependence{basis};
   for (const auto& node : basis.nodes) {
@@ -70,7 +74,7 @@ Result<Overview> overview(const ImpactBasis& basis, const ImpactQuestion& questi
     asked.nodes = {node.id};
     asked.fault = ImpactFault::stop;
     const auto list = check_conditions(
-        basis, asked, {lost_with, " without " + node_name(node.id), {asked.nodes}}, now);
+        basis, asked, {lost_with, " without " + node_name(node.id), {asked.nodes}, moves}, now);
     for (const auto& condition : list.conditions)
       all.evidence_age = std::max(all.evidence_age, condition.age);
     auto& answer = all.nodes.emplace_back(NodeAnswer{node.id, AdviceAnswer::yes});

@@ -217,8 +217,9 @@ class Prover {
     for (std::size_t i = 0; i < groups.size(); ++i) {
       if (groups[i].moving || groups[i].voters.size() % 2 == 0) return false;
     }
-    const auto read_at = seen_.machine.time_at(seen_.placement_read_at);
-    return read_at && as_wall(node.started_at) < *read_at - timings::kReturnTakesMax;
+    if (!seen_.cluster_clock || !seen_.placement_read_at || !node.started_at) return false;
+    return seen_.cluster_clock->to_observer(*node.started_at) + timings::kReturnTakesMax <
+           *seen_.placement_read_at;
   }
 
   /// Adds the two ways out for a node whose address another has. They exclude each other, because

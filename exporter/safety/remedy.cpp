@@ -20,6 +20,7 @@ using observe::ImpactBasis;
 using sources::VoterGroup;
 
 constexpr std::string_view kWaitingIsUseless = "Waiting will not help: ";
+constexpr auto kOneByOne = "Stop them one after another, and ask before each one";
 
 /// Says why ranges stand in the way even when all nodes are back. The worst comes first,
 /// and waiting mends none of the first three.
@@ -135,7 +136,7 @@ std::string advice_on(Shortage shortage, const Causes& causes, const ImpactBasis
                   {ProblemCode::no_free_node, {}, report::more_nodes({causes.to_add})});
     case Shortage::too_few_asked:
       return only("these ranges need more replicas on other nodes", {ProblemCode::few_replicas});
-    case Shortage::too_many_stop: return "Stop them one after another, and ask before each one";
+    case Shortage::too_many_stop: return kOneByOne;
     case Shortage::single_voter:
       return "Some of these ranges have only one replica. Raise their num_replicas to 3, or ask "
              "again in a minute if it is already 3 or more";
@@ -176,13 +177,20 @@ std::string end_of_absence(ReasonCode code, const std::vector<NodeId>& nodes,
          (has_one_fault ? ends_of_faults(nodes.front(), basis, now) : "");
 }
 
-std::string advice_on_gone_nodes(const QuorumRefusal& refusal, const Causes& causes,
-                                 const ImpactBasis& basis, WallTime now) {
+std::vector<std::string> ends_of_absences(const std::map<ReasonCode, std::vector<NodeId>>& gone,
+                                          const std::set<NodeId>& needed, const ImpactBasis& basis,
+                                          WallTime now) {
   std::vector<std::string> events;
-  for (const auto& [code, gone] : refusal.gone) {
-    const auto nodes = those_in(gone, causes.needed);
+  for (const auto& [code, all] : gone) {
+    const auto nodes = those_in(all, needed);
     if (!nodes.empty()) events.push_back(end_of_absence(code, nodes, basis, now));
   }
+  return events;
+}
+
+std::string advice_on_gone_nodes(const QuorumRefusal& refusal, const Causes& causes,
+                                 const ImpactBasis& basis, WallTime now) {
+  auto events = ends_of_absences(refusal.gone, causes.needed, basis, now);
   if (events.empty()) events.emplace_back("the nodes that are down are back");
   return with_steps("Ask again when " + listed(events), basis, causes.needed);
 }
@@ -203,10 +211,16 @@ Remedy remedy_for(const QuorumRefusal& refusal, const ImpactBasis& basis, WallTi
   return {advice_on(*causes.shortage, causes, basis), *causes.shortage <= Shortage::too_few_asked};
 }
 
-std::string advice_while_leaving(const ImpactBasis& basis, const std::vector<NodeId>& leaving) {
-  return with_steps(
-      "Ask again when " + nodes_with_verb(leaving, "has", "have") + " no replicas left", basis,
-      {leaving.begin(), leaving.end()});
+std::string advice_on_moves(const std::map<ReasonCode, std::vector<NodeId>>& gone,
+                            const std::vector<NodeId>& nodes, const ImpactBasis& basis,
+                            WallTime now) {
+  const auto events = ends_of_absences(gone, {nodes.begin(), nodes.end()}, basis, now);
+  if (events.empty()) return kOneByOne;
+  const auto down = gone.find(ReasonCode::down);
+  const bool is_one_down =
+      down != gone.end() && !those_in(down->second, {nodes.begin(), nodes.end()}).empty();
+  return "Ask again when " + listed(events) +
+         (is_one_down ? ", or the missing replicas have been replaced" : "");
 }
 
 std::string advice_on_records(const ImpactBasis& basis, const std::vector<NodeId>& nodes,

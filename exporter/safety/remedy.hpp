@@ -36,9 +36,10 @@ struct Remedy {
 [[nodiscard]] Remedy remedy_for(const QuorumRefusal& refusal, const observe::ImpactBasis& basis,
                                 WallTime now);
 
-/// Returns the advice for an answer that waits for the replicas of `leaving` to move.
-[[nodiscard]] std::string advice_while_leaving(const observe::ImpactBasis& basis,
-                                               const std::vector<NodeId>& leaving);
+/// Returns the advice for an answer that moving replicas prevent. A range may lack all of `nodes`.
+[[nodiscard]] std::string advice_on_moves(const std::map<ReasonCode, std::vector<NodeId>>& gone,
+                                          const std::vector<NodeId>& nodes,
+                                          const observe::ImpactBasis& basis, WallTime now);
 
 /// Returns the advice for an answer that one observation of these sorted nodes prevents.
 [[nodiscard]] std::string advice_on_records(const observe::ImpactBasis& basis,

@@ -9,6 +9,7 @@
 #include "common/base/text.hpp"
 #include "common/cluster/node_status.hpp"
 #include "common/cluster/timings.hpp"
+#include "exporter/observe/nodes/liveness.hpp"
 #include "exporter/observe/quorum/opinions.hpp"
 #include "exporter/observe/verdict/verdict.hpp"
 #include "exporter/sql/keys.hpp"
@@ -41,6 +42,8 @@ void add_absences(std::vector<Absence>& all, const NodeView& node, const Reading
 ReadingTimes looks_of(const Readings& readings, bool is_whole) {
   // If gossip is read this fast, a node that accepts connections and does not answer is hanging.
   constexpr milliseconds kShortWay{400};
+  // Questions have a large cluster scanned for a third of the time at most.
+  constexpr milliseconds kScanServesFor{120'000};
   ReadingTimes looks;
   if (readings.gossip) looks.gossip = SteadyTime{};
   for (const auto* gossip : {&readings.gossip, &readings.second_gossip}) {
@@ -67,10 +70,12 @@ ReadingTimes looks_of(const Readings& readings, bool is_whole) {
   looks.ranges_refused = !placement || is_final_refusal(placement->health);
   // The first node that was asked may be cut off. Trying again costs only a read of gossip.
   looks.ranges_stale = !looks.ranges_refused && !placement->part && !placement->health.off.empty();
-  if (!placement || !placement->part ||
-      placement->part->groups.ranges() >= sources::PlacementSource::kManyRanges) {
-    return looks;
-  }
+  if (!placement || !placement->part) return looks;
+  looks.ranges_fail = !placement->health.ok;
+  looks.ranges_if_needed =
+      placement->health.began + kScanServesFor +
+      (looks.ranges_fail ? milliseconds{0} : 3 * time_taken(placement->health));
+  if (placement->part->groups.ranges() >= sources::PlacementSource::kManyRanges) return looks;
   if (placement->health.ok && placement->health.off.empty()) {
     // Questions cost the cluster a twentieth of one session at most.
     const auto took = time_taken(placement->health);
@@ -92,6 +97,16 @@ bool predate_a_return(const poll::ReadHealth& placement, ObserverTime returned_a
          *placement.read_at - time_taken(placement) < settled_at;
 }
 
+/// A node may have got replicas until it went down, which earlier descriptors do not show.
+bool predate_a_loss(const ImpactBasis& basis, const poll::ReadHealth& placement,
+                    const Nodes& nodes) {
+  if (!basis.cluster_clock || !placement.read_at) return false;
+  const auto began = basis.cluster_clock->time_at(*placement.read_at - time_taken(placement));
+  return std::ranges::any_of(nodes.views, [&](const NodeView& node) {
+    return is_member(node) && !may_be_up(node) && node.liveness.expires_at > began;
+  });
+}
+
 }  // namespace
 
 ImpactBasis basis_of(std::vector<NodeRecord> records, const GaugeTimes& gauges, const Nodes& nodes,
@@ -100,6 +115,7 @@ ImpactBasis basis_of(std::vector<NodeRecord> records, const GaugeTimes& gauges, 
   basis.nodes = std::move(records);
   basis.gauges = gauges;
   basis.machine = readings.machine;
+  basis.cluster_clock = clock_offset(readings);
   basis.made_at = readings.machine.time_at(now);
   basis.anything_read = nodes.counts.anything_read;
   basis.liveness_known = nodes.counts.confirmed;
@@ -129,9 +145,13 @@ ImpactBasis basis_of(std::vector<NodeRecord> records, const GaugeTimes& gauges, 
     const bool is_unread = !node.replication.read_at || (node.http_address && !node.process.ready);
     if (readings.metrics && answers && is_unread) basis.looks.pages_missing = true;
   }
+  if (basis.placement == nullptr) return basis;
+  const auto& scan = readings.placement->health;
+  const bool is_outdated = predate_a_loss(basis, scan, nodes);
+  if (is_outdated) basis.looks.ranges_if_needed = SteadyTime::min();
   if (basis.looks.ranges != SteadyTime::max() &&
-      predate_a_return(readings.placement->health, gauges.returned_at, now))
-    basis.looks.ranges = readings.placement->health.began;
+      (is_outdated || predate_a_return(scan, gauges.returned_at, now)))
+    basis.looks.ranges = scan.began;
   return basis;
 }
 

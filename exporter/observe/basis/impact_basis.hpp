@@ -34,6 +34,9 @@ struct ReadingTimes {
   SteadyTime processes = SteadyTime::max();
   SteadyTime gossip = SteadyTime::max();
   SteadyTime ranges = SteadyTime::max();
+  /// Stands in for `ranges` where that is max(), if an answer depends on where the replicas are.
+  SteadyTime ranges_if_needed = SteadyTime::max();
+  bool ranges_fail = false;  ///< The last read of the descriptors has failed.
   /// For questions asked up to this time, a mute node is known to hang, not just to be far away.
   SteadyTime hangs = SteadyTime::min();
   bool pages_missing = false;   ///< Metrics or readiness are yet to be read.
@@ -87,6 +90,7 @@ struct ImpactBasis {
   /// The dead nodes whose replicas the cluster has stopped replacing, although nodes are free.
   std::set<NodeId> not_replaced = {};
   MachineOffset machine = {};  ///< Questions are asked and answered by the machine's clock.
+  std::optional<ClusterOffset> cluster_clock = {};  ///< Empty: it was never read.
   WallTime made_at = {};
   std::vector<MissingStore> missing_stores = {};
   UpgradeSettings upgrade = {};

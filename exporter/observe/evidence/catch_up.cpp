@@ -23,8 +23,8 @@ namespace faultline::observe {
 //    that all followers replicate, and that they lack no more entries than usual.
 // 3. Entries that stay level become usual (usual_backlog.hpp). Time excuses nothing else that the
 //    gauges show.
-// 4. Where the gauges cannot tell, or one that the release has is absent, a doubt ends after a
-//    minute, and a yes says so.
+// 4. Where replicas that are down hide the backlog, a doubt ends after a minute, and a yes says so.
+//    It also ends if a gauge cannot be read, but no yes is given without that gauge (records.cpp).
 // 5. A node whose writes are stuck is doubted for as long as they are (stuck_writes.hpp).
 // 6. The operator may limit every wait with --catch-up.limit, and a yes says so too.
 //
@@ -313,6 +313,8 @@ CaughtUp follow_catch_up(CatchUpMemory& memory, Disturbances& seen, const Nodes&
              now - std::max({wait.since, wait.stuck_at, seen.returned_at}) >= limit) {
     followers = without_waiting(catch_up, limit);
   }
+  followers.unread = unread_sentence(found.backlog);
+  followers.unread_for = now - memory.all_read_at;
   if (const auto at = found.backlog.counted_after; at != ObserverTime::max())
     followers.counted_after = at;
   return {std::move(followers), std::move(stalls), std::move(found.backlog)};

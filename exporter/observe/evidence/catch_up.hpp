@@ -49,6 +49,8 @@ struct DoubtedFollowers {
   std::string unstuck_rests_on;  ///< The same for the evidence that no writes are stuck.
   std::string wait_for;          ///< The advice to the user while some nodes are doubted.
   bool is_overruled = false;     ///< --catch-up.limit has ended the wait.
+  std::string unread;            ///< Which Raft metrics could not be read; empty if all could.
+  milliseconds unread_for{0};
 };
 
 /// Holds what the catch-up rule has found in one run, before it is put into words.

@@ -39,18 +39,7 @@ std::string backlog_words(const CatchUp& catch_up, const CatchUpFindings& found,
                        : listed(parts);
 }
 
-/// Returns why the gauges cannot show whether the nodes have caught up; empty if they can.
-std::string why_gauges_cannot_tell(const CatchUpFindings& found, bool names_unread) {
-  constexpr std::size_t kGaugesNamedMax = 3;
-  if (const auto& backlog = found.backlog; names_unread && !backlog.unread.empty()) {
-    std::vector<std::string> names{backlog.missing.begin(), backlog.missing.end()};
-    if (names.size() > kGaugesNamedMax) names = {counted(std::ssize(names), "metric")};
-    const auto* const verb = backlog.missing.size() == 1 ? " is absent)" : " are absent)";
-    return "the Raft metrics of " + few_node_names(backlog.unread) + " could not be read" +
-           (names.empty() ? "" : " (" + listed(names) + verb);
-  }
-  return found.is_masked ? "the Raft metrics also count replicas that are down" : "";
-}
+constexpr auto kMasked = "the Raft metrics also count replicas that are down";
 
 std::string waiting_sentence(const CatchUp& catch_up, const CatchUpFindings& found,
                              const CatchUpWait& wait) {
@@ -59,13 +48,13 @@ std::string waiting_sentence(const CatchUp& catch_up, const CatchUpFindings& fou
     return (nodes.empty() ? "some nodes are" : nodes_with_verb(nodes, "is", "are")) +
            " still catching up: " + backlog_words(catch_up, found, wait);
   }
-  const auto why = why_gauges_cannot_tell(found, found.stays_unread);
+  std::string why = "the Raft metrics take 10 s to show that";
+  if (found.is_masked) why = std::string{kMasked} + ", so Faultline waits for a minute";
+  if (found.stays_unread && !found.backlog.unread.empty()) why = unread_sentence(found.backlog);
   const auto who = nodes.empty() || found.backlog.may_be_moves
                        ? "some nodes"
                        : nodes_with_verb(nodes, "has", "have") + " just returned and";
-  return who + " may still be catching up: " +
-         (why.empty() ? "the Raft metrics take 10 s to show that"
-                      : why + ", so Faultline waits for a minute");
+  return who + " may still be catching up: " + why;
 }
 
 std::string advice_while_waiting(const CatchUp& catch_up, const CatchUpFindings& found,
@@ -85,7 +74,7 @@ std::string advice_while_waiting(const CatchUp& catch_up, const CatchUpFindings&
   auto advice = "Ask again when " +
                 (nodes.empty() ? "they have" : nodes_with_verb(nodes, "has", "have")) +
                 " caught up";
-  if (catch_up.state != CatchUpState::behind) return advice;
+  if (catch_up.state != CatchUpState::behind && !found.stays_unread) return advice;
   if (!found.level_for) return advice + way_out;
   return advice + or_level("the backlog", *found.level_for) + way_out;
 }
@@ -106,8 +95,8 @@ std::string what_a_yes_rests_on(const CatchUpFindings& found, bool is_awaited) {
   const auto& backlog = found.backlog;
   std::string text;
   const auto add = [&](const std::string& more) { add_item(text, ". ", more); };
-  if (const auto why = why_gauges_cannot_tell(found, true); !why.empty()) {
-    add("It is not certain that all replicas have caught up, because " + why +
+  if (found.is_masked) {
+    add("It is not certain that all replicas have caught up, because " + std::string{kMasked} +
         "; this answer relies on liveness, and on waiting for a minute after a node has returned");
   } else if (!backlog.has_flow_states) {
     add("The catch-up check relies on raftlog_behind and the snapshot queue, because this release "
@@ -129,6 +118,16 @@ std::string what_a_yes_rests_on(const CatchUpFindings& found, bool is_awaited) {
 
 }  // namespace
 
+std::string unread_sentence(const RaftBacklog& backlog) {
+  constexpr std::size_t kGaugesNamedMax = 3;
+  if (backlog.unread.empty()) return "";
+  std::vector<std::string> names{backlog.missing.begin(), backlog.missing.end()};
+  if (names.size() > kGaugesNamedMax) names = {counted(std::ssize(names), "metric")};
+  const auto* const verb = backlog.missing.size() == 1 ? " is absent)" : " are absent)";
+  return "the Raft metrics of " + few_node_names(backlog.unread) + " could not be read" +
+         (names.empty() ? "" : " (" + listed(names) + verb);
+}
+
 std::string rests_on_limit(milliseconds limit, const std::string& overruled) {
   return "This answer relies on --catch-up.limit, which ends the wait after " +
          report::duration(limit) + ", although " + overruled;
@@ -148,10 +147,7 @@ void describe_catch_up(DoubtedFollowers& followers, const CatchUpFindings& found
   }
   if (catch_up.is_awaited()) catch_up.sentence = waiting_sentence(catch_up, found, wait);
   followers.rests_on = what_a_yes_rests_on(found, catch_up.is_awaited());
-  auto& unstuck = followers.unstuck_rests_on;
-  if (!backlog.unread.empty())
-    unstuck = "Stuck writes may go undetected, because " + why_gauges_cannot_tell(found, true);
-  if (!stuck.leftovers().empty()) add_item(unstuck, ". ", leftovers_sentence(stuck));
+  if (!stuck.leftovers().empty()) followers.unstuck_rests_on = leftovers_sentence(stuck);
   if (const auto& nodes = stuck.nodes(); !nodes.empty()) {
     add_item(catch_up.sentence, "; ",
              few_node_names(nodes) + (nodes.size() == 1 ? " reports" : " report") +

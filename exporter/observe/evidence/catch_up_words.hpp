@@ -4,6 +4,9 @@
 
 namespace faultline::observe {
 
+/// Returns which Raft metrics could not be read, or an empty string if all could.
+[[nodiscard]] std::string unread_sentence(const RaftBacklog& backlog);
+
 /// Returns the sentence by which a yes names --catch-up.limit, and what that has overruled.
 [[nodiscard]] std::string rests_on_limit(milliseconds limit, const std::string& overruled);
 

@@ -94,8 +94,6 @@ NodeHistories follow_returns(NodeHistories histories, const Nodes& nodes, const 
   for (const auto& node : nodes.views) {
     auto& history = histories[node.id];
     history = follow_gossip(history, node.id, readings, now);
-    if (is_being_decommissioned(node, readings)) history.leaving_at = now;
-    if (history.leaving_at < now - kReturnIsRecentFor) history.leaving_at.reset();
     const bool is_away = is_gone_or_silent(node, nodes, opinions) || cut_off.contains(node.id) ||
                          is_blocked_by_fault(node, readings, now);
     auto time = history.away.value_or(TimeAway{});

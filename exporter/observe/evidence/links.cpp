@@ -172,6 +172,7 @@ Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories&
     if (!may_be_up(node)) continue;
     auto& evidence = links.of_node[node.id];
     if (before.of_node.contains(node.id)) evidence = before.of_node.at(node.id);
+    const auto unread_since = evidence.unread_since.value_or(now);
     if (const auto count = latest_connections(node.id, readings, now)) {
       if (const auto state = interpret(node, *count, nodes, down, is_certain)) {
         const auto at = count->reported_at();
@@ -179,9 +180,10 @@ Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories&
                     count->values->connections_bad == 1};
       }
     }
-    if (evidence.counted_at >= now - age_max) continue;
     const bool has_source = reads_status || (readings.metrics && !is_silent(node.process));
-    evidence = {has_source ? unread : CountShows::out_of_reach};
+    if (evidence.counted_at < now - age_max)
+      evidence = {has_source ? unread : CountShows::out_of_reach};
+    if (evidence.state == CountShows::unread) evidence.unread_since = unread_since;
   }
   follow_cuts(links, before, settled_at, now);
   return links;

@@ -32,6 +32,7 @@ struct LinkEvidence {
   ObserverTime since = {};  ///< The time of the first count that showed this state.
   /// One connection has failed. That is no lost peer, but it is how the loss of one begins.
   bool may_be_breaking = false;
+  std::optional<ObserverTime> unread_since = {};  ///< Set while the state is `unread`.
 };
 
 /// Holds the evidence about the links of all nodes that may be up, and is kept for the next run.

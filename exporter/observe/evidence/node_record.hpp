@@ -45,6 +45,7 @@ struct Observation {
   std::string wait_for;        ///< When to ask again, if the detector knows more than the steps.
   bool is_of_cluster = false;  ///< The evidence does not say which node is at fault.
   std::optional<ObserverTime> fails_since;  ///< The `at` of the first evidence against it.
+  bool stays_unknown = false;  ///< The evidence cannot be read, so no answer waits for it.
 
   [[nodiscard]] bool allows_yes() const {
     return state == ConditionState::holds || state == ConditionState::assumed;
@@ -68,7 +69,7 @@ struct NodeRecord {
   SteadyTime alive_at = {};  ///< The node was surely alive at this time or later.
   bool is_mute = false;  ///< It accepts connections, but does not answer and is not known to be up.
   SteadyTime renewed_at = {};    ///< It renewed its liveness record then or later.
-  bool was_leaving = false;      ///< It was being decommissioned in the last minutes.
+  bool is_dead = false;          ///< The cluster calls it dead, and so replaces its replicas.
   bool is_out_of_reach = false;  ///< It is up, and only its liveness record shows that.
   std::string address = {};
   std::string locality = {};
@@ -84,8 +85,9 @@ struct NodeRecord {
   bool lacks_a_store =
       false;             ///< It is known to run without a store, whose replicas count as lost.
   bool has_cut = false;  ///< One of its links has been cut for a while.
-  bool gives_metrics = false;  ///< Its metrics page answers, so it has finished starting.
-  bool is_banned = false;      ///< It is marked as decommissioned, so it cannot return.
+  bool counts_no_links = false;  ///< Its release has no gauge of failed connections.
+  bool gives_metrics = false;    ///< Its metrics page answers, so it has finished starting.
+  bool is_banned = false;        ///< It is marked as decommissioned, so it cannot return.
 
   /// When the node last started or returned, or a cut of it ended. While Faultline may have missed
   /// one of these before it began to watch, this is the present.

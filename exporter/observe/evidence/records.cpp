@@ -79,15 +79,52 @@ Observation observe_stores(const NodeView& node, const Contact& contact, const N
       "A missing store would go undetected, because the stores of {nodes} could not be read");
 }
 
+/// Returns the observation for evidence that could not be read for so long. No time replaces it,
+/// unless the user has taken that risk on with `limit`, which is --catch-up.limit.
+Observation observe_unread(const std::string& reason, milliseconds lasted, milliseconds limit) {
+  if (limit.count() > 0 && lasted >= limit)
+    return Observation::assuming(std::nullopt, rests_on_limit(limit, reason));
+  Observation seen{ConditionState::unknown, std::nullopt, reason, ProblemCode::not_read};
+  if (lasted < kCountArrives) return seen;
+  seen.problems.clear();
+  seen.wait_for =
+      "Run `faultline doctor` to find out why. To go on without these metrics at your own risk, "
+      "give --catch-up.limit to the exporter, or to a command with --url";
+  seen.stays_unknown = limit.count() == 0;
+  return seen;
+}
+
+/// Returns the observation for links that nothing counts. Waiting changes nothing about that, so
+/// any limit counts at once.
+Observation observe_uncounted(const std::string& why, milliseconds limit) {
+  const auto reason = "it is not certain that {nodes} can reach the other nodes, because " + why;
+  if (limit.count() > 0)
+    return Observation::assuming(std::nullopt,
+                                 "This answer relies on --catch-up.limit, although " + reason);
+  Observation seen;
+  seen.reason = reason;
+  seen.wait_for =
+      "To go on without that evidence at your own risk, check the DB Console's Network page, and "
+      "give --catch-up.limit=10m to the exporter, or to a command with --url";
+  seen.stays_unknown = true;
+  return seen;
+}
+
 /// Returns one of the two findings of the Raft gauges, whose rule is in catch_up.cpp.
 Observation observe_raft(ProblemCode problem, bool is_doubted, bool is_named,
-                         const std::string& assumption, const DoubtedFollowers& followers) {
+                         const std::string& assumption, const DoubtedFollowers& followers,
+                         milliseconds limit) {
   const auto& catch_up = followers.catch_up;
   if (is_doubted) {
     const bool is_behind = catch_up.state == CatchUpState::behind;
     Observation seen{is_behind ? ConditionState::fails : ConditionState::unknown,
                      followers.counted_after, catch_up.sentence, problem, !is_named};
     seen.wait_for = followers.wait_for;
+    return seen;
+  }
+  if (!followers.unread.empty() && !followers.is_overruled) {
+    auto seen = observe_unread(followers.unread, followers.unread_for, limit);
+    seen.is_of_cluster = true;
     return seen;
   }
   if (!assumption.empty()) return Observation::assuming(followers.counted_after, assumption);
@@ -98,10 +135,10 @@ Observation observe_raft(ProblemCode problem, bool is_doubted, bool is_named,
 
 Observation observe_writes(const NodeView& node, const Opinions& opinions,
                            const DoubtedFollowers& followers, const RangeService& service,
-                           MachineOffset machine) {
+                           MachineOffset machine, milliseconds limit) {
   auto stuck = observe_raft(ProblemCode::writes_stuck, followers.stuck.contains(node.id), true,
-                            followers.unstuck_rests_on, followers);
-  if (!stuck.allows_yes()) return stuck;
+                            followers.unstuck_rests_on, followers, limit);
+  if (stuck.state == ConditionState::fails) return stuck;
   if (auto refusal = service.observation_of(node.id)) return *std::move(refusal);
   if (opinions.claim != GaugeClaim::unconfirmed || !node.replication.valid ||
       node.replication.ranges_unavailable <= 0)
@@ -110,7 +147,8 @@ Observation observe_writes(const NodeView& node, const Opinions& opinions,
           "{nodes} reports ranges without quorum (ranges.unavailable)", ProblemCode::writes_stuck};
 }
 
-Observation observe_links(NodeId id, const Links& links, const Nodes& nodes) {
+Observation observe_links(NodeId id, const Links& links, const Nodes& nodes, milliseconds limit,
+                          ObserverTime now) {
   using State = LinkEvidence::State;
   const auto found = links.of_node.find(id);
   const auto evidence = found == links.of_node.end() ? LinkEvidence{} : found->second;
@@ -119,6 +157,8 @@ Observation observe_links(NodeId id, const Links& links, const Nodes& nodes) {
                                  "The links of {nodes} are assumed to work, because " + why);
   };
   constexpr auto kExplained = "the nodes that are down explain their failed connections";
+  constexpr auto kNoCount =
+      "no recent count of connections shows that {nodes} can reach the other nodes";
   // The ends of several cuts catch up together, once the last cut has ended.
   switch (links.cut.contains(id) ? State::broken : evidence.state) {
     case State::whole: return {ConditionState::holds, evidence.counted_at};
@@ -128,15 +168,14 @@ Observation observe_links(NodeId id, const Links& links, const Nodes& nodes) {
                     ", although the counts could also mean that one more peer is unreachable (with "
                     "server.child_metrics.enabled, the nodes name their peers)");
     case State::not_counted:
-      return assume(
-          "a count of failed connections could not be read, which releases before v23.2 may lack");
+      return observe_uncounted("v23.1 has no gauge of failed connections", limit);
     case State::out_of_reach:
-      return assume("their metrics could not be read and the collector kv_status is off");
+      return observe_uncounted("their metrics are out of reach, and no status table is read",
+                               limit);
     case State::unread:
+      return observe_unread(kNoCount, now - evidence.unread_since.value_or(now), limit);
     case State::unanswered:
-      return {ConditionState::unknown, evidence.counted_at,
-              "no recent count of connections shows that {nodes} can reach the other nodes",
-              evidence.state == State::unread ? ProblemCode::not_read : ProblemCode::links_unseen};
+      return {ConditionState::unknown, evidence.counted_at, kNoCount, ProblemCode::links_unseen};
     case State::may_be_partial: {
       Observation seen{ConditionState::unknown, evidence.counted_at};
       seen.reason =
@@ -188,7 +227,7 @@ NodeRecord record_of(const NodeView& node, const Contact& contact, const NodeHis
   record.is_mute =
       node.process.state == ProcessState::unresponsive && !is_up(node) && is_member(node);
   record.renewed_at = contact.renewed_at;
-  record.was_leaving = history.leaving_at.has_value();
+  record.is_dead = node.liveness.state == Liveness::dead;
   record.is_out_of_reach = node.process.state != ProcessState::reachable && is_up(node);
   record.address = node.address;
   record.locality = node.locality;
@@ -205,7 +244,7 @@ NodeRecord record_of(const NodeView& node, const Contact& contact, const NodeHis
 std::vector<NodeRecord> make_records(const Nodes& nodes, const Opinions& opinions,
                                      const DoubtedFollowers& followers,
                                      const EvidenceMemory& memory, const Readings& readings,
-                                     ObserverTime now) {
+                                     milliseconds limit, ObserverTime now) {
   const auto& named = followers.catch_up.nodes;
   std::vector<NodeRecord> records;
   records.reserve(nodes.views.size());
@@ -225,9 +264,13 @@ std::vector<NodeRecord> make_records(const Nodes& nodes, const Opinions& opinion
                       !is_gone(node, opinions.on_hold);
     record.caught_up =
         observe_raft(ProblemCode::catching_up, followers.doubted.contains(node.id),
-                     std::ranges::count(named, node.id) > 0, followers.rests_on, followers);
-    record.writes = observe_writes(node, opinions, followers, memory.service, readings.machine);
-    record.links = observe_links(node.id, memory.disturbances.links, nodes);
+                     std::ranges::count(named, node.id) > 0, followers.rests_on, followers, limit);
+    record.writes =
+        observe_writes(node, opinions, followers, memory.service, readings.machine, limit);
+    record.links = observe_links(node.id, memory.disturbances.links, nodes, limit, now);
+    const auto& counts = memory.disturbances.links.of_node;
+    record.counts_no_links =
+        counts.contains(node.id) && counts.at(node.id).state == LinkEvidence::State::not_counted;
     if (!followers.is_overruled) discard_old_evidence(record, memory, now);
   }
   return records;
@@ -282,7 +325,7 @@ Evidence gather_evidence(EvidenceMemory memory, const Nodes& nodes, const Opinio
   memory.health.follow(nodes.views, readings, now);
   memory.crashes.follow(nodes, readings, reservations, now);
 
-  auto records = make_records(nodes, opinions, followers, memory, readings, now);
+  auto records = make_records(nodes, opinions, followers, memory, readings, limit, now);
   stalls = with_lasting_trouble(std::move(stalls), records, memory.service);
   overrule_lasting_trouble(records, limit);
   const auto times = gauge_times(seen, backlog, followers.catch_up.is_awaited(),

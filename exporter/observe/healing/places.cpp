@@ -23,12 +23,6 @@ std::span<const sources::Slot> non_voters_of(const sources::VoterGroup& group) {
   return group.moving ? std::span<const sources::Slot>{} : group.others;
 }
 
-/// Returns how many of its voters a range keeps among so many nodes, as GetNeededVoters does.
-std::int64_t voters_wanted(std::int64_t voters, std::int64_t nodes) {
-  if (nodes >= voters) return voters;
-  return std::min(voters, std::max(kVotersLeast, nodes - 1 + (nodes % 2)));
-}
-
 /// Returns whether the meta or the liveness range has no quorum. No range can then be changed.
 bool cluster_stands_still(const sources::VoterGroups& groups, const Attendance& up) {
   return std::ranges::any_of(groups.named(), [&](const sources::KnownRange& range) {
@@ -61,6 +55,11 @@ std::vector<NodesNeeded> fewest_nodes(const std::map<std::string, std::int64_t>&
 }
 
 }  // namespace
+
+std::int64_t voters_wanted(std::int64_t voters, std::int64_t nodes) {
+  if (nodes >= voters) return voters;
+  return std::min(voters, std::max(kVotersLeast, nodes - 1 + (nodes % 2)));
+}
 
 std::map<NodeId, double> room_by_node(const ImpactBasis& basis) {
   std::map<NodeId, double> room;

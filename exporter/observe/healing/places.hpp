@@ -17,6 +17,9 @@ namespace faultline::observe {
 /// CockroachDB does not reduce a range to fewer voters by itself.
 inline constexpr std::int64_t kVotersLeast = 3;
 
+/// Returns how many of its voters a range keeps among so many nodes, as GetNeededVoters does.
+[[nodiscard]] std::int64_t voters_wanted(std::int64_t voters, std::int64_t nodes);
+
 /// Returns `room_on` for each node whose space is known. `basis` must have range descriptors.
 [[nodiscard]] std::map<NodeId, double> room_by_node(const ImpactBasis& basis);
 

@@ -67,6 +67,7 @@ class ProblemFinder {
     } else if (!is_unreachable_) {
       add_doubted_witnesses();
       add_doubted_stores();
+      add_uncounted_links();
     }
     std::ranges::stable_sort(problems_, {}, &Problem::code);
     return std::move(problems_);
@@ -235,6 +236,18 @@ class ProblemFinder {
       if (node.is_member && !is_away(node) && !node.up) unseen->nodes.push_back(node.id);
     }
     std::ranges::sort(unseen->nodes);
+  }
+
+  /// Most nodes respond and none is live. If they count no links, a partition shows in no other
+  /// way.
+  void add_uncounted_links() {
+    std::set<NodeId> nodes;
+    for (const auto& node : basis_.nodes) {
+      if (node.is_member && !is_away(node) && node.counts_no_links) nodes.insert(node.id);
+    }
+    const auto members = std::ranges::count(basis_.nodes, true, &NodeRecord::is_member);
+    if (!basis_.liveness_known && 2 * std::ssize(nodes) > members)
+      add(ProblemCode::links_unseen, nodes);
   }
 
   /// Returns whether the problem may only be two nodes that each miss one which is still starting.

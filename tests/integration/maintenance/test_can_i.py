@@ -72,6 +72,11 @@ def ask(cluster, numbers):
     return done.returncode, json.loads(done.stdout) if done.stdout else {}
 
 
+def is_definite(code, answer):
+    """A "cannot tell" counts too if its only cause is that replicas can move."""
+    return code != 3 or "replicas can move" in answer.get("impact", {}).get("answer_sentence", "")
+
+
 @pytest.fixture(scope="module")
 def bank(tmp_path_factory):
     cluster = Cluster(tmp_path_factory.mktemp("can-i"), NODES, TIME_SCALE)
@@ -95,7 +100,7 @@ def test_the_answer_is_what_happens(bank):
             before = bank.placement()
             code, answer = ask(cluster, [id_of[number] for number in numbers])
             # Of no use if a replica has moved meanwhile.
-            if code == 3 or bank.placement() != before:
+            if not is_definite(code, answer) or bank.placement() != before:
                 return None
             # Nor if another node counted as down: on a busy machine, a liveness record can expire for a moment.
             left = {number: sum(number_of[store] not in numbers for store in stores) for number, stores in before.items()}
@@ -104,7 +109,9 @@ def test_the_answer_is_what_happens(bank):
         until(lambda: all_live(cluster), 60, f"every node is back; {where}")
         code, answer = until(answered, 60, f"there is an answer; {where}", every=0.2)
         lost = {one["range_id"] for one in answer["impact"]["ranges"] if one["loses"] == "quorum"}
-        assert len(lost) == answer["impact"]["quorum_lost"] and code == (1 if lost else 0), where
+        assert len(lost) == answer["impact"]["quorum_lost"] and (code == 1) == bool(lost), where
+        # A replica can move to any node, so only a number of nodes that every table can spare gets a yes.
+        assert (code == 0) == (len(numbers) <= min(3, *bank.replicas.values()) // 2), where
         expected = {table for table, number in bank.range_of.items() if number in lost}
         for number in numbers:
             cluster.kill(number)
@@ -119,7 +126,7 @@ def test_the_answer_is_what_happens(bank):
 
 
 def test_it_answers_also_while_a_node_hangs(bank):
-    until(lambda: all_live(bank.cluster) and ask(bank.cluster, [1])[0] != 3, 60, "the cluster is whole")
+    until(lambda: all_live(bank.cluster) and is_definite(*ask(bank.cluster, [1])), 60, "the cluster is whole")
     bank.cluster.pause(2)
     try:
         _, answer = ask(bank.cluster, [3])  # How soon: `bench/run can-i`.

@@ -59,6 +59,21 @@ class RestartOfAnyNode : public RollingRestartTest {
   }
 };
 
+TEST(BatchChoice, ABatchIsSplitAfterARefusalButNotWhileTheRangesAreScanned) {
+  const Batch both{NodeId{1}, NodeId{2}};
+  RestartPlan plan;
+  plan.batches.emplace_back().nodes = both;
+  BatchChoice choice{2};
+  Impact refusal;
+  refusal.pending = true;
+  refusal.conditions = {{kPlacementCurrent, ""}};
+  choice.note_refusal(both, refusal);
+  EXPECT_THAT(choice.propose(plan, both, {}), ElementsAre(both));
+  refusal.pending = false;
+  choice.note_refusal(both, refusal);
+  EXPECT_EQ(choice.propose(plan, both, {}).size(), 2U);
+}
+
 TEST_F(RestartOfAnyNode, ItBeginsWithTheNodeWhoseWritesAreStuck) {
   snapshot.verdict.stuck_nodes = {NodeId{3}};
   let_all_depend_on(3);

@@ -1,5 +1,7 @@
 #include "exporter/safety/conditions.hpp"
 
+#include <tuple>
+
 #include <gmock/gmock.h>
 
 #include "common/base/text.hpp"
@@ -67,18 +69,26 @@ TEST(Conditions, CutsWhosePairsAreUnclearPreventAYes) {
   EXPECT_THAT(answer.answer_sentence, HasSubstr("n1, n2, n4 and n5 cannot connect"));
 }
 
-TEST(Conditions, AnAbsentCountOfConnectionsIsAssumedOnlyIfTheReleaseMayLackIt) {
-  for (const auto& [tag, state] : {std::pair{"v23.1.14", assumed}, {"v25.4.1", unknown}}) {
-    AskedCluster cluster;
-    cluster.toy.bend_gauges = [](sources::NodeVars& vars) { vars.connections_bad.reset(); };
+TEST(Conditions, LinksThatAreNotCountedGetAYesOnlyWithTheOperatorsLimit) {
+  for (const auto& [tag, limit, state] : {std::tuple{"v23.1.14", 0s, unknown},
+                                          {"v23.1.14", 600s, assumed},
+                                          {"v25.4.1", 600s, unknown},
+                                          {"v25.4.1", 10s, assumed}}) {
+    LoadedCluster cluster;
+    cluster.toy.catch_up_limit = limit;
+    cluster.run_current_release("");
+    cluster.toy.bend_gauges = [all = cluster.toy.bend_gauges](sources::NodeVars& vars) {
+      all(vars);
+      vars.connections_bad.reset();
+    };
     cluster.bend_gossip([tag = tag](sources::GossipView& view) {
       for (auto& row : view.rows) row.build_tag = tag;
     });
-    cluster.watch(12s);  // A first reading that lacks a gauge is not enough.
+    cluster.watch(25s);
     const auto answer = cluster.ask({NodeId{3}});
     EXPECT_EQ(named(answer, "voters_connected").state, state) << tag;
     EXPECT_EQ(answer.answer == ImpactAnswer::yes, state == assumed) << tag;
-    EXPECT_EQ(contains(answer.note, "links of n1 and n2 are assumed"), state == assumed) << tag;
+    EXPECT_THAT(state == assumed ? answer.note : answer.wait_for, HasSubstr("--catch-up.limit"));
   }
 }
 

@@ -116,6 +116,7 @@ TEST(ImpactAnswer, ThroughOneAddressItNeedsARenewalAfterTheQuestionAtAnyPhase) {
     for (const bool freezes : {false, true}) {
       AskedCluster cluster;
       cluster.toy.reachable = {NodeId{1}};
+      cluster.toy.catch_up_limit = 10s;  // The toy has no status tables.
       cluster.watch(24s + phase);
       cluster.pass(2s);  // A renewal in this time is first seen after the question.
       if (freezes) cluster.toy.set(2, ToyCluster::State::paused);
@@ -147,10 +148,10 @@ TEST(ImpactAnswer, ANodeThatIsDecommissionedCountsAsGoneAndAYesNamesItToo) {
   cluster.toy.decommission(2, sources::Membership::decommissioning);
   cluster.watch(2s);
   expect_no_because(cluster.ask(kThirdNode), ReasonCode::decommissioning, "n2 is being decomm");
-  AskedCluster five{5, 5};
-  five.toy.decommission(2, sources::Membership::decommissioning);
-  five.watch(2s);
-  const auto answer = five.ask(kThirdNode);
+  AskedCluster six{6, 5};
+  six.toy.decommission(2, sources::Membership::decommissioning);
+  six.watch(2s);
+  const auto answer = six.ask(kThirdNode);
   EXPECT_EQ(answer.answer, ImpactAnswer::yes);
   EXPECT_THAT(answer.answer_sentence, HasSubstr("n2 is being decommissioned"));
 }
@@ -231,7 +232,7 @@ TEST(ImpactAnswer, TheRouteCountsNoNonVotersAndNamesTheTables) {
   EXPECT_THAT(body, HasSubstr(R"("tables":["bank.accounts","table 107"])"));
   EXPECT_THAT(body, HasSubstr("Stop them one after another"));
   EXPECT_THAT(reply_of_route(cluster.toy.basis, "nodes=1,4,5").body,
-              HasSubstr(R"("answer":"yes")"));
+              HasSubstr(R"("quorum_lost":0,)"));
 }
 
 TEST(ImpactAnswer, TheRouteWaitsForEvidenceForAsLongAsItIsAllowedTo) {

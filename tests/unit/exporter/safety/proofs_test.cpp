@@ -102,10 +102,25 @@ TEST(Proofs, AStoreIsLookedForBeforeItsNodeIsDecommissioned) {
   cluster.node(3).up = false;
   cluster.node(4).address = cluster.node(3).address;
   EXPECT_THAT(steps_of(cluster), ElementsAre("Look for the old store of n3",
-                                             "If that store exists, stop n4 and start n3 on it",
-                                             "If that store is permanently lost, decommission n3"));
-  cluster.add("/Table/107", {1, 3, 4});
-  EXPECT_THAT(steps_of(cluster), testing::Not(Contains(HasSubstr("stop n4")))) << "it is needed";
+                                             "If that store is permanently lost, decommission n3"))
+      << "n4 may get a voter of n3's range at any moment";
+}
+
+TEST(Proofs, ANewNodeIsStoppedOnlyByDescriptorsFromWellAfterItsStart) {
+  auto cluster = LaidOut::in_zones(6, 6);
+  cluster.add("/Table/106", {1, 2, 3, 4, 5});
+  cluster.node(3).up = false;
+  cluster.node(6).address = cluster.node(3).address;
+  const auto is_advised = [&] {
+    return testing::Value(steps_of(cluster), Contains(HasSubstr("stop n6")));
+  };
+  const ClusterOffset behind{-1h};
+  cluster.known.cluster_clock = behind;
+  EXPECT_FALSE(is_advised()) << "its start is not known";
+  cluster.node(6).started_at = behind.time_at(*cluster.known.placement_read_at - 1s);
+  EXPECT_FALSE(is_advised());
+  cluster.node(6).started_at = behind.time_at(*cluster.known.placement_read_at - 5min);
+  EXPECT_TRUE(is_advised());
 }
 
 TEST(Proofs, AReplacedNodeAmongFiveIsNotDecommissionedWhileItsRangesMayGrow) {
@@ -167,8 +182,7 @@ TEST(Proofs, ADrainedNodeWithTheOnlyReplicaOfARangeIsNotRestarted) {
   EXPECT_THAT(steps_of(cluster),
               ElementsAre("Restart n2 once it has drained", "Keep n3 running for now"));
   cluster.add("/Table/107", {2});
-  EXPECT_THAT(steps_of(cluster),
-              ElementsAre("Restart n3 once it has drained", "Keep n2 running for now"));
+  EXPECT_THAT(steps_of(cluster), ElementsAre("Keep n2 and n3 running for now"));
 }
 
 TEST(Proofs, NoNodeIsRestartedWhileACertificateHasExpired) {
@@ -180,8 +194,8 @@ TEST(Proofs, NoNodeIsRestartedWhileACertificateHasExpired) {
 }
 
 TEST(Proofs, AYesNamesACrashedNodeThatItCanDoWithout) {
-  auto cluster = LaidOut::in_zones(4, 4);
-  cluster.add("/Table/106", {1, 2, 3});
+  auto cluster = LaidOut::in_zones(5, 5);
+  cluster.add("/Table/106", {1, 2, 3, 4, 5});
   cluster.node(1).health = {ConditionState::fails, observed(LaidOut::kNow), "{nodes} has crashed",
                             ProblemCode::crashed_after_upgrade};
   const auto answer =

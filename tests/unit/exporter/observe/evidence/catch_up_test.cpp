@@ -102,16 +102,22 @@ TEST(CatchingUp, LoadAndRebalancingGetAYes) {
   EXPECT_THAT(cluster.stop(3).note, HasSubstr("2 pending snapshots as rebalancing"));
 }
 
-TEST(CatchingUp, WithoutGaugesAYesWaitsAMinuteAndSaysWhatItRestsOn) {
-  LoadedCluster cluster;
-  cluster.leader_shows(std::nullopt, std::nullopt);
-  cluster.n2_returns_from(ToyCluster::State::killed);
-  cluster.watch(45s);
-  EXPECT_THAT(cluster.stop(3).answer_sentence, HasSubstr("waits for a minute"));
-  cluster.watch(10s);
-  const auto answer = cluster.stop(3);
-  EXPECT_EQ(answer.answer, ImpactAnswer::yes);
-  EXPECT_THAT(answer.note, HasSubstr("the Raft metrics of n1 could not be read"));
+TEST(CatchingUp, WithoutGaugesOnlyTheOperatorsLimitGetsAYes) {
+  for (const auto limit : {0min, 2min}) {
+    LoadedCluster cluster;
+    cluster.toy.catch_up_limit = limit;
+    cluster.leader_shows(std::nullopt, std::nullopt);
+    cluster.n2_returns_from(ToyCluster::State::killed);
+    cluster.watch(70s);
+    const auto refusal = cluster.stop(3);
+    EXPECT_EQ(refusal.answer, ImpactAnswer::cannot_tell);
+    EXPECT_THAT(refusal.answer_sentence, HasSubstr("the Raft metrics of n1 could not be read"));
+    EXPECT_THAT(refusal.wait_for, HasSubstr("--catch-up.limit"));
+    cluster.watch(60s);
+    const auto answer = cluster.stop(3);
+    EXPECT_EQ(answer.answer == ImpactAnswer::yes, limit > 0min);
+    EXPECT_EQ(answer.note.find("--catch-up.limit") != std::string::npos, limit > 0min);
+  }
 }
 
 TEST(CatchingUp, WhatADeadNodeMissesIsNotHeldAgainstTheOthers) {
@@ -319,7 +325,7 @@ TEST(CatchingUp, AHealthyReturnHasOneSentenceAlthoughItsFirstPageIsLate) {
   EXPECT_THAT(said, ::testing::ElementsAre("", HasSubstr("take 10 s")));
 }
 
-TEST(CatchingUp, AnyGaugeThatTheReleaseHasAndANodeLacksDelaysAYesAndIsNamed) {
+TEST(CatchingUp, AnyGaugeThatTheReleaseHasAndANodeLacksPreventsAYesAndIsNamed) {
   for (const auto& gauge : sources::kWantedGauges) {
     if (!gauge.needed_since) continue;
     LoadedCluster cluster;
@@ -327,8 +333,9 @@ TEST(CatchingUp, AnyGaugeThatTheReleaseHasAndANodeLacksDelaysAYesAndIsNamed) {
     cluster.restart_n2();
     EXPECT_GE(cluster.wait(2min), 1min) << gauge.name;
     const auto answer = cluster.stop(3);
-    EXPECT_EQ(answer.answer, ImpactAnswer::yes) << gauge.name;
-    EXPECT_THAT(answer.note, HasSubstr("of n1 could not be read (" + std::string{gauge.name}));
+    EXPECT_EQ(answer.answer, ImpactAnswer::cannot_tell) << gauge.name;
+    EXPECT_THAT(answer.answer_sentence,
+                HasSubstr("of n1 could not be read (" + std::string{gauge.name}));
   }
 }
 
@@ -351,7 +358,7 @@ TEST(CatchingUp, TheGaugesThatANodeShowsCountAlthoughItLacksOthers) {
   EXPECT_EQ(cluster.wait(5min), 5min);
   cluster.show([](auto, Vars& vars) { vars.writes_stuck.reset(); });
   EXPECT_EQ(cluster.wait(5min), 1min) << "a gauge that goes missing is no good news";
-  EXPECT_THAT(cluster.stop(2).note, HasSubstr("requests.slow.raft"));
+  EXPECT_THAT(cluster.stop(2).answer_sentence, HasSubstr("requests.slow.raft"));
 }
 
 TEST(KeyCoverage, AListOfRangesMustReachFromMinToMax) {

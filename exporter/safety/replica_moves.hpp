@@ -1,0 +1,64 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "exporter/safety/impact.hpp"
+
+namespace faultline::questions {
+
+/// Says why a stop may cost a range its quorum once replicas have moved.
+struct MoveRisk {
+  std::vector<NodeId> nodes;  ///< The nodes that such a range may lack, sorted.
+  std::string why_not_apart;  ///< Why localities do not rule it out. Empty for a single node.
+};
+
+/// Decides whether a stop stays safe wherever CockroachDB moves replicas before it happens.
+///
+/// A node that is down, drained or being decommissioned keeps at most the voters that it has. Any
+/// other node may get a voter of any range. A range is safe if it can spare all of those voters, or
+/// if the nodes share a locality that the allocator cannot give more voters than it can spare.
+///
+/// The allocator never lowers the distances between a range's voters, but accepts ties. So three
+/// voters in three localities stay apart, at any tier. More voters stay spread only over the last
+/// tier: over regions, 2-2-1 can become 3-1-1. Both need equal tiers on all nodes, and that no
+/// store is full and no replica is being replaced or added.
+///
+/// It remembers its passes over the ranges. One thread only.
+class ReplicaMoves {
+ public:
+  /// `basis` must have range descriptors, and must outlive this object. The nodes of chaosd's
+  /// questions, and of a partition, go at once and so get no more replicas.
+  ReplicaMoves(const ImpactBasis& basis, const ImpactQuestion& question);
+
+  /// Returns the risk of stopping `batch` if only `relied_on` can be relied on, or nothing.
+  [[nodiscard]] std::optional<MoveRisk> risk_of(const std::vector<NodeId>& batch,
+                                                const std::set<NodeId>& relied_on);
+
+ private:
+  /// Returns, by slot, whether a voter there is neither on one of `holders` nor lost.
+  [[nodiscard]] observe::Attendance stores_beside(const std::set<NodeId>& holders,
+                                                  const std::set<NodeId>& takers) const;
+  /// Returns the fewest voters that a range can spare, if it has only those in `others`. Ranges
+  /// that stay spread over the localities of `tiers` tiers are left out; with 0, none is.
+  [[nodiscard]] std::int64_t least_to_spare(const observe::Attendance& others, std::size_t tiers);
+  [[nodiscard]] std::string why_localities_may_not_hold(const std::set<NodeId>& holders) const;
+
+  const ImpactBasis& basis_;
+  observe::Seating seating_;
+  std::int64_t nodes_staying_ = 0;
+  bool stops_at_once_;
+  std::set<NodeId> with_voters_;
+  std::set<NodeId> reserved_;
+  std::set<NodeId> shedding_;  ///< They drain or are being decommissioned.
+  std::map<NodeId, std::vector<std::string>> localities_;  ///< By node, the widest first.
+  std::map<std::pair<observe::Attendance, std::size_t>, std::int64_t> counted_;
+};
+
+}  // namespace faultline::questions

@@ -1,0 +1,150 @@
+#include "exporter/safety/replica_moves.hpp"
+
+#include <gmock/gmock.h>
+
+#include "exporter/safety/restart_plan.hpp"
+#include "tests/unit/exporter/safety/laid_out.hpp"
+
+namespace faultline::test::replica_moves {
+namespace {
+
+using enum ImpactAnswer;
+using testing::HasSubstr;
+
+Impact stop(LaidOut& cluster, const std::vector<int>& nodes, bool of_chaosd = false) {
+  questions::ImpactQuestion question{node_ids(nodes), ImpactFault::stop, {}};
+  question.asked = SteadyTime{milliseconds{5}};
+  question.ignores_chaosd = of_chaosd;
+  return *impact(cluster.basis(), question, LaidOut::kNow);
+}
+
+/// n1 and n4 share no range, and nothing keeps it that way.
+LaidOut apart_by_accident() {
+  auto cluster = LaidOut::in_zones(5, 5);
+  cluster.add("/Table/106", {1, 2, 3});
+  cluster.add("/Table/107", {2, 3, 4});
+  return cluster;
+}
+
+/// n1, n4 and n7 are in one zone.
+LaidOut nine_in_three_zones() {
+  auto cluster = LaidOut::in_zones(9, 3);
+  cluster.add("/Min", {1, 4, 2, 5, 3});
+  cluster.add("/Table/106", {7, 8, 9});
+  return cluster;
+}
+
+TEST(ReplicaMoves, NodesThatOnlyHappenToShareNoRangeStopOneByOne) {
+  auto cluster = apart_by_accident();
+  const auto answer = stop(cluster, {1, 4});
+  EXPECT_EQ(answer.answer, cannot_tell);
+  EXPECT_FALSE(answer.pending);
+  EXPECT_THAT(answer.answer_sentence, HasSubstr("may lose quorum without n1 and n4"));
+  EXPECT_THAT(answer.wait_for, HasSubstr("one after another"));
+  EXPECT_EQ(stop(cluster, {1}).answer, yes);
+  EXPECT_EQ(questions::restart_plan(cluster.basis(), {}, 5, LaidOut::kNow).batches.size(), 5U);
+}
+
+TEST(ReplicaMoves, ANodeThatIsReservedDownOrInTroubleCountsWhateverItShares) {
+  const auto advice_if = [](void (*change)(LaidOut&)) {
+    auto cluster = apart_by_accident();
+    change(cluster);
+    const auto answer = stop(cluster, {1});
+    EXPECT_EQ(answer.answer, cannot_tell);
+    return answer.wait_for + " " + answer.answer_sentence;
+  };
+  EXPECT_THAT(advice_if([](LaidOut& c) {
+                c.known.absences = {{NodeId{5}, ReasonCode::reserved}};
+              }),
+              HasSubstr("the reservation of n5 has ended"));
+  EXPECT_THAT(advice_if([](LaidOut& c) { c.node(4).up = false; }), HasSubstr("n4 is up again"));
+  EXPECT_THAT(advice_if([](LaidOut& c) { c.node(5).renewed_at = {}; }),
+              HasSubstr("n5 is live and healthy, and replicas can move"));
+}
+
+TEST(ReplicaMoves, AnEmptyNodeThatCanGetNoReplicaDoesNotCount) {
+  auto cluster = apart_by_accident();
+  cluster.known.absences = {{NodeId{5}, ReasonCode::decommissioning}};
+  EXPECT_EQ(stop(cluster, {1}).answer, yes);
+  cluster.known.absences.clear();
+  cluster.node(5).up = false;
+  EXPECT_EQ(stop(cluster, {1}).answer, yes);
+}
+
+TEST(ReplicaMoves, FiveVotersSpareAnyTwoNodesUnlessTheyAreAboutToShrink) {
+  auto cluster = LaidOut::in_zones(5, 1);
+  cluster.add("/Table/106", {1, 2, 3, 4, 5});
+  EXPECT_EQ(stop(cluster, {1, 4}).answer, yes);
+  cluster.node(5).up = false;
+  EXPECT_EQ(stop(cluster, {4}).answer, yes);
+  cluster.known.absences = {{NodeId{5}, ReasonCode::decommissioning}};
+  EXPECT_EQ(stop(cluster, {4}).answer, cannot_tell);
+}
+
+TEST(ReplicaMoves, TheOnlyVoterOfARangeCanMoveToAnyNode) {
+  auto cluster = LaidOut::in_zones(3, 3);
+  cluster.add("/Table/106", {1});
+  const auto answer = stop(cluster, {2});
+  EXPECT_EQ(answer.answer, cannot_tell);
+  EXPECT_TRUE(answer.waiting_is_useless);
+  EXPECT_THAT(answer.wait_for, HasSubstr("num_replicas"));
+}
+
+TEST(ReplicaMoves, AZoneMayStopOnlyWhileTheAllocatorKeepsTheVotersSpread) {
+  auto whole = nine_in_three_zones();
+  EXPECT_EQ(stop(whole, {1, 4, 7}).answer, yes);
+  whole.node(7).up = false;
+  EXPECT_EQ(stop(whole, {1, 4}).answer, yes);
+  const auto reason_if = [](void (*change)(LaidOut&)) {
+    auto cluster = nine_in_three_zones();
+    change(cluster);
+    const auto answer = stop(cluster, {1, 4, 7});
+    EXPECT_EQ(answer.answer, cannot_tell);
+    return answer.answer_sentence;
+  };
+  EXPECT_THAT(reason_if([](LaidOut& c) {
+                c.add("/Table/107", {2, 5, 3});
+              }),
+              HasSubstr("gathering in region=r,zone=z0"));
+  EXPECT_THAT(reason_if([](LaidOut& c) { c.use(2, 96); }), HasSubstr("n2 is full"));
+  EXPECT_THAT(reason_if([](LaidOut& c) { c.known.underreplicated = 1; }),
+              HasSubstr("under-replicated"));
+  EXPECT_THAT(reason_if([](LaidOut& c) { c.known.localities.emplace(); }), HasSubstr("tiers"));
+  EXPECT_THAT(reason_if([](LaidOut& c) { c.node(7).is_dead = true; }), HasSubstr("replaced"));
+}
+
+TEST(ReplicaMoves, RegionsKeepThreeVotersApartButNotFive) {
+  std::vector<std::string> localities;
+  for (int i = 0; i < 9; ++i)
+    localities.push_back("region=r" + std::to_string(i % 3) + ",zone=z" + std::to_string(i / 6));
+  LaidOut cluster{localities};
+  cluster.add("/Table/106", {7, 8, 9});
+  EXPECT_EQ(stop(cluster, {1, 4, 7}).answer, yes);
+  cluster.add("/Min", {1, 7, 2, 5, 3});
+  EXPECT_EQ(stop(cluster, {1, 4, 7}).answer, cannot_tell);
+  EXPECT_EQ(stop(cluster, {1, 7}).answer, yes);
+}
+
+TEST(ReplicaMoves, AFaultBeginsAtOnceButAReservedNodeStopsLater) {
+  auto cluster = apart_by_accident();
+  EXPECT_EQ(stop(cluster, {1, 4}, true).answer, yes);
+  cluster.known.absences = {{NodeId{4}, ReasonCode::reserved}};
+  EXPECT_EQ(stop(cluster, {1}, true).answer, cannot_tell);
+}
+
+TEST(ReplicaMoves, OldDescriptorsServeOnlyOneNodeBesideHealthyOnes) {
+  auto cluster = nine_in_three_zones();
+  cluster.known.looks.ranges_if_needed = {};
+  EXPECT_EQ(stop(cluster, {1}).answer, yes);
+  const auto several = stop(cluster, {1, 4});
+  EXPECT_EQ(several.answer, cannot_tell);
+  EXPECT_TRUE(several.pending);
+  EXPECT_EQ(several.conditions.back().name, kPlacementCurrent);
+  cluster.node(7).up = false;
+  EXPECT_EQ(stop(cluster, {1}).answer, cannot_tell);
+  cluster.known.looks.ranges_fail = true;
+  EXPECT_FALSE(stop(cluster, {1}).pending);
+}
+
+}  // namespace
+}  // namespace faultline::test::replica_moves
