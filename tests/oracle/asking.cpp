@@ -149,18 +149,9 @@ bool Asking::names_what_it_missed(const std::vector<SafetyCondition>& conditions
     return does;
   };
   // Behind one address, a node that cuts keep from being live looks like one that has stopped.
-  if (history_.one_address && has(Mishap::cut) && some_node_runs_without_liveness(stage_.world()) &&
-      assumes("voters_connected", "the nodes that are down explain"))
-    return true;
-  // Without the age of its failures, a new exporter cannot tell a cut from the former node.
-  if (history_.past && has(Mishap::cut) && has(Mishap::exporter_killed) &&
-      !model::profile(history_.release).rpc_connection_gauges() &&
-      assumes("voters_connected", "the nodes that are down explain"))
-    return true;
-  if (!history_.blindness) return false;
-  return (has(Mishap::cut) && assumes("voters_connected", "could not be read")) ||
-         (stage_.moments().back().lagging && assumes("voters_caught_up", "could not be read")) ||
-         (has(Mishap::lose_store) && assumes("voters_live", "the stores of"));
+  return history_.one_address && has(Mishap::cut) &&
+         some_node_runs_without_liveness(stage_.world()) &&
+         assumes("voters_connected", "the nodes that are down explain");
 }
 
 bool Asking::is_calm() const {

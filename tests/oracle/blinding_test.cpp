@@ -39,7 +39,7 @@ History blinded_history(std::uint64_t seed) {
   return history;
 }
 
-TEST(Blinded, NoUnsafeStopGetsAYesUnlessItNamesWhatItAssumes) {
+TEST(Blinded, NoUnsafeStopGetsAYes) {
   const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);
   const auto count = number_from("FAULTLINE_ORACLE_BLINDINGS", kUsualBlindings);
   Findings findings;

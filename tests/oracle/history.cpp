@@ -285,6 +285,34 @@ History make_history_of_two_operators(std::uint64_t seed) {
   return history;
 }
 
+History make_moving_history(std::uint64_t seed) {
+  using sim::cluster::Release;
+  Dice dice{seed ^ 0x30feU};
+  History history;
+  history.seed = seed;
+  history.release = dice.one_of({Release::v23_1, Release::v24_3, Release::v25_4});
+  history.zones = dice.one_of({1, 3, 3, 9});
+  history.hosts = dice.between(history.zones == 3 ? 6 : 5, 7);
+  history.has_five_replicas = dice.one_in(6);
+  const auto order = dice.order(history.hosts);
+  const int host = order[0];
+  const int in_its_zone = host > 3 ? host - 3 : host + 3;
+  const int other = history.zones == 3 && dice.one_in(2) ? in_its_zone : order[1];
+  history.apart_hosts = {host, other};
+  history.moves_from = seconds{20};
+  history.moves_until = history.moves_from + dice.seconds(4, 14);
+  Restart restart{kRunBegins, host, history.moves_until, dice.seconds(4, 12)};
+  const int kind = dice.between(1, 4);
+  if (kind <= 2) restart.together_with = other;
+  if (kind == 3)
+    history.restarts.push_back({kFirstQuestion, other, restart.hesitates, seconds{12}});
+  if (kind == 4) history.happenings.push_back({kill, seconds{1}, seconds{50}, other});
+  history.restarts.push_back(restart);
+  if (dice.one_in(2))
+    history.happenings.push_back({exporter_killed, dice.seconds(12, 20), dice.seconds(1, 4)});
+  return history;
+}
+
 History make_neglected_history(std::uint64_t seed) {
   using sim::cluster::Release;
   Dice dice{seed ^ 0xad71U};
@@ -421,6 +449,12 @@ std::string describe(const History& history) {
   for (const int host : history.lost_hosts) text += ", losing host " + std::to_string(host);
   for (const int host : history.leaving_hosts) text += ", giving up host " + std::to_string(host);
   if (history.rebalances) text += ", rebalancing";
+  if (const auto& apart = history.apart_hosts; !apart.empty()) {
+    text += ", in " + std::to_string(history.zones) + " zones, with hosts " +
+            std::to_string(apart[0]) + " and " + std::to_string(apart[1]) +
+            " apart and moves from " + time_text(history.moves_from) + " to " +
+            time_text(history.moves_until);
+  }
   if (history.wants_more) text += ", with a zone that wants more replicas";
   if (history.scan_takes.count() > 0) text += ", with a slow scan";
   if (history.records_to_disk) text += ", recorded to disk";
@@ -445,6 +479,7 @@ std::string describe(const History& history) {
   }
   for (const auto& each : history.restarts) {
     text += "  " + time_text(each.at) + " reserve host " + std::to_string(each.host) +
+            (each.together_with != 0 ? " and " + std::to_string(each.together_with) : "") +
             ", stop it at yes " + time_text(each.hesitates) + " for " +
             time_text(each.down).substr(1) + "\n";
   }

@@ -52,6 +52,7 @@ struct Restart {
   int host = 0;
   milliseconds hesitates{0};  ///< The delay between the yes and the stop.
   milliseconds down{0};       ///< If 0, the host is left down.
+  int together_with = 0;      ///< A host that stops too, unless that is refused.
 };
 
 FAULTLINE_ENUM(BlindSource, health, pages, gossip, descriptors, node_status, store_status, metrics);
@@ -101,6 +102,10 @@ struct History {
   bool follows_advice = false;     ///< At the end, somebody carries out the next actions.
   std::vector<int> lost_hosts;     ///< That person cannot start these hosts again.
   std::vector<int> leaving_hosts;  ///< That person first asks `can-i decommission` for these.
+  /// These two hosts begin without a range of three voters in common.
+  std::vector<int> apart_hosts;
+  milliseconds moves_from{0};  ///< From then until `moves_until`, replicas move at random.
+  milliseconds moves_until{0};
   std::optional<Blindness> blindness;
   std::optional<Past> past;
   std::vector<Happening> happenings;
@@ -127,6 +132,9 @@ struct History {
 /// Returns a history in which two operators, unaware of each other, each restart a node while the
 /// exporter has mishaps.
 [[nodiscard]] History make_history_of_two_operators(std::uint64_t seed);
+/// Returns a history in which replicas move, and the exporter may restart, between an approval and
+/// its stop. The node shares no range with another that stops too, is reserved or is down.
+[[nodiscard]] History make_moving_history(std::uint64_t seed);
 /// Returns a history with up to two mishaps that last until somebody follows the advice.
 [[nodiscard]] History make_neglected_history(std::uint64_t seed);
 /// Returns a history in which the obvious step is wrong: an upgrade that may crash, a real failure

@@ -354,7 +354,9 @@ class OnCall {
 
   /// Returns whether nothing is left but cuts, in a release that counts no failed connections.
   bool has_only_uncounted_cuts() {
-    if (history_.release != model::Release::v23_1 || first_possible_step() ||
+    // The end of such a cut falls behind, so the advice may be to wait for it.
+    const auto step = first_possible_step();
+    if (history_.release != model::Release::v23_1 || (step && step->code != ActionCode::wait) ||
         !is_truly_whole(world_))
       return false;
     for (const auto& [host, unused] : world_.hosts()) mend_network(host);

@@ -15,7 +15,9 @@ void Operator::act(Findings& findings) {
   if (!stops_at_) ask(findings);
   if (stops_at_ == now) stop_node(findings);
   if (stops_at_ == now - restart_.down) {
-    if (restart_.down.count() > 0) stage_.world().start(restart_.host);
+    for (const int host : hosts_) {
+      if (restart_.down.count() > 0) stage_.world().start(host);
+    }
     done_ = true;
   } else if (!stops_at_ && now > restart_.at + kYesWithin) {
     findings.broken.push_back("no yes for host " + std::to_string(restart_.host) + " until " +
@@ -30,10 +32,8 @@ void Operator::ask(Findings& findings) {
   const auto now = stage_.clock().steady();
   if (!sent_ || boot_ != stage_.boots()) {
     // The readings of this step were made before the question.
-    sent_ = {{NodeId{stage_.world().node_on(restart_.host)}},
-             ImpactFault::stop,
-             {},
-             now + stage_.world().history().step};
+    sent_ = {{}, ImpactFault::stop, {}, now + stage_.world().history().step};
+    for (const int host : hosts_) sent_->nodes.push_back(NodeId{stage_.world().node_on(host)});
     boot_ = stage_.boots();
     return exporter->read_again(sent_->asked);
   }
@@ -45,6 +45,10 @@ void Operator::ask(Findings& findings) {
   if (!answer) return;
   if (answer->reservation) {
     stops_at_ = stage_.now() + restart_.hesitates;
+    moves_ = stage_.world().moves();
+  } else if (hosts_.size() > 1 && !answer->impact.pending) {
+    ++findings.counts["two nodes refused"];
+    hosts_ = {restart_.host};
   } else if (std::ranges::count(answer->impact.reasons, ReasonCode::reserved, &ImpactReason::code) >
              0) {
     findings.counts["an operator waits for another"] = 1;
@@ -55,13 +59,17 @@ void Operator::stop_node(Findings& findings) {
   auto& world = stage_.world();
   ++findings.counts["reserved stop"];
   if (boot_ != stage_.boots()) ++findings.counts["reserved stop, after the exporter's restart"];
-  if (stopping_loses_quorum(world, {world.node_on(restart_.host)})) {
+  if (moves_ != world.moves()) ++findings.counts["reserved stop, after replicas moved"];
+  if (hosts_.size() > 1) ++findings.counts["reserved stop of two nodes"];
+  std::set<model::NodeNumber> nodes;
+  for (const int host : hosts_) nodes.insert(world.node_on(host));
+  if (stopping_loses_quorum(world, nodes)) {
     ++findings.counts[kWrongYeses];
     findings.broken.push_back("a reserved yes was not kept: stopping host " +
                               std::to_string(restart_.host) + " at " + time_text(stage_.now()) +
                               " loses a quorum");
   }
-  world.kill(restart_.host);
+  for (const int host : hosts_) world.kill(host);
 }
 
 }  // namespace faultline::oracle

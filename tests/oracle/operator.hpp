@@ -1,6 +1,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 
 #include "tests/oracle/findings.hpp"
 #include "tests/oracle/stage.hpp"
@@ -12,7 +13,9 @@ namespace faultline::oracle {
 class Operator {
  public:
   /// Both arguments must outlive this object.
-  Operator(const Restart& restart, Stage& stage) : restart_(restart), stage_(stage) {}
+  Operator(const Restart& restart, Stage& stage) : restart_(restart), stage_(stage) {
+    if (restart.together_with != 0) hosts_.insert(restart.together_with);
+  }
 
   /// Asks, stops the node or starts it, whichever is due. Call it after the exporter's step.
   void act(Findings& findings);
@@ -24,6 +27,8 @@ class Operator {
 
   const Restart& restart_;
   Stage& stage_;
+  std::set<int> hosts_{restart_.host};
+  int moves_ = 0;  ///< How many replicas had moved at the yes.
   std::optional<questions::ImpactQuestion> sent_;
   int boot_ = 0;  ///< Which start of the exporter was asked last.
   std::optional<milliseconds> stops_at_;

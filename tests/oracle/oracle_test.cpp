@@ -194,12 +194,31 @@ TEST(Oracle, NoFalseYesBesideAnySetOfCuts) {
   const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);
   const auto histories = number_from("FAULTLINE_ORACLE_HISTORIES", kUsual);
   std::map<std::string, int> counts;
-  for (auto seed = first; seed < first + histories; ++seed)
-    play_and_report(with_advice(make_cut_history(seed)), counts);
+  for (auto seed = first; seed < first + histories; ++seed) {
+    auto history = with_advice(make_cut_history(seed));
+    // Only ranges of five voters can spare both ends of a cut.
+    history.has_five_replicas = history.hosts == 5 && seed % 2 == 0;
+    play_and_report(history, counts);
+  }
   print_counts(counts);
   check_refusals(counts);
   if (histories < kUsual) return;
   for (const auto* what : {"unsafe beside a cut", "can-i yes", "behind one address"})
+    EXPECT_GT(counts[what], 0) << what;
+}
+
+TEST(Oracle, AnApprovalHoldsWhileReplicasMove) {
+  constexpr std::uint64_t kUsual = 40;
+  const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);
+  const auto histories = number_from("FAULTLINE_ORACLE_HISTORIES", kUsual);
+  std::map<std::string, int> counts;
+  for (auto seed = first; seed < first + histories; ++seed)
+    play_and_report(make_moving_history(seed), counts);
+  print_counts(counts);
+  check_refusals(counts);
+  if (histories < kUsual) return;
+  for (const auto* what : {"reserved stop, after replicas moved", "reserved stop of two nodes",
+                           "reserved stop, after the exporter's restart", "two nodes refused"})
     EXPECT_GT(counts[what], 0) << what;
 }
 

@@ -25,6 +25,7 @@ Stage::Stage(const History& history)
 
 void Stage::advance() {
   now_ += history_.step;
+  if (now_ >= history_.moves_from && now_ < history_.moves_until) world_.move_some_replicas(dice_);
   world_.advance(history_.step);
   if (history_.blindness && now_ >= history_.blindness->from)
     way_.blinding.blindness = history_.blindness;

@@ -65,6 +65,7 @@ class Stage {
   const History& history_;
   std::vector<Happening> happenings_ = history_.happenings;
   World world_;
+  Dice dice_{history_.seed};
   const model::Time start_;
   milliseconds now_{0};
   MachineClock clock_{world_};

@@ -4,7 +4,6 @@
 #include <iterator>
 
 #include "simulator/cluster/layout.hpp"
-#include "tests/oracle/dice.hpp"
 
 namespace faultline::oracle {
 
@@ -77,6 +76,7 @@ void World::found() {
     const auto voters = model::needed_voters(range.factor, history_.hosts);
     for (const int host : dice.order(history_.hosts)) {
       if (std::ssize(range.replicas) == voters) break;
+      if (!may_begin_on(range, host, voters)) continue;
       range.place(host, first_store_id(host, dice.between(0, history_.stores - 1)));
     }
     meta[model::row_key("meta2", range.range)] = model::encode_descriptor(range);
@@ -101,6 +101,38 @@ void World::found() {
     start(host);
     for (auto& [id, replica] : awake(host)->replicas()) {
       if (replica->lease().holder == host) replica->touch();
+    }
+  }
+}
+
+bool World::may_begin_on(const model::Descriptor& range, int host, std::int64_t voters) const {
+  const auto& apart = history_.apart_hosts;
+  if (apart.empty()) return true;
+  if (history_.zones == 3 && 3 * voters_in_zone_of(range, host) >= voters) return false;
+  const auto other = host == apart[0] ? apart[1] : apart[0];
+  const bool meets = std::ranges::count(apart, host) > 0 && range.store_on(other) != 0;
+  return !meets || voters > 3;
+}
+
+std::int64_t World::voters_in_zone_of(const model::Descriptor& range, int host) const {
+  return std::ranges::count_if(
+      range.replicas, [&](model::NodeNumber node) { return (node - host) % history_.zones == 0; });
+}
+
+void World::move_some_replicas(Dice& dice) {
+  const int to = dice.one_in(2) ? history_.apart_hosts.front() : dice.between(1, history_.hosts);
+  for (const auto& [number, host] : hosts_) {
+    if (awake(number) == nullptr || awake(to) == nullptr || !host.node->live(to)) continue;
+    for (auto& [id, replica] : host.node->replicas()) {
+      auto next = replica->descriptor();
+      const int from = dice.between(1, history_.hosts);
+      if (from == number || awake(from) == nullptr || next.store_on(from) == 0 ||
+          next.store_on(to) != 0)
+        continue;
+      next.remove(from);
+      if (voters_in_zone_of(next, to) > voters_in_zone_of(next, from)) continue;
+      next.place(to, first_store_id(to, 0));
+      if (replica->change_replicas(next)) ++moves_;
     }
   }
 }

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "simulator/cluster/node.hpp"
+#include "tests/oracle/dice.hpp"
 #include "tests/oracle/history.hpp"
 
 namespace faultline::oracle {
@@ -73,6 +74,10 @@ class World {
   void set_membership(model::NodeNumber node, const std::string& membership);
   /// Returns the nodes with this membership, as the first node that is live knows them.
   [[nodiscard]] std::set<model::NodeNumber> nodes_that_are(const std::string& membership) const;
+  /// Moves random replicas between live nodes, as rebalancing by load may: a move never brings a
+  /// range's voters closer together. Needs `History::apart_hosts`.
+  void move_some_replicas(Dice& dice);
+  [[nodiscard]] int moves() const { return moves_; }
   /// Mends the zone configuration of `History::wants_more`.
   void drop_constraints();
   /// Deletes the stores of a host that is down, so that the host joins again as a new node.
@@ -128,6 +133,9 @@ class World {
   };
 
   void found();
+  [[nodiscard]] bool may_begin_on(const model::Descriptor& range, int host,
+                                  std::int64_t voters) const;
+  [[nodiscard]] std::int64_t voters_in_zone_of(const model::Descriptor& range, int host) const;
   void deliver();
   void connect(int host);
   void follow_descriptors();
@@ -135,6 +143,7 @@ class World {
   const History& history_;
   model::Time now_ = kFoundedAt;
   int clusters_ = 0;
+  int moves_ = 0;
   std::map<std::pair<int, int>, Store> stores_;  ///< By host and store index (from 0).
   std::map<std::pair<int, int>, model::SavedStore> unmounted_;
   std::map<int, Host> hosts_;
