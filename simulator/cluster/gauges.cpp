@@ -83,8 +83,12 @@ std::vector<MetricName> names_of(const Profile& profile) {
   };
   std::vector<MetricName> names;
   for (const MetricName& each : kRecorded) {
-    const bool replaced = std::string_view(each.name).starts_with("rpc.heartbeats.");
-    if (!(replaced && profile.rpc_connection_gauges())) names.push_back(each);
+    const std::string_view name{each.name};
+    const bool of_failures =
+        name == "rpc.heartbeats.initializing" || name == "rpc.heartbeats.failed";
+    if (of_failures && !profile.rpc_failed_heartbeat_gauges()) continue;
+    if (!name.starts_with("rpc.heartbeats.") || !profile.rpc_connection_gauges())
+      names.push_back(each);
   }
   for (const Newer& each : kNewer) {
     if (profile.since(each.first)) names.push_back(each.metric);
@@ -136,6 +140,7 @@ const std::vector<MetricName>& raft_gauges(const Profile& profile) {
 std::vector<const char*> connection_gauges(const Profile& profile) {
   if (profile.rpc_connection_gauges())
     return {"rpc.connection.healthy", "rpc.connection.unhealthy", "rpc.connection.unhealthy_nanos"};
+  if (!profile.rpc_failed_heartbeat_gauges()) return {"rpc.heartbeats.nominal"};
   return {"rpc.heartbeats.nominal", "rpc.heartbeats.initializing"};
 }
 

@@ -49,6 +49,9 @@ struct Profile {
   [[nodiscard]] bool ranges_int2vector() const { return release == Release::v22_2; }
   /// crdb_internal.ranges gives an error per range instead of failing (#131232).
   [[nodiscard]] bool ranges_with_errors() const { return since(Release::v25_2); }
+  /// rpc.heartbeats.initializing and .failed. 23.1 drops a connection that fails (#88625), and only
+  /// 23.2 keeps it again, with new gauges (#99191).
+  [[nodiscard]] bool rpc_failed_heartbeat_gauges() const { return !since(Release::v23_1); }
   /// rpc.connection.* instead of rpc.heartbeats.*.
   [[nodiscard]] bool rpc_connection_gauges() const { return since(Release::v24_3); }
   /// Another replica forwards a request to a leaseholder that its sender cannot reach

@@ -7,6 +7,7 @@ from words import Phase, Row, Report
 RELEASES = ("22.1", "22.2", "23.1", "24.3", "25.2", "25.4", "26.1")
 
 ONE_OF_THREE_AWAY = "degraded: Available, but no redundancy is left: [0-9]+ ranges cannot lose another replica"
+PAIR_IS_CUT = "degraded: n[0-9] and n[0-9] cannot reach each other"
 NO_QUORUM = "unavailable: ^[0-9]+ ranges? without quorum: "
 
 TABLE = (
@@ -80,9 +81,10 @@ TABLE = (
     Row("two that cannot reach each other", nodes=5, broken="two without the liveness lease", before=(acts.tables,),
         network=True, phases=(
         Phase(acts.part_pair, seconds=35, report=Report(
-            verdict="degraded: n[0-9] and n[0-9] cannot reach each other",
-            broken="reachable live", rest="reachable live",
-            native="0", computed="0", probe="no")),)),
+            verdict=PAIR_IS_CUT, broken="reachable live", rest="reachable live",
+            native="0", computed="0", probe="no",
+            # 23.1 has no gauge of failed connections.
+            since={"23.1": {"verdict": "available: ^Available"}, "24.3": {"verdict": PAIR_IS_CUT}})),)),
 
     # Recorded of 22.1: nothing but latency, and calls that took up to 8 s. Where a record holds for 6 s, or the liveness
     # lease has moved to that node, nodes may be suspect for a moment; an alarm, never.

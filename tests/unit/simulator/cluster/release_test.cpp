@@ -35,6 +35,7 @@ TEST(Profiles, MetricsComeAndGoWithTheirReleases) {
     Release first, last;
   };
   for (const Row& row : {Row{"rpc.heartbeats.nominal", Release::v22_1, Release::v23_1},
+                         Row{"rpc.heartbeats.initializing", Release::v22_1, Release::v22_2},
                          Row{"rpc.connection.healthy", Release::v24_3, Release::v26_1},
                          Row{"leases.liveness", Release::v23_1, Release::v26_1},
                          Row{"leases.leader", Release::v24_3, Release::v26_1},
