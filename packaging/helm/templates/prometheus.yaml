@@ -47,6 +47,8 @@ spec:
   podMetricsEndpoints:
     - port: http
       path: /_status/vars
+      # A virtualised cluster may otherwise serve only the metrics of its default virtual cluster.
+      params: {cluster: [system]}
       interval: {{ .Values.serviceMonitor.interval }}
       {{- $certName := .Values.cockroachdb.httpCertName | default "localhost" }}
       {{- if .Values.serviceMonitor.nodesInsecureSkipVerify }}
