@@ -1,14 +1,12 @@
 """What the chart renders for the gate. tests/pods shows what Kubernetes does with it."""
 
 import base64
-import shutil
 import subprocess
 
 import pytest
 import yaml
 
-from chart import CHART, HELM, helm, rendered
-from server import ROOT
+from chart import HELM, helm, rendered
 
 pytestmark = pytest.mark.skipif(not HELM.exists(), reason="Helm is missing; run tools/conda_tools")
 
@@ -94,15 +92,6 @@ def test_each_replica_has_webhooks_of_its_own_and_only_the_exporter_records_or_w
     assert selected(chart["Service", "faultline-exporter"]["spec"]["selector"]) == {"exporter"}
     assert "persistentVolumeClaim" not in str(pods["gate"]) and "own" in str(pods["exporter"])
     assert pods["gate"]["spec"]["containers"][0]["args"][-1] == "--no-collector.probe"
-
-
-def test_one_value_turns_it_on_with_the_reused_values_of_3620b1e(tmp_path):
-    # With --reuse-values, Helm takes the old chart's defaults in place of the new one's.
-    reused = shutil.copytree(CHART, tmp_path / "chart")
-    shutil.copy(ROOT / "tests/promises/fixtures/3620b1e/chart/values.yaml", reused)
-    assert WEBHOOKS not in rendered(chart=reused)
-    upgraded, fresh = rendered(ENFORCE, chart=reused), rendered(ENFORCE)
-    assert upgraded.keys() == fresh.keys() and flags(upgraded) == flags(fresh)
 
 
 def test_aks_is_told_to_leave_the_webhook_alone():

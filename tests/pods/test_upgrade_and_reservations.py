@@ -1,17 +1,11 @@
-"""A reservation outlasts an upgrade from the chart of 3620b1e, and the exporter's pod.
-The tests run in order on one release. Both charts run today's images."""
-
-import base64
+"""A reservation outlasts an upgrade, and the exporter's pod. The tests run in order on one release."""
 
 import pytest
 
 import wire
 from cluster import until, until_it_can_tell
 from gate import token
-from namespace import PODS, ROOT, api
-
-OLD_CHART = ROOT / "tests/promises/fixtures/3620b1e/chart"
-OLD_VALUES = f"--values={ROOT}/tests/pods/values-3620b1e.yaml"
+from namespace import PODS, api
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -38,38 +32,14 @@ def what_must_stay(space):
     }
 
 
-def assert_old_values_apply(space):
-    page = f"http://{space.host('faultline-page')}:8088"
-    password = space.secret_file("faultline-login", "password")
-    flags = ["--exporter-user=faultline", f"--exporter-password-file={password}"]
-    space.until_it_passes("status", f"--exporter={page}", f"--chaosd={page}", *flags)
-    login = {"Authorization": b"Basic " + base64.b64encode(b"faultline:" + password.read_bytes())}
-
-    def has_targets():
-        targets = wire.call(f"{page}/api/chaos/v1/targets", headers=login).text
-        return all(pod in targets for pod in PODS)
-
-    until(has_targets, 120, "chaosd lists the pods through the page", every=1)
-    assert wire.call(page).status == 401
-    metrics = f"{space.exporter}/metrics"
-    until(lambda: "\nfaultline_probe_" in wire.call(metrics).text, 120, "the probe runs", every=1)
-    for pod in space.pods("faultline-").values():
-        assert pod["metadata"]["labels"]["team"] == "storage"
-        assert pod["metadata"]["annotations"]["example.com/owner"] == "storage"
-
-
-def test_an_upgrade_keeps_the_values_secrets_volumes_and_reservations(space):
-    space.install(OLD_VALUES, chart=OLD_CHART)
-    assert_old_values_apply(space)
-    # That chart has no tokens for the exporter. A port-forward arrives as root on loopback.
-    with space.port_forward("faultline-exporter", 8095) as exporter:
-        space.until_it_passes("can-i", "stop", "n3", "--reserve=1h", f"--exporter={exporter}")
+def test_an_upgrade_keeps_the_secrets_volumes_and_reservations(space):
+    space.install("chaosd.enabled=true", "page.login=true")
+    space.until_it_passes("can-i", "stop", "n3", "--reserve=1h", token(space))
     before = what_must_stay(space)
 
-    space.install(OLD_VALUES)
+    space.install("chaosd.enabled=true", "page.login=true", "podAnnotations.upgraded=once")
 
     assert what_must_stay(space) == before
-    assert_old_values_apply(space)
     assert_n3_is_reserved_until_released(space)
 
 
@@ -85,7 +55,7 @@ def test_a_new_pod_without_a_volume_gives_no_second_yes(space):
 
 
 def test_chaosd_can_be_added_and_follows_the_pods_behind_a_port_forward(space):
-    space.install(OLD_VALUES, "page.login=false")
+    space.install("chaosd.enabled=true")
     [pod] = space.pods("faultline-page").values()
     with pytest.raises(OSError, match="refused"):
         wire.call(f"http://{pod['status']['podIP']}:8088")

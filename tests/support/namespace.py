@@ -169,12 +169,12 @@ class Namespace:
             for statement in statements:
                 session.cursor().execute(statement)
 
-    def install(self, *values: str, chart: pathlib.Path = CHART) -> Done:
+    def install(self, *values: str) -> Done:
         """Installs or upgrades the chart, and waits until the old pods are gone. Each value is
         either an argument for --set or a flag of Helm."""
         flags = [value if value.startswith("--") else f"--set={value}" for value in values]
         flags.append("--disable-openapi-validation")  # The API server validates, and far faster.
-        done = self.helm("upgrade", "--install", "faultline", chart, "--wait", *flags)
+        done = self.helm("upgrade", "--install", "faultline", CHART, "--wait", *flags)
 
         def is_replaced() -> bool:
             pods = self.pods("faultline-").values()

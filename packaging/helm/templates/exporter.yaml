@@ -129,7 +129,6 @@ spec:
             {{- end }}
           {{- if or $reservations $gate $crdb.urlSecret $prometheus.loginSecret .Values.exporter.extraEnv }}
           env:
-            {{- /* A variable, so that an earlier image still starts. */}}
             {{- with $reservations }}
             - {name: FAULTLINE_RESERVATIONS_CONFIGMAP, value: {{ quote . }}}
             {{- end }}
