@@ -35,8 +35,8 @@ FAULTLINE_ENUM(ImpactAnswer, yes, no, cannot_tell);
 
 /// The first seven decide the answer. The others name nodes that count as gone.
 FAULTLINE_ENUM(ReasonCode, quorum_kept, quorum_lost, outage, not_heard, not_known, unsettled,
-               catching_up, down, draining, decommissioning, fault_open, next_in_scenario,
-               reserved);
+               catching_up, down, draining, decommissioning, fault_open, next_in_scenario, reserved,
+               pod_may_stop);
 
 struct ImpactReason {
   ReasonCode code = ReasonCode::not_known;

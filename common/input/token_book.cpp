@@ -12,6 +12,15 @@ namespace {
 
 constexpr std::size_t kTokenSizeMin = 16;
 
+std::optional<Role> role_named(std::string_view name) {
+  for (const Role role : {Role::viewer, Role::fault_operator, Role::admin}) {
+    if (to_string(role) == name) return role;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
 bool equal_in_constant_time(std::string_view given, std::string_view secret) {
   // Loop over `given`, so that the time depends only on what the caller already knows.
   unsigned difference = given.size() == secret.size() ? 0U : 1U;
@@ -22,15 +31,6 @@ bool equal_in_constant_time(std::string_view given, std::string_view secret) {
   }
   return difference == 0;
 }
-
-std::optional<Role> role_named(std::string_view name) {
-  for (const Role role : {Role::viewer, Role::fault_operator, Role::admin}) {
-    if (to_string(role) == name) return role;
-  }
-  return std::nullopt;
-}
-
-}  // namespace
 
 std::string_view to_string(Role role) {
   switch (role) {

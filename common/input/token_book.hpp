@@ -67,6 +67,9 @@ inline constexpr const char* kOnlyTheOwner =
 inline constexpr const char* kAllowOwnerHelp =
     "With --web.token-file, the daemon's own user and root need no token on loopback";
 
+/// Compares a caller's text with a secret that is not empty, so that timing does not reveal it.
+[[nodiscard]] bool equal_in_constant_time(std::string_view given, std::string_view secret);
+
 /// Returns the token of an Authorization header, or "" if the scheme is not Bearer.
 [[nodiscard]] std::string_view bearer_token(std::string_view authorization);
 

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <cstddef>
 #include <memory>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -26,6 +27,8 @@ constexpr seconds kNameDecidesAfter{4};
 constexpr minutes kGateReservesFor{10};
 /// The API server gives up on a request within this time, so an older yes cannot stop a pod.
 constexpr minutes kYesIsUsedWithin{1};
+/// A review without the token accepts a reservation this young, which outlasts the request.
+constexpr seconds kYesIsFreshFor{15};
 /// A pod that is still there so long after its first yes was refused by a budget or a webhook.
 constexpr seconds kYesSeemsUnusedAfter{10};
 /// A replica that cannot decide for this long leaves the reviews to the other replica.
@@ -34,28 +37,34 @@ constexpr seconds kStepsBackAfter{30};
 constexpr auto kRepairHelps = "waiting helps only if that is temporary, so run `faultline doctor`";
 constexpr auto kBudgetRefuses = "probably because a disruption budget refuses the eviction";
 
-std::string evictions_holder(const Review& review) {
-  return "Kubernetes (evictions by " + review.user + ")";
+std::string holder_of(const Review& review, const std::string& owner) {
+  if (review.user.ends_with(":statefulset-controller") && !owner.empty())
+    return "Kubernetes (rollout of " + owner + ")";
+  return "Kubernetes (" + std::string{to_string(review.operation)} + "s by " + review.user + ")";
 }
 
 api::ReserveRequest request_for(const Review& review, const Pod& pod, std::vector<NodeId> nodes) {
-  const bool is_rollout = review.operation == GateOperation::deletion;
-  return {
-      .nodes = std::move(nodes),
-      .duration = kGateReservesFor + std::min<seconds>(pod.grace, std::chrono::hours{1}),
-      .holder = is_rollout ? "Kubernetes (rollout of " + pod.owner + ")" : evictions_holder(review),
-      .pod_uid = pod.uid};
+  return {.nodes = std::move(nodes),
+          .duration = kGateReservesFor + std::min<seconds>(pod.grace, std::chrono::hours{1}),
+          .holder = holder_of(review, pod.owner),
+          .pod_uid = pod.uid};
+}
+
+/// Returns the nodes that may run in a pod.
+std::vector<NodeId> nodes_in(const DatabasePod& found, const DatabasePods& database) {
+  return found.node ? std::vector{found.node->id} : database.unplaced;
 }
 
 /// Returns whether a pod that cannot be read is named like a database pod, ignoring its ordinal.
-bool may_be_database(const EvictionGate::Case& one, const ClusterSnapshot& snapshot) {
+bool may_be_database(const EvictionGate::Case& one, const ClusterSnapshot& snapshot,
+                     const GateOptions& options) {
   const auto is_alike = [&](std::string_view name) {
     const auto stem = [](std::string_view text) {
       return text.substr(0, text.find_last_not_of("0123456789") + 1);
     };
     return stem(name) == stem(one.review.pod);
   };
-  return one.review.operation == GateOperation::deletion ||
+  return has_database_name(one.review.pod, options) ||
          std::ranges::any_of(one.database.pods,
                              [&](auto& each) { return is_alike(each.pod.name); }) ||
          std::ranges::any_of(snapshot.nodes,
@@ -67,7 +76,8 @@ api::GateProblem problem_of(api::GateProblemKind kind, const std::string& senten
 }
 
 /// Returns problems that name the nodes that Kubernetes could stop without asking the gate. Pure.
-std::vector<api::GateProblem> unseen_pods(const PodList& list, const ClusterSnapshot& snapshot,
+std::vector<api::GateProblem> unseen_pods(const PodList& list, const DatabasePods& database,
+                                          const ClusterSnapshot& snapshot,
                                           const GateOptions& options) {
   std::vector<api::GateProblem> problems;
   const auto add = [&](const std::string& sentence) {
@@ -79,32 +89,24 @@ std::vector<api::GateProblem> unseen_pods(const PodList& list, const ClusterSnap
         " turns it off, because the namespace " + options.space + " cannot be read (" +
         list.is_overridden.error().message + ")");
   }
-  const auto database = find_database(list, snapshot, options);
-  std::vector<NodeId> unlabelled;
+  std::vector<NodeId> unnamed;
   std::vector<NodeId> unchecked;
-  std::vector<NodeId> replaced_unasked;
   int guessed = 0;  // One node without a known pod is found by elimination.
-  for (const auto& [pod, node, has_labels] : database.pods) {
+  for (const auto& [pod, node] : database.pods) {
     if (!node) guessed = 1;
     if (!node || pod.is_terminating) continue;
-    if (!has_labels) unlabelled.push_back(node->id);
-    if (pod.owner_kind == "DaemonSet" || pod.owner_kind == "ReplicaSet")
-      replaced_unasked.push_back(node->id);
+    if (!has_database_name(pod.name, options)) unnamed.push_back(node->id);
     if (is_overridden || pod.labels.contains(kOverrideLabel)) unchecked.push_back(node->id);
   }
   auto unplaced = database.unplaced;
   std::erase_if(unplaced, [&](NodeId id) {
     return !observe::is_up(*observe::find_node(snapshot.nodes, id));
   });
-  for (auto* nodes : {&unlabelled, &replaced_unasked, &unchecked}) std::ranges::sort(*nodes);
-  if (!unlabelled.empty()) {
-    add("the gate does not see rollouts of " + node_names(unlabelled) + ", whose pods lack " +
-        listed(options.pod_labels) + "; correct the Helm value cockroachdb.podLabels");
-  }
-  if (!replaced_unasked.empty()) {
-    add("the gate does not see rollouts of " + node_names(replaced_unasked) +
-        ", whose pods belong to a DaemonSet or a Deployment; use `faultline rolling-restart` for "
-        "them");
+  for (auto* nodes : {&unnamed, &unchecked}) std::ranges::sort(*nodes);
+  if (!unnamed.empty()) {
+    add("the pods of " + node_names(unnamed) +
+        " can be stopped unchecked while the gate is down, " + "because they are not named after " +
+        listed(options.pod_names) + "; correct the Helm value cockroachdb.podNames");
   }
   if (!unchecked.empty()) {
     add("the gate does not check " + node_names(unchecked) + ", because " +
@@ -136,8 +138,8 @@ std::vector<api::GateProblem> failing_replicas(const std::vector<ReplicaNote>& n
   if (ready == 1 && wanted > 1) {
     problems.push_back(
         problem_of(one_replica,
-                   "only one replica of the gate is known to be ready, so evictions pass "
-                   "unchecked if its machine fails"));
+                   "only one replica of the gate is known to be ready, so drains and "
+                   "rollouts are blocked if its machine fails"));
   }
   return problems;
 }
@@ -158,6 +160,8 @@ std::optional<EvictionGate::Finding> EvictionGate::look(Case& one) {
   one.request.reset();
   auto found = look_at_pod(one);
   if (found || cluster_.clock().steady() < one.due) return found;
+  if (one.request && !one.review.has_token)
+    return Finding{denied, "no review with the gate's token has reserved its node in time"};
   return Finding{denied, one.is_pod_read ? "it could not decide in time"
                                          : "the pods could not be read in time"};
 }
@@ -182,21 +186,27 @@ std::optional<EvictionGate::Finding> EvictionGate::look_at_pod(Case& one) {
     const bool has_failed = reading.reads > 0 && !reading.health.ok;
     const bool is_slow =
         cluster_.clock().steady() >= std::min(one.due, one.arrived + kNameDecidesAfter);
-    if ((has_failed || is_slow) && !may_be_database(one, *snapshot)) return Finding{passed};
+    const bool may_run = !one.review.is_of_stopped_pod && may_be_database(one, *snapshot, options_);
+    if ((has_failed || is_slow) && !may_run) return Finding{passed};
     if (!has_failed) return std::nullopt;
     return Finding{denied, "it cannot be read (" + reading.health.error + ")", kRepairHelps};
   }
   if (found->pod.labels.contains(kOverrideLabel)) return Finding{overridden};
-  if (found->pod.is_terminating || !found->pod.is_running) return Finding{passed};
-  return look_at_node(one, *found);
+  // A pod's status can lag without limit, so a node that is seen to be up counts for more.
+  const bool sees_nodes = why_it_cannot_decide().empty();
+  const bool is_up = sees_nodes && found->node && observe::is_up(*found->node);
+  if (found->pod.is_terminating || !(found->pod.is_running || is_up)) return Finding{passed};
+  watch_.follow(one.database, sees_nodes, cluster_.clock().steady());
+  return look_at_node(one, *found, reading.health.began);
 }
 
-std::optional<EvictionGate::Finding> EvictionGate::look_at_node(Case& one,
-                                                                const DatabasePod& found) {
-  const auto& [pod, node, has_labels] = found;
+std::optional<EvictionGate::Finding> EvictionGate::look_at_node(Case& one, const DatabasePod& found,
+                                                                SteadyTime listed_at) {
+  const auto& [pod, node] = found;
   if (node && !is_member(*node)) return Finding{passed};
   if (auto why = why_it_cannot_decide(); !why.empty()) return Finding{denied, why, kRepairHelps};
-  auto nodes = running_nodes_in(found, one);
+  auto nodes = nodes_in(found, one.database);
+  std::erase_if(nodes, [&](NodeId id) { return is_surely_down(id); });
   if (!node && node.error().code == ErrorCode::conflict)
     return Finding{denied, node.error().message, "waiting does not help"};
   // Being unready is not enough, because such a node may still vote. Live nodes must say, after the
@@ -221,12 +231,12 @@ std::optional<EvictionGate::Finding> EvictionGate::look_at_node(Case& one,
     return Finding{denied, std::string{"its last approval was not used, "} + kBudgetRefuses +
                                ", so pod " + *next + " goes first"};
   }
-  // A pod that was deleted without asking the gate may serve until its grace period is over.
-  one.leaving.clear();
+  one.doubts.clear();
   for (const auto& other : one.database.pods) {
-    if (!other.pod.is_terminating) continue;
-    for (const auto id : running_nodes_in(other, one))
-      one.leaving.push_back({id, ReasonCode::draining});
+    const auto doubt = watch_.doubt_about(other.pod, pod, listed_at);
+    if (doubt.empty() || other.pod.uid == pod.uid) continue;
+    for (const auto id : nodes_in(other, one.database))
+      one.doubts[id] = "pod " + other.pod.name + " " + doubt;
   }
   one.request = request_for(one.review, pod, std::move(nodes));
   return std::nullopt;
@@ -234,9 +244,12 @@ std::optional<EvictionGate::Finding> EvictionGate::look_at_node(Case& one,
 
 std::optional<EvictionGate::Finding> EvictionGate::ask(const Case& one) const {
   if (!one.request) return std::nullopt;
-  const questions::AskOptions how{one.arrived, kGateWaitsForEvidence, false, one.leaving};
+  questions::AskOptions how{one.arrived, kGateWaitsForEvidence};
+  for (const auto& [id, doubt] : one.doubts) {
+    if (!is_surely_down(id)) how.absences.push_back({id, ReasonCode::pod_may_stop});
+  }
   questions::Attempt<Impact> answer;
-  if (!options_.enforces() || one.review.is_dry_run) {
+  if (!options_.enforces() || !one.review.has_effects()) {
     answer =
         questions::ask(cluster_, api::ImpactRequest{one.request->nodes, ImpactFault::stop}, how);
   } else if (const auto reserved = questions::ask(cluster_, *one.request, how)) {
@@ -244,7 +257,15 @@ std::optional<EvictionGate::Finding> EvictionGate::ask(const Case& one) const {
   }
   if (!answer) return std::nullopt;
   if (!*answer) return Finding{denied, answer->error().message, kRepairHelps};
-  return (*answer)->answer == ImpactAnswer::yes ? Finding{allowed} : explain_denial(one, **answer);
+  if ((*answer)->answer != ImpactAnswer::yes) return explain_denial(one, **answer);
+  if (!options_.enforces() || one.review.is_dry_run || one.review.has_token)
+    return Finding{allowed};
+  // The webhook that fails closed has no token, because Kubernetes prints its URL in errors. Its
+  // review waits until that of another webhook, about the same request, has reserved the node.
+  const auto stored = reservation_of(one.pod_uid);
+  if (stored && stored->until + kYesIsFreshFor >= cluster_.clock().wall() + one.request->duration)
+    return Finding{allowed};
+  return std::nullopt;
 }
 
 /// A drain prints the denial every five seconds, so it names the missing nodes, not the ranges.
@@ -261,7 +282,13 @@ EvictionGate::Finding EvictionGate::explain_denial(const Case& one, const Impact
     if (const auto behind = latest()->healing.catch_up.nodes; !behind.empty())
       found.reason += "; " + node_names(behind) + " must catch up first";
   }
-  for (const auto& [pod, node, has_labels] : one.database.pods) {
+  std::set<std::string> doubts;
+  for (const auto& reason : answer.reasons) {
+    if (reason.code != ReasonCode::pod_may_stop) continue;
+    for (const auto id : reason.nodes) doubts.insert(one.doubts.at(id));
+  }
+  for (const auto& doubt : doubts) found.reason += "; " + doubt;
+  for (const auto& [pod, node] : one.database.pods) {
     if (pod.uid == one.pod_uid) {
       if (node) continue;
       found.reason = "it may run " + node_names(answer.nodes) + ", as " + node.error().message +
@@ -299,20 +326,36 @@ GateAnswer EvictionGate::conclude(const Case& one, const Finding& found) {
                              : "-n " + review.space + " label pod " + review.pod;
     answer.sentence = "Faultline delays" + why + "; to override, run `kubectl " + command + " " +
                       kOverrideLabel + "`";
+    answer.retry_after = retry_after(one);
   }
-  if (review.is_dry_run || review.operation == GateOperation::other) return answer;
+  if (!review.has_effects() || review.operation == GateOperation::other) return answer;
   DelayedStop stop;
   stop.pod = review.pod;
   stop.reason = found.reason;
-  stop.holder = is_eviction ? evictions_holder(review) : "Kubernetes";
-  for (const auto& [pod, node, has_labels] : one.database.pods) {
+  stop.holder = holder_of(review, "");
+  for (const auto& [pod, node] : one.database.pods) {
     if (pod.name != review.pod) continue;
-    stop.holder = request_for(review, pod, {}).holder;
+    stop.holder = holder_of(review, pod.owner);
     if (node) stop.node_id = node->id;
   }
   history_.add(review, answer.result,
                {.stop = std::move(stop), .uid = one.pod_uid, .behind = found.behind});
   return answer;
+}
+
+/// Drains retry by themselves, and a person should read the reason at once. But a controller would
+/// double its delay after each denial, and the command of a rolling restart, which has reserved the
+/// node, has to outlast PodWatch.
+std::optional<seconds> EvictionGate::retry_after(const Case& one) const {
+  if (one.review.operation != GateOperation::deletion) return std::nullopt;
+  for (const auto& record : cluster_.reservations().table().standing()) {
+    const auto& nodes = record.reservation.nodes;
+    if (!record.pod_uid && one.request &&
+        std::ranges::find_first_of(nodes, one.request->nodes) != nodes.end())
+      return seconds{10};
+  }
+  if (one.review.user.starts_with("system:")) return seconds{5};
+  return std::nullopt;
 }
 
 void EvictionGate::tidy_up() {
@@ -329,7 +372,10 @@ void EvictionGate::tidy_up() {
   notes.insert(notes.begin(), own)->is_ready = is_ready_;
   auto problems = failing_replicas(notes, options_.replicas());
   if (pods.health.ok) {
-    for (auto& problem : unseen_pods(*pods.part, *latest(), options_))
+    const auto snapshot = latest();
+    const auto database = find_database(*pods.part, *snapshot, options_);
+    watch_.follow(database, own.cannot_decide.empty(), cluster_.clock().steady());
+    for (auto& problem : unseen_pods(*pods.part, database, *snapshot, options_))
       problems.push_back(std::move(problem));
   }
   history_.set_problems(std::move(problems));
@@ -354,8 +400,8 @@ void EvictionGate::end_unused_reservations(const poll::Reading<PodList>& pods) {
 }
 
 /// Kubernetes asks every ready replica, and one denial is enough. So a replica that cannot decide
-/// must not be ready while the other can. If neither can, both stay and deny, because Kubernetes
-/// allows an eviction if no replica answers.
+/// must not be ready while the other can. If neither can, both stay, so that a denial has a reason
+/// and a pod that is down can still be evicted.
 void EvictionGate::follow_readiness(bool can_decide, const std::vector<ReplicaNote>& others) {
   const auto now = cluster_.clock().steady();
   if (can_decide) could_decide_at_ = now;
@@ -384,16 +430,12 @@ std::string EvictionGate::why_it_cannot_decide() const {
   return cluster_.reservations().why_unknown(now - kReservationsAgeMax);
 }
 
-/// Returns the nodes that may run in a pod, except the nodes that live nodes report as down.
-std::vector<NodeId> EvictionGate::running_nodes_in(const DatabasePod& found,
-                                                   const Case& one) const {
-  auto nodes = found.node ? std::vector{found.node->id} : one.database.unplaced;
-  if (const auto basis = cluster_.board().basis()) {
-    for (const auto& node : basis->nodes) {
-      if (node.is_surely_down) std::erase(nodes, node.id);
-    }
-  }
-  return nodes;
+/// Returns whether live nodes report the node as down.
+bool EvictionGate::is_surely_down(NodeId id) const {
+  const auto basis = cluster_.board().basis();
+  return basis && std::ranges::any_of(basis->nodes, [&](const observe::NodeRecord& node) {
+           return node.id == id && node.is_surely_down;
+         });
 }
 
 std::optional<Reservation> EvictionGate::reservation_of(const std::string& pod_uid) const {

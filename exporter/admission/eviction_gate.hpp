@@ -1,12 +1,14 @@
 #pragma once
 
 #include <chrono>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "exporter/admission/gate_history.hpp"
 #include "exporter/admission/gate_options.hpp"
+#include "exporter/admission/pod_watch.hpp"
 #include "exporter/admission/pods.hpp"
 #include "exporter/questions/ask.hpp"
 
@@ -43,7 +45,8 @@ class EvictionGate {
     std::string pod_uid = {};
     DatabasePods database = {};
     std::optional<api::ReserveRequest> request = {};
-    std::vector<observe::Absence> leaving = {};
+    /// The nodes that the answer must not rely on, each with what is wrong with its pod.
+    std::map<NodeId, std::string> doubts = {};
   };
   /// Holds the gate's decision about a review, and the reason for a denial.
   struct Finding {
@@ -77,11 +80,12 @@ class EvictionGate {
   };
 
   [[nodiscard]] std::optional<Finding> look_at_pod(Case& one);
-  [[nodiscard]] std::optional<Finding> look_at_node(Case& one, const DatabasePod& found);
+  [[nodiscard]] std::optional<Finding> look_at_node(Case& one, const DatabasePod& found,
+                                                    SteadyTime listed_at);
+  [[nodiscard]] std::optional<std::chrono::seconds> retry_after(const Case& one) const;
   [[nodiscard]] Finding explain_denial(const Case& one, const Impact& answer) const;
   [[nodiscard]] std::optional<Reservation> reservation_of(const std::string& pod_uid) const;
-  [[nodiscard]] std::vector<NodeId> running_nodes_in(const DatabasePod& found,
-                                                     const Case& one) const;
+  [[nodiscard]] bool is_surely_down(NodeId id) const;
   [[nodiscard]] std::string why_it_cannot_decide() const;
   void end_unused_reservations(const poll::Reading<PodList>& pods);
   void follow_readiness(bool can_decide, const std::vector<ReplicaNote>& others);
@@ -96,6 +100,7 @@ class EvictionGate {
   std::optional<SteadyTime> could_decide_at_;
   bool is_ready_;
   std::vector<Granted> granted_;
+  PodWatch watch_;
 };
 
 }  // namespace faultline::exporter

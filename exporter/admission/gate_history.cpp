@@ -9,7 +9,7 @@ namespace faultline::exporter {
 
 namespace {
 
-/// While pods cannot be read, forged reviews could name any number of them.
+/// While pods cannot be read, evictions could name any number of them.
 constexpr std::size_t kWaitingPodsMax = 200;
 /// An abandoned eviction stays in the metric for this long, which is enough for the alert. It must
 /// end by itself, because the drain may have been cancelled.

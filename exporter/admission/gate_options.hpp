@@ -12,8 +12,10 @@ struct GateOptions {
   std::string cert_file;
   std::string key_file;
   std::string client_ca_file;
+  std::string token_file;
   std::string space;  ///< The namespace of the nodes.
   std::vector<std::string> pod_labels{"app.kubernetes.io/name=cockroachdb"};
+  std::vector<std::string> pod_names{"cockroachdb"};  ///< Without the ordinal or the random suffix.
   std::string domain;
   std::string own_pod;     ///< NAMESPACE/NAME.
   std::string config_map;  ///< Holds the replicas' notes. Empty: this is the only replica.

@@ -11,6 +11,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/thread_pool.hpp>
 
+#include "common/input/token_book.hpp"
 #include "common/poll/poller.hpp"
 #include "exporter/http/http_connection.hpp"
 #include "exporter/http/listener.hpp"
@@ -28,11 +29,9 @@ constexpr std::uint64_t kReviewBytesMax = 1U << 20U;
 constexpr std::uint64_t kSmallReviewBytes = 64U << 10U;
 constexpr long kLargeReviewsMax = 8;
 constexpr std::size_t kReviewsMax = 500;
-/// The API server waits this long, and then lets an eviction through. So it does if we hang up.
+/// The API server waits this long for an answer.
 constexpr std::chrono::seconds kReviewTravelsFor{15};
 constexpr milliseconds kAttemptEvery{100};
-/// A review at this path is always allowed. It shows the API server that some replica answers.
-constexpr auto kPresencePath = "/present";
 constexpr auto kJson = "application/json";
 constexpr poll::Cadence kPodsCadence{milliseconds{10'000}, milliseconds{10'000},
                                      milliseconds{5000}};
@@ -41,6 +40,7 @@ constexpr poll::Cadence kNotesCadence{milliseconds{2000}, milliseconds{2000}, mi
 /// What all reviews share.
 struct ReviewContext {
   EvictionGate& gate;
+  const RenewedSecret& token;
   asio::thread_pool& decider;
   std::shared_ptr<const int> large = std::make_shared<const int>();  ///< Each such review holds it.
 };
@@ -76,8 +76,9 @@ class ReviewSession final : public stream::HttpConnection {
   void begin() {
     auto review = read_review(parser_->get().body());
     if (!review) return refuse(stream::problem(400, "malformed", review.error().message));
-    if (parser_->get().target().starts_with(kPresencePath))
-      return send({200, kJson, review_response(*review, {})}, false);
+    const std::string target{parser_->get().target()};
+    review->has_token = equal_in_constant_time(target.substr(0, target.find('?')),
+                                               "/review/" + context_.token.current().reveal());
     review->address = peer_;
     case_ = {std::move(review).value(), std::chrono::steady_clock::now(), due_at_};
     attempt();
@@ -138,9 +139,10 @@ class RunningGate final : public GateServer, public KubernetesView {
  public:
   RunningGate(const GateOptions& options, questions::Cluster& cluster,
               const Renewed<kube::Login>& logins, net::AddressBook& book, GateHistory::Show show,
-              Renewed<stream::TlsContext> tls)
+              Renewed<stream::TlsContext> tls, RenewedSecret token)
       : options_(options),
         tls_(std::move(tls)),
+        token_(std::move(token)),
         pod_source_(logins, options.space, book),
         note_source_(logins, options.config_map, book),
         clock_(cluster.clock()),
@@ -205,6 +207,7 @@ class RunningGate final : public GateServer, public KubernetesView {
   const Logger log_ = make_logger("exporter.gate");
   const GateOptions options_;
   const Renewed<stream::TlsContext> tls_;
+  const RenewedSecret token_;
   PodSource pod_source_;
   NoteSource note_source_;
   const ObserverClock clock_;
@@ -213,7 +216,7 @@ class RunningGate final : public GateServer, public KubernetesView {
   bool is_open_ = false;
   GateHistory history_;
   EvictionGate gate_;
-  ReviewContext context_{gate_, decider_};
+  ReviewContext context_{gate_, token_, decider_};
   asio::io_context io_{1};
   stream::Listener listener_{io_, {.connections_max = kReviewsMax}, log_};
   asio::steady_timer tidy_{io_};
@@ -231,8 +234,10 @@ Result<std::unique_ptr<GateServer>> GateServer::create(const GateOptions& option
                                                        GateHistory::Show show) {
   const auto tls = watch_gate_certificate(options);
   if (!tls) return tls.error();
+  const auto token = RenewedSecret::from_file("gate.token-file", options.token_file);
+  if (!token) return token.error();
   auto server =
-      std::make_unique<RunningGate>(options, cluster, logins, book, std::move(show), *tls);
+      std::make_unique<RunningGate>(options, cluster, logins, book, std::move(show), *tls, *token);
   if (const auto started = server->start(); !started) return started.error();
   return std::unique_ptr<GateServer>{std::move(server)};
 }

@@ -29,18 +29,29 @@ std::set<std::string> labels_in(const nlohmann::json& object) {
   return labels;
 }
 
-/// CockroachDB's chart, manifests and operators name the container `db` or `cockroachdb`. Our
-/// chart's webhook for deletions repeats this rule, so that it holds while the exporter is down.
-bool database_runs(const nlohmann::json& statuses) {
+/// Returns the state of the database's container if it runs, or null. CockroachDB's chart,
+/// manifests and operators name it `db` or `cockroachdb`. Our chart's webhook for deletions repeats
+/// this rule, so that it holds while the exporter is down.
+const nlohmann::json* running_database(const nlohmann::json& statuses) {
   const auto is_database = [](const nlohmann::json& status) {
     const auto name = text_at(status, "name");
     return name == "db" || name == "cockroachdb";
   };
   const bool is_named = std::any_of(statuses.begin(), statuses.end(), is_database);
-  return std::any_of(statuses.begin(), statuses.end(), [&](const nlohmann::json& status) {
-    return (!is_named || is_database(status)) && wire::at(status, "state/running").is_object();
-  });
+  for (const auto& status : statuses) {
+    const auto& running = wire::at(status, "state/running");
+    if ((!is_named || is_database(status)) && running.is_object()) return &running;
+  }
+  return nullptr;
 }
+
+bool advertises(const NodeView& node, const Pod& pod, const std::string& domain) {
+  const auto [name, space] = pod_name_of(node);
+  return name == pod.name && (space.empty() || space == pod.space) &&
+         (domain.empty() || host_in(node.address).ends_with("." + domain));
+}
+
+}  // namespace
 
 Result<Pod> pod_in(const nlohmann::json& object) {
   Pod pod{text_at(object, "metadata/namespace"), text_at(object, "metadata/name"),
@@ -58,22 +69,28 @@ Result<Pod> pod_in(const nlohmann::json& object) {
   pod.is_terminating = !text_at(object, "metadata/deletionTimestamp").empty();
   // A pod is still pending while a sidecar cannot start, although its node may serve.
   const auto phase = text_at(object, "status/phase");
-  pod.is_running = phase != "Succeeded" && phase != "Failed" &&
-                   database_runs(list_at(object, "status/containerStatuses"));
+  const auto* running = running_database(list_at(object, "status/containerStatuses"));
+  pod.is_running = phase != "Succeeded" && phase != "Failed" && running != nullptr;
+  if (pod.is_running) pod.changed_at = text_at(*running, "startedAt");
   for (const auto& condition : list_at(object, "status/conditions")) {
-    if (text_at(condition, "type") == "Ready")
-      pod.is_ready = text_at(condition, "status") == "True";
+    if (text_at(condition, "type") != "Ready") continue;
+    pod.is_ready = text_at(condition, "status") == "True";
+    pod.changed_at += text_at(condition, "lastTransitionTime");
   }
   return pod;
 }
 
-bool advertises(const NodeView& node, const Pod& pod, const std::string& domain) {
-  const auto [name, space] = pod_name_of(node);
-  return name == pod.name && (space.empty() || space == pod.space) &&
-         (domain.empty() || host_in(node.address).ends_with("." + domain));
+bool has_database_name(std::string_view pod, const GateOptions& options) {
+  constexpr std::string_view kGeneratedFrom = "bcdfghjklmnpqrstvwxz2456789";
+  const auto dash = pod.rfind('-');
+  if (dash == std::string_view::npos) return false;
+  const auto suffix = pod.substr(dash + 1);
+  const auto has_only = [&](std::string_view characters) {
+    return suffix.find_first_not_of(characters) == std::string_view::npos;
+  };
+  return std::ranges::count(options.pod_names, pod.substr(0, dash)) > 0 &&
+         (has_only("0123456789") || (suffix.size() == 5 && has_only(kGeneratedFrom)));
 }
-
-}  // namespace
 
 bool PodList::stays(const std::string& uid) const {
   return std::ranges::any_of(pods,
@@ -113,17 +130,18 @@ DatabasePods find_database(const PodList& list, const ClusterSnapshot& snapshot,
   DatabasePods database;
   std::set<NodeId> placed;
   for (const auto& pod : list.pods) {
-    const bool has_labels = std::ranges::all_of(
-        options.pod_labels, [&](const auto& each) { return pod.labels.contains(each); });
-    if (!has_labels && !advertised.contains(pod.name)) continue;
+    const auto has_label = [&](const auto& each) { return pod.labels.contains(each); };
+    const bool is_marked =
+        has_database_name(pod.name, options) || std::ranges::all_of(options.pod_labels, has_label);
+    if (!is_marked && !advertised.contains(pod.name)) continue;
     // Jobs and clients often have the database's labels, and other pods may get a node's old
     // address.
-    auto node = node_in_pod(has_labels ? pod : Pod{pod.space, pod.name}, snapshot, options.domain);
+    auto node = node_in_pod(is_marked ? pod : Pod{pod.space, pod.name}, snapshot, options.domain);
     const bool keeps_no_data = pod.owner_kind == "Job" || pod.owner_kind == "ReplicaSet";
-    if (!node && node.error().code == ErrorCode::not_found && (!has_labels || keeps_no_data))
+    if (!node && node.error().code == ErrorCode::not_found && (!is_marked || keeps_no_data))
       continue;
     if (node) placed.insert(node->id);
-    database.pods.push_back({pod, std::move(node), has_labels});
+    database.pods.push_back({pod, std::move(node)});
   }
   for (const auto& node : snapshot.nodes) {
     // A node that advertises a pod's name runs in no other pod. But if no node was matched at all,

@@ -3,12 +3,14 @@
 #include <chrono>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "common/cluster/snapshot.hpp"
 #include "common/kubernetes/api_server.hpp"
 #include "common/poll/poller.hpp"
+#include "common/wire/json_read.hpp"
 #include "exporter/admission/gate_options.hpp"
 
 namespace faultline::exporter {
@@ -30,7 +32,16 @@ struct Pod {
   /// Whether the database's container runs. If no container has a known name, any one counts.
   bool is_running = false;
   bool is_ready = false;
+  /// When its readiness last changed and its database's container started. It is only compared.
+  std::string changed_at = {};
 };
+
+/// Reads a Pod object of the Kubernetes API. Fails with `upstream`.
+[[nodiscard]] Result<Pod> pod_in(const nlohmann::json& object);
+
+/// Returns whether a pod's name is one of `pod_names`, followed by an ordinal or by a suffix that
+/// Kubernetes generates. The chart's webhooks repeat this rule.
+[[nodiscard]] bool has_database_name(std::string_view pod, const GateOptions& options);
 
 /// Holds all pods in the namespace of the nodes.
 struct PodList {
@@ -61,7 +72,6 @@ class PodSource final : public poll::Source<PodList> {
 struct DatabasePod {
   Pod pod;
   Result<NodeView> node;
-  bool has_labels = false;  ///< Without the labels, the gate is not asked about its rollout.
 };
 
 /// Holds the database's pods, and the nodes that could not be matched with a pod.
@@ -71,8 +81,8 @@ struct DatabasePods {
   std::vector<NodeId> unplaced;
 };
 
-/// Finds the pods whose name a node advertises, and those that have the labels and belong to no
-/// Job or Deployment. Pure.
+/// Finds the pods whose name a node advertises, and those that have the database's labels or name
+/// and belong to no Job or Deployment. Pure.
 [[nodiscard]] DatabasePods find_database(const PodList& list, const ClusterSnapshot& snapshot,
                                          const GateOptions& options);
 

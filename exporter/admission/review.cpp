@@ -7,6 +7,7 @@
 #include "common/kubernetes/api_server.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
+#include "exporter/admission/pods.hpp"
 
 namespace faultline::exporter {
 
@@ -21,7 +22,8 @@ GateOperation operation_of(const nlohmann::json& request) {
   const auto verb = wire::text_at(request, "operation");
   const auto part = wire::text_at(request, "subResource");
   if (verb == "CREATE" && part == "eviction") return GateOperation::eviction;
-  return verb == "DELETE" && part.empty() ? GateOperation::deletion : GateOperation::other;
+  const bool stops = (verb == "DELETE" || verb == "UPDATE") && part.empty();
+  return stops ? GateOperation::deletion : GateOperation::other;
 }
 
 }  // namespace
@@ -51,6 +53,8 @@ Result<Review> read_review(std::string_view body) {
   // `kubectl drain --dry-run=server` sets only deleteOptions.dryRun.
   review.is_dry_run = wire::is_true_at(request, "dryRun") ||
                       !wire::list_at(request, "object/deleteOptions/dryRun").empty();
+  const auto pod = pod_in(wire::at(request, "oldObject"));
+  review.is_of_stopped_pod = pod && !pod->is_running;
   return review;
 }
 
@@ -60,10 +64,8 @@ std::string review_response(const Review& review, const GateAnswer& answer) {
   if (is_denied) {
     response["status"] = {
         {"code", 429}, {"reason", "TooManyRequests"}, {"message", answer.sentence}};
-    // Without this, the StatefulSet controller doubles its delay after each denial. Drains retry by
-    // themselves, and would not show the sentence for ten attempts.
-    if (review.operation == GateOperation::deletion)
-      response["status"]["details"] = {{"retryAfterSeconds", 5}};
+    if (answer.retry_after)
+      response["status"]["details"] = {{"retryAfterSeconds", answer.retry_after->count()}};
   } else if (!answer.sentence.empty()) {
     response["warnings"] = nlohmann::json::array({answer.sentence});
   }

@@ -108,6 +108,8 @@ void add_gate_flags(config::Options& options, GateOptions& to) {
               is_readable_file());
   options.add("gate.client-ca-file", to.client_ca_file,
               "Accept only callers with a certificate from this CA", is_readable_file());
+  options.add("gate.token-file", to.token_file,
+              "File with a token; only reviews at /review/TOKEN reserve nodes", is_readable_file());
   options.add("gate.namespace", to.space,
               "Namespace of the nodes; default: that of the service account or the kubeconfig",
               object_name_complaint);
@@ -115,6 +117,8 @@ void add_gate_flags(config::Options& options, GateOptions& to) {
                    [](const std::string& label) -> std::string {
                      return std::ranges::count(label, '=') == 1 ? "" : "use KEY=VALUE";
                    });
+  options.add_list("gate.pod-name", to.pod_names, "Name of the nodes' pods, without its last part",
+                   object_name_complaint);
   options.add("gate.domain", to.domain, "Domain of this region's nodes, if pods' names repeat",
               object_name_complaint);
   options.add("gate.own-pod", to.own_pod, "The exporter's pod, as NAMESPACE/NAME");
@@ -127,8 +131,8 @@ void add_gate_flags(config::Options& options, GateOptions& to) {
 std::string what_the_gate_lacks(const Config& config) {
   const auto& gate = config.gate;
   if (!config.watch_main) return "a main cluster, such as that of --cockroach.sql";
-  if (gate.cert_file.empty() || gate.key_file.empty())
-    return "--gate.cert-file and --gate.key-file";
+  if (gate.cert_file.empty() || gate.key_file.empty() || gate.token_file.empty())
+    return "--gate.cert-file, --gate.key-file and --gate.token-file";
   if (gate.replicas() > 1 && !kube::is_object_name(gate.replica_name()))
     return "--gate.own-pod beside --gate.configmap";
   if (!gate.enforces()) return {};

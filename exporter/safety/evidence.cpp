@@ -72,6 +72,7 @@ std::string gone_sentence(ReasonCode code, const std::vector<NodeId>& nodes,
   if (code == ReasonCode::draining) return are + " draining" + gone;
   if (code == ReasonCode::decommissioning) return are + " being decommissioned" + gone;
   if (code == ReasonCode::next_in_scenario) return are + " next in a running scenario" + gone;
+  if (code == ReasonCode::pod_may_stop) return node_names(nodes) + " may still be stopped";
   if (code == ReasonCode::reserved) return are + " reserved by " + holders_of(nodes, basis) + gone;
   return nodes_with_verb(nodes, "has an active fault", "have active faults") + gone;
 }

@@ -25,6 +25,9 @@ cockroachdb:
   httpCertName: ""
   # Labels of the nodes' pods, for `gate` and `serviceMonitor.nodes`. Default: app.kubernetes.io/name: cockroachdb.
   podLabels: {}
+  # For `gate`: names of the nodes' pods without their last part, such as [cockroachdb]. Default: the
+  # StatefulSets with `podLabels`; if Helm finds none, NAME for the address NAME-public in `sql`.
+  podNames: []
 
 exporter:
   image: faultline-exporter:0.8.0
@@ -49,7 +52,7 @@ exporter:
     requests: {cpu: 20m, memory: 32Mi}
     limits: {memory: 256Mi}
 
-# Blocks evictions and rollouts until the node is safe to stop (docs/KUBERNETES.md). It needs Kubernetes 1.28.
+# Blocks evictions and deletions of a pod until its node is safe to stop (docs/KUBERNETES.md). It needs Kubernetes 1.28.
 # It adds a second pod with the values of `exporter`, and a disruption budget for the two.
 gate:
   # "off"; warn, which only reports what would be blocked; or enforce, which also sets exporter.tokens.
@@ -60,6 +63,9 @@ gate:
   tlsSecret: ""
   # The CA of that Secret, as PEM. Default: its ca.crt, if Helm can read it.
   caBundle: ""
+  # The token that tells the API server's reviews from forged ones: 32 to 63 lower-case letters and
+  # digits. By default Helm generates it. Set it with Argo CD.
+  token: ""
   # If pods of several regions have the same name and namespace: the DNS suffix of this region's hosts.
   domain: ""
   # Two ways to admit only the API server: a Secret with the ca.crt of its client certificate, and

@@ -309,16 +309,19 @@ groups:
         expr: >-
           group by (cluster, job) (
             increase(apiserver_admission_webhook_fail_open_count{name="evictions.gate.faultline.io"}[10m]) > 0
+            or increase(apiserver_admission_webhook_rejection_count{name=~"(evictions|deletions).gate.faultline.io",error_type="calling_webhook_error"}[10m]) > 0
             or (
               apiserver_admission_webhook_fail_open_count{name="evictions.gate.faultline.io"} > 0
               unless apiserver_admission_webhook_fail_open_count offset 10m
+              or apiserver_admission_webhook_rejection_count{name=~"(evictions|deletions).gate.faultline.io",error_type="calling_webhook_error"} > 0
+              unless apiserver_admission_webhook_rejection_count offset 10m
             ) and on (cluster, job, instance) up offset 10m == 1
           )
         labels:
           severity: warning
         annotations:
-          summary: 'Kubernetes (scrape job {{ $labels.job }}) could not call the gate, and allowed an eviction unchecked.'
-          description: Until the gate is reachable, only the PodDisruptionBudget protects the database from drains.
+          summary: 'Kubernetes (scrape job {{ $labels.job }}) could not call the gate about a database pod.'
+          description: If the gate enforces, the database's pods cannot be evicted or deleted until it is reachable.
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineGateUnreachable.md'
 
       - alert: FaultlineFaultOverdue

@@ -62,9 +62,21 @@ tests:
         exp_alerts: &unreachable
           - exp_labels: {job: apiserver, severity: warning}
             exp_annotations:
-              summary: Kubernetes (scrape job apiserver) could not call the gate, and allowed an eviction unchecked.
-              description: Until the gate is reachable, only the PodDisruptionBudget protects the database from drains.
+              summary: Kubernetes (scrape job apiserver) could not call the gate about a database pod.
+              description: If the gate enforces, the database's pods cannot be evicted or deleted until it is reachable.
               runbook_url: /runbooks/FaultlineGateUnreachable.md
+      - {eval_time: 30m, alertname: FaultlineGateUnreachable, exp_alerts: []}
+      - {eval_time: 40m, alertname: FaultlineGateUnreachable, exp_alerts: *unreachable}
+
+  - name: so is a request that was refused because the gate did not respond, but not a denial
+    interval: 1m
+    external_labels: {runbooks: /runbooks}
+    input_series:
+      - {series: 'up{job="apiserver",instance="a"}', values: '1x50'}
+      - {series: 'apiserver_admission_webhook_rejection_count{job="apiserver",instance="a",name="deletions.gate.faultline.io",error_type="calling_webhook_error"}', values: '_x15 1x20 2x10'}
+      - {series: 'apiserver_admission_webhook_rejection_count{job="apiserver",instance="a",name="deletions.gate.faultline.io",error_type="no_error"}', values: '1+1x50'}
+    alert_rule_test:
+      - {eval_time: 16m, alertname: FaultlineGateUnreachable, exp_alerts: *unreachable}
       - {eval_time: 30m, alertname: FaultlineGateUnreachable, exp_alerts: []}
       - {eval_time: 40m, alertname: FaultlineGateUnreachable, exp_alerts: *unreachable}
 

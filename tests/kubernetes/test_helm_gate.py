@@ -25,7 +25,9 @@ def flags(chart):
 
 def mounted_secrets(chart):
     [volume] = [one for one in exporter_pod(chart)["volumes"] if one["name"] == "faultline-gate"]
-    return [source["secret"]["name"] for source in volume["projected"]["sources"]]
+    names = [source["secret"]["name"] for source in volume["projected"]["sources"]]
+    names.remove("faultline-gate-token")
+    return names
 
 
 def trusted(chart):
@@ -41,14 +43,14 @@ def test_a_gate_that_is_off_leaves_no_trace_and_needs_no_new_kubernetes(tmp_path
     assert "gate" not in str(list(yaml.safe_load_all(done.stdout)))
 
 
-@pytest.mark.parametrize(("mode", "rollouts"), [("warn", "Ignore"), ("enforce", "Fail")])
-def test_only_enforcing_holds_rollouts_without_an_exporter_and_needs_tokens(mode, rollouts):
+@pytest.mark.parametrize(("mode", "policy"), [("warn", "Ignore"), ("enforce", "Fail")])
+def test_only_enforcing_holds_pods_without_an_exporter(mode, policy):
     chart = rendered(f"gate.mode={mode}")
     policies = {hook["name"]: hook["failurePolicy"] for hook in chart[WEBHOOKS]["webhooks"]}
-    assert policies.pop("rollouts.gate.faultline.io") == rollouts
-    assert list(policies.values()) == ["Ignore"] * 5
+    for kind in ("evictions", "deletions"):
+        assert policies.pop(f"{kind}.gate.faultline.io") == policy
+    assert list(policies.values()) == ["Ignore"] * 4
     assert f"--gate.mode={mode}" in flags(chart)
-    assert any(flag.startswith("--web.token-file") for flag in flags(chart)) == (mode == "enforce")
 
 
 def test_each_replica_has_webhooks_of_its_own_and_only_the_exporter_records_or_writes():
@@ -84,14 +86,38 @@ def test_each_replica_has_webhooks_of_its_own_and_only_the_exporter_records_or_w
     for hook in chart[WEBHOOKS]["webhooks"]:
         own = {"exporter": ["exporter"], "second": ["gate"]}.get(hook["name"].split(".")[0])
         assert answering(hook) == (own or ["exporter", "gate"])
-        decides = own or hook["failurePolicy"] == "Fail"
-        assert hook["clientConfig"]["service"]["path"] == ("/review" if decides else "/present")
     assert selected(
         chart["PodDisruptionBudget", "faultline-gate"]["spec"]["selector"]["matchLabels"]
     ) == set(pods)
     assert selected(chart["Service", "faultline-exporter"]["spec"]["selector"]) == {"exporter"}
     assert "persistentVolumeClaim" not in str(pods["gate"]) and "own" in str(pods["exporter"])
     assert pods["gate"]["spec"]["containers"][0]["args"][-1] == "--no-collector.probe"
+
+
+def test_only_the_webhooks_whose_url_no_caller_sees_have_the_token():
+    chart = rendered(ENFORCE)
+    token = base64.b64decode(chart["Secret", "faultline-gate-token"]["data"]["token"]).decode()
+    assert len(token) == 40 and token not in str(exporter_pod(chart))
+    for hook in chart[WEBHOOKS]["webhooks"]:
+        path = {"Fail": "/review", "Ignore": f"/review/{token}"}[hook["failurePolicy"]]
+        assert hook["clientConfig"]["service"]["path"] == path
+
+
+@pytest.mark.parametrize(
+    ("value", "names"),
+    [
+        ("cockroachdb.sql={shop-db-public.crdb:26257}", ["shop-db"]),
+        ("cockroachdb.sql={10.0.0.1:26257}", ["cockroachdb"]),
+        ("cockroachdb.podNames={east,west}", ["east", "west"]),
+    ],
+)
+def test_the_webhooks_and_the_exporter_know_the_pods_by_the_same_names(value, names):
+    chart = rendered(ENFORCE, value)
+    named = [flag.split("=")[1] for flag in flags(chart) if flag.startswith("--gate.pod-name")]
+    assert named == names
+    for hook in chart[WEBHOOKS]["webhooks"]:
+        if hook["failurePolicy"] == "Fail":
+            assert f"^({'|'.join(names)})-" in str(hook["matchConditions"])
 
 
 def test_aks_is_told_to_leave_the_webhook_alone():
@@ -122,6 +148,7 @@ def test_cert_manager_issues_the_mounted_secret_and_injects_its_ca():
 def test_with_secrets_of_ones_own_each_rendering_is_the_same():
     ca = "-----BEGIN CERTIFICATE-----"
     values = [ENFORCE, "gate.tlsSecret=own", f"gate.caBundle={ca}", "exporter.tokensSecret=tokens"]
+    values.append(f"gate.token={'t' * 32}")
     chart = rendered(*values)
     assert mounted_secrets(chart) == ["own"] and trusted(chart) == ca
     assert chart == rendered(*values)
@@ -141,7 +168,7 @@ def test_the_nodes_may_have_another_namespace_and_other_labels():
     hooks = chart[WEBHOOKS]["webhooks"]
     spaces = [hook["namespaceSelector"]["matchExpressions"][0]["values"] for hook in hooks]
     assert spaces == [["crdb"]] * 6
-    assert hooks[1]["objectSelector"]["matchLabels"] == {"app": "db"}
+    assert 'labels["app"] == "db"' in hooks[1]["matchConditions"][1]["expression"]
     assert {"--gate.namespace=crdb", "--gate.pod-label=app=db"} <= set(flags(chart))
 
     only = "--show-only=templates/gate-access.yaml"
@@ -157,6 +184,7 @@ def test_the_nodes_may_have_another_namespace_and_other_labels():
     [
         ("--set=gate.mode=true", "enforce"),
         ("--kube-version=v1.27.9-eks-1", "needs Kubernetes 1.28"),
+        ("--set=gate.token=Short", "token"),
         ("--set=gate.tlsSecret=own", "gate.caBundle"),
         ("--set=gate.tlsSecret=own,gate.certManager=true", "set only one"),
         ("--set=exporter.args={--reservations.dir=/mine}", "remove your own --reservations.dir"),

@@ -114,7 +114,8 @@ void GateReplicas::step(milliseconds now) {
   for (std::size_t i = 0; i < replicas_.size(); ++i) {
     const auto suffers = [&](Trouble what) {
       const auto* spell = scenario_.spell(what, now);
-      return spell != nullptr && std::cmp_equal(spell->which, i);
+      return spell != nullptr &&
+             (spell->which == GateScenario::kBoth || std::cmp_equal(spell->which, i));
     };
     auto& replica = replicas_.at(i);
     if (suffers(Trouble::replica_lost)) {
@@ -126,9 +127,8 @@ void GateReplicas::step(milliseconds now) {
   }
 }
 
-GateReplicas::Admission GateReplicas::admit(exporter::GateOperation operation,
-                                            const std::string& pod) {
-  Admission admission{now_};
+GateReplicas::Admission GateReplicas::admit(const exporter::Review& review, bool fails_closed) {
+  Admission admission{.began = now_, .lacks_answer = fails_closed};
   const auto* lost = scenario_.spell(Trouble::replica_lost, now_);
   for (std::size_t i = 0; i < replicas_.size(); ++i) {
     const auto& replica = replicas_.at(i);
@@ -136,9 +136,12 @@ GateReplicas::Admission GateReplicas::admit(exporter::GateOperation operation,
     const auto arrived = clock_.steady();
     admission.open.push_back({i,
                               replica ? replica->boot : 0,
-                              {{"uid", operation, "crdb", pod, "ops"},
-                               arrived,
-                               arrived + exporter::EvictionGate::kAnswersWithin}});
+                              {review, arrived, arrived + exporter::EvictionGate::kAnswersWithin}});
+  }
+  if (fails_closed && !admission.open.empty()) {
+    auto call = dice_.one_in(2) ? admission.open.front() : admission.open.back();
+    call.one.review.has_token = false;
+    admission.open.push_back(std::move(call));
   }
   return admission;
 }
@@ -151,7 +154,7 @@ bool GateReplicas::follow(Admission& admission) {
     if (runs && !found) found = replica->gate.ask(call->one);
     if (found) {
       const auto answer = replica->gate.conclude(call->one, *found);
-      ++admission.answers;
+      if (!call->one.review.has_token) admission.lacks_answer = false;
       if (answer.result == exporter::GateResult::denied) admission.denial = answer.sentence;
     }
     call = found ? admission.open.erase(call) : std::next(call);

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "exporter/admission/eviction_gate.hpp"
+#include "tests/oracle/dice.hpp"
 #include "tests/oracle/exporter.hpp"
 #include "tests/oracle/gate_scenario.hpp"
 #include "tests/unit/exporter/reservations/shared_store.hpp"
@@ -28,7 +29,7 @@ class GateReplicas {
     };
     milliseconds began;
     std::vector<Call> open = {};
-    int answers = 0;
+    bool lacks_answer = false;  ///< The webhook that fails closed has not been answered.
     std::string denial = {};
   };
 
@@ -39,8 +40,9 @@ class GateReplicas {
 
   /// Steps both replicas. Removes a replica while the scenario says it is lost, then replaces it.
   void step(milliseconds now);
-  /// Sends a request to remove `pod` to every replica that Kubernetes considers ready.
-  [[nodiscard]] Admission admit(exporter::GateOperation operation, const std::string& pod);
+  /// Sends a request to remove `pod` to every replica that Kubernetes considers ready. If it
+  /// `fails_closed`, one of them gets it a second time, without the token.
+  [[nodiscard]] Admission admit(const exporter::Review& review, bool fails_closed);
   /// Collects the replicas' answers. Returns whether every call has an answer or has timed out.
   [[nodiscard]] bool follow(Admission& admission);
 
@@ -55,6 +57,7 @@ class GateReplicas {
   test::SharedStore::Shared reservations_;
   std::map<std::string, exporter::ReplicaNote> notes_;
   int boots_ = 0;
+  Dice dice_{scenario_.cluster.seed};
   std::array<std::unique_ptr<Replica>, 2> replicas_;  // Null while the replica is lost.
 };
 

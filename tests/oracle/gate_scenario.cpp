@@ -27,7 +27,7 @@ GateScenario make_gate_scenario(std::uint64_t seed) {
   scenario.has_budget = !dice.one_in(3);
   scenario.pods_move = dice.one_in(2);
 
-  const auto begin = dice.seconds(6, 12);
+  const auto begin = dice.seconds(46, 52);  // The replicas have watched the pods by then.
   const auto hosts = dice.order(cluster.hosts);
   const auto add_drains = [&](int count, milliseconds from) {
     for (const int host : hosts) {
@@ -52,7 +52,6 @@ GateScenario make_gate_scenario(std::uint64_t seed) {
       scenario.spells.push_back(
           {connections_reset, undone_at - dice.seconds(1, 10), dice.seconds(15, 50)});
   }
-  // One replica at a time has trouble of its own.
   if (!dice.one_in(3)) {
     scenario.spells.push_back({dice.one_of({replica_lost, replica_lost, replica_cut_off}),
                                begin + dice.seconds(0, 60), dice.seconds(3, 120),
@@ -63,14 +62,25 @@ GateScenario make_gate_scenario(std::uint64_t seed) {
       scenario.spells.push_back(
           {what, begin + dice.seconds(0, 40) - dice.seconds(0, 1), dice.seconds(10, 120)});
   }
+  if (dice.one_in(2)) scenario.spells.push_back({late_eviction, begin, dice.seconds(30, 150)});
+  if (dice.one_in(3)) {
+    scenario.spells.push_back({status_lags, begin + dice.seconds(0, 20), dice.seconds(40, 150),
+                               dice.one_of({hosts.front(), cluster.hosts})});
+    scenario.drains.push_back({begin + dice.seconds(40, 100), scenario.spells.back().which});
+  }
+  for (auto& spell : scenario.spells) {
+    if (spell.what == replica_lost && dice.one_in(3)) spell.which = GateScenario::kBoth;
+  }
+  for (auto& drain : scenario.drains) drain.deletes = dice.one_in(4);
   return scenario;
 }
 
 std::string describe(const GateScenario& scenario) {
   auto text = describe(scenario.cluster) + (scenario.has_budget ? "  with" : "  without") +
               " a budget; pods " + (scenario.pods_move ? "move\n" : "need their machines\n");
-  for (const auto& [at, host] : scenario.drains)
-    text += "  " + time_text(at) + " drain host " + std::to_string(host) + "\n";
+  for (const auto& [at, host, deletes] : scenario.drains)
+    text += "  " + time_text(at) + (deletes ? " delete host " : " drain host ") +
+            std::to_string(host) + "\n";
   for (const auto& [at, to] : scenario.rollouts)
     text += "  " + time_text(at) + " roll out " + std::string{to_string(to)} + "\n";
   for (const auto& [what, at, lasts, which] : scenario.spells) {

@@ -15,15 +15,17 @@ FAULTLINE_ENUM(Template, good, wrong_probe, wrong_command, missing_image);
 
 /// Names what can go wrong around the gate. With `replica_lost`, a replica's machine is silent but
 /// the Service still points to it. With `api_absent`, the replicas cannot reach the API server,
-/// which still calls them.
+/// which still calls them. With `status_lags`, a pod's status is not updated. With `late_eviction`,
+/// a second caller evicts a pod that is being replaced, and the API server is slow to do so.
 FAULTLINE_ENUM(Trouble, replica_lost, replica_cut_off, connections_reset, api_absent, api_slow,
-               budget_refuses, pod_breaks);
+               budget_refuses, pod_breaks, status_lags, late_eviction);
 
 /// Describes what operators do to a StatefulSet behind the gate, and what goes wrong meanwhile.
 struct GateScenario {
   struct Drain {
     milliseconds at;
     int host;
+    bool deletes = false;  ///< The caller deletes the pod instead of evicting it.
   };
   struct Rollout {
     milliseconds at;
@@ -34,8 +36,10 @@ struct GateScenario {
     Trouble what;
     milliseconds at;
     milliseconds lasts;
-    int which = 0;  ///< The replica (0 or 1), or the host.
+    int which = 0;  ///< The replica (0, 1 or kBoth), or the host.
   };
+
+  static constexpr int kBoth = 2;
 
   History cluster;
   bool has_budget = true;  ///< A disruption budget lets a pod go only if all others are ready.

@@ -44,17 +44,16 @@ TEST(GateOracle, NoStopThatTheGateAllowsCostsAQuorumAndEveryOperationEnds) {
   }
   for (const auto& [what, count] : counts) std::printf("%7d %s\n", count, what.c_str());
   if (first != 1 || histories < kUsual) return;
-  std::vector<std::string> expected{"allowed stop", "admitted while a replica is silent",
-                                    "refused: the budget refuses", "refused: goes first"};
+  std::vector<std::string> expected{"allowed stop",
+                                    "admitted while a replica is silent",
+                                    "refused: the budget refuses",
+                                    "refused: goes first",
+                                    "refused: no replica answers",
+                                    "refused: must first be seen",
+                                    "a deletion is admitted again",
+                                    "a late eviction stops a node that has started"};
   for (const auto trouble : kNames<Trouble>) expected.emplace_back(trouble);
   for (const auto& what : expected) EXPECT_GT(counts[what], 0) << "never occurred: " << what;
-}
-
-TEST(GateOracle, ALateDeletionThatTheGateNeverSawIsCountedAsAKnownLimit) {
-  const auto findings = play_gate(make_gate_scenario(789692494));
-  EXPECT_EQ(findings.broken, std::vector<std::string>{});
-  EXPECT_TRUE(
-      findings.counts.contains("known limit: a node starts while its deletion is under way"));
 }
 
 TEST(GateOracle, AnUnreadyPodStaysWhileAnotherIsDownAndOurConnectionsAreReset) {

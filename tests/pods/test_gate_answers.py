@@ -19,6 +19,12 @@ from tls_peer import Certificates
 
 BUDGET = "/apis/policy/v1/namespaces/{}/poddisruptionbudgets/cockroachdb-budget"
 CONTROLLER = "system:serviceaccount:kube-system:statefulset-controller"
+EXEMPT = [
+    "system:kube-scheduler",
+    "system:serviceaccount:kube-system:node-controller",
+    "system:serviceaccount:kube-system:generic-garbage-collector",
+    "system:serviceaccount:chaos-mesh:chaos-controller-manager",
+]
 NEVER_STARTS = ["sh", "-c", "trap exit TERM; sleep infinity & wait"]
 NEVER_READY = {"readinessProbe": {"tcpSocket": {"port": 1}}}
 
@@ -48,6 +54,22 @@ def connection(space, authority):
     peer = http.client.HTTPSConnection(space.host("faultline-gate"), timeout=60, context=trust)
     peer.connect()
     return contextlib.closing(peer)
+
+
+def review(space, peer, path, pod):
+    """Sends the gate a review of an eviction, as the API server would, and returns the response."""
+    request = {"uid": "1", "operation": "CREATE", "namespace": space.name, "name": pod}
+    request |= {"resource": {"resource": "pods"}, "subResource": "eviction"}
+    kind = {"apiVersion": "admission.k8s.io/v1", "kind": "AdmissionReview"}
+    peer.request("POST", path, json.dumps({**kind, "request": request}))
+    return json.load(peer.getresponse())["response"]
+
+
+def may_delete(space, pod, user=CONTROLLER):
+    flags = [f"--as={user}", "--as-group=system:masters", "--dry-run=server"]
+    done = space.kubectl("delete", "pod", pod, *flags, code=None)
+    assert done.returncode == 0 or "deletions.gate.faultline.io" in done.stderr, done
+    return done.returncode == 0
 
 
 def create_pod(space, name, labels, **container):
@@ -86,20 +108,16 @@ def first_is_reserved(space):
     gate.release_all(space, token(space))
 
 
-def test_doctor_reports_a_node_whose_rollout_the_gate_would_not_see(space):
+def test_doctor_reports_an_override_that_was_left_behind(space):
     def doctor_says(words):
         done = space.faultline("doctor", code=None)
         return words in done.stdout and done
 
     until(lambda: doctor_says("the gate is in the mode enforce"), 120, "all is well", every=1)
-    path = f"{space.path}/pods/{PODS[1]}"
-    patch(path, {"metadata": {"labels": {"test": None}}})
-    try:
-        done = until(lambda: doctor_says("does not see rollouts"), 120, "it is seen", every=1)
+    with overridden(f"{space.path}/pods/{PODS[1]}"):
+        done = until(lambda: doctor_says("the gate does not check"), 120, "it is seen", every=1)
         assert done.returncode == 1
         assert gate.metrics(space)['problems{kind="unseen_pods"}'] == 1
-    finally:
-        patch(path, {"metadata": {"labels": {"test": space.name}}})
 
 
 def test_a_dry_run_gets_a_yes_and_changes_nothing(space):
@@ -119,6 +137,13 @@ def test_a_dry_run_gets_a_yes_and_changes_nothing(space):
     assert not reservations(space)
 
 
+def test_a_review_without_the_token_reserves_nothing(space, authority):
+    with connection(space, authority) as peer:
+        assert not review(space, peer, "/review/wrong", PODS[0])["allowed"]
+    assert not reservations(space)
+    assert "waiting_seconds" not in str(gate.metrics(space))
+
+
 @pytest.mark.usefixtures("first_is_reserved")
 class TestWhileANodeIsReserved:
     def test_a_denial_names_the_reason_and_an_override_that_works(self, space):
@@ -129,8 +154,15 @@ class TestWhileANodeIsReserved:
         space.kubectl("label", "pod", PODS[1], "io.faultline.gate-")
         assert "Warning: Faultline has not checked" in warnings
 
-    def test_a_deletion_by_hand_passes(self, space):
-        assert api("DELETE", f"{space.path}/pods/{PODS[1]}?dryRun=All")[0] == 200
+    @pytest.mark.parametrize("words", [["delete"], ["set", "image"]])
+    def test_a_deletion_by_hand_and_a_new_image_are_denied(self, space, words):
+        image = ["db=other"] if "image" in words else []
+        done = space.kubectl(*words, f"pod/{PODS[1]}", *image, "--dry-run=server", code=1)
+        assert f"Faultline delays pod {PODS[1]}" in done.stderr
+
+    @pytest.mark.parametrize("user", EXEMPT)
+    def test_a_stop_that_is_not_voluntary_passes(self, space, user):
+        assert may_delete(space, PODS[1], user)
 
     def test_either_replica_denies_alone_and_their_budget_keeps_the_last(self, space):
         def is_last_one_kept():
@@ -184,14 +216,10 @@ class TestWhileANodeIsReserved:
             peer.request("POST", "/review", body)
             assert peer.getresponse().status == status
 
-    def test_a_slow_caller_is_denied_because_hanging_up_would_let_it_pass(self, space, authority):
-        request = {"uid": "1", "operation": "CREATE", "namespace": space.name, "name": PODS[1]}
-        request |= {"resource": {"resource": "pods"}, "subResource": "eviction"}
-        review = {"apiVersion": "admission.k8s.io/v1", "kind": "AdmissionReview"}
+    def test_a_slow_caller_gets_an_answer(self, space, authority):
         with connection(space, authority) as peer:
             time.sleep(4)
-            peer.request("POST", "/review", json.dumps({**review, "request": request}))
-            assert json.load(peer.getresponse())["response"]["status"]["code"] == 429
+            assert review(space, peer, "/review", PODS[1])["status"]["code"] == 429
 
     def test_a_renewed_certificate_is_served_without_a_restart(self, space, authority):
         [exporter], files = space.pods("faultline-exporter"), issue_certificate(space, authority)
@@ -269,6 +297,12 @@ def test_a_rollout_whose_pod_runs_without_a_node_can_be_rolled_back(space):
     assert others < gate.uids(space)
 
 
+def test_a_pod_that_has_just_become_ready_is_not_relied_on(space):
+    """An eviction that passed while it was down could still stop it."""
+    gate.until_ready(space)
+    until_answer(space, PODS[0], f"^429 .*pod {PODS[2]} must first be seen", dry_run=True)
+
+
 def test_of_three_evictions_at_once_without_a_budget_one_passes(space):
     gate.until_ready(space)
     space.until_caught_up()
@@ -288,36 +322,38 @@ def test_in_an_outage_only_the_pod_that_runs_waits(space):
         return "running" not in pod["status"]["containerStatuses"][0]["state"]
 
     gate.until_ready(space)
-    space.kubectl("set", "image", *(f"pod/{pod}" for pod in PODS[:2]), "db=faultline-pause:pods")
+    for pod in PODS[:2]:
+        with overridden(f"{space.path}/pods/{pod}"):
+            space.kubectl("set", "image", f"pod/{pod}", "db=faultline-pause:pods")
     for pod in PODS[:2]:
         until_pod(space, pod, has_ended)
         until_answer(space, pod, "^201", dry_run=True)
     until_answer(space, PODS[2], "^429", dry_run=True)
 
 
-def test_without_any_replica_a_rollout_waits_and_each_way_out_works(space):
-    def controller_may_delete(pod):
-        done = space.kubectl(
-            "delete", "pod", pod, f"--as={CONTROLLER}", "--dry-run=server", code=None
-        )
-        assert done.returncode == 0 or "rollouts.gate.faultline.io" in done.stderr, done
-        return done.returncode == 0
-
+def test_without_any_replica_only_the_database_waits_and_each_way_out_works(space):
+    create_pod(space, "cockroachdb-client", {"test": space.name})
+    until_pod(space, "cockroachdb-client", gate.is_ready)
     replicas = gate.replicas(space)
     space.kubectl("scale", "deployment", "faultline-exporter", "faultline-gate", "--replicas=0")
     space.kubectl("delete", "pod", *replicas, "--grace-period=1", "--ignore-not-found")
 
-    assert not controller_may_delete(PODS[2])
-    until(lambda: controller_may_delete(PODS[0]), 60, "a crashing pod may go", every=1)
-    assert evict(space, PODS[2], dry_run=True) == "201"
-    counted = 'apiserver_admission_webhook_fail_open_count{name="evictions.gate.faultline.io"'
+    refusal = evict(space, PODS[2], dry_run=True)
+    assert refusal.startswith("500") and "evictions.gate.faultline.io" in refusal
+    assert space.secret_file("faultline-gate-token", "token").read_text() not in refusal
+    counted = (
+        'rejection_count{error_type="calling_webhook_error",name="evictions.gate.faultline.io"'
+    )
     assert counted in space.kubectl("get", "--raw=/metrics").stdout
-    assert api("DELETE", f"{space.path}/pods/{PODS[2]}?dryRun=All")[0] == 200
+    assert not may_delete(space, PODS[2]) and not may_delete(space, PODS[2], "somebody")
+    until(lambda: may_delete(space, PODS[0]), 60, "a crashing pod may go", every=1)
+    assert evict(space, "cockroachdb-client", dry_run=True) == "201"
+    assert may_delete(space, "cockroachdb-client", "somebody")
     for path in (f"{space.path}/pods/{PODS[2]}", space.path):
         with overridden(path):
-            until(lambda: controller_may_delete(PODS[2]), 60, f"{path} overrides", every=1)
-    until(lambda: not controller_may_delete(PODS[2]), 60, "the overrides have ended", every=1)
+            until(lambda: may_delete(space, PODS[2]), 60, f"{path} overrides", every=1)
+    until(lambda: not may_delete(space, PODS[2]), 60, "the overrides have ended", every=1)
     space.helm("uninstall", "faultline")
-    until(lambda: controller_may_delete(PODS[2]), 60, "the webhook is gone", every=1)
+    until(lambda: may_delete(space, PODS[2]), 60, "the webhook is gone", every=1)
     restored = f"{space.path}/configmaps/faultline-reservations"
     assert api("GET", restored)[0] == 404, "it would be in the way of the next installation"

@@ -26,8 +26,8 @@ def until_called(space: Namespace) -> None:
     ready exporter may not get reviews yet."""
 
     def is_called() -> bool:
-        evict(space, "missing")
-        return reviews(space, "eviction", "passed") > 0
+        is_answered = evict(space, "cockroachdb-99").startswith("404")
+        return is_answered and reviews(space, "eviction", "passed") > 0
 
     until(is_called, 120, "the API server calls the gate", every=1)
 
@@ -51,13 +51,15 @@ def evict(space: Namespace, pod: str, dry_run: bool = False, query: str = "") ->
 
 def until_answer(space: Namespace, pod: str, pattern: str, **options: Any) -> str:
     """Requests an eviction until the answer matches `pattern`, and returns it. Like a drain, it
-    retries after a 429, which late evidence also causes. Any other answer is final."""
+    retries after a 429, which late evidence also causes. It also retries a call that has failed,
+    because a Service follows its pods with a delay. Any other answer is final."""
     answers = [""]
 
     def is_final() -> bool:
         answers.append(evict(space, pod, **options))
         print(pod, answers[-1])
-        return bool(re.search(pattern, answers[-1])) or not answers[-1].startswith("429")
+        is_temporary = re.search("^429|failed calling webhook", answers[-1])
+        return bool(re.search(pattern, answers[-1])) or not is_temporary
 
     until(is_final, 180, f"the eviction of {pod} gets the answer {pattern}", every=1)
     assert re.search(pattern, answers[-1]), answers[-1]

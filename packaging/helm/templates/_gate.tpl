@@ -26,7 +26,7 @@ data:
 {{ set (include "faultline.selector" (list (index . 0) "exporter") | fromYaml) "app.kubernetes.io/name" $name | toYaml }}
 {{- end }}
 
-{{/* The labels that both replicas have. An exporter of an earlier chart has them too, and so answers during the upgrade. */}}
+{{/* The labels that both replicas have. */}}
 {{- define "faultline.gate-selector" -}}
 {{ omit (include "faultline.selector" (list . "exporter") | fromYaml) "app.kubernetes.io/name" | toYaml }}
 {{- end }}
@@ -44,14 +44,41 @@ affinity:
               {{- include "faultline.replica-selector" . | nindent 14 }}
 {{- end }}
 
+{{/*
+The names of the nodes' pods without their last part, separated by spaces. CockroachDB's charts and
+operators call the Service NAME-public if the pods are NAME-0 and so on.
+*/}}
+{{- define "faultline.pod-names" -}}
+{{- $names := .Values.cockroachdb.podNames | default list -}}
+{{- if not $names -}}
+{{- $labels := include "faultline.node-labels" . | fromYaml -}}
+{{- range (lookup "apps/v1" "StatefulSet" (include "faultline.nodes" .) "").items -}}
+{{- $own := .spec.template.metadata.labels -}}
+{{- if deepEqual $own (merge (dict) $labels $own) }}{{ $names = append $names .metadata.name }}{{ end -}}
+{{- end -}}
+{{- end -}}
+{{- $service := .Values.cockroachdb.sql | default list | first | default "" | regexFind `^[a-z0-9][a-z0-9-]*-public\b` -}}
+{{ join " " $names | default (trimSuffix "-public" $service) | default "cockroachdb" }}
+{{- end }}
+
+{{/* A CEL expression for whether a pod has one of those names, as in the exporter: (list . FIELD). */}}
+{{- define "faultline.has-pod-name" -}}
+{{- $names := include "faultline.pod-names" (index . 0) | replace "." "[.]" | replace " " "|" -}}
+{{ index . 1 }}.matches('^({{ $names }})-([0-9]+|[bcdfghjklmnpqrstvwxz2456789]{5})$')
+{{- end }}
+
 {{- define "faultline.gate-args" -}}
 - --gate.mode={{ include "faultline.gate-mode" . }}
 - --gate.cert-file=/run/exporter/gate/tls.crt
 - --gate.key-file=/run/exporter/gate/tls.key
+- --gate.token-file=/run/exporter/gate/token
 - --gate.namespace={{ include "faultline.nodes" . }}
 - --gate.own-pod={{ .Release.Namespace }}/$(OWN_POD)
 {{- range $key, $value := include "faultline.node-labels" . | fromYaml }}
 - {{ printf "--gate.pod-label=%s=%s" $key $value | quote }}
+{{- end }}
+{{- range include "faultline.pod-names" . | splitList " " }}
+- {{ printf "--gate.pod-name=%s" . | quote }}
 {{- end }}
 {{- with .Values.gate.domain }}
 - {{ printf "--gate.domain=%s" . | quote }}
@@ -69,6 +96,9 @@ affinity:
       - secret:
           name: {{ include "faultline.gate-secret" . | quote }}
           items: [{key: tls.crt, path: tls.crt}, {key: tls.key, path: tls.key}]
+      - secret:
+          name: {{ include "faultline.name" (list . "gate-token") }}
+          items: [{key: token, path: token}]
       {{- with .Values.gate.clientCaSecret }}
       - secret:
           name: {{ quote . }}

@@ -4,7 +4,7 @@
 {{- $part := list . "gate" }}
 {{- $name := include "faultline.name" $part }}
 {{- if semverCompare "<1.28.0-0" .Capabilities.KubeVersion.Version }}
-{{- fail "gate.mode needs Kubernetes 1.28 or later, which can tell a rollout from a deletion by hand" }}
+{{- fail "gate.mode needs Kubernetes 1.28 or later, whose webhooks have match conditions" }}
 {{- end }}
 {{- if and (eq $mode "enforce") (not (or (include "faultline.reservations" .) (include "faultline.user-sets" (list . "reservations.configmap")))) }}
 {{- fail "gate.mode=enforce keeps reservations in a ConfigMap; remove your own --reservations.dir" }}
@@ -25,8 +25,19 @@
 {{- $ca = get $data "ca.crt" }}
 {{ include "faultline.gate-certificate" (list . $data) }}
 {{- end }}
+{{- $tokenPart := list . "gate-token" }}
+{{- $known := lookup "v1" "Secret" .Release.Namespace (include "faultline.name" $tokenPart) }}
+{{- $token := $gate.token | default (dig "data" "token" "" $known | b64dec) | default (randAlphaNum 40 | lower) }}
 ---
-# Unlike the exporter's Service, it has only pods that listen: a failed call lets an eviction pass.
+# Only a review with this token in its path can reserve a node. It is kept when the release is upgraded.
+apiVersion: v1
+kind: Secret
+metadata:
+  {{- include "faultline.metadata" $tokenPart | nindent 2 }}
+data:
+  token: {{ b64enc $token }}
+---
+# Unlike the exporter's Service, it has only pods that listen.
 apiVersion: v1
 kind: Service
 metadata:
@@ -76,47 +87,68 @@ metadata:
   ownerReferences:
     - {apiVersion: v1, kind: Namespace, name: {{ quote .name }}, uid: {{ quote .uid }}}
   {{- end }}
-# Kubernetes asks each replica, and a pod goes if neither denies it. If it chose one of them, then
-# for 40 seconds after the loss of a machine, half of the evictions would meet no answer and pass.
-# The two webhooks without a prefix go to any replica. The one that fails closed must get a decision,
-# because the others ignore a replica that crashes or hangs during a review.
+# Kubernetes asks each replica, and a pod goes if neither denies it. Those webhooks fail open, so that
+# other pods never depend on the gate. The two without a prefix go to any replica, and match only the
+# database's pods. When enforcing, they fail closed. Kubernetes then prints their URL, so it has no token.
 webhooks:
+  {{- $labelled := list }}
+  {{- range $key, $value := include "faultline.node-labels" . | fromYaml }}
+  {{- $labelled = append $labelled (printf "%q in oldObject.metadata.labels && oldObject.metadata.labels[%q] == %q" $key $key (toString $value)) }}
+  {{- end }}
   {{- range $prefix, $port := dict "exporter." 443 "second." 444 "" 445 }}
-  {{- $path := empty $prefix | ternary "/present" "/review" }}
-  {{- $closed := and (eq $mode "enforce") (empty $prefix) }}
-  # An eviction does not carry its pod's labels, so failing closed would hold up all other pods too.
+  {{- $path := empty $prefix | ternary "/review" (print "/review/" $token) }}
+  {{- $policy := and (eq $mode "enforce") (empty $prefix) | ternary "Fail" "Ignore" }}
   - name: {{ $prefix }}evictions.gate.faultline.io
-    failurePolicy: Ignore
+    failurePolicy: {{ $policy }}
     {{- include "faultline.webhook" (list $ $ca $port $path) | nindent 4 }}
     rules:
       - {operations: [CREATE], apiGroups: [""], apiVersions: [v1], resources: [pods/eviction]}
-  # A rollout ignores disruption budgets, so it must wait while no replica answers.
-  - name: {{ $prefix }}rollouts.gate.faultline.io
-    failurePolicy: {{ $closed | ternary "Fail" "Ignore" }}
-    {{- include "faultline.webhook" (list $ $ca $port ($closed | ternary "/review" $path)) | nindent 4 }}
+    {{- if not $prefix }}
+    # An eviction carries nothing of its pod but the name.
+    matchConditions:
+      - name: a-database-pod
+        expression: {{ include "faultline.has-pod-name" (list $ "request.name") | quote }}
+    {{- end }}
+  - name: {{ $prefix }}deletions.gate.faultline.io
+    failurePolicy: {{ $policy }}
+    {{- include "faultline.webhook" (list $ $ca $port $path) | nindent 4 }}
     rules:
-      - {operations: [DELETE], apiGroups: [""], apiVersions: [v1], resources: [pods]}
+      - {operations: [DELETE, UPDATE], apiGroups: [""], apiVersions: [v1], resources: [pods]}
     objectSelector:
-      matchLabels:
-        {{- include "faultline.node-labels" $ | nindent 8 }}
       matchExpressions:
         - {key: io.faultline.gate, operator: NotIn, values: ["off"]}
     matchConditions:
-      - name: by-the-statefulset-controller
+      - name: a-deletion-or-a-new-image
         expression: >-
-          request.userInfo.username in
-          ['system:serviceaccount:kube-system:statefulset-controller', 'system:kube-controller-manager']
+          request.operation == 'DELETE' ||
+          object.spec.containers.map(c, c.image) != oldObject.spec.containers.map(c, c.image)
+      - name: a-database-pod
+        expression: >-
+          {{ include "faultline.has-pod-name" (list $ "oldObject.metadata.name") }} ||
+          has(oldObject.metadata.labels) && {{ join " && " $labelled }}
+          {{- if not $prefix }} &&
+          has(oldObject.metadata.ownerReferences) && oldObject.metadata.ownerReferences.exists(o, o.kind == 'StatefulSet')
+          {{- end }}
+      - name: not-ending-already
+        expression: >-
+          !has(oldObject.metadata.deletionTimestamp) && !(oldObject.status.phase in ['Succeeded', 'Failed'])
+      # These act on a lost machine, a preemption, a deleted owner or namespace, or an injected fault.
+      # If the controllers share one user, only that of namespaces deletes pods without naming them.
+      - name: a-voluntary-stop
+        expression: >-
+          !request.userInfo.username.matches('^system:(node:.*|kube-scheduler|serviceaccount:(.*:chaos-controller-manager|kube-system:(node-controller|pod-garbage-collector|generic-garbage-collector|namespace-controller)))$') &&
+          (request.userInfo.username != 'system:kube-controller-manager' || has(request.name))
+      {{- if not $prefix }}
       # As in the exporter, so that a broken rollout can be rolled back even without one.
       - name: the-database-runs
         expression: >-
-          !has(oldObject.metadata.deletionTimestamp) &&
-          !(oldObject.status.phase in ['Succeeded', 'Failed']) &&
           has(oldObject.status.containerStatuses) &&
           oldObject.status.containerStatuses.exists(c, has(c.state.running)) &&
           !oldObject.status.containerStatuses.exists(c, c.name in ['db', 'cockroachdb'] && !has(c.state.running))
+      {{- end }}
   {{- end }}
 {{- else }}
-{{- /* With a new CA, a rollback to the earlier one would leave evictions unchecked for a minute. */}}
+{{- /* With a new CA, a rollback to the earlier one would block drains and rollouts for a minute. */}}
 {{- $secret := lookup "v1" "Secret" .Release.Namespace (include "faultline.name" (list . "gate")) }}
 {{- if eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $secret) .Release.Name }}
 {{ include "faultline.gate-certificate" (list . $secret.data) }}

@@ -15,7 +15,9 @@ TEST_F(GatedCluster, OfThreeEvictionsAtOnceOnePassesEvenIfTheExporterRestarts) {
   EXPECT_THAT(sentence, HasSubstr("`kubectl -n crdb label pod db-3 io.faultline.gate=off`"));
   EXPECT_EQ(shown.size(), 2U);
   restart_exporter();
+  trust_pods();
   EXPECT_EQ(evict("db-2"), denied);
+  EXPECT_THAT(sentence, HasSubstr("n1 is reserved"));
 }
 
 TEST_F(GatedCluster, RetriesShareOneReservationWhichEndsIfThePodStays) {
@@ -95,7 +97,67 @@ TEST_F(GatedCluster, SoDoesOneWithoutTheLabelsThatIsDeletedWhileTheAnswerWaits) 
   running["db-1"].labels.clear();
   meanwhile = [&, at = steady() + 1s] { running["db-1"].is_terminating = steady() >= at; };
   EXPECT_EQ(evict("db-2"), denied);
-  EXPECT_THAT(sentence, HasSubstr("n1 is draining"));
+  EXPECT_THAT(sentence, HasSubstr("n1 may still be stopped; pod db-1 is terminating"));
+}
+
+TEST_F(GatedCluster, ANodeIsReliedOnOnlyOnceNoUncheckedRequestCanReachItsPod) {
+  is_dry_run = true;
+  auto& pod = running["db-1"];
+  const std::map<std::string, std::function<void()>> changes{
+      {"a successor", [&] { pod.uid = "successor"; }},
+      {"a change between two lists", [&] { pod.changed_at = "later"; }},
+      {"a new replica", [&] { restart_exporter(); }}};
+  for (const auto& [what, change] : changes) {
+    change();
+    watch(35s);
+    EXPECT_EQ(evict("db-2"), denied) << what;
+    EXPECT_THAT(sentence, HasSubstr("pod db-1 must first be seen to serve for 40 seconds"));
+    watch(6s);
+    EXPECT_EQ(evict("db-2"), allowed) << what;
+  }
+}
+
+TEST_F(GatedCluster, AStatusThatCallsAServingNodeStoppedIsNotBelieved) {
+  running["db-1"].is_running = running["db-1"].is_ready = false;
+  trust_pods();
+  EXPECT_EQ(evict("db-2"), denied);
+  EXPECT_THAT(sentence, HasSubstr("pod db-1 is not ready"));
+  nodes.toy.set(3, ToyCluster::State::killed);
+  watch(15s);
+  EXPECT_EQ(evict("db-1"), denied);
+}
+
+TEST_F(GatedCluster, OfTwoPodsWithAWrongProbeOneCanBeRolledBack) {
+  running["db-1"].is_ready = running["db-3"].is_ready = false;
+  EXPECT_EQ(evict("db-3"), denied);
+  watch(41s);
+  EXPECT_THAT(evict_all({"db-2", "db-3", "db-1"}), ElementsAre(denied, allowed, denied));
+}
+
+TEST_F(GatedCluster, AReviewWithoutTheTokenChangesNothingAndNeedsAFreshReservation) {
+  const auto counted = history.stats().reviews;
+  without_token = {0};
+  EXPECT_EQ(evict("db-1"), denied);
+  EXPECT_EQ(store.version, 0);
+  EXPECT_TRUE(shown.empty());
+  EXPECT_EQ(history.stats().reviews, counted);
+
+  EXPECT_THAT(evict_all({"db-1", "db-1"}), ElementsAre(allowed, allowed));
+  watch(20s);
+  EXPECT_EQ(evict("db-1"), denied) << "that reservation could end before this request does";
+}
+
+TEST_F(GatedCluster, ADeniedDeletionIsRepeatedForAControllerOrARunButNotForAPerson) {
+  operation = exporter::GateOperation::deletion;
+  running["db-1"].is_ready = false;
+  ASSERT_EQ(evict("db-2"), denied);
+  EXPECT_EQ(retry_after, std::nullopt);
+  ASSERT_TRUE(reservations().renew(nodes.toy.basis, {{NodeId{2}}, 10min, "run", "r-1", 10min}));
+  ASSERT_EQ(evict("db-2"), denied);
+  EXPECT_EQ(retry_after, 10s);
+  user = "system:serviceaccount:kube-system:statefulset-controller";
+  ASSERT_EQ(evict("db-3"), denied);
+  EXPECT_EQ(retry_after, 5s);
 }
 
 TEST_F(GatedCluster, AReviewThatIsNotDecidedInTimeIsCountedAndShown) {
@@ -130,6 +192,7 @@ TEST_F(GatedCluster, ADryRunChangesNothing) {
 TEST_F(GatedCluster, WarningShowsWhatWouldHaveWaitedAndReservesNothing) {
   options.mode = "warn";
   restart_exporter();
+  trust_pods();
   EXPECT_EQ(evict("db-1"), allowed);
   running["db-1"].is_terminating = true;
   EXPECT_THAT(evict_all({"exporter", "db-2"}), ElementsAre(passed, would_deny));
@@ -222,6 +285,7 @@ TEST_F(GatedCluster, APodHasNoNodeOnlyIfEveryNodeIsKnownToRunElsewhere) {
   EXPECT_THAT(sentence, HasSubstr("it may run n3"));
   running["db-1"].is_terminating = false;
   running["db-3"].is_ready = true;
+  trust_pods();
   EXPECT_THAT(evict_all({"db-3", "db-2"}), ElementsAre(allowed, denied));
   EXPECT_EQ(problems(), "");
 }
@@ -246,19 +310,22 @@ TEST_F(GatedCluster, ThePodOfADecommissionedNodePasses) {
   EXPECT_EQ(evict("db-3"), passed);
 }
 
-TEST_F(GatedCluster, ANodesPodIsRecognisedWithoutTheLabels) {
+TEST_F(GatedCluster, ANodesPodIsRecognisedWithoutTheLabelsAndTheName) {
+  options.pod_names = {"other"};
+  restart_exporter();
+  trust_pods();
   running["db-1"].labels.clear();
   EXPECT_EQ(evict("db-1"), allowed);
-  EXPECT_THAT(problems(), HasSubstr("unseen_pods: the gate does not see rollouts of n1"));
+  EXPECT_THAT(problems(), HasSubstr("not named after other; correct the Helm value"));
   watch(62s);
   EXPECT_TRUE(store.records.empty()) << "its yes ends too if it is not used";
 }
 
-TEST_F(GatedCluster, ANodeOfADaemonSetIsReportedBecauseItsRolloutIsNotSeen) {
-  running["db-2"].owner_kind = "DaemonSet";
-  watch(1s);
-  EXPECT_THAT(problems(),
-              HasSubstr("does not see rollouts of n2, whose pods belong to a DaemonSet"));
+TEST(PodName, OnlyAnOrdinalOrAGeneratedSuffixMayFollowIt) {
+  for (const auto* name : {"cockroachdb-0", "cockroachdb-12", "cockroachdb-x7k2p"})
+    EXPECT_TRUE(exporter::has_database_name(name, {})) << name;
+  for (const auto* name : {"cockroachdb", "cockroachdb-admin", "cockroachdb-init-x7k2p", "db-0"})
+    EXPECT_FALSE(exporter::has_database_name(name, {})) << name;
 }
 
 TEST_F(GatedCluster, AnOverrideThatWasLeftBehindIsReported) {
@@ -290,6 +357,8 @@ TEST_F(GatedCluster, WithoutTheApiServerOtherPodsPassAndADenialNamesAnOverrideTh
   operation = exporter::GateOperation::deletion;
   EXPECT_EQ(evict("db-1"), denied);
   EXPECT_THAT(sentence, HasSubstr("label pod db-1")) << "the webhook's selector reads that label";
+  running["db-1"].is_running = false;
+  EXPECT_EQ(evict("db-1"), passed) << "a broken rollout can be rolled back";
   EXPECT_EQ(problems(),
             "cannot_decide: the gate cannot decide, because the pods cannot be read (no answer)\n");
 }

@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -43,12 +44,13 @@ class GatedCluster : public testing::Test,
     options.mode = "enforce";
     options.space = "crdb";
     options.own_pod = "crdb/exporter";
+    options.pod_names = {"db"};
     for (const auto* name : {"db-1", "db-2", "db-3"}) add_pod(name);
     add_pod("exporter").labels.clear();
   }
   void SetUp() override {
     restart_exporter();
-    watch(2s);
+    trust_pods();
   }
 
   exporter::Pod& add_pod(const std::string& name) {
@@ -86,14 +88,23 @@ class GatedCluster : public testing::Test,
       reservations_->synchronize();
     }
   }
+  /// Skips the time for which the gate watches a pod before it relies on it.
+  void trust_pods() {
+    watch(1s);
+    nodes.pass(exporter::PodWatch::kWatchesFor);
+    watch(2s);
+  }
   /// Sends the gate a review for each pod, at once and in this order, and returns the results.
   std::vector<exporter::GateResult> evict_all(const std::vector<std::string>& names) {
     nodes.pass(1ms);
     std::map<std::size_t, Case> open;
     for (const auto& name : names) {
-      open.emplace(open.size(), Case{{"u", operation, "crdb", name, "ops", is_dry_run},
-                                     steady(),
-                                     steady() + exporter::EvictionGate::kAnswersWithin});
+      exporter::Review review{"u", operation, "crdb", name, user, is_dry_run};
+      review.has_token = !without_token.contains(open.size());
+      review.is_of_stopped_pod = operation == exporter::GateOperation::deletion &&
+                                 running.contains(name) && !running[name].is_running;
+      open.emplace(open.size(),
+                   Case{review, steady(), steady() + exporter::EvictionGate::kAnswersWithin});
     }
     std::vector<exporter::GateResult> results(names.size());
     for (const auto due = steady() + 12s; steady() < due; watch(500ms)) {
@@ -104,6 +115,7 @@ class GatedCluster : public testing::Test,
           const auto answer = gate_->conclude(each->second, *found);
           results[each->first] = answer.result;
           sentence = answer.sentence;
+          retry_after = answer.retry_after;
         }
         each = found ? open.erase(each) : std::next(each);
       }
@@ -129,6 +141,9 @@ class GatedCluster : public testing::Test,
   Result<bool> is_namespace_overridden = false;
   bool does_store_hang = false;
   bool is_dry_run = false;
+  std::string user = "ops";
+  std::set<std::size_t> without_token;  ///< Positions in the argument of `evict_all`.
+  std::optional<std::chrono::seconds> retry_after;
   exporter::GateOperation operation = exporter::GateOperation::eviction;
   std::function<void()> meanwhile;        ///< Runs twice a second while a review is open.
   std::map<int, std::string> advertised;  ///< The nodes' hosts, if they do not name their pods.
