@@ -110,7 +110,12 @@ def test_up_needs_its_link_and_keeps_it_secret(cleanup, tmp_path):
     assert wire.call(direct + RELEASE, "DELETE").status == 404
     reserve = (BIN / "faultline", "can-i", "stop", "n1", "--reserve=10m", "--wait=60s")
     assert "Yes" in up.run(*reserve).stdout
-    release = (BIN / "faultline", "release", "n1", f"--exporter=http://localhost:{up.ports['port']}")
+    release = (
+        BIN / "faultline",
+        "release",
+        "n1",
+        f"--exporter=http://localhost:{up.ports['port']}",
+    )
     assert up.run(*release).returncode == 0
     folder = up.state_folder()
     assert folder.stat().st_mode & 0o077 == 0

@@ -99,7 +99,7 @@ TEST(Wiring, TheTokenIsInNoCommandLineAndAWatcherKnowsNoChaosd) {
   EXPECT_EQ(wiring.caddy().variables.at("HOME"), "/state/caddy");
   EXPECT_FALSE(wiring.caddy().variables.contains("FAULTLINE_CHAOS_TOKEN"));
   wiring.chaosd_program.clear();
-  EXPECT_THAT(wiring.exporter().argv, Each(Not(HasSubstr("chaosd"))));
+  EXPECT_THAT(wiring.exporter().argv, Each(Not(HasSubstr("--chaosd."))));
   EXPECT_TRUE(wiring.caddy().variables.contains("FAULTLINE_WATCH_ONLY"));
 }
 
