@@ -17,6 +17,7 @@
 #include "exporter/config/config.hpp"
 #include "exporter/http/stream_server.hpp"
 #include "exporter/metrics/page.hpp"
+#include "exporter/reservations/reservation_files.hpp"
 #include "exporter/targets.hpp"
 
 using namespace faultline;
@@ -127,7 +128,8 @@ int main(int argc, char** argv) {
                                 config.collect,
                                 config.reservations_dir,
                                 config.reservations_config_map,
-                                config.kubernetes};
+                                config.kubernetes,
+                                exporter::default_reservations_folder()};
   exporter::WatchedCluster main_cluster{"", config.main, shared};
   exporter::Targets targets{config.targets_file, shared, make_logger("exporter.targets")};
 

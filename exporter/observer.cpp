@@ -69,15 +69,18 @@ SteadyTime Observer::step() {
   if (wiring_.set_calm) wiring_.set_calm(is_calm(snapshot, fast));
   const auto& of_replicas = wiring_.of_replicas;
   const bool copying = is_copying(memory_.pace);
+  // A reservation is checked again with each read of the descriptors.
+  const bool replicas_matter = copying || (previous && !previous->reservations.empty());
   for (auto* poller : wiring_.pollers) {
     const bool follows = std::count(of_replicas.begin(), of_replicas.end(), poller) > 0;
     const bool is_awaited = poller == wiring_.of_status && basis.gauges.status_due;
-    poller->set_fast(fast || (copying && follows) || is_awaited);
+    poller->set_fast(fast || (replicas_matter && follows) || is_awaited);
   }
   if (wiring_.tables != nullptr)
     wiring_.tables->set_without_quorum(basis.tables.keys_without_quorum);
 
   basis.boot = boot_;
+  basis.origin = {snapshot.cluster.cluster_id, seeds_.sql.empty() ? "" : seeds_.sql.front()};
   if (wiring_.forecast_losses) snapshot.cluster.losses = wiring_.forecast_losses(basis);
   board_.set_basis(std::make_shared<const ImpactBasis>(std::move(basis)));
   if (wiring_.follow_reservations) {

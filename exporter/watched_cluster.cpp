@@ -29,6 +29,10 @@ std::shared_ptr<questions::Reservations> load_reservations(const std::string& na
                                             name.empty() ? "" : "target-" + name + "_"};
     store = std::make_shared<ReservationConfigMap>(shared.kubernetes, place, shared.book, store);
   }
+  if (!store && !shared.state_dir.empty()) {
+    store =
+        std::make_shared<ReservationFiles>(shared.state_dir, ReservationFiles::Layout::by_cluster);
+  }
   auto reservations = std::make_shared<questions::Reservations>(
       store, shared.clock, make_logger(logs_of(name) + ".reservations"));
   reservations->start_synchronizing();

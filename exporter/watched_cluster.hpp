@@ -23,9 +23,10 @@ struct Shared {
   net::AddressBook& book;
   const Clock& clock;
   const CollectorConfig& collect;
-  std::string reservations_dir = {};         ///< Empty: they are kept in memory only.
+  std::string reservations_dir = {};         ///< The folder that the user has named, if any.
   std::string reservations_config_map = {};  ///< If there is one, it replaces the folder.
   Renewed<kube::Login> kubernetes = Renewed<kube::Login>{};
+  std::string state_dir = {};  ///< Keeps the reservations if neither of those is named.
   sources::Transport* transport = nullptr;  ///< Null: the sources ask the nodes directly.
 };
 

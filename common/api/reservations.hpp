@@ -18,8 +18,8 @@ namespace faultline::api {
 struct Reserved {
   Impact impact;
   std::optional<Reservation> reservation = {};  ///< Set only if the answer is yes.
-  bool kept = false;                            ///< The reservation survives an exporter restart.
-  std::string note = {};                        ///< Says why `kept` is false.
+  bool kept = false;                            ///< Says that `reservation` is stored.
+  std::string note = {};                        ///< Always empty.
   static constexpr int kVersion = 1;
   FAULTLINE_FIELDS(impact, reservation, kept, note);
 };
@@ -36,7 +36,7 @@ struct ReserveRequest {
   std::string holder;
   /// With an id of the caller's choice, repeating the request makes no second reservation.
   std::string id = {};
-  /// Makes the reservation exclusive. For this long, a restart of the nodes does not end it.
+  /// For this long, a restart of the nodes does not end the reservation.
   std::optional<milliseconds> hold = {};
   std::string replaces = {};  ///< The id of a reservation to end atomically on a yes.
   /// Set only by the exporter's own gate, which has one reservation for each pod.

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -28,6 +29,8 @@ struct Advice {
   std::optional<milliseconds> placement_age;
   bool pending = false;  ///< Evidence is on its way that may change the answer.
   std::vector<SafetyCondition> conditions = {};
+  std::optional<AnswerOrigin> origin = {};
+  static constexpr std::array kLeftOutIfEmpty{"origin"};
   static constexpr int kVersion = 1;
 };
 
@@ -44,7 +47,7 @@ struct RestartPlan : Advice {
   std::vector<NodeId> blocked;   ///< Stopping any one of these would cost a range its quorum.
   std::vector<NodeId> left_out;  ///< These nodes already count as gone.
   FAULTLINE_FIELDS(answer, reason, wait_for, note, ranges_total, placement_age, pending, conditions,
-                   batches, blocked, left_out);
+                   origin, batches, blocked, left_out);
 };
 
 /// A range that would lose its quorum with a single node, zone or region.
@@ -86,7 +89,7 @@ struct Survival : Advice {
   std::optional<SurvivalLevel> require;
   std::vector<DatabaseSurvival> databases;
   FAULTLINE_FIELDS(answer, reason, wait_for, note, ranges_total, placement_age, pending, conditions,
-                   require, databases);
+                   origin, require, databases);
 };
 
 /// Says whether the other nodes can take the replicas of `nodes`.
@@ -99,8 +102,8 @@ struct Decommission : Advice {
   std::optional<std::int64_t> bytes_free;
   std::vector<std::string> cannot_know;
   FAULTLINE_FIELDS(answer, reason, wait_for, note, ranges_total, placement_age, pending, conditions,
-                   nodes, takers, replicas_to_move, ranges_without_place, bytes_to_move, bytes_free,
-                   cannot_know);
+                   origin, nodes, takers, replicas_to_move, ranges_without_place, bytes_to_move,
+                   bytes_free, cannot_know);
 };
 
 /// Says whether one node could stop, if no other did.
@@ -120,9 +123,11 @@ struct Overview {
   std::vector<NodeAnswer> nodes = {};
   RestartPlan restart_plan = {};
   Survival survival = {};
+  std::optional<AnswerOrigin> origin = {};
 
+  static constexpr std::array kLeftOutIfEmpty{"origin"};
   static constexpr int kVersion = 1;
-  FAULTLINE_FIELDS(at, evidence_age, nodes, restart_plan, survival);
+  FAULTLINE_FIELDS(at, evidence_age, nodes, restart_plan, survival, origin);
 };
 
 }  // namespace faultline

@@ -64,6 +64,15 @@ struct SafetyCondition {
   FAULTLINE_FIELDS(name, claim, state, evidence, age, checked);
 };
 
+/// Says which cluster an answer is about, and where it was read.
+struct AnswerOrigin {
+  std::optional<std::string> cluster_id = {};
+  std::string address = {};   ///< An SQL address of the cluster, without a login.
+  std::string exporter = {};  ///< The URL of the exporter that the command line has asked, if any.
+  static constexpr std::array kLeftOutIfEmpty{"exporter"};
+  FAULTLINE_FIELDS(cluster_id, address, exporter);
+};
+
 /// What would become of the ranges: the answer of GET /api/v1/impact, field by field
 /// schema/impact.schema.json, which documents each one. An empty optional is null there
 /// and means unknown, never zero.
@@ -101,12 +110,14 @@ struct Impact {
   bool waiting_is_useless = false;  ///< The answer stays the same until somebody acts.
   /// How long the largest store takes to look at each of its replicas once.
   std::optional<milliseconds> scanner_pass = {};
+  std::optional<AnswerOrigin> origin = {};
+  static constexpr std::array kLeftOutIfEmpty{"origin"};
   static constexpr int kVersion = 1;
   FAULTLINE_FIELDS(boot, at, valid, reason, placement_age, nodes, fault, from, ranges_total,
                    lease_lost, quorum_lost, quorum_lost_already, under_replicated, system_ranges,
                    ranges, truncated, can_lose_nodes_after, sentence, tables, answer,
                    answer_sentence, reasons, wait_for, note, pending, conditions, without_free_node,
-                   time_until_store_dead, rebuild, waiting_is_useless, scanner_pass);
+                   time_until_store_dead, rebuild, waiting_is_useless, scanner_pass, origin);
 };
 
 }  // namespace faultline

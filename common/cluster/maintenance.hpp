@@ -34,8 +34,9 @@ struct Reservation {
   WallTime since;
   WallTime until;  ///< The reservation ends earlier if its nodes have restarted and caught up.
   std::optional<RestartRun> run = {};
-  static constexpr std::array kLeftOutIfEmpty{"run"};
-  FAULTLINE_FIELDS(id, nodes, holder, since, until, run);
+  std::string unsafe = {};  ///< If not empty: why the nodes are not safe to stop any more.
+  static constexpr std::array kLeftOutIfEmpty{"run", "unsafe"};
+  FAULTLINE_FIELDS(id, nodes, holder, since, until, run, unsafe);
   bool operator==(const Reservation&) const = default;
 };
 

@@ -28,7 +28,7 @@ FAULTLINE_ENUM(ProblemCode, nothing_answers, certificate_expired, certificate_re
                no_free_node, no_room_to_leave, decommissioning_stuck, decommissioning_done,
                lost_without_place, store_unclaimed, copying_stalled, catching_up, decommissioning,
                lost_with_place, copying, few_replicas, writes_lost, not_read, degraded,
-               versions_differ, upgrade_open, localities_differ);
+               versions_differ, upgrade_open, localities_differ, reservation_unsafe);
 
 /// Names a step that can cost a range its quorum, or that cannot be undone.
 FAULTLINE_ENUM(RiskyStep, restart_with_stores, restart_drained, return_to_old_store,

@@ -119,6 +119,17 @@ test('a reservation shows its nodes, its holder as text, and the time left', asy
   );
 });
 
+test('a reservation that is not safe any more says why', async () => {
+  const snapshot = healthySnapshot();
+  const times = { since_ms: snapshot.timestamp, until_ms: snapshot.timestamp + 30_000 };
+  snapshot.reservations = [{ id: 'r-1', nodes: [3], holder: 'a', ...times, unsafe: 'n2 is down' }];
+  open(snapshot);
+  await tick();
+  expect(screen.getByRole('list', { name: 'Reservations' }).textContent).toMatch(
+    /Not safe to stop any more:\s+n2 is down/,
+  );
+});
+
 test('a maintenance has its line and its nodes, and folds the incident away', async () => {
   const times = { began_at_ms: null, down_at_ms: null, back_at_ms: null, caught_up_at_ms: null };
   open(

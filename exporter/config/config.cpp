@@ -192,9 +192,10 @@ std::optional<int> parse_config(int argc, const char* const* argv, Config& to) {
   add_web_flags(options, to);
   add_collector_flags(options, to.collect);
   add_recorder_flags(options, to.recorder);
-  options.add("reservations.dir", to.reservations_dir,
-              "Directory in which reservations survive a restart; default: reservations in "
-              "--recorder.dir, if that is set");
+  options.add(
+      "reservations.dir", to.reservations_dir,
+      "Directory for the cluster's reservations; default: reservations in --recorder.dir, or "
+      "else faultline/reservations in $XDG_STATE_HOME or ~/.local/state");
   add_kubernetes_flags(options, to);
   add_gate_flags(options, to.gate);
   options.add("log.level", to.log.level, "Log only messages of this severity or higher",

@@ -61,7 +61,7 @@ struct Config {
   stream::StreamOptions web;
   std::string token_file;  ///< Holds `web.tokens`.
   recorder::RecorderOptions recorder;
-  std::string reservations_dir;  ///< Empty: they do not survive a restart.
+  std::string reservations_dir;  ///< Empty: the user's state folder.
   std::string reservations_config_map;
   std::string kubernetes_config;
   Renewed<kube::Login> kubernetes = Renewed<kube::Login>{};  ///< Only if it is needed.

@@ -208,9 +208,15 @@ void add_faults(Families& page, const ClusterSnapshot& snapshot) {
 
 void add_reservations(Families& page, const ClusterSnapshot& snapshot) {
   std::set<std::pair<NodeId, std::string>> held;
+  std::map<NodeId, bool> unsafe;
   for (const auto& one : snapshot.reservations) {
-    for (const auto node : one.nodes) held.emplace(node, one.holder);
+    for (const auto node : one.nodes) {
+      held.emplace(node, one.holder);
+      unsafe[node] |= !one.unsafe.empty();
+    }
   }
+  for (const auto& [node, is_unsafe] : unsafe)
+    page.add("faultline_reservation_unsafe", {{"node_id", std::to_string(node.value)}}, is_unsafe);
   for (const auto& [node, holder] : held) {
     page.add("faultline_node_reserved",
              {{"node_id", std::to_string(node.value)}, {"holder", holder}}, 1);

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "exporter/safety/decommission.hpp"
 #include "exporter/safety/overview.hpp"
 #include "exporter/safety/restart_plan.hpp"
@@ -23,6 +24,9 @@ std::vector<SafetyCondition> conditions_of(const api::Reserved& answer) {
   return answer.impact.conditions;
 }
 
+std::optional<AnswerOrigin>& origin_in(auto& answer) { return answer.origin; }
+std::optional<AnswerOrigin>& origin_in(api::Reserved& answer) { return answer.impact.origin; }
+
 template <class Answer, class Rule>
 Attempt<Answer> attempt(Cluster& cluster, const AskOptions& options, ImpactQuestion question,
                         const Rule& rule) {
@@ -41,11 +45,27 @@ Attempt<Answer> attempt(Cluster& cluster, const AskOptions& options, ImpactQuest
     basis.absences.push_back({id, ReasonCode::next_in_scenario});
   }
   Result<Answer> answer = rule(basis, question, clock.wall());
+  if (answer) origin_in(*answer) = basis.origin;
   if (!answer || !awaits_evidence(*answer) || question.waited >= options.wait_max) return answer;
   question.needs_scan = std::ranges::count(conditions_of(*answer), std::string{kPlacementCurrent},
                                            &SafetyCondition::name) > 0;
   cluster.read_again(question);
   return std::nullopt;
+}
+
+/// A holder may ask again about its own node, so a reservation of that node only adds a note.
+Result<Impact> impact_with_holders(const ImpactBasis& basis, const ImpactQuestion& question,
+                                   WallTime now) {
+  auto answer = impact(basis, question, now);
+  if (!answer || answer->answer != ImpactAnswer::yes) return answer;
+  for (const auto& one : basis.absences) {
+    if (one.code != ReasonCode::reserved || std::ranges::count(question.nodes, one.node) == 0)
+      continue;
+    add_item(
+        answer->note, ". ",
+        node_name(one.node) + " is reserved by " + one.holder + ", and nobody else may stop it");
+  }
+  return answer;
 }
 
 }  // namespace
@@ -54,7 +74,7 @@ Attempt<Impact> ask(Cluster& cluster, const api::ImpactRequest& request,
                     const AskOptions& options) {
   ImpactQuestion question{request.nodes, request.fault, request.from};
   question.renewed_within = request.renewed_within;
-  return attempt<Impact>(cluster, options, std::move(question), impact);
+  return attempt<Impact>(cluster, options, std::move(question), impact_with_holders);
 }
 
 Attempt<Decommission> ask(Cluster& cluster, const api::DecommissionRequest& request,

@@ -3,7 +3,6 @@
 #include <chrono>
 #include <utility>
 
-#include "common/base/text.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
 
@@ -12,13 +11,9 @@ namespace faultline::exporter {
 namespace {
 
 /// Every write sets this key, so a ConfigMap without it has been replaced by somebody else.
-constexpr auto kReleasedKey = "released";
+constexpr auto kReleasedKey = questions::kReleasedEntry;
 
 Deadline config_map_deadline() { return std::chrono::steady_clock::now() + milliseconds{3'000}; }
-
-std::string key_of_record(const std::string& id) {
-  return id + std::string{questions::kRecordSuffix};
-}
 
 std::map<std::string, std::string> entries_in(const nlohmann::json& object,
                                               const std::string& prefix) {
@@ -26,7 +21,7 @@ std::map<std::string, std::string> entries_in(const nlohmann::json& object,
   for (const auto& item : wire::at(object, "data").items()) {
     if (!item.key().starts_with(prefix) || !item.value().is_string()) continue;
     const auto name = item.key().substr(prefix.size());
-    if (name == kReleasedKey || questions::id_in_record_name(name)) entries[name] = item.value();
+    if (questions::is_entry_name(name)) entries[name] = item.value();
   }
   return entries;
 }
@@ -46,31 +41,15 @@ Result<questions::ReservationContents> ReservationConfigMap::load() {
   is_loaded_ = status.has_value();
   if (!status) return status.error();
 
-  questions::ReservationContents contents;
-  std::erase_if(first_seen_,
-                [&](const auto& each) { return !entries_.contains(key_of_record(each.first)); });
-  for (const auto& [name, text] : entries_) {
-    if (const auto id = questions::id_in_record_name(name)) {
-      const auto seen = first_seen_.try_emplace(*id, SystemClock{}.wall()).first->second;
-      contents.records.push_back(questions::read_record(*id, text, seen));
-      continue;
-    }
-    for (const auto line : split(text, '\n')) {
-      if (api::is_reservation_id(line)) contents.released.emplace_back(line);
-    }
-  }
-  return contents;
+  std::erase_if(first_seen_, [&](const auto& each) { return !entries_.contains(each.first); });
+  return questions::contents_of(entries_, [this](const std::string& name) {
+    return first_seen_.try_emplace(name, SystemClock{}.wall()).first->second;
+  });
 }
 
 Status ReservationConfigMap::save(const questions::ReservationChange& change) {
   if (!is_loaded_) return Error{ErrorCode::conflict, "the ConfigMap must be read first"};
-  auto entries = entries_;
-  for (const auto& record : change.written)
-    entries[key_of_record(record.reservation.id)] = questions::record_text(record);
-  for (const auto& id : change.removed) entries.erase(key_of_record(id));
-  auto& released = entries[kReleasedKey] = "";
-  for (const auto& id : change.released) released += id + "\n";
-  return write(entries);
+  return write(questions::with_change(entries_, change));
 }
 
 Status ReservationConfigMap::read() {
@@ -115,11 +94,8 @@ Status ReservationConfigMap::take_over_earlier() {
   if (!found) return found.error();
   auto entries = entries_;
   questions::ReservationChange moved;
-  for (const auto& record : found->records) {
-    entries.try_emplace(kReleasedKey);
-    entries.try_emplace(key_of_record(record.reservation.id), questions::record_text(record));
-    moved.removed.push_back(record.reservation.id);
-  }
+  for (const auto& record : found->records) moved.removed.push_back(record.reservation.id);
+  if (!moved.removed.empty()) entries.merge(questions::with_change({}, {found->records}));
   if (auto written = entries == entries_ ? kDone : write(entries); !written) return written;
   (void)std::exchange(earlier_, nullptr)->save(moved);  // At worst, they are moved once more.
   return kDone;

@@ -23,14 +23,13 @@ class ReservationConfigMap final : public questions::ReservationStore {
   ReservationConfigMap(const Renewed<kube::Login>& logins, Place place, net::AddressBook& book,
                        std::shared_ptr<questions::ReservationStore> earlier);
 
-  [[nodiscard]] bool is_shared() const override { return true; }
   /// Reads the ConfigMap. If somebody has deleted or emptied it, this puts back what it held.
   [[nodiscard]] Result<questions::ReservationContents> load() override;
   [[nodiscard]] Status save(const questions::ReservationChange& change) override;
 
  private:
   /// Maps our keys, without the prefix, to their values.
-  using Entries = std::map<std::string, std::string>;
+  using Entries = questions::StoredEntries;
 
   [[nodiscard]] Status read();
   [[nodiscard]] Status write(const Entries& entries);
@@ -42,7 +41,7 @@ class ReservationConfigMap final : public questions::ReservationStore {
   std::string object_;  // The ConfigMap as the API server last sent it; empty if there is none.
   Entries entries_;
   bool is_loaded_ = false;                      // `load` has returned this version's contents.
-  std::map<std::string, WallTime> first_seen_;  // By id.
+  std::map<std::string, WallTime> first_seen_;  // By key.
 };
 
 }  // namespace faultline::exporter

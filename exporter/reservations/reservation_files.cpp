@@ -1,85 +1,110 @@
 #include "exporter/reservations/reservation_files.hpp"
 
 #include <cerrno>
+#include <cstdlib>
 #include <cstring>
 #include <system_error>
 
 #include <fcntl.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/encodings.hpp"
 #include "common/base/files.hpp"
 
 namespace faultline::exporter {
 
-using questions::ReservationRecord;
-
 namespace {
 
-ReservationRecord record_in(const std::string& id, const std::filesystem::path& path) {
-  struct stat file = {};
-  const auto written = ::stat(path.c_str(), &file) == 0
-                           ? WallTime{std::chrono::seconds{file.st_mtime}}
-                           : SystemClock{}.wall();
-  const auto text = read_file(path);
-  return questions::read_record(id, text ? *text : "", written);
+using questions::StoredEntries;
+
+/// Reads the folder. A file that cannot be read has an empty text, and so counts as damaged.
+Result<StoredEntries> files_in(const std::filesystem::path& folder) {
+  StoredEntries entries;
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry{folder, error}, end; !error && entry != end;
+       entry.increment(error)) {
+    const auto name = entry->path().filename().string();
+    if (!questions::is_entry_name(name)) continue;
+    const auto text = read_file(entry->path());
+    if (text || text.error().code != ErrorCode::not_found) entries[name] = text ? *text : "";
+  }
+  if (!error || error == std::errc::no_such_file_or_directory ||
+      error == std::errc::not_a_directory)
+    return entries;
+  return Error{ErrorCode::unavailable, "cannot read " + folder.string() + ": " + error.message()};
+}
+
+/// Changes the files from `before` to `after`. Fails with `conflict` if they are not as `before`.
+Status replace_files(const std::filesystem::path& folder, const StoredEntries& before,
+                     const StoredEntries& after) {
+  const auto cannot_write = [&](const std::string& why) {
+    return Error{ErrorCode::unavailable, "cannot write to " + folder.string() + ": " + why +
+                                             "; fix that, or choose another --reservations.dir"};
+  };
+  std::error_code error;
+  std::filesystem::create_directories(folder, error);
+  if (error) return cannot_write(error.message());
+  const Descriptor lock{::open((folder / "lock").c_str(), O_CREAT | O_RDWR | O_CLOEXEC, 0600)};
+  if (!lock || ::flock(lock.get(), LOCK_EX) != 0) return cannot_write(std::strerror(errno));
+  const auto found = files_in(folder);
+  if (!found) return found.error();
+  if (*found != before)
+    return Error{ErrorCode::conflict, "another exporter keeps changing " + folder.string()};
+  for (const auto& [name, text] : after) {
+    if (before.contains(name) && before.at(name) == text) continue;
+    const auto file = replace_file(folder / name, text, {.is_flushed = true});
+    if (!file) return file.error();
+  }
+  for (const auto& [name, text] : before) {
+    if (!after.contains(name)) std::filesystem::remove(folder / name, error);
+    if (error) return cannot_write(error.message());
+  }
+  const Descriptor names{::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
+  return names && ::fsync(names.get()) == 0 ? Status{kDone} : cannot_write(std::strerror(errno));
 }
 
 }  // namespace
 
+bool ReservationFiles::select(const std::string& cluster_id) {
+  if (layout_ == Layout::one_cluster) return true;
+  folder_ = root_ / ("cluster-" + percent_encoded(cluster_id));
+  return !cluster_id.empty();
+}
+
 Result<questions::ReservationContents> ReservationFiles::load() {
-  std::vector<ReservationRecord> records;
-  std::error_code error;
-  for (std::filesystem::directory_iterator entry{folder_, error}, end; !error && entry != end;
-       entry.increment(error)) {
-    if (const auto id = questions::id_in_record_name(entry->path().filename().string()))
-      records.push_back(record_in(*id, entry->path()));
-  }
-  if (error && error != std::errc::no_such_file_or_directory &&
-      error != std::errc::not_a_directory) {
-    records.push_back(record_in("r-0", folder_));
-  }
-  return questions::ReservationContents{records};
+  auto entries = files_in(folder_);
+  if (!entries) return entries.error();
+  entries_ = std::move(entries).value();
+  return questions::contents_of(entries_, [this](const std::string& name) {
+    struct stat file = {};
+    return ::stat((folder_ / name).c_str(), &file) == 0
+               ? WallTime{std::chrono::seconds{file.st_mtime}}
+               : SystemClock{}.wall();
+  });
 }
 
 Status ReservationFiles::save(const questions::ReservationChange& change) {
-  // The observer removes the reservations that have ended, and it writes none.
-  const auto patience = change.written.empty() ? kIoWaitOfRevert : kIoWaitOfAnswer;
-  return disk_.post([this, change] { return apply(change); }).await(patience);
+  const auto after = questions::with_change(entries_, change);
+  const auto saved = disk_.run(
+      [folder = folder_, before = entries_, after] { return replace_files(folder, before, after); },
+      kIoWaitOfAnswer);
+  if (saved) entries_ = after;
+  return saved;
 }
 
-Status ReservationFiles::apply(const questions::ReservationChange& change) const {
-  Status status = kDone;
-  for (const auto& record : change.written) {
-    if (auto written = write(record); !written) status = written;
-  }
-  for (const auto& id : change.removed) {
-    if (auto removed = remove(id); !removed && status) status = removed;
-  }
-  return status;
-}
-
-Status ReservationFiles::write(const ReservationRecord& record) const {
-  const auto cannot_write = [&](const std::string& why) {
-    return Error{ErrorCode::unavailable, "cannot write to " + folder_.string() + ": " + why};
+std::filesystem::path default_reservations_folder() {
+  const auto path_in = [](const char* variable) {
+    const char* value = std::getenv(variable);
+    return std::filesystem::path{value == nullptr ? "" : value};
   };
-  std::error_code error;
-  std::filesystem::create_directories(folder_, error);
-  if (error) return cannot_write(error.message());
-  const auto file = replace_file(path_of(record.reservation.id), questions::record_text(record),
-                                 {.is_flushed = true});
-  if (!file) return file.error();
-  const Descriptor folder{::open(folder_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
-  if (!folder || ::fsync(folder.get()) != 0) return cannot_write(std::strerror(errno));
-  return kDone;
-}
-
-Status ReservationFiles::remove(const std::string& id) const {
-  std::error_code error;
-  std::filesystem::remove(path_of(id), error);
-  if (!error) return kDone;
-  return Error{ErrorCode::unavailable,
-               "cannot remove " + path_of(id).string() + ": " + error.message()};
+  // The XDG specification says to ignore a relative path.
+  auto folder = path_in("XDG_STATE_HOME");
+  if (!folder.is_absolute()) folder = path_in("HOME") / ".local/state";
+  folder /= "faultline/reservations";
+  const bool is_shut_out = ::access(folder.c_str(), F_OK) != 0 && errno == EACCES;
+  return folder.is_absolute() && !is_shut_out ? folder : "";
 }
 
 }  // namespace faultline::exporter

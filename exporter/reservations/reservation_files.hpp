@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <string>
 #include <utility>
@@ -9,25 +10,31 @@
 
 namespace faultline::exporter {
 
-/// Keeps each reservation in a file ID.json, in a folder that is created when it is first needed.
+/// Keeps each entry in a file, in a folder that is created when it is first needed. Exporters that
+/// share the folder take turns at writing, by a lock on a file.
 class ReservationFiles final : public questions::ReservationStore {
  public:
-  explicit ReservationFiles(std::filesystem::path folder) : folder_(std::move(folder)) {}
+  /// With `by_cluster`, each cluster has a subfolder that is named after its id.
+  enum class Layout : std::uint8_t { one_cluster, by_cluster };
 
+  explicit ReservationFiles(std::filesystem::path root, Layout layout = Layout::one_cluster)
+      : root_(std::move(root)), layout_(layout) {}
+
+  [[nodiscard]] bool select(const std::string& cluster_id) override;
   [[nodiscard]] Result<questions::ReservationContents> load() override;
   /// Writes and removes files. A written reservation is on the disk when this succeeds.
   [[nodiscard]] Status save(const questions::ReservationChange& change) override;
 
  private:
-  [[nodiscard]] Status apply(const questions::ReservationChange& change) const;
-  [[nodiscard]] Status write(const questions::ReservationRecord& record) const;
-  [[nodiscard]] Status remove(const std::string& id) const;
-  [[nodiscard]] std::filesystem::path path_of(const std::string& id) const {
-    return folder_ / (id + std::string{questions::kRecordSuffix});
-  }
-
-  const std::filesystem::path folder_;
+  const std::filesystem::path root_;
+  const Layout layout_;
+  std::filesystem::path folder_ = root_;
+  questions::StoredEntries entries_;  ///< As of the last load or save.
   IoQueue disk_;
 };
+
+/// Returns faultline/reservations below $XDG_STATE_HOME, or else below ~/.local/state. Returns an
+/// empty path if this user has no such place, or may not enter it.
+[[nodiscard]] std::filesystem::path default_reservations_folder();
 
 }  // namespace faultline::exporter

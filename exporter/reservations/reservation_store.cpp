@@ -1,11 +1,14 @@
 #include "exporter/reservations/reservation_store.hpp"
 
+#include "common/base/text.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
 
 namespace faultline::questions {
 
 namespace {
+
+constexpr auto kRecordSuffix = ".json";
 
 bool is_plausible(const ReservationRecord& record, const std::string& id) {
   const auto& stored = record.reservation;
@@ -14,22 +17,45 @@ bool is_plausible(const ReservationRecord& record, const std::string& id) {
          stored.since < stored.until;
 }
 
+std::string id_in_name(std::string_view name) {
+  return std::string{name.substr(0, name.find('.'))};
+}
+
 }  // namespace
 
-std::optional<std::string> id_in_record_name(std::string_view name) {
-  if (!name.ends_with(kRecordSuffix)) return std::nullopt;
-  name.remove_suffix(kRecordSuffix.size());
-  return api::is_reservation_id(name) ? std::optional{std::string{name}} : std::nullopt;
+bool is_entry_name(std::string_view name) {
+  const auto id = id_in_name(name);
+  return name == kReleasedEntry || (api::is_reservation_id(id) && name == id + kRecordSuffix);
 }
 
-std::string record_text(const ReservationRecord& record) {
-  return wire::dump(wire::to_json(record)) + "\n";
+ReservationContents contents_of(const StoredEntries& entries,
+                                const std::function<WallTime(const std::string&)>& written) {
+  ReservationContents contents;
+  for (const auto& [name, text] : entries) {
+    const auto id = id_in_name(name);
+    if (name == kReleasedEntry) {
+      for (const auto line : split(text, '\n')) {
+        if (api::is_reservation_id(line)) contents.released.emplace_back(line);
+      }
+    } else if (const auto record = wire::read_document<ReservationRecord>(text);
+               record && is_plausible(*record, id)) {
+      contents.records.push_back(*record);
+    } else {
+      const auto since = written(name);
+      contents.records.push_back(
+          {{id, {}, "unknown", since, since + api::ReserveRequest::kDurationMax}, {}});
+    }
+  }
+  return contents;
 }
 
-ReservationRecord read_record(const std::string& id, std::string_view text, WallTime written) {
-  const auto record = wire::read_document<ReservationRecord>(text);
-  if (record && is_plausible(*record, id)) return *record;
-  return {{id, {}, "unknown", written, written + api::ReserveRequest::kDurationMax}, {}};
+StoredEntries with_change(StoredEntries entries, const ReservationChange& change) {
+  for (const auto& record : change.written)
+    entries[record.reservation.id + kRecordSuffix] = wire::dump(wire::to_json(record)) + "\n";
+  for (const auto& id : change.removed) entries.erase(id + kRecordSuffix);
+  auto& released = entries[kReleasedEntry] = "";
+  for (const auto& id : change.released) released += id + "\n";
+  return entries;
 }
 
 }  // namespace faultline::questions

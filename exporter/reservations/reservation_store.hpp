@@ -1,6 +1,8 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -16,23 +18,21 @@ struct ReservationRecord {
   Reservation reservation;           ///< Has no nodes if the stored record cannot be read.
   std::vector<ClusterTime> started;  ///< When each node had last started.
   std::int64_t v = 1;                ///< The version of its stored format.
-  /// Set only for an exclusive reservation. Until then, a restart of its nodes does not end it.
+  /// Until then, a restart of its nodes does not end the reservation.
   std::optional<WallTime> held_until = {};
   std::optional<std::string> pod_uid = {};  ///< Only the gate's reservations have one.
   FAULTLINE_FIELDS(reservation, started, v, held_until, pod_uid);
   bool operator==(const ReservationRecord&) const = default;
 };
 
-/// Every store keeps a reservation as JSON under the name ID.json.
-inline constexpr std::string_view kRecordSuffix = ".json";
-/// Returns the id in a name of the form ID.json, or nothing for any other name.
-[[nodiscard]] std::optional<std::string> id_in_record_name(std::string_view name);
-/// Returns the record as the JSON text that is stored.
-[[nodiscard]] std::string record_text(const ReservationRecord& record);
-/// Parses a stored record. An unreadable record becomes a reservation without nodes that lasts for
-/// the longest allowed duration, counted from `written`.
-[[nodiscard]] ReservationRecord read_record(const std::string& id, std::string_view text,
-                                            WallTime written);
+/// Every store keeps a reservation as JSON under the name ID.json, and the released ids under this
+/// name, one in each line.
+inline constexpr auto kReleasedEntry = "released";
+
+/// Holds the texts of a store by their names.
+using StoredEntries = std::map<std::string, std::string>;
+/// Returns whether a store keeps anything under this name.
+[[nodiscard]] bool is_entry_name(std::string_view name);
 
 struct ReservationContents {
   std::vector<ReservationRecord> records = {};
@@ -42,16 +42,25 @@ struct ReservationContents {
 struct ReservationChange {
   std::vector<ReservationRecord> written = {};
   std::vector<std::string> removed = {};
-  std::vector<std::string> released = {};  ///< The whole list. Only a shared store must keep it.
+  std::vector<std::string> released = {};  ///< The whole list.
 };
 
-/// Stores reservations so that they survive a restart of the exporter. One caller at a time.
+/// Parses the entries. An unreadable record becomes a reservation without nodes that lasts for the
+/// longest allowed duration, counted from the time that `written` returns for its name.
+[[nodiscard]] ReservationContents contents_of(
+    const StoredEntries& entries, const std::function<WallTime(const std::string&)>& written);
+/// Returns the entries after the change.
+[[nodiscard]] StoredEntries with_change(StoredEntries entries, const ReservationChange& change);
+
+/// Stores reservations so that they survive a restart of the exporter. Other exporters may use the
+/// same store. One caller at a time.
 class ReservationStore {
  public:
   virtual ~ReservationStore() = default;
-  /// Returns whether other exporters write here too. If so, only saved changes count. Any thread.
-  [[nodiscard]] virtual bool is_shared() const { return false; }
-  /// Returns all that is stored. Only a shared store can fail.
+  /// Says which cluster the next calls are about. `cluster_id` is empty until that has been read.
+  /// Returns false if the store cannot be used without it.
+  [[nodiscard]] virtual bool select(const std::string& /*cluster_id*/) { return true; }
+  /// Returns all that is stored.
   [[nodiscard]] virtual Result<ReservationContents> load() = 0;
   /// Stores a change. Fails with `conflict` if another exporter wrote since our last load or save.
   [[nodiscard]] virtual Status save(const ReservationChange& change) = 0;

@@ -1,6 +1,7 @@
 #include "exporter/reservations/reservation_table.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "common/base/printable.hpp"
@@ -37,20 +38,37 @@ bool needs_no_reservation(const ImpactBasis& basis, NodeId id, ClusterTime start
                               absence_of(basis, {}, id) == nullptr);
 }
 
+std::string reserved_by(const Reservation& other) {
+  return nodes_with_verb(other.nodes, "is", "are") + " already reserved by " + other.holder + " (" +
+         other.id + ")";
+}
+
 Impact refused_for(const Reservation& other, Impact impact) {
   impact.answer = ImpactAnswer::no;
-  impact.answer_sentence = nodes_with_verb(other.nodes, "is", "are") + " reserved by " +
-                           other.holder + " (" + other.id +
-                           "), and a rolling restart cannot share a node with another reservation";
+  impact.answer_sentence = reserved_by(other);
   impact.reasons = {{ReasonCode::reserved, impact.answer_sentence, other.nodes}};
-  impact.wait_for = "Ask again when that reservation has ended";
+  impact.wait_for =
+      "Ask again when that reservation has ended. If it is yours and you are done, run `faultline "
+      "release " +
+      other.id + "`";
   for (auto& one : impact.conditions) {
     if (one.name == kNotReserved)
       one = {one.name, one.claim, ConditionState::fails, impact.answer_sentence};
   }
   impact.note.clear();
-  impact.pending = false;
   return impact;
+}
+
+bool has_stop_begun(const ReservationRecord& record, const ImpactBasis& basis) {
+  const auto& nodes = record.reservation.nodes;
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    const auto node = std::ranges::find(basis.nodes, nodes[i], &observe::NodeRecord::id);
+    if (node == basis.nodes.end() || !node->up || node->in_doubt ||
+        absence_of(basis, {}, nodes[i]) != nullptr ||
+        has_restarted(record.started.at(i), node->started_at))
+      return true;
+  }
+  return false;
 }
 
 bool have_all_restarted(const ReservationRecord& record, const ImpactBasis& basis) {
@@ -99,27 +117,29 @@ Result<api::Reserved> ReservationTable::reserve(const ImpactBasis& basis,
                                                 const api::ReserveRequest& request, bool is_due) {
   auto found = impact(applied_to(basis), question, clock_->wall());
   if (!found) return found.error();
-  if (const auto other = in_the_way_of(request)) return api::Reserved{refused_for(*other, *found)};
+  if (const auto other = in_the_way_of(request)) {
+    found->pending = !basis.reservations_unknown.empty();  // Another exporter may have ended it.
+    return api::Reserved{refused_for(*other, *found)};
+  }
   api::Reserved answer{std::move(found).value()};
   if (answer.impact.answer != ImpactAnswer::yes || (answer.impact.pending && !is_due))
     return answer;
   const auto made = enter(basis, request);
   if (!made) return made.error();
   answer.reservation = *made;
+  answer.kept = true;
   if (request.replaces != request.id) (void)release(request.replaces);
   return answer;
 }
 
-/// Returns a reservation that shares a node with the request, if either is exclusive. The gate may
-/// share a node with a rolling restart, whose own command may be what evicts the pod.
+/// Returns another reservation of one of the request's nodes. Only the gate may share a node,
+/// because evicting the pod may be how the holder restarts it.
 std::optional<Reservation> ReservationTable::in_the_way_of(
     const api::ReserveRequest& request) const {
   for (const auto& record : standing()) {
     const auto& other = record.reservation;
     if (request.pod_uid || other.id == request.id || other.id == request.replaces) continue;
-    if ((request.hold || record.held_until) &&
-        std::ranges::find_first_of(other.nodes, request.nodes) != other.nodes.end())
-      return other;
+    if (std::ranges::find_first_of(other.nodes, request.nodes) != other.nodes.end()) return other;
   }
   return std::nullopt;
 }
@@ -135,6 +155,8 @@ Result<Reservation> ReservationTable::enter(const ImpactBasis& basis,
     return request.pod_uid ? one.record.pod_uid == request.pod_uid : one.id() == request.id;
   });
   if (found == held_.end()) {
+    if (const auto other = in_the_way_of(request))
+      return Error{ErrorCode::conflict, reserved_by(*other)};
     if (standing().size() >= kCountMax) {
       return Error{ErrorCode::conflict, "the cluster has " + std::to_string(kCountMax) +
                                             " reservations, which is the limit; release some"};
@@ -151,6 +173,7 @@ Result<Reservation> ReservationTable::enter(const ImpactBasis& basis,
     return Error{ErrorCode::conflict,
                  "the reservation " + made.id + " has other nodes or another holder"};
   }
+  if (request.run) made.run = request.run;
   made.since = std::min(made.since, now);  // The clock may have been set back.
   if (const auto ends = clock_->steady() + request.duration; ends > found->ends) {
     made.until = now + request.duration;
@@ -196,6 +219,39 @@ std::vector<ReservationRecord> ReservationTable::standing() const {
     if (clock_->steady() < one.ends) open.push_back(one.record);
   }
   return open;
+}
+
+// The conditions are those of the approval, by the evidence at hand. Evidence that is merely on its
+// way objects to nothing. Once a node has begun to stop, its own absence upsets most conditions for
+// some seconds, so only the quorum counts from then on.
+std::map<std::string, std::string> ReservationTable::objections(const ImpactBasis& seen) const {
+  std::map<std::string, std::string> found;
+  const auto open = standing();
+  if (open.empty() || seen.placement == nullptr) return found;
+  auto basis = applied_to(seen);
+  basis.is_supposed = true;
+  for (const auto& record : open) {
+    const auto& nodes = record.reservation.nodes;
+    if (nodes.empty()) continue;
+    const auto lost_with = [&](const std::set<NodeId>& up) {
+      const auto stays = [&](NodeId id) {
+        return up.contains(id) && !std::ranges::count(nodes, id);
+      };
+      return observe::count_quorum(*basis.placement, basis.stores, stays).without_quorum;
+    };
+    const auto list =
+        check_conditions(basis, {nodes, ImpactFault::stop, {}},
+                         {lost_with, " without " + node_names(nodes), {nodes}}, clock_->wall());
+    if (!list.obstacle) continue;
+    const bool has_failed =
+        std::ranges::count(list.conditions, ConditionState::fails, &SafetyCondition::state) > 0;
+    if (list.obstacle->code != ReasonCode::quorum_lost &&
+        (has_stop_begun(record, seen) || (list.pending && !has_failed)))
+      continue;
+    auto& why = found[record.reservation.id] = list.obstacle->sentence;
+    for (const auto& [code, gone] : list.nodes.gone) why += "; " + gone_sentence(code, gone, basis);
+  }
+  return found;
 }
 
 ImpactBasis ReservationTable::applied_to(ImpactBasis basis) const {

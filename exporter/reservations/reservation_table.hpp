@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -31,7 +32,8 @@ class ReservationTable {
                                               const ImpactQuestion& question,
                                               const api::ReserveRequest& request, bool is_due);
   /// Adds the reservation, or extends the one with the same id or pod. Fails with `conflict` if
-  /// that id was released or replaced, has other nodes or another holder, or at `kCountMax`.
+  /// that id was released or replaced, has other nodes or another holder, if a node has another
+  /// reservation, or at `kCountMax`.
   [[nodiscard]] Result<Reservation> enter(const ImpactBasis& basis,
                                           const api::ReserveRequest& request);
   /// Ends the reservation with this id, and returns it. Fails with `not_found`.
@@ -48,6 +50,8 @@ class ReservationTable {
   [[nodiscard]] std::vector<Ending> endings(const ImpactBasis& basis) const;
   /// Returns the reservations that have not expired, oldest first.
   [[nodiscard]] std::vector<ReservationRecord> standing() const;
+  /// Checks each reservation again. Returns, by id, why its nodes are not safe to stop any more.
+  [[nodiscard]] std::map<std::string, std::string> objections(const ImpactBasis& seen) const;
   /// Returns `basis` with the reserved nodes counted as gone.
   [[nodiscard]] ImpactBasis applied_to(ImpactBasis basis) const;
 

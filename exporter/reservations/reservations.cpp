@@ -1,6 +1,7 @@
 #include "exporter/reservations/reservations.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 namespace faultline::questions {
@@ -13,15 +14,13 @@ constexpr milliseconds kSynchronizePause{100};
 constexpr int kConflictsMax = 5;
 
 Error not_stored(const Error& why) {
-  return {ErrorCode::unavailable, "the reservations cannot be changed: " + why.message};
+  return {ErrorCode::unavailable, "the reservations cannot be stored: " + why.message};
 }
 
 }  // namespace
 
 Reservations::Reservations(std::shared_ptr<ReservationStore> store, const Clock& clock, Logger log)
-    : store_(std::move(store)), clock_(clock), log_(std::move(log)), stored_(clock) {
-  if (store_ && !is_shared()) (void)load();
-}
+    : store_(std::move(store)), clock_(clock), log_(std::move(log)), stored_(clock) {}
 
 Result<api::Reserved> Reservations::reserve(const ImpactBasis& basis,
                                             const ImpactQuestion& question,
@@ -36,12 +35,7 @@ Result<api::Reserved> Reservations::reserve(const ImpactBasis& basis,
     answer = next.reserve(basis, question, request, is_due);
   });
   if (!answer || !answer->reservation) return answer;
-  if (!saved && is_shared()) return not_stored(saved.error());
-  answer->kept = saved.has_value();
-  if (!saved) {
-    answer->note =
-        "This reservation cannot be kept if the exporter restarts: " + saved.error().message;
-  }
+  if (!saved) return not_stored(saved.error());
   if (replaces_one && request.replaces != request.id) {
     log_->info("reservation ended id={} cause=replaced by={}", request.replaces,
                answer->reservation.value_or(Reservation{}).id);
@@ -62,18 +56,18 @@ Result<Reservation> Reservations::change_latest(
     const std::function<Result<Reservation>(ReservationTable&)>& edit) {
   const std::scoped_lock deciding{deciding_};
   Result<Reservation> changed = Error{};
-  auto status = is_shared() ? load() : kDone;
+  auto status = store_ ? load() : kDone;
   if (status) status = change([&](ReservationTable& next) { changed = edit(next); });
-  return !status && is_shared() ? not_stored(status.error()) : changed;
+  return status ? changed : not_stored(status.error());
 }
 
 void Reservations::synchronize() {
   const std::scoped_lock deciding{deciding_};
-  if (is_shared() && load()) (void)change({});
+  if (store_ && load()) (void)change({});
 }
 
 void Reservations::start_synchronizing() {
-  if (!is_shared()) return;
+  if (!store_) return;
   synchronizer_ = std::jthread{[this](const std::stop_token& stop) {
     poll::Wakeup pause;  // Never rung.
     while (!stop.stop_requested()) {
@@ -86,10 +80,16 @@ void Reservations::start_synchronizing() {
 
 Status Reservations::load() {
   const auto began = clock_.steady();
+  std::unique_lock lock{mutex_};
+  if (!store_->select(cluster_id_)) {
+    read_error_ = "nothing has been read from the cluster yet";
+    return Error{ErrorCode::unavailable, read_error_};
+  }
+  lock.unlock();
   const auto contents = store_->load();
-  const std::scoped_lock lock{mutex_};
+  lock.lock();
   if (!contents) {
-    if (std::exchange(read_error_, contents.error().message).empty())
+    if (std::exchange(read_error_, contents.error().message) != contents.error().message)
       log_->error("reservations cannot be read; no stop is approved error='{}'", read_error_);
     return contents.error();
   }
@@ -112,7 +112,9 @@ Status Reservations::change(const Edit& edit) {
     saved = load();
     if (saved) saved = try_change(edit);
   }
-  if (!saved && store_) log_->warn("reservation not stored error='{}'", saved.error().message);
+  const auto error = saved ? "" : saved.error().message;
+  if (std::exchange(write_error_, error) != error && !saved)
+    log_->warn("reservations not stored error='{}'", error);
   return saved;
 }
 
@@ -125,22 +127,32 @@ Status Reservations::try_change(const Edit& edit) {
 
   if (edit) edit(next);
   const auto changes = next.changes_since(stored_);
-  Status saved = Error{ErrorCode::unsupported, "it has no --reservations.dir"};
-  if (store_)
-    saved = changes.written.empty() && changes.removed.empty() ? kDone : store_->save(changes);
-  if (!saved && is_shared()) return saved;
+  if (!changes.written.empty() || !changes.removed.empty()) {
+    if (!store_)
+      return Error{ErrorCode::unavailable, "it has no state folder; give it --reservations.dir"};
+    if (auto saved = store_->save(changes); !saved) return saved;
+  }
 
   lock.lock();
   stored_ = std::move(next);
   ended_.erase(ended_.begin(), ended_.begin() + endings_taken);
-  return saved;
+  return kDone;
 }
 
 std::vector<Reservation> Reservations::follow(const ImpactBasis& basis) {
   for (const auto& ending : table().endings(basis)) end(ending);
-  if (!is_shared()) {
-    const std::unique_lock deciding{deciding_, std::try_to_lock};  // If busy, the next call saves.
-    if (deciding) (void)change({});
+  const auto began = clock_.steady();
+  std::optional<std::map<std::string, std::string>> objections;
+  if (began >= check_due_) {
+    objections = table().objections(basis);
+    // In a large cluster, the checks take a tenth of the observer's time at most.
+    check_due_ = began + (10 * (clock_.steady() - began));
+  }
+  {
+    const std::scoped_lock lock{mutex_};
+    if (objections) objections_ = std::move(*objections);
+    const auto cluster_id = basis.origin.cluster_id.value_or(cluster_id_);
+    if (std::exchange(cluster_id_, cluster_id) != cluster_id) wanted_.ring();
   }
   return list();
 }
@@ -154,7 +166,7 @@ void Reservations::end(const ReservationTable::Ending& ending) {
 
 std::string Reservations::why_unknown(SteadyTime asked) {
   const std::scoped_lock lock{mutex_};
-  if (!is_shared() || read_at_ >= asked) return {};
+  if (!store_ || read_at_ >= asked) return {};
   wanted_.ring();
   return "the reservations could not be read" +
          (read_error_.empty() ? " in time" : " (" + read_error_ + ")");
@@ -170,6 +182,10 @@ ReservationTable Reservations::table() const {
 std::vector<Reservation> Reservations::list() const {
   std::vector<Reservation> open;
   for (auto& record : table().standing()) open.push_back(std::move(record.reservation));
+  const std::scoped_lock lock{mutex_};
+  for (auto& one : open) {
+    if (objections_.contains(one.id)) one.unsafe = objections_.at(one.id);
+  }
   return open;
 }
 

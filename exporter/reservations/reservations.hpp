@@ -1,6 +1,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -14,31 +15,33 @@
 namespace faultline::questions {
 
 /// Keeps the reservations of one cluster. Each change of the ReservationTable is atomic among all
-/// threads and, with a shared store, among all exporters. Any thread may call.
+/// threads and among all exporters that share the store. Any thread may call.
 class Reservations {
  public:
-  /// `store` may be null. A shared store is first read by `synchronize`. `clock` outlives this.
+  /// Without a `store`, nothing can be reserved. `synchronize` first reads it. `clock` outlives
+  /// this.
   Reservations(std::shared_ptr<ReservationStore> store, const Clock& clock, Logger log);
 
   // The next calls wait for the store. They fail as ReservationTable does, and with `unavailable`
-  // if a shared store rejects the change. If an unshared store fails, the change holds in memory.
+  // if the change cannot be stored.
 
   [[nodiscard]] Result<api::Reserved> reserve(const ImpactBasis& basis,
                                               const ImpactQuestion& question,
                                               const api::ReserveRequest& request, bool is_due);
   /// Extends the reservation `request.id`, and sets its hold. It makes no safety check, because the
-  /// nodes may stop whatever the answer is, so it also restores a reservation that was lost.
+  /// nodes may stop whatever the answer is, so it also restores a reservation that has expired.
   [[nodiscard]] Result<Reservation> renew(const ImpactBasis& basis,
                                           const api::ReserveRequest& request);
   [[nodiscard]] Result<Reservation> release(const std::string& id);
   /// Reads what other exporters have changed, and stores which reservations have ended.
   void synchronize();
-  /// Starts a thread that calls `synchronize` from now on, if the store is shared.
+  /// Starts a thread that calls `synchronize` from now on, if there is a store.
   void start_synchronizing();
 
   // The next calls never wait for the network.
 
-  /// Ends the reservations that are over according to `basis`, and returns the others.
+  /// Ends the reservations that are over according to `basis`, checks the others again, and
+  /// returns them. One thread only.
   std::vector<Reservation> follow(const ImpactBasis& basis);
   /// Ends the reservation, unless somebody has renewed it in the meantime.
   void end(const ReservationTable::Ending& ending);
@@ -54,7 +57,6 @@ class Reservations {
  private:
   using Edit = std::function<void(ReservationTable&)>;
 
-  [[nodiscard]] bool is_shared() const { return store_ && store_->is_shared(); }
   [[nodiscard]] Result<Reservation> change_latest(
       const std::function<Result<Reservation>(ReservationTable&)>& edit);
   // The caller of these three functions must hold `deciding_`.
@@ -66,11 +68,15 @@ class Reservations {
   const Clock& clock_;
   const Logger log_;
   std::mutex deciding_;       // Held from reading the table until its change is stored.
-  mutable std::mutex mutex_;  // Guards the next four, so that readers need not take `deciding_`.
+  mutable std::mutex mutex_;  // Guards the next six, so that readers need not take `deciding_`.
   ReservationTable stored_;
   std::vector<ReservationRecord> ended_;  // The next change removes them from the store.
   SteadyTime read_at_ = SteadyTime::min();
   std::string read_error_;
+  std::string cluster_id_;
+  std::map<std::string, std::string> objections_;
+  std::string write_error_;  // Guarded by `deciding_`.
+  SteadyTime check_due_;     // Only `follow` uses it.
   poll::Wakeup wanted_;
   std::jthread synchronizer_;
 };

@@ -14,6 +14,7 @@
 #include "common/report/sentences.hpp"
 #include "judge/advice/steps.hpp"
 #include "judge/headline/rebuild.hpp"
+#include "judge/nodes/maintenance.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::judge {
@@ -113,6 +114,10 @@ std::vector<Problem> all_problems(const ClusterSnapshot& snapshot) {
     problems.push_back({ProblemCode::catching_up, catch_up.nodes});
   if (verdict.state == VerdictState::degraded && !has_any_up_to(ProblemCode::degraded))
     problems.push_back(problem_of_ranges(snapshot));
+  for (const auto& one : snapshot.reservations) {
+    if (const auto nodes = unsafe_to_stop(one, snapshot); !nodes.empty())
+      problems.push_back({ProblemCode::reservation_unsafe, nodes, sentence(one.unsafe)});
+  }
   return problems;
 }
 

@@ -229,6 +229,9 @@ constexpr auto kStepsForOpenWork = std::to_array<StepRow>({
      "All nodes need the same tiers in the same order, or replicas may not be spread over zones "
      "and regions: {detail}. The flag takes effect at the next start, and `faultline can-i stop` "
      "says when a node can stop."},
+    {ProblemCode::reservation_unsafe, ActionCode::wait, kRoutine,
+     "Do not stop {nodes}, despite the reservation",
+     "{detail} Tell whoever holds the reservation, and cancel any restart that has been ordered."},
 });
 
 constexpr auto kStepRows = [] {

@@ -15,6 +15,7 @@
 #include "common/report/sentences.hpp"
 #include "judge/clients/clients.hpp"
 #include "judge/headline/rebuild_headline.hpp"
+#include "judge/nodes/maintenance.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::judge {
@@ -590,6 +591,21 @@ bool is_refuted(const Headline& held, const Facts& facts) {
          std::ranges::any_of(held.nodes, is_back);
 }
 
+/// Warns of reserved nodes that are not safe to stop. The warning replaces a headline of good news.
+Headline with_unsafe_reservations(Headline now, const ClusterSnapshot& snapshot) {
+  std::set<NodeId> all;
+  for (const auto& one : snapshot.reservations) {
+    for (const auto id : unsafe_to_stop(one, snapshot)) all.insert(id);
+  }
+  if (all.empty()) return now;
+  const std::vector<NodeId> nodes{all.begin(), all.end()};
+  const auto warning = nodes_with_verb(nodes, "is", "are") + " reserved, but not safe to stop";
+  if (now.code == Code::all_well)
+    return {Code::node_leaving, Tone::risk, false, warning, "Every table is available.", nodes};
+  add_item(now.text, " ", warning + ".");
+  return now;
+}
+
 /// Puts lost writes first for good, as they never heal, and adds what is wrong `now` to the text.
 Headline with_loss(Headline now, const Sample& sample) {
   const auto lost = sample.ledger ? sample.ledger->lost : 0;
@@ -639,9 +655,9 @@ Headline Headlines::next(const ClusterSnapshot& snapshot, const Sample& sample,
              return std::tie(a.headline.code, a.weight) < std::tie(b.headline.code, b.weight);
            })->headline;
   const auto rejoining = recovery_.next(snapshot, shown_, reconnection, sample.without_quorum > 0);
-  return with_loss(rejoining.empty() ? as_held(shown_, found, facts)
-                                     : as_recovery(shown_, found, rejoining, facts),
-                   sample);
+  const auto told = rejoining.empty() ? as_held(shown_, found, facts)
+                                      : as_recovery(shown_, found, rejoining, facts);
+  return with_loss(with_unsafe_reservations(told, snapshot), sample);
 }
 
 }  // namespace faultline::judge

@@ -253,6 +253,17 @@ void describe_maintenance(MaintenanceView& view, const std::vector<MaintenanceOw
 
 }  // namespace
 
+std::vector<NodeId> unsafe_to_stop(const Reservation& reservation,
+                                   const ClusterSnapshot& snapshot) {
+  std::vector<NodeId> nodes;
+  if (reservation.unsafe.empty()) return nodes;
+  for (const auto& node : snapshot.nodes) {
+    if (!node.status.gone && std::ranges::count(reservation.nodes, node.id) > 0)
+      nodes.push_back(node.id);
+  }
+  return nodes;
+}
+
 void MaintenanceStory::follow(ClusterSnapshot& snapshot) {
   snapshot.judgement.maintenance.reset();
   if (!snapshot.cluster.nodes_known || snapshot.nodes.empty()) return;

@@ -37,6 +37,10 @@ struct MaintenanceOwner {
   [[nodiscard]] bool has_work_left() const { return has_total() && !is_done; }
 };
 
+/// Returns the nodes of the reservation that still run, if they are not safe to stop any more.
+[[nodiscard]] std::vector<NodeId> unsafe_to_stop(const Reservation& reservation,
+                                                 const ClusterSnapshot& snapshot);
+
 /// Follows reservations and delayed pods from one snapshot to the next, and tells them as one
 /// story. The judge owns it.
 class MaintenanceStory {

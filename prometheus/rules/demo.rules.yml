@@ -262,6 +262,16 @@ groups:
           description: The alerts need it to tell clusters apart. Add it to the job's labels.
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineClusterLabelMissing.md'
 
+      - alert: FaultlineReservationUnsafe
+        expr: max by (cluster, node_id) (faultline_reservation_unsafe) > 0
+        keep_firing_for: 3s
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.cluster }}: n{{ $labels.node_id }} is reserved for maintenance, but not safe to stop any more.'
+          description: Its holder may stop it at any moment, and cause an outage. `faultline status` shows who that is, and what has changed.
+          runbook_url: '{{ $externalLabels.runbooks }}/FaultlineReservationUnsafe.md'
+
       - alert: FaultlinePodWaitsTooLong
         expr: max by (cluster, waiting_pod) (faultline_gate_waiting_seconds) >= 600
         keep_firing_for: 3s

@@ -89,3 +89,27 @@ tests:
     alert_rule_test:
       - {eval_time: 5m, alertname: FaultlineGateUnreachable, exp_alerts: []}
       - {eval_time: 15m, alertname: FaultlineGateUnreachable, exp_alerts: []}
+
+  - name: a reservation pages as soon as it is unsafe
+    interval: 1m
+    external_labels: {runbooks: /runbooks}
+    input_series:
+      - {series: 'faultline_reservation_unsafe{cluster="prod",node_id="3"}', values: '0 0 1 stale'}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: FaultlineReservationUnsafe, exp_alerts: []}
+      - eval_time: 2m
+        alertname: FaultlineReservationUnsafe
+        exp_alerts:
+          - exp_labels: {cluster: prod, node_id: "3", severity: critical}
+            exp_annotations:
+              summary: 'prod: n3 is reserved for maintenance, but not safe to stop any more.'
+              description: Its holder may stop it at any moment, and cause an outage. `faultline status` shows who that is, and what has changed.
+              runbook_url: /runbooks/FaultlineReservationUnsafe.md
+      - {eval_time: 8m, alertname: FaultlineReservationUnsafe, exp_alerts: []}
+
+  - name: a reservation that stays safe is silent
+    interval: 1m
+    input_series:
+      - {series: 'faultline_reservation_unsafe{cluster="prod",node_id="3"}', values: '0x10'}
+    alert_rule_test:
+      - {eval_time: 8m, alertname: FaultlineReservationUnsafe, exp_alerts: []}

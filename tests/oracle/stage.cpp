@@ -45,7 +45,9 @@ void Stage::advance() {
 }
 
 void Stage::observe() {
-  if (exporter() != nullptr) exporter_->step();
+  if (exporter() == nullptr) return;
+  exporter_->reservations().synchronize();
+  exporter_->step();
 }
 
 void Stage::stop_mending() {
@@ -139,6 +141,7 @@ void Stage::start_exporter() {
       "b-" + std::to_string(++boots_),
       Exporter::Surroundings{way_, clock_, std::move(seeds), has_chaosd ? &chaosd_ : nullptr,
                              history_.expect ? &table_ : nullptr, keep, reservations_});
+  exporter_->reservations().synchronize();
   if (!history_.records_to_disk) recorded_from_ = published_.size();
   if (history_.expect) judge::read_into(exporter_->judge(), judge::lines_of(recording()));
 }

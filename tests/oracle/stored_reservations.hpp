@@ -10,7 +10,7 @@ namespace faultline::oracle {
 /// Keeps reservations in memory across restarts of the exporter, as its folder on disk would.
 struct StoredReservations final : questions::ReservationStore {
   Result<questions::ReservationContents> load() override {
-    return questions::ReservationContents{records};
+    return questions::ReservationContents{records, released};
   }
   Status save(const questions::ReservationChange& change) override {
     for (const auto& record : change.written) {
@@ -18,6 +18,7 @@ struct StoredReservations final : questions::ReservationStore {
       records.push_back(record);
     }
     for (const auto& id : change.removed) remove(id);
+    released = change.released;
     return kDone;
   }
   void remove(const std::string& id) {
@@ -25,6 +26,7 @@ struct StoredReservations final : questions::ReservationStore {
   }
 
   std::vector<questions::ReservationRecord> records;
+  std::vector<std::string> released;
 };
 
 }  // namespace faultline::oracle

@@ -229,7 +229,7 @@ class Daemon:
 def exporter(directory, nodes, chaosd=None, extra=(), name="exporter"):
     [port] = free_ports(1)
     argv = parts.exporter_argv(BIN / "faultline-exporter", nodes, f"{HOST}:{port}", chaosd=chaosd, extra=extra)
-    return Daemon(name, directory, argv, port)
+    return Daemon(name, directory, argv, port, {"XDG_STATE_HOME": f"{directory}/state"})
 
 
 def chaosd(directory, nodes, tokens=True, exporter_address=None, extra=()):

@@ -1401,6 +1401,10 @@ export interface Reservation {
    */
   until_ms: number;
   run?: RestartRun;
+  /**
+   * Why its nodes are not safe to stop any more. Absent while nothing objects.
+   */
+  unsafe?: string;
 }
 /**
  * What a rolling restart says of itself, in the parameters run_nodes, run_started_before_ms and run_pause_ms of its reservation. No answer depends on it.

@@ -99,6 +99,7 @@ struct ImpactBasis {
   std::optional<Problem> localities = {};  ///< Set if the tiers of the nodes differ.
   bool is_supposed = false;  ///< It is the copy on which a step is proven, and gets no advice.
   std::vector<Problem> closed_ports = {};  ///< Why running processes take no new connections.
+  AnswerOrigin origin = {};
 
   /// Returns how old evidence from the time `at` is. An age is never negative.
   [[nodiscard]] std::optional<milliseconds> age_of(std::optional<ObserverTime> at,

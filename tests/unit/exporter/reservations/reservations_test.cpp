@@ -31,6 +31,7 @@ class Reserving : public testing::Test, public Clock {
 
   void restart_exporter() {
     all.emplace(std::make_shared<exporter::ReservationFiles>(folder + "/kept"), *this, silent);
+    all->synchronize();
   }
   void watch(milliseconds time) {
     for (; time > 0ms; time -= 200ms) {
@@ -68,28 +69,24 @@ class Reserving : public testing::Test, public Clock {
 
 TEST_F(Reserving, AReservedNodeCountsAsGoneForOtherNodesOnly) {
   ASSERT_TRUE(reserve(3).kept);
-  EXPECT_TRUE(reserve(3, "ops@b").reservation);
   for (const bool is_guard : {false, true}) {
     cluster.question.ignores_chaosd = is_guard;
     EXPECT_EQ(ask(3).answer, ImpactAnswer::yes);
     const auto other = ask(1);
     EXPECT_EQ(other.answer, ImpactAnswer::no);
-    EXPECT_EQ(other.reasons.back().sentence,
-              "n3 is reserved by ops@a and ops@b and counts as unavailable");
+    EXPECT_EQ(other.reasons.back().sentence, "n3 is reserved by ops@a and counts as unavailable");
     EXPECT_EQ(other.wait_for, "Ask again when the reservation of n3 has ended");
   }
 }
 
-TEST_F(Reserving, OfSimultaneousRequestsThoseForOneNodeWin) {
+TEST_F(Reserving, OfSimultaneousRequestsOneWins) {
   ask(1);
   std::vector<std::jthread> operators(21);
   for (int turn = 0; auto& each : operators) {
     each = std::jthread{[this, node = (turn++ % 3) + 1] { EXPECT_TRUE(decide(node)); }};
   }
   operators.clear();
-  const auto made = all->list();
-  ASSERT_EQ(made.size(), 7U);
-  for (const auto& one : made) EXPECT_EQ(one.nodes, made.front().nodes);
+  EXPECT_EQ(all->list().size(), 1U);
 }
 
 TEST_F(Reserving, AYesThatStillWaitsForEvidenceReservesNothing) {
@@ -113,6 +110,7 @@ TEST_F(Reserving, ItEndsWhenTheNodeHasRestartedAndCaughtUp) {
   EXPECT_EQ(all->follow(behind).size(), 1U);
   EXPECT_EQ(all->follow(down_again).size(), 1U);
   EXPECT_TRUE(all->follow(back).empty());
+  all->synchronize();
   restart_exporter();
   EXPECT_TRUE(all->list().empty());
 }
@@ -144,25 +142,87 @@ TEST_F(Reserving, AfterARestartItLastsForTheRestOfItsTime) {
   EXPECT_EQ(all->list(), std::vector{made});
   cluster.pass(1s);
   EXPECT_TRUE(all->follow(cluster.toy.basis).empty());
-  EXPECT_TRUE(std::filesystem::is_empty(folder + "/kept"));
+  all->synchronize();
+  EXPECT_FALSE(std::filesystem::exists(folder + "/kept/" + made.id + ".json"));
 }
 
-TEST_F(Reserving, AReleaseLeavesOtherReservationsOfTheNode) {
+TEST_F(Reserving, NobodyElseGetsTheNodeUntilItIsReleased) {
   const auto first = reserve(3).reservation.value();
-  const auto second = reserve(3).reservation.value();
+  for (const auto* holder : {"ops@a", "ops@b"}) {
+    EXPECT_EQ(reserve(3, holder).impact.answer_sentence,
+              "n3 is already reserved by ops@a (" + first.id + ")");
+  }
+  EXPECT_EQ(all->renew(cluster.toy.basis, of_run).error().code, ErrorCode::conflict);
   EXPECT_EQ(all->release(first.id).value(), first);
   EXPECT_FALSE(all->release(first.id));
   restart_exporter();
-  EXPECT_EQ(all->list(), std::vector{second});
+  EXPECT_EQ(all->renew({}, {first.nodes, 2min, "ops@a", first.id}).error().code,
+            ErrorCode::conflict);
+  EXPECT_TRUE(reserve(3, "ops@b").reservation);
 }
 
-TEST_F(Reserving, OneThatCannotBeWrittenSaysSoAndHoldsInMemory) {
+TEST_F(Reserving, OneThatCannotBeStoredIsRefused) {
   std::ofstream{folder + "/kept"} << "not a folder";
-  const auto answer = reserve(3);
-  EXPECT_FALSE(answer.kept);
-  EXPECT_TRUE(contains(answer.note, "cannot be kept if the exporter restarts: cannot write"))
-      << answer.note;
-  EXPECT_EQ(ask(1).answer, ImpactAnswer::no);
+  EXPECT_TRUE(contains(send(of_run).error().message, "cannot be stored: cannot write to"));
+  EXPECT_EQ(ask(1).answer, ImpactAnswer::yes);
+  all.emplace(nullptr, *this, silent);
+  EXPECT_TRUE(contains(send(of_run).error().message, "give it --reservations.dir"));
+  EXPECT_TRUE(all->list().empty());
+}
+
+TEST_F(Reserving, ExportersWithOneStateFolderShareThoseOfTheSameClusterOnly) {
+  const auto start = [&](std::optional<questions::Reservations>& one, const char* cluster_id) {
+    using Files = exporter::ReservationFiles;
+    one.emplace(std::make_shared<Files>(folder, Files::Layout::by_cluster), *this, silent);
+    one->synchronize();
+    EXPECT_NE(one->why_unknown(steady()), "");
+    auto basis = cluster.toy.basis;
+    basis.origin.cluster_id = cluster_id;
+    one->follow(basis);
+    one->synchronize();
+  };
+  std::optional<questions::Reservations> twin;
+  std::optional<questions::Reservations> staging;
+  start(all, "production");
+  start(twin, "production");
+  ASSERT_TRUE(twin->renew(cluster.toy.basis, of_run));
+  EXPECT_EQ(reserve(1).impact.answer, ImpactAnswer::no);
+  start(staging, "../production");
+  EXPECT_TRUE(staging->list().empty());
+  start(all, "production");
+  EXPECT_EQ(all->list().size(), 1U);
+}
+
+TEST_F(Reserving, ItIsUnsafeWhileAnotherNodeIsDown) {
+  reserve(3);
+  watch(2s);
+  EXPECT_EQ(all->list().at(0).unsafe, "");
+  cluster.toy.set(2, ToyCluster::State::killed);
+  watch(12s);
+  EXPECT_TRUE(contains(all->list().at(0).unsafe, "would lose quorum without n3; n2 is down"));
+  cluster.toy.set(2, ToyCluster::State::up);
+  watch(70s);
+  EXPECT_EQ(all->list().at(0).unsafe, "");
+}
+
+TEST_F(Reserving, ItIsUnsafeWhileAnotherNodeIsBehind) {
+  reserve(3);
+  auto basis = cluster.toy.basis;
+  basis.nodes[1].caught_up.state = ConditionState::unknown;
+  EXPECT_EQ(all->follow(basis).at(0).unsafe, "");
+  basis.nodes[1].caught_up.state = ConditionState::fails;
+  EXPECT_TRUE(contains(all->follow(basis).at(0).unsafe, "may stall"));
+}
+
+TEST_F(Reserving, TheStopOfItsOwnNodeDoesNotMakeItUnsafe) {
+  ASSERT_TRUE(send(of_run)->reservation);
+  for (const auto state : {ToyCluster::State::killed, ToyCluster::State::up}) {
+    cluster.toy.set(3, state);
+    for (int look = 0; look < 150; ++look) {
+      watch(200ms);
+      ASSERT_EQ(all->list().at(0).unsafe, "");
+    }
+  }
 }
 
 TEST_F(Reserving, ADamagedFilePreventsEveryYesUntilItIsReleased) {
@@ -181,10 +241,12 @@ TEST_F(Reserving, ADamagedFilePreventsEveryYesUntilItIsReleased) {
 }
 
 TEST_F(Reserving, TheirNumberIsLimited) {
-  all.emplace(nullptr, *this, silent);
-  ask(3);
-  for (std::size_t i = 0; i < questions::ReservationTable::kCountMax; ++i) ASSERT_TRUE(decide(3));
-  EXPECT_EQ(decide(3).error().code, ErrorCode::conflict);
+  questions::ReservationTable table{*this};
+  const auto enter = [&](std::int64_t node) {
+    return table.enter({}, {{NodeId{node}}, 1min, "a"});
+  };
+  for (std::int64_t node = 1; node <= 100; ++node) ASSERT_TRUE(enter(node));
+  EXPECT_EQ(enter(101).error().code, ErrorCode::conflict);
 }
 
 TEST_F(Reserving, AHolderIsOneLineOfText) {
@@ -268,7 +330,7 @@ TEST_F(TwoExporters, TheSlowerOneDecidesAgain) {
 TEST_F(TwoExporters, WhatIsNotStoredIsNoYesAndNoRelease) {
   const auto id = reserve(3).reservation.value().id;
   store.refuses_writes = true;
-  EXPECT_EQ(decide(3).error().code, ErrorCode::unavailable);
+  EXPECT_EQ(all->renew({}, {{NodeId{3}}, 1h, "ops@a", id}).error().code, ErrorCode::unavailable);
   EXPECT_EQ(all->release(id).error().code, ErrorCode::unavailable);
   EXPECT_EQ(all->list().size(), 1U);
 }

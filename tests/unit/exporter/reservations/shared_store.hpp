@@ -25,7 +25,6 @@ class SharedStore final : public questions::ReservationStore {
 
   explicit SharedStore(Shared& shared) : shared_(shared) {}
 
-  [[nodiscard]] bool is_shared() const override { return true; }
   Result<questions::ReservationContents> load() override {
     if (shared_.refuses_reads) return Error{ErrorCode::forbidden, "no reading"};
     version_ = shared_.version;
