@@ -7,7 +7,7 @@ faultline_library(faultline_cli
   SOURCES
     capture/capture.cpp capture/redactor.cpp
     client/direct_source.cpp client/evidence_wait.cpp client/exporter_source.cpp client/interrupt.cpp client/node_choice.cpp
-    client/watches.cpp
+    client/source_choice.cpp client/watches.cpp
     commands/advice.cpp commands/can_i.cpp commands/consent.cpp commands/demo.cpp commands/direct_flags.cpp commands/doctor.cpp
     commands/documentation.cpp commands/fault.cpp commands/flags.cpp commands/heal.cpp commands/launch_flags.cpp commands/plan.cpp
     commands/proxy.cpp commands/release.cpp commands/reports.cpp commands/rolling_restart.cpp commands/run.cpp commands/run_files.cpp

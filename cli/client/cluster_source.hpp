@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <string>
 
 #include "common/api/exporter.hpp"
@@ -7,6 +8,7 @@
 #include "common/base/clock.hpp"
 #include "common/base/result.hpp"
 #include "common/client/connection.hpp"
+#include "common/cluster/membership.hpp"
 #include "common/cluster/snapshot.hpp"
 
 namespace faultline::cli {
@@ -21,6 +23,16 @@ class ClusterSource {
   virtual ~ClusterSource() = default;
   /// With its judgement, also from an exporter of an earlier release.
   [[nodiscard]] virtual Result<ClusterSnapshot> state() = 0;
+
+  /// Returns the URL of the exporter without its login, or an empty string if this is no exporter.
+  [[nodiscard]] virtual std::string exporter_url() const { return {}; }
+  /// Says which cluster `state` shows, and where it was read.
+  [[nodiscard]] AnswerOrigin origin_of(const ClusterSnapshot& state) const {
+    const auto node = std::ranges::find_if(
+        state.nodes, [](const NodeView& one) { return is_member(one) && !one.address.empty(); });
+    return {state.cluster.cluster_id, node == state.nodes.end() ? "" : node->address,
+            exporter_url()};
+  }
 
   // Each waits for evidence that is newer than the question.
   [[nodiscard]] virtual Reply<Impact> ask(const api::ImpactRequest& request) = 0;
@@ -47,8 +59,7 @@ class ClusterSource {
  private:
   static Error needs_exporter() {
     return {ErrorCode::unsupported,
-            "only an exporter can keep a reservation; use --exporter instead of --url or the "
-            "--cockroach flags"};
+            "only an exporter can keep a reservation; name the cluster's with --exporter"};
   }
 };
 

@@ -28,6 +28,7 @@ ClusterSource::Reply<typename Request::Answer> ExporterSource::await_answer(
        waited += patience_) {
     answer = exporter_.ask(request, {patience_});
   }
+  if (answer) name_exporter(answer->origin, answer->document);
   if (answer || answer.error().code != ErrorCode::not_found) return answer;
   if (const auto other = exporter_.state(); !other) return other.error();
   return Error{ErrorCode::unavailable, "this exporter is too old for " +
@@ -59,7 +60,19 @@ ClusterSource::Reply<api::Reserved> ExporterSource::reserve(const api::ReserveRe
     if (plain && plain->ranges_total) answer = exporter_.reserve(request, {patience_});
   }
   if (!answer) return why_not_reserved(answer.error());
+  if (answer->reservation && !answer->kept) {
+    (void)release(answer->reservation->id);  // If this fails, it ends with its time.
+    return Error{ErrorCode::forbidden, "the exporter cannot store the reservation; update it"};
+  }
+  name_exporter(answer->impact.origin, answer->document["impact"]);
   return answer;
+}
+
+void ExporterSource::name_exporter(std::optional<AnswerOrigin>& origin,
+                                   nlohmann::json& document) const {
+  origin = origin.value_or(AnswerOrigin{});
+  origin->exporter = exporter_url();
+  document["origin"] = wire::to_json(*origin);
 }
 
 ClusterSource::Reply<api::ReservationList> ExporterSource::reservations() {

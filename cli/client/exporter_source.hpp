@@ -14,6 +14,7 @@ class ExporterSource final : public ClusterSource {
   explicit ExporterSource(client::ExporterClient& exporter) : exporter_(exporter) {}
 
   [[nodiscard]] Result<ClusterSnapshot> state() override;
+  [[nodiscard]] std::string exporter_url() const override { return exporter_.connection().url(); }
   [[nodiscard]] Reply<Impact> ask(const api::ImpactRequest& request) override;
   [[nodiscard]] Reply<Decommission> ask(const api::DecommissionRequest& request) override;
   [[nodiscard]] Reply<RestartPlan> ask(const api::RestartPlanRequest& request) override;
@@ -31,6 +32,8 @@ class ExporterSource final : public ClusterSource {
 
   template <class Request>
   [[nodiscard]] Reply<typename Request::Answer> await_answer(const Request& request);
+  /// Adds this exporter to the origin of an answer and of its document.
+  void name_exporter(std::optional<AnswerOrigin>& origin, nlohmann::json& document) const;
   /// The exporter has just started, and its first read of the range descriptors has not failed.
   [[nodiscard]] bool awaits_first_descriptors();
   /// The error of a call about reservations, with what a missing route means.

@@ -12,8 +12,7 @@ namespace faultline::cli {
 namespace {
 
 constexpr auto kAdviceSource =
-    "The answer comes from a running faultline-exporter (--exporter) or, with --url or a\n"
-    "--cockroach flag, from the cluster itself.\n";
+    "The answer comes from faultline-exporter or, without one, from the cluster at --url.\n";
 
 struct AdviceFlags {
   DirectFlags direct;
@@ -26,13 +25,16 @@ template <class Request>
 int print_advice(Session& session, const AdviceFlags& flags, const Request& request,
                  std::string (*text)(const typename Request::Answer&, Paint)) {
   const auto at_once = [](const auto&, const auto&) { return true; };
-  return flags.direct.ask(session, DirectFlags::Asking::once, at_once,
-                          [&](ClusterSource& cluster) -> int {
-                            const auto advice = cluster.ask(request);
-                            if (!advice) return fail(advice.error());
-                            session.print(text(*advice, session.paint()), advice->document);
-                            return exit_code_of_answer(*advice);
-                          });
+  return flags.direct.ask(
+      session, DirectFlags::Asking::once, at_once, [&](SourceChoice& sources) -> int {
+        const auto cluster = flags.direct.only_source(sources);
+        if (!cluster) return fail(cluster.error());
+        const auto advice = (*cluster)->ask(request);
+        if (!advice) return fail(advice.error());
+        session.print(text(*advice, session.paint()) + origin_line(advice->origin),
+                      advice->document);
+        return exit_code_of_answer(*advice);
+      });
 }
 
 }  // namespace
@@ -48,7 +50,7 @@ void add_restart_plan(Program& program) {
       .add_option("--max-parallel", flags->max_parallel, "The maximum number of nodes in a batch")
       ->type_name("N")
       ->check(CLI::Range(1, 1'000'000).description(""));
-  flags->direct.add_to(command);
+  flags->direct.add_sources_to(command);
   command.footer(
       std::string{
           "It exits with 0 if every node that is up is in a batch, with 1 if a node cannot be\n"
@@ -76,7 +78,7 @@ void add_survival(Program& program) {
   command.add_option("--database", flags->databases, "Only this database; can be repeated")
       ->type_name("NAME")
       ->allow_extra_args(false);
-  flags->direct.add_to(command);
+  flags->direct.add_sources_to(command);
   command.footer(std::string{"It exits with 1 if a database would not survive the loss that "
                              "--require names, with 3 if\n"
                              "it cannot tell, and otherwise with 0.\n"} +

@@ -2,6 +2,7 @@
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <map>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -36,6 +37,8 @@ struct Question {
   milliseconds reserve{0};
   std::string holder;
   const CLI::Option* reserve_flag = nullptr;
+  /// A request whose reply was lost is repeated with its id, or its own reservation would block it.
+  mutable std::map<std::vector<NodeId>, std::string> ids;
 
   [[nodiscard]] bool waits() const { return wait_flag->count() > 0; }
   [[nodiscard]] bool reserves() const {
@@ -58,7 +61,8 @@ Result<CanIAnswer> ask_about(ClusterSource& cluster, const Question& question,
 Result<CanIAnswer> ask_and_reserve(ClusterSource& cluster, const Question& question,
                                    const std::vector<NodeId>& nodes) {
   const auto holder = question.holder.empty() ? default_holder() : question.holder;
-  const auto found = cluster.reserve({nodes, question.reserve, holder});
+  const auto& id = question.ids.try_emplace(nodes, api::new_reservation_id()).first->second;
+  const auto found = cluster.reserve({nodes, question.reserve, holder, id});
   if (found) return answer_of(*found);
   const auto& error = found.error();
   return exit_code_of(error) == kUsage ? Error{ErrorCode::unavailable, error.message} : error;
@@ -89,7 +93,19 @@ Result<std::vector<NodeId>> nodes_in_question(ClusterSource& cluster, const Ques
 /// The answer's readings are newer than those by which the nodes were chosen, and may show that
 /// another node has the address now. So it is asked until the choice stays. Only an answer that
 /// `is_final` reserves.
-Result<CanIAnswer> answer_from(ClusterSource& cluster, const Question& question, bool is_final) {
+Result<CanIAnswer> answer_from(SourceChoice& sources, const Question& question, bool is_final,
+                               milliseconds patience) {
+  if (auto* direct = sources.direct(); direct != nullptr && question.waits())
+    direct->begin_question(patience);
+  const auto chosen = question.direct.only_source(sources);
+  if (!chosen) return chosen.error();
+  auto& cluster = **chosen;
+  if (&cluster != sources.direct()) {
+    cluster.begin_question(patience);
+  } else if (question.reserves()) {
+    return Error{ErrorCode::invalid,
+                 "cannot use --reserve: " + cluster.reservations().error().message};
+  }
   const auto ask = is_final && question.reserves() ? ask_and_reserve : ask_about;
   auto nodes = nodes_in_question(cluster, question);
   for (int round = 0; round < 3 && nodes; ++round) {
@@ -99,13 +115,14 @@ Result<CanIAnswer> answer_from(ClusterSource& cluster, const Question& question,
     if (nodes && *nodes == *asked) return answer;
     // If this fails, the reservation ends with its time.
     if (answer->reservation) (void)cluster.release(answer->reservation->id);
+    question.ids.erase(*asked);
   }
   if (!nodes) return nodes.error();
   return Error{ErrorCode::unavailable, "which nodes these are keeps changing; ask again"};
 }
 
 /// What would make reserving fail only after the wait.
-Status check_reserving(ClusterSource& cluster, Session& session, const Question& question) {
+Status check_reserving(const Question& question) {
   using Request = api::ReserveRequest;
   if (!question.reserves()) return kDone;
   if (question.reserve < Request::kDurationMin || question.reserve > Request::kDurationMax) {
@@ -117,16 +134,12 @@ Status check_reserving(ClusterSource& cluster, Session& session, const Question&
     return Error{ErrorCode::invalid,
                  "--holder is too long; use at most " + counted(Request::kHolderBytesMax, "byte")};
   }
-  const auto open = cluster.reservations();
-  if (open || open.error().code != ErrorCode::unsupported) return kDone;
-  const bool is_direct = &cluster != &session.cluster();
-  return Error{is_direct ? ErrorCode::invalid : ErrorCode::unavailable,
-               "cannot use --reserve: " + open.error().message};
+  return kDone;
 }
 
 int print_answer(const Session& session, const Question& question, const CanIAnswer& answer) {
   const auto text = question.explains ? explained_answer_text : answer_text;
-  session.print(text(answer, session.paint()), answer_json(answer));
+  session.print(text(answer, session.paint()) + origin_line(answer.origin), answer_json(answer));
   return exit_code_of_answer(answer);
 }
 
@@ -135,7 +148,7 @@ bool may_pass(const Error& error) {
          error.code != ErrorCode::forbidden && error.code != ErrorCode::unsupported;
 }
 
-int wait_for_yes(ClusterSource& cluster, const Session& session, const Question& question) {
+int wait_for_yes(SourceChoice& sources, const Session& session, const Question& question) {
   const SystemClock clock;
   poll::Wakeup never;
   // Ctrl-C need not wait for the end of a question: at worst a reservation lasts for its time.
@@ -143,8 +156,8 @@ int wait_for_yes(ClusterSource& cluster, const Session& session, const Question&
   StableYesWait wait{question.wait, question.stable, clock.steady()};
   for (;;) {
     const auto asked = clock.steady();
-    cluster.begin_question(wait.patience(asked));
-    const auto answer = answer_from(cluster, question, wait.is_decisive(asked));
+    const auto answer =
+        answer_from(sources, question, wait.is_decisive(asked), wait.patience(asked));
     if (!answer && !may_pass(answer.error())) return fail(answer.error());
     const auto news =
         wait.hear(answer ? *answer : unknown_answer(answer.error().message), asked, clock.steady());
@@ -163,12 +176,12 @@ int can_i(Session& session, const Question& question) {
   };
   using enum DirectFlags::Asking;
   const auto asking = question.waits() ? repeatedly : once;
-  return question.direct.ask(session, asking, is_enough, [&](ClusterSource& cluster) {
-    if (const auto can = check_reserving(cluster, session, question); !can)
-      return fail(can.error());
-    note_several_zones(cluster, question.locality);
-    if (question.waits()) return wait_for_yes(cluster, session, question);
-    const auto answer = answer_from(cluster, question, true);
+  if (const auto can = check_reserving(question); !can) return fail(can.error());
+  return question.direct.ask(session, asking, is_enough, [&](SourceChoice& sources) {
+    note_several_zones(sources.direct() != nullptr ? *sources.direct() : session.cluster(),
+                       question.locality);
+    if (question.waits()) return wait_for_yes(sources, session, question);
+    const auto answer = answer_from(sources, question, true, milliseconds::max());
     return answer ? print_answer(session, question, *answer) : fail(answer.error());
   });
 }
@@ -181,7 +194,7 @@ CLI::App& add_question(Program& program, CLI::App& group, const std::string& nam
       name, summary, [question](Session& session) { return can_i(session, *question); }, &group);
   command.add_option("NODE", question->nodes, "Nodes by id (n3), container (crdb-3) or address")
       ->delimiter(',');
-  question->direct.add_to(command);
+  question->direct.add_sources_to(command);
   add_locality(command, question->locality, "All nodes in this locality, such as zone=eu-b");
   command.add_flag("--explain", question->explains,
                    "Show each safety check, with its evidence and age");
@@ -212,9 +225,9 @@ void add_can_i(Program& program) {
   const std::string of_stop =
       "It exits with 0 for yes, with 1 for no, and with 3 if it cannot tell. Every node that must\n"
       "stay up has to renew its liveness record after you ask, which takes a few seconds.\n"
-      "The answer comes from a running faultline-exporter (--exporter) or, with --url or a\n"
-      "--cockroach flag, from the cluster itself, which takes longer with many ranges.\n"
-      "--output json: {answer: yes|no|unknown, reason, wait_for, note, conditions, impact}.\n"
+      "The answer comes from faultline-exporter or, without one, from the cluster at --url.\n"
+      "--output json: {answer: yes|no|unknown, reason, wait_for, note, origin, conditions, "
+      "impact}.\n"
       "schema/impact.schema.json describes impact, whose own answer is cannot_tell for unknown.\n"
       "--reserve needs an exporter, and adds reservation and kept.";
   auto& group = program.add_group("can-i", "Ask before you do something to the cluster");

@@ -15,10 +15,21 @@ namespace {
 
 constexpr milliseconds kGreetMost{500};
 constexpr auto kUsualTimeout = "10s";
+constexpr auto kDirectHeading = "To ask the cluster itself, without an exporter";
 constexpr auto kCatchUpLimit = "catch-up.limit";
 
 bool is_about_login(const exporter::ClusterFlag& flag) {
   return flag.name.starts_with("cockroach.") || flag.name == "url";
+}
+
+bool is_catch_up_limit(const std::string& flag) {
+  return flag.starts_with(std::string{"--"} + kCatchUpLimit);
+}
+
+Error limit_is_the_exporters() {
+  return {ErrorCode::invalid,
+          "the exporter decides when a node has caught up; give --catch-up.limit to "
+          "faultline-exporter, or ask the cluster itself with --url and --no-exporter"};
 }
 
 std::optional<std::string> variable_named(const std::string& name) {
@@ -59,7 +70,7 @@ void DirectFlags::add_prometheus_to(CLI::App& command, const std::string& headin
 }
 
 void DirectFlags::add_to(CLI::App& command) {
-  const std::string heading = "To ask the cluster itself, without an exporter";
+  const std::string heading = kDirectHeading;
   add_cluster_to(command, heading);
   add_flag_to(command, heading, {kCatchUpLimit});
   command
@@ -70,6 +81,14 @@ void DirectFlags::add_to(CLI::App& command) {
       ->group(heading)
       ->type_name("DURATION")
       ->default_str(kUsualTimeout);
+}
+
+void DirectFlags::add_sources_to(CLI::App& command) {
+  add_to(command);
+  command
+      .add_flag("--no-exporter", skips_exporter_,
+                "Do not use any exporter, and so ignore reservations and earlier crashes")
+      ->group(kDirectHeading);
 }
 
 Result<milliseconds> DirectFlags::timeout() const {
@@ -87,16 +106,15 @@ Result<std::unique_ptr<DirectSource>> DirectFlags::source(const Session& session
                                                           Asking asking) const {
   const auto longest = timeout();
   if (!longest) return longest.error();
-  const bool names_cluster = std::ranges::any_of(given_, [](const std::string& flag) {
-    return !flag.starts_with(std::string{"--"} + kCatchUpLimit);
-  });
+  const bool may_yield = purpose == DirectSource::Purpose::examination &&
+                         std::ranges::all_of(given_, is_catch_up_limit);
   const auto ask_exporter = [&]() -> Result<std::unique_ptr<DirectSource>> {
-    if (given_.empty()) return std::unique_ptr<DirectSource>{};
-    return Error{ErrorCode::invalid,
-                 "the exporter decides when a node has caught up; give --catch-up.limit to "
-                 "faultline-exporter, or ask the cluster itself with --url"};
+    if (skips_exporter_)
+      return Error{ErrorCode::invalid, "with --no-exporter, name the cluster with --url"};
+    if (!given_.empty()) return limit_is_the_exporters();
+    return std::unique_ptr<DirectSource>{};
   };
-  if (!names_cluster && session.exporter_is_flag()) return ask_exporter();
+  if (may_yield && session.exporter_is_flag()) return ask_exporter();
   exporter::ClusterConfig cluster;
   config::Options options{"faultline", ""};
   exporter::add_cluster_flags(options, cluster);
@@ -104,9 +122,7 @@ Result<std::unique_ptr<DirectSource>> DirectFlags::source(const Session& session
   if (read.exit_code) return Error{ErrorCode::invalid, read.error};
   const auto& flags = exporter::cluster_flags();
   const bool any = std::any_of(flags.begin(), flags.end(), [&](const auto& flag) {
-    // COCKROACH_URL may be set for other programs.
-    const bool yields =
-        flag.name == "url" && !names_cluster && variable_named("FAULTLINE_EXPORTER");
+    const bool yields = may_yield && flag.name == "url" && variable_named("FAULTLINE_EXPORTER");
     return is_about_login(flag) && options.given(flag.name) && !yields;
   });
   if (!any) return ask_exporter();
@@ -134,12 +150,34 @@ Result<std::unique_ptr<DirectSource>> DirectFlags::source(const Session& session
 }
 
 int DirectFlags::ask(Session& session, Asking asking, DirectSource::Enough enough,
-                     const std::function<int(ClusterSource&)>& command) const {
+                     const std::function<int(SourceChoice&)>& command) const {
   const auto direct =
       source(session, std::move(enough), DirectSource::Purpose::questions, nullptr, asking);
   if (!direct) return fail(direct.error());
-  if (!*direct) return command(session.cluster());
-  std::quick_exit(final_exit_code(command(**direct)));
+  SourceChoice sources{skips_exporter_ ? nullptr : &session.cluster(), session.exporter_is_named(),
+                       direct->get()};
+  if (!*direct) return command(sources);
+  std::quick_exit(final_exit_code(command(sources)));
+}
+
+Result<ClusterSource*> DirectFlags::only_source(SourceChoice& sources) const {
+  auto answering = sources.answering();
+  if (!answering || *answering == sources.direct()) return answering;
+  if (std::ranges::any_of(given_, is_catch_up_limit)) return limit_is_the_exporters();
+  sources.stop_second_reader();
+  return answering;
+}
+
+int DirectFlags::show(Session& session, const std::function<int()>& command) {
+  if (!session.exporter_is_named()) return command();
+  DirectFlags flags;
+  flags.timeout_text_ = "2s";  // The command is needed most while the cluster does not respond.
+  const auto direct = flags.source(session, [](const auto&, const auto&) { return true; });
+  if (!direct || !*direct) return command();
+  const auto same = SourceChoice{&session.cluster(), true, direct->get()}.answering();
+  (*direct)->cluster().stop();
+  const bool differs = !same && same.error().code == ErrorCode::invalid;
+  std::quick_exit(final_exit_code(differs ? fail(same.error()) : command()));
 }
 
 }  // namespace faultline::cli

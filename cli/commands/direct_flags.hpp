@@ -9,7 +9,7 @@
 
 #include <CLI/CLI.hpp>
 
-#include "cli/client/direct_source.hpp"
+#include "cli/client/source_choice.hpp"
 #include "cli/program/session.hpp"
 
 namespace faultline::cli {
@@ -22,6 +22,8 @@ class DirectFlags {
 
   /// This outlives the command.
   void add_to(CLI::App& command);
+  /// The same and --no-exporter, for a command that calls `ask`.
+  void add_sources_to(CLI::App& command);
   /// Only those that name the cluster and the login, under that heading.
   void add_cluster_to(CLI::App& command, const std::string& heading);
   /// Adds the exporter's --prometheus.* flags under that heading.
@@ -29,16 +31,21 @@ class DirectFlags {
   /// As arguments for the exporter.
   [[nodiscard]] const std::vector<std::string>& given() const { return given_; }
 
-  /// Null: the exporter is to be asked. A flag wins over a variable: --exporter over
-  /// FAULTLINE_COCKROACH_SQL, --cockroach.sql over FAULTLINE_EXPORTER. Fails with `invalid`.
+  /// Returns null if no flag or variable names the cluster. For an examination, variables yield to
+  /// --exporter, and COCKROACH_URL also to FAULTLINE_EXPORTER. Fails with `invalid`.
   [[nodiscard]] Result<std::unique_ptr<DirectSource>> source(
       const Session& session, DirectSource::Enough enough,
       DirectSource::Purpose purpose = DirectSource::Purpose::questions,
       sources::Transport* transport = nullptr, Asking asking = Asking::repeatedly) const;
-  /// Runs `command` on that source or on the exporter, and returns its exit code. With a source of
+  /// Runs `command` with that source and the exporter, and returns its exit code. With a source of
   /// its own it ends the program instead: reads of a node that hangs would take seconds to end.
   [[nodiscard]] int ask(Session& session, Asking asking, DirectSource::Enough enough,
-                        const std::function<int(ClusterSource&)>& command) const;
+                        const std::function<int(SourceChoice&)>& command) const;
+  /// Returns the source that answers, for a command that needs no other.
+  [[nodiscard]] Result<ClusterSource*> only_source(SourceChoice& sources) const;
+  /// Runs a command that only shows what the exporter sees, unless a URL in the environment is seen
+  /// to name another cluster. It may end the program, as `ask` does.
+  [[nodiscard]] static int show(Session& session, const std::function<int()>& command);
 
  private:
   void add_flag_to(CLI::App& command, const std::string& heading,
@@ -47,6 +54,7 @@ class DirectFlags {
 
   std::vector<std::string> given_;  ///< As --cockroach.sql=n1:26257.
   std::optional<std::string> timeout_text_;
+  bool skips_exporter_ = false;
 };
 
 }  // namespace faultline::cli

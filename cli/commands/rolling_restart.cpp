@@ -13,6 +13,7 @@
 #include "cli/commands/flags.hpp"
 #include "cli/maintenance/stop_answer.hpp"
 #include "cli/program/program.hpp"
+#include "cli/view/advice_text.hpp"
 #include "cli/view/restart_text.hpp"
 #include "common/base/clock.hpp"
 #include "common/base/printable.hpp"
@@ -89,31 +90,6 @@ std::string choice_text(const std::vector<NodeId>& nodes, const RestartFlags& fl
          listed(flags.locality) + ".";
 }
 
-/// Returns the exporter to use, or null. With --url, the exporter must watch the same cluster.
-Result<ClusterSource*> exporter_for(Session& session, ClusterSource& cluster,
-                                    const ClusterSnapshot& state) {
-  auto& exporter = session.cluster();
-  const auto without = [&](const Error& why) -> Result<ClusterSource*> {
-    if (&cluster == &exporter || session.exporter_is_flag()) return why;
-    if (why.code == ErrorCode::forbidden) {
-      return Error{why.code, "the reservations of others cannot be read: " + why.message};
-    }
-    return static_cast<ClusterSource*>(nullptr);
-  };
-  if (const auto list = exporter.reservations(); !list) {
-    if (list.error().code != ErrorCode::unsupported) return without(list.error());
-    return without({ErrorCode::unavailable,
-                    "this exporter is too old to know whether a node has caught up; update it, or "
-                    "use only --url"});
-  }
-  if (&cluster == &exporter) return &exporter;
-  const auto watched = exporter.state();
-  if (!watched) return without(watched.error());
-  if (state.cluster.cluster_id && watched->cluster.cluster_id == state.cluster.cluster_id)
-    return &exporter;
-  return without({ErrorCode::invalid, "--exporter does not watch the cluster that --url names"});
-}
-
 std::vector<NodeRestart> with_hidden_secrets(std::vector<NodeRestart> nodes) {
   for (auto& node : nodes) {
     for (auto& word : node.command) word = without_secrets(word);
@@ -127,23 +103,27 @@ ExitCode exit_code_of_restart(RestartResult result) {
   return result == RestartResult::failed ? kNo : kCouldNotRun;
 }
 
-Result<RestartSummary> restart_nodes(Session& session, ClusterSource& cluster,
+Result<RestartSummary> restart_nodes(Session& session, SourceChoice& sources,
                                      const RestartFlags& flags) {
+  const auto answering = sources.answering();
+  if (!answering) return answering.error();
+  // With a URL, the run watches the nodes itself, and so also while the exporter is away.
+  auto& cluster = sources.direct() != nullptr ? *sources.direct() : **answering;
+  auto* const exporter = *answering == sources.direct() ? nullptr : *answering;
+  note_several_zones(cluster, flags.locality);
   const auto state = cluster.state();
   if (!state) return state.error();
   const auto nodes = nodes_to_restart(*state, flags);
   if (!nodes) return nodes.error();
-  const auto exporter = exporter_for(session, cluster, *state);
-  if (!exporter) return exporter.error();
+  const auto origin = (*answering)->origin_of(*state);
 
   auto options = flags.options;
   options.chosen = *nodes;
   if (const auto named = choose_nodes(*state, flags.nodes, {})) options.named = *named;
   options.user = default_holder();
-  options.must_reserve = session.exporter_is_flag();
   const Interrupt interrupt;
   Terminal terminal{session, interrupt};
-  RollingRestart restart{cluster, *exporter, terminal, options, *state};
+  RollingRestart restart{cluster, exporter, terminal, options, *state};
   if (const auto ready = restart.prepare(); !ready) return ready.error();
   std::vector<NodeId> chosen;
   for (const auto& node : restart.nodes()) chosen.push_back(node.node_id);
@@ -153,11 +133,9 @@ Result<RestartSummary> restart_nodes(Session& session, ClusterSource& cluster,
                      " no replicas; use `cockroach node decommission` instead of a restart"};
   }
   terminal.say(choice_text(chosen, flags));
-  if (*exporter == nullptr) {
-    terminal.say(
-        "No exporter for this cluster responds, so reservations are neither made nor seen. Do not "
-        "stop other nodes meanwhile, or give --exporter.");
-  }
+  terminal.say(origin_sentence(origin));
+  if (exporter == nullptr)
+    terminal.say("No exporter reserves the nodes, so do not stop other nodes meanwhile.");
   if (!flags.is_dry) {
     const auto listing =
         restart_commands_text(with_hidden_secrets(restart.nodes()), session.paint());
@@ -172,6 +150,7 @@ Result<RestartSummary> restart_nodes(Session& session, ClusterSource& cluster,
                  report::iso_time(restart.started_before()));
   }
   auto summary = flags.is_dry ? restart.dry_run() : restart.run();
+  summary.origin = origin;
   summary.nodes = with_hidden_secrets(std::move(summary.nodes));
   return summary;
 }
@@ -193,6 +172,8 @@ std::string mistake_in(const RestartFlags& flags) {
              " is given but empty; leave it out to restart all nodes";
     }
   }
+  if (flags.parsed->count("--health-check") > 0 && trimmed(options.health_check).empty())
+    return "--health-check is given but empty; give a shell command, or leave it out";
   if (std::min(options.rules.wait, options.command_timeout) < std::chrono::seconds{1})
     return "--wait and --command-timeout must be at least 1s";
   return options.stable < options.rules.wait ? "" : "--wait must be longer than --stable";
@@ -207,9 +188,8 @@ int rolling_restart(Session& session, const RestartFlags& flags) {
   };
   using enum DirectFlags::Asking;
   const auto asking = flags.is_dry ? once : repeatedly;
-  return flags.direct.ask(session, asking, is_enough, [&](ClusterSource& cluster) -> int {
-    note_several_zones(cluster, flags.locality);
-    const auto summary = restart_nodes(session, cluster, flags);
+  return flags.direct.ask(session, asking, is_enough, [&](SourceChoice& sources) -> int {
+    const auto summary = restart_nodes(session, sources, flags);
     if (!summary) return fail(summary.error());
     const auto text = flags.is_dry ? restart_preview_text : restart_summary_text;
     session.print(text(*summary, session.paint()), wire::to_json(*summary));
@@ -258,23 +238,31 @@ void add_rolling_restart(Program& program) {
                "How long to wait until a batch can stop, and until it has caught up")
       ->default_str("10m");
   add_duration(command, "--command-timeout", flags->options.command_timeout,
-               "How long your command may take")
+               "How long your command or health check may take")
       ->default_str("10m");
   add_duration(command, "--pause", flags->options.pause,
                "Watch the nodes for this long between batches, and stop if one goes down");
+  add_duration(command, "--canary", flags->options.canary,
+               "Watch the first batch that returns with another version for at least this long")
+      ->default_str("2m");
+  command
+      .add_option("--health-check", flags->options.health_check,
+                  "Run this shell command after each batch, and stop unless it exits with 0")
+      ->type_name("COMMAND");
   add_duration(command, "--stable", flags->options.stable,
                "How long each batch must stay safe to stop before it is restarted");
   command.add_flag(
       "--reboot", flags->options.rules.reboots,
       "Your command reboots the machine: it may exit with 255, and the reboot may begin later");
-  flags->direct.add_to(command);
+  flags->direct.add_sources_to(command);
   command.footer(
       "Your command follows --, and runs without a shell.\n"
       "It may contain {id}, {host}, {pod}, {namespace} and {locality.KEY}.\n"
       "It exits with 0 if every node has restarted and caught up, or has been waited for because\n"
       "its Raft metrics cannot tell. It exits with 1 if something went wrong or a node was left\n"
       "out, and with 3 if it cannot tell.\n"
-      "--output json: {result, reason, cluster, started_before, reserved, reservations, nodes:\n"
+      "--output json: {result, reason, origin, cluster, started_before, reserved, reservations, "
+      "nodes:\n"
       "[{node_id, stage, batch, command, version, up, down_ms, catch_up_ms, output, evidence}]}.\n"
       "Progress then goes to stderr.");
 }

@@ -8,11 +8,14 @@
 #include "cli/client/exporter_source.hpp"
 #include "cli/client/interrupt.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/commands/direct_flags.hpp"
 #include "cli/program/program.hpp"
+#include "cli/view/advice_text.hpp"
 #include "cli/view/status_text.hpp"
 #include "cli/view/table.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/standard_output.hpp"
+#include "common/wire/json_write.hpp"
 #include "judge/judge.hpp"
 
 namespace faultline::cli {
@@ -46,7 +49,12 @@ class Screen {
 Result<client::Received<ClusterSnapshot>> judged_state(Session& session, judge::Judge& judge) {
   auto state = session.exporter().state();
   if (!state) return state;
+  state->document["origin"] = wire::to_json(session.cluster().origin_of(*state));
   return with_judgement(std::move(*state), judge);
+}
+
+std::string text_of_state(Session& session, const ClusterSnapshot& state) {
+  return status_text(state, session.paint(), origin_sentence(session.cluster().origin_of(state)));
 }
 
 /// Keeps the last state on the screen, with the reason, while the exporter does not answer.
@@ -56,7 +64,7 @@ int watch_on_terminal(Session& session, judge::Judge& judge) {
   std::string text;
   while (!interrupt.seen()) {
     const auto state = judged_state(session, judge);
-    if (state) text = status_text(*state, session.paint());
+    if (state) text = text_of_state(session, *state);
     screen.show(state ? text
                       : session.paint()(Tone::bad, "Old data: " + state.error().message) + "\n" +
                             text);
@@ -72,6 +80,7 @@ int watch_in_lines(Session& session, judge::Judge& judge) {
   while (!interrupt.seen() && !is_output_gone()) {
     const auto state = judged_state(session, judge);
     auto facts = state ? status_facts(*state) : std::vector{state.error().message};
+    if (state) facts.push_back(origin_sentence(session.cluster().origin_of(*state)));
     // Programs also wait for the verdict, which changes sooner than the headline.
     if (state && session.wants_json()) facts.push_back(state->verdict.sentence);
     const auto time = clock_text(SystemClock{}.wall());
@@ -93,7 +102,7 @@ int show(Session& session, bool watch) {
   const auto state = judged_state(session, judge);
   if (!state) return fail(state.error());
   if (!watch) {
-    session.print(status_text(*state, session.paint()), state->document);
+    session.print(text_of_state(session, *state), state->document);
     return state->ledger && state->ledger->lost > 0 ? kNo : kOk;
   }
   const bool live = isatty(STDOUT_FILENO) == 1 && !session.wants_json();
@@ -106,12 +115,15 @@ void add_status(Program& program) {
   const auto watch = std::make_shared<bool>(false);
   auto& command =
       program.add("status", "Show the cluster's health, nodes, faults and last incident",
-                  [watch](Session& session) { return show(session, *watch); });
+                  [watch](Session& session) {
+                    return DirectFlags::show(session, [&] { return show(session, *watch); });
+                  });
   command.add_flag("--watch", *watch,
                    "Keep it up to date until Ctrl-C; in a pipe, a line per change");
   command.footer(
       "It exits with 1 if acknowledged writes were lost. An unhealthy cluster still gives 0.\n"
-      "--output json: a Snapshot as in schema/stream.schema.json; with --watch one per line.");
+      "--output json: a Snapshot as in schema/stream.schema.json, and origin; with --watch one per "
+      "line.");
 }
 
 }  // namespace faultline::cli

@@ -5,6 +5,7 @@
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
+#include "common/wire/json_write.hpp"
 #include "judge/advice/steps.hpp"
 
 namespace faultline::cli {
@@ -23,6 +24,7 @@ CanIAnswer answer_of(const client::Received<Impact>& impact) {
   answer.placement_age = impact.placement_age;
   answer.pending = impact.pending;
   answer.conditions = impact.conditions;
+  answer.origin = impact.origin;
   answer.details["impact"] = impact.document;
   return answer;
 }
@@ -35,7 +37,6 @@ CanIAnswer answer_of(const client::Received<api::Reserved>& reserved) {
   auto answer = answer_of(client::Received<Impact>{reserved.impact, {}});
   answer.details = reserved.document;
   answer.reservation = reserved.reservation;
-  if (!reserved.note.empty()) add_item(answer.note, ". ", reserved.note);
   return answer;
 }
 
@@ -51,6 +52,7 @@ nlohmann::json answer_json(const CanIAnswer& answer) {
                    {"reason", answer.reason},
                    {"wait_for", answer.wait_for},
                    {"note", answer.note}});
+  if (answer.origin) document["origin"] = wire::to_json(*answer.origin);
   // They are passed on as they came, with any state that only a newer exporter knows.
   if (document.contains("impact") && document["impact"].contains("conditions"))
     document["conditions"] = document["impact"]["conditions"];

@@ -100,7 +100,8 @@ Session::Session(const Settings& settings, net::HttpService exporter, net::HttpS
       cluster_(exporter_),
       paint_{terminal_has_colours(), isatty(STDOUT_FILENO) == 1},
       wants_json_(settings.output == "json"),
-      exporter_is_flag_(settings.given_by("--exporter") == GivenBy::flag) {}
+      exporter_is_flag_(settings.given_by("--exporter") == GivenBy::flag),
+      exporter_is_named_(settings.file_names_exporter || settings.given.contains("--exporter")) {}
 
 Result<std::unique_ptr<Session>> Session::create(const Settings& settings) {
   auto exporter = service_of("exporter", settings.exporter, settings.exporter_login, settings);

@@ -37,6 +37,8 @@ class Session {
   [[nodiscard]] bool wants_json() const { return wants_json_; }
   /// Whether --exporter stands on the command line, and not only in a variable or the settings.
   [[nodiscard]] bool exporter_is_flag() const { return exporter_is_flag_; }
+  /// Whether the user has named an exporter in any of these ways.
+  [[nodiscard]] bool exporter_is_named() const { return exporter_is_named_; }
 
   /// To stdout: the document with --output json, else the text.
   void print(const std::string& text, const nlohmann::json& document) const;
@@ -54,6 +56,7 @@ class Session {
   Paint paint_;
   bool wants_json_ = false;
   bool exporter_is_flag_ = false;
+  bool exporter_is_named_ = false;
 };
 
 /// kUsage for invalid input, else kCouldNotRun.

@@ -64,6 +64,7 @@ Status read_settings(const std::string& path, Settings& settings) {
     const auto what = wrong_in(key, value, keys);
     if (!what.empty()) return wrong(key.line(), what);
     if (key.text() == "exporter" || key.text() == "chaosd") settings.file_names_daemon = true;
+    if (key.text() == "exporter") settings.file_names_exporter = true;
   }
   return kDone;
 }

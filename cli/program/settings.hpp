@@ -34,6 +34,7 @@ struct Settings {
   std::string key_file;
   std::string output = "text";
   bool file_names_daemon = false;  ///< The settings file has `exporter` or `chaosd`.
+  bool file_names_exporter = false;
   std::map<std::string, GivenBy>
       given;  ///< By flag, as "--exporter"; those that are not the file's.
 

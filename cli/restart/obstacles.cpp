@@ -37,6 +37,16 @@ std::string newcomers(const RestartTracker& tracker, NodeId away) {
          " has lost its store and must be decommissioned";
 }
 
+/// Says how to keep the nodes up whose commands have not stopped them yet, if there are any.
+std::string how_to_cancel(const RestartTracker& tracker) {
+  const auto running =
+      nodes_in_both(tracker.in_state(RestartState::command_running),
+                    tracker.all_that(std::not_fn(&RestartTracker::Node::has_stopped)));
+  if (running.empty()) return {};
+  return "To keep " + node_names(running) +
+         " from stopping, press Ctrl-C twice and cancel the restart on the machine too";
+}
+
 /// Identifies a major release. CockroachDB calls v25.2 and v25.3 different major releases.
 struct MajorRelease {
   int year = 0;
@@ -55,9 +65,9 @@ std::optional<MajorRelease> major_release_of(std::string_view version) {
 }  // namespace
 
 Obstacle obstacle_from(const Error& error) {
-  return {
-      error.message, RestartResult::cannot_tell,
-      error.code == ErrorCode::forbidden ? Obstacle::Lasts::for_good : Obstacle::Lasts::perhaps};
+  const bool is_final = error.code == ErrorCode::forbidden || error.code == ErrorCode::unsupported;
+  return {error.message, RestartResult::cannot_tell,
+          is_final ? Obstacle::Lasts::for_good : Obstacle::Lasts::perhaps};
 }
 
 std::optional<Obstacle> obstacle_to_return(const RestartTracker& tracker, const CatchUp& catch_up,
@@ -150,16 +160,13 @@ std::string while_commands_run(const Obstacle& obstacle, const RestartTracker& t
         "Stopping when the running commands have finished; press Ctrl-C again to end them now",
         obstacle.advice);
   }
-  const auto running =
-      nodes_in_both(tracker.in_state(RestartState::command_running),
-                    tracker.all_that(std::not_fn(&RestartTracker::Node::has_stopped)));
-  return with_note(
-      "Stopping when the running commands have finished, because " + obstacle.reason +
-          ". It may no longer be safe to stop. Bring back any other node that is down",
-      running.empty()
-          ? ""
-          : "To keep " + node_names(running) +
-                " from stopping, press Ctrl-C twice and cancel the restart on the machine too");
+  return with_note("Stopping when the running commands have finished, because " + obstacle.reason +
+                       ". It may no longer be safe to stop. Bring back any other node that is down",
+                   how_to_cancel(tracker));
+}
+
+std::string approval_has_lapsed(const std::string& why, const RestartTracker& tracker) {
+  return with_note("The approval no longer holds: " + printable(why), how_to_cancel(tracker));
 }
 
 std::string what_is_left(const RestartTracker& tracker,

@@ -24,7 +24,8 @@ struct Obstacle {
   bool is_yes = false;      ///< The answer is yes, but has not held for --stable yet.
 };
 
-/// Turns an error into an obstacle. `forbidden` is permanent, and other errors may pass.
+/// Turns an error into an obstacle. `forbidden` and `unsupported` are permanent, and others may
+/// pass.
 [[nodiscard]] Obstacle obstacle_from(const Error& error);
 
 /// Returns why the restarted nodes are not done yet, or nothing if all are. The function is pure.
@@ -43,6 +44,10 @@ struct Obstacle {
 /// Returns the message for a run that must stop while commands are still running.
 [[nodiscard]] std::string while_commands_run(const Obstacle& obstacle,
                                              const RestartTracker& tracker);
+
+/// Returns the message for a run whose reserved nodes are not safe to stop any more.
+[[nodiscard]] std::string approval_has_lapsed(const std::string& why,
+                                              const RestartTracker& tracker);
 
 /// Returns a text on what the run leaves behind and what to do about it, or "" if nothing is left.
 [[nodiscard]] std::string what_is_left(const RestartTracker& tracker,

@@ -234,7 +234,10 @@ void RestartTracker::check_bystander(const Node& node) {
   const auto what = node_name(node.course.id) + (node.seen.new_start ? " restarted" : " went down");
   const auto meant =
       all_that([](const Node& each) { return each.shown.stage == RestartStage::restarting; });
-  if (node.course.state == RestartState::done) {
+  if (node.course.state == RestartState::done && is_canary(node)) {
+    fail(what + " soon after it came back with " + node.shown.version +
+         "; find out whether that version crashes before any other node gets it");
+  } else if (node.course.state == RestartState::done) {
     fail(what + " after it was done; see whether it crashed or was evicted");
   } else if (meant.empty()) {
     fail(what + " although it was not its turn; find out why before you resume");
@@ -263,13 +266,32 @@ void RestartTracker::finish(Node& node) {
   auto& shown = node.shown;
   if (node.caught_up_at)
     shown.catch_up = std::chrono::ceil<milliseconds>(*node.caught_up_at - node.served_at);
-  node.must_stay_up = batches_ > 0;
+  node.must_stay_up = batches_ > 0 || is_canary(node);
   if (failure_.empty()) shown.output.clear();
   shown.evidence = std::string{shown.batch ? "it" : "without a command of this run, it"} +
                    " started again at " +
                    report::iso_time(as_wall(node.history.started_at).value_or(WallTime{})) +
                    " with " + shown.version + catch_up_words(catch_up_);
   news_.push_back(node_name(shown.node_id) + " is done: " + shown.evidence);
+}
+
+bool RestartTracker::is_canary(const Node& node) const {
+  const auto& version = node.shown.version;
+  if (!node.is_chosen || node.shown.stage < RestartStage::catching_up || version.empty() ||
+      passed_versions_.contains(version))
+    return false;
+  const auto is_other = [&](const std::string& one) { return !one.empty() && one != version; };
+  return is_other(node.old_version) ||
+         std::ranges::any_of(in_state(RestartState::waiting),
+                             [&](NodeId id) { return is_other(nodes_.at(id).shown.version); });
+}
+
+std::vector<NodeId> RestartTracker::canaries() const {
+  return all_that([this](const Node& node) { return is_canary(node); });
+}
+
+void RestartTracker::pass_canaries() {
+  for (const auto id : canaries()) passed_versions_.insert(nodes_.at(id).shown.version);
 }
 
 bool RestartTracker::has_version(const Node& node) const {
@@ -298,6 +320,7 @@ void RestartTracker::begin_batch(const std::vector<NodeId>& nodes, SteadyTime no
     auto& node = nodes_.at(id);
     node.must_stay_up = false;
     node.shown.batch = batches_;
+    node.old_version = node.shown.version;
     node.served_at = now;
     apply(node, CommandStarted{node.seen.is_serving}, now);
   }

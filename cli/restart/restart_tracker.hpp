@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -43,6 +44,11 @@ class RestartTracker {
   void use_commands(const NodeCommands& commands);
   void begin_batch(const std::vector<NodeId>& nodes, SteadyTime now);
   void end_command(NodeId id, const CommandEnded& ended, std::string output, SteadyTime now);
+  /// Returns the nodes that are back with a version that is new to them, or to a node that still
+  /// waits, unless that version has passed.
+  [[nodiscard]] std::vector<NodeId> canaries() const;
+  /// Records that the versions of the canaries have been watched for long enough.
+  void pass_canaries();
   /// Records that the run has failed. Only the first reason is kept.
   void fail(std::string why);
 
@@ -65,6 +71,7 @@ class RestartTracker {
     bool is_replaced = false;  ///< Another node answers at its address.
     bool was_leaving = false;  ///< It was being decommissioned before its turn came.
     bool must_stay_up = false;
+    std::string old_version = {};  ///< What the node ran when its command started.
     /// Until this time, somebody else may be at work on the node if it does not serve: it has
     /// stopped serving during this run, or may have got its command from the resumed run.
     SteadyTime left_alone_until = SteadyTime::min();
@@ -104,6 +111,7 @@ class RestartTracker {
   void check_bystander(const Node& node);
   void apply(Node& node, const RestartEvent& event, SteadyTime now);
   void finish(Node& node);
+  [[nodiscard]] bool is_canary(const Node& node) const;
   [[nodiscard]] bool has_version(const Node& node) const;
 
   Goal goal_;
@@ -111,6 +119,7 @@ class RestartTracker {
   std::map<NodeId, Node> nodes_;
   CatchUpState catch_up_ = CatchUpState::unknown;
   std::int64_t batches_ = 0;
+  std::set<std::string> passed_versions_;
   std::string failure_;
   std::vector<std::string> news_;
 };

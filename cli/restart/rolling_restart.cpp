@@ -41,6 +41,11 @@ std::vector<NodeId> all_in(const std::vector<Batch>& batches) {
   return nodes;
 }
 
+/// Returns an obstacle that ends at a known time.
+Obstacle watch(std::string why) {
+  return {std::move(why), RestartResult::cannot_tell, Lasts::for_a_time};
+}
+
 bool serves_or_is_drained(const TrackedNode& node) {
   return node.seen.is_serving || (node.is_drained() && !node.has_served);
 }
@@ -167,6 +172,7 @@ RollingRestart::Step RollingRestart::await(Step (RollingRestart::*step)()) {
 }
 
 RollingRestart::Step RollingRestart::look() {
+  const bool was_safe = reservations_.why_unsafe().empty();
   const auto listed = reservations_.refresh();
   cluster_.begin_question(milliseconds::max());
   auto state = cluster_.state();
@@ -175,6 +181,8 @@ RollingRestart::Step RollingRestart::look() {
   if (!unread.empty()) seen_.verdict.sentence = "not known, because " + unread;
   tracker_.see(seen_, reservations_.of_others(), host_.now());
   for (const auto& news : tracker_.take_news()) progress_.say(news);
+  if (const auto& why = reservations_.why_unsafe(); was_safe && !why.empty())
+    progress_.say(approval_has_lapsed(why, tracker_));
   if (host_.now() - renewed_at_ >= kRenewEvery || reservations_.is_lost()) keep_reservation();
 
   if (!tracker_.failure().empty() && host_.interrupts() == 0)
@@ -191,8 +199,10 @@ RollingRestart::Step RollingRestart::look() {
 RollingRestart::Step RollingRestart::choose_batch() {
   reservations_.release();  // No running command needs this reservation.
   if (auto obstacle = check_preconditions()) return obstacle;
+  if (auto obstacle = watch_canaries()) return obstacle;
   if (auto obstacle = wait_for_turn()) return obstacle;
   if (auto obstacle = see_batch_back(); obstacle && inherited().empty()) return obstacle;
+  if (auto obstacle = check_health()) return obstacle;
   const auto away =
       tracker_.all_that([](const TrackedNode& node) { return !node.seen.is_serving; });
   if (inherited().empty() && nodes_in_both(reservations_.of_earlier_run(), away).empty())
@@ -210,7 +220,7 @@ RollingRestart::Step RollingRestart::choose_batch() {
   const bool can_restart =
       std::ranges::all_of(batch, [this](NodeId id) { return tracker_.node(id).can_restart(); });
   if (tracker_.running() == before && can_restart && !reservations_.is_lost() &&
-      host_.now() - answered <= kYesServesFor)
+      reservations_.why_unsafe().empty() && host_.now() - answered <= kYesServesFor)
     return std::nullopt;
   return Obstacle{"the cluster may have changed since the approval for " + node_names(batch)};
 }
@@ -232,9 +242,6 @@ RollingRestart::Step RollingRestart::check_preconditions() {
 RollingRestart::Step RollingRestart::wait_for_turn() const {
   const auto idle = host_.now() - idle_since_;
   const auto patience = std::max(kCommandActsWithin, options_.pause);
-  const auto watch = [](std::string why) {
-    return Obstacle{std::move(why), RestartResult::cannot_tell, Lasts::for_a_time};
-  };
   if (options_.started_before && tracker_.batches() == 0 && idle < patience) {
     const auto why =
         "for " + duration_text(patience) + ", the earlier run's command may still stop ";
@@ -250,6 +257,54 @@ RollingRestart::Step RollingRestart::wait_for_turn() const {
       tracker_.in_state(RestartState::waiting).empty())
     return std::nullopt;
   return watch("the nodes are watched for " + duration_text(options_.pause) + " (--pause)");
+}
+
+/// Waits while the first nodes with a new version are watched. The tracker notices their crash.
+RollingRestart::Step RollingRestart::watch_canaries() {
+  const auto canaries = nodes_in_both(tracker_.canaries(), tracker_.in_state(RestartState::done));
+  if (canaries.empty()) return std::nullopt;
+  canaries_since_ = canaries_since_.value_or(host_.now());
+  if (host_.now() - *canaries_since_ < options_.canary) {
+    return watch(nodes_with_verb(canaries, "runs", "run") + " the new version " +
+                 tracker_.node(canaries.front()).shown.version + ", which is watched for " +
+                 duration_text(options_.canary) + " (--canary)");
+  }
+  canaries_since_.reset();
+  tracker_.pass_canaries();
+  return std::nullopt;
+}
+
+/// Runs the user's health check whenever more nodes are done, also those of the resumed run.
+RollingRestart::Step RollingRestart::check_health() {
+  const auto done = tracker_.in_state(RestartState::done).size();
+  if (!health_check_) {
+    if (options_.health_check.empty() || std::exchange(done_at_health_check_, done) == done)
+      return std::nullopt;
+    health_check_ = host_.start({"/bin/sh", "-c", options_.health_check});
+    health_check_began_ = host_.now();
+  }
+  const auto ended = end_of(*health_check_, health_check_began_);
+  if (!ended) return watch("the health check is running");
+  const auto output = std::exchange(health_check_, nullptr)->output();
+  if (ended->how == CommandEnd::succeeded) {
+    progress_.say("The health check has passed");
+    return std::nullopt;
+  }
+  for (const auto line : split(output, '\n')) {
+    if (!line.empty()) host_.say("The health check wrote: " + std::string{line});
+  }
+  return Obstacle{"the health check " + ended->words, RestartResult::failed, Lasts::for_good};
+}
+
+/// Returns how the process has ended, or nothing while it runs. It ends one that takes too long.
+std::optional<CommandEnded> RollingRestart::end_of(RestartProcess& process, SteadyTime began) {
+  const bool is_late = host_.now() - began >= options_.command_timeout;
+  if (auto ended = process.ended(); ended || (!is_late && host_.interrupts() <= 1)) return ended;
+  process.terminate();
+  return CommandEnded{CommandEnd::cut_short, is_late ? "did not end within " +
+                                                           duration_text(options_.command_timeout) +
+                                                           " (--command-timeout)"
+                                                     : "was interrupted"};
 }
 
 /// Returns the nodes that the resumed run left reserved or drained. They count as gone, so no plan
@@ -313,6 +368,11 @@ RollingRestart::Step RollingRestart::get_yes() {
   if (!steady_) steady_.emplace(milliseconds::max(), options_.stable, asked);
   const auto impact = ask_about_batch(can_reserve_ && steady_->is_decisive(asked));
   if (!impact) return obstacle_from(impact.error());
+  if (const auto& id = seen_.cluster.cluster_id;
+      impact->origin && id && impact->origin->cluster_id.value_or(*id) != id) {
+    return Obstacle{"the exporter now watches another cluster than " + *id, RestartResult::failed,
+                    Lasts::for_good};
+  }
   if (impact->answer != ImpactAnswer::yes) {
     choice_.note_refusal(planned_.front(), *impact);
     auto obstacle = obstacle_from(*impact);
@@ -341,16 +401,9 @@ Result<Impact> RollingRestart::ask_about_batch(bool reserves) {
     return Impact{*impact};
   }
   const auto answer = reservations_.reserve(planned_.front());
-  if (answer) {
-    has_reserved_ = has_reserved_ || answer->reservation.has_value();
-    progress_.warn(answer->note);
-    return answer->impact;
-  }
-  if (answer.error().code != ErrorCode::forbidden || options_.must_reserve) return answer.error();
-  progress_.warn("Nothing is reserved, so do not stop other nodes meanwhile: " +
-                 answer.error().message);
-  can_reserve_ = false;  // The exporter's answers still count the reservations of others.
-  return ask_about_batch(false);
+  if (!answer) return answer.error();
+  has_reserved_ = has_reserved_ || answer->reservation.has_value();
+  return answer->impact;
 }
 
 /// Runs the batch's commands. They go on if the run fails: ending one could leave its node down.
@@ -366,17 +419,9 @@ void RollingRestart::run_commands() {
     if (const auto obstacle = look(); obstacle && obstacle->lasts == Lasts::for_good)
       progress_.say(while_commands_run(*obstacle, tracker_));
     host_.pause(kRestartLookEvery);
-    const bool is_late = host_.now() - began >= options_.command_timeout;
     std::erase_if(running, [&](const auto& each) {
       auto& process = *each.second;
-      auto ended = process.ended();
-      if (!ended && (is_late || host_.interrupts() > 1)) {
-        process.terminate();
-        ended = {CommandEnd::cut_short, is_late ? "did not end within " +
-                                                      duration_text(options_.command_timeout) +
-                                                      " (--command-timeout)"
-                                                : "was interrupted"};
-      }
+      const auto ended = end_of(process, began);
       if (ended) tracker_.end_command(each.first, *ended, process.output(), host_.now());
       return ended.has_value();
     });
@@ -399,7 +444,8 @@ void RollingRestart::keep_reservation() {
   milliseconds hold{0};
   for (const auto id : at_risk)
     hold = std::max(hold, hold_for(tracker_.node(id).course, options_.rules, renewed_at_));
-  const auto renewed = reservations_.renew(hold);
+  const auto renewed =
+      reservations_.renew(hold, tracker_.canaries().empty() ? milliseconds{0} : options_.canary);
   if (renewed) return;
   if (renewed.error().code == ErrorCode::conflict) {
     tracker_.fail(renewed.error().message);
@@ -409,6 +455,7 @@ void RollingRestart::keep_reservation() {
 }
 
 RestartSummary RollingRestart::finish(Obstacle end) {
+  if (health_check_) health_check_->terminate();
   if (may_still_stop().empty()) reservations_.release();
   keep_reservation();
   if (!reservations_.standing().empty()) (void)reservations_.refresh();

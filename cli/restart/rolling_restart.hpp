@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,10 +23,11 @@ struct RestartOptions {
   std::size_t max_parallel = 1;
   milliseconds command_timeout = std::chrono::minutes{10};
   milliseconds pause{0};
+  milliseconds canary = std::chrono::minutes{2};
   milliseconds stable{0};
+  std::string health_check = {};  ///< A shell command; empty if there is none.
   std::string version = {};
   std::optional<WallTime> started_before = {};  ///< Set when this run resumes an earlier run.
-  bool must_reserve = false;
   std::vector<NodeId> named = {};  ///< The chosen nodes that the user has named one by one.
 };
 
@@ -34,7 +36,7 @@ struct RestartOptions {
 ///     nodes exclusively.
 ///  2. Run the commands. From here on, the reservation is renewed whatever else happens.
 ///  3. Wait until the nodes have restarted and caught up, as `node_state` decides.
-///  4. Release the reservation, and pause.
+///  4. Release the reservation, pause, watch a new version, and run the user's health check.
 /// A run that ends during step 2 or 3 leaves its reservation in place.
 class RollingRestart {
  public:
@@ -61,6 +63,9 @@ class RollingRestart {
   Step look();
   Step choose_batch();
   [[nodiscard]] Step wait_for_turn() const;
+  Step watch_canaries();
+  Step check_health();
+  std::optional<CommandEnded> end_of(RestartProcess& process, SteadyTime began);
   Step check_preconditions();
   [[nodiscard]] std::vector<NodeId> candidates() const;
   [[nodiscard]] Obstacle obstacle_to_candidates() const;
@@ -85,7 +90,7 @@ class RollingRestart {
   RestartTracker tracker_;
   RunReservations reservations_;
   RestartProgress progress_{host_, tracker_};
-  bool can_reserve_;
+  const bool can_reserve_;
   bool has_reserved_ = false;
   BatchChoice choice_{options_.max_parallel};
   RestartPlan plan_;            ///< The plan that `planned_` was made from.
@@ -93,6 +98,10 @@ class RollingRestart {
   std::optional<StableYesWait> steady_;
   SteadyTime idle_since_;  ///< The start of the run, or the end of its last batch.
   SteadyTime renewed_at_;
+  std::optional<SteadyTime> canaries_since_;
+  std::unique_ptr<RestartProcess> health_check_;  ///< Null unless it is running.
+  SteadyTime health_check_began_;
+  std::size_t done_at_health_check_ = 0;  ///< How many nodes were done when it last began.
 };
 
 }  // namespace faultline::cli

@@ -24,7 +24,11 @@ Status RunReservations::refresh() {
   const auto earlier = std::exchange(earlier_, std::nullopt);
   standing_.clear();
   others_.clear();
-  for (const auto& one : list->reservations) {
+  unsafe_.clear();
+  for (auto one : list->reservations) {
+    // A change of this text is no renewal.
+    if (auto unsafe = std::exchange(one.unsafe, {}); own_ && own_->id == one.id)
+      unsafe_ = std::move(unsafe);
     if (ids_.contains(one.id)) {
       standing_.insert(one.id);
       if (!own_ || own_->id != one.id) give_back(one.id);
@@ -55,23 +59,17 @@ ClusterSource::Reply<api::Reserved> RunReservations::reserve(const std::vector<N
       answer ? !answer->reservation : answer.error().code == ErrorCode::forbidden;
   if (is_refused) return answer;
   if (answer) {
-    is_exporter_old_ =
-        std::exchange(request.id, answer->reservation->id) != answer->reservation->id;
     if (!std::exchange(request.replaces, "").empty()) release_earlier();
     own_ = request;
-    if (is_exporter_old_) {
-      answer->note =
-          "This exporter ends a reservation at the node's first restart, even while the command "
-          "runs, so update it and do not stop other nodes meanwhile";
-    }
   }
   ids_.insert(request.id);
   standing_.insert(request.id);
   return answer;
 }
 
-Status RunReservations::renew(milliseconds hold) {
-  if (!own_ || is_exporter_old_) return kDone;
+Status RunReservations::renew(milliseconds hold, milliseconds pause) {
+  if (!own_) return kDone;
+  own_->run->pause = std::clamp(pause, terms_.run.pause, api::ReserveRequest::kDurationMax);
   own_->hold = std::min(hold, terms_.duration);
   auto renewed = exporter_->renew(*own_);
   if (renewed) standing_.insert(own_->id);
@@ -79,6 +77,7 @@ Status RunReservations::renew(milliseconds hold) {
 }
 
 void RunReservations::release() {
+  unsafe_.clear();
   if (own_) give_back(std::exchange(own_, std::nullopt)->id);
 }
 

@@ -32,12 +32,15 @@ class RunReservations {
   /// Reserves the nodes, and takes over the earlier run's reservation of them, if there is one.
   [[nodiscard]] ClusterSource::Reply<api::Reserved> reserve(const std::vector<NodeId>& nodes);
   /// Renews this run's reservation. Fails with `conflict` if somebody released it or took it over.
-  Status renew(milliseconds hold);
+  /// `pause` tells the exporter how long the run will at least wait after this batch.
+  Status renew(milliseconds hold, milliseconds pause);
   void release();
   void release_earlier();
 
   /// Returns whether this run's reservation was missing at the last refresh().
   [[nodiscard]] bool is_lost() const { return own_ && !standing_.contains(own_->id); }
+  /// Returns why this run's nodes were not safe to stop at the last refresh(), or an empty string.
+  [[nodiscard]] const std::string& why_unsafe() const { return unsafe_; }
   /// Returns the nodes that the resumed run has left reserved. If that run renews its reservation,
   /// it is still running, and counts as another run.
   [[nodiscard]] std::vector<NodeId> of_earlier_run() const;
@@ -60,7 +63,7 @@ class RunReservations {
   std::optional<Reservation> earlier_;
   std::vector<Reservation> others_;
   bool was_read_ = false;
-  bool is_exporter_old_ = false;  ///< The exporter ignored our id, so it cannot hold or renew.
+  std::string unsafe_;
 };
 
 }  // namespace faultline::cli

@@ -114,6 +114,19 @@ std::string closing_lines(const Advice& answer) {
   return text + "The range descriptors were read " + duration_text(age) + " ago.\n";
 }
 
+std::string origin_sentence(const AnswerOrigin& origin) {
+  const auto reader = origin.exporter.empty()
+                          ? "without an exporter, so reservations and earlier crashes are not known"
+                          : "by the exporter at " + origin.exporter;
+  return printable("Cluster " + origin.cluster_id.value_or("(id not known)") +
+                   (origin.address.empty() ? "" : " at " + origin.address) + ", read " + reader +
+                   ".");
+}
+
+std::string origin_line(const std::optional<AnswerOrigin>& origin) {
+  return origin ? origin_sentence(*origin) + "\n" : "";
+}
+
 std::string without_part(std::string text, const std::string& part) {
   if (text == part) return "";
   for (const std::string joint : {". ", "; "}) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "cli/view/table.hpp"
@@ -14,6 +15,10 @@ namespace faultline::cli {
 [[nodiscard]] std::string answer_line(const Advice& answer, Paint paint);
 /// Returns what to do, the note, and the age of the range descriptors if that is a minute or more.
 [[nodiscard]] std::string closing_lines(const Advice& answer);
+/// Names the cluster of an answer, and says where it was read.
+[[nodiscard]] std::string origin_sentence(const AnswerOrigin& origin);
+/// Returns that sentence as a line, or an empty string for a question that got no answer.
+[[nodiscard]] std::string origin_line(const std::optional<AnswerOrigin>& origin);
 /// Returns `text` without `part`, and without the ". " or "; " that joins `part` to the rest.
 [[nodiscard]] std::string without_part(std::string text, const std::string& part);
 /// Lists the conditions of a yes, each with its name, its state, its evidence and the age of that.

@@ -220,13 +220,17 @@ std::string reserved_nodes(const Reservation& reservation) {
 
 std::string reservations_text(const ClusterSnapshot& state, Paint paint) {
   std::vector<std::vector<Cell>> rows{{{"RESERVED"}, {"BY"}, {"ENDS IN"}, {"ID"}}};
+  std::string warnings;
   for (const auto& one : state.reservations) {
+    if (!one.unsafe.empty())
+      warnings +=
+          paint(Tone::bad, printable(one.id + " is not safe any more: " + one.unsafe + ".")) + "\n";
     rows.push_back({{reserved_nodes(one), Tone::warning},
                     {one.holder},
                     {duration_text(one.until - state.at)},
                     {one.id, Tone::faint}});
   }
-  return rows.size() > 1 ? "\n" + table(rows, paint) : "";
+  return rows.size() > 1 ? "\n" + table(rows, paint) + warnings : "";
 }
 
 std::string maintenance_line(const MaintenanceView& maintenance) {
@@ -271,7 +275,7 @@ std::string last_incident_text(const IncidentView& incident) {
 
 }  // namespace
 
-std::string status_text(const ClusterSnapshot& state, Paint paint) {
+std::string status_text(const ClusterSnapshot& state, Paint paint, const std::string& origin) {
   const Headline& headline = state.judgement.headline;
   std::string text = paint(tone_of(headline), headline.title) + "\n";
   const bool is_healthy = headline.code == HeadlineCode::all_well;
@@ -283,6 +287,7 @@ std::string status_text(const ClusterSnapshot& state, Paint paint) {
     text += paint(Tone::bad, failing) + "\n";
   }
   text += is_healthy ? paragraph(summary(state)) : summary(state) + "\n";
+  if (!origin.empty()) text += paragraph(origin);
   if (state.cluster.simulated) text += "This is a simulated cluster.\n";
   text += rebuild_text(state) + action_text(state, paint) + nodes_text(state, paint) +
           faults_text(state, paint) + maintenance_text(state, paint) +
@@ -308,7 +313,9 @@ std::vector<std::string> status_facts(const ClusterSnapshot& state) {
     facts.push_back(spelled(fault.kind) + " of " + target_name(fault.node_id, fault.target) + " (" +
                     fault.id.value + ") is " + spelled(fault.state));
   }
-  for (const auto& one : state.reservations) facts.push_back("reserved: " + reservation_text(one));
+  for (const auto& one : state.reservations)
+    facts.push_back((one.unsafe.empty() ? "reserved: " : "reserved, but not safe to stop: ") +
+                    reservation_text(one));
   if (const auto& maintenance = state.judgement.maintenance)
     facts.push_back(maintenance_line(*maintenance));
   if (const auto& incident = state.judgement.incident; incident && incident->closed_at) {

@@ -12,7 +12,8 @@ namespace faultline::cli {
 // All pure. Times are counted from the snapshot's, so this machine's clock does not matter.
 
 /// Headline, unavailable tables, nodes, open faults, sources whose data is old, and the incident.
-[[nodiscard]] std::string status_text(const ClusterSnapshot& state, Paint paint);
+[[nodiscard]] std::string status_text(const ClusterSnapshot& state, Paint paint,
+                                      const std::string& origin = {});
 
 /// One sentence each for the headline, every node and every fault, without ages:
 /// what is in the next list and not in this one has changed.

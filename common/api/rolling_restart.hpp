@@ -7,6 +7,7 @@
 
 #include "common/base/clock.hpp"
 #include "common/base/ids.hpp"
+#include "common/cluster/impact.hpp"
 #include "common/cluster/names.hpp"
 
 namespace faultline {
@@ -40,8 +41,9 @@ struct RestartSummary {
   bool reserved = false;
   std::vector<NodeRestart> nodes = {};
   std::vector<std::string> reservations = {};  ///< Ids of the reservations that remain.
+  AnswerOrigin origin = {};
   static constexpr int kVersion = 1;
-  FAULTLINE_FIELDS(result, reason, cluster, started_before, reserved, nodes, reservations);
+  FAULTLINE_FIELDS(result, reason, cluster, started_before, reserved, nodes, reservations, origin);
 };
 
 }  // namespace faultline

@@ -85,6 +85,8 @@ class Connection {
   }
   /// Sends a GET and returns the body as text, up to 256 MiB. The body need not be a JSON object.
   [[nodiscard]] Result<std::string> get_text(const std::string& path, milliseconds limit);
+  /// Returns the daemon's URL without its login.
+  [[nodiscard]] const std::string& url() const { return service_.shown; }
   /// Returns why the last call failed. The result is empty if the HTTP status was 2xx.
   [[nodiscard]] const Failure& last_failure() const { return last_failure_; }
   /// Returns the error for an answer from another program. `detail` is "" or starts with a space.

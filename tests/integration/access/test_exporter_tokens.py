@@ -45,7 +45,8 @@ def tokens(tmp_path):
 
 
 def start(cleanup, daemon):
-    run_until_listening(cleanup, "exporter", daemon.argv, daemon.log, daemon.port)
+    argv = [*daemon.argv, f"--reservations.dir={daemon.directory}/reservations"]
+    run_until_listening(cleanup, "exporter", argv, daemon.log, daemon.port)
     return daemon
 
 
@@ -97,10 +98,9 @@ def test_a_rolling_restart_reserves_only_with_an_operators_token(cleanup, tmp_pa
         )
 
     assert "Running the command" not in restart("n1", "viewer", insist, code=3)
-    said = restart("n1", "viewer", code=1)
-    assert "Nothing is reserved" in said and "Running the command" in said
+    assert "Running the command" not in restart("n1", "viewer", code=3)
     assert "`faultline release r-" in restart("n1", "operator", insist, code=1)
-    said = restart("n2", "viewer", "--wait=2s", code=None)
+    said = restart("n2", "operator", "--wait=2s", code=None)
     assert "n1 is reserved" in said and "Running the command" not in said
 
 

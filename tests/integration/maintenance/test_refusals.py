@@ -8,7 +8,7 @@ import subprocess
 import pytest
 
 import truth
-from cluster import BIN, HOST, Cluster, free_ports, is_simulated, until
+from cluster import BIN, Cluster, is_simulated, until
 from gauge_relay import GaugeRelay
 from restart_scripts import write_restart_scripts
 
@@ -32,10 +32,11 @@ def cluster(tmp_path):
 
 
 def run(cluster, command, *words):
-    """Runs `faultline` on the cluster itself, where no exporter answers."""
+    """Runs `faultline` on the cluster itself."""
+    direct = ["--no-exporter", f"--cockroach.sql={cluster.node(1).address}"]
     return subprocess.run(
-        [BIN / "faultline", *command.split(), f"--cockroach.sql={cluster.node(1).address}", *words],
-        env={"PATH": "/usr/bin:/bin", "FAULTLINE_EXPORTER": f"http://{HOST}:{free_ports(1)[0]}"},
+        [BIN / "faultline", *command.split(), *direct, *words],
+        env={"PATH": "/usr/bin:/bin"},
         stdin=subprocess.DEVNULL,
         capture_output=True,
         text=True,

@@ -12,7 +12,7 @@ import pytest
 import picture
 import truth
 import wire
-from cluster import BIN, ROOT, Cluster, exporter, until
+from cluster import BIN, ROOT, Cluster, exporter, free_ports, until
 from faultline_cli import faultline
 from local import parts
 from watched import Watched
@@ -84,21 +84,21 @@ def stand(watched):
         run(watched, "release", one["id"])
 
 
-def test_of_twenty_simultaneous_reservations_those_for_one_node_get_a_yes(stand):
+def test_of_twenty_simultaneous_reservations_one_gets_a_yes(stand):
     nodes = [1 + turn % 3 for turn in range(20)]
     with ThreadPoolExecutor(20) as together:
         answers = list(together.map(lambda n: reserve(stand.exporter, f"nodes={n}").json, nodes))
-    [winner] = {one["nodes"][0] for one in listed(stand.exporter)}
-    for node, one in zip(nodes, answers, strict=True):
+    [winner] = listed(stand.exporter)
+    for one in answers:
         assert_valid(one)
-        assert one["impact"]["answer"] == ("yes" if node == winner else "no"), one
-        assert bool(one["reservation"]) == one["kept"] == (node == winner), one
+        assert one["impact"]["answer"] == ("yes" if one["reservation"] == winner else "no"), one
+        assert one["kept"] == (one["reservation"] == winner), one
 
 
 def test_it_is_shown_and_binds_the_guard_but_is_no_outage(stand):
     node, holder = truth.node_ids(stand.cluster.nodes)[3], 'ops & "café" <1+1>'
     said = run(stand, "can-i", "stop", str(node), "--reserve=2h", f"--holder={holder}", *PATIENTLY)
-    assert f"Reserved n{node} for {holder} (r-" in said and "cannot be kept" not in said
+    assert f"Reserved n{node} for {holder} (r-" in said
     picture.state_when(
         stand.exporter,
         lambda now: now["reservations"] and picture.settled(now),
@@ -149,7 +149,12 @@ def test_of_two_who_wait_the_second_gets_its_turn_after_the_first(stand):
         ("can-i stop n1 --reserve=25h", "from 1 s to 24 h"),
         ("can-i stop n1 --holder=ops", "--reserve"),
         ("can-i stop n1 --reserve=1m --holder=" + "x" * 201, "200 bytes"),
-        ("can-i stop n1 --reserve=1m --wait=5m --url=postgresql://root@{}", "only an exporter"),
+        (
+            "can-i stop n1 --reserve=1m --wait=5m --no-exporter --url=postgres://{}",
+            "only an exporter",
+        ),
+        ("can-i stop n1 --no-exporter", "name the cluster with --url"),
+        ("rolling-restart --health-check= -- true", "--health-check"),
         ("release r-0123", "no reservation r-0123"),
     ],
     ids=lambda text: text[:40],
@@ -198,7 +203,7 @@ def test_a_failed_command_leaves_its_node_reserved_for_its_run_alone(stand):
     wire.problem(wire.call(renewal, "POST"), 409)
 
 
-def test_each_target_has_its_own_and_keeps_them_through_a_reload(stand, tmp_path):
+def test_a_target_keeps_them_in_the_state_folder_through_a_reload_and_a_restart(stand, tmp_path):
     def write_targets(number):
         entry = {"cockroach.sql": stand.cluster.node(number).address}
         (tmp_path / "targets.yml").write_text(json.dumps({"targets": {"a": entry}}))
@@ -211,13 +216,38 @@ def test_each_target_has_its_own_and_keeps_them_through_a_reload(stand, tmp_path
         write_targets(2)
         assert wire.call(daemon.url + "/-/reload", "POST").status == 200
         assert answer(daemon, "nodes=1&target=a") == "no"
-        said = faultline(
-            "can-i", "stop", "n1", "--reserve=1s", *PATIENTLY, f"--exporter={daemon.url}"
-        )
-        assert "cannot be kept if the exporter restarts: it has no --reservations.dir" in said
-        until(lambda: not listed(daemon), 30, "its time is over")
+        daemon.kill()
+        daemon.start()
+        assert answer(daemon, "nodes=1&target=a") == "no"
+        assert answer(daemon, "nodes=1") == "no", "the main cluster is the same one"
     finally:
         daemon.stop()
+
+
+def test_with_a_url_the_named_exporter_still_answers_or_nobody_does(stand, tmp_path):
+    ids = truth.node_ids(stand.cluster.nodes)
+    cluster_id = wire.call(stand.exporter.url + "/api/v1/state").json["cluster"]["cluster_id"]
+    url = f"postgresql://root@{stand.cluster.node(1).address}?sslmode=disable"
+    question = ("can-i", "stop", str(ids[2]), "--wait=50s", "--stable=0s")
+    run(stand, "can-i", "stop", str(ids[3]), "--reserve=10m", *PATIENTLY)
+    (tmp_path / "faultline.yaml").write_text(f"exporter: {stand.exporter.url}\n")
+    named = {"XDG_CONFIG_HOME": tmp_path, "COCKROACH_URL": url}
+
+    said = faultline(*question[:3], code=1, **named)
+    assert "is reserved by" in said and f"Cluster {cluster_id} " in said
+    for words in (["status"], ["survival"], ["restart-plan"], ["can-i", "decommission", "1"]):
+        origin = json.loads(faultline(*words, "--json", code=None, **named))["origin"]
+        assert (origin["cluster_id"], origin["exporter"]) == (cluster_id, stand.exporter.url)
+    assert "read without an exporter" in faultline(*question, "--no-exporter", **named)
+    silent = f"--exporter=http://127.0.0.1:{free_ports(1)[0]}"
+    assert "--no-exporter" in faultline(*question[:3], silent, code=3, **named)
+
+    with contextlib.closing(Cluster(tmp_path / "other", nodes=1)) as other:
+        other.start()
+        named["COCKROACH_URL"] = f"postgresql://root@{other.node(1).address}?sslmode=disable"
+        for words in (question, ["status"], ["survival"], ["rolling-restart", "-y", "--", "true"]):
+            said = faultline(*words, code=2, **named)
+            assert cluster_id in said and other.node(1).address in said
 
 
 def test_it_outlasts_the_exporter_and_ends_with_the_restart_of_its_node(stand):
@@ -242,6 +272,23 @@ def test_a_node_that_is_cut_off_may_stop_also_if_it_is_the_one_that_is_asked(sta
         faultline("can-i", "stop", name, *PATIENTLY, f"--cockroach.sql={node.address}")
     finally:
         stand.api.post("heal")
+
+
+def test_it_is_checked_again_while_it_lasts(stand):
+    ids = truth.node_ids(stand.cluster.nodes)
+    run(stand, "can-i", "stop", str(ids[3]), "--reserve=10m", *PATIENTLY)
+
+    def is_unsafe():
+        return wire.metrics(stand.exporter).value("faultline_reservation_unsafe", node_id=ids[3])
+
+    stand.cluster.kill(2)
+    try:
+        until(is_unsafe, 60, "the metric says so")
+        until(lambda: "lose quorum" in listed(stand.exporter)[0].get("unsafe", ""), 60, "and why")
+        until(lambda: f"Do not stop n{ids[3]}," in run(stand, "status"), 60, "status says so")
+    finally:
+        stand.cluster.restart(2)
+    until(lambda: is_unsafe() == 0, 120, "it is safe again")
 
 
 def test_a_node_that_has_not_joined_yet_is_waited_for(tmp_path):

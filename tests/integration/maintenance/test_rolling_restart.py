@@ -10,7 +10,7 @@ import subprocess
 import pytest
 
 import truth
-from cluster import BIN, Cluster, free_ports, until
+from cluster import BIN, Cluster, until
 from local.processes import Process, command_line
 from restart_scripts import write_restart_scripts
 
@@ -33,8 +33,7 @@ def cluster(tmp_path_factory):
 
 def argv(cluster, *words):
     url = f"--url=postgresql://root@{cluster.node(1).address}?sslmode=disable"
-    no_exporter = f"FAULTLINE_EXPORTER=http://127.0.0.1:{free_ports(1)[0]}"
-    return ["env", no_exporter, BIN / "faultline", "rolling-restart", url, "--timeout=60s", *words]
+    return [BIN / "faultline", "rolling-restart", url, "--no-exporter", "--timeout=60s", *words]
 
 
 def restart(cluster, *words, code):

@@ -121,7 +121,7 @@ def test_fifos_in_the_state_folder_delay_no_revert(tmp_path, sleepers):
         daemon.kill()
 
 
-def test_the_exporter_observes_reserves_and_reports_without_its_disk(tmp_path, disk):
+def test_the_exporter_observes_and_reports_without_its_disk_but_reserves_nothing(tmp_path, disk):
     flags = [f"--recorder.dir={disk.path}"]
     with Watched(tmp_path, profile="22.2", exporter_extra=flags) as stand:
         exporter = stand.exporter
@@ -142,7 +142,8 @@ def test_the_exporter_observes_reserves_and_reports_without_its_disk(tmp_path, d
         with disk.frozen():
             picture.state_when(exporter, lambda state: state["reservations"], 60, "it is seen")
             await_no_reservation()
-            assert not reserve()["kept"]
+            asked = reservations + "?nodes=2&duration_ms=3000&wait_ms=20000"
+            assert "cannot be stored" in wire.call(asked, "POST").text
             body = {"kind": "pause", "node_id": 2, "duration_s": 1}
             until(lambda: not wire.call(reservations).json["reservations"], 60, "it ends")
             fault = stand.api.post_accepting(body).json

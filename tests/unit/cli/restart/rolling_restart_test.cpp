@@ -152,24 +152,11 @@ TEST_F(RollingRestartTest, TakesOverItsOwnReservationAndLeavesThatOfAnother) {
   EXPECT_THAT(touched, ElementsAre(5, 4, 2, 3, 6));
 }
 
-TEST_F(RollingRestartTest, SaysWhenAReadOnlyProxyTakesNoReservation) {
+TEST_F(RollingRestartTest, StartsNoCommandWithoutItsReservation) {
   refusal = ErrorCode::forbidden;
-  EXPECT_EQ(run().result, RestartResult::done);
-  EXPECT_THAT(said, HasSubstr("Nothing is reserved"));
-}
-
-TEST_F(RollingRestartTest, WithoutTheRightToReserveItStillRespectsOthers) {
-  refusal = ErrorCode::forbidden;
-  after(10, [this] { reserve_for("another", 2); });
-  EXPECT_THAT(run().reason, HasSubstr("because it is reserved by another. Resume when"));
-  EXPECT_THAT(touched, ElementsAre(1, 4, 5, 3, 6));
-}
-
-TEST_F(RollingRestartTest, StopsAtOnceIfItMustReserveOrMayNotRead) {
-  refusal = ErrorCode::forbidden;
-  options.must_reserve = true;
   EXPECT_EQ(run().reason, "refused");
-  options.must_reserve = false;
+  refusal = ErrorCode::unavailable;
+  EXPECT_EQ(run().reason, "after 10 min (--wait), refused");
   refuses_reading = true;
   EXPECT_EQ(run().reason, "reading is refused");
   EXPECT_TRUE(touched.empty());
@@ -202,7 +189,56 @@ TEST_F(RollingRestartTest, StopsWhenAPersonReleasesItsReservation) {
   expect_stop_after_n1("has been released");
 }
 
-TEST_F(RollingRestartTest, ACrashDuringThePauseKeepsTheNewVersionFromOtherNodes) {
+TEST_F(RollingRestartTest, SaysAtOnceThatItsApprovalNoLongerHolds) {
+  command = [](int) {};
+  command_end.reset();
+  after(5, [this] { snapshot.reservations.at(0).unsafe = "2 ranges would lose quorum"; });
+  after(6, [this] {
+    EXPECT_THAT(said, HasSubstr("no longer holds: 2 ranges would lose quorum. To keep n1 from"));
+    ctrl_c = 2;
+  });
+  EXPECT_EQ(run().result, RestartResult::interrupted);
+}
+
+TEST_F(RollingRestartTest, AVersionThatCrashesWithinTwoMinutesReachesOneNode) {
+  options.canary = RestartOptions{}.canary;
+  options.pause = 10s;
+  after(140, [this] { node(1).up = false; });
+  expect_stop_after_n1("n1 went down soon after it came back with v25.4.1");
+
+  start_again(1);
+  go_on();
+  after(100, [this] { start_again(1); });
+  expect_stop_after_n1("n1 restarted soon after it came back with v25.4.1");
+}
+
+TEST_F(RollingRestartTest, OnlyTheFirstBatchWithAnotherVersionIsWatched) {
+  options.canary = RestartOptions{}.canary;
+  EXPECT_EQ(run().result, RestartResult::done);
+  EXPECT_EQ(now(), SteadyTime{(6 * 25s) + 2min});
+  EXPECT_EQ(run().result, RestartResult::done);
+  EXPECT_EQ(now(), SteadyTime{(12 * 25s) + 2min});
+}
+
+TEST_F(RollingRestartTest, TheHealthCheckFollowsEachBatch) {
+  options.health_check = "check";
+  options.max_parallel = 2;
+  EXPECT_EQ(run().result, RestartResult::done);
+  EXPECT_THAT(checked_after, ElementsAre(2, 4, 6));
+}
+
+TEST_F(RollingRestartTest, AHealthCheckThatFailsOrHangsStopsTheRunAndItsResumption) {
+  options.health_check = "check";
+  check_end = {CommandEnd::failed, "ended with exit code 7"};
+  expect_stop_after_n1("the health check ended with exit code 7");
+  EXPECT_THAT(said, HasSubstr("The health check wrote: its output"));
+  go_on();
+  check_end.reset();
+  expect_stop_after_n1("the health check did not end within 10 min");
+  EXPECT_TRUE(was_terminated);
+}
+
+TEST_F(RollingRestartTest, ACrashDuringThePauseStopsTheRun) {
   options.pause = 1min;
   after(35, [this] { start_again(1); });
   expect_stop_after_n1("n1 restarted after it was done; see whether it crashed or was evicted");

@@ -117,10 +117,14 @@ class ScriptedRestart : public ClusterSource, public RestartHost {
   [[nodiscard]] int interrupts() const override { return ctrl_c; }
   void say(const std::string& line) override { said += line + "\n"; }
   std::unique_ptr<RestartProcess> start(const std::vector<std::string>& words) override {
+    if (words.at(0) == "/bin/sh") {
+      checked_after.push_back(touched.size());
+      return std::make_unique<Process>(*this, check_end);
+    }
     touched.push_back(std::stoi(words.at(0)));
     touched_at.push_back(now_.time_since_epoch());
     command(touched.back());
-    return std::make_unique<Process>(*this);
+    return std::make_unique<Process>(*this, command_end);
   }
 
   ClusterSnapshot snapshot;
@@ -132,6 +136,8 @@ class ScriptedRestart : public ClusterSource, public RestartHost {
   std::string new_version = "v25.4.1";
   std::function<void(int)> command = [this](int id) { restart(id); };
   std::optional<CommandEnded> command_end = CommandEnded{};
+  std::optional<CommandEnded> check_end = CommandEnded{};
+  std::vector<std::size_t> checked_after;  ///< How many commands had run before each health check.
   std::optional<milliseconds> hold;
   bool refuses_reading = false;
   bool is_away = false;
@@ -149,11 +155,13 @@ class ScriptedRestart : public ClusterSource, public RestartHost {
   }
 
   struct Process : RestartProcess {
-    explicit Process(ScriptedRestart& owner) : script(owner) {}
-    std::optional<CommandEnded> ended() override { return script.command_end; }
+    Process(ScriptedRestart& owner, const std::optional<CommandEnded>& how)
+        : script(owner), end(how) {}
+    std::optional<CommandEnded> ended() override { return end; }
     void terminate() override { script.was_terminated = true; }
     [[nodiscard]] std::string output() const override { return "its output"; }
     ScriptedRestart& script;
+    const std::optional<CommandEnded>& end;
   };
 
   SteadyTime now_;
@@ -184,8 +192,10 @@ class RollingRestartTest : public testing::Test, protected ScriptedRestart {
     snapshot.reservations.push_back({"r-" + std::to_string(id), {NodeId{id}}, holder, {}, {}});
   }
 
-  RestartOptions options{
-      .chosen = {{1}, {2}, {3}, {4}, {5}, {6}}, .command = {"{id}"}, .user = "me@here"};
+  RestartOptions options{.chosen = {{1}, {2}, {3}, {4}, {5}, {6}},
+                         .command = {"{id}"},
+                         .user = "me@here",
+                         .canary = {}};
   WallTime before = after_last_start(snapshot);
 };
 
