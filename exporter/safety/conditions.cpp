@@ -33,7 +33,6 @@ struct Checked {
   std::optional<std::int64_t> ranges = {};
   bool pending = true;
   std::string wait_for = kAskAgain;
-  bool waiting_is_useless = false;
 };
 
 constexpr auto kNotAwaited = "not checked, because the answer was decided without this evidence";
@@ -185,14 +184,15 @@ std::optional<Checked> quorum_lasts(Inquiry& in) {
   if (in.counts_ranges() && in.reliance.ranges_lost(in.nodes.possible) > 0)
     return Checked{unknown, kNotAwaited};
   const auto risk = in.risk_with(in.nodes.possible);
+  if (!risk && in.moves->assumes_single_voters_stay())
+    return Checked{assumed, "Ranges with only one replica are assumed to stay where they are"};
   if (!risk) return Checked{holds, "no move of a replica gives these nodes a range's majority"};
   const auto names = few_node_names(risk->nodes);
   Checked found{unknown, "", {}, ReasonCode::unsettled, risk->nodes, {}, false};
   if (risk->why_not_apart.empty()) {
     found.evidence = "some ranges have no voter to spare, and their replicas can move to " + names;
-    found.waiting_is_useless = in.basis.underreplicated == 0 && in.basis.missing_stores.empty();
     found.wait_for =
-        "Raise their num_replicas to 3, or ask again when they have all their replicas";
+        "Raise their num_replicas to 3, or ask again when replicas have stopped moving";
     return found;
   }
   found.evidence = "replicas can move, so that a range may lose quorum without " + names + " (" +
@@ -507,7 +507,6 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
     list.obstacle = {found->code, found->evidence, found->nodes, found->ranges};
     list.pending = found->pending;
     list.wait_for = found->wait_for;
-    list.waiting_is_useless = found->waiting_is_useless;
   }
   if (is_outage && list.allows_no) {
     list.pending = false;

@@ -38,7 +38,6 @@ struct Checklist {
   std::string wait_for = {};
   bool pending = false;   ///< Evidence is on its way that may change the result.
   std::string note = {};  ///< The assumptions that every yes must mention.
-  bool waiting_is_useless = false;
 };
 
 [[nodiscard]] Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& question,

@@ -304,7 +304,6 @@ Impact with_answer(Impact impact, const ImpactBasis& basis, const ImpactQuestion
   } else {
     impact.reasons = {*list.obstacle};
     impact.wait_for = list.wait_for;
-    impact.waiting_is_useless = list.waiting_is_useless;
   }
   const auto& looks = basis.looks;
   const bool is_old = std::min({looks.processes, looks.gossip, looks.ranges}) < question.asked;

@@ -13,9 +13,16 @@ ReplicaMoves::ReplicaMoves(const ImpactBasis& basis, const ImpactQuestion& quest
       seating_(basis.placement->groups, basis.stores),
       nodes_staying_(observe::roles_of(basis).counted),
       stops_at_once_(question.ignores_chaosd || question.fault == ImpactFault::partition) {
+  std::map<NodeId, std::int64_t> voters;
+  std::int64_t total = 0;
   for (const auto& store : basis.placement->groups.stores()) {
     const auto node = observe::node_of(store.id, basis.stores);
-    if (node && store.voters > 0) with_voters_.insert(*node);
+    if (node && store.voters > 0) voters[*node] += store.voters;
+    total += store.voters;
+  }
+  for (const auto& [node, count] : voters) {
+    with_voters_.insert(node);
+    if (2 * count * std::ssize(voters) >= total) well_filled_.insert(node);
   }
   for (const auto& absence : basis.absences) {
     const bool leaves = absence.code == ReasonCode::decommissioning;
@@ -51,7 +58,11 @@ std::optional<MoveRisk> ReplicaMoves::risk_of(const std::vector<NodeId>& batch,
     (takes ? takers : holders).insert(node.id);
   }
   const auto others = stores_beside(holders, takers);
-  if (takers.empty() || std::ssize(takers) <= least_to_spare(others, 0)) return std::nullopt;
+  const bool attracts =
+      !std::ranges::includes(well_filled_, takers) ||
+      (basis_.underreplicated > 0 && holders.empty() && basis_.missing_stores.empty());
+  if (takers.empty() || std::ssize(takers) <= least_to_spare(others, 0, attracts))
+    return std::nullopt;
   if (risk.nodes.size() == 1) return risk;
 
   const auto& first = localities_.at(risk.nodes.front());
@@ -64,9 +75,14 @@ std::optional<MoveRisk> ReplicaMoves::risk_of(const std::vector<NodeId>& batch,
   risk.why_not_apart =
       tiers == 0 ? "these nodes share no locality" : why_localities_may_not_hold(holders);
   if (!risk.why_not_apart.empty()) return risk;
-  if (std::ssize(takers) <= least_to_spare(others, tiers)) return std::nullopt;
+  if (std::ssize(takers) <= least_to_spare(others, tiers, attracts)) return std::nullopt;
   risk.why_not_apart = "nothing keeps its voters from gathering in " + first[tiers - 1];
   return risk;
+}
+
+bool ReplicaMoves::assumes_single_voters_stay() {
+  const auto all = seating_.attendance([](NodeId /*id*/) { return true; });
+  return !stops_at_once_ && least_to_spare(all, 0, true) < least_to_spare(all, 0, false);
 }
 
 observe::Attendance ReplicaMoves::stores_beside(const std::set<NodeId>& holders,
@@ -83,9 +99,10 @@ observe::Attendance ReplicaMoves::stores_beside(const std::set<NodeId>& holders,
   return others;
 }
 
-std::int64_t ReplicaMoves::least_to_spare(const observe::Attendance& others, std::size_t tiers) {
-  const auto [known, is_new] =
-      counted_.try_emplace({others, tiers}, std::numeric_limits<std::int64_t>::max());
+std::int64_t ReplicaMoves::least_to_spare(const observe::Attendance& others, std::size_t tiers,
+                                          bool with_single_voters) {
+  const auto [known, is_new] = counted_.try_emplace({others, tiers, with_single_voters},
+                                                    std::numeric_limits<std::int64_t>::max());
   auto& least = known->second;
   if (!is_new) return least;
   const auto all = seating_.attendance([](NodeId /*id*/) { return true; });
@@ -103,6 +120,7 @@ std::int64_t ReplicaMoves::least_to_spare(const observe::Attendance& others, std
   for (std::size_t i = 0; i < groups.size(); ++i) {
     const auto group = groups[i];
     const auto voters = std::ssize(group.voters);
+    if (voters == 1 && !group.moving && !with_single_voters) continue;
     // A range shrinks when too few nodes stay, and any of its voters may be the one to go.
     const auto spare = (observe::voters_wanted(voters, nodes_staying_) - 1) / 2;
     const auto left = spare - (voters - observe::voters_up(group, others));

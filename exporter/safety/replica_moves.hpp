@@ -6,7 +6,7 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <utility>
+#include <tuple>
 #include <vector>
 
 #include "exporter/safety/impact.hpp"
@@ -30,6 +30,9 @@ struct MoveRisk {
 /// tier: over regions, 2-2-1 can become 3-1-1. Both need equal tiers on all nodes, and that no
 /// store is full and no replica is being replaced or added.
 ///
+/// Nothing can protect a range with one voter, whose owner wants no spare. It prevents a stop only
+/// where it is likely to move: to a node with few replicas, or while ranges get more replicas.
+///
 /// It remembers its passes over the ranges. One thread only.
 class ReplicaMoves {
  public:
@@ -40,6 +43,8 @@ class ReplicaMoves {
   /// Returns the risk of stopping `batch` if only `relied_on` can be relied on, or nothing.
   [[nodiscard]] std::optional<MoveRisk> risk_of(const std::vector<NodeId>& batch,
                                                 const std::set<NodeId>& relied_on);
+  /// Returns whether `risk_of` assumes that ranges with one voter stay where they are.
+  [[nodiscard]] bool assumes_single_voters_stay();
 
  private:
   /// Returns, by slot, whether a voter there is neither on one of `holders` nor lost.
@@ -47,7 +52,8 @@ class ReplicaMoves {
                                                   const std::set<NodeId>& takers) const;
   /// Returns the fewest voters that a range can spare, if it has only those in `others`. Ranges
   /// that stay spread over the localities of `tiers` tiers are left out; with 0, none is.
-  [[nodiscard]] std::int64_t least_to_spare(const observe::Attendance& others, std::size_t tiers);
+  [[nodiscard]] std::int64_t least_to_spare(const observe::Attendance& others, std::size_t tiers,
+                                            bool with_single_voters);
   [[nodiscard]] std::string why_localities_may_not_hold(const std::set<NodeId>& holders) const;
 
   const ImpactBasis& basis_;
@@ -55,10 +61,11 @@ class ReplicaMoves {
   std::int64_t nodes_staying_ = 0;
   bool stops_at_once_;
   std::set<NodeId> with_voters_;
+  std::set<NodeId> well_filled_;  ///< They have at least half of the average number of voters.
   std::set<NodeId> reserved_;
   std::set<NodeId> shedding_;  ///< They drain or are being decommissioned.
   std::map<NodeId, std::vector<std::string>> localities_;  ///< By node, the widest first.
-  std::map<std::pair<observe::Attendance, std::size_t>, std::int64_t> counted_;
+  std::map<std::tuple<observe::Attendance, std::size_t, bool>, std::int64_t> counted_;
 };
 
 }  // namespace faultline::questions

@@ -119,9 +119,12 @@ RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& questio
       free.push_back(&node);
     }
   }
-  // The voters of a range that has none to spare may move to any node, which must then stay up too.
-  if (!plan.blocked.empty()) free.clear();
   const auto moves = std::make_shared<ReplicaMoves>(basis, question);
+  // The voters of a range that has none to spare may move to any node, which must then stay up too.
+  std::erase_if(free, [&](const auto* node) {
+    return !plan.blocked.empty() &&
+           (!plan.left_out.empty() || moves->risk_of({node->id}, list->nodes.proven));
+  });
   const auto batches = batches_of(std::move(free), *moves, list->nodes.proven, max_parallel);
   if (!plan.left_out.empty()) plan.note = "Left out: " + plan.note;
   auto asked = question;

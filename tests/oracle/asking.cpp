@@ -64,6 +64,9 @@ void Asking::check(const Result<Impact>& impact, Findings& findings) const {
           "\n  " + one.name + ": " + one.evidence + (one.age ? " " + time_text(*one.age) : "");
   } else if (ever_safe_ && impact && awaits_first_gauges(*impact)) {
     ++findings.counts["asked before the first gauges"];
+  } else if (ever_safe_ && answer == "cannot_tell" && question_.hosts.size() > 1 &&
+             !history_.has_five_replicas && history_.zones >= history_.hosts) {
+    ++findings.counts["two nodes that only happen to share no range"];
   } else if (calm && answer != (ever_safe_ ? "yes" : "no")) {
     ++findings.refusals;
     findings.broken.push_back("no clear answer in a calm cluster; " + said);

@@ -74,7 +74,7 @@ def ask(cluster, numbers):
 
 def is_definite(code, answer):
     """A "cannot tell" counts too if its only cause is that replicas can move."""
-    return code != 3 or "replicas can move" in answer.get("impact", {}).get("answer_sentence", "")
+    return code != 3 or answer.get("impact", {}).get("answer_sentence", "").startswith("replicas can move")
 
 
 @pytest.fixture(scope="module")
@@ -110,8 +110,7 @@ def test_the_answer_is_what_happens(bank):
         code, answer = until(answered, 60, f"there is an answer; {where}", every=0.2)
         lost = {one["range_id"] for one in answer["impact"]["ranges"] if one["loses"] == "quorum"}
         assert len(lost) == answer["impact"]["quorum_lost"] and (code == 1) == bool(lost), where
-        # A replica can move to any node, so only a number of nodes that every table can spare gets a yes.
-        assert (code == 0) == (len(numbers) <= min(3, *bank.replicas.values()) // 2), where
+        assert lost or code == (0 if len(numbers) == 1 else 3), f"two nodes may come to share a range; {where}"
         expected = {table for table, number in bank.range_of.items() if number in lost}
         for number in numbers:
             cluster.kill(number)

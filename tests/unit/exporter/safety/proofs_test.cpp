@@ -182,7 +182,8 @@ TEST(Proofs, ADrainedNodeWithTheOnlyReplicaOfARangeIsNotRestarted) {
   EXPECT_THAT(steps_of(cluster),
               ElementsAre("Restart n2 once it has drained", "Keep n3 running for now"));
   cluster.add("/Table/107", {2});
-  EXPECT_THAT(steps_of(cluster), ElementsAre("Keep n2 and n3 running for now"));
+  EXPECT_THAT(steps_of(cluster),
+              ElementsAre("Restart n3 once it has drained", "Keep n2 running for now"));
 }
 
 TEST(Proofs, NoNodeIsRestartedWhileACertificateHasExpired) {

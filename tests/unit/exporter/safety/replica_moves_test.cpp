@@ -81,13 +81,17 @@ TEST(ReplicaMoves, FiveVotersSpareAnyTwoNodesUnlessTheyAreAboutToShrink) {
   EXPECT_EQ(stop(cluster, {4}).answer, cannot_tell);
 }
 
-TEST(ReplicaMoves, TheOnlyVoterOfARangeCanMoveToAnyNode) {
-  auto cluster = LaidOut::in_zones(3, 3);
+TEST(ReplicaMoves, TheOnlyVoterOfARangeCountsWhereItIsLikelyToMove) {
+  auto cluster = LaidOut::in_zones(4, 4);
   cluster.add("/Table/106", {1});
-  const auto answer = stop(cluster, {2});
-  EXPECT_EQ(answer.answer, cannot_tell);
-  EXPECT_TRUE(answer.waiting_is_useless);
-  EXPECT_THAT(answer.wait_for, HasSubstr("num_replicas"));
+  cluster.add("/Table/107", {1, 2, 3});
+  EXPECT_EQ(stop(cluster, {2}).answer, yes);
+  EXPECT_THAT(stop(cluster, {2}).note, HasSubstr("only one replica are assumed to stay"));
+  const auto of_empty_node = stop(cluster, {4});
+  EXPECT_EQ(of_empty_node.answer, cannot_tell);
+  EXPECT_THAT(of_empty_node.wait_for, HasSubstr("num_replicas"));
+  cluster.known.underreplicated = 1;
+  EXPECT_EQ(stop(cluster, {2}).answer, cannot_tell);
 }
 
 TEST(ReplicaMoves, AZoneMayStopOnlyWhileTheAllocatorKeepsTheVotersSpread) {

@@ -67,7 +67,7 @@ TEST(RestartPlan, NoBatchOfARandomClusterCostsAQuorumAndNoNodeIsForgotten) {
     }
     EXPECT_EQ(plan.answer, plan.blocked.empty() ? AdviceAnswer::yes : AdviceAnswer::no);
     if (!plan.blocked.empty()) {
-      EXPECT_TRUE(plan.batches.empty());
+      EXPECT_TRUE(plan.batches.empty() || plan.left_out.empty());
       continue;
     }
     EXPECT_EQ(std::ssize(all), nodes);
