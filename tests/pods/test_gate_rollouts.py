@@ -28,7 +28,7 @@ def test_warning_denies_nothing_and_reserves_nothing(space):
         assert "disruption budget" in gate.evict(space, pod)
     assert gate.reviews(space, "eviction", "would_deny") > 0
     assert gate.reservations(space).keys() == before
-    gate.release_all(space)
+    gate.release_all(space, gate.token(space))
 
 
 def test_a_rollout_has_no_second_without_writes_although_the_exporter_is_killed(space):
