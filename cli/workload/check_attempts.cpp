@@ -8,6 +8,7 @@
 #include "common/base/encodings.hpp"
 #include "common/base/text.hpp"
 #include "common/net/http_service.hpp"
+#include "common/pgwire/statements.hpp"
 #include "common/report/sentences.hpp"
 
 #include <poll.h>
@@ -69,6 +70,16 @@ bool is_same_everywhere(const Error& error) {
          std::ranges::count(kClasses, error.sqlstate.error_class()) > 0;
 }
 
+/// The server runs a query AS OF SYSTEM TIME only outside a transaction, and never lets it write.
+bool reads_the_past(const std::string& text) {
+  const pg::GeneratedNames none;
+  const auto statements = pg::read_statements(text, 0, &none);
+  if (statements.empty() || !statements.front().reads_table) return false;
+  std::string words;
+  for (const auto& name : statements.front().names) words += " " + name;
+  return contains(words, " as of system time");
+}
+
 }  // namespace
 
 bool is_expected(const std::string& value, const Expected& expected) {
@@ -116,6 +127,7 @@ SqlCheck::SqlCheck(const Check& check, const SqlAccess& access, net::AddressBook
   options_.login = access.login;
   options_.settings = access.settings;
   options_.users_database = access.database;
+  options_.preamble = reads_the_past(check.sql) ? "" : "BEGIN READ ONLY";
 }
 
 Attempt SqlCheck::attempt(milliseconds timeout) {

@@ -10,6 +10,7 @@
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/base/url_secrets.hpp"
+#include "common/pgwire/statements.hpp"
 #include "common/wire/json_lenient.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
@@ -140,6 +141,9 @@ Result<Check> read_check(const input::Yaml& written, const WrittenCheck& values,
   Check check{printable(values.name), *kind};
   if (auto times = read_times(check, values, pointer); !times) return times.error();
   check.sql = values.sql.value_or("");
+  if (pg::read_statements(check.sql, 0).size() > 1) {
+    return wrong_key(pointer + "/sql", "sql must be one statement; to write, use a command");
+  }
   if (equals) {
     if (!equals.is_text()) {
       return wrong_key(pointer + "/equals",

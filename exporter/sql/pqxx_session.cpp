@@ -314,7 +314,13 @@ PqxxSession::Ended PqxxSession::send() {
   if (statement_.empty()) return Rows{};
   PGconn* const pg = connection_->pg();
   connection_->received_before = connection_->received;
-  if (on_row_ == nullptr && !options_.limits.rows && connection_->client.can_send()) {
+  if (options_.preamble) {
+    is_in_preamble_ = !options_.preamble->empty() && ::PQtransactionStatus(pg) == PQTRANS_IDLE;
+    const std::string& text = is_in_preamble_ ? *options_.preamble : statement_;
+    if (::PQsendQueryParams(pg, text.c_str(), 0, nullptr, nullptr, nullptr, nullptr, 0) == 0)
+      return lost();
+    ::PQsetSingleRowMode(pg);
+  } else if (on_row_ == nullptr && !options_.limits.rows && connection_->client.can_send()) {
     if (!connection_->client.send(statement_)) return lost();
   } else {
     if (::PQsendQuery(pg, statement_.c_str()) == 0) return lost();
@@ -354,6 +360,10 @@ PqxxSession::Ended PqxxSession::take_single_rows() {
   while (::PQisBusy(pg) == 0) {
     const std::unique_ptr<PGresult, decltype(&::PQclear)> result{::PQgetResult(pg), &::PQclear};
     if (!result && error_) return *error_;
+    if (!result && is_in_preamble_) {
+      phase_ = Phase::sending;
+      return std::nullopt;
+    }
     if (!result) return std::move(rows_);
     const auto status = ::PQresultStatus(result.get());
     has_rows_ = has_rows_ || status == PGRES_SINGLE_TUPLE;

@@ -80,6 +80,7 @@ class PqxxSession final : public Session, public AsyncSession {
   Deadline deadline_;
   SteadyTime started_;
   int logins_ = 0;
+  bool is_in_preamble_ = false;
   bool has_rows_ = false;
   bool has_only_boolean_columns_ = false;
   bool sent_ = false;

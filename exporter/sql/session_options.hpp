@@ -34,6 +34,9 @@ struct SessionOptions {
   std::string users_database = {};
   OpenConnections* connections = nullptr;  ///< Tracks the connection, and outlives it; may be null.
   bool is_replaced_by_owner = false;       ///< As in OpenConnections::Connection.
+  /// If set, the server accepts only one statement at a time. Unless it is empty, this begins a
+  /// transaction before each statement. That transaction is never committed.
+  std::optional<std::string> preamble = {};
 };
 
 /// Returns libpq's parameters for one numeric address, except those of the login. Pure.

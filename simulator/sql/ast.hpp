@@ -147,6 +147,7 @@ struct ScatterTable {
 enum class Transaction : std::uint8_t {
   begin,
   begin_read_only,
+  begin_read_write,
   commit,
   rollback,
   savepoint,

@@ -612,8 +612,11 @@ Statement Grammar::statement() {
   if (take_word("revoke")) return grant(RoleChange::Act::revoke);
   if (take_words({"alter", "user"}) || take_words({"alter", "role"})) return alter_role();
   if (take_word("alter")) return alter();
-  if (take_word("begin") || take_words({"start", "transaction"}))
-    return transaction_modes().value_or(false) ? Transaction::begin_read_only : Transaction::begin;
+  if (take_word("begin") || take_words({"start", "transaction"})) {
+    const auto is_read_only = transaction_modes();
+    if (!is_read_only) return Transaction::begin;
+    return *is_read_only ? Transaction::begin_read_only : Transaction::begin_read_write;
+  }
   if (take_word("commit")) return Transaction::commit;
   if (take_retry_savepoint({"savepoint"})) return Transaction::savepoint;
   if (take_retry_savepoint({"release"})) return Transaction::release;

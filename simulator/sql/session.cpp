@@ -114,8 +114,8 @@ Outcome Session::run(const Statement& statement, Parameters* parameters) {
   if (const auto* order = std::get_if<Deallocate>(&statement))
     return {false, {}, {}, order->name ? "DEALLOCATE" : "DEALLOCATE ALL"};
   if (const auto* set = std::get_if<SetVariable>(&statement)) return set_variable(*set);
-  if (status_ == TransactionStatus::open && !is_any_of<Select, Show>(statement) &&
-      settings_.get("transaction_read_only") == "on")
+  const std::string mode = status_ == TransactionStatus::open ? "" : "default_";
+  if (!is_any_of<Select, Show>(statement) && settings_.get(mode + "transaction_read_only") == "on")
     throw failure("25006", "cannot execute this statement in a read-only transaction");
   const Context context = new_context();
   if (pending_ || !std::holds_alternative<Update>(statement))
@@ -171,14 +171,18 @@ Outcome Session::evaluate(const Statement& statement, Context context, Parameter
 
 Outcome Session::transact(Transaction change) {
   const bool failed = status_ == TransactionStatus::failed;
-  if (change == Transaction::begin || change == Transaction::begin_read_only) {
+  if (change == Transaction::begin || change == Transaction::begin_read_only ||
+      change == Transaction::begin_read_write) {
     if (failed) throw transaction_aborted();
     if (status_ == TransactionStatus::open) {
       throw failure("25001", "there is already a transaction in progress");
     }
     begin_implicit();  // What came before it in the same batch becomes a part of it.
     status_ = TransactionStatus::open;
-    settings_.set("transaction_read_only", change == Transaction::begin ? "off" : "on");
+    const bool is_read_only = change == Transaction::begin
+                                  ? settings_.get("default_transaction_read_only") == "on"
+                                  : change == Transaction::begin_read_only;
+    settings_.set("transaction_read_only", is_read_only ? "on" : "off");
     return {false, {}, {}, "BEGIN"};
   }
   if (status_ == TransactionStatus::idle) {

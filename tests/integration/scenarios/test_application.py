@@ -138,6 +138,20 @@ def test_commands_run_only_when_they_are_allowed_and_never_in_a_dry_run(run):
     assert run.cases()["the scenario runs"].find("skipped") is not None
 
 
+def test_an_sql_check_cannot_write(run):
+    past = time.strftime("%Y-%m-%d %H:%M:%S", time.gmtime(time.time() - 1))
+    checks = {
+        "delete": "DELETE FROM bank.accounts",
+        "semicolon": "SELECT ';' = ';';",
+        "past": f"SELECT count(*) FROM bank.accounts AS OF SYSTEM TIME '{past}'",
+    }
+    written = [{"name": name, "sql": sql, "when": ["before"]} for name, sql in checks.items()]
+    run.start(PAUSE + f"checks: {json.dumps(written[::-1])}\n", "--output=json").ends_with(3)
+    [result] = json.loads(run.said().splitlines()[-1])["runs"]
+    failed = {one["name"]: one["sentence"] for one in result["checks"] if one["state"] != "passed"}
+    assert list(failed) == ["delete"] and "25006" in failed["delete"], result
+
+
 def test_what_cannot_run_here_is_skipped_and_a_mistake_is_not(run):
     others = ["cut-off-minority", "slow-node", "--skip-unsupported", "--output=json"]
     runs = json.loads(run.start(PAUSE.replace("3", "9"), *others).ends_with(0))["runs"]

@@ -50,6 +50,7 @@ TEST(Application, AMistakeIsNamedWithItsLine) {
   for (const auto& [keys, named] : std::vector<std::pair<std::string, std::string>>{
            {"workload: {command: ./load.sh --fast}", "command must be a list"},
            {"workload: {comand: [x]}", "unknown key comand; did you mean command"},
+           {"checks: [{name: a, sql: 'COMMIT; DELETE FROM t'}]", "sql must be one statement"},
            {"checks: [{name: a}]", "a check needs exactly one of"},
            {"checks: [{name: a, sql: x, http: y}]", "a check needs exactly one of"},
            {"checks: [{name: a, http: y, equals: 1}]", "equals is only for checks with sql"},

@@ -12,8 +12,13 @@ Attempt attempt_without_rows(char type_oid) {
   using test::ScriptedPostgres;
   auto columns = test::FakePostgres::row_description();
   columns.at(columns.size() - 9) = type_oid;  // Its size, modifier and format follow.
-  const ScriptedPostgres server{
-      {columns + ScriptedPostgres::complete() + ScriptedPostgres::ready()}};
+  const auto message = test::FakePostgres::message;
+  const auto answer = [&](const std::string& description) {
+    const auto bound = message('1', "") + message('2', "");
+    return bound + description + ScriptedPostgres::complete() + message('Z', "T");
+  };
+  // The first answer is for BEGIN READ ONLY.
+  const ScriptedPostgres server{{answer(message('n', "")), answer(columns)}};
   Check check;
   check.sql = "SELECT balance >= 0 FROM accounts";
   net::AddressBook book;

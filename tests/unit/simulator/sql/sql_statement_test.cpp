@@ -12,6 +12,14 @@ TEST_F(SqlTest, WritesAnswerWithTheirTags) {
   EXPECT_EQ(ask("DELETE FROM kv"), "DELETE 3");
 }
 
+TEST_F(SqlTest, AReadOnlyDefaultHoldsUnlessATransactionLiftsIt) {
+  EXPECT_EQ(ask("BEGIN READ ONLY; DELETE FROM kv").substr(0, 11), "ERROR 25006");
+  EXPECT_EQ(ask("ROLLBACK; SET default_transaction_read_only = on"), "SET");
+  EXPECT_EQ(ask("DELETE FROM kv").substr(0, 11), "ERROR 25006");
+  EXPECT_EQ(ask("BEGIN; DELETE FROM kv").substr(0, 11), "ERROR 25006");
+  EXPECT_EQ(ask("ROLLBACK; BEGIN READ WRITE; DELETE FROM kv"), "DELETE 2");
+}
+
 TEST_F(SqlTest, RowsThatDoNotFitAreRefused) {
   EXPECT_EQ(ask("INSERT INTO kv VALUES (1, 'a')").substr(0, 11), "ERROR 23505");
   EXPECT_EQ(ask("INSERT INTO kv VALUES (NULL, 'a')").substr(0, 11), "ERROR 23502");
