@@ -22,7 +22,7 @@ using namespace std::chrono_literals;
 struct RawFlags {
   std::string runtime = "docker";
   std::string token_file;
-  std::string guard;
+  std::string guard = "enforce";
   std::vector<std::string> containers;
   bool read_only = false;
   bool heal_only = false;
@@ -99,8 +99,7 @@ void add_fault_flags(check::Options& options, RawFlags& raw) {
   raw.prometheus.add_header_flags_to(options);
   options.add("guard", raw.guard,
               "For faults that would lose quorum or have an unknown impact: off, warn or enforce "
-              "(refused until the plan is accepted). Default: enforce with --exporter.address, "
-              "otherwise off",
+              "(refused until the plan is accepted)",
               check::is_one_of({"off", "warn", "enforce"}));
   options.add_switch("read-only", raw.read_only,
                      "Refuse all changes; faults of an earlier run are still reverted");
@@ -113,8 +112,7 @@ std::string convert(ChaosdConfig& config, RawFlags& raw) {
   using std::chrono::duration_cast;
   using std::chrono::seconds;
   config.runtime = parse_enum<RuntimeKind>(raw.runtime).value_or(RuntimeKind::docker);
-  if (raw.guard.empty()) raw.guard = config.exporter ? "enforce" : "off";
-  config.guard = parse_enum<GuardMode>(raw.guard).value_or(GuardMode::off);
+  config.guard = parse_enum<GuardMode>(raw.guard).value_or(GuardMode::enforce);
   config.limits.max_duration = duration_cast<seconds>(raw.max_duration);
   config.limits.default_duration = duration_cast<seconds>(raw.default_duration);
   if (raw.read_only) config.limits.mode = ServiceMode::read_only;

@@ -32,7 +32,7 @@ struct ChaosdConfig {
   std::string state_dir = "faultline-chaosd-state";
   bool check_audit = false;  ///< Only that; no other member but `state_dir` is complete.
   ServiceLimits limits;
-  GuardMode guard = GuardMode::off;
+  GuardMode guard = GuardMode::enforce;
   std::optional<net::HttpService> exporter;    ///< Empty: node ids stay unknown.
   std::optional<net::HttpService> prometheus;  ///< Empty: no PromQL in abort conditions.
   LogOptions log;

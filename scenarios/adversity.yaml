@@ -8,7 +8,6 @@
 # The demo declares a node dead after 45 s, so there the cluster also begins re-replication in states 4, 6 and 7.
 # Learn: which state is the first one that your clients notice.
 title: Performance under adversity
-accept: [quorum_loss, majority_of_nodes]
 
 steady-state:
   can_lose_nodes: 1

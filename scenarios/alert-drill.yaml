@@ -4,7 +4,6 @@
 # Watch: how long data is unavailable before the first paging alert. Try it with `faultline demo --alert-rules demo`.
 # Learn: a rule can look right, and yet page for a restart or miss a real outage.
 title: Alert drill
-accept: [quorum_loss, majority_of_nodes]
 
 steady-state:
   can_lose_nodes: 1

@@ -4,7 +4,6 @@
 # Watch: both sides keep running. The large side keeps every table, unless a range has most of its replicas on the small one. No read returns stale data.
 # Learn: in a partition, only the side with the majority of the nodes keeps serving. Clients must be able to reach that side.
 title: Partition a minority of the nodes
-accept: [quorum_loss]
 
 steady-state:
   nodes_up: 5

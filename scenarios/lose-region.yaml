@@ -4,7 +4,6 @@
 # Watch: ranges with most of their replicas in the lost region stop. The demo has none in us; on five nodes, try region=eu.
 # Learn: a database survives the loss of any region only with three regions and SURVIVE REGION FAILURE.
 title: Lose a region
-accept: [quorum_loss]
 
 steady-state:
   can_lose_nodes: 1

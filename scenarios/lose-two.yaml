@@ -5,7 +5,6 @@
 # Learn: three replicas survive one failure at a time, not two. This scenario fails unless the data has five replicas.
 # Here it may fail safely: nothing that was acknowledged is lost.
 title: Lose two nodes at once
-accept: [quorum_loss, majority_of_nodes]
 
 steady-state:
   can_lose_nodes: 1

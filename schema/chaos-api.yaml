@@ -133,9 +133,10 @@ paths:
       summary: Inject one or more faults
       description: |
         With `target` or `node_id`, the response is that fault. With `select` or `faults`, it is a list, and either all or none
-        of the faults are injected. With `--guard=enforce` (the default with an exporter), a fault that would lose quorum, affect
+        of the faults are injected. With `--guard=enforce` (the default), a fault that would lose quorum, affect
         a majority of the nodes, or has an unknown effect returns 409 `plan_not_accepted` with its plan. To inject it, send the same
-        body with that plan's hash as `accept_plan`. The default `seed` of a selection is 0.
+        body with that plan's hash as `accept_plan`. A fault on a reserved node returns 409 `conflict`. An order is dropped if its sender
+        closes the connection before the fault is recorded, or if that takes over 33 s. The default `seed` of a selection is 0.
 
         A target can have several active faults if they do not conflict. These exclude each other: stop, kill, restart and pause;
         net.latency and net.bandwidth; net.isolate and all other net faults; net.partition or net.loss with the same peers;
@@ -816,7 +817,7 @@ paths:
       tags: [original]
       summary: Stop a node
       description: |
-        Like POST /api/chaos/v1/faults with kind stop, but without the guard: there is no plan that must be accepted.
+        Like POST /api/chaos/v1/faults with kind stop, and with the same guard.
       x-faultline-role: operator
       parameters:
         - {$ref: "#/components/parameters/IdempotencyKey"}
@@ -825,6 +826,7 @@ paths:
           in: query
           schema: {type: integer, minimum: 1}
           description: The default is --fault.default-duration.
+        - {name: accept_plan, in: query, schema: {type: string}, description: "plan_hash of the accepted plan, from the 409 `plan_not_accepted`."}
       responses:
         "202":
           description: Accepted.
@@ -1033,6 +1035,7 @@ components:
       type: object
       properties:
         accept_plan: {type: [string, "null"], description: plan_hash of the accepted plan.}
+        reserved_by: {type: [string, "null"], description: The holder on whose behalf its reserved nodes may be broken.}
     FaultRequest:
       type: object
       required: [kind, duration_s]
@@ -1608,6 +1611,7 @@ components:
       properties:
         mode: {type: string, enum: [normal, heal-only, read-only]}
         guard: {type: string, enum: ["off", warn, enforce]}
+        has_exporter: {type: boolean, description: "Without one, chaosd knows no node id and no impact."}
         lever_engaged: {type: boolean, description: New faults are refused.}
         role: {type: string, enum: [viewer, operator, admin], description: The caller's role.}
         runtime: {type: string, enum: [docker, process, kubernetes]}

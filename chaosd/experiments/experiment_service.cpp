@@ -214,7 +214,8 @@ Result<ExperimentAdmission> ExperimentService::plan_steps(const ExperimentSpec& 
 
 Result<ExperimentAdmission> ExperimentService::create(const ExperimentSpec& spec,
                                                       const std::string& body,
-                                                      const std::optional<OnceKey>& once) {
+                                                      const std::optional<OnceKey>& once,
+                                                      const SenderCheck& sender) {
   if (auto begin = service_.may_begin(); !begin) return begin.error();
   if (auto conditions = check_conditions(spec); !conditions) return conditions.error();
   if (auto steady = check_cluster(spec); !steady) return steady.error();
@@ -250,6 +251,7 @@ Result<ExperimentAdmission> ExperimentService::create(const ExperimentSpec& spec
   experiment.next_run_at =
       spec.schedule ? first_due(*spec.schedule, longest(experiment.steps), experiment.created_at)
                     : experiment.created_at;
+  if (auto waits = sender(); !waits) return waits.error();
   if (auto added = book_.add(experiment); !added) return added.error();
   admission.experiment = std::move(experiment);
   return admission;

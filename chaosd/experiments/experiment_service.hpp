@@ -33,7 +33,8 @@ class ExperimentService {
   /// Plans every step, and records the experiment if all steps are possible now and their risks are
   /// accepted. `spec` was read from `body`; `once` is kept with it.
   Result<ExperimentAdmission> create(const ExperimentSpec& spec, const std::string& body,
-                                     const std::optional<OnceKey>& once = {});
+                                     const std::optional<OnceKey>& once = {},
+                                     const SenderCheck& sender = never_gives_up);
   /// Expands and plans the steps on the cluster as it is now, also those that the guard refuses.
   /// Changes nothing.
   [[nodiscard]] Result<ExperimentAdmission> plan(const ExperimentSpec& spec,

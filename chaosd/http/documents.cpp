@@ -82,10 +82,13 @@ std::vector<api::ExpandedStep> expanded_steps(const std::vector<ExperimentStep>&
 }
 
 api::Problem not_accepted(const std::string& changed, bool was_accepted, const std::string& why,
-                          const std::string& hash) {
-  return problem_of(409, api::kPlanNotAccepted,
-                    (was_accepted ? changed : "this needs acceptance: ") + why +
-                        "; to do it anyway, send accept_plan \"" + hash + "\" with the same body");
+                          const std::string& hash, OrderIn written_in = OrderIn::body) {
+  const std::string how = written_in == OrderIn::query
+                              ? "add &accept_plan=" + hash + " to the URL"
+                              : "send accept_plan \"" + hash + "\" with the same body";
+  return problem_of(
+      409, api::kPlanNotAccepted,
+      (was_accepted ? changed : "this needs acceptance: ") + why + "; to do it anyway, " + how);
 }
 
 }  // namespace
@@ -162,10 +165,11 @@ api::ExperimentPlan document_of(const ExperimentAdmission& planned, std::string_
   return document;
 }
 
-Reply not_accepted_reply(const Plan& plan, const std::optional<std::string>& given) {
+Reply not_accepted_reply(const Plan& plan, const std::optional<std::string>& given,
+                         OrderIn written_in) {
   api::PlanNotAccepted problem{
       not_accepted("the plan has changed since it was accepted: ", given.has_value(),
-                   joined(plan.guard.reasons), plan.plan_hash)};
+                   joined(plan.guard.reasons), plan.plan_hash, written_in)};
   problem.plan = plan;
   return problem_reply(problem, api::encode(problem));
 }

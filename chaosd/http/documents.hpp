@@ -27,8 +27,11 @@ template <class T>
   return documents;
 }
 
+enum class OrderIn { body, query };
+
 // 409 with the plan, or that of each step, and what would do. `given` is the hash that did not fit.
-[[nodiscard]] Reply not_accepted_reply(const Plan& plan, const std::optional<std::string>& given);
+[[nodiscard]] Reply not_accepted_reply(const Plan& plan, const std::optional<std::string>& given,
+                                       OrderIn written_in);
 [[nodiscard]] Reply not_accepted_reply(const ExperimentAdmission& admission,
                                        const std::optional<std::string>& given);
 

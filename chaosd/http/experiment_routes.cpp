@@ -22,7 +22,8 @@ void create(const Call& call, const Responder& respond) {
   const auto spec = read_experiment(call.request.body);
   if (!spec) return respond(error_reply(spec.error()));
   answer_later(call, respond,
-               [&parts = call.parts, spec = *spec, body = call.request.body, once = call.once] {
+               [&parts = call.parts, spec = *spec, body = call.request.body, once = call.once,
+                sender = call.request.sender] {
                  if (once) {  // An earlier run of chaosd may have done it, whose memory is gone.
                    const auto before = parts.experiments.asked_before(*once);
                    if (!before) return error_reply(before.error());
@@ -32,7 +33,7 @@ void create(const Call& call, const Responder& respond) {
                      return reply;
                    }
                  }
-                 const auto admission = parts.experiments.create(spec, body, once);
+                 const auto admission = parts.experiments.create(spec, body, once, sender);
                  if (!admission) return error_reply(admission.error());
                  if (admission->experiment) return accepted_reply(*admission->experiment);
                  return not_accepted_reply(*admission, spec.accept_plan);

@@ -90,15 +90,33 @@ Reply injection_reply(const InjectOrder& order, const Injection& injection) {
   return reply;
 }
 
-void inject_faults(const Call& call, const Responder& respond) {
-  const auto order = read_inject_order(call.request.body);
-  if (!order) return respond(error_reply(order.error()));
-  answer_later(call, respond, [&guard = call.parts.guard, order = *order] {
+/// The original design's call names its parameters otherwise.
+Reply renamed(Error error) {
+  if (error.field == "/target") error.field = "/name";
+  return error_reply(error);
+}
+
+/// Answers both calls that inject faults. `written_in` says where the order came from.
+void inject(const Call& call, const Responder& respond, Result<InjectOrder> read,
+            OrderIn written_in) {
+  if (!read) return respond(error_reply(read.error()));
+  read->sender = call.request.sender;
+  answer_later(call, respond, [&guard = call.parts.guard, order = *read, written_in] {
     const auto injection = guard.inject(order);
+    if (!injection && written_in == OrderIn::query) return renamed(injection.error());
     if (!injection) return error_reply(injection.error());
     if (!injection->faults.empty()) return injection_reply(order, *injection);
-    return not_accepted_reply(injection->plan, order.accept_plan);
+    return not_accepted_reply(injection->plan, order.accept_plan, written_in);
   });
+}
+
+void inject_faults(const Call& call, const Responder& respond) {
+  inject(call, respond, read_inject_order(call.request.body), OrderIn::body);
+}
+
+void original_stop(const Call& call, const Responder& respond) {
+  const auto order = read_original_stop(call.query, call.parts.service.default_duration());
+  inject(call, respond, order, OrderIn::query);
 }
 
 void plan_faults(const Call& call, const Responder& respond) {
@@ -144,21 +162,6 @@ Reply heal_all(const Call& call) {
   if (!stopped) return error_reply(stopped.error());
   return json_reply(202, api::encode(api::FaultList{documents_of(faults)}),
                     std::to_string(faults.size()) + " faults are being reverted");
-}
-
-/// The original design's call names its parameters otherwise.
-Reply renamed(Error error) {
-  if (error.field == "/target") error.field = "/name";
-  return error_reply(error);
-}
-
-void original_stop(const Call& call, const Responder& respond) {
-  const auto request = read_original_stop(call.query, call.parts.service.default_duration());
-  if (!request) return respond(error_reply(request.error()));
-  answer_later(call, respond, [&guard = call.parts.guard, request = *request] {
-    const auto fault = guard.inject_unplanned(request);
-    return fault ? fault_reply(*fault) : renamed(fault.error());
-  });
 }
 
 Reply original_start(const Call& call) {

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "chaosd/lifecycle/chaos_service.hpp"
 #include "common/base/result.hpp"
 #include "common/input/token_book.hpp"
 
@@ -29,6 +30,7 @@ struct HttpRequestIn {
   std::optional<std::string> request_id = {};  ///< What the caller calls it.
   bool is_forwarded = false;                   ///< A header shows that a proxy has sent it.
   bool is_owners_socket = false;               ///< See net::is_from_owner.
+  SenderCheck sender = never_gives_up;
 };
 
 struct Reply {

@@ -228,6 +228,7 @@ Result<InjectOrder> read_inject_order(std::string_view body) {
     return read.error();
   const auto valid = check_body(*document, order.as_list ? "InjectOrder/anyOf/1" : "Acceptance");
   if (!valid) return valid.error();
+  order.reserved_by = maybe<std::string>(*document, "reserved_by");
   if (order.as_list) return order;
   auto only = read_checked(*document, "");
   if (!only) return only.error();
@@ -291,8 +292,8 @@ Result<std::string> read_original_name(const std::map<std::string, std::string>&
   return Error{ErrorCode::invalid, "name is missing; give the name of one target", "/name"};
 }
 
-Result<FaultRequest> read_original_stop(const std::map<std::string, std::string>& query,
-                                        std::chrono::seconds default_duration) {
+Result<InjectOrder> read_original_stop(const std::map<std::string, std::string>& query,
+                                       std::chrono::seconds default_duration) {
   const auto name = read_original_name(query);
   if (!name) return name.error();
   FaultRequest request;
@@ -307,7 +308,9 @@ Result<FaultRequest> read_original_stop(const std::map<std::string, std::string>
     }
     request.duration_s = *duration;
   }
-  return request;
+  InjectOrder order{{request}};
+  if (query.contains("accept_plan")) order.accept_plan = query.at("accept_plan");
+  return order;
 }
 
 }  // namespace faultline::chaos

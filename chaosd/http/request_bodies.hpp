@@ -28,7 +28,7 @@ namespace faultline::chaos {
 [[nodiscard]] Result<std::string> read_original_name(
     const std::map<std::string, std::string>& query);
 /// Reads the percent-decoded parameters of the original call POST /api/chaos/node/stop.
-[[nodiscard]] Result<FaultRequest> read_original_stop(
+[[nodiscard]] Result<InjectOrder> read_original_stop(
     const std::map<std::string, std::string>& query, std::chrono::seconds default_duration);
 
 }  // namespace faultline::chaos

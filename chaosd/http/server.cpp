@@ -12,6 +12,8 @@
 #include <pistache/peer.h>
 
 #include <fcntl.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/socket.h>
 
@@ -85,6 +87,20 @@ class Client {
     // Only this direction: to close with bytes unread could cost the client its reply.
     ::shutdown(socket(), SHUT_WR);
     return true;
+  }
+  /// Fails if the client no longer waits for the reply. A proxy may hide that it has left, but our
+  /// clients wait for 35 s at most. The kernel knows a request's age even if chaosd was frozen.
+  [[nodiscard]] Status check_waiting() const {
+    constexpr unsigned kAgeMaxMs = 33'000;
+    pollfd closed{socket(), POLLRDHUP, 0};
+    if (::poll(&closed, 1, 0) > 0) {
+      return Error{ErrorCode::conflict, "the order was dropped: its sender closed the connection"};
+    }
+    tcp_info info{};
+    socklen_t size = sizeof info;
+    (void)::getsockopt(socket(), IPPROTO_TCP, TCP_INFO, &info, &size);
+    if (info.tcpi_last_data_recv <= kAgeMaxMs) return kDone;
+    return Error{ErrorCode::conflict, "the order was dropped: it is over 33 s old; try again"};
   }
   [[nodiscard]] int socket() const { return socket_.get(); }
 
@@ -236,6 +252,7 @@ void Door::onInput(const char* bytes, std::size_t size, const std::shared_ptr<Tc
     if (request == nullptr) return api_->refuse(std::get<Reply>(std::move(result)), respond);
     request->remote = peer->address().host();
     request->is_owners_socket = net::is_from_owner(client->socket());
+    request->sender = [client] { return client->check_waiting(); };
     api_->handle(*request, respond);
   } catch (const std::exception& exception) {  // It would end the process.
     log_->error("request failed error={}", exception.what());

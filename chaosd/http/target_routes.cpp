@@ -16,6 +16,7 @@ using nlohmann::json;
 Reply get_capabilities(const Call& call) {
   auto document = call.parts.service.capabilities();
   document.guard = call.parts.guard.mode();
+  document.has_exporter = call.parts.guard.has_exporter();
   document.lever_engaged = call.parts.service.lever().engaged;
   document.role = to_string(call.role);
   return json_reply(200, api::encode(document));

@@ -292,8 +292,13 @@ Status ChaosService::set_lever(bool engaged, const std::string& reason) {
 
 Result<std::vector<FaultView>> ChaosService::open(std::vector<Draft> drafts,
                                                   const std::optional<PlanNote>& plan,
-                                                  const std::optional<GuardTicket>& ticket) {
-  if (auto begin = may_begin(); !begin) return begin.error();
+                                                  const std::optional<GuardTicket>& ticket,
+                                                  const SenderCheck& sender) {
+  const auto is_wanted = [&] {
+    const auto begin = may_begin();
+    return begin ? sender() : begin;
+  };
+  if (auto wanted = is_wanted(); !wanted) return wanted.error();
   std::vector<FaultRecord> records;
   const auto opened_at = clock_.now();
   std::vector<FaultView> views;
@@ -318,8 +323,8 @@ Result<std::vector<FaultView>> ChaosService::open(std::vector<Draft> drafts,
     if (!error.field.empty()) error.field = drafts.front().field;
     return error;
   }
-  // The lever may have been engaged since it was checked.
-  if (auto still = may_begin(); !still) {
+  // While the disk was written, the lever may have been engaged, or the sender may have left.
+  if (auto still = is_wanted(); !still) {
     for (const auto& view : views) (void)ledger_.request_undo(view.id, still.error().message);
     return still.error();
   }

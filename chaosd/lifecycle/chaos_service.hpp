@@ -3,6 +3,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -30,6 +31,10 @@ struct FaultRequest {
   }
 };
 
+/// Fails once the sender of an order has given up. Any thread.
+using SenderCheck = std::function<Status()>;
+inline Status never_gives_up() { return kDone; }
+
 /// Faults that are injected together, or not at all.
 struct InjectOrder {
   std::vector<FaultRequest> faults;
@@ -38,6 +43,8 @@ struct InjectOrder {
   std::optional<ExperimentMark> experiment = {};  ///< The experiment that they belong to.
   /// The accepted plan of a step whose faults begin at different times, if these are some of them.
   std::optional<api::Plan> part_of = {};
+  std::optional<std::string> reserved_by = {};  ///< This holder's reservations do not refuse it.
+  SenderCheck sender = never_gives_up;
 };
 
 /// One fault on one target that is not recorded yet and has no id.
@@ -104,7 +111,8 @@ class ChaosService {
   /// Opens all of them with the plan that the guard allowed, or none.
   Result<std::vector<FaultView>> open(std::vector<Draft> drafts,
                                       const std::optional<PlanNote>& plan,
-                                      const std::optional<GuardTicket>& ticket);
+                                      const std::optional<GuardTicket>& ticket,
+                                      const SenderCheck& sender = never_gives_up);
   [[nodiscard]] WallTime now() const { return clock_.now().wall; }
   [[nodiscard]] SteadyTime steady_now() const { return clock_.now().steady; }
   /// An error if chaosd accepts no new faults at all now.

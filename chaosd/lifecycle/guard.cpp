@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/text.hpp"
+
 namespace faultline::chaos {
 
 namespace {
@@ -62,15 +64,21 @@ Result<Impact> Guard::later_impact(ImpactQuestion question) const {
   return exporter_->impact(question, true);
 }
 
-Plan Guard::plan_of(const std::vector<Draft>& drafts, const std::optional<FaultId>& itself,
-                    Forecast forecast) const {
+PlanInput Guard::input_of(const std::vector<Draft>& drafts,
+                          const std::optional<FaultId>& itself) const {
   PlanInput input;
   input.mode = mode_;
   input.nodes_known = board_.nodes_known();
-  for (const auto& fault : ledger_.faults(true)) {
-    if (fault.node_id && fault.id != itself && !spares_node(fault.kind))
-      input.broken_already.insert(*fault.node_id);
+  std::set<std::string> broken;
+  for (const auto& target : board_.targets()) {
+    if (target.state != ContainerState::running) broken.insert(target.name);
   }
+  for (const auto& fault : ledger_.faults(true)) {
+    if (fault.id == itself || spares_node(fault.kind)) continue;
+    broken.insert(fault.target);
+    if (fault.node_id) input.broken_already.insert(*fault.node_id);
+  }
+  if (exporter_ == nullptr) input.broken_without_exporter = std::move(broken);
   if (const auto begin = service_.may_begin(); !begin) input.refusal = begin.error().message;
   for (const auto& draft : drafts) {
     const auto& view = draft.record.view;
@@ -81,15 +89,35 @@ Plan Guard::plan_of(const std::vector<Draft>& drafts, const std::optional<FaultI
                              board_.nodes_of(draft.record.params.peers), draft.rehearsal,
                              draft.record.params.number("latency_ms")});
   }
-  const auto unknown = [&](const std::string& why) {
-    return make_plan(input, Error{ErrorCode::unavailable, why});
+  return input;
+}
+
+Guard::Evidence Guard::evidence_for(const PlanInput& input, Forecast forecast) const {
+  const auto unknown = [](const std::string& why) {
+    return Evidence{Error{ErrorCode::unavailable, why}};
   };
   if (forecast == Forecast::none || spares_nodes(input))
     return unknown("no forecast was asked for");
   if (exporter_ == nullptr) return unknown("no exporter is configured (--exporter.address)");
   if (nodes_of(input).empty()) return unknown(board_.nodes_failure());
-  if (forecast == Forecast::for_later) return make_plan(input, later_impact(question_of(input)));
-  return checked_plan(input, forecast);
+  if (forecast == Forecast::for_later) return {later_impact(question_of(input))};
+  return checked_evidence(question_of(input), forecast);
+}
+
+Plan Guard::plan_of(const std::vector<Draft>& drafts, const std::optional<FaultId>& itself,
+                    const std::optional<std::string>& reserved_by, Forecast forecast) const {
+  PlanInput input = input_of(drafts, itself);
+  Evidence evidence = evidence_for(input, forecast);
+  // Reservations are read last, because a node may be reserved while the evidence is awaited.
+  if (exporter_ != nullptr && forecast != Forecast::none) {
+    auto reservations = exporter_->reservations();
+    if (reservations) input.reservations = std::move(reservations).value();
+    std::erase_if(input.reservations, [&](const auto& one) { return one.holder == reserved_by; });
+    if (!reservations && evidence.impact) evidence = {reservations.error()};
+  }
+  Plan plan = make_plan(input, evidence.impact);
+  plan.checking = evidence.checking;
+  return plan;
 }
 
 Guard::Check Guard::take_check(const ImpactQuestion& question) const {
@@ -102,8 +130,7 @@ Guard::Check Guard::take_check(const ImpactQuestion& question) const {
   return check;
 }
 
-Plan Guard::checked_plan(const PlanInput& input, Forecast forecast) const {
-  auto question = question_of(input);
+Guard::Evidence Guard::checked_evidence(ImpactQuestion question, Forecast forecast) const {
   auto check = take_check(question);
   const auto now = clock_.now().steady;
   if (forecast == Forecast::with_new_evidence) check = {question, now};
@@ -113,19 +140,18 @@ Plan Guard::checked_plan(const PlanInput& input, Forecast forecast) const {
   const auto answer = impact ? impact->answer : ImpactAnswer::cannot_tell;
   if (answer == ImpactAnswer::yes && !std::exchange(check.has_passed, true))
     check.ends = clock_.now().steady + kYesServesFor;
-  auto plan = make_plan(input, impact);
-  plan.checking = !waits && impact && impact->pending && answer == ImpactAnswer::cannot_tell;
+  const bool checking = !waits && impact && impact->pending && answer == ImpactAnswer::cannot_tell;
   const std::lock_guard lock(checks_mutex_);
-  if (plan.checking || check.has_passed) checks_.push_back(std::move(check));
-  return plan;
+  if (checking || check.has_passed) checks_.push_back(std::move(check));
+  return {impact, checking};
 }
 
 Status Guard::confirm_back(const FaultView& fault, std::optional<WallTime> since,
                            bool connected) const {
+  if (service_.closed()) return Error{ErrorCode::unsupported, "chaosd was ending, or had ended"};
   if (exporter_ == nullptr) {
     return Error{ErrorCode::unsupported, "no exporter is configured (--exporter.address)"};
   }
-  if (service_.closed()) return Error{ErrorCode::unsupported, "chaosd was shutting down"};
   if (!fault.node_id) return Error{ErrorCode::unsupported, "its node id is not known"};
   const auto state = exporter_->state();
   if (!state) return Error{ErrorCode::unavailable, state.error().message};
@@ -215,7 +241,7 @@ Result<Plan> Guard::plan_order(const InjectOrder& asked, Forecast forecast) cons
   if (!order) return order.error();
   const auto drafts = drafts_of(*order);
   if (!drafts) return drafts.error();
-  return plan_of(*drafts, std::nullopt, forecast);
+  return plan_of(*drafts, std::nullopt, asked.reserved_by, forecast);
 }
 
 Result<Plan> Guard::plan(const InjectOrder& order, const Plan* before) const {
@@ -240,7 +266,10 @@ Result<Injection> Guard::inject(const InjectOrder& asked) {
     if (!draft.free) return draft.free.error();
   }
   if (mode_ != GuardMode::off) {
-    injection.plan = plan_of(*drafts, std::nullopt);
+    injection.plan = plan_of(*drafts, std::nullopt, asked.reserved_by);
+    if (injection.plan.guard.verdict == GuardVerdict::refuse) {
+      return Error{ErrorCode::conflict, joined(injection.plan.guard.reasons)};
+    }
     const auto agreed = order->part_of
                             ? risks_accepted_with(*order->part_of, injection.plan, ledger_)
                             : std::set<Risk>{};
@@ -252,28 +281,24 @@ Result<Injection> Guard::inject(const InjectOrder& asked) {
     }
     note = note_of(injection.plan, accepted);
     if (mode_ == GuardMode::enforce) {
-      ticket = GuardTicket{clock_.now().steady, agreed};
+      ticket = GuardTicket{clock_.now().steady, agreed, asked.reserved_by};
       if (accepted) {
         for (const auto& risk : injection.plan.risks) ticket->accepted.insert(*risk.kind.known());
       }
     }
   }
-  auto opened = service_.open(std::move(drafts).value(), note, ticket);
+  auto opened = service_.open(std::move(drafts).value(), note, ticket, asked.sender);
   if (!opened) return opened.error();
   injection.faults = std::move(opened).value();
   return injection;
 }
 
-Result<FaultView> Guard::inject_unplanned(const FaultRequest& request) {
-  if (auto begin = service_.may_begin(); !begin) return begin.error();
-  const auto drafts = drafts_of({{request}});
-  const auto opened = drafts ? service_.open(*drafts, {}, {}) : drafts.error();
-  return opened ? Result{opened->front()} : opened.error();
-}
-
 Status Guard::recheck(const FaultRecord& record, const GuardTicket& ticket) const {
   if (clock_.now().steady - ticket.planned_at <= kFresh) return kDone;
-  const Plan now = plan_of({{record, {}, ""}}, record.view.id);
+  const Plan now = plan_of({{record, {}, ""}}, record.view.id, ticket.reserved_by);
+  if (now.guard.verdict == GuardVerdict::refuse) {
+    return Error{ErrorCode::conflict, joined(now.guard.reasons)};
+  }
   const std::string risks = new_risks(now, ticket.accepted);
   if (risks.empty()) return kDone;
   return Error{ErrorCode::conflict, "there are new risks since the fault was planned: " + risks};

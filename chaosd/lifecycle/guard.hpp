@@ -38,6 +38,7 @@ class Guard {
         clock_(clock) {}
 
   [[nodiscard]] GuardMode mode() const { return mode_; }
+  [[nodiscard]] bool has_exporter() const { return exporter_ != nullptr; }
   /// How many injections were answered with a plan to accept.
   [[nodiscard]] std::int64_t asked_to_accept() const { return asked_to_accept_; }
 
@@ -58,8 +59,6 @@ class Guard {
   /// Opens the faults, unless the plan needs acceptance and `accept_plan` is not its hash. With
   /// the guard off there is no plan.
   Result<Injection> inject(const InjectOrder& order);
-  /// One fault on one target, which is checked but not planned.
-  Result<FaultView> inject_unplanned(const FaultRequest& request);
   /// Plans again just before the injection if the plan is older than `kFresh`: an error names the
   /// risks that are new.
   [[nodiscard]] Status recheck(const FaultRecord& record, const GuardTicket& ticket) const;
@@ -88,14 +87,22 @@ class Guard {
   };
   /// Removes the question's check from `checks_`, or begins one.
   [[nodiscard]] Check take_check(const ImpactQuestion& question) const;
-  [[nodiscard]] Plan checked_plan(const PlanInput& input, Forecast forecast) const;
+  struct Evidence {
+    Result<Impact> impact;
+    bool checking = false;  ///< As in the plan.
+  };
+  [[nodiscard]] Evidence evidence_for(const PlanInput& input, Forecast forecast) const;
+  [[nodiscard]] Evidence checked_evidence(ImpactQuestion question, Forecast forecast) const;
   /// Resolves an order, and rehearses each fault whose target could have it now.
   [[nodiscard]] Result<std::vector<Draft>> drafts_of(const InjectOrder& order) const;
   /// Gives each selection what its role needs from the exporter.
   [[nodiscard]] Result<InjectOrder> with_roles(InjectOrder order) const;
   /// `itself`: the fault, if it is open already and only its plan is made again.
   [[nodiscard]] Plan plan_of(const std::vector<Draft>& drafts, const std::optional<FaultId>& itself,
+                             const std::optional<std::string>& reserved_by,
                              Forecast forecast = Forecast::with_evidence) const;
+  [[nodiscard]] PlanInput input_of(const std::vector<Draft>& drafts,
+                                   const std::optional<FaultId>& itself) const;
   [[nodiscard]] Result<Impact> later_impact(ImpactQuestion question) const;
 
   std::atomic<std::int64_t> asked_to_accept_ = 0;

@@ -13,7 +13,6 @@ namespace {
 
 // Undoing takes a moment; an alarm for each would be a false one.
 constexpr milliseconds kOverdueAfter{2000};
-constexpr std::size_t kEndedKept = 200;
 constexpr milliseconds kOutcomeEvery{10'000};
 constexpr std::size_t kOpenMax = 256;
 

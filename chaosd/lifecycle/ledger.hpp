@@ -25,6 +25,7 @@ namespace faultline::chaos {
 struct GuardTicket {
   SteadyTime planned_at;
   std::set<Risk> accepted;
+  std::optional<std::string> reserved_by = {};  ///< As in the order.
 };
 
 /// An undone fault whose target runs, but is not yet listed so.
@@ -92,6 +93,7 @@ enum class Lane { any, undo_only };
 class Ledger {
  public:
   using Wanted = std::function<bool(const FaultRecord&)>;
+  static constexpr std::size_t kEndedKept = 200;  ///< In memory and in the journal.
 
   /// `clock`, `feed` outlive this. `disk_wait` is as in QueuedFile.
   Ledger(Journal journal, const ChaosClock& clock, EventFeed& feed, Logger log,

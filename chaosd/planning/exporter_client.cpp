@@ -83,6 +83,8 @@ Error unusable(const std::string& why) {
   return {ErrorCode::upstream, "the exporter's response cannot be used: " + why};
 }
 
+Error was_silent() { return {ErrorCode::timeout, "the exporter did not respond a moment ago"}; }
+
 milliseconds time_left_until(Deadline deadline) {
   return std::chrono::ceil<milliseconds>(deadline - std::chrono::steady_clock::now());
 }
@@ -218,9 +220,7 @@ Result<Impact> HttpExporter::ask(const ImpactQuestion& question, milliseconds wa
 
 Result<Impact> HttpExporter::impact(const ImpactQuestion& question, bool patient) {
   const SteadyTime now = clock_.now().steady;
-  if (now < no_impact_before_.load()) {
-    return Error{ErrorCode::timeout, "the exporter did not respond a moment ago"};
-  }
+  if (now < no_impact_before_.load()) return was_silent();
   // Briefly at first, so that an exporter that hangs costs little.
   const Deadline deadline = now + kImpactLimit;
   auto impact = ask(question, {}, milliseconds{question.at_once ? 0 : 300}, deadline);
@@ -234,6 +234,17 @@ Result<Impact> HttpExporter::impact(const ImpactQuestion& question, bool patient
   if (!impact || !awaits_raft_gauges(*impact)) return impact;
   // The gauges that show whether a node has caught up take longer than a sign of life.
   return ask(question, waited(), kEvidenceLimit, deadline + 2 * kEvidenceLimit);
+}
+
+Result<std::vector<Reservation>> HttpExporter::reservations() {
+  if (clock_.now().steady < no_impact_before_.load()) return was_silent();
+  client::ExporterClient exporter{service_, book_};
+  const auto list = exporter.reservations(kStateLimit);
+  if (list) return list->reservations;
+  // A success without a list, or a 404, is from an exporter that reserves nothing.
+  const auto& [no_answer, status, problem] = exporter.connection().last_failure();
+  if (!no_answer && (status == 0 || status == 404)) return std::vector<Reservation>{};
+  return failure_of(exporter, api::ReserveRequest::kPath);
 }
 
 Result<TableLeases> HttpExporter::leaseholders(const std::string& table) {

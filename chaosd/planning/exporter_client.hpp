@@ -79,6 +79,7 @@ class Exporter {
   [[nodiscard]] virtual Result<ClusterState> state() = 0;
   /// `patient`: the answer is needed and not just the counts, so evidence is worth seconds.
   [[nodiscard]] virtual Result<Impact> impact(const ImpactQuestion& question, bool patient) = 0;
+  [[nodiscard]] virtual Result<std::vector<Reservation>> reservations() = 0;
   [[nodiscard]] virtual Result<FaultFigures> figures(const FaultId& fault) = 0;
   /// At least one holder. `invalid`: `table` is not the full name of a table.
   [[nodiscard]] virtual Result<TableLeases> leaseholders(const std::string& table) = 0;
@@ -102,6 +103,8 @@ class HttpExporter final : public Exporter {
   /// After a timeout the exporter is not asked again for `kRestAfterTimeout`, so that a plan does
   /// not wait for it each time.
   [[nodiscard]] Result<Impact> impact(const ImpactQuestion& question, bool patient) override;
+  /// Also rests after a timeout of `impact`.
+  [[nodiscard]] Result<std::vector<Reservation>> reservations() override;
   [[nodiscard]] Result<FaultFigures> figures(const FaultId& fault) override;
   /// The exporter asks the database; this repeats the question until the answer is there.
   [[nodiscard]] Result<TableLeases> leaseholders(const std::string& table) override;

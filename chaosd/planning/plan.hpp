@@ -10,6 +10,7 @@
 
 #include "chaosd/planning/exporter_client.hpp"
 #include "chaosd/planning/rehearsal.hpp"
+#include "common/cluster/maintenance.hpp"
 #include "common/cluster/states.hpp"
 
 namespace faultline::chaos {
@@ -44,6 +45,9 @@ struct PlanInput {
   /// The ids of the targets that the role quorum has selected. Replicas may move before the fault
   /// begins, so the plan's hash covers how many they are, and not which.
   std::set<std::string> of_quorum = {};
+  std::vector<Reservation> reservations = {};
+  /// Set only if chaosd has no exporter: the targets that do not run, or have an open fault.
+  std::optional<std::set<std::string>> broken_without_exporter = {};
 };
 
 /// What a fault would do, before it is injected. `plan_hash` is of kinds, targets, what is broken

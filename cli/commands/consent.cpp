@@ -42,6 +42,15 @@ Status consent(const std::vector<api::Plan>& plans, Paint paint, const Interrupt
   return refused;
 }
 
+std::string unknown_result_text(const std::string& what, const Error& cause,
+                                const Interrupt& interrupt) {
+  // The advice after the semicolon is for a chaosd that was never reached.
+  const auto why =
+      interrupt.seen() ? "interrupted" : cause.message.substr(0, cause.message.find(';'));
+  return why + "; it is unknown whether " + what +
+         " has begun, but it will not begin later; see `faultline status`";
+}
+
 bool can_ask() { return isatty(STDIN_FILENO) != 0 && isatty(STDERR_FILENO) != 0; }
 
 bool is_agreed(const std::string& question, const Interrupt& interrupt) {

@@ -25,6 +25,10 @@ namespace faultline::cli {
 [[nodiscard]] Status consent(const std::vector<api::Plan>& plans, Paint paint,
                              const Interrupt& interrupt, const std::string& otherwise);
 
+/// Says that an order of `what`, such as "the fault", got no reply, and what follows from that.
+[[nodiscard]] std::string unknown_result_text(const std::string& what, const Error& cause,
+                                              const Interrupt& interrupt);
+
 /// Whether there is a terminal.
 [[nodiscard]] bool can_ask();
 /// Asks on it. Anything but yes is no, also Ctrl-C.

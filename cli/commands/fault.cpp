@@ -70,29 +70,40 @@ int follow(Session& session, Interrupt& interrupt, ReceivedFaults faults, const 
 }
 
 int inject(Session& session, const Request& request) {
+  constexpr int kPlansMax = 20;
   auto planned = plan_fault(session, request.wish);
   if (!planned) return fail(planned.error());
-  if (is_refused(planned->plan)) {
-    return fail(kCouldNotRun, "chaosd refuses this: " + refusal_text(planned->plan));
-  }
+  api::Plan plan = planned->plan;
+  if (is_refused(plan)) return fail(kCouldNotRun, "chaosd refuses this: " + refusal_text(plan));
   Interrupt interrupt;
-  if (needs_consent(planned->plan)) {
-    if (!request.yes) {
-      const auto agreed =
-          consent({planned->plan}, session.paint(), interrupt, "add --yes to inject it anyway");
-      if (interrupt.seen()) return fail(kInterrupted, "interrupted; nothing was injected");
-      if (!agreed) return fail(agreed.error());
+  for (int plans = 1;; ++plans) {
+    if (needs_consent(plan)) {
+      if (!request.yes) {
+        const auto agreed =
+            consent({plan}, session.paint(), interrupt, "add --yes to inject it anyway");
+        if (interrupt.seen()) return fail(kInterrupted, "interrupted; nothing was injected");
+        if (!agreed) return fail(agreed.error());
+      }
+      client::accept_plan(planned->order, plan.plan_hash);
+    } else if (plan.answer != ImpactAnswer::yes) {
+      session.say(caution_text(plan));
     }
-    client::accept_plan(planned->order, planned->plan.plan_hash);
-  } else if (planned->plan.answer != ImpactAnswer::yes) {
-    session.say(caution_text(planned->plan));
+    for (const auto& caveat : plan.caveats) {
+      if (plans == 1) session.say(caveat_text(caveat));
+    }
+    const auto answer = session.chaosd().inject(planned->order, interrupt.descriptor());
+    if (answer) return follow(session, interrupt, *answer, request);
+    if (session.chaosd().is_result_unknown()) {
+      return fail(interrupt.seen() ? kInterrupted : kNotReverted,
+                  unknown_result_text("the fault", answer.error(), interrupt));
+    }
+    // If the cluster has changed, the refusal has the new plan.
+    const auto changed = session.chaosd().plans_to_accept();
+    if (!changed || !changed->plan || plans == kPlansMax) {
+      return fail(in_terms_of_flags(answer.error()));
+    }
+    plan = *changed->plan;
   }
-  for (const auto& caveat : planned->plan.caveats) session.say(caveat_text(caveat));
-  const auto answer = session.chaosd().inject(planned->order);
-  if (answer) return follow(session, interrupt, *answer, request);
-  if (answer.error().code != ErrorCode::timeout) return fail(in_terms_of_flags(answer.error()));
-  return fail(kNotReverted,
-              answer.error().message + "; the fault may still be injected, see `faultline status`");
 }
 
 }  // namespace

@@ -13,10 +13,15 @@ namespace faultline::cli {
 
 namespace {
 
+int fail_to_revert(Session& session, const Error& error) {
+  if (error.code != ErrorCode::timeout || !session.chaosd().is_result_unknown()) return fail(error);
+  return fail(kNotReverted, "it is unknown whether anything was reverted: " + error.message);
+}
+
 int heal(Session& session) {
   const Interrupt interrupt;
   const auto faults = session.chaosd().heal();
-  if (!faults) return fail(faults.error());
+  if (!faults) return fail_to_revert(session, faults.error());
   if (faults->empty()) session.say("No fault is active.");
   return await_reverted(session, interrupt, *faults);
 }
@@ -49,7 +54,7 @@ int heal_target(Session& session, const std::string& name) {
   for (const auto& fault : *open) {
     if (fault.target != targets->targets[*found].name) continue;
     const auto reverting = session.chaosd().revert(fault.id);
-    if (!reverting) return fail(reverting.error());
+    if (!reverting) return fail_to_revert(session, reverting.error());
     faults.push_back(*reverting);
   }
   if (faults.empty()) return fail(kUsage, "no fault is active on " + name);
@@ -63,7 +68,7 @@ int heal_one(Session& session, const std::string& id) {
   const Interrupt interrupt;
   const auto fault = session.chaosd().revert(FaultId{id});
   if (!fault && fault.error().code == ErrorCode::not_found) return no_such_fault(session, id);
-  if (!fault) return fail(fault.error());
+  if (!fault) return fail_to_revert(session, fault.error());
   if (fault->experiment && !has_ended(*fault)) {
     session.say("It is part of scenario " + fault->experiment->id +
                 ", whose run is aborted, with its other faults.");

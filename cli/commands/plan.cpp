@@ -7,6 +7,7 @@
 #include "cli/commands/flags.hpp"
 #include "cli/faults/manifests.hpp"
 #include "cli/faults/node_ids.hpp"
+#include "cli/launch/folders.hpp"
 #include "cli/program/help.hpp"
 #include "cli/program/program.hpp"
 #include "cli/view/plan_text.hpp"
@@ -59,6 +60,9 @@ Result<PlannedFault> plan_fault(Session& session, const FaultWish& wish) {
   const auto& known = targets->targets;
   auto order = fault_order(wish, *capabilities, known);
   if (!order) return order.error();
+  if (const auto holder = launch::own_variable(api::kReservedByVariable)) {
+    client::order_on_behalf(*order, *holder);
+  }
   if (auto ids = await_node_ids(session, *order); !ids) return ids.error();
   note_several_zones(session.cluster(), wish.locality);
   auto plan = session.chaosd().plan(*order);

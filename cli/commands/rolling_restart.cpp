@@ -54,10 +54,12 @@ class Terminal final : public RestartHost {
   }
   [[nodiscard]] std::unique_ptr<RestartProcess> start(
       const std::vector<std::string>& command) override {
-    return start_restart_process(command);
+    return start_restart_process(command, holder_);
   }
+  void name_holder(const std::string& holder) override { holder_ = holder; }
 
  private:
+  std::string holder_;
   const Session& session_;
   const Interrupt& interrupt_;
 };

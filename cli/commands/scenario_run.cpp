@@ -226,8 +226,7 @@ Status ScenarioRunner::check_alone() {
 Status ScenarioRunner::agree(const Scenario& scenario, const std::vector<api::Plan>& plans) const {
   const auto by_scenario = [&](const auto& plan) { return is_accepted(plan, scenario.accept); };
   if (options_.yes || std::ranges::all_of(plans, by_scenario)) return kDone;
-  return consent(plans, session_.paint(), interrupt_,
-                 "add `accept` to " + scenario.path + ", or --yes, to run it anyway");
+  return consent(plans, session_.paint(), interrupt_, "add --yes to run it anyway");
 }
 
 Result<client::Received<ClusterSnapshot>> ScenarioRunner::await_steady(const Scenario& scenario) {
@@ -262,8 +261,11 @@ Result<client::Received<api::ExperimentRecord>> ScenarioRunner::begin(
     }
     const bool may_become_safe = !has_accepted && !is_past(deadline) && may_be_new(session_);
     has_warned = has_warned || warn_of_rebuilding(session_, scenario);
-    auto created = session_.chaosd().create_experiment(order);
+    auto created = session_.chaosd().create_experiment(order, interrupt_.descriptor());
     if (created) return created;
+    if (session_.chaosd().is_result_unknown()) {
+      return Error{ErrorCode::timeout, unknown_result_text("the run", created.error(), interrupt_)};
+    }
     const Error error = in_terms_of_file(scenario, created.error());
     const auto to_accept = session_.chaosd().plans_to_accept();
     // An exporter that has just started does not know yet which node has a role.
@@ -345,10 +347,7 @@ RunEnd ScenarioRunner::run_faults(const Scenario& scenario, workload::WorkloadRu
   if (!created) {
     const Error& error = created.error();
     if (error.code == ErrorCode::timeout) {
-      return failed(
-          result, kNotReverted,
-          error.message +
-              "; it may still be running: see `faultline status`, or run `faultline heal`");
+      return failed(result, interrupt_.seen() ? kInterrupted : kNotReverted, error.message);
     }
     if (interrupt_.seen()) return failed(result, kInterrupted, "interrupted; nothing was broken");
     return failed(result, exit_code_of(error), error.message);

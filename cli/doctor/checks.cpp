@@ -340,7 +340,10 @@ std::vector<Check> check_chaosd(const Result<api::Capabilities>& capabilities,
                       "its targets cannot be broken or reverted until it does"});
   }
   for (auto& check : check_fault_kinds(able)) checks.push_back(std::move(check));
-  if (able.guard == api::GuardMode::enforce) {
+  if (able.guard == api::GuardMode::enforce && able.has_exporter == false) {
+    checks.push_back({Finding::warning, "the guard cannot tell whether a fault costs quorum",
+                      "start chaosd with --exporter.address"});
+  } else if (able.guard == api::GuardMode::enforce) {
     checks.push_back({Finding::ok, "the guard asks before quorum is lost", ""});
   } else {
     checks.push_back({Finding::warning,

@@ -89,11 +89,9 @@ Status await_node_ids(Session& session, const json& order, const Interrupt* inte
     if (missing == MissingIds::harmless) return kDone;
     const auto capabilities = session.chaosd().capabilities();
     if (!capabilities) return capabilities.error();
-    // The guard is off if chaosd has no exporter, from which the ids would come.
-    const bool is_alone = capabilities->guard == api::GuardMode::off;
     const auto unknown =
         "chaosd does not know the node id of " + listed(running_without_id(named_targets(targets)));
-    if (is_alone || std::chrono::steady_clock::now() > deadline) {
+    if (capabilities->has_exporter == false || std::chrono::steady_clock::now() > deadline) {
       if (missing != MissingIds::needed) return kDone;
       return Error{ErrorCode::unavailable,
                    "cannot tell which target is meant: " + unknown +

@@ -17,6 +17,7 @@
 #include "cli/launch/folders.hpp"
 #include "cli/program/installation.hpp"
 #include "cli/workload/command.hpp"
+#include "common/api/plan.hpp"
 #include "common/base/descriptor.hpp"
 #include "common/base/spawn.hpp"
 #include "common/base/text.hpp"
@@ -39,7 +40,7 @@ std::string file_of_command(const std::string& name) {
 
 class SpawnedRestart final : public RestartProcess {
  public:
-  explicit SpawnedRestart(std::vector<std::string> argv) {
+  SpawnedRestart(std::vector<std::string> argv, const std::string& holder) {
     // Output goes to a file. With a pipe, a node that the command starts would get SIGPIPE later.
     auto path = launch::own_variable("TMPDIR").value_or("/tmp") + "/faultline-restart-XXXXXX";
     output_ = Descriptor{mkostemp(path.data(), O_CLOEXEC | O_APPEND)};
@@ -52,6 +53,8 @@ class SpawnedRestart final : public RestartProcess {
     std::signal(SIGCHLD, SIG_DFL);  // While SIGCHLD is ignored, waitpid() gets no exit code.
     const Spawned spawned = spawn_program({
         .argv = ExecList{argv},
+        .environment =
+            ExecList{environment_with({{api::kReservedByVariable, holder}}, {}, own_environment())},
         .file = file_of_command(argv.front()),
         .group = SpawnRequest::Group::own_session,
         .default_signals = all_signals(),
@@ -105,8 +108,9 @@ class SpawnedRestart final : public RestartProcess {
 
 }  // namespace
 
-std::unique_ptr<RestartProcess> start_restart_process(std::vector<std::string> argv) {
-  return std::make_unique<SpawnedRestart>(std::move(argv));
+std::unique_ptr<RestartProcess> start_restart_process(std::vector<std::string> argv,
+                                                      const std::string& holder) {
+  return std::make_unique<SpawnedRestart>(std::move(argv), holder);
 }
 
 }  // namespace faultline::cli

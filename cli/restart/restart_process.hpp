@@ -25,7 +25,8 @@ class RestartProcess {
 /// Starts the command, with no terminal and no input. Unlike a scenario's workload, the command
 /// outlives this program, and its children outlive the command: a child may be the node, and half a
 /// restart is worse than a whole one.
-[[nodiscard]] std::unique_ptr<RestartProcess> start_restart_process(std::vector<std::string> argv);
+[[nodiscard]] std::unique_ptr<RestartProcess> start_restart_process(std::vector<std::string> argv,
+                                                                    const std::string& holder);
 
 /// Gives a rolling restart what it needs from this machine: a clock, a terminal and processes.
 class RestartHost {
@@ -36,6 +37,8 @@ class RestartHost {
   /// Returns how many times the user has pressed Ctrl-C.
   [[nodiscard]] virtual int interrupts() const = 0;
   virtual void say(const std::string& line) = 0;
+  /// Tells later commands who has reserved their nodes, so that chaosd lets them restart those.
+  virtual void name_holder(const std::string& /*holder*/) {}
   [[nodiscard]] virtual std::unique_ptr<RestartProcess> start(
       const std::vector<std::string>& command) = 0;
 };

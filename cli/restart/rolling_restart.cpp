@@ -408,6 +408,7 @@ Result<Impact> RollingRestart::ask_about_batch(bool reserves) {
 
 /// Runs the batch's commands. They go on if the run fails: ending one could leave its node down.
 void RollingRestart::run_commands() {
+  host_.name_holder(reservations_.holder());
   const auto& batch = planned_.front();
   const auto began = renewed_at_ = host_.now();
   progress_.begin_batch(std::ssize(planned_));

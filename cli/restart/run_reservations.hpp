@@ -36,6 +36,7 @@ class RunReservations {
   Status renew(milliseconds hold, milliseconds pause);
   void release();
   void release_earlier();
+  [[nodiscard]] const std::string& holder() const { return terms_.holder; }
 
   /// Returns whether this run's reservation was missing at the last refresh().
   [[nodiscard]] bool is_lost() const { return own_ && !standing_.contains(own_->id); }

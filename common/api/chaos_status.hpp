@@ -61,8 +61,10 @@ struct Capabilities {
   std::vector<HostHealth> hosts = {};
   std::vector<FaultSupport> faults = {};
   std::string role = {};  ///< The caller's: "viewer", "operator" or "admin".
+  std::optional<bool> has_exporter = {};
+  static constexpr std::array kLeftOutIfEmpty{"has_exporter"};
   FAULTLINE_FIELDS(runtime, runtime_ok, runtime_detail, max_duration, mode, guard, lever_engaged,
-                   hosts, faults, role);
+                   hosts, faults, role, has_exporter);
 };
 
 /// The request to engage or release the emergency stop.

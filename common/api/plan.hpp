@@ -104,8 +104,14 @@ struct Plan {
 /// The field with which a request for faults or for an experiment accepts the risks of a plan.
 struct Acceptance {
   std::optional<std::string> accept_plan;
-  FAULTLINE_FIELDS(accept_plan);
+  /// Only for faults: the holder whose reserved nodes they may break.
+  std::optional<std::string> reserved_by = {};
+  static constexpr std::array kLeftOutIfEmpty{"reserved_by"};
+  FAULTLINE_FIELDS(accept_plan, reserved_by);
 };
+
+/// Has the holder in the commands of a rolling restart, which may restart a node through chaosd.
+inline constexpr const char* kReservedByVariable = "FAULTLINE_RESERVED_BY";
 
 /// The error response with the code kPlanNotAccepted. It has `plan` for faults, and `plan_hash` and
 /// `plans` for an experiment.

@@ -68,8 +68,9 @@ ChaosClient::Answer<api::Plan> ChaosClient::plan(const json& order) {
       connection_.post(chaos_path("plans"), order, {{"plan_hash", kString}}, kPlanPatience));
 }
 
-Result<ChaosClient::Faults> ChaosClient::inject(const json& order) {
-  return listed_faults(connection_.post(chaos_path("faults"), order, {kHasFaults}, kPlanPatience));
+Result<ChaosClient::Faults> ChaosClient::inject(const json& order, int stop) {
+  return listed_faults(
+      connection_.post(chaos_path("faults"), order, {kHasFaults}, kPlanPatience, stop));
 }
 
 Result<ChaosClient::Faults> ChaosClient::open_faults() {
@@ -97,9 +98,10 @@ ChaosClient::Answer<api::ExperimentPlan> ChaosClient::plan_experiment(const json
       connection_.post(path, order, {{"steps", kList}}, kPlanPatience));
 }
 
-ChaosClient::Answer<api::ExperimentRecord> ChaosClient::create_experiment(const json& order) {
+ChaosClient::Answer<api::ExperimentRecord> ChaosClient::create_experiment(const json& order,
+                                                                          int stop) {
   return received<api::ExperimentRecord>(
-      connection_.post(chaos_path("experiments"), order, {kHasId, kHasState}, kPlanPatience));
+      connection_.post(chaos_path("experiments"), order, {kHasId, kHasState}, kPlanPatience, stop));
 }
 
 ChaosClient::Answer<api::ExperimentList> ChaosClient::open_experiments() {
@@ -123,8 +125,18 @@ std::optional<api::PlanNotAccepted> ChaosClient::plans_to_accept() const {
   return api::decode<api::PlanNotAccepted>(problem.document);
 }
 
+bool ChaosClient::is_result_unknown() const {
+  const auto& [no_answer, status, problem] = connection_.last_failure();
+  // A proxy's error has no request id.
+  return no_answer.has_value() || (status >= 500 && problem.request_id.empty());
+}
+
 void accept_plan(json& order, const std::string& plan_hash) {
   order.update(api::encode(api::Acceptance{plan_hash}));
+}
+
+void order_on_behalf(json& order, const std::string& holder) {
+  order.update(api::encode(api::Acceptance{std::nullopt, holder}));
 }
 
 Result<ChaosFeed> read_chaos_feed(const nlohmann::json& document) {

@@ -36,7 +36,8 @@ class ChaosClient {
 
   [[nodiscard]] Answer<api::Plan> plan(const nlohmann::json& order);
   /// Injects the faults that `order` lists, and returns them.
-  [[nodiscard]] Result<Faults> inject(const nlohmann::json& order);
+  /// The order is given up as soon as the descriptor `stop` is readable.
+  [[nodiscard]] Result<Faults> inject(const nlohmann::json& order, int stop);
   [[nodiscard]] Result<Faults> open_faults();
   [[nodiscard]] Answer<api::FaultRecord> fault(const FaultId& id);
   [[nodiscard]] Answer<api::FaultRecord> revert(const FaultId& id);
@@ -45,13 +46,17 @@ class ChaosClient {
 
   [[nodiscard]] Answer<api::ExperimentPlan> plan_experiment(const nlohmann::json& order,
                                                             bool with_forecast);
-  [[nodiscard]] Answer<api::ExperimentRecord> create_experiment(const nlohmann::json& order);
+  [[nodiscard]] Answer<api::ExperimentRecord> create_experiment(const nlohmann::json& order,
+                                                                int stop);
   [[nodiscard]] Answer<api::ExperimentList> open_experiments();
   [[nodiscard]] Answer<api::ExperimentRecord> experiment(const std::string& id);
   [[nodiscard]] Answer<api::ExperimentRecord> stop_experiment(const std::string& id);
 
   /// Returns the plans that need acceptance, if that is why the last call failed.
   [[nodiscard]] std::optional<api::PlanNotAccepted> plans_to_accept() const;
+  /// Returns whether the last call may have acted although it failed: chaosd's own reply is
+  /// missing.
+  [[nodiscard]] bool is_result_unknown() const;
 
  private:
   Connection& connection_;
@@ -59,6 +64,9 @@ class ChaosClient {
 
 /// Adds `plan_hash` to an order of faults or an experiment, to accept the risks of that plan.
 void accept_plan(nlohmann::json& order, const std::string& plan_hash);
+
+/// Lets an order of faults break the nodes that `holder` has reserved.
+void order_on_behalf(nlohmann::json& order, const std::string& holder);
 
 /// Holds what the exporter reads from chaosd's event feed.
 struct ChaosFeed : ChaosView {

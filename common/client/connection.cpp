@@ -41,8 +41,8 @@ bool asks_for_login(const net::HttpResponse& response) {
 }  // namespace
 
 Result<json> Connection::post(const std::string& path, const json& body, RequiredMembers shape,
-                              milliseconds limit) {
-  return call("POST", path, body.is_null() ? "" : wire::dump(body), shape, limit);
+                              milliseconds limit, int stop) {
+  return call("POST", path, body.is_null() ? "" : wire::dump(body), shape, limit, stop);
 }
 
 Result<std::string> Connection::get_text(const std::string& path, milliseconds limit) {
@@ -50,8 +50,8 @@ Result<std::string> Connection::get_text(const std::string& path, milliseconds l
 }
 
 Result<json> Connection::call(const std::string& method, const std::string& path, std::string body,
-                              RequiredMembers shape, milliseconds limit) {
-  const auto answer = send(method, path, std::move(body), limit);
+                              RequiredMembers shape, milliseconds limit, int stop) {
+  const auto answer = send(method, path, std::move(body), limit, stop);
   if (!answer) return answer.error();
   auto document = wire::parse_json(*answer);
   const auto is_there = [&](const Member& member) {
@@ -68,7 +68,7 @@ Error Connection::another_program(const std::string& detail) const {
 }
 
 Result<std::string> Connection::send(const std::string& method, const std::string& path,
-                                     std::string body, milliseconds limit) {
+                                     std::string body, milliseconds limit, int stop) {
   last_failure_ = {};
   const auto deadline = std::chrono::steady_clock::now() + limit;
   auto request = service_.request(path);
@@ -91,10 +91,12 @@ Result<std::string> Connection::send(const std::string& method, const std::strin
     std::erase_if(first.headers, [](const auto& one) { return one.first == "Authorization"; });
     first.headers.emplace_back("Authorization", "Bearer " + token_.current().reveal());
   }
-  auto response = client_.call(first, deadline);
+  std::optional<net::HttpClient> stoppable;
+  net::HttpClient& client = stop < 0 ? client_ : stoppable.emplace(client_.book(), stop);
+  auto response = client.call(first, deadline);
   if (as_bearer && service_.has_login() && response && asks_for_login(*response)) {
     proxy_wants_login_ = true;
-    response = client_.call(request, deadline);
+    response = client.call(request, deadline);
   }
   if (!response) {
     last_failure_.no_answer = response.error();

@@ -78,8 +78,10 @@ class Connection {
                                            milliseconds limit = kPatience) {
     return call("GET", path, "", shape, limit);
   }
+  /// The call also ends as soon as the descriptor `stop` is readable.
   [[nodiscard]] Result<nlohmann::json> post(const std::string& path, const nlohmann::json& body,
-                                            RequiredMembers shape, milliseconds limit = kPatience);
+                                            RequiredMembers shape, milliseconds limit = kPatience,
+                                            int stop = -1);
   [[nodiscard]] Result<nlohmann::json> remove(const std::string& path, RequiredMembers shape) {
     return call("DELETE", path, "", shape, kPatience);
   }
@@ -95,10 +97,10 @@ class Connection {
  private:
   [[nodiscard]] Result<nlohmann::json> call(const std::string& method, const std::string& path,
                                             std::string body, RequiredMembers shape,
-                                            milliseconds limit);
+                                            milliseconds limit, int stop = -1);
   /// Sends a request, and returns the body if the status is 2xx.
   [[nodiscard]] Result<std::string> send(const std::string& method, const std::string& path,
-                                         std::string body, milliseconds limit);
+                                         std::string body, milliseconds limit, int stop = -1);
   [[nodiscard]] Error no_answer(const Error& cause) const;
   [[nodiscard]] Error login_problem() const;
   [[nodiscard]] Error problem(const net::HttpResponse& response);

@@ -136,9 +136,9 @@ Result<Received<api::Reserved>> ExporterClient::reserve(const api::ReserveReques
   return answer;
 }
 
-Result<Received<api::ReservationList>> ExporterClient::reservations() {
+Result<Received<api::ReservationList>> ExporterClient::reservations(milliseconds limit) {
   return received<api::ReservationList>(with_401_as_forbidden(
-      connection_.get(std::string{api::ReserveRequest::kPath}, {kHasReservations})));
+      connection_.get(std::string{api::ReserveRequest::kPath}, {kHasReservations}, limit)));
 }
 
 Status ExporterClient::renew(const api::ReserveRequest& request) {

@@ -58,7 +58,8 @@ class ExporterClient {
   [[nodiscard]] Result<Received<api::Reserved>> reserve(const api::ReserveRequest& request,
                                                         const AskOptions& options);
   [[nodiscard]] Status renew(const api::ReserveRequest& request);
-  [[nodiscard]] Result<Received<api::ReservationList>> reservations();
+  [[nodiscard]] Result<Received<api::ReservationList>> reservations(
+      milliseconds limit = Connection::kPatience);
   /// Ends a reservation. Fails with `not_found` if the id is unknown or the reservation has ended.
   [[nodiscard]] Status release(const std::string& id);
 

@@ -115,6 +115,13 @@ describe('breaking something', () => {
     expect(desk.announcer.polite).toBe('Kill n2 failed: n2 is down.');
   });
 
+  test("without chaosd's own reply the result is unknown, and the plan is void", async () => {
+    const { desk } = await planned(json(200, plan('allow')), json(502, { detail: 'no response' }));
+    await desk.faults.inject('Kill n2', () => {});
+    expect(desk.faults.error).toMatch(/^Kill n2: the result is unknown .* Check that chaosd/);
+    expect(desk.faults.planned.state).toBe('refused');
+  });
+
   test('healing goes on until no fault is open', async () => {
     const { fetcher } = fakeFetch(capabilities(), json(202, { faults: [] }));
     const { desk } = deskWith(healthySnapshot(), fetcher);

@@ -343,7 +343,7 @@ test('under the link for watching, the page follows the lesson and cannot heal',
 
 test('"Healing failed" stays until all is well, and no longer', async () => {
   const chaosd = new Chaosd();
-  chaosd.refusals['POST heal'] = 500;
+  chaosd.refusals['POST heal'] = 403;
   const { desk } = await browser(chaosd, n2Killed('waiting'));
   await desk.heal();
   desk.listener.snapshot(n2Killed('waiting', () => {}, 2));

@@ -69,10 +69,13 @@ class Play {
     await ready.filter({ hasText: new RegExp(`^${words}`) }).click({ timeout: kStepMs });
   }
 
-  /** Clicks a button that injects a fault. On a real cluster it must ask first. */
+  /** Clicks a button that injects a fault. It must ask first on a real cluster, and before a risk. */
   async inject(words) {
+    const isPlan = (response) => /\/v1\/plans/.test(response.url());
+    const planned = this.page.tab.waitForResponse(isPlan, { timeout: kStepMs });
     await this.next(words);
-    if (!this.isReal) return;
+    const { guard } = await (await planned).json();
+    if (!this.isReal && guard.verdict === 'allow') return;
     const consent = this.page.tab
       .getByRole('dialog')
       .getByRole('button', { name: /^(Kill|Isolate)/ });

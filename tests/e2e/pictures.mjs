@@ -89,6 +89,8 @@ async function filmLesson(page) {
     while ([stage, "unknown"].includes(await stageOf(page)) && Date.now() < end)
       await Promise.all([film(300), pause(stepMs)]);
   };
+  const consent = page.tab.getByRole("dialog").getByRole("button", { name: /^(Kill|Isolate)/ });
+  await page.tab.addLocatorHandler(consent, () => consent.click());
   await page.tab.setViewportSize({ width: 1280, height: 720 });
   await page.tab.keyboard.press("n");
   await page.tab.getByText("One table").waitFor();
@@ -120,6 +122,7 @@ async function filmLesson(page) {
   await writeFile(join(root, "docs/rebuilding.webp"), webp);
   console.log(`docs/rebuilding.webp: ${frames.length} pictures, ${(webp.length / 1e6).toFixed(2)} MB`);
   await page.tab.emulateMedia({ reducedMotion: null });
+  await page.tab.removeLocatorHandler(consent);
   await page.button("Close the lesson").click();
 }
 

@@ -13,7 +13,7 @@ sys.path[:0] = [str(HERE.parent.parent / "tools"), str(HERE)]
 
 import wire  # noqa: E402
 from local import parts  # noqa: E402
-from local.processes import Process, http_status, kill_pid, pid_of, port_is_free, wait_until  # noqa: E402
+from local.processes import Process, command_line, http_status, kill_pid, pid_of, port_is_free, wait_until  # noqa: E402
 from server import BIN, BUILD, ROOT, cockroach_binary, either, is_simulated, patience  # noqa: E402, F401
 
 HOST = parts.HOST
@@ -208,7 +208,10 @@ class Daemon:
         return self.directory / f"{self.name}.log"
 
     def start(self, ready="/-/healthy", seconds=15):
-        self.process = Process(self.name, self.argv, self.log, self.env)
+        # Without an exporter the guard is off, so that a test can break several nodes. `env` can undo that.
+        is_alone = not any(str(word).startswith("--exporter.address") for word in self.argv)
+        env = {"FAULTLINE_GUARD": "off" if is_alone else None, **(self.env or {})}
+        self.process = Process(self.name, self.argv, self.log, env)
 
         def up():
             self.process.must_run()
@@ -220,10 +223,20 @@ class Daemon:
     def stop(self):
         if self.process:
             self.process.stop(grace=15)
+            self.kill()
 
     def kill(self):
+        """Also kills chaosd's watchdog, as a loss of power does. `process.kill()` spares it."""
         if self.process:
             self.process.kill()
+            for pid in self.watchdogs():
+                kill_pid(pid)
+
+    def watchdogs(self):
+        """The pids of the watchdogs that the runs of this chaosd have started."""
+        folder = {word for word in map(str, self.argv) if word.startswith("--state-dir=")}
+        pids = [int(one.name) for one in pathlib.Path("/proc").glob("[0-9]*")] if folder else []
+        return [pid for pid in pids if folder | {"faultline-watchdog"} <= set(command_line(pid))]
 
 
 def exporter(directory, nodes, chaosd=None, extra=(), name="exporter"):

@@ -58,6 +58,11 @@ export async function call<T>(
   }
 }
 
+/** Whether a call may have acted although it failed: only the daemon's own errors have an id. */
+export function isUnknown({ status, body }: Failure): boolean {
+  return status === null || (status >= 500 && !(isObject(body) && body['request_id']));
+}
+
 /** Reads JSON; null if it is none, or if `isValid` refuses it. */
 export function json<T>(isValid: (body: unknown) => boolean = () => true) {
   return async (answer: Response): Promise<T | null> => {

@@ -124,10 +124,18 @@ export interface Acceptance {
    * plan_hash of the accepted plan.
    */
   accept_plan?: string | null;
+  /**
+   * The holder on whose behalf its reserved nodes may be broken.
+   */
+  reserved_by?: string | null;
 }
 export interface Capabilities {
   mode: 'normal' | 'heal-only' | 'read-only';
   guard: 'off' | 'warn' | 'enforce';
+  /**
+   * Without one, chaosd knows no node id and no impact.
+   */
+  has_exporter?: boolean;
   /**
    * New faults are refused.
    */

@@ -6,7 +6,7 @@ import {
   type FaultKind,
   type FaultOrder,
 } from '../api/chaos_api';
-import type { Outcome } from '../api/call';
+import { isUnknown, type Failure, type Outcome } from '../api/call';
 import type { Fault, Snapshot } from '../stream/types';
 import { fieldProblem, orderOf, type Draft } from '../view/catalogue';
 import { duration } from '../view/format';
@@ -32,7 +32,7 @@ export interface Question {
 type Send = (acceptedHash?: string) => Promise<Outcome<unknown>>;
 
 interface PlanOptions {
-  /** Shows the plan and waits for a click; otherwise the plan is accepted. */
+  /** Shows even a harmless plan, and waits for a click. */
   asks: boolean;
   isWanted: () => boolean;
   /** Wraps each attempt to inject the fault. */
@@ -94,6 +94,7 @@ export class FaultDesk {
     // A new `faultline up` has new tokens.
     if (answers && (!this.#chaosAnswers || snapshot.boot !== this.#boot)) void this.loadCapabilities();
     this.#boot = snapshot.boot;
+    if (!answers && this.#chaosAnswers) this.dismiss();
     this.#chaosAnswers = answers;
     const isWell = answers && snapshot.judgement?.headline.code === 'all_well';
     if (isWell && (!this.#wasWell || this.error === this.#healError)) this.error = null;
@@ -114,6 +115,16 @@ export class FaultDesk {
   fail(sentence: string): void {
     this.error = stop(sentence);
     this.#say(this.error);
+  }
+
+  /** Shows why an order has failed, or that its result is unknown, which also voids the plan. */
+  failOrder(title: string, failure: Failure): void {
+    if (!isUnknown(failure)) return this.fail(`${title} failed: ${failure.sentence}`);
+    if (this.planned.state === 'ready')
+      this.planned = { state: 'refused', sentence: 'chaosd does not respond.' };
+    this.fail(
+      `${title}: the result is unknown (${failure.sentence}). Check that chaosd is running. A fault that has not begun will not begin later`,
+    );
   }
 
   change(change: Partial<Draft>): void {
@@ -160,12 +171,13 @@ export class FaultDesk {
     const { plan_hash: hash, guard, forecast, checking } = outcome.value;
     // A plan that is still checking has the risk of an unknown impact, which nobody means to accept.
     const shown = checking ? undefined : hash;
-    const send = (accepted = shown) =>
+    const send = (accepted?: string) =>
       around(() => this.api.inject(accepted ? { ...order, accept_plan: accepted } : order));
     const reverted = `reverted after ${duration(order.duration_s * 1_000)}`;
     const risks = checking ? [kChecking] : guard.reasons;
     const plan = [forecast?.sentence ?? 'its effect is not known', ...risks, reverted];
-    if (asks) this.#ask(title, [...new Set(plan)], shown, send, () => {});
+    if (asks || guard.verdict === 'needs_acceptance')
+      this.#ask(title, [...new Set(plan)], shown, send, () => {});
     else await this.order(title, send);
   }
 
@@ -186,7 +198,7 @@ export class FaultDesk {
     }
     const plan = requiredPlan(outcome.body);
     if (plan) this.#ask(title, plan.reasons, plan.hash, send, done);
-    else this.fail(`${title} failed: ${outcome.sentence}`);
+    else this.failOrder(title, outcome);
     return false;
   }
 

@@ -42,8 +42,8 @@ interface Parts {
 
 /**
  * Runs the lesson. chaosd keeps the open chapter, and its page follows from the stream. A click
- * that injects a fault first changes chaosd's record, which only one of several clicks can do. On a
- * cluster that is not simulated, each fault shows its plan and asks first.
+ * that injects a fault first changes chaosd's record, which only one of several clicks can do. A
+ * fault asks first if its plan has a risk, or if the cluster is not simulated.
  */
 export class Lesson {
   readonly #desk: Parts;

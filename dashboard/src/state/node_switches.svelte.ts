@@ -101,7 +101,9 @@ export class NodeSwitches {
       const outcome = await faults.api.inject(risk ? { ...order, accept_plan: risk.hash } : order);
       if (outcome.ok) return true;
       risk = requiredPlan(outcome.body);
-      if (!risk) return this.#refuse(title, outcome.sentence);
+      if (risk) continue;
+      faults.failOrder(title, outcome);
+      break;
     }
     return false;
   }

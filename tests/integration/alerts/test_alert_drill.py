@@ -16,7 +16,7 @@ from drills import as_manifests, get
 from launched import launcher
 from manual_pages import assert_printed_as_shown, examples
 
-RUN = [BIN / "faultline", "run", "--steady-timeout=3m"]
+RUN = [BIN / "faultline", "run", "--steady-timeout=3m", "--yes"]
 # Like Cockroach Labs' starter rules, and one over a metric that the simulator does not count.
 STARTER_RULES = """
 groups:

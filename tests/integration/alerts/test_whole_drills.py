@@ -34,7 +34,14 @@ def drill(launch: Any, flags: list[str], states: list[str]) -> Any:
     """Runs the drill, checks the answers to its two questions, and returns the report."""
     [port] = free_ports(1)  # type: ignore[no-untyped-call]
     demo = launch(*flags, f"--prometheus-port={port}").start().await_line("All is well: any")
-    command = [BIN / "faultline", "run", "alert-drill", "--steady-timeout=3m", "--output=json"]
+    command = [
+        BIN / "faultline",
+        "run",
+        "alert-drill",
+        "--yes",
+        "--steady-timeout=3m",
+        "--output=json",
+    ]
     done = demo.run(*command, seconds=1800)
     report = json.loads(done.stdout)["runs"][0]["report"]
     assert report, done

@@ -120,7 +120,7 @@ def test_it_is_shown_and_binds_the_guard_but_is_no_outage(stand):
         order = {"kind": "pause", "target": stand.cluster.node(number).name, "duration_s": 5}
         return stand.api.post("plans", order).json["guard"]
 
-    until(lambda: guard(3)["verdict"] == "allow", 60, "a fault on that node is allowed")
+    assert guard(3)["verdict"] == "refuse"
     assert guard(1)["verdict"] == "needs_acceptance"
     until(
         lambda: f"reserved by {holder}" in " ".join(guard(1)["reasons"]), 60, "the guard says why"

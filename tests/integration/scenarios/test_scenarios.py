@@ -111,7 +111,7 @@ def possible(stand, names):
 def test_they_end_as_they_say(cli, stand, tmp_path):
     names = possible(stand, list(LOCAL) if os.environ.get("FAULTLINE_SCENARIOS") == "all" else QUICK)
     files = [shortened(name, tmp_path) for name in names]
-    out, _ = cli.run(*files, f"--junit={tmp_path}/out.xml", f"--report={tmp_path}/out.html", "--output=json", code=1, seconds=2400)
+    out, _ = cli.run(*files, f"--junit={tmp_path}/out.xml", f"--report={tmp_path}/out.html", "--output=json", "--yes", code=1, seconds=2400)
     runs = json.loads(out)["runs"]
     assert {name: run["exit_code"] for name, run in zip(names, runs)} == {name: LOCAL[name] for name in names}, out[:3000]
     lost = {one["name"]: one["met"] for one in runs[names.index("lose-two")]["report"]["expectations"]}

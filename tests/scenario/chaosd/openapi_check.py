@@ -233,7 +233,7 @@ def run(chaosd):
 def main():
     with tempfile.TemporaryDirectory() as folder:
         folder = pathlib.Path(folder)
-        chaosd = Chaosd(sys.argv[1], folder)
+        chaosd = Chaosd(sys.argv[1], folder, "--guard=off")
         try:
             run(chaosd)
         finally:

@@ -30,14 +30,14 @@ TEST(ChaosdConfig, HasTheDocumentedDefaults) {
   EXPECT_FALSE(config.access.tokens);
 }
 
-TEST(ChaosdConfig, TheGuardEnforcesByDefaultWithAnExporter) {
+TEST(ChaosdConfig, TheGuardEnforcesByDefault) {
   const auto mode = [](std::vector<const char*> flags) {
     return std::get<ChaosdConfig>(config_of(std::move(flags))).guard;
   };
-  EXPECT_EQ(mode({}), GuardMode::off);
+  EXPECT_EQ(mode({}), GuardMode::enforce);
   EXPECT_EQ(mode({"--exporter.address", "localhost:8095"}), GuardMode::enforce);
   EXPECT_EQ(mode({"--exporter.address", "localhost:8095", "--guard", "warn"}), GuardMode::warn);
-  EXPECT_EQ(mode({"--guard", "enforce"}), GuardMode::enforce);
+  EXPECT_EQ(mode({"--guard", "off"}), GuardMode::off);
 }
 
 TEST(ChaosdConfig, TheDefaultModeIsNormal) {

@@ -23,6 +23,9 @@ class FakeExporter final : public Exporter {
     if (while_asked) std::exchange(while_asked, {})();
     return question.at_once && answer_at_once ? *answer_at_once : impact_answer;
   }
+  [[nodiscard]] Result<std::vector<Reservation>> reservations() override { return reserved; }
+  Result<std::vector<Reservation>> reserved = std::vector<Reservation>{};
+
   [[nodiscard]] Result<FaultFigures> figures(const FaultId& /*fault*/) override {
     return figures_answer;
   }

@@ -12,7 +12,7 @@
   import { duration, plural } from '../../view/format';
   import { kNoMarks, marksOf, marksSentence } from '../../view/marks';
   import { placeNames, placesOf } from '../../view/places';
-  import { planWords } from '../../view/plan';
+  import { planWords, type Planned } from '../../view/plan';
   import { capital } from '../../view/words';
   import Letter from '../lesson/Letter.svelte';
   import Icon from '../shared/Icon.svelte';
@@ -60,7 +60,12 @@
     roles.find((one) => JSON.stringify(one.role) === JSON.stringify(draft.role))?.name,
   );
 
-  const plan = $derived(faults.planned.state === 'ready' ? faults.planned.plan : null);
+  const planned: Planned = $derived(
+    desk.whyNoFaults === null
+      ? faults.planned
+      : { state: 'refused', sentence: 'No fault can be planned now.' },
+  );
+  const plan = $derived(planned.state === 'ready' ? planned.plan : null);
   const targets = $derived(
     draft.role !== null && plan ? plan.targets.flatMap((one) => one.node_id ?? []) : draft.nodes,
   );
@@ -77,7 +82,7 @@
   // The plan is for the cluster as it is when the panel opens.
   $effect(() => faults.refresh());
 
-  const words = $derived(planWords(faults.planned, draft, watch.impact?.tables ?? []));
+  const words = $derived(planWords(planned, draft, watch.impact?.tables ?? []));
   const whom = $derived.by(() => {
     const region = placesOf(nodes).regions.find((one) => targets.length > 1 && one.nodes.join() === targets.join());
     return region ? `region ${region.name}` : placeNames(nodes, targets);

@@ -77,8 +77,9 @@ TEST(FaultRequestBody, TheErrorForAnUnknownKindListsTheKnownOnes) {
 }
 
 TEST(OriginalStop, TakesTheDefaultDurationUnlessOneIsGiven) {
-  EXPECT_EQ(read_original_stop({{"name", "n1"}}, 300s)->duration_s, 300);
-  EXPECT_EQ(read_original_stop({{"name", "n1"}, {"duration_s", "7"}}, 300s)->duration_s, 7);
+  EXPECT_EQ(read_original_stop({{"name", "n1"}}, 300s)->faults[0].duration_s, 300);
+  EXPECT_EQ(read_original_stop({{"name", "n1"}, {"duration_s", "7"}}, 300s)->faults[0].duration_s,
+            7);
 }
 
 TEST(OriginalStop, RefusesWhatIsMissingOrNoNumber) {

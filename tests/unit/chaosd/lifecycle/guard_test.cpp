@@ -24,9 +24,9 @@ class Guarded : public ApiTest {
     life->meet_nodes();
     use(GuardMode::enforce);
   }
-  void use(GuardMode mode) {
+  void use(GuardMode mode, bool has_exporter = true) {
     guard = std::make_unique<Guard>(mode, life->service, life->board, life->ledger(),
-                                    only_host(world), &exporter, clock);
+                                    only_host(world), has_exporter ? &exporter : nullptr, clock);
     api = std::make_unique<Api>(
         ApiParts{life->service, life->feed, *audit, clock, silent_logger(), *guard, life->desk,
                  life->experiments, 0},
@@ -36,8 +36,17 @@ class Guarded : public ApiTest {
   }
   /// The reply of a call that waits for the plan desk.
   Reply planned(const std::string& path, const std::string& body) {
+    return planned(request("POST", path, body));
+  }
+  Reply stop(const std::string& name, const std::string& hash = "") {
+    auto call = request("POST", "/api/chaos/node/stop");
+    call.query["name"] = name;
+    if (!hash.empty()) call.query["accept_plan"] = hash;
+    return planned(call);
+  }
+  Reply planned(const HttpRequestIn& call) {
     std::optional<Reply> reply;
-    api->handle(request("POST", path, body), [&](Reply one) { reply = std::move(one); });
+    api->handle(call, [&](Reply one) { reply = std::move(one); });
     while (life->desk.step()) {
     }
     EXPECT_TRUE(reply);
@@ -242,12 +251,84 @@ TEST_F(Guarded, AGuardThatIsOffMakesNoPlans) {
   EXPECT_TRUE(exporter.impact_questions.empty());
 }
 
-TEST_F(Guarded, TheOriginalCallStopsWithoutAPlan) {
+TEST_F(Guarded, TheOriginalCallStopsASafeNodeAndNamesTheParameterThatAcceptsARisk) {
+  EXPECT_EQ(stop("n1").status, 202);
   exporter.impact_answer = FakeExporter::losing_quorum();
-  auto stop = request("POST", "/api/chaos/node/stop");
-  stop.query["name"] = "n1";
-  EXPECT_EQ(reply_to(stop).status, 202);
-  EXPECT_TRUE(exporter.impact_questions.empty());
+  const auto refused = stop("n2");
+  ASSERT_EQ(refused.status, 409);
+  const auto hash = json_of(refused)["plan"]["plan_hash"].get<std::string>();
+  EXPECT_THAT(refused.body, HasSubstr("add &accept_plan=" + hash + " to the URL"));
+  EXPECT_EQ(stop("n2", "another").status, 409);
+  EXPECT_EQ(life->service.faults(false).size(), 1U);
+  EXPECT_EQ(stop("n2", hash).status, 202);
+}
+
+TEST_F(Guarded, WithoutAnExporterItAsksBeforeASecondNodeBreaks) {
+  use(GuardMode::enforce, false);
+  EXPECT_EQ(json_of(planned(kPlans, kKill))["answer"], "cannot_tell");
+  EXPECT_EQ(stop("n1").status, 202);
+  const auto refused = stop("n2");
+  ASSERT_EQ(refused.status, 409);
+  EXPECT_THAT(refused.body, HasSubstr("n1 and n2 would be broken at the same time"));
+  EXPECT_EQ(stop("n2", json_of(refused)["plan"]["plan_hash"]).status, 202);
+}
+
+TEST_F(Guarded, WithoutAnExporterATargetThatIsDownByItselfCountsAsBroken) {
+  use(GuardMode::enforce, false);
+  world.at("n3").state = ContainerState::exited;
+  life->watch.step();
+  EXPECT_EQ(stop("n1").status, 409);
+}
+
+TEST_F(Guarded, NoConsentAllowsAFaultOnAReservedNode) {
+  exporter.impact_answer = FakeExporter::losing_quorum();
+  const auto hash = json_of(planned(kPlans, kKill))["plan_hash"].get<std::string>();
+  exporter.while_asked = [&] {
+    exporter.reserved = std::vector{Reservation{"r-1", {NodeId{1}}, "ops", {}, {}}};
+  };
+  for (const auto& reply : {planned(kFaults, accepting(hash)), stop("n1", hash)}) {
+    EXPECT_EQ(reply.status, 409);
+    EXPECT_THAT(reply.body, HasSubstr("n1 is reserved for maintenance by ops"));
+  }
+  EXPECT_EQ(json_of(planned(kPlans, kKill))["guard"]["verdict"], "refuse");
+  EXPECT_TRUE(life->service.faults(false).empty());
+}
+
+TEST_F(Guarded, OnlyItsHolderMayBreakAReservedNode) {
+  exporter.reserved = std::vector{Reservation{"r-1", {NodeId{1}}, "ops", {}, {}}};
+  const std::string order = R"({"kind":"kill","target":"n1","duration_s":60,"reserved_by":)";
+  EXPECT_EQ(planned(kFaults, order + R"("dev"})").status, 409);
+  EXPECT_EQ(planned(kFaults, order + R"("ops"})").status, 202);
+  clock.advance(std::chrono::seconds{1});
+  work();
+  EXPECT_EQ(world.at("n1").state, ContainerState::exited);
+}
+
+TEST_F(Guarded, AFaultWhoseNodeIsReservedBeforeItBeginsFails) {
+  ASSERT_EQ(planned(kFaults, kKill).status, 202);
+  exporter.reserved = std::vector{Reservation{"r-1", {NodeId{1}}, "ops", {}, {}}};
+  clock.advance(std::chrono::seconds{1});
+  work();
+  EXPECT_EQ(world.at("n1").state, ContainerState::running);
+  EXPECT_EQ(life->service.faults(false).at(0).state, FaultState::failed);
+}
+
+TEST_F(Guarded, ReservationsThatCannotBeReadMakeTheImpactUnknown) {
+  exporter.reserved = Error{ErrorCode::timeout, "no response"};
+  EXPECT_EQ(json_of(planned(kPlans, kKill))["answer"], "cannot_tell");
+}
+
+TEST_F(Guarded, AnOrderWhoseSenderLeavesWhileItIsPlannedOrRecordedDoesNotAct) {
+  for (int waits_for : {0, 1}) {
+    auto call = request("POST", kFaults, kKill);
+    call.sender = [&]() -> Status {
+      return waits_for-- > 0 ? Status{kDone} : Error{ErrorCode::conflict, "it has left"};
+    };
+    EXPECT_EQ(planned(call).status, 409);
+    work();
+    EXPECT_EQ(world.at("n1").state, ContainerState::running);
+    EXPECT_TRUE(life->service.faults(true).empty());
+  }
 }
 
 TEST_F(Guarded, APlanForAnUnusableTargetHasTheVerdictRefuse) {

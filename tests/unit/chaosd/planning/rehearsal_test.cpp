@@ -14,7 +14,7 @@ class Rehearsals : public ChaosdTest {
     life->watch.step();
     return life->guard.plan_order({{request}}, Guard::Forecast::none);
   }
-  /// Expects that the plan and both ways to inject give one refusal, and that nothing was done.
+  /// Expects that the plan and the injection give one refusal, and that nothing was done.
   void expect_refused(const FaultRequest& request, ErrorCode code, const std::string& words) {
     SCOPED_TRACE(to_string(request.kind));
     const auto planned = plan(request);
@@ -23,7 +23,6 @@ class Rehearsals : public ChaosdTest {
     EXPECT_EQ(planned.error().field, "/kind");
     EXPECT_THAT(planned.error().message, HasSubstr(words));
     EXPECT_EQ(life->guard.inject({{request}}).error().message, planned.error().message);
-    EXPECT_EQ(life->guard.inject_unplanned(request).error().message, planned.error().message);
     EXPECT_THAT(world.calls, ::testing::IsEmpty());
   }
   /// Expects that for the kinds whose row is `concerned`, and a plan for all others.

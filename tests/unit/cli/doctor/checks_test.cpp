@@ -196,6 +196,9 @@ TEST(Checks, ChaosdsGuardRuntimeModeAndLever) {
   EXPECT_EQ(finding(check_chaosd(api::decode<api::Capabilities>(able)), "guard is off"),
             Finding::warning);
   able["guard"] = "enforce";
+  EXPECT_EQ(finding(check_chaosd(api::decode<api::Capabilities>(able)), "guard cannot tell"),
+            Finding::warning);
+  able["has_exporter"] = true;
   able["runtime_ok"] = false;
   able["mode"] = "heal-only";
   able["lever_engaged"] = true;
