@@ -43,7 +43,7 @@ faultline_library(chaosd_core
 # What talks to others: the runtimes, and the API.
 faultline_library(faultline_chaosd
   SOURCES
-    config.cpp runtimes.cpp
+    config.cpp runtimes.cpp watchdog.cpp
     docker/docker_holds.cpp docker/docker_limits.cpp docker/docker_marks.cpp docker/docker_runtime.cpp docker/holder_json.cpp
     http/api.cpp http/chunked_body.cpp http/documents.cpp http/experiment_routes.cpp http/fault_routes.cpp http/idempotency.cpp
     http/reply.cpp http/request.cpp http/request_bodies.cpp http/request_reader.cpp http/router.cpp http/server.cpp http/service_routes.cpp

@@ -83,6 +83,9 @@ void add_runtime_flags(check::Options& options, ChaosdConfig& config, RawFlags& 
   options.add("kubernetes.owner-role", config.kubernetes.owner_role,
               "Role in the nodes' namespace whose deletion ends all faults");
   options.add("state-dir", config.state_dir, "Folder of the journal and the audit log");
+  options.add_switch("watchdog", config.is_watchdog,
+                     "Only revert the faults in --state-dir when their chaosd has ended or is "
+                     "frozen; for a second container beside chaosd's");
   options.add_switch("check-audit", config.check_audit,
                      "Deprecated. Check that no entry of the audit log in --state-dir is missing, "
                      "and exit with 0, or with 1 if one is");
@@ -192,7 +195,7 @@ std::variant<ChaosdConfig, int> read_config(int argc, const char* const* argv) {
   if (wrong.empty()) wrong = raw.prometheus.read_into(config.prometheus);
   if (wrong.empty()) wrong = convert(config, raw);
   if (wrong.empty()) wrong = read_closed_list(config, raw, options);
-  if (wrong.empty()) wrong = read_access(config, raw.token_file);
+  if (wrong.empty() && !config.is_watchdog) wrong = read_access(config, raw.token_file);
   if (wrong.empty()) return config;
   std::fprintf(stderr, "faultline-chaosd: %s\n", printable(without_secrets(wrong)).c_str());
   return 2;

@@ -31,6 +31,7 @@ struct ChaosdConfig {
   KubernetesOptions kubernetes;
   std::string state_dir = "faultline-chaosd-state";
   bool check_audit = false;  ///< Only that; no other member but `state_dir` is complete.
+  bool is_watchdog = false;  ///< Serves nothing, so `access` is not complete.
   ServiceLimits limits;
   GuardMode guard = GuardMode::enforce;
   std::optional<net::HttpService> exporter;    ///< Empty: node ids stay unknown.

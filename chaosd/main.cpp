@@ -19,6 +19,7 @@
 #include "chaosd/lifecycle/vigil.hpp"
 #include "chaosd/planning/plan_desk.hpp"
 #include "chaosd/runtimes.hpp"
+#include "chaosd/watchdog.hpp"
 #include "common/base/descriptor.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/shutdown_limit.hpp"
@@ -31,7 +32,6 @@ using namespace faultline;
 using namespace faultline::chaos;
 using namespace std::chrono_literals;
 
-constexpr std::size_t kEndedKept = 200;
 constexpr auto kHealOnExit = 20s;
 // One heals only, so that long drains in the others cannot make a deadline pass.
 constexpr std::array kLanes{Lane::undo_only, Lane::any, Lane::any, Lane::any};
@@ -46,10 +46,6 @@ class Signals {
     sigaddset(&set_, SIGTERM);
     if (!is_signal_ignored(SIGHUP)) sigaddset(&set_, SIGHUP);
     pthread_sigmask(SIG_BLOCK, &set_, nullptr);
-  }
-  void wait() const {
-    int signal = 0;
-    sigwait(&set_, &signal);
   }
   [[nodiscard]] bool came_within(milliseconds patience) const {
     const timespec time{patience.count() / 1000, patience.count() % 1000 * 1'000'000};
@@ -71,7 +67,7 @@ std::size_t connections_max() {
   return std::clamp<std::size_t>(raise_open_files_max() / 8, 1, 1'000);
 }
 
-/// Undoes every fault before chaosd ends. After a second signal it ends at once, and the next run
+/// Undoes every fault before chaosd ends. After a second signal it ends at once, and the watchdog
 /// undoes what is open in the journal.
 void heal_before_exit(ChaosService& service, const Signals& signals, const Logger& log) {
   log->info("shutting down, all faults are reverted first");
@@ -82,7 +78,7 @@ void heal_before_exit(ChaosService& service, const Signals& signals, const Logge
     if (signals.came_within(50ms)) break;
   }
   const auto left = service.faults(true).size();
-  if (left > 0) log->error("exiting with active faults, the next run reverts them count={}", left);
+  if (left > 0) log->error("exiting with active faults, the watchdog reverts them count={}", left);
 }
 
 /// Prints the error with the name of its flag.
@@ -127,13 +123,23 @@ std::deque<ContainerWatch> make_watches(const Runtimes& made, TargetBoard& board
   return watches;
 }
 
-int serve(const ChaosdConfig& config, const Signals& signals, ShutdownLimit& shutdown_limit) {
+int watch(const ChaosdConfig& config, const Signals& signals) {
+  net::AddressBook book;
+  auto made = Runtimes::create(config, book);
+  if (!made) return complain(made.error());
+  run_watchdog(config, *made, [&] { return signals.came_within(0ms); });
+  return 0;
+}
+
+int serve(const ChaosdConfig& config, const std::vector<std::string>& arguments,
+          const Signals& signals, ShutdownLimit& shutdown_limit) {
   const SystemChaosClock clock;
   const Logger log = make_logger("chaosd");
   net::AddressBook book;
   auto made = Runtimes::create(config, book);
   if (!made) return complain(made.error());
-  auto opened = Journal::open(config.state_dir, kEndedKept);
+  WatchdogLink watchdog{config.state_dir, arguments, log};
+  auto opened = Journal::open(config.state_dir, Ledger::kEndedKept);
   if (!opened) return complain(opened.error(), "--state-dir");
   log_damage(opened->contents, "journal.jsonl", log);
   Audit audit{config.state_dir, make_logger("chaosd.audit")};
@@ -189,7 +195,7 @@ int serve(const ChaosdConfig& config, const Signals& signals, ShutdownLimit& shu
   if (!server) return complain(server.error());
   log_listening(config, (*server)->port(), run, log);
 
-  signals.wait();
+  while (!signals.came_within(1s)) watchdog.keep_running();
   heal_before_exit(service, signals, log);
   shutdown_limit.begin(log);
   feed.close();
@@ -204,11 +210,13 @@ int main(int argc, char** argv) {
   reserve_standard_streams();
   const Signals signals;
   const auto config = read_config(argc, argv);
+  const std::vector<std::string> arguments{argv, argv + argc};
   hide_secrets_in_title(argc, argv);
   if (const int* code = std::get_if<int>(&config)) return *code;
   const auto& chosen = std::get<ChaosdConfig>(config);
   if (const auto logging = configure_logging(chosen.log); !logging)
     return complain(logging.error());
   ShutdownLimit limit;
-  return chosen.check_audit ? check_audit(chosen.state_dir) : serve(chosen, signals, limit);
+  if (chosen.check_audit) return check_audit(chosen.state_dir);
+  return chosen.is_watchdog ? watch(chosen, signals) : serve(chosen, arguments, signals, limit);
 }

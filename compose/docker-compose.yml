@@ -256,6 +256,7 @@ services:
     image: ${FAULTLINE_CHAOSD_IMAGE:-faultline-chaosd:0.8.0}
     user: ${FAULTLINE_CHAOSD_USER:-0:0}
     security_opt: ["no-new-privileges:true", "label=disable"]  # SELinux denies the socket to a container with a label.
+    stop_grace_period: 30s  # It takes up to 20 s to revert its faults.
     networks: [control]
     environment: &chaosd-flags
       FAULTLINE_WEB_LISTEN_ADDRESS: "0.0.0.0:8096"
@@ -273,6 +274,22 @@ services:
       - chaosd-secrets:/run/faultline:ro
     labels: {io.faultline.role: chaosd}
     healthcheck: {test: [CMD, http_probe, "8096", /-/healthy], interval: 5s, timeout: 3s, retries: 12}
+    depends_on:
+      secrets: {condition: service_completed_successfully}
+      watchdog: {condition: service_started}  # So that it stops after chaosd.
+
+  # Reverts the faults if chaosd's container is killed or paused.
+  watchdog: &watchdog
+    <<: *ours
+    image: ${FAULTLINE_CHAOSD_IMAGE:-faultline-chaosd:0.8.0}
+    user: ${FAULTLINE_CHAOSD_USER:-0:0}
+    security_opt: ["no-new-privileges:true", "label=disable"]
+    stop_grace_period: 45s
+    network_mode: none
+    command: [--watchdog, --state-dir=/var/lib/faultline, "--docker.helper-image=${FAULTLINE_NETHOLD_IMAGE:-faultline-nethold:0.8.0}"]
+    volumes: ["${DOCKER_SOCKET:-/var/run/docker.sock}:/var/run/docker.sock", "chaosd-state:/var/lib/faultline"]
+    labels: {io.faultline.role: watchdog}
+    healthcheck: {disable: true}
     depends_on:
       secrets: {condition: service_completed_successfully}
 
@@ -440,6 +457,13 @@ services:
     depends_on:
       secrets: {condition: service_completed_successfully}
       nethold: {condition: service_started}
+      secure-watchdog: {condition: service_started}
+
+  secure-watchdog:
+    <<: *watchdog
+    profiles: [secure]
+    environment: {FAULTLINE_DOCKER_LABEL: io.faultline.secure-target}
+    volumes: ["${DOCKER_SOCKET:-/var/run/docker.sock}:/var/run/docker.sock", "secure-chaosd-state:/var/lib/faultline"]
 
   secure-page:
     <<: *page

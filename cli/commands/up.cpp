@@ -143,7 +143,6 @@ Status start_daemons(launch::Supervisor& supervisor, const launch::Wiring& wirin
                      const Attachment& attachment) {
   if (!attachment.chaosd_arguments.empty()) {
     auto chaosd = wiring.chaosd();
-    chaosd.argv.emplace_back("--guard=enforce");
     for (const auto& argument : attachment.chaosd_arguments) chaosd.argv.push_back(argument);
     launch::give_prometheus(chaosd, attachment.exporter_arguments);
     chaosd.grace = kChaosdGrace;
@@ -207,7 +206,7 @@ int shut_down(launch::Supervisor& supervisor, const Installation& installation,
   supervisor.interrupt().reset();
   const bool may_have_faults = !wiring.chaosd_program.empty();
   supervisor.tell(may_have_faults
-                      ? "reverting every fault; Ctrl-C again leaves that to the next start"
+                      ? "reverting every fault; Ctrl-C again leaves that to the watchdog"
                       : "stopping");
   supervisor.stop("caddy");
   supervisor.stop("chaosd");

@@ -356,7 +356,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.cluster }}: chaosd is not responding while a fault is active.'
-          description: Until chaosd is back, nodes that it stopped, killed or paused stay that way past the deadline.
+          description: Until chaosd is back, no fault can be reverted early, and it is unknown whether its faults have ended.
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineChaosdSilent.md'
 
       # Alertmanager mutes what a fault explains while this fires. A node needs some time after its fault to start,

@@ -194,7 +194,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "lab", severity: "warning"}
             exp_annotations:
-              description: 'Until chaosd is back, nodes that it stopped, killed or paused stay that way past the deadline.'
+              description: 'Until chaosd is back, no fault can be reverted early, and it is unknown whether its faults have ended.'
               runbook_url: 'https://runbooks.example/FaultlineChaosdSilent.md'
               summary: 'lab: chaosd is not responding while a fault is active.'
       - eval_time: 20m

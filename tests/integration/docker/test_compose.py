@@ -142,6 +142,18 @@ def test_a_killed_node_is_seen_to_go_and_comes_back_at_its_deadline(stack):
     assert ended["ended_at_ms"] - fault.json["created_at_ms"] < 30_000
 
 
+def test_a_fault_ends_although_the_container_of_chaosd_is_killed(stack):
+    fault = wire.Chaos(stack.url).post_accepting({"kind": "kill", "target": PREFIX + "crdb-3", "duration_s": 600})
+    assert fault.status == 202, fault
+    until(lambda: look(PREFIX + "crdb-3")["Status"] == "exited", 20, "the node is down")
+    stack.compose("kill", "chaosd")
+    try:
+        until(lambda: look(PREFIX + "crdb-3")["Status"] == "running", 30, "the watchdog has started it")
+    finally:
+        stack.compose("start", "chaosd")
+    stack.await_node("crdb-3", 60, "it is live again", container_state="running", is_live=True)
+
+
 def test_a_node_on_a_default_volume_can_have_a_slow_disk(stack):
     # A limit of reads, because one of writes could hold up the Engine that other tests use.
     slow = {"kind": "disk.slow", "target": PREFIX + "crdb-2", "duration_s": 300, "read_kb_s": 64}

@@ -9,7 +9,7 @@ faultline_test(unit_chaosd LABEL unit
 # Lives of chaosd stepped by hand, and what is computed.
 faultline_test(unit_chaosd_life LABEL unit
   SOURCES
-    config_test.cpp experiments/abort_condition_test.cpp experiments/experiment_book_test.cpp experiments/experiment_runner_test.cpp
+    config_test.cpp watchdog_test.cpp experiments/abort_condition_test.cpp experiments/experiment_book_test.cpp experiments/experiment_runner_test.cpp
     experiments/experiment_schedule_test.cpp experiments/experiment_steps_test.cpp experiments/expected_alerts_test.cpp
     experiments/rebuilding_test.cpp
     experiments/schedule_test.cpp experiments/steady_state_test.cpp fault_point_throw.cpp faults/fault_test.cpp faults/limits_fault_test.cpp
