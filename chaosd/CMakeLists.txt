@@ -36,7 +36,7 @@ faultline_library(chaosd_core
     lifecycle/journal.cpp lifecycle/ledger.cpp lifecycle/lever.cpp lifecycle/mark_folder.cpp lifecycle/outcome.cpp lifecycle/reconcile.cpp
     lifecycle/vigil.cpp
     planning/exporter_client.cpp planning/fault_check.cpp planning/plan.cpp planning/plan_desk.cpp planning/rehearsal.cpp
-    store/audit.cpp store/audit_check.cpp store/durable_file.cpp store/event_feed.cpp store/queued_file.cpp store/saved_lines.cpp
+    store/audit.cpp store/durable_file.cpp store/event_feed.cpp store/queued_file.cpp store/saved_lines.cpp
     targets/selection.cpp targets/target_board.cpp
   LINKS chaosd_engine)
 
@@ -45,7 +45,7 @@ faultline_library(faultline_chaosd
   SOURCES
     config.cpp runtimes.cpp watchdog.cpp
     docker/docker_holds.cpp docker/docker_limits.cpp docker/docker_marks.cpp docker/docker_runtime.cpp docker/holder_json.cpp
-    http/api.cpp http/chunked_body.cpp http/documents.cpp http/experiment_routes.cpp http/fault_routes.cpp http/idempotency.cpp
+    http/api.cpp http/documents.cpp http/experiment_routes.cpp http/fault_routes.cpp http/idempotency.cpp
     http/reply.cpp http/request.cpp http/request_bodies.cpp http/request_reader.cpp http/router.cpp http/server.cpp http/service_routes.cpp
     http/lesson_store.cpp http/target_routes.cpp
     kubernetes/chaos_objects.cpp kubernetes/kubernetes_runtime.cpp kubernetes/node_container.cpp kubernetes/opt_in.cpp

@@ -86,9 +86,6 @@ void add_runtime_flags(check::Options& options, ChaosdConfig& config, RawFlags& 
   options.add_switch("watchdog", config.is_watchdog,
                      "Only revert the faults in --state-dir when their chaosd has ended or is "
                      "frozen; for a second container beside chaosd's");
-  options.add_switch("check-audit", config.check_audit,
-                     "Deprecated. Check that no entry of the audit log in --state-dir is missing, "
-                     "and exit with 0, or with 1 if one is");
 }
 
 void add_fault_flags(check::Options& options, RawFlags& raw) {
@@ -189,7 +186,6 @@ std::variant<ChaosdConfig, int> read_config(int argc, const char* const* argv) {
   options.add("log.format", config.log.format, "logfmt or json",
               check::is_one_of({"logfmt", "json"}));
   if (const auto code = options.parse(argc, argv)) return *code;
-  if (config.check_audit) return config;
 
   std::string wrong = raw.exporter.read_into(config.exporter);
   if (wrong.empty()) wrong = raw.prometheus.read_into(config.prometheus);

@@ -30,7 +30,6 @@ struct ChaosdConfig {
   std::string process_file;
   KubernetesOptions kubernetes;
   std::string state_dir = "faultline-chaosd-state";
-  bool check_audit = false;  ///< Only that; no other member but `state_dir` is complete.
   bool is_watchdog = false;  ///< Serves nothing, so `access` is not complete.
   ServiceLimits limits;
   GuardMode guard = GuardMode::enforce;

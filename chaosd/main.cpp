@@ -90,14 +90,6 @@ int complain(const Error& error, std::string flag = {}) {
   return 2;
 }
 
-int check_audit(const std::string& directory) {
-  const auto found = Audit::check(directory);
-  if (!found) return complain(found.error(), "--state-dir");
-  std::fputs("faultline-chaosd: --check-audit is deprecated; new entries have no hash\n", stderr);
-  std::printf("%s\n", found->sentence().c_str());
-  return finish_output(found->is_whole() ? 0 : 1);
-}
-
 void log_listening(const ChaosdConfig& config, std::uint16_t port, const std::string& run,
                    const Logger& log) {
   log->info("listening address={} port={} runtime={} run={}", config.listen_address, port,
@@ -217,6 +209,5 @@ int main(int argc, char** argv) {
   if (const auto logging = configure_logging(chosen.log); !logging)
     return complain(logging.error());
   ShutdownLimit limit;
-  if (chosen.check_audit) return check_audit(chosen.state_dir);
   return chosen.is_watchdog ? watch(chosen, signals) : serve(chosen, arguments, signals, limit);
 }

@@ -332,7 +332,7 @@ services:
       exporter: {condition: service_healthy}
       chaosd: {condition: service_healthy}
 
-  # A secure cluster, set up as docs/PRODUCTION.md says, with its own exporter, chaosd and web UI. `up -d secure-page` starts it alone.
+  # A secure cluster, set up as docs/PRODUCTION.md says, with its own exporter, chaosd and web UI. `--profile secure up -d secure-page` starts it alone.
   # Runs once. Creates the certificates: one for all nodes, root's, and that of the user faultline, which only the exporter gets.
   secure-certs:
     image: ${COCKROACH_IMAGE:-cockroachdb/cockroach:v25.4.11}

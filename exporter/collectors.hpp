@@ -226,7 +226,7 @@ struct Collectors {
   sources::KvTier<sources::KvStatusPart> status_tier{status_source, status_session, clock};
   Collector<sources::KvStatusPart> kv_status{links, "kv_status", status_tier, kKvStatus};
 
-  sources::Probe probe{{collect.probe_writes_per_second(), collect.probe_timeout, boot,
+  sources::Probe probe{{static_cast<double>(collect.probe_rate), collect.probe_timeout, boot,
                         cluster.collect_tables ? 1U : 0U},
                        {roster, dial_async(collect.probe_timeout * 7 / 8),
                         dial_async(kPatientStatement), clock, [this] { news.ring(); }},

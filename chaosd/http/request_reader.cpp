@@ -5,8 +5,8 @@
 #include <utility>
 
 #include <boost/asio/buffer.hpp>
-#include <boost/beast/http/empty_body.hpp>
 #include <boost/beast/http/parser.hpp>
+#include <boost/beast/http/string_body.hpp>
 
 #include "chaosd/http/reply.hpp"
 #include "common/base/text.hpp"
@@ -21,6 +21,13 @@ namespace http = boost::beast::http;
 constexpr std::string_view kHeadEnd = "\r\n\r\n";
 
 Reply malformed(const std::string& why) { return error_reply({ErrorCode::malformed, why}); }
+
+Reply refusal_for(const boost::beast::error_code& bad) {
+  if (bad != http::error::body_limit)
+    return malformed("the request is not valid HTTP: " + bad.message());
+  return error_reply({ErrorCode::too_large,
+                      "the body is over " + std::to_string(RequestReader::kBodyMax) + " bytes"});
+}
 
 /// Beast joins folded lines, and waits for the end of a head whose lines end in a bare LF.
 bool has_bad_line(std::string_view head) {
@@ -49,17 +56,17 @@ std::optional<std::string> split_target(std::string_view target, HttpRequestIn& 
 
 }  // namespace
 
+class RequestReader::Parser : public http::request_parser<http::string_body> {};
+
+RequestReader::RequestReader() : parser_(std::make_shared<Parser>()) {
+  parser_->header_limit(2 * kHeadMax);
+  parser_->body_limit(kBodyMax);
+}
+
 std::optional<Reply> RequestReader::read_head(const std::string& head) {
-  http::request_parser<http::empty_body> parser;
-  parser.header_limit(2 * kHeadMax);
-  parser.body_limit(kBodyMax);
   boost::beast::error_code bad;
-  parser.put(boost::asio::buffer(head), bad);
-  if (bad == http::error::body_limit) {
-    return error_reply(
-        {ErrorCode::too_large, "the body is over " + std::to_string(kBodyMax) + " bytes"});
-  }
-  if (bad) return malformed("the request is not valid HTTP: " + bad.message());
+  parser_->put(boost::asio::buffer(head), bad);
+  if (bad) return refusal_for(bad);
 
   HttpRequestIn request;
   std::optional<std::string> length;
@@ -73,7 +80,7 @@ std::optional<Reply> RequestReader::read_head(const std::string& head) {
       {"Authorization", &request.authorization},
       {"Idempotency-Key", &request.idempotency_key},
       {"X-Request-Id", &request.request_id}};
-  const auto& fields = parser.get();
+  const auto& fields = parser_->get();
   for (const auto& [name, value] : wanted) {
     const auto [first, last] = fields.equal_range(name);
     if (first == last) continue;
@@ -90,10 +97,8 @@ std::optional<Reply> RequestReader::read_head(const std::string& head) {
   if (encoding && (length || fields.version() < 11)) {
     return malformed("a chunked body needs HTTP/1.1 and no Content-Length");
   }
-  if (encoding) chunks_.emplace(kBodyMax);
   // Beast also takes a list of equal numbers.
   if (length && !parse_integer(*length)) return malformed("Content-Length is not a number");
-  body_size_ = parser.content_length().value_or(0);
   request.method = fields.method_string();
   if (!fields.target().starts_with('/')) return malformed("the request target is not a path");
   if (const auto twice = split_target(fields.target(), request)) {
@@ -120,18 +125,20 @@ ReadResult RequestReader::read(std::string_view bytes) {
     if (auto refusal = read_head(received_.substr(0, end + kHeadEnd.size()))) return *refusal;
     received_.erase(0, end + kHeadEnd.size());
   }
-  if (chunks_) {
-    const auto taken = chunks_->put(std::exchange(received_, {}));
-    if (!taken) return error_reply(taken.error());
-    if (!chunks_->is_done()) return {};
-    request_->body = chunks_->text();
-    return std::move(*request_);
+  return read_body();
+}
+
+ReadResult RequestReader::read_body() {
+  while (!parser_->is_done()) {
+    if (received_.empty()) return {};
+    boost::beast::error_code bad;
+    received_.erase(0, parser_->put(boost::asio::buffer(received_), bad));
+    if (bad == http::error::need_more && received_.size() <= kHeadMax) return {};
+    if (bad) return refusal_for(bad);
   }
-  if (received_.size() < body_size_) return {};
-  if (received_.size() > body_size_) {
+  if (!received_.empty())
     return malformed("the body is longer than Content-Length, or another request follows");
-  }
-  request_->body = std::move(received_);
+  request_->body = std::move(parser_->get().body());
   return std::move(*request_);
 }
 

@@ -1,12 +1,12 @@
 #pragma once
 
 #include <cstddef>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
 
-#include "chaosd/http/chunked_body.hpp"
 #include "chaosd/http/request.hpp"
 
 namespace faultline::chaos {
@@ -19,6 +19,8 @@ using ReadResult = std::variant<std::monostate, HttpRequestIn, Reply>;
 /// a second one in its body.
 class RequestReader {
  public:
+  RequestReader();
+
   /// Not to be called again once it has returned a request or a reply.
   [[nodiscard]] ReadResult read(std::string_view bytes);
 
@@ -28,13 +30,15 @@ class RequestReader {
   static constexpr std::size_t kBodyMax = 64 << 10;
 
  private:
-  /// Fills request_, and body_size_ or chunks_, or refuses.
-  std::optional<Reply> read_head(const std::string& head);
+  class Parser;
 
-  std::string received_;                  ///< The head; once that is read, the body.
+  /// Fills request_, or refuses.
+  std::optional<Reply> read_head(const std::string& head);
+  [[nodiscard]] ReadResult read_body();
+
+  std::shared_ptr<Parser> parser_;
+  std::string received_;                  ///< What the parser has not taken yet.
   std::optional<HttpRequestIn> request_;  ///< Without its body.
-  std::size_t body_size_ = 0;
-  std::optional<ChunkedBody> chunks_;
 };
 
 }  // namespace faultline::chaos

@@ -36,11 +36,11 @@ void add_figures(Outcome& outcome, const Result<FaultFigures>& figures) {
     outcome.blind = figures.error().message;
     return;
   }
-  outcome.blind = figures->watched ? "" : "this exporter is too old to say what it has not seen";
+  outcome.blind.clear();
   outcome.ranges_unavailable = figures->ranges_unavailable;
   outcome.under_replicated = figures->under_replicated;
   outcome.grade = figures->grade;
-  outcome.watched = figures->watched.value_or(milliseconds{0});
+  outcome.watched = figures->watched;
 }
 
 bool same_facts(Outcome a, const Outcome& b) {

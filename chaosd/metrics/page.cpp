@@ -86,9 +86,6 @@ std::string render_page(const Sources& sources) {
            sources.audit.newest_seq());
   page.add("faultline_chaosd_audit_failures_total", "Failed writes to the audit log.",
            sources.audit.failures());
-  page.add("faultline_chaosd_audit_whole",
-           "Deprecated. 1 if no entry of the audit log was missing at the start, and none since.",
-           sources.audit.is_whole() ? 1 : 0);
   page.add("faultline_chaosd_log_lines_dropped_total", "Log lines that could not be written.",
            dropped_log_lines());
   page.add("faultline_chaosd_http_requests_total", "HTTP responses by status code.", "code",

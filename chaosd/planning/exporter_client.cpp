@@ -53,17 +53,13 @@ std::optional<NodeId> gateway_among(const std::vector<NodeView>& nodes) {
   return most == records.end() ? std::nullopt : std::optional{most->first};
 }
 
-/// An exporter of an earlier release has no status, and only says whether a node is up.
 void take_node(ClusterState& state, const NodeView& node, bool is_gateway) {
   const auto code = node.status.code;
-  const bool judged = code != NodeCode::unknown;
   const bool decommissioned = node.liveness.state == Liveness::decommissioned;
-  const bool gone = judged ? node.status.gone : node.up == false;
   // One that is back is live too: its store only gets no new replicas or leases for a while.
-  const bool live = judged ? code == NodeCode::live || code == NodeCode::back
-                           : node.liveness.state == Liveness::live;
+  const bool live = code == NodeCode::live || code == NodeCode::back;
   const bool may_run = code == NodeCode::cut_off || code == NodeCode::suspect;
-  if (gone && !may_run && !decommissioned) state.down.insert(node.id);
+  if (node.status.gone && !may_run && !decommissioned) state.down.insert(node.id);
   if (live || decommissioned) state.well.insert(node.id);
   state.nodes.push_back({.id = node.id,
                          .address = node.address,
@@ -147,10 +143,11 @@ Result<FaultFigures> figures_of(const report::Report& report, const FaultId& fau
   if (one == report.faults.end()) {
     return Error{ErrorCode::upstream, "the exporter's report does not have " + fault.value};
   }
-  FaultFigures figures{one->forecast.actual, report.ranges.underreplicated_max, std::nullopt,
-                       one->ended_at.has_value()};
-  if (!report.result) return figures;
-  figures.grade = one->forecast.result;
+  FaultFigures figures{one->forecast.actual,
+                       report.ranges.underreplicated_max,
+                       {},
+                       one->ended_at.has_value(),
+                       one->forecast.result};
   // No difference of two such times overflows.
   const auto bounded = [](WallTime at) { return std::clamp(at, from_ms(0), from_ms(1LL << 43)); };
   const auto from = bounded(one->started_at);

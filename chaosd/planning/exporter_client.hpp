@@ -37,7 +37,7 @@ struct ClusterState {
   std::vector<NodeAddress> nodes = {};
   std::optional<std::int64_t> nodes_up = {};
   Measured measured = {};
-  std::optional<bool> healed = {};  ///< Empty: an exporter of an earlier release does not say.
+  std::optional<bool> healed = {};  ///< Empty: the exporter has not judged it.
   std::string not_healed = {};      ///< What is missing for that.
   std::set<NodeId> rebuilt = {};    ///< Dead nodes whose replicas are all rebuilt on other nodes.
   std::vector<AlertProgress> alert_progress = {};
@@ -57,7 +57,7 @@ struct ImpactQuestion {
 struct FaultFigures {
   std::optional<std::int64_t> ranges_unavailable;  ///< At most, as is the next.
   std::optional<std::int64_t> under_replicated;
-  std::optional<milliseconds> watched;  ///< Empty: an earlier release does not say what it missed.
+  milliseconds watched{0};
   bool has_ended = false;
   std::string grade = {};  ///< "as forecast", "better", "worse" or "unknown".
 };

@@ -55,10 +55,6 @@ Audit::Audit(const std::string& directory, Logger log, std::int64_t bytes_max,
       log_(std::move(log)),
       bytes_max_(bytes_max),
       disk_wait_(disk_wait) {
-  if (const auto found = check(directory); found && !found->is_whole()) {
-    was_whole_ = false;
-    log_->warn("the audit log is incomplete found={}", found->sentence());
-  }
   for (const int age : {1, 0}) {
     const auto text = read_file(path_of(age));
     if (!text) {
@@ -76,23 +72,6 @@ Audit::Audit(const std::string& directory, Logger log, std::int64_t bytes_max,
       log_->error("cannot repair the audit log error={}", mended.error().message);
     }
   }
-}
-
-Result<AuditCheck> Audit::check(const std::string& directory) {
-  const std::string newest = directory + "/audit.jsonl";
-  AuditCheck found;
-  bool exists = false;
-  for (int age = kFilesKept; age >= 0; --age) {
-    const std::string path = age == 0 ? newest : newest + "." + std::to_string(age);
-    const auto text = read_file(path);
-    if (!text && text.error().code == ErrorCode::not_found) continue;
-    exists = true;
-    if (text) found.follow(as_written(*text), path);
-    if (!text) found.fail("cannot read " + path + ": " + text.error().message);
-  }
-  // The file is created with its first entry.
-  if (exists || ::access((directory + "/journal.jsonl").c_str(), F_OK) == 0) return found;
-  return Error{ErrorCode::not_found, "there is no audit log at " + newest};
 }
 
 std::string Audit::path_of(int age) const {
@@ -168,7 +147,5 @@ std::int64_t Audit::newest_seq() const {
   const std::lock_guard lock(mutex_);
   return newest_seq_;
 }
-
-bool Audit::is_whole() const { return was_whole_ && failures() == 0; }
 
 }  // namespace faultline::chaos

@@ -8,7 +8,6 @@
 #include <string>
 #include <vector>
 
-#include "chaosd/store/audit_check.hpp"
 #include "common/base/clock.hpp"
 #include "common/base/descriptor.hpp"
 #include "common/base/io_queue.hpp"
@@ -45,9 +44,6 @@ class Audit {
   Audit(const std::string& directory, Logger log, std::int64_t bytes_max = kBytesMax,
         milliseconds disk_wait = kIoWaitOfAnswer);
 
-  /// For --check-audit; only reads. `not_found` if there is no audit log.
-  [[nodiscard]] static Result<AuditCheck> check(const std::string& directory);
-
   void append(AuditEntry entry);
   /// The newest `limit` entries older than `before`, newest first. Of the last `kEntriesKept`.
   [[nodiscard]] std::vector<AuditEntry> last(std::size_t limit,
@@ -55,8 +51,6 @@ class Audit {
   [[nodiscard]] std::int64_t newest_seq() const;
   /// Entries that this run could not write.
   [[nodiscard]] std::int64_t failures() const { return failures_; }
-  /// No entry was missing at the start, and this run has written all of its own.
-  [[nodiscard]] bool is_whole() const;
 
   static constexpr std::size_t kEntriesKept = 1000;
   static constexpr std::int64_t kBytesMax = 8 << 20;
@@ -74,7 +68,6 @@ class Audit {
   const Logger log_;
   const std::int64_t bytes_max_;
   const milliseconds disk_wait_;
-  bool was_whole_ = true;
   std::atomic<std::int64_t> failures_ = 0;
   mutable std::mutex mutex_;  // Guards the next two, and the order of writes.
   std::int64_t newest_seq_ = 0;

@@ -21,7 +21,6 @@ class ClusterSource {
   using Reply = Result<client::Received<Answer>>;
 
   virtual ~ClusterSource() = default;
-  /// With its judgement, also from an exporter of an earlier release.
   [[nodiscard]] virtual Result<ClusterSnapshot> state() = 0;
 
   /// Returns the URL of the exporter without its login, or an empty string if this is no exporter.
@@ -40,7 +39,7 @@ class ClusterSource {
   [[nodiscard]] virtual Reply<RestartPlan> ask(const api::RestartPlanRequest& request) = 0;
   [[nodiscard]] virtual Reply<Survival> ask(const api::SurvivalRequest& request) = 0;
 
-  // These fail with `unsupported` without an exporter, and with one of an earlier release.
+  // These fail with `unsupported` without an exporter.
   /// Asks whether the nodes can stop, and reserves them in the same step if they can.
   [[nodiscard]] virtual Reply<api::Reserved> reserve(const api::ReserveRequest& /*request*/) {
     return needs_exporter();

@@ -14,8 +14,7 @@ namespace faultline::cli {
 Result<ClusterSnapshot> ExporterSource::state() {
   auto state = exporter_.state();
   if (!state) return state.error();
-  judge::Judge judge;
-  return with_judgement(std::move(*state), judge);
+  return ClusterSnapshot{std::move(*state)};
 }
 
 template <class Request>
@@ -29,11 +28,7 @@ ClusterSource::Reply<typename Request::Answer> ExporterSource::await_answer(
     answer = exporter_.ask(request, {patience_});
   }
   if (answer) name_exporter(answer->origin, answer->document);
-  if (answer || answer.error().code != ErrorCode::not_found) return answer;
-  if (const auto other = exporter_.state(); !other) return other.error();
-  return Error{ErrorCode::unavailable, "this exporter is too old for " +
-                                           std::string{Request::kPath} +
-                                           "; update it, or ask the cluster itself with --url"};
+  return answer ? answer : explained(answer.error());
 }
 
 ClusterSource::Reply<Impact> ExporterSource::ask(const api::ImpactRequest& request) {
@@ -59,7 +54,7 @@ ClusterSource::Reply<api::Reserved> ExporterSource::reserve(const api::ReserveRe
     const auto plain = ask(api::ImpactRequest{request.nodes, ImpactFault::stop});
     if (plain && plain->ranges_total) answer = exporter_.reserve(request, {patience_});
   }
-  if (!answer) return why_not_reserved(answer.error());
+  if (!answer) return explained(answer.error());
   if (answer->reservation && !answer->kept) {
     (void)release(answer->reservation->id);  // If this fails, it ends with its time.
     return Error{ErrorCode::forbidden, "the exporter cannot store the reservation; update it"};
@@ -77,14 +72,14 @@ void ExporterSource::name_exporter(std::optional<AnswerOrigin>& origin,
 
 ClusterSource::Reply<api::ReservationList> ExporterSource::reservations() {
   auto list = exporter_.reservations();
-  if (!list) return why_not_reserved(list.error());
+  if (!list) return explained(list.error());
   return list;
 }
 
-Error ExporterSource::why_not_reserved(const Error& error) {
+Error ExporterSource::explained(const Error& error) {
   if (error.code != ErrorCode::not_found) return error;
-  if (const auto other = exporter_.state(); !other) return other.error();
-  return {ErrorCode::unsupported, "this exporter is too old to keep reservations; update it"};
+  const auto state = exporter_.state();
+  return state ? error : state.error();
 }
 
 bool ExporterSource::awaits_first_descriptors() {
@@ -96,19 +91,6 @@ bool ExporterSource::awaits_first_descriptors() {
 
 void ExporterSource::begin_question(milliseconds at_most) {
   patience_ = std::min(at_most, kEvidenceTakes);
-}
-
-client::Received<ClusterSnapshot> with_judgement(client::Received<ClusterSnapshot> state,
-                                                 judge::Judge& judge) {
-  if (state.document.contains(wire::key_of<&ClusterSnapshot::judgement>())) return state;
-  judge.see(state);
-  state.document[wire::key_of<&ClusterSnapshot::judgement>()] = wire::to_json(state.judgement);
-  for (std::size_t i = 0; i < state.nodes.size(); ++i) {
-    auto& node = state.document[wire::key_of<&ClusterSnapshot::nodes>()][i];
-    if (node.is_object())
-      node[wire::key_of<&NodeView::status>()] = wire::to_json(state.nodes[i].status);
-  }
-  return state;
 }
 
 }  // namespace faultline::cli

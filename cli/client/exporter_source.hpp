@@ -3,7 +3,6 @@
 #include "cli/client/cluster_source.hpp"
 #include "common/client/connection.hpp"
 #include "common/client/exporter_client.hpp"
-#include "judge/judge.hpp"
 
 namespace faultline::cli {
 
@@ -36,16 +35,11 @@ class ExporterSource final : public ClusterSource {
   void name_exporter(std::optional<AnswerOrigin>& origin, nlohmann::json& document) const;
   /// The exporter has just started, and its first read of the range descriptors has not failed.
   [[nodiscard]] bool awaits_first_descriptors();
-  /// The error of a call about reservations, with what a missing route means.
-  [[nodiscard]] Error why_not_reserved(const Error& error);
+  /// Returns `error`, or for a missing route the reason why this address has no exporter.
+  [[nodiscard]] Error explained(const Error& error);
 
   client::ExporterClient& exporter_;
   milliseconds patience_ = kEvidenceTakes;
 };
-
-/// Returns the snapshot with a judgement and each node's status. An exporter of an earlier release
-/// does not send them, so `judge` adds them. Any other snapshot is returned unchanged.
-[[nodiscard]] client::Received<ClusterSnapshot> with_judgement(
-    client::Received<ClusterSnapshot> state, judge::Judge& judge);
 
 }  // namespace faultline::cli

@@ -53,13 +53,12 @@ std::vector<Check> check_ranges(Session& session, DirectSource* asked,
   return checks;
 }
 
-/// An earlier exporter does not say.
 std::vector<Check> check_gate(client::ExporterClient& exporter) {
   const auto gate = exporter.gate();
-  if (!gate && gate.error().code != ErrorCode::not_found)
+  if (!gate)
     return {{Finding::problem,
              "cannot tell whether the gate protects the nodes: " + gate.error().message, ""}};
-  if (!gate || gate->mode == "off") return {};
+  if (gate->mode == "off") return {};
   std::vector<Check> checks;
   for (const auto& [kind, sentence] : gate->problems) {
     const bool still_protects = kind == to_string(api::GateProblemKind::one_replica);

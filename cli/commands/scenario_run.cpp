@@ -476,9 +476,7 @@ Result<report::Report> ScenarioRunner::await_report(const std::string& id) {
     }
     tell_story(id);
     auto report = report::read_report(*text);
-    // An earlier release has no result, and closes a report when it stops running.
     if (!report || report->closed_at) return report;
-    if (!report->result && report->state != report::State::running) return report;
     known_by = from_now(kReportBegins);
   }
   return Error{ErrorCode::timeout,

@@ -16,7 +16,6 @@
 #include "cli/view/words.hpp"
 #include "common/base/standard_output.hpp"
 #include "common/wire/json_write.hpp"
-#include "judge/judge.hpp"
 
 namespace faultline::cli {
 
@@ -45,12 +44,11 @@ class Screen {
   std::vector<std::string> shown_;
 };
 
-/// Asks the exporter. One of an earlier release sends no judgement, so its state is judged here.
-Result<client::Received<ClusterSnapshot>> judged_state(Session& session, judge::Judge& judge) {
+Result<client::Received<ClusterSnapshot>> state_with_origin(Session& session) {
   auto state = session.exporter().state();
   if (!state) return state;
   state->document["origin"] = wire::to_json(session.cluster().origin_of(*state));
-  return with_judgement(std::move(*state), judge);
+  return state;
 }
 
 std::string text_of_state(Session& session, const ClusterSnapshot& state) {
@@ -58,12 +56,12 @@ std::string text_of_state(Session& session, const ClusterSnapshot& state) {
 }
 
 /// Keeps the last state on the screen, with the reason, while the exporter does not answer.
-int watch_on_terminal(Session& session, judge::Judge& judge) {
+int watch_on_terminal(Session& session) {
   const Interrupt interrupt;
   Screen screen;
   std::string text;
   while (!interrupt.seen()) {
-    const auto state = judged_state(session, judge);
+    const auto state = state_with_origin(session);
     if (state) text = text_of_state(session, *state);
     screen.show(state ? text
                       : session.paint()(Tone::bad, "Old data: " + state.error().message) + "\n" +
@@ -74,11 +72,11 @@ int watch_on_terminal(Session& session, judge::Judge& judge) {
 }
 
 /// One line for each thing that is not as it was.
-int watch_in_lines(Session& session, judge::Judge& judge) {
+int watch_in_lines(Session& session) {
   const Interrupt interrupt;
   std::vector<std::string> before;
   while (!interrupt.seen() && !is_output_gone()) {
-    const auto state = judged_state(session, judge);
+    const auto state = state_with_origin(session);
     auto facts = state ? status_facts(*state) : std::vector{state.error().message};
     if (state) facts.push_back(origin_sentence(session.cluster().origin_of(*state)));
     // Programs also wait for the verdict, which changes sooner than the headline.
@@ -98,15 +96,14 @@ int watch_in_lines(Session& session, judge::Judge& judge) {
 }
 
 int show(Session& session, bool watch) {
-  judge::Judge judge;
-  const auto state = judged_state(session, judge);
+  const auto state = state_with_origin(session);
   if (!state) return fail(state.error());
   if (!watch) {
     session.print(text_of_state(session, *state), state->document);
     return state->ledger && state->ledger->lost > 0 ? kNo : kOk;
   }
   const bool live = isatty(STDOUT_FILENO) == 1 && !session.wants_json();
-  return live ? watch_on_terminal(session, judge) : watch_in_lines(session, judge);
+  return live ? watch_on_terminal(session) : watch_in_lines(session);
 }
 
 }  // namespace

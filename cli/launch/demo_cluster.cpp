@@ -180,7 +180,7 @@ std::vector<std::string> DemoCluster::exporter_arguments() const {
                                      "--web.enable-counter"};
   // Answering the probe is most of what the nodes do at rest.
   constexpr int kWritesPerSecond = 10;
-  if (!own_variable("FAULTLINE_PROBE_RATE") && !own_variable("FAULTLINE_PROBE_INTERVAL")) {
+  if (!own_variable("FAULTLINE_PROBE_RATE")) {
     arguments.push_back("--probe.rate=" +
                         std::to_string(std::max(1, kWritesPerSecond / nodes_count)));
   }

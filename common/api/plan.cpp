@@ -22,7 +22,6 @@ ImpactAnswer assess_risks(std::vector<PlannedRisk>& risks, bool has_forecast) {
 }
 
 void Plan::fill_missing_fields() {
-  if (answer.spelling.empty()) answer = assess_risks(risks, forecast.has_value());
   if (!answer.known()) answer = ImpactAnswer::cannot_tell;
 }
 

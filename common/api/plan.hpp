@@ -93,7 +93,7 @@ struct Plan {
   FAULTLINE_FIELDS(plan_hash, targets, risks, guard, forecast, answer, checking, conditions,
                    caveats);
 
-  /// Computes `answer` as chaosd would today if an earlier release of chaosd sent none.
+  /// Takes an answer that is missing or not known for "cannot tell".
   void fill_missing_fields();
 };
 

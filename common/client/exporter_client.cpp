@@ -11,12 +11,6 @@ namespace faultline::client {
 
 namespace {
 
-/// Holds `answer` as text, to tell a missing answer from one that only a later release knows.
-struct SpelledAnswer {
-  std::string answer;
-  FAULTLINE_FIELDS(answer);
-};
-
 /// Returns a query parameter such as "nodes=1,2&", or "" if there are no nodes.
 std::string nodes_parameter(const char* name, const std::vector<NodeId>& nodes) {
   std::string ids;
@@ -193,10 +187,6 @@ Received<ClusterSnapshot> read_state(nlohmann::json document) {
 
 Received<Impact> read_impact(nlohmann::json document) {
   auto impact = api::decode<Impact>(document);
-  if (wire::read_leniently<SpelledAnswer>(document, wire::Texts::verbatim).answer.empty()) {
-    impact.answer_sentence = "this exporter is too old to prove that the nodes are alive";
-    impact.wait_for = "Update it, or ask the cluster itself with --cockroach.sql";
-  }
   return {std::move(impact), std::move(document)};
 }
 

@@ -44,7 +44,6 @@ class ExporterClient {
   [[nodiscard]] Result<AlertsView> alerts(const AlertLabels& match, milliseconds limit);
   [[nodiscard]] Result<TableLeases> leaseholders(const std::string& table, milliseconds limit);
 
-  // These calls fail with `not_found` if the exporter is too old for the question.
   [[nodiscard]] Result<Received<Impact>> ask(const api::ImpactRequest& request,
                                              const AskOptions& options);
   [[nodiscard]] Result<Received<Decommission>> ask(const api::DecommissionRequest& request,
@@ -83,8 +82,6 @@ class ExporterClient {
 
 // These functions parse documents as the client does. They are pure.
 [[nodiscard]] Received<ClusterSnapshot> read_state(nlohmann::json document);
-/// Parses an Impact. An exporter of an earlier release only counts ranges and sends no `answer`,
-/// which is read as "cannot tell".
 [[nodiscard]] Received<Impact> read_impact(nlohmann::json document);
 [[nodiscard]] report::Report read_report(const nlohmann::json& document);
 

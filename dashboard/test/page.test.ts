@@ -72,17 +72,6 @@ test('the tab is in the address, and Escape leads back to Cluster', async () => 
   }
 });
 
-test.each(['scenarios', 'reports'])(
-  'the address of the former panel %s opens Tests',
-  async (name) => {
-    history.replaceState(null, '', `/?panel=${name}`);
-    open(healthySnapshot());
-    await tick();
-    expect(screen.getByRole('link', { current: 'page' }).textContent).toBe('Tests');
-    expect(screen.getByRole('heading', { name: new RegExp(`^${name}$`, 'i') })).toBeDefined();
-  },
-);
-
 test('the delay of a slow link stands on its button', async () => {
   const { desk } = open(healthySnapshot());
   desk.faults.change({ kind: 'net.latency', nodes: [2], fields: { latency_ms: 1_500 } });

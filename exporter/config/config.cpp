@@ -65,9 +65,6 @@ void add_collector_flags(config::Options& options, CollectorConfig& to) {
     options.add_switch("collector." + std::string{name}, on, std::string{help});
   }
   options.add_number("probe.rate", to.probe_rate, "Test writes per node per second", 1, 100);
-  options.add_duration("probe.interval", to.probe_interval,
-                       "Deprecated, use --probe.rate: time between two writes through one node",
-                       milliseconds{50}, milliseconds{60'000});
   options.add_duration("probe.timeout", to.probe_timeout, "Timeout of each test write or read",
                        milliseconds{200}, milliseconds{8'000});
 }
@@ -164,11 +161,6 @@ bool wants_main(const config::Options& options, const Config& parsed) {
 
 }  // namespace
 
-double CollectorConfig::probe_writes_per_second() const {
-  if (probe_interval == milliseconds{0}) return static_cast<double>(probe_rate);
-  return 1000.0 / static_cast<double>(probe_interval.count());
-}
-
 bool CollectorConfig::is_on(std::string source) const {
   std::replace(source.begin(), source.end(), '_', '-');
   const auto found = std::ranges::find(switches, source, &CollectorSwitch::name);
@@ -211,14 +203,6 @@ std::optional<int> parse_config(int argc, const char* const* argv, Config& to) {
   }
   if (to.reservations_dir.empty() && !to.recorder.dir.empty()) {
     to.reservations_dir = to.recorder.dir + "/reservations";
-  }
-  if (options.given("probe.interval")) {
-    std::fputs("--probe.interval is deprecated; use --probe.rate\n", stderr);
-    // The rate wins, unless it is only a variable and the interval is a flag.
-    if (options.given_as_flag("probe.rate") ||
-        (options.given("probe.rate") && !options.given_as_flag("probe.interval"))) {
-      to.collect.probe_interval = {};
-    }
   }
 
   to.watch_main = wants_main(options, to);

@@ -38,7 +38,6 @@ inline constexpr std::array kCollectorSwitches{
 struct CollectorConfig {
   std::array<CollectorSwitch, kCollectorSwitches.size()> switches = kCollectorSwitches;
   std::int64_t probe_rate = 4;
-  milliseconds probe_interval{0};  ///< Deprecated; replaces the rate unless it is 0.
   milliseconds probe_timeout{2000};
   bool has_counter = false;  ///< Only the main cluster gets one.
   /// For `doctor`: the descriptors are read only if they are known to be few, and the status
@@ -46,7 +45,6 @@ struct CollectorConfig {
   bool is_examination = false;
   int watchers = 1;  ///< So many exporters share the limit on scans of the liveness range.
 
-  [[nodiscard]] double probe_writes_per_second() const;
   [[nodiscard]] bool is_on(std::string source) const;
 };
 

@@ -30,10 +30,8 @@ namespace {
 constexpr std::size_t kDrainMax = 64 * 1024;
 constexpr std::chrono::seconds kWriteMax{30};
 constexpr std::chrono::seconds kDrainTime{1};
-// How long an answer waits for evidence. A liveness record is renewed every 3 to 4.5 s. Our own
-// programs say how long they wait; those of earlier releases do not, and give up after 500 ms.
+// How long an answer waits for evidence. A liveness record is renewed every 3 to 4.5 s.
 constexpr milliseconds kEvidenceMost{8000};
-constexpr milliseconds kEvidenceMostOfOurs{300};
 constexpr std::chrono::seconds kUploadTime{120};
 constexpr long kUploadsMax = 2;
 /// How long a request waits for its turn: as long as any waits for evidence.
@@ -59,8 +57,7 @@ class HttpSession final : public HttpConnection {
   void on_request() override {
     const auto& request = parser_->get();
     resume_ = {};
-    const bool is_ours = request[http::field::user_agent] == "faultline";
-    waiting_ = {std::chrono::steady_clock::now(), is_ours ? kEvidenceMostOfOurs : kEvidenceMost};
+    waiting_ = {std::chrono::steady_clock::now(), kEvidenceMost};
     const std::string_view authorization = request[http::field::authorization];
     const auto gate = context_.web.current()->gate;
     const std::string_view target = request.target();

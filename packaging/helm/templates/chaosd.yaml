@@ -55,7 +55,7 @@ spec:
               valueFrom:
                 secretKeyRef: {name: {{ quote . }}, key: username}
             {{- end }}
-            # Uninstalling deletes this Role, and with it all faults. An older image would refuse the flag.
+            # Uninstalling deletes this Role, and with it all faults.
             - name: FAULTLINE_KUBERNETES_OWNER_ROLE
               value: {{ include "faultline.name" $part | quote }}
             {{- with .Values.chaosd.extraEnv }}

@@ -55,12 +55,12 @@ def test_a_bare_refusal_says_what_to_do_and_is_not_waited_out(stranger, status, 
     assert advice in stranger.run("can-i stop n1 --reserve=1m --wait=10m")
 
 
-@pytest.mark.parametrize(("status", "is_told"), [(500, True), (404, False)])
-def test_doctor_says_if_the_gate_cannot_be_asked_unless_the_exporter_is_older(status, is_told):
+@pytest.mark.parametrize("status", [500, 404])
+def test_doctor_says_if_the_gate_cannot_be_asked(status):
     state = json.loads((ROOT / "schema/fixtures/snapshot.json").read_text()) | {"nodes": []}
     problem = status, {"type": "about:blank", "title": "No", "status": status, "detail": "no"}
     exporter = Stranger()
     exporter.answer = lambda path, _: (200, state) if path == "/api/v1/state" else problem
     said = exporter.run("doctor", code=None)
     exporter.server.shutdown()
-    assert ("cannot tell whether the gate protects" in said) == is_told, said
+    assert "cannot tell whether the gate protects" in said, said

@@ -1,9 +1,8 @@
-"""What an earlier release has recorded or sends is judged all the same."""
+"""What an earlier release has recorded is judged all the same."""
 
 import base64
 import gzip
 import http.client
-import json
 import re
 import shutil
 import subprocess
@@ -13,8 +12,6 @@ import pytest
 
 import wire
 from cluster import BIN, HOST, ROOT, Daemon, free_ports
-from faultline_cli import faultline
-from json_server import JsonServer
 from local.processes import Process, port_is_free, wait_until
 from test_recording import replay
 
@@ -128,21 +125,3 @@ def test_an_html_report_replays_the_file_with_its_judgement(tmp_path):
     assert "<h2>Timeline</h2>" in html
     packed = html.split('id="recording"')[1].split(">")[1].split("<")[0]
     assert_has_its_story(gzip.decompress(base64.b64decode(packed)).decode())
-
-
-class EarlierExporter(JsonServer):
-    def answer(self, _path, _query):
-        return 200, next(
-            one for one in SNAPSHOTS if one["faults"] and one["verdict"]["state"] == "degraded"
-        )
-
-
-def test_status_judges_what_an_earlier_exporter_sends():
-    earlier = EarlierExporter()
-    flag = f"--exporter=http://{earlier.address}"
-    state, text = json.loads(faultline("status", flag, "--output=json")), faultline("status", flag)
-    earlier.server.shutdown()
-    [gone] = [node["node_id"] for node in state["nodes"] if node["status"]["gone"]]
-    headline = state["judgement"]["headline"]
-    assert gone == state["faults"][0]["node_id"] and headline["code"] != "not_known"
-    assert text.startswith(headline["title"])

@@ -103,7 +103,7 @@ TEST(RequestReader, RefusesChunksThatTwoReadersMayReadDifferently) {
         "0\r\n\r\nGET / HTTP/1.1\r\n"}) {
     EXPECT_EQ(status_of(read(start + body)), 400) << body;
   }
-  EXPECT_EQ(status_of(read(start + std::string(ChunkedBody::kLineMax + 1, '0'))), 400);
+  EXPECT_EQ(status_of(read(start + std::string(RequestReader::kHeadMax + 1, '0'))), 400);
   EXPECT_EQ(status_of(read("POST / HTTP/1.0\r\n" + encoding + "\r\n0\r\n\r\n")), 400);
   EXPECT_EQ(status_of(read("POST / HTTP/1.1\r\n" + encoding + encoding + "\r\n0\r\n\r\n")), 400);
   const std::string full = start + "10000\r\n" + std::string(RequestReader::kBodyMax, ' ') + "\r\n";

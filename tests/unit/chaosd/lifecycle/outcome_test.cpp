@@ -46,9 +46,6 @@ TEST(AnOutcome, KeepsItsFiguresAndSaysWhyThereAreNoNewer) {
   add_figures(outcome, kAway);
   EXPECT_EQ(outcome.ranges_unavailable, 12);
   EXPECT_EQ(outcome.blind, "the exporter does not respond");
-  add_figures(outcome, FaultFigures{0, 39, std::nullopt, false});
-  EXPECT_EQ(outcome.watched, 0ms);
-  EXPECT_THAT(outcome.blind, HasSubstr("too old"));
 }
 
 /// In effect for a minute, with a harmless forecast, and watched all the time.

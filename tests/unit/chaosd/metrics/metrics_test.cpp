@@ -53,7 +53,6 @@ TEST_F(ChaosdMetrics, ShowWhyNewFaultsAreRefused) {
   EXPECT_THAT(text, HasSubstr("faultline_chaosd_runtime_up 0\n"));
   EXPECT_THAT(text, HasSubstr("faultline_chaosd_audit_seq 1\n"));
   EXPECT_THAT(text, HasSubstr("faultline_chaosd_audit_failures_total 0\n"));
-  EXPECT_THAT(text, HasSubstr("faultline_chaosd_audit_whole 1\n"));
 }
 
 }  // namespace

@@ -87,14 +87,13 @@ TEST(ReadState, ANodeThatIsBackIsWellWhileItsStoreIsStillSuspect) {
   EXPECT_EQ(state->well, std::set{NodeId{1}});
 }
 
-TEST(ReadState, AnEarlierReleaseSaysWhichNodesAreUp) {
+TEST(ReadState, ANodeOfUnknownStatusIsNotWell) {
   const auto state = read_state(R"({"verdict":{"state":"degraded"},"nodes":[
-    {"node_id":1,"address":"h:1","up":true,"liveness":{"state":"live"}},
-    {"node_id":2,"address":"h:2","up":false,"liveness":{"state":"suspect"}},
-    {"node_id":3,"address":"h:3","up":null,"liveness":{"state":"suspect"}}]})");
+    {"node_id":1,"address":"h:1","up":true,"status":{"code":"unknown"}},
+    {"node_id":2,"address":"h:2","up":false,"status":{"code":"unknown","gone":true}}]})");
   ASSERT_TRUE(state) << state.error().message;
   EXPECT_EQ(state->down, std::set{NodeId{2}});
-  EXPECT_EQ(state->well, std::set{NodeId{1}});
+  EXPECT_TRUE(state->well.empty());
 }
 
 TEST(ReadFigures, CountsOnlyWhatTheReportHasSeenOfThatFault) {
@@ -114,7 +113,6 @@ TEST(ReadFigures, CountsOnlyWhatTheReportHasSeenOfThatFault) {
   EXPECT_FALSE(second.ranges_unavailable || second.has_ended);
   EXPECT_EQ(second.watched, milliseconds{45'000});
   EXPECT_FALSE(read_figures(report, {"f-3"}));
-  EXPECT_FALSE(read_figures("{" + rest, {"f-1"})->watched) << "an earlier release";
 }
 
 TEST(ReadState, AnythingElseIsAnError) {

@@ -39,31 +39,15 @@ TEST_F(AuditLog, PagesBackwardsFromTheNewestEntry) {
   EXPECT_EQ(page[2].seq, 5);
 }
 
-TEST_F(AuditLog, IsNotWholeOnceAnEntryIsMissing) {
-  {
-    Audit audit = open();
-    audit.append(entry_of(200));
-    EXPECT_TRUE(audit.is_whole());
-    {
-      const FullDisk full;
-      audit.append(entry_of(201));
-    }
-    audit.append(entry_of(202));
-    EXPECT_FALSE(audit.is_whole());
-  }
-  EXPECT_FALSE(open().is_whole());
-  EXPECT_EQ(Audit::check(folder.path())->sentence(),
-            "2 entries, the chain is broken: line 2 of " + path() + " has number 3 after 1");
-}
-
-TEST_F(AuditLog, IsWholeAcrossItsFilesAndNotWithALineThatIsNoEntry) {
+TEST_F(AuditLog, CountsAnEntryThatCannotBeWritten) {
   Audit audit = open();
-  for (int i = 0; i < 5'000; ++i) audit.append(entry_of(200));
-  ASSERT_TRUE(std::filesystem::exists(path() + ".4"));
-  std::ofstream{path(), std::ios::app} << R"({"seq":5001,"at)";
-  EXPECT_TRUE(Audit::check(folder.path())->is_whole());
-  std::ofstream{path(), std::ios::app} << "\n";
-  EXPECT_FALSE(Audit::check(folder.path())->is_whole());
+  audit.append(entry_of(200));
+  {
+    const FullDisk full;
+    audit.append(entry_of(201));
+  }
+  audit.append(entry_of(202));
+  EXPECT_EQ(audit.failures(), 1);
 }
 
 TEST_F(AuditLog, ContinuesAfterARestartWithoutALineThatACrashCutShort) {

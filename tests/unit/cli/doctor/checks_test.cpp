@@ -5,7 +5,9 @@
 
 #include "cli/client/exporter_source.hpp"
 #include "common/client/exporter_client.hpp"
+#include "common/wire/json_write.hpp"
 #include "exporter/sql/access.hpp"
+#include "judge/judge.hpp"
 #include "tests/unit/cli/fixture.hpp"
 
 namespace faultline::cli {
@@ -33,7 +35,9 @@ json judged_fixture() {
   auto state = fixture("snapshot.json");
   state.erase("judgement");
   for (auto& node : state["nodes"]) node["up"] = node["node_id"] != 2;
-  return with_judgement(client::read_state(state), judge).document;
+  ClusterSnapshot snapshot = client::read_state(state);
+  judge.see(snapshot);
+  return wire::to_json(snapshot);
 }
 
 TEST(Checks, ANodeThatIsDownIsAProblemUnlessAFaultExplainsIt) {

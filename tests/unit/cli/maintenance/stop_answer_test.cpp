@@ -46,12 +46,12 @@ TEST(StopAnswer, IsTheDocumentsWhateverItsNumbersSay) {
   }
 }
 
-TEST(StopAnswer, AnExporterOfAnEarlierReleaseCannotTell) {
+TEST(StopAnswer, AnImpactWithoutAnAnswerCannotTell) {
   auto impact = fixture("impact.json");
   impact["quorum_lost"] = 0;
   impact.erase("answer");
   EXPECT_THAT(answer_text(answer_of(client::read_impact(impact)), Paint{false}),
-              testing::StartsWith("Unknown: this exporter is too old"));
+              testing::StartsWith("Unknown"));
 }
 
 TEST(NodeChoice, ByIdContainerAddressAndLocality) {
