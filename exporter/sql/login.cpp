@@ -131,7 +131,8 @@ Error cause_of_failed_login(const std::string& what, const Login& login) {
                   (by_url ? "use sslmode=verify-full in the URL" : "set --cockroach.certs-dir"));
   }
   if (contains(what, "does not support SSL")) {
-    if (!login.has_own_sslmode && (!login.password.empty() || login.tls.contains("passfile"))) {
+    const bool has_password = !login.password.empty() || login.tls.contains("passfile");
+    if (has_password && !login.has_own_sslmode && login.certs_dir.empty()) {
       return denied(
           "the node does not support TLS, and a password is not sent without it: remove "
           "the password, or use a URL with sslmode=disable");

@@ -111,8 +111,10 @@ TEST(ConnectionUrl, ItsPasswordGoesToNoOtherHostAndNoOtherUser) {
 }
 
 TEST(Credentials, OnlyACertificateThatWasAskedForIsShown) {
-  EXPECT_EQ(sql::credentials_of({}).parameters,
-            (sql::Parameters{{"sslmode", "disable"}, {"user", "root"}}));
+  EXPECT_EQ(sql::credentials_of({}).parameters, (sql::Parameters{{"passfile", "/dev/null/none"},
+                                                                 {"password", ""},
+                                                                 {"sslmode", "disable"},
+                                                                 {"user", "root"}}));
   const auto given = sql::credentials_of({"ro'ot", Secret{"p"}, "/certs"}).parameters;
   EXPECT_EQ(given.at("user"), "ro'ot");
   EXPECT_EQ(given.at("password"), "p");
