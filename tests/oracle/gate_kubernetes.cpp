@@ -79,6 +79,8 @@ void Kubernetes::run_kubelet(int host, Pod& pod) {
 void Kubernetes::check_stop(int host, const Pod& pod) {
   if (broke_at_ >= pod.asked_at) {
     ++findings_.counts["excluded: another node fails after the review has begun"];
+  } else if (pod.was_hidden) {
+    ++findings_.counts["excluded: a wrong status while the gate cannot see the nodes"];
   } else if (stopping_loses_quorum(world_, {world_.node_on(host)})) {
     findings_.broken.push_back("the stop of host " + std::to_string(host) + " at " +
                                time_text(now_) + " was let through, and loses a quorum");
@@ -135,6 +137,7 @@ void Kubernetes::admit(Request& request) {
   exporter::Review review{"uid", request.operation, "crdb", pod_name(request.host), "ops"};
   review.is_of_stopped_pod = is_deletion && !pod.status.is_running;
   request.acts_at.reset();
+  request.was_hidden = is_hidden(request.host);
   request.admission = is_deletion && pod.stops_at
                           ? GateReplicas::Admission{now_}
                           : replicas_.admit(review, !review.is_of_stopped_pod);
@@ -156,6 +159,7 @@ void Kubernetes::carry_out(Request& request) {
       ++findings_.counts["a late eviction stops a node that has started"];
     pod.stops_at = now_ + dice_.seconds(0, 8);
     pod.asked_at = request.admission->began;
+    pod.was_hidden = request.was_hidden;
   }
   request.is_over = true;
 }
@@ -215,6 +219,19 @@ Kubernetes::Status Kubernetes::true_status(int host) const {
   return {does_container_run(host), node != nullptr && is_ready(*node) &&
                                         !pods_.at(host).stops_at &&
                                         template_of(host) == Template::good};
+}
+
+/// Returns whether the pod's node runs although its status says otherwise, while neither replica of
+/// the gate can see that. The pod then looks like one of a broken rollout, which must be let go.
+bool Kubernetes::is_hidden(int host) const {
+  const auto is_blind_at = [&](milliseconds at) {
+    const auto* lost = scenario_.spell(Trouble::replica_lost, at);
+    return (lost != nullptr && lost->which == GateScenario::kBoth) ||
+           scenario_.spell(Trouble::connections_reset, at) != nullptr;
+  };
+  // Replicas that return need a moment to start and to read the cluster.
+  return !pods_.at(host).status.is_running && world_.awake(host) != nullptr &&
+         (is_blind_at(now_) || is_blind_at(now_ - seconds{10}));
 }
 
 bool Kubernetes::is_pod_ready(int host) const {

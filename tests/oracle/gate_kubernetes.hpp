@@ -38,6 +38,7 @@ class Kubernetes {
     std::optional<milliseconds> starts_at = {};  ///< Empty once the pod has started.
     std::optional<milliseconds> stops_at = {};   ///< Set while the pod terminates.
     milliseconds asked_at{0};                    ///< When the review that allowed its stop began.
+    bool was_hidden = false;                     ///< See `is_hidden`; as it was during that review.
     Status status = {};
     milliseconds changed_at{0};  ///< When the pod was created, or its status last changed.
   };
@@ -54,6 +55,7 @@ class Kubernetes {
     std::optional<GateReplicas::Admission> admission = {};
     std::optional<milliseconds> acts_at = {};  ///< When the admitted request takes effect.
     std::string last_answer = {};
+    bool was_hidden = false;  ///< Whether its pod was, when the request was admitted.
   };
 
   void run_kubelet(int host, Pod& pod);
@@ -69,6 +71,7 @@ class Kubernetes {
   [[nodiscard]] Template template_of(int host) const;
   [[nodiscard]] bool does_container_run(int host) const;
   [[nodiscard]] Status true_status(int host) const;
+  [[nodiscard]] bool is_hidden(int host) const;
   [[nodiscard]] bool is_pod_ready(int host) const;
   [[nodiscard]] bool does_budget_allow(int host) const;
   void note(const std::string& line) { log_ += "  " + time_text(now_) + " " + line + "\n"; }

@@ -56,6 +56,11 @@ TEST(GateOracle, NoStopThatTheGateAllowsCostsAQuorumAndEveryOperationEnds) {
   for (const auto& what : expected) EXPECT_GT(counts[what], 0) << "never occurred: " << what;
 }
 
+TEST(GateOracle, NoApprovalReliesOnAPodThatAnEarlierRequestMayStillStop) {
+  for (const std::uint64_t seed : {54U, 55U, 73U})
+    EXPECT_EQ(play_gate(make_gate_scenario(seed)).broken, std::vector<std::string>{}) << seed;
+}
+
 TEST(GateOracle, AnUnreadyPodStaysWhileAnotherIsDownAndOurConnectionsAreReset) {
   for (const std::uint64_t seed : {49U, 56U}) {
     const auto findings = play_gate(make_gate_scenario(seed));
