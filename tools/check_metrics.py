@@ -37,7 +37,7 @@ def texts():
 def unknown_names(known):
     harmless = not_metrics()
     for path in texts():
-        if "node_modules" in path.parts:
+        if "node_modules" in path.parts or path.name == "CHANGELOG.md":  # It names what was removed.
             continue
         for number, line in enumerate(path.read_text().splitlines(), 1):
             for name in NAME.findall(line):

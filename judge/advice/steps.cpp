@@ -160,12 +160,12 @@ constexpr auto kStepsForHealth = std::to_array<StepRow>({
     {ProblemCode::links_unseen, ActionCode::mend_network, kEffect, "Check the network of {nodes}",
      "Requests for {its|their} status keep timing out, as they do in a partial partition or under "
      "overload. The DB Console's Network page shows which connections fail."},
-});
-
-constexpr auto kStepsForOpenWork = std::to_array<StepRow>({
     {ProblemCode::store_missing, ActionCode::wait, kEffect, "Keep {nodes} running for now",
      "{It is|They are} running with a store missing. Fixing that takes a restart, which is not "
      "safe yet: {detail}."},
+});
+
+constexpr auto kStepsForOpenWork = std::to_array<StepRow>({
     {ProblemCode::drained, ActionCode::wait, kRoutine, "Keep {nodes} running for now",
      "Only a restart ends a drain, and that is not safe yet: {detail}."},
     {ProblemCode::replaced, ActionCode::check_node, kFailure, "Look for the old store of {nodes}",

@@ -111,8 +111,8 @@ class Grammar {
 
   // Statements; the first word is consumed.
   Statement set();
-  /// Reads the modes of a transaction, and returns whether they make it read-only, if they say.
-  std::optional<bool> transaction_modes();
+  /// Reads the modes of a transaction, and returns the BEGIN that has them.
+  Transaction transaction_modes();
   bool take_retry_savepoint(std::initializer_list<std::string_view> words_before);
   Insert insert(bool upsert);
   std::vector<std::vector<Expr>> value_rows();
@@ -612,11 +612,7 @@ Statement Grammar::statement() {
   if (take_word("revoke")) return grant(RoleChange::Act::revoke);
   if (take_words({"alter", "user"}) || take_words({"alter", "role"})) return alter_role();
   if (take_word("alter")) return alter();
-  if (take_word("begin") || take_words({"start", "transaction"})) {
-    const auto is_read_only = transaction_modes();
-    if (!is_read_only) return Transaction::begin;
-    return *is_read_only ? Transaction::begin_read_only : Transaction::begin_read_write;
-  }
+  if (take_word("begin") || take_words({"start", "transaction"})) return transaction_modes();
   if (take_word("commit")) return Transaction::commit;
   if (take_retry_savepoint({"savepoint"})) return Transaction::savepoint;
   if (take_retry_savepoint({"release"})) return Transaction::release;
@@ -636,18 +632,18 @@ bool Grammar::take_retry_savepoint(std::initializer_list<std::string_view> words
   return is_there;
 }
 
-std::optional<bool> Grammar::transaction_modes() {
+Transaction Grammar::transaction_modes() {
   take_word("transaction");
-  for (std::optional<bool> is_read_only;; take_symbol(",")) {
+  for (auto mode = Transaction::begin;; take_symbol(",")) {
     if (take_words({"isolation", "level"})) {
       if (!take_words({"read", "committed"}) && !take_words({"read", "uncommitted"}) &&
           !take_words({"repeatable", "read"}) && !take_word("snapshot"))
         need_word("serializable");
     } else if (take_word("read")) {
-      is_read_only = !take_word("write");
-      if (*is_read_only) need_word("only");
+      mode = take_word("write") ? Transaction::begin_read_write : Transaction::begin_read_only;
+      if (mode == Transaction::begin_read_only) need_word("only");
     } else if (!take_words({"not", "deferrable"})) {
-      return is_read_only;
+      return mode;
     }
   }
 }
@@ -657,8 +653,8 @@ Statement Grammar::set() {
   const bool is_default = take_words({"characteristics", "as"});
   if (sees_word("transaction")) {
     const std::string prefix = is_default ? "default_transaction_" : "transaction_";
-    if (const auto is_read_only = transaction_modes())
-      return SetVariable{prefix + "read_only", *is_read_only ? "on" : "off"};
+    if (const auto mode = transaction_modes(); mode != Transaction::begin)
+      return SetVariable{prefix + "read_only", mode == Transaction::begin_read_only ? "on" : "off"};
     return SetVariable{prefix + "isolation", "serializable"};
   }
   const bool cluster = take_words({"cluster", "setting"});

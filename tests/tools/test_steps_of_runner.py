@@ -53,4 +53,6 @@ def test_ci_builds_the_product_once_and_has_gcc_check_it(steps_of):
     assert set(re.findall(r"(?:--preset |build/(?!docker))(\w+)", commands + environments)) == {
         "demo"
     }
-    assert "tools/check_gcc" in commands and "tests/integration/packaging/test_install.py" in commands
+    assert (
+        "tools/check_gcc" in commands and "tests/integration/packaging/test_install.py" in commands
+    )
