@@ -6,7 +6,7 @@
 namespace faultline::exporter {
 
 // How often each source is read: the interval at rest, the interval while something happens, the
-// deadline, and the least pause after a failure. docs/LIMITS.md says what that costs the cluster. A
+// deadline, and the least pause after a failure. docs/reference/load.md says what that costs. A
 // deadline may be longer than a shutdown only if a stop interrupts the read.
 inline constexpr poll::Cadence kProcess{.rest = milliseconds{2000},
                                         .fast = milliseconds{200},
