@@ -158,7 +158,7 @@ inline constexpr Metric kCatalogue[] = {
     {"faultline_node_reserved", Kind::gauge, "node_id,holder",
      "1 for each node that is reserved for maintenance, and each holder who has reserved it."},
     {"faultline_reservation_unsafe", Kind::gauge, "node_id",
-     "For each reserved node, 1 if it is not safe to stop any more, and otherwise 0."},
+     "1 if the node is reserved but not safe to stop any more, and otherwise 0."},
     {"faultline_fault_active", Kind::gauge, "kind,target,node_id",
      "1 for each fault that is in effect and within its deadline; node_id may be empty.",
      "containers"},

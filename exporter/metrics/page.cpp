@@ -7,6 +7,7 @@
 #include <string>
 
 #include "common/cluster/links.hpp"
+#include "common/cluster/membership.hpp"
 #include "exporter/metrics/families.hpp"
 #include "exporter/observe/nodes/standing.hpp"
 #include "exporter/safety/survival.hpp"
@@ -208,7 +209,11 @@ void add_faults(Families& page, const ClusterSnapshot& snapshot) {
 
 void add_reservations(Families& page, const ClusterSnapshot& snapshot) {
   std::set<std::pair<NodeId, std::string>> held;
+  // Without a series, a drill could not tell the alert's silence from a wrong name.
   std::map<NodeId, bool> unsafe;
+  for (const auto& node : snapshot.nodes) {
+    if (is_member(node)) unsafe[node.id] = false;
+  }
   for (const auto& one : snapshot.reservations) {
     for (const auto node : one.nodes) {
       held.emplace(node, one.holder);
