@@ -12,7 +12,8 @@ info:
     localhost and the web UI's own origin are known). `x-faultline-role` is the minimum role for a call. Without
     `--web.token-file`, chaosd's own user and root are operators, unless they call through a proxy, and others are viewers.
 
-    A connection carries one request and is closed after the response. A body has a Content-Length, or is chunked.
+    A connection carries one request and is closed after the response. A body has a Content-Length, or is chunked
+    and has no trailers.
 servers:
   - {url: "http://127.0.0.1:8096", description: Default address}
 security:

@@ -105,6 +105,7 @@ std::optional<Reply> RequestReader::read_head(const std::string& head) {
     return malformed("the parameter " + *twice + " is given twice");
   }
   request_ = std::move(request);
+  fields_count_ = std::distance(fields.begin(), fields.end());
   return std::nullopt;
 }
 
@@ -138,7 +139,10 @@ ReadResult RequestReader::read_body() {
   }
   if (!received_.empty())
     return malformed("the body is longer than Content-Length, or another request follows");
-  request_->body = std::move(parser_->get().body());
+  auto& message = parser_->get();
+  if (std::distance(message.begin(), message.end()) != fields_count_)
+    return malformed("trailers are not supported");
+  request_->body = std::move(message.body());
   return std::move(*request_);
 }
 

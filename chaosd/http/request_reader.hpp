@@ -39,6 +39,7 @@ class RequestReader {
   std::shared_ptr<Parser> parser_;
   std::string received_;                  ///< What the parser has not taken yet.
   std::optional<HttpRequestIn> request_;  ///< Without its body.
+  std::ptrdiff_t fields_count_ = 0;       ///< Of the head. Beast adds trailers to them.
 };
 
 }  // namespace faultline::chaos

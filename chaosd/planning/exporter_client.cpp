@@ -130,6 +130,7 @@ Result<Impact> usable_impact(const client::Received<Impact>& impact) {
     return unusable(required.error().message);
   }
   Impact usable = impact;
+  if (usable.answer_sentence.empty()) usable.answer_sentence = "the exporter gave no reason";
   for (auto* count : {&usable.ranges_total, &usable.quorum_lost, &usable.quorum_lost_already,
                       &usable.under_replicated}) {
     if (usable.valid && !*count) return unusable("a count of ranges is missing");

@@ -71,7 +71,7 @@ def test_an_exporter_that_sends_no_answer_makes_the_guard_ask_for_acceptance(sce
     exporter, api, sleepers = scene
     exporter.sends_answer = False
     said = wire.problem(api.post("faults", KILL), 409)
-    assert said["plan"]["guard"]["verdict"] == "needs_acceptance" and "too old" in said["detail"]
+    assert said["plan"]["guard"]["verdict"] == "needs_acceptance" and "no reason" in said["detail"]
     assert sleepers[0].state() == "running"
     assert api.post("faults", {**KILL, "accept_plan": said["plan"]["plan_hash"]}).status == 202
 
