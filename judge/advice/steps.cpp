@@ -231,7 +231,7 @@ constexpr auto kStepsForOpenWork = std::to_array<StepRow>({
      "says when a node can stop."},
     {ProblemCode::reservation_unsafe, ActionCode::wait, kRoutine,
      "Do not stop {nodes}, despite the reservation",
-     "{detail} Tell whoever holds the reservation, and cancel any restart that has been ordered."},
+     "{detail} Tell whoever holds the reservation, so that they cancel what they have ordered."},
 });
 
 constexpr auto kStepRows = [] {

@@ -38,7 +38,8 @@ def start(cleanup, daemon):
 
 
 def lone_exporter(folder, *flags):
-    return exporter(folder, [], extra=[f"--cockroach.sql={HOST}:1", *flags])
+    own = [f"--cockroach.sql={HOST}:1", f"--reservations.dir={folder}/reservations"]
+    return exporter(folder, [], extra=[*own, *flags])
 
 
 def has_ipv6():

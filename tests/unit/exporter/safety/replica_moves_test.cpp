@@ -118,9 +118,9 @@ TEST(ReplicaMoves, AZoneMayStopOnlyWhileTheAllocatorKeepsTheVotersSpread) {
 }
 
 TEST(ReplicaMoves, RegionsKeepThreeVotersApartButNotFive) {
-  std::vector<std::string> localities;
-  for (int i = 0; i < 9; ++i)
-    localities.push_back("region=r" + std::to_string(i % 3) + ",zone=z" + std::to_string(i / 6));
+  std::vector<std::string> localities(9);
+  for (std::size_t i = 0; i < localities.size(); ++i)
+    localities[i] = "region=r" + std::to_string(i % 3) + ",zone=z" + std::to_string(i / 6);
   LaidOut cluster{localities};
   cluster.add("/Table/106", {7, 8, 9});
   EXPECT_EQ(stop(cluster, {1, 4, 7}).answer, yes);
