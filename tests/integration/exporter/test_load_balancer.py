@@ -58,7 +58,8 @@ def is_well(state):
 
 
 def test_haproxy_as_the_only_way_in_causes_no_failure_and_no_alarm(tmp_path):
-    limit = "--catch-up.limit=1s"  # The recorded status tables have no row of n3.
+    # The recorded status tables lack n3, so its Raft metrics are read only if HAProxy chooses it.
+    limit = "--catch-up.limit=1s"
     with (
         Served(hidden=True) as cluster,
         cluster.behind_haproxy(tmp_path, idle="2s") as address,
@@ -66,8 +67,6 @@ def test_haproxy_as_the_only_way_in_causes_no_failure_and_no_alarm(tmp_path):
     ):
         state = picture.state_when(exporter, is_well, 60, "all is read")
         assert (state["ranges_total"], state["verdict"]["can_lose_nodes"]) == (67, 1)
-        code, said = faultline(address, "can-i", "stop", "n3", "--timeout=50s")
-        assert code == 3 and "the Raft metrics of n3 could not be read" in said
         assert faultline(address, "can-i", "stop", "n3", "--wait=50s", "--stable=1s", limit)[0] == 0
         assert faultline(address, "can-i", "stop", "n2", "n3", "--timeout=50s")[0] == 1
         ask = ("can-i", "stop", "n3", "--wait=50s", "--stable=1s", f"--exporter={exporter.url}")
