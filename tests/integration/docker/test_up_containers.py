@@ -108,7 +108,7 @@ def helper_images():
     tags = [
         tag for one in engine_api().images("faultline-nethold") for tag in one["RepoTags"] or []
     ]
-    return [tag for tag in tags if len(tag.rpartition("-")[2]) == 12]
+    return [tag for tag in tags if re.search("-[0-9a-f]{12}$", tag)]
 
 
 def address_of(name):
