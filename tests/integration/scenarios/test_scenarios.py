@@ -8,7 +8,6 @@ import re
 import select
 import signal
 import subprocess
-import time
 import xml.etree.ElementTree
 
 import pytest
@@ -65,17 +64,18 @@ def replicated(running):
     until(lambda: (wire.state(running.exporter)["verdict"]["can_lose_nodes"] or 0) >= 1, 90, "the cluster is fully replicated")
 
 
-def settled(running):
-    """Waits until no replica moves and some range needs n2 or n3, because a run is refused if its risks change."""
+def pin_risks(running):
+    """Keeps two replicas of one table on n2 and n3, and two of another in the region us.
+
+    A run is refused if its risks change. These stay the same, wherever the other replicas move."""
     node = running.cluster.node(1)
-    stores = {store for store, owner in truth.owners_of_stores(node).items() if owner in (2, 3)}
-
-    def is_settled():
-        before = truth.placement(node)
-        time.sleep(5)
-        return truth.placement(node) == before and truth.without_quorum(before, stores)
-
-    until(is_settled, 180, "no replica moves, and some range has two of its three replicas on n2 and n3")
+    tiers = {one["node_id"]: one["locality"].split(",") for one in wire.state(running.exporter)["nodes"]}
+    in_us = {number for number, own in tiers.items() if "region=us" in own}
+    for table, nodes in zip(parts.BANK_TABLES, ({2, 3}, in_us)):
+        zones = json.dumps({f"+{tiers[number][-1]}": 1 for number in nodes})
+        truth.ask(node, f"ALTER TABLE bank.{table} CONFIGURE ZONE USING num_replicas = 3, constraints = '{zones}'", 30)
+        stores = {store for store, owner in truth.owners_of_stores(node).items() if owner in nodes}
+        until(lambda: all(stores <= set(one) for one in truth.replicas_of(node, f"bank.{table}")), 180, f"{table} is on {nodes}")
 
 
 @pytest.fixture(scope="module")
@@ -86,7 +86,7 @@ def stand(tmp_path_factory):
         truth.ask(running.cluster.node(1), "CREATE DATABASE IF NOT EXISTS bank", 30)
         for table in parts.BANK_TABLES:
             truth.ask(running.cluster.node(1), f"CREATE TABLE IF NOT EXISTS bank.{table} (id INT8 PRIMARY KEY, note STRING)", 30)
-        settled(running)
+        pin_risks(running)
         replicated(running)
         yield running
 
