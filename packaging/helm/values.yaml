@@ -92,8 +92,8 @@ chaosd:
     requests: {cpu: 10m, memory: 32Mi}
     limits: {memory: 256Mi}
 
-# The web UI. Everyone who can open it can break the cluster if chaosd is enabled. It then
-# listens on the pod's loopback, which only `kubectl port-forward` reaches, unless it has a login.
+# The web UI. It injects faults only after a login, or with the operator's token. With chaosd and
+# without a login, it listens on the pod's loopback, which only `kubectl port-forward` reaches.
 page:
   enabled: true
   # Exposes the web UI's Service, with the user faultline and the password in the Secret RELEASE-login.

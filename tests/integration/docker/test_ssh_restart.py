@@ -134,6 +134,7 @@ def test_each_machine_is_rebooted_and_no_reservation_stays(machines):
     bastion, *nodes = machines
     exporter = "--exporter=http://127.0.0.1:8095"
     bastion.run("echo FAULTLINE_COCKROACH_SQL=db1:26257 >>/etc/default/faultline-exporter")
+    bastion.run("adduser ops faultline-operators")
     bastion.start("faultline-exporter")
     succeeds(bastion, f"faultline survival --require node {exporter}")
     run_under_load(machines, "reboot", f"--yes {exporter}")
