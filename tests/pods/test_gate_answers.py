@@ -248,7 +248,7 @@ class TestWhileTheBudgetRefusesAfterTheGate:
         ("role", "verb", "reason"),
         [
             ("gate", "get", "cannot be read.* label namespace"),
-            ("exporter", "get", "cannot be changed"),
+            ("exporter", "get", "cannot be stored"),
         ],
     )
     def test_a_pod_waits_if_it_is_not_read_or_its_yes_is_not_stored(
