@@ -74,7 +74,8 @@ export class Page {
       if (!["error", "warning"].includes(message.type())) return;
       if (kRefused.test(message.text())) return;
       if (this.outage && kOutage.test(message.text())) return;
-      this.complaints.push(`console: ${message.text()}`);
+      const from = message.location().url;
+      this.complaints.push(`console: ${message.text()} (${from})`);
     });
   }
 
