@@ -194,9 +194,12 @@ std::optional<EvictionGate::Finding> EvictionGate::look_at_pod(Case& one) {
   if (found->pod.labels.contains(kOverrideLabel)) return Finding{overridden};
   // A pod's status can lag without limit, so a node that is seen to be up counts for more.
   const bool sees_nodes = why_it_cannot_decide().empty();
-  const bool is_up = sees_nodes && found->node && observe::is_up(*found->node);
+  const auto now = cluster_.clock().steady();
+  const bool is_down = found->node && is_surely_down(found->node->id);
+  const bool is_up = (sees_nodes && found->node && observe::is_up(*found->node)) ||
+                     (!is_down && watch_.was_up_despite_status(found->pod, now));
   if (found->pod.is_terminating || !(found->pod.is_running || is_up)) return Finding{passed};
-  watch_.follow(one.database, sees_nodes, cluster_.clock().steady());
+  watch_.follow(one.database, sees_nodes, now);
   return look_at_node(one, *found, reading.health.began);
 }
 

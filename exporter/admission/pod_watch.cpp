@@ -17,12 +17,19 @@ std::string state_of(const Pod& pod) {
 
 void PodWatch::follow(const DatabasePods& database, bool sees_nodes, SteadyTime now) {
   const auto before = std::exchange(seen_since_, {});
+  std::erase_if(last_up_, [&](const auto& each) { return now >= each.second + kWatchesFor; });
   for (const auto& [pod, node] : database.pods) {
-    const bool serves = pod.is_ready || (sees_nodes && node && observe::is_up(*node));
-    if (!serves || !pod.is_running) continue;
+    const bool is_up = sees_nodes && node && observe::is_up(*node);
+    if (is_up && !pod.is_running) last_up_[pod.uid] = now;
+    if (!(pod.is_ready || is_up) || !pod.is_running) continue;
     const auto known = before.find(state_of(pod));
     seen_since_[state_of(pod)] = known == before.end() ? now : known->second;
   }
+}
+
+bool PodWatch::was_up_despite_status(const Pod& pod, SteadyTime now) const {
+  const auto seen = last_up_.find(pod.uid);
+  return seen != last_up_.end() && now < seen->second + kWatchesFor;
 }
 
 std::string PodWatch::doubt_about(const Pod& other, const Pod& stopping,

@@ -28,8 +28,13 @@ class PodWatch {
   [[nodiscard]] std::string doubt_about(const Pod& other, const Pod& stopping,
                                         SteadyTime listed_at) const;
 
+  /// Returns whether the pod's node was up within `kWatchesFor`, while its status said that it does
+  /// not run. That is forgotten so that a broken rollout can be undone in an outage.
+  [[nodiscard]] bool was_up_despite_status(const Pod& pod, SteadyTime now) const;
+
  private:
   std::map<std::string, SteadyTime> seen_since_;  // By a pod's uid and its state.
+  std::map<std::string, SteadyTime> last_up_;     // By a pod's uid.
 };
 
 }  // namespace faultline::exporter

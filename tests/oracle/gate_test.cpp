@@ -61,6 +61,10 @@ TEST(GateOracle, NoApprovalReliesOnAPodThatAnEarlierRequestMayStillStop) {
     EXPECT_EQ(play_gate(make_gate_scenario(seed)).broken, std::vector<std::string>{}) << seed;
 }
 
+TEST(GateOracle, AWrongStatusIsNotBelievedWhenOurConnectionsAreResetDuringItsReview) {
+  EXPECT_EQ(play_gate(make_gate_scenario(4423965)).broken, std::vector<std::string>{});
+}
+
 TEST(GateOracle, AnUnreadyPodStaysWhileAnotherIsDownAndOurConnectionsAreReset) {
   for (const std::uint64_t seed : {49U, 56U}) {
     const auto findings = play_gate(make_gate_scenario(seed));
