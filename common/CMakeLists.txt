@@ -35,6 +35,11 @@ faultline_library(faultline_http
     net/calls.cpp net/exchange.cpp net/http_call.cpp net/http_service.cpp net/tls_trust.cpp
   LINKS faultline_common CURL::libcurl)
 
+# Apart, so that Beast's and Asio's templates for HTTP, TLS and WebSockets are compiled once.
+faultline_library(faultline_server
+  SOURCES net/http_server.cpp net/server_request.cpp net/server_stream.cpp net/server_tls.cpp net/websocket.cpp
+  LINKS faultline_common)
+
 # Apart, so that only the helper and the command line carry it.
 faultline_library(faultline_relay SOURCES pgwire/relay.cpp LINKS faultline_common)
 

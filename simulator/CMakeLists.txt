@@ -24,7 +24,7 @@ faultline_library(faultline_sim
     host/control.cpp host/disks.cpp host/fault_control.cpp host/file_store.cpp host/impairments.cpp host/node_commands.cpp host/options.cpp
     host/peer_net.cpp host/shutdown.cpp host/store_spec.cpp
     http/gzip_body.cpp http/pages.cpp http/server.cpp http/vars_page.cpp
-  LINKS faultline_sim_sql)
+  LINKS faultline_sim_sql faultline_server)
 
 # The optimised library first: the linker takes the first copy of each template, such as the JSON parser for a string_view.
 faultline_program(crdbsim OUTPUT crdbsim SOURCES main.cpp LINKS faultline_sim_cluster faultline_sim)

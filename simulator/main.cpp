@@ -155,8 +155,8 @@ int start(const host::StartOptions& options) {
   if (options.is_single_node) (void)host::answer_control(engine, R"({"verb": "init"})");
   tables::ClusterCatalog catalog(engine);
 
-  auto http = http::Server::create(io, options.http.host, options.http.port, http::Pages{engine},
-                                   options.certs_dir);
+  auto http = http::open_port(io, options.http.host, options.http.port, http::Pages{engine},
+                              options.certs_dir);
   if (!http) return fail(http.error(), 1);
   auto listener = pgwire::Server::create({options.listen.host, options.listen.port}, catalog,
                                          hooks_of(engine, peers, tls, *throttle));
@@ -181,7 +181,7 @@ int start(const host::StartOptions& options) {
   io.run();
   if (sql_only) sql_only->stop();
   (*listener)->stop();
-  (*http)->stop();
+  (*http)->close();
   peers.stop();
   return 0;
 }
@@ -190,7 +190,7 @@ int start(const host::StartOptions& options) {
 struct FleetNode {
   std::unique_ptr<fleet::FleetCatalog> catalog;
   std::unique_ptr<pgwire::Server> sql;
-  std::unique_ptr<http::Server> http;
+  std::unique_ptr<net::HttpServer> http;
 };
 
 Result<FleetNode> start_fleet_node(asio::io_context& io, const fleet::FleetPlan& plan,
@@ -203,7 +203,7 @@ Result<FleetNode> start_fleet_node(asio::io_context& io, const fleet::FleetPlan&
   made.catalog = std::make_unique<fleet::FleetCatalog>(plan, node, started);
   auto sql = pgwire::Server::create({options.host, port(options.sql_port)}, *made.catalog, {});
   if (!sql) return sql.error();
-  auto http = http::Server::create(
+  auto http = http::open_port(
       io, options.host, port(options.http_port),
       [&plan, node](std::string_view target) { return fleet::page(plan, node, target); });
   if (!http) return http.error();
@@ -237,7 +237,7 @@ int run_fleet(const std::vector<std::string>& arguments) {
   io.run();
   for (FleetNode& node : nodes) {
     node.sql->stop();
-    node.http->stop();
+    node.http->close();
   }
   return 0;
 }

@@ -82,7 +82,10 @@ SenderFigures send_in_a_loop(const Load& load, Shared& shared) {
   }
   const auto figures = paced(load, shared, [&](int seq) {
     const stream::Publication publication{stream::share(snapshot_of(seq)), {}, nullptr};
-    const std::string& frame = *publication.bare();
+    const std::string& text = *publication.bare();
+    // The header of a WebSocket frame with 126 to 65,535 bytes of text.
+    const std::string frame = std::string{"\x81\x7e"} + static_cast<char>(text.size() >> 8U) +
+                              static_cast<char>(text.size() & 0xFFU) + text;
     for (const int socket : sockets) {
       const auto sent = ::send(socket, frame.data(), frame.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
       FAULTLINE_ENSURE(sent == static_cast<ssize_t>(frame.size()), "the readers keep up");

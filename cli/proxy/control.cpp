@@ -1,12 +1,11 @@
 #include "cli/proxy/control.hpp"
 
-#include <sstream>
 #include <utility>
 
-#include <boost/beast/http/parser.hpp>
-#include <boost/beast/http/string_body.hpp>
+#include <boost/asio/executor_work_guard.hpp>
 #include <nlohmann/json.hpp>
 
+#include "cli/proxy/proxy.hpp"
 #include "common/net/allowed_host.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
@@ -15,28 +14,16 @@ namespace faultline::cli::proxy {
 
 namespace {
 
-namespace http = boost::beast::http;
-using Asked = http::request<http::string_body>;
-using Answer = std::pair<http::status, nlohmann::json>;
-
-Answer refused_with(http::status status, const std::string& why) {
-  return {status, {{"error", why}}};
+net::ServerReply json_reply(int status, const nlohmann::json& document) {
+  return {status, {{"Content-Type", "application/json"}}, wire::dump(document) + "\n"};
 }
 
-Result<Asked> read_http(const Caller& caller, std::string received) {
-  constexpr std::size_t kBodyMax = 64U << 10U;
-  http::request_parser<http::string_body> parser;
-  parser.body_limit(kBodyMax);
-  parser.eager(true);
-  while (!parser.is_done()) {
-    const auto more = caller.read_some(kBodyMax);
-    received += more;
-    boost::beast::error_code error;
-    received.erase(0, parser.put(boost::asio::buffer(received), error));
-    if (more.empty() || received.size() > kBodyMax || (error && error != http::error::need_more))
-      return Error{ErrorCode::malformed, "this is not an HTTP request of up to 64 KiB"};
-  }
-  return parser.release();
+net::ServerReply refused_with(int status, const std::string& why) {
+  return json_reply(status, {{"error", why}});
+}
+
+net::ServerReply unreadable_request() {
+  return refused_with(400, "this is not an HTTP request of up to 64 KiB");
 }
 
 Result<ProxyFault> fault_in(const std::string& body) {
@@ -53,45 +40,44 @@ Result<ProxyFault> fault_in(const std::string& body) {
   return read_proxy_fault(wire::text_at(*document, "kind"), words);
 }
 
-Answer answer_to(const Asked& request, Proxy& proxy) {
-  using enum http::verb;
-  const std::string target{request.target()};
-  if (request.count(http::field::origin) > 0 ||
-      !net::host_is_allowed(std::string{request[http::field::host]}, {}))
-    return refused_with(http::status::forbidden, "a web page may not use the proxy");
-  if (!is_secret(target, proxy.control_path()))
-    return refused_with(http::status::forbidden, "use the URL in FAULTLINE_FAULT_URL");
-  if (request.method() == put || request.method() == post) {
+net::ServerReply answer_to(const net::ServerRequest& request, Proxy& proxy) {
+  if (proxy.knows_users() && !request.peer().is_owner)
+    return refused_with(403, "the proxy serves only the user who started it");
+  if (!request.headers("Origin").empty() || !net::host_is_allowed(request.header("Host"), {}))
+    return refused_with(403, "a web page may not use the proxy");
+  if (!is_secret(request.target(), proxy.control_path()))
+    return refused_with(403, "use the URL in FAULTLINE_FAULT_URL");
+  if (request.method() == "PUT" || request.method() == "POST") {
     const auto wanted = fault_in(request.body());
-    if (!wanted) return refused_with(http::status::bad_request, wanted.error().message);
+    if (!wanted) return refused_with(400, wanted.error().message);
     proxy.arm(*wanted);
-  } else if (request.method() == delete_) {
+  } else if (request.method() == "DELETE") {
     proxy.disarm();
-  } else if (request.method() != get) {
-    return refused_with(http::status::method_not_allowed, "use PUT, GET or DELETE");
+  } else if (request.method() != "GET") {
+    return refused_with(405, "use PUT, GET or DELETE");
   }
   const auto fault = proxy.fault();
-  return {http::status::ok,
-          {{"armed", fault && fault->is_armed()},
-           {"hits", wire::to_json(fault ? fault->hits() : ClientHits{})}}};
+  return json_reply(200, {{"armed", fault && fault->is_armed()},
+                          {"hits", wire::to_json(fault ? fault->hits() : ClientHits{})}});
+}
+
+net::HttpServer::Options control_options(Proxy& proxy) {
+  constexpr std::size_t kBodyMax = 64U << 10U;
+  const auto handle = [&proxy](const std::shared_ptr<net::ServerRequest>& request) {
+    request->read_body({kBodyMax, kLoginLimit, unreadable_request()},
+                       [request, &proxy] { request->respond(answer_to(*request, proxy)); });
+  };
+  return {.handle = handle,
+          .refusal = [](int, std::string_view, std::string_view) { return unreadable_request(); },
+          .connections_max = 256,
+          .header_max = kLoginLimit,
+          .write_max = kLoginLimit};
 }
 
 }  // namespace
 
-void answer_control(Proxy& proxy, const Caller& caller, std::string received, bool is_stranger) {
-  const auto request = read_http(caller, std::move(received));
-  const auto [status, document] =
-      is_stranger
-          ? refused_with(http::status::forbidden, "the proxy serves only the user who started it")
-      : request ? answer_to(*request, proxy)
-                : refused_with(http::status::bad_request, request.error().message);
-  const auto body = wire::dump(document) + "\n";
-  std::ostringstream answer;
-  answer << "HTTP/1.1 " << static_cast<unsigned>(status) << " " << status
-         << "\r\nContent-Type: application/json\r\nConnection: close\r\nContent-Length: "
-         << body.size() << "\r\n\r\n"
-         << body;
-  caller.write(answer.str());
-}
+Control::Control(Proxy& proxy)
+    : server_(io_, control_options(proxy), make_logger("proxy.control")),
+      thread_([this, waits = boost::asio::make_work_guard(io_)] { server_.run(); }) {}
 
 }  // namespace faultline::cli::proxy

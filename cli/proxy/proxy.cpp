@@ -10,7 +10,6 @@
 #include <sys/eventfd.h>
 
 #include "cli/launch/wiring.hpp"
-#include "cli/proxy/control.hpp"
 #include "common/net/tcp_socket.hpp"
 #include "common/pgwire/messages.hpp"
 
@@ -181,7 +180,8 @@ void Proxy::serve(Caller caller) {
     first = caller.read(pg::kStartupHeaderBytes);
   }
   const auto size = pg::number_at(first, 0);
-  if (size > pg::kStartupMax) return answer_control(*this, caller, first, is_stranger);
+  if (size > pg::kStartupMax && !caller.tls) control_.adopt(std::move(caller.socket), first);
+  if (size > pg::kStartupMax) return;
   const auto rest = size > first.size() ? caller.read(size - first.size()) : "";
   if (code() == pg::kCancelRequest) return cancel(rest);
   if (code() >> 16U != 3 || rest.empty()) return;

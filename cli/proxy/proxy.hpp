@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "cli/proxy/client_tls.hpp"
+#include "cli/proxy/control.hpp"
 #include "cli/proxy/dialect_watch.hpp"
 #include "cli/proxy/fault_request.hpp"
 #include "cli/proxy/upstream.hpp"
@@ -17,7 +18,7 @@
 
 namespace faultline::cli::proxy {
 
-/// A new connection to the proxy, while it logs in or makes its request.
+/// A new connection to the proxy, while it logs in.
 struct Caller {
   Descriptor socket;
   int stop = -1;
@@ -62,6 +63,7 @@ class Proxy {
   [[nodiscard]] std::shared_ptr<const ClientFault> fault() const;
   /// Returns whether faults were armed, and none of them has hit anything.
   [[nodiscard]] bool has_missed() const;
+  [[nodiscard]] bool knows_users() const { return knows_users_; }
   [[nodiscard]] bool is_cockroachdb() const { return is_cockroachdb_; }
   [[nodiscard]] DialectWatch& dialect() { return dialect_; }
   /// Waits until the server has finished what clients have asked. Returns whether it has in time.
@@ -100,6 +102,7 @@ class Proxy {
   std::map<std::string, std::weak_ptr<Upstream>> by_cancel_key_;
   DialectWatch dialect_;
   relay::Relay relay_;
+  Control control_{*this};
   std::jthread acceptor_;
 };
 

@@ -12,10 +12,9 @@
 #include <boost/asio/thread_pool.hpp>
 
 #include "common/input/token_book.hpp"
+#include "common/net/http_server.hpp"
 #include "common/poll/poller.hpp"
-#include "exporter/http/http_connection.hpp"
-#include "exporter/http/listener.hpp"
-#include "exporter/http/tls_pump.hpp"
+#include "exporter/http/pages.hpp"
 
 namespace faultline::exporter {
 
@@ -41,46 +40,50 @@ constexpr poll::Cadence kNotesCadence{milliseconds{2000}, milliseconds{2000}, mi
 struct ReviewContext {
   EvictionGate& gate;
   const RenewedSecret& token;
+  asio::io_context& io;
   asio::thread_pool& decider;
   std::shared_ptr<const int> large = std::make_shared<const int>();  ///< Each such review holds it.
 };
 
-/// Serves one connection, which carries one review. Kubernetes then chooses an exporter anew for
-/// each.
-class ReviewSession final : public stream::HttpConnection {
+net::ServerReply review_refusal(int status, std::string_view code, std::string_view detail) {
+  return stream::to_server_reply(stream::problem(status, code, detail));
+}
+
+/// Answers one review.
+class ReviewSession final : public std::enable_shared_from_this<ReviewSession> {
  public:
-  ReviewSession(asio::ip::tcp::socket socket, std::string peer, stream::ConnectionSlot slot,
-                SteadyTime due_at, ReviewContext& context)
-      : HttpConnection(std::move(socket), std::move(slot),
-                       {.write = kReviewTravelsFor, .drain = kReviewTravelsFor}),
-        peer_(std::move(peer)),
-        due_at_(due_at),
-        context_(context) {}
+  ReviewSession(std::shared_ptr<net::ServerRequest> request, ReviewContext& context)
+      : request_(std::move(request)), context_(context) {}
+
+  void start() {
+    if (request_->method() != "POST")
+      return refuse(405, "method_not_allowed", "use POST with an AdmissionReview");
+    net::ServerRequest::BodyLimits limits{
+        kReviewBytesMax, kReviewTravelsFor,
+        review_refusal(413, "too_large", "the review is over the limit of 1 MiB")};
+    const auto bytes = request_->body_size().value_or(kReviewBytesMax);
+    if (bytes > kSmallReviewBytes && bytes <= kReviewBytesMax) {
+      if (context_.large.use_count() > kLargeReviewsMax)
+        return refuse(503, "busy", "too many large reviews are waiting");
+      limits.slot = context_.large;
+    }
+    request_->read_body(std::move(limits), [self = shared_from_this()] { self->begin(); });
+  }
 
  private:
-  void on_request() override {
-    if (parser_->get().method_string() != "POST")
-      return refuse(stream::problem(405, "method_not_allowed", "use POST with an AdmissionReview"));
-    const auto too_large =
-        stream::problem(413, "too_large", "the review is over the limit of 1 MiB");
-    const auto bytes = parser_->content_length().value_or(kReviewBytesMax);
-    if (bytes > kReviewBytesMax) return refuse(too_large);
-    if (bytes > kSmallReviewBytes) {
-      if (context_.large.use_count() > kLargeReviewsMax)
-        return refuse(stream::problem(503, "busy", "too many large reviews are waiting"));
-      large_ = context_.large;
-    }
-    read_body(kReviewBytesMax, kReviewTravelsFor, too_large, [this] { begin(); });
+  void refuse(int status, std::string_view code, std::string_view detail) {
+    request_->respond(review_refusal(status, code, detail));
   }
 
   void begin() {
-    auto review = read_review(parser_->get().body());
-    if (!review) return refuse(stream::problem(400, "malformed", review.error().message));
-    const std::string target{parser_->get().target()};
+    auto review = read_review(request_->body());
+    if (!review) return refuse(400, "malformed", review.error().message);
+    const std::string target{request_->target()};
     review->has_token = equal_in_constant_time(target.substr(0, target.find('?')),
                                                "/review/" + context_.token.current().reveal());
-    review->address = peer_;
-    case_ = {std::move(review).value(), std::chrono::steady_clock::now(), due_at_};
+    review->address = request_->peer().address;
+    case_ = {std::move(review).value(), std::chrono::steady_clock::now(),
+             request_->peer().connected_at + EvictionGate::kAnswersWithin};
     attempt();
   }
 
@@ -109,28 +112,28 @@ class ReviewSession final : public stream::HttpConnection {
   /// A yes that comes too late is neither sent nor counted, and its reservation ends as unused.
   void answer(const EvictionGate::Finding& found) {
     if (std::exchange(is_answered_, true)) return;
-    send({200, kJson, review_response(case_.review, context_.gate.conclude(case_, found))}, false);
+    const auto body = review_response(case_.review, context_.gate.conclude(case_, found));
+    request_->respond(stream::to_server_reply({200, kJson, body}));
   }
 
-  std::string peer_;
-  const SteadyTime due_at_;
+  const std::shared_ptr<net::ServerRequest> request_;
   ReviewContext& context_;
-  std::shared_ptr<const int> large_;
+  asio::steady_timer timer_{context_.io};
   EvictionGate::Case case_;
   bool is_asking_ = false;
   bool is_answered_ = false;
 };
 
-Result<Renewed<stream::TlsContext>> watch_gate_certificate(const GateOptions& options) {
-  return Renewed<stream::TlsContext>::create([options](const WatchFile& watch) {
+Result<Renewed<net::TlsContext>> watch_gate_certificate(const GateOptions& options) {
+  return Renewed<net::TlsContext>::create([options](const WatchFile& watch) {
     for (const auto& file : {options.cert_file, options.key_file, options.client_ca_file}) {
       if (!file.empty()) watch(file);
     }
-    return stream::make_tls_context({.cert_file = options.cert_file,
-                                     .key_file = options.key_file,
-                                     .client_ca_file = options.client_ca_file,
-                                     .client_must_have_cert = true,
-                                     .source = "the gate's "});
+    return net::make_tls_context({.cert_file = options.cert_file,
+                                  .key_file = options.key_file,
+                                  .client_ca_file = options.client_ca_file,
+                                  .client_must_have_cert = true,
+                                  .source = "the gate's "});
   });
 }
 
@@ -139,7 +142,7 @@ class RunningGate final : public GateServer, public KubernetesView {
  public:
   RunningGate(const GateOptions& options, questions::Cluster& cluster,
               const Renewed<kube::Login>& logins, net::AddressBook& book, GateHistory::Show show,
-              Renewed<stream::TlsContext> tls, RenewedSecret token)
+              Renewed<net::TlsContext> tls, RenewedSecret token)
       : options_(options),
         tls_(std::move(tls)),
         token_(std::move(token)),
@@ -157,11 +160,11 @@ class RunningGate final : public GateServer, public KubernetesView {
   Status start() {
     // An address that cannot be used ends the program now, and not when the gate is ready.
     if (auto open = open_port(); !open) return open;
-    listener_.close();
+    server_.close();
     pods_.start();
     if (options_.replicas() > 1) notes_.start();
     tidy_up();
-    thread_ = std::jthread{[this] { listener_.run(); }};
+    thread_ = std::jthread{[this] { server_.run(); }};
     return kDone;
   }
 
@@ -175,7 +178,7 @@ class RunningGate final : public GateServer, public KubernetesView {
   }
 
  private:
-  Status open_port() { return listener_.open("--gate.listen-address", {options_.listen_address}); }
+  Status open_port() { return server_.open("--gate.listen-address", {options_.listen_address}); }
 
   void tidy_up() {
     tidy_.expires_after(std::chrono::seconds{1});
@@ -183,30 +186,33 @@ class RunningGate final : public GateServer, public KubernetesView {
     gate_.tidy_up();
     if (gate_.is_ready() == is_open_) return;
     is_open_ = gate_.is_ready() && open_port();
-    if (is_open_) return accept();
-    listener_.close();
+    if (is_open_) {
+      log_->info("gate accepts reviews mode={} address={}", options_.mode, options_.listen_address);
+      return;
+    }
+    server_.close();
     log_->warn("gate does not accept reviews address={}", options_.listen_address);
   }
 
-  void accept() {
-    log_->info("gate accepts reviews mode={} address={}", options_.mode, options_.listen_address);
-    listener_.accept([this](asio::ip::tcp::socket socket, const asio::ip::address& peer,
-                            stream::ConnectionSlot slot) {
-      const auto due_at = std::chrono::steady_clock::now() + EvictionGate::kAnswersWithin;
-      stream::serve_tls(
-          std::move(socket), std::move(slot), *tls_.current(),
-          {kReviewTravelsFor, kReviewTravelsFor},
-          [this, peer, due_at](asio::ip::tcp::socket clear, stream::ConnectionSlot passed_on) {
-            std::make_shared<ReviewSession>(std::move(clear), peer.to_string(),
-                                            std::move(passed_on), due_at, context_)
-                ->read(kReviewTravelsFor);
-          });
-    });
+  /// A connection carries one review, so that Kubernetes chooses an exporter anew for each.
+  net::HttpServer::Options port_options() {
+    const auto handle = [this](std::shared_ptr<net::ServerRequest> request) {
+      std::make_shared<ReviewSession>(std::move(request), context_)->start();
+    };
+    return {.handle = handle,
+            .refusal = review_refusal,
+            .tls = [this] { return *tls_.current(); },
+            .connections_max = kReviewsMax,
+            .send_buffer_bytes = 64 * 1024,
+            .header_max = kReviewTravelsFor,
+            .write_max = kReviewTravelsFor,
+            .drain_max = kReviewTravelsFor,
+            .drain_bytes = SIZE_MAX};
   }
 
   const Logger log_ = make_logger("exporter.gate");
   const GateOptions options_;
-  const Renewed<stream::TlsContext> tls_;
+  const Renewed<net::TlsContext> tls_;
   const RenewedSecret token_;
   PodSource pod_source_;
   NoteSource note_source_;
@@ -216,9 +222,9 @@ class RunningGate final : public GateServer, public KubernetesView {
   bool is_open_ = false;
   GateHistory history_;
   EvictionGate gate_;
-  ReviewContext context_{gate_, token_, decider_};
+  ReviewContext context_{gate_, token_, io_, decider_};
   asio::io_context io_{1};
-  stream::Listener listener_{io_, {.connections_max = kReviewsMax}, log_};
+  net::HttpServer server_{io_, port_options(), log_};
   asio::steady_timer tidy_{io_};
   // Last, so that the others outlive them.
   asio::thread_pool decider_{1};

@@ -7,60 +7,56 @@
 #include <optional>
 #include <utility>
 
-#include <boost/asio/buffer.hpp>
-#include <boost/asio/write.hpp>
-#include <boost/beast/core/buffers_to_string.hpp>
-#include <boost/beast/websocket/rfc6455.hpp>
+#include <boost/asio/steady_timer.hpp>
 
 #include "common/api/exporter.hpp"
+#include "common/base/text.hpp"
 #include "common/net/allowed_host.hpp"
 #include "common/net/tcp_socket.hpp"
-#include "exporter/http/http_connection.hpp"
 #include "exporter/http/reservation_access.hpp"
 
 namespace faultline::stream {
 
-namespace asio = boost::asio;
-namespace beast = boost::beast;
-namespace http = boost::beast::http;
-using beast::error_code;
-
 namespace {
 
-constexpr std::size_t kDrainMax = 64 * 1024;
 constexpr std::chrono::seconds kWriteMax{30};
-constexpr std::chrono::seconds kDrainTime{1};
 // How long an answer waits for evidence. A liveness record is renewed every 3 to 4.5 s.
 constexpr milliseconds kEvidenceMost{8000};
 constexpr std::chrono::seconds kUploadTime{120};
 constexpr long kUploadsMax = 2;
 /// How long a request waits for its turn: as long as any waits for evidence.
 constexpr std::chrono::seconds kTurnMost{30};
+/// Some clients close their direction right after the request, and still read a prompt answer.
+constexpr std::chrono::seconds kAbandonedAfter{1};
 
 Reply foreign_origin() {
   return problem(403, "forbidden", "this Origin is not allowed; add it with --web.allow-origin");
+}
+
+Reply abandoned() {
+  return problem(400, "malformed", "the client closed the connection before the answer was ready");
 }
 
 Reply too_many_waiting() {
   return problem(503, "busy", "too many requests are waiting; try again later");
 }
 
-class HttpSession final : public HttpConnection {
- public:
-  HttpSession(asio::ip::tcp::socket socket, Peer peer, ConnectionSlot slot, HttpContext& context)
-      : HttpConnection(std::move(socket), std::move(slot),
-                       {context.options.idle_max, kWriteMax, kDrainTime, kDrainMax, true}),
-        peer_(std::move(peer)),
-        context_(context) {}
+net::ServerReply with_web_headers(Reply reply, const HttpContext& context) {
+  const auto web = context.web.current();
+  reply.headers.insert(reply.headers.end(), web->headers.begin(), web->headers.end());
+  return to_server_reply(std::move(reply));
+}
 
- private:
-  void on_request() override {
-    const auto& request = parser_->get();
-    resume_ = {};
-    waiting_ = {std::chrono::steady_clock::now(), kEvidenceMost};
-    const std::string_view authorization = request[http::field::authorization];
+/// Answers one request. It lives while it waits for something.
+class HttpSession final : public std::enable_shared_from_this<HttpSession> {
+ public:
+  HttpSession(std::shared_ptr<net::ServerRequest> request, HttpContext& context)
+      : request_(std::move(request)), context_(context) {}
+
+  void start() {
+    const auto authorization = request_->header("Authorization");
     const auto gate = context_.web.current()->gate;
-    const std::string_view target = request.target();
+    const auto target = request_->target();
     if (Routes::is_reservation(target.substr(0, target.find('?'))) && !only_reads()) {
       caller_ = identify(*gate, authorization);
     }
@@ -72,19 +68,18 @@ class HttpSession final : public HttpConnection {
     if (!taken) refuse(problem(503, "too_many_logins", "too many logins are being checked"));
   }
 
+ private:
   [[nodiscard]] Caller identify(const Gate& gate, std::string_view authorization) const {
-    const auto& request = parser_->get();
     const auto& tokens = context_.options.tokens;
-    const auto token = presented_token(authorization, request[http::field::cookie]);
-    const bool is_forwarded = std::any_of(request.begin(), request.end(), [](const auto& field) {
-      return net::is_header_of_proxy(field.name_string());
-    });
-    return {peer_.address.to_string(),
-            std::string{request["X-Forwarded-For"]},
+    const auto token = presented_token(authorization, request_->header("Cookie"));
+    const bool is_forwarded =
+        std::ranges::any_of(request_->header_names(), net::is_header_of_proxy);
+    return {request_->peer().address,
+            std::string{request_->header("X-Forwarded-For")},
             gate.user_in(authorization),
             !token.empty(),
             tokens ? tokens->find(token) : std::nullopt,
-            role_of_caller({token, peer_.is_owner && !is_forwarded}, tokens,
+            role_of_caller({token, request_->peer().is_owner && !is_forwarded}, tokens,
                            context_.options.allows_owner)};
   }
 
@@ -94,26 +89,25 @@ class HttpSession final : public HttpConnection {
   }
 
   void serve() {
-    const auto& request = parser_->get();
-    const std::string_view target = request.target();
+    const std::string_view target = request_->target();
     const std::string_view path = target.substr(0, target.find('?'));
-    const Request page{.method = request.method_string(),
+    const Request page{.method = request_->method(),
                        .path = path,
-                       .accept_encoding = request[http::field::accept_encoding],
-                       .if_none_match = request[http::field::if_none_match],
+                       .accept_encoding = request_->header("Accept-Encoding"),
+                       .if_none_match = request_->header("If-None-Match"),
                        .query = target.substr(std::min(target.size(), path.size() + 1)),
-                       .host = request[http::field::host],
+                       .host = request_->header("Host"),
                        .waiting = waiting_};
+    if (is_abandoned(page)) return refuse(abandoned());
     if (!context_.routes.is_host_allowed(path, page.host)) {
       return refuse(problem(403, "forbidden",
                             "this Host is not allowed here; add it with "
                             "--web.allow-host of faultline-exporter"));
     }
-    if (path == kStreamPath && beast::websocket::is_upgrade(request) &&
-        context_.routes.has_main()) {
+    if (path == kStreamPath && request_->wants_websocket() && context_.routes.has_main()) {
       return upgrade();
     }
-    if (path == kJudgementPath && request.method() == http::verb::post) return receive(page);
+    if (path == kJudgementPath && page.method == "POST") return receive(page);
     if (!only_reads() && !resume_ && Routes::can_change(path)) {
       if (const auto refusal = refusal_of_change(page)) return refuse(*refusal);
     }
@@ -128,23 +122,27 @@ class HttpSession final : public HttpConnection {
   [[nodiscard]] std::optional<Reply> refusal_of_change(const Request& page) const {
     if (!is_origin_allowed(page)) return foreign_origin();
     const auto gate = context_.web.current()->gate;
-    return refusal_of(identify(*gate, parser_->get()[http::field::authorization]));
+    return refusal_of(identify(*gate, request_->header("Authorization")));
   }
 
-  [[nodiscard]] bool has_body() const {
-    return parser_->chunked() || parser_->content_length().value_or(0) > 0;
-  }
+  [[nodiscard]] bool has_body() const { return request_->body_size() != 0U; }
 
   [[nodiscard]] bool only_reads() const {
-    const auto method = parser_->get().method();
-    return method == http::verb::get || method == http::verb::head;
+    return request_->method() == "GET" || request_->method() == "HEAD";
+  }
+
+  /// Returns whether nobody waits for the answer any more. What was asked to change is changed all
+  /// the same. Any thread.
+  [[nodiscard]] bool is_abandoned(const Request& page) const {
+    return (only_reads() || !Routes::can_change(page.path)) &&
+           std::chrono::steady_clock::now() - waiting_.since > kAbandonedAfter &&
+           request_->has_left();
   }
 
   void answer(Reply reply) {
     if (has_body() && only_reads())
       reply = problem(400, "body", "this route does not accept a request body");
-    // Such a body was not read, so what follows it cannot be found.
-    send(std::move(reply), parser_->get().keep_alive() && !has_body() && only_reads());
+    send(std::move(reply), only_reads());
   }
 
   void change_reservations(Request page) {
@@ -171,28 +169,28 @@ class HttpSession final : public HttpConnection {
     const SteadyTime::duration pause = (std::chrono::steady_clock::now() - waiting_.since) / 8;
     timer_.expires_after(
         std::clamp<SteadyTime::duration>(pause, milliseconds{5}, milliseconds{150}));
-    timer_.async_wait([this, self = shared_from_this()](error_code) { serve(); });
+    timer_.async_wait([this, self = shared_from_this()](boost::system::error_code) { serve(); });
   }
 
   /// Reads the body, which is a recording, and has it judged.
   void receive(Request page) {
-    limits_.drain_bytes = SIZE_MAX;  // A browser reads no refusal before it has sent everything.
+    request_->expect_upload();
     if (!is_origin_allowed(page)) return refuse(foreign_origin());
-    if (parser_->content_length().value_or(0) > kUploadMax) return refuse(upload_too_large());
+    if (request_->body_size().value_or(0) > kUploadMax) return refuse(upload_too_large());
     if (context_.uploads.use_count() > kUploadsMax) {
       return refuse(problem(503, "busy", "other recordings are being evaluated; try again later"));
     }
-    upload_ = context_.uploads;
-    read_body(kUploadMax, kUploadTime, upload_too_large(), [this, page]() mutable {
-      page.body = parser_->get().body();
-      serve_aside(page);
-    });
+    const auto too_large = with_web_headers(upload_too_large(), context_);
+    request_->read_body({kUploadMax, kUploadTime, too_large, context_.uploads},
+                        [this, self = shared_from_this(), page]() mutable {
+                          page.body = request_->body();
+                          serve_aside(page);
+                        });
   }
 
   [[nodiscard]] std::optional<std::string_view> origin() const {
-    const auto found = parser_->get().find(http::field::origin);
-    if (found == parser_->get().end()) return std::nullopt;
-    return found->value();
+    const auto all = request_->headers("Origin");
+    return all.empty() ? std::nullopt : std::optional{all.front()};
   }
 
   /// Minutes of frames take longer to put together than a new frame may wait.
@@ -204,24 +202,23 @@ class HttpSession final : public HttpConnection {
   [[nodiscard]] bool answer_on(Aside& aside, const Request& page) {
     const auto reply = std::make_shared<Reply>();
     // What `page` looks at stays until this session has answered.
-    return aside.run([&routes = context_.routes, reply, page] { *reply = routes.answer(page); },
-                     [this, self = shared_from_this(), reply] {
-                       reply->is_pending ? serve_soon() : answer(std::move(*reply));
-                     });
+    return aside.run(
+        [this, reply, page] {
+          *reply = is_abandoned(page) ? abandoned() : context_.routes.answer(page);
+        },
+        [this, self = shared_from_this(), reply] {
+          reply->is_pending ? serve_soon() : answer(std::move(*reply));
+        });
   }
 
   void upgrade() {
-    const auto& request = parser_->get();
     std::string subprotocols;
-    const auto range = request.equal_range(http::field::sec_websocket_protocol);
-    for (auto field = range.first; field != range.second; ++field) {
-      if (!subprotocols.empty()) subprotocols += ',';
-      subprotocols += field->value();
-    }
-    const auto protocol = judge_upgrade({.host = request[http::field::host],
+    for (const auto offered : request_->headers("Sec-WebSocket-Protocol"))
+      add_item(subprotocols, ",", offered);
+    const auto protocol = judge_upgrade({.host = request_->header("Host"),
                                          .origin = origin(),
-                                         .key = request[http::field::sec_websocket_key],
-                                         .version = request[http::field::sec_websocket_version],
+                                         .key = request_->header("Sec-WebSocket-Key"),
+                                         .version = request_->header("Sec-WebSocket-Version"),
                                          .subprotocols = subprotocols},
                                         context_.options.allowed_origins);
     if (!protocol) {
@@ -234,46 +231,47 @@ class HttpSession final : public HttpConnection {
       return refuse(problem(503, "too_many_clients", "too many clients are connected",
                             {{"Retry-After", "10"}}));
     }
-    head_ = switching_protocols(request[http::field::sec_websocket_key], *protocol);
-    stream_.expires_after(kWriteMax);
-    asio::async_write(
-        stream_, asio::buffer(head_),
-        [this, self = shared_from_this(), protocol = *protocol](error_code error, std::size_t) {
-          if (!error) hand_over(protocol);
-        });
+    context_.hub.join(*request_, *protocol);
   }
 
-  void hand_over(Protocol protocol) {
-    const auto unread = beast::buffers_to_string(buffer_.data());
-    context_.hub.join(stream_.release_socket(), std::move(slot_), protocol, unread);
-  }
+  void refuse(Reply reply) { send(std::move(reply), false); }
 
-  void send(Reply reply, bool keep_alive) override {
-    if (const auto caller = std::exchange(caller_, std::nullopt)) {
-      const auto& request = parser_->get();
+  void send(Reply reply, bool keep_alive) {
+    if (caller_) {
       const auto line =
-          reservation_log_line(*caller, request.method_string(), request.target(), reply);
+          reservation_log_line(*caller_, request_->method(), request_->target(), reply);
       if (!line.empty()) context_.log->info("{}", line);
     }
-    const auto web = context_.web.current();
-    reply.headers.insert(reply.headers.end(), web->headers.begin(), web->headers.end());
-    HttpConnection::send(std::move(reply), keep_alive);
+    auto response = with_web_headers(std::move(reply), context_);
+    response.closes = !keep_alive;
+    request_->respond(std::move(response));
   }
 
-  Waiting waiting_;                ///< Of this request.
-  std::optional<Caller> caller_;   ///< Only while a request would change the reservations.
-  std::function<Reply()> resume_;  ///< As in Reply, for this request.
-  Peer peer_;
+  const std::shared_ptr<net::ServerRequest> request_;
   HttpContext& context_;
-  std::shared_ptr<const int> upload_;  ///< Until the connection ends, which it does after a POST.
+  const Waiting waiting_{std::chrono::steady_clock::now(), kEvidenceMost};
+  boost::asio::steady_timer timer_{context_.io};
+  std::optional<Caller> caller_;   ///< Only if the request would change the reservations.
+  std::function<Reply()> resume_;  ///< As in Reply.
 };
 
 }  // namespace
 
-void serve_http(asio::ip::tcp::socket socket, const Peer& peer, ConnectionSlot slot,
-                HttpContext& context) {
-  std::make_shared<HttpSession>(std::move(socket), peer, std::move(slot), context)
-      ->read(context.options.header_max);
+net::HttpServer::Options main_port_options(HttpContext& context) {
+  const auto handle = [&context](std::shared_ptr<net::ServerRequest> request) {
+    std::make_shared<HttpSession>(std::move(request), context)->start();
+  };
+  const auto refusal = [&context](int status, std::string_view code, std::string_view detail) {
+    return with_web_headers(problem(status, code, detail), context);
+  };
+  return {.handle = handle,
+          .refusal = refusal,
+          .tls = [&context] { return context.web.current()->tls; },
+          .connections_max = context.options.connections_max,
+          .send_buffer_bytes = context.options.send_buffer_bytes,
+          .header_max = context.options.header_max,
+          .idle_max = context.options.idle_max,
+          .write_max = kWriteMax};
 }
 
 }  // namespace faultline::stream

@@ -7,10 +7,10 @@
 #include <string>
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/thread_pool.hpp>
 
+#include "common/net/http_server.hpp"
 #include "exporter/http/routes.hpp"
 #include "exporter/http/web.hpp"
 #include "exporter/websocket/hub.hpp"
@@ -48,8 +48,9 @@ class Aside {
   std::optional<boost::asio::thread_pool> thread_;
 };
 
-/// What every HTTP connection works with; outlives them all.
+/// What every request works with; outlives them all.
 struct HttpContext {
+  boost::asio::io_context& io;
   const StreamOptions& options;
   Routes& routes;
   Hub& hub;
@@ -64,14 +65,7 @@ struct HttpContext {
   std::shared_ptr<const int> uploads = std::make_shared<const int>();
 };
 
-/// Describes the other end of a connection, which the socket does not know behind TLS.
-struct Peer {
-  boost::asio::ip::address address;
-  bool is_owner = false;  ///< See net::is_from_owner.
-};
-
-/// Serves one connection until it ends or becomes a WebSocket.
-void serve_http(boost::asio::ip::tcp::socket socket, const Peer& peer, ConnectionSlot slot,
-                HttpContext& context);
+/// Returns the limits and the handler of the exporter's main port.
+[[nodiscard]] net::HttpServer::Options main_port_options(HttpContext& context);
 
 }  // namespace faultline::stream

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include <boost/beast/http/status.hpp>
 #include <nlohmann/json.hpp>
 
 #include "common/base/gzip.hpp"
@@ -37,10 +36,8 @@ Reply json_page(const json& body) {
 }
 
 Reply problem(int status, std::string_view code, std::string_view detail, ReplyHeaders headers) {
-  namespace http = boost::beast::http;
-  const auto title = http::obsolete_reason(http::int_to_status(static_cast<unsigned>(status)));
   const json body{{"type", "about:blank"},
-                  {"title", std::string_view{title}},
+                  {"title", net::reason_phrase(status)},
                   {"status", status},
                   {"code", code},
                   {"detail", detail}};
@@ -52,6 +49,15 @@ Reply problem(const Error& error) {
   Reply reply = problem(status_of(error.code), to_string(error.code), detail);
   if (reply.status == 503) reply.headers.emplace_back("Retry-After", "1");
   return reply;
+}
+
+net::ServerReply to_server_reply(Reply reply) {
+  ReplyHeaders headers{{"Server", "faultline-exporter"},
+                       {"X-Content-Type-Options", "nosniff"},
+                       {"Cache-Control", "no-store"}};
+  if (!reply.content_type.empty()) headers.emplace_back("Content-Type", reply.content_type);
+  headers.insert(headers.end(), reply.headers.begin(), reply.headers.end());
+  return {reply.status, std::move(headers), std::move(reply.body)};
 }
 
 Reply not_yet(std::string_view what) {

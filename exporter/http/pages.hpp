@@ -9,6 +9,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "common/net/server_request.hpp"
 #include "exporter/http/query.hpp"
 #include "exporter/questions/clusters.hpp"
 #include "exporter/recorder/recorder.hpp"
@@ -50,6 +51,8 @@ struct Reply {
                             ReplyHeaders headers = {});
 /// With the status that suits the error.
 [[nodiscard]] Reply problem(const Error& error);
+/// Adds the headers that every response of the exporter has.
+[[nodiscard]] net::ServerReply to_server_reply(Reply reply);
 /// While nothing is known that an answer could be made of.
 [[nodiscard]] Reply not_yet(std::string_view what);
 

@@ -5,18 +5,15 @@
 #include <utility>
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
 
-#include "common/net/tcp_socket.hpp"
+#include "common/net/http_server.hpp"
 #include "exporter/http/http_session.hpp"
-#include "exporter/http/listener.hpp"
 #include "exporter/http/web.hpp"
 
 namespace faultline::stream {
 
 namespace asio = boost::asio;
-using asio::ip::tcp;
 
 class StreamServer::Impl {
  public:
@@ -32,7 +29,7 @@ class StreamServer::Impl {
 
   ~Impl() {
     asio::post(io_, [this] {
-      listener_.close();
+      server_.close();
       hub_.say_goodbye();
       io_.stop();
     });
@@ -45,15 +42,14 @@ class StreamServer::Impl {
     if (!web) return web.error();
     web_ = std::move(web).value();
     with_tls_ = web_.current()->tls != nullptr;
-    if (auto open = listener_.open("--web.listen-address", options_.listen_addresses); !open)
+    if (auto open = server_.open("--web.listen-address", options_.listen_addresses); !open)
       return open;
-    routes_.set_listens_beyond_loopback(!listener_.is_on_loopback());
+    routes_.set_listens_beyond_loopback(!server_.is_on_loopback());
     clusters_.main.board().subscribe(
         [this](const SnapshotPtr& snapshot, const std::vector<ClusterEvent>& events) {
           hub_.publish(snapshot, events);
         });
-    listener_.accept(std::bind_front(&Impl::serve, this));
-    thread_ = std::jthread{[this] { listener_.run(); }};
+    thread_ = std::jthread{[this] { run(); }};
     return kDone;
   }
 
@@ -69,7 +65,7 @@ class StreamServer::Impl {
     return status;
   }
 
-  [[nodiscard]] std::uint16_t port(std::size_t index) const { return listener_.port(index); }
+  [[nodiscard]] std::uint16_t port(std::size_t index) const { return server_.port(index); }
   [[nodiscard]] const StreamStats& stats() { return hub_.stats(); }
 
  private:
@@ -91,14 +87,12 @@ class StreamServer::Impl {
     return kDone;
   }
 
-  void serve(tcp::socket socket, const asio::ip::address& address, const ConnectionSlot& slot) {
-    const Peer peer{address, net::is_from_owner(socket.native_handle())};
-    const auto tls = web_.current()->tls;
-    if (!tls) return serve_http(std::move(socket), peer, slot, context_);
-    serve_tls(std::move(socket), slot, tls, {options_.header_max, 3 * options_.write_max},
-              [this, peer](tcp::socket clear, ConnectionSlot passed_on) {
-                serve_http(std::move(clear), peer, std::move(passed_on), context_);
-              });
+  void run() {
+    server_.run();
+    // A goodbye waits for the message before it, which takes a few more turns of the loop.
+    const auto end = std::chrono::steady_clock::now() + milliseconds{500};
+    io_.restart();
+    while (std::chrono::steady_clock::now() < end && io_.poll_one() > 0) continue;
   }
 
   const StreamOptions options_;
@@ -109,9 +103,9 @@ class StreamServer::Impl {
   Routes routes_;
   Renewed<Web> web_;       // The server's thread, once it runs.
   bool with_tls_ = false;  // As at the start.
-  HttpContext context_{options_,   routes_,    hub_,       web_,      log_,
-                       Aside{io_}, Aside{io_}, Aside{io_}, Aside{io_}};
-  Listener listener_{io_, {options_.connections_max, options_.send_buffer_bytes}, log_};
+  HttpContext context_{io_,  options_,   routes_,    hub_,       web_,
+                       log_, Aside{io_}, Aside{io_}, Aside{io_}, Aside{io_}};
+  net::HttpServer server_{io_, main_port_options(context_), log_};
   std::jthread thread_;  // Last: the others outlive it.
 };
 

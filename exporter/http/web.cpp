@@ -30,7 +30,7 @@ Result<Web> web_of(const WebConfig& config, const WatchFile& watch) {
   watch(config.tls->cert_file);
   watch(config.tls->key_file);
   if (!config.tls->client_ca_file.empty()) watch(config.tls->client_ca_file);
-  auto tls = make_tls_context(*config.tls);
+  auto tls = net::make_tls_context(*config.tls);
   if (!tls) return tls.error();
   web.tls = std::move(tls).value();
   return web;

@@ -5,14 +5,14 @@
 #include <string>
 
 #include "common/base/renewed.hpp"
+#include "common/net/server_tls.hpp"
 #include "exporter/http/gate.hpp"
-#include "exporter/http/tls_pump.hpp"
 
 namespace faultline::stream {
 
 /// Holds the server's settings that come from the web config file.
 struct Web {
-  TlsContext tls;  ///< Null if the server does not use TLS.
+  net::TlsContext tls;  ///< Null if the server does not use TLS.
   std::shared_ptr<Gate> gate;
   std::map<std::string, std::string> headers;  ///< Added to every response except a 101.
 };

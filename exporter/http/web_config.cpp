@@ -141,7 +141,8 @@ std::string read_tls(const input::Yaml& map, const std::filesystem::path& folder
   }
   if (text.empty()) text = value_without_text(map, "tls_server_config.");
   if (!text.empty()) return text;
-  WebConfig::Tls tls;
+  WebConfig::Tls tls{.source = "--web.config.file: tls_server_config.",
+                     .flag = "--web.config.file"};
   for (const auto& [name, field] :
        {std::pair{"cert_file", &tls.cert_file}, std::pair{"key_file", &tls.key_file}}) {
     const auto file = map[name].text();

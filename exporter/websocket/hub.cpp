@@ -18,13 +18,6 @@ namespace {
 constexpr std::size_t kBatch = 256;           // Some 2 ms of sending.
 constexpr std::size_t kEventsOnConnect = 50;  // Enough to see what led to now.
 
-/// Has the processor load a client, which has left its caches since the last round.
-void prefetch(const WsClient& client) {
-  constexpr std::size_t kCacheLine = 64;
-  for (std::size_t at = 0; at < sizeof client; at += kCacheLine)
-    __builtin_prefetch(reinterpret_cast<const char*>(&client) + at);
-}
-
 }  // namespace
 
 Hub::Hub(asio::io_context& io, const HubOptions& options, Cluster& cluster,
@@ -99,29 +92,28 @@ const RangesNews& Hub::ranges() {
   return ranges_;
 }
 
-void Hub::join(asio::ip::tcp::socket socket, ConnectionSlot slot, Protocol protocol,
-               std::string_view unread) {
-  auto client = std::make_shared<WsClient>(std::move(socket), std::move(slot), protocol, *this);
+void Hub::join(net::ServerRequest& request, Protocol protocol) {
+  auto client = std::make_shared<WsClient>(protocol, *this);
+  client->start(request);
   clients_.push_back(client);
   ++stats_.clients;
   if (!ticking_) await_tick();
   greet(*client);
-  client->start(unread);
 }
 
 void Hub::say_goodbye() {
-  const Frame last = encode_close(CloseCode::going_away, "the exporter is shutting down");
-  for (const auto& client : clients_) client->close(last);
+  for (const auto& client : clients_)
+    client->close(net::WebSocket::CloseCode::going_away, "the exporter is shutting down");
 }
 
 Frame Hub::heartbeat() const {
   const wire::FrameHead head{cluster_.boot(), current_ ? current_->seq() : 0};
-  return encode(Opcode::text, wire::heartbeat_frame(head, SystemClock{}.wall()));
+  return frame_of(wire::heartbeat_frame(head, SystemClock{}.wall()));
 }
 
-void Hub::count_sent(std::size_t bytes, bool whole_message) {
+void Hub::count_sent(std::size_t bytes) {
   stats_.bytes_total.fetch_add(bytes, std::memory_order_relaxed);
-  if (whole_message) stats_.messages_total.fetch_add(1, std::memory_order_relaxed);
+  stats_.messages_total.fetch_add(1, std::memory_order_relaxed);
 }
 
 void Hub::count_dropped(std::string_view why) {
@@ -151,13 +143,13 @@ void Hub::record(const Publication& publication, bool ranges_changed,
   const bool whole = begins || !publication.delta();
   std::vector<std::string_view> more;
   if (begins && ranges_.known()) {
-    more.push_back(payload_of(ranges_.whole()));
+    more.push_back(*ranges_.whole());
   } else if (ranges_changed && ranges_.moved()) {
-    more.push_back(payload_of(ranges_.change()));
+    more.push_back(*ranges_.change());
   }
-  for (const Frame& event : publication.events()) more.push_back(payload_of(event));
-  recorder_->add(publication.at(), payload_of(whole ? publication.whole() : publication.delta()),
-                 more, begins);
+  for (const Frame& event : publication.events()) more.push_back(*event);
+  recorder_->add(publication.at(), whole ? *publication.whole() : *publication.delta(), more,
+                 begins);
   recorder_->summary().add(publication.json());
   for (const auto& event : events) recorder_->summary().add_event(wire::to_json(event));
 }
@@ -167,10 +159,7 @@ void Hub::begin_round(bool news, bool ranges) {
   // Not every client is sent the ranges.
   if (news || !ranges) quiet_since_ = std::chrono::steady_clock::now();
   round_ = {.active = true, .news = news, .ranges = ranges, .count = clients_.size()};
-  if (!news && !ranges) {
-    round_.heartbeat = heartbeat();
-    round_.ping = encode(Opcode::ping, {});
-  }
+  if (!news && !ranges) round_.heartbeat = heartbeat();
   send_batch();
 }
 
@@ -178,11 +167,10 @@ void Hub::send_batch() {
   const std::size_t end = std::min(round_.next + kBatch, round_.count);
   for (; round_.next < end; ++round_.next) {
     WsClient& client = *clients_[round_.next];
-    if (round_.next + 1 < end) prefetch(*clients_[round_.next + 1]);
     if (round_.news) {
       client.offer(*current_);
     } else if (!round_.ranges) {
-      client.offer_news(client.protocol() == Protocol::bare ? round_.ping : round_.heartbeat);
+      client.offer_sign_of_life(round_.heartbeat);
     }
     if (round_.ranges) client.offer_change(ranges_);
   }
@@ -198,11 +186,10 @@ void Hub::send_batch() {
 void Hub::greet(WsClient& client) {
   if (client.protocol() == Protocol::faultline_v1) {
     const wire::FrameHead head{cluster_.boot(), current_ ? current_->seq() : 0};
-    client.offer_news(
-        encode(Opcode::text, wire::hello_frame(head, options_.server, options_.heartbeat)));
+    client.offer_news(frame_of(wire::hello_frame(head, options_.server, options_.heartbeat)));
     // What has gone round; the rest comes with the next round.
     for (const auto& event : cluster_.board().latest_events(kEventsOnConnect, last_event_id_)) {
-      client.offer_news(encode(Opcode::text, wire::event_frame(head, event)));
+      client.offer_news(frame_of(wire::event_frame(head, event)));
     }
   }
   if (current_) client.offer_whole(*current_);
@@ -252,7 +239,7 @@ void Hub::tick() {
   awaits_leaseholder_ = false;
   if (!has_range_watchers() || !update_ranges()) return;
   if (recorder_ != nullptr && ranges_.moved()) {
-    recorder_->add(current_->at(), payload_of(ranges_.change()), {}, false);
+    recorder_->add(current_->at(), *ranges_.change(), {}, false);
   }
   begin_round(false, true);
 }

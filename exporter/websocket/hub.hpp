@@ -7,7 +7,6 @@
 #include <vector>
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/steady_timer.hpp>
 
 #include "common/base/clock.hpp"
@@ -35,9 +34,8 @@ class Hub {
   /// Any thread.
   void publish(const SnapshotPtr& snapshot, const std::vector<ClusterEvent>& events);
   [[nodiscard]] StreamStats& stats() { return stats_; }
-  /// The socket has sent its 101.
-  void join(boost::asio::ip::tcp::socket socket, ConnectionSlot slot, Protocol protocol,
-            std::string_view unread);
+  /// Accepts a request to upgrade.
+  void join(net::ServerRequest& request, Protocol protocol);
   void say_goodbye();
 
   // For the clients.
@@ -46,7 +44,7 @@ class Hub {
   /// The ranges now, for a client that begins to watch them.
   [[nodiscard]] const RangesNews& ranges();
   [[nodiscard]] Frame heartbeat() const;
-  void count_sent(std::size_t bytes, bool whole_message);
+  void count_sent(std::size_t bytes);
   void count_dropped(std::string_view why);
   void left();
 
@@ -64,7 +62,6 @@ class Hub {
     std::size_t next = 0;   ///< Into clients_.
     std::size_t count = 0;  ///< Who joined later has it already.
     Frame heartbeat = {};
-    Frame ping = {};
   };
   void broadcast();
   [[nodiscard]] bool update_ranges();

@@ -3,7 +3,6 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
-#include <memory>
 #include <string>
 
 #include "common/base/clock.hpp"
@@ -30,9 +29,5 @@ struct StreamStats {
   std::atomic<bool> has_reload_failed{false};
   std::atomic<WallTime> loaded_at{SystemClock{}.wall()};  ///< The start, or the last good reload.
 };
-
-/// Every open connection has a copy, so that its use_count says how many there are. The server's
-/// thread.
-using ConnectionSlot = std::shared_ptr<const void>;
 
 }  // namespace faultline::stream

@@ -2,22 +2,19 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <optional>
-#include <string_view>
 #include <vector>
 
-#include "common/base/clock.hpp"
+#include "exporter/websocket/frame.hpp"
 #include "exporter/websocket/publication.hpp"
 #include "exporter/websocket/ranges_news.hpp"
-#include "exporter/websocket/ws_frame.hpp"
 #include "exporter/websocket/ws_upgrade.hpp"
 
 namespace faultline::stream {
 
 /// What one client still has to be sent. Snapshots replace one another, as do ranges, because
 /// only the newest is true; events never do, because each is news. So its size is
-/// bounded by the events, and a client that lets those pile up is dropped. A
-/// message that is partly on the wire always stays. No I/O here; one thread.
+/// bounded by the events, and a client that lets those pile up is dropped.
+/// No I/O here; one thread.
 class Outbox {
  public:
   Outbox(Protocol protocol, std::size_t events_max)
@@ -36,19 +33,9 @@ class Outbox {
   /// Anything else. False as above.
   [[nodiscard]] bool offer_news(Frame frame);
 
-  /// Forgets all that is not begun; `last` is what is said last.
-  void close_with(Frame last);
-  [[nodiscard]] bool closing() const { return closing_; }
-
   [[nodiscard]] bool empty() const { return items_.empty(); }
-  /// The rest of the message at the front.
-  [[nodiscard]] std::string_view unsent() const;
-  /// The kernel took that many bytes of it. True when that was the last of them.
-  bool sent(std::size_t bytes);
-
-  /// The kernel took nothing more. Counts from the first time since a message went out.
-  void stalled(SteadyTime now);
-  [[nodiscard]] std::optional<SteadyTime> stalled_since() const { return stalled_since_; }
+  /// Removes and returns the message that is to be sent next.
+  [[nodiscard]] Frame take();
 
  private:
   enum class Kind : std::uint8_t { picture, ranges, news };
@@ -61,12 +48,9 @@ class Outbox {
   void put(Kind kind, const Frame& frame);
 
   Protocol protocol_;
-  bool closing_ = false;
   std::size_t events_max_;
-  std::size_t offset_ = 0;  // Into the front.
-  std::int64_t seq_ = -1;   // Of the newest picture put in.
+  std::int64_t seq_ = -1;  // Of the newest picture put in.
   std::vector<Item> items_;
-  std::optional<SteadyTime> stalled_since_;
 };
 
 }  // namespace faultline::stream

@@ -13,7 +13,7 @@ Publication::Publication(SnapshotPtr snapshot, const std::vector<ClusterEvent>& 
     : snapshot_(std::move(snapshot)) {
   const wire::FrameHead head{snapshot_->boot, seq()};
   for (const ClusterEvent& event : events) {
-    events_.push_back(encode(Opcode::text, wire::event_frame(head, event)));
+    events_.push_back(frame_of(wire::event_frame(head, event)));
   }
   if (before == nullptr || before->snapshot_->boot != snapshot_->boot) return;
   static_cast<void>(before->json());
@@ -22,18 +22,18 @@ Publication::Publication(SnapshotPtr snapshot, const std::vector<ClusterEvent>& 
       head, before->seq(), wire::update_snapshot(*json_, *before->snapshot_, *snapshot_));
   earlier_size_ = before->text_.empty() ? before->earlier_size_ : before->text_.size();
   const bool saves_half = delta.size() <= earlier_size_ / 2 || delta.size() <= text().size() / 2;
-  if (saves_half) delta_ = encode(Opcode::text, delta);
+  if (saves_half) delta_ = frame_of(delta);
 }
 
 const Frame& Publication::whole() const {
   if (!whole_) {
-    whole_ = encode(Opcode::text, wire::snapshot_frame({snapshot_->boot, seq()}, text()));
+    whole_ = frame_of(wire::snapshot_frame({snapshot_->boot, seq()}, text()));
   }
   return whole_;
 }
 
 const Frame& Publication::bare() const {
-  if (!bare_) bare_ = encode(Opcode::text, text());
+  if (!bare_) bare_ = frame_of(text());
   return bare_;
 }
 

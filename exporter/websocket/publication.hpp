@@ -10,7 +10,7 @@
 
 #include "common/cluster/snapshot.hpp"
 #include "common/cluster/states.hpp"
-#include "exporter/websocket/ws_frame.hpp"
+#include "exporter/websocket/frame.hpp"
 
 namespace faultline::stream {
 

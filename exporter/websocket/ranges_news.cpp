@@ -28,7 +28,7 @@ bool RangesNews::update(Basis basis, wire::FrameHead head, WallTime at, SteadyTi
   if (!moved_ && updated_at_ && now - *updated_at_ < kAgesEvery) return false;
   head_ = std::move(head);
   updated_at_ = now;
-  change_ = encode(Opcode::text, wire::ranges_frame(head_, wire::diff_ranges(ranges_, ranges)));
+  change_ = frame_of(wire::ranges_frame(head_, wire::diff_ranges(ranges_, ranges)));
   ranges_ = std::move(ranges);
   whole_.reset();
   return true;
@@ -36,7 +36,7 @@ bool RangesNews::update(Basis basis, wire::FrameHead head, WallTime at, SteadyTi
 
 const Frame& RangesNews::whole() const {
   if (!whole_) {
-    whole_ = encode(Opcode::text, wire::ranges_frame(head_, wire::diff_ranges(nullptr, ranges_)));
+    whole_ = frame_of(wire::ranges_frame(head_, wire::diff_ranges(nullptr, ranges_)));
   }
   return whole_;
 }

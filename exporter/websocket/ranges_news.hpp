@@ -9,7 +9,7 @@
 
 #include "common/wire/frame_json.hpp"
 #include "exporter/observe/basis/ranges.hpp"
-#include "exporter/websocket/ws_frame.hpp"
+#include "exporter/websocket/frame.hpp"
 
 namespace faultline::stream {
 

@@ -10,6 +10,8 @@
 
 namespace faultline::stream {
 
+inline constexpr std::string_view kSubprotocolV1 = "faultline.v1";
+
 /// What a WebSocket client is sent.
 enum class Protocol : std::uint8_t {
   bare,          ///< No subprotocol: whole snapshots, for a few lines of JavaScript.
@@ -29,8 +31,5 @@ struct UpgradeRequest {
 /// `invalid` (only subprotocols that we do not speak).
 [[nodiscard]] Result<Protocol> judge_upgrade(const UpgradeRequest& request,
                                              const std::vector<std::string>& allowed_origins);
-
-/// The whole 101 answer to a request with this Sec-WebSocket-Key.
-[[nodiscard]] std::string switching_protocols(std::string_view key, Protocol protocol);
 
 }  // namespace faultline::stream

@@ -177,6 +177,7 @@ TEST_F(StreamServerTest, V1SaysHelloEventsSnapshotAndThenEventsAndDeltas) {
   const auto answer = peer.upgrade(kV1);
   ASSERT_EQ(answer.status, 101);
   EXPECT_EQ(answer["Sec-WebSocket-Protocol"], "faultline.v1");
+  EXPECT_EQ(answer["Sec-WebSocket-Accept"], "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=") << "as in RFC 6455";
   const auto next_type = [&] {
     return json::parse(peer.read_message()->payload).at("type").get<std::string>();
   };
@@ -250,8 +251,20 @@ TEST_F(StreamServerTest, WhatIsNotUnderstoodClosesWith1008AndTooMuchWith1009) {
     static_cast<void>(peer.read_frame("hello"));
     peer.send(bytes);
     EXPECT_EQ(peer.read_message()->close_code(), code);
+    peer.send(masked_frame(0x88, ""));
     EXPECT_TRUE(peer.at_end());
   }
+  EXPECT_TRUE(clients_become("0"));
+}
+
+TEST_F(StreamServerTest, NothingFollowsAGoodbyeAndWhoDoesNotAnswerItIsCutOff) {
+  start();
+  Peer peer{port()};
+  ASSERT_EQ(peer.upgrade().status, 101);
+  peer.say("no subprotocol");
+  EXPECT_EQ(peer.read_message()->close_code(), 1008U);
+  publish(1);
+  EXPECT_TRUE(peer.at_end());
   EXPECT_TRUE(clients_become("0"));
 }
 
@@ -299,9 +312,11 @@ TEST_F(StreamServerTest, WhatComesBehindTheRequestToUpgradeIsNotLost) {
   start();
   publish(1);
   Peer peer{port()};
-  ASSERT_EQ(
-      peer.upgrade(std::string{kV1} + "\r\n" + masked_frame(0x81, R"({"type":"ping"})")).status,
-      101);
+  peer.send(
+      "GET /ws HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
+      "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n" +
+      std::string{kV1} + "\r\n" + masked_frame(0x81, R"({"type":"ping"})"));
+  ASSERT_EQ(peer.read_answer().status, 101);
   static_cast<void>(peer.read_frame("heartbeat"));
 }
 

@@ -28,10 +28,7 @@ class Row {
 std::vector<std::string> types_sent(Outbox& outbox) {
   std::vector<std::string> types;
   while (!outbox.empty()) {
-    const std::string_view frame = outbox.unsent();
-    const auto json = nlohmann::json::parse(frame.substr(frame.find('{')), nullptr, false);
-    types.push_back(json.value("type", "bare"));
-    EXPECT_TRUE(outbox.sent(frame.size()));
+    types.push_back(nlohmann::json::parse(*outbox.take()).value("type", "bare"));
   }
   return types;
 }
@@ -71,9 +68,8 @@ TEST(Outbox, WhoSkippedAChangeOfTheRangesIsSentAllOfThem) {
   };
   const auto whole_ones = [](Outbox& outbox) {
     std::vector<bool> list;
-    for (; !outbox.empty(); outbox.sent(outbox.unsent().size())) {
-      list.push_back(outbox.unsent().find(R"("whole":true)") != std::string_view::npos);
-    }
+    while (!outbox.empty())
+      list.push_back(outbox.take()->find(R"("whole":true)") != std::string::npos);
     return list;
   };
   EXPECT_TRUE(update(1));
@@ -90,29 +86,15 @@ TEST(Outbox, WhoSkippedAChangeOfTheRangesIsSentAllOfThem) {
   EXPECT_EQ(whole_ones(outbox), std::vector{true});
 }
 
-TEST(Outbox, WhatIsPartlyOnTheWireIsFinishedAndOnlyTheRestReplaced) {
+TEST(Outbox, SnapshotsThatWaitBehindTheOneOnItsWayReplaceEachOther) {
   Row row;
   Outbox outbox{Protocol::bare, 10};
   EXPECT_TRUE(outbox.offer(row.next()));
-  const std::string first{outbox.unsent()};
-  EXPECT_FALSE(outbox.sent(10));
+  EXPECT_NE(outbox.take()->find("\"seq\":1"), std::string::npos);
   EXPECT_TRUE(outbox.offer(row.next()));
   EXPECT_TRUE(outbox.offer(row.next()));
-  EXPECT_EQ(outbox.unsent(), std::string_view{first}.substr(10));
-  EXPECT_TRUE(outbox.sent(first.size() - 10));
-  EXPECT_NE(outbox.unsent().find("\"seq\":3"), std::string_view::npos);
-  EXPECT_TRUE(outbox.sent(outbox.unsent().size()));
+  EXPECT_NE(outbox.take()->find("\"seq\":3"), std::string::npos);
   EXPECT_TRUE(outbox.empty());
-}
-
-TEST(Outbox, ADeltaIsGoodAfterOneThatIsPartlyOnTheWire) {
-  Row row;
-  Outbox outbox{Protocol::faultline_v1, 10};
-  EXPECT_TRUE(outbox.offer(row.next()));
-  EXPECT_FALSE(outbox.sent(1));
-  EXPECT_TRUE(outbox.offer(row.next()));
-  EXPECT_TRUE(outbox.sent(outbox.unsent().size()));
-  EXPECT_EQ(types_sent(outbox), Types{"delta"});
 }
 
 TEST(Outbox, EventsAreNeverReplacedAndTooManyOfThemEndTheClient) {
@@ -136,34 +118,6 @@ TEST(Outbox, AResyncWhileABroadcastGoesRoundBringsTheSnapshotOnceNotTwice) {
   outbox.offer_whole(publication);
   EXPECT_TRUE(outbox.offer(publication));
   EXPECT_EQ(types_sent(outbox), Types{"snapshot"});
-}
-
-TEST(Outbox, AGoodbyeReplacesAllThatIsNotBegunAndNothingFollowsIt) {
-  Row row;
-  Outbox outbox{Protocol::faultline_v1, 10};
-  EXPECT_TRUE(outbox.offer(row.next({sample_event(1), sample_event(2)})));
-  const std::size_t begun = outbox.unsent().size();
-  EXPECT_FALSE(outbox.sent(1));
-  outbox.close_with(encode_close(CloseCode::policy, "no"));
-  EXPECT_TRUE(outbox.offer(row.next({sample_event(3)})));
-  outbox.offer_whole(row.next());
-  EXPECT_TRUE(outbox.sent(begun - 1));
-  EXPECT_EQ(outbox.unsent(), *encode_close(CloseCode::policy, "no"));
-  EXPECT_TRUE(outbox.sent(outbox.unsent().size()));
-  EXPECT_TRUE(outbox.empty());
-}
-
-TEST(Outbox, AStallCountsFromItsBeginningUntilAMessageGetsThrough) {
-  Row row;
-  Outbox outbox{Protocol::bare, 10};
-  EXPECT_TRUE(outbox.offer(row.next()));
-  const SteadyTime begin{};
-  outbox.stalled(begin);
-  EXPECT_FALSE(outbox.sent(1));
-  outbox.stalled(begin + milliseconds{500});
-  EXPECT_EQ(outbox.stalled_since(), begin);
-  EXPECT_TRUE(outbox.sent(outbox.unsent().size()));
-  EXPECT_EQ(outbox.stalled_since(), std::nullopt);
 }
 
 TEST(Publication, EachFrameIsEncodedOnceHoweverOftenItIsAskedFor) {
