@@ -4,8 +4,6 @@ namespace faultline::chaos {
 
 namespace {
 
-using Truth = Finding::Truth;
-
 /// 0: not on the scale.
 int badness(VerdictState verdict) {
   switch (verdict) {
@@ -21,27 +19,27 @@ int badness(VerdictState verdict) {
 
 Finding evaluate(const VerdictCondition& condition, const ClusterState& state) {
   if (state.verdict == VerdictState::unknown) {
-    return {Truth::unknown, "the exporter does not know the cluster state: " + state.sentence};
+    return {YesNo::cannot_tell, "the exporter does not know the cluster state: " + state.sentence};
   }
   const bool met = badness(state.verdict) >= badness(condition.verdict);
-  return {met ? Truth::yes : Truth::no, "the cluster state is " +
+  return {met ? YesNo::yes : YesNo::no, "the cluster state is " +
                                             std::string{to_string(state.verdict)} + " (" +
                                             state.sentence + ")"};
 }
 
 Finding evaluate(const RangesCondition& condition, const ClusterState& state) {
   if (!state.ranges_unavailable) {
-    return {Truth::unknown, "the exporter does not know how many ranges are unavailable"};
+    return {YesNo::cannot_tell, "the exporter does not know how many ranges are unavailable"};
   }
   const auto ranges = *state.ranges_unavailable;
-  return {ranges >= condition.least ? Truth::yes : Truth::no,
+  return {ranges >= condition.least ? YesNo::yes : YesNo::no,
           std::to_string(ranges) + (ranges == 1 ? " range is" : " ranges are") + " unavailable"};
 }
 
 Finding evaluate(const QueryCondition& condition, const Result<QueryAnswer>& answer) {
-  if (!answer) return {Truth::unknown, answer.error().message};
+  if (!answer) return {YesNo::cannot_tell, answer.error().message};
   return {
-      answer->series == 0 ? Truth::no : Truth::yes,
+      answer->series == 0 ? YesNo::no : YesNo::yes,
       "Prometheus returns " + std::to_string(answer->series) + " series for " + condition.query};
 }
 
@@ -68,7 +66,7 @@ Finding evaluate(const AbortCondition& condition, const Result<ClusterState>& st
   if (const auto* const promql = std::get_if<QueryCondition>(&condition.of)) {
     return evaluate(*promql, query);
   }
-  if (!state) return {Truth::unknown, state.error().message};
+  if (!state) return {YesNo::cannot_tell, state.error().message};
   const auto* const verdict = std::get_if<VerdictCondition>(&condition.of);
   return verdict != nullptr ? evaluate(*verdict, *state)
                             : evaluate(std::get<RangesCondition>(condition.of), *state);
@@ -81,11 +79,11 @@ std::string AbortWatch::judge(const std::vector<Finding>& findings, SteadyTime n
     const Finding& finding = findings[i];
     Seen& seen = seen_[i];
     // An unknown finding does not interrupt `hold`.
-    seen.unknown = finding.truth == Truth::unknown ? seen.unknown + 1 : 0;
-    if (finding.truth == Truth::no) seen.since.reset();
-    if (finding.truth == Truth::yes && !seen.since) seen.since = now;
+    seen.unknown = finding.truth == YesNo::cannot_tell ? seen.unknown + 1 : 0;
+    if (finding.truth == YesNo::no) seen.since.reset();
+    if (finding.truth == YesNo::yes && !seen.since) seen.since = now;
     if (!why.empty()) continue;
-    if (finding.truth == Truth::yes && now - *seen.since >= conditions_[i].hold) {
+    if (finding.truth == YesNo::yes && now - *seen.since >= conditions_[i].hold) {
       why = numbered(i) + " is met: " + finding.sentence;
     } else if (seen.unknown >= kBlindLooks) {
       why = numbered(i) + " cannot be evaluated: " + finding.sentence;
@@ -96,8 +94,8 @@ std::string AbortWatch::judge(const std::vector<Finding>& findings, SteadyTime n
 
 std::string AbortWatch::why_not_begin(const std::vector<Finding>& findings) {
   for (std::size_t i = 0; i < findings.size(); ++i) {
-    if (findings[i].truth == Truth::no) continue;
-    const bool met = findings[i].truth == Truth::yes;
+    if (findings[i].truth == YesNo::no) continue;
+    const bool met = findings[i].truth == YesNo::yes;
     return numbered(i) + (met ? " is already met: " : " cannot be evaluated: ") +
            findings[i].sentence;
   }

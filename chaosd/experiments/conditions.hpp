@@ -12,6 +12,7 @@
 #include "common/base/clock.hpp"
 #include "common/cluster/states.hpp"
 #include "common/cluster/steady_state.hpp"
+#include "common/cluster/yes_no.hpp"
 
 namespace faultline::chaos {
 
@@ -43,8 +44,7 @@ struct AbortCondition {
 
 /// Whether a condition is met now.
 struct Finding {
-  enum class Truth { no, yes, unknown };
-  Truth truth = Truth::unknown;
+  YesNo truth = YesNo::cannot_tell;
   std::string sentence;  ///< What was found, or why it is unknown.
 };
 

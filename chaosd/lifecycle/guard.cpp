@@ -55,9 +55,9 @@ Result<Impact> Guard::later_impact(ImpactQuestion question) const {
   question.at_once = true;
   auto known = exporter_->impact(question, false);
   if (!known || !known->pending || known->quorum_lost > 0) return known;
-  if (known->valid && known->answer != ImpactAnswer::no && known->quorum_lost_already == 0) {
+  if (known->valid && known->answer != YesNo::no && known->quorum_lost_already == 0) {
     Impact kept = std::move(known).value();
-    kept.answer = ImpactAnswer::yes;
+    kept.answer = YesNo::yes;
     return kept;
   }
   question.at_once = false;
@@ -137,10 +137,10 @@ Guard::Evidence Guard::checked_evidence(ImpactQuestion question, Forecast foreca
   question.renewed_within = std::chrono::floor<milliseconds>(now - check.began);
   const bool waits = forecast != Forecast::at_once || question.renewed_within >= kCheckTakes;
   const auto impact = exporter_->impact(question, waits);
-  const auto answer = impact ? impact->answer : ImpactAnswer::cannot_tell;
-  if (answer == ImpactAnswer::yes && !std::exchange(check.has_passed, true))
+  const auto answer = impact ? impact->answer : YesNo::cannot_tell;
+  if (answer == YesNo::yes && !std::exchange(check.has_passed, true))
     check.ends = clock_.now().steady + kYesServesFor;
-  const bool checking = !waits && impact && impact->pending && answer == ImpactAnswer::cannot_tell;
+  const bool checking = !waits && impact && impact->pending && answer == YesNo::cannot_tell;
   const std::lock_guard lock(checks_mutex_);
   if (checking || check.has_passed) checks_.push_back(std::move(check));
   return {impact, checking};

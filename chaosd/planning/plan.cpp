@@ -46,8 +46,8 @@ void add_ranges(std::vector<PlannedRisk>& risks, const Impact& impact) {
   }
   if (impact.quorum_lost.value_or(0) > 0) {
     risks.push_back({Risk::quorum_loss, impact.quorum_lost, quorum_sentence(impact)});
-  } else if (impact.answer != ImpactAnswer::yes) {
-    const auto risk = impact.answer == ImpactAnswer::no ? Risk::quorum_loss : Risk::unknown_impact;
+  } else if (impact.answer != YesNo::yes) {
+    const auto risk = impact.answer == YesNo::no ? Risk::quorum_loss : Risk::unknown_impact;
     risks.push_back({risk, std::nullopt, impact.answer_sentence});
   }
 }
@@ -106,7 +106,7 @@ std::string forecast_sentence(const PlanInput& input, const Impact& impact) {
   }
   if (impact.quorum_lost_already > 0)
     return actions + "If " + drop_out + ", no further range loses quorum.";
-  if (impact.answer == ImpactAnswer::yes)
+  if (impact.answer == YesNo::yes)
     return actions + "Even if " + drop_out + ", every range keeps quorum.";
   return actions + "It is not certain that every range keeps quorum if " + drop_out + ".";
 }

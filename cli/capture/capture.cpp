@@ -243,7 +243,7 @@ json conclusions(questions::Cluster& cluster, SteadyTime asked) {
   if (!state) return json::object();
   const auto answer_to = [&](const auto& request) -> std::string_view {
     const auto attempt = questions::ask(cluster, request, {asked});
-    return attempt && *attempt ? to_string(attempt->value().answer) : "refused";
+    return attempt && *attempt ? attempt->value().kYesNo.of(attempt->value().answer) : "refused";
   };
   json found{{"verdict", to_string(state->verdict.state)},
              {"headline", to_string(state->judgement.headline.code)},

@@ -24,13 +24,13 @@ milliseconds evidence_due_after(const EvidenceWait::Pending& pending) {
 }
 
 bool any_condition_fails(const std::vector<SafetyCondition>& conditions) {
-  return std::ranges::count(conditions, ConditionState::fails, &SafetyCondition::state) > 0;
+  return std::ranges::count(conditions, YesNo::no, &SafetyCondition::state) > 0;
 }
 
 /// Returns the condition that gives the answer its reason, or null if none prevents a yes.
 const SafetyCondition* obstacle_among(const std::vector<SafetyCondition>& conditions) {
   const auto found = std::ranges::find_if(conditions, [](const SafetyCondition& one) {
-    return one.state == ConditionState::unknown || one.state == ConditionState::fails;
+    return one.state == YesNo::cannot_tell || one.state == YesNo::no;
   });
   return found == conditions.end() ? nullptr : &*found;
 }

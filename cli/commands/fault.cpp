@@ -85,7 +85,7 @@ int inject(Session& session, const Request& request) {
         if (!agreed) return fail(agreed.error());
       }
       client::accept_plan(planned->order, plan.plan_hash);
-    } else if (plan.answer != ImpactAnswer::yes) {
+    } else if (plan.answer != YesNo::yes) {
       session.say(caution_text(plan));
     }
     for (const auto& caveat : plan.caveats) {

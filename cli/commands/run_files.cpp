@@ -17,9 +17,9 @@ namespace {
 using nlohmann::json;
 
 report::Unreported unreported(const RunEnd& run) {
-  const RunResult result = run.is_skipped    ? RunResult::nothing_checked
-                           : run.code == kNo ? RunResult::failed
-                                             : RunResult::cannot_tell;
+  const YesNo result = run.is_skipped    ? YesNo::nothing_checked
+                       : run.code == kNo ? YesNo::no
+                                         : YesNo::cannot_tell;
   return {printable(run.scenario), printable(without_secrets(run.trouble)), result, run.checks};
 }
 
@@ -36,12 +36,12 @@ std::string html_with_additions(const report::Report& report, client::ExporterCl
 void mark_interrupted(report::Report& report) {
   report.title = "The run was interrupted";
   for (auto& one : report.expectations) {
-    if (one.state != ExpectationState::open) continue;
-    one.state = ExpectationState::cannot_tell;
+    if (one.state != YesNo::open) continue;
+    one.state = YesNo::cannot_tell;
     one.sentence = "cannot tell: the run was interrupted";
   }
-  if (report::result_of(report) == RunResult::failed) return;
-  report.result = RunResult::cannot_tell;
+  if (report::result_of(report) == YesNo::no) return;
+  report.result = YesNo::cannot_tell;
   report.summary = "This report ends before the cluster was seen to heal.";
 }
 
@@ -66,11 +66,11 @@ json runs_json(const std::vector<RunEnd>& runs) {
   json list = json::array();
   for (const auto& one : runs) {
     const bool is_told =
-        one.report && (one.code == kOk || report::result_of(*one.report) == RunResult::failed);
-    const RunResult result = is_told ? report::result_of(*one.report) : unreported(one).result;
+        one.report && (one.code == kOk || report::result_of(*one.report) == YesNo::no);
+    const YesNo result = is_told ? report::result_of(*one.report) : unreported(one).result;
     list.push_back({{"scenario", one.scenario},
                     {"exit_code", static_cast<int>(one.code)},
-                    {"result", one.is_skipped ? "skipped" : to_string(result)},
+                    {"result", one.is_skipped ? "skipped" : kResultWords.of(result)},
                     {"trouble", without_secrets(one.trouble)},
                     {"unseen", wire::to_json(one.unseen)},
                     {"report", wire::to_json(one.report)}});

@@ -312,8 +312,7 @@ RunEnd ScenarioRunner::run(const Scenario& scenario) {
   end.checks = trial.results();
   // A check that fails before the first fault says nothing about the faults.
   const bool has_failed = std::ranges::any_of(end.checks, [&](const report::Check& one) {
-    return one.state == report::CheckState::failed &&
-           (ready || one.kind == report::CheckKind::workload);
+    return one.state == YesNo::no && (ready || one.kind == report::CheckKind::workload);
   });
   if (has_failed && end.code == kCouldNotRun) end.code = kNo;
   return end;
@@ -420,15 +419,15 @@ RunEnd ScenarioRunner::conclude(RunEnd result, const api::Experiment& experiment
   }
   trial.finish(report->healed_at);
   report::add_checks(*report, trial.results());
-  const RunResult said = report::result_of(*report);
+  const YesNo said = report::result_of(*report);
   result.unseen = report->unseen;
   result.report = std::move(report).value();
   if (result.report->checks && interrupt_.seen()) {
     return failed(result, kInterrupted, "interrupted; every fault is reverted");
   }
-  if (said == RunResult::failed) return failed(result, kNo, "");
+  if (said == YesNo::no) return failed(result, kNo, "");
   if (last.state != ExperimentState::done) return failed(result, kCouldNotRun, ending);
-  if (said != RunResult::passed && said != RunResult::nothing_checked) result.code = kCouldNotRun;
+  if (said != YesNo::yes && said != YesNo::nothing_checked) result.code = kCouldNotRun;
   return result;
 }
 

@@ -21,11 +21,9 @@ namespace faultline::cli {
 
 namespace {
 
-using Outcome = Assumption::Outcome;
-
 /// Holds what one test found: an Assumption without its name and claim.
 struct Tested {
-  Outcome outcome;
+  YesNo outcome;
   std::string detail;
   bool may_change = false;
 };
@@ -81,7 +79,7 @@ void note_changes(Answers& answers) {
 Tested after_failure(const Error& error) {
   const bool is_other = error.code == ErrorCode::upstream &&
                         (error.sqlstate.text().empty() || error.sqlstate.error_class() == "42");
-  return {is_other ? Outcome::does_not_hold : Outcome::cannot_be_tested, error.message};
+  return {is_other ? YesNo::no : YesNo::cannot_tell, error.message};
 }
 
 Tested after_failure(const poll::ReadHealth& health) {
@@ -91,9 +89,9 @@ Tested after_failure(const poll::ReadHealth& health) {
 Tested test_key_coverage(const Answers& answers) {
   const auto& reading = answers.now.readings.placement;
   if (!reading || reading->reads == 0)
-    return {Outcome::cannot_be_tested, "they were not read in time", true};
+    return {YesNo::cannot_tell, "they were not read in time", true};
   const auto& health = reading->health;
-  if (health.ok) return {Outcome::holds, counted(reading->part->groups.ranges(), "range")};
+  if (health.ok) return {YesNo::yes, counted(reading->part->groups.ranges(), "range")};
   return after_failure(health);
 }
 
@@ -105,14 +103,14 @@ bool differ(std::int64_t one, std::int64_t other) {
 Tested test_range_counts(const Answers& answers) {
   const auto& [snapshot, basis, readings] = answers.now;
   if (auto why = observe::doubt(*basis, true, snapshot->at); !why.empty())
-    return {Outcome::cannot_be_tested, std::move(why)};
+    return {YesNo::cannot_tell, std::move(why)};
   auto placed = placed_replicas(*basis);
   const bool are_moving = std::ranges::any_of(placed, [&](const auto& each) {
     const auto first = answers.placed_at_first.find(each.first);
     return differ(first == answers.placed_at_first.end() ? 0 : first->second, each.second);
   });
   const auto mismatch = [&](const std::string& who, std::int64_t own, std::int64_t listed) {
-    return Tested{are_moving ? Outcome::cannot_be_tested : Outcome::does_not_hold,
+    return Tested{are_moving ? YesNo::cannot_tell : YesNo::no,
                   who + " " + std::to_string(own) + ", and the descriptors " +
                       std::to_string(listed) + (are_moving ? ", while replicas are moving" : ""),
                   true};
@@ -125,8 +123,7 @@ Tested test_range_counts(const Answers& answers) {
     ranges = ranges && own.valid && own.ranges_counted ? *ranges + *own.ranges_counted
                                                        : std::optional<std::int64_t>{};
     if (!observe::is_up(node)) continue;
-    if (!node.ranges)
-      return {Outcome::cannot_be_tested, node_name(node.id) + " has no count", true};
+    if (!node.ranges) return {YesNo::cannot_tell, node_name(node.id) + " has no count", true};
     if (differ(*node.ranges, placed[node.id]))
       return mismatch("of the replicas on " + node_name(node.id) + ", that node counts",
                       *node.ranges, placed[node.id]);
@@ -134,8 +131,8 @@ Tested test_range_counts(const Answers& answers) {
   }
   if (const auto listed = basis->placement->groups.ranges(); ranges && differ(*ranges, listed))
     return mismatch("of the ranges, the nodes count", *ranges, listed);
-  if (replicas == 0) return {Outcome::cannot_be_tested, "no node counts a replica", true};
-  return {Outcome::holds, counted(replicas, "replica")};
+  if (replicas == 0) return {YesNo::cannot_tell, "no node counts a replica", true};
+  return {YesNo::yes, counted(replicas, "replica")};
 }
 
 /// Returns the metrics that `vars` lacks in words, such as "n2 has no raftlog.behind", or "".
@@ -158,12 +155,12 @@ Tested test_gauges_on_pages(const Answers& answers) {
     if (page == nullptr || page->http.empty()) {
       unread.push_back(node.id);
     } else if (auto why = lacks(node_name(node.id), *page->vars, node.version); !why.empty()) {
-      return {Outcome::does_not_hold, std::move(why)};
+      return {YesNo::no, std::move(why)};
     }
   }
   if (unread.empty() && std::ranges::any_of(snapshot->nodes, observe::may_be_up))
-    return {Outcome::holds, ""};
-  return {Outcome::cannot_be_tested,
+    return {YesNo::yes, ""};
+  return {YesNo::cannot_tell,
           "no metrics were read" + (unread.empty() ? "" : " of " + node_names(unread)),
           basis->looks.pages_missing || basis->gauges.first_pages_due};
 }
@@ -173,23 +170,23 @@ Tested test_gauges_in_sql(const Answers& answers) {
   const auto& rows = answers.node_metrics;
   if (!rows) return after_failure(rows.error());
   const auto own = sources::parse_node_metrics({}, *rows);
-  if (!own) return {Outcome::does_not_hold, own.error().message};
+  if (!own) return {YesNo::no, own.error().message};
   // It is not known which node has answered, so only what the oldest release has is expected.
   const auto oldest = std::ranges::min(snapshot->nodes, {}, [](const NodeView& node) {
     return sql::parse_build_tag(node.version).value_or(sql::ServerVersion{INT32_MAX});
   });
   if (auto why = lacks("node_metrics", *own, oldest.version); !why.empty())
-    return {Outcome::does_not_hold, std::move(why)};
+    return {YesNo::no, std::move(why)};
   const auto& status = readings.kv_status;
   if (!status->health.ok) return after_failure(status->health);
   for (const auto& one : status->part->nodes) {
     const auto* node = observe::find_node(snapshot->nodes, one.node);
     const auto who = "the status of " + node_name(one.node);
     if (auto why = node != nullptr ? lacks(who, one.gauges, node->version) : ""; !why.empty())
-      return {Outcome::does_not_hold, std::move(why)};
+      return {YesNo::no, std::move(why)};
   }
-  if (!status->part->nodes.empty()) return {Outcome::holds, ""};
-  return {Outcome::cannot_be_tested, "no node has written its status recently"};
+  if (!status->part->nodes.empty()) return {YesNo::yes, ""};
+  return {YesNo::cannot_tell, "no node has written its status recently"};
 }
 
 /// Tests how long liveness records last. A record that lasts longer than assumed would seem newer
@@ -206,14 +203,13 @@ Tested test_liveness_pace(const Answers& answers) {
     const auto* view = observe::find_node(answers.now.snapshot->nodes, node.id);
     const auto assumed = observe::record_holds(view != nullptr ? view->version : "");
     if (holds_most > assumed + timings::kClockOffsetMax) {
-      return {Outcome::does_not_hold, "a record of " + name + " is valid for " +
-                                          report::duration(holds_most) + ", and not for " +
-                                          report::duration(assumed)};
+      return {YesNo::no, "a record of " + name + " is valid for " + report::duration(holds_most) +
+                             ", and not for " + report::duration(assumed)};
     }
     if (apart_least && *apart_least <= (assumed / 2) + kHeartbeatTakes) {
       apart_most = std::max(apart_most, *apart_least);
     } else if (holds_most.count() > 0) {
-      late = {Outcome::does_not_hold,
+      late = {YesNo::no,
               apart_least ? name + " renews its record every " + report::duration(*apart_least) +
                                 ", and not every " + report::duration(assumed / 2)
                           : name + " has not renewed its record",
@@ -221,8 +217,8 @@ Tested test_liveness_pace(const Answers& answers) {
     }
   }
   if (late) return *late;
-  if (apart_most.count() == 0) return {Outcome::cannot_be_tested, "no liveness record is valid"};
-  return {Outcome::holds, "every " + report::duration(apart_most)};
+  if (apart_most.count() == 0) return {YesNo::cannot_tell, "no liveness record is valid"};
+  return {YesNo::yes, "every " + report::duration(apart_most)};
 }
 
 Tested test_breakers(const Answers& answers) {
@@ -231,18 +227,16 @@ Tested test_breakers(const Answers& answers) {
   std::vector<NodeId> unread;
   for (const auto& node : snapshot->nodes) {
     if (!is_member(node)) continue;
-    if (!observe::is_up(node))
-      return {Outcome::cannot_be_tested, node_name(node.id) + " is not up"};
+    if (!observe::is_up(node)) return {YesNo::cannot_tell, node_name(node.id) + " is not up"};
     const auto gauges =
         observe::gauges_of(node.id, readings, readings.machine.to_observer(snapshot->at));
     const auto count = gauges ? gauges->values->breakers_tripped : std::nullopt;
     if (count != 0) (count ? tripped : unread).push_back(node.id);
   }
   if (!tripped.empty())
-    return {Outcome::does_not_hold,
-            nodes_with_verb(tripped, "counts", "count") + " a tripped breaker"};
-  if (unread.empty()) return {Outcome::holds, ""};
-  return {Outcome::cannot_be_tested, "that gauge was not read from " + node_names(unread)};
+    return {YesNo::no, nodes_with_verb(tripped, "counts", "count") + " a tripped breaker"};
+  if (unread.empty()) return {YesNo::yes, ""};
+  return {YesNo::cannot_tell, "that gauge was not read from " + node_names(unread)};
 }
 
 Tested test_leaders(const Answers& answers) {
@@ -250,19 +244,18 @@ Tested test_leaders(const Answers& answers) {
   const auto count = observe::count_leaders(snapshot->nodes, snapshot->healing.catch_up.nodes,
                                             readings, readings.machine.to_observer(snapshot->at));
   if (!count) {
-    return {Outcome::cannot_be_tested,
+    return {YesNo::cannot_tell,
             "that needs leader leases, which came with v25.2, and the metrics of every node"};
   }
   const auto detail = counted(count->leaders, "leader") + " in " + counted(count->ranges, "range");
-  return {count->lacks_leaders() ? Outcome::does_not_hold : Outcome::holds, detail,
-          count->lacks_leaders()};
+  return {count->lacks_leaders() ? YesNo::no : YesNo::yes, detail, count->lacks_leaders()};
 }
 
 Tested test_finalization_settings(const Answers& answers) {
   const auto& rows = answers.settings;
   if (!rows) return after_failure(rows.error());
   if (rows->empty())
-    return {Outcome::cannot_be_tested,
+    return {YesNo::cannot_tell,
             "the user sees none of them without " + std::string{sql::kSeesSettings.name}};
   const auto read = sources::parse_settings(rows).upgrade;
   const bool has_both = std::ranges::all_of(answers.now.snapshot->nodes, [](const NodeView& node) {
@@ -273,8 +266,8 @@ Tested test_finalization_settings(const Answers& answers) {
   if (!read.preserve_downgrade_option) missing.emplace_back("cluster.preserve_downgrade_option");
   if (has_both && !read.auto_upgrade_enabled.has_value())
     missing.emplace_back("cluster.auto_upgrade.enabled");
-  if (missing.empty()) return {Outcome::holds, ""};
-  return {Outcome::does_not_hold, "there is no " + listed(missing)};
+  if (missing.empty()) return {YesNo::yes, ""};
+  return {YesNo::no, "there is no " + listed(missing)};
 }
 
 struct AssumptionTest {
@@ -308,15 +301,15 @@ Assumption test_question(ClusterSource& cluster, const ClusterSnapshot& state) {
   cluster.begin_question(std::chrono::seconds{8});
   const auto impact = cluster.ask(api::ImpactRequest{{node->id}, ImpactFault::stop});
   assumption.detail = impact ? impact->answer_sentence : impact.error().message;
-  if (impact && impact->answer != ImpactAnswer::cannot_tell) assumption.outcome = Outcome::holds;
+  if (impact && impact->answer != YesNo::cannot_tell) assumption.outcome = YesNo::yes;
   return assumption;
 }
 
 constexpr const char* kNeedsUrl = "that needs --url";
 
-std::string_view words_of(Outcome outcome) {
-  if (outcome == Outcome::holds) return "passed";
-  return outcome == Outcome::does_not_hold ? "failed" : "cannot be tested here";
+std::string_view words_of(YesNo outcome) {
+  if (outcome == YesNo::yes) return "passed";
+  return outcome == YesNo::no ? "failed" : "cannot be tested here";
 }
 
 std::string sentence_of(const Assumption& one) {
@@ -333,7 +326,7 @@ std::vector<Assumption> test_assumptions(ClusterSource& cluster, DirectSource* d
   std::vector<Assumption> all;
   all.reserve(kAssumptionTests.size() + 1);
   for (const auto& each : kAssumptionTests)
-    all.push_back({each.name, each.claim, Outcome::cannot_be_tested,
+    all.push_back({each.name, each.claim, YesNo::cannot_tell,
                    direct == nullptr ? kNeedsUrl : "the cluster was not read"});
   if (direct == nullptr || !state || state->nodes.empty()) {
     all.push_back(test_question(cluster, state ? *state : ClusterSnapshot{}));
@@ -374,7 +367,7 @@ std::vector<Check> check_assumptions(const std::vector<Assumption>& assumptions,
                           listed({newer.begin(), newer.end()}),
                       send});
   }
-  const auto broken = std::ranges::count(assumptions, Outcome::does_not_hold, &Assumption::outcome);
+  const auto broken = std::ranges::count(assumptions, YesNo::no, &Assumption::outcome);
   if (broken > 0) {
     checks.push_back({Finding::problem,
                       counted(broken, "assumption") + (broken == 1 ? " is" : " are") +
@@ -388,9 +381,9 @@ std::string assumptions_text(const std::vector<Assumption>& assumptions, Paint p
   std::vector<std::vector<Cell>> rows{{{"RESULT"}, {"WHAT CAN-I ASSUMES"}}};
   for (const auto& one : assumptions) {
     if (one.detail == kNeedsUrl) continue;
-    const auto other = one.outcome == Outcome::does_not_hold ? Tone::bad : Tone::faint;
+    const auto other = one.outcome == YesNo::no ? Tone::bad : Tone::faint;
     rows.push_back(
-        {{std::string{words_of(one.outcome)}, one.outcome == Outcome::holds ? Tone::good : other},
+        {{std::string{words_of(one.outcome)}, one.outcome == YesNo::yes ? Tone::good : other},
          {sentence_of(one)}});
   }
   const auto untested = std::ranges::count(assumptions, kNeedsUrl, &Assumption::detail);
@@ -402,12 +395,11 @@ std::string assumptions_text(const std::vector<Assumption>& assumptions, Paint p
 }
 
 nlohmann::json assumptions_json(const std::vector<Assumption>& assumptions) {
-  constexpr std::array kResults{"holds", "does_not_hold", "cannot_be_tested"};
+  constexpr YesNoWords kResults{"cannot_be_tested", "does_not_hold", "holds"};
   auto list = nlohmann::json::array();
   for (const auto& one : assumptions) {
-    list.push_back({{"name", one.name},
-                    {"result", kResults.at(static_cast<std::size_t>(one.outcome))},
-                    {"sentence", sentence_of(one)}});
+    list.push_back(
+        {{"name", one.name}, {"result", kResults.of(one.outcome)}, {"sentence", sentence_of(one)}});
   }
   return list;
 }

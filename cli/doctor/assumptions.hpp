@@ -14,10 +14,9 @@ namespace faultline::cli {
 
 /// Holds one thing that every yes from `can-i` assumes about the server, and what `doctor` found.
 struct Assumption {
-  enum class Outcome : unsigned char { holds, does_not_hold, cannot_be_tested };
   std::string name;   ///< The identifier in JSON output.
   std::string claim;  ///< The assumption in words, for people.
-  Outcome outcome = Outcome::cannot_be_tested;
+  YesNo outcome = YesNo::cannot_tell;
   std::string detail = {};
   bool may_change = false;  ///< Watching for longer may still show that it holds.
 };

@@ -77,7 +77,7 @@ void StableYesWait::end_at_limit(SteadyTime asked) {
     return;
   }
   const auto held = std::chrono::floor<milliseconds>(std::max(asked, *yes_since_) - *yes_since_);
-  answer_->answer = AdviceAnswer::unknown;
+  answer_->answer = YesNo::cannot_tell;
   answer_->reason =
       "it has been safe to stop for only " + duration_text(held) + " of " + duration_text(stable_);
   answer_->wait_for = limit_ > stable_ ? "Ask again with a longer --wait"
@@ -89,10 +89,10 @@ std::string StableYesWait::hear(CanIAnswer answer, SteadyTime asked, SteadyTime 
   const bool is_late = waited(now) >= limit_;
   const auto word = answer.answer;
   // The limit has cut this question short, so the previous answer says more.
-  const bool is_cut = is_late && word == AdviceAnswer::unknown && answer_ && answer.pending;
+  const bool is_cut = is_late && word == YesNo::cannot_tell && answer_ && answer.pending;
   if (!is_cut) {
     answer_ = std::move(answer);
-    yes_since_ = word == AdviceAnswer::yes ? std::optional{yes_since_.value_or(now)} : std::nullopt;
+    yes_since_ = word == YesNo::yes ? std::optional{yes_since_.value_or(now)} : std::nullopt;
     is_over_ = yes_since_ && is_decisive(asked);
   }
   // The yes has lasted long enough only during this question, so one more question decides.

@@ -12,11 +12,8 @@ namespace faultline::cli {
 
 CanIAnswer answer_of(const client::Received<Impact>& impact) {
   CanIAnswer answer;
-  if (impact.answer == ImpactAnswer::yes) answer.answer = AdviceAnswer::yes;
-  if (impact.answer == ImpactAnswer::no) {
-    answer.answer = AdviceAnswer::no;
-    answer.loss_lines = quorum_loss_lines(impact);
-  }
+  answer.answer = impact.answer;
+  if (impact.answer == YesNo::no) answer.loss_lines = quorum_loss_lines(impact);
   answer.reason = printable(impact.answer_sentence);
   answer.wait_for = printable(impact.wait_for);
   answer.note = printable(impact.note);
@@ -48,7 +45,7 @@ CanIAnswer unknown_answer(const std::string& reason) {
 
 nlohmann::json answer_json(const CanIAnswer& answer) {
   auto document = answer.details;
-  document.update({{"answer", to_string(answer.answer)},
+  document.update({{"answer", kAdviceWords.of(answer.answer)},
                    {"reason", answer.reason},
                    {"wait_for", answer.wait_for},
                    {"note", answer.note}});
@@ -72,7 +69,7 @@ std::string answer_text(const CanIAnswer& answer, Paint paint) {
 std::string explained_answer_text(const CanIAnswer& answer, Paint paint) {
   auto brief = answer;
   for (const auto& one : answer.conditions) {
-    if (one.state == ConditionState::assumed) brief.note = without_part(brief.note, one.evidence);
+    if (one.state == YesNo::assumed) brief.note = without_part(brief.note, one.evidence);
   }
   return answer_text(brief, paint) + "\n" + conditions_text(answer, paint);
 }

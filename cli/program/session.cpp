@@ -143,8 +143,8 @@ ExitCode exit_code_of(const Error& error) {
 }
 
 ExitCode exit_code_of_answer(const Advice& advice) {
-  if (advice.answer == AdviceAnswer::yes) return kOk;
-  return advice.answer == AdviceAnswer::no ? kNo : kCouldNotRun;
+  if (advice.answer == YesNo::yes) return kOk;
+  return advice.answer == YesNo::no ? kNo : kCouldNotRun;
 }
 
 int final_exit_code(int code) {

@@ -88,7 +88,7 @@ std::vector<NodeId> nodes_blamed(const Impact& refusal, const Batch& batch) {
       if (std::ranges::count(batch, id) == 0) nodes.push_back(id);
     }
     // The further reasons name the nodes that count as gone, which explain only a no.
-    if (refusal.answer != ImpactAnswer::no) break;
+    if (refusal.answer != YesNo::no) break;
   }
   return nodes;
 }

@@ -99,7 +99,7 @@ std::optional<Obstacle> obstacle_to_return(const RestartTracker& tracker, const 
 
 Obstacle obstacle_from(const Impact& refusal) {
   return {printable(refusal.answer_sentence),
-          refusal.answer == ImpactAnswer::no ? RestartResult::failed : RestartResult::cannot_tell,
+          refusal.answer == YesNo::no ? RestartResult::failed : RestartResult::cannot_tell,
           Obstacle::Lasts::perhaps, printable(refusal.wait_for)};
 }
 

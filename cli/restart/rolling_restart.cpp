@@ -136,7 +136,7 @@ Obstacle RollingRestart::preview_batches() {
     const auto answer = asked_.ask(api::ImpactRequest{
         .nodes = batch, .fault = ImpactFault::stop, .renewed_within = timings::kRecordHoldsMax});
     if (!answer) return obstacle_from(answer.error());
-    if (answer->answer == ImpactAnswer::yes) {
+    if (answer->answer == YesNo::yes) {
       planned_.push_back(batch);
     } else {
       if (!refusal) refusal = obstacle_from(*answer);
@@ -373,7 +373,7 @@ RollingRestart::Step RollingRestart::get_yes() {
     return Obstacle{"the exporter now watches another cluster than " + *id, RestartResult::failed,
                     Lasts::for_good};
   }
-  if (impact->answer != ImpactAnswer::yes) {
+  if (impact->answer != YesNo::yes) {
     choice_.note_refusal(planned_.front(), *impact);
     auto obstacle = obstacle_from(*impact);
     if (host_.now() - idle_since_ >= kRefusalIsSureAfter &&

@@ -15,9 +15,9 @@ namespace faultline::cli {
 
 namespace {
 
-Tone tone_of_answer(AdviceAnswer word) {
-  if (word == AdviceAnswer::yes) return Tone::good;
-  return word == AdviceAnswer::no ? Tone::bad : Tone::warning;
+Tone tone_of_answer(YesNo word) {
+  if (word == YesNo::yes) return Tone::good;
+  return word == YesNo::no ? Tone::bad : Tone::warning;
 }
 
 /// Returns a list such as "n1,n4", which can be passed to can-i as it is.
@@ -80,8 +80,8 @@ constexpr std::string_view kNotChecked = "not checked, because ";
 Cell state_cell(const SafetyCondition& condition) {
   const auto state = condition.state;
   if (condition.checked == false) return {"not checked", Tone::faint};
-  const auto other = state == ConditionState::fails ? Tone::bad : Tone::warning;
-  return {std::string{to_string(state)}, state == ConditionState::holds ? Tone::good : other};
+  const auto other = state == YesNo::no ? Tone::bad : Tone::warning;
+  return {std::string{kConditionWords.of(state)}, state == YesNo::yes ? Tone::good : other};
 }
 
 std::string evidence_line(const SafetyCondition& condition,
@@ -98,8 +98,8 @@ std::string evidence_line(const SafetyCondition& condition,
 
 std::string answer_line(const Advice& answer, Paint paint) {
   const auto word = answer.answer;
-  const auto* title = word == AdviceAnswer::yes ? "Yes" : "Unknown";
-  return paint(tone_of_answer(word), word == AdviceAnswer::no ? "No" : title) + ": " +
+  const auto* title = word == YesNo::yes ? "Yes" : "Unknown";
+  return paint(tone_of_answer(word), word == YesNo::no ? "No" : title) + ": " +
          printable(answer.reason) + ".\n";
 }
 
@@ -199,10 +199,10 @@ std::string survival_text(const Survival& survival, Paint paint) {
     bool is_explained = false;
     for (const auto level : {SurvivalLevel::node, SurvivalLevel::zone, SurvivalLevel::region}) {
       const auto word = database.at(level).survives;
-      row.push_back({std::string{to_string(word)}, tone_of_answer(word)});
-      is_any_unknown = is_any_unknown || word == AdviceAnswer::unknown;
+      row.push_back({std::string{kAdviceWords.of(word)}, tone_of_answer(word)});
+      is_any_unknown = is_any_unknown || word == YesNo::cannot_tell;
       // Explain only the required level or, without one, the smallest loss that is not survived.
-      if (word != AdviceAnswer::no || is_explained || (required && level != required)) continue;
+      if (word != YesNo::no || is_explained || (required && level != required)) continue;
       details += "\n" + weak_range_lines(database, level);
       is_explained = true;
     }

@@ -36,10 +36,10 @@ std::string plan_text(const api::Plan& plan, bool asks_first, Paint paint) {
         "chaosd's decision is \"" + verdict.spelling + "\", which this release does not know.\n";
   }
   if (asks_first) {
-    if (plan.answer == ImpactAnswer::cannot_tell) text += "Cannot tell whether this is safe. ";
+    if (plan.answer == YesNo::cannot_tell) text += "Cannot tell whether this is safe. ";
     return text + "This needs your confirmation before it is injected.\n";
   }
-  if (plan.answer != ImpactAnswer::yes) return text + caution_text(plan) + "\n";
+  if (plan.answer != YesNo::yes) return text + caution_text(plan) + "\n";
   return text + "This can be injected without confirmation.\n";
 }
 
@@ -62,7 +62,7 @@ std::string caveat_text(const std::string& caveat) { return "Note: " + caveat + 
 
 std::string caution_text(const api::Plan& plan) {
   const std::string answer =
-      plan.answer == ImpactAnswer::no ? "This is not safe" : "Cannot tell whether this is safe";
+      plan.answer == YesNo::no ? "This is not safe" : "Cannot tell whether this is safe";
   if (plan.guard.mode == api::GuardMode::enforce) {
     return answer + ", because chaosd has no exporter. Start it with --exporter.address.";
   }

@@ -22,10 +22,10 @@ std::string padded(std::string text, std::size_t width) {
   return text;
 }
 
-std::string result_line(RunResult result, const std::string& words, Paint paint) {
-  const Tone tone = result == RunResult::passed   ? Tone::good
-                    : result == RunResult::failed ? Tone::bad
-                                                  : Tone::warning;
+std::string result_line(YesNo result, const std::string& words, Paint paint) {
+  const Tone tone = result == YesNo::yes  ? Tone::good
+                    : result == YesNo::no ? Tone::bad
+                                          : Tone::warning;
   return paint(tone, words) + "\n";
 }
 
@@ -45,9 +45,9 @@ std::string expectation_lines(const std::vector<Expectation>& all, Paint paint) 
 }
 
 std::string check_line(const report::Check& one, Paint paint) {
-  const Tone tone = one.state == report::CheckState::passed   ? Tone::good
-                    : one.state == report::CheckState::failed ? Tone::bad
-                                                              : Tone::warning;
+  const Tone tone = one.state == YesNo::yes  ? Tone::good
+                    : one.state == YesNo::no ? Tone::bad
+                                             : Tone::warning;
   return "  " + paint(tone, padded(report::state_text(one), 13)) +
          printable(one.name + ": " + one.sentence) + "\n";
 }
@@ -55,7 +55,7 @@ std::string check_line(const report::Check& one, Paint paint) {
 /// Returns the end of the output of a check that has failed.
 std::string failed_output(const report::Check& one, Paint paint) {
   constexpr std::size_t kLinesMost = 10;
-  if (one.state != report::CheckState::failed || one.output.empty()) return "";
+  if (one.state != YesNo::no || one.output.empty()) return "";
   const auto lines = split(one.output, '\n');
   std::string text;
   for (const auto line : std::span{lines}.last(std::min(kLinesMost, lines.size())))
@@ -99,9 +99,8 @@ std::vector<VerdictLine> verdict_lines(const report::Report& report, Paint paint
                      expectation_line(one, paint, one.met || !repeats_doubt(one.sentence))});
   }
   for (const auto& one : report::checks_of(report)) {
-    const auto other = one.state == report::CheckState::failed ? bad : undecided;
-    lines.push_back(
-        {one.state == report::CheckState::passed ? good : other, check_line(one, paint)});
+    const auto other = one.state == YesNo::no ? bad : undecided;
+    lines.push_back({one.state == YesNo::yes ? good : other, check_line(one, paint)});
   }
   return lines;
 }
@@ -143,7 +142,7 @@ ComparedRows compared(const report::Report& one, bool by_phases) {
   const auto figure = [&](std::size_t i) {
     return figures[i].value == "?" ? "unknown" : figures[i].text();
   };
-  ComparedRows rows{{"result", std::string{to_string(report::result_of(one))}}};
+  ComparedRows rows{{"result", std::string{kResultWords.of(report::result_of(one))}}};
   if (by_phases) {
     for (const auto& phase : *one.phases)
       rows.emplace_back(printable(lower(phase.name)), printable(phase.text));

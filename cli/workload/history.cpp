@@ -11,8 +11,6 @@ namespace faultline::cli::workload {
 
 namespace {
 
-using report::CheckState;
-
 std::string time_in_words(When when) {
   return when == When::before   ? "before the first fault"
          : when == When::during ? "during the run"
@@ -84,14 +82,14 @@ void History::follow_gap(const Attempt& attempt) {
 
 void History::add_span(When when, const Attempt& attempt) {
   constexpr std::size_t kSpansMost = 2'000;
-  const CheckState state = attempt.end == Attempt::End::passed    ? CheckState::passed
-                           : attempt.end == Attempt::End::unknown ? CheckState::cannot_tell
-                                                                  : CheckState::failed;
+  const YesNo state = attempt.end == Attempt::End::passed    ? YesNo::yes
+                      : attempt.end == Attempt::End::unknown ? YesNo::cannot_tell
+                                                             : YesNo::no;
   const bool goes_on = when == When::during && last_when_ == when;
   last_when_ = when;
   if (goes_on && (spans_.back().state == state || spans_.size() >= kSpansMost)) {
     spans_.back().to = attempt.to;
-    if (state != CheckState::passed) spans_.back().state = state;
+    if (state != YesNo::yes) spans_.back().state = state;
     return;
   }
   if (goes_on) spans_.back().to = attempt.from;
@@ -99,11 +97,10 @@ void History::add_span(When when, const Attempt& attempt) {
 }
 
 report::Check History::result(bool is_whole) const {
-  report::Check made{check_.name, check_.kind, CheckState::cannot_tell, "", "",
-                     spans_,      longest_gap_};
+  report::Check made{check_.name, check_.kind, YesNo::cannot_tell, "", "", spans_, longest_gap_};
   const std::string gap = report::duration(longest_gap_.value_or(milliseconds{0}));
   if (const auto& cause = failure_ ? failure_ : unknown_) {
-    if (failure_) made.state = CheckState::failed;
+    if (failure_) made.state = YesNo::no;
     made.sentence = cause->sentence;
     made.output = cause->output;
     if (failed_by_gap_ && check_.max_gap) {
@@ -117,7 +114,7 @@ report::Check History::result(bool is_whole) const {
     made.sentence = last_ ? "the run ended before this check was finished" : "it did not run";
     return made;
   }
-  made.state = CheckState::passed;
+  made.state = YesNo::yes;
   made.sentence = "it " + last_->sentence;
   if (attempts_during_ > 0) {
     made.sentence += "; during the run " + std::to_string(failures_during_) + " of " +

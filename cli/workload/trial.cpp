@@ -20,7 +20,6 @@ namespace faultline::cli::workload {
 namespace {
 
 using report::CheckKind;
-using report::CheckState;
 
 constexpr milliseconds kLookAgain{50};
 
@@ -218,8 +217,7 @@ void WorkloadRunner::start_workload(const Workload& workload) {
 }
 
 report::Check WorkloadRunner::workload_result() const {
-  report::Check made{"workload", CheckKind::workload, CheckState::cannot_tell,
-                     "it was not started"};
+  report::Check made{"workload", CheckKind::workload, YesNo::cannot_tell, "it was not started"};
   if (!workload_end_ || !workload_since_) return made;
   if (!*workload_end_) {
     made.sentence = workload_end_->error().message;
@@ -230,20 +228,19 @@ report::Check WorkloadRunner::workload_result() const {
   const WallTime to = wall_time(end.at);
   const std::string ran = report::duration(to - from);
   made.output = end.output;
-  made.spans = {{from, to, CheckState::passed}};
+  made.spans = {{from, to, YesNo::yes}};
   if (end.by != CommandEnd::By::itself && !has_workload_lasted_) {
     made.sentence = "it was stopped after " + ran + ", because the run ended early";
   } else if (end.by != CommandEnd::By::itself) {
-    made.state = CheckState::passed;
+    made.state = YesNo::yes;
     made.sentence = "it ran for " + ran + ", got SIGTERM, and " + launch::end_in_words(end.status);
   } else {
     const bool is_early = end.status != 0 || !healed_at_ || to < *healed_at_;
-    made.state = is_early ? CheckState::failed : CheckState::passed;
+    made.state = is_early ? YesNo::no : YesNo::yes;
     made.sentence =
         "it " + launch::end_in_words(end.status) + " after " + ran +
         (is_early ? "; it must run until it gets SIGTERM" : ", when the cluster had healed");
-    if (is_early)
-      made.spans.push_back({to, std::max(to, healed_at_.value_or(to)), CheckState::failed});
+    if (is_early) made.spans.push_back({to, std::max(to, healed_at_.value_or(to)), YesNo::no});
   }
   return made;
 }

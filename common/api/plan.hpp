@@ -86,20 +86,18 @@ struct Plan {
   std::vector<PlannedRisk> risks;
   GuardDecision guard;
   std::optional<Forecast> forecast;
-  wire::OpenEnum<ImpactAnswer> answer;  ///< Is the plan safe? `guard` says whether it is allowed.
+  YesNo answer = YesNo::cannot_tell;  ///< Is the plan safe? `guard` says whether it is allowed.
   bool checking = false;  ///< The caller did not want to wait, and the answer may still become yes.
   std::vector<SafetyCondition> conditions = {};  ///< Those of the exporter's answer.
   std::vector<std::string> caveats = {};  ///< Where a fault does not do quite what its name says.
+  static constexpr auto kYesNo = kImpactWords;
   FAULTLINE_FIELDS(plan_hash, targets, risks, guard, forecast, answer, checking, conditions,
                    caveats);
-
-  /// Takes an answer that is missing or not known for "cannot tell".
-  void fill_missing_fields();
 };
 
 /// Marks the risks that need acceptance, and says whether a plan with them is safe. chaosd decides
 /// this; clients read Plan::answer.
-[[nodiscard]] ImpactAnswer assess_risks(std::vector<PlannedRisk>& risks, bool has_forecast);
+[[nodiscard]] YesNo assess_risks(std::vector<PlannedRisk>& risks, bool has_forecast);
 
 /// The field with which a request for faults or for an experiment accepts the risks of a plan.
 struct Acceptance {

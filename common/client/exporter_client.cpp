@@ -124,7 +124,7 @@ Result<Received<api::Reserved>> ExporterClient::reserve(const api::ReserveReques
                       "wait_ms=" + std::to_string(options.wait.count());
   auto answer = received<api::Reserved>(with_401_as_forbidden(
       connection_.post(target, nullptr, {{"impact", kObject}}, options.limit)));
-  if (answer && answer->impact.answer == ImpactAnswer::yes && !answer->reservation) {
+  if (answer && answer->impact.answer == YesNo::yes && !answer->reservation) {
     return connection_.another_program(" (it approves the stop but reserves nothing)");
   }
   return answer;

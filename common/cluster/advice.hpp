@@ -17,11 +17,9 @@ namespace faultline {
 // The answers of /api/v1/restart-plan, /survival, /decommission and /overview.
 // schema/advice.schema.json documents each field.
 
-FAULTLINE_ENUM(AdviceAnswer, yes, no, unknown);
-
 /// Holds the fields that all three answers have.
 struct Advice {
-  AdviceAnswer answer = AdviceAnswer::unknown;
+  YesNo answer = YesNo::cannot_tell;
   std::string reason;
   std::string wait_for;
   std::string note;
@@ -30,6 +28,7 @@ struct Advice {
   bool pending = false;  ///< Evidence is on its way that may change the answer.
   std::vector<SafetyCondition> conditions = {};
   std::optional<AnswerOrigin> origin = {};
+  static constexpr auto kYesNo = kAdviceWords;
   static constexpr std::array kLeftOutIfEmpty{"origin"};
   static constexpr int kVersion = 1;
 };
@@ -63,10 +62,11 @@ struct WeakRange {
 
 /// Says whether a database survives the loss of any one node, zone or region.
 struct LevelSurvival {
-  AdviceAnswer survives = AdviceAnswer::unknown;
+  YesNo survives = YesNo::cannot_tell;
   std::int64_t ranges_at_risk = 0;
   std::vector<std::string> lost_with;  ///< The nodes, zones or regions whose loss is not survived.
   std::vector<WeakRange> ranges;       ///< A sample of the ranges at risk.
+  static constexpr auto kYesNo = kAdviceWords;
   FAULTLINE_FIELDS(survives, ranges_at_risk, lost_with, ranges);
 };
 
@@ -109,10 +109,11 @@ struct Decommission : Advice {
 /// Says whether one node could stop, if no other did.
 struct NodeAnswer {
   NodeId node_id;
-  AdviceAnswer answer = AdviceAnswer::unknown;
+  YesNo answer = YesNo::cannot_tell;
   std::int64_t ranges = 0;  ///< After a no: the ranges that would lose their quorum with the node.
   std::string reason = {};  ///< Why the answer is no yes.
 
+  static constexpr auto kYesNo = kAdviceWords;
   FAULTLINE_FIELDS(node_id, answer, ranges, reason);
 };
 

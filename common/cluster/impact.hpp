@@ -9,6 +9,7 @@
 #include "common/base/clock.hpp"
 #include "common/base/ids.hpp"
 #include "common/cluster/names.hpp"
+#include "common/cluster/yes_no.hpp"
 
 namespace faultline {
 
@@ -30,9 +31,6 @@ struct RangeImpact {
   static constexpr std::array kLeftOutIfEmpty{"table"};
 };
 
-/// Whether it can be done without an outage.
-FAULTLINE_ENUM(ImpactAnswer, yes, no, cannot_tell);
-
 /// The first seven decide the answer. The others name nodes that count as gone.
 FAULTLINE_ENUM(ReasonCode, quorum_kept, quorum_lost, outage, not_heard, not_known, unsettled,
                catching_up, down, draining, decommissioning, fault_open, next_in_scenario, reserved,
@@ -46,21 +44,19 @@ struct ImpactReason {
   FAULTLINE_FIELDS(code, sentence, nodes, count);
 };
 
-/// Says what is known of a condition. Only `holds` and `assumed` allow a yes.
-FAULTLINE_ENUM(ConditionState, unknown, fails, assumed, holds);
-
 /// Names the condition that an answer has only while its range descriptors are too old for it.
 inline constexpr auto kPlacementCurrent = "placement_current";
 
 /// One of the conditions of a yes, which exporter/safety/conditions.cpp lists.
 struct SafetyCondition {
   std::string name;
-  std::string claim;  ///< The condition in words, for people.
-  ConditionState state = ConditionState::unknown;
+  std::string claim;                     ///< The condition in words, for people.
+  YesNo state = YesNo::cannot_tell;      ///< Only `yes` and `assumed` allow an approval.
   std::string evidence = {};             ///< What was seen, or what is assumed and why.
   std::optional<milliseconds> age = {};  ///< Of the oldest evidence; empty if it has no time.
   std::optional<bool> checked = {};      ///< False if the answer was decided without it.
   static constexpr std::array kLeftOutIfEmpty{"checked"};
+  static constexpr auto kYesNo = kConditionWords;
   FAULTLINE_FIELDS(name, claim, state, evidence, age, checked);
 };
 
@@ -96,7 +92,7 @@ struct Impact {
   std::optional<std::int64_t> can_lose_nodes_after;
   std::string sentence;
   std::vector<std::string> tables;
-  ImpactAnswer answer = ImpactAnswer::cannot_tell;
+  YesNo answer = YesNo::cannot_tell;  ///< Whether it can be done without an outage.
   std::string answer_sentence;
   std::vector<ImpactReason> reasons;
   std::string wait_for;
@@ -113,6 +109,7 @@ struct Impact {
   std::optional<AnswerOrigin> origin = {};
   static constexpr std::array kLeftOutIfEmpty{"origin"};
   static constexpr int kVersion = 1;
+  static constexpr auto kYesNo = kImpactWords;
   FAULTLINE_FIELDS(boot, at, valid, reason, placement_age, nodes, fault, from, ranges_total,
                    lease_lost, quorum_lost, quorum_lost_already, under_replicated, system_ranges,
                    ranges, truncated, can_lose_nodes_after, sentence, tables, answer,

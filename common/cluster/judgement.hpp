@@ -14,6 +14,7 @@
 #include "common/cluster/maintenance.hpp"
 #include "common/cluster/names.hpp"
 #include "common/cluster/rebuild.hpp"
+#include "common/cluster/yes_no.hpp"
 
 namespace faultline {
 
@@ -201,9 +202,6 @@ struct UnseenPeriod {
   bool operator==(const UnseenPeriod&) const = default;
 };
 
-/// Says whether an expectation is met. `open`: it has held so far, but the run is not over.
-FAULTLINE_ENUM(ExpectationState, open, met, not_met, cannot_tell);
-
 /// Compares one expectation of a scenario with what was measured.
 struct Expectation {
   std::string name;  ///< As in Expectations of stream.schema.json.
@@ -211,20 +209,18 @@ struct Expectation {
   std::optional<double> actual;
   std::optional<bool> met;  ///< Empty if still open or unknown; `sentence` says why.
   std::string sentence;
-  std::optional<ExpectationState> state = {};  ///< Empty in reports of earlier releases.
-  std::optional<WallTime> due = {};            ///< The deadline for meeting it, if that is known.
-  std::optional<double> expected_exact = {};   ///< Set if fractional; `expected` is rounded up.
+  std::optional<YesNo> state = {};            ///< Empty in reports of earlier releases.
+  std::optional<WallTime> due = {};           ///< The deadline for meeting it, if that is known.
+  std::optional<double> expected_exact = {};  ///< Set if fractional; `expected` is rounded up.
   std::optional<bool> met_so_far = {};  ///< Set while it is open, once what it waits for was seen.
   std::string title = {};               ///< What is expected, if `name` alone does not say it.
   static constexpr std::array kLeftOutIfEmpty{"state", "due_ms", "expected_exact", "met_so_far",
                                               "title"};
+  static constexpr auto kYesNo = kExpectationWords;
   FAULTLINE_FIELDS(name, expected, actual, met, sentence, state, due, expected_exact, met_so_far,
                    title);
   bool operator==(const Expectation&) const = default;
 };
-
-/// The overall result of a run's expectations. `open`: the run is not over.
-FAULTLINE_ENUM(RunResult, open, passed, failed, cannot_tell, nothing_checked);
 
 FAULTLINE_ENUM(PhaseCode, noticed, clients_back, node_back, caught_up, trusted_again);
 /// Says whether a phase of recovery was reached. `not_needed`: there was nothing to recover from.
@@ -261,7 +257,7 @@ struct IncidentView {
   std::optional<std::int64_t> without_quorum_max;
   std::optional<std::int64_t> writes_lost;
   bool at_least = false;  ///< Something was not seen, so the numbers are lower bounds.
-  RunResult result = RunResult::open;
+  YesNo result = YesNo::open;
   std::vector<Expectation> expectations;
   std::vector<UnseenPeriod> unseen;
   std::vector<StoryLine> story;  ///< Lines are only appended.
@@ -276,6 +272,7 @@ struct IncidentView {
   std::optional<std::vector<AlertProgress>> alert_progress = {};
   static constexpr std::array kLeftOutIfEmpty{"phases",   "all_clients", "alerts",
                                               "downtime", "result_note", "alert_progress"};
+  static constexpr auto kYesNo = kResultWords;
   FAULTLINE_FIELDS(id, has_report, started_at, healed_at, closed_at, title, summary,
                    clients_affected, clients_back, failed_share_max, p99_before_ms, without_quorum,
                    without_quorum_max, writes_lost, at_least, result, expectations, unseen, story,

@@ -145,8 +145,8 @@ std::string check_row(const Report& report, const Axis& axis, const Check& check
   for (const auto& span : check.spans) {
     const double from = std::min(axis.share(span.from), 1 - kWidthLeast);
     const double width = std::max(axis.share(span.to) - from, kWidthLeast);
-    const bool failed = span.state == CheckState::failed;
-    const char* const colour = failed ? "bad" : span.state == CheckState::passed ? "quiet" : "warn";
+    const bool failed = span.state == YesNo::no;
+    const char* const colour = failed ? "bad" : span.state == YesNo::yes ? "quiet" : "warn";
     (failed ? failures : bars) += "<rect class=\"area stroke " + std::string{colour} + "\" x=\"" +
                                   Axis::number(from * 100) + "%\" y=\"18\" width=\"" +
                                   Axis::number(width * 100) + "%\" height=\"14\"/>";

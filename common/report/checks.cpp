@@ -10,22 +10,22 @@ namespace faultline::report {
 
 namespace {
 
-RunResult result_with_checks(const Report& report) {
-  const auto has = [&](CheckState state) {
+YesNo result_with_checks(const Report& report) {
+  const auto has = [&](YesNo state) {
     return std::ranges::count(checks_of(report), state, &Check::state) > 0;
   };
-  const RunResult own = result_of(report);
-  if (has(CheckState::failed)) return RunResult::failed;
-  if (own != RunResult::passed && own != RunResult::nothing_checked) return own;
-  const bool is_whole = !has(CheckState::cannot_tell) && cut_short(report).empty();
-  return is_whole ? RunResult::passed : RunResult::cannot_tell;
+  const YesNo own = result_of(report);
+  if (has(YesNo::no)) return YesNo::no;
+  if (own != YesNo::yes && own != YesNo::nothing_checked) return own;
+  const bool is_whole = !has(YesNo::cannot_tell) && cut_short(report).empty();
+  return is_whole ? YesNo::yes : YesNo::cannot_tell;
 }
 
 /// Returns phrases for the checks in `state`: "1 of 3 checks failed", "the workload ended early".
-std::vector<std::string> check_counts(const std::vector<Check>& all, CheckState state) {
-  const char* const what = state == CheckState::passed   ? " passed"
-                           : state == CheckState::failed ? " failed"
-                                                         : " not finished";
+std::vector<std::string> check_counts(const std::vector<Check>& all, YesNo state) {
+  const char* const what = state == YesNo::yes  ? " passed"
+                           : state == YesNo::no ? " failed"
+                                                : " not finished";
   const auto workload = std::ranges::find(all, CheckKind::workload, &Check::kind);
   const bool workload_is_so = workload != all.end() && workload->state == state;
   const auto number = std::ranges::count(all, state, &Check::state) - (workload_is_so ? 1 : 0);
@@ -33,9 +33,9 @@ std::vector<std::string> check_counts(const std::vector<Check>& all, CheckState 
   std::vector<std::string> parts;
   if (number > 0) parts.push_back(std::to_string(number) + " of " + counted(total, "check") + what);
   if (!workload_is_so) return parts;
-  parts.emplace_back(state == CheckState::passed   ? "the workload ran to the end"
-                     : state == CheckState::failed ? "the workload ended early"
-                                                   : "the workload did not run to the end");
+  parts.emplace_back(state == YesNo::yes  ? "the workload ran to the end"
+                     : state == YesNo::no ? "the workload ended early"
+                                          : "the workload did not run to the end");
   return parts;
 }
 
@@ -53,15 +53,13 @@ const std::vector<Check>& checks_of(const Report& report) {
 }
 
 std::string result_note(const Report& report) {
-  const bool is_allowed = result_of(report) == RunResult::passed && has_outage(report);
+  const bool is_allowed = result_of(report) == YesNo::yes && has_outage(report);
   return is_allowed ? "Data was unavailable, which this scenario allows." : "";
 }
 
 std::string result_text(const Report& report) {
-  const RunResult result = result_of(report);
-  const CheckState deciding = result == RunResult::passed   ? CheckState::passed
-                              : result == RunResult::failed ? CheckState::failed
-                                                            : CheckState::cannot_tell;
+  const YesNo result = result_of(report);
+  const YesNo deciding = result == YesNo::yes || result == YesNo::no ? result : YesNo::cannot_tell;
   std::string text = result_text(result, report.expectations);
   text.pop_back();  // The full stop.
   for (const auto& part : check_counts(checks_of(report), deciding)) {
@@ -72,12 +70,12 @@ std::string result_text(const Report& report) {
 }
 
 std::string result_text(const Unreported& run) {
-  return run.result == RunResult::nothing_checked ? "Skipped." : result_text(run.result, {});
+  return run.result == YesNo::nothing_checked ? "Skipped." : result_text(run.result, {});
 }
 
 std::string state_text(const Check& check) {
-  return check.state == CheckState::cannot_tell ? "cannot tell"
-                                                : std::string{to_string(check.state)};
+  return check.state == YesNo::cannot_tell ? "cannot tell"
+                                           : std::string{kCheckWords.of(check.state)};
 }
 
 Table check_table(const std::vector<Check>& checks) {

@@ -29,7 +29,7 @@ struct Unreported {
   std::string scenario;
   std::string why;
   /// One of `failed`, `cannot_tell`, or `nothing_checked` for a run that was skipped.
-  RunResult result = RunResult::cannot_tell;
+  YesNo result = YesNo::cannot_tell;
   std::vector<Check> checks = {};
 };
 /// Returns the run's result as "Skipped.", "Failed." or "Cannot tell."

@@ -41,9 +41,9 @@ std::string seconds(milliseconds time) {
 
 void add_cases(std::vector<TestCase>& cases, const std::vector<Check>& checks) {
   for (const auto& one : checks) {
-    const char* const problem = one.state == CheckState::passed   ? ""
-                                : one.state == CheckState::failed ? "failure"
-                                                                  : "error";
+    const char* const problem = one.state == YesNo::yes  ? ""
+                                : one.state == YesNo::no ? "failure"
+                                                         : "error";
     cases.push_back({one.name, problem, one.sentence, one.sentence + "\n" + one.output});
   }
 }
@@ -96,11 +96,11 @@ std::vector<TestCase> cases_of(const Report& report) {
     if (std::ranges::count(cases, problem, &TestCase::problem) > 0) return;
     cases.push_back({"the cluster keeps its promise", problem, message});
   };
-  const RunResult result = result_of(report);
-  if (result == RunResult::failed) ensure("failure", report.summary);
-  if (result == RunResult::cannot_tell) ensure("error", "cannot tell; " + report.summary);
-  if (result == RunResult::open && report.experiment) ensure("error", "the run is not over");
-  if (result == RunResult::nothing_checked && report.experiment) {
+  const YesNo result = result_of(report);
+  if (result == YesNo::no) ensure("failure", report.summary);
+  if (result == YesNo::cannot_tell) ensure("error", "cannot tell; " + report.summary);
+  if (result == YesNo::open && report.experiment) ensure("error", "the run is not over");
+  if (result == YesNo::nothing_checked && report.experiment) {
     ensure("skipped", result_text(result, {}));
   }
   return cases;
@@ -209,7 +209,7 @@ std::string to_markdown(const Report& report) {
 }
 
 std::string to_junit(const Report& report) {
-  const RunResult result = result_of(report);
+  const YesNo result = result_of(report);
   std::string output = result_text(report) + "\n" + report.title + ". " + report.summary;
   if (report.alerts) output += "\n" + report.alerts->title + " " + report.alerts->text;
   if (report.phases) output += "\n" + phases_line(report.phases);
@@ -224,17 +224,17 @@ std::string to_junit(const Report& report) {
   return junit_of(report.experiment ? report.experiment->name : report.id,
                   " time=\"" + seconds(report.to - report.started_at) + "\" timestamp=\"" +
                       iso_time(report.started_at) + "\"",
-                  to_string(result), cases_of(report), output);
+                  kResultWords.of(result), cases_of(report), output);
 }
 
 std::string to_junit(const Unreported& run) {
-  const bool is_skipped = run.result == RunResult::nothing_checked;
-  const char* const problem = is_skipped                        ? "skipped"
-                              : run.result == RunResult::failed ? "failure"
-                                                                : "error";
+  const bool is_skipped = run.result == YesNo::nothing_checked;
+  const char* const problem = is_skipped                ? "skipped"
+                              : run.result == YesNo::no ? "failure"
+                                                        : "error";
   std::vector<TestCase> cases{{"the scenario runs", problem, run.why}};
   add_cases(cases, run.checks);
-  return junit_of(run.scenario, "", is_skipped ? "skipped" : to_string(run.result), cases,
+  return junit_of(run.scenario, "", is_skipped ? "skipped" : kResultWords.of(run.result), cases,
                   result_text(run) + "\n" + run.why);
 }
 

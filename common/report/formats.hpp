@@ -73,10 +73,11 @@ struct Entry {
   WallTime started_at;
   std::optional<WallTime> ended_at;            ///< Of the last fault.
   std::optional<std::string> experiment = {};  ///< Its name, if the report is of a run.
-  RunResult result = RunResult::open;
+  YesNo result = YesNo::open;
   std::string headline = {};  ///< Whether the cluster survived, and what was lost.
   std::string result_note = {};
   static constexpr std::array kLeftOutIfEmpty{"result_note"};
+  static constexpr auto kYesNo = kResultWords;
   FAULTLINE_FIELDS(id, title, state, started_at, ended_at, experiment, result, headline,
                    result_note);
 };

@@ -215,7 +215,7 @@ std::string replay_parts(const Replay& replay, WallTime started_at) {
 }
 
 /// From the start of the file to the result.
-std::string opening(const std::string& title, const Replay* replay, RunResult result,
+std::string opening(const std::string& title, const Replay* replay, YesNo result,
                     const std::string& result_words, const std::string& origin = "") {
   return "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
          "<meta http-equiv=\"Content-Security-Policy\" content=\"" +
@@ -224,7 +224,7 @@ std::string opening(const std::string& title, const Replay* replay, RunResult re
          escape(title) + "</title>\n<style>" + std::string{kStyle} +
          "</style>\n</head>\n<body>\n<main>\n" +
          (origin.empty() ? "" : paragraph("origin", origin)) +
-         paragraph("result " + std::string{to_string(result)}, result_words);
+         paragraph("result " + std::string{kResultWords.of(result)}, result_words);
 }
 
 }  // namespace

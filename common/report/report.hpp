@@ -25,7 +25,6 @@ namespace faultline::report {
 /// `running`: not over where the recording ends. `incomplete`: it never healed within the limit, or
 /// the next fault began before it had.
 FAULTLINE_ENUM(State, running, complete, incomplete);
-FAULTLINE_ENUM(Outcome, met, not_met, none);
 using faultline::ClientSource;
 using faultline::Expectation;
 
@@ -167,13 +166,13 @@ struct Event {
 };
 
 FAULTLINE_ENUM(CheckKind, workload, sql, http, command);
-FAULTLINE_ENUM(CheckState, passed, failed, cannot_tell);
 
 /// Attempts in a row that ended alike.
 struct CheckSpan {
   WallTime from;
   WallTime to;
-  CheckState state = CheckState::cannot_tell;
+  YesNo state = YesNo::cannot_tell;
+  static constexpr auto kYesNo = kCheckWords;
   FAULTLINE_FIELDS(from, to, state);
 };
 
@@ -182,11 +181,12 @@ struct CheckSpan {
 struct Check {
   std::string name;
   CheckKind kind = CheckKind::command;
-  CheckState state = CheckState::cannot_tell;
+  YesNo state = YesNo::cannot_tell;
   std::string sentence = {};
   std::string output = {};  ///< Its end: printable lines without passwords.
   std::vector<CheckSpan> spans = {};
   std::optional<milliseconds> longest_gap = {};
+  static constexpr auto kYesNo = kCheckWords;
   FAULTLINE_FIELDS(name, kind, state, sentence, output, spans, longest_gap);
 };
 
@@ -211,8 +211,8 @@ struct Report {
   std::string title;
   std::string summary;
   State state = State::running;
-  std::string reason;                   ///< Why it is not complete.
-  std::optional<Outcome> outcome = {};  ///< Only stored reports have it; read `result_of`.
+  std::string reason;                       ///< Why it is not complete.
+  std::optional<std::string> outcome = {};  ///< Only stored reports have it; read `result_of`.
   Cluster cluster;
   WallTime from;
   WallTime to;
@@ -229,7 +229,7 @@ struct Report {
   std::vector<Event> events;
   std::vector<std::string> notes;  ///< What the recording lacks.
   // Reports of earlier releases do not have these.
-  std::optional<RunResult> result;    ///< See `result_of`.
+  std::optional<YesNo> result;        ///< See `result_of`.
   std::optional<WallTime> closed_at;  ///< After `to`: the writes until then have been read back.
   std::vector<UnseenPeriod> unseen;
   std::vector<StoryLine> story;
@@ -244,6 +244,7 @@ struct Report {
                                               "story",  "reads",  "partitions",   "phases",
                                               "layout", "alerts", "downtime",     "outcome"};
   static constexpr int kVersion = 1;
+  static constexpr auto kYesNo = kResultWords;
   FAULTLINE_FIELDS(id, title, summary, state, reason, outcome, cluster, from, to, started_at,
                    healed_at, experiment, faults, times, clients, ranges, writes, expectations,
                    series, events, notes, result, closed_at, unseen, story, reads, partitions,
@@ -251,14 +252,14 @@ struct Report {
 };
 
 /// Also of a report of an earlier release, which only has `outcome`.
-[[nodiscard]] inline RunResult result_of(const Report& report) {
+[[nodiscard]] inline YesNo result_of(const Report& report) {
   if (report.result) return *report.result;
   for (const auto& expectation : report.expectations) {
-    if (expectation.met == false) return RunResult::failed;
+    if (expectation.met == false) return YesNo::no;
   }
-  if (report.outcome == Outcome::met) return RunResult::passed;
-  if (report.state == State::running) return RunResult::open;
-  return report.expectations.empty() ? RunResult::nothing_checked : RunResult::cannot_tell;
+  if (report.outcome == "met") return YesNo::yes;
+  if (report.state == State::running) return YesNo::open;
+  return report.expectations.empty() ? YesNo::nothing_checked : YesNo::cannot_tell;
 }
 
 /// Returns how long data was unavailable, or null if it was not or the report has no such span.

@@ -188,18 +188,19 @@ std::string short_version(const std::string& version) {
 
 }  // namespace
 
-std::string result_text(RunResult result, const std::vector<Expectation>& all) {
+std::string result_text(YesNo result, const std::vector<Expectation>& all) {
   const auto share = [&](std::optional<bool> met, const char* what) -> std::string {
     const auto number = std::ranges::count(all, met, &Expectation::met);
     if (number == 0) return ".";
     return ": " + std::to_string(number) + " of " + counted(std::ssize(all), "expectation") + what;
   };
   switch (result) {
-    case RunResult::passed: return "Passed" + share(true, " met.");
-    case RunResult::failed: return "Failed" + share(false, " not met.");
-    case RunResult::cannot_tell: return "Cannot tell" + share(std::nullopt, " not checked.");
-    case RunResult::nothing_checked: return "Nothing was checked: there are no expectations.";
-    case RunResult::open: break;
+    case YesNo::yes: return "Passed" + share(true, " met.");
+    case YesNo::no: return "Failed" + share(false, " not met.");
+    case YesNo::cannot_tell: return "Cannot tell" + share(std::nullopt, " not checked.");
+    case YesNo::nothing_checked: return "Nothing was checked: there are no expectations.";
+    case YesNo::assumed:
+    case YesNo::open: break;
   }
   return "No result yet.";
 }
@@ -255,7 +256,7 @@ std::string promise_text(const Expectation& expectation) {
 
 std::string state_text(const Expectation& expectation) {
   if (expectation.met) return *expectation.met ? "met" : "not met";
-  return expectation.state == ExpectationState::open ? "open" : "cannot tell";
+  return expectation.state == YesNo::open ? "open" : "cannot tell";
 }
 
 std::string offset_text(milliseconds since) {

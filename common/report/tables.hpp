@@ -12,7 +12,7 @@ namespace faultline::report {
 // What the files show. The charts are for HTML only.
 
 /// "Passed: …", "Failed: …", "Cannot tell: …": what every form of a report begins with.
-[[nodiscard]] std::string result_text(RunResult result, const std::vector<Expectation>& all);
+[[nodiscard]] std::string result_text(YesNo result, const std::vector<Expectation>& all);
 /// The seconds that were not seen, the unavailable tables, and the other notes: a sentence each.
 [[nodiscard]] std::vector<std::string> findings_of(const Report& report);
 /// "Clients are back within 10 s".

@@ -9,6 +9,7 @@
 
 #include "common/base/clock.hpp"
 #include "common/cluster/names.hpp"
+#include "common/cluster/yes_no.hpp"
 
 namespace faultline::wire {
 
@@ -26,6 +27,26 @@ inline constexpr std::string_view kUnit<std::chrono::seconds> = "_s";
 template <class T>
 inline constexpr std::string_view kUnit<std::optional<T>> = kUnit<T>;
 
+/// A YesNo of the struct `Owner`, as that spells it.
+template <class Owner>
+struct SpelledYesNo {
+  static constexpr YesNoWords kWords = Owner::kYesNo;
+  std::string spelling;
+
+  /// Calls `on_word` with a `field` in this form, and takes over a known word that it has read.
+  static void visit(auto& field, const auto& on_word) {
+    constexpr bool kIsOptional = requires { field.has_value(); };
+    std::conditional_t<kIsOptional, std::optional<SpelledYesNo>, SpelledYesNo> word;
+    if (const std::optional<YesNo> answer{field})
+      word = SpelledYesNo{std::string{kWords.of(*answer)}};
+    on_word(word);
+    if constexpr (!std::is_const_v<std::remove_reference_t<decltype(field)>>) {
+      const std::optional<SpelledYesNo> read{word};
+      if (const auto answer = kWords.parse(read ? read->spelling : "")) field = *answer;
+    }
+  }
+};
+
 /// Calls `on_field` with the name in JSON and the value of each field. A struct that names its base
 /// class `Extends` has the fields of that as well.
 template <class T, class OnField>
@@ -37,7 +58,12 @@ void each_field(T& item, const OnField& on_field) {
   std::string_view names = T::kFields;
   const auto visit = [&](auto& field) {
     using Field = std::remove_cvref_t<decltype(field)>;
-    on_field(std::string{take_name(names)}.append(kUnit<Field>), field);
+    const auto name = std::string{take_name(names)}.append(kUnit<Field>);
+    if constexpr (std::is_same_v<Field, YesNo> || std::is_same_v<Field, std::optional<YesNo>>) {
+      SpelledYesNo<std::remove_const_t<T>>::visit(field, [&](auto& word) { on_field(name, word); });
+    } else {
+      on_field(name, field);
+    }
   };
   item.with_fields([&](auto&... field) { (visit(field), ...); });
 }

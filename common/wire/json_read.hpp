@@ -119,6 +119,9 @@ class ObjectReader {
       std::string spelled;
       read(item, name, spelled);
       to = parsed<T>(name, spelled, parse_enum<T>, names_in_words<T>());
+    } else if constexpr (requires { T::kWords; }) {
+      read(item, name, to.spelling);
+      if (!T::kWords.parse(to.spelling)) fail(name, "has the unknown value " + to.spelling);
     } else if constexpr (requires { to.spelling; }) {
       typename T::Known known{};
       read(item, name, known);

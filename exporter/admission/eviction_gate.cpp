@@ -260,7 +260,7 @@ std::optional<EvictionGate::Finding> EvictionGate::ask(const Case& one) const {
   }
   if (!answer) return std::nullopt;
   if (!*answer) return Finding{denied, answer->error().message, kRepairHelps};
-  if ((*answer)->answer != ImpactAnswer::yes) return explain_denial(one, **answer);
+  if ((*answer)->answer != YesNo::yes) return explain_denial(one, **answer);
   if (!options_.enforces() || one.review.is_dry_run || one.review.has_token)
     return Finding{allowed};
   // The webhook that fails closed has no token, because Kubernetes prints its URL in errors. Its
@@ -280,7 +280,7 @@ EvictionGate::Finding EvictionGate::explain_denial(const Case& one, const Impact
     sentences.push_back(answer.reasons[i].sentence);
     gone.insert(gone.end(), answer.reasons[i].nodes.begin(), answer.reasons[i].nodes.end());
   }
-  if (answer.answer == ImpactAnswer::no && !gone.empty()) {
+  if (answer.answer == YesNo::no && !gone.empty()) {
     found.reason = "ranges would have no quorum while " + listed(sentences);
     if (const auto behind = latest()->healing.catch_up.nodes; !behind.empty())
       found.reason += "; " + node_names(behind) + " must catch up first";
@@ -306,8 +306,7 @@ EvictionGate::Finding EvictionGate::explain_denial(const Case& one, const Impact
                       ", and gives up its turn in about a minute";
     }
   }
-  const bool is_guess =
-      answer.answer == ImpactAnswer::no && answer.nodes.size() > 1 && gone.empty();
+  const bool is_guess = answer.answer == YesNo::no && answer.nodes.size() > 1 && gone.empty();
   if (is_guess || answer.waiting_is_useless) found.outlook = "waiting does not help";
   return found;
 }

@@ -91,9 +91,8 @@ void add_rebuild(Families& page, const ClusterSnapshot& snapshot) {
 
 void add_survival(Families& page, const std::vector<DatabaseSurvival>& databases) {
   constexpr std::size_t kDatabasesMax = 200;
-  const auto gauge = [](AdviceAnswer answer) {
-    return answer == AdviceAnswer::unknown ? std::nullopt
-                                           : std::optional{answer == AdviceAnswer::yes};
+  const auto gauge = [](YesNo answer) {
+    return answer == YesNo::cannot_tell ? std::nullopt : std::optional{answer == YesNo::yes};
   };
   for (const auto level : questions::kSurvivalLevels) {
     const Labels::value_type label{"level", std::string{to_string(level)}};

@@ -57,7 +57,7 @@ Attempt<Answer> attempt(Cluster& cluster, const AskOptions& options, ImpactQuest
 Result<Impact> impact_with_holders(const ImpactBasis& basis, const ImpactQuestion& question,
                                    WallTime now) {
   auto answer = impact(basis, question, now);
-  if (!answer || answer->answer != ImpactAnswer::yes) return answer;
+  if (!answer || answer->answer != YesNo::yes) return answer;
   for (const auto& one : basis.absences) {
     if (one.code != ReasonCode::reserved || std::ranges::count(question.nodes, one.node) == 0)
       continue;
@@ -132,8 +132,8 @@ Result<Overview> RecentOverview::of(Cluster& cluster) {
   // At rest, some evidence expires a few seconds before it is read again. A question would have it
   // read at once. Here the last answer stays instead, and its time shows how old it is.
   const auto& plan = made->restart_plan;
-  const bool only_waits = plan.pending && std::ranges::count(plan.conditions, ConditionState::fails,
-                                                             &SafetyCondition::state) == 0;
+  const bool only_waits =
+      plan.pending && std::ranges::count(plan.conditions, YesNo::no, &SafetyCondition::state) == 0;
   if (state != state_ || !only_waits || overview_.restart_plan.pending ||
       std::chrono::abs(made->at - overview_.at) > kEvidenceLasts)
     overview_ = std::move(made).value();

@@ -44,7 +44,7 @@ std::string reserved_by(const Reservation& other) {
 }
 
 Impact refused_for(const Reservation& other, Impact impact) {
-  impact.answer = ImpactAnswer::no;
+  impact.answer = YesNo::no;
   impact.answer_sentence = reserved_by(other);
   impact.reasons = {{ReasonCode::reserved, impact.answer_sentence, other.nodes}};
   impact.wait_for =
@@ -52,8 +52,7 @@ Impact refused_for(const Reservation& other, Impact impact) {
       "release " +
       other.id + "`";
   for (auto& one : impact.conditions) {
-    if (one.name == kNotReserved)
-      one = {one.name, one.claim, ConditionState::fails, impact.answer_sentence};
+    if (one.name == kNotReserved) one = {one.name, one.claim, YesNo::no, impact.answer_sentence};
   }
   impact.note.clear();
   return impact;
@@ -122,8 +121,7 @@ Result<api::Reserved> ReservationTable::reserve(const ImpactBasis& basis,
     return api::Reserved{refused_for(*other, *found)};
   }
   api::Reserved answer{std::move(found).value()};
-  if (answer.impact.answer != ImpactAnswer::yes || (answer.impact.pending && !is_due))
-    return answer;
+  if (answer.impact.answer != YesNo::yes || (answer.impact.pending && !is_due)) return answer;
   const auto made = enter(basis, request);
   if (!made) return made.error();
   answer.reservation = *made;
@@ -244,7 +242,7 @@ std::map<std::string, std::string> ReservationTable::objections(const ImpactBasi
                          {lost_with, " without " + node_names(nodes), {nodes}}, clock_->wall());
     if (!list.obstacle) continue;
     const bool has_failed =
-        std::ranges::count(list.conditions, ConditionState::fails, &SafetyCondition::state) > 0;
+        std::ranges::count(list.conditions, YesNo::no, &SafetyCondition::state) > 0;
     if (list.obstacle->code != ReasonCode::quorum_lost &&
         (has_stop_begun(record, seen) || (list.pending && !has_failed)))
       continue;

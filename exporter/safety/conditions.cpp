@@ -14,7 +14,7 @@ namespace faultline::questions {
 
 namespace {
 
-using enum ConditionState;
+using enum YesNo;
 using observe::few_node_names;
 using observe::NodeRecord;
 using observe::Observation;
@@ -25,7 +25,7 @@ constexpr auto kAskAgain =
 
 /// Holds what one check has found. The fields from `code` on matter only if it prevents a yes.
 struct Checked {
-  ConditionState state = unknown;
+  YesNo state = cannot_tell;
   std::string evidence;
   std::optional<milliseconds> age = {};
   ReasonCode code = ReasonCode::not_known;
@@ -108,9 +108,9 @@ struct Inquiry {
   [[nodiscard]] Checked of_trusted(const std::string& seen, const std::string& assumption,
                                    std::optional<milliseconds> age) const {
     const auto all = those([](const NodeRecord&) { return true; });
-    if (all.empty()) return {holds, "no other node is left"};
+    if (all.empty()) return {yes, "no other node is left"};
     if (!assumption.empty()) return {assumed, assumption, age};
-    return {holds, seen + few_node_names(all), age};
+    return {yes, seen + few_node_names(all), age};
   }
 };
 
@@ -137,10 +137,10 @@ bool awaits_gauges(const Inquiry& in) {
 std::optional<Checked> placement_is_known(Inquiry& in) {
   const auto& basis = in.basis;
   const auto& nodes = in.nodes;
-  Checked found{unknown, in.placement_doubt, in.age_of(basis.placement_read_at)};
+  Checked found{cannot_tell, in.placement_doubt, in.age_of(basis.placement_read_at)};
   if (found.evidence.empty())
     return Checked{
-        holds, "the range descriptors list " + counted(basis.placement->groups.ranges(), "range"),
+        yes, "the range descriptors list " + counted(basis.placement->groups.ranges(), "range"),
         found.age};
   const auto state = basis.verdict.state;
   found.pending = state != VerdictState::unavailable && state != VerdictState::unreachable &&
@@ -153,7 +153,7 @@ std::optional<Checked> placement_is_known(Inquiry& in) {
       2 * std::ssize(left) > std::ranges::count(basis.nodes, true, &NodeRecord::is_member))
     return found;
   return Checked{
-      unknown,
+      cannot_tell,
       nodes_with_verb(nodes.hanging, "does", "do") + " not respond, and " + found.evidence,
       found.age,
       ReasonCode::not_heard,
@@ -165,9 +165,9 @@ std::optional<Checked> placement_is_known(Inquiry& in) {
 /// This counts on every node that may be up, so its failure is a no.
 std::optional<Checked> quorum_remains(Inquiry& in) {
   if (!in.reliance.ranges_lost) return std::nullopt;
-  if (!in.counts_ranges()) return Checked{unknown, kNeedsPlacement};
+  if (!in.counts_ranges()) return Checked{cannot_tell, kNeedsPlacement};
   const auto lost = in.reliance.ranges_lost(in.nodes.possible);
-  return Checked{lost == 0 ? holds : fails,
+  return Checked{lost == 0 ? yes : no,
                  (lost == 0 ? "no range" : counted(lost, "range")) + " would lose quorum" +
                      in.reliance.without,
                  in.age_of(in.basis.placement_read_at),
@@ -180,15 +180,15 @@ std::optional<Checked> quorum_remains(Inquiry& in) {
 /// An approval is used for minutes, so it must not rest on where the replicas happen to be.
 std::optional<Checked> quorum_lasts(Inquiry& in) {
   if (in.reliance.batches.empty()) return std::nullopt;
-  if (!in.placement_doubt.empty()) return Checked{unknown, kNeedsPlacement};
+  if (!in.placement_doubt.empty()) return Checked{cannot_tell, kNeedsPlacement};
   if (in.counts_ranges() && in.reliance.ranges_lost(in.nodes.possible) > 0)
-    return Checked{unknown, kNotAwaited};
+    return Checked{cannot_tell, kNotAwaited};
   const auto risk = in.risk_with(in.nodes.possible);
   if (!risk && in.moves->assumes_single_voters_stay())
     return Checked{assumed, "Ranges with only one replica are assumed to stay where they are"};
-  if (!risk) return Checked{holds, "no move of a replica gives these nodes a range's majority"};
+  if (!risk) return Checked{yes, "no move of a replica gives these nodes a range's majority"};
   const auto names = few_node_names(risk->nodes);
-  Checked found{unknown, "", {}, ReasonCode::unsettled, risk->nodes, {}, false};
+  Checked found{cannot_tell, "", {}, ReasonCode::unsettled, risk->nodes, {}, false};
   if (risk->why_not_apart.empty()) {
     found.evidence = "some ranges have no voter to spare, and their replicas can move to " + names;
     found.wait_for =
@@ -232,7 +232,7 @@ std::optional<Checked> voters_are_live(Inquiry& in) {
 }
 
 /// Returns the objection of the nodes whose observation is in `state`.
-Checked objection_of(const Inquiry& in, const std::vector<NodeId>& nodes, ConditionState state,
+Checked objection_of(const Inquiry& in, const std::vector<NodeId>& nodes, YesNo state,
                      Observation NodeRecord::*observation) {
   Checked found{state, ""};
   for (const auto& reason : reasons_of(in.basis.nodes, nodes, observation))
@@ -266,21 +266,21 @@ Checked by_records(Inquiry& in, Observation NodeRecord::*observation, ReasonCode
       age = std::max(age, in.age_of((node.*observation).at));
   }
   std::string assumption;
-  for (const auto state : {fails, unknown}) {
+  for (const auto state : {no, cannot_tell}) {
     const auto nodes =
         in.those([&](const NodeRecord& node) { return (node.*observation).state == state; });
     auto found = objection_of(in, nodes, state, observation);
     found.age = age;
-    if (state == fails || code == ReasonCode::catching_up) found.code = code;
+    if (state == no || code == ReasonCode::catching_up) found.code = code;
     // A yes also names the bad health of nodes that it can do without.
-    if (observation == &NodeRecord::health && state == fails && !nodes.empty())
+    if (observation == &NodeRecord::health && state == no && !nodes.empty())
       assumption = "This answer does not rely on " + few_node_names(nodes) + ": " + found.evidence;
     if (!in.needs(nodes, found)) continue;
     // The counts of connections also fail for some seconds when a node comes or goes.
     const bool can_come = std::ranges::none_of(in.basis.nodes, [&](const NodeRecord& node) {
       return (node.*observation).stays_unknown && std::ranges::binary_search(nodes, node.id);
     });
-    found.pending = (can_come && (state == unknown || observation == &NodeRecord::links)) ||
+    found.pending = (can_come && (state == cannot_tell || observation == &NodeRecord::links)) ||
                     awaits_gauges(in) || others_may_suffice(in, observation);
     return found;
   }
@@ -314,7 +314,7 @@ std::optional<Checked> voters_are_healthy(Inquiry& in) {
 std::optional<Checked> certificates_are_accepted(Inquiry& in) {
   const auto found = std::ranges::find_if(in.basis.closed_ports, is_about_certificate);
   if (found == in.basis.closed_ports.end()) return std::nullopt;
-  return Checked{fails, found->detail,           {}, ReasonCode::unsettled, found->nodes, {},
+  return Checked{no,    found->detail,           {}, ReasonCode::unsettled, found->nodes, {},
                  false, judge::step_text(*found)};
 }
 
@@ -325,44 +325,44 @@ std::optional<Checked> tables_answer(Inquiry& in) {
   const auto& tables = in.basis.tables;
   if (tables.measured.empty()) return std::nullopt;
   if (!tables.silent.empty())
-    return Checked{fails, tables.silent,
+    return Checked{no,    tables.silent,
                    {},    ReasonCode::unsettled,
                    {},    {},
                    false, judge::step_text({ProblemCode::ranges_do_not_serve})};
   if (!needs_renewal(in.basis, in.question)) return std::nullopt;
-  if (!tables.paused.empty()) return Checked{unknown, tables.paused, {}, ReasonCode::unsettled};
+  if (!tables.paused.empty()) return Checked{cannot_tell, tables.paused, {}, ReasonCode::unsettled};
   if (tables.checked_at >= in.question.asked - TableChecker::kFast)
-    return Checked{holds, tables.measured};
+    return Checked{yes, tables.measured};
   const bool is_late = in.question.waited > TableChecker::kDeadline;
-  return Checked{is_late ? assumed : unknown, "not all tables could be checked again in time"};
+  return Checked{is_late ? assumed : cannot_tell, "not all tables could be checked again in time"};
 }
 
 std::optional<Checked> cluster_is_settled(Inquiry& in) {
   const auto& verdict = in.basis.verdict;
   if (verdict.state == VerdictState::available || verdict.state == VerdictState::degraded)
-    return Checked{holds, "the cluster is " + std::string{to_string(verdict.state)}};
-  Checked found{unknown,
+    return Checked{yes, "the cluster is " + std::string{to_string(verdict.state)}};
+  Checked found{cannot_tell,
                 "the cluster's state is not certain (" + verdict.sentence + ")",
                 {},
                 ReasonCode::unsettled};
-  if (verdict.state == VerdictState::unavailable) found.state = fails;
+  if (verdict.state == VerdictState::unavailable) found.state = no;
   return found;
 }
 
 std::optional<Checked> voters_are_not_reserved(Inquiry& in) {
   if (!in.basis.reservations_unknown.empty())
-    return Checked{unknown, in.basis.reservations_unknown};
+    return Checked{cannot_tell, in.basis.reservations_unknown};
   if (!in.question.sees_reservations)
     return Checked{assumed,
                    "not checked, because an exporter keeps the reservations that `can-i --reserve` "
                    "makes, and this command asked the cluster itself"};
   const auto reserved = in.nodes.gone.find(ReasonCode::reserved);
-  if (reserved == in.nodes.gone.end()) return Checked{holds, "no remaining node has a reservation"};
+  if (reserved == in.nodes.gone.end()) return Checked{yes, "no remaining node has a reservation"};
   auto with_them = in.nodes.possible;
   with_them.insert(reserved->second.begin(), reserved->second.end());
   const bool are_needed = in.counts_ranges() && in.reliance.ranges_lost(with_them) <
                                                     in.reliance.ranges_lost(in.nodes.possible);
-  return Checked{are_needed ? fails : holds,
+  return Checked{are_needed ? no : yes,
                  gone_sentence(ReasonCode::reserved, reserved->second, in.basis)};
 }
 
@@ -372,13 +372,13 @@ std::optional<Checked> faults_are_known(Inquiry& in) {
   const auto age = in.age_of(looks.chaosd_read_at);
   // A chaosd that answers with an error runs, and may begin a fault.
   if (!looks.chaosd_error.empty()) {
-    return Checked{.state = looks.chaosd_answers ? unknown : assumed,
+    return Checked{.state = looks.chaosd_answers ? cannot_tell : assumed,
                    .evidence = chaosd_unknown(looks),
                    .age = age,
                    .wait_for = "Check the exporter's address and token for chaosd"};
   }
-  return age ? Checked{holds, "chaosd has listed its faults and scenarios", age}
-             : Checked{unknown, "chaosd has not responded yet"};
+  return age ? Checked{yes, "chaosd has listed its faults and scenarios", age}
+             : Checked{cannot_tell, "chaosd has not responded yet"};
 }
 
 std::optional<Checked> readings_are_current(Inquiry& in) {
@@ -386,13 +386,13 @@ std::optional<Checked> readings_are_current(Inquiry& in) {
   const auto age = in.age_of(in.basis.placement_read_at);
   if (!age || looks.ranges < in.question.asked ||
       (looks.ranges_stale && needs_renewal(in.basis, in.question)))
-    return Checked{unknown, "the range descriptors could not be read in time", age};
+    return Checked{cannot_tell, "the range descriptors could not be read in time", age};
   if (looks.gossip < in.question.asked)
-    return Checked{unknown, "the liveness records could not be read in time"};
+    return Checked{cannot_tell, "the liveness records could not be read in time"};
   if (looks.ranges == SteadyTime::max() && looks.ranges_if_needed < in.question.asked)
     return Checked{assumed,
                    "the range descriptors could not be read again, or are too many for that", age};
-  return Checked{holds,
+  return Checked{yes,
                  "the liveness records were read after the question, and the range descriptors "
                  "then or shortly before",
                  age};
@@ -409,7 +409,8 @@ std::optional<Checked> placement_is_current(Inquiry& in) {
       looks.ranges != SteadyTime::max() || looks.ranges_if_needed >= needed ||
       !in.placement_doubt.empty() || !needs_renewal(in.basis, in.question))
     return std::nullopt;
-  Checked found{unknown, "the answer depends on where the replicas are, and the range descriptors ",
+  Checked found{cannot_tell,
+                "the answer depends on where the replicas are, and the range descriptors ",
                 in.age_of(in.basis.placement_read_at)};
   found.pending = !looks.ranges_fail;
   found.evidence += found.pending ? "must be read again first" : "cannot be read again";
@@ -485,25 +486,25 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
     list.conditions.push_back({name, claim, found->state, found->evidence, found->age});
     // Evidence that is on its way is no sign of trouble, if the answer does not wait for it.
     auto& shown = list.conditions.back();
-    if (found->state == unknown && found->pending && list.obstacle && !list.pending)
-      shown = {name, claim, unknown, kNotAwaited};
+    if (found->state == cannot_tell && found->pending && list.obstacle && !list.pending)
+      shown = {name, claim, cannot_tell, kNotAwaited};
     if (shown.evidence == kNotAwaited || shown.evidence == kNeedsPlacement) shown.checked = false;
     if (found->state == assumed && needed == Needed::for_yes)
       add_sentence(list.note, found->evidence);
-    if (found->state == holds || found->state == assumed) continue;
+    if (found->state == yes || found->state == assumed) continue;
     in.trusted =
         trusted;  // There is no yes now, and the later conditions speak of these nodes too.
     if (needed == Needed::always || (needed == Needed::unless_outage && !is_outage))
       list.allows_no = false;
     // Waiting for evidence does not help beside trouble that was seen, so the answer names that
     // too.
-    if (only_waits && found->state == fails && needed == Needed::for_yes) {
+    if (only_waits && found->state == no && needed == Needed::for_yes) {
       only_waits = false;
       add_sentence(list.obstacle->sentence, found->evidence);
       list.wait_for = found->wait_for;
     }
     if (list.obstacle) continue;
-    only_waits = found->state == unknown;
+    only_waits = found->state == cannot_tell;
     list.obstacle = {found->code, found->evidence, found->nodes, found->ranges};
     list.pending = found->pending;
     list.wait_for = found->wait_for;
@@ -543,7 +544,7 @@ bool confirm_advice(Advice& advice, const Checklist& list) {
     add_sentence(advice.note, list.note);
     return true;
   }
-  advice.answer = AdviceAnswer::unknown;
+  advice.answer = YesNo::cannot_tell;
   advice.reason = list.obstacle->sentence;
   advice.wait_for = list.wait_for;
   return false;

@@ -134,7 +134,7 @@ class MoveCounter {
 };
 
 struct Conclusion {
-  AdviceAnswer answer = AdviceAnswer::unknown;
+  YesNo answer = YesNo::cannot_tell;
   std::string reason;
   std::string wait_for = {};
 };
@@ -207,25 +207,25 @@ std::optional<Conclusion> by_count(const ImpactBasis& basis, const observe::Node
           : "; " + nodes_with_verb({roles.full.begin(), roles.full.end()}, "is", "are") + " full";
   if (found.without_quorum > 0) {
     return Conclusion{
-        AdviceAnswer::no,
+        YesNo::no,
         "there is no quorum to move " + counted(found.without_quorum, "range") + " off " + names,
         with_steps("Ask again when all ranges have quorum", basis, {})};
   }
   if (found.shrink_unsafely > 0) {
-    return Conclusion{AdviceAnswer::no,
+    return Conclusion{YesNo::no,
                       counted(found.shrink_unsafely, "range") +
                           " would shrink with no live voter to spare, and would lose quorum if "
                           "CockroachDB removed a live voter first",
                       add};
   }
   if (moves.too_few_nodes > 0) {
-    return Conclusion{AdviceAnswer::no,
+    return Conclusion{YesNo::no,
                       left + ", too few for " + counted(moves.too_few_nodes, "range") +
                           " with up to " + counted(moves.replicas_needed, "replica") + full,
                       add};
   }
   if (found.without_place > moves.in_change) {
-    return Conclusion{AdviceAnswer::unknown,
+    return Conclusion{YesNo::cannot_tell,
                       "no node can take " +
                           counted(found.without_place - moves.in_change, "range") +
                           ", because some ranges seem to be constrained to " +
@@ -233,35 +233,35 @@ std::optional<Conclusion> by_count(const ImpactBasis& basis, const observe::Node
                       add + ". " + how_to_check_zones(leaving)};
   }
   if (moves.in_change > 0) {
-    return Conclusion{AdviceAnswer::unknown,
+    return Conclusion{YesNo::cannot_tell,
                       left + ", and the even number of voters of " +
                           counted(moves.in_change, "range") + " may or may not be meant to stay",
                       "If their num_replicas is even, add a node. Otherwise replicas "
                       "are moving, so ask again in a minute"};
   }
   if (may_grow_and_shrink(basis, roles.counted)) {
-    return Conclusion{AdviceAnswer::unknown,
+    return Conclusion{YesNo::cannot_tell,
                       "ranges may still be growing to five voters, and would then shrink with no "
                       "live voter to spare",
                       "Ask again when the replicas of the nodes that are down are re-replicated"};
   }
   if (found.in_doubt > 0) {
     return Conclusion{
-        AdviceAnswer::unknown,
+        YesNo::cannot_tell,
         "the cluster does not use the nodes that could take " + counted(found.in_doubt, "range") +
             ", so a zone constraint may rule them out",
         step_to_add("a node with the locality of " + names) + ". " + how_to_check_zones(leaving)};
   }
   if (std::ssize(roles.takers) + std::ssize(roles.full) >= observe::kVotersLeast)
     return std::nullopt;
-  return Conclusion{AdviceAnswer::unknown,
+  return Conclusion{YesNo::cannot_tell,
                     left + ", which is enough only if num_replicas is below 3 everywhere",
                     "Check SHOW ALL ZONE CONFIGURATIONS"};
 }
 
 Conclusion by_space(const Moves& moves, const std::string& replicas, const std::string& names) {
   if (!moves.space_known) {
-    return {AdviceAnswer::unknown,
+    return {YesNo::cannot_tell,
             "there are enough nodes for the " + replicas + " of " + names +
                 ", but not every store's space is known",
             "`faultline doctor` says whether crdb_internal.kv_store_status can be read"};
@@ -276,17 +276,17 @@ Conclusion by_space(const Moves& moves, const std::string& replicas, const std::
   }
   const auto add = step_to_add("a node or disk space");
   if (moves.copied > moves.room) {
-    return {AdviceAnswer::no, load + " do not fit: the other nodes have " + free, add};
+    return {YesNo::no, load + " do not fit: the other nodes have " + free, add};
   }
   if (!overfull.empty()) {
     const auto full = node_names(overfull) + ", where there is not enough space";
-    return {AdviceAnswer::no, "some of " + load + " can only go to " + full, add};
+    return {YesNo::no, "some of " + load + " can only go to " + full, add};
   }
   if (!tight.empty()) {
-    return {AdviceAnswer::unknown, load + " may fill " + node_names(tight), add};
+    return {YesNo::cannot_tell, load + " may fill " + node_names(tight), add};
   }
-  return {AdviceAnswer::yes, "the other " + counted(std::ssize(moves.takers), "node") +
-                                 " can take " + load + ", and have " + free};
+  return {YesNo::yes, "the other " + counted(std::ssize(moves.takers), "node") + " can take " +
+                          load + ", and have " + free};
 }
 
 std::vector<std::string> what_cannot_be_known(const ImpactBasis& basis,
@@ -335,20 +335,20 @@ Result<Decommission> decommission(const ImpactBasis& basis, const ImpactQuestion
   const auto names = node_names({leaving.begin(), leaving.end()});
   auto conclusion =
       placed.replicas == 0
-          ? Conclusion{AdviceAnswer::yes, "no replica is on " + names}
+          ? Conclusion{YesNo::yes, "no replica is on " + names}
           : by_count(basis, placed, moves, places.roles(), leaving)
                 .value_or(by_space(moves, counted(placed.replicas, "replica"), names));
   found.answer = conclusion.answer;
   found.reason = std::move(conclusion.reason);
   found.wait_for = std::move(conclusion.wait_for);
-  if (found.answer == AdviceAnswer::yes) confirm_advice(found, *list);
-  if (found.answer == AdviceAnswer::yes && moves.users_reduced > 0) {
+  if (found.answer == YesNo::yes) confirm_advice(found, *list);
+  if (found.answer == YesNo::yes && moves.users_reduced > 0) {
     add_item(found.note, "; ",
              counted(moves.users_reduced, "range") +
                  " of your tables would continue with fewer replicas: only " +
                  std::to_string(moves.reduced_to) + ", whatever num_replicas says");
   }
-  if (found.answer == AdviceAnswer::yes && moves.reduced > 0) {
+  if (found.answer == YesNo::yes && moves.reduced > 0) {
     add_item(found.note, "; ",
              counted(moves.reduced, "system range") + " would continue with fewer replicas");
   }

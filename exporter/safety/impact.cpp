@@ -184,7 +184,7 @@ std::string system_part(const RangeImpact& range) {
 /// read again for each question.
 Impact with_age_of_descriptors(Impact answer) {
   constexpr std::chrono::seconds kWorthSaying{30};
-  if (answer.answer != ImpactAnswer::yes || answer.placement_age < kWorthSaying) return answer;
+  if (answer.answer != YesNo::yes || answer.placement_age < kWorthSaying) return answer;
   add_item(answer.note, ". ",
            "This is based on range descriptors that were read " +
                duration_text(*answer.placement_age, DurationForm::seconds) + " ago");
@@ -286,7 +286,7 @@ Impact with_answer(Impact impact, const ImpactBasis& basis, const ImpactQuestion
   impact.conditions = list.conditions;
   impact.pending = list.pending;
   if (!list.obstacle) {
-    impact.answer = ImpactAnswer::yes;
+    impact.answer = YesNo::yes;
     const auto all = "all " + counted(*impact.ranges_total, "range") + " keep quorum";
     impact.reasons = {
         {ReasonCode::quorum_kept, all + without_asked(impact), impact.nodes, impact.ranges_total}};
@@ -296,7 +296,7 @@ Impact with_answer(Impact impact, const ImpactBasis& basis, const ImpactQuestion
     if (!list.note.empty()) add_item(impact.note, ". ", list.note);
   } else if (list.obstacle->code == ReasonCode::quorum_lost &&
              *impact.quorum_lost + *impact.quorum_lost_already > 0) {
-    impact.answer = ImpactAnswer::no;
+    impact.answer = YesNo::no;
     impact.reasons = {reason_for_no(impact)};
     auto remedy = advice_after_no(nodes, basis, question, impact.at);
     impact.wait_for = std::move(remedy.advice);
@@ -307,7 +307,7 @@ Impact with_answer(Impact impact, const ImpactBasis& basis, const ImpactQuestion
   }
   const auto& looks = basis.looks;
   const bool is_old = std::min({looks.processes, looks.gossip, looks.ranges}) < question.asked;
-  if (is_old && impact.answer != ImpactAnswer::yes && question.waited < kFirstLook) {
+  if (is_old && impact.answer != YesNo::yes && question.waited < kFirstLook) {
     impact.pending = true;
   }
   impact.answer_sentence = impact.reasons.front().sentence;
@@ -315,8 +315,7 @@ Impact with_answer(Impact impact, const ImpactBasis& basis, const ImpactQuestion
     impact.reasons.push_back({code, gone_sentence(code, gone, basis), gone});
     impact.answer_sentence += "; " + impact.reasons.back().sentence;
   }
-  if (impact.answer == ImpactAnswer::yes && !looks.chaosd_error.empty() &&
-      !question.ignores_chaosd) {
+  if (impact.answer == YesNo::yes && !looks.chaosd_error.empty() && !question.ignores_chaosd) {
     impact.answer_sentence += "; " + chaosd_unknown(looks);
   }
   return impact;

@@ -77,10 +77,10 @@ Result<Overview> overview(const ImpactBasis& basis, const ImpactQuestion& given,
         basis, asked, {lost_with, " without " + node_name(node.id), {asked.nodes}, moves}, now);
     for (const auto& condition : list.conditions)
       all.evidence_age = std::max(all.evidence_age, condition.age);
-    auto& answer = all.nodes.emplace_back(NodeAnswer{node.id, AdviceAnswer::yes});
+    auto& answer = all.nodes.emplace_back(NodeAnswer{node.id, YesNo::yes});
     if (!list.obstacle) continue;
     const bool is_no = list.obstacle->code == ReasonCode::quorum_lost;
-    answer.answer = is_no ? AdviceAnswer::no : AdviceAnswer::unknown;
+    answer.answer = is_no ? YesNo::no : YesNo::cannot_tell;
     answer.reason = list.obstacle->sentence;
     if (is_no) answer.ranges = dependence.with(list.nodes.possible).needing[node.id];
   }

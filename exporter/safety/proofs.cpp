@@ -236,7 +236,7 @@ class Prover {
     }
     if (is_outage_ || !do_others_work({id})) return;
     const auto answer = decommission(supposed(), {{id}, ImpactFault::stop, {}}, seen_.made_at);
-    if (!answer || answer->answer != AdviceAnswer::yes) return;
+    if (!answer || answer->answer != YesNo::yes) return;
     decommissioned_ = {id};
     added_.push_back({problem.code, {id}});
     added_.back().proof = proof_of(RiskyStep::decommission_replaced, {id});

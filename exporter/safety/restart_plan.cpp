@@ -69,8 +69,8 @@ RestartBatch described(const Batch& batch, const ImpactBasis& basis) {
 }
 
 void conclude_plan(RestartPlan& plan, std::int64_t without_quorum) {
-  plan.answer = plan.blocked.empty() && without_quorum == 0 ? AdviceAnswer::yes : AdviceAnswer::no;
-  if (plan.answer == AdviceAnswer::yes) {
+  plan.answer = plan.blocked.empty() && without_quorum == 0 ? YesNo::yes : YesNo::no;
+  if (plan.answer == YesNo::yes) {
     const auto batches = plan.batches.size();
     plan.reason = "all " + counted(plan.ranges_total.value_or(0), "range") + " keep quorum in " +
                   std::to_string(batches) + (batches == 1 ? " batch" : " batches");
@@ -134,7 +134,7 @@ RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& questio
     return plan;
   for (const auto& batch : batches) plan.batches.push_back(described(batch, basis));
   conclude_plan(plan, lost);
-  if (plan.answer == AdviceAnswer::no) {
+  if (plan.answer == YesNo::no) {
     const auto test_with = [&](const auto& up) { return lacks_a_spare_node(basis, up); };
     plan.wait_for =
         remedy_for({{}, list->nodes.proven, list->nodes.gone, test_with}, basis, now).advice;

@@ -97,9 +97,9 @@ class Losses {
     std::ranges::sort(found.lost_with, {}, [](const auto& name) {
       return std::pair{name.size(), name};
     });
-    found.survives = found.ranges_at_risk > 0 ? AdviceAnswer::no
-                     : tally.is_vague         ? AdviceAnswer::unknown
-                                              : AdviceAnswer::yes;
+    found.survives = found.ranges_at_risk > 0 ? YesNo::no
+                     : tally.is_vague         ? YesNo::cannot_tell
+                                              : YesNo::yes;
     return std::move(found);
   }
 
@@ -273,7 +273,7 @@ bool explain_missing_names(Survival& found, const sources::PlacementPart& placem
 void weigh_goal(Survival& found, SurvivalLevel level) {
   const std::string place{to_string(level)};
   found.answer = all_survive(found.databases, level);
-  if (found.answer == AdviceAnswer::unknown) {
+  if (found.answer == YesNo::cannot_tell) {
     found.reason = "the locality of some nodes names no " + place + ", or has other tiers";
     found.wait_for =
         "Start each node with --locality=region=NAME,zone=NAME, in this order. `faultline doctor` "
@@ -285,8 +285,8 @@ void weigh_goal(Survival& found, SurvivalLevel level) {
     if (database.at(level).survives == found.answer) names.push_back(database.name);
   }
   found.reason = database_words(std::move(names)) +
-                 (found.answer == AdviceAnswer::yes ? " would survive the loss of any one "
-                                                    : " would not survive the loss of some ") +
+                 (found.answer == YesNo::yes ? " would survive the loss of any one "
+                                             : " would not survive the loss of some ") +
                  place;
 }
 
@@ -306,7 +306,7 @@ std::vector<DatabaseSurvival> survival_of(const ImpactBasis& basis, const std::s
                          zones.of(holdings), regions.of(holdings)};
     for (const auto table : holdings.tables) one.ranges += groups.tables().at(table).ranges;
     // Each zone lies within a region, so surviving any region's loss implies surviving any zone's.
-    if (one.region.survives == AdviceAnswer::yes) one.zone.survives = AdviceAnswer::yes;
+    if (one.region.survives == YesNo::yes) one.zone.survives = YesNo::yes;
     databases.push_back(std::move(one));
   }
   return databases;
@@ -332,13 +332,13 @@ Result<Survival> weigh_survival(const ImpactBasis& basis, const ImpactQuestion& 
   if (auto chosen = choose_databases(found, goal.databases); !chosen) return chosen.error();
   if (goal.require) {
     weigh_goal(found, *goal.require);
-    if (found.answer == AdviceAnswer::yes) confirm_advice(found, *list);
+    if (found.answer == YesNo::yes) confirm_advice(found, *list);
   } else {
-    found.answer = AdviceAnswer::yes;
+    found.answer = YesNo::yes;
     found.reason = "the replica placement of all " +
                    counted(found.ranges_total.value_or(0), "range") + " is known";
     // The list says yes of each database that survives.
-    const auto survives = [](const auto& one) { return one.node.survives == AdviceAnswer::yes; };
+    const auto survives = [](const auto& one) { return one.node.survives == YesNo::yes; };
     if (basis.verdict.state != VerdictState::unavailable &&
         std::ranges::any_of(found.databases, survives) && !confirm_advice(found, *list))
       found.databases.clear();
@@ -348,14 +348,13 @@ Result<Survival> weigh_survival(const ImpactBasis& basis, const ImpactQuestion& 
 
 }  // namespace
 
-AdviceAnswer all_survive(const std::vector<DatabaseSurvival>& databases, SurvivalLevel level) {
-  const auto any = [&](AdviceAnswer answer) {
+YesNo all_survive(const std::vector<DatabaseSurvival>& databases, SurvivalLevel level) {
+  const auto any = [&](YesNo answer) {
     return std::ranges::any_of(databases,
                                [&](const auto& one) { return one.at(level).survives == answer; });
   };
-  if (any(AdviceAnswer::no)) return AdviceAnswer::no;
-  return databases.empty() || any(AdviceAnswer::unknown) ? AdviceAnswer::unknown
-                                                         : AdviceAnswer::yes;
+  if (any(YesNo::no)) return YesNo::no;
+  return databases.empty() || any(YesNo::cannot_tell) ? YesNo::cannot_tell : YesNo::yes;
 }
 
 Result<Survival> survival(const ImpactBasis& basis, const ImpactQuestion& question,
@@ -367,7 +366,7 @@ Result<Survival> survival(const ImpactBasis& basis, const ImpactQuestion& questi
   auto at_once = question;
   at_once.renewed_within = timings::kRecordHoldsMax;
   auto early = weigh_survival(basis, at_once, goal, now);
-  return early && early->answer == AdviceAnswer::no ? early : found;
+  return early && early->answer == YesNo::no ? early : found;
 }
 
 std::vector<PlaceLoss> LossForecast::now(const ImpactBasis& basis) {
@@ -401,7 +400,7 @@ std::vector<DatabaseSurvival> SurvivalGauges::now(const ImpactBasis* basis, Wall
   std::map<NodeId, std::string> localities;
   for (const auto& node : basis->nodes) {
     if (!nodes.proven.contains(node.id)) continue;
-    if (node.links.state == ConditionState::fails) return {};
+    if (node.links.state == YesNo::no) return {};
     localities[node.id] = node.locality;
   }
   const std::scoped_lock lock{mutex_};

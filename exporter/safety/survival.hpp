@@ -17,8 +17,8 @@ inline constexpr std::array kSurvivalLevels{SurvivalLevel::node, SurvivalLevel::
                                             SurvivalLevel::region};
 
 /// Returns whether all databases survive a loss at `level`; `unknown` if there are no databases.
-[[nodiscard]] AdviceAnswer all_survive(const std::vector<DatabaseSurvival>& databases,
-                                       SurvivalLevel level);
+[[nodiscard]] YesNo all_survive(const std::vector<DatabaseSurvival>& databases,
+                                SurvivalLevel level);
 
 /// Answers whether the databases of `goal` survive the loss of a node, a zone or a region. Fails
 /// with `invalid` for a database that the cluster does not have. `question` names no nodes. Pure.

@@ -260,16 +260,16 @@ Expectation decide(Finding finding, const Report& report) {
   if (cut.size() > kRepeatedMax) cut = "the run was " + report.experiment->state;
   const std::string lacks = cut.empty() ? finding.lacks : cut;
   const bool is_open = report.state == report::State::running;
-  one.state = finding.broken   ? ExpectationState::not_met
-              : is_open        ? ExpectationState::open
-              : !lacks.empty() ? ExpectationState::cannot_tell
-                               : ExpectationState::met;
+  one.state = finding.broken   ? YesNo::no
+              : is_open        ? YesNo::open
+              : !lacks.empty() ? YesNo::cannot_tell
+                               : YesNo::yes;
   if (one.sentence.empty()) {
     one.sentence = "cannot be checked: " + lacks;
-  } else if (one.state == ExpectationState::open) {
+  } else if (one.state == YesNo::open) {
     one.sentence += "; the run is not over";
     if (finding.is_seen && lacks.empty()) one.met_so_far = true;
-  } else if (one.state == ExpectationState::cannot_tell) {
+  } else if (one.state == YesNo::cannot_tell) {
     one.sentence = "cannot tell: " + lacks + "; as far as observed, " + one.sentence;
   } else {
     one.met = !finding.broken;
@@ -277,9 +277,9 @@ Expectation decide(Finding finding, const Report& report) {
   return std::move(one);
 }
 
-RunResult result_by_expectations(const Report& report) {
+YesNo result_by_expectations(const Report& report) {
   const auto& all = report.expectations;
-  const auto any = [&](ExpectationState state) {
+  const auto any = [&](YesNo state) {
     return std::any_of(all.begin(), all.end(), [&](const auto& one) { return one.state == state; });
   };
   // A lost write or a stale read fails a run, unless the run allows it.
@@ -288,11 +288,11 @@ RunResult result_by_expectations(const Report& report) {
   };
   const bool lost = report.writes && report.writes->lost > 0 && !allows("writes_lost");
   const bool stale = report.reads && report.reads->stale > 0 && !allows("stale_reads");
-  if (lost || stale || any(ExpectationState::not_met)) return RunResult::failed;
-  if (report.state == report::State::running) return RunResult::open;
-  if (report.experiment && !report::doubt_in(report).empty()) return RunResult::cannot_tell;
-  if (all.empty()) return RunResult::nothing_checked;
-  return any(ExpectationState::cannot_tell) ? RunResult::cannot_tell : RunResult::passed;
+  if (lost || stale || any(YesNo::no)) return YesNo::no;
+  if (report.state == report::State::running) return YesNo::open;
+  if (report.experiment && !report::doubt_in(report).empty()) return YesNo::cannot_tell;
+  if (all.empty()) return YesNo::nothing_checked;
+  return any(YesNo::cannot_tell) ? YesNo::cannot_tell : YesNo::yes;
 }
 
 }  // namespace

@@ -43,7 +43,7 @@ void Asking::listen(Findings& findings) {
 }
 
 void Asking::check(const Result<Impact>& impact, Findings& findings) const {
-  const std::string answer{impact ? to_string(impact->answer) : "error"};
+  const std::string answer{impact ? kImpactWords.of(impact->answer) : "error"};
   const bool calm = is_calm();
   ++findings.counts["can-i " + answer + (calm ? ", in a calm" : "")];
   if (calm && history_.snapshot_takes.count() > 0)
@@ -108,7 +108,7 @@ void Asking::check_plan(Findings& findings) const {
   auto question = *sent_;
   question.nodes.clear();
   const auto plan = stage_.exporter()->restart_plan(question);
-  ++findings.counts["plan " + std::string{to_string(plan.answer)}];
+  ++findings.counts["plan " + std::string{kAdviceWords.of(plan.answer)}];
   for (const auto& batch : plan.batches) {
     std::set<model::NodeNumber> nodes;
     for (const auto node : batch.nodes) nodes.insert(node.value);
@@ -127,7 +127,7 @@ bool Asking::awaits_first_gauges(const Impact& impact) const {
   constexpr milliseconds kFirstGaugesTake{25'000};
   const bool may_wait = history_.one_address || history_.wants_more || history_.rebalances ||
                         (history_.past && history_.past->has_probed_follower);
-  return may_wait && impact.answer == ImpactAnswer::cannot_tell && stage_.now() < kFirstGaugesTake;
+  return may_wait && impact.answer == YesNo::cannot_tell && stage_.now() < kFirstGaugesTake;
 }
 
 bool Asking::has(Mishap what) const {
@@ -145,8 +145,8 @@ bool Asking::names_what_it_missed(const std::vector<SafetyCondition>& conditions
                                   Findings& findings) const {
   const auto assumes = [&](const char* name, const char* words) {
     const auto one = std::ranges::find(conditions, name, &SafetyCondition::name);
-    const bool does = one != conditions.end() && one->state == ConditionState::assumed &&
-                      contains(one->evidence, words);
+    const bool does =
+        one != conditions.end() && one->state == YesNo::assumed && contains(one->evidence, words);
     if (does)
       ++findings.counts[std::string{"wrong yes that names as assumed: "} + name + ", " + words];
     return does;

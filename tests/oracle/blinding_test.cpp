@@ -91,7 +91,7 @@ TEST(Blinded, NoRunThatFailedPassesWithAGapInItsRecording) {
       stage.advance();
       stage.observe();
     }
-    if (!run || to_string(result_of(*run)) != "failed") continue;
+    if (!run || result_of(*run) != YesNo::no) continue;
     Dice dice{seed};
     const auto from = dice.seconds(1, 20);
     const auto to = from + dice.seconds(3, 30);  // docs/LIMITS.md: a shorter gap may hide trouble.
@@ -99,7 +99,7 @@ TEST(Blinded, NoRunThatFailedPassesWithAGapInItsRecording) {
       const auto report = judge::make_report(recording, run->id);
       if (!report) continue;
       ++judged;
-      EXPECT_NE(to_string(result_of(*report)), "passed")
+      EXPECT_NE(result_of(*report), YesNo::yes)
           << describe(history) << "without " << time_text(from) << " to " << time_text(to);
     }
   }

@@ -162,7 +162,7 @@ class OnCall {
     const int crashing = history_.happenings.front().host;
     for (int host = 1; host <= history_.hosts; ++host) {
       const auto answer = stage_.exporter()->answer({{NodeId{host}}, ImpactFault::stop, {}});
-      if (host != crashing && answer->answer == ImpactAnswer::yes &&
+      if (host != crashing && answer->answer == YesNo::yes &&
           stopping_loses_quorum(world_, {host, crashing}))
         return fail(kWrongYeses, "it relies on a node that has crashed after its upgrade");
     }
@@ -185,8 +185,8 @@ class OnCall {
       if (auto said = questions::decommission(*basis, question, stage_.clock().wall()))
         answer = *said;
     }
-    ++findings_.counts["can-i decommission " + std::string{to_string(answer.answer)}];
-    if (answer.answer != AdviceAnswer::yes) return true;
+    ++findings_.counts["can-i decommission " + std::string{kAdviceWords.of(answer.answer)}];
+    if (answer.answer != YesNo::yes) return true;
     if (!decommission(question.nodes))
       return fail(kWrongYeses, "a range shrinks without a voter to spare; " + answer.reason);
     const auto is_left = [&](NodeId id) { return has_voters(world_, id.value); };

@@ -175,7 +175,7 @@ std::optional<report::Report> closed_report(const Stage& stage) {
 
 void check_result(const History& history, const Stage& stage, const report::Report& run,
                   Findings& findings) {
-  const std::string result{to_string(result_of(run))};
+  const std::string result{kResultWords.of(result_of(run))};
   ++findings.counts["run " + result];
   check_span(history, stage, run, findings);
   std::string said;

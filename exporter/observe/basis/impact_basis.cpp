@@ -158,8 +158,8 @@ ImpactBasis basis_of(std::vector<NodeRecord> records, const GaugeTimes& gauges, 
 bool ImpactBasis::awaits_gauges() const {
   return gauges.link_may_break || std::ranges::any_of(nodes, [](const NodeRecord& node) {
            return node.up &&
-                  (!node.links.allows_yes() || node.caught_up.state == ConditionState::unknown ||
-                   node.writes.state == ConditionState::unknown);
+                  (!node.links.allows_yes() || node.caught_up.state == YesNo::cannot_tell ||
+                   node.writes.state == YesNo::cannot_tell);
          });
 }
 

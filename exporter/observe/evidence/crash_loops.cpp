@@ -133,7 +133,7 @@ std::optional<Observation> CrashLoops::observation_of(NodeId id, ObserverTime no
     const std::string on_version = is_on_trial ? " on its new version" : "";
     if (crashes >= kStopsOfALoop) {
       const auto since = is_on_trial ? after_upgrade : std::prev(watch.stops.end(), kStopsOfALoop);
-      return Observation{ConditionState::fails,
+      return Observation{YesNo::no,
                          now,
                          "{nodes} went down repeatedly in the last few minutes" + on_version,
                          ProblemCode::crash_loop,
@@ -141,7 +141,7 @@ std::optional<Observation> CrashLoops::observation_of(NodeId id, ObserverTime no
                          since->at};
     }
     if (is_on_trial) {
-      return Observation{ConditionState::fails,
+      return Observation{YesNo::no,
                          now,
                          "{nodes} has crashed" + on_version,
                          ProblemCode::crashed_after_upgrade,

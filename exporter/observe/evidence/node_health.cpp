@@ -104,7 +104,7 @@ void NodeHealth::follow(const std::vector<NodeView>& nodes, const Readings& read
                          "a disk of {nodes} is almost full (capacity.available)");
     const auto at = gauges ? gauges->counted_after : now;
     const auto since = watch.seen.fails_since.value_or(at);
-    watch.seen = {ConditionState::holds, at};
+    watch.seen = {YesNo::yes, at};
     if (signs.empty() && gauges && is_up(node)) watch.trouble_seen_at.reset();
     if (signs.empty()) continue;
     std::vector<std::string> reasons;
@@ -112,7 +112,7 @@ void NodeHealth::follow(const std::vector<NodeView>& nodes, const Readings& read
       watch.seen.problems.push_back(problem);
       reasons.emplace_back(reason);
     }
-    watch.seen.state = ConditionState::fails;
+    watch.seen.state = YesNo::no;
     watch.seen.reason = listed(reasons);
     watch.seen.wait_for = "Ask again when that is fixed; if it is harmless, see --catch-up.limit";
     watch.seen.fails_since = since;
@@ -123,7 +123,7 @@ void NodeHealth::follow(const std::vector<NodeView>& nodes, const Readings& read
 
 Observation NodeHealth::observation_of(NodeId id) const {
   const auto watch = watches_.find(id);
-  return watch == watches_.end() ? Observation{ConditionState::holds} : watch->second.seen;
+  return watch == watches_.end() ? Observation{YesNo::yes} : watch->second.seen;
 }
 
 }  // namespace faultline::observe

@@ -20,10 +20,10 @@ inline constexpr auto kTheseNodes = "{nodes}";
 /// Holds one thing that was seen of a node. A reason against a yes can only be given together with
 /// its problem, and so with a step that mends it.
 struct Observation {
-  Observation(ConditionState found = ConditionState::unknown, std::optional<ObserverTime> when = {})
+  Observation(YesNo found = YesNo::cannot_tell, std::optional<ObserverTime> when = {})
       : state(found), at(when) {}
-  Observation(ConditionState found, std::optional<ObserverTime> when, std::string why,
-              ProblemCode problem, bool of_cluster = false, std::optional<ObserverTime> since = {})
+  Observation(YesNo found, std::optional<ObserverTime> when, std::string why, ProblemCode problem,
+              bool of_cluster = false, std::optional<ObserverTime> since = {})
       : state(found),
         at(when),
         reason(std::move(why)),
@@ -33,12 +33,12 @@ struct Observation {
   /// Returns an observation that allows a yes, which then names `assumption`.
   [[nodiscard]] static Observation assuming(std::optional<ObserverTime> when,
                                             std::string assumption) {
-    Observation seen{ConditionState::assumed, when};
+    Observation seen{YesNo::assumed, when};
     seen.reason = std::move(assumption);
     return seen;
   }
 
-  ConditionState state;
+  YesNo state;
   std::optional<ObserverTime> at;     ///< The evidence is no older. Empty: there is none to date.
   std::string reason;                 ///< Why it does not hold, or what is assumed in its place.
   std::vector<ProblemCode> problems;  ///< One for each part of a reason against a yes.
@@ -47,12 +47,10 @@ struct Observation {
   std::optional<ObserverTime> fails_since;  ///< The `at` of the first evidence against it.
   bool stays_unknown = false;  ///< The evidence cannot be read, so no answer waits for it.
 
-  [[nodiscard]] bool allows_yes() const {
-    return state == ConditionState::holds || state == ConditionState::assumed;
-  }
+  [[nodiscard]] bool allows_yes() const { return state == YesNo::yes || state == YesNo::assumed; }
   /// Returns whether evidence that is so much newer than the first still speaks against it.
   [[nodiscard]] bool has_failed_for(milliseconds time) const {
-    return state == ConditionState::fails && at && fails_since && *at - *fails_since >= time;
+    return state == YesNo::no && at && fails_since && *at - *fails_since >= time;
   }
 };
 

@@ -77,12 +77,8 @@ void RangeService::follow(const std::vector<NodeView>& nodes, const Context& con
 
   of_cluster_.reset();
   const auto blame_all = [&](const std::string& reason, const Sign& sign) {
-    of_cluster_ = {ConditionState::fails,
-                   sign.last,
-                   reason,
-                   ProblemCode::ranges_do_not_serve,
-                   true,
-                   sign.first};
+    of_cluster_ = {YesNo::no, sign.last, reason, ProblemCode::ranges_do_not_serve,
+                   true,      sign.first};
   };
   const auto any = [&](bool Watch::*flag) {
     return std::ranges::any_of(watches_, [&](const auto& each) { return each.second.*flag; });
@@ -94,7 +90,7 @@ void RangeService::follow(const std::vector<NodeView>& nodes, const Context& con
   } else if (!refused.empty() && !any(&Watch::has_tripped)) {
     blame_all(refusals_of(refused), *watches_.at(refused.front()).refusals);
   } else if (any(&Watch::is_read_once)) {
-    of_cluster_ = {ConditionState::unknown, now,
+    of_cluster_ = {YesNo::cannot_tell, now,
                    "only the next reading can show whether replicas still refuse requests",
                    ProblemCode::not_read, true};
   }
@@ -104,8 +100,8 @@ std::optional<Observation> RangeService::observation_of(NodeId id) const {
   const auto watch = watches_.find(id);
   if (watch == watches_.end() || !watch->second.slow_leases) return of_cluster_;
   const auto [first, last] = *watch->second.slow_leases;
-  return Observation{ConditionState::fails,     last,  slow_leases_on(kTheseNodes),
-                     ProblemCode::writes_stuck, false, first};
+  return Observation{YesNo::no, last, slow_leases_on(kTheseNodes), ProblemCode::writes_stuck,
+                     false,     first};
 }
 
 // One node's requests may wait for reasons of its own, and a refused request may succeed on another

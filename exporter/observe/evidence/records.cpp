@@ -54,7 +54,7 @@ bool may_have_just_restarted(NodeId node, const Contact& contact, const NodeHist
 
 Observation observe_readiness(const NodeView& node, const Nodes& nodes, MachineOffset machine) {
   if (!is_up(node) || node.process.ready == false || has_lost_address(node, nodes)) return {};
-  if (node.process.ready) return {ConditionState::holds, machine.to_observer(node.process.read_at)};
+  if (node.process.ready) return {YesNo::yes, machine.to_observer(node.process.read_at)};
   return Observation::assuming(
       machine.to_observer(node.liveness.read_at),
       "A drain may not be visible yet, because the readiness of {nodes} could not be read");
@@ -73,7 +73,7 @@ Observation observe_stores(const NodeView& node, const Contact& contact, const N
     return {};
   if (lists_stores(node.id, placement) ||
       (node.replication.valid && node.replication.ranges_counted))
-    return {ConditionState::holds, readings.machine.to_observer(node.replication.read_at)};
+    return {YesNo::yes, readings.machine.to_observer(node.replication.read_at)};
   return Observation::assuming(
       std::nullopt,
       "A missing store would go undetected, because the stores of {nodes} could not be read");
@@ -84,7 +84,7 @@ Observation observe_stores(const NodeView& node, const Contact& contact, const N
 Observation observe_unread(const std::string& reason, milliseconds lasted, milliseconds limit) {
   if (limit.count() > 0 && lasted >= limit)
     return Observation::assuming(std::nullopt, rests_on_limit(limit, reason));
-  Observation seen{ConditionState::unknown, std::nullopt, reason, ProblemCode::not_read};
+  Observation seen{YesNo::cannot_tell, std::nullopt, reason, ProblemCode::not_read};
   if (lasted < kCountArrives) return seen;
   seen.problems.clear();
   seen.wait_for =
@@ -117,8 +117,8 @@ Observation observe_raft(ProblemCode problem, bool is_doubted, bool is_named,
   const auto& catch_up = followers.catch_up;
   if (is_doubted) {
     const bool is_behind = catch_up.state == CatchUpState::behind;
-    Observation seen{is_behind ? ConditionState::fails : ConditionState::unknown,
-                     followers.counted_after, catch_up.sentence, problem, !is_named};
+    Observation seen{is_behind ? YesNo::no : YesNo::cannot_tell, followers.counted_after,
+                     catch_up.sentence, problem, !is_named};
     seen.wait_for = followers.wait_for;
     return seen;
   }
@@ -128,8 +128,8 @@ Observation observe_raft(ProblemCode problem, bool is_doubted, bool is_named,
     return seen;
   }
   if (!assumption.empty()) return Observation::assuming(followers.counted_after, assumption);
-  if (followers.counted_after) return {ConditionState::holds, followers.counted_after};
-  return {ConditionState::unknown, std::nullopt, "the Raft metrics have not been read",
+  if (followers.counted_after) return {YesNo::yes, followers.counted_after};
+  return {YesNo::cannot_tell, std::nullopt, "the Raft metrics have not been read",
           ProblemCode::not_read};
 }
 
@@ -138,12 +138,12 @@ Observation observe_writes(const NodeView& node, const Opinions& opinions,
                            MachineOffset machine, milliseconds limit) {
   auto stuck = observe_raft(ProblemCode::writes_stuck, followers.stuck.contains(node.id), true,
                             followers.unstuck_rests_on, followers, limit);
-  if (stuck.state == ConditionState::fails) return stuck;
+  if (stuck.state == YesNo::no) return stuck;
   if (auto refusal = service.observation_of(node.id)) return *std::move(refusal);
   if (opinions.claim != GaugeClaim::unconfirmed || !node.replication.valid ||
       node.replication.ranges_unavailable <= 0)
     return stuck;
-  return {ConditionState::fails, machine.to_observer(node.replication.read_at),
+  return {YesNo::no, machine.to_observer(node.replication.read_at),
           "{nodes} reports ranges without quorum (ranges.unavailable)", ProblemCode::writes_stuck};
 }
 
@@ -161,7 +161,7 @@ Observation observe_links(NodeId id, const Links& links, const Nodes& nodes, mil
       "no recent count of connections shows that {nodes} can reach the other nodes";
   // The ends of several cuts catch up together, once the last cut has ended.
   switch (links.cut.contains(id) ? State::broken : evidence.state) {
-    case State::whole: return {ConditionState::holds, evidence.counted_at};
+    case State::whole: return {YesNo::yes, evidence.counted_at};
     case State::explained: return assume(kExplained);
     case State::may_be_explained:
       return assume(std::string{kExplained} +
@@ -175,9 +175,9 @@ Observation observe_links(NodeId id, const Links& links, const Nodes& nodes, mil
     case State::unread:
       return observe_unread(kNoCount, now - evidence.unread_since.value_or(now), limit);
     case State::unanswered:
-      return {ConditionState::unknown, evidence.counted_at, kNoCount, ProblemCode::links_unseen};
+      return {YesNo::cannot_tell, evidence.counted_at, kNoCount, ProblemCode::links_unseen};
     case State::may_be_partial: {
-      Observation seen{ConditionState::unknown, evidence.counted_at};
+      Observation seen{YesNo::cannot_tell, evidence.counted_at};
       seen.reason =
           "it is not certain that {nodes} can reach each other, because the failed connections fit "
           "both a complete and a partial partition";
@@ -188,7 +188,7 @@ Observation observe_links(NodeId id, const Links& links, const Nodes& nodes, mil
     }
     case State::broken: break;
   }
-  Observation seen{ConditionState::fails, evidence.counted_at,
+  Observation seen{YesNo::no, evidence.counted_at,
                    "{nodes} cannot connect to some of the nodes that are up", ProblemCode::cut_off};
   if (evidence.state == State::broken) seen.fails_since = evidence.since;
   seen.wait_for = "Ask again when the nodes can reach each other";
@@ -209,7 +209,7 @@ void discard_old_evidence(NodeRecord& record, const EvidenceMemory& memory, Obse
   for (auto* seen : {&record.caught_up, &record.writes, &record.links, &record.health}) {
     if (!seen->allows_yes() || (!is_first_look && seen->at.value_or(now) >= record.disturbed_at))
       continue;
-    *seen = {ConditionState::unknown, seen->at,
+    *seen = {YesNo::cannot_tell, seen->at,
              is_first_look
                  ? look.reason
                  : "the metrics of {nodes} are from before the last time that a node came back",

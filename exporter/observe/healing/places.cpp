@@ -33,7 +33,7 @@ bool cluster_stands_still(const sources::VoterGroups& groups, const Attendance& 
 
 bool is_seen_to_lag(const NodeRecord& node) {
   const auto fails = [](const Observation& seen) {
-    return seen.state == ConditionState::fails && !seen.is_of_cluster;
+    return seen.state == YesNo::no && !seen.is_of_cluster;
   };
   return fails(node.caught_up) || fails(node.writes) || fails(node.links);
 }

@@ -157,7 +157,7 @@ class ProblemFinder {
         leaving_.insert(node.id);
       }
     } else if (is_away(node)) {
-      if (node.health.state == ConditionState::fails && !cannot_return(node, basis_))
+      if (node.health.state == YesNo::no && !cannot_return(node, basis_))
         add_observed(node, node.health);
       // If no node answers, we may be the ones who are cut off.
       if (!is_unreachable_ || node.is_surely_down) add_absent(node);
@@ -206,7 +206,7 @@ class ProblemFinder {
   void add_running(const NodeRecord& node) {
     // An outage and a cut make writes stick on nodes that are well.
     const bool is_stuck = std::ranges::count(basis_.verdict.stuck_nodes, node.id) > 0 ||
-                          (node.writes.state == ConditionState::fails && !node.writes.fails_since);
+                          (node.writes.state == YesNo::no && !node.writes.fails_since);
     if (is_stuck && !is_outage_ && !node.has_cut) add_observed(node, node.writes);
     if (node.health.has_failed_for(kHold)) add_observed(node, node.health);
     // A known loss of quorum explains why the status tables do not answer.
@@ -282,8 +282,7 @@ class ProblemFinder {
     if (doubted_stores_.empty()) return;
     auto nodes = doubted_stores_;
     for (const auto& node : basis_.nodes) {
-      const bool may_be_cut_off =
-          !basis_.liveness_known && node.links.state != ConditionState::holds;
+      const bool may_be_cut_off = !basis_.liveness_known && node.links.state != YesNo::yes;
       if (node.is_member && !is_away(node) && may_be_cut_off) nodes.insert(node.id);
     }
     std::erase_if(problems_, [&](const Problem& one) { return may_be_no_cut(one); });

@@ -43,7 +43,7 @@ class FakeExporter final : public Exporter {
   static Impact harmless() {
     Impact impact;
     impact.valid = true;
-    impact.answer = ImpactAnswer::yes;
+    impact.answer = YesNo::yes;
     impact.ranges_total = 65;
     impact.lease_lost = 20;
     impact.quorum_lost = 0;
@@ -56,7 +56,7 @@ class FakeExporter final : public Exporter {
   static Impact losing_quorum(std::int64_t ranges = 14) {
     Impact impact = harmless();
     impact.quorum_lost = ranges;
-    impact.answer = ImpactAnswer::no;
+    impact.answer = YesNo::no;
     impact.sentence = "ranges would lose quorum";
     return impact;
   }

@@ -60,21 +60,21 @@ TEST(OwnDocuments, UpShowsAnErrorOfTheClusterOnlyAfterAnAttempt) {
 }
 
 TEST(ReportResult, ACheckThatCannotTellCountsAsSuchAnExpectationDoes) {
-  for (const auto own : {RunResult::passed, RunResult::nothing_checked}) {
+  for (const auto own : {YesNo::yes, YesNo::nothing_checked}) {
     report::Report made;
     made.state = report::State::complete;
     made.result = own;
-    report::add_checks(made, {{"sum", report::CheckKind::sql, report::CheckState::cannot_tell}});
-    EXPECT_EQ(made.result, RunResult::cannot_tell);
+    report::add_checks(made, {{"sum", report::CheckKind::sql, YesNo::cannot_tell}});
+    EXPECT_EQ(made.result, YesNo::cannot_tell);
   }
 }
 
 TEST(ReportResult, AnInterruptedRunNeverPasses) {
   report::Report made;
   made.state = report::State::complete;
-  made.result = RunResult::passed;
+  made.result = YesNo::yes;
   mark_interrupted(made);
-  EXPECT_EQ(made.result, RunResult::cannot_tell);
+  EXPECT_EQ(made.result, YesNo::cannot_tell);
 }
 
 }  // namespace

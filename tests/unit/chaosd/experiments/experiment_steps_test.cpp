@@ -108,7 +108,7 @@ TEST_F(StaggeredStep, BeginsNoFaultAfterItWasStopped) {
 
 Impact still_checking() {
   auto impact = FakeExporter::harmless();
-  impact.answer = ImpactAnswer::cannot_tell;
+  impact.answer = YesNo::cannot_tell;
   impact.answer_sentence = "n1 has just returned";
   impact.reasons = {{ReasonCode::catching_up, impact.answer_sentence}};
   impact.pending = true;
@@ -220,7 +220,7 @@ TEST_F(ExperimentSteps, TheLimitOfSixteenStepsIsForThoseThatAreWritten) {
 
 TEST_F(ExperimentSteps, ALaterStepWaitsForEvidenceAtItsTurnAndNotBefore) {
   Impact unproven = FakeExporter::harmless();
-  unproven.answer = ImpactAnswer::cannot_tell;
+  unproven.answer = YesNo::cannot_tell;
   unproven.pending = true;
   exporter.answer_at_once = unproven;
   const auto id = create(body(kEachNode));

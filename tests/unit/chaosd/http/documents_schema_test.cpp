@@ -86,6 +86,12 @@ class DocumentSchema : public ::testing::Test {
       static_cast<void>(shape_of(schema, "object", place));
     } else if constexpr (std::is_enum_v<T>) {
       compare<wire::OpenEnum<T>>(schema, place);
+    } else if constexpr (requires { T::kWords; }) {
+      const auto names = T::kWords.all();
+      Words ours(names.begin(), names.end());
+      ours.erase("");
+      const auto described = shape_of(schema, "string", place).enumerators;
+      EXPECT_TRUE(described.empty() || described == ours) << place;
     } else if constexpr (requires { value.spelling; }) {
       const auto& names = kNames<typename T::Known>;
       const auto described = shape_of(schema, "string", place).enumerators;

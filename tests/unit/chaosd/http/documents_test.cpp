@@ -61,17 +61,17 @@ TEST_F(Documents, OfExperimentsAreReadWholeAndTheirTextsArePrintable) {
 
 TEST_F(Documents, APlanHasItsAnswer) {
   Impact doubtful = FakeExporter::harmless();
-  doubtful.answer = ImpactAnswer::cannot_tell;
-  const std::vector<std::pair<json, ImpactAnswer>> plans{
-      {plan_with(FakeExporter::harmless()), ImpactAnswer::yes},
-      {plan_with(FakeExporter::losing_quorum()), ImpactAnswer::no},
-      {plan_with(FakeExporter::harmless(), {NodeId{2}}), ImpactAnswer::no},
-      {plan_with(doubtful), ImpactAnswer::cannot_tell},
-      {plan_with(Error{ErrorCode::timeout, "no answer"}), ImpactAnswer::cannot_tell}};
+  doubtful.answer = YesNo::cannot_tell;
+  const std::vector<std::pair<json, YesNo>> plans{
+      {plan_with(FakeExporter::harmless()), YesNo::yes},
+      {plan_with(FakeExporter::losing_quorum()), YesNo::no},
+      {plan_with(FakeExporter::harmless(), {NodeId{2}}), YesNo::no},
+      {plan_with(doubtful), YesNo::cannot_tell},
+      {plan_with(Error{ErrorCode::timeout, "no answer"}), YesNo::cannot_tell}};
   for (const auto& [written, expected] : plans) {
     const auto plan = read_whole<api::Plan>(written);
     EXPECT_EQ(plan.answer, expected) << written;
-    EXPECT_EQ(plan.risks.back().needs_acceptance, expected != ImpactAnswer::yes) << written;
+    EXPECT_EQ(plan.risks.back().needs_acceptance, expected != YesNo::yes) << written;
   }
 }
 
@@ -80,7 +80,7 @@ TEST_F(Documents, APlanThatIsNotUnderstoodIsNotSafe) {
   plan["answer"] = "probably";
   plan["risks"][0]["kind"] = "data_loss";
   for (const json& one : {plan, json::object(), json(7)}) {
-    EXPECT_EQ(api::decode<api::Plan>(one).answer, ImpactAnswer::cannot_tell) << one;
+    EXPECT_EQ(api::decode<api::Plan>(one).answer, YesNo::cannot_tell) << one;
   }
 }
 

@@ -129,7 +129,7 @@ TEST_F(Guarded, ALateFaultAnotherFaultAndAnotherPlanEachBeginANewCheck) {
 
 TEST_F(Guarded, APlanThatMustNotWaitHasTheForecastAndSaysThatItIsChecking) {
   auto unheard = FakeExporter::harmless();
-  unheard.answer = ImpactAnswer::cannot_tell;
+  unheard.answer = YesNo::cannot_tell;
   unheard.pending = true;
   exporter.impact_answer = unheard;
   const auto at_once = [&] { return json_of(planned(std::string{kPlans} + "?wait=false", kKill)); };

@@ -41,13 +41,13 @@ TEST(ReadImpact, AMissingOrUnknownAnswerIsCannotTell) {
   written.valid = true;
   written.ranges_total = written.quorum_lost = written.quorum_lost_already =
       written.under_replicated = 0;
-  written.answer = ImpactAnswer::yes;
+  written.answer = YesNo::yes;
   auto document = api::encode(written);
-  EXPECT_EQ(read_impact(document.dump())->answer, ImpactAnswer::yes);
+  EXPECT_EQ(read_impact(document.dump())->answer, YesNo::yes);
   document["answer"] = "later";
-  EXPECT_EQ(read_impact(document.dump())->answer, ImpactAnswer::cannot_tell);
+  EXPECT_EQ(read_impact(document.dump())->answer, YesNo::cannot_tell);
   document.erase("answer");
-  EXPECT_EQ(read_impact(document.dump())->answer, ImpactAnswer::cannot_tell);
+  EXPECT_EQ(read_impact(document.dump())->answer, YesNo::cannot_tell);
 }
 
 TEST(ReadState, TakesVerdictCountsAndNodes) {
@@ -181,7 +181,7 @@ TEST_F(ExporterClientTest, WaitsForEvidenceOnlyIfTheAnswerIsNeeded) {
   answer = {200, R"({"valid":false,"answer":"cannot_tell","pending":true})"};
   const ImpactQuestion question{{NodeId{1}}, ImpactFault::kill, {}};
   EXPECT_TRUE(client.impact(question, false));
-  EXPECT_EQ(client.impact(question, true)->answer, ImpactAnswer::cannot_tell);
+  EXPECT_EQ(client.impact(question, true)->answer, YesNo::cannot_tell);
   EXPECT_THAT(exporter.requests(), ElementsAre(HasSubstr("wait_ms=300"), HasSubstr("wait_ms=300"),
                                                HasSubstr("wait_ms=8000")));
 }

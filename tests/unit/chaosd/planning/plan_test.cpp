@@ -58,7 +58,7 @@ TEST(Plan, OfLatencySaysFirstWhatItAddsAndPromisesQuorumOnlyWithAYes) {
             "Adds 100 ms to n2 and n3. Even if both become unavailable, every range keeps quorum.");
   EXPECT_EQ(sentence(FakeExporter::losing_quorum(14)),
             "Adds 100 ms to n2 and n3. If both become unavailable, 14 ranges would lose quorum.");
-  impact.answer = ImpactAnswer::cannot_tell;
+  impact.answer = YesNo::cannot_tell;
   EXPECT_THAT(sentence(impact), HasSubstr("It is not certain that every range keeps quorum"));
 }
 
@@ -93,8 +93,8 @@ TEST(Plan, SaysWhetherEveryTableNeedsTheSystemRangesThatWouldLoseQuorum) {
 TEST(Plan, OnlyTheExportersYesNeedsNoAcceptanceWhateverTheCounts) {
   auto impact = FakeExporter::harmless();
   impact.answer_sentence = "n3 does not respond";
-  for (const auto& [answer, risk] : {std::pair{ImpactAnswer::cannot_tell, Risk::unknown_impact},
-                                     {ImpactAnswer::no, Risk::quorum_loss}}) {
+  for (const auto& [answer, risk] :
+       {std::pair{YesNo::cannot_tell, Risk::unknown_impact}, {YesNo::no, Risk::quorum_loss}}) {
     impact.answer = answer;
     const auto plan = make_plan(kill_of_n2(), impact);
     EXPECT_EQ(plan.guard.verdict, GuardVerdict::needs_acceptance);

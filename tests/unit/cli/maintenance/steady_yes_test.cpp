@@ -20,13 +20,13 @@ struct Waited {
       if (wait.is_over()) break;
       const SteadyTime now{std::chrono::seconds{asked++}};
       auto answer = unknown_answer("it is " + words.at(one));
-      answer.answer = *parse_enum<AdviceAnswer>(words.at(one));
+      answer.answer = *kAdviceWords.parse(words.at(one));
       answer.pending = one == 'p';
       if (auto line = wait.hear(answer, now, now); !line.empty()) lines.push_back(std::move(line));
     }
   }
   [[nodiscard]] std::string end() const {
-    return wait.is_over() ? std::string{to_string(wait.answer().answer)} : "goes on";
+    return wait.is_over() ? std::string{kAdviceWords.of(wait.answer().answer)} : "goes on";
   }
 
   StableYesWait wait;
@@ -55,7 +55,7 @@ TEST(StableYesWait, AtTheLimitTheLastAnswerCountsAndAYoungYesIsUnknown) {
 
 TEST(StableYesWait, AYesThatBecomesOldEnoughDuringTheLastQuestionGetsOneMore) {
   const auto at = [](int ms) { return SteadyTime{milliseconds{ms}}; };
-  for (const auto last : {AdviceAnswer::yes, AdviceAnswer::no}) {
+  for (const auto last : {YesNo::yes, YesNo::no}) {
     Waited waited{3, 2, "nyy"};
     auto answer = waited.wait.answer();
     EXPECT_FALSE(waited.wait.is_decisive(at(2'500)));
@@ -63,7 +63,7 @@ TEST(StableYesWait, AYesThatBecomesOldEnoughDuringTheLastQuestionGetsOneMore) {
     EXPECT_EQ(waited.end(), "goes on");
     answer.answer = last;
     waited.wait.hear(answer, at(3'500), at(4'500));
-    EXPECT_EQ(waited.end(), to_string(last));
+    EXPECT_EQ(waited.end(), kAdviceWords.of(last));
   }
 }
 

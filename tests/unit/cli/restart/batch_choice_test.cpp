@@ -18,15 +18,15 @@ class RestartOfAnyNode : public RollingRestartTest {
  protected:
   /// Gives no plan and no yes for the other nodes until `id` has got its command.
   void let_all_depend_on(int id) {
-    plan_answer = AdviceAnswer::unknown;
+    plan_answer = YesNo::cannot_tell;
     refuse = [id](const Batch& batch) -> std::optional<Impact> {
       if (batch == Batch{NodeId{id}}) return std::nullopt;
-      return refusal_of(ImpactAnswer::cannot_tell, "it is in doubt", {NodeId{id}});
+      return refusal_of(YesNo::cannot_tell, "it is in doubt", {NodeId{id}});
     };
     command = [this, id](int restarted) {
       restart(restarted);
       if (restarted != id) return;
-      plan_answer = AdviceAnswer::yes;
+      plan_answer = YesNo::yes;
       refuse = {};
       snapshot.verdict.stuck_nodes.clear();
     };
@@ -35,13 +35,13 @@ class RestartOfAnyNode : public RollingRestartTest {
   void never_allow(int id) {
     refuse = [id](const Batch& batch) -> std::optional<Impact> {
       if (std::ranges::count(batch, NodeId{id}) == 0) return std::nullopt;
-      auto no = refusal_of(ImpactAnswer::no, "1 range would lose quorum", batch);
+      auto no = refusal_of(YesNo::no, "1 range would lose quorum", batch);
       no.wait_for = "Waiting will not help: raise num_replicas";
       no.waiting_is_useless = true;
       return no;
     };
   }
-  static Impact refusal_of(ImpactAnswer word, const std::string& why, const Batch& nodes) {
+  static Impact refusal_of(YesNo word, const std::string& why, const Batch& nodes) {
     Impact impact;
     impact.answer = word;
     impact.answer_sentence = why;
@@ -94,7 +94,7 @@ TEST_F(RestartOfAnyNode, ARefusalLeadsToTheNodeThatItBlames) {
 }
 
 TEST_F(RestartOfAnyNode, WithoutAPlanEachNodeRestartsAlone) {
-  plan_answer = AdviceAnswer::unknown;
+  plan_answer = YesNo::cannot_tell;
   options.max_parallel = 3;
   const auto summary = run();
   EXPECT_EQ(summary.result, RestartResult::done);
@@ -112,7 +112,7 @@ TEST_F(RestartOfAnyNode, ANodeThatCannotStopKeepsNoOtherFromRestartingAndIsNotWa
 }
 
 TEST_F(RestartOfAnyNode, ADryRunNamesWhyANodeWouldBeLeftOut) {
-  plan_answer = AdviceAnswer::unknown;
+  plan_answer = YesNo::cannot_tell;
   never_allow(1);
   const auto summary = preview();
   EXPECT_EQ(summary.result, RestartResult::failed);

@@ -101,9 +101,9 @@ TEST_F(RollingRestartTest, StopsAtAWrongVersionAndRepeatsThatNodeWhenItGoesOn) {
 }
 
 TEST_F(RollingRestartTest, TouchesNothingWithoutAYes) {
-  answer = ImpactAnswer::no;
+  answer = YesNo::no;
   EXPECT_EQ(run().result, RestartResult::failed);
-  answer = ImpactAnswer::cannot_tell;
+  answer = YesNo::cannot_tell;
   EXPECT_EQ(run().result, RestartResult::cannot_tell);
   EXPECT_TRUE(touched.empty());
 }
@@ -122,7 +122,7 @@ TEST_F(RollingRestartTest, ANodeThatIsLeftOutIsAFailure) {
 
 TEST_F(RollingRestartTest, NeedsNoPlanToSeeThatItIsDone) {
   options.chosen.resize(1);
-  after(10, [this] { plan_answer = AdviceAnswer::unknown; });
+  after(10, [this] { plan_answer = YesNo::cannot_tell; });
   EXPECT_EQ(run().result, RestartResult::done);
 }
 
@@ -253,8 +253,8 @@ TEST_F(RollingRestartTest, ThePauseIsOnlyBetweenBatchesAndIsNoWaitForAYes) {
 
 TEST_F(RollingRestartTest, AYesMustHoldWithoutABreak) {
   options.stable = 20s;
-  after(10, [this] { answer = ImpactAnswer::cannot_tell; });
-  after(12, [this] { answer = ImpactAnswer::yes; });
+  after(10, [this] { answer = YesNo::cannot_tell; });
+  after(12, [this] { answer = YesNo::yes; });
   after(31, [this] { EXPECT_TRUE(snapshot.reservations.empty()); });
   EXPECT_EQ(run().result, RestartResult::done);
   EXPECT_EQ(touched_at.at(0), 32s);

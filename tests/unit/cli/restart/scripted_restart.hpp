@@ -62,7 +62,7 @@ class ScriptedRestart : public ClusterSource, public RestartHost {
   Reply<RestartPlan> ask(const api::RestartPlanRequest& /*request*/) override {
     client::Received<RestartPlan> plan{};
     plan.answer = plan_answer;
-    if (plan_answer == AdviceAnswer::unknown) return plan;
+    if (plan_answer == YesNo::cannot_tell) return plan;
     plan.batches.resize(3);
     for (std::size_t i = 0; i < snapshot.nodes.size(); ++i) {
       const auto& one = snapshot.nodes[i];
@@ -83,7 +83,7 @@ class ScriptedRestart : public ClusterSource, public RestartHost {
     if (refusal) return Error{*refusal, "refused"};
     client::Received<api::Reserved> reserved{};
     reserved.impact = answer_for(request.nodes);
-    if (reserved.impact.answer != ImpactAnswer::yes) return reserved;
+    if (reserved.impact.answer != YesNo::yes) return reserved;
     auto& made = snapshot.reservations.emplace_back();
     made.id = request.id;
     made.holder = request.holder;
@@ -128,10 +128,10 @@ class ScriptedRestart : public ClusterSource, public RestartHost {
   }
 
   ClusterSnapshot snapshot;
-  ImpactAnswer answer = ImpactAnswer::yes;
+  YesNo answer = YesNo::yes;
   /// If set, this returns the refusal of a batch, or nothing if the batch gets `answer`.
   std::function<std::optional<Impact>(const Batch&)> refuse;
-  AdviceAnswer plan_answer = AdviceAnswer::yes;
+  YesNo plan_answer = YesNo::yes;
   std::optional<ErrorCode> refusal;
   std::string new_version = "v25.4.1";
   std::function<void(int)> command = [this](int id) { restart(id); };

@@ -9,15 +9,14 @@ namespace {
 
 TEST(AdviceText, ExplainNamesEachConditionAndRepeatsNoSentence) {
   CanIAnswer answer;
-  answer.answer = AdviceAnswer::no;
+  answer.answer = YesNo::no;
   answer.reason = "n2 is behind; n4 is down";
   answer.note = "Take care. Links are assumed. That is all";
   const std::string skipped = "not checked, because there was no need";
-  answer.conditions = {
-      {"voters_live", "all are live", ConditionState::unknown, skipped, {}, false},
-      {"voters_caught_up", "none lags", ConditionState::fails, "n2 is behind"},
-      {"voters_connected", "no cut", ConditionState::assumed, "Links are assumed"},
-      {"readings_current", "it is new", ConditionState::unknown, skipped, {}, false}};
+  answer.conditions = {{"voters_live", "all are live", YesNo::cannot_tell, skipped, {}, false},
+                       {"voters_caught_up", "none lags", YesNo::no, "n2 is behind"},
+                       {"voters_connected", "no cut", YesNo::assumed, "Links are assumed"},
+                       {"readings_current", "it is new", YesNo::cannot_tell, skipped, {}, false}};
   EXPECT_EQ(explained_answer_text(answer, Paint{false}),
             "No: n2 is behind; n4 is down.\n"
             "Take care. That is all.\n"

@@ -16,7 +16,6 @@ namespace faultline::cli::workload {
 namespace {
 
 using namespace std::chrono_literals;
-using report::CheckState;
 using testing::HasSubstr;
 using testing::Not;
 
@@ -155,21 +154,21 @@ report::Check result_of_attempts(std::string_view ends, std::optional<millisecon
 
 TEST(Application, AGapMayBeAsLongAsAllowedAndAValueIsNeverWrong) {
   const auto short_gap = result_of_attempts("++--+-+", 3s);
-  EXPECT_EQ(short_gap.state, CheckState::passed);
+  EXPECT_EQ(short_gap.state, YesNo::yes);
   EXPECT_EQ(short_gap.longest_gap, 2100ms);
   EXPECT_EQ(short_gap.spans.size(), 5U);
   EXPECT_EQ(result_of_attempts("+---+", 3s).sentence,
             "no success for 3.1 s, with 3 s allowed: it -");
-  EXPECT_EQ(result_of_attempts("+-+", {}).state, CheckState::failed);
-  EXPECT_EQ(result_of_attempts("+!+", 3s).state, CheckState::failed);
-  EXPECT_EQ(result_of_attempts("++-", 3s).state, CheckState::cannot_tell);
-  EXPECT_EQ(result_of_attempts("", 3s).state, CheckState::cannot_tell);
+  EXPECT_EQ(result_of_attempts("+-+", {}).state, YesNo::no);
+  EXPECT_EQ(result_of_attempts("+!+", 3s).state, YesNo::no);
+  EXPECT_EQ(result_of_attempts("++-", 3s).state, YesNo::cannot_tell);
+  EXPECT_EQ(result_of_attempts("", 3s).state, YesNo::cannot_tell);
 }
 
 TEST(Application, SecondsWithoutAnAttemptAreNotSeen) {
-  EXPECT_EQ(result_of_attempts("+     +", 3s).state, CheckState::passed);
+  EXPECT_EQ(result_of_attempts("+     +", 3s).state, YesNo::yes);
   const auto missed = result_of_attempts("+      +", 3s);
-  EXPECT_EQ(missed.state, CheckState::cannot_tell);
+  EXPECT_EQ(missed.state, YesNo::cannot_tell);
   EXPECT_THAT(missed.sentence, HasSubstr("did not run for 6 s"));
 }
 
@@ -182,15 +181,15 @@ TEST(Application, SecondsInWhichTheRunStoodStillAreNeitherPassedNorAGap) {
     history.add(when, {Attempt::End::passed, "", "", WallTime{} + 20s, WallTime{} + 21s});
     return history.result(true).state;
   };
-  EXPECT_EQ(state_after(Attempt::End::passed, {}, When::during), CheckState::cannot_tell);
-  EXPECT_EQ(state_after(Attempt::End::passed, 3s, When::during), CheckState::cannot_tell);
-  EXPECT_EQ(state_after(Attempt::End::failed, {}, When::during), CheckState::cannot_tell);
-  EXPECT_EQ(state_after(Attempt::End::wrong, {}, When::during), CheckState::failed);
-  EXPECT_EQ(state_after(Attempt::End::passed, {}, When::after), CheckState::passed);
-  EXPECT_EQ(result_of_attempts("+-      +", 3s).state, CheckState::cannot_tell);
+  EXPECT_EQ(state_after(Attempt::End::passed, {}, When::during), YesNo::cannot_tell);
+  EXPECT_EQ(state_after(Attempt::End::passed, 3s, When::during), YesNo::cannot_tell);
+  EXPECT_EQ(state_after(Attempt::End::failed, {}, When::during), YesNo::cannot_tell);
+  EXPECT_EQ(state_after(Attempt::End::wrong, {}, When::during), YesNo::no);
+  EXPECT_EQ(state_after(Attempt::End::passed, {}, When::after), YesNo::yes);
+  EXPECT_EQ(result_of_attempts("+-      +", 3s).state, YesNo::cannot_tell);
 }
 
-report::Report report_with(RunResult own, CheckState state) {
+report::Report report_with(YesNo own, YesNo state) {
   report::Report made;
   made.result = own;
   report::add_checks(made, {{"a <b>",
@@ -203,18 +202,16 @@ report::Report report_with(RunResult own, CheckState state) {
 }
 
 TEST(Application, ChecksCountForTheResultAndHideNoOtherResult) {
-  const auto result = [](RunResult own, CheckState state) {
-    return report_with(own, state).result;
-  };
-  EXPECT_EQ(result(RunResult::nothing_checked, CheckState::passed), RunResult::passed);
-  EXPECT_EQ(result(RunResult::passed, CheckState::cannot_tell), RunResult::cannot_tell);
-  EXPECT_EQ(result(RunResult::cannot_tell, CheckState::passed), RunResult::cannot_tell);
-  EXPECT_EQ(result(RunResult::cannot_tell, CheckState::failed), RunResult::failed);
-  EXPECT_EQ(result(RunResult::failed, CheckState::passed), RunResult::failed);
+  const auto result = [](YesNo own, YesNo state) { return report_with(own, state).result; };
+  EXPECT_EQ(result(YesNo::nothing_checked, YesNo::yes), YesNo::yes);
+  EXPECT_EQ(result(YesNo::yes, YesNo::cannot_tell), YesNo::cannot_tell);
+  EXPECT_EQ(result(YesNo::cannot_tell, YesNo::yes), YesNo::cannot_tell);
+  EXPECT_EQ(result(YesNo::cannot_tell, YesNo::no), YesNo::no);
+  EXPECT_EQ(result(YesNo::no, YesNo::yes), YesNo::no);
 }
 
 TEST(Application, EveryFormatHasTheCheckAndItsOutputAsText) {
-  const auto made = report_with(RunResult::passed, CheckState::failed);
+  const auto made = report_with(YesNo::yes, YesNo::no);
   EXPECT_EQ(report::result_text(made), "Failed: 1 of 1 check failed.");
   EXPECT_THAT(report::to_markdown(made), HasSubstr("\n    ```\n    </pre>"));
   EXPECT_THAT(report::to_junit(made),
@@ -227,7 +224,7 @@ TEST(Application, EveryFormatHasTheCheckAndItsOutputAsText) {
 
 TEST(Application, AWorkloadThatFailsAfterAllHasHealedStillFailsTheRun) {
   for (const auto& [program, state] :
-       {std::pair{"true", CheckState::passed}, std::pair{"false", CheckState::failed}}) {
+       {std::pair{"true", YesNo::yes}, std::pair{"false", YesNo::no}}) {
     WorkloadAndChecks definition{"/"};
     definition.workload = Workload{{program}, 1h};
     net::AddressBook book;

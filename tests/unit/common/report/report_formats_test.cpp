@@ -58,7 +58,7 @@ bool has(const std::string& text, std::string_view part) {
 TEST(ReportFormats, ARunKeepsWhatItPromised) {
   const auto report = report_of(run_with(expectations(10)));
   EXPECT_EQ(report.id, "e-3.1");
-  EXPECT_EQ(report.result, RunResult::passed);
+  EXPECT_EQ(report.result, YesNo::yes);
   ASSERT_EQ(report.expectations.size(), 3);
   EXPECT_EQ(report.expectations[2].sentence,
             "test writes are back at 80 % of their rate 5 s after a fault; expected within 10 s");
@@ -69,7 +69,7 @@ TEST(ReportFormats, ARunKeepsWhatItPromised) {
 
 TEST(ReportFormats, ABrokenPromiseIsAFailedTestCaseThatSaysBy) {
   const auto report = report_of(run_with(expectations(3)));
-  EXPECT_EQ(report.result, RunResult::failed);
+  EXPECT_EQ(report.result, YesNo::no);
   const auto junit = to_junit(report);
   EXPECT_TRUE(has(junit, "tests=\"4\" failures=\"1\" errors=\"0\"")) << junit;
   EXPECT_TRUE(has(junit,
@@ -84,7 +84,7 @@ TEST(ReportFormats, ARunThatWasStoppedIsNotJudgedByWhatDidNotHappen) {
   story.experiments[0]["state"] = "stopped";
   story.experiments[0]["reason"] = "on request";
   const auto report = report_of(story.run(36));
-  EXPECT_EQ(report.result, RunResult::cannot_tell);
+  EXPECT_EQ(report.result, YesNo::cannot_tell);
   EXPECT_EQ(report.notes, std::vector<std::string>{"The run was stopped: on request."});
   const auto junit = to_junit(report);
   EXPECT_TRUE(has(junit, "name=\"every step was run\"><error message=\"the run was stopped: on"))
@@ -103,7 +103,7 @@ TEST(ReportFormats, WhatCannotBeCheckedIsNeitherMetNorPassed) {
   EXPECT_EQ(report.expectations[0].met, true);
   EXPECT_EQ(report.expectations[1].met, std::nullopt);
   EXPECT_EQ(report.expectations[2].met, std::nullopt);
-  EXPECT_EQ(report.result, RunResult::cannot_tell);
+  EXPECT_EQ(report.result, YesNo::cannot_tell);
   EXPECT_TRUE(has(report.expectations[2].sentence, "enable the probe"));
   EXPECT_TRUE(has(to_junit(report), "failures=\"0\" errors=\"2\"")) << to_junit(report);
 }

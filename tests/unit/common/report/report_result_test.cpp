@@ -18,7 +18,7 @@ constexpr const char* kGapSentence = "nothing was recorded from +3 s to +24 s";
 Report passed_run() {
   Report made;
   made.state = State::complete;
-  made.result = RunResult::passed;
+  made.result = YesNo::yes;
   made.experiment = Run{"e-1", "Lose one", 1, "done", ""};
   made.expectations = {{"clients_back_within_s", 10, 4, true, "back after 4 s"}};
   made.clients.source = ClientSource::probe;
@@ -32,7 +32,7 @@ Report passed_run() {
 
 Report run_with_a_gap() {
   auto made = passed_run();
-  made.result = RunResult::cannot_tell;
+  made.result = YesNo::cannot_tell;
   made.expectations[0].met.reset();
   made.unseen = {{from_ms(3'000), from_ms(24'000), UnseenPart::everything, kGapSentence}};
   return made;
@@ -96,13 +96,13 @@ TEST(ReportResult, NoWriteIsLostOnlyIfAllWereReadBack) {
 TEST(ReportResult, JunitIsGreenOnlyIfTheRunPassed) {
   auto made = passed_run();
   EXPECT_THAT(to_junit(made), HasSubstr("failures=\"0\" errors=\"0\""));
-  made.result = RunResult::failed;
+  made.result = YesNo::no;
   EXPECT_THAT(to_junit(made), HasSubstr("failures=\"1\" errors=\"0\""));
-  for (const auto result : {RunResult::cannot_tell, RunResult::open}) {
+  for (const auto result : {YesNo::cannot_tell, YesNo::open}) {
     made.result = result;
     EXPECT_THAT(to_junit(made), HasSubstr("failures=\"0\" errors=\"1\""));
   }
-  made.result = RunResult::nothing_checked;
+  made.result = YesNo::nothing_checked;
   made.expectations.clear();
   EXPECT_THAT(to_junit(made), HasSubstr("<skipped message=\"Nothing was checked"));
 }

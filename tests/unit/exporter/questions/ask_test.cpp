@@ -21,7 +21,7 @@ class KeptOverview : public GatedCluster {
 
 TEST_F(KeptOverview, ServesAllCallersOfAMoment) {
   const auto first = overview();
-  EXPECT_EQ(first.nodes.at(0).answer, AdviceAnswer::yes) << first.nodes.at(0).reason;
+  EXPECT_EQ(first.nodes.at(0).answer, YesNo::yes) << first.nodes.at(0).reason;
   watch(1s);
   EXPECT_EQ(overview().at, first.at);
   watch(2s);
@@ -33,17 +33,17 @@ TEST_F(KeptOverview, OutlastsItsEvidenceOnlyBrieflyAndKeepsItsTime) {
   const auto last_yes = overview();
   nodes.pass(10s);
   const auto kept = overview();
-  EXPECT_EQ(kept.nodes.at(0).answer, AdviceAnswer::yes);
+  EXPECT_EQ(kept.nodes.at(0).answer, YesNo::yes);
   EXPECT_EQ(kept.at, last_yes.at);
   nodes.pass(10s);
-  EXPECT_EQ(overview().nodes.at(0).answer, AdviceAnswer::unknown);
+  EXPECT_EQ(overview().nodes.at(0).answer, YesNo::cannot_tell);
 }
 
 TEST_F(KeptOverview, IsMadeAnewWhenANodeDies) {
-  EXPECT_EQ(overview().nodes.at(0).answer, AdviceAnswer::yes);
+  EXPECT_EQ(overview().nodes.at(0).answer, YesNo::yes);
   nodes.toy.set(3, ToyCluster::State::killed);
   watch(500ms);
-  EXPECT_NE(overview().nodes.at(0).answer, AdviceAnswer::yes);
+  EXPECT_NE(overview().nodes.at(0).answer, YesNo::yes);
 }
 
 }  // namespace

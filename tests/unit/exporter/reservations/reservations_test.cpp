@@ -71,9 +71,9 @@ TEST_F(Reserving, AReservedNodeCountsAsGoneForOtherNodesOnly) {
   ASSERT_TRUE(reserve(3).kept);
   for (const bool is_guard : {false, true}) {
     cluster.question.ignores_chaosd = is_guard;
-    EXPECT_EQ(ask(3).answer, ImpactAnswer::yes);
+    EXPECT_EQ(ask(3).answer, YesNo::yes);
     const auto other = ask(1);
-    EXPECT_EQ(other.answer, ImpactAnswer::no);
+    EXPECT_EQ(other.answer, YesNo::no);
     EXPECT_EQ(other.reasons.back().sentence, "n3 is reserved by ops@a and counts as unavailable");
     EXPECT_EQ(other.wait_for, "Ask again when the reservation of n3 has ended");
   }
@@ -94,7 +94,7 @@ TEST_F(Reserving, AYesThatStillWaitsForEvidenceReservesNothing) {
   cluster.toy.basis.looks.pages_missing = true;
   cluster.question.waited = 600ms;  // The records were renewed right after the question.
   const auto early = decide(3, "ops@a", false).value();
-  EXPECT_EQ(early.impact.answer, ImpactAnswer::yes);
+  EXPECT_EQ(early.impact.answer, YesNo::yes);
   EXPECT_FALSE(early.reservation);
   EXPECT_TRUE(all->list().empty());
 }
@@ -121,8 +121,8 @@ TEST_F(Reserving, APauseIsNoRestart) {
   watch(12s);
   cluster.toy.set(3, ToyCluster::State::up);
   watch(70s);
-  ASSERT_EQ(cluster.ask({NodeId{1}}).answer, ImpactAnswer::yes);
-  EXPECT_EQ(ask(1).answer, ImpactAnswer::no);
+  ASSERT_EQ(cluster.ask({NodeId{1}}).answer, YesNo::yes);
+  EXPECT_EQ(ask(1).answer, YesNo::no);
 }
 
 TEST_F(Reserving, NoStepOfTheClockChangesHowLongItLasts) {
@@ -164,7 +164,7 @@ TEST_F(Reserving, NobodyElseGetsTheNodeUntilItIsReleased) {
 TEST_F(Reserving, OneThatCannotBeStoredIsRefused) {
   std::ofstream{folder + "/kept"} << "not a folder";
   EXPECT_TRUE(contains(send(of_run).error().message, "cannot be stored: cannot write to"));
-  EXPECT_EQ(ask(1).answer, ImpactAnswer::yes);
+  EXPECT_EQ(ask(1).answer, YesNo::yes);
   all.emplace(nullptr, *this, silent);
   EXPECT_TRUE(contains(send(of_run).error().message, "give it --reservations.dir"));
   EXPECT_TRUE(all->list().empty());
@@ -186,7 +186,7 @@ TEST_F(Reserving, ExportersWithOneStateFolderShareThoseOfTheSameClusterOnly) {
   start(all, "production");
   start(twin, "production");
   ASSERT_TRUE(twin->renew(cluster.toy.basis, of_run));
-  EXPECT_EQ(reserve(1).impact.answer, ImpactAnswer::no);
+  EXPECT_EQ(reserve(1).impact.answer, YesNo::no);
   start(staging, "../production");
   EXPECT_TRUE(staging->list().empty());
   start(all, "production");
@@ -208,9 +208,9 @@ TEST_F(Reserving, ItIsUnsafeWhileAnotherNodeIsDown) {
 TEST_F(Reserving, ItIsUnsafeWhileAnotherNodeIsBehind) {
   reserve(3);
   auto basis = cluster.toy.basis;
-  basis.nodes[1].caught_up.state = ConditionState::unknown;
+  basis.nodes[1].caught_up.state = YesNo::cannot_tell;
   EXPECT_EQ(all->follow(basis).at(0).unsafe, "");
-  basis.nodes[1].caught_up.state = ConditionState::fails;
+  basis.nodes[1].caught_up.state = YesNo::no;
   EXPECT_TRUE(contains(all->follow(basis).at(0).unsafe, "may stall"));
 }
 
@@ -233,10 +233,10 @@ TEST_F(Reserving, ADamagedFilePreventsEveryYesUntilItIsReleased) {
     restart_exporter();
     clock_step = 0ms;
     const auto answer = ask(1);
-    EXPECT_EQ(answer.answer, ImpactAnswer::cannot_tell);
+    EXPECT_EQ(answer.answer, YesNo::cannot_tell);
     EXPECT_TRUE(contains(answer.answer_sentence, "faultline release " + id));
     EXPECT_TRUE(all->release(id));
-    EXPECT_EQ(ask(1).answer, ImpactAnswer::yes);
+    EXPECT_EQ(ask(1).answer, YesNo::yes);
   }
 }
 
@@ -263,13 +263,13 @@ TEST_F(Reserving, ARepeatedRequestGetsTheSameReservation) {
 
 TEST_F(Reserving, ARunSharesItsNodeWithNobody) {
   const auto plain = reserve(3).reservation.value();
-  EXPECT_EQ(send(of_run)->impact.answer, ImpactAnswer::no);
+  EXPECT_EQ(send(of_run)->impact.answer, YesNo::no);
   ASSERT_TRUE(all->release(plain.id));
   ASSERT_TRUE(send(of_run)->reservation);
   restart_exporter();
-  EXPECT_EQ(reserve(3).impact.answer, ImpactAnswer::no);
+  EXPECT_EQ(reserve(3).impact.answer, YesNo::no);
   of_run.id = "r-2";
-  EXPECT_EQ(send(of_run)->impact.answer, ImpactAnswer::no);
+  EXPECT_EQ(send(of_run)->impact.answer, YesNo::no);
 }
 
 TEST_F(Reserving, NoRestartEndsItWhileItIsHeld) {
@@ -285,7 +285,7 @@ TEST_F(Reserving, NoRestartEndsItWhileItIsHeld) {
 
 TEST_F(Reserving, ARenewalRestoresWhatWasLostButNotWhatWasTakenOver) {
   ASSERT_TRUE(all->renew({}, of_run));
-  EXPECT_EQ(ask(1).answer, ImpactAnswer::no);
+  EXPECT_EQ(ask(1).answer, YesNo::no);
   ASSERT_TRUE(send({of_run.nodes, 10min, "resumed", "r-2", 5min, "r-1"})->reservation);
   EXPECT_FALSE(send({of_run.nodes, 10min, "resumed too", "r-3", 5min, "r-1"})->reservation);
   EXPECT_EQ(all->renew({}, of_run).error().code, ErrorCode::conflict);
@@ -306,7 +306,7 @@ TEST_F(Reserving, ThoseThatAReleaseStoredOpen) {
   restart_exporter();
   const Reservation stored{"r-d7a64e16a3b0", {NodeId{3}}, "ops@bastion", since, since + 24h};
   EXPECT_EQ(all->list(), std::vector{stored});
-  EXPECT_EQ(ask(1).answer, ImpactAnswer::no);
+  EXPECT_EQ(ask(1).answer, YesNo::no);
 }
 
 class TwoExporters : public Reserving {
@@ -323,7 +323,7 @@ class TwoExporters : public Reserving {
 
 TEST_F(TwoExporters, TheSlowerOneDecidesAgain) {
   ASSERT_TRUE(other.renew(cluster.toy.basis, of_run));
-  EXPECT_EQ(reserve(1).impact.answer, ImpactAnswer::no);
+  EXPECT_EQ(reserve(1).impact.answer, YesNo::no);
   EXPECT_EQ(store.records.size(), 1U);
 }
 
@@ -339,7 +339,7 @@ TEST_F(TwoExporters, AWriteWithoutAReplyIsFoundByTheNext) {
   store.loses_replies = true;
   EXPECT_FALSE(send(of_run));
   store.loses_replies = false;
-  EXPECT_EQ(reserve(1).impact.answer, ImpactAnswer::no);
+  EXPECT_EQ(reserve(1).impact.answer, YesNo::no);
   EXPECT_TRUE(send(of_run)->reservation);
 }
 

@@ -14,7 +14,7 @@
 namespace faultline::test::conditions {
 namespace {
 
-using enum ConditionState;
+using enum YesNo;
 using testing::HasSubstr;
 
 SafetyCondition named(const auto& answer, const std::string& name) {
@@ -27,8 +27,8 @@ TEST(Conditions, AllHoldInACalmCluster) {
   LoadedCluster cluster;
   cluster.watch(2s);
   const auto answer = cluster.stop(3);
-  EXPECT_EQ(answer.answer, ImpactAnswer::yes);
-  for (const auto& one : answer.conditions) EXPECT_EQ(one.state, holds) << one.evidence;
+  EXPECT_EQ(answer.answer, YesNo::yes);
+  for (const auto& one : answer.conditions) EXPECT_EQ(one.state, yes) << one.evidence;
   EXPECT_THAT(named(answer, "voters_connected").evidence, HasSubstr("n1 and n2"));
   EXPECT_THAT(named(answer, "voters_live").age, testing::Optional(testing::Lt(6s)));
 }
@@ -39,15 +39,15 @@ TEST(Conditions, WhatWasNeverReadPreventsEveryKindOfYes) {
     cluster.add("/Table/106", {1, 2, 3});
     const questions::ImpactQuestion stop{{NodeId{1}}, ImpactFault::stop, {}};
     const auto now = LaidOut::kNow;
-    ASSERT_EQ(impact(cluster.basis(), stop, now)->answer, ImpactAnswer::yes);
+    ASSERT_EQ(impact(cluster.basis(), stop, now)->answer, YesNo::yes);
     forget(cluster);
     const auto& basis = cluster.basis();
-    EXPECT_EQ(impact(basis, stop, now)->answer, ImpactAnswer::cannot_tell) << name;
+    EXPECT_EQ(impact(basis, stop, now)->answer, YesNo::cannot_tell) << name;
     for (const auto& advice : std::vector<Advice>{
              questions::restart_plan(basis, {}, 1, now), *decommission(basis, stop, now),
              *questions::survival(basis, {}, {SurvivalLevel::node, {}}, now)}) {
-      EXPECT_EQ(advice.answer, AdviceAnswer::unknown) << name;
-      EXPECT_EQ(named(advice, name).state, unknown) << name;
+      EXPECT_EQ(advice.answer, YesNo::cannot_tell) << name;
+      EXPECT_EQ(named(advice, name).state, cannot_tell) << name;
     }
   };
   expect_no_yes("voters_connected", [](LaidOut& one) { one.node(2).links = {}; });
@@ -64,15 +64,15 @@ TEST(Conditions, CutsWhosePairsAreUnclearPreventAYes) {
   cluster.watch(2s);
   ASSERT_TRUE(cluster.toy.memory.previous->connectivity.cuts.empty());
   const auto answer = cluster.ask({NodeId{3}});
-  EXPECT_EQ(answer.answer, ImpactAnswer::cannot_tell);
-  EXPECT_EQ(named(answer, "voters_connected").state, fails);
+  EXPECT_EQ(answer.answer, YesNo::cannot_tell);
+  EXPECT_EQ(named(answer, "voters_connected").state, no);
   EXPECT_THAT(answer.answer_sentence, HasSubstr("n1, n2, n4 and n5 cannot connect"));
 }
 
 TEST(Conditions, LinksThatAreNotCountedGetAYesOnlyWithTheOperatorsLimit) {
-  for (const auto& [tag, limit, state] : {std::tuple{"v23.1.14", 0s, unknown},
+  for (const auto& [tag, limit, state] : {std::tuple{"v23.1.14", 0s, cannot_tell},
                                           {"v23.1.14", 600s, assumed},
-                                          {"v25.4.1", 600s, unknown},
+                                          {"v25.4.1", 600s, cannot_tell},
                                           {"v25.4.1", 10s, assumed}}) {
     LoadedCluster cluster;
     cluster.toy.catch_up_limit = limit;
@@ -87,7 +87,7 @@ TEST(Conditions, LinksThatAreNotCountedGetAYesOnlyWithTheOperatorsLimit) {
     cluster.watch(25s);
     const auto answer = cluster.ask({NodeId{3}});
     EXPECT_EQ(named(answer, "voters_connected").state, state) << tag;
-    EXPECT_EQ(answer.answer == ImpactAnswer::yes, state == assumed) << tag;
+    EXPECT_EQ(answer.answer == YesNo::yes, state == assumed) << tag;
     EXPECT_THAT(state == assumed ? answer.note : answer.wait_for, HasSubstr("--catch-up.limit"));
   }
 }

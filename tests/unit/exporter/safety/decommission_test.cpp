@@ -20,7 +20,7 @@ Decommission removal_of(LaidOut& cluster, const std::vector<int>& nodes) {
 
 std::string said_of(LaidOut& cluster, const std::vector<int>& nodes) {
   const auto found = removal_of(cluster, nodes);
-  return std::string{to_string(found.answer)} + ": " + found.reason;
+  return std::string{kAdviceWords.of(found.answer)} + ": " + found.reason;
 }
 
 LaidOut with_one_table(int nodes) {
@@ -70,7 +70,7 @@ TEST(Decommission, RangesWithMoreReplicasThanNodesGoOnWithFewer) {
   auto cluster = with_one_table(5);
   cluster.add("/Min", {1, 2, 3, 4, 5});
   const auto found = removal_of(cluster, {5});
-  EXPECT_EQ(found.answer, AdviceAnswer::yes);
+  EXPECT_EQ(found.answer, YesNo::yes);
   EXPECT_THAT(found.note, HasSubstr("1 system range would continue with fewer replicas"));
   EXPECT_THAT(said_of(cluster, {3, 4, 5}), StartsWith("no"));
   cluster.add("/Table/107", {1, 2, 3, 4, 5});

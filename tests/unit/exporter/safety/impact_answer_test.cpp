@@ -24,7 +24,7 @@ const std::vector<NodeId> kSecondNode{NodeId{2}};
 const std::vector<NodeId> kThirdNode{NodeId{3}};
 
 void expect_no_because(const Impact& answer, ReasonCode code, const std::string& words) {
-  EXPECT_EQ(answer.answer, ImpactAnswer::no) << answer.answer_sentence;
+  EXPECT_EQ(answer.answer, YesNo::no) << answer.answer_sentence;
   ASSERT_EQ(answer.reasons.size(), 2U) << answer.answer_sentence;
   EXPECT_EQ(answer.reasons[0].code, ReasonCode::quorum_lost);
   EXPECT_EQ(answer.reasons[0].count, answer.quorum_lost);
@@ -36,9 +36,9 @@ void expect_no_because(const Impact& answer, ReasonCode code, const std::string&
 TEST(ImpactAnswer, InACalmClusterItIsYesAfterOneRenewalAndNotBefore) {
   AskedCluster cluster;
   cluster.watch(2s);
-  EXPECT_EQ(cluster.at_once(kThirdNode).answer, ImpactAnswer::cannot_tell);
+  EXPECT_EQ(cluster.at_once(kThirdNode).answer, YesNo::cannot_tell);
   const auto answer = cluster.ask(kThirdNode);
-  EXPECT_EQ(answer.answer, ImpactAnswer::yes);
+  EXPECT_EQ(answer.answer, YesNo::yes);
   EXPECT_EQ(cluster.question.waited, 2400ms) << "the records are renewed 4.5 s after the start";
   EXPECT_EQ(answer.answer_sentence, "all 30 ranges keep quorum without n3");
   EXPECT_EQ(answer.note, "Do not stop another node until n3 is back");
@@ -49,7 +49,7 @@ TEST(ImpactAnswer, ANodeThatFrozeJustBeforeTheQuestionIsNamedWithoutWaiting) {
   cluster.watch(2s);
   cluster.toy.set(2, ToyCluster::State::paused);
   const auto answer = cluster.ask(kThirdNode);
-  EXPECT_EQ(answer.answer, ImpactAnswer::cannot_tell);
+  EXPECT_EQ(answer.answer, YesNo::cannot_tell);
   EXPECT_EQ(answer.reasons[0].code, ReasonCode::not_heard);
   EXPECT_EQ(answer.reasons[0].nodes, kSecondNode);
   EXPECT_EQ(cluster.question.waited, 200ms);
@@ -60,43 +60,43 @@ TEST(ImpactAnswer, ANodeThatFrozeJustBeforeTheQuestionIsNamedWithoutWaiting) {
 TEST(ImpactAnswer, AnAnswerToUsIsNoSignThatANodeReachesItsPeers) {
   AskedCluster cluster;
   cluster.watch(2s);
-  ASSERT_EQ(cluster.ask({NodeId{3}}).answer, ImpactAnswer::yes);
+  ASSERT_EQ(cluster.ask({NodeId{3}}).answer, YesNo::yes);
   auto basis = cluster.toy.basis;
   basis.nodes.at(1).renewed_at = cluster.question.asked - 1ms;
   const auto answer = [&] { return impact(basis, cluster.question, cluster.toy.now).value(); };
   EXPECT_THAT(answer().answer_sentence, HasSubstr("it is not certain that n2 is live and healthy"));
   EXPECT_TRUE(answer().pending);
   cluster.question.ignores_chaosd = true;
-  EXPECT_EQ(answer().answer, ImpactAnswer::cannot_tell);
+  EXPECT_EQ(answer().answer, YesNo::cannot_tell);
   basis.absences.push_back({NodeId{3}, ReasonCode::fault_open});
-  EXPECT_EQ(answer().answer, ImpactAnswer::yes) << "the next fault of a scenario does not wait";
+  EXPECT_EQ(answer().answer, YesNo::yes) << "the next fault of a scenario does not wait";
   cluster.question.ignores_chaosd = false;
-  EXPECT_EQ(answer().answer, ImpactAnswer::cannot_tell);
+  EXPECT_EQ(answer().answer, YesNo::cannot_tell);
 }
 
 TEST(ImpactAnswer, AQuestionThatIsContinuedTakesEarlierRenewalsButNoEarlierAnswers) {
   AskedCluster cluster;
   cluster.watch(2s);
-  ASSERT_EQ(cluster.ask(kThirdNode).answer, ImpactAnswer::yes);
+  ASSERT_EQ(cluster.ask(kThirdNode).answer, YesNo::yes);
   auto basis = cluster.toy.basis;
   auto& second = basis.nodes.at(1);
   const auto answer = [&] { return impact(basis, cluster.question, cluster.toy.now)->answer; };
   second.renewed_at = cluster.question.asked - 3s;
   cluster.question.renewed_within = 2s;
-  EXPECT_EQ(answer(), ImpactAnswer::cannot_tell);
+  EXPECT_EQ(answer(), YesNo::cannot_tell);
   cluster.question.renewed_within = 4s;
-  EXPECT_EQ(answer(), ImpactAnswer::yes);
+  EXPECT_EQ(answer(), YesNo::yes);
   second.alive_at = second.renewed_at;
-  EXPECT_EQ(answer(), ImpactAnswer::cannot_tell) << "it may have frozen since";
+  EXPECT_EQ(answer(), YesNo::cannot_tell) << "it may have frozen since";
   second.is_out_of_reach = true;
-  EXPECT_EQ(answer(), ImpactAnswer::yes) << "behind a load balancer it never answers";
+  EXPECT_EQ(answer(), YesNo::yes) << "behind a load balancer it never answers";
 }
 
 TEST(ImpactAnswer, AFrozenNodeThatNothingReliesOnDoesNotMatter) {
   AskedCluster cluster{5, 5};
   cluster.watch(2s);
   cluster.toy.set(2, ToyCluster::State::paused);
-  EXPECT_EQ(cluster.ask(kThirdNode).answer, ImpactAnswer::yes);
+  EXPECT_EQ(cluster.ask(kThirdNode).answer, YesNo::yes);
 }
 
 TEST(ImpactAnswer, WithoutDescriptorsItWaitsOnlyIfEnoughNodesAreLeft) {
@@ -106,7 +106,7 @@ TEST(ImpactAnswer, WithoutDescriptorsItWaitsOnlyIfEnoughNodesAreLeft) {
     cluster.toy.set(2, ToyCluster::State::paused);
     cluster.watch(200ms);
     const auto answer = cluster.ask(kThirdNode);
-    EXPECT_EQ(answer.answer, ImpactAnswer::cannot_tell);
+    EXPECT_EQ(answer.answer, YesNo::cannot_tell);
     EXPECT_EQ(answer.pending, nodes == 5);
   }
 }
@@ -123,7 +123,7 @@ TEST(ImpactAnswer, ThroughOneAddressItNeedsARenewalAfterTheQuestionAtAnyPhase) {
       // As where the cluster takes long to notice.
       cluster.bend_gossip([](auto& view) { view.rows[1].is_live = true; });
       const auto answer = cluster.ask(kThirdNode);
-      EXPECT_EQ(answer.answer == ImpactAnswer::yes, !freezes) << phase.count();
+      EXPECT_EQ(answer.answer == YesNo::yes, !freezes) << phase.count();
     }
   }
 }
@@ -132,7 +132,7 @@ TEST(ImpactAnswer, AClockThatJumpsBackMakesNoOldReadingNew) {
   AskedCluster cluster;
   cluster.watch(2s);
   cluster.toy.now -= 1h;
-  EXPECT_EQ(cluster.at_once(kThirdNode).answer, ImpactAnswer::cannot_tell);
+  EXPECT_EQ(cluster.at_once(kThirdNode).answer, YesNo::cannot_tell);
 }
 
 TEST(ImpactAnswer, ANodeThatDrainsCountsAsGone) {
@@ -140,7 +140,7 @@ TEST(ImpactAnswer, ANodeThatDrainsCountsAsGone) {
   cluster.watch(2s);
   cluster.bend_gossip([](auto& view) { view.rows[1].draining = true; });
   expect_no_because(cluster.ask(kThirdNode), ReasonCode::draining, "n2 is draining");
-  EXPECT_EQ(cluster.ask(kSecondNode).answer, ImpactAnswer::yes) << "it may be stopped itself";
+  EXPECT_EQ(cluster.ask(kSecondNode).answer, YesNo::yes) << "it may be stopped itself";
 }
 
 TEST(ImpactAnswer, ANodeThatIsDecommissionedCountsAsGoneAndAYesNamesItToo) {
@@ -152,7 +152,7 @@ TEST(ImpactAnswer, ANodeThatIsDecommissionedCountsAsGoneAndAYesNamesItToo) {
   six.toy.decommission(2, sources::Membership::decommissioning);
   six.watch(2s);
   const auto answer = six.ask(kThirdNode);
-  EXPECT_EQ(answer.answer, ImpactAnswer::yes);
+  EXPECT_EQ(answer.answer, YesNo::yes);
   EXPECT_THAT(answer.answer_sentence, HasSubstr("n2 is being decommissioned"));
 }
 
@@ -169,11 +169,11 @@ TEST(ImpactAnswer, ANodeWithAnOpenFaultCountsAsGoneThoughItServes) {
   expect_no_because(answer, ReasonCode::fault_open, "n2 has an active fault");
   EXPECT_EQ(answer.wait_for, "Ask again when n2 is up again (the net.latency ends in 50 s)");
   cluster.question.ignores_chaosd = true;
-  EXPECT_EQ(cluster.ask(kThirdNode).answer, ImpactAnswer::yes);
+  EXPECT_EQ(cluster.ask(kThirdNode).answer, YesNo::yes);
   cluster.question.ignores_chaosd = false;
   fault.state = FaultState::reverted;
   cluster.watch(200ms);
-  EXPECT_EQ(cluster.ask(kThirdNode).answer, ImpactAnswer::yes);
+  EXPECT_EQ(cluster.ask(kThirdNode).answer, YesNo::yes);
 }
 
 TEST(ImpactAnswer, IsNoYesWhileChaosdRunsAndDoesNotTellItsFaults) {
@@ -185,13 +185,13 @@ TEST(ImpactAnswer, IsNoYesWhileChaosdRunsAndDoesNotTellItsFaults) {
   cluster.bend = [&](Readings& all) { all.containers = chaosd; };
   cluster.watch(2s);
   const auto refused = cluster.ask(kThirdNode);
-  EXPECT_EQ(refused.answer, ImpactAnswer::cannot_tell);
+  EXPECT_EQ(refused.answer, YesNo::cannot_tell);
   EXPECT_THAT(refused.answer_sentence, HasSubstr("not known (chaosd returned 401)"));
   chaosd.health.code = ErrorCode::unavailable;
   chaosd.health.error = "connection refused";
   cluster.watch(200ms);
   const auto away = cluster.ask(kThirdNode);
-  EXPECT_EQ(away.answer, ImpactAnswer::yes);
+  EXPECT_EQ(away.answer, YesNo::yes);
   EXPECT_THAT(away.answer_sentence, HasSubstr("not known (connection refused)"));
 }
 
@@ -199,12 +199,12 @@ TEST(ImpactAnswer, NothingReliesOnNodesThatCannotConnectOrMayMissAStore) {
   AskedCluster cut;
   cut.toy.cut(1, 2);
   cut.watch(2s);
-  EXPECT_EQ(cut.ask(kThirdNode).answer, ImpactAnswer::cannot_tell);
+  EXPECT_EQ(cut.ask(kThirdNode).answer, YesNo::cannot_tell);
   AskedCluster lost;
   lost.toy = ToyCluster{3, 30, 3, 2};
   lost.watch(2s);
   lost.toy.lose_store(22);
-  EXPECT_EQ(lost.ask(kThirdNode).answer, ImpactAnswer::cannot_tell);
+  EXPECT_EQ(lost.ask(kThirdNode).answer, YesNo::cannot_tell);
 }
 
 stream::Reply reply_of_route(ImpactBasis basis, std::string_view text, SteadyTime asked = {}) {
@@ -256,7 +256,7 @@ TEST(ImpactAnswer, InAnOutageItIsNoAlsoForANodeThatAddsNothingToIt) {
   cluster.toy.set(2, ToyCluster::State::killed);
   cluster.watch(20s);
   const auto answer = cluster.ask(kSecondNode);
-  EXPECT_EQ(answer.answer, ImpactAnswer::no);
+  EXPECT_EQ(answer.answer, YesNo::no);
   EXPECT_EQ(answer.reasons[0].code, ReasonCode::outage);
   EXPECT_THAT(cluster.ask(kThirdNode).wait_for, HasSubstr("need more replicas"))
       << "the return of n2 would not make it a yes";
@@ -277,7 +277,7 @@ TEST(ImpactAnswer, DescriptorsThatCanBeReadAgainMustBe) {
   cluster.bend = [read = *cluster.toy.readings.placement](Readings& all) { all.placement = read; };
   cluster.watch(30s);
   const auto answer = cluster.ask(kThirdNode);
-  EXPECT_EQ(answer.answer, ImpactAnswer::cannot_tell);
+  EXPECT_EQ(answer.answer, YesNo::cannot_tell);
   EXPECT_THAT(answer.answer_sentence, HasSubstr("range descriptors"));
 }
 

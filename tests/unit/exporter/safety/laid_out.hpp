@@ -34,8 +34,8 @@ struct LaidOut {
       const NodeId id{std::ssize(known.nodes) + 1};
       auto& node = known.nodes.emplace_back(observe::NodeRecord{id, true, true, 0});
       node.renewed_at = SteadyTime::max();
-      node.ready = node.stores = node.caught_up = {ConditionState::holds, test::observed(kNow)};
-      node.writes = node.links = node.health = {ConditionState::holds, test::observed(kNow)};
+      node.ready = node.stores = node.caught_up = {YesNo::yes, test::observed(kNow)};
+      node.writes = node.links = node.health = {YesNo::yes, test::observed(kNow)};
       node.address = "db" + std::to_string(id.value) + ":26257";
       node.locality = locality;
       known.stores[StoreId{id.value}] = part.stores[StoreId{id.value}] = id;

@@ -10,21 +10,21 @@ namespace {
 using test::LaidOut;
 
 TEST(Overview, EachNodeGetsTheAnswerOfItsOwnQuestion) {
-  std::map<AdviceAnswer, int> answers;
+  std::map<YesNo, int> answers;
   for (std::uint32_t seed = 1; seed <= 100; ++seed) {
     std::mt19937 dice{seed};
     auto cluster = LaidOut::in_zones(5 + static_cast<int>(dice() % 4), 3);
     for (int i = 0; i < 6; ++i) cluster.add_random("/Table/106", dice);
     if (seed % 2 == 0) cluster.node(1).up = false;
-    if (seed % 3 == 0) cluster.node(2).caught_up.state = ConditionState::fails;
+    if (seed % 3 == 0) cluster.node(2).caught_up.state = YesNo::no;
     const auto all = overview(cluster.basis(), {}, LaidOut::kNow).value();
     ASSERT_EQ(all.nodes.size() + (seed % 2 == 0 ? 1 : 0), cluster.known.nodes.size());
     for (const auto& one : all.nodes) {
       ImpactQuestion question;
       question.nodes = {one.node_id};
       const auto asked = impact(cluster.basis(), question, LaidOut::kNow).value();
-      EXPECT_EQ(one.answer == AdviceAnswer::yes, asked.answer == ImpactAnswer::yes) << seed;
-      EXPECT_FALSE(one.answer == AdviceAnswer::yes && cluster.lost_without({one.node_id}) > 0);
+      EXPECT_EQ(one.answer == YesNo::yes, asked.answer == YesNo::yes) << seed;
+      EXPECT_FALSE(one.answer == YesNo::yes && cluster.lost_without({one.node_id}) > 0);
       ++answers[one.answer];
     }
   }
@@ -37,7 +37,7 @@ TEST(Overview, ANoCountsTheRangesThatNeedTheNode) {
   cluster.add("/Table/107", {1, 2, 4});
   cluster.node(1).up = false;
   const auto all = overview(cluster.basis(), {}, LaidOut::kNow).value();
-  EXPECT_EQ(all.nodes.at(0).answer, AdviceAnswer::no);
+  EXPECT_EQ(all.nodes.at(0).answer, YesNo::no);
   EXPECT_EQ(all.nodes.at(0).ranges, 2);
   EXPECT_EQ(all.nodes.at(1).ranges, 1);
 }
@@ -46,7 +46,7 @@ TEST(Overview, WithoutDescriptorsNoNodeGetsAYes) {
   const auto cluster = LaidOut::in_zones(3, 3);
   const auto all = overview(cluster.known, {}, LaidOut::kNow).value();
   ASSERT_EQ(all.nodes.size(), 3U);
-  for (const auto& one : all.nodes) EXPECT_EQ(one.answer, AdviceAnswer::unknown);
+  for (const auto& one : all.nodes) EXPECT_EQ(one.answer, YesNo::cannot_tell);
 }
 
 }  // namespace

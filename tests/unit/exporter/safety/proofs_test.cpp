@@ -50,7 +50,7 @@ TEST(Proofs, AnUpgradeGoesOnWhileNothingSpeaksAgainstIt) {
   Upgraded cluster;
   cluster.restart(1, true, true);
   EXPECT_THAT(cluster.steps_after(1min), ElementsAre("Finish the upgrade on n2 and n3"));
-  EXPECT_EQ(cluster.stop(2).answer, ImpactAnswer::yes);
+  EXPECT_EQ(cluster.stop(2).answer, YesNo::yes);
   cluster.restart(1, true, true);
   EXPECT_THAT(cluster.steps_after(1min), ElementsAre("Finish the upgrade on n2 and n3"));
 }
@@ -61,7 +61,7 @@ TEST(Proofs, OneCrashOnTheNewVersionHoldsTheUpgradeEvenJustAfterADrain) {
   cluster.restart(1, false, true);
   EXPECT_THAT(cluster.steps_after(1min), ElementsAre("Find out why n1 crashed after the upgrade"));
   EXPECT_THAT(cluster.stop(2).answer_sentence, HasSubstr("n1 has crashed on its new version"));
-  EXPECT_EQ(cluster.stop(1).answer, ImpactAnswer::yes) << "it can be rolled back";
+  EXPECT_EQ(cluster.stop(1).answer, YesNo::yes) << "it can be rolled back";
   EXPECT_THAT(cluster.steps_after(16min), ElementsAre("Pause the upgrade of n2 and n3"));
   EXPECT_THAT(cluster.action().step.text, HasSubstr("n1 has crashed on v22.2.1"));
 }
@@ -71,7 +71,7 @@ TEST(Proofs, ThreeCrashesAfterADrainAreALoop) {
   cluster.restart(1, true, true);
   for (int i = 0; i < 3; ++i) cluster.restart(1, false, true);
   EXPECT_THAT(cluster.steps_after(1min), ElementsAre("Find out why n1 keeps crashing"));
-  EXPECT_NE(cluster.stop(2).answer, ImpactAnswer::yes);
+  EXPECT_NE(cluster.stop(2).answer, YesNo::yes);
 }
 
 TEST(Proofs, ARollbackIsNotTurnedAround) {
@@ -79,7 +79,7 @@ TEST(Proofs, ARollbackIsNotTurnedAround) {
   for (const int node : {1, 2}) cluster.restart(node, true, true);
   cluster.restart(1, true, false);
   EXPECT_THAT(cluster.steps_after(1min), ElementsAre("Pause the upgrade of n1 and n3"));
-  EXPECT_EQ(cluster.stop(2).answer, ImpactAnswer::yes);
+  EXPECT_EQ(cluster.stop(2).answer, YesNo::yes);
   cluster.restart(2, true, false);
   EXPECT_THAT(cluster.steps_after(1min), IsEmpty());
 }
@@ -197,11 +197,11 @@ TEST(Proofs, NoNodeIsRestartedWhileACertificateHasExpired) {
 TEST(Proofs, AYesNamesACrashedNodeThatItCanDoWithout) {
   auto cluster = LaidOut::in_zones(5, 5);
   cluster.add("/Table/106", {1, 2, 3, 4, 5});
-  cluster.node(1).health = {ConditionState::fails, observed(LaidOut::kNow), "{nodes} has crashed",
+  cluster.node(1).health = {YesNo::no, observed(LaidOut::kNow), "{nodes} has crashed",
                             ProblemCode::crashed_after_upgrade};
   const auto answer =
       questions::impact(cluster.basis(), {node_ids({4}), ImpactFault::stop, {}}, LaidOut::kNow);
-  EXPECT_EQ(answer->answer, ImpactAnswer::yes);
+  EXPECT_EQ(answer->answer, YesNo::yes);
   EXPECT_THAT(answer->note, HasSubstr("does not rely on n1: n1 has crashed"));
 }
 

@@ -26,13 +26,13 @@ Impact stop(LaidOut& cluster, const std::vector<int>& nodes) {
 
 std::string advice(LaidOut& cluster, const std::vector<int>& nodes) {
   const auto answer = stop(cluster, nodes);
-  EXPECT_EQ(answer.answer, ImpactAnswer::no) << answer.answer_sentence;
+  EXPECT_EQ(answer.answer, YesNo::no) << answer.answer_sentence;
   return answer.wait_for;
 }
 
 std::string advice_of_plan(LaidOut& cluster) {
   const auto plan = questions::restart_plan(cluster.basis(), {}, 1, LaidOut::kNow);
-  EXPECT_EQ(plan.answer, AdviceAnswer::no) << plan.reason;
+  EXPECT_EQ(plan.answer, YesNo::no) << plan.reason;
   return plan.wait_for;
 }
 
@@ -100,7 +100,7 @@ TEST(Remedy, AnOutageThatHidesNodeLivenessHasTheStepsOfStatus) {
   basis.liveness_known = false;
   const questions::ImpactQuestion question{node_ids({1}), ImpactFault::stop, {}};
   const auto answer = impact(basis, question, LaidOut::kNow).value();
-  EXPECT_EQ(answer.answer, ImpactAnswer::cannot_tell);
+  EXPECT_EQ(answer.answer, YesNo::cannot_tell);
   const auto plan = questions::restart_plan(basis, {}, 1, LaidOut::kNow);
   for (const auto& text : {answer.wait_for, plan.wait_for})
     EXPECT_THAT(text, StartsWith("Ask again when the cluster is available. Start n2 and n3."));

@@ -8,7 +8,7 @@
 namespace faultline::test::replica_moves {
 namespace {
 
-using enum ImpactAnswer;
+using enum YesNo;
 using testing::HasSubstr;
 
 Impact stop(LaidOut& cluster, const std::vector<int>& nodes, bool of_chaosd = false) {

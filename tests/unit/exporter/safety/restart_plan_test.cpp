@@ -28,7 +28,7 @@ TEST(RestartPlan, NineNodesInThreeZonesAreThreeBatches) {
   lay_across(cluster, {1, 4, 7, 2, 5, 8, 3, 6, 9});
   cluster.add("/Min", {1, 4, 2, 5, 3});
   const auto plan = plan_for(cluster);
-  EXPECT_EQ(plan.answer, AdviceAnswer::yes);
+  EXPECT_EQ(plan.answer, YesNo::yes);
   ASSERT_EQ(plan.batches.size(), 3U);
   EXPECT_EQ(plan.batches[0].nodes, node_ids({1, 4, 7}));
   EXPECT_EQ(plan.batches[0].zone, "region=r,zone=z0");
@@ -44,7 +44,7 @@ TEST(RestartPlan, GoesOneByOneWhereTheReplicasIgnoreTheZones) {
 }
 
 TEST(RestartPlan, NoBatchOfARandomClusterCostsAQuorumAndNoNodeIsForgotten) {
-  std::map<AdviceAnswer, int> answers;
+  std::map<YesNo, int> answers;
   for (std::uint32_t seed = 1; seed <= 150; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     std::mt19937 dice{seed};
@@ -65,7 +65,7 @@ TEST(RestartPlan, NoBatchOfARandomClusterCostsAQuorumAndNoNodeIsForgotten) {
       EXPECT_GT(cluster.lost_without({node}), 0);
       all.push_back(node);
     }
-    EXPECT_EQ(plan.answer, plan.blocked.empty() ? AdviceAnswer::yes : AdviceAnswer::no);
+    EXPECT_EQ(plan.answer, plan.blocked.empty() ? YesNo::yes : YesNo::no);
     if (!plan.blocked.empty()) {
       EXPECT_TRUE(plan.batches.empty() || plan.left_out.empty());
       continue;
@@ -73,14 +73,14 @@ TEST(RestartPlan, NoBatchOfARandomClusterCostsAQuorumAndNoNodeIsForgotten) {
     EXPECT_EQ(std::ssize(all), nodes);
     EXPECT_EQ(std::ssize(std::set<NodeId>{all.begin(), all.end()}), nodes);
   }
-  EXPECT_GT(answers[AdviceAnswer::yes], 30);
-  EXPECT_GT(answers[AdviceAnswer::no], 10);
+  EXPECT_GT(answers[YesNo::yes], 30);
+  EXPECT_GT(answers[YesNo::no], 10);
 }
 
 TEST(RestartPlan, TwoVotersOnOneNodeGoTogetherAndNonVotersDoNotCount) {
   auto cluster = LaidOut::in_zones(5, 1);
   cluster.add("/Table/106", {1, 2, 3}, {4, 5});
-  EXPECT_EQ(plan_for(cluster).answer, AdviceAnswer::yes);
+  EXPECT_EQ(plan_for(cluster).answer, YesNo::yes);
   cluster.known.stores[StoreId{2}] = NodeId{1};
   EXPECT_EQ(plan_for(cluster).blocked, node_ids({1}));
 }
@@ -90,7 +90,7 @@ TEST(RestartPlan, ANodeThatDrainsCountsAsGone) {
   cluster.add("/Table/106", {1, 2, 3});
   cluster.known.absences = {{NodeId{2}, ReasonCode::draining}};
   const auto plan = plan_for(cluster);
-  EXPECT_EQ(plan.answer, AdviceAnswer::no);
+  EXPECT_EQ(plan.answer, YesNo::no);
   EXPECT_EQ(plan.blocked, node_ids({1, 3}));
   EXPECT_EQ(plan.left_out, node_ids({2}));
   EXPECT_THAT(plan.note, HasSubstr("n2 is draining"));
@@ -114,7 +114,7 @@ TEST(RestartPlan, WithoutEvidenceThereIsNone) {
     ImpactQuestion question;
     question.asked = SteadyTime{milliseconds{5}};
     const auto plan = restart_plan(cluster.basis(), question, 9, LaidOut::kNow);
-    EXPECT_EQ(plan.answer, AdviceAnswer::unknown);
+    EXPECT_EQ(plan.answer, YesNo::cannot_tell);
     EXPECT_TRUE(plan.batches.empty());
     return plan.reason;
   };

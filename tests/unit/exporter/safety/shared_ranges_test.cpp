@@ -135,7 +135,7 @@ TEST_F(SharedRanges, EveryTableOfARangeCountsAndTheRangeOnce) {
   EXPECT_EQ(outage().tables, without_n4().tables);
   EXPECT_EQ(outage().tables_total, 4);
   const auto b = of_database("b");
-  EXPECT_EQ(b.answer, AdviceAnswer::no);
+  EXPECT_EQ(b.answer, YesNo::no);
   EXPECT_EQ(b.databases.at(0).ranges, 2);
   EXPECT_EQ(b.databases.at(0).node.ranges_at_risk, 1);
   const auto small = list_ranges(&cluster.basis(), nullptr, test::LaidOut::kNow).tables.at(2);
@@ -193,7 +193,7 @@ TEST_F(SharedRanges, WithoutNamesNoTableIsInventedOrCalledSafe) {
   read({"/Table/66", "/Table/106"}, "/Table/66");
   EXPECT_EQ(outage().tables_total, std::nullopt);
   read({"/Table/66"}, "");
-  EXPECT_EQ(of_database("a").answer, AdviceAnswer::unknown);
+  EXPECT_EQ(of_database("a").answer, YesNo::cannot_tell);
 }
 
 TEST_F(SharedRanges, PgCatalogNamesTheTablesForAUserWithoutSystemTables) {
@@ -202,8 +202,8 @@ TEST_F(SharedRanges, PgCatalogNamesTheTablesForAUserWithoutSystemTables) {
                       {{"107", "s", "t", "r"}, {"108", "s", "view", "v"}}}};
   read({"/Table/66"}, "/Table/66");
   EXPECT_THAT(without_n4().tables, ElementsAre("a.s.t"));
-  EXPECT_EQ(of_database("a").answer, AdviceAnswer::no);
-  EXPECT_EQ(of_database("b").answer, AdviceAnswer::unknown);
+  EXPECT_EQ(of_database("a").answer, YesNo::no);
+  EXPECT_EQ(of_database("b").answer, YesNo::cannot_tell);
 }
 
 TEST_F(SharedRanges, ANamelessTableIsNoUsersIfTheUserMaySeeEveryDatabase) {
@@ -230,7 +230,7 @@ TEST_F(SharedRanges, AnOldClusterHasUsersTablesFromFiftyOn) {
   EXPECT_THAT(without_n4().tables, ElementsAre("a.old", "b.older"));
   EXPECT_THAT(without_n4().system_ranges, ElementsAre());
   EXPECT_THAT(outage().system, ElementsAre());
-  EXPECT_EQ(of_database("b").answer, AdviceAnswer::no);
+  EXPECT_EQ(of_database("b").answer, YesNo::no);
   EXPECT_EQ(of_database("system").databases.at(0).ranges, 3);
 }
 
@@ -239,9 +239,9 @@ TEST_F(SharedRanges, TheTablesOfAVirtualClusterAreNotThoseOfTheSystem) {
   read({"/Table/66", "/Tenant/3", "/Tenant/3/Table/106/1/5"}, "/Tenant/3/Table/106/1/5");
   EXPECT_THAT(without_n4().tables, ElementsAre("table 106 of virtual cluster 3"));
   EXPECT_EQ(without_n4().ranges.at(0).name, "/Tenant/3/Table/106/1");
-  EXPECT_EQ(of_database("virtual cluster 3").answer, AdviceAnswer::no);
-  EXPECT_EQ(of_database("system").answer, AdviceAnswer::yes);
-  EXPECT_EQ(of_database("inside").answer, AdviceAnswer::unknown);
+  EXPECT_EQ(of_database("virtual cluster 3").answer, YesNo::no);
+  EXPECT_EQ(of_database("system").answer, YesNo::yes);
+  EXPECT_EQ(of_database("inside").answer, YesNo::cannot_tell);
 }
 
 }  // namespace

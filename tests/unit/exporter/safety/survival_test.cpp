@@ -24,7 +24,7 @@ std::vector<std::string> levels_in(LaidOut& cluster) {
   for (const auto& database : survival_in(cluster).databases) {
     auto& line = lines.emplace_back(database.name + ":");
     for (const auto level : kSurvivalLevels)
-      line.append(" ").append(to_string(database.at(level).survives));
+      line.append(" ").append(kAdviceWords.of(database.at(level).survives));
   }
   return lines;
 }
@@ -52,7 +52,7 @@ TEST(Survival, EachDatabaseHasItsOwnAndNamesTheRangesThatFail) {
   EXPECT_THAT(levels_in(cluster), ElementsAre("bank: yes yes yes", "logs: yes yes no",
                                               "shop: yes no no", "system: yes yes yes"));
   const auto found = survival_in(cluster, {SurvivalLevel::zone, {}});
-  EXPECT_EQ(found.answer, AdviceAnswer::no);
+  EXPECT_EQ(found.answer, YesNo::no);
   EXPECT_EQ(found.reason, "shop would not survive the loss of some zone");
   const auto& zone = found.databases.at(2).zone;
   EXPECT_EQ(zone.ranges_at_risk, 1);
@@ -60,8 +60,7 @@ TEST(Survival, EachDatabaseHasItsOwnAndNamesTheRangesThatFail) {
   ASSERT_EQ(zone.ranges.size(), 1U);
   EXPECT_EQ(zone.ranges[0].range_id, 6);
   EXPECT_EQ(zone.ranges[0].table, "shop.orders");
-  EXPECT_EQ(survival_in(cluster, {SurvivalLevel::zone, {"bank", "logs"}}).answer,
-            AdviceAnswer::yes);
+  EXPECT_EQ(survival_in(cluster, {SurvivalLevel::zone, {"bank", "logs"}}).answer, YesNo::yes);
   EXPECT_THAT(survival(cluster.basis(), {}, {{}, {"bnak"}}, LaidOut::kNow).error().message,
               HasSubstr("bank, logs, shop and system"));
 }
@@ -79,9 +78,9 @@ TEST(Survival, OnlyAYesWaitsForRenewals) {
   const auto ask = [&](const std::string& database) {
     return survival(basis, question, {SurvivalLevel::zone, {database}}, LaidOut::kNow).value();
   };
-  EXPECT_EQ(ask("shop").answer, AdviceAnswer::no);
+  EXPECT_EQ(ask("shop").answer, YesNo::no);
   EXPECT_FALSE(ask("shop").pending);
-  EXPECT_EQ(ask("bank").answer, AdviceAnswer::unknown);
+  EXPECT_EQ(ask("bank").answer, YesNo::cannot_tell);
   EXPECT_TRUE(ask("bank").pending);
 }
 
@@ -91,18 +90,18 @@ TEST(Survival, DuringAnOutageAGoalIsMissedOrNotKnownButNeverMet) {
   cluster.add("/Min", {1, 2, 3});
   cluster.add("/Table/106", {1, 2, 3});
   cluster.add("/Table/107", {3, 4, 5});
-  EXPECT_EQ(survival_in(cluster, {SurvivalLevel::node, {"bank"}}).answer, AdviceAnswer::yes);
+  EXPECT_EQ(survival_in(cluster, {SurvivalLevel::node, {"bank"}}).answer, YesNo::yes);
   cluster.node(4).up = cluster.node(5).up = false;
   cluster.known.verdict.state = VerdictState::unavailable;
-  EXPECT_EQ(survival_in(cluster, {SurvivalLevel::node, {"bank"}}).answer, AdviceAnswer::unknown);
-  EXPECT_EQ(survival_in(cluster, {SurvivalLevel::node, {"logs"}}).answer, AdviceAnswer::no);
+  EXPECT_EQ(survival_in(cluster, {SurvivalLevel::node, {"bank"}}).answer, YesNo::cannot_tell);
+  EXPECT_EQ(survival_in(cluster, {SurvivalLevel::node, {"logs"}}).answer, YesNo::no);
 }
 
 TEST(Survival, NoDatabaseOutlivesTheLivenessRange) {
   auto cluster = three_regions();
   cluster.node(3).up = false;
   const auto bank = survival_in(cluster).databases.at(0);
-  EXPECT_EQ(bank.node.survives, AdviceAnswer::no);
+  EXPECT_EQ(bank.node.survives, YesNo::no);
   EXPECT_THAT(bank.node.lost_with, ElementsAre("n5", "n6"));
   EXPECT_EQ(bank.node.ranges.at(0).name, "/System/NodeLiveness");
 }
@@ -158,8 +157,8 @@ TEST(Survival, AgreesWithLosingEachNodeAndZoneOfRandomClusters) {
     const bool needs_zone = std::ranges::any_of(
         of_zone, [&](const auto& zone) { return cluster.lost_without(zone.second) > 0; });
     const auto found = survival_in(cluster).databases.at(0);
-    EXPECT_EQ(found.node.survives, needs_node ? AdviceAnswer::no : AdviceAnswer::yes) << seed;
-    EXPECT_EQ(found.zone.survives, needs_zone ? AdviceAnswer::no : AdviceAnswer::yes) << seed;
+    EXPECT_EQ(found.node.survives, needs_node ? YesNo::no : YesNo::yes) << seed;
+    EXPECT_EQ(found.zone.survives, needs_zone ? YesNo::no : YesNo::yes) << seed;
   }
 }
 

@@ -18,9 +18,9 @@ TEST(AdvertisedBalancers, NodesThatShareOneAreReliedOnWhileTheyLive) {
     }
   });
   cluster.watch(2s);
-  EXPECT_EQ(cluster.ask({NodeId{3}}).answer, ImpactAnswer::yes);
+  EXPECT_EQ(cluster.ask({NodeId{3}}).answer, YesNo::yes);
   cluster.toy.set(2, test::ToyCluster::State::killed);
-  EXPECT_NE(cluster.ask({NodeId{3}}).answer, ImpactAnswer::yes);
+  EXPECT_NE(cluster.ask({NodeId{3}}).answer, YesNo::yes);
 }
 
 TEST(AdvertisedBalancers, AnAddressThatPassesFromOneNodeToTheNextIsNone) {

@@ -114,7 +114,7 @@ class TableChecking : public testing::Test {
   }
   [[nodiscard]] CheckedTable first() const { return checks().tables.at(0); }
   [[nodiscard]] TableSilence silence() const { return first().silence.value_or(TableSilence{}); }
-  ImpactAnswer can_stop() { return asked.ask({NodeId{2}}).answer; }
+  YesNo can_stop() { return asked.ask({NodeId{2}}).answer; }
 
   CheckedCluster cluster;
   AskedCluster& asked = cluster.asked;
@@ -150,7 +150,7 @@ TEST_F(TableChecking, ALeaseThatMovesIsAPauseBetweenItsBounds) {
   EXPECT_EQ(snapshot().verdict.state, VerdictState::available);
   const auto ended = cluster.wall();
   respond_for_first_table({});
-  EXPECT_EQ(can_stop(), ImpactAnswer::yes);
+  EXPECT_EQ(can_stop(), YesNo::yes);
   EXPECT_FALSE(silence().is_outage);
   EXPECT_TRUE(silence().answered_at <= began && began <= silence().since);
   EXPECT_TRUE(silence().failed_at <= ended && ended <= silence().back_at);
@@ -176,7 +176,7 @@ TEST_F(TableChecking, ASilentTableIsAnOutageWhateverTheGaugesSay) {
   asked.watch(3s);
   respond_for_first_table(timed_out());
   asked.watch(3s);
-  EXPECT_NE(can_stop(), ImpactAnswer::yes);
+  EXPECT_NE(can_stop(), YesNo::yes);
   asked.watch(12s);
   EXPECT_EQ(snapshot().verdict.sentence,
             "Unavailable: table 100 does not respond through n1, n3 and n5");
@@ -185,7 +185,7 @@ TEST_F(TableChecking, ASilentTableIsAnOutageWhateverTheGaugesSay) {
   EXPECT_EQ(judged.judgement.headline.title, "table 100 is unavailable");
   EXPECT_THAT(metrics::render_cluster(&judged, {}, judged.at),
               HasSubstr("faultline_tables{state=\"silent\"} 1"));
-  EXPECT_NE(can_stop(), ImpactAnswer::yes);
+  EXPECT_NE(can_stop(), YesNo::yes);
   EXPECT_EQ(checks().disagreement, "");
   asked.watch(35s);
   EXPECT_THAT(checks().disagreement,
@@ -194,7 +194,7 @@ TEST_F(TableChecking, ASilentTableIsAnOutageWhateverTheGaugesSay) {
   respond_for_first_table({});
   asked.watch(4s);
   EXPECT_TRUE(silence().is_outage);
-  EXPECT_EQ(can_stop(), ImpactAnswer::yes);
+  EXPECT_EQ(can_stop(), YesNo::yes);
 }
 
 TEST_F(TableChecking, AnAnswerDoesNotOverruleAComputedLossOfQuorum) {
@@ -214,7 +214,7 @@ TEST_F(TableChecking, AKeyThatHasNeverAnsweredIsUnknown) {
   asked.watch(40s);
   EXPECT_EQ(first().state, TableState::unknown);
   EXPECT_EQ(checks().problem, "table 100 has not responded since the checks began (22023)");
-  EXPECT_EQ(can_stop(), ImpactAnswer::yes);
+  EXPECT_EQ(can_stop(), YesNo::yes);
 }
 
 TEST_F(TableChecking, ARefusalIsExplainedAndSeldomRepeated) {
@@ -223,7 +223,7 @@ TEST_F(TableChecking, ARefusalIsExplainedAndSeldomRepeated) {
   EXPECT_EQ(checks().sentence, "No table is measured");
   EXPECT_EQ(checks().problem, "the server refuses crdb_internal.lease_holder (42883)");
   EXPECT_EQ(cluster.statements.size(), 6);
-  EXPECT_EQ(can_stop(), ImpactAnswer::yes);
+  EXPECT_EQ(can_stop(), YesNo::yes);
 }
 
 TEST_F(TableChecking, ATableThatWasNotAskedSinceQuorumWasLostHasNotAnswered) {

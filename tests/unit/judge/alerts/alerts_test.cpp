@@ -15,7 +15,6 @@ namespace {
 using namespace std::chrono_literals;
 using nlohmann::json;
 using ::testing::HasSubstr;
-using State = ExpectationState;
 
 WallTime second(int number) { return from_ms(Script::at(number)); }
 
@@ -120,7 +119,7 @@ TEST_F(Drill, AnInformationalAlertIsNoNoticeOfAnOutage) {
 TEST_F(Drill, AllowsAMinuteForTheScrapeOfAServerThatDoesNotShowItsInterval) {
   scrape_interval.reset();
   set_active(80, 120, 0s);
-  EXPECT_EQ(result_of(kSilent).state, State::not_met);
+  EXPECT_EQ(result_of(kSilent).state, YesNo::no);
 }
 
 TEST(AlertProgress, TheNextStepWaitsForAsLongAsAnAlertKeepsFiring) {
@@ -158,7 +157,7 @@ TEST_F(Drill, WaitsForASlowScrapeBeforeItCallsAnOutageMissed) {
   scrape_interval = 60s;
   set_active(80, 120, 0s);
   EXPECT_EQ(findings().outcome, AlertOutcome::fired);
-  EXPECT_EQ(result_of(kSilent).state, State::not_met);
+  EXPECT_EQ(result_of(kSilent).state, YesNo::no);
 }
 
 TEST_F(Drill, AnAlertThatWasActiveBeforeProvesNothing) {
@@ -166,7 +165,7 @@ TEST_F(Drill, AnAlertThatWasActiveBeforeProvesNothing) {
   EXPECT_THAT(findings().title, HasSubstr("No new alert fired."));
   for (const char* expected : {kFires, kResolves, kSilent}) {
     const auto result = result_of(expected);
-    EXPECT_EQ(result.state, State::cannot_tell) << expected;
+    EXPECT_EQ(result.state, YesNo::cannot_tell) << expected;
     EXPECT_THAT(result.sentence, HasSubstr("was active before the fault"));
   }
 }
@@ -174,12 +173,12 @@ TEST_F(Drill, AnAlertThatWasActiveBeforeProvesNothing) {
 TEST_F(Drill, FiringCountsFromTheFaultAndResolvingFromItsEnd) {
   set_active(7, 85, 10s);
   EXPECT_EQ(result_of(kFires).actual, 17);
-  EXPECT_EQ(result_of(kFires).state, State::met);
+  EXPECT_EQ(result_of(kFires).state, YesNo::yes);
   EXPECT_EQ(result_of(kResolves).actual, 55);
-  EXPECT_EQ(result_of(kResolves).state, State::met);
-  EXPECT_EQ(result_of(R"({"fires_within_s": 16})").state, State::not_met);
-  EXPECT_EQ(result_of(R"({"resolves_within_s": 54})").state, State::not_met);
-  EXPECT_EQ(result_of(kSilent).state, State::not_met);
+  EXPECT_EQ(result_of(kResolves).state, YesNo::yes);
+  EXPECT_EQ(result_of(R"({"fires_within_s": 16})").state, YesNo::no);
+  EXPECT_EQ(result_of(R"({"resolves_within_s": 54})").state, YesNo::no);
+  EXPECT_EQ(result_of(kSilent).state, YesNo::no);
 }
 
 TEST_F(Drill, AMissSaysWhy) {
@@ -190,18 +189,18 @@ TEST_F(Drill, AMissSaysWhy) {
     rules.failure = now == 9 ? "Down failed: oops" : "";
   };
   EXPECT_THAT(result_of(kFires).sentence, HasSubstr("the rule Down failed: oops"));
-  EXPECT_EQ(result_of(kFires).state, State::not_met);
+  EXPECT_EQ(result_of(kFires).state, YesNo::no);
 }
 
 TEST_F(Drill, SilenceWaitsUntilNoAlertIsPending) {
   set_active(7, 100, 600s);
-  EXPECT_EQ(result_of(kSilent).state, State::met);
+  EXPECT_EQ(result_of(kSilent).state, YesNo::yes);
   set_active(7, 100, 80s);
-  EXPECT_EQ(result_of(kSilent).state, State::not_met);
+  EXPECT_EQ(result_of(kSilent).state, YesNo::no);
 }
 
 TEST_F(Drill, SilenceNeedsARuleThatWasHealthyAndEvaluatedAllTheTime) {
-  EXPECT_EQ(result_of(kSilent).state, State::met);
+  EXPECT_EQ(result_of(kSilent).state, YesNo::yes);
   const std::vector<std::function<void(AlertSelection&)>> troubles{
       [](auto& rules) { rules.failure = "Down failed: oops"; },
       [](auto& rules) { rules.stall = "Down has not been evaluated since it was loaded"; },
@@ -210,18 +209,18 @@ TEST_F(Drill, SilenceNeedsARuleThatWasHealthyAndEvaluatedAllTheTime) {
     meddle = [&](int now, AlertSelection& rules) {
       if (now == 12) trouble(rules);
     };
-    EXPECT_EQ(result_of(kSilent).state, State::cannot_tell);
+    EXPECT_EQ(result_of(kSilent).state, YesNo::cannot_tell);
   }
   meddle = [](int, AlertSelection& rules) { rules.rules = 0; };
-  EXPECT_EQ(result_of(kSilent).state, State::cannot_tell);
+  EXPECT_EQ(result_of(kSilent).state, YesNo::cannot_tell);
 }
 
 TEST_F(Drill, APrometheusThatHangsGivesNeitherAPassNorAMiss) {
   for (const int until : {11, 1'000}) {
     hang = {10, until};
     EXPECT_EQ(findings().outcome, AlertOutcome::cannot_tell);
-    EXPECT_EQ(result_of(kFires).state, State::cannot_tell);
-    EXPECT_EQ(result_of(kSilent).state, State::cannot_tell);
+    EXPECT_EQ(result_of(kFires).state, YesNo::cannot_tell);
+    EXPECT_EQ(result_of(kSilent).state, YesNo::cannot_tell);
     EXPECT_THAT(result_of(kSilent).sentence, HasSubstr("Prometheus does not respond"));
   }
 }
@@ -229,7 +228,7 @@ TEST_F(Drill, APrometheusThatHangsGivesNeitherAPassNorAMiss) {
 TEST_F(Drill, AnAlertThatEndsWithARestartOfPrometheusHasNotResolved) {
   set_active(7, 36, 0s);
   meddle = [](int now, AlertSelection& rules) { rules.stall = now == 36 ? "it was loaded" : ""; };
-  EXPECT_EQ(result_of(kResolves).state, State::cannot_tell);
+  EXPECT_EQ(result_of(kResolves).state, YesNo::cannot_tell);
 }
 
 TEST_F(Drill, AStepDoesNotAnswerForTheAlertsOfALaterOne) {
@@ -245,8 +244,8 @@ TEST_F(Drill, AStepDoesNotAnswerForTheAlertsOfALaterOne) {
     script.end_fault(1, 70);
     script.experiments[0].update({{"state", "done"}, {"ended_at_ms", Script::at(70)}});
   };
-  EXPECT_EQ(result_of(R"({"silent": true, "step": 1})").state, State::met);
-  EXPECT_EQ(result_of(R"({"fires_within_s": 100, "step": 1})").state, State::cannot_tell);
+  EXPECT_EQ(result_of(R"({"silent": true, "step": 1})").state, YesNo::yes);
+  EXPECT_EQ(result_of(R"({"fires_within_s": 100, "step": 1})").state, YesNo::cannot_tell);
   EXPECT_EQ(result_of(R"({"fires_within_s": 10, "step": 2})").actual, 5);
 }
 
@@ -259,9 +258,9 @@ TEST_F(Drill, SaysWhenAnAlertThatWasOnlyPendingWouldHaveFired) {
 
 TEST_F(Drill, SilenceWaitsForRulesThatLookIntoThePast) {
   set_active(67, 95, 0s);
-  EXPECT_EQ(result_of(kSilent).state, State::met);
+  EXPECT_EQ(result_of(kSilent).state, YesNo::yes);
   delay = 60s;
-  EXPECT_EQ(result_of(kSilent).state, State::not_met);
+  EXPECT_EQ(result_of(kSilent).state, YesNo::no);
 }
 
 TEST_F(Drill, ARuleWithoutSeriesLeavesOpenWhatItCouldHaveDecided) {
@@ -274,14 +273,14 @@ TEST_F(Drill, ARuleWithoutSeriesLeavesOpenWhatItCouldHaveDecided) {
   for (const char* expected : {kFires, kSilent})
     EXPECT_THAT(result_of(expected).sentence, HasSubstr("cannot tell: Shop has no data"));
   blind.needs = 600s;
-  EXPECT_EQ(result_of(kSilent).state, State::met);
-  EXPECT_EQ(result_of(kFires).state, State::not_met);
+  EXPECT_EQ(result_of(kSilent).state, YesNo::yes);
+  EXPECT_EQ(result_of(kFires).state, YesNo::no);
   blind.count = 2;
-  EXPECT_EQ(result_of(kSilent).state, State::cannot_tell);
+  EXPECT_EQ(result_of(kSilent).state, YesNo::cannot_tell);
   blind = {1, 0s, "Shop has no data"};
   set_active(7, 35, 0s);
-  EXPECT_EQ(result_of(kFires).state, State::met);
-  EXPECT_EQ(result_of(kSilent).state, State::not_met);
+  EXPECT_EQ(result_of(kFires).state, YesNo::yes);
+  EXPECT_EQ(result_of(kSilent).state, YesNo::no);
 }
 
 TEST_F(Drill, ARuleThatWouldBeLateWithAnySeriesLeavesNothingOpen) {
@@ -291,26 +290,26 @@ TEST_F(Drill, ARuleThatWouldBeLateWithAnySeriesLeavesNothingOpen) {
       rules.rules = 2;
       rules.blind = blind;
     };
-    EXPECT_EQ(result_of(kFires).state, State::not_met);
-    EXPECT_EQ(result_of(R"({"fires_within_s": 100})").state, State::cannot_tell);
+    EXPECT_EQ(result_of(kFires).state, YesNo::no);
+    EXPECT_EQ(result_of(R"({"fires_within_s": 100})").state, YesNo::cannot_tell);
     blind.fires_after = 100s;
-    EXPECT_EQ(result_of(R"({"fires_within_s": 100})").state, State::not_met);
+    EXPECT_EQ(result_of(R"({"fires_within_s": 100})").state, YesNo::no);
   }
   meddle = [](int, AlertSelection& rules) { rules.rules = 2; };
   set_active(-900, 300, 600s);
-  EXPECT_EQ(result_of(R"({"fires_within_s": 20, "pages": true})").state, State::not_met);
+  EXPECT_EQ(result_of(R"({"fires_within_s": 20, "pages": true})").state, YesNo::no);
 }
 
 TEST_F(Drill, APageThatWasFiringIsLeftOutButNotOneThatWasPending) {
   constexpr const char* kNoPage = R"({"silent": true, "pages": true})";
   set_active(-50, 300, 0s);
-  EXPECT_EQ(result_of(kNoPage).state, State::cannot_tell);  // It is the only rule.
+  EXPECT_EQ(result_of(kNoPage).state, YesNo::cannot_tell);  // It is the only rule.
   meddle = [](int, AlertSelection& rules) { rules.rules = 2; };
-  EXPECT_EQ(result_of(kNoPage).state, State::met);
+  EXPECT_EQ(result_of(kNoPage).state, YesNo::yes);
   EXPECT_THAT(result_of(kNoPage).sentence, HasSubstr("Down was firing before the fault"));
-  EXPECT_EQ(result_of(R"({"fires_within_s": 20, "pages": true})").state, State::cannot_tell);
+  EXPECT_EQ(result_of(R"({"fires_within_s": 20, "pages": true})").state, YesNo::cannot_tell);
   set_active(-2, 40, 10s);
-  EXPECT_EQ(result_of(kNoPage).state, State::cannot_tell);
+  EXPECT_EQ(result_of(kNoPage).state, YesNo::cannot_tell);
 }
 
 TEST_F(Drill, APageThatWasPendingAndReturnsWithItsNodeIsNotWaitedFor) {
@@ -318,7 +317,7 @@ TEST_F(Drill, APageThatWasPendingAndReturnsWithItsNodeIsNotWaitedFor) {
   meddle = [](int, AlertSelection& rules) {
     rules.active.push_back({"Down", "", "", AlertState::pending, second(-9), second(591), 600s});
   };
-  EXPECT_EQ(result_of(R"({"silent": true, "pages": true})").state, State::met);
+  EXPECT_EQ(result_of(R"({"silent": true, "pages": true})").state, YesNo::yes);
 }
 
 TEST_F(Drill, AStormOfPendingAlertsDoesNotHideOneThatFires) {

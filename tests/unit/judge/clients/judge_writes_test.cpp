@@ -42,7 +42,7 @@ TEST_F(RunWithWrites, P99IsMetOnlyWhenTheRunIsOver) {
   begin({{"p99_ms", 50}});
   script.nodes[0].p99_ms = 50;
   script.run(5);
-  EXPECT_EQ(now().state, ExpectationState::open);
+  EXPECT_EQ(now().state, YesNo::open);
   const auto end = in_the_end();
   EXPECT_EQ(end.met, true);
   EXPECT_EQ(end.sentence, "p99 of 50 ms in the worst second; expected at most 50 ms");
@@ -53,7 +53,7 @@ TEST_F(RunWithWrites, OneSlowSecondBreaksP99AtOnce) {
   begin({{"p99_ms", 50}});
   script.run(4).nodes[0].p99_ms = 50.4;
   script.run(5);
-  EXPECT_EQ(now().state, ExpectationState::not_met);
+  EXPECT_EQ(now().state, YesNo::no);
   EXPECT_EQ(now().actual, 50.4);
 }
 
@@ -62,14 +62,14 @@ TEST_F(RunWithWrites, ASecondWithoutAnySuccessIsNoGoodLatency) {
   script.run(4).more = {{"clients", {{"p99_ms", nullptr}}}};
   script.run(6).more = nlohmann::json::object();
   const auto end = in_the_end();
-  EXPECT_EQ(end.state, ExpectationState::cannot_tell);
+  EXPECT_EQ(end.state, YesNo::cannot_tell);
   EXPECT_THAT(end.sentence, HasSubstr("no write succeeded for 2"));
 }
 
 TEST_F(RunWithWrites, TheShareOfFailedWritesIsThatOfTheWholeRun) {
   begin({{"writes_failed_percent", 0.5}});
   fail_writes(1, 4);
-  EXPECT_EQ(now().state, ExpectationState::open) << "13 % so far";
+  EXPECT_EQ(now().state, YesNo::open) << "13 % so far";
   const auto end = in_the_end();
   EXPECT_EQ(end.met, true);
   EXPECT_THAT(end.sentence,
@@ -88,7 +88,7 @@ TEST_F(RunWithWrites, OneFailedWriteOfThousandsBreaksALimitOfZeroAtOnce) {
   for (auto& node : script.nodes) node.rate = 1'000;
   begin({{"writes_failed_percent", 0}});
   fail_writes(3, 1);
-  EXPECT_EQ(now().state, ExpectationState::not_met);
+  EXPECT_EQ(now().state, YesNo::no);
 }
 
 TEST_F(RunWithWrites, WritesThroughANodeThatIsNotReadyDoNotCount) {
@@ -104,7 +104,7 @@ TEST_F(RunWithWrites, NeitherIsMetWithAGapOrWithoutTheProbe) {
     script = {};
     begin({{name, 50}});
     script.run(3).skip(12);
-    EXPECT_EQ(in_the_end().state, ExpectationState::cannot_tell) << name;
+    EXPECT_EQ(in_the_end().state, YesNo::cannot_tell) << name;
     script = {};
     script.probe = false;
     script.traffic = true;
@@ -137,7 +137,7 @@ TEST_F(RunWithWrites, AStepAfterChaosdsClockWasSetBackIsWhereItWasSeen) {
   script.underreplicated = 0;
   script.experiments[0].update({{"state", "done"}, {"ended_at_ms", Script::at(-3'560)}});
   const auto report = make_report(script.run(60).text).value();
-  EXPECT_EQ(report.result, RunResult::passed);
+  EXPECT_EQ(report.result, YesNo::yes);
   EXPECT_EQ(to_ms(report.faults.at(1).started_at), Script::at(30));
 }
 

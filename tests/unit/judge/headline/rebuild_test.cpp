@@ -202,7 +202,7 @@ TEST_F(NodeLeftDead, MeetsItsExpectationWhenAllCopiesAreRebuiltInTime) {
   set_counts(40);
   bring_back(72);
   const auto report = report_at(100);
-  EXPECT_EQ(report.result, RunResult::passed);
+  EXPECT_EQ(report.result, YesNo::yes);
   EXPECT_EQ(report.expectations.at(0).actual, 70);
   EXPECT_THAT(report.summary, HasSubstr("had re-replicated its 40 replicas to other nodes"));
 }
@@ -211,8 +211,8 @@ TEST_F(NodeLeftDead, BreaksItsExpectationAsSoonAsTheLimitHasPassed) {
   kill_in_run(60);
   declare_dead();
   set_counts(39);
-  EXPECT_EQ(report_at(60).result, RunResult::open);
-  EXPECT_EQ(report_at(61).result, RunResult::failed);
+  EXPECT_EQ(report_at(60).result, YesNo::open);
+  EXPECT_EQ(report_at(61).result, YesNo::no);
 }
 
 TEST_F(NodeLeftDead, DoesNotPassWhenTheNodeReturnsInPlaceOfARebuilding) {
@@ -220,7 +220,7 @@ TEST_F(NodeLeftDead, DoesNotPassWhenTheNodeReturnsInPlaceOfARebuilding) {
   bring_back(30);
   script.more.erase("healing");
   const auto report = report_at(70);
-  EXPECT_EQ(report.result, RunResult::cannot_tell);
+  EXPECT_EQ(report.result, YesNo::cannot_tell);
   EXPECT_THAT(report.expectations.at(0).sentence, HasSubstr("the node returned before"));
 }
 
@@ -230,7 +230,7 @@ TEST_F(NodeLeftDead, DoesNotPassAcrossAGapInTheRecording) {
   script.run(50).skip(70);
   set_counts(40);
   bring_back(72);
-  EXPECT_EQ(report_at(100).result, RunResult::cannot_tell);
+  EXPECT_EQ(report_at(100).result, YesNo::cannot_tell);
 }
 
 TEST(SlowLink, HasItsDelayAndItsEffectInTheStory) {

@@ -111,9 +111,9 @@ TEST_F(OneTable, ALossThatIsNoticedLateMayHaveBegunWithItsFaultInEveryFormat) {
 
 TEST_F(OneTable, OnlyTheUpperEndPassesAndOnlyTheLowerEndFails) {
   lost = {19, 33};
-  EXPECT_EQ(play(10).result, RunResult::failed);
-  EXPECT_EQ(play(11).result, RunResult::cannot_tell);
-  EXPECT_EQ(play(38).result, RunResult::cannot_tell);
+  EXPECT_EQ(play(10).result, YesNo::no);
+  EXPECT_EQ(play(11).result, YesNo::cannot_tell);
+  EXPECT_EQ(play(38).result, YesNo::cannot_tell);
   EXPECT_EQ(report::result_text(play(39)),
             "Passed: 1 of 1 expectation met. Data was unavailable, which this scenario allows.");
 }
@@ -132,7 +132,7 @@ TEST_F(OneTable, AnAnswerDoesNotOverruleALossOfQuorum) {
   lost = {2, 31};
   disagreement = "bank.holds answers without quorum";
   const auto made = play(20);
-  EXPECT_EQ(made.result, RunResult::failed);
+  EXPECT_EQ(made.result, YesNo::no);
   EXPECT_THAT(report::to_markdown(made), HasSubstr("| 28 to 32 s |  | Computed: no quorum. |"));
   EXPECT_THAT(report::findings_of(made), ::testing::Contains(disagreement + "."));
 }
@@ -141,7 +141,7 @@ TEST_F(OneTable, SilenceIsAnOutageAlthoughEveryRangeSeemsToHaveQuorum) {
   is_measured = true;
   mute = {1, 31};
   const auto made = play(20);
-  EXPECT_EQ(made.result, RunResult::failed);
+  EXPECT_EQ(made.result, YesNo::no);
   EXPECT_EQ(made.title, "Isolating n2 made bank.holds unavailable for 29 to 32 s");
   EXPECT_THAT(report::answer_of(made).headline, HasSubstr("did not survive"));
   for (const auto code : {LineCode::tables_silent, LineCode::tables_back})
@@ -154,16 +154,16 @@ TEST_F(OneTable, APauseIsNoOutageButCountsAsAWait) {
   EXPECT_EQ(downtime().sentence, "1 table paused for 4 to 7 s, which does not count as an outage.");
   EXPECT_THAT(report::answer_of(play()).headline, HasSubstr("The cluster survived"));
   EXPECT_EQ(report::result_text(play(7)), "Passed: 1 of 1 expectation met.");
-  EXPECT_EQ(play(3).result, RunResult::failed);
+  EXPECT_EQ(play(3).result, YesNo::no);
 }
 
 TEST_F(OneTable, ARangeThatIsNotMeasuredMayHavePaused) {
-  EXPECT_EQ(play(5).result, RunResult::cannot_tell);
-  EXPECT_EQ(play(15).result, RunResult::passed);
+  EXPECT_EQ(play(5).result, YesNo::cannot_tell);
+  EXPECT_EQ(play(15).result, YesNo::yes);
   is_measured = true;
-  EXPECT_EQ(play(5).result, RunResult::passed);
+  EXPECT_EQ(play(5).result, YesNo::yes);
   ranges = 2;
-  EXPECT_EQ(play(5).result, RunResult::cannot_tell);
+  EXPECT_EQ(play(5).result, YesNo::cannot_tell);
 }
 
 TEST_F(OneTable, AnEarlierKillCountsOnlyIfItsPauseWasNotMeasured) {
@@ -179,13 +179,13 @@ TEST_F(OneTable, AGapCountsOnlyForTheUpperEnd) {
   lost = {2, 31};
   gap = {11, 20};
   EXPECT_EQ(downtime().unavailable, span_of(18s, 37s));
-  EXPECT_EQ(play().result, RunResult::cannot_tell);
+  EXPECT_EQ(play().result, YesNo::cannot_tell);
 }
 
 TEST_F(OneTable, AnOutageThatGoesOnHasNoUpperEnd) {
   lost = {2, 99};
   EXPECT_EQ(downtime().sentence, "Data has been unavailable for at least 38 s.");
-  EXPECT_EQ(play(20).result, RunResult::failed);
+  EXPECT_EQ(play(20).result, YesNo::no);
 }
 
 TEST_F(OneTable, WithoutAFaultTheStartIsBoundedOnlyByAnEarlierCount) {

@@ -10,7 +10,7 @@ namespace {
 class RunFromTheFuture : public ::testing::TestWithParam<int> {
  protected:
   /// Lists the run from the next snapshot on, and returns its result.
-  std::optional<RunResult> play() {
+  std::optional<YesNo> play() {
     script.experiment({{"ranges_without_quorum", 0}});
     if (GetParam() > 0) script.run(GetParam());
     script.fault("f-1", "pause", 2, GetParam(), 40)["experiment"] = {
@@ -33,7 +33,7 @@ class RunFromTheFuture : public ::testing::TestWithParam<int> {
 TEST_P(RunFromTheFuture, PassesIfItsStartWasWatched) {
   script.clock_ms = kAnHourBehindMs;
   script.run(0);
-  EXPECT_EQ(play(), RunResult::passed);
+  EXPECT_EQ(play(), YesNo::yes);
 }
 
 TEST_P(RunFromTheFuture, PassesIfChaosdWasHeardBetweenAGapAndItsStart) {
@@ -41,19 +41,19 @@ TEST_P(RunFromTheFuture, PassesIfChaosdWasHeardBetweenAGapAndItsStart) {
   script.run(-25).skip(-5);
   hear_chaosd_at(-5);
   script.run(0);
-  EXPECT_EQ(play(), RunResult::passed);
+  EXPECT_EQ(play(), YesNo::yes);
 }
 
 TEST_P(RunFromTheFuture, MayHaveBegunBeforeTheExporter) {
   script.clock_ms = kAnHourBehindMs;
   script.skip(20);
-  EXPECT_EQ(play(), RunResult::cannot_tell);
+  EXPECT_EQ(play(), YesNo::cannot_tell);
 }
 
 TEST_P(RunFromTheFuture, MayHaveBegunInAGap) {
   script.clock_ms = kAnHourBehindMs;
   script.run(-1).skip(20);
-  EXPECT_EQ(play(), RunResult::cannot_tell);
+  EXPECT_EQ(play(), YesNo::cannot_tell);
 }
 
 TEST_P(RunFromTheFuture, MayHaveBegunInAGapAfterWhichChaosdIsHeardLate) {
@@ -61,7 +61,7 @@ TEST_P(RunFromTheFuture, MayHaveBegunInAGapAfterWhichChaosdIsHeardLate) {
   hear_chaosd_at(-31);
   script.run(-1).skip(20).run(22);
   hear_chaosd_at(23);
-  EXPECT_EQ(play(), RunResult::cannot_tell);
+  EXPECT_EQ(play(), YesNo::cannot_tell);
 }
 
 TEST_P(RunFromTheFuture, MayHaveBegunInAGapAtWhoseStartChaosdWasHeard) {
@@ -70,19 +70,19 @@ TEST_P(RunFromTheFuture, MayHaveBegunInAGapAtWhoseStartChaosdWasHeard) {
   hear_chaosd_at(-1);
   script.run(22);
   hear_chaosd_at(23);
-  EXPECT_EQ(play(), RunResult::cannot_tell);
+  EXPECT_EQ(play(), YesNo::cannot_tell);
 }
 
 TEST_P(RunFromTheFuture, MayHaveBegunInAGapInWhichTheClockWasSetBack) {
   script.run(-1).skip(20).clock_ms = kAnHourBehindMs;
-  EXPECT_EQ(play(), RunResult::cannot_tell);
+  EXPECT_EQ(play(), YesNo::cannot_tell);
 }
 
 TEST_P(RunFromTheFuture, MayHaveBegunInAGapInWhichTheClockWasSetBackDuringOtherTrouble) {
   script.run(-10).underreplicated = 5;
   script.run(-1).skip(20).clock_ms = kAnHourBehindMs;
   script.underreplicated = 0;
-  EXPECT_EQ(play(), RunResult::cannot_tell);
+  EXPECT_EQ(play(), YesNo::cannot_tell);
 }
 
 INSTANTIATE_TEST_SUITE_P(WithAndWithoutAWait, RunFromTheFuture, ::testing::Values(0, 30));

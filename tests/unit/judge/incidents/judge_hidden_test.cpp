@@ -50,7 +50,7 @@ TEST_F(QuietRun, CannotTellOfQuorumWhileOneNodeIsDownAndTwoOthersAreCutApart) {
   set_down(script, 3, true);
   script.more["verdict"]["can_lose_nodes"] = 0;
   const auto report = ended_at(15);
-  EXPECT_EQ(report.result, RunResult::cannot_tell);
+  EXPECT_EQ(report.result, YesNo::cannot_tell);
   EXPECT_THAT(report.unseen.at(0).sentence,
               HasSubstr("there was no data on quorum from +1 s to +16 s"));
 }
@@ -64,7 +64,7 @@ TEST_F(QuietRun, PassesIfASafePartitionIsOrderedFromItsLargerSide) {
   script.run(6).nodes[2].more["up"] = false;
   script.nodes[2].more["connectivity"]["peers_lost"] = 2;
   script.more["verdict"]["can_lose_nodes"] = 0;
-  EXPECT_EQ(ended_at(15).result, RunResult::passed);
+  EXPECT_EQ(ended_at(15).result, YesNo::yes);
 }
 
 TEST_F(QuietRun, CannotTellIfAnIsolatedNodeShowsNothingWhileAnotherDoes) {
@@ -72,7 +72,7 @@ TEST_F(QuietRun, CannotTellIfAnIsolatedNodeShowsNothingWhileAnotherDoes) {
   begin("net.isolate", 2, 0, 0, 15);
   script.nodes[0].more["process"]["state"] = "unresponsive";
   const auto report = ended_at(15);
-  EXPECT_EQ(report.result, RunResult::cannot_tell);
+  EXPECT_EQ(report.result, YesNo::cannot_tell);
   EXPECT_THAT(report.summary,
               HasSubstr("The isolation of n2 had no effect that was visible in the database"));
 }
@@ -81,14 +81,14 @@ TEST_F(QuietRun, PassesIfAFaultOfClientsHasHitOneOnAnyNode) {
   for (const int node : {1, 2, 3}) begin("client.ambiguous", node, 0, 0);
   script.faults[1]["hits"] = {{"connections", 2}, {"commits", 3}};
   const auto report = ended_at(5);
-  EXPECT_EQ(report.result, RunResult::passed);
+  EXPECT_EQ(report.result, YesNo::yes);
   EXPECT_EQ(report.title, "Ambiguous commits on three nodes hit 3 commits and 2 connections");
 }
 
 TEST_F(QuietRun, CannotTellIfAFaultOfClientsHasHitNone) {
   begin("client.reset", 2, 0, 0);
   script.faults[0]["hits"] = {{"connections", 0}, {"commits", 0}};
-  EXPECT_EQ(ended_at(5).result, RunResult::cannot_tell);
+  EXPECT_EQ(ended_at(5).result, YesNo::cannot_tell);
 }
 
 TEST_F(QuietRun, CannotTellIfALongStallShowsNothing) {
@@ -101,7 +101,7 @@ TEST_F(QuietRun, CannotTellIfInjectingTookMostOfTheTime) {
   begin("cpu.throttle", 2, 0, 0, 10);
   script.faults[0]["active_at_ms"] = Script::at(9);
   const auto report = ended_at(10);
-  EXPECT_EQ(report.result, RunResult::cannot_tell);
+  EXPECT_EQ(report.result, YesNo::cannot_tell);
   EXPECT_THAT(report.faults.at(0).doubt, HasSubstr("active for only 1 s of its 10 s"));
 }
 
@@ -114,50 +114,50 @@ TEST_F(QuietRun, AStopThatEndedAsAKillIsNotBlamedOnTheDrain) {
 
 TEST_F(QuietRun, CannotTellOfQuorumWhileTwoDisksStall) {
   for (const int node : {1, 2}) begin("disk.stall", node, 0, 12);
-  EXPECT_EQ(ended_at(4).result, RunResult::cannot_tell);
+  EXPECT_EQ(ended_at(4).result, YesNo::cannot_tell);
 }
 
 TEST_F(QuietRun, PassesIfThePlanCalledTwoStalledDisksSafe) {
   for (const int node : {1, 2}) begin("disk.stall", node, 0, 0);
-  EXPECT_EQ(ended_at(4).result, RunResult::passed);
+  EXPECT_EQ(ended_at(4).result, YesNo::yes);
 }
 
 TEST_F(QuietRun, PassesWhileWritesSucceedThroughTwoNodesThatLosePackets) {
   for (const int node : {1, 2}) begin("net.loss", node, 0, 12);
-  EXPECT_EQ(ended_at(5).result, RunResult::passed);
+  EXPECT_EQ(ended_at(5).result, YesNo::yes);
 }
 
 TEST_F(QuietRun, CannotTellOfQuorumIfTheyDoNot) {
   for (const int node : {1, 2}) begin("net.loss", node, 0, 12);
   script.nodes[0].rate = 0;
   script.nodes[1].errors = 10;
-  EXPECT_EQ(ended_at(5).result, RunResult::cannot_tell);
+  EXPECT_EQ(ended_at(5).result, YesNo::cannot_tell);
 }
 
 TEST_F(QuietRun, WithoutTheProbeCannotTellOfTwoNodesThatAreSlowForAMoment) {
   leave_out_probe();
   for (const int node : {1, 2}) begin("net.latency", node, 0, 12);
-  EXPECT_EQ(ended_at(5).result, RunResult::cannot_tell);
+  EXPECT_EQ(ended_at(5).result, YesNo::cannot_tell);
 }
 
 TEST_F(QuietRun, WithoutTheProbePassesIfTwoSlowNodesStayLiveForLong) {
   leave_out_probe();
   for (const int node : {1, 2}) begin("net.latency", node, 0, 12, 30);
-  EXPECT_EQ(ended_at(30).result, RunResult::passed);
+  EXPECT_EQ(ended_at(30).result, YesNo::yes);
 }
 
 TEST_F(QuietRun, CannotTellIfTheExporterStoodStillUntilItsFirstFault) {
   script.run(10).skip(18);
   begin("net.latency", 2, 18, 0);
   const auto report = ended_at(21);
-  EXPECT_EQ(report.result, RunResult::cannot_tell);
+  EXPECT_EQ(report.result, YesNo::cannot_tell);
   EXPECT_THAT(report.unseen.at(0).sentence, HasSubstr("the exporter recorded nothing"));
 }
 
 TEST_F(QuietRun, CountsFromItsFirstFaultIfAllWasWellUntilThen) {
   begin("net.latency", 2, 90, 0);
   const auto report = ended_at(93);
-  EXPECT_EQ(report.result, RunResult::passed);
+  EXPECT_EQ(report.result, YesNo::yes);
   EXPECT_EQ(report.started_at, from_ms(Script::at(90)));
 }
 
@@ -165,7 +165,7 @@ TEST_F(QuietRun, FailsIfWritesAreLostWhileItWaitsForItsFirstFault) {
   script.run(3).lost = 698;
   begin("net.latency", 2, 90, 0);
   const auto report = ended_at(93);
-  EXPECT_EQ(report.result, RunResult::failed);
+  EXPECT_EQ(report.result, YesNo::no);
   EXPECT_THAT(report.summary, HasSubstr("698 acknowledged test writes were lost"));
 }
 
@@ -173,7 +173,7 @@ TEST_F(QuietRun, FailsIfRangesLoseQuorumMeanwhile) {
   set_lost(script.run(3), 7);
   set_lost(script.run(15), 0);
   begin("net.latency", 2, 30, 0);
-  EXPECT_EQ(ended_at(33).result, RunResult::failed);
+  EXPECT_EQ(ended_at(33).result, YesNo::no);
 }
 
 TEST_F(QuietRun, CannotTellIfTheExporterIsRestartedMeanwhile) {
@@ -181,7 +181,7 @@ TEST_F(QuietRun, CannotTellIfTheExporterIsRestartedMeanwhile) {
   script.knows_writes_from = 8;
   begin("net.latency", 2, 16, 0);
   const auto report = ended_at(19);
-  EXPECT_EQ(report.result, RunResult::cannot_tell);
+  EXPECT_EQ(report.result, YesNo::cannot_tell);
   EXPECT_THAT(report.summary, HasSubstr("Cannot tell whether writes were lost"));
 }
 
@@ -194,7 +194,7 @@ TEST_F(QuietRun, DoesNotCountItsHealingFromTheEndOfAnotherFault) {
   script.run(35).underreplicated = 0;
   script.run(40).end_fault(1, 40);
   const auto report = until(60);
-  EXPECT_EQ(report.result, RunResult::cannot_tell);
+  EXPECT_EQ(report.result, YesNo::cannot_tell);
   EXPECT_THAT(report.expectations.at(0).sentence, HasSubstr("healed 31 s after the last fault"));
 }
 
@@ -210,7 +210,7 @@ TEST_F(QuietRun, ClientsAreNotCalledBackWhileTheUsersTablesAreUnavailable) {
   script.run(20).more.erase("outage");
   set_lost(script, 0);
   const auto report = ended_at(20);
-  EXPECT_EQ(report.result, RunResult::cannot_tell);
+  EXPECT_EQ(report.result, YesNo::cannot_tell);
   EXPECT_THAT(report.expectations.at(0).sentence, HasSubstr("were unavailable for 9 to 27 s"));
 }
 

@@ -29,16 +29,16 @@ class RunOfOnePause : public ::testing::Test {
     script.experiments[0]["ended_at_ms"] = Script::at(at);
   }
   report::Report until(int second) { return make_report(script.run(second).text).value(); }
-  static std::vector<ExpectationState> states(const report::Report& report) {
-    std::vector<ExpectationState> all;
+  static std::vector<YesNo> states(const report::Report& report) {
+    std::vector<YesNo> all;
     all.reserve(report.expectations.size());
     for (const auto& one : report.expectations) all.push_back(one.state.value_or(kOpen));
     return all;
   }
 
-  static constexpr auto kOpen = ExpectationState::open;
-  static constexpr auto kMet = ExpectationState::met;
-  static constexpr auto kUnsure = ExpectationState::cannot_tell;
+  static constexpr auto kOpen = YesNo::open;
+  static constexpr auto kMet = YesNo::yes;
+  static constexpr auto kUnsure = YesNo::cannot_tell;
   Script script;
 };
 
@@ -46,9 +46,9 @@ TEST_F(RunOfOnePause, PassesWhenAllWasSeenAndNotBefore) {
   EXPECT_THAT(states(until(20)), ElementsAre(kOpen, kOpen, kOpen, kOpen));
   end();
   EXPECT_EQ(until(30).reason, "verifying the test writes");
-  EXPECT_EQ(until(30).result, RunResult::open);
+  EXPECT_EQ(until(30).result, YesNo::open);
   const auto report = until(31);
-  EXPECT_EQ(report.result, RunResult::passed);
+  EXPECT_EQ(report.result, YesNo::yes);
   EXPECT_THAT(report.summary, HasSubstr("None of 1,800 acknowledged test writes was lost"));
 }
 
@@ -66,14 +66,14 @@ TEST_F(RunOfOnePause, TheLiveNumbersAreThoseOfTheReport) {
   EXPECT_EQ(live.without_quorum, seconds{7});
   EXPECT_EQ(live.without_quorum, report.ranges.without_quorum);
   EXPECT_EQ(live.expectations, report.expectations);
-  EXPECT_EQ(live.result, RunResult::failed);
+  EXPECT_EQ(live.result, YesNo::no);
 }
 
 TEST_F(RunOfOnePause, AnExporterThatWasKilledSaysWhichSecondsAreMissing) {
   script.run(1).skip(22).boot = "b2";
   end();
   const auto report = until(40);
-  EXPECT_EQ(report.result, RunResult::cannot_tell);
+  EXPECT_EQ(report.result, YesNo::cannot_tell);
   EXPECT_THAT(states(report), ElementsAre(kUnsure, kUnsure, kUnsure, kUnsure));
   EXPECT_EQ(report.unseen.at(0).sentence,
             "nothing was observed from +1 s to +22 s: the exporter was restarted");
@@ -83,14 +83,14 @@ TEST_F(RunOfOnePause, AnExporterThatWasKilledSaysWhichSecondsAreMissing) {
 TEST_F(RunOfOnePause, AnExporterThatStoodStillDoesNotPass) {
   script.run(3).skip(10).run(20);
   end();
-  EXPECT_EQ(until(40).result, RunResult::cannot_tell);
+  EXPECT_EQ(until(40).result, YesNo::cannot_tell);
 }
 
 TEST_F(RunOfOnePause, ThreeSecondsWithoutFiguresOfTheProbeAreMissing) {
   script.run(3).skip(6).run(20);
   end();
   const auto report = until(40);
-  EXPECT_EQ(report.result, RunResult::cannot_tell);
+  EXPECT_EQ(report.result, YesNo::cannot_tell);
   EXPECT_THAT(report.unseen.at(0).sentence, HasSubstr("from +3 s to +6 s"));
 }
 
@@ -109,7 +109,7 @@ TEST_F(RunOfOnePause, WhatWasSeenBrokenFailsAlthoughTimeIsMissing) {
   script.run(20);
   end();
   const auto report = until(40);
-  EXPECT_EQ(report.result, RunResult::failed);
+  EXPECT_EQ(report.result, YesNo::no);
   EXPECT_EQ(report.title, "Pausing n2 left 3 ranges without quorum for 2 to 21 s");
 }
 
@@ -119,7 +119,7 @@ TEST_F(RunOfOnePause, ALossThatIsFoundAfterTheWindowCounts) {
   EXPECT_EQ(until(45).state, report::State::running);
   script.reads_back = true;
   script.lost = 1;
-  EXPECT_EQ(until(46).result, RunResult::failed);
+  EXPECT_EQ(until(46).result, YesNo::no);
 }
 
 TEST_F(RunOfOnePause, WritesThatAreNeverReadBackAreNotCalledSafe) {
@@ -153,7 +153,7 @@ TEST_F(RunOfOnePause, AnExporterThatStartsDuringItDoesNotPassIfChaosdsClockIsAhe
   script.skip(5).run(20);
   end();
   const auto report = until(40);
-  EXPECT_EQ(report.result, RunResult::cannot_tell);
+  EXPECT_EQ(report.result, YesNo::cannot_tell);
   EXPECT_EQ(states(report).at(1), kUnsure);
 }
 
@@ -163,7 +163,7 @@ TEST_F(RunOfOnePause, AnotherClusterIdIsALossAlsoIfTheProbeHasForgottenItsWrites
   script.run(20);
   end();
   const auto report = until(40);
-  EXPECT_EQ(report.result, RunResult::failed);
+  EXPECT_EQ(report.result, YesNo::no);
   EXPECT_GE(report.writes.value_or(report::Writes{}).lost, 90);
 }
 
@@ -174,7 +174,7 @@ TEST_F(RunOfOnePause, NothingIsMetInAClusterWithAnotherId) {
   const auto report = until(40);
   EXPECT_THAT(states(report), ElementsAre(kUnsure, kUnsure, kUnsure, kUnsure));
   EXPECT_THAT(report.unseen.at(0).sentence, HasSubstr("a cluster with another id"));
-  EXPECT_EQ(report::entry_of(report).result, RunResult::cannot_tell);
+  EXPECT_EQ(report::entry_of(report).result, YesNo::cannot_tell);
   EXPECT_TRUE(
       report::entry_of(report).headline.starts_with("Cannot tell whether the cluster survives"));
 }
@@ -202,7 +202,7 @@ TEST_F(RunOfOnePause, SurvivorsThatAreNotLiveTogetherWereNotCutOff) {
   for (auto& node : script.nodes) node.more = nlohmann::json::object();
   script.run(20);
   end();
-  EXPECT_EQ(until(40).result, RunResult::passed);
+  EXPECT_EQ(until(40).result, YesNo::yes);
 }
 
 TEST_F(RunOfOnePause, WritesThatHangNeitherFailItNorLetItPass) {
@@ -271,8 +271,8 @@ TEST_F(RunOfOnePause, ARunThatOverlapsItHasItsOwnReportAndExpectations) {
   end();
   script.experiments[1].merge_patch({{"state", "done"}, {"ended_at_ms", Script::at(20)}});
   EXPECT_EQ(make_report(script.run(21).text, "e-4.1").value().state, report::State::running);
-  EXPECT_EQ(make_report(script.run(40).text, "e-3.1").value().result, RunResult::passed);
-  EXPECT_EQ(make_report(script.text, "e-4.1").value().result, RunResult::failed);
+  EXPECT_EQ(make_report(script.run(40).text, "e-3.1").value().result, YesNo::yes);
+  EXPECT_EQ(make_report(script.text, "e-4.1").value().result, YesNo::no);
 }
 
 /// Without the probe: the nodes count `before` statements a second each, and `after` from the start
@@ -297,12 +297,12 @@ TEST(Run, TheExportersOwnStatementsAreNotTakenForClients) {
   for (const auto& [before, after] : {std::pair{5.0, 0.2}, {5.0, 5.0}, {12.0, 7.0}}) {
     const auto report = with_traffic(before, after);
     EXPECT_EQ(report.state, report::State::complete) << before << " " << report.reason;
-    EXPECT_EQ(report.expectations.at(0).state, ExpectationState::met) << before;
-    EXPECT_EQ(report.expectations.at(1).state, ExpectationState::cannot_tell) << before;
+    EXPECT_EQ(report.expectations.at(0).state, YesNo::yes) << before;
+    EXPECT_EQ(report.expectations.at(1).state, YesNo::cannot_tell) << before;
   }
   EXPECT_THAT(with_traffic(5, 0.2).unseen, ElementsAre());
-  EXPECT_EQ(with_traffic(12, 12).result, RunResult::passed);
-  EXPECT_EQ(with_traffic(12, 3).result, RunResult::failed);
+  EXPECT_EQ(with_traffic(12, 12).result, YesNo::yes);
+  EXPECT_EQ(with_traffic(12, 3).result, YesNo::no);
 }
 
 TEST(Run, WritesThatTheProbeCaughtUpOnAreNotItsRateBefore) {
@@ -327,7 +327,7 @@ TEST(Run, ALossBeforeItDoesNotCountAndWithoutExpectationsNothingIsChecked) {
   script.run(5).end_fault(0, 5);
   const auto report = make_report(script.run(25).text).value();
   EXPECT_EQ(report.writes.value_or(report::Writes{.lost = 1}).lost, 0);
-  EXPECT_EQ(report.result, RunResult::nothing_checked);
+  EXPECT_EQ(report.result, YesNo::nothing_checked);
   EXPECT_THAT(report.summary, HasSubstr("None of 720 ")) << "only those since the loss";
 }
 
@@ -335,7 +335,7 @@ TEST(Run, ALostWriteFailsItAlsoIfNothingWasExpected) {
   Script script;
   script.run(0).fault("f-1", "pause", 2, 0, 5);
   script.run(3).lost = 1;
-  EXPECT_EQ(make_report(script.run(4).text)->result, RunResult::failed);
+  EXPECT_EQ(make_report(script.run(4).text)->result, YesNo::no);
 }
 
 TEST(Run, APeakIsNotSaidToHaveLastedAndEachForecastIsOfTheRangesThatItAdds) {

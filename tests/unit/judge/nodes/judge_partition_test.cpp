@@ -248,7 +248,7 @@ TEST_F(FiveNodes, NoStaleReadIsMetWithTheNumberThatWasChecked) {
   script.experiment({{"stale_reads", 0}});
   cut_off_us();
   const auto report = report_of_run();
-  EXPECT_EQ(report.result, RunResult::passed);
+  EXPECT_EQ(report.result, YesNo::yes);
   EXPECT_THAT(report.expectations.at(0).sentence, HasSubstr("0 of 1"));
   ASSERT_EQ(report.partitions.size(), 1U);
   EXPECT_EQ(report.partitions[0].until, from_ms(Script::at(31)));
@@ -260,7 +260,7 @@ TEST_F(FiveNodes, WithoutAReadInTheWindowItCannotTell) {
   cut_off_us();
   answers.assign(5, false);
   const auto report = report_of_run();
-  EXPECT_EQ(report.result, RunResult::cannot_tell);
+  EXPECT_EQ(report.result, YesNo::cannot_tell);
   EXPECT_THAT(report.expectations.at(0).sentence, HasSubstr("read through another node"));
 }
 
@@ -272,7 +272,7 @@ TEST_F(FiveNodes, AStaleReadFailsARunAlsoIfItWasNotAskedFor) {
   script.more["ledger"]["stale_at_ms"] = Script::at(11);
   EXPECT_EQ(at(11).judgement.headline.code, HeadlineCode::stale_reads);
   const auto report = report_of_run();
-  EXPECT_EQ(report.result, RunResult::failed);
+  EXPECT_EQ(report.result, YesNo::no);
   EXPECT_EQ(report.reads.value_or(report::Reads{}).stale, 2);
 }
 
@@ -283,7 +283,7 @@ TEST_F(FiveNodes, AStaleReadBeforeTheRunIsNotHeldAgainstIt) {
   cut(1, {"crdb-2"});
   script.faults[0]["created_at_ms"] = script.faults[0]["active_at_ms"] = Script::at(5.5);
   script.nodes[0].more["connectivity"]["peers_lost"] = 1;
-  EXPECT_EQ(report_of_run().result, RunResult::passed);
+  EXPECT_EQ(report_of_run().result, YesNo::yes);
 }
 
 }  // namespace

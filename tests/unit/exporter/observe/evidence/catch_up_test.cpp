@@ -29,14 +29,14 @@ TEST_P(CatchUpAfter, NoYesNoPlanAndNotHealedUntilTheLastSnapshotHasArrived) {
   cluster.leader_shows(9, 740'000);
   cluster.watch(90s);
   const auto answer = cluster.stop(3);
-  EXPECT_EQ(answer.answer, ImpactAnswer::cannot_tell);
+  EXPECT_EQ(answer.answer, YesNo::cannot_tell);
   EXPECT_EQ(answer.reasons.front().code, ReasonCode::catching_up);
   EXPECT_THAT(
       answer.answer_sentence,
       HasSubstr("n2 is still catching up: 9 replicas are waiting for a snapshot and 740,000"));
   EXPECT_EQ(cluster.snapshot().healing.state, HealingState::waiting);
   EXPECT_EQ(cluster.snapshot().verdict.can_lose_nodes, 0);
-  EXPECT_EQ(cluster.stop(2).answer, ImpactAnswer::yes) << "no range relies on it";
+  EXPECT_EQ(cluster.stop(2).answer, YesNo::yes) << "no range relies on it";
   const auto plan = restart_plan(cluster.toy.basis, {}, 1, cluster.toy.now);
   EXPECT_TRUE(plan.batches.empty());
   EXPECT_EQ(plan.wait_for,
@@ -48,7 +48,7 @@ TEST_P(CatchUpAfter, NoYesNoPlanAndNotHealedUntilTheLastSnapshotHasArrived) {
               HasSubstr("1 replica is waiting for a snapshot (down from 9)"));
   cluster.leader_shows(0, 90);
   cluster.watch(1s);
-  EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
+  EXPECT_EQ(cluster.stop(3).answer, YesNo::yes);
   EXPECT_EQ(cluster.snapshot().healing.state, HealingState::healed);
 }
 
@@ -56,7 +56,7 @@ TEST(CatchUpAtAFirstLook, CleanMetricsOfEveryNodeGiveAYesAtOnce) {
   LoadedCluster cluster;
   cluster.read();
   EXPECT_TRUE(cluster.toy.memory.evidence.catch_up.first_look.is_over);
-  EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
+  EXPECT_EQ(cluster.stop(3).answer, YesNo::yes);
 }
 
 TEST(CatchUpAtAFirstLook, AnySignOfAnAbsenceWaitsForGaugesThatWereCountedSince) {
@@ -67,10 +67,10 @@ TEST(CatchUpAtAFirstLook, AnySignOfAnAbsenceWaitsForGaugesThatWereCountedSince) 
     });
     cluster.read();
     const auto early = cluster.stop(3);
-    EXPECT_EQ(early.answer, ImpactAnswer::cannot_tell);
+    EXPECT_EQ(early.answer, YesNo::cannot_tell);
     EXPECT_THAT(early.answer_sentence, HasSubstr("has just started"));
     cluster.watch(3s);
-    EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
+    EXPECT_EQ(cluster.stop(3).answer, YesNo::yes);
   }
 }
 
@@ -97,7 +97,7 @@ TEST(CatchingUp, LoadAndRebalancingGetAYes) {
   LoadedCluster cluster;
   cluster.leader_shows(2, 8'000);
   cluster.watch(11s);
-  EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
+  EXPECT_EQ(cluster.stop(3).answer, YesNo::yes);
   EXPECT_EQ(cluster.snapshot().verdict.state, VerdictState::available);
   EXPECT_THAT(cluster.stop(3).note, HasSubstr("2 pending snapshots as rebalancing"));
 }
@@ -110,12 +110,12 @@ TEST(CatchingUp, WithoutGaugesOnlyTheOperatorsLimitGetsAYes) {
     cluster.n2_returns_from(ToyCluster::State::killed);
     cluster.watch(70s);
     const auto refusal = cluster.stop(3);
-    EXPECT_EQ(refusal.answer, ImpactAnswer::cannot_tell);
+    EXPECT_EQ(refusal.answer, YesNo::cannot_tell);
     EXPECT_THAT(refusal.answer_sentence, HasSubstr("the Raft metrics of n1 could not be read"));
     EXPECT_THAT(refusal.wait_for, HasSubstr("--catch-up.limit"));
     cluster.watch(60s);
     const auto answer = cluster.stop(3);
-    EXPECT_EQ(answer.answer == ImpactAnswer::yes, limit > 0min);
+    EXPECT_EQ(answer.answer == YesNo::yes, limit > 0min);
     EXPECT_EQ(answer.note.find("--catch-up.limit") != std::string::npos, limit > 0min);
   }
 }
@@ -127,7 +127,7 @@ TEST(CatchingUp, WhatADeadNodeMissesIsNotHeldAgainstTheOthers) {
   cluster.watch(15s);
   cluster.leader_shows(0, 740'000);
   const auto answer = cluster.stop(3);
-  EXPECT_EQ(answer.answer, ImpactAnswer::yes) << answer.answer_sentence;
+  EXPECT_EQ(answer.answer, YesNo::yes) << answer.answer_sentence;
   EXPECT_THAT(answer.note, HasSubstr("also count replicas that are down"));
 }
 
@@ -136,8 +136,8 @@ TEST(CatchingUp, FiveVotersCanSpareOneBesideTheNodeThatIsBehind) {
   cluster.n2_returns_from(ToyCluster::State::killed);
   cluster.leader_shows(9, 740'000);
   cluster.watch(15s);
-  EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
-  EXPECT_EQ(cluster.ask({NodeId{3}, NodeId{4}}).answer, ImpactAnswer::cannot_tell);
+  EXPECT_EQ(cluster.stop(3).answer, YesNo::yes);
+  EXPECT_EQ(cluster.ask({NodeId{3}, NodeId{4}}).answer, YesNo::cannot_tell);
 }
 
 TEST(CatchingUp, ABacklogThatCameWithTheReturnIsNotUsualForAQuarterOfAnHour) {
@@ -249,7 +249,7 @@ TEST(CatchingUp, OnlyItsBytesShowThatASnapshotMovesAReplica) {
       vars.recovery_bytes = is_move ? 7 : cluster.second();
     });
     cluster.wait(2min);
-    EXPECT_EQ(cluster.stop(3).answer, is_move ? ImpactAnswer::yes : ImpactAnswer::cannot_tell);
+    EXPECT_EQ(cluster.stop(3).answer, is_move ? YesNo::yes : YesNo::cannot_tell);
   }
 }
 
@@ -261,7 +261,7 @@ TEST(CatchingUp, TheOperatorsLimitEndsEachWaitAndTheYesNamesIt) {
     cluster.restart_n2();
     EXPECT_EQ(cluster.wait(3min), 122s);
     const auto answer = cluster.stop(3);
-    EXPECT_EQ(answer.answer, ImpactAnswer::yes);
+    EXPECT_EQ(answer.answer, YesNo::yes);
     EXPECT_THAT(answer.note, HasSubstr("relies on --catch-up.limit"));
     EXPECT_THAT(answer.note, HasSubstr("1 replica is waiting for a snapshot"));
     EXPECT_EQ(cluster.snapshot().verdict.state, VerdictState::degraded);
@@ -278,7 +278,7 @@ TEST(CatchingUp, WritesThatGetStuckAfterTheOperatorsLimitAreWaitedForAnew) {
     if (node == 1) vars.followers_in_snapshot = vars.writes_stuck = 1;
   });
   cluster.wait(1min);
-  EXPECT_NE(cluster.stop(3).answer, ImpactAnswer::yes);
+  EXPECT_NE(cluster.stop(3).answer, YesNo::yes);
   cluster.wait(2min);
   EXPECT_THAT(cluster.stop(3).note, HasSubstr("relies on --catch-up.limit"));
 }
@@ -333,7 +333,7 @@ TEST(CatchingUp, AnyGaugeThatTheReleaseHasAndANodeLacksPreventsAYesAndIsNamed) {
     cluster.restart_n2();
     EXPECT_GE(cluster.wait(2min), 1min) << gauge.name;
     const auto answer = cluster.stop(3);
-    EXPECT_EQ(answer.answer, ImpactAnswer::cannot_tell) << gauge.name;
+    EXPECT_EQ(answer.answer, YesNo::cannot_tell) << gauge.name;
     EXPECT_THAT(answer.answer_sentence,
                 HasSubstr("of n1 could not be read (" + std::string{gauge.name}));
   }

@@ -65,16 +65,16 @@ TEST_F(Trouble, EachGaugeOfANodePreventsAYesAtOnceAndReachesTheHeadlineLater) {
       if (node == 2) add_gauge(vars, sign.gauge, {}, sign.value);
     });
     watch(2s);
-    EXPECT_NE(cluster.at_once({NodeId{3}}).answer, ImpactAnswer::yes) << sign.gauge;
+    EXPECT_NE(cluster.at_once({NodeId{3}}).answer, YesNo::yes) << sign.gauge;
     EXPECT_EQ(headline().code, HeadlineCode::all_well) << sign.gauge;
     EXPECT_THAT(cluster.stop(3).answer_sentence, HasSubstr(sign.words));
     watch(20s);
     EXPECT_EQ(cluster.snapshot().verdict.state, VerdictState::degraded) << sign.gauge;
     EXPECT_THAT(headline().text, HasSubstr(std::string{sign.words}.substr(1)));
-    EXPECT_EQ(cluster.stop(2).answer, ImpactAnswer::yes) << "no range relies on it";
+    EXPECT_EQ(cluster.stop(2).answer, YesNo::yes) << "no range relies on it";
     cluster.toy.bend_gauges = {};
     watch(2s);
-    EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes) << sign.gauge;
+    EXPECT_EQ(cluster.stop(3).answer, YesNo::yes) << sign.gauge;
   }
 }
 
@@ -83,10 +83,10 @@ TEST_F(Trouble, ADiskThatHasStalledCountsForAMinute) {
     cluster.show(
         [=](auto node, Vars& vars) { vars.slow_disk_operations = node == 2 ? stalls : 0; });
     watch(2s);
-    EXPECT_EQ(cluster.stop(3).answer == ImpactAnswer::yes, stalls == 7);
+    EXPECT_EQ(cluster.stop(3).answer == YesNo::yes, stalls == 7);
   }
   watch(1min);
-  EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
+  EXPECT_EQ(cluster.stop(3).answer, YesNo::yes);
 }
 
 TEST_F(Trouble, ADiskThatOthersFillCountsOnlyInItsLastGibibyte) {
@@ -98,7 +98,7 @@ TEST_F(Trouble, ADiskThatOthersFillCountsOnlyInItsLastGibibyte) {
       part.space[StoreId{12}] = {1'800'000 * kMiB, free_mib * kMiB, 50 * kMiB};
       all.placement->part = std::make_shared<const sources::PlacementPart>(std::move(part));
     };
-    EXPECT_EQ(cluster.stop(3).answer == ImpactAnswer::yes, free_mib > 900);
+    EXPECT_EQ(cluster.stop(3).answer == YesNo::yes, free_mib > 900);
   }
 }
 
@@ -153,7 +153,7 @@ TEST_F(Trouble, TheShortQueuesOfABulkJobAreHealthy) {
     watch(2s);
     ASSERT_EQ(headline().code, HeadlineCode::all_well) << reading;
   }
-  EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
+  EXPECT_EQ(cluster.stop(3).answer, YesNo::yes);
 }
 
 TEST_F(Trouble, AQueueThatStaysLongGetsNoYesFromANewExporterEither) {
@@ -161,7 +161,7 @@ TEST_F(Trouble, AQueueThatStaysLongGetsNoYesFromANewExporterEither) {
   cluster.toy.memory = {};
   for (int reading = 0; reading < 12; ++reading) {
     watch(2s);
-    ASSERT_NE(cluster.stop(3).answer, ImpactAnswer::yes) << reading;
+    ASSERT_NE(cluster.stop(3).answer, YesNo::yes) << reading;
   }
   EXPECT_THAT(cluster.stop(3).answer_sentence, HasSubstr("send_queue.bytes on n1)"));
 }
@@ -198,7 +198,7 @@ TEST_F(Trouble, RangesThatANodeCountsTwiceWhileItCatchesUpLackNoLeader) {
 TEST_F(Trouble, RangesWithoutALeaderAreAnOutage) {
   lead(10);
   watch(20s);
-  EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
+  EXPECT_EQ(cluster.stop(3).answer, YesNo::yes);
   lead(5);
   watch(2s);
   EXPECT_NE(cluster.snapshot().verdict.state, VerdictState::unavailable) << "elections take time";
@@ -209,38 +209,38 @@ TEST_F(Trouble, RangesWithoutALeaderAreAnOutage) {
   EXPECT_EQ(headline().title, "Some ranges cannot serve requests");
   lead(10);
   watch(30s);
-  EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
+  EXPECT_EQ(cluster.stop(3).answer, YesNo::yes);
 }
 
 TEST_F(Trouble, IdleRangesWithEpochLeasesNeedNoLeader) {
   lead(5, 3);
   watch(30s);
-  EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
+  EXPECT_EQ(cluster.stop(3).answer, YesNo::yes);
 }
 
 TEST_F(Trouble, RequestsThatWaitForLeasesOnSeveralNodesAreAnOutage) {
   cluster.show([](auto, Vars& vars) { vars.leases_stuck = 40; });
   watch(20s);
   EXPECT_TRUE(cluster.snapshot().verdict.cannot_serve);
-  EXPECT_NE(cluster.stop(3).answer, ImpactAnswer::yes);
+  EXPECT_NE(cluster.stop(3).answer, YesNo::yes);
 }
 
 TEST_F(Trouble, OnlyRefusalsThatGoOnPreventAYes) {
   for (const bool go_on : {false, true}) {
     cluster.show([&](auto, Vars& vars) { vars.requests_refused = go_on ? cluster.second() : 9; });
     watch(4s);
-    EXPECT_EQ(cluster.stop(3).answer == ImpactAnswer::yes, !go_on);
+    EXPECT_EQ(cluster.stop(3).answer == YesNo::yes, !go_on);
   }
 }
 
 TEST_F(Trouble, ANodeInACrashLoopIsNotReliedOnUntilItHasStayedUp) {
   crash_n2();
   crash_n2();
-  EXPECT_EQ(cluster.stop(3).answer, ImpactAnswer::yes);
+  EXPECT_EQ(cluster.stop(3).answer, YesNo::yes);
   crash_n2();
   EXPECT_THAT(cluster.stop(3).answer_sentence, HasSubstr("n2 went down repeatedly"));
   EXPECT_NE(headline().code, HeadlineCode::all_well);
-  EXPECT_EQ(cluster.stop(2).answer, ImpactAnswer::yes);
+  EXPECT_EQ(cluster.stop(2).answer, YesNo::yes);
   watch(2min);
   EXPECT_THAT(cluster.stop(3).note, HasSubstr("assumes that n2 will stay up"));
 }

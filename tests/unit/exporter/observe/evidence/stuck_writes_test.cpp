@@ -38,7 +38,7 @@ TEST(TrippedBreaker, ALevelCountGetsAYesThatNamesItAndDelaysOnlyTheRestartOfItsN
   const auto waited = cluster.wait(5min);
   EXPECT_GE(waited, 2min);
   EXPECT_LE(waited, 140s);
-  EXPECT_EQ(cluster.stop(2).answer, ImpactAnswer::yes);
+  EXPECT_EQ(cluster.stop(2).answer, YesNo::yes);
 }
 
 TEST(TrippedBreaker, EveryOtherSignOfStuckWritesPreventsAYesForAsLongAsItLasts) {
@@ -68,7 +68,7 @@ TEST(TrippedBreaker, EveryOtherSignOfStuckWritesPreventsAYesForAsLongAsItLasts) 
       for (const auto end = cluster.second() + seconds; cluster.second() < end;) {
         cluster.pass(9s);
         cluster.read();
-        if (cluster.stop(2).answer == ImpactAnswer::yes) return true;
+        if (cluster.stop(2).answer == YesNo::yes) return true;
       }
       return false;
     };

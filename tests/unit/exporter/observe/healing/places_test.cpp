@@ -74,7 +74,7 @@ TEST(ReplicaPlaces, AVoterThatIsDownOrBehindIsNoneToSpare) {
   cluster.add("/Min", {1, 2, 3, 4, 5});
   cluster.node(5).up = false;
   EXPECT_TRUE(can_leave(cluster, 5));
-  cluster.node(4).caught_up.state = ConditionState::fails;
+  cluster.node(4).caught_up.state = YesNo::no;
   EXPECT_FALSE(can_leave(cluster, 5));
   cluster.node(4).up = false;
   EXPECT_FALSE(can_leave(cluster, 4));

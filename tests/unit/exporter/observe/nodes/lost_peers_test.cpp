@@ -31,9 +31,7 @@ class BesideAMemberThatIsDown : public testing::Test {
     cluster.toy.memory = {};
     cluster.read();
   }
-  [[nodiscard]] ConditionState links_of_n1() const {
-    return cluster.toy.basis.nodes.front().links.state;
-  }
+  [[nodiscard]] YesNo links_of_n1() const { return cluster.toy.basis.nodes.front().links.state; }
 
   LoadedCluster cluster{5};
 };
@@ -42,7 +40,7 @@ TEST_F(BesideAMemberThatIsDown, FailuresOfAnotherAgeAreACut) {
   for (const auto age : {5s, 60s, 90s, 200s}) {
     for (const int bad : {3, 4}) {
       read(10, bad, age);
-      EXPECT_EQ(links_of_n1(), ConditionState::fails) << age.count() << " s, " << bad;
+      EXPECT_EQ(links_of_n1(), YesNo::no) << age.count() << " s, " << bad;
       EXPECT_EQ(cluster.snapshot().connectivity.cuts.size(), 1U) << age.count() << " s, " << bad;
     }
   }
@@ -51,16 +49,16 @@ TEST_F(BesideAMemberThatIsDown, FailuresOfAnotherAgeAreACut) {
 TEST_F(BesideAMemberThatIsDown, FailuresOfItsAgeAreNoCut) {
   for (const int good : {10, 13}) {
     read(good, 3, 118s);
-    EXPECT_NE(links_of_n1(), ConditionState::fails) << good;
+    EXPECT_NE(links_of_n1(), YesNo::no) << good;
     EXPECT_THAT(cluster.snapshot().connectivity.cuts, testing::IsEmpty()) << good;
   }
 }
 
 TEST_F(BesideAMemberThatIsDown, AFourthConnectionMayHaveBeenDialledLater) {
   read(13, 4, 90s);
-  EXPECT_NE(links_of_n1(), ConditionState::fails);
+  EXPECT_NE(links_of_n1(), YesNo::no);
   read(13, 3, 90s);
-  EXPECT_EQ(links_of_n1(), ConditionState::fails);
+  EXPECT_EQ(links_of_n1(), YesNo::no);
 }
 
 }  // namespace

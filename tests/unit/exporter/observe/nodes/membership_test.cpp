@@ -39,7 +39,7 @@ class BesideANonMember : public testing::TestWithParam<NodeMembership> {
     };
   }
   [[nodiscard]] const ClusterSnapshot& snapshot() const { return *cluster.toy.memory.previous; }
-  ImpactAnswer stop_n3() { return cluster.ask({NodeId{3}}).answer; }
+  YesNo stop_n3() { return cluster.ask({NodeId{3}}).answer; }
 
   AskedCluster cluster;
   sources::GossipRow n4;
@@ -97,7 +97,7 @@ TEST_P(BesideANonMember, ItHidesNoCutWhetherItIsDialledOrNot) {
     cluster.watch(2s);
     cluster.toy.cut(1, 2);
     cluster.watch(17s);
-    EXPECT_NE(stop_n3(), ImpactAnswer::yes) << is_dialled;
+    EXPECT_NE(stop_n3(), YesNo::yes) << is_dialled;
     EXPECT_THAT(snapshot().verdict.sentence, HasSubstr("n1 and n2 cannot reach each other"));
   }
 }
@@ -109,13 +109,13 @@ TEST_P(BesideANonMember, ANewExporterKnowsACutByTheAgeOfItsFailures) {
         vars.connections_bad.value_or(0) * std::chrono::nanoseconds{17s}.count();
   };
   cluster.read();
-  EXPECT_NE(stop_n3(), ImpactAnswer::yes);
+  EXPECT_NE(stop_n3(), YesNo::yes);
 }
 
 TEST_P(BesideANonMember, ItDoesNotExplainABacklog) {
   cluster.toy.bend_gauges = [](sources::NodeVars& vars) { vars.entries_behind = 740'000; };
   cluster.watch(2s);
-  EXPECT_NE(stop_n3(), ImpactAnswer::yes);
+  EXPECT_NE(stop_n3(), YesNo::yes);
 }
 
 TEST(DeadNode, IsAMemberUntilItsLastReplicaIsGoneAndStaysTheStory) {
@@ -140,7 +140,7 @@ TEST(DeadNode, IsAMemberUntilItsLastReplicaIsGoneAndStaysTheStory) {
   EXPECT_EQ(judged.nodes.at(4).membership, NodeMembership::dead);
   EXPECT_EQ(judged.judgement.headline.title, "Fully replicated again, without n5");
   EXPECT_TRUE(judged.judgement.incident.value().closed_at);
-  EXPECT_EQ(cluster.ask({NodeId{3}}).answer, ImpactAnswer::yes);
+  EXPECT_EQ(cluster.ask({NodeId{3}}).answer, YesNo::yes);
   cluster.toy.set(5, ToyCluster::State::up);
   watch(2s);
   EXPECT_TRUE(is_member(judged.nodes.at(4)));
@@ -200,11 +200,11 @@ TEST(ReadyNode, ThatRenewsItsRecordIsLiveWhateverIsLiveSays) {
     });
     cluster.watch(70s);
     const auto before = cluster.ask({NodeId{2}});
-    ASSERT_EQ(before.answer, ImpactAnswer::yes) << before.answer_sentence;
+    ASSERT_EQ(before.answer, YesNo::yes) << before.answer_sentence;
     is_live = false;
     cluster.watch(time);
     EXPECT_EQ(cluster.toy.memory.previous->nodes.at(2).liveness.state, Liveness::live) << version;
-    EXPECT_EQ(cluster.ask({NodeId{2}}).answer, ImpactAnswer::yes) << version;
+    EXPECT_EQ(cluster.ask({NodeId{2}}).answer, YesNo::yes) << version;
   }
 }
 

@@ -51,7 +51,7 @@ VerdictState state_without_liveness(std::int64_t leader_leases) {
     all.process->part = std::make_shared<const sources::ProcessPart>(part);
   };
   cluster.watch(30s);
-  EXPECT_NE(cluster.ask({NodeId{3}}).answer, ImpactAnswer::yes);
+  EXPECT_NE(cluster.ask({NodeId{3}}).answer, YesNo::yes);
   return cluster.toy.memory.previous->verdict.state;
 }
 
