@@ -200,9 +200,11 @@ class NodeSession final : public sql::Session {
     if (statement == PlacementSource::kReplicasStatement) return sql::Rows{};
     if (statement == sources::ClusterSettings::kStatement) {
       // A node that is back is suspect for 10 s instead of 30, so that runs are short.
-      return sql::Rows{{"server.time_until_store_dead",
-                        std::to_string(world.history().dead_after.count()) + "s"},
-                       {"server.time_after_store_suspect", "10s"}};
+      sql::Rows rows{{"server.time_until_store_dead",
+                      std::to_string(world.history().dead_after.count()) + "s"},
+                     {"server.time_after_store_suspect", "10s"}};
+      for (const auto& [name, value] : world.settings) rows.push_back({name, value});
+      return rows;
     }
     const Error late = test::sql_error("57014: query execution canceled");
     if (statement == PlacementSource::kStatement) {
@@ -282,6 +284,14 @@ sources::NodeVars gauges_of(const Way& way, const model::Node& node) {
   return vars;
 }
 
+/// Returns the response to /health?ready=1. `node` is null while the process loads its stores.
+net::HttpResponse readiness_of(const model::Node* node) {
+  net::HttpResponse response{node != nullptr && is_ready(*node) ? 200 : 503};
+  if (node == nullptr || node->phase() == model::Phase::uninitialised)
+    response.body = "node is waiting for cluster initialization";
+  return response;
+}
+
 }  // namespace
 
 sql::SessionFactory sessions_over(Way& way, ReadTime& time, milliseconds patience) {
@@ -301,7 +311,10 @@ Result<sources::ProcessPart> HealthChecks::read(Deadline deadline) {
       auto node = way_.reach(connection);
       if (way_.blinding.hides(BlindSource::health, World::host_at(address)))
         node = Error{ErrorCode::timeout, "no response"};
-      if (node) return net::HttpResponse{is_ready(**node) ? 200 : 503};
+      if (node) return readiness_of(node.value());
+      const auto host = way_.world().hosts().find(World::host_at(address));
+      if (host != way_.world().hosts().end() && host->second.is_loading && !way_.drops(address))
+        return readiness_of(nullptr);
       if (node.error().code == ErrorCode::timeout) {
         clock_.waited = budget;
       } else {

@@ -9,6 +9,7 @@
 #include "exporter/cadences.hpp"
 #include "exporter/observer.hpp"
 #include "exporter/safety/restart_plan.hpp"
+#include "exporter/safety/survival.hpp"
 #include "exporter/sources/containers.hpp"
 #include "exporter/sources/kv_tier.hpp"
 #include "tests/oracle/answers.hpp"
@@ -168,7 +169,12 @@ struct Exporter::Parts {
        {},
        [this](const observe::ImpactBasis& basis) { return reservations.follow(basis); },
        catch_up_limit_of(around.way.world().history()),
-       &kv_status},
+       &kv_status,
+       {},
+       [this, forecast = questions::LossForecast{}](const observe::ImpactBasis& basis) mutable {
+         const bool is_wanted = around.way.world().history().forecasts_losses;
+         return is_wanted ? forecast.now(basis) : std::vector<PlaceLoss>{};
+       }},
       unused,
       roster,
       board,

@@ -83,8 +83,11 @@ struct History {
   std::uint64_t seed = 0;
   sim::cluster::Release release = sim::cluster::Release::v25_4;
   int hosts = 3;
-  int stores = 1;  ///< Per node.
-  int zones = 9;   ///< The hosts take turns in them.
+  int stores = 1;                       ///< Per node.
+  int zones = 9;                        ///< The hosts take turns in them.
+  std::vector<std::string> localities;  ///< If there are any, the hosts take turns in these.
+  bool has_chaosd = false;              ///< chaosd runs even if it has no fault to inject.
+  bool forecasts_losses = false;        ///< The snapshots say which losses are survived.
   bool non_voters = false;
   bool one_address = false;      ///< The exporter reaches a load balancer and nothing else.
   bool records_to_disk = false;  ///< After a restart the judge is shown what was recorded.

@@ -133,7 +133,8 @@ void Stage::start_exporter() {
   observe::Seeds seeds;
   for (int host = 1; host <= history_.hosts; ++host) seeds.sql.push_back(World::sql_address(host));
   if (history_.one_address) seeds.sql = {Way::kBalancer};
-  const bool has_chaosd = std::ranges::any_of(history_.happenings, &Happening::by_chaosd);
+  const bool has_chaosd =
+      history_.has_chaosd || std::ranges::any_of(history_.happenings, &Happening::by_chaosd);
   const auto keep = [this](const SnapshotPtr& snapshot, const std::vector<ClusterEvent>& events) {
     published_.push_back({now_, snapshot, events});
   };
@@ -204,7 +205,7 @@ void Stage::list_targets() {
   auto target = chaosd_.targets.begin();
   for (const auto& [number, host] : world_.hosts()) {
     auto state = host.paused ? ContainerState::paused : ContainerState::running;
-    if (!host.node) state = ContainerState::exited;
+    if (!host.node && !host.is_loading) state = ContainerState::exited;
     if (target->state != state) {
       const auto name = target_name(number);
       *target = {name,  "process:" + name, RuntimeKind::process,

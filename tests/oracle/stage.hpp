@@ -33,6 +33,8 @@ class Stage {
   void advance();
   /// Steps the exporter, unless it is dead or frozen.
   void observe();
+  /// Adds a mishap that the history does not have.
+  void schedule(const Happening& happening) { happenings_.push_back(happening); }
   /// From now on no mishap begins, and only those of chaosd and of the exporter end.
   void stop_mending();
   /// Does what `faultline heal` does.

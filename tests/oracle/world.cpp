@@ -201,6 +201,8 @@ void World::start(int host, bool without_store) {
   config.address = config.sql_address = sql_address(host);
   config.http_address = http_address(host);
   config.locality = "zone=z" + std::to_string(((host - 1) % history_.zones) + 1);
+  if (const auto& all = history_.localities; !all.empty())
+    config.locality = all[static_cast<std::size_t>(host - 1) % all.size()];
   for (int other = 1; other <= history_.hosts; ++other) config.join.push_back(sql_address(other));
   config.profile = &model::profile(here.is_upgraded ? model::Release::v25_4 : history_.release);
   config.seed = history_.seed * 1000 + static_cast<std::uint64_t>(++here.starts * 10 + host);
@@ -226,7 +228,8 @@ void World::connect(int host) {
 }
 
 void World::kill(int host) {
-  auto& here = hosts_.at(host);
+  auto& here = hosts_[host];
+  here.is_loading = false;
   if (!here.node) return;
   for (const auto& [id, replica] : here.node->replicas()) {
     for (int which = 0; which < history_.stores; ++which) {
@@ -300,12 +303,19 @@ void World::swap_disk(int host) {
     std::swap(stores_.at({host, which}).saved, unmounted_[{host, which}]);
 }
 
+void World::move_stores(int host, int other) {
+  kill(host);
+  kill(other);
+  for (int which = 0; which < history_.stores; ++which)
+    std::swap(stores_[{host, which}].saved, stores_[{other, which}].saved);
+}
+
 model::NodeNumber World::unmounted_node(int host) const {
   return unmounted_.contains({host, 0}) ? unmounted_.at({host, 0}).node : 0;
 }
 
 void World::wipe() {
-  for (int host = 1; host <= history_.hosts; ++host) kill(host);
+  for (const auto& [host, unused] : hosts_) kill(host);
   found();
 }
 
@@ -341,7 +351,7 @@ model::StoreNumber World::learner() const {
 std::string World::sql_address(int host) { return "host" + std::to_string(host) + ":26257"; }
 std::string World::http_address(int host) { return "host" + std::to_string(host) + ":8080"; }
 int World::host_at(const std::string& address) {
-  return address.starts_with("host") ? address[4] - '0' : 0;
+  return address.starts_with("host") ? std::stoi(address.substr(4)) : 0;
 }
 
 void World::Store::save_identity(model::NodeNumber node, model::StoreNumber store,

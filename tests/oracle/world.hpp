@@ -48,7 +48,8 @@ class World {
   struct Host {
     std::unique_ptr<model::Node> node;  ///< Null while the process does not run.
     bool paused = false;
-    bool isolated = false;  ///< Cut off from other nodes, but not from the exporter.
+    bool is_loading = false;  ///< Its process only says that it waits, as it loads its stores.
+    bool isolated = false;    ///< Cut off from other nodes, but not from the exporter.
     std::map<int, model::Time>
         cut_from;              ///< The hosts that get none of its packets, and since when.
     bool is_upgraded = false;  ///< It runs v25.4, whatever the release of the history is.
@@ -66,6 +67,7 @@ class World {
   void start(int host, bool without_store = false);
   void kill(int host);
   void pause(int host, bool paused) { hosts_.at(host).paused = paused; }
+  void set_loading(int host, bool is_loading) { hosts_[host].is_loading = is_loading; }
   void isolate(int host, bool isolated);
   /// Drops the packets from `host` to `peer`, and unless `one_way` those that come back too.
   void cut(int host, int peer, bool one_way);
@@ -85,10 +87,12 @@ class World {
   /// Exchanges the stores of a host that is down for those of a disk that is not mounted. At first
   /// that disk is empty.
   void swap_disk(int host);
+  /// Stops the nodes of both hosts, and exchanges their stores.
+  void move_stores(int host, int other);
   /// Returns the node whose stores are on the host's disk that is not mounted, or 0.
   [[nodiscard]] model::NodeNumber unmounted_node(int host) const;
   /// Chooses the release that the host runs from its next start on.
-  void set_upgraded(int host, bool is_upgraded) { hosts_.at(host).is_upgraded = is_upgraded; }
+  void set_upgraded(int host, bool is_upgraded) { hosts_[host].is_upgraded = is_upgraded; }
   /// Deletes all stores, and begins a cluster with another id.
   void wipe();
 
@@ -118,6 +122,7 @@ class World {
 
   /// The voters that the meta range last listed. It learns of each move separately, and a bit late.
   Voters listed;
+  std::map<std::string, std::string> settings;  ///< The cluster settings that were changed.
   bool non_voters_leave = false;  ///< A node that is being decommissioned has no non-voters.
 
  private:
