@@ -28,7 +28,8 @@ scrape_configs:
   # CockroachDB's own metrics come from the nodes themselves; the exporter does not repeat them. But it lists the nodes: three, or
   # more with other profiles.
   - job_name: cockroachdb
-    params: {cluster: [system]}  # A virtualised cluster shows its stores only there. Others ignore it.
+    # A virtualised cluster shows its stores only in `system`, and from v26.3 a setting can hide metrics. Others ignore both.
+    params: {cluster: [system], visibility: [all]}
     http_sd_configs:
       - {url: "http://exporter:8095/sd", refresh_interval: 5s}
     relabel_configs:

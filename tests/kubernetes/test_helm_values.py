@@ -294,7 +294,7 @@ def test_the_nodes_are_scraped_for_their_alerts():
     assert monitor()["namespaceSelector"] == {"matchNames": ["crdb"]}
     [plain] = monitor()["podMetricsEndpoints"]
     assert (plain["path"], plain["port"], plain.get("scheme")) == ("/_status/vars", "http", None)
-    assert plain["params"] == {"cluster": ["system"]}
+    assert plain["params"] == {"cluster": ["system"], "visibility": ["all"]}
     assert {"targetLabel": "cluster", "replacement": "cockroachdb"} in plain["relabelings"]
     [secure] = monitor("cockroachdb.certsSecret=client")["podMetricsEndpoints"]
     assert secure["scheme"] == "https"

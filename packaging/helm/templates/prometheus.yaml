@@ -47,8 +47,9 @@ spec:
   podMetricsEndpoints:
     - port: http
       path: /_status/vars
-      # A virtualised cluster may otherwise serve only the metrics of its default virtual cluster.
-      params: {cluster: [system]}
+      # A virtualised cluster may otherwise serve only the metrics of its default virtual cluster,
+      # and from v26.3 a cluster setting can hide metrics that the alerts need.
+      params: {cluster: [system], visibility: [all]}
       interval: {{ .Values.serviceMonitor.interval }}
       {{- $certName := .Values.cockroachdb.httpCertName | default "localhost" }}
       {{- if .Values.serviceMonitor.nodesInsecureSkipVerify }}
