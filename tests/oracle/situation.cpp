@@ -8,6 +8,7 @@
 
 #include <gtest/gtest.h>
 
+#include "cli/doctor/checks.hpp"
 #include "cli/maintenance/stop_answer.hpp"
 #include "cli/view/advice_text.hpp"
 #include "cli/view/status_text.hpp"
@@ -206,8 +207,8 @@ void Situation::tell_nodes(const std::string& key, const std::string& value) {
 }
 
 bool Situation::is_question(const Words& words) {
-  const std::set<std::string> all{"status", "headline", "steps",       "state",
-                                  "can-i",  "survival", "restart-plan"};
+  const std::set<std::string> all{"status", "headline", "steps",        "state",
+                                  "can-i",  "survival", "restart-plan", "doctor"};
   return all.contains(words[0]);
 }
 
@@ -223,6 +224,7 @@ std::string Situation::answer(const Words& words) {
   }
   const auto state = stage_.exporter()->board().latest();
   if (words[0] == "status") return cli::status_text(*state, {});
+  if (words[0] == "doctor") return cli::checks_text(cli::check_exporter(*state), {});
   const auto& judgement = state->judgement;
   if (words[0] == "headline")
     return judgement.headline.title + "\n" + judgement.headline.text + "\n";

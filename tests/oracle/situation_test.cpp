@@ -94,9 +94,9 @@ bool says(const std::string& answer, const std::string& pattern) {
   const auto text = "^" + as_one_line(answer) + "$";
   std::size_t at = 0;
   for (const auto part : split(pattern, '*')) {
-    at = text.find(part, at);
+    at = text.find(trimmed(part), at);
     if (at == std::string::npos) return false;
-    at += part.size();
+    at += trimmed(part).size();
   }
   return true;
 }
