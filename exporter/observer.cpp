@@ -37,15 +37,30 @@ void Observer::stop() {
   if (thread_.joinable()) thread_.join();
 }
 
+/// Node ids, store ids and addresses repeat between clusters, so nothing is carried over.
+Readings Observer::read_present_cluster() {
+  auto readings = wiring_.read();
+  const auto id = cluster_id_in(readings);
+  if (!id.empty() && id != history_.memory.inventory.cluster.cluster_id.value_or(id)) {
+    log_->warn("another cluster has taken over cluster_id={}", id);
+    history_ = {};
+    new_cluster_at_ = clock_.now();
+    last_event_at_ = clock_.steady();
+    for (auto* poller : wiring_.pollers) poller->hurry();
+  }
+  if (new_cluster_at_) drop_earlier_clusters(readings, *new_cluster_at_);
+  return readings;
+}
+
 SteadyTime Observer::step() {
-  const auto readings = wiring_.read();
+  const auto readings = read_present_cluster();
   auto [snapshot, memory, basis, descriptors_wanted] =
-      assemble(readings, memory_, seeds_, clock_.now(), wiring_.catch_up_limit);
+      assemble(readings, history_.memory, seeds_, clock_.now(), wiring_.catch_up_limit);
   const auto previous = memory.previous;
-  memory_ = std::move(memory);
+  history_.memory = std::move(memory);
 
   // The sources first: they must know of a silent gateway before anything else happens.
-  if (roster_.set(members_of(memory_.inventory.directory, seeds_, snapshot.nodes))) {
+  if (roster_.set(members_of(history_.memory.inventory.directory, seeds_, snapshot.nodes))) {
     for (auto* poller : wiring_.on_news_of_nodes) poller->hurry();
   }
   roster_.set_status_due(basis.gauges.status_due);
@@ -56,8 +71,8 @@ SteadyTime Observer::step() {
     const std::scoped_lock lock{mutex_};
     snapshot.delayed_stops = delayed_stops_;
   }
-  auto events = diff(previous.get(), snapshot, last_known_);
-  const auto ranges = range_events(range_counts_, snapshot);
+  auto events = diff(previous.get(), snapshot, history_.nodes);
+  const auto ranges = range_events(history_.range_counts, snapshot);
   // The headline comes last: it follows from them.
   const auto headline = std::ranges::find(events, EventKind::verdict, &ClusterEvent::kind);
   events.insert(headline, ranges.begin(), ranges.end());
@@ -68,7 +83,7 @@ SteadyTime Observer::step() {
   const bool fast = unsettled(snapshot);
   if (wiring_.set_calm) wiring_.set_calm(is_calm(snapshot, fast));
   const auto& of_replicas = wiring_.of_replicas;
-  const bool copying = is_copying(memory_.pace);
+  const bool copying = is_copying(history_.memory.pace);
   // A reservation is checked again with each read of the descriptors.
   const bool replicas_matter = copying || (previous && !previous->reservations.empty());
   for (auto* poller : wiring_.pollers) {
@@ -94,9 +109,10 @@ SteadyTime Observer::step() {
     next_publish_ = now + leeway + (at_rest(snapshot, fast) ? kPublishAtRest : kPublishEvery);
     publish(std::move(snapshot), std::move(events));
   }
-  if (awaits_refill(memory_.replacement)) refill_until_ = now + kRefillFollowedFor;
-  if (!copying && now >= refill_until_ &&
-      !may_begin_to_copy(memory_.replacement, as_cluster(readings.machine.time_at(clock_.now()))))
+  if (awaits_refill(history_.memory.replacement)) history_.refill_until = now + kRefillFollowedFor;
+  if (!copying && now >= history_.refill_until &&
+      !may_begin_to_copy(history_.memory.replacement,
+                         as_cluster(readings.machine.time_at(clock_.now()))))
     return next_publish_;
   return std::min(next_publish_, follow_copies(readings));
 }
@@ -133,7 +149,7 @@ void Observer::publish(ClusterSnapshot snapshot, std::vector<ClusterEvent> event
       ++counts_[static_cast<std::size_t>(event.kind)];
     }
   }
-  link_causes(events, container_events_);
+  link_causes(events, history_.container_events);
   snapshot.problems = questions::problems_with_proofs(*board_.basis(), snapshot.reservations);
   judge_.see(snapshot);
   if (wiring_.of_alerts != nullptr) wiring_.of_alerts->set_fast(are_alerts_awaited(snapshot));
@@ -144,7 +160,7 @@ void Observer::publish(ClusterSnapshot snapshot, std::vector<ClusterEvent> event
                to_string(event.kind), event.fault_id ? event.fault_id->value : "", event.sentence);
   }
   auto shared = std::make_shared<const ClusterSnapshot>(std::move(snapshot));
-  memory_.previous = shared;
+  history_.memory.previous = shared;
   board_.publish(std::move(shared), events);
 }
 

@@ -69,6 +69,16 @@ class Observer {
   static constexpr milliseconds kUnsettledFor{30'000};  ///< After the last event.
   static constexpr milliseconds kOutageWatch{600'000};  ///< Fast that long, then at rest.
 
+  /// Holds all that is remembered of the cluster. A new cluster begins with none of it.
+  struct History {
+    Memory memory;
+    SteadyTime refill_until;  ///< Until then, replicas may be moving back to a node that returned.
+    ContainerEvents container_events;
+    NodeHistories nodes;
+    RangeCounts range_counts;
+  };
+
+  [[nodiscard]] Readings read_present_cluster();
   void publish(ClusterSnapshot snapshot, std::vector<ClusterEvent> events);
   [[nodiscard]] std::vector<ClusterEvent> read_log(const Readings& readings,
                                                    const ClusterSnapshot& snapshot);
@@ -85,17 +95,14 @@ class Observer {
   SnapshotBoard& board_;
   const ObserverClock& clock_;
   const Logger log_;
-  Memory memory_;
+  History history_;
+  std::optional<ObserverTime> new_cluster_at_;  ///< When another cluster last took over.
   judge::Judge judge_;
   std::int64_t seq_ = 0;
   std::int64_t last_event_id_ = 0;
   SteadyTime next_publish_;
-  SteadyTime refill_until_;  ///< Until then, replicas may be moving back to a node that returned.
   SteadyTime copies_asked_at_;  ///< When `follow_copies` last had the descriptors read.
   std::optional<SteadyTime> last_event_at_;
-  ContainerEvents container_events_;
-  NodeHistories last_known_;
-  RangeCounts range_counts_;
   std::int64_t last_log_serial_ = 0;  ///< Of the cluster's own log.
   mutable std::mutex mutex_;          // Guards counts_ and delayed_stops_.
   EventCounts counts_{};

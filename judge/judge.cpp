@@ -44,6 +44,11 @@ class Judge::State {
   void see(ClusterSnapshot& snapshot);
   void hear(const ClusterEvent& event);
 
+  /// Returns the state with which another cluster begins. Only faults and runs go on, because their
+  /// reports must say that the cluster was lost.
+  [[nodiscard]] std::unique_ptr<State> for_new_cluster() &&;
+
+  std::optional<std::string> cluster_id;
   bool damaged = false;
   std::deque<IncidentTracker> trackers;  ///< Oldest first. Only the last one can be open.
   std::vector<report::Report> closed;
@@ -85,6 +90,23 @@ class Judge::State {
   RoutineWork routine_;
   NextActions actions_;
 };
+
+std::unique_ptr<Judge::State> Judge::State::for_new_cluster() && {
+  auto next = std::make_unique<State>();
+  next->damaged = damaged;
+  next->closed = std::move(closed);
+  next->known_ = std::move(known_);
+  for (auto& tracker : trackers) {
+    if (tracker.incident().has_report()) next->trackers.push_back(std::move(tracker));
+  }
+  if (next->trackers.empty()) return next;
+  next->shift_ = shift_;
+  next->began_ = began_;
+  next->recent_ = std::move(recent_);
+  next->unheard_since_ = unheard_since_;
+  next->gap_ended_at_ = gap_ended_at_;
+  return next;
+}
 
 /// Updates the nodes' histories, and calls a node `back` only if it was away. While the liveness
 /// range has no leaseholder or quorum, all records expire, and all nodes are then suspect.
@@ -330,6 +352,10 @@ Judge::~Judge() = default;
 
 void Judge::see(ClusterSnapshot& snapshot) {
   const std::lock_guard lock(mutex_);
+  if (const auto& id = snapshot.cluster.cluster_id) {
+    if (state_->cluster_id.value_or(*id) != id) state_ = std::move(*state_).for_new_cluster();
+    state_->cluster_id = id;
+  }
   state_->see(snapshot);
 }
 

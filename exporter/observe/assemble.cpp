@@ -221,9 +221,12 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   opinions.catch_up = std::move(evidence.catch_up);
   auto tables = measure_tables(before.tables, readings, opinions, evidence.records, now);
   opinions.silent_tables = tables.evidence.silent;
+  const bool is_outage =
+      last_verdict != nullptr && (last_verdict->state == VerdictState::unavailable ||
+                                  last_verdict->state == VerdictState::unreachable);
   auto closed_ports =
       sources::find_closed_ports(fresh(readings.process, now, kProcessAgeMax), nodes.views,
-                                 sources_of(readings, now), readings.machine.time_at(now));
+                                 sources_of(readings, now), starting_nodes(nodes, is_outage, now));
   auto cuts = lasting_cuts(nodes.connectivity, evidence.records);
   for (const auto& problem : closed_ports) {
     if (is_about_certificate(problem)) add_item(cuts, "; ", problem.detail);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -20,8 +21,10 @@ struct ReservationRecord {
   std::int64_t v = 1;                ///< The version of its stored format.
   /// Until then, a restart of its nodes does not end the reservation.
   std::optional<WallTime> held_until = {};
-  std::optional<std::string> pod_uid = {};  ///< Only the gate's reservations have one.
-  FAULTLINE_FIELDS(reservation, started, v, held_until, pod_uid);
+  std::optional<std::string> pod_uid = {};     ///< Only the gate's reservations have one.
+  std::optional<std::string> cluster_id = {};  ///< Without one, it counts for every cluster.
+  static constexpr std::array kLeftOutIfEmpty{"cluster_id"};
+  FAULTLINE_FIELDS(reservation, started, v, held_until, pod_uid, cluster_id);
   bool operator==(const ReservationRecord&) const = default;
 };
 

@@ -19,6 +19,7 @@ ReservationRecord new_record(const ImpactBasis& basis, const api::ReserveRequest
                             request.nodes, printable(request.holder), now, now},
                            {}};
   record.pod_uid = request.pod_uid;
+  record.cluster_id = basis.origin.cluster_id;
   record.reservation.run = request.run;
   for (const auto id : request.nodes) {
     const auto node = std::ranges::find(basis.nodes, id, &observe::NodeRecord::id);
@@ -204,7 +205,8 @@ std::vector<ReservationTable::Ending> ReservationTable::endings(const ImpactBasi
   for (const auto& [record, ends, hold_ends] : held_) {
     if (clock_->steady() >= ends) {
       over.push_back({record, "expired"});
-    } else if (clock_->steady() >= hold_ends && have_all_restarted(record, basis)) {
+    } else if (clock_->steady() >= hold_ends && is_ours(record) &&
+               have_all_restarted(record, basis)) {
       over.push_back({record, "restarted"});
     }
   }
@@ -214,7 +216,7 @@ std::vector<ReservationTable::Ending> ReservationTable::endings(const ImpactBasi
 std::vector<ReservationRecord> ReservationTable::standing() const {
   std::vector<ReservationRecord> open;
   for (const auto& one : held_) {
-    if (clock_->steady() < one.ends) open.push_back(one.record);
+    if (clock_->steady() < one.ends && is_ours(one.record)) open.push_back(one.record);
   }
   return open;
 }

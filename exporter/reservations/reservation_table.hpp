@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "exporter/reservations/reservation_store.hpp"
@@ -21,6 +22,8 @@ class ReservationTable {
   /// `clock` outlives this.
   explicit ReservationTable(const Clock& clock) : clock_(&clock) {}
 
+  /// Hides the reservations of other clusters. They stay stored, because their cluster may return.
+  void set_cluster(std::string cluster_id) { cluster_id_ = std::move(cluster_id); }
   /// Replaces all reservations with those of a store. Unchanged ones keep their deadlines.
   void adopt(const ReservationContents& contents);
   /// Returns what a store must write and remove to get from `before` to this table.
@@ -66,7 +69,12 @@ class ReservationTable {
 
   [[nodiscard]] std::optional<Reservation> in_the_way_of(const api::ReserveRequest& request) const;
 
+  [[nodiscard]] bool is_ours(const ReservationRecord& record) const {
+    return cluster_id_.empty() || record.cluster_id.value_or(cluster_id_) == cluster_id_;
+  }
+
   const Clock* clock_;
+  std::string cluster_id_;
   std::vector<Held> held_;
   std::vector<std::string> released_;
 };

@@ -121,6 +121,7 @@ Status Reservations::change(const Edit& edit) {
 Status Reservations::try_change(const Edit& edit) {
   std::unique_lock lock{mutex_};
   auto next = stored_;
+  next.set_cluster(cluster_id_);
   for (const auto& record : ended_) next.remove(record);
   const auto endings_taken = std::ssize(ended_);
   lock.unlock();
@@ -140,6 +141,10 @@ Status Reservations::try_change(const Edit& edit) {
 }
 
 std::vector<Reservation> Reservations::follow(const ImpactBasis& basis) {
+  if (const auto& cluster_id = basis.origin.cluster_id) {
+    const std::scoped_lock lock{mutex_};
+    if (std::exchange(cluster_id_, *cluster_id) != *cluster_id) wanted_.ring();
+  }
   for (const auto& ending : table().endings(basis)) end(ending);
   const auto began = clock_.steady();
   std::optional<std::map<std::string, std::string>> objections;
@@ -148,11 +153,9 @@ std::vector<Reservation> Reservations::follow(const ImpactBasis& basis) {
     // In a large cluster, the checks take a tenth of the observer's time at most.
     check_due_ = began + (10 * (clock_.steady() - began));
   }
-  {
+  if (objections) {
     const std::scoped_lock lock{mutex_};
-    if (objections) objections_ = std::move(*objections);
-    const auto cluster_id = basis.origin.cluster_id.value_or(cluster_id_);
-    if (std::exchange(cluster_id_, cluster_id) != cluster_id) wanted_.ring();
+    objections_ = std::move(*objections);
   }
   return list();
 }
@@ -175,6 +178,7 @@ std::string Reservations::why_unknown(SteadyTime asked) {
 ReservationTable Reservations::table() const {
   const std::scoped_lock lock{mutex_};
   auto current = stored_;
+  current.set_cluster(cluster_id_);
   for (const auto& record : ended_) current.remove(record);
   return current;
 }

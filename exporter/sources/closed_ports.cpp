@@ -13,9 +13,6 @@ namespace {
 
 using Probes = std::vector<const ProcessProbe*>;
 
-/// A node that has its store also says that it waits for initialization, while it starts.
-constexpr std::chrono::seconds kStartTakes{15};
-
 /// Adds the nodes of `probes` to the problem with this code, and a clause about them to its detail.
 void add_closed(std::vector<Problem>& problems, ProblemCode code, const Probes& probes,
                 const std::string& before, const std::string& after) {
@@ -59,13 +56,18 @@ void add_certificates(std::vector<Problem>& problems, const ProcessPart& process
 /// `cockroach init` on a node that has lost its store would create a second cluster. So the cluster
 /// counts as new only if no node was ever seen, and every HTTP address says that it waits.
 void add_waiting(std::vector<Problem>& problems, const ProcessPart& processes,
-                 const std::vector<NodeView>& nodes, WallTime now) {
+                 const std::vector<NodeView>& nodes, const std::set<NodeId>& starting) {
+  if (!starting.empty()) {
+    problems.push_back({ProblemCode::starting,
+                        {starting.begin(), starting.end()},
+                        "No store is loaded yet. That can take minutes, but a missing disk looks "
+                        "the same."});
+  }
   Probes waiting;
   bool is_new = nodes.empty();
   for (const auto& probe : processes.probes) {
-    const auto node = std::ranges::find(nodes, probe.id.value_or(NodeId{}), &NodeView::id);
-    const bool may_be_starting = node != nodes.end() && node->process.since > now - kStartTakes;
-    if (probe.awaits_init && !may_be_starting) waiting.push_back(&probe);
+    if (probe.awaits_init && !starting.contains(probe.id.value_or(NodeId{})))
+      waiting.push_back(&probe);
     is_new = is_new && (probe.awaits_init || !probe.http);
   }
   const std::string waits = waiting.size() == 1 ? " is waiting" : " are waiting";
@@ -103,11 +105,12 @@ void add_refusals(std::vector<Problem>& problems, const ProcessPart& processes,
 
 std::vector<Problem> find_closed_ports(const ProcessPart* processes,
                                        const std::vector<NodeView>& nodes,
-                                       const std::vector<SourceHealth>& sources, WallTime now) {
+                                       const std::vector<SourceHealth>& sources,
+                                       const std::set<NodeId>& starting) {
   std::vector<Problem> problems;
   if (processes == nullptr) return problems;
   add_certificates(problems, *processes, nodes);
-  add_waiting(problems, *processes, nodes, now);
+  add_waiting(problems, *processes, nodes, starting);
   const auto gossip = std::ranges::find(sources, "gossip", &SourceHealth::name);
   if (gossip != sources.end()) add_refusals(problems, *processes, *gossip);
   std::ranges::sort(problems, {}, &Problem::code);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <set>
 #include <vector>
 
 #include "common/cluster/snapshot.hpp"
@@ -9,10 +10,11 @@ namespace faultline::sources {
 
 /// Returns why processes that run take no new connections: their certificates are refused, they
 /// have no cluster yet, or they turn logins away. Such a process often cannot say which node it is,
-/// so a problem may name only an address, in its detail. `processes` may be null. Pure.
+/// so a problem may name only an address, in its detail. `starting` may still be loading their
+/// stores. `processes` may be null. Pure.
 [[nodiscard]] std::vector<Problem> find_closed_ports(const ProcessPart* processes,
                                                      const std::vector<NodeView>& nodes,
                                                      const std::vector<SourceHealth>& sources,
-                                                     WallTime now);
+                                                     const std::set<NodeId>& starting);
 
 }  // namespace faultline::sources

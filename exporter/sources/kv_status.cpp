@@ -135,6 +135,8 @@ std::shared_ptr<const StatusTables::Answer> StatusTables::read(GatewaySession& s
     const Error late{ErrorCode::timeout, "the status of the nodes was not read in time"};
     return std::make_shared<const Answer>(Answer{clock_.steady(), late, late});
   }
+  const auto before = std::exchange(cluster_id_, roster_.cluster_id());
+  if (!before.empty() && before != cluster_id_) last_.reset();
   if (last_ && until_turn_after(*last_) > milliseconds{0}) return last_;
   is_asking_ = true;
   lock.unlock();

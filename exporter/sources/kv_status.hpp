@@ -124,6 +124,7 @@ class StatusTables {
   std::condition_variable answered_;
   bool is_asking_ = false;
   std::shared_ptr<const Answer> last_;
+  std::string cluster_id_;  ///< Of `last_`.
 };
 
 /// Tier T3: the status tables and the settings. Slower above 20 nodes and off above 100, where each

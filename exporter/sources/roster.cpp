@@ -116,6 +116,11 @@ bool Roster::has_taken_over(const std::string& address) const {
          });
 }
 
+std::string Roster::cluster_id() const {
+  const std::lock_guard lock(mutex_);
+  return cluster_id_;
+}
+
 Belonging Roster::belonging(const std::string& address) const {
   const std::lock_guard lock(mutex_);
   if (address.empty() || cluster_id_.empty()) return Belonging::ours;

@@ -71,6 +71,7 @@ class Roster {
   /// cluster, which is the first that answers. Node ids repeat between clusters, so nothing that
   /// such a node says may be used.
   [[nodiscard]] bool admit(const std::string& address, const std::string& cluster_id);
+  [[nodiscard]] std::string cluster_id() const;
   [[nodiscard]] Belonging belonging(const std::string& address) const;
   /// Nothing answers at `address`.
   void note_silence(const std::string& address);

@@ -52,9 +52,10 @@ constexpr auto kStepsForAccess = std::to_array<StepRow>({
      "disks, --store and --join instead, because that command would create a second cluster."},
     {ProblemCode::cannot_join, ActionCode::correct_setup, kFailure,
      "Check --store and --join of the waiting nodes",
-     "Unless its log shows that it is still starting, a waiting node has an empty store and cannot "
-     "reach any running node in its --join list: {detail}. If it had data, mount its disk first. "
-     "Do not initialize it, because that would create a second cluster."},
+     "Unless its log shows that it is still starting, a waiting node has an empty store: {detail}. "
+     "If it had data, mount its disk. A new node joins once --join leads to a cluster with quorum. "
+     "Do not initialize it, because that would create a second cluster. If quorum depends on disks "
+     "that are permanently lost, restore a backup."},
     {ProblemCode::addresses_silent, ActionCode::start_node, kFailure, "Start the nodes at {detail}",
      "Nothing responds there. If they are already running, check their machines and network."},
 });
@@ -100,7 +101,7 @@ constexpr auto kStepsForQuorum = std::to_array<StepRow>({
     {ProblemCode::reserved, ActionCode::wait, kRoutine, "Wait until {nodes} {is|are} back",
      "Whoever holds the reservation must start {it|them} again."},
     {ProblemCode::starting, ActionCode::wait, kRoutine, "Wait until {nodes} {is|are} back",
-     "{It is|They are} starting."},
+     "{It is|They are} starting. {detail}"},
     {ProblemCode::recovering, ActionCode::wait, kRoutine, "Wait until {nodes} {has|have} recovered",
      "The fault has just ended."},
     {ProblemCode::store_needed, ActionCode::check_node, kEffect,

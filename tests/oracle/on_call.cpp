@@ -216,7 +216,9 @@ class OnCall {
       if (is_on_machine && !step.nodes.empty() && hosts_of(step.nodes).empty()) continue;
       // Whoever is on call can see what became of a disk.
       if (contains(step.step.title, "old store")) continue;
-      if (step.step.title.starts_with("If that store exists") && host_without_disk() == 0) continue;
+      const bool needs_disk = step.step.title.starts_with("If that store exists") ||
+                              contains(step.step.title, "--join");
+      if (needs_disk && host_without_disk() == 0) continue;
       if (step.step.title.starts_with("If that store is permanently lost") &&
           host_without_disk() != 0)
         continue;
@@ -279,6 +281,8 @@ class OnCall {
         if (has(Mishap::crash)) return fail(kHarmfulSteps, "the new version crashes");
         return change_release(hosts.at(0), true);
       case ActionCode::correct_setup:
+        if (contains(step.step.title, "--join")) return restart({host_without_disk()}, true);
+        [[fallthrough]];
       case ActionCode::free_space: return fail(kNeverWhole, "no history needs this step");
     }
     return true;

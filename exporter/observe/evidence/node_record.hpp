@@ -85,6 +85,8 @@ struct NodeRecord {
   bool has_cut = false;  ///< One of its links has been cut for a while.
   bool counts_no_links = false;  ///< Its release has no gauge of failed connections.
   bool gives_metrics = false;    ///< Its metrics page answers, so it has finished starting.
+  bool may_have_moved = false;   ///< It may have had another address.
+  bool has_no_store = false;     ///< The process at its address has loaded no store.
   bool is_banned = false;        ///< It is marked as decommissioned, so it cannot return.
 
   /// When the node last started or returned, or a cut of it ended. While Faultline may have missed

@@ -237,6 +237,8 @@ NodeRecord record_of(const NodeView& node, const Contact& contact, const NodeHis
   record.lacks_a_store =
       std::ranges::count(opinions.missing_stores, std::optional{node.id}, &MissingStore::node) > 0;
   record.membership = node.membership;
+  record.may_have_moved = !contact.has_joined_here;
+  record.has_no_store = contact.without_store_since.has_value();
   record.is_banned = node.liveness.reason == kMarkedButNamed;
   return record;
 }

@@ -382,10 +382,9 @@ NodeLiveness with_return(NodeLiveness liveness, const NodeLiveness* before,
 }
 
 std::optional<ClusterOffset> clock_offset(const Readings& readings) {
-  const auto read_at = [](const auto* one) { return *one ? (*one)->health.read_at : std::nullopt; };
-  const auto* newer = std::ranges::max(&readings.gossip, &readings.second_gossip, {}, read_at);
-  if (last_good(*newer) == nullptr || !read_at(newer)) return std::nullopt;
-  return offset_of((*newer)->part->database_now, *read_at(newer));
+  const auto& newer = newer_gossip(readings);
+  if (last_good(newer) == nullptr || !newer->health.read_at) return std::nullopt;
+  return offset_of(newer->part->database_now, *newer->health.read_at);
 }
 
 }  // namespace faultline::observe

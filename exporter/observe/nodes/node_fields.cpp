@@ -124,7 +124,8 @@ NodeProcess process_of(NodeId id, const Readings& readings, const Directory& dir
   if (fresh(readings.process, now, kProcessAgeMax) == nullptr) {
     process.reason = readings.process ? "not probed recently" : "the process probe is off";
   } else if (const auto* probe = process_probe_of(id, readings, directory, now)) {
-    process.state = probe->state;
+    // A process that has no store is not the node that had its address, or not yet.
+    process.state = probe->awaits_init ? ProcessState::unreachable : probe->state;
     process.reason = probe->reason;
     process.ready = probe->ready;
     process.untrusted = contains(probe->reason, kCertificateProblem);

@@ -67,16 +67,17 @@ NodeCounts count_seeds(const Readings& readings, const Seeds& seeds, std::size_t
   return counts;
 }
 
-NodeCounts count_nodes(const std::vector<NodeView>& nodes, const std::set<NodeId>& heard,
-                       const Readings& readings, ObserverTime now) {
+NodeCounts count_nodes(const Nodes& nodes, const std::set<NodeId>& heard, const Readings& readings,
+                       ObserverTime now) {
   NodeCounts counts;
   counts.processes_known = fresh(readings.process, now, kProcessAgeMax) != nullptr;
-  for (const auto& node : nodes) {
+  for (const auto& node : nodes.views) {
     if (!is_member(node)) continue;
     ++counts.expected;
     if (node.liveness.state == Liveness::dead) ++counts.dead;
     const bool answers = node.process.state == ProcessState::reachable || heard.contains(node.id);
-    if (answers && may_be_up(node)) ++counts.answering;
+    if ((answers && may_be_up(node)) || nodes.kept.contacts.at(node.id).without_store_since)
+      ++counts.answering;
     if (node.process.state == ProcessState::unresponsive) ++counts.silent;
     // Not probed yet is not gone: a node that joined a moment ago raises no alarm. But gossip
     // forgets the address of a dead node, which then cannot be probed at all.
@@ -155,6 +156,15 @@ std::string remarks_of(const std::vector<NodeView>& nodes, const std::vector<Nod
 
 }  // namespace
 
+std::set<NodeId> starting_nodes(const Nodes& nodes, bool is_outage, ObserverTime now) {
+  const std::chrono::seconds start_takes{is_outage ? 15 : 120};
+  std::set<NodeId> starting;
+  for (const auto& [id, contact] : nodes.kept.contacts) {
+    if (contact.without_store_since > now - start_takes) starting.insert(id);
+  }
+  return starting;
+}
+
 Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const Seeds& seeds,
                     const NodeMemory& before, const ClusterSnapshot* previous, ObserverTime now) {
   const auto old_of = [&](NodeId id) {
@@ -216,7 +226,7 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
   kept.peers.follow(nodes.views, readings, now);
   kept.links = before.links;
   nodes.connectivity = fill_connectivity(nodes.views, kept.peers, readings, kept.links, now);
-  nodes.counts = inventory.named ? count_nodes(nodes.views, sight.heard, readings, now)
+  nodes.counts = inventory.named ? count_nodes(nodes, sight.heard, readings, now)
                                  : count_seeds(readings, seeds, nodes.views.size(), now);
   nodes.counts.unseen = count_unseen(nodes);
   nodes.counts.cut_off =

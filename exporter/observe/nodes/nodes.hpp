@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -49,6 +50,10 @@ struct Nodes {
   std::string remarks;  ///< What is odd about our own view of them; empty: nothing.
   NodeMemory kept;
 };
+
+/// Returns the nodes whose process has no store, but may still be loading it. That can take a large
+/// node minutes. An outage does not wait so long for the hint that a disk may be missing.
+[[nodiscard]] std::set<NodeId> starting_nodes(const Nodes& nodes, bool is_outage, ObserverTime now);
 
 /// `previous` may be null.
 [[nodiscard]] Nodes observe_nodes(const Inventory& inventory, const Readings& readings,

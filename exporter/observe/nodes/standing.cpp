@@ -98,7 +98,8 @@ bool is_mismatched(const NodeView& node, const Contact& contact, ObserverTime no
 
 bool is_proven_down(const NodeView& node, const Contact& contact, ObserverTime now) {
   if (has_ended(contact.container) && !is_mismatched(node, contact, now)) return true;
-  return node.liveness.state == Liveness::dead;
+  return node.liveness.state == Liveness::dead ||
+         (contact.without_store_since && !contact.out_of_reach);
 }
 
 }  // namespace
@@ -166,7 +167,13 @@ Standing decide_standing(const NodeView& node, const NodeView* before, const Sel
                          Contact contact, const Sight& sight, ObserverTime now) {
   if (sight.is_new_chaosd) contact.container = ContainerState::unknown;
   const auto* probe = process_probe_of(node.id, sight.readings, sight.directory, now);
-  contact.refused = probe != nullptr && probe->refused;
+  const bool has_no_store = probe != nullptr && probe->awaits_init;
+  // A node that has just joined has its first epoch, and every restart raises that.
+  contact.has_joined_here = !sight.directory.moved_at.contains(node.id) &&
+                            (contact.has_joined_here || node.liveness.epoch == 1);
+  contact.refused = has_no_store || (probe != nullptr && probe->refused);
+  contact.without_store_since =
+      has_no_store ? std::optional{contact.without_store_since.value_or(now)} : std::nullopt;
   // At a load balancer's address, any node greets us.
   const bool is_own = node.process.ready || !node.sql_dial_address || !sight.has_one_seed;
   contact = follow_life(follow_contact(std::move(contact), node, sight.readings.machine, now), node,
@@ -177,9 +184,13 @@ Standing decide_standing(const NodeView& node, const NodeView* before, const Sel
   const bool is_proven = is_proven_down(node, contact, now);
   auto up = judge_up(node, contact, now);
   // No witness is valid when both gateways are cut off. A node is then in doubt if it calls itself
-  // not live while another is live, or if it has never answered while a gateway is silent too.
+  // not live while another is live, if a process at its address has never said which node it is,
+  // or if it has never answered while a gateway is silent too.
+  const auto owner = sight.directory.sql_owner.find(contact.dial);
+  const bool is_unproven =
+      !sight.witnesses.empty() && !node.process.ready && owner == sight.directory.sql_owner.end();
   const bool is_left_out =
-      up != false && sight.any_live && report.not_live() &&
+      up != false && ((sight.any_live && report.not_live()) || (report.answers && is_unproven)) &&
       !has_current_record(node.id, sight.witnesses, sight.readings.machine.time_at(now));
   const bool is_merely_unseen = up == false && is_member(node) && !is_proven && !contact.answered &&
                                 (before == nullptr || may_be_up(*before)) && !sight.heard.empty();

@@ -24,8 +24,11 @@ namespace faultline::observe {
 
 /// What is remembered of one node from one run to the next.
 struct Contact {
-  bool answered = false;                     ///< Its process has answered us.
-  bool refused = false;                      ///< Its machine answers that nothing listens there.
+  bool answered = false;         ///< Its process has answered us.
+  bool refused = false;          ///< Its machine answers that nothing listens there.
+  bool has_joined_here = false;  ///< It joined the cluster at its present address.
+  /// Since then, the process at its address says that it has no store.
+  std::optional<ObserverTime> without_store_since;
   std::optional<ObserverTime> silent_since;  ///< Empty while it answers.
   std::optional<ClusterTime> expires_at;     ///< Of its liveness record when it fell silent.
   bool out_of_reach = false;                 ///< It lives, and we cannot connect to it.
@@ -55,8 +58,8 @@ struct Sight {
 /// Says whether a node counts as up.
 struct Standing {
   std::optional<bool> up;  ///< Empty while that is in doubt.
-  /// Its container has ended, or it is dead. Neither silence nor a refused connection proves that,
-  /// because our own network can cause both.
+  /// Its container has ended, its process has no store, or it is dead. Neither silence nor a
+  /// refused connection proves that, because our own network can cause both.
   bool is_proven_down = false;
   bool is_mismatched = false;  ///< It shows life, although chaosd reports its container as ended.
   Contact contact;             ///< For the next run.

@@ -167,8 +167,7 @@ class ProblemFinder {
   }
 
   void add_absent(const NodeRecord& node) {
-    const auto waiting = std::ranges::find(problems_, ProblemCode::cannot_join, &Problem::code);
-    if (waiting != problems_.end() && std::ranges::count(waiting->nodes, node.id) > 0) return;
+    if (node.has_no_store) return;  // The problems of closed ports name it.
     const auto why = node.away.value_or(ProblemCode::stopped);
     const auto fit = fit_of(node, node.symptom);
     // If the descriptors do not explain an outage, any node may be the one that it needs.
@@ -393,6 +392,8 @@ const NodeRecord* taker_of_address(const NodeRecord& node, const ImpactBasis& ba
   };
   const NodeRecord* taker = nullptr;
   for (const auto& other : basis.nodes) {
+    // A node that has come with its own store says nothing about the store of `node`.
+    if (other.id < node.id || other.may_have_moved) continue;
     if (has_replaced(claim(other), claim(taker != nullptr ? *taker : node))) taker = &other;
   }
   return taker;

@@ -2,6 +2,7 @@
 
 #include <cmath>
 #include <optional>
+#include <string>
 
 #include "common/cluster/fault.hpp"
 #include "common/cluster/timings.hpp"
@@ -84,6 +85,35 @@ void visit_sources(const Readings& readings, const Visit& source) {
 template <class Part>
 [[nodiscard]] const Part* last_good(const std::optional<poll::Reading<Part>>& reading) {
   return reading ? reading->part.get() : nullptr;
+}
+
+/// Returns the one of the two readings of gossip that was made last.
+[[nodiscard]] inline const auto& newer_gossip(const Readings& readings) {
+  const auto read_at = [](const auto& one) { return one ? one->health.read_at : std::nullopt; };
+  return read_at(readings.gossip) < read_at(readings.second_gossip) ? readings.second_gossip
+                                                                    : readings.gossip;
+}
+
+/// Returns the id of the cluster that has answered last, or an empty string.
+[[nodiscard]] inline std::string cluster_id_in(const Readings& readings) {
+  const auto* newer = last_good(newer_gossip(readings));
+  return newer == nullptr ? "" : newer->cluster_id;
+}
+
+/// Drops all that was read of earlier clusters. The present one was first seen at `since`.
+inline void drop_earlier_clusters(Readings& readings, ObserverTime since) {
+  const auto drop_if = [](auto& reading, bool is_earlier) {
+    if (!is_earlier) return;
+    reading->part.reset();
+    reading->health.read_at.reset();
+    reading->health.began = {};
+    if (reading->health.ok) reading->health = {};
+  };
+  const auto id = cluster_id_in(readings);
+  for (auto* gossip : {&readings.gossip, &readings.second_gossip})
+    drop_if(*gossip, last_good(*gossip) != nullptr && (*gossip)->part->cluster_id != id);
+  [&](auto&... reading) { (drop_if(reading, reading && reading->health.read_at <= since), ...); }(
+      readings.process, readings.metrics, readings.placement, readings.kv_status, readings.tables);
 }
 
 /// Returns how long the last read took.

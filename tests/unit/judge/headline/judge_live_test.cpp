@@ -201,7 +201,7 @@ TEST(Story, AnotherClusterAfterARestartIsNoLossIfNothingWasBrokenOnPurpose) {
   set_down(script.run(0), 2, true);
   script.run(9).skip(20).boot = "b2";
   script.more["cluster"]["cluster_id"] = "another";
-  EXPECT_EQ(incident_of(script.run(22)).writes_lost, 0);
+  EXPECT_EQ(incident_of(script.run(22)).writes_lost, std::nullopt) << "the old incident has gone";
 }
 
 TEST(Headline, AClusterThatWasNeverReadSaysWhy) {
