@@ -15,6 +15,7 @@ faultline_library(faultline_sim_sql
     sql/write.cpp
     tables/access.cpp tables/catalog.cpp tables/gossip_tables.cpp tables/kv_tables.cpp tables/local_tables.cpp tables/range_tables.cpp
     tables/roles.cpp tables/schemas.cpp tables/settings.cpp tables/splits.cpp tables/user_table.cpp tables/virtual_table.cpp
+    tables/constraints.cpp tables/zones.cpp
   LINKS faultline_sim_cluster)
 
 faultline_library(faultline_sim

@@ -106,13 +106,14 @@ pgwire::ServerHooks hooks_of(cluster::Engine& engine, host::PeerNet& peers,
 }
 
 void announce(const host::StartOptions& options) {
+  const std::string url =
+      "postgresql://root@" + options.advertise_sql_address +
+      "/defaultdb?sslmode=" + (options.certs_dir.empty() ? "disable" : "verify-full");
   std::printf(
       "CockroachDB node starting (simulated by Faultline's crdbsim; do not store real data)\n"
-      "build:               %s\nsql:                 "
-      "postgresql://root@%s/defaultdb?sslmode=%s\n"
+      "build:               %s\nsql:                 %s\n"
       "webui:               %s://%s\n",
-      cluster::find_profile(options.profile)->version_text().c_str(),
-      options.advertise_sql_address.c_str(), options.certs_dir.empty() ? "disable" : "verify-full",
+      cluster::find_profile(options.profile)->version_text().c_str(), url.c_str(),
       options.certs_dir.empty() ? "http" : "https", options.advertise_http_address.c_str());
   for (std::size_t at = 0; at < options.stores.size(); ++at) {
     const std::string& path = options.stores[at].path;
@@ -124,6 +125,7 @@ void announce(const host::StartOptions& options) {
         "--wal-failover:      not simulated: a disk that stalls stops this node like any other");
   }
   std::fflush(stdout);
+  if (!options.url_file.empty()) std::ofstream(options.url_file) << url << '\n';
   if (!options.pid_file.empty()) std::ofstream(options.pid_file) << ::getpid() << '\n';
 }
 

@@ -19,15 +19,11 @@ namespace {
 constexpr const char* kDecommissioning = "store decommissioning";
 constexpr int kHurriedChanges = 10;
 
-std::int64_t factor_of(const Descriptor& range, const Zone& zone) {
-  return zone.replicas > 0 ? zone.replicas : range.factor;
-}
-
 }  // namespace
 
 std::int64_t needed_voters(std::int64_t factor, std::int64_t nodes) {
-  const std::int64_t needed = std::min(factor, std::max<std::int64_t>(nodes, 1));
-  return needed % 2 == 0 ? needed - 1 : needed;
+  if (nodes >= factor) return factor;
+  return std::max<std::int64_t>(nodes % 2 == 0 ? nodes - 1 : nodes, 1);
 }
 
 const StoreLoad* Allocator::store(StoreNumber id) const {
@@ -74,7 +70,7 @@ bool Allocator::track_suspicion(const StoreLoad& load) {
 
 void Allocator::place_new(Descriptor& range) {
   refresh();
-  const Zone zone = host_.zone(range.range);
+  const Zone zone = host_.zone(range);
   Descriptor placed = range;
   placed.place(host_.self(), host_.emptiest_store());
   while (std::ssize(placed.replicas) < needed(placed, zone)) {
@@ -176,7 +172,7 @@ NodeNumber Allocator::misplaced(const std::vector<NodeNumber>& replicas, const Z
 }
 
 std::int64_t Allocator::needed(const Descriptor& range, const Zone& zone) const {
-  const auto factor = factor_of(range, zone);
+  const auto factor = zone.replicas;
   // Too few nodes are no reason to go below three voters (GetNeededVoters in CockroachDB).
   const auto kept = std::min<std::int64_t>({factor, 3, std::ssize(range.replicas)});
   return std::max(needed_voters(factor, staying()), kept);
@@ -184,7 +180,7 @@ std::int64_t Allocator::needed(const Descriptor& range, const Zone& zone) const 
 
 std::optional<Allocator::Choice> Allocator::choose(const Replica& replica) {
   const Descriptor& range = replica.descriptor();
-  std::pair state{range.generation, host_.zone(range.range)};
+  std::pair state{range.generation, host_.zone(range)};
   const auto known = settled_.find(range.range);
   if (known != settled_.end() && known->second == state) return std::nullopt;
   stir();
@@ -223,9 +219,10 @@ std::optional<Allocator::Choice> Allocator::choose_in(const Replica& replica,
     choice.reason = why;
     if (choice.added == nullptr) return std::nullopt;
   }
-  const bool is_uneven = size > 1 && lacking(range, zone) > 0;
-  if (choice.added == nullptr && (stray != 0 || is_uneven) && size <= needed) {
-    choice.added = best_target(range, 0, zone);
+  const auto lacks = lacking(range, zone);
+  if (choice.added == nullptr && (stray != 0 || lacks > 0) && size <= needed) {
+    const StoreLoad* target = best_target(range, 0, zone);
+    if (stray != 0 || lacking(range, zone, 0, target) < lacks) choice.added = target;
     choice.reason = "rebalance";
   }
   if (size > needed) {
@@ -349,7 +346,7 @@ void Allocator::scan() {
     }
     if (replica.serves()) {
       const Descriptor& range = replica.descriptor();
-      if (gone != 0 && best_target(range, gone, host_.zone(range.range)) == nullptr) {
+      if (gone != 0 && best_target(range, gone, host_.zone(range)) == nullptr) {
         const StoreNumber here = range.store_on(host_.self());
         ++purgatory_[here];
         gauges_.add("queue.replicate.process.failure", here);
@@ -398,10 +395,10 @@ std::map<StoreNumber, StoreCount> Allocator::count() {
     const bool holder_live = replica->descriptor().store_on(holder) != 0 && host_.live(holder);
     if (!self_live || (holder_live ? holder : first_live) != host_.self()) continue;
     ++found.ranges;
-    const Zone zone = host_.zone(range);
+    const Zone zone = host_.zone(replica->descriptor());
     // With one or two nodes a range still needs three voters, although it gets no second one.
     const auto needed = std::max(this->needed(replica->descriptor(), zone),
-                                 std::min<std::int64_t>(factor_of(replica->descriptor(), zone), 3));
+                                 std::min<std::int64_t>(zone.replicas, 3));
     const auto size = static_cast<std::int64_t>(replicas.size());
     if (live * 2 <= size) ++found.unavailable;
     // With leader leases an idle range elects a leader too (#138834). Here it does so on first use.
@@ -522,12 +519,13 @@ std::int64_t Allocator::diversity(const Descriptor& range, NodeNumber leaves,
 const StoreLoad* Allocator::best_target(const Descriptor& range, NodeNumber leaves,
                                         const Zone& zone) const {
   const StoreLoad* best = nullptr;
-  std::pair<std::int64_t, std::int64_t> best_rank;
+  std::tuple<std::int64_t, std::int64_t, std::int64_t> best_rank;
   for (const auto& [id, load] : stores_) {
     const StoreNumber taken = range.store_on(load.node);
     if (!can_take(load) || load.is_full || !host_.in_zone(load.node, zone)) continue;
     if (taken == id || (taken != 0 && load.node != leaves)) continue;
-    const std::pair rank{diversity(range, leaves, load), -load.ranges};
+    const std::tuple rank{-lacking(range, zone, leaves, &load), diversity(range, leaves, load),
+                          -load.ranges};
     if (best != nullptr && rank <= best_rank) continue;
     if (!serves_shares(range, zone, leaves, load)) continue;
     best = &load;
@@ -540,31 +538,39 @@ std::int64_t Allocator::lacking(const Descriptor& range, const Zone& zone, NodeN
                                 const StoreLoad* joins) const {
   std::int64_t sum = 0;
   for (const auto& [tier, wanted] : zone.shares) {
-    std::int64_t there = joins != nullptr && has_tier(joins->locality, tier) ? 1 : 0;
+    std::int64_t there = joins != nullptr && matches(joins->locality, tier) ? 1 : 0;
     for (const NodeNumber node : range.replicas) {
       const StoreLoad* load = store_on(range, node);
-      if (node != leaves && load != nullptr && has_tier(load->locality, tier)) ++there;
+      if (node != leaves && load != nullptr && matches(load->locality, tier)) ++there;
     }
     sum += std::max<std::int64_t>(wanted - there, 0);
   }
   return sum;
 }
 
+// As replaceConstraintsCheck in the server's allocator_scorer.go.
 bool Allocator::serves_shares(const Descriptor& range, const Zone& zone, NodeNumber leaves,
                               const StoreLoad& joins) const {
-  const auto before = lacking(range, zone, leaves);
-  return before == 0 || lacking(range, zone, leaves, &joins) < before;
+  std::int64_t constrained = 0;
+  bool has_share = false;
+  for (const auto& [terms, wanted] : zone.shares) {
+    constrained += wanted;
+    const Zone one{.shares = {{terms, wanted}}};
+    if (lacking(range, one, leaves, &joins) > lacking(range, one)) return false;
+    has_share = has_share || matches(joins.locality, terms);
+  }
+  return has_share || constrained < zone.replicas;
 }
 
 const StoreLoad* Allocator::least_needed(const Descriptor& range, const Zone& zone) const {
   const auto rank = [&](const StoreLoad& load) {
-    return std::tuple{-lacking(range, zone, load.node), -diversity(range, load.node, load),
-                      load.ranges};
+    return std::tuple{-lacking(range, zone, load.node), load.node != host_.self(),
+                      -diversity(range, load.node, load), load.ranges};
   };
   const StoreLoad* best = nullptr;
   for (const NodeNumber node : range.replicas) {
     const StoreLoad* load = store_on(range, node);
-    if (node == host_.self() || load == nullptr) continue;
+    if (load == nullptr) continue;
     if (best == nullptr || rank(*load) > rank(*best)) best = load;
   }
   return best;
@@ -602,7 +608,7 @@ std::optional<Allocator::Choice> Allocator::rebalance(const Descriptor& range,
 bool Allocator::step_scatter(Replica& replica, bool& has_moved) {
   if (!replica.serves()) return false;
   const Descriptor range = replica.descriptor();
-  const bool is_short = std::ssize(range.replicas) < needed(range, host_.zone(range.range));
+  const bool is_short = std::ssize(range.replicas) < needed(range, host_.zone(range));
   if (is_short && choose(replica)) {
     replicate(replica, true);
     return true;
@@ -638,7 +644,7 @@ std::optional<Allocator::Choice> Allocator::random_move(const Descriptor& range)
   }
   const StoreLoad* from = store_on(range, *any_of(range.replicas));
   const StoreLoad& to = any_of(stores_)->second;
-  const Zone zone = host_.zone(range.range);
+  const Zone zone = host_.zone(range);
   const bool may_have = range.store_on(to.node) == 0 && can_take(to) && !to.is_full &&
                         host_.in_zone(to.node, zone) && serves_shares(range, zone, from->node, to);
   if (!may_have || from->node == host_.self()) return std::nullopt;

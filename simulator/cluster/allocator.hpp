@@ -31,8 +31,8 @@ struct StoreLoad {
 
 class Node;
 
-/// The number of voters for a range with that replication factor: at most the number of nodes, and
-/// always odd.
+/// The number of voters for a range with that replication factor: with fewer nodes than that, the
+/// largest odd number that they can hold.
 [[nodiscard]] std::int64_t needed_voters(std::int64_t factor, std::int64_t nodes);
 
 /// The replicate queue, lease rebalancer and scanner of one node. Handles the ranges that this
@@ -92,10 +92,10 @@ class Allocator {
   /// How many replicas the zone's shares lack without the one on `leaves`, and with one on `joins`.
   [[nodiscard]] std::int64_t lacking(const Descriptor& range, const Zone& zone,
                                      NodeNumber leaves = 0, const StoreLoad* joins = nullptr) const;
-  /// While a share lacks a replica, a new one must go there.
+  /// Whether `joins` may have a replica. One that a share needs is only replaced within that share.
   [[nodiscard]] bool serves_shares(const Descriptor& range, const Zone& zone, NodeNumber leaves,
                                    const StoreLoad& joins) const;
-  /// Of the range's stores on other nodes, the one whose replica is the best to remove.
+  /// The store whose replica is the best to remove. It is this node's only if the shares say so.
   [[nodiscard]] const StoreLoad* least_needed(const Descriptor& range, const Zone& zone) const;
   /// Nodes that are neither dead nor leaving. They determine the number of replicas.
   [[nodiscard]] std::int64_t staying() const;

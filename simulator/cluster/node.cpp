@@ -66,8 +66,9 @@ bool Node::bootstrap(const std::string& cluster_id, Time now) {
       rows["generator/descriptor"] = std::to_string(kFirstDescriptorId - 1);
     }
     if (descriptor.range == kSystemConfigRange && config_.is_single_node) {
-      for (RangeNumber range = kDefaultZone; range <= kLastSystemRange; ++range) {
-        if (range != kTimeSeriesRange) rows[row_key("zone", range)] = encode_zone({1, {}});
+      for (RangeNumber range = kDefaultZone; range <= kSystemConfigRange; ++range) {
+        const std::string key = row_key("zone", range);
+        if (initial_zone(key)) rows[key] = encode_zone({1, {}});
       }
     }
     if (descriptor.range == kNamespaceRange) {
@@ -324,14 +325,12 @@ Time Node::suspect_time() const {
   return timing_.of(std::strtod(seconds.c_str(), nullptr));
 }
 
-std::optional<Zone> Node::own_zone(RangeNumber range) const {
-  return gossip_.value(row_key("zone", range), now_, decode_zone);
+ZoneLookup Node::zones() const {
+  return [this](const std::string& key) { return gossip_.value(key, now_, decode_zone); };
 }
 
-Zone Node::zone(RangeNumber range) const {
-  if (auto own = own_zone(range)) return *std::move(own);
-  const bool inherits = range >= kFirstUserRange || range == kTimeSeriesRange;
-  return inherits ? zone(kDefaultZone) : Zone{};
+Zone Node::zone(const Descriptor& range) const {
+  return full_zone(zones(), zone_keys(range.range, range.database), range.factor);
 }
 
 bool Node::in_zone(NodeNumber node, const Zone& zone) const {

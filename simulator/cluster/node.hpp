@@ -185,9 +185,9 @@ class Node {
   /// How long a node gets no leases and replicas after it has returned.
   [[nodiscard]] Time suspect_time() const;
   /// The zone configuration that applies to the range.
-  [[nodiscard]] Zone zone(RangeNumber range) const;
-  /// Nothing if the range inherits its zone configuration.
-  [[nodiscard]] std::optional<Zone> own_zone(RangeNumber range) const;
+  [[nodiscard]] Zone zone(const Descriptor& range) const;
+  /// The zone configurations as gossiped.
+  [[nodiscard]] ZoneLookup zones() const;
   [[nodiscard]] StoreNumber emptiest_store() const;
   /// The zone allows a replica on that node.
   [[nodiscard]] bool in_zone(NodeNumber node, const Zone& zone) const;

@@ -30,6 +30,10 @@ void publish_start(Gossip& gossip, const Descriptor& range, Time now) {
   gossip.add(key, std::to_string(range.range), now);
 }
 
+RangeNumber range_beginning_at(const Gossip& gossip, const std::string& key, Time now) {
+  return parse_integer(gossip.value(std::string(kStartPrefix) + key, now).value_or("")).value_or(0);
+}
+
 std::vector<Span> spans_between(const Gossip& gossip, const std::string& from,
                                 const std::string& to, Time now) {
   std::vector<Span> found{{kLastSystemRange, "", kMaxKey}};

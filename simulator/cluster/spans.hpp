@@ -33,6 +33,9 @@ constexpr std::string_view kSplitPrefix = "split/";
 
 /// Tells the cluster where a range of users' keys begins.
 void publish_start(Gossip& gossip, const Descriptor& range, Time now);
+/// Returns the range that begins at that key, or 0.
+[[nodiscard]] RangeNumber range_beginning_at(const Gossip& gossip, const std::string& key,
+                                             Time now);
 /// Returns the ranges that have keys from `from` up to `to`, in the order of their keys.
 [[nodiscard]] std::vector<Span> spans_between(const Gossip& gossip, const std::string& from,
                                               const std::string& to, Time now);

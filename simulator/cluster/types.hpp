@@ -37,7 +37,7 @@ struct Descriptor {
   std::string start_key, start_pretty, end_key, end_pretty;  ///< Keys as raw hex digits.
   std::int64_t table_id = 0;
   std::string database, schema, table;
-  std::int64_t factor = 3;           ///< num_replicas of its zone; 5 for system ranges.
+  std::int64_t factor = 3;           ///< num_replicas until a zone is configured.
   std::vector<NodeNumber> replicas;  ///< The nodes of the replicas.
   std::vector<StoreNumber> stores;   ///< Their stores, in the same order.
   std::int64_t generation = 0;

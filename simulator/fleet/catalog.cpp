@@ -7,11 +7,13 @@
 
 #include "simulator/cluster/engine.hpp"
 #include "simulator/cluster/gauges.hpp"
+#include "simulator/cluster/layout.hpp"
 #include "simulator/fleet/fleet.hpp"
 #include "simulator/sql/failure.hpp"
 #include "simulator/tables/schemas.hpp"
 #include "simulator/tables/settings.hpp"
 #include "simulator/tables/virtual_table.hpp"
+#include "simulator/tables/zones.hpp"
 
 namespace faultline::sim::fleet {
 namespace {
@@ -216,6 +218,16 @@ Rows ranges(const View& view, const Context& context, bool with_leases) {
   return rows;
 }
 
+Rows zones(const View& view) {
+  const auto stored = [&](const std::string& key) {
+    const bool is_default = key == cluster::row_key("zone", cluster::kDefaultZone);
+    return is_default ? std::optional(cluster::Zone{view.plan.options().factor}) : std::nullopt;
+  };
+  return tables::zone_rows(stored, {{1, "system"}}, tables::root_role());
+}
+
+Rows enabled_roles(const View& /*view*/) { return {{std::string("root")}, {std::string("admin")}}; }
+
 // Waits until the statement's deadline, or for ever without one.
 [[noreturn]] void wait_in_vain(const Context& context) {
   while (true) {
@@ -241,6 +253,9 @@ constexpr Kind kKinds[] = {{"gossip_nodes", gossip_nodes, false},
                            {"kv_node_status", kv_node_status, true},
                            {"kv_store_status", kv_store_status, true},
                            {"kv_node_liveness", kv_node_liveness, true},
+                           {"zones", zones, true},
+                           {"table_privileges", nothing, true},
+                           {"enabled_roles", enabled_roles, false},
                            {"rangelog", nothing, true},
                            {"eventlog", nothing, true}};
 

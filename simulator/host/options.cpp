@@ -3,8 +3,9 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
+#include <fstream>
 #include <optional>
-#include <set>
+#include <string_view>
 
 #include <unistd.h>
 
@@ -19,27 +20,30 @@ struct Flag {
   bool has_value = false;
 };
 
-// Flags of compose files that have no effect here.
-const std::set<std::string>& ignored_flags() {
-  static const std::set<std::string> kIgnored = {"--cache",
-                                                 "--max-sql-memory",
-                                                 "--logtostderr",
-                                                 "--log-dir",
-                                                 "--vmodule",
-                                                 "--cluster-name",
-                                                 "--max-offset",
-                                                 "--attrs",
-                                                 "--log",
-                                                 "--external-io-dir",
-                                                 "--log-file-verbosity",
-                                                 "--log-config-file",
-                                                 "--log-file-max-size",
-                                                 "--log-group-max-size",
-                                                 "--max-go-memory",
-                                                 "--max-tsdb-memory",
-                                                 "--max-disk-temp-storage",
-                                                 "--temp-dir"};
-  return kIgnored;
+// The documented flags of `cockroach start` that have no effect here. A flag that would change who
+// can connect, or where, is refused instead.
+constexpr std::string_view kIgnoredFlags =
+    "--attrs --cache --clock-device --cluster-name --enterprise-encryption --external-io-dir "
+    "--locality-advertise-addr --log --log-config-file --log-config-vars --log-dir "
+    "--log-dir-max-size --log-file-max-size --log-file-verbosity --log-group-max-size "
+    "--max-disk-temp-storage --max-go-memory --max-offset --max-sql-memory --max-tsdb-memory "
+    "--spatial-libs --sql-audit-dir --storage-engine --temp-dir --vmodule";
+constexpr std::string_view kIgnoredSwitches =
+    "--disable-cluster-name-verification --disable-max-offset-check --external-io-disable-http "
+    "--external-io-disable-implicit-credentials --external-io-disabled "
+    "--external-io-enable-non-admin-implicit-access --logtostderr --no-color --redactable-logs";
+constexpr std::pair<std::string_view, const char*> kRefusedFlags[] = {
+    {"--background", "it does not detach from its parent"},
+    {"--experimental-dns-srv", "it looks up no SRV records"},
+    {"--socket-dir", "it listens on no Unix socket"},
+    {"--tls-cipher-suites", "it cannot limit the cipher suites"},
+    {"--accept-sql-without-tls --unencrypted-localhost-http",
+     "with --certs-dir it serves only TLS"},
+    {"--cert-principal-map --node-cert-distinguished-name --root-cert-distinguished-name",
+     "it takes the user from a certificate's common name"}};
+
+bool is_among(std::string_view flags, const std::string& name) {
+  return std::ranges::count(split(flags, ' '), name) > 0;
 }
 
 Error wrong(const std::string& flag, const std::string& what) {
@@ -84,7 +88,12 @@ std::string with_port(std::string_view address) {
 struct Draft {
   std::string listen = ":26257", sql, http;
   std::string advertise, advertise_sql, advertise_http;
+  std::string port, advertise_port, http_port;  ///< Of the deprecated flags.
 };
+
+void set_port(std::string& address, const std::string& port) {
+  if (!port.empty()) address = address.substr(0, address.rfind(':')) + ":" + port;
+}
 
 std::optional<Error> take_store(const std::string& text, std::vector<StoreSpec>& stores) {
   auto spec = parse_store(text);
@@ -117,7 +126,15 @@ std::optional<Error> take_start_flag(const Flag& flag, Draft& draft, StartOption
       {"--advertise-addr", &draft.advertise},
       {"--advertise-sql-addr", &draft.advertise_sql},
       {"--advertise-http-addr", &draft.advertise_http},
+      {"--host", &draft.listen},
+      {"--port", &draft.port},
+      {"-p", &draft.port},
+      {"--advertise-host", &draft.advertise},
+      {"--advertise-port", &draft.advertise_port},
+      {"--http-host", &draft.http},
+      {"--http-port", &draft.http_port},
       {"--locality", &start.locality},
+      {"--listening-url-file", &start.url_file},
       {"--pid-file", &start.pid_file},
       {"--log-level", &start.log_level}};
   for (const auto& [name, target] : texts) {
@@ -131,6 +148,11 @@ std::optional<Error> take_start_flag(const Flag& flag, Draft& draft, StartOption
       if (!each.empty()) start.join.push_back(with_port(each));
     }
     return std::nullopt;
+  }
+  if (flag.name == "--locality-file") {
+    std::ifstream file(flag.value);
+    if (file >> start.locality) return std::nullopt;
+    return wrong(flag.name, "cannot read a locality from \"" + flag.value + '"');
   }
   if (flag.name == "--wal-failover") {
     start.wal_failover = flag.value != "disabled";
@@ -160,16 +182,20 @@ std::optional<Error> profile_from_environment(StartOptions& start) {
   return take_profile("CRDBSIM_PROFILE", named, start);
 }
 
-std::optional<Error> finish_start(const Draft& draft, StartOptions& start) {
+std::optional<Error> finish_start(Draft draft, StartOptions& start) {
+  set_port(draft.listen, draft.port);
+  set_port(draft.advertise, draft.advertise_port);
   if (const auto error = profile_from_environment(start)) return error;
   if (start.stores.empty()) start.stores.push_back({"cockroach-data", {}, {}});
   const auto listen = parse_address("--listen-addr", draft.listen, 26257);
   if (!listen) return listen.error();
+  const bool has_http_host = !draft.http.empty();
+  set_port(draft.http, draft.http_port);
   const auto http = parse_address("--http-addr", draft.http, 8080);
   if (!http) return http.error();
   start.listen = *listen;
   start.http = *http;
-  if (draft.http.empty()) start.http.host = listen->host;
+  if (!has_http_host) start.http.host = listen->host;
   start.sql = *listen;
   if (!draft.sql.empty()) {
     const auto sql = parse_address("--sql-addr", draft.sql, 26257);
@@ -211,9 +237,8 @@ Result<std::vector<Flag>> flags_of(const std::vector<std::string>& arguments, st
     if (equals != std::string::npos) {
       flag.value = each.substr(equals + 1);
       flag.has_value = true;
-    } else if (flag.name != "--insecure" && flag.name != "--background" &&
-               flag.name != "--logtostderr" && i + 1 < arguments.size() &&
-               !arguments[i + 1].starts_with("-")) {
+    } else if (flag.name != "--insecure" && !is_among(kIgnoredSwitches, flag.name) &&
+               i + 1 < arguments.size() && !arguments[i + 1].starts_with("-")) {
       flag.value = arguments[++i];
       flag.has_value = true;
     }
@@ -275,8 +300,10 @@ Result<Options> parse(const std::vector<std::string>& given) {
       insecure = flag.value.empty() || flag.value == "true";
       continue;
     }
-    if (flag.name == "--background") {
-      return wrong(flag.name, "not supported by the simulated node; remove it");
+    for (const auto& [names, why] : kRefusedFlags) {
+      if (!is_among(names, flag.name)) continue;
+      return wrong(flag.name, std::string("not supported by the simulated node, because ") + why +
+                                  "; remove it");
     }
     if (flag.name == "--certs-dir") {
       if (flag.value.empty())
@@ -284,7 +311,7 @@ Result<Options> parse(const std::vector<std::string>& given) {
       options.start.certs_dir = flag.value;
       continue;
     }
-    if (ignored_flags().contains(flag.name)) continue;
+    if (is_among(kIgnoredFlags, flag.name) || is_among(kIgnoredSwitches, flag.name)) continue;
     if (options.verb == Verb::start) {
       if (!flag.has_value && flag.name.starts_with("-")) {
         const auto known = take_start_flag(flag, draft, options.start);
@@ -298,6 +325,10 @@ Result<Options> parse(const std::vector<std::string>& given) {
         return wrong("--wait", "must be all or none");
       options.wait = flag.value == "all";
       continue;
+    }
+    if (flag.name == "--dry-run" && options.verb == Verb::decommission) {
+      return wrong(flag.name,
+                   "not supported by the simulated node, which checks nothing in advance");
     }
     if (flag.name != "--host") return wrong(flag.name, "unknown flag; see crdbsim help");
     options.host = with_port(flag.value);

@@ -21,7 +21,7 @@ struct StartOptions {
   std::string advertise_address, advertise_sql_address, advertise_http_address;
   std::vector<std::string> join;
   bool is_single_node = false;  ///< The node initializes a cluster of its own.
-  std::string locality, pid_file;
+  std::string locality, pid_file, url_file;
   std::string certs_dir;  ///< Empty: --insecure.
   std::string profile;    ///< Of cluster::profiles(); from --profile or CRDBSIM_PROFILE.
   std::string log_level = "info";

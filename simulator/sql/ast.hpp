@@ -48,12 +48,14 @@ struct Show {
     databases,
     tables,
     ranges,
-    cluster_ranges
+    cluster_ranges,
+    zones
   };
   Topic topic = Topic::variable;
   std::string name = {};                  ///< Of the variable or setting.
   std::vector<std::string> path = {};     ///< ranges: the table.
   std::vector<std::string> options = {};  ///< ranges: what follows WITH.
+  std::optional<ZoneName> zone = {};      ///< zones: absent for all of them.
 };
 
 enum class Join : std::uint8_t { cross, inner, left };

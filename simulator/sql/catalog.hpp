@@ -171,15 +171,18 @@ struct Account {
   std::vector<std::pair<std::string, std::string>> variables;  ///< ALTER ROLE ... SET.
 };
 
-/// ALTER RANGE or ALTER TABLE ... CONFIGURE ZONE USING.
+/// RANGE, DATABASE or TABLE, and its name.
+struct ZoneName {
+  std::string range = {};
+  std::string database = {};            ///< Also of a table, once that is resolved.
+  std::vector<std::string> table = {};  ///< As written.
+};
+
+/// ALTER ... CONFIGURE ZONE.
 struct ZoneChange {
-  /// The value of `range` for DATABASE system.
-  static constexpr const char* kSystemDatabase = "database system";
-  std::string range;               ///< "liveness"; empty: a table is meant.
-  std::vector<std::string> table;  ///< As written; then database, schema, name.
-  std::optional<std::int64_t> replicas;
-  /// Tiers that the locality of every replica must have, as "zone=a".
-  std::optional<std::vector<std::string>> constraints;
+  ZoneName zone;
+  /// None: DISCARD. A setting without a value is COPY FROM PARENT.
+  std::vector<std::pair<std::string, std::optional<std::string>>> settings = {};
 };
 
 struct NodeIdentity {
@@ -217,6 +220,11 @@ class Catalog {
     return user == "root" ? std::optional<Account>(Account{}) : std::nullopt;
   }
   virtual void configure_zone(const Context& /*context*/, const ZoneChange& /*change*/) {
+    throw failure("0A000", "the simulated server has no zones here");
+  }
+  /// Returns `target` and `raw_config_sql` of one zone, or of all that the user may see.
+  [[nodiscard]] virtual std::vector<Row> show_zones(const Context& /*context*/,
+                                                    const std::optional<ZoneName>& /*zone*/) {
     throw failure("0A000", "the simulated server has no zones here");
   }
   /// `keys` are values of the first columns of the primary key.

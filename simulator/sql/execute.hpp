@@ -113,6 +113,8 @@ struct Located {
 };
 /// Throws 42P01 when there is no such table.
 [[nodiscard]] Located locate(const Runtime& runtime, const std::vector<std::string>& path);
+/// Returns the name with the database of its table. Throws 42P01 when there is no such table.
+[[nodiscard]] ZoneName resolve(const Runtime& runtime, ZoneName name);
 /// Throws 42501 if allow_unsafe_internals is off.
 void check_internals_are_open(const Runtime& runtime);
 /// The path as the server writes it in messages.

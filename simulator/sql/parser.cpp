@@ -7,7 +7,6 @@
 #include <string>
 
 #include "common/base/text.hpp"
-#include "simulator/sql/constraints.hpp"
 #include "simulator/sql/datum.hpp"
 #include "simulator/sql/failure.hpp"
 #include "simulator/sql/lexer.hpp"
@@ -123,7 +122,7 @@ class Grammar {
   void column_definition(TableSchema& table);
   void primary_key(TableSchema& table);
   Statement alter();
-  void zone_setting(ZoneChange& made);
+  ZoneName zone_name();
 
   // Roles; the first words are consumed.
   RoleChange create_role();
@@ -514,6 +513,13 @@ Show Grammar::show() {
     need_word("table");
     made.path = dotted_name();
     made.options = range_options();
+  } else if (take_words({"all", "zone", "configurations"}) ||
+             take_words({"zone", "configurations"})) {
+    made.topic = Show::Topic::zones;
+  } else if (take_words({"zone", "configuration"})) {
+    made.topic = Show::Topic::zones;
+    if (!take_word("for")) need_word("from");
+    made.zone = zone_name();
   } else if (take_words({"transaction", "isolation", "level"})) {
     made.name = "transaction_isolation";
   } else if (take_word("databases")) {
@@ -757,43 +763,32 @@ void Grammar::primary_key(TableSchema& table) {
   }
 }
 
+ZoneName Grammar::zone_name() {
+  if (take_word("range")) return {.range = identifier()};
+  if (take_word("database")) return {.database = identifier()};
+  need_word("table");
+  return {.table = dotted_name()};
+}
+
 Statement Grammar::alter() {
-  ZoneChange change;
-  if (take_words({"database", "system"})) change.range = ZoneChange::kSystemDatabase;
-  if (change.range.empty() && take_word("range")) change.range = identifier();
-  if (change.range.empty()) {
-    need_word("table");
-    change.table = dotted_name();
-    if (take_words({"split", "at", "values"})) return SplitTable{change.table, value_rows()};
+  ZoneChange change{zone_name()};
+  if (const auto& table = change.zone.table; !table.empty()) {
+    if (take_words({"split", "at", "values"})) return SplitTable{table, value_rows()};
     if (take_words({"scatter", "from"})) {
       const auto from = value_rows().front();
       need_word("to");
-      return ScatterTable{change.table, {from, value_rows().front()}};
+      return ScatterTable{table, {from, value_rows().front()}};
     }
-    if (take_word("scatter")) return ScatterTable{change.table};
+    if (take_word("scatter")) return ScatterTable{table};
   }
+  if (take_words({"configure", "zone", "discard"})) return change;
   if (!take_words({"configure", "zone", "using"})) throw unsupported("this ALTER");
   do {
-    zone_setting(change);
+    auto& [name, value] = change.settings.emplace_back(setting_name(), std::nullopt);
+    need_symbol("=");
+    if (!take_words({"copy", "from", "parent"})) value = setting_value();
   } while (take_symbol(","));
   return change;
-}
-
-void Grammar::zone_setting(ZoneChange& made) {
-  const std::string name = setting_name();
-  need_symbol("=");
-  if (sees_word("copy")) fail();
-  const std::string value = setting_value();
-  if (name == "num_replicas") {
-    made.replicas = parse_integer(value);
-    if (made.replicas.value_or(0) < 1) {
-      throw failure("22023", "num_replicas must be a number of 1 or more");
-    }
-  } else if (name == "constraints") {
-    made.constraints = required_tiers(value);
-  } else {
-    throw unsupported("CONFIGURE ZONE USING " + name);
-  }
 }
 
 }  // namespace faultline::sim::sql

@@ -53,6 +53,12 @@ Relation tables(Runtime& runtime) {
           }};
 }
 
+Relation zones(Runtime& runtime, std::optional<ZoneName> zone) {
+  if (zone) zone = resolve(runtime, *zone);
+  return {{{"", "target"}, {"", "raw_config_sql"}},
+          [&runtime, zone] { return runtime.catalog.show_zones(runtime.context, zone); }};
+}
+
 const char* tag_of(Show::Topic topic) {
   switch (topic) {
     case Show::Topic::variable:
@@ -61,6 +67,7 @@ const char* tag_of(Show::Topic topic) {
     case Show::Topic::tables: return "SHOW TABLES ";
     case Show::Topic::ranges: return "SHOW RANGES ";
     case Show::Topic::cluster_ranges: return "SHOW CLUSTER RANGES ";
+    case Show::Topic::zones: return "SHOW ZONE CONFIGURATION ";
   }
   return "SHOW ";
 }
@@ -80,6 +87,7 @@ Relation relation(Runtime& runtime, const Show& show) {
     case Show::Topic::cluster_setting: return cluster_setting(runtime, show.name);
     case Show::Topic::databases: return pseudo_table(runtime, "show_databases", "");
     case Show::Topic::tables: return tables(runtime);
+    case Show::Topic::zones: return zones(runtime, show.zone);
     case Show::Topic::ranges:
     case Show::Topic::cluster_ranges: break;
   }

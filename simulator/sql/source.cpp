@@ -209,6 +209,11 @@ std::string written(const std::vector<std::string>& path) {
   return text;
 }
 
+ZoneName resolve(const Runtime& runtime, ZoneName name) {
+  if (!name.table.empty()) name.database = locate(runtime, name.table).database;
+  return name;
+}
+
 Located locate(const Runtime& runtime, const std::vector<std::string>& path) {
   Located found = find(runtime, path);
   if (found.table != nullptr) return found;

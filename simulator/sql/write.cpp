@@ -153,12 +153,7 @@ Outcome execute(Runtime& runtime, const RoleChange& change) {
 }
 
 Outcome execute(Runtime& runtime, const ZoneChange& change) {
-  ZoneChange resolved = change;
-  if (change.range.empty()) {
-    const Located found = locate(runtime, change.table);
-    resolved.table = {found.database, found.schema, found.name};
-  }
-  runtime.catalog.configure_zone(runtime.context, resolved);
+  runtime.catalog.configure_zone(runtime.context, {resolve(runtime, change.zone), change.settings});
   return done("CONFIGURE ZONE 1");
 }
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <map>
-#include <numeric>
 
 #include "simulator/cluster/layout.hpp"
 #include "simulator/cluster/report.hpp"
@@ -12,6 +11,7 @@
 #include "simulator/tables/access.hpp"
 #include "simulator/tables/settings.hpp"
 #include "simulator/tables/splits.hpp"
+#include "simulator/tables/zones.hpp"
 
 namespace faultline::sim::tables {
 namespace {
@@ -60,30 +60,12 @@ cluster::Descriptor range_from(const TableRecord& record, const std::vector<Valu
   return range;
 }
 
-/// Returns the ranges of a zone that is not a user's table, or none if there is no such zone.
-std::vector<RangeNumber> named_ranges(const std::string& name) {
-  if (name == "default") return {cluster::kDefaultZone};
-  if (name == "meta") return {cluster::kMetaRange};
-  if (name == "liveness") return {cluster::kLivenessRange};
-  if (name == "timeseries") return {cluster::kTimeSeriesRange};
-  if (name == "system") return {cluster::kStatusRange, cluster::kTimeSeriesRange + 1};
-  if (name != sql::ZoneChange::kSystemDatabase) return {};
-  std::vector<RangeNumber> all(cluster::kLastSystemRange - cluster::kSystemConfigRange + 1);
-  std::iota(all.begin(), all.end(), cluster::kSystemConfigRange);
-  return all;
-}
-
-/// `tiers`: each as "zone=a", or with a count, as "region=eu:2".
-void constrain(cluster::Zone& zone, const std::vector<std::string>& tiers) {
-  zone.constraints.clear();
-  zone.shares.clear();
-  for (const auto& tier : tiers) {
-    if (const auto colon = tier.find(':'); colon != std::string::npos) {
-      zone.shares[tier.substr(0, colon)] = std::stoi(tier.substr(colon + 1));
-    } else {
-      zone.constraints.push_back(tier);
-    }
-  }
+/// Returns all tables of users in the order of their keys.
+std::vector<TableRecord> all_tables(Engine& engine) {
+  auto tables = engine.with(
+      [](Node& node) { return node.gossip().list("table/", cluster::wall_now(), decode_table); });
+  std::ranges::sort(tables, {}, &TableRecord::id);
+  return tables;
 }
 
 }  // namespace
@@ -97,6 +79,7 @@ ClusterCatalog::ClusterCatalog(Engine& engine)
   add_local_tables(maker);
   add_kv_tables(maker);
   add_range_tables(maker);
+  add_zone_tables(maker);
   virtual_.push_back(std::make_unique<VirtualTable>(
       make_schema("", "show_databases", 0,
                   "database_name text, owner name, primary_region text?, regions text[], "
@@ -252,7 +235,7 @@ void ClusterCatalog::create_table(const Context& context, const std::string& dat
 std::optional<std::string> ClusterCatalog::cluster_setting(const std::string& name) const {
   const Setting* setting = find_setting(profile_, name);
   if (setting == nullptr) return std::nullopt;
-  return engine_.with([&](Node& node) { return node.setting(name, setting->initial); });
+  return engine_.with([&](Node& node) { return node.setting(setting->name, setting->initial); });
 }
 
 void ClusterCatalog::set_cluster_setting(const Context& context, const std::string& name,
@@ -264,6 +247,7 @@ void ClusterCatalog::set_cluster_setting(const Context& context, const std::stri
                         .message = "unknown cluster setting '" + name + "'",
                         .hint = "The simulated server has only some of CockroachDB's settings."}};
   }
+  const std::string key = std::string("setting/") + setting->name;
   std::string stored = value;
   std::vector<cluster::ConditionalPut> puts;
   if (setting->type == 'd') {
@@ -279,9 +263,9 @@ void ClusterCatalog::set_cluster_setting(const Context& context, const std::stri
       throw failure("XXUUU",
                     "cannot set " + name + " to less than " + duration_text(least) + ": " + stored);
     }
-    puts.push_back({"setting/" + name + ".seconds", std::to_string(*seconds), "*"});
+    puts.push_back({key + ".seconds", std::to_string(*seconds), "*"});
   }
-  puts.push_back({"setting/" + name, stored, "*"});
+  puts.push_back({key, stored, "*"});
   write_gossiped(engine_, context, cluster::kSystemConfigRange, puts);
 }
 
@@ -289,22 +273,30 @@ void ClusterCatalog::set_cluster_setting(const Context& context, const std::stri
 bool ClusterCatalog::joins_last_range(const TableRecord& record) const {
   const auto asked = cluster_setting("crdbsim.shared_ranges.enabled");
   const RangeNumber last = span_at(engine_, cluster::table_key(record.id)).range;
-  return (asked ? *asked == "true" : profile_.shares_ranges()) &&
-         last >= cluster::kFirstUserRange &&
-         !engine_.with([&](Node& node) { return node.own_zone(last); });
+  if (!(asked ? *asked == "true" : profile_.shares_ranges())) return false;
+  const auto tables = all_tables(engine_);
+  if (last < cluster::kFirstUserRange || tables.empty()) return false;
+  const auto has_zone = [&](RangeNumber range, const std::string& database) {
+    const std::string key = cluster::zone_keys(range, database).front();
+    return engine_.with([&](Node& node) { return own_zone(node.zones(), key).has_value(); });
+  };
+  const std::string& before = tables.back().database;
+  return !has_zone(last, before) &&
+         (before == record.database || (!has_zone(0, before) && !has_zone(0, record.database)));
 }
 
-std::vector<RangeNumber> ClusterCatalog::detach(const Context& context, const TableRecord& record) {
-  const auto tables = engine_.with(
-      [](Node& node) { return node.gossip().list("table/", cluster::wall_now(), decode_table); });
-  const TableRecord* next = nullptr;
-  for (const TableRecord& each : tables) {
-    if (each.id > record.id && (next == nullptr || each.id < next->id)) next = &each;
+std::vector<RangeNumber> ClusterCatalog::detach(const Context& context, const ZoneOwner& owner) {
+  const auto is_inside = [&](const TableRecord& table) {
+    return owner.table.empty() ? table.database == owner.database : table.id == owner.id;
+  };
+  bool was_inside = false;
+  for (const TableRecord& table : all_tables(engine_)) {
+    if (is_inside(table) != was_inside) split_range(engine_, context, range_from(table, {}));
+    was_inside = is_inside(table);
   }
-  split_range(engine_, context, range_from(record, {}));
-  if (next != nullptr) split_range(engine_, context, range_from(*next, {}));
+  if (owner.table.empty()) return {owner.range};
   std::vector<RangeNumber> ranges;
-  for (const auto& span : spans_of(engine_, cluster::table_key(record.id))) {
+  for (const auto& span : spans_of(engine_, cluster::table_key(owner.id))) {
     ranges.push_back(span.range);
   }
   return ranges;
@@ -386,33 +378,33 @@ void ClusterCatalog::change_roles(const Context& context, const sql::RoleChange&
 
 // Stored and gossiped like settings. Each leaseholder then moves the replicas.
 void ClusterCatalog::configure_zone(const Context& context, const sql::ZoneChange& change) {
-  std::vector<cluster::RangeNumber> ranges;
-  if (!change.range.empty()) {
-    if (!roles_.of(context).admin) {
-      throw failure("42501", "only users with the admin role are allowed to alter system ranges");
-    }
-    ranges = named_ranges(change.range);
-    if (ranges.empty()) {
-      throw failure("0A000",
-                    "the simulated server supports the zones default, meta, liveness, system and "
-                    "timeseries, not \"" +
-                        change.range + "\"");
-    }
-  } else {
-    check_table(roles_, context, "ZONECONFIG", change.table[0], change.table[2]);
-    const UserTable* table = user_table(change.table[0], change.table[2]);
-    if (table == nullptr)
-      throw failure("42P01", "relation \"" + change.table[2] + "\" does not exist");
-    ranges = detach(context, table->record());
+  const ZoneCatalog zones(engine_, context);
+  const ZoneOwner owner = zones.find(change.zone);
+  const Role role = roles_.of(context);
+  if (!owner.table.empty()) {
+    check_table(roles_, context, "ZONECONFIG", owner.database, owner.table);
+  } else if (!role.may("ZONECONFIG", database_object(owner.database))) {
+    throw failure("42501", owner.database.empty()
+                               ? "only users with the admin role are allowed to alter system ranges"
+                               : "user " + role.name +
+                                     " does not have ZONECONFIG privilege on database " +
+                                     owner.database);
   }
-  cluster::Zone zone = engine_.with([&](cluster::Node& node) { return node.zone(ranges.front()); });
-  if (change.replicas) zone.replicas = *change.replicas;
-  if (change.constraints) constrain(zone, *change.constraints);
+  const std::string zone = cluster::encode_zone(zones.changed(owner, change));
   std::vector<cluster::ConditionalPut> puts;
-  for (const cluster::RangeNumber range : ranges) {
-    puts.push_back({cluster::row_key("zone", range), cluster::encode_zone(zone), "*"});
+  for (const RangeNumber range : detach(context, owner)) {
+    puts.push_back({cluster::zone_keys(range, owner.database).front(), zone, "*"});
   }
   write_gossiped(engine_, context, cluster::kSystemConfigRange, puts);
+}
+
+Rows ClusterCatalog::show_zones(const Context& context, const std::optional<sql::ZoneName>& zone) {
+  const ZoneCatalog zones(engine_, context);
+  if (zone) return {zones.show(zones.find(*zone), roles_.of(context))};
+  constexpr std::size_t kTarget = 2, kRawConfig = 9;
+  Rows rows = zone_rows(zones.stored(), zones.objects(), roles_.of(context));
+  for (Row& row : rows) row = {row[kTarget], row[kRawConfig]};
+  return rows;
 }
 
 }  // namespace faultline::sim::tables

@@ -5,6 +5,7 @@
 #include <mutex>
 
 #include "simulator/tables/user_table.hpp"
+#include "simulator/tables/zones.hpp"
 
 namespace faultline::sim::tables {
 
@@ -33,6 +34,7 @@ class ClusterCatalog final : public sql::Catalog {
   std::optional<sql::Account> find_account(const Context& context,
                                            const std::string& user) override;
   void configure_zone(const Context& context, const sql::ZoneChange& change) override;
+  Rows show_zones(const Context& context, const std::optional<sql::ZoneName>& zone) override;
   void split_table(const Context& context, const std::string& database, const std::string& table,
                    const std::vector<Row>& keys) override;
   void scatter_table(const Context& context, const std::string& database, const std::string& table,
@@ -47,8 +49,8 @@ class ClusterCatalog final : public sql::Catalog {
   [[nodiscard]] UserTable* user_table(std::string_view database, std::string_view name) const;
   /// Returns whether a new table lies in the range of the table before it.
   [[nodiscard]] bool joins_last_range(const TableRecord& record) const;
-  /// Splits the table off its neighbours, and returns its ranges.
-  std::vector<cluster::RangeNumber> detach(const Context& context, const TableRecord& record);
+  /// Splits the owner's tables off others, and returns the ranges that store its zone.
+  std::vector<cluster::RangeNumber> detach(const Context& context, const ZoneOwner& owner);
 
   cluster::Engine& engine_;
   const cluster::Profile& profile_;

@@ -16,13 +16,6 @@ using cluster::Node;
 using nlohmann::json;
 using sql::RoleChange;
 
-Role root() {
-  Role role;
-  role.name = "root";
-  role.admin = true;
-  return role;
-}
-
 // Privileges on database system and its tables cannot be granted (#61410).
 bool is_of_system(const RoleChange& change) {
   if (change.on == RoleChange::On::database) {
@@ -87,6 +80,13 @@ void apply_grant(Role& role, const RoleChange& change) {
 
 }  // namespace
 
+Role root_role() {
+  Role role;
+  role.name = "root";
+  role.admin = true;
+  return role;
+}
+
 bool Role::may(const std::string& privilege, const std::string& object) const {
   const auto it = granted.find(object);
   return admin || (it != granted.end() && it->second.contains(privilege));
@@ -122,7 +122,7 @@ std::optional<Role> decode_role(const std::string& text) {
 }
 
 std::optional<Role> Roles::find(const Context& context, const std::string& name) {
-  if (name == "root") return std::optional(root());
+  if (name == "root") return std::optional(root_role());
   const std::string key = "user/" + name;
   const bool known = engine_.with([](Node& node) { return node.users_known(); });
   if (!known) {

@@ -28,6 +28,7 @@ struct Role {
   [[nodiscard]] bool may(const std::string& privilege, const std::string& object) const;
 };
 
+[[nodiscard]] Role root_role();
 [[nodiscard]] std::string encode_role(const Role& role);
 [[nodiscard]] std::optional<Role> decode_role(const std::string& text);
 

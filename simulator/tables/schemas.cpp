@@ -37,7 +37,7 @@ struct Fixed {
   const char* columns;
 };
 
-// The same in all releases. The ids are recorded.
+// The same in all releases. The ids are recorded, or 0.
 constexpr std::array kFixed = {
     Fixed{"crdb_internal", "gossip_nodes", 4294967273U,
           "node_id int8, network text, address text, advertise_address text, "
@@ -68,6 +68,14 @@ constexpr std::array kFixed = {
           "metrics jsonb, properties jsonb"},
     Fixed{"crdb_internal", "kv_node_liveness", 4294967274U,
           "node_id int8, epoch int8, expiration text, draining bool, membership text"},
+    Fixed{"crdb_internal", "zones", 0U,
+          "zone_id int8, subzone_id int8, target text?, range_name text?, database_name text?, "
+          "schema_name text?, table_name text?, index_name text?, partition_name text?, "
+          "raw_config_sql text?, full_config_sql text?"},
+    Fixed{"information_schema", "table_privileges", 0U,
+          "grantee text, table_catalog text, table_schema text, table_name text, "
+          "privilege_type text"},
+    Fixed{"information_schema", "enabled_roles", 0U, "role_name text"},
     Fixed{"public", "rangelog", 13U,
           "timestamp timestamp, rangeID int8, storeID int8, eventType text, "
           "otherRangeID int8?, info text?, uniqueID int8"},

@@ -14,6 +14,23 @@ using cluster::Release;
 constexpr const char* kVersionHelp =
     "set the active cluster version in the format '<major>.<minor>'";
 
+constexpr const char* kOnlyStored = "the simulator only stores it";
+
+// From v23.2 on, these settings have a new name. The old one still works, and is their key.
+constexpr std::pair<const char*, const char*> kRenamed[] = {
+    {"server.shutdown.connection_wait", "server.shutdown.connections.timeout"},
+    {"server.shutdown.drain_wait", "server.shutdown.initial_wait"},
+    {"server.shutdown.jobs_wait", "server.shutdown.jobs.timeout"},
+    {"server.shutdown.lease_transfer_wait", "server.shutdown.lease_transfer_iteration.timeout"},
+    {"server.shutdown.query_wait", "server.shutdown.transactions.timeout"}};
+
+std::string shown_name(const cluster::Profile& profile, const Setting& setting) {
+  for (const auto& [key, name] : kRenamed) {
+    if (profile.since(Release::v24_3) && std::string_view{key} == setting.name) return name;
+  }
+  return setting.name;
+}
+
 std::vector<Setting> with_versions(std::vector<Setting> others) {
   for (const cluster::Profile& each : cluster::profiles()) {
     others.push_back(
@@ -71,8 +88,11 @@ const std::vector<Setting>& all_settings() {
       {"cluster.organization", "", 's', true, "organization name"},
       {"cluster.preserve_downgrade_option", "", 's', true,
        "the version from which no upgrade is finalized; the simulator only stores it"},
+      {"diagnostics.reporting.enabled", "true", 'b', true, kOnlyStored},
+      {"enterprise.license", "", 's', true, kOnlyStored},
       {"kv.allocator.load_based_lease_rebalancing.enabled", "true", 'b', true,
        "set to enable rebalancing of range leases based on load and latency"},
+      {"kv.rangefeed.enabled", "false", 'b', true, kOnlyStored},
       {"kv.replica_circuit_breaker.slow_replication_threshold", "0s", 'd', true,
        "duration after which slow proposals trip the per-Replica circuit breaker (zero duration "
        "disables breakers)",
@@ -88,9 +108,12 @@ const std::vector<Setting>& all_settings() {
        "labels"},
       {"server.controller.default_target_cluster", "system", 's', false,
        "the virtual cluster of SQL and HTTP clients that name none", Release::v24_3},
+      {"server.shutdown.connection_wait", "0s", 'd', true, kOnlyStored},
       {"server.shutdown.drain_wait", "0s", 'd', true,
        "the amount of time a server waits in an unready state before proceeding with the rest of "
        "the shutdown process"},
+      {"server.shutdown.jobs_wait", "10s", 'd', true, kOnlyStored, Release::v23_1},
+      {"server.shutdown.lease_transfer_wait", "5s", 'd', true, kOnlyStored},
       {"server.shutdown.query_wait", "10s", 'd', true,
        "the server will wait for at least this amount of time for active queries to finish"},
       {"server.time_after_store_suspect", "30s", 'd', false,
@@ -131,7 +154,7 @@ const std::vector<const Setting*>& settings(const cluster::Profile& profile) {
 
 const Setting* find_setting(const cluster::Profile& profile, const std::string& name) {
   for (const Setting* setting : settings(profile)) {
-    if (name == setting->name) return setting;
+    if (name == setting->name || name == shown_name(profile, *setting)) return setting;
   }
   return nullptr;
 }
@@ -139,7 +162,7 @@ const Setting* find_setting(const cluster::Profile& profile, const std::string& 
 sql::Row setting_row(const cluster::Profile& profile, const Setting& setting,
                      const std::string& value, bool overridden) {
   const bool wide = profile.since(Release::v25_2);
-  sql::Row row = {std::string(setting.name), value, std::string(1, setting.type),
+  sql::Row row = {shown_name(profile, setting), value, std::string(1, setting.type),
                   setting.is_public};
   if (wide) {
     row.emplace_back(false);  // sensitive

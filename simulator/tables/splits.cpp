@@ -32,8 +32,10 @@ void split_range(cluster::Engine& engine, const Context& context, cluster::Descr
   cluster::Span left = span_at(engine, right.start_key);
   if (left.start == right.start_key) return;
   right.range = next_number(engine, context, "range");
-  const auto zone = engine.with([&](cluster::Node& node) { return node.own_zone(left.range); });
-  if (zone && right.start_key != cluster::table_key(right.table_id)) {
+  const auto zone = engine.with(
+      [&](cluster::Node& node) { return node.zones()(cluster::row_key("zone", left.range)); });
+  if (zone && left.range >= cluster::kFirstUserRange &&
+      right.start_key != cluster::table_key(right.table_id)) {
     write_gossiped(engine, context, cluster::kSystemConfigRange,
                    {{cluster::row_key("zone", right.range), cluster::encode_zone(*zone), "*"}});
   }

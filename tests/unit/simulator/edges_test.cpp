@@ -270,6 +270,29 @@ TEST(Options, NameTheFlagThatIsWrong) {
   }
 }
 
+TEST(Options, OfARealDeploymentAreAcceptedOrRefusedWithAReason) {
+  const auto old = host::parse(
+      {"start", "--insecure", "--port=7", "--host=a", "--http-port", "8", "--advertise-host=b",
+       "--no-color", "--enterprise-encryption=path=x", "--locality-advertise-addr=region=eu@c"});
+  ASSERT_TRUE(old);
+  EXPECT_EQ(old->start.advertise_address, "b:7");
+  EXPECT_EQ(old->start.advertise_http_address, "a:8");
+  for (const char* flag : {"--accept-sql-without-tls", "--socket-dir=/tmp", "--background"}) {
+    const auto refused = host::parse({"start", "--insecure", flag});
+    ASSERT_FALSE(refused) << flag;
+    EXPECT_NE(refused.error().message.find("because"), std::string::npos) << flag;
+  }
+}
+
+TEST(Settings, ARenamedSettingHasBothNamesInNewReleases) {
+  const auto find = [](cluster::Release release, const char* name) {
+    return tables::find_setting(cluster::profile(release), name);
+  };
+  EXPECT_EQ(find(cluster::Release::v22_1, "server.shutdown.initial_wait"), nullptr);
+  EXPECT_EQ(find(cluster::kDefaultRelease, "server.shutdown.initial_wait"),
+            find(cluster::Release::v22_1, "server.shutdown.drain_wait"));
+}
+
 TEST(Settings, DurationsAreReadAndPrintedAsTheServerDoes) {
   EXPECT_EQ(tables::duration_seconds("1m15s"), 75);
   EXPECT_EQ(tables::duration_seconds("90s"), 90);

@@ -65,7 +65,8 @@ TEST(Cluster, FiveNodesKeepSystemRangesFiveTimesAndTheRestThreeTimes) {
       0);
 }
 
-TEST(Cluster, NeededVotersNeverAreEvenNorMoreThanTheNodes) {
+TEST(Cluster, NeededVotersAreOddWhereNodesAreLacking) {
+  EXPECT_EQ(needed_voters(4, 5), 4);
   EXPECT_EQ(needed_voters(5, 5), 5);
   EXPECT_EQ(needed_voters(5, 4), 3);
   EXPECT_EQ(needed_voters(5, 3), 3);

@@ -70,6 +70,34 @@ TEST(Zone, TheSharesOfTheDefaultZoneAreFilledAndKept) {
   EXPECT_EQ(replicas_of(cluster, 1, kLivenessRange).size(), 5U) << "it has a zone of its own";
 }
 
+/// Puts the time series on n1, n2 and n3, and returns where they are long after n3 has died.
+Nodes after_losing_n3(const std::map<std::string, std::int64_t>& shares) {
+  SmallCluster cluster(5);
+  cluster.run(20);
+  const auto sorted = [&] {
+    Nodes nodes = replicas_of(cluster, 1, kTimeSeriesRange);
+    std::ranges::sort(nodes);
+    return nodes;
+  };
+  set_zone(cluster, kTimeSeriesRange, {3, {"-zone=z4", "-zone=z5"}});
+  EXPECT_GE(cluster.run_until(60, [&] { return sorted() == Nodes{1, 2, 3}; }), 0);
+  cluster.kill(3);
+  cluster.run(15);
+  set_zone(cluster, kTimeSeriesRange, {3, {}, shares});
+  cluster.run(420);
+  return sorted();
+}
+
+TEST(Zone, ADeadReplicaThatAShareNeedsIsNotReplacedElsewhere) {
+  EXPECT_EQ(after_losing_n3({{"zone=z1", 1}, {"zone=z3", 1}, {"zone=z4", 1}}), (Nodes{1, 3, 4}));
+}
+
+TEST(Zone, AShareThatCannotBeFilledDoesNotHoldUpAnotherReplica) {
+  const Nodes nodes = after_losing_n3({{"zone=z1", 1}, {"zone=gone", 1}});
+  EXPECT_EQ(nodes.size(), 3U);
+  EXPECT_EQ(std::ranges::count(nodes, 3), 0);
+}
+
 TEST(Zone, WithTheOnlyReplicaOfTheLivenessRangeEveryNodeIsLost) {
   SmallCluster cluster(3);
   cluster.run(20);

@@ -45,30 +45,18 @@ class SqlZones : public testing::Test {
 
 TEST_F(SqlZones, OfANamedRange) {
   EXPECT_EQ(run("ALTER RANGE liveness CONFIGURE ZONE USING num_replicas = 1, "
-                "constraints = '[+region=eu, +zone=a]'"),
+                "gc.ttlseconds = COPY FROM PARENT"),
             "CONFIGURE ZONE 1");
-  EXPECT_EQ(catalog.last.range, "liveness");
-  EXPECT_EQ(catalog.last.replicas, 1);
-  EXPECT_EQ(catalog.last.constraints, (std::vector<std::string>{"region=eu", "zone=a"}));
-}
-
-TEST_F(SqlZones, ConstraintsMayHaveACount) {
-  const auto constrain = [&](const std::string& text) {
-    return run("ALTER RANGE default CONFIGURE ZONE USING constraints = '" + text + "'");
-  };
-  EXPECT_EQ(constrain(R"({+region=eu: 2, "+region=us": 1})"), "CONFIGURE ZONE 1");
-  EXPECT_EQ(catalog.last.range, "default");
-  EXPECT_EQ(catalog.last.constraints, (std::vector<std::string>{"region=eu:2", "region=us:1"}));
-  for (const char* text : {"{+region=eu}", "{+region=eu: x}", "{+region=eu: 0}", "[+a=b: 1]"}) {
-    EXPECT_EQ(constrain(text), "22023") << text;
-  }
+  EXPECT_EQ(catalog.last.zone.range, "liveness");
+  EXPECT_EQ(catalog.last.settings, (decltype(ZoneChange::settings){
+                                       {"num_replicas", "1"}, {"gc.ttlseconds", std::nullopt}}));
 }
 
 TEST_F(SqlZones, OfATable) {
-  EXPECT_EQ(run("ALTER TABLE kv CONFIGURE ZONE USING num_replicas = 3"), "CONFIGURE ZONE 1");
-  EXPECT_EQ(catalog.last.range, "");
-  EXPECT_EQ(catalog.last.table, (std::vector<std::string>{"app", "public", "kv"}));
-  EXPECT_EQ(catalog.last.constraints, std::nullopt) << "not given, so unchanged";
+  EXPECT_EQ(run("ALTER TABLE kv CONFIGURE ZONE DISCARD"), "CONFIGURE ZONE 1");
+  EXPECT_EQ(catalog.last.zone.database, "app");
+  EXPECT_EQ(catalog.last.zone.table, std::vector<std::string>{"kv"});
+  EXPECT_TRUE(catalog.last.settings.empty());
 }
 
 TEST_F(SqlZones, ATableIsSplitAtValuesOfItsKey) {
@@ -101,13 +89,8 @@ TEST_F(SqlZones, WhereLimitsWhatIsReadToOneValueOfTheFirstKeyColumn) {
   EXPECT_FALSE(kv.was_read);
 }
 
-TEST_F(SqlZones, UnsupportedSettingsAreRefused) {
+TEST_F(SqlZones, OtherChangesAreRefused) {
   EXPECT_EQ(run("ALTER TABLE nosuch CONFIGURE ZONE USING num_replicas = 1"), "42P01");
-  EXPECT_EQ(run("ALTER TABLE kv CONFIGURE ZONE USING num_replicas = 0"), "22023");
-  EXPECT_EQ(run("ALTER TABLE kv CONFIGURE ZONE USING constraints = '[-zone=a]'"), "22023");
-  EXPECT_EQ(run("ALTER TABLE kv CONFIGURE ZONE USING constraints = '+zone=a'"), "22023");
-  EXPECT_EQ(run("ALTER TABLE kv CONFIGURE ZONE USING gc.ttlseconds = 600"), "0A000");
-  EXPECT_EQ(run("ALTER TABLE kv CONFIGURE ZONE USING range_max_bytes = 600"), "0A000");
   EXPECT_EQ(run("ALTER TABLE kv RENAME TO other"), "0A000");
   EXPECT_EQ(run("ALTER INDEX kv"), "42601");
 }
