@@ -313,7 +313,7 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   const ClientRow clients = old_successes_.withhold(clients_.value_or(ClientRow{}), sample);
   judgement.clients = clients.figures;
   node_clients_.judge(snapshot, clients);
-  judgement.all_clients = all_clients_now(clients);
+  judgement.all_clients = node_clients_.all_now(sample.seems_to_have_quorum());
   const bool suspected = sample.quorum == Quorum::suspected;
   judgement.ranges_without_quorum = suspected ? 1 : sample.without_quorum;
   judgement.at_least = suspected || sample.at_least || snapshot.verdict.at_least;
@@ -329,7 +329,10 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
       if (side.with_quorum == WriteOutcome::commits) side.with_quorum = WriteOutcome::unsure;
     }
   }
+  mark_dead_nodes(snapshot, sample.rebuild);
   judgement.headline = headlines_.next(snapshot, sample, reconnection_);
+  // The sample leaves out Faultline's own tables. The figure that is shown counts every range.
+  if (sample.own_tables_lost) judgement.ranges_without_quorum = snapshot.ranges_unavailable;
   judgement.recent_clients = node_clients_.recent(snapshot);
   judgement.not_healed = why_not_healed(sample, snapshot);
   judgement.healed = judgement.not_healed.empty();

@@ -122,8 +122,8 @@ bool may_run_unseen(const ClusterSnapshot& snapshot) {
 Quorum quorum_of(const ClusterSnapshot& snapshot, bool quorum_computed, bool has_sides) {
   const auto& verdict = snapshot.verdict;
   if (verdict.cannot_serve) return Quorum::suspected;
-  if (snapshot.ranges_unavailable <= 0 && faults_may_cost_quorum(snapshot, has_sides))
-    return Quorum::unseen;
+  const bool is_any_lost = snapshot.ranges_unavailable > 0 && !verdict.only_own_tables;
+  if (!is_any_lost && faults_may_cost_quorum(snapshot, has_sides)) return Quorum::unseen;
   if (verdict.state == VerdictState::settling) {
     return doubt_may_cost_quorum(snapshot) && !quorum_computed ? Quorum::unseen : Quorum::settling;
   }
@@ -201,9 +201,12 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift, bool has_s
   sample.at = snapshot.at + shift;
   sample.boot = snapshot.boot;
   const auto& computed = snapshot.verdict.computed;
-  sample.quorum_computed = computed.valid && computed.ranges_unavailable == 0;
+  sample.own_tables_lost = snapshot.verdict.only_own_tables;
+  sample.quorum_computed = (computed.valid && computed.ranges_unavailable == 0) ||
+                           (sample.own_tables_lost && !snapshot.verdict.at_least);
   sample.quorum = quorum_of(snapshot, sample.quorum_computed, has_sides);
-  if (sample.quorum == Quorum::counted) sample.without_quorum = snapshot.ranges_unavailable;
+  if (sample.quorum == Quorum::counted)
+    sample.without_quorum = sample.own_tables_lost ? 0 : snapshot.ranges_unavailable;
   sample.at_least = sample.without_quorum > 0 && may_hide_a_loss(snapshot, has_sides);
   sample.ranges = snapshot.ranges_total;
   sample.losses = snapshot.cluster.losses;
@@ -237,7 +240,8 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift, bool has_s
   const bool only_lost = sample.ledger && sample.ledger->lost > 0 && sample.without_quorum == 0 &&
                          sample.underreplicated == 0 && sample.gone.empty();
   sample.available = snapshot.verdict.state == VerdictState::available || only_lost;
-  sample.calm = sample.available &&
+  sample.lacks = snapshot.verdict.lacks;
+  sample.calm = sample.is_at_its_best() &&
                 std::all_of(snapshot.faults.begin(), snapshot.faults.end(),
                             [](const FaultView& fault) { return fault.ended_at.has_value(); });
   sample.load = row_of(snapshot, shift);

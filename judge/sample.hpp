@@ -60,11 +60,13 @@ struct Sample {
   bool set_back = false;   ///< The clock went back since the previous sample.
   bool damaged = false;    ///< A recorded line since the previous sample could not be read.
   bool available = false;  ///< Every range has quorum and all replicas.
-  bool calm = false;       ///< The cluster is `available`, and no fault is open.
+  bool calm = false;       ///< The cluster is at its best, and no fault is open.
   Quorum quorum = Quorum::unseen;
   Count without_quorum;          ///< Ranges without quorum; set only if `quorum` is `counted`.
   bool at_least = false;         ///< That count may miss ranges that the incident has cost.
   bool quorum_computed = false;  ///< By the range descriptors, every range has quorum.
+  bool own_tables_lost = false;  ///< Only Faultline's own tables lack quorum, which does not count.
+  std::string lacks;             ///< What keeps the cluster from being `available` for good.
   Count ranges;
   Count underreplicated;
   std::int64_t not_live = 0;        ///< Nodes that the cluster does not call live.
@@ -89,6 +91,10 @@ struct Sample {
   std::optional<RebuildSample> rebuild;       ///< Set by the judge.
   std::shared_ptr<const TableChecks> checks;  ///< Null if the exporter asks no tables.
 
+  /// Returns whether the cluster is as well as it can be.
+  [[nodiscard]] bool is_at_its_best() const { return available || !lacks.empty(); }
+  /// Returns how many ranges miss a replica that they can get.
+  [[nodiscard]] Count awaiting_replicas() const { return lacks.empty() ? underreplicated : 0; }
   [[nodiscard]] std::int64_t tables_silent() const { return checks ? checks->tables_silent : 0; }
   /// Returns whether data is computed or measured to be unavailable.
   [[nodiscard]] bool has_outage() const { return without_quorum > 0 || tables_silent() > 0; }

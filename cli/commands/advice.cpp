@@ -18,6 +18,7 @@ struct AdviceFlags {
   DirectFlags direct;
   int max_parallel = api::RestartPlanRequest::kNoLimit;
   std::string require;
+  std::optional<std::int64_t> require_nodes;
   std::vector<std::string> databases;
 };
 
@@ -67,7 +68,7 @@ void add_survival(Program& program) {
       program.add("survival", "Say whether each database can lose a node, zone or region",
                   [flags](Session& session) {
                     const api::SurvivalRequest request{parse_enum<SurvivalLevel>(flags->require),
-                                                       flags->databases};
+                                                       flags->databases, flags->require_nodes};
                     return print_advice(session, *flags, request, survival_text);
                   });
   command
@@ -75,12 +76,17 @@ void add_survival(Program& program) {
                   "Exit with 1 unless every database survives this loss")
       ->type_name("{node,zone,region}")
       ->check(CLI::IsMember({"node", "zone", "region"}).description(""));
+  command
+      .add_option("--require-nodes", flags->require_nodes,
+                  "Exit with 1 unless every database can lose N nodes at once")
+      ->type_name("N")
+      ->check(CLI::Range(std::int64_t{1}, api::SurvivalRequest::kNodesMax).description(""));
   command.add_option("--database", flags->databases, "Only this database; can be repeated")
       ->type_name("NAME")
       ->allow_extra_args(false);
   flags->direct.add_sources_to(command);
-  command.footer(std::string{"It exits with 1 if a database would not survive the loss that "
-                             "--require names, with 3 if\n"
+  command.footer(std::string{"It exits with 1 if a database would not survive a loss that "
+                             "you require, with 3 if\n"
                              "it cannot tell, and otherwise with 0.\n"} +
                  kAdviceSource +
                  "--output json: {answer: yes|no|unknown, reason, databases} and more, as in\n"

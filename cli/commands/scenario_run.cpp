@@ -28,6 +28,7 @@ using api::ExperimentState;
 constexpr std::chrono::seconds kRevertMargin{60};  ///< A drain cannot be called back.
 constexpr std::chrono::minutes kReportMost{15};    ///< A report ends ten minutes after its faults.
 constexpr std::chrono::seconds kReportBegins{15};  ///< The exporter learns of a run within seconds.
+constexpr std::int64_t kNodesForQuorum = 3;        ///< With fewer, no range can lose a replica.
 
 SteadyTime from_now(milliseconds time) { return std::chrono::steady_clock::now() + time; }
 bool is_past(SteadyTime time) { return std::chrono::steady_clock::now() > time; }
@@ -36,6 +37,32 @@ RunEnd failed(RunEnd result, ExitCode code, std::string trouble) {
   result.code = code;
   result.trouble = std::move(trouble);
   return result;
+}
+
+/// Returns how many nodes the cluster has, with those that chaosd knows and that may still join.
+std::int64_t size_of(const ClusterSnapshot& state) {
+  return std::max(std::ranges::count_if(state.nodes, is_member), std::ssize(state.targets));
+}
+
+/// Fails if the cluster has too few nodes ever to reach the scenario's steady state.
+Status check_size(const Scenario& scenario, const ClusterSnapshot& state) {
+  const auto steady = scenario.steady_state();
+  const auto size = size_of(state);
+  const auto refuse = [&](const std::string& name, const std::string& needs) {
+    return in_terms_of_file(scenario, {ErrorCode::conflict,
+                                       "the steady state cannot be reached: " + name + " needs " +
+                                           needs + ", and the cluster has " + counted(size, "node"),
+                                       "/steady_state"});
+  };
+  if (!state.cluster.nodes_known) return kDone;
+  if (steady.nodes_up > size) return refuse("nodes_up", counted(*steady.nodes_up, "node"));
+  if (const auto spare = steady.can_lose_nodes.value_or(0); spare > (size - 1) / 2)
+    return refuse("can_lose_nodes", counted((2 * spare) + 1, "node"));
+  if (const auto most = steady.ranges_underreplicated;
+      most && state.ranges_underreplicated > most && size < kNodesForQuorum &&
+      !state.verdict.lacks.empty())
+    return refuse("ranges_underreplicated", counted(kNodesForQuorum, "node"));
+  return kDone;
 }
 
 /// The part of the steady state that a cluster may be too small for. chaosd checks all of it when a
@@ -74,11 +101,9 @@ std::string why_not_caught_up(Session& session) {
 /// Returns whether the cluster has all its nodes up, but cannot lose one although it is large
 /// enough. A new cluster is so until its ranges have been replicated.
 bool may_be_new(Session& session) {
-  constexpr std::size_t kNodesForQuorum = 3;
   const auto state = session.exporter().state();
   return state && state->cluster.nodes_up == std::ranges::count_if(state->nodes, is_member) &&
-         std::max(state->nodes.size(), state->targets.size()) >= kNodesForQuorum &&
-         state->verdict.can_lose_nodes.value_or(0) == 0;
+         size_of(*state) >= kNodesForQuorum && state->verdict.can_lose_nodes.value_or(0) == 0;
 }
 
 /// For who asks only whether it is possible: a forecast waits for signs of life, for seconds.
@@ -141,7 +166,9 @@ RunEnd ScenarioRunner::dry_run(const Scenario& scenario) {
   }
   if (const auto state = session_.exporter().state()) {
     const auto why = why_not_steady(scenario, *state);
-    if (!why.empty()) text += "\nIt would wait first: " + why + ".\n";
+    const auto fits = check_size(scenario, *state);
+    if (!fits) text += "\nIt would not run: " + fits.error().message + ".\n";
+    if (fits && !why.empty()) text += "\nIt would wait first: " + why + ".\n";
   }
   session_.say(text);
   end.is_skipped = refusal.empty();
@@ -292,8 +319,9 @@ RunEnd ScenarioRunner::run(const Scenario& scenario) {
   session_.say("Running " + scenario.path + ": " + scenario.experiment.name);
   tell_pages(session_, scenario);
   auto access = options_.sql;
-  Status ready = kDone;
-  if (!scenario.application.empty()) {
+  const auto first = session_.exporter().state();
+  Status ready = first ? check_size(scenario, *first) : Status{kDone};
+  if (ready && !scenario.application.empty()) {
     const auto state = await_steady(scenario);
     if (state) access.find_nodes(*state);
     if (!state) ready = state.error();

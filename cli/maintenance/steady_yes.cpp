@@ -8,6 +8,7 @@
 #include "cli/client/node_choice.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
+#include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
 
 namespace faultline::cli {
@@ -95,14 +96,21 @@ std::string StableYesWait::hear(CanIAnswer answer, SteadyTime asked, SteadyTime 
     yes_since_ = word == YesNo::yes ? std::optional{yes_since_.value_or(now)} : std::nullopt;
     is_over_ = yes_since_ && is_decisive(asked);
   }
+  const bool is_useless = answer_->waiting_is_useless;
+  useless_since_ = is_useless ? std::optional{useless_since_.value_or(now)} : std::nullopt;
+  if (is_useless && now - *useless_since_ >= kRefusalIsSureAfter) {
+    is_over_ = true;
+    add_item(answer_->note, ". ", "Waiting longer does not help");
+  }
   // The yes has lasted long enough only during this question, so one more question decides.
   const bool needs_one_more = !is_cut && yes_since_ && is_decisive(now);
   if (is_late && !is_over_ && !needs_one_more) end_at_limit(asked);
   if (is_over_) return "";
 
-  const auto line = yes_since_ ? "Yes for now; waiting until it has been safe to stop for " +
-                                     duration_text(stable_)
-                               : "Waiting: " + printable(answer_->reason);
+  const auto line =
+      yes_since_
+          ? "Yes for now; waiting until it has been safe to stop for " + duration_text(stable_)
+          : "Waiting: " + printable(answer_->reason) + (is_useless ? ". " + answer_->wait_for : "");
   if (std::exchange(said_, line) == line && now - said_at_ < kRepeatAfter) return "";
   said_at_ = now;
   return "[" + duration_text(waited(now)) + "] " + line + ".";

@@ -7,8 +7,13 @@
 #include "cli/maintenance/stop_answer.hpp"
 #include "common/base/clock.hpp"
 #include "common/cluster/snapshot.hpp"
+#include "common/cluster/timings.hpp"
 
 namespace faultline::cli {
+
+/// A wait ends when the answer has said for this long that waiting is useless. A new cluster may
+/// take that time to count its ranges with too few replicas as under-replicated.
+inline constexpr milliseconds kRefusalIsSureAfter = 3 * timings::kGaugesCountedEvery;
 
 /// Tracks the answers during `can-i --wait`. The wait is over when the answer has been yes for
 /// `stable`, or when `limit` has passed. The class has no clock of its own.
@@ -39,6 +44,7 @@ class StableYesWait {
   SteadyTime began_;
   std::optional<CanIAnswer> answer_;
   std::optional<SteadyTime> yes_since_;
+  std::optional<SteadyTime> useless_since_;
   std::string said_;
   SteadyTime said_at_ = {};
   bool is_over_ = false;

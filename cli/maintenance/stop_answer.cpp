@@ -20,6 +20,7 @@ CanIAnswer answer_of(const client::Received<Impact>& impact) {
   answer.ranges_total = impact.ranges_total;
   answer.placement_age = impact.placement_age;
   answer.pending = impact.pending;
+  answer.waiting_is_useless = impact.waiting_is_useless;
   answer.conditions = impact.conditions;
   answer.origin = impact.origin;
   answer.details["impact"] = impact.document;

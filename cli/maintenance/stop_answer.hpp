@@ -20,6 +20,7 @@ struct CanIAnswer : Advice {
   std::string limit_lines;  ///< For people: what the answer cannot take into account.
   nlohmann::json details = nlohmann::json::object();  ///< The other fields of `--output json`.
   std::optional<Reservation> reservation = {};
+  bool waiting_is_useless = false;  ///< The answer stays the same until somebody acts.
 };
 
 [[nodiscard]] CanIAnswer answer_of(const client::Received<Impact>& impact);

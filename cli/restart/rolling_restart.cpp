@@ -22,8 +22,6 @@ constexpr milliseconds kRestartLookEvery{500};
 constexpr milliseconds kRenewEvery{3'000};
 /// No command starts on a yes that is older than this, as it otherwise would after Ctrl-Z.
 constexpr milliseconds kYesServesFor{5'000};
-/// A new cluster may take this long to count its ranges with too few replicas as under-replicated.
-constexpr milliseconds kRefusalIsSureAfter = 3 * timings::kGaugesCountedEvery;
 
 RunReservations::Terms terms_of(const RestartOptions& options, WallTime started_before) {
   const auto& resumed = options.started_before;
@@ -376,6 +374,8 @@ RollingRestart::Step RollingRestart::get_yes() {
   if (impact->answer != YesNo::yes) {
     choice_.note_refusal(planned_.front(), *impact);
     auto obstacle = obstacle_from(*impact);
+    if (impact->waiting_is_useless)
+      obstacle.reason = with_note(obstacle.reason, std::exchange(obstacle.advice, {}));
     if (host_.now() - idle_since_ >= kRefusalIsSureAfter &&
         choice_.are_refused_for_good(tracker_.in_state(RestartState::waiting)))
       obstacle.lasts = Lasts::for_good;

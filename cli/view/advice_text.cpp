@@ -1,6 +1,7 @@
 #include "cli/view/advice_text.hpp"
 
 #include <algorithm>
+#include <map>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -10,6 +11,7 @@
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/node_names.hpp"
+#include "common/report/sentences.hpp"
 
 namespace faultline::cli {
 
@@ -27,8 +29,10 @@ std::string node_list(const std::vector<NodeId>& ids) {
   return text;
 }
 
-std::string database_name(const DatabaseSurvival& database) {
-  return database.name.empty() ? "(name not known)" : printable(database.name);
+/// Returns a name such as "bank", or "bank and 4,999 more".
+std::string database_name(const DatabaseSurvival& database, std::int64_t more) {
+  return (database.name.empty() ? "(name not known)" : printable(database.name)) +
+         (more > 0 ? " and " + report::with_commas(more) + " more" : "");
 }
 
 /// Returns a label such as "r7 of bank.accounts" or "r2 /System/NodeLiveness".
@@ -47,31 +51,54 @@ std::string weak_range_label(const WeakRange& range) {
   return what + " (r" + std::to_string(range.range_id) + ")";
 }
 
-/// Lists the ranges that keep the database from surviving a loss at that level.
-std::string weak_range_lines(const DatabaseSurvival& database, SurvivalLevel level) {
+/// Names a loss that all these databases do not survive, and some of the ranges that cause that.
+std::string cause_lines(const std::vector<const DatabaseSurvival*>& databases,
+                        SurvivalLevel level) {
   constexpr std::size_t kPlacesMax = 6;
   constexpr std::int64_t kRangesMax = 5;
-  const auto& found = database.at(level);
   std::string places;
-  const auto& fatal = found.lost_with;
+  const auto& fatal = databases.front()->at(level).lost_with;
   for (std::size_t i = 0; i < std::min(fatal.size(), kPlacesMax); ++i) {
     add_item(places, " or ", printable(fatal[i]));
   }
   if (fatal.size() > kPlacesMax)
     places += " or " + std::to_string(fatal.size() - kPlacesMax) + " more";
-  const auto at_risk = found.ranges_at_risk;
-  auto text = database_name(database) + " does not survive the loss of " +
-              (places.empty() ? "a " + std::string{to_string(level)} : places) + "; " +
-              counted(at_risk, "range") + " at risk:\n";
+  std::string examples;
   std::int64_t shown = 0;
-  for (const auto& range : found.ranges) {
-    if (shown == kRangesMax) break;
-    ++shown;
-    const auto place = printable(range.lost_with);
-    text += "  " + weak_range_label(range) + " on " + node_list(range.voters) +
-            (place.empty() ? " has no quorum now\n" : " needs " + place + "\n");
+  for (const auto* database : databases) {
+    for (const auto& range : database->at(level).ranges) {
+      if (++shown > kRangesMax) break;
+      examples += "  " + weak_range_label(range) + " on " + node_list(range.voters) +
+                  (range.lost_with.empty() ? " has no quorum now"
+                                           : " needs " + printable(range.lost_with)) +
+                  "\n";
+    }
   }
-  return at_risk > shown ? text + "  and " + std::to_string(at_risk - shown) + " more\n" : text;
+  const auto more = std::ssize(databases) - 1;
+  const auto second = more == 1 ? " and " + database_name(*databases.back(), 0) : "";
+  return database_name(*databases.front(), more > 1 ? more : 0) + second +
+         (more > 0 ? " do" : " does") + " not survive the loss of " +
+         (places.empty() ? "a " + std::string{to_string(level)} : places) +
+         (examples.empty() ? ".\n" : ", for example:\n" + examples);
+}
+
+/// Explains the smallest of `levels` that each database does not survive, and each cause once.
+std::string causes_text(const Survival& survival, const std::vector<SurvivalLevel>& levels) {
+  constexpr std::int64_t kCausesMax = 5;
+  std::map<std::pair<SurvivalLevel, std::vector<std::string>>, std::vector<const DatabaseSurvival*>>
+      causes;
+  for (const auto& database : survival.databases) {
+    const auto level = std::ranges::find(
+        levels, YesNo::no, [&](SurvivalLevel one) { return database.at(one).survives; });
+    if (level != levels.end()) causes[{*level, database.at(*level).lost_with}].push_back(&database);
+  }
+  std::string text;
+  std::int64_t shown = 0;
+  for (const auto& [cause, databases] : causes) {
+    if (++shown > kCausesMax) return text + "\nFor the other databases, add --database NAME.\n";
+    text += "\n" + cause_lines(databases, cause.first);
+  }
+  return text;
 }
 
 /// Begins the evidence of a condition that the answer has not waited for.
@@ -189,32 +216,39 @@ std::string restart_plan_text(const RestartPlan& plan, Paint paint) {
 }
 
 std::string survival_text(const Survival& survival, Paint paint) {
+  auto closing = closing_lines(survival);
+  if (survival.databases.empty()) return answer_line(survival, paint) + closing;
   const auto required = survival.require;
-  std::vector<std::vector<Cell>> rows{{{"DATABASE"}, {"RANGES"}, {"NODE"}, {"ZONE"}, {"REGION"}}};
-  std::string details;
+  std::vector<SurvivalLevel> levels;
+  std::vector<std::vector<Cell>> rows{{{"DATABASE"}, {"RANGES"}}};
+  for (const auto& [level, title] :
+       {std::pair{SurvivalLevel::node, "NODE"}, std::pair{SurvivalLevel::zone, "ZONE"},
+        std::pair{SurvivalLevel::region, "REGION"}}) {
+    // Nobody expects a cluster to survive its only zone or region.
+    if (level != required && std::ranges::count(survival.undivided, level) > 0) continue;
+    levels.push_back(level);
+    rows.front().push_back({title});
+  }
+  rows.front().push_back({"CAN LOSE"});
   bool is_any_unknown = false;
-  for (const auto& database : survival.databases) {
+  for (const auto& database : fold_alike(survival.databases)) {
     auto& row = rows.emplace_back(
-        std::vector<Cell>{{database_name(database)}, {std::to_string(database.ranges)}});
-    bool is_explained = false;
-    for (const auto level : {SurvivalLevel::node, SurvivalLevel::zone, SurvivalLevel::region}) {
+        std::vector<Cell>{{database_name(database, database.alike)},
+                          {database.alike > 0 ? "-" : std::to_string(database.ranges)}});
+    for (const auto level : levels) {
       const auto word = database.at(level).survives;
       row.push_back({std::string{kAdviceWords.of(word)}, tone_of_answer(word)});
       is_any_unknown = is_any_unknown || word == YesNo::cannot_tell;
-      // Explain only the required level or, without one, the smallest loss that is not survived.
-      if (word != YesNo::no || is_explained || (required && level != required)) continue;
-      details += "\n" + weak_range_lines(database, level);
-      is_explained = true;
     }
+    row.push_back({counted(database.can_lose_nodes, "node")});
   }
-  if (rows.size() == 1) return answer_line(survival, paint) + closing_lines(survival);
-  auto closing = closing_lines(survival);
-  if (required) {
+  if (required || survival.require_nodes) {
     closing = answer_line(survival, paint) + closing;
+    levels = {required.value_or(SurvivalLevel::node)};
   } else if (is_any_unknown) {
     closing = "Unknown: the locality of some nodes has no such tier, or other tiers.\n" + closing;
   }
-  return "Survives the loss of any one:\n" + table(rows, paint) + details +
+  return "Survives the loss of any one:\n" + table(rows, paint) + causes_text(survival, levels) +
          (closing.empty() ? "" : "\n" + closing);
 }
 

@@ -238,17 +238,18 @@ std::string incident_text(const IncidentView& incident, Paint paint) {
   const auto outage = incident.downtime ? incident.downtime->unavailable : std::nullopt;
   if (outage) text += "  " + padded("data unavailable for", 32) + printable(outage->text) + "\n";
   // The clients of an unavailable table wait, and the figures of clients need not show them.
-  const char* const clients =
-      incident.writes_lost ? "test writes failed for" : "statements failed for";
+  const bool has_probe = incident.writes_lost.has_value();
+  const char* const clients = has_probe ? "test writes failed for" : "statements failed for";
   if (incident.all_clients) {
     const auto by_side = [](const AllClients& all) { return printable(all.sentence); };
     row(clients, incident.all_clients, by_side, partly);
-  } else {
+  } else if (has_probe ||
+             (incident.clients_affected && (!partly || incident.clients_affected->count() > 0))) {
     row(clients, incident.clients_affected, report::duration, partly);
   }
   row("ranges without quorum, at worst", incident.without_quorum_max, report::with_commas, partly);
   if (!outage) row("quorum lost for", incident.without_quorum, report::duration, partly);
-  row("test writes lost", incident.writes_lost, lost, false);
+  if (has_probe) row("test writes lost", incident.writes_lost, lost, false);
   constexpr std::size_t kLinesMost = 10;
   const auto end = std::span{incident.story}.last(std::min(kLinesMost, incident.story.size()));
   return text + expectation_lines(incident.expectations, paint) +

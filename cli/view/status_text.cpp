@@ -239,7 +239,7 @@ std::string maintenance_line(const MaintenanceView& maintenance) {
 
 std::string maintenance_text(const ClusterSnapshot& state, Paint paint) {
   const auto& maintenance = state.judgement.maintenance;
-  if (!maintenance) return "";
+  if (!maintenance || maintenance->ended_at) return "";
   std::string text = "\n" + paint(Tone::strong, printable(maintenance_line(*maintenance))) + "\n";
   for (const auto& node : maintenance->nodes)
     text += "  " + node_name(node.node_id) + " " + printable(node.text) + "\n";

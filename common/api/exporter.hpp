@@ -50,8 +50,10 @@ struct RestartPlanRequest {
 struct SurvivalRequest {
   using Answer = Survival;
   static constexpr std::string_view kPath = "/api/v1/survival";
-  std::optional<SurvivalLevel> require;  ///< If empty, any known result is a yes.
-  std::vector<std::string> databases;    ///< Empty means all databases.
+  std::optional<SurvivalLevel> require;            ///< If empty, any known result is a yes.
+  std::vector<std::string> databases;              ///< Empty means all databases.
+  std::optional<std::int64_t> require_nodes = {};  ///< Each must survive so many nodes at once.
+  static constexpr std::int64_t kNodesMax = 1'000;
 };
 
 inline constexpr std::string_view kOverviewPath = "/api/v1/overview";

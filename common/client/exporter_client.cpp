@@ -114,6 +114,8 @@ Result<Received<RestartPlan>> ExporterClient::ask(const api::RestartPlanRequest&
 Result<Received<Survival>> ExporterClient::ask(const api::SurvivalRequest& request,
                                                const AskOptions& options) {
   std::string query = request.require ? text_parameter("require", to_string(*request.require)) : "";
+  if (request.require_nodes)
+    query += text_parameter("require_nodes", std::to_string(*request.require_nodes));
   for (const auto& database : request.databases) query += text_parameter("database", database);
   return received<Survival>(get_answer(request.kPath, query, {kHasAnswer}, options));
 }

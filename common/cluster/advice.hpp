@@ -76,7 +76,9 @@ struct DatabaseSurvival {
   LevelSurvival node;
   LevelSurvival zone;
   LevelSurvival region;
-  FAULTLINE_FIELDS(name, ranges, node, zone, region);
+  std::int64_t can_lose_nodes = 0;  ///< So many more nodes at once, whichever they are.
+  std::int64_t alike = 0;           ///< See `fold_alike`.
+  FAULTLINE_FIELDS(name, ranges, node, zone, region, can_lose_nodes, alike);
 
   [[nodiscard]] const LevelSurvival& at(SurvivalLevel level) const {
     if (level == SurvivalLevel::node) return node;
@@ -84,12 +86,18 @@ struct DatabaseSurvival {
   }
 };
 
+/// Shortens a long list to the first database with each set of answers. Its `alike` counts the
+/// others, which are left out.
+[[nodiscard]] std::vector<DatabaseSurvival> fold_alike(const std::vector<DatabaseSurvival>& all);
+
 /// Says which losses each database survives.
 struct Survival : Advice {
   std::optional<SurvivalLevel> require;
   std::vector<DatabaseSurvival> databases;
+  std::optional<std::int64_t> require_nodes = {};
+  std::vector<SurvivalLevel> undivided = {};  ///< All nodes are in one zone, or in one region.
   FAULTLINE_FIELDS(answer, reason, wait_for, note, ranges_total, placement_age, pending, conditions,
-                   origin, require, databases);
+                   origin, require, databases, require_nodes, undivided);
 };
 
 /// Says whether the other nodes can take the replicas of `nodes`.

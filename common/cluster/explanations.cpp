@@ -123,7 +123,7 @@ std::optional<Symptom> symptom_of(const NodeView& node, const ClusterSnapshot& s
   const auto container = node.container.state;
   if (code == NodeCode::paused) return Symptom::paused;
   if (code == NodeCode::restarting ||
-      (code == NodeCode::down &&
+      ((code == NodeCode::down || code == NodeCode::dead) &&
        (container == ContainerState::exited || container == ContainerState::removed)))
     return Symptom::stopped;
   // Where nodes that are up do not respond to us either, our own connections prove nothing.

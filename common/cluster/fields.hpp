@@ -198,6 +198,9 @@ void visit_fields(const Verdict&, const Visit& field) {
   field("stuck_nodes", &Verdict::stuck_nodes);
   field("cannot_serve", &Verdict::cannot_serve);
   field("at_least", &Verdict::at_least);
+  field("only_own_tables", &Verdict::only_own_tables);
+  field("lacks", &Verdict::lacks);
+  field("has_cuts", &Verdict::has_cuts);
 }
 
 template <class Visit>

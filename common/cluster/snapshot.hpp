@@ -250,6 +250,11 @@ struct Verdict {
   std::vector<NodeId> stuck_nodes = {};  ///< They report writes that are not replicated.
   bool cannot_serve = false;  ///< Some ranges serve no requests although their voters are live.
   bool at_least = false;  ///< `computed` counts on nodes that are in doubt, so it may be too low.
+  bool only_own_tables = false;  ///< The ranges without quorum hold only Faultline's own tables.
+  /// What the cluster lacks, if all its nodes are up and it is degraded for no other reason.
+  std::string lacks = {};
+  bool has_cuts =
+      false;  ///< Connections between nodes keep failing, even if it is not known which.
 };
 
 /// Nodes that are live, and may not have the writes that they missed yet.

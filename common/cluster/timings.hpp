@@ -45,6 +45,9 @@ inline constexpr int kScannerPassesMax = 2;
 
 /// This long after a node has stopped, its liveness record has expired by every node's clock.
 inline constexpr milliseconds kRecordExpiredAfter = kRecordHoldsMax + (2 * kClockOffsetMax);
+/// CockroachDB counts the time until a store is dead from the last gossip of that store, which can
+/// be this much older than the end of its node's liveness record.
+inline constexpr milliseconds kCopiesBeforeDeadMax = kRecordHoldsMax + kGaugesCountedEvery;
 /// A node that is not live this long after its start, or after a fault ends, has other trouble.
 /// CockroachDB sets no limit; this allows for three records to expire.
 inline constexpr milliseconds kReturnTakesMax = 3 * kRecordExpiredAfter;

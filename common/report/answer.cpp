@@ -222,6 +222,8 @@ KeyFigure recovery(const Report& report) {
   const auto end = end_of_faults(report);
   if (report.state != State::complete || !report.healed_at || !end)
     return {"?", kLabel, "The report ends before the cluster was seen to have healed."};
+  if (report.ranges.underreplicated_max > 0 && !report.times.replicated)
+    return {"?", kLabel, "The cluster has too few nodes to replicate every range."};
   auto took = std::max(*report.healed_at, *end) - *end;
   // The expectation counts from when the fault was seen to have ended, which can be a little later.
   const auto healed = std::ranges::find(report.expectations, "healed_within_s", &Expectation::name);
@@ -233,6 +235,10 @@ KeyFigure recovery(const Report& report) {
 /// Adds the rows of one level that were only computed, and returns the places that are fatal.
 std::vector<std::string> add_computed(Answer& answer, SurvivalLevel level, const Report& report,
                                       const std::vector<NodeSet>& tested) {
+  // Nobody expects a cluster to survive its only zone or region.
+  if (level != SurvivalLevel::node &&
+      std::ranges::count(report.layout->losses, level, &PlaceLoss::level) == 1)
+    return {};
   std::vector<std::string> harmless;
   std::vector<const PlaceLoss*> fatal;
   bool any_tested = false;

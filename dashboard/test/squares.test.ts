@@ -119,13 +119,13 @@ describe('a card', () => {
     expect(toneOf(node(snapshot, 4), snapshot)).toBe('did');
   });
 
-  test('says Dead, and no longer Down, once the cluster has declared its node dead', () => {
+  test('says Dead when the exporter does, as the command line does', () => {
     const one = node(
       five((it) => down(it, 2)),
       2,
     );
     expect(stateOf(one).word).toBe('Down');
-    one.liveness.state = 'dead';
+    Object.assign(one.status ?? {}, { code: 'dead' });
     expect(stateOf(one).word).toBe('Dead');
   });
 

@@ -88,8 +88,10 @@ Reply restart_plan_page(const Subject& subject, Query& query) {
 }
 
 Reply survival_page(const Subject& subject, Query& query) {
-  const auto require = query.choice<SurvivalLevel>("require");
-  return reply_to(api::SurvivalRequest{require, query.all("database")}, subject, query);
+  api::SurvivalRequest request{query.choice<SurvivalLevel>("require"), query.all("database")};
+  if (const auto nodes = query.number("require_nodes", 0, 1, request.kNodesMax); nodes > 0)
+    request.require_nodes = nodes;
+  return reply_to(request, subject, query);
 }
 
 Reply overview_page(const Subject& subject, Query& /*query*/) {

@@ -194,6 +194,7 @@ CopyPace add_healing(ClusterSnapshot& snapshot, ImpactBasis& basis, const Invent
   basis.not_replaced = nodes_not_replaced(plan, pace, snapshot.at);
   if (auto counts = replacement_of(replacement, snapshot, basis.machine))
     snapshot.healing.replacement = with_pace(std::move(*counts), plan, pace, snapshot.at);
+  show_counted_replicas(snapshot, basis);
   return pace;
 }
 

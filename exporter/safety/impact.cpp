@@ -417,6 +417,12 @@ Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, 
         }).can_lose_nodes;
   }
   answer.sentence = sentence_of(answer);
+  const auto& groups = basis.placement->groups;
+  const auto is_lost = [&](std::size_t i) { return after.loss_of(groups[i]) == RangeLoss::quorum; };
+  if (answer.quorum_lost > 0 && basis.placement->hits_only_own_tables(is_lost)) {
+    answer.note = "Only Faultline's own tables would lose quorum";
+    answer.sentence += ". " + answer.note;
+  }
   answer = with_rebuild_forecast(std::move(answer), basis);
   return with_age_of_descriptors(with_answer(std::move(answer), basis, question));
 }

@@ -88,6 +88,7 @@ Result<Overview> overview(const ImpactBasis& basis, const ImpactQuestion& given,
   auto survived = survival(basis, question, {}, now);
   if (!survived) return survived.error();
   all.survival = std::move(survived).value();
+  all.survival.databases = fold_alike(all.survival.databases);
   return all;
 }
 

@@ -1,6 +1,7 @@
 #include "exporter/safety/survival.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <map>
 #include <utility>
 
@@ -118,19 +119,19 @@ class Losses {
     for (std::size_t index = 0; index < groups_.size(); ++index) count(tally, index, 0);
     const bool are_few = std::ranges::count(tally.is_fatal, 1) <= kExplainedMax;
     for (std::size_t place = 0; place < names_.size(); ++place) {
-      const bool is_fatal = tally.is_fatal[place] != 0;
+      const auto is_lost = [&](std::size_t index) {
+        const auto group = groups_[index];
+        return std::ranges::any_of(
+            group.voters, [&](auto slot) { return places_[slot] == place && needs(group, slot); });
+      };
+      const bool is_fatal = tally.is_fatal[place] != 0 && !placement_.hits_only_own_tables(is_lost);
       rows.push_back({level, place_name(names_[place]), !is_fatal,
-                      is_fatal && are_few ? effect_of(place) : ""});
+                      is_fatal && are_few ? effect_of(is_lost) : ""});
     }
   }
 
  private:
-  [[nodiscard]] std::string effect_of(std::size_t place) const {
-    const auto is_lost = [&](std::size_t index) {
-      const auto group = groups_[index];
-      return std::ranges::any_of(
-          group.voters, [&](auto slot) { return places_[slot] == place && needs(group, slot); });
-    };
+  [[nodiscard]] std::string effect_of(const std::function<bool(std::size_t)>& is_lost) const {
     for (const auto* range : weak_named(sources::kSystemRanges)) {
       if (can_stop_every_table(observe::system_range(range->name)) && is_lost(range->group))
         return "Every table would stop.";
@@ -270,6 +271,52 @@ bool explain_missing_names(Survival& found, const sources::PlacementPart& placem
   return true;
 }
 
+/// Takes a range out of the samples of a database if one before it has named that range.
+void name_ranges_once(std::vector<DatabaseSurvival>& databases) {
+  for (const auto level :
+       {&DatabaseSurvival::node, &DatabaseSurvival::zone, &DatabaseSurvival::region}) {
+    std::set<std::int64_t> named;
+    for (auto& database : databases) {
+      std::erase_if((database.*level).ranges,
+                    [&](const WeakRange& range) { return !named.insert(range.range_id).second; });
+    }
+  }
+}
+
+/// Returns the levels at which all members are in one place that their localities name.
+std::vector<SurvivalLevel> undivided_levels(const ImpactBasis& basis) {
+  std::vector<SurvivalLevel> levels;
+  for (const auto level : {SurvivalLevel::zone, SurvivalLevel::region}) {
+    std::set<std::pair<std::string, bool>> places;
+    for (const auto& node : basis.nodes) {
+      if (node.is_member) places.insert(place_of(node, level));
+    }
+    if (places.size() == 1 && places.begin()->second) levels.push_back(level);
+  }
+  return levels;
+}
+
+/// Adds the goal of losing `nodes` at once to an answer that is yes so far, or cannot tell.
+void weigh_number(Survival& found, std::int64_t nodes) {
+  std::vector<std::string> all;
+  std::vector<std::string> weak;
+  for (const auto& database : found.databases) {
+    all.push_back(database.name);
+    if (database.can_lose_nodes < nodes) weak.push_back(database.name);
+  }
+  if (!weak.empty()) {
+    found.answer = YesNo::no;
+    found.reason = database_words(std::move(weak)) + " cannot lose " + counted(nodes, "node");
+    found.wait_for = "Each range needs " + std::to_string((2 * nodes) + 1) +
+                     " voters on nodes that are up, also the meta and liveness ranges";
+  } else if (found.require && found.answer == YesNo::yes) {
+    found.reason += ", or of any " + counted(nodes, "node");
+  } else if (!found.require && !all.empty()) {
+    found.answer = YesNo::yes;
+    found.reason = database_words(std::move(all)) + " can lose any " + counted(nodes, "node");
+  }
+}
+
 void weigh_goal(Survival& found, SurvivalLevel level) {
   const std::string place{to_string(level)};
   found.answer = all_survive(found.databases, level);
@@ -300,11 +347,33 @@ std::vector<DatabaseSurvival> survival_of(const ImpactBasis& basis, const std::s
   const Losses nodes{basis, seating, present, SurvivalLevel::node};
   const Losses zones{basis, seating, present, SurvivalLevel::zone};
   const Losses regions{basis, seating, present, SurvivalLevel::region};
+  const auto spare = [&](std::size_t index) {
+    const auto group = groups[index];
+    return observe::has_quorum(group, present) ? observe::losses_survived(group, seating, present)
+                                               : 0;
+  };
+  auto spare_of_all = std::numeric_limits<std::int64_t>::max();
+  for (const auto& range : groups.named()) {
+    if (range.table == sources::kSystemRanges &&
+        can_stop_every_table(observe::system_range(range.name)))
+      spare_of_all = std::min(spare_of_all, spare(range.group));
+  }
   std::vector<DatabaseSurvival> databases;
   for (const auto& [name, holdings] : holdings_of(*basis.placement)) {
-    DatabaseSurvival one{name, std::ssize(holdings.borrowed), nodes.of(holdings),
-                         zones.of(holdings), regions.of(holdings)};
-    for (const auto table : holdings.tables) one.ranges += groups.tables().at(table).ranges;
+    DatabaseSurvival one{name,
+                         std::ssize(holdings.borrowed),
+                         nodes.of(holdings),
+                         zones.of(holdings),
+                         regions.of(holdings),
+                         spare_of_all};
+    const auto needs = [&](std::size_t group) {
+      one.can_lose_nodes = std::min(one.can_lose_nodes, spare(group));
+    };
+    for (const auto& [id, range] : holdings.borrowed) needs(range.group);
+    for (const auto table : holdings.tables) {
+      one.ranges += groups.tables().at(table).ranges;
+      for (const auto& share : groups.tables().at(table).shares) needs(share.group);
+    }
     // Each zone lies within a region, so surviving any region's loss implies surviving any zone's.
     if (one.region.survives == YesNo::yes) one.zone.survives = YesNo::yes;
     databases.push_back(std::move(one));
@@ -322,6 +391,8 @@ Result<Survival> weigh_survival(const ImpactBasis& basis, const ImpactQuestion& 
                                 const api::SurvivalRequest& goal, WallTime now) {
   Survival found;
   found.require = goal.require;
+  found.require_nodes = goal.require_nodes;
+  found.undivided = undivided_levels(basis);
   const auto list = begin_advice(found, basis, question, now);
   if (!list) return found;
   found.databases = survival_of(basis, list->nodes.proven);
@@ -330,8 +401,10 @@ Result<Survival> weigh_survival(const ImpactBasis& basis, const ImpactQuestion& 
     return found;
   }
   if (auto chosen = choose_databases(found, goal.databases); !chosen) return chosen.error();
-  if (goal.require) {
-    weigh_goal(found, *goal.require);
+  name_ranges_once(found.databases);
+  if (goal.require || goal.require_nodes) {
+    if (goal.require) weigh_goal(found, *goal.require);
+    if (goal.require_nodes && found.answer != YesNo::no) weigh_number(found, *goal.require_nodes);
     if (found.answer == YesNo::yes) confirm_advice(found, *list);
   } else {
     found.answer = YesNo::yes;
@@ -360,8 +433,8 @@ YesNo all_survive(const std::vector<DatabaseSurvival>& databases, SurvivalLevel 
 Result<Survival> survival(const ImpactBasis& basis, const ImpactQuestion& question,
                           const api::SurvivalRequest& goal, WallTime now) {
   auto found = weigh_survival(basis, question, goal, now);
-  if (!found || !found->pending || !goal.require || !has_weak_range(basis, *goal.require))
-    return found;
+  if (!found || !found->pending) return found;
+  if (!goal.require_nodes && !(goal.require && has_weak_range(basis, *goal.require))) return found;
   // Renewals can only show that fewer nodes are live, so a no need not wait for them.
   auto at_once = question;
   at_once.renewed_within = timings::kRecordHoldsMax;

@@ -301,6 +301,18 @@ TablesHit PlacementPart::tables_in(const std::function<bool(std::size_t)>& is_hi
   return hit;
 }
 
+bool PlacementPart::hits_only_own_tables(const std::function<bool(std::size_t)>& is_hit) const {
+  bool is_any_hit = false;
+  for (const auto& [id, table] : groups.tables()) {
+    if (std::ranges::none_of(table.shares, is_hit, &TableShare::group)) continue;
+    if (database_of(id) != sql::kProbeDatabase) return false;
+    is_any_hit = true;
+  }
+  if (!is_any_hit) return false;
+  const auto users = tables_in(is_hit);
+  return users.names.empty() && users.total;
+}
+
 std::vector<std::int64_t> PlacementPart::largest_tables() const {
   std::vector<std::pair<std::int64_t, std::int64_t>> by_size;
   // The web UI follows the counter in a partition, however many larger tables there are.

@@ -55,6 +55,9 @@ struct PlacementPart {
   /// The probe's ledger and the counter, as far as their names are known.
   [[nodiscard]] std::vector<UsersTable> probes_tables() const;
   [[nodiscard]] TablesHit tables_in(const std::function<bool(std::size_t group)>& is_hit) const;
+  /// Returns whether some ranges are hit, and all of them hold only the probe's tables.
+  [[nodiscard]] bool hits_only_own_tables(
+      const std::function<bool(std::size_t group)>& is_hit) const;
   /// Empty: not known. Each virtual cluster counts as one, since it keeps its names to itself.
   [[nodiscard]] std::string database_of(std::int64_t table) const;
   /// "database.table", or "table 106" where the name is not known.

@@ -22,17 +22,6 @@ std::vector<ClientSide> client_sides(const Sides& sides, const ClusterSnapshot& 
   return all;
 }
 
-AllClientsNow all_clients_now(const ClientRow& row) {
-  std::vector<std::string> failing;
-  for (const auto& side : row.sides) {
-    if (row.fails_on(side.nodes)) failing.push_back(side.where);
-  }
-  AllClientsNow now{row.all_failed_share, ""};
-  if (now.failed_share > 0 && !failing.empty())
-    now.where = failing.size() < row.sides.size() ? "all " + listed(failing) : "on every side";
-  return now;
-}
-
 ClientRow StaleSuccessFilter::withhold(ClientRow row, const Sample& sample) {
   const bool in_trouble = sample.partition || sample.outage.probe_table;
   trouble_since_ = in_trouble

@@ -15,9 +15,6 @@ namespace faultline::judge {
 [[nodiscard]] std::vector<ClientSide> client_sides(const Sides& sides,
                                                    const ClusterSnapshot& snapshot);
 
-/// Returns the share of all clients that fail, and where. Pure.
-[[nodiscard]] AllClientsNow all_clients_now(const ClientRow& row);
-
 /// Hides successes that are out of date. Writes that succeeded before a partition, or before the
 /// probe's table lost quorum, say nothing about the time since.
 class StaleSuccessFilter {

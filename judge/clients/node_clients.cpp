@@ -1,8 +1,11 @@
 #include "judge/clients/node_clients.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <numeric>
+#include <string>
 
+#include "common/base/text.hpp"
 #include "judge/clients/clients.hpp"
 
 namespace faultline::judge {
@@ -71,6 +74,20 @@ void ClientsOfNodes::judge(ClusterSnapshot& snapshot, const ClientRow& row) {
     // A node that is down has no clients, so these failures must not show after its return.
     for (auto& period : recent_) period.nodes.erase(node.id);
   }
+}
+
+AllClientsNow ClientsOfNodes::all_now(bool has_quorum) const {
+  const ClientRow& last = recent_.back();
+  std::vector<std::string> failing;
+  for (const auto& side : last.sides) {
+    if (std::ranges::any_of(recent_, [&](const auto& row) { return row.fails_on(side.nodes); }))
+      failing.push_back(side.where);
+  }
+  AllClientsNow now{last.all_failed_share, ""};
+  if (now.failed_share <= 0 || failing.empty()) return now;
+  if (has_quorum) now.where = "all " + listed(failing);
+  if (failing.size() == last.sides.size()) now.where = "on every side";
+  return now;
 }
 
 RecentClients ClientsOfNodes::recent(const ClusterSnapshot& snapshot) const {

@@ -16,6 +16,10 @@ class ClientsOfNodes {
   /// once for each snapshot, after the statuses and the judgement's `clients` are set.
   void judge(ClusterSnapshot& snapshot, const ClientRow& row);
 
+  /// Returns the share of all clients that failed in the last period, and where clients have failed
+  /// lately. Unless every range `has_quorum`, no side counts as spared. Call it after `judge`.
+  [[nodiscard]] AllClientsNow all_now(bool has_quorum) const;
+
   /// Returns the figure of all clients. Call it after `judge`, once the headline is set.
   [[nodiscard]] RecentClients recent(const ClusterSnapshot& snapshot) const;
 

@@ -20,7 +20,9 @@ void add_rebuilding(std::vector<StoryLine>& lines, const ClusterSnapshot& snapsh
   if (!snapshot.healing.replacement) return;
   const Replacement& counts = *snapshot.healing.replacement;
   for (const auto& lost : counts.lost) {
-    if (lost.back_at || lost.dead_at <= snapshot.at) continue;
+    const auto node = std::ranges::find(snapshot.nodes, lost.node_id, &NodeView::id);
+    const bool is_dead = node != snapshot.nodes.end() && node->status.code == NodeCode::dead;
+    if (lost.back_at || lost.dead_at <= snapshot.at || is_dead) continue;
     const auto name = node_name(lost.node_id);
     const auto starts_at = *lost.dead_at - kTypicalHeadStart;
     if (starts_at > snapshot.at && lost.left == lost.replicas && counts.to_come() > 0) {

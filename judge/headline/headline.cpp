@@ -60,6 +60,13 @@ bool tables_are_known(const Facts& facts) {
   return facts.snapshot.judgement.tables_with_quorum != Availability::unknown;
 }
 
+/// Returns whether a node is missing of which `headline` did not know, while quorum is in doubt.
+bool is_overtaken(const Headline& headline, const Facts& facts) {
+  return !facts.sample.seems_to_have_quorum() && std::ranges::any_of(facts.nodes, [&](NodeId id) {
+    return std::ranges::count(headline.nodes, id) == 0;
+  });
+}
+
 /// Says whether tables are available, for use while no range is known to have lost quorum.
 std::string availability_words(const Facts& facts) {
   if (tables_are_known(facts)) return "every table is available";
@@ -160,6 +167,19 @@ Found reads_were_stale(const Facts& facts) {
       {}};
 }
 
+/// Applies when test writes fail only because of where Faultline's own tables are.
+Found own_tables_are_lost(const Facts& facts) {
+  if (!facts.sample.own_tables_lost || facts.sample.without_quorum != 0) return std::nullopt;
+  std::string title = facts.who;
+  add_item(title, "; ", "only Faultline's own tables have no quorum");
+  return Headline{Code::node_down,
+                  Tone::risk,
+                  false,
+                  capital(title),
+                  "Every range of your tables has quorum. Do not stop another node.",
+                  facts.nodes};
+}
+
 /// Applies from the loss of a node until clients are served again. Whether clients fail meanwhile
 /// depends on the leases that the node held, so both cases have the same words.
 Found leases_move(const Facts& facts) {
@@ -180,7 +200,8 @@ Found leases_move(const Facts& facts) {
 
 Found one_side_writes(const Facts& facts) {
   const auto& partition = facts.sample.partition;
-  if (!partition || partition->sides.size() != 2) return std::nullopt;
+  if (!partition || partition->sides.size() != 2 || !facts.sample.seems_to_have_quorum())
+    return std::nullopt;
   const Side& larger = partition->sides.front();
   const Side& smaller = partition->sides.back();
   if (larger.state != SideState::serves || smaller.state != SideState::refuses) return std::nullopt;
@@ -307,13 +328,13 @@ Found replicas_are_rebuilt(const Facts& facts) {
 Found node_is_down(const Facts& facts) {
   if (facts.nodes.empty() || !facts.sample.without_quorum) return std::nullopt;
   const bool one_side = facts.snapshot.judgement.tables_with_quorum == Availability::one_side;
-  return Headline{
-      Code::node_down,
-      Tone::risk,
-      false,
-      capital(facts.who) + "; every table is available" + (one_side ? " on the larger side" : ""),
-      facts.verdict(),
-      facts.nodes};
+  return Headline{Code::node_down,
+                  Tone::risk,
+                  false,
+                  capital(facts.who) + "; " + availability_words(facts) +
+                      (one_side ? " on the larger side" : ""),
+                  facts.verdict(),
+                  facts.nodes};
 }
 
 Found is_not_known(const Facts& facts) {
@@ -326,7 +347,7 @@ Found is_not_known(const Facts& facts) {
   // Keep the headline while the verdict settles: nothing shows that anything got better.
   const auto shown = facts.shown.code;
   if (verdict.state == VerdictState::settling && shown >= Code::node_down &&
-      shown <= Code::leases_moving) {
+      shown <= Code::leases_moving && !is_overtaken(facts.shown, facts)) {
     auto kept = facts.shown;
     // Its good news does not outlast the time in which the liveness range finds a new leaseholder.
     if (shown == Code::node_down &&
@@ -494,12 +515,13 @@ std::string starting_sentence(const Facts& facts) {
 }
 
 /// The first of these rules that applies gives the headline.
-constexpr std::array kRules{
-    no_node_answers,      quorum_is_lost,   tables_are_silent,   nodes_do_not_serve,
-    quorum_is_suspected,  reads_were_stale, one_side_writes,     nodes_reconnect,
-    leases_move,          writes_stall,     clients_have_errors, replicas_are_rebuilt,
-    node_is_down,         gauges_lag,       nodes_catch_up,      is_not_known,
-    replicas_are_missing, fault_is_open,    scenario_runs,       node_is_leaving};
+constexpr std::array kRules{no_node_answers,      quorum_is_lost,      tables_are_silent,
+                            nodes_do_not_serve,   quorum_is_suspected, reads_were_stale,
+                            own_tables_are_lost,  one_side_writes,     nodes_reconnect,
+                            leases_move,          writes_stall,        clients_have_errors,
+                            replicas_are_rebuilt, node_is_down,        gauges_lag,
+                            nodes_catch_up,       is_not_known,        replicas_are_missing,
+                            fault_is_open,        scenario_runs,       node_is_leaving};
 
 /// Returns whether a lost node's liveness record may still be valid. If that node was the witness,
 /// the records are unknown until another gateway node has been read.
@@ -583,6 +605,8 @@ bool is_refuted(const Headline& held, const Facts& facts) {
     return facts.sample.without_quorum > 0 || facts.snapshot.outage.tables_unavailable > 0;
   if (held.code == HeadlineCode::replicas_missing)
     return facts.snapshot.judgement.tables_with_quorum == Availability::unknown;
+  if (held.code >= Code::node_down && held.code <= Code::clients_fail && is_overtaken(held, facts))
+    return true;
   const auto is_back = [&](NodeId id) {
     return std::ranges::count(facts.sample.catch_up.nodes, id) > 0 &&
            std::ranges::binary_search(facts.sample.up, id);

@@ -32,12 +32,12 @@ bool will_be_dead(const LostNode& lost, const NodeView& node, const ClusterSnaps
   return !is_reserved && snapshot.at - lost.down_since >= timings::kRecordExpiredAfter;
 }
 
-/// Returns whether the cluster has declared the node dead. A moved replica alone does not prove
-/// that, but the liveness may be read a moment after its time has run out.
+/// Returns whether the cluster treats the node as dead. It begins to replace the replicas some
+/// seconds before the liveness record says so. A replica that moves earlier still is no such sign.
 bool is_given_up(const LostNode& lost, const NodeView& node, WallTime now) {
   const bool has_begun = lost.left < lost.replicas;
   return node.liveness.state == Liveness::dead ||
-         (has_begun && lost.dead_at && *lost.dead_at <= now);
+         (has_begun && lost.dead_at && *lost.dead_at - timings::kCopiesBeforeDeadMax <= now);
 }
 
 /// Returns the stage. `awaits_death` says whether the copying waits for a node to be declared dead.
@@ -96,6 +96,9 @@ std::optional<RebuildSample> Rebuilds::next(const ClusterSnapshot& snapshot, boo
   }
   auto sample = sample_from(*snapshot.healing.replacement, snapshot, is_partitioned);
   follow(sample, snapshot);
+  auto& dead_at = sample.rebuild.dead_at;
+  if (sample.rebuild.stage != RebuildStage::waiting && progress_->copying_since)
+    dead_at = std::min(dead_at, progress_->copying_since);
   sample.rebuild.outlook = outlook_of(sample);
   sample.rebuild.evidence = progress_->evidence;
   return sample;
@@ -162,6 +165,17 @@ std::string Rebuilds::outlook_of(const RebuildSample& sample) const {
     case RebuildStage::returned: return nodes.with("is", "are") + " back";
   }
   return "";
+}
+
+void mark_dead_nodes(ClusterSnapshot& snapshot, const std::optional<RebuildSample>& rebuild) {
+  for (auto& node : snapshot.nodes) {
+    auto& code = node.status.code;
+    const bool is_dead =
+        node.liveness.state == Liveness::dead || (rebuild && rebuild->dead.contains(node.id));
+    if (is_dead &&
+        (code == NodeCode::down || code == NodeCode::silent || code == NodeCode::suspect))
+      code = NodeCode::dead;
+  }
 }
 
 std::string copies(std::int64_t number) { return report::count(number, "replica", "replicas"); }

@@ -44,6 +44,9 @@ class Rebuilds {
   std::optional<Progress> progress_;
 };
 
+/// Gives the status `dead` to the nodes that are gone, and that the cluster treats as dead.
+void mark_dead_nodes(ClusterSnapshot& snapshot, const std::optional<RebuildSample>& rebuild);
+
 /// Returns "1 copy" or "53 copies".
 [[nodiscard]] std::string copies(std::int64_t number);
 

@@ -43,7 +43,7 @@ std::optional<Headline> rebuild_headline(const RebuildSample& sample,
   switch (rebuild.stage) {
     case RebuildStage::waiting:
     case RebuildStage::copying: {
-      // The first replicas are rebuilt some seconds before their node is declared dead.
+      // A node that is being decommissioned loses its replicas before it is dead.
       auto begun = sample.dead;
       for (const auto& lost : counts.lost) {
         if (!lost.back_at && lost.left < lost.replicas) begun.insert(lost.node_id);

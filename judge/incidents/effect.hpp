@@ -30,11 +30,13 @@ class Effect {
   std::int64_t failed = 0;
   milliseconds without_p99{0};  ///< How long no statement succeeded, so no latency is known.
   Count without_quorum_max;
-  Count ranges_at_peak;       ///< The total number of ranges at that peak.
-  bool count_varied = false;  ///< The count changed, so the peak did not last the whole time.
-  bool at_least = false;      ///< The peak is a lower bound.
-  bool uncounted = false;     ///< Some count was a lower bound, so the true peak may be higher.
+  Count ranges_at_peak;          ///< The total number of ranges at that peak.
+  bool count_varied = false;     ///< The count changed, so the peak did not last the whole time.
+  bool at_least = false;         ///< The peak is a lower bound.
+  bool uncounted = false;        ///< Some count was a lower bound, so the true peak may be higher.
+  bool own_tables_lost = false;  ///< For a time, only Faultline's own tables had no quorum.
   Count underreplicated_max;
+  std::string lacks;  ///< What the cluster lacks now to replicate every range, if anything.
   /// Since when all ranges have had quorum, and all replicas. Empty if they do not, or if unknown.
   std::optional<WallTime> quorum_since;
   std::optional<WallTime> replicated_since;

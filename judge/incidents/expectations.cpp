@@ -252,6 +252,16 @@ Finding few_failed(double most, const Report& report, const Evidence& evidence) 
   return finding;
 }
 
+/// Withdraws a finding about test writes if their table alone had no quorum.
+Finding of_users_data(Finding finding, const Report& report, const Evidence& evidence) {
+  if (!evidence.effect.own_tables_lost || report::has_outage(report) ||
+      report.clients.source != ClientSource::probe || !finding.broken)
+    return finding;
+  finding.broken = false;
+  finding.lacks = "Faultline's own tables had no quorum, so test writes say nothing about yours";
+  return finding;
+}
+
 Expectation decide(Finding finding, const Report& report) {
   Expectation& one = finding.expectation;
   auto cut = report::cut_short(report);
@@ -307,15 +317,20 @@ void check_expectations(Report& report, const Expectations& expect, const Eviden
     if (report.faults.empty()) finding.lacks = "no fault was injected";
     report.expectations.push_back(decide(std::move(finding), report));
   };
+  const auto of_clients = [&](Finding one) {
+    add(of_users_data(std::move(one), report, evidence));
+  };
   if (const auto most = expect.ranges_without_quorum) add(quorum_kept(*most, report, evidence));
   if (const auto most = expect.writes_lost) add(writes_kept(*most, report, evidence));
   if (const auto most = expect.stale_reads) add(reads_fresh(*most, report, evidence));
-  if (const auto time = expect.clients_back_within) add(clients_back(*time, report, evidence));
+  if (const auto time = expect.clients_back_within)
+    of_clients(clients_back(*time, report, evidence));
   if (const auto time = expect.tables_back_within) add(tables_back(*time, report, evidence));
   if (const auto time = expect.healed_within) add(healed(*time, report, evidence));
   if (const auto time = expect.rebuilt_within) add(rebuilt(*time, report, evidence));
-  if (const auto most = expect.p99) add(fast_enough(*most, report, evidence));
-  if (const auto most = expect.writes_failed_percent) add(few_failed(*most, report, evidence));
+  if (const auto most = expect.p99) of_clients(fast_enough(*most, report, evidence));
+  if (const auto most = expect.writes_failed_percent)
+    of_clients(few_failed(*most, report, evidence));
   for (const auto& finding : evidence.alerts) add(finding);
   report.result = result_by_expectations(report);
 }

@@ -277,7 +277,7 @@ report::Fault IncidentTracker::fault_of(const FaultView& view) const {
   }
   const bool partly = is_partly_seen(coverage_.unseen());
   score.result = grade(view, score, incident_);
-  if (partly && score.result != "worse") score.result = "unknown";
+  if ((partly || effect_.own_tables_lost) && score.result != "worse") score.result = "unknown";
   // The forecast could not know of another cause, so it is not graded as worse.
   const auto other = other_causes_.since();
   if (other && *other <= view.ended_at.value_or(*other) && score.result == "worse") {

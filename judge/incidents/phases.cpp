@@ -90,9 +90,9 @@ void Phases::add(const Sample& sample) {
       away_before_, [&](NodeId id) { return sample.out_of_service.contains(id); });
   if (!noticed_at_ && std::ssize(sample.out_of_service) > old) noticed_at_ = sample.at;
   nodes_.add(sample.at, !away_.empty(), true);
-  const bool behind = !away_.empty() || sample.underreplicated > 0 || sample.without_quorum > 0 ||
-                      sample.catch_up.is_awaited();
-  replicas_.add(sample.at, behind, sample.underreplicated == 0);
+  const bool behind = !away_.empty() || sample.awaiting_replicas() > 0 ||
+                      sample.without_quorum > 0 || sample.catch_up.is_awaited();
+  replicas_.add(sample.at, behind, sample.awaiting_replicas() == 0);
   catch_up_seen_ = !behind && (catch_up_seen_ || sample.catch_up.state == CatchUpState::caught_up);
   const bool suspect = (noticed_at_ || nodes_.wrong_at) && sample.not_live > old;
   trust_.add(sample.at, suspect || (trust_.wrong_at && !away_.empty()), true);

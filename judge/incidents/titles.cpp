@@ -165,6 +165,7 @@ std::string did(const Report& report, const Effect& effect, bool partly) {
   }
   if (effect.without_quorum_max > 0) return "left " + quorum_words(effect, outage);
   if (span != nullptr) return "made data unavailable" + outage;
+  if (effect.own_tables_lost && !partly) return "made only Faultline's own tables unavailable";
   if (const auto time = failed_for(effect); time.count() > 0) {
     return "stopped " + share_words(effect, clients.source) + lasted(time, partly) +
            spread_words(report, time);
@@ -191,12 +192,14 @@ std::string did(const Report& report, const Effect& effect, bool partly) {
   return "was recorded, but its effect is unknown";
 }
 
-std::string now_sentence(const Report& report) {
+std::string now_sentence(const Report& report, const Effect& effect) {
   if (report.state == report::State::running) return "In progress: " + report.reason + ".";
   if (report.state == report::State::incomplete) return "Incomplete: " + report.reason + ".";
   const auto& system = report.ranges.system;
   return (system.empty() ? "" : "The loss of quorum stopped " + listed(system) + ". ") +
-         "Every range has quorum and is fully replicated again.";
+         (effect.lacks.empty()
+              ? "Every range has quorum and is fully replicated again."
+              : "Every range has quorum again. Full replication needs " + effect.lacks + ".");
 }
 
 std::string doubt_sentence(const Report& report) {
@@ -229,6 +232,9 @@ std::string probe_limit_sentence(const Report& report, const Effect& effect,
                                  const Outages& outages) {
   if (std::ranges::any_of(report.faults, spares_node, &report::Fault::kind))
     return " Client faults do not affect test writes, so only your own checks show their effect.";
+  if (effect.own_tables_lost && !report::has_outage(report))
+    return " Faultline's own tables had no quorum, so the test writes say nothing about your "
+           "tables.";
   const bool understates = report.clients.source == ClientSource::probe &&
                            outages.of_tables.total().at_least > failed_for(effect) + kGoodNewsAfter;
   return understates ? " Test writes go only to Faultline's own table, so they do not show the "
@@ -267,6 +273,7 @@ std::string effect_text(const Effect& effect, const OutageTimes& outages, Client
     add_item(text, "; ",
              effect.without_quorum_max > 0 ? quorum_words(effect, time)
              : effect.silent_at            ? "tables did not respond" + time
+             : effect.own_tables_lost      ? "only Faultline's own tables had no quorum"
                                            : "every range had quorum");
   }
   if (text.empty()) return "unknown";
@@ -276,7 +283,7 @@ std::string effect_text(const Effect& effect, const OutageTimes& outages, Client
 void write_title(Report& report, const Causes& causes, const Effect& effect,
                  const Outages& outages) {
   const Incident& incident = causes.incident;
-  report.summary = now_sentence(report) + outage_sentence(report, outages.downtime) +
+  report.summary = now_sentence(report, effect) + outage_sentence(report, outages.downtime) +
                    doubt_sentence(report) + other_causes_sentence(causes) + sides_sentence(report) +
                    probe_limit_sentence(report, effect, outages) + loss_sentence(report);
   if (report.state == report::State::running) {

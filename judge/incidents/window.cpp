@@ -30,7 +30,7 @@ std::string trouble_of(const Sample& sample, bool clients_below) {
     return count(sample.tables_silent(), "table does", "tables do") + " not respond";
   if (sample.quorum == Quorum::suspected) return "at least one range seems to have no quorum";
   if (clients_below) return "clients are below 80 % of their earlier rate";
-  if (sample.underreplicated > 0) {
+  if (sample.awaiting_replicas() > 0) {
     return count(*sample.underreplicated, "range is", "ranges are") + " under-replicated";
   }
   if (sample.catch_up.state == CatchUpState::behind) return sample.catch_up.sentence;
@@ -53,11 +53,11 @@ std::string why_not_healed(const Sample& sample, const ClusterSnapshot& snapshot
   }
   if (sample.cuts && !sample.cuts->empty()) return *sample.cuts;
   if (sample.catch_up.is_awaited()) return sample.catch_up.sentence;
-  if (!sample.available) {
+  if (!sample.is_at_its_best()) {
     return "the exporter does not report the cluster as available (" + snapshot.verdict.sentence +
            ")";
   }
-  if (sample.without_quorum == 0 && sample.underreplicated == 0) return "";
+  if (sample.without_quorum == 0 && sample.awaiting_replicas() == 0) return "";
   return "it is not known whether every range is fully replicated";
 }
 
@@ -65,7 +65,7 @@ void Window::check_end(const Sample& sample, const Incident& incident) {
   const auto ended = incident.ended_at();
   if (!ended) return;
   const bool stays_well = well_since && !sample.set_back && sample.at - to < kWellFor / 2 &&
-                          sample.available && !sample.catch_up.is_awaited() &&
+                          sample.is_at_its_best() && !sample.catch_up.is_awaited() &&
                           trouble_of(sample, false).empty();
   if (stays_well && !awaits_alerts && sample.at > *well_since + kWellFor) {
     end(std::max(to, *well_since + kWellFor), "");
@@ -83,7 +83,8 @@ void Window::add(const Sample& sample, const Incident& incident, bool clients_be
   reason = trouble_of(sample, clients_below);
   if (!reason.empty() && is_over) wrong_at = sample.at;
   if (reason.empty()) reason = sample.catch_up.sentence;
-  if (reason.empty() && !sample.available && (incident.has_report() || !sample.without_quorum)) {
+  if (reason.empty() && !sample.is_at_its_best() &&
+      (incident.has_report() || !sample.without_quorum)) {
     reason = "the exporter does not report the cluster as available";
   }
   if (!reason.empty() || after_gap) well_but_open.clear();

@@ -22,8 +22,10 @@ constexpr std::size_t kPeriodsOfState = 3;
 
 /// Describes one side. With leader leases a minority serves the ranges of which it has most
 /// replicas. "Instead of answering with old data" is said only if none of its reads was stale.
+/// Test writes reach only some ranges, so a side keeps serving only if every range `has_quorum`
+/// there.
 std::string sentence_of_side(const Side& side, const NamedNodes& subject, bool is_isolated,
-                             bool answers_reads) {
+                             bool answers_reads, bool has_quorum) {
   const auto verb = [&](const char* one, const char* many) {
     return std::string{subject.is_one ? one : many};
   };
@@ -32,13 +34,14 @@ std::string sentence_of_side(const Side& side, const NamedNodes& subject, bool i
       subject.with("is", "are") + (side.majority ? " on the majority side" : otherwise);
   if (side.stale_reads > 0) {
     text += " and " + verb("has", "have") + " returned stale data";
-  } else if (side.state == SideState::serves) {
-    text += " and " + verb("keeps", "keep") + " serving";
+  } else if (has_quorum && (side.state == SideState::serves || side.state == SideState::partly)) {
+    text += " and " + verb("keeps", "keep") + " serving" +
+            (side.state == SideState::partly ? ", but some writes fail" : "");
   } else if (side.state == SideState::partly) {
-    text += side.majority
-                ? " and " + verb("keeps", "keep") + " serving, but some writes fail"
-                : " and " + verb("serves", "serve") +
-                      " only some statements, rejecting the others instead of returning stale data";
+    text += is_isolated
+                ? " and " + verb("serves", "serve") +
+                      " only some statements, rejecting the others instead of returning stale data"
+                : ", and some writes fail there";
   } else if (side.state == SideState::refuses) {
     text += answers_reads || side.majority
                 ? ", and no write succeeds there"
@@ -52,7 +55,7 @@ std::string sentence_of_side(const Side& side, const NamedNodes& subject, bool i
 bool quorum_is_certain(const ClusterSnapshot& snapshot) {
   const bool in_doubt = std::ranges::any_of(
       snapshot.nodes, [](const NodeView& node) { return node.status.unsure && is_member(node); });
-  const bool is_cut = !failing_links(snapshot.connectivity).empty() ||
+  const bool is_cut = snapshot.verdict.has_cuts || !failing_links(snapshot.connectivity).empty() ||
                       std::ranges::any_of(snapshot.faults, [](const FaultView& fault) {
                         return is_open(fault.state) && cuts_connections(fault);
                       });
@@ -110,7 +113,8 @@ std::optional<Partition> PartitionMeter::next(const ClusterSnapshot& snapshot, c
   Partition partition;
   partition.since = since_;
   for (std::size_t i = 0; i < sides.size(); ++i) {
-    const Side& side = partition.sides.emplace_back(side_at(i, snapshot));
+    const bool has_quorum = i == 0 && sample.seems_to_have_quorum();
+    const Side& side = partition.sides.emplace_back(side_at(i, snapshot, has_quorum));
     partition.sentence += (i == 0 ? "" : " ") + side.sentence;
     if (!side.reads_checked) continue;
     partition.reads_checked = partition.reads_checked.value_or(0) + *side.reads_checked;
@@ -163,7 +167,8 @@ void PartitionMeter::count_writes(const LoadRow& row) {
   }
 }
 
-Side PartitionMeter::side_at(std::size_t index, const ClusterSnapshot& snapshot) const {
+Side PartitionMeter::side_at(std::size_t index, const ClusterSnapshot& snapshot,
+                             bool has_quorum) const {
   const Track& track = tracks_[index];
   Side side;
   side.nodes = sides_[index];
@@ -192,7 +197,8 @@ Side PartitionMeter::side_at(std::size_t index, const ClusterSnapshot& snapshot)
   const bool is_isolated = std::ranges::any_of(snapshot.nodes, [&](const NodeView& node) {
     return node.status.code == NodeCode::cut_off && std::ranges::count(side.nodes, node.id) > 0;
   });
-  side.sentence = sentence_of_side(side, subject, is_isolated, any(&Counts::reads));
+  side.sentence =
+      sentence_of_side(side, subject, is_isolated, any(&Counts::reads), has_quorum && !is_isolated);
   return side;
 }
 

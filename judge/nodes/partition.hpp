@@ -50,7 +50,8 @@ class PartitionMeter {
 
   void count_reads(const ClusterSnapshot& snapshot);
   void count_writes(const LoadRow& row);
-  [[nodiscard]] Side side_at(std::size_t index, const ClusterSnapshot& snapshot) const;
+  [[nodiscard]] Side side_at(std::size_t index, const ClusterSnapshot& snapshot,
+                             bool has_quorum) const;
 
   Sides sides_;
   WallTime since_;

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <array>
 #include <string_view>
+#include <utility>
 
 #include "common/base/text.hpp"
+#include "common/cluster/timings.hpp"
 
 namespace faultline::oracle {
 
@@ -127,10 +129,54 @@ std::vector<Claim> claims_in(const std::string& said) {
   return claims;
 }
 
+bool is_good_news(const std::string& said) {
+  constexpr std::array kWords{" available", "can write", "keep serving", "keeps serving",
+                              "all is well"};
+  const auto text = " " + lower(said);
+  return std::ranges::any_of(kWords, [&](const char* words) { return contains(text, words); });
+}
+
+/// Returns how long a loss of quorum at `lost_at` may go unnoticed. docs/reference/status.md has
+/// these times.
+milliseconds time_to_notice(const History& history, milliseconds lost_at) {
+  constexpr milliseconds kOfKnownCause{3'000};
+  constexpr milliseconds kOfSilentCause{20'000};
+  const auto is_cut = [](const Happening& one) { return one.what == Mishap::cut; };
+  if (history.one_address && std::ranges::any_of(history.happenings, is_cut))
+    return kOfSilentCause + timings::kRecordHolds;
+  const auto is_known = [&](const Happening& one) {
+    return one.by_chaosd || (one.what == Mishap::kill && !history.one_address);
+  };
+  bool is_explained = false;
+  for (const auto& one : history.happenings) {
+    if (one.at > lost_at || end_of(one) < lost_at - kOfSilentCause) continue;
+    if (!is_known(one) && (one.what != Mishap::isolate || one.at > lost_at - kOfSilentCause))
+      return kOfSilentCause;
+    is_explained = is_explained || one.at == lost_at;
+  }
+  return is_explained ? kOfKnownCause : kOfSilentCause;
+}
+
 }  // namespace
+
+void HeadlineCheck::check_good_news(const std::string& said, const Stage& stage,
+                                    Findings& findings) {
+  if (!lost_since_) {
+    findings.counts["headline with a side that can write"] += contains(said, "can write") ? 1 : 0;
+    return;
+  }
+  if (stage.now() - *lost_since_ <= time_to_notice(stage.world().history(), *lost_since_)) return;
+  ++findings.counts["headline while a table has no quorum"];
+  if (!is_good_news(said) || std::exchange(has_found_good_news_, true)) return;
+  findings.broken.push_back("false good news at " + time_text(stage.now()) + " in \"" + said +
+                            "\"; a table has had no quorum since " + time_text(*lost_since_));
+}
 
 void HeadlineCheck::look(const Stage& stage, Findings& findings) {
   truth_.look(stage);
+  const Moment& now = stage.moments().back();
+  lost_since_ = now.users_table_lost && !now.blind ? std::optional{lost_since_.value_or(now.at)}
+                                                   : std::nullopt;
   for (; checked_ < stage.published().size(); ++checked_) {
     const auto& headline = stage.published()[checked_].snapshot->judgement.headline;
     check(headline.title + ". " + headline.text, stage, findings);
@@ -138,6 +184,7 @@ void HeadlineCheck::look(const Stage& stage, Findings& findings) {
 }
 
 void HeadlineCheck::check(const std::string& said, const Stage& stage, Findings& findings) {
+  check_good_news(said, stage, findings);
   if (said != said_) {
     said_ = said;
     claims_ = claims_in(said);

@@ -17,7 +17,8 @@ struct Claim {
   std::optional<Quantity> quantity = {};  ///< Empty if the oracle does not know the phrase.
 };
 
-/// Compares every number in the title and text of every headline with the truth.
+/// Compares every number in the title and text of every headline with the truth, and finds good
+/// news of a table that has no quorum.
 class HeadlineCheck {
  public:
   /// Checks the headlines that were published since the last call. Call it after each step.
@@ -26,7 +27,11 @@ class HeadlineCheck {
   void check(const std::string& said, const Stage& stage, Findings& findings);
 
  private:
+  void check_good_news(const std::string& said, const Stage& stage, Findings& findings);
+
   TrueNumbers truth_;
+  std::optional<milliseconds> lost_since_;  ///< Since when a table could be seen to lack quorum.
+  bool has_found_good_news_ = false;
   std::size_t checked_ = 0;  ///< How many published snapshots have been checked.
   std::string said_;
   std::vector<Claim> claims_;  ///< The numbers in `said_`, checked until the headline changes.

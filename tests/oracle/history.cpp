@@ -201,6 +201,28 @@ History make_cut_history(std::uint64_t seed) {
   return history;
 }
 
+History make_split_history(std::uint64_t seed) {
+  using enum sim::cluster::Release;
+  Dice dice{seed ^ 0x5b11U};
+  History history;
+  history.seed = seed;
+  history.release = dice.one_of({v23_1, v24_3, v25_4, v25_4});
+  history.hosts = dice.one_of({3, 4, 5, 6});
+  history.has_five_replicas = history.hosts >= 5 && dice.one_in(3);
+  const auto order = dice.order(history.hosts);
+  const milliseconds stops_at = kRunBegins + dice.seconds(2, 30);
+  const milliseconds end = stops_at + std::chrono::seconds{24};
+  history.happenings = {
+      {isolate, kRunBegins, end - kRunBegins, order[0], !dice.one_in(4)},
+      {dice.one_of({kill, kill, pause}), stops_at, end - stops_at, order[1], !dice.one_in(3)}};
+  if (history.happenings.front().by_chaosd && !dice.one_in(3)) {
+    history.expect.emplace().ranges_without_quorum = 0;
+  } else {
+    history.questions.push_back({end - seconds{2}, {order[2]}});
+  }
+  return history;
+}
+
 History make_loaded_history(std::uint64_t seed) {
   using sim::cluster::Release;
   Dice dice{seed ^ 0x10adU};

@@ -127,6 +127,8 @@ struct History {
 [[nodiscard]] History make_sly_history(std::uint64_t seed);
 /// Returns a history with any set of cut links, some of them one-way, that chaosd did not make.
 [[nodiscard]] History make_cut_history(std::uint64_t seed);
+/// Returns a history in which a node is isolated, and later a node on the larger side stops.
+[[nodiscard]] History make_split_history(std::uint64_t seed);
 /// Returns a history under load: a node returns after a long time, and can-i asks about the others.
 [[nodiscard]] History make_loaded_history(std::uint64_t seed);
 /// Returns a history with a steady load of random size and a random follower lag. Somebody waits

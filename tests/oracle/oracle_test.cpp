@@ -207,6 +207,21 @@ TEST(Oracle, NoFalseYesBesideAnySetOfCuts) {
     EXPECT_GT(counts[what], 0) << what;
 }
 
+TEST(Oracle, NoGoodNewsWhenANodeStopsOnTheLargerSideOfAPartition) {
+  constexpr std::uint64_t kUsual = 30;
+  const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);
+  const auto histories = number_from("FAULTLINE_ORACLE_HISTORIES", kUsual);
+  std::map<std::string, int> counts;
+  for (auto seed = first; seed < first + histories; ++seed)
+    play_and_report(make_split_history(seed), counts);
+  print_counts(counts);
+  check_refusals(counts);
+  if (histories < kUsual) return;
+  for (const auto* what :
+       {"headline with a side that can write", "headline while a table has no quorum"})
+    EXPECT_GT(counts[what], 0) << what;
+}
+
 TEST(Oracle, AnApprovalHoldsWhileReplicasMove) {
   constexpr std::uint64_t kUsual = 40;
   const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);

@@ -51,8 +51,9 @@ std::string unless_seen(const Stage& stage, Span span) {
 }
 
 std::string against_quorum(const Stage& stage, Span faults) {
-  const auto lost =
-      longest(stage, faults, [](const Moment& now) { return now.without_quorum > 0; });
+  const auto lost = longest(stage, faults, [](const Moment& now) {
+    return now.without_quorum > 0 && !now.only_probe_lost;
+  });
   if (lost > kResolution) return "broken: ranges had no quorum for " + time_text(lost);
   return unless_seen(stage, faults);
 }
@@ -153,7 +154,8 @@ void check_span(const History& history, const Stage& stage, const report::Report
   const auto window = span_of_report(history, stage, run);
   milliseconds lost{0};
   for (const auto& now : stage.moments()) {
-    if (now.at >= window.from && now.at <= window.to && now.without_quorum > 0)
+    if (now.at >= window.from && now.at <= window.to && now.without_quorum > 0 &&
+        !now.only_probe_lost)
       lost += history.step;
   }
   ++findings.counts["span compared"];

@@ -42,6 +42,12 @@ void Stage::advance() {
                       std::distance(lost.lower_bound(kFirstProbeRange), lost.end()),
                       is_truly_whole(world_), exporter() == nullptr || way_.cut_off,
                       has_liveness_lapsed(world_, way_.gossip_host), any_needs_snapshot(world_)});
+  Moment& moment = moments_.back();
+  moment.users_table_lost = std::ranges::any_of(kUserTables, [&](const auto& table) {
+    return lost.lower_bound(table.first_range) != lost.upper_bound(table.last_range);
+  });
+  moment.only_probe_lost =
+      !lost.empty() && *lost.begin() >= kFirstProbeRange && !moment.users_table_lost;
 }
 
 void Stage::observe() {

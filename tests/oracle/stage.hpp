@@ -18,9 +18,11 @@ struct Moment {
   std::int64_t without_quorum = 0;        ///< The number of ranges without quorum.
   std::int64_t probe_without_quorum = 0;  ///< How many of them are the probe's.
   bool whole = true;
-  bool blind = false;    ///< The exporter is dead, frozen or cut off.
-  bool lapsed = false;   ///< A healthy node could not renew its liveness record in time.
-  bool lagging = false;  ///< A follower is back, and needs a snapshot.
+  bool blind = false;             ///< The exporter is dead, frozen or cut off.
+  bool lapsed = false;            ///< A healthy node could not renew its liveness record in time.
+  bool lagging = false;           ///< A follower is back, and needs a snapshot.
+  bool users_table_lost = false;  ///< A range of the user's tables has no quorum.
+  bool only_probe_lost = false;   ///< The ranges without quorum hold only the probe's table.
 };
 
 /// Plays a history step by step, applying it to the cluster, the exporter and chaosd's feed.

@@ -61,7 +61,7 @@ def write_answers(folder: pathlib.Path, api: wire.Chaos) -> None:
 
 
 def write_all(folder: pathlib.Path) -> None:
-    nodes = cluster.Cluster(folder, nodes=3)
+    nodes = cluster.Cluster(folder, nodes=1)
     targets = [cluster.Sleeper(folder, number) for number in range(1, 5)]
     for number, target in enumerate(targets, 1):
         target.name = f"crdb-{number}"

@@ -228,7 +228,7 @@ export interface Expectations {
    */
   tables_back_within_s?: number | null;
   /**
-   * After the last fault has ended, all ranges are fully replicated and the cluster is reported as available. That includes the 30 s in which a node that has returned is suspect.
+   * After the last fault has ended, all nodes are up, and all ranges have the replicas that the cluster is large enough for. That includes the 30 s in which a node that has returned is suspect.
    */
   healed_within_s?: number | null;
   /**

@@ -56,7 +56,11 @@ export interface Overview {
   evidence_age_ms: number | null;
   nodes: NodeAnswer[];
   restart_plan: { answer: AdviceAnswer; reason: string; batches: { nodes: number[] }[] };
-  survival: { reason: string; databases: ({ name: string } & Survives)[] };
+  survival: {
+    reason: string;
+    undivided: string[];
+    databases: ({ name: string; can_lose_nodes: number; alike: number } & Survives)[];
+  };
 }
 
 export interface ReportEntry {

@@ -399,6 +399,18 @@ export interface Verdict {
    * Some ranges have no quorum, and others have it only with nodes that are not confirmed to be up. The count and the list of unavailable tables may then be incomplete.
    */
   at_least?: boolean;
+  /**
+   * Connections between nodes keep failing, even if it is not known which. The count of ranges without quorum does not allow for that.
+   */
+  has_cuts?: boolean;
+  /**
+   * The ranges without quorum hold only Faultline's own tables, so the state is not unavailable.
+   */
+  only_own_tables?: boolean;
+  /**
+   * What the cluster lacks, such as "a third node", if all its nodes are up and it is degraded for no other reason. Otherwise empty.
+   */
+  lacks?: string;
 }
 /**
  * One way of counting ranges without quorum. native: sum of the gauge ranges_unavailable over the nodes that report themselves live; computed: cached range descriptors x nodes that are up; probe: whether the range that the probe writes to responds (off by default); it reports 0 only if computed agrees.

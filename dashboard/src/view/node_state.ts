@@ -36,13 +36,10 @@ const kNoStatus: NodeStatus = { code: 'unknown', gone: false, unsure: true, ours
 
 export function stateOf({
   status = kNoStatus,
-  liveness,
 }: Node): NodeStatus & { sign: string; word: string; meaning: string } {
   const serves = status.code === 'live' || status.code === 'back';
-  // Of a process that has ended, it matters most whether the cluster has given it up.
-  const code = status.code === 'down' && liveness.state === 'dead' ? 'dead' : status.code;
   const [sign, word, meaning] =
-    kStageWords[serves ? (status.stage ?? 'none') : 'none'] ?? kNodeWords[code];
+    kStageWords[serves ? (status.stage ?? 'none') : 'none'] ?? kNodeWords[status.code];
   return { ...status, sign, word, meaning };
 }
 

@@ -15,6 +15,8 @@ namespace faultline::observe {
 
 namespace {
 
+using timings::kCopiesBeforeDeadMax;
+
 /// The counts stay this long after the last node has returned, so that they can be read.
 constexpr milliseconds kKeptAfterReturn{15'000};
 
@@ -263,6 +265,17 @@ bool may_begin_to_copy(const ReplacementMemory& memory, ClusterTime now) {
            return !node.back_at && node.dead_at > now &&
                   *node.dead_at - now <= kCopiesBeforeDeadMax;
          });
+}
+
+void show_counted_replicas(ClusterSnapshot& snapshot, const ImpactBasis& basis) {
+  const auto& counts = snapshot.healing.replacement;
+  if (!counts || counts->rebuilt == 0 || basis.placement == nullptr) return;
+  auto placed = replicas_by_node(basis);
+  for (auto& node : snapshot.nodes) {
+    const auto lost = std::ranges::find(counts->lost, node.id, &LostNode::node_id);
+    if (counts->counted_by == ReplicaCounter::descriptors) node.ranges = placed[node.id];
+    if (lost != counts->lost.end() && !lost->back_at) node.ranges = lost->left;
+  }
 }
 
 bool awaits_refill(const ReplacementMemory& memory) {

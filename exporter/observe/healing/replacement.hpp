@@ -14,11 +14,6 @@
 
 namespace faultline::observe {
 
-/// CockroachDB counts the time until a store is dead from the last gossip of that store, which can
-/// be this much older than the end of its node's liveness record.
-inline constexpr milliseconds kCopiesBeforeDeadMax =
-    timings::kRecordHoldsMax + timings::kGaugesCountedEvery;
-
 /// After a node has returned without its replicas, the descriptors are read often for this long.
 inline constexpr milliseconds kRefillFollowedFor{100'000};
 
@@ -68,6 +63,10 @@ struct ReplacementMemory {
 [[nodiscard]] std::optional<Replacement> replacement_of(const ReplacementMemory& memory,
                                                         const ClusterSnapshot& snapshot,
                                                         MachineOffset machine);
+
+/// Gives the nodes the counts of replicas on which the snapshot's replacement rests. Their own
+/// gauges are up to 10 s older, so they would contradict its progress.
+void show_counted_replicas(ClusterSnapshot& snapshot, const ImpactBasis& basis);
 
 /// Returns whether a node has just returned after some of its replicas were replaced. Pure.
 [[nodiscard]] bool awaits_refill(const ReplacementMemory& memory);

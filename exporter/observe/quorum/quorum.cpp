@@ -10,8 +10,36 @@ namespace {
 /// The least that CockroachDB gives every range soon after it was created.
 constexpr std::int64_t kSettledVoters = 3;
 
-/// How many more nodes can be lost, whichever they are, without the voters losing the quorum that
-/// they have: take the fullest nodes until too few are left.
+Quorum count_seated(const sources::PlacementPart& placement, const Seating& seating,
+                    const Attendance& up) {
+  const auto& groups = placement.groups;
+  Quorum quorum;
+  quorum.ranges = groups.ranges();
+  quorum.stores_known = seating.is_known();
+  auto can_lose = std::numeric_limits<std::int64_t>::max();
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    const auto group = groups[i];
+    if (voters_up(group, up) < std::ssize(group.voters)) quorum.underreplicated += group.ranges;
+    if (!has_quorum(group, up)) {
+      quorum.without_quorum += group.ranges;
+      if (std::ssize(group.voters) < kSettledVoters) quorum.lost_when_small += group.ranges;
+      can_lose = 0;
+      continue;
+    }
+    const auto survived = losses_survived(group, seating, up);
+    if (survived == 0) quorum.at_risk += group.ranges;
+    can_lose = std::min(can_lose, survived);
+  }
+  quorum.can_lose_nodes = groups.size() == 0 ? 0 : can_lose;
+  quorum.only_own_tables =
+      quorum.without_quorum > 0 &&
+      placement.hits_only_own_tables([&](std::size_t i) { return !has_quorum(groups[i], up); });
+  return quorum;
+}
+
+}  // namespace
+
+// Takes the fullest nodes until too few are left.
 std::int64_t losses_survived(const sources::VoterGroup& group, const Seating& seating,
                              const Attendance& up) {
   auto spare = voters_to_spare(group, up);
@@ -35,31 +63,6 @@ std::int64_t losses_survived(const sources::VoterGroup& group, const Seating& se
   }
   return survived;
 }
-
-Quorum count_seated(const sources::VoterGroups& groups, const Seating& seating,
-                    const Attendance& up) {
-  Quorum quorum;
-  quorum.ranges = groups.ranges();
-  quorum.stores_known = seating.is_known();
-  auto can_lose = std::numeric_limits<std::int64_t>::max();
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    const auto group = groups[i];
-    if (voters_up(group, up) < std::ssize(group.voters)) quorum.underreplicated += group.ranges;
-    if (!has_quorum(group, up)) {
-      quorum.without_quorum += group.ranges;
-      if (std::ssize(group.voters) < kSettledVoters) quorum.lost_when_small += group.ranges;
-      can_lose = 0;
-      continue;
-    }
-    const auto survived = losses_survived(group, seating, up);
-    if (survived == 0) quorum.at_risk += group.ranges;
-    can_lose = std::min(can_lose, survived);
-  }
-  quorum.can_lose_nodes = groups.size() == 0 ? 0 : can_lose;
-  return quorum;
-}
-
-}  // namespace
 
 std::optional<NodeId> node_of(StoreId store, const StoreOwners& stores) {
   const auto node = stores.find(store);
@@ -93,7 +96,7 @@ Attendance Seating::attendance(const std::set<NodeId>& up) const {
 Quorum count_quorum(const sources::PlacementPart& placement, const StoreOwners& stores,
                     const IsUp& is_up) {
   const Seating seating{placement.groups, stores};
-  return count_seated(placement.groups, seating, seating.attendance(is_up));
+  return count_seated(placement, seating, seating.attendance(is_up));
 }
 
 Quorum QuorumCounts::count(const std::shared_ptr<const sources::PlacementPart>& placement,
@@ -106,7 +109,7 @@ Quorum QuorumCounts::count(const std::shared_ptr<const sources::PlacementPart>& 
     seating_ = seating;
   }
   const auto [counted, is_new] = counted_.try_emplace(seating.attendance(is_up));
-  if (is_new) counted->second = count_seated(placement->groups, seating, counted->first);
+  if (is_new) counted->second = count_seated(*placement, seating, counted->first);
   return counted->second;
 }
 

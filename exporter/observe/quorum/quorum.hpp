@@ -68,6 +68,11 @@ template <class Places>
   return count;
 }
 
+/// How many more nodes can be lost, whichever they are, without the voters losing the quorum that
+/// they have.
+[[nodiscard]] std::int64_t losses_survived(const sources::VoterGroup& group, const Seating& seating,
+                                           const Attendance& up);
+
 /// What the range descriptors say, given which nodes are up.
 struct Quorum {
   std::int64_t ranges = 0;
@@ -78,6 +83,7 @@ struct Quorum {
   std::int64_t at_risk = 0;          ///< With quorum, and the next node lost may take it.
   std::int64_t can_lose_nodes = 0;   ///< More, whichever they are, and every range keeps quorum.
   bool stores_known = true;          ///< False: some voter's store belongs to no known node.
+  bool only_own_tables = false;      ///< Those without quorum hold only Faultline's own tables.
 
   bool operator==(const Quorum&) const = default;
 };

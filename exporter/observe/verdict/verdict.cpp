@@ -16,12 +16,15 @@ struct Finding {
   VerdictState state = VerdictState::unknown;
   std::string sentence;
   bool cannot_serve = false;
+  std::string lacks = {};  ///< See `Verdict::lacks`.
 
   /// Adds a remark; with `state` one that makes it worse.
   void add(const std::string& remark, std::optional<VerdictState> worse = {}) {
     if (remark.empty()) return;
     sentence += "; " + remark;
-    if (worse) state = *worse;
+    if (!worse) return;
+    state = *worse;
+    lacks.clear();
   }
 };
 
@@ -57,6 +60,23 @@ std::optional<Finding> from_processes(const NodeCounts& nodes, const Opinions& o
                                    : " accept connections but do not respond)");
   }
   return Finding{VerdictState::unreachable, sentence};
+}
+
+/// Returns whether all that any opinion finds without quorum is Faultline's own. When its nodes
+/// return, the gauges and the probe still find that for some seconds.
+bool only_own_tables(const Opinions& opinions, const Verdict* previous) {
+  // No replica on a missing store is replaced without quorum, so somebody must end that outage.
+  if (!opinions.lost_stores.empty()) return false;
+  const auto found = worst_valid(opinions);
+  const auto& computed = opinions.computed;
+  if (computed.valid && computed.ranges_unavailable > 0)
+    return opinions.quorum && opinions.quorum->only_own_tables &&
+           found == computed.ranges_unavailable;
+  if (previous == nullptr || !previous->only_own_tables || found <= 0) return false;
+  const auto before =
+      std::max({previous->computed.ranges_unavailable, previous->native.ranges_unavailable,
+                previous->probe.ranges_unavailable});
+  return found <= before && (opinions.on_hold || opinions.claim == GaugeClaim::too_young);
 }
 
 /// Ranges that have lost their quorum, as far as a valid opinion or arithmetic shows.
@@ -133,6 +153,15 @@ std::int64_t nodes_to_spare(const Opinions& opinions) {
   return std::max<std::int64_t>(0, spare - std::max<std::int64_t>(1, std::ssize(behind)));
 }
 
+/// Returns what a cluster without redundancy lacks, if no wait can give it all its replicas.
+std::string lack_of(const NodeCounts& nodes, const Opinions& opinions) {
+  if (nodes.up < nodes.expected || !opinions.underreplicated) return "";
+  if (opinions.underreplicated == 0) return "a zone configuration with more replicas";
+  // A range wants at least three replicas, on different nodes.
+  if (nodes.expected > 2) return "";
+  return nodes.expected == 2 ? "a third node" : "two more nodes";
+}
+
 /// Quorum everywhere: is anything missing?
 Finding from_health(const NodeCounts& nodes, const Opinions& opinions, bool has_cuts) {
   const auto under = opinions.underreplicated.value_or(0);
@@ -146,6 +175,8 @@ Finding from_health(const NodeCounts& nodes, const Opinions& opinions, bool has_
     return {VerdictState::unknown,
             "Cluster status unknown: " + up + ", and it is not yet known which ranges have quorum"};
   }
+  if (opinions.quorum->only_own_tables)
+    return {VerdictState::degraded, "Available, but Faultline's own tables have no quorum"};
   if (const auto ranges = opinions.stalls.ranges.value_or(0); ranges > 0) {
     return {VerdictState::degraded,
             "Degraded: writes may stall in up to " + counted(ranges, "range")};
@@ -156,12 +187,14 @@ Finding from_health(const NodeCounts& nodes, const Opinions& opinions, bool has_
   if (can_lose == 0 && opinions.quorum->can_lose_nodes > 0) {
     return {VerdictState::degraded, "Available, but losing one more node may stall writes"};
   }
-  if (can_lose == 0 && nodes.expected == 1) return {state, "Available, with a single node"};
+  if (can_lose == 0 && nodes.expected == 1)
+    return {state, "Available, with a single node", false, missing ? lack_of(nodes, opinions) : ""};
   if (can_lose == 0) {
     // Also with all nodes up: ranges that are still being copied have too few voters.
     return {VerdictState::degraded,
-            "Available, but no redundancy is left: " + counted(opinions.quorum->at_risk, "range") +
-                " cannot lose another replica"};
+            (has_cuts ? "No redundancy is left: " : "Available, but no redundancy is left: ") +
+                counted(opinions.quorum->at_risk, "range") + " cannot lose another replica",
+            false, lack_of(nodes, opinions)};
   }
   Finding finding{state, has_cuts ? "Available, but another node may not be safe to stop"
                                   : "Available, can lose " + counted(can_lose, "more node")};
@@ -170,10 +203,10 @@ Finding from_health(const NodeCounts& nodes, const Opinions& opinions, bool has_
 }
 
 Finding find(const NodeCounts& nodes, const Opinions& opinions, const std::string& cuts,
-             const std::string& remarks) {
+             const std::string& remarks, bool only_own) {
   if (!nodes.anything_read) return {VerdictState::unknown, "Nothing read yet"};
   if (auto finding = from_processes(nodes, opinions)) return *finding;
-  if (auto finding = from_quorum(nodes, opinions)) return *finding;
+  if (auto finding = from_quorum(nodes, opinions); finding && !only_own) return *finding;
   if (auto finding = from_doubts(nodes, opinions)) return *finding;
   if (!nodes.confirmed) {
     return {VerdictState::unknown, "Cluster status unknown: " + answer_text(nodes)};
@@ -201,7 +234,8 @@ Finding find(const NodeCounts& nodes, const Opinions& opinions, const std::strin
 
 Verdict judge(const NodeCounts& nodes, const Opinions& opinions, const std::string& cuts,
               const std::string& remarks, const Verdict* previous, WallTime now) {
-  auto finding = find(nodes, opinions, cuts, remarks);
+  const bool only_own = only_own_tables(opinions, previous);
+  auto finding = find(nodes, opinions, cuts, remarks, only_own);
   // A measured outage holds whatever was computed. A measured answer changes nothing, because a
   // leaseholder can answer without a quorum.
   if (!opinions.silent_tables.empty() && finding.state != VerdictState::unavailable &&
@@ -221,6 +255,9 @@ Verdict judge(const NodeCounts& nodes, const Opinions& opinions, const std::stri
   verdict.state = finding.state;
   verdict.cannot_serve = finding.cannot_serve;
   verdict.at_least = opinions.at_least;
+  verdict.only_own_tables = finding.state != VerdictState::unavailable && only_own;
+  verdict.has_cuts = !cuts.empty();
+  verdict.lacks = std::move(finding.lacks);
   verdict.sentence = std::move(finding.sentence);
   verdict.since = previous != nullptr && previous->state == verdict.state ? previous->since : now;
   const bool quorum_everywhere =

@@ -45,7 +45,11 @@ def test_survival_is_the_same_in_words_json_exit_code_and_gauges(demo):
     # Three of five nodes are in eu.
     region = told(demo.run, "survival", "--require=region")
     assert region.returncode == 1, region
-    assert "does not survive the loss of region=eu" in region.stdout
+    assert region.stdout.count("not survive the loss of region=eu") == 1
+    assert {database["can_lose_nodes"] for database in found["databases"]} == {1}
+    assert told(demo.run, "survival", "--require-nodes=1").returncode == 0
+    two = told(demo.run, "survival", "--require-nodes=2")
+    assert two.returncode == 1 and "cannot lose 2 nodes" in two.stdout, two
     address = f"http://{HOST}:{demo.ports['exporter-port']}/metrics"
 
     def gauges():
@@ -60,6 +64,7 @@ def test_survival_is_the_same_in_words_json_exit_code_and_gauges(demo):
     [
         ("survival --database=nope", "nope"),
         ("survival --require=rack", "rack"),
+        ("survival --require-nodes=0", "--require-nodes"),
         ("restart-plan --max-parallel=0", "--max-parallel"),
         ("can-i stop n1 --stable=5s", "--wait"),
         ("can-i restart n9 --wait=10m", "unknown node n9"),

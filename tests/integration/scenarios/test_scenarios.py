@@ -160,8 +160,12 @@ def test_a_shipped_scenario_is_printed_as_a_file_to_start_from(cli):
 
 
 def test_what_cannot_run_is_3(cli, stand):
-    _, errors = cli.run(cli.scenario(ONE + "steady-state: {nodes_up: 6}\n"), "--steady-timeout=1s", code=3)
-    assert ":5: the steady state is not met: nodes_up is 5" in errors
+    _, errors = cli.run(cli.scenario(ONE + "steady-state: {nodes_up: 6}\n"), "--steady-timeout=1h", code=3)
+    assert ":5: the steady state cannot be reached: nodes_up needs 6 nodes, and the cluster has 5" in errors
+    _, errors = cli.run(cli.scenario(ONE + "steady-state: {can_lose_nodes: 3}\n"), "--steady-timeout=1h", code=3)
+    assert "can_lose_nodes needs 7 nodes" in errors
+    _, errors = cli.run(cli.scenario(ONE + "steady-state: {can_lose_nodes: 2}\n"), "--steady-timeout=1s", code=3)
+    assert ":5: the steady state is not met: can_lose_nodes is 1" in errors
     _, errors = cli.run(cli.scenario(ONE.replace("pause", "cpu.throttle, percent: 10")), code=3)
     assert ":4: " in errors
     assert stand.api.faults() == []

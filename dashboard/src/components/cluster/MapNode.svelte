@@ -35,7 +35,7 @@
   const tone = $derived(toneOf(node, snapshot));
   const holding = $derived(followed.squares?.nodes.get(id));
   const status = $derived(stateOf(node));
-  const replicas = $derived(holding?.replicas ?? null);
+  const replicas = $derived(node.ranges ?? holding?.replicas ?? null);
   const container = $derived(containerOf(node));
   const hindrance = $derived(hindranceOf(node, snapshot));
   const { isDense } = $derived(layout);

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { kLevels, type Overview } from '../../api/exporter_api';
-  import { list } from '../../view/format';
+  import { count, list } from '../../view/format';
   import { kAnswerLooks } from '../../view/operate';
   import { capital, stop } from '../../view/words';
   import Icon from '../shared/Icon.svelte';
@@ -9,6 +9,8 @@
   const { survival, lacksNodes }: { survival: Overview['survival']; lacksNodes: boolean } =
     $props();
   const title = $derived(`Survives losing ${lacksNodes ? 'another' : 'any'}`);
+  // Nobody expects a cluster to survive its only zone or region.
+  const levels = $derived(kLevels.filter((level) => !survival.undivided.includes(level)));
 </script>
 
 {#if survival.databases.length === 0}
@@ -19,20 +21,24 @@
     <thead>
       <tr>
         <th scope="col"><h2>{title}</h2></th>
-        {#each kLevels as level (level)}<th scope="col" class="quiet small">{capital(level)}</th
+        {#each levels as level (level)}<th scope="col" class="quiet small">{capital(level)}</th
           >{/each}
       </tr>
     </thead>
     <tbody>
       {#each survival.databases as database (database.name)}
+        {@const { name, alike, can_lose_nodes: spare } = database}
         <tr>
-          <th scope="row">{database.name || 'Other tables'}</th>
-          {#each kLevels as level (level)}
+          <th scope="row">{name || 'Other tables'}{alike > 0 ? ` and ${count(alike)} more` : ''}</th
+          >
+          {#each levels as level (level)}
             {@const { survives, lost_with: places } = database[level]}
             {@const { word, icon, tone } = kAnswerLooks[survives]}
-            <td title={list(places, 8)}>
+            {@const named = alike > 0 ? [] : places}
+            {@const note = level === 'node' && spare > 1 ? [`${spare} at once`] : named}
+            <td title={list(named, 8)}>
               <span class={['say', tone]}>
-                <Icon name={icon} />{word}{places.length === 1 ? ` (${places[0]})` : ''}
+                <Icon name={icon} />{word}{note.length === 1 ? ` (${note[0]})` : ''}
               </span>
             </td>
           {/each}

@@ -35,7 +35,7 @@
                 <div class="squares">
                   {#each holding.squares as { fill }, index (index)}<Square {fill} />{/each}
                 </div>
-                <p>{amountOf(holding.replicas, 'replica')}</p>
+                <p>{amountOf(node.ranges ?? holding.replicas, 'replica')}</p>
               {/if}
               <p>
                 {amountOf(node.leader_ranges, 'lease')}

@@ -42,6 +42,21 @@ TEST(StableYesWait, AnythingButYesBeginsTheWaitAgain) {
   EXPECT_EQ(Waited(60, 0, "ny").end(), "yes");
 }
 
+TEST(StableYesWait, ARefusalThatNoWaitCanEndSaysWhatIsMissingAndEndsEarly) {
+  using std::chrono::seconds;
+  StableYesWait wait{seconds{600}, seconds{10}, SteadyTime{}};
+  auto answer = Waited{9, 0, "n"}.wait.answer();
+  answer.wait_for = "Add a node";
+  answer.waiting_is_useless = true;
+  const auto hear = [&](seconds at) { return wait.hear(answer, SteadyTime{at}, SteadyTime{at}); };
+  EXPECT_THAT(hear(seconds{0}), HasSubstr("it is no. Add a node."));
+  hear(seconds{29});
+  EXPECT_FALSE(wait.is_over());
+  hear(seconds{30});
+  EXPECT_TRUE(wait.is_over());
+  EXPECT_EQ(wait.answer().note, "Waiting longer does not help");
+}
+
 TEST(StableYesWait, AtTheLimitTheLastAnswerCountsAndAYoungYesIsUnknown) {
   EXPECT_EQ(Waited(2, 10, "unn").end(), "no");
   EXPECT_EQ(Waited(2, 10, "nnu").end(), "unknown");

@@ -32,6 +32,27 @@ TEST(AdviceText, ExplainNamesEachConditionAndRepeatsNoSentence) {
             "                    as for voters_live\n");
 }
 
+TEST(SurvivalText, NamesASharedCauseOnceAndTheOnlyRegionOnlyIfAsked) {
+  Survival survival;
+  survival.undivided = {SurvivalLevel::region};
+  const LevelSurvival fine{YesNo::yes, 0, {}, {}};
+  const LevelSurvival weak{YesNo::no, 1, {"zone=a"}, {}};
+  for (int i = 0; i < 5'000; ++i)
+    survival.databases.push_back({"app" + std::to_string(i), 1, fine, weak, weak, 1});
+  survival.databases.front().zone.ranges = {{2, "", "", {NodeId{1}}, "zone=a", "liveness"}};
+  survival.databases.push_back({"bank", 15, fine, fine, weak, 2});
+  EXPECT_EQ(survival_text(survival, Paint{false}),
+            "Survives the loss of any one:\n"
+            "DATABASE             RANGES  NODE  ZONE  CAN LOSE\n"
+            "app0 and 4,999 more  -       yes   no    1 node\n"
+            "bank                 15      yes   yes   2 nodes\n"
+            "\n"
+            "app0 and 4,999 more do not survive the loss of zone=a, for example:\n"
+            "  the liveness range (r2) on n1 needs zone=a\n");
+  survival.require = SurvivalLevel::region;
+  EXPECT_THAT(survival_text(survival, Paint{false}), ::testing::HasSubstr("ZONE  REGION"));
+}
+
 TEST(AdviceText, TheAgeOfTheDescriptorsIsSaidOnce) {
   Advice answer;
   answer.placement_age = std::chrono::seconds{90};

@@ -86,6 +86,8 @@ TEST(StatusText, TellsTheMaintenanceWithVersionsWhileTheyDiffer) {
   EXPECT_THAT(text, HasSubstr("by ops. Waiting for n2 to catch up.\n  n2 catching up\n"));
   EXPECT_THAT(text, ContainsRegex("db-2 +20 s +why"));
   EXPECT_THAT(text, Not(HasSubstr("\x1b")));
+  maintenance.ended_at = state.at;
+  EXPECT_THAT(status_text(state, Paint{}), Not(HasSubstr("by ops")));
 }
 
 TEST(StatusText, NamesUnavailableTablesAndLostWrites) {
@@ -107,7 +109,7 @@ TEST(StatusText, TheIncidentHasTheJudgesNumbers) {
   EXPECT_THAT(text, ContainsRegex("statements failed for +21 s\n"));
   EXPECT_THAT(text, ContainsRegex("ranges without quorum, at worst +14\n"));
   EXPECT_THAT(text, ContainsRegex("quorum lost for +66 s\n"));
-  EXPECT_THAT(text, ContainsRegex("test writes lost +unknown\n"));
+  EXPECT_THAT(text, Not(HasSubstr("test writes")));
   incident.writes_lost = 0;
   EXPECT_THAT(status_text(state, Paint{}), HasSubstr("0 found; not all are verified"));
   incident.writes_checked = 420;

@@ -44,6 +44,13 @@ TEST(ReportAnswer, APassWarnsOfTheRegionThatWouldNotBeSurvived) {
                                              "Region eu: Would not survive, Computed, not tested"));
 }
 
+TEST(ReportAnswer, NobodyIsWarnedOfLosingTheOnlyRegion) {
+  auto report = lost_region();
+  report.layout.value().losses.pop_back();
+  EXPECT_EQ(answer_of(report).warning, "");
+  EXPECT_EQ(answer_of(report).losses.size(), 1U);
+}
+
 TEST(ReportAnswer, LostQuorumOrLostWritesAreNoSurvival) {
   auto report = lost_region();
   report.ranges.without_quorum_max = 3;

@@ -65,6 +65,53 @@ TEST(Survival, EachDatabaseHasItsOwnAndNamesTheRangesThatFail) {
               HasSubstr("bank, logs, shop and system"));
 }
 
+TEST(Survival, ADatabaseCanLoseAsManyNodesAsItsWeakestRangeAndTheLivenessRange) {
+  auto cluster = LaidOut::in_zones(7, 7);
+  test::name_tables(cluster.part,
+                    {{106, "bank.accounts"}, {107, "logs.lines"}, {108, "faultline_probe.ledger"}});
+  cluster.add("/System/NodeLiveness", {1, 2, 3, 4, 5});
+  cluster.add("/Table/106", {1, 2, 3, 4, 5, 6, 7});
+  cluster.add("/Table/107", {1, 2, 3});
+  cluster.add("/Table/108", {7});
+  const auto found = survival_in(cluster, {{}, {}, 2});
+  EXPECT_EQ(found.databases.at(0).can_lose_nodes, 2);
+  EXPECT_EQ(found.answer, YesNo::no);
+  EXPECT_EQ(found.reason, "logs cannot lose 2 nodes");
+  EXPECT_THAT(found.undivided, ElementsAre(SurvivalLevel::region));
+  EXPECT_EQ(survival_in(cluster, {{}, {"bank"}, 2}).answer, YesNo::yes);
+  EXPECT_EQ(survival_in(cluster, {SurvivalLevel::zone, {"bank"}, 3}).answer, YesNo::no);
+  EXPECT_EQ(survival_in(cluster, {SurvivalLevel::region, {"bank"}, 2}).answer, YesNo::no);
+  cluster.node(5).up = false;
+  EXPECT_EQ(survival_in(cluster).databases.at(0).can_lose_nodes, 1);
+}
+
+TEST(Survival, FaultlinesOwnTablesAreNoLossUnlessTheyShareARangeWithTheUsers) {
+  const auto only_own = [](const std::string& last_table) {
+    auto cluster = LaidOut::in_zones(4, 4);
+    test::name_tables(cluster.part, {{106, "faultline_probe.ledger"}, {107, last_table}});
+    cluster.part.names_known = sources::NamesKnown::of_users;
+    cluster.add("/Min", {1, 2, 3});
+    cluster.add("/Table/106", {4});
+    cluster.known.verdict.computed = {true, 0, "", {}};
+    const auto quorum =
+        count_quorum(cluster.part, cluster.known.stores, [](NodeId id) { return id.value != 4; });
+    const auto losses = LossForecast{}.now(cluster.basis());
+    EXPECT_EQ(std::ranges::find(losses, "n4", &PlaceLoss::name)->survived, quorum.only_own_tables);
+    return quorum.only_own_tables;
+  };
+  EXPECT_TRUE(only_own("faultline_probe.counter"));
+  EXPECT_FALSE(only_own("bank.accounts"));
+}
+
+TEST(Survival, ARangeThatAllDatabasesNeedIsListedOnce) {
+  auto cluster = three_regions();
+  cluster.node(3).up = false;
+  std::ptrdiff_t listed = 0;
+  for (const auto& database : survival_in(cluster).databases)
+    listed += std::ranges::count(database.node.ranges, 2, &WeakRange::range_id);
+  EXPECT_EQ(listed, 1);
+}
+
 TEST(Survival, OnlyAYesWaitsForRenewals) {
   using namespace std::chrono_literals;
   auto cluster = three_regions();
@@ -157,6 +204,7 @@ TEST(Survival, AgreesWithLosingEachNodeAndZoneOfRandomClusters) {
     const bool needs_zone = std::ranges::any_of(
         of_zone, [&](const auto& zone) { return cluster.lost_without(zone.second) > 0; });
     const auto found = survival_in(cluster).databases.at(0);
+    EXPECT_EQ(found.can_lose_nodes == 0, needs_node) << seed;
     EXPECT_EQ(found.node.survives, needs_node ? YesNo::no : YesNo::yes) << seed;
     EXPECT_EQ(found.zone.survives, needs_zone ? YesNo::no : YesNo::yes) << seed;
   }

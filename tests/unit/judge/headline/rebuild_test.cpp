@@ -113,32 +113,45 @@ TEST_F(NodeLeftDead, IsAwaitedThenRebuiltUntilTheClusterHasFullStrength) {
                             "0 of 1,650 acknowledged writes were lost"}));
 }
 
-TEST_F(NodeLeftDead, IsNotDeclaredDeadByAnEarlyCopy) {
+TEST_F(NodeLeftDead, IsNotDeclaredDeadByACopyLongBeforeItsTime) {
   kill_for(300);
-  script.run(35);
+  script.run(15);
   set_counts(3);
-  EXPECT_EQ(rebuild_at(38).stage, RebuildStage::waiting);
-  EXPECT_EQ(rebuild_at(38).outlook, "3 of 40 replicas already re-replicated");
-  EXPECT_THAT(story_at(38), ::testing::Not(::testing::Contains("n2 is declared dead")));
+  EXPECT_EQ(rebuild_at(18).stage, RebuildStage::waiting);
+  EXPECT_EQ(rebuild_at(18).outlook, "3 of 40 replicas already re-replicated");
+  EXPECT_THAT(story_at(18), ::testing::Not(::testing::Contains("n2 is declared dead")));
+}
+
+TEST_F(NodeLeftDead, IsDeadEverywhereOnceTheClusterReplacesItsReplicas) {
+  kill_for(300);
+  const auto code = [&] { return judged(script.text).back().nodes[1].status.code; };
+  script.run(35);
+  EXPECT_EQ(code(), NodeCode::down);
+  set_counts(3);
+  EXPECT_EQ(rebuild_at(38).stage, RebuildStage::copying);
+  EXPECT_EQ(rebuild_at(38).dead_at, from_ms(Script::at(36)));
+  EXPECT_EQ(code(), NodeCode::dead);
+  EXPECT_THAT(story_at(38), Contains("n2 is declared dead"));
+  EXPECT_EQ(at(38).next.size(), 1U) << "only the end of the fault is still to come";
 }
 
 TEST_F(NodeLeftDead, HasNoCountdownAfterItsFirstCopyAndEachNodeHasItsOwn) {
   kill_for(300);
-  script.run(25);
+  script.run(15);
   set_counts(3);
   counts()["lost"].push_back({{"node_id", 4},
                               {"replicas", 9},
                               {"left", 9},
                               {"dead_at_ms", Script::at(70)},
-                              {"down_since_ms", Script::at(25)}});
+                              {"down_since_ms", Script::at(15)}});
   std::vector<std::pair<std::int64_t, std::string>> next;
-  for (const auto& line : at(30).next) next.emplace_back(to_ms(line.at), line.sentence);
+  for (const auto& line : at(20).next) next.emplace_back(to_ms(line.at), line.sentence);
   next.pop_back();  // The end of the fault.
   using ::testing::Pair;
   EXPECT_THAT(next, ::testing::ElementsAre(Pair(Script::at(45), "n2 will be declared dead"),
                                            Pair(Script::at(58), "Re-replication of n4 expected"),
                                            Pair(Script::at(70), "n4 will be declared dead")));
-  EXPECT_EQ(at(30).headline.title, "The cluster is re-replicating the data of n2");
+  EXPECT_EQ(at(20).headline.title, "The cluster is re-replicating the data of n2");
 }
 
 TEST_F(NodeLeftDead, IsNotExpectedToDieIfItsFaultEndsEarlier) {
@@ -231,6 +244,26 @@ TEST_F(NodeLeftDead, DoesNotPassAcrossAGapInTheRecording) {
   set_counts(40);
   bring_back(72);
   EXPECT_EQ(report_at(100).result, YesNo::cannot_tell);
+}
+
+TEST(TwoNodes, AReportDoesNotWaitForReplicasThatHaveNoPlace) {
+  Script script;
+  script.nodes.resize(2);
+  script.verdict = "degraded";
+  script.underreplicated = 59;
+  const auto lacks = [&](const char* what) { script.more["verdict"]["lacks"] = what; };
+  lacks("a third node");
+  script.run(0).fault("f-1", "kill", 2, 0, 5);
+  set_down(script, 2, true);
+  lacks("");
+  script.run(5).end_fault(0, 5);
+  set_down(script, 2, false);
+  lacks("a third node");
+  const auto made = make_report(script.run(20).text).value();
+  EXPECT_EQ(made.state, report::State::complete);
+  EXPECT_THAT(made.summary, HasSubstr("quorum again. Full replication needs a third node."));
+  EXPECT_EQ(made.times.replicated, std::nullopt);
+  EXPECT_EQ(judged(script.text).back().judgement.healed, true);
 }
 
 TEST(SlowLink, HasItsDelayAndItsEffectInTheStory) {

@@ -56,7 +56,7 @@ TEST_F(RegionCutOff, TheShareIsThatOfAllClientsAndSaysWhereTheyFail) {
   EXPECT_EQ(at(5).all_clients, (AllClientsNow{0.6, "on every side"}));
   script.nodes[3].rate = script.nodes[3].errors = 3;  // Writes that hang end in bursts.
   script.nodes[1].more["serving"] = false;
-  const auto now = snapshot_at(8);
+  const auto now = snapshot_at(9);
   EXPECT_EQ(now.judgement.all_clients, (AllClientsNow{0.4, "all in region us"}));
   EXPECT_EQ(now.judgement.clients.failed_share, 0) << "behind a load balancer";
   EXPECT_EQ(now.nodes[3].status.clients_now, (ClientsOfNode{ClientsCode::all_fail, 1, false}));
@@ -65,7 +65,7 @@ TEST_F(RegionCutOff, TheShareIsThatOfAllClientsAndSaysWhereTheyFail) {
 TEST_F(RegionCutOff, ClientsOfANodeThatIsDownAreNotCounted) {
   set_down(script, 5, true);
   script.nodes[4].more.erase("process");
-  EXPECT_EQ(at(8).all_clients, (AllClientsNow{0.25, "all on n4"}));
+  EXPECT_EQ(at(9).all_clients, (AllClientsNow{0.25, "all on n4"}));
 }
 
 TEST(AllClientsShare, LeavesOutANodeThatIsDownAlsoWhileNoNodeIsReady) {

@@ -35,6 +35,9 @@ class FiveNodes : public ::testing::Test {
     script.nodes[3].errors = script.nodes[4].errors = 10;
     answers[3] = answers[4] = false;
   }
+  void call_the_cut_safe() {
+    for (auto& fault : script.faults) fault["forecast"] = {{"quorum_lost", 0}};
+  }
   void heal(int when) {
     for (std::size_t i = 0; i < script.faults.size(); ++i) script.end_fault(i, when);
     for (auto& node : script.nodes) node.errors = 0;
@@ -89,6 +92,7 @@ TEST_F(FiveNodes, ASideStaysWhenTheMajorityHasRebuiltAllItsReplicas) {
 
 TEST_F(FiveNodes, TheMajorityGoesOnAndTheMinorityRefuses) {
   cut_off_us();
+  call_the_cut_safe();
   EXPECT_EQ(partition_at(1).sentence, "Region eu is on the majority side. Region us is isolated.");
   const auto partition = partition_at(11);
   EXPECT_EQ(partition.sentence,
@@ -108,6 +112,57 @@ TEST_F(FiveNodes, TheMajorityGoesOnAndTheMinorityRefuses) {
   EXPECT_EQ(at(12).judgement.partition, std::nullopt);
   EXPECT_THAT(at(40).judgement.incident.value().summary,
               ::testing::HasSubstr("200 of 200 test writes through region us failed"));
+}
+
+TEST_F(FiveNodes, TestWritesThatSucceedDoNotShowThatASideCanWrite) {
+  cut_off_us();
+  call_the_cut_safe();
+  EXPECT_THAT(at(11).judgement.headline.title, HasSubstr("can write"));
+  EXPECT_EQ(at(11).judgement.all_clients.value().where, "all in region us");
+  set_down(script, 1, true);
+  script.verdict = "settling";
+  for (int until = 12; until <= 18; ++until) {
+    const auto judgement = at(until).judgement;
+    EXPECT_THAT(judgement.headline.title + judgement.headline.text,
+                ::testing::Not(::testing::ContainsRegex("can write|keeps? serving")));
+    EXPECT_EQ(judgement.all_clients.value().where, "");
+  }
+}
+
+TEST_F(FiveNodes, FailedWritesAreLocatedOverTheSecondsThatTheirShareCovers) {
+  cut_off_us();
+  call_the_cut_safe();
+  run(10);
+  script.nodes[0].errors = 5;
+  run(11);
+  script.nodes[0].errors = 0;
+  EXPECT_EQ(at(13).judgement.all_clients.value().where, "on every side");
+  EXPECT_EQ(at(15).judgement.all_clients.value().where, "all in region us");
+}
+
+TEST_F(FiveNodes, AnOutageOfFaultlinesOwnTablesFailsNoRun) {
+  script.experiment({{"ranges_without_quorum", 0}, {"clients_back_within_s", 5}});
+  for (const int node : {4, 5}) {
+    script.fault("f-" + std::to_string(node), "kill", node, 0, 30)["experiment"] = {
+        {"id", "e-3"}, {"run", 1}, {"step", 1}};
+    set_down(script, static_cast<std::size_t>(node), true);
+  }
+  for (auto& node : script.nodes) node.errors = 10;
+  set_lost(script, 5);
+  script.verdict = "degraded";
+  script.more["verdict"]["only_own_tables"] = true;
+  EXPECT_EQ(at(9).judgement.headline.title,
+            "Region us is down; only Faultline's own tables have no quorum");
+  EXPECT_EQ(at(9).judgement.ranges_without_quorum, 5);
+  run(30);
+  set_lost(script, 0);
+  script.more.erase("verdict");
+  for (auto& node : script.nodes) node.live = true;
+  const auto made = report_of_run();
+  EXPECT_EQ(made.title, "Losing region us made only Faultline's own tables unavailable");
+  EXPECT_FALSE(report::has_outage(made));
+  EXPECT_EQ(made.expectations.at(0).met, true);
+  EXPECT_EQ(made.expectations.at(1).met, std::nullopt);
 }
 
 TEST_F(FiveNodes, AWriteCommitsOnlyThroughTheMajorityAndOnlyOnceTheOthersAreGivenUp) {
@@ -175,7 +230,7 @@ TEST_F(FiveNodes, TheStorySaysThroughWhichSideWritesSucceedAgain) {
 
 TEST_F(FiveNodes, TitleSummaryStoryAndPhasesCountTheSideThatIsCutOff) {
   cut_off_us();
-  for (auto& fault : script.faults) fault["forecast"] = {{"quorum_lost", 0}};
+  call_the_cut_safe();
   script.nodes[0].errors = 5;
   run(5);
   script.nodes[0].errors = 0;

@@ -70,6 +70,21 @@ class ReplacementTest : public testing::Test {
   ReplacementMemory memory;
 };
 
+TEST_F(ReplacementTest, TheNodesShowTheCountsOnWhichTheProgressRests) {
+  add_nodes(4);
+  snapshot.cluster.time_until_store_dead = seconds{1};
+  read({{{1, 2, 3}}, {{1, 2, 3}}});
+  set_up(2, false);
+  look();
+  read({{{1, 4, 3}}, {{1, 2, 3}}});
+  snapshot.healing.replacement = look();
+  snapshot.nodes[1].ranges = 2;
+  snapshot.nodes[3].ranges = 0;
+  show_counted_replicas(snapshot, basis);
+  EXPECT_EQ(snapshot.nodes[1].ranges, 1);
+  EXPECT_EQ(snapshot.nodes[3].ranges, 1);
+}
+
 TEST_F(ReplacementTest, CountsAReplicaWhenANewOneHasTakenItsPlace) {
   add_nodes(5);
   snapshot.cluster.time_until_store_dead = seconds{45};

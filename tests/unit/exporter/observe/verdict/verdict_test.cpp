@@ -178,9 +178,56 @@ const Case kCases[] = {
     {"GaugesOfOneNode", [](Given& given) { given.claim(GaugeClaim::unconfirmed); },
      VerdictState::degraded,
      "Available, can lose 1 more node; only n2 reports 1 range without quorum"},
+    {"OnlyOwnTablesLost",
+     [](Given& given) {
+       given.opinions.computed.ranges_unavailable = 5;
+       given.opinions.probe = {true, 1, "", kJudgedAt};
+       given.opinions.quorum = Quorum{.ranges = 66, .without_quorum = 5, .only_own_tables = true};
+     },
+     VerdictState::degraded, "Available, but Faultline's own tables have no quorum"},
+    {"NodesReportMoreThanOwnTables",
+     [](Given& given) {
+       given.opinions.computed.ranges_unavailable = 5;
+       given.opinions.native.ranges_unavailable = 6;
+       given.opinions.quorum = Quorum{.ranges = 66, .without_quorum = 5, .only_own_tables = true};
+     },
+     VerdictState::unavailable, "6 ranges without quorum: 3 of 3 nodes are up"},
     {"NoWitness", [](Given& given) { given.nodes.confirmed = false; }, VerdictState::unknown,
      "Cluster status unknown: 3 of 3 nodes respond"},
 };
+
+TEST(VerdictOfOwnTables, OldGaugesAndTestWritesMakeNoOutageOfTheirReturn) {
+  Verdict before;
+  before.computed = {true, 5, "", kJudgedAt};
+  before.only_own_tables = true;
+  Given given;
+  given.opinions.native.ranges_unavailable = 5;
+  given.opinions.probe = {true, 1, "", kJudgedAt};
+  const auto state = [&] {
+    return judge(given.nodes, given.opinions, "", "", &before, kJudgedAt).state;
+  };
+  given.claim(GaugeClaim::too_young);
+  EXPECT_EQ(state(), VerdictState::settling);
+  given.claim(GaugeClaim::confirmed);
+  EXPECT_EQ(state(), VerdictState::unavailable);
+}
+
+TEST(VerdictOfASmallCluster, SaysWhatItLacksOnlyIfNothingElseIsWrong) {
+  const auto lacks = [](std::int64_t nodes, std::int64_t up, std::int64_t under, const char* cuts) {
+    Given given;
+    given.lose(3 - up);
+    given.nodes.expected = nodes;
+    given.opinions.underreplicated = under;
+    return judge(given.nodes, given.opinions, cuts, "", nullptr, kJudgedAt).lacks;
+  };
+  EXPECT_EQ(lacks(1, 1, 66, ""), "two more nodes");
+  EXPECT_EQ(lacks(1, 1, 0, ""), "");
+  EXPECT_EQ(lacks(2, 2, 66, ""), "a third node");
+  EXPECT_EQ(lacks(2, 2, 66, "n1 and n2 cannot connect"), "");
+  EXPECT_EQ(lacks(3, 2, 66, ""), "");
+  EXPECT_EQ(lacks(3, 3, 66, ""), "");
+  EXPECT_EQ(lacks(3, 3, 0, ""), "a zone configuration with more replicas");
+}
 
 class VerdictOf : public testing::TestWithParam<Case> {};
 
