@@ -19,13 +19,11 @@ macro(_faultline_find_module package name module)
   endif()
 endmacro()
 
-if(POLICY CMP0167)
-  cmake_policy(SET CMP0167 NEW)  # Boost's own package file instead of CMake's deprecated module.
-endif()
 set(missing)
 _faultline_find(libc6-dev Threads)
 _faultline_find(libssl-dev OpenSSL)
-_faultline_find("libboost1.81-dev, or libboost-dev from Debian 13 on" Boost 1.81)
+set(Boost_USE_STATIC_LIBS ON)  # The name of the shared library changes with each release.
+_faultline_find("libboost-url1.81-dev, or libboost-url-dev from Debian 13 on" Boost 1.81 CONFIG COMPONENTS url)
 _faultline_find(libspdlog-dev spdlog)
 _faultline_find(nlohmann-json3-dev nlohmann_json 3.11)
 _faultline_find(zlib1g-dev ZLIB)

@@ -6,7 +6,7 @@ faultline_library(faultline_common
   SOURCES
     api/codecs.cpp api/plan.cpp api/reservations.cpp
     base/clock.cpp base/descriptor.cpp base/duration_text.cpp base/files.cpp base/gzip.cpp base/io_queue.cpp base/log.cpp base/printable.cpp base/process_id.cpp base/renewed.cpp
-    base/result.cpp base/standard_output.cpp base/startup_pages.cpp base/text.cpp base/url_secrets.cpp base/utf8.cpp
+    base/result.cpp base/standard_output.cpp base/startup_pages.cpp base/text.cpp base/url.cpp base/url_secrets.cpp base/utf8.cpp
     cluster/alerts.cpp cluster/fault_kinds.cpp cluster/hit_counter.cpp cluster/identity.cpp cluster/measured.cpp cluster/node_history.cpp cluster/node_names.cpp
     cluster/membership.cpp cluster/steady_state.cpp cluster/explanations.cpp cluster/links.cpp cluster/node_status.cpp
     cluster/advice.cpp cluster/localities.cpp cluster/system_ranges.cpp
@@ -24,7 +24,7 @@ faultline_library(faultline_common
     wire/snapshot_read.cpp base/spawn.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/version.cpp
   LINKS
-    OpenSSL::SSL ZLIB::ZLIB spdlog::spdlog nlohmann_json::nlohmann_json CLI11::CLI11
+    OpenSSL::SSL ZLIB::ZLIB spdlog::spdlog nlohmann_json::nlohmann_json CLI11::CLI11 Boost::url
     Threads::Threads)
 
 # Apart, so that the helper and the simulator do not load libcurl and its many libraries.

@@ -93,6 +93,7 @@ FENCES = {
     "boost/beast": ["common/net/server_request.cpp", "common/net/server_stream", "common/net/websocket.cpp", "chaosd/http/request_reader"],
     "boost/asio": ["common/net/http_server", "common/net/server_", "cli/proxy/control", "exporter/admission/gate_server.cpp", "chaosd/http/request_reader", "common/pgwire/relay", "chaosd/nethold/sockets", "chaosd/process/simulator_holds", "exporter/http", "exporter/websocket/hub", "simulator", "bench", "tests"],
     "nlohmann/": ["common/wire", "common/kubernetes", "exporter/admission", "exporter/reservations", "common/api/codec", "common/client", "judge/recorded", "common/recording", "common/report", "chaosd/http", "chaosd/docker", "chaosd/kubernetes", "chaosd/kubernetes/chaos_mesh", "chaosd/process/simulator_holds", "chaosd/lifecycle/journal", "simulator", "bench", "tests", "exporter/http", "exporter/websocket", "cli"],
+    "boost/url": ["common/base/url.cpp"],
     "curl/": ["common/net"],
     "netlink/": ["chaosd/nethold"],
     "utf8.h": ["common/base/utf8.cpp"],

@@ -5,7 +5,7 @@
 
 #include "chaosd/runtime/text.hpp"
 #include "common/base/clock.hpp"
-#include "common/base/encodings.hpp"
+#include "common/base/url.hpp"
 #include "common/net/address_book.hpp"
 #include "common/wire/json_read.hpp"
 

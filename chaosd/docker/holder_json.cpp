@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "chaosd/runtime/text.hpp"
-#include "common/base/encodings.hpp"
+#include "common/base/url.hpp"
 
 namespace faultline::chaos {
 

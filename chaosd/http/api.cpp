@@ -9,6 +9,7 @@
 #include "chaosd/http/reply.hpp"
 #include "chaosd/store/digest.hpp"
 #include "common/base/text.hpp"
+#include "common/base/url.hpp"
 
 namespace faultline::chaos {
 
@@ -57,8 +58,8 @@ std::string shortened(std::string text) {
 
 Result<std::optional<std::int64_t>> Call::number(const std::string& name, std::int64_t least,
                                                  std::int64_t most) const {
-  const auto given = query.find(name);
-  if (given == query.end()) return std::optional<std::int64_t>{};
+  const auto given = request.query.find(name);
+  if (given == request.query.end()) return std::optional<std::int64_t>{};
   const auto number = parse_integer(given->second);
   if (number && *number >= least && *number <= most) return number;
   return Error{ErrorCode::invalid,
@@ -68,8 +69,8 @@ Result<std::optional<std::int64_t>> Call::number(const std::string& name, std::i
 }
 
 Result<bool> Call::open_only() const {
-  const auto given = query.find("state");
-  if (given == query.end() || given->second == "open") return true;
+  const auto given = request.query.find("state");
+  if (given == request.query.end() || given->second == "open") return true;
   if (given->second == "all") return false;
   return Error{ErrorCode::invalid, "state is \"" + given->second + "\"; use open or all", "/state"};
 }
@@ -146,10 +147,8 @@ std::optional<Reply> Api::dispatch(const HttpRequestIn& request, const Responder
   // The server leaves the body out of the reply to HEAD.
   const auto match = router_.find(request.method == "HEAD" ? "GET" : request.method, request.path);
   if (!match) return no_route_reply(request);
-  const auto id = percent_decode(match->id, false);
-  if (!id) return error_reply(id.error());
   const Route& route = routes_.at(match->route);
-  Call call{parts_, counts_, lesson_, request, *id};
+  Call call{parts_, counts_, lesson_, request, percent_decoded(match->id).value_or("")};
   if (route.needs != Role::anyone) {
     const auto who = access_.identify(request);
     if (!who) return error_reply(who.error());
@@ -158,16 +157,6 @@ std::optional<Reply> Api::dispatch(const HttpRequestIn& request, const Responder
   }
   if (const auto mode = check_mode(route, request); !mode) {
     return error_reply(mode.error());
-  }
-  for (const auto& [name, value] : request.query) {
-    auto decoded_name = percent_decode(name, true);
-    auto decoded = percent_decode(value, true);
-    if (!decoded_name) return error_reply(decoded_name.error());
-    if (!decoded) return error_reply(decoded.error());
-    if (!call.query.emplace(*decoded_name, std::move(decoded).value()).second) {
-      return error_reply(
-          {ErrorCode::malformed, "the parameter " + *decoded_name + " is given twice"});
-    }
   }
   if (!request.body.empty() && changes_something(request.method) && !is_json(request)) {
     return problem_reply(415, "unsupported_media_type",
@@ -226,7 +215,7 @@ void Api::write_audit(const Handling& handling, const Reply& reply) const {
   for (const char* name : {"name", "duration_s"}) {
     const auto value = request.query.find(name);
     if (value == request.query.end()) continue;
-    path += separator + std::string{name} + "=" + value->second;
+    path += separator + std::string{name} + "=" + percent_encoded(value->second);
     separator = "&";
   }
   parts_.audit.append({parts_.clock.now().wall, std::string{to_string(handling.role)},

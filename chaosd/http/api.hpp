@@ -69,9 +69,8 @@ struct Call {
   const RequestCounts& counts;
   LessonStore& lesson;
   const HttpRequestIn& request;
-  std::string id = {};                            ///< What stands for "{id}" in the path.
-  std::map<std::string, std::string> query = {};  ///< Percent-decoded.
-  std::optional<OnceKey> once = {};               ///< It came with an Idempotency-Key.
+  std::string id = {};               ///< What stands for "{id}" in the path.
+  std::optional<OnceKey> once = {};  ///< It came with an Idempotency-Key.
   Role role = Role::anyone;
 
   /// A parameter of the query as a whole number in a range; nothing when it is absent.

@@ -36,8 +36,8 @@ std::optional<std::int64_t> number_of(const std::string& id) {
 
 /// Where the page after the cursor begins; the faults are all there are, in order of creation.
 Result<std::size_t> place_after(const std::vector<FaultView>& faults, const Call& call) {
-  const auto given = call.query.find("cursor");
-  if (given == call.query.end()) return std::size_t{0};
+  const auto given = call.request.query.find("cursor");
+  if (given == call.request.query.end()) return std::size_t{0};
   const auto mark = given->second.find('~');
   const auto created = parse_integer(given->second.substr(0, mark));
   if (mark == std::string::npos || !created) {
@@ -115,15 +115,15 @@ void inject_faults(const Call& call, const Responder& respond) {
 }
 
 void original_stop(const Call& call, const Responder& respond) {
-  const auto order = read_original_stop(call.query, call.parts.service.default_duration());
+  const auto order = read_original_stop(call.request.query, call.parts.service.default_duration());
   inject(call, respond, order, OrderIn::query);
 }
 
 void plan_faults(const Call& call, const Responder& respond) {
   const auto order = read_inject_order(call.request.body);
   if (!order) return respond(error_reply(order.error()));
-  const auto wait = call.query.find("wait");
-  const bool waits = wait == call.query.end() || wait->second == "true";
+  const auto wait = call.request.query.find("wait");
+  const bool waits = wait == call.request.query.end() || wait->second == "true";
   if (!waits && wait->second != "false") {
     return respond(error_reply(
         {ErrorCode::invalid, "wait is \"" + wait->second + "\"; use true or false", "/wait"}));
@@ -165,7 +165,7 @@ Reply heal_all(const Call& call) {
 }
 
 Reply original_start(const Call& call) {
-  const auto name = read_original_name(call.query);
+  const auto name = read_original_name(call.request.query);
   if (!name) return error_reply(name.error());
   const auto outcome = call.parts.service.start(*name);
   if (!outcome) return renamed(outcome.error());

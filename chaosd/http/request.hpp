@@ -15,11 +15,11 @@
 
 namespace faultline::chaos {
 
-/// One request as the server read it: nothing decoded, nothing believed.
+/// Holds one request as the server has read it.
 struct HttpRequestIn {
   std::string method;
   std::string path;                          ///< Without the query, not percent-decoded.
-  std::map<std::string, std::string> query;  ///< Not percent-decoded.
+  std::map<std::string, std::string> query;  ///< Percent-decoded.
   std::optional<std::string> host;
   std::optional<std::string> origin;
   std::optional<std::string> content_type;
@@ -43,10 +43,6 @@ struct Reply {
 
 /// Sends the one reply to a request; may be called from another thread, later.
 using Responder = std::function<void(Reply)>;
-
-/// "%41" to "A". `malformed` on a cut or wrong escape, and on a control character,
-/// which no name of ours has. '+' is a space only in a query.
-[[nodiscard]] Result<std::string> percent_decode(std::string_view text, bool plus_is_space);
 
 /// Checks callers. A page of another site can make a browser send requests to chaosd, and can let
 /// its own name point to chaosd's address: hence the lists of Hosts and Origins. Any thread.

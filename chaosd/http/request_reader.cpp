@@ -10,6 +10,7 @@
 
 #include "chaosd/http/reply.hpp"
 #include "common/base/text.hpp"
+#include "common/base/url.hpp"
 #include "common/net/tcp_socket.hpp"
 
 namespace faultline::chaos {
@@ -38,18 +39,17 @@ bool has_bad_line(std::string_view head) {
   return false;
 }
 
-/// Path and query of "/path?name=value&…"; the name of a parameter that is given twice.
-std::optional<std::string> split_target(std::string_view target, HttpRequestIn& request) {
-  const auto path_end = std::min(target.find('?'), target.size());
-  request.path = target.substr(0, path_end);
-  target.remove_prefix(std::min(path_end + 1, target.size()));
-  while (!target.empty()) {
-    const auto pair = target.substr(0, target.find('&'));
-    target.remove_prefix(std::min(pair.size() + 1, target.size()));
-    const auto name_end = std::min(pair.find('='), pair.size());
-    const std::string name{pair.substr(0, name_end)};
-    const auto value = pair.substr(std::min(name_end + 1, pair.size()));
-    if (!request.query.emplace(name, value).second) return name;
+std::optional<Reply> read_target(std::string_view target, HttpRequestIn& request) {
+  request.path = target.substr(0, target.find('?'));
+  const auto query = parse_query(target.substr(std::min(request.path.size() + 1, target.size())));
+  const auto decoded = percent_decoded(target);
+  if (!query || !decoded) return malformed("the address has an invalid escape; write % as %25");
+  // No name of ours has one, and it would reach the log and the audit.
+  if (std::ranges::any_of(*decoded, [](unsigned char c) { return c < 0x20 || c == 0x7F; }))
+    return malformed("the address has a control character");
+  for (const auto& item : *query) {
+    if (!request.query.emplace(item.name, item.value).second)
+      return malformed("the parameter " + item.name + " is given twice");
   }
   return std::nullopt;
 }
@@ -101,9 +101,7 @@ std::optional<Reply> RequestReader::read_head(const std::string& head) {
   if (length && !parse_integer(*length)) return malformed("Content-Length is not a number");
   request.method = fields.method_string();
   if (!fields.target().starts_with('/')) return malformed("the request target is not a path");
-  if (const auto twice = split_target(fields.target(), request)) {
-    return malformed("the parameter " + *twice + " is given twice");
-  }
+  if (auto refusal = read_target(fields.target(), request)) return refusal;
   request_ = std::move(request);
   fields_count_ = std::distance(fields.begin(), fields.end());
   return std::nullopt;

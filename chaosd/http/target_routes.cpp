@@ -79,7 +79,7 @@ void answer_events(const Call& call, const Responder& respond) {
   FeedQuery query;
   query.after = *after;
   query.wait = milliseconds{wait->value_or(0)};
-  if (const auto boot = call.query.find("boot"); boot != call.query.end()) {
+  if (const auto boot = call.request.query.find("boot"); boot != call.request.query.end()) {
     query.boot = boot->second;
   }
   const auto accepted = parts.feed.poll(

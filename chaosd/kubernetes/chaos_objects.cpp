@@ -9,8 +9,8 @@
 
 #include "chaosd/runtime/fault_point.hpp"
 #include "chaosd/runtime/ownership_marks.hpp"
-#include "common/base/encodings.hpp"
 #include "common/base/text.hpp"
+#include "common/base/url.hpp"
 #include "common/wire/json_read.hpp"
 
 #include <poll.h>

@@ -9,7 +9,7 @@
 #include "chaosd/nethold/sockets.hpp"
 #include "chaosd/nethold/witness.hpp"
 #include "common/base/clock.hpp"
-#include "common/base/encodings.hpp"
+#include "common/base/url.hpp"
 #include "common/net/tcp_socket.hpp"
 #include "common/pgwire/messages.hpp"
 #include "common/pgwire/relay.hpp"

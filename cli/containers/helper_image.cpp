@@ -18,10 +18,10 @@
 #include "chaosd/store/digest.hpp"
 #include "cli/containers/engine.hpp"
 #include "common/base/descriptor.hpp"
-#include "common/base/encodings.hpp"
 #include "common/base/files.hpp"
 #include "common/base/spawn.hpp"
 #include "common/base/text.hpp"
+#include "common/base/url.hpp"
 #include "common/config/options.hpp"
 #include "common/wire/json_read.hpp"
 

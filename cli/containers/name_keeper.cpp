@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "cli/containers/wiring.hpp"
-#include "common/base/encodings.hpp"
 #include "common/base/files.hpp"
 #include "common/base/text.hpp"
+#include "common/base/url.hpp"
 #include "common/poll/wakeup.hpp"
 #include "common/wire/json_read.hpp"
 

@@ -13,9 +13,9 @@
 #include <sys/wait.h>
 
 #include "cli/launch/folders.hpp"
-#include "common/base/encodings.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
+#include "common/base/url.hpp"
 #include "common/net/http_service.hpp"
 #include "common/pgwire/messages.hpp"
 

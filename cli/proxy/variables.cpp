@@ -1,7 +1,7 @@
 #include "cli/proxy/variables.hpp"
 
-#include "common/base/encodings.hpp"
 #include "common/base/text.hpp"
+#include "common/base/url.hpp"
 
 namespace faultline::cli::proxy {
 
@@ -33,7 +33,7 @@ std::string url_text(const sql::ConnectionUrl& url) {
   }
   text += url.addresses.front() + "/" + percent_encoded(url.database);
   for (const char* joint = "?"; const auto& [name, value] : query)
-    text += std::exchange(joint, "&") + name + "=" + percent_encoded(value);
+    text += std::exchange(joint, "&") + percent_encoded(name) + "=" + percent_encoded(value);
   return text;
 }
 

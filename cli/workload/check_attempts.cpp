@@ -7,6 +7,7 @@
 #include "cli/workload/command.hpp"
 #include "common/base/encodings.hpp"
 #include "common/base/text.hpp"
+#include "common/base/url.hpp"
 #include "common/net/http_service.hpp"
 #include "common/pgwire/statements.hpp"
 #include "common/report/sentences.hpp"

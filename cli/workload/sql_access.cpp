@@ -4,8 +4,8 @@
 #include <filesystem>
 
 #include "cli/launch/folders.hpp"
-#include "common/base/encodings.hpp"
 #include "common/base/text.hpp"
+#include "common/base/url.hpp"
 #include "common/cluster/membership.hpp"
 #include "common/net/names_file.hpp"
 #include "exporter/config/cluster_config.hpp"

@@ -11,6 +11,7 @@
 #include "cli/workload/command.hpp"
 #include "cli/workload/secret_forms.hpp"
 #include "common/base/printable.hpp"
+#include "common/base/url.hpp"
 #include "common/base/url_secrets.hpp"
 #include "common/net/http_service.hpp"
 #include "common/report/sentences.hpp"
@@ -35,9 +36,7 @@ bool is_rung(const poll::Wakeup& one, const poll::Wakeup& other, SteadyTime unti
 }
 
 std::string password_in(const std::string& url) {
-  const auto service =
-      net::HttpService::from_url(url.substr(0, url.find_first_of("/?#", url.find("://") + 3)), "");
-  return service ? service->password.current().reveal() : "";
+  return parse_http_url(url).value_or(HttpUrl{}).password;
 }
 
 }  // namespace

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "common/api/exporter.hpp"
-#include "common/base/encodings.hpp"
 #include "common/base/text.hpp"
+#include "common/base/url.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "common/base/encodings.hpp"
+#include "common/base/url.hpp"
 #include "common/wire/json_lenient.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/snapshot_read.hpp"

@@ -4,9 +4,9 @@
 #include <cmath>
 #include <ctime>
 
-#include "common/base/encodings.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
+#include "common/base/url.hpp"
 #include "common/base/utf8.hpp"
 #include "common/config/options.hpp"
 #include "common/wire/json_lenient.hpp"

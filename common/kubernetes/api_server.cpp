@@ -4,8 +4,8 @@
 #include <chrono>
 #include <stop_token>
 
-#include "common/base/encodings.hpp"
 #include "common/base/text.hpp"
+#include "common/base/url.hpp"
 #include "common/poll/wakeup.hpp"
 #include "common/wire/json_read.hpp"
 

@@ -11,6 +11,8 @@
 #include <unistd.h>
 
 #include "common/base/descriptor.hpp"
+#include "common/base/text.hpp"
+#include "common/base/url.hpp"
 #include "common/input/secret.hpp"
 #include "common/input/text.hpp"
 #include "common/input/yaml.hpp"
@@ -135,22 +137,14 @@ class Reader {
   }
 
   void read_server(const input::Yaml& cluster, const input::Yaml& user) {
-    std::string server = text(cluster, "server");
-    const bool plain = server.starts_with("http://");
-    if (!plain && !server.starts_with("https://")) {
-      throw BadLogin{"its server is \"" + server + "\"; use https://host:port"};
-    }
-    server.erase(0, plain ? 7 : 8);
-    const auto slash = std::min(server.find('/'), server.size());
-    login_.path = server.substr(slash);
-    while (login_.path.ends_with('/')) login_.path.pop_back();
-    login_.endpoint = server.substr(0, slash);
-    const bool has_port =
-        login_.endpoint.find(':', login_.endpoint.find(']') + 1) != std::string::npos;
-    if (!has_port) login_.endpoint += plain ? ":80" : ":443";
+    const auto url = parse_http_url(text(cluster, "server"));
+    if (!url || !url->user.empty() || contains(url->rest, "@"))
+      throw BadLogin{"its server is not valid; use https://host:port"};
+    login_.path = url->rest.substr(0, url->rest.find_last_not_of('/') + 1);
+    login_.endpoint = url->endpoint;
     const auto endpoint = net::parse_endpoint(login_.endpoint);
     if (!endpoint) throw BadLogin{"its server: " + endpoint.error().message};
-    if (!plain) return read_certificates(cluster, user);
+    if (url->is_https) return read_certificates(cluster, user);
     if (endpoint->is_loopback()) return;
     throw BadLogin{"its server has no TLS, and the token would be sent in the clear; use https://"};
   }

@@ -1,48 +1,30 @@
 #include "common/net/http_service.hpp"
 
-#include <algorithm>
 #include <array>
 #include <filesystem>
 #include <system_error>
 
 #include "common/base/encodings.hpp"
+#include "common/base/text.hpp"
+#include "common/base/url.hpp"
 
 namespace faultline::net {
 
 Result<HttpService> HttpService::from_url(std::string_view text, const std::string& example) {
-  const Error wrong{ErrorCode::invalid, "use a URL, such as " + example};
-  const Error unescaped{ErrorCode::invalid,
-                        "in a user or a password write / as %2F, ? as %3F, # as %23 and % as %25"};
-  HttpService service;
-  service.is_https = text.starts_with("https://");
-  if (!service.is_https && !text.starts_with("http://")) return wrong;
-  service.shown = service.is_https ? "https://" : "http://";
-  text.remove_prefix(service.shown.size());
-  if (const auto at = text.rfind('@'); at != std::string_view::npos) {
-    const auto login = text.substr(0, at);
-    const auto colon = std::min(login.find(':'), login.size());
-    const auto user = percent_decoded(login.substr(0, colon));
-    const auto password = percent_decoded(login.substr(std::min(colon + 1, login.size())));
-    if (!user || !password || login.find_first_of("/?#") != std::string_view::npos) {
-      return unescaped;
-    }
-    service.user = *user;
-    service.password = Secret{*password};
-    text.remove_prefix(at + 1);
+  const auto url = parse_http_url(text);
+  // What looks like the host may be the first part of a password.
+  if (text.starts_with("http") && contains(url ? std::string_view{url->rest} : text, "@")) {
+    return Error{ErrorCode::invalid,
+                 "in a user or a password write / as %2F, ? as %3F, # as %23 and % as %25"};
   }
-  service.shown += text;
-  const auto slash = std::min(text.find('/'), text.size());
-  service.endpoint = text.substr(0, slash);
-  service.path = text.substr(slash);
-  while (service.path.ends_with('/')) service.path.pop_back();
-  if (service.endpoint.empty() || text.find_first_of("?# \t\r\n") != std::string_view::npos) {
-    return wrong;
+  if (!url || !parse_endpoint(url->endpoint) ||
+      (url->host + url->rest).find_first_of("?# \t\r\n") != std::string::npos) {
+    return Error{ErrorCode::invalid, "use a URL, such as " + example};
   }
-  if (service.endpoint.find(':', service.endpoint.rfind(']') + 1) == std::string::npos) {
-    service.endpoint += service.is_https ? ":443" : ":80";
-  }
-  if (!parse_endpoint(service.endpoint)) return wrong;
-  return service;
+  return HttpService{
+      url->endpoint, url->rest.substr(0, url->rest.find_last_not_of('/') + 1),
+      url->is_https, (url->is_https ? "https://" : "http://") + url->host + url->rest,
+      url->user,     Secret{url->password}};
 }
 
 HttpRequest HttpService::request(const std::string& target) const {

@@ -1,34 +1,13 @@
 #include "exporter/http/query.hpp"
 
-#include <algorithm>
-
-#include "common/base/encodings.hpp"
 #include "common/base/text.hpp"
 
 namespace faultline::stream {
 
-namespace {
-
-std::optional<std::string> decode(std::string_view text) {
-  std::string spaced{text};
-  std::ranges::replace(spaced, '+', ' ');
-  return percent_decoded(spaced);
-}
-
-}  // namespace
-
 Query::Query(std::string_view text) {
-  for (const auto item : split(text, '&')) {
-    if (item.empty()) continue;
-    const auto equals = std::min(item.find('='), item.size());
-    auto name = decode(item.substr(0, equals));
-    auto value = decode(item.substr(std::min(item.size(), equals + 1)));
-    if (name && value) {
-      items_.emplace_back(std::move(*name), std::move(*value));
-    } else {
-      fail("the query", "has an invalid escape; write % as %25");
-    }
-  }
+  auto items = parse_query(text);
+  if (items) items_ = std::move(*items);
+  if (!items) fail("the query", "has an invalid escape; write % as %25");
 }
 
 std::optional<std::string> Query::one(const std::string& name) {
@@ -53,8 +32,8 @@ std::int64_t Query::number(const std::string& name, std::int64_t fallback, std::
 
 std::vector<std::string> Query::all(std::string_view name) const {
   std::vector<std::string> values;
-  for (const auto& [key, value] : items_) {
-    if (key == name) values.push_back(value);
+  for (const auto& item : items_) {
+    if (item.name == name) values.push_back(item.value);
   }
   return values;
 }

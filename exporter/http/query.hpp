@@ -4,10 +4,10 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "common/base/result.hpp"
+#include "common/base/url.hpp"
 #include "common/cluster/names.hpp"
 
 namespace faultline::stream {
@@ -39,7 +39,7 @@ class Query {
   [[nodiscard]] const std::optional<Error>& error() const { return error_; }
 
  private:
-  std::vector<std::pair<std::string, std::string>> items_;
+  std::vector<QueryItem> items_;
   std::optional<Error> error_;
 };
 

@@ -8,9 +8,9 @@
 #include "common/api/exporter.hpp"
 #include "common/api/problem.hpp"
 #include "common/api/reservations.hpp"
-#include "common/base/encodings.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
+#include "common/base/url.hpp"
 #include "common/cluster/node_names.hpp"
 
 namespace faultline::stream {

@@ -10,8 +10,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "common/base/encodings.hpp"
 #include "common/base/files.hpp"
+#include "common/base/url.hpp"
 
 namespace faultline::exporter {
 

@@ -3,20 +3,22 @@
 #include <algorithm>
 #include <array>
 #include <cstdlib>
+#include <memory>
 #include <optional>
 #include <utility>
 
-#include "common/base/encodings.hpp"
 #include "common/base/text.hpp"
+#include "common/base/url.hpp"
 #include "common/config/options.hpp"
 #include "common/input/text.hpp"
 #include "common/net/address_book.hpp"
 #include "common/net/http_service.hpp"
 
 #include <arpa/inet.h>
+#include <libpq-fe.h>
 
-// PQconninfoParse is not used: its errors repeat parts of a password, and it refuses the keywords
-// of later releases.
+// libpq reads a URL up to its query. It would refuse the parameters and keywords of other drivers
+// and of its own later releases, so it does not get those.
 
 namespace faultline::sql {
 
@@ -42,20 +44,12 @@ constexpr std::array kOtherTlsParameters{"sslmode"sv,
                                          "ssl_max_protocol_version"sv,
                                          "channel_binding"sv};
 /// Faultline sets these itself, or has no use for them.
-constexpr std::array kIgnoredParameters{"application_name"sv,
-                                        "fallback_application_name"sv,
-
-                                        "database"sv,
-                                        "connect_timeout"sv,
-                                        "client_encoding"sv,
-                                        "gssencmode"sv,
-                                        "keepalives"sv,
-                                        "keepalives_idle"sv,
-                                        "keepalives_interval"sv,
-                                        "keepalives_count"sv,
-                                        "tcp_user_timeout"sv,
-                                        "target_session_attrs"sv,
-                                        "load_balance_hosts"sv};
+constexpr std::array kIgnoredParameters{
+    "application_name"sv,  "fallback_application_name"sv, "database"sv,
+    "connect_timeout"sv,   "client_encoding"sv,           "gssencmode"sv,
+    "keepalives"sv,        "keepalives_idle"sv,           "keepalives_interval"sv,
+    "keepalives_count"sv,  "tcp_user_timeout"sv,          "target_session_attrs"sv,
+    "load_balance_hosts"sv};
 constexpr auto kEscapeAdvice = "write / ? % and @ in a password as %2F %3F %25 and %40";
 
 template <std::size_t kCount>
@@ -98,8 +92,8 @@ std::string usual_host(const std::string& port) {
 }
 
 /// Parses hosts such as "a,b:26258". `ports` has one default port, or one port for each host.
-std::optional<std::vector<std::string>> addresses_in(std::string_view hosts,
-                                                     std::string_view ports) {
+std::optional<std::vector<std::string>> addresses_in(std::string_view hosts, std::string_view ports,
+                                                     std::string_view default_port) {
   const auto each_host = split(hosts, ',');
   const auto each_port = split(ports, ',');
   if (each_port.size() != 1 && each_port.size() != each_host.size()) return std::nullopt;
@@ -110,7 +104,7 @@ std::optional<std::vector<std::string>> addresses_in(std::string_view hosts,
     in6_addr ignored{};
     if (::inet_pton(AF_INET6, address.c_str(), &ignored) == 1) address.insert(0, "[").append("]");
     if (!contains(address, ":") || address.ends_with(']')) {
-      address.append(":").append(port.empty() ? "26257" : port);
+      address.append(":").append(port.empty() ? default_port : port);
     }
     const auto endpoint = net::parse_endpoint(
         is_socket_folder(address) ? "socket" + address.substr(address.find(':')) : address);
@@ -120,52 +114,60 @@ std::optional<std::vector<std::string>> addresses_in(std::string_view hosts,
   return addresses;
 }
 
-/// Parses a query string. If a name is repeated, its last value counts, as in libpq.
-std::optional<Parameters> parameters_in(std::string_view query) {
+/// Parses the part of a URL between :// and the query. libpq's error would quote the password.
+std::optional<Parameters> parameters_in_front(std::string front) {
+  // libpq ends the login at the first @, and most drivers at the last.
+  while (front.find('@') < front.rfind('@', front.find('/')))
+    front.replace(front.find('@'), 1, "%40");
+  const std::unique_ptr<PQconninfoOption, void (*)(PQconninfoOption*)> options{
+      ::PQconninfoParse(("postgresql://" + front).c_str(), nullptr), ::PQconninfoFree};
+  if (!options) return std::nullopt;
   Parameters found;
-  for (const auto item : split(query, '&')) {
-    if (item.empty()) continue;
-    const auto equals = item.find('=');
-    if (equals == std::string_view::npos) return std::nullopt;
-    const auto name = item.substr(0, equals);
-    std::string written{item.substr(equals + 1)};
-    // `cockroach` prints the blanks of options as plus signs.
-    if (name == "options") std::replace(written.begin(), written.end(), '+', ' ');
-    const auto value = percent_decoded(written);
-    if (!value) return std::nullopt;
-    found.insert_or_assign(std::string{name}, *value);
+  for (const auto* option = options.get(); option->keyword != nullptr; ++option) {
+    if (option->val != nullptr) found[option->keyword] = option->val;
   }
   return found;
 }
 
-/// Removes the parameter and returns its value, or `fallback` if it is not there.
-std::string take_parameter(Parameters& from, const std::string& name, std::string fallback = {}) {
+/// Parses a query string. If a name is repeated, its last value counts, as in libpq.
+std::optional<Parameters> parameters_in(std::string_view query) {
+  const auto items = parse_query(query, Plus::plus);
+  if (!items || !std::ranges::all_of(*items, &QueryItem::has_value)) return std::nullopt;
+  Parameters found;
+  for (const auto& item : *items) found[item.name] = item.value;
+  // `cockroach` prints the blanks of options as plus signs.
+  const auto spaced = parse_query(query, Plus::space);
+  for (const auto& item : *spaced) {
+    if (item.name == "options") found[item.name] = item.value;
+  }
+  return found;
+}
+
+/// Removes the parameter and returns its value, which is empty if it is not there.
+std::string take_parameter(Parameters& from, const std::string& name) {
   auto found = from.extract(name);
-  return found ? std::move(found.mapped()) : std::move(fallback);
+  return found ? std::move(found.mapped()) : "";
 }
 
 /// hostaddr is dialled in place of host, unless the certificate is checked against the name.
-std::string take_hosts(Parameters& from, const std::string& in_front) {
-  const auto names = take_parameter(from, "host", in_front);
+std::string take_hosts(Parameters& from) {
+  const auto names = take_parameter(from, "host");
   const auto numbers = take_parameter(from, "hostaddr");
   const bool checks_name =
       from.contains("sslmode") ? from.at("sslmode") == "verify-full" : from.contains("sslrootcert");
   return numbers.empty() || (checks_name && !names.empty()) ? names : numbers;
 }
 
-/// Returns the addresses that the part of a URL before its path names, unless `from` has others.
-Result<std::vector<std::string>> take_addresses(Parameters& from, std::string_view in_front,
-                                                const std::string& drivers_port) {
-  const auto decoded = percent_decoded(in_front).value_or("");
-  const auto first = is_socket_folder(decoded) ? decoded : std::string{in_front};
-  // In postgresql://:5433/db?host=/tmp, the port is that of the other host.
-  const bool is_only_port = !drivers_port.empty() && first.starts_with(':');
-  const auto ports = take_parameter(from, "port", is_only_port ? first.substr(1) : drivers_port);
-  auto hosts = take_hosts(from, is_only_port ? "" : first);
+/// Returns no address if a host or a port is not valid.
+Result<std::vector<std::string>> take_addresses(Parameters& from, const std::string& drivers_port) {
+  const auto default_port = drivers_port.empty() ? "26257" : drivers_port;
+  const auto ports = take_parameter(from, "port");
+  auto hosts = take_hosts(from);
   if (!drivers_port.empty() && from.contains("service"))
     return bad_url("it names a service, whose file is not read; give the host, user and database");
-  if (!drivers_port.empty() && hosts.empty()) hosts = usual_host(ports);
-  const auto addresses = addresses_in(hosts, ports);
+  if (!drivers_port.empty() && hosts.empty())
+    hosts = usual_host(ports.empty() ? default_port : ports);
+  const auto addresses = addresses_in(hosts, ports, default_port);
   if (addresses && drivers_port.empty() && std::ranges::any_of(*addresses, is_socket_folder))
     return bad_url("its host is not valid; use a name or an IP address, not a Unix socket");
   return addresses.value_or(std::vector<std::string>{});
@@ -302,23 +304,16 @@ Result<ConnectionUrl> parse_url(std::string_view text, const std::filesystem::pa
   const auto front = text.substr(0, text.find('?'));
   const auto query = text.substr(std::min(front.size() + 1, text.size()));
   const auto authority = front.substr(0, front.find('/'));
-  const auto database = percent_decoded(front.substr(std::min(authority.size() + 1, front.size())));
-  const auto at_sign = authority.rfind('@');
-  const bool has_login = at_sign != std::string_view::npos;
-  const auto login = authority.substr(0, has_login ? at_sign : 0);
-  const auto colon = std::min(login.find(':'), login.size());
-  const auto user = percent_decoded(login.substr(0, colon));
-  const auto password = percent_decoded(login.substr(std::min(colon + 1, login.size())));
+  auto in_front = parameters_in_front(std::string{front});
   auto rest = parameters_in(query);
   // An @ in the path: a password with a slash, whose first part must not be taken for an address.
   // With a question mark in the password, the @ is in a query that comes before the path.
   const auto path =
       front == authority ? query.substr(0, query.rfind('/') + 1) : front.substr(authority.size());
-  if (!user || !password || !rest || !database || contains(path, "@"))
-    return not_a_url(may_have_password);
+  if (!in_front || !rest || contains(path, "@")) return not_a_url(may_have_password);
   auto named = names_in(as_keywords ? Parameters{} : *rest);
-  const auto addresses =
-      take_addresses(*rest, authority.substr(has_login ? at_sign + 1 : 0), drivers_port);
+  rest->merge(*in_front);
+  const auto addresses = take_addresses(*rest, drivers_port);
   if (!addresses) return addresses.error();
   if (addresses->empty() && as_keywords) {
     return bad_url(
@@ -328,12 +323,12 @@ Result<ConnectionUrl> parse_url(std::string_view text, const std::filesystem::pa
   if (addresses->empty()) return not_a_url(may_have_password);
 
   ConnectionUrl url{*addresses,
-                    take_parameter(*rest, "user", *user),
-                    Secret{take_parameter(*rest, "password", *password)},
+                    take_parameter(*rest, "user"),
+                    Secret{take_parameter(*rest, "password")},
                     {},
                     Secret{take_parameter(*rest, "sslpassword")},
                     take_parameter(*rest, "options")};
-  take_database(take_parameter(*rest, "dbname", *database), url);
+  take_database(take_parameter(*rest, "dbname"), url);
   url.scheme = scheme;
   url.named = std::move(named);
   if (!drivers_port.empty()) take_driver_parameters(*rest, url);

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "common/base/encodings.hpp"
+#include "common/base/url.hpp"
 #include "simulator/pgwire/message.hpp"
 
 namespace faultline::sim::pgwire {
@@ -84,8 +84,7 @@ std::optional<StartupParameters> parse_startup(std::string_view payload) {
     }
   }
   // The server decodes the options as the query of a URL.
-  std::ranges::replace(options, '+', ' ');
-  const auto decoded = percent_decoded(options);
+  const auto decoded = percent_decoded(options, Plus::space);
   if (!decoded) return std::nullopt;
   for (auto& setting : parse_options(*decoded)) made.settings.push_back(std::move(setting));
   return made;

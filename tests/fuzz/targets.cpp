@@ -20,6 +20,7 @@
 #include "common/base/printable.hpp"
 #include "common/base/result.hpp"
 #include "common/base/text.hpp"
+#include "common/base/url.hpp"
 #include "common/base/utf8.hpp"
 #include "common/input/text.hpp"
 #include "common/input/yaml.hpp"
@@ -101,7 +102,9 @@ void run_kubernetes(std::string_view input) {
 
 void run_body(std::string_view input) {
   (void)parse_integer(input);
-  if (const auto decoded = chaos::percent_decode(input, true)) {
+  (void)parse_query(input);
+  (void)parse_http_url(input);
+  if (const auto decoded = percent_decoded(input)) {
     FAULTLINE_ENSURE(decoded->size() <= input.size(), "decoding never makes longer");
   }
   const auto order = chaos::read_inject_order(input);

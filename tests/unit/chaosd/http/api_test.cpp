@@ -59,7 +59,7 @@ TEST_F(RestApi, UndoAndHealAre202AndMayBeRepeated) {
 
 TEST_F(RestApi, TheTwoOriginalCallsStopAndStart) {
   auto stop = request("POST", "/api/chaos/node/stop");
-  stop.query["name"] = "n%31";
+  stop.query["name"] = "n1";
   EXPECT_EQ(reply_to(stop).status, 202);
   life->work();
   EXPECT_EQ(world.at("n1").state, ContainerState::exited);
@@ -203,19 +203,6 @@ TEST_F(RestApi, ABodyMustBeJsonByItsContentType) {
   EXPECT_EQ(reply_to(in).status, 415);
   in.content_type = "Application/JSON; charset=utf-8";
   EXPECT_EQ(reply_to(in).status, 202);
-}
-
-TEST_F(RestApi, AWrongEscapeIs400) {
-  auto in = request("POST", "/api/chaos/node/stop");
-  in.query["name"] = "%zz";
-  EXPECT_EQ(reply_to(in).status, 400);
-  EXPECT_EQ(call("GET", std::string{kFaults} + "/%00").status, 400);
-}
-
-TEST_F(RestApi, AParameterThatIsGivenTwiceInTwoSpellingsIs400) {
-  auto in = request("POST", "/api/chaos/node/stop");
-  in.query = {{"name", "n1"}, {"n%61me", "n2"}};
-  EXPECT_EQ(reply_to(in).status, 400);
 }
 
 TEST_F(RestApi, TheAuditHasEveryMutatingCallAndNoSecret) {

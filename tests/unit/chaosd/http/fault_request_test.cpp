@@ -92,18 +92,5 @@ TEST(OriginalStop, RefusesWhatIsMissingOrNoNumber) {
   }
 }
 
-TEST(PercentDecode, DecodesEscapesAndPlusOnlyInAQuery) {
-  EXPECT_EQ(percent_decode("a%2Fb%20c+d", false).value(), "a/b c+d");
-  EXPECT_EQ(percent_decode("a+b%2b", true).value(), "a b+");
-  EXPECT_EQ(percent_decode("%41", false).value(), "A");
-  EXPECT_EQ(percent_decode("", false).value(), "");
-}
-
-TEST(PercentDecode, RefusesCutEscapesAndControlCharacters) {
-  for (const char* text : {"%", "%4", "a%", "%zz", "%4g", "%00", "%0a", "%7f", "a\tb"}) {
-    EXPECT_FALSE(percent_decode(text, false)) << text;
-  }
-}
-
 }  // namespace
 }  // namespace faultline::chaos

@@ -19,7 +19,7 @@ int status_of(const ReadResult& result) {
 
 TEST(RequestReader, ReadsARequestThatComesByteByByte) {
   const std::string bytes =
-      "POST /a%20b?name=n1&x&y=1=2 HTTP/1.1\r\nhost: localhost:8096\r\nOrigin:http://x\r\n"
+      "POST /a%20b?name=n%31&x&y=1=2 HTTP/1.1\r\nhost: localhost:8096\r\nOrigin:http://x\r\n"
       "Authorization: Bearer t\r\ncontent-type: application/json \r\nContent-Length: 4\r\n"
       "Idempotency-Key: k\r\nX-Request-Id: r\r\nAccept: x\r\n\r\n\r\n{}";
   RequestReader reader;
@@ -79,6 +79,14 @@ TEST(RequestReader, RefusesWhatTwoReadersMayReadDifferently) {
     EXPECT_EQ(status_of(read(bytes)), 400) << bytes;
   }
   EXPECT_EQ(status_of(read(start + "Transfer-Encoding: gzip\r\n\r\n")), 411);
+}
+
+TEST(RequestReader, RefusesWrongEscapesControlCharactersAndANameInTwoSpellings) {
+  for (const std::string text : {"%", "%4", "a%", "%zz", "%4g", "%00", "%0a", "%7f", "a\tb"}) {
+    for (const auto* start : {"GET /faults/", "GET /?name=", "GET /?"})
+      EXPECT_EQ(status_of(read(start + text + " HTTP/1.1\r\n\r\n")), 400) << start << text;
+  }
+  EXPECT_EQ(status_of(read("GET /?name=n1&n%61me=n2 HTTP/1.1\r\n\r\n")), 400);
 }
 
 TEST(RequestReader, ReadsAChunkedBodyWholeOrByteByByte) {

@@ -17,6 +17,7 @@ TEST(HttpService, HasAPortAndNoLastSlash) {
   EXPECT_FALSE(service.is_https);
   EXPECT_EQ(service_at_url("https://faultline.example.org")->endpoint, "faultline.example.org:443");
   EXPECT_EQ(service_at_url("http://[::1]")->endpoint, "[::1]:80");
+  EXPECT_EQ(service_at_url("http://10.0.0.1.nip.io")->endpoint, "10.0.0.1.nip.io:80");
 }
 
 TEST(HttpService, SendsTheLoginOfItsUrlAndDoesNotShowIt) {

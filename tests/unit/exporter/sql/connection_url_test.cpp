@@ -49,6 +49,15 @@ TEST(ConnectionUrl, ParametersMayNameWhatStandsInFront) {
   EXPECT_THAT(url->options, HasSubstr("-c cluster=system"));
 }
 
+TEST(ConnectionUrl, ItsQueryMayHaveAnAtSignAndWinsAsInLibpq) {
+  const auto url =
+      sql::parse_connection_url("cockroachdb://a:7?user=me@corp&password=x=+[|&host=b");
+  ASSERT_TRUE(url) << url.error().message;
+  EXPECT_THAT(url->addresses, ElementsAre("b:7"));
+  EXPECT_EQ(url->user, "me@corp");
+  EXPECT_EQ(url->password.reveal(), "x=+[|");
+}
+
 TEST(ConnectionUrl, NoPartOfAPasswordThatIsNotEscapedIsAnAddressOrInTheError) {
   for (const auto* password : {"4711/hunter2", "4711?hunter2", "4711?hunter2=x", "hunter2%"}) {
     for (const std::string flag : {"--url=", "--cockroach.sql=", "--cockroach.http="}) {
@@ -161,6 +170,11 @@ TEST(ConnectionKeywords, AMistakeIsNamedWithoutThePassword) {
     ASSERT_FALSE(cluster) << text;
     EXPECT_THAT(cluster.error().message, testing::AllOf(HasSubstr(said), Not(HasSubstr("hunter"))));
   }
+}
+
+TEST(ApplicationUrl, EachHostWithoutAPortGetsThatOfDrivers) {
+  EXPECT_THAT(sql::parse_application_url("postgres://a,b:7,10.0.0.1.nip.io/db", "5432")->addresses,
+              ElementsAre("a:5432", "b:7", "10.0.0.1.nip.io:5432"));
 }
 
 TEST(ApplicationUrl, MayNameAUnixSocket) {
