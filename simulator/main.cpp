@@ -109,22 +109,20 @@ void announce(const host::StartOptions& options) {
   const std::string url =
       "postgresql://root@" + options.advertise_sql_address +
       "/defaultdb?sslmode=" + (options.certs_dir.empty() ? "disable" : "verify-full");
-  std::printf(
+  print_out(fmt::format(
       "CockroachDB node starting (simulated by Faultline's crdbsim; do not store real data)\n"
-      "build:               %s\nsql:                 %s\n"
-      "webui:               %s://%s\n",
-      cluster::find_profile(options.profile)->version_text().c_str(), url.c_str(),
-      options.certs_dir.empty() ? "http" : "https", options.advertise_http_address.c_str());
+      "build:               {}\nsql:                 {}\nwebui:               {}://{}\n",
+      cluster::find_profile(options.profile)->version_text(), url,
+      options.certs_dir.empty() ? "http" : "https", options.advertise_http_address));
   for (std::size_t at = 0; at < options.stores.size(); ++at) {
     const std::string& path = options.stores[at].path;
-    std::printf("store[%zu]:            %s%s\n", at,
-                path.empty() ? "type=mem" : "path=", path.c_str());
+    print_out(
+        fmt::format("store[{}]:            {}{}\n", at, path.empty() ? "type=mem" : "path=", path));
   }
   if (options.wal_failover) {
-    std::puts(
-        "--wal-failover:      not simulated: a disk that stalls stops this node like any other");
+    print_out(
+        "--wal-failover:      not simulated: a disk that stalls stops this node like any other\n");
   }
-  std::fflush(stdout);
   if (!options.url_file.empty()) std::ofstream(options.url_file) << url << '\n';
   if (!options.pid_file.empty()) std::ofstream(options.pid_file) << ::getpid() << '\n';
 }
@@ -229,13 +227,10 @@ int run_fleet(const std::vector<std::string>& arguments) {
     if (!made) return fail(made.error(), 1);
     nodes.push_back(std::move(*made));
   }
-  std::printf(
-      "simulated fleet: %zu of %lld nodes alive, %lld ranges, SQL from %s:%u, HTTP from "
-      "%s:%u, %s\n",
-      nodes.size(), static_cast<long long>(options->nodes), static_cast<long long>(options->ranges),
-      options->host.c_str(), options->sql_port, options->host.c_str(), options->http_port,
-      options->profile->version_text().c_str());
-  std::fflush(stdout);
+  print_out(fmt::format(
+      "simulated fleet: {} of {} nodes alive, {} ranges, SQL from {}:{}, HTTP from {}:{}, {}\n",
+      nodes.size(), options->nodes, options->ranges, options->host, options->sql_port,
+      options->host, options->http_port, options->profile->version_text()));
   io.run();
   for (FleetNode& node : nodes) {
     node.sql->stop();
@@ -249,20 +244,19 @@ int ended(const Status& done) { return done ? 0 : fail(done.error(), 1); }
 int init(const std::string& host) {
   const Status done = host::ask_init(host);
   if (!done) return fail(done.error(), 1);
-  std::puts("Cluster successfully initialized");
+  print_out("Cluster successfully initialized\n");
   return 0;
 }
 
 int node_status(const std::string& host) {
   const auto rows = host::ask_status(host);
   if (!rows) return fail(rows.error(), 1);
-  std::puts(
-      "id\taddress\tsql_address\tbuild\tstarted_at\tupdated_at\tlocality\tis_available\tis_live");
+  print_out(
+      "id\taddress\tsql_address\tbuild\tstarted_at\tupdated_at\tlocality\tis_available\tis_live\n");
   for (const host::StatusRow& row : *rows) {
-    std::printf("%lld\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", static_cast<long long>(row.id),
-                row.address.c_str(), row.sql_address.c_str(), row.build.c_str(),
-                row.started_at.c_str(), row.updated_at.c_str(), row.locality.c_str(),
-                row.is_available ? "true" : "false", row.is_live ? "true" : "false");
+    print_out(fmt::format("{}\t{}\t{}\t{}\t{}\t{}\t{}\t{}\t{}\n", row.id, row.address,
+                          row.sql_address, row.build, row.started_at, row.updated_at, row.locality,
+                          row.is_available, row.is_live));
   }
   return 0;
 }
@@ -293,17 +287,17 @@ int run_command(int argc, char** argv) {
   switch (options->verb) {
     case host::Verb::help:
       print_out(host::usage() + fleet::fleet_usage());
-      std::puts(
+      print_out(
           "\n  crdbsim sql {--insecure|--certs-dir=DIR} --host=HOST:PORT [--database=] -e "
           "STATEMENT "
           "[-e ...]\n"
           "  crdbsim cert create-ca|create-node HOST...|create-client USER --certs-dir=DIR "
-          "--ca-key=FILE");
+          "--ca-key=FILE\n");
       return 0;
     case host::Verb::version:
-      std::printf("Build Tag:        %s\nBuild:            %s\nDistribution:     CCL\n",
-                  cluster::find_profile(options->start.profile)->tag_text().c_str(),
-                  cluster::find_profile(options->start.profile)->version_text().c_str());
+      print_out(fmt::format("Build Tag:        {}\nBuild:            {}\nDistribution:     CCL\n",
+                            cluster::find_profile(options->start.profile)->tag_text(),
+                            cluster::find_profile(options->start.profile)->version_text()));
       return 0;
     case host::Verb::init: return init(options->host);
     case host::Verb::node_status: return node_status(options->host);

@@ -105,12 +105,13 @@ FENCES = {
 KEPT_OUT = {"cli/view": "nlohmann/"}
 
 BANNED = {
-    r"\bstd::cout\b": "print through the logger, or std::fputs in a main",
+    r"\bstd::cout\b": "print through the logger, or with print_out",
     r"\bdetach\(\)": "join threads",
     r"\bsleep_for\(": "wait for a condition, with a deadline",
     r"\bstd::rand\(|\bsrand\(": "use <random> with a seed",
     r"[^_:.]\bsystem\(": "do not start a shell",
 }
+BANNED_IN_PROGRAMS = {r"\b(printf|puts)\(|, stdout\)": "use print_out, which a stalled reader cannot block"}
 
 # The counts of failed connections also show restarts, which only the records of links tell from partitions.
 RAW_CUTS = re.compile(r"connectivity(\.|->)cuts\b")
@@ -168,7 +169,7 @@ def problems_of(path: str, text: str) -> list[str]:
     if RAW_CUTS.search(text) and not path.startswith(KNOW_RAW_CUTS):
         found.append(f"{path}: connectivity.cuts: read the records of links, with common/cluster/links.hpp")
     if not path.startswith("tests/"):
-        for pattern, instead in BANNED.items():
+        for pattern, instead in (BANNED if path.startswith(("tests/", "bench/")) else BANNED | BANNED_IN_PROGRAMS).items():
             for match in re.finditer(pattern, re.sub(r"//.*", "", text)):
                 found.append(f"{path}: {match.group(0).strip()}: {instead}")
     return found

@@ -18,7 +18,7 @@ namespace faultline {
 
 namespace {
 
-/// The errno of a failed write to stdout. stdio remembers only that a write failed, not why.
+/// The errno of a failed write to stdout.
 std::atomic<int> output_errno{0};
 std::atomic<std::int64_t> dropped_lines{0};
 
@@ -53,14 +53,18 @@ Status write_stream(int stream, std::string_view text) {
 
 /// A stream that has room is waited for briefly. That keeps stdout and stderr in order, and writes
 /// the last line before a crash.
-template <int Stream>
-ssize_t write_queued(void* /*cookie*/, const char* bytes, std::size_t size) {
+void write_queued(int stream, std::string_view text) {
   constexpr std::size_t kJobBytes = 256;
-  const bool has_room = is_writable(Stream, 0);
-  auto pending = queue_of(Stream).post(
-      [text = std::string{bytes, size}] { return write_stream(Stream, text); }, size + kJobBytes);
-  if (!pending.result.valid()) (void)note_unwritten(Stream, {bytes, size}, ENOBUFS);
+  const bool has_room = is_writable(stream, 0);
+  auto pending = queue_of(stream).post(
+      [stream, copy = std::string{text}] { return write_stream(stream, copy); },
+      text.size() + kJobBytes);
+  if (!pending.result.valid()) (void)note_unwritten(stream, text, ENOBUFS);
   if (has_room) (void)pending.await(kIoWaitOfRevert);
+}
+
+ssize_t write_stderr(void* /*cookie*/, const char* bytes, std::size_t size) {
+  write_queued(STDERR_FILENO, {bytes, size});
   return static_cast<ssize_t>(size);
 }
 
@@ -75,16 +79,15 @@ void reserve_standard_streams() {
     if (::fcntl(stream, F_GETFD) >= 0) continue;
     static_cast<void>(::open("/dev/null", stream == STDIN_FILENO ? O_WRONLY : O_RDONLY));
   }
-  stdout = ::fopencookie(nullptr, "w", {nullptr, write_queued<STDOUT_FILENO>, nullptr, nullptr});
-  stderr = ::fopencookie(nullptr, "w", {nullptr, write_queued<STDERR_FILENO>, nullptr, nullptr});
-  for (auto* const file : {stdout, stderr}) std::setvbuf(file, nullptr, _IONBF, 0);
+  stderr = ::fopencookie(nullptr, "w", {nullptr, write_stderr, nullptr, nullptr});
+  std::setvbuf(stderr, nullptr, _IONBF, 0);
   std::atexit(drain_streams);
   std::at_quick_exit(drain_streams);
 }
 
 std::int64_t dropped_log_lines() { return dropped_lines; }
 
-void print_out(std::string_view text) { std::fwrite(text.data(), 1, text.size(), stdout); }
+void print_out(std::string_view text) { write_queued(STDOUT_FILENO, text); }
 
 bool has_output_failed() { return output_errno != 0; }
 

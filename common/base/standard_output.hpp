@@ -8,16 +8,16 @@
 
 namespace faultline {
 
-/// Gives `stdout` and `stderr` a queue each, for all code that uses stdio. A full queue drops the
-/// lines of stderr, and is a failed write for stdout. At exit, the queues are written for as long
-/// as their readers make progress. A closed stream keeps its descriptor, so that no file gets the
-/// output. Call it first in main.
+/// Gives `stderr` a queue, which also gets the warnings of libraries, and drops lines when it is
+/// full. At exit, the queues are written for as long as their readers make progress. A closed
+/// stream keeps its descriptor, so that no file gets the output. Call it first in main.
 void reserve_standard_streams();
 
 /// Returns how many lines could not be written to stderr.
 [[nodiscard]] std::int64_t dropped_log_lines();
 
-/// Writes to stdout. Any thread.
+/// Writes to stdout through a queue, which `printf` would bypass. A full queue is a failed write.
+/// Any thread.
 void print_out(std::string_view text);
 
 /// Returns whether a write to stdout has failed. A long-running command should then end.

@@ -8,6 +8,7 @@
 
 #include <poll.h>
 
+#include "common/base/standard_output.hpp"
 #include "simulator/host/control.hpp"
 
 namespace faultline::sim::host {
@@ -77,8 +78,7 @@ Status decommission(const std::string& host, const std::vector<std::int64_t>& no
   const Status emptied =
       watch(host, [&](const std::vector<StatusRow>& rows) -> std::optional<Status> {
         std::string now = table(rows, nodes);
-        if (now != shown) std::fputs(now.c_str(), stdout);
-        std::fflush(stdout);
+        if (now != shown) print_out(now);
         shown = std::move(now);
         const bool empty = std::ranges::all_of(nodes, [&](std::int64_t node) {
           const StatusRow* row = row_of(rows, node);
@@ -89,9 +89,9 @@ Status decommission(const std::string& host, const std::vector<std::int64_t>& no
       });
   if (!emptied) return emptied;
   if (const Status done = set_membership(host, nodes, "decommissioned"); !done) return done;
-  std::puts(
+  print_out(
       "\nNo more data reported on target nodes. Please verify cluster health before removing "
-      "the nodes.");
+      "the nodes.\n");
   return kDone;
 }
 
@@ -112,7 +112,7 @@ Status drain(const std::string& host, std::int64_t node) {
     }
     shown = left;
     if (left > 0) return std::nullopt;
-    std::puts("ok");
+    print_out("ok\n");
     return kDone;
   });
 }
