@@ -1265,7 +1265,7 @@ components:
           enum: ["yes", "no", cannot_tell]
           description: >-
             Whether the plan is safe, whatever the guard's mode is; `guard` says whether it is allowed.
-            It is yes only with a forecast and without a risk that needs acceptance. Earlier releases do not send it.
+            It is yes only with a forecast and without a risk that needs acceptance.
         checking:
           type: boolean
           description: Only with `wait=false`. The forecast is there, and the answer may still become yes.
@@ -1308,7 +1308,7 @@ components:
               kind: {type: string, enum: [lease_loss, under_replication, quorum_loss, majority_of_nodes, unknown_impact, other_containers, machine]}
               ranges: {type: [integer, "null"]}
               sentence: {type: string}
-              needs_acceptance: {type: boolean, description: "Whether a guard that enforces asks for acceptance because of this risk. Earlier releases do not send it."}
+              needs_acceptance: {type: boolean, description: "Whether a guard that enforces asks for acceptance because of this risk."}
         guard:
           type: object
           required: [mode, verdict, reasons]

@@ -9,8 +9,8 @@
 
 namespace faultline::cli {
 
-/// Returns the holder of a run's reservations. Runs on other machines and of earlier releases are
-/// recognised by its form: "ops@bastion (rolling-restart --started-before 2026-03-01T12:00:00Z)".
+/// Returns the holder of a run's reservations. Runs on other machines are recognised by its form:
+/// "ops@bastion (rolling-restart --started-before 2026-03-01T12:00:00Z)".
 [[nodiscard]] std::string run_holder(const std::string& user, WallTime started_before);
 
 /// Tracks the exporter's reservations for one run: its own, those of the run that it resumes, and

@@ -165,8 +165,7 @@ std::string without_part(std::string text, const std::string& part) {
 }
 
 std::string conditions_text(const Advice& answer, Paint paint) {
-  if (answer.conditions.empty())
-    return "No conditions came with this answer; an exporter sends them from 0.4.0 on.\n";
+  if (answer.conditions.empty()) return "No conditions came with this answer.\n";
   std::vector<std::vector<Cell>> rows{{{"STATE"}, {"AGE"}, {"CONDITION AND EVIDENCE"}}};
   const std::span<const SafetyCondition> all{answer.conditions};
   for (std::size_t i = 0; i < all.size(); ++i) {

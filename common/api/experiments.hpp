@@ -112,7 +112,7 @@ struct Experiment {
 struct ExperimentRecord : Experiment {
   using Extends = Experiment;
   wire::RawJson definition = {};
-  std::vector<ExpandedStep> steps = {};  ///< Earlier releases of chaosd send no steps.
+  std::vector<ExpandedStep> steps = {};
   std::vector<std::optional<std::string>> accepted_plans = {};
   std::vector<RunRecord> runs = {};
   FAULTLINE_FIELDS(definition, steps, accepted_plans, runs);

@@ -16,8 +16,8 @@ namespace faultline::wire {
 
 /// Reads what `to_json` of an earlier or a later release has written. A field that is missing,
 /// null, of another type or an unknown enumerator keeps its default, so a default must never mean
-/// that all is well. Such an item of a list is left out. A struct may derive what earlier releases
-/// did not send in `fill_missing_fields()`. Each `take` returns whether it has set `to`.
+/// that all is well. Such an item of a list is left out. Each `take` returns whether it has set
+/// `to`.
 class LenientReader {
  public:
   explicit LenientReader(Texts texts) : texts_(texts) {}
@@ -36,7 +36,6 @@ class LenientReader {
         if (const auto found = from.find(name); found != from.end()) this->take(*found, field);
       });
       if constexpr (std::is_base_of_v<RawJson, T>) take(from, static_cast<RawJson&>(to));
-      if constexpr (requires { to.fill_missing_fields(); }) to.fill_missing_fields();
       return from.is_object();
     } else if constexpr (requires { to.has_value(); }) {
       if (from.is_null() || !take(from, to.emplace())) to.reset();

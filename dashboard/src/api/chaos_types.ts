@@ -737,7 +737,7 @@ export interface Plan {
    */
   plan_hash: string;
   /**
-   * Whether the plan is safe, whatever the guard's mode is; `guard` says whether it is allowed. It is yes only with a forecast and without a risk that needs acceptance. Earlier releases do not send it.
+   * Whether the plan is safe, whatever the guard's mode is; `guard` says whether it is allowed. It is yes only with a forecast and without a risk that needs acceptance.
    */
   answer?: 'yes' | 'no' | 'cannot_tell';
   /**
@@ -791,7 +791,7 @@ export interface Plan {
     ranges: number | null;
     sentence: string;
     /**
-     * Whether a guard that enforces asks for acceptance because of this risk. Earlier releases do not send it.
+     * Whether a guard that enforces asks for acceptance because of this risk.
      */
     needs_acceptance?: boolean;
   }[];
