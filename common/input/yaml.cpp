@@ -46,6 +46,13 @@ bool has_misleading_space(std::string_view line) {
          std::any_of(words[0].end(), value, is_odd);
 }
 
+/// Returns what follows the dash of a list's item, unless that is a comment or is in brackets.
+std::string_view after_dash(std::string_view line) {
+  if (!trimmed(line).starts_with("- ")) return {};
+  const auto rest = trimmed(trimmed(line).substr(2));
+  return contains("[{#", rest.substr(0, 1)) ? "" : rest;
+}
+
 /// Holds a value, and the size and depth that it has once its aliases are expanded.
 struct MeasuredYaml {
   Yaml yaml;
@@ -82,7 +89,7 @@ class YamlBuilder {
       // libyaml compares each %TAG with all earlier ones, which takes quadratic time.
       if (lines_[at].starts_with("%TAG"))
         throw mistake_in_line(at, "tags are not supported; remove %TAG");
-      if (has_misleading_space(lines_[at]))
+      if (has_misleading_space(lines_[at]) || has_misleading_space(after_dash(lines_[at])))
         throw mistake_in_line(at, "YAML does not take a no-break space for a space; replace it");
     }
     Yaml::Value all{.kind = Yaml::Kind::list};

@@ -117,6 +117,7 @@ TEST(Yaml, ANoBreakSpaceStaysWithinATextAndSeparatesNothing) {
                    R"({"a":"10\u00A0km, run\u00A0#3","b":"\u00A0","c":"\u00A0\tx\n"})"}});
   expect_refused_as({{"a:\n\u00A0\u00A0b: 1\n", "line 2: YAML does not take a no-break space"},
                      {"a:\u00A0\n  b: 1\n", "line 1: YAML does not take a no-break space"},
+                     {"a:\n  - b:\u00A0c\n", "line 2: YAML does not take a no-break space"},
                      {"a:\n  -\u00A0b\n", "line 2: YAML does not take a no-break space"}});
 }
 
