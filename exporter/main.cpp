@@ -132,6 +132,7 @@ int main(int argc, char** argv) {
                                 exporter::default_reservations_folder()};
   exporter::WatchedCluster main_cluster{"", config.main, shared};
   exporter::Targets targets{config.targets_file, shared, make_logger("exporter.targets")};
+  targets.set(config.targets);  // Prometheus would drop them all if it were sent an empty list.
 
   // From the boards to people and Prometheus.
   const auto recorder =
@@ -166,7 +167,7 @@ int main(int argc, char** argv) {
   }
 
   if (config.watch_main) main_cluster.start();
-  targets.set(config.targets);
+  targets.start();
   release_startup_pages();
   const int signal = await_end(signals, **server);
   log->info("stopping signal={}", signal);

@@ -19,7 +19,7 @@ void Targets::set(const TargetConfigs& configs) {
     const auto* replaced = old == clusters_.end() ? nullptr : old->second.get();
     next.emplace(name, ClusterPtr{new WatchedCluster{name, config, shared_, replaced},
                                   std::bind_front(&Targets::close, this)});
-    next.at(name)->start();
+    if (is_started_) next.at(name)->start();
     log_->info("target watched target={} boot={}", name, next.at(name)->boot());
   }
   for (const auto& [name, cluster] : std::exchange(clusters_, next)) {
@@ -47,6 +47,12 @@ void Targets::close_unused(const std::stop_token& stop) {
     clusters.clear();
     lock.lock();
   }
+}
+
+void Targets::start() {
+  const std::lock_guard change(changing_);
+  is_started_ = true;
+  for (const auto& [name, cluster] : clusters_) cluster->start();
 }
 
 void Targets::stop() {

@@ -24,6 +24,8 @@ class Targets {
   /// Starts those that are new or that are described otherwise now, and ends those that are
   /// gone; the others keep their history. Does not wait.
   void set(const TargetConfigs& configs);
+  /// Until this call, `set` only lists the targets, and nothing connects to them.
+  void start();
   /// Ends all; the destructor waits.
   void stop();
 
@@ -46,7 +48,8 @@ class Targets {
   std::condition_variable_any has_unused_;
   std::vector<std::unique_ptr<WatchedCluster>> unused_;
   std::jthread closer_;
-  std::mutex changing_;  // One change at a time: guards clusters_.
+  std::mutex changing_;  // One change at a time: guards is_started_ and clusters_.
+  bool is_started_ = false;
   std::map<std::string, ClusterPtr> clusters_;
   mutable std::mutex mutex_;  // Guards pages_, for those who must not wait for a change.
   std::shared_ptr<const stream::Targets> pages_ = std::make_shared<const stream::Targets>();

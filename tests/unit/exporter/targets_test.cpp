@@ -150,7 +150,8 @@ class TargetSet : public TargetsFile {
 TEST_F(TargetSet, AReloadKeepsWhatIsTheSameAndRenewsWhatIsNot) {
   ASSERT_TRUE(
       reload("targets:\n  a: {cockroach.sql: 127.0.0.1:1}\n  b: {cockroach.sql: 127.0.0.1:1}\n"));
-  const auto a = boot_of("a");
+  const auto a = boot_of("a");  // It is listed before it is started.
+  targets_.start();
   const auto b = boot_of("b");
   EXPECT_NE(a, b);
   ASSERT_TRUE(
@@ -168,6 +169,7 @@ TEST_F(TargetSet, AReloadKeepsWhatIsTheSameAndRenewsWhatIsNot) {
 
 TEST_F(TargetSet, APageThatIsBeingReadOutlivesItsTarget) {
   ASSERT_TRUE(reload("targets:\n  a: {cockroach.sql: 127.0.0.1:1}\n"));
+  targets_.start();
   const auto held = targets_.pages();
   ASSERT_TRUE(reload("targets:\n  b: {cockroach.sql: 127.0.0.1:1}\n"));
   EXPECT_THAT(held->at("a")->render_metrics({}), HasSubstr("faultline_up"));
