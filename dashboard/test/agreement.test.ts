@@ -28,6 +28,14 @@ test('the margin says what it counts on', () => {
   expect(noteOf('margin', five())).toBe('');
   expect(noteOf('margin', returned)).toBe('after catching up');
   expect(noteOf('margin', n1CutOff())).toBe('ignoring the partition');
+  const slowed = five((it) =>
+    Object.assign(it, {
+      faults: [{ kind: 'net.latency', state: 'active', node_id: 3, ended_at_ms: null }],
+    }),
+  );
+  expect(noteOf('margin', slowed)).toBe('counting on n3');
+  const drained = five((it) => Object.assign(node(it, 2), { status: { code: 'draining' } }));
+  expect(noteOf('margin', drained)).toBe('counting on n2');
 });
 
 test('a write does not enter through a node that is still reconnecting', () => {

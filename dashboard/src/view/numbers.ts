@@ -1,7 +1,7 @@
 import { recentClients } from '../stream/load';
-import type { Snapshot } from '../stream/types';
+import type { Node, Snapshot } from '../stream/types';
 import { count, kUnknown, nodeNames, percent } from './format';
-import { nodesAt } from './node_state';
+import { openFaultsOf } from './node_state';
 import type { Scene } from './scene';
 import { clientsOf, type Term, type Tone } from './words';
 
@@ -19,7 +19,12 @@ export interface Figure {
 
 const kBlank = { value: kUnknown, unit: '', tone: 'none', note: '' } as const;
 const kClients: Figure = { ...kBlank, id: 'clients', label: 'Failed test writes', term: 'probe' };
-const kUnavailable: Figure = { ...kBlank, id: 'unavailable', label: 'Unavailable ranges', term: 'unavailable' };
+const kUnavailable: Figure = {
+  ...kBlank,
+  id: 'unavailable',
+  label: 'Unavailable ranges',
+  term: 'unavailable',
+};
 const kRanges: Figure = {
   ...kBlank,
   id: 'ranges',
@@ -72,7 +77,8 @@ function clients({ snapshot }: Scene): Figure {
 function ranges({ snapshot, ranges: listed }: Scene): Figure {
   const missing = snapshot.ranges_underreplicated;
   if (missing === null) return { ...kRanges, note: 'not known' };
-  const isOnMap = listed?.tables.some((table) => table.underreplicated + table.unavailable > 0) ?? true;
+  const isOnMap =
+    listed?.tables.some((table) => table.underreplicated + table.unavailable > 0) ?? true;
   return {
     ...kRanges,
     value: count(missing),
@@ -104,6 +110,14 @@ function provisoOf(snapshot: Snapshot): string {
     return 'ignoring the partition';
   const state = healing?.catch_up?.state;
   if (state === 'checking' || state === 'behind') return 'after catching up';
-  const reserved = nodesAt('reserved', snapshot);
-  return reserved.length > 0 ? `counting on ${nodeNames(reserved)}` : '';
+  // The answers about stopping and surviving count these nodes as unavailable.
+  const isDoubted = (node: Node) =>
+    node.status?.stage === 'reserved' ||
+    node.status?.code === 'draining' ||
+    node.status?.code === 'leaving' ||
+    openFaultsOf(node, snapshot.faults ?? []).length > 0;
+  const doubted = nodes
+    .filter((node) => !node.status?.gone && isDoubted(node))
+    .map((node) => node.node_id);
+  return doubted.length > 0 ? `counting on ${nodeNames(doubted)}` : '';
 }

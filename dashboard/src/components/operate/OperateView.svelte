@@ -27,7 +27,8 @@
       {@const { nodes, cluster } = scene.snapshot}
       <div class="pair advice">
         {#if overview && later.parts}
-          {@const lacksNodes = cluster.nodes_up < cluster.nodes_expected}
+          {@const lacksNodes =
+            cluster.nodes_up < cluster.nodes_expected || overview.restart_plan.left_out.length > 0}
           <section><later.parts.RestartPlan plan={overview.restart_plan} {nodes} /></section>
           <section><later.parts.SurvivalTable survival={overview.survival} {lacksNodes} /></section>
         {:else}

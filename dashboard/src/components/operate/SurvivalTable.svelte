@@ -46,6 +46,9 @@
       {/each}
     </tbody>
   </table>
+  {#if survival.note}
+    <p class="quiet small" data-testid="survival-note">{stop(survival.note)}</p>
+  {/if}
 {/if}
 
 <style>
