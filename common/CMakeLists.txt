@@ -9,7 +9,7 @@ faultline_library(faultline_common
     base/result.cpp base/standard_output.cpp base/startup_pages.cpp base/text.cpp base/url.cpp base/url_secrets.cpp base/utf8.cpp
     cluster/alerts.cpp cluster/fault_kinds.cpp cluster/hit_counter.cpp cluster/identity.cpp cluster/measured.cpp cluster/node_history.cpp cluster/node_names.cpp
     cluster/membership.cpp cluster/steady_state.cpp cluster/explanations.cpp cluster/links.cpp cluster/node_status.cpp
-    cluster/advice.cpp cluster/localities.cpp cluster/system_ranges.cpp
+    cluster/advice.cpp cluster/localities.cpp cluster/problem_kinds.cpp cluster/system_ranges.cpp cluster/upgrade.cpp
     config/man_page.cpp config/options.cpp
     input/secret.cpp input/text.cpp input/token_book.cpp
     net/address_book.cpp net/allowed_host.cpp net/event_loop.cpp net/names_file.cpp net/tcp_socket.cpp

@@ -114,7 +114,7 @@ std::vector<Check> check_versions(const ClusterSnapshot& state) {
   if (versions.size() < 2) return {};
   return {{Finding::warning,
            "the nodes run different versions: " + listed({versions.begin(), versions.end()}),
-           "finish the upgrade"}};
+           "`faultline status` says what continuing the upgrade means"}};
 }
 
 /// Repeats the steps of `faultline status` that correct the setup. Those name differing localities

@@ -13,7 +13,10 @@ namespace faultline::cli {
 CanIAnswer answer_of(const client::Received<Impact>& impact) {
   CanIAnswer answer;
   answer.answer = impact.answer;
-  if (impact.answer == YesNo::no) answer.loss_lines = quorum_loss_lines(impact);
+  if (impact.answer == YesNo::no) {
+    answer.loss_lines = lost_tables_line(impact);
+    answer.range_lines = lost_range_lines(impact);
+  }
   answer.reason = printable(impact.answer_sentence);
   answer.wait_for = printable(impact.wait_for);
   answer.note = printable(impact.note);
@@ -69,6 +72,7 @@ std::string answer_text(const CanIAnswer& answer, Paint paint) {
 
 std::string explained_answer_text(const CanIAnswer& answer, Paint paint) {
   auto brief = answer;
+  brief.loss_lines += answer.range_lines;
   for (const auto& one : answer.conditions) {
     if (one.state == YesNo::assumed) brief.note = without_part(brief.note, one.evidence);
   }

@@ -16,11 +16,12 @@ namespace faultline::cli {
 
 /// What `can-i` says, whichever its question was.
 struct CanIAnswer : Advice {
-  std::string loss_lines;   ///< For people: the tables and ranges that a no is about.
+  std::string loss_lines;   ///< For people: the tables that a no is about.
   std::string limit_lines;  ///< For people: what the answer cannot take into account.
   nlohmann::json details = nlohmann::json::object();  ///< The other fields of `--output json`.
   std::optional<Reservation> reservation = {};
   bool waiting_is_useless = false;  ///< The answer stays the same until somebody acts.
+  std::string range_lines = {};     ///< For --explain: the ranges that a no is about.
 };
 
 [[nodiscard]] CanIAnswer answer_of(const client::Received<Impact>& impact);

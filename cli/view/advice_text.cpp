@@ -179,12 +179,14 @@ std::string conditions_text(const Advice& answer, Paint paint) {
   return table(rows, paint);
 }
 
-std::string quorum_loss_lines(const Impact& impact) {
+std::string lost_tables_line(const Impact& impact) {
+  if (impact.tables.empty()) return "";
+  return "  Tables that would be unavailable: " + printable(listed(impact.tables)) + "\n";
+}
+
+std::string lost_range_lines(const Impact& impact) {
   constexpr std::int64_t kRangesMax = 10;
   std::string text;
-  if (!impact.tables.empty()) {
-    text = "  Tables that would be unavailable: " + printable(listed(impact.tables)) + "\n";
-  }
   std::int64_t shown = 0;
   for (const auto& range : impact.ranges) {
     if (range.loses != RangeLoss::quorum || shown == kRangesMax) continue;
@@ -197,8 +199,9 @@ std::string quorum_loss_lines(const Impact& impact) {
 }
 
 std::string cannot_know_lines(const Decommission& advice) {
-  std::string text = advice.cannot_know.empty() ? "" : "Faultline cannot know:\n";
-  for (const auto& one : advice.cannot_know) text += "  - " + printable(one) + "\n";
+  std::string text;
+  for (const auto& one : advice.cannot_know)
+    text += "Faultline cannot know " + printable(one) + ".\n";
   return text;
 }
 

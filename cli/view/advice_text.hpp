@@ -24,8 +24,9 @@ namespace faultline::cli {
 /// Lists the conditions of a yes, each with its name, its state, its evidence and the age of that.
 /// Evidence that the answer's reason or an earlier row has is referred to, and not repeated.
 [[nodiscard]] std::string conditions_text(const Advice& answer, Paint paint);
-/// Lists the tables and the first ranges that would lose quorum.
-[[nodiscard]] std::string quorum_loss_lines(const Impact& impact);
+/// These list the tables, and the first ranges, that would lose quorum.
+[[nodiscard]] std::string lost_tables_line(const Impact& impact);
+[[nodiscard]] std::string lost_range_lines(const Impact& impact);
 /// Lists what Faultline cannot know about a decommission.
 [[nodiscard]] std::string cannot_know_lines(const Decommission& advice);
 

@@ -16,8 +16,8 @@ namespace questions {
 class Prover;
 }
 
-/// Names a thing that somebody must mend, finish or wait for, the most urgent first.
-/// judge/advice/steps.cpp has a harmless step for each, and does not compile without it.
+/// Names a condition that somebody must mend, decide or wait for. The order means nothing:
+/// common/cluster/problem_kinds.cpp declares all that follows from each.
 FAULTLINE_ENUM(ProblemCode, nothing_answers, certificate_expired, certificate_refused, awaits_init,
                cannot_join, addresses_silent, stopped, hangs, gone_unseen, partitioned, cut_off,
                link_cut, links_fail, not_live, shrinks_unsafely, quorum_gone, reserved_but_needed,
@@ -28,28 +28,22 @@ FAULTLINE_ENUM(ProblemCode, nothing_answers, certificate_expired, certificate_re
                no_free_node, no_room_to_leave, decommissioning_stuck, decommissioning_done,
                lost_without_place, store_unclaimed, copying_stalled, catching_up, decommissioning,
                lost_with_place, copying, few_replicas, writes_lost, not_read, degraded,
-               versions_differ, upgrade_open, localities_differ, reservation_unsafe);
+               versions_differ, upgrade_open, localities_differ, reservation_unsafe, dead_member);
 
-/// Names a step that can cost a range its quorum, or that cannot be undone.
-FAULTLINE_ENUM(RiskyStep, restart_with_stores, restart_drained, return_to_old_store,
-               decommission_replaced, finish_decommissioning, continue_upgrade, finalize_upgrade);
-
-/// Shows that a risky step helps, and costs no quorum after the steps before it. Only the safety
-/// code can make one (exporter/safety/proofs.cpp), and no risky step can be worded without one.
+/// Shows that a restart helps, and costs no quorum after the steps before it. Only the safety code
+/// can make one (exporter/safety/proofs.cpp), and no restart is advised without one.
 class Proof {
  public:
-  [[nodiscard]] RiskyStep step() const { return step_; }
-  /// Returns the nodes that the step acts on.
+  /// Returns the nodes to restart.
   [[nodiscard]] const std::vector<NodeId>& nodes() const { return nodes_; }
   /// Returns what must have happened before, such as ", once n5 is back", or an empty string.
   [[nodiscard]] const std::string& proviso() const { return proviso_; }
 
  private:
   friend class questions::Prover;
-  Proof(RiskyStep step, std::vector<NodeId> nodes, std::string proviso)
-      : step_(step), nodes_(std::move(nodes)), proviso_(std::move(proviso)) {}
+  Proof(std::vector<NodeId> nodes, std::string proviso)
+      : nodes_(std::move(nodes)), proviso_(std::move(proviso)) {}
 
-  RiskyStep step_;
   std::vector<NodeId> nodes_;
   std::string proviso_;
 };
@@ -63,7 +57,7 @@ struct Problem {
   std::optional<WallTime> seen_at = {};  ///< The time of its evidence; empty: the snapshot's time.
   bool may_be_fault = false;             ///< An injected fault may have caused it, or may not.
   bool is_last_known = false;            ///< The nodes had it before they went down.
-  std::optional<Proof> proof = {};       ///< If set, its risky step replaces the harmless one.
+  std::optional<Proof> proof = {};       ///< If set, a restart replaces the harmless step.
 };
 
 [[nodiscard]] inline bool is_about_certificate(const Problem& problem) {

@@ -228,8 +228,7 @@ std::map<std::string, std::string> ReservationTable::objections(const ImpactBasi
   std::map<std::string, std::string> found;
   const auto open = standing();
   if (open.empty() || seen.placement == nullptr) return found;
-  auto basis = applied_to(seen);
-  basis.is_supposed = true;
+  const auto basis = applied_to(seen);
   for (const auto& record : open) {
     const auto& nodes = record.reservation.nodes;
     if (nodes.empty()) continue;
@@ -239,9 +238,12 @@ std::map<std::string, std::string> ReservationTable::objections(const ImpactBasi
       };
       return observe::count_quorum(*basis.placement, basis.stores, stays).without_quorum;
     };
-    const auto list =
-        check_conditions(basis, {nodes, ImpactFault::stop, {}},
-                         {lost_with, " without " + node_names(nodes), {nodes}}, clock_->wall());
+    const auto list = check_conditions(basis, {nodes, ImpactFault::stop, {}},
+                                       {.ranges_lost = lost_with,
+                                        .without = " without " + node_names(nodes),
+                                        .batches = {nodes},
+                                        .wants_steps = false},
+                                       clock_->wall());
     if (!list.obstacle) continue;
     const bool has_failed =
         std::ranges::count(list.conditions, YesNo::no, &SafetyCondition::state) > 0;

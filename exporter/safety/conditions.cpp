@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "common/base/text.hpp"
+#include "exporter/observe/healing/places.hpp"
+#include "exporter/observe/problems/problems.hpp"
 #include "exporter/safety/remedy.hpp"
 #include "exporter/tables/table_checker.hpp"
 #include "judge/advice/steps.hpp"
@@ -48,6 +50,7 @@ struct Inquiry {
   const std::string placement_doubt = doubt_of_all(basis, now);
   std::set<NodeId> trusted = nodes.possible;
   std::shared_ptr<ReplicaMoves> moves = reliance.moves;
+  bool has_obstacle = false;
 
   [[nodiscard]] bool remains(NodeId id) const {
     return question.fault == ImpactFault::partition || std::ranges::count(question.nodes, id) == 0;
@@ -175,6 +178,33 @@ std::optional<Checked> quorum_remains(Inquiry& in) {
                  {},
                  lost,
                  false};
+}
+
+/// The next action asks to recommission once shrinking ranges have no voter to spare, so no stop
+/// may lead there. This has no part otherwise.
+std::optional<Checked> shrinking_is_safe(Inquiry& in) {
+  if (!in.placement_doubt.empty() || in.question.fault == ImpactFault::partition ||
+      std::ranges::count(in.basis.absences, ReasonCode::decommissioning, &observe::Absence::code) ==
+          0)
+    return std::nullopt;
+  const auto at_risk_without = [&](const std::vector<NodeId>& down) {
+    const observe::ReplicaPlaces places{in.basis, {.down = {down.begin(), down.end()}}};
+    return places.of_nodes(places.roles().leaving).shrink_unsafely;
+  };
+  for (const auto& batch : in.reliance.batches) {
+    const auto ranges = at_risk_without(batch);
+    if (ranges == 0 || ranges <= at_risk_without({})) continue;
+    return Checked{no,
+                   "a decommissioning shrinks " + counted(ranges, "range") +
+                       ", which would have no live voter to spare without " + node_names(batch),
+                   in.age_of(in.basis.placement_read_at),
+                   ReasonCode::unsettled,
+                   batch,
+                   ranges,
+                   false,
+                   "Ask again when the decommissioning has ended"};
+  }
+  return std::nullopt;
 }
 
 /// An approval is used for minutes, so it must not rest on where the replicas happen to be.
@@ -309,13 +339,49 @@ std::optional<Checked> voters_are_healthy(Inquiry& in) {
                     "no overload, full disk, clock offset or crash loop was found on ");
 }
 
-/// This includes the nodes that stop, which need new connections to rejoin. It has no part unless a
-/// certificate was seen to be refused.
+/// Objects with the first problem whose kind forbids the answer, or makes nodes that it needs
+/// unreliable. It has no part otherwise.
+std::optional<Checked> by_kinds(Inquiry& in, const std::vector<Problem>& problems) {
+  using enum ProblemKind::Stop;
+  for (auto problem : problems) {
+    const auto& kind = kind_of(problem.code);
+    const bool bars_removal =
+        in.reliance.removes && kind.removal == ProblemKind::Removal::forbidden;
+    if (kind.stop == by_count && !bars_removal) continue;
+    if (kind.stop != forbidden) {
+      problem.nodes = in.those(
+          [&](const NodeRecord& node) { return std::ranges::count(problem.nodes, node.id) > 0; });
+    }
+    Checked found{no,
+                  judge::with_marks_filled(kind.sentence, problem),
+                  {},
+                  ReasonCode::unsettled,
+                  problem.nodes,
+                  {},
+                  false,
+                  judge::step_text(problem)};
+    if (kind.stop == forbidden || in.needs(problem.nodes, found)) return found;
+  }
+  return std::nullopt;
+}
+
 std::optional<Checked> certificates_are_accepted(Inquiry& in) {
-  const auto found = std::ranges::find_if(in.basis.closed_ports, is_about_certificate);
-  if (found == in.basis.closed_ports.end()) return std::nullopt;
-  return Checked{no,    found->detail,           {}, ReasonCode::unsettled, found->nodes, {},
-                 false, judge::step_text(*found)};
+  return by_kinds(in, in.basis.closed_ports);
+}
+
+/// Whatever `status` shows as a problem counts here too, as its kind declares.
+std::optional<Checked> no_problem_objects(Inquiry& in) {
+  if (in.has_obstacle) return std::nullopt;
+  if (in.reliance.problems != nullptr) return by_kinds(in, *in.reliance.problems);
+  return by_kinds(in, observe::find_problems(in.basis));
+}
+
+std::optional<Checked> drained_nodes_stay(Inquiry& in) {
+  const auto nodes = in.those(
+      [&](const NodeRecord& node) { return votes_despite_drain(in.basis, in.question, node.id); });
+  if (nodes.empty()) return std::nullopt;
+  return Checked{assumed, "Drained nodes still vote, so make sure that nobody stops " +
+                              few_node_names(nodes) + " meanwhile"};
 }
 
 /// An answer proves nothing about quorum, so this can only prevent a yes. It has no part while no
@@ -437,6 +503,8 @@ constexpr auto kRequirements = std::to_array<Requirement>({
     {"placement_known", "the replica placement is known", placement_is_known, Needed::always},
     {"quorum_remains", "every range keeps a quorum of its voting replicas", quorum_remains,
      Needed::always},
+    {"shrinking_safe", "ranges that shrink keep a live voter to spare", shrinking_is_safe,
+     Needed::for_yes},
     {"quorum_lasts", "every range keeps its quorum wherever its replicas move", quorum_lasts,
      Needed::for_yes},
     {"voters_live", "the remaining nodes are live", voters_are_live, Needed::always},
@@ -450,6 +518,9 @@ constexpr auto kRequirements = std::to_array<Requirement>({
      Needed::for_yes},
     {"voters_healthy", "no remaining node is overloaded or about to fail", voters_are_healthy,
      Needed::for_yes},
+    {"no_other_problem", "no other problem of `status` speaks against it", no_problem_objects,
+     Needed::for_yes},
+    {"drained_stay", "the other drained nodes keep running", drained_nodes_stay, Needed::for_yes},
     {"tables_answer", "the checked tables respond", tables_answer, Needed::for_yes},
     {kNotReserved, "nobody has reserved a remaining node for maintenance", voters_are_not_reserved,
      Needed::unless_outage},
@@ -503,29 +574,32 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
       add_sentence(list.obstacle->sentence, found->evidence);
       list.wait_for = found->wait_for;
     }
-    if (list.obstacle) continue;
+    if (std::exchange(in.has_obstacle, true)) continue;
     only_waits = found->state == cannot_tell;
     list.obstacle = {found->code, found->evidence, found->nodes, found->ranges};
+    list.is_no = found->state == no && (check == quorum_remains || check == shrinking_is_safe);
     list.pending = found->pending;
     list.wait_for = found->wait_for;
   }
+  if (is_outage && list.allows_no) list.pending = false;
+  if (!reliance.wants_steps) return list;
   if (is_outage && list.allows_no) {
-    list.pending = false;
-    list.wait_for = with_steps("Ask again when all ranges have quorum", basis, {});
+    list.wait_for = with_step("Ask again when all ranges have quorum", basis, question.nodes);
   } else if (basis.verdict.state == VerdictState::unavailable && list.wait_for == kAskAgain) {
     // An outage hides evidence, such as node liveness, for as long as it lasts.
-    list.wait_for = with_steps("Ask again when the cluster is available", basis, {});
+    list.wait_for = with_step("Ask again when the cluster is available", basis, question.nodes);
   }
   return list;
 }
 
 std::optional<Checklist> begin_advice(Advice& advice, const ImpactBasis& basis,
-                                      const ImpactQuestion& question, WallTime now) {
+                                      const ImpactQuestion& question, WallTime now,
+                                      const Reliance& reliance) {
   if (basis.placement != nullptr) {
     advice.ranges_total = basis.placement->groups.ranges();
     advice.placement_age = basis.age_of(basis.placement_read_at, now).value_or(milliseconds{0});
   }
-  auto list = check_conditions(basis, question, {}, now);
+  auto list = check_conditions(basis, question, reliance, now);
   if (!list.allows_no) {
     confirm_advice(advice, list);
     return std::nullopt;

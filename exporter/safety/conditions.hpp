@@ -26,6 +26,9 @@ struct Reliance {
   std::string without = {};                       ///< The end of a sentence, such as " without n3".
   std::vector<std::vector<NodeId>> batches = {};  ///< The nodes that stop together.
   std::shared_ptr<ReplicaMoves> moves = {};       ///< May be given, to share it among many answers.
+  const std::vector<Problem>* problems = nullptr;  ///< The same for those of `find_problems`.
+  bool wants_steps = true;  ///< False if only the obstacle matters, and not what to do about it.
+  bool removes = false;     ///< The nodes that are asked about leave for good.
 };
 
 /// Holds the result of checking all conditions.
@@ -34,6 +37,7 @@ struct Checklist {
   std::vector<SafetyCondition> conditions = {};
   /// Why the first condition that fails or is unknown prevents a yes; empty if there is none.
   std::optional<ImpactReason> obstacle = {};
+  bool is_no = false;     ///< The obstacle is sure, and so refuses a stop.
   bool allows_no = true;  ///< Enough is known for a no, whatever prevents a yes.
   std::string wait_for = {};
   bool pending = false;   ///< Evidence is on its way that may change the result.
@@ -46,7 +50,8 @@ struct Checklist {
 /// Starts an answer that relies on all nodes. Returns nothing if no answer is possible, and
 /// `advice` says why. Otherwise each node is proven, gone or asked about.
 [[nodiscard]] std::optional<Checklist> begin_advice(Advice& advice, const ImpactBasis& basis,
-                                                    const ImpactQuestion& question, WallTime now);
+                                                    const ImpactQuestion& question, WallTime now,
+                                                    const Reliance& reliance = {});
 
 /// Ends an answer that promises something. If a condition prevents that, the answer becomes unknown
 /// and the result is false.

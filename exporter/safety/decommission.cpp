@@ -8,6 +8,7 @@
 #include "common/cluster/node_names.hpp"
 #include "common/report/subjects.hpp"
 #include "exporter/observe/healing/places.hpp"
+#include "exporter/observe/problems/problems.hpp"
 #include "exporter/safety/conditions.hpp"
 #include "exporter/safety/remedy.hpp"
 #include "judge/advice/steps.hpp"
@@ -17,7 +18,7 @@ namespace faultline::questions {
 
 namespace {
 
-constexpr std::int64_t kVotersOfSystemRanges = 5;
+using observe::kVotersOfSystemRanges;
 
 std::string size_words(double bytes) {
   const auto units = {" KiB", " MiB", " GiB", " TiB"};
@@ -209,7 +210,8 @@ std::optional<Conclusion> by_count(const ImpactBasis& basis, const observe::Node
     return Conclusion{
         YesNo::no,
         "there is no quorum to move " + counted(found.without_quorum, "range") + " off " + names,
-        with_steps("Ask again when all ranges have quorum", basis, {})};
+        with_step("Ask again when all ranges have quorum", basis,
+                  {leaving.begin(), leaving.end()})};
   }
   if (found.shrink_unsafely > 0) {
     return Conclusion{YesNo::no,
@@ -289,7 +291,26 @@ Conclusion by_space(const Moves& moves, const std::string& replicas, const std::
                           load + ", and have " + free};
 }
 
-std::vector<std::string> what_cannot_be_known(const ImpactBasis& basis,
+/// Returns a no if the replicas of nodes that are down could only have gone to the `asked` nodes.
+std::optional<Conclusion> by_absent_nodes(const ImpactBasis& basis, const std::set<NodeId>& asked) {
+  std::set<NodeId> down;
+  for (const auto& node : basis.nodes) {
+    if (node.is_member && !node.up && !asked.contains(node.id)) down.insert(node.id);
+  }
+  if (down.empty()) return std::nullopt;
+  const auto before = observe::ReplicaPlaces{basis, {.recommissioned = asked}}.of_nodes(down);
+  const auto after = observe::ReplicaPlaces{basis, {.decommissioned = asked}}.of_nodes(down);
+  if (after.without_place <= before.without_place) return std::nullopt;
+  return Conclusion{YesNo::no,
+                    nodes_with_verb({down.begin(), down.end()}, "is", "are") +
+                        " down, and no node would be left to take " +
+                        counted(after.replicas_without_place, "replica"),
+                    with_step("Ask again when all ranges are fully replicated", basis,
+                              {asked.begin(), asked.end()}, down)};
+}
+
+/// Returns the doubts that apply to a yes for which replicas move.
+std::vector<std::string> what_cannot_be_known(const ImpactBasis& basis, const Moves& moves,
                                               const std::set<NodeId>& leaving,
                                               const std::vector<NodeId>& takers) {
   std::set<std::string> emptied;
@@ -304,12 +325,35 @@ std::vector<std::string> what_cannot_be_known(const ImpactBasis& basis,
     if (std::ranges::binary_search(takers, node.id)) emptied.erase(zone_or_region(node));
   }
   emptied.erase("");
-  std::string constraints = "whether zone constraints let the replicas go to these nodes";
-  if (!emptied.empty()) {
-    constraints += "; none would be left in " + listed({emptied.begin(), emptied.end()});
+  std::vector<std::string> doubts;
+  if (std::ranges::any_of(basis.nodes, [&](const observe::NodeRecord& node) {
+        return node.is_member && node.locality != basis.nodes.front().locality;
+      })) {
+    doubts.push_back("whether zone constraints let the replicas go to these nodes" +
+                     (emptied.empty()
+                          ? ""
+                          : "; none would be left in " + listed({emptied.begin(), emptied.end()})));
   }
-  return {constraints, "the size of each range: all replicas of a store count as equally large",
-          "how much the data grows meanwhile, and whether the other nodes can handle the load"};
+  if (2 * moves.copied > moves.room)
+    doubts.emplace_back(
+        "whether the space still suffices if the data grows or ranges differ in size");
+  return doubts;
+}
+
+void add_consequences(Decommission& found, const ImpactBasis& basis, const Moves& moves) {
+  if (moves.users_reduced > 0) {
+    add_item(found.note, "; ",
+             counted(moves.users_reduced, "range") +
+                 " of your tables would continue with fewer replicas: only " +
+                 std::to_string(moves.reduced_to) + ", whatever num_replicas says");
+  }
+  if (moves.reduced > 0) {
+    add_item(found.note, "; ",
+             counted(moves.reduced, "system range") + " would continue with fewer replicas");
+  }
+  const auto warning = observe::upgrade_warning(basis, "you decommission");
+  if (!warning.empty() && std::ranges::includes(found.nodes, observe::older_nodes(basis)))
+    found.note = warning + (found.note.empty() ? "" : ". " + found.note);
 }
 
 }  // namespace
@@ -319,7 +363,7 @@ Result<Decommission> decommission(const ImpactBasis& basis, const ImpactQuestion
   if (auto known = check_nodes(basis, question); !known) return known.error();
   Decommission found;
   found.nodes = question.nodes;
-  const auto list = begin_advice(found, basis, question, now);
+  const auto list = begin_advice(found, basis, question, now, {.removes = true});
   if (!list) return found;
   std::set<NodeId> leaving{question.nodes.begin(), question.nodes.end()};
   for (const auto& absence : basis.absences) {
@@ -338,19 +382,18 @@ Result<Decommission> decommission(const ImpactBasis& basis, const ImpactQuestion
           ? Conclusion{YesNo::yes, "no replica is on " + names}
           : by_count(basis, placed, moves, places.roles(), leaving)
                 .value_or(by_space(moves, counted(placed.replicas, "replica"), names));
+  if (conclusion.answer == YesNo::yes) {
+    conclusion.reason.insert(0, "decommissioning cannot be undone, but ");
+    conclusion =
+        by_absent_nodes(basis, {question.nodes.begin(), question.nodes.end()}).value_or(conclusion);
+  }
   found.answer = conclusion.answer;
   found.reason = std::move(conclusion.reason);
   found.wait_for = std::move(conclusion.wait_for);
-  if (found.answer == YesNo::yes) confirm_advice(found, *list);
-  if (found.answer == YesNo::yes && moves.users_reduced > 0) {
-    add_item(found.note, "; ",
-             counted(moves.users_reduced, "range") +
-                 " of your tables would continue with fewer replicas: only " +
-                 std::to_string(moves.reduced_to) + ", whatever num_replicas says");
-  }
-  if (found.answer == YesNo::yes && moves.reduced > 0) {
-    add_item(found.note, "; ",
-             counted(moves.reduced, "system range") + " would continue with fewer replicas");
+  if (found.answer == YesNo::yes && confirm_advice(found, *list)) {
+    add_consequences(found, basis, moves);
+    if (placed.replicas > 0)
+      found.cannot_know = what_cannot_be_known(basis, moves, leaving, found.takers);
   }
   found.replicas_to_move = placed.replicas;
   found.ranges_without_place =
@@ -360,7 +403,6 @@ Result<Decommission> decommission(const ImpactBasis& basis, const ImpactQuestion
     found.bytes_to_move = static_cast<std::int64_t>(std::min(moves.bytes, kBytesMax));
     found.bytes_free = static_cast<std::int64_t>(std::min(moves.room, kBytesMax));
   }
-  found.cannot_know = what_cannot_be_known(basis, leaving, found.takers);
   return found;
 }
 

@@ -54,7 +54,9 @@ NodesByEvidence witness_nodes(const ImpactBasis& basis, const ImpactQuestion& qu
     }
     nodes.possible.insert(node.id);
     if (!hangs) nodes.awaited.insert(node.id);
-    if (!node.in_doubt && has_shown_life(node, question, must_renew)) {
+    const bool is_sound =
+        votes_despite_drain(basis, question, node.id) ? node.stores.allows_yes() : !node.in_doubt;
+    if (is_sound && has_shown_life(node, question, must_renew)) {
       nodes.proven.insert(node.id);
     } else if (!is_asked || question.fault == ImpactFault::partition) {
       nodes.unheard.push_back(node.id);

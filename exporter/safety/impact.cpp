@@ -9,6 +9,7 @@
 #include "common/base/result.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/system_ranges.hpp"
+#include "exporter/observe/problems/problems.hpp"
 #include "exporter/safety/conditions.hpp"
 #include "exporter/safety/rebuild_forecast.hpp"
 #include "exporter/safety/remedy.hpp"
@@ -290,9 +291,13 @@ Impact with_answer(Impact impact, const ImpactBasis& basis, const ImpactQuestion
     const auto all = "all " + counted(*impact.ranges_total, "range") + " keep quorum";
     impact.reasons = {
         {ReasonCode::quorum_kept, all + without_asked(impact), impact.nodes, impact.ranges_total}};
+    const auto older = observe::older_nodes(basis);
+    if (!older.empty() && std::ranges::includes(impact.nodes, older))
+      impact.note = observe::upgrade_warning(basis);
     if (impact.can_lose_nodes_after == 0)
-      impact.note =
-          "Do not stop another node until " + nodes_with_verb(impact.nodes, "is", "are") + " back";
+      add_item(
+          impact.note, ". ",
+          "Do not stop another node until " + nodes_with_verb(impact.nodes, "is", "are") + " back");
     if (!list.note.empty()) add_item(impact.note, ". ", list.note);
   } else if (list.obstacle->code == ReasonCode::quorum_lost &&
              *impact.quorum_lost + *impact.quorum_lost_already > 0) {
@@ -302,6 +307,7 @@ Impact with_answer(Impact impact, const ImpactBasis& basis, const ImpactQuestion
     impact.wait_for = std::move(remedy.advice);
     impact.waiting_is_useless = remedy.waiting_is_useless;
   } else {
+    if (list.is_no && list.obstacle->code != ReasonCode::quorum_lost) impact.answer = YesNo::no;
     impact.reasons = {*list.obstacle};
     impact.wait_for = list.wait_for;
   }
@@ -432,12 +438,28 @@ bool needs_renewal(const ImpactBasis& basis, const ImpactQuestion& question) {
          std::ranges::count(basis.absences, ReasonCode::fault_open, &observe::Absence::code) == 0;
 }
 
+// Drained nodes count only on higher ids, so no two of them count on each other. A node that is
+// shutting down exits once its leases are gone, so one that runs on without any was only drained.
+bool votes_despite_drain(const ImpactBasis& basis, const ImpactQuestion& question, NodeId id) {
+  const auto is_drained = [&](NodeId node) {
+    return std::ranges::any_of(basis.absences, [&](const observe::Absence& one) {
+      return one.node == node && one.code == ReasonCode::draining;
+    });
+  };
+  if (question.nodes.size() != 1 || question.ignores_chaosd || !is_drained(id)) return false;
+  const auto node = std::ranges::find(basis.nodes, id, &observe::NodeRecord::id);
+  const auto asked = std::ranges::find(basis.nodes, question.nodes[0], &observe::NodeRecord::id);
+  return asked != basis.nodes.end() && asked != node && node->up && node->leases == 0 &&
+         (asked->lacks_a_store || (is_drained(asked->id) && asked->id < id));
+}
+
 const observe::Absence* absence_of(const ImpactBasis& basis, const ImpactQuestion& question,
                                    NodeId id) {
   const auto found = std::ranges::find_if(basis.absences, [&](const observe::Absence& one) {
     const bool of_chaosd =
         one.code == ReasonCode::fault_open || one.code == ReasonCode::next_in_scenario;
-    return one.node == id && !(of_chaosd && question.ignores_chaosd);
+    return one.node == id && !(of_chaosd && question.ignores_chaosd) &&
+           (one.code != ReasonCode::draining || !votes_despite_drain(basis, question, id));
   });
   return found == basis.absences.end() ? nullptr : &*found;
 }

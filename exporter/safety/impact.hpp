@@ -48,6 +48,10 @@ inline constexpr std::size_t kImpactRangesMax = 200;
 /// question with `ignores_chaosd` while chaosd has open faults. These may keep all nodes from the
 /// liveness range for some seconds, and the next fault of a scenario cannot wait for that.
 [[nodiscard]] bool needs_renewal(const ImpactBasis& basis, const ImpactQuestion& question);
+/// Only a restart ends a drain or brings a store back, so one of several such nodes must be able to
+/// go first. Returns whether the question is about one that may count on the drained node `id`.
+[[nodiscard]] bool votes_despite_drain(const ImpactBasis& basis, const ImpactQuestion& question,
+                                       NodeId id);
 /// Returns why the node counts as gone for this question, or null if it has no such absence.
 [[nodiscard]] const observe::Absence* absence_of(const ImpactBasis& basis,
                                                  const ImpactQuestion& question, NodeId id);

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "common/base/text.hpp"
+#include "exporter/observe/problems/problems.hpp"
 #include "exporter/safety/conditions.hpp"
 #include "exporter/safety/restart_plan.hpp"
 #include "exporter/safety/survival.hpp"
@@ -60,6 +61,7 @@ Result<Overview> overview(const ImpactBasis& basis, const ImpactQuestion& given,
   auto question = given;
   question.only_proposes = true;
   const auto moves = basis.placement ? std::make_shared<ReplicaMoves>(basis, question) : nullptr;
+  const auto problems = observe::find_problems(basis);
   Overview all{now};
   Dependence dependence{basis};
   for (const auto& node : basis.nodes) {
@@ -74,15 +76,15 @@ Result<Overview> overview(const ImpactBasis& basis, const ImpactQuestion& given,
     asked.nodes = {node.id};
     asked.fault = ImpactFault::stop;
     const auto list = check_conditions(
-        basis, asked, {lost_with, " without " + node_name(node.id), {asked.nodes}, moves}, now);
+        basis, asked,
+        {lost_with, " without " + node_name(node.id), {asked.nodes}, moves, &problems, false}, now);
     for (const auto& condition : list.conditions)
       all.evidence_age = std::max(all.evidence_age, condition.age);
     auto& answer = all.nodes.emplace_back(NodeAnswer{node.id, YesNo::yes});
     if (!list.obstacle) continue;
-    const bool is_no = list.obstacle->code == ReasonCode::quorum_lost;
-    answer.answer = is_no ? YesNo::no : YesNo::cannot_tell;
+    answer.answer = list.is_no ? YesNo::no : YesNo::cannot_tell;
     answer.reason = list.obstacle->sentence;
-    if (is_no) answer.ranges = dependence.with(list.nodes.possible).needing[node.id];
+    if (list.is_no) answer.ranges = dependence.with(list.nodes.possible).needing[node.id];
   }
   all.restart_plan = restart_plan(basis, question, basis.nodes.size(), now);
   auto survived = survival(basis, question, {}, now);

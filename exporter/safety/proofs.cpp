@@ -10,11 +10,10 @@
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/problems/problems.hpp"
 #include "exporter/safety/conditions.hpp"
-#include "exporter/safety/decommission.hpp"
 
 namespace faultline::questions {
 
-/// Goes through the problems, and proves the risky steps that would mend them.
+/// Goes through the problems, and proves the restarts that would mend them.
 class Prover {
  public:
   explicit Prover(const ImpactBasis& basis) : seen_(basis) {}
@@ -24,21 +23,15 @@ class Prover {
     if (is_outage_ && lacking != problems.end()) add_needed_store(*lacking);
     for (auto& problem : problems) {
       const auto code = problem.code;
-      if (code == ProblemCode::store_missing) add_restart(problem, RiskyStep::restart_with_stores);
-      if (code == ProblemCode::drained) add_restart(problem, RiskyStep::restart_drained);
+      if (code == ProblemCode::store_missing || code == ProblemCode::drained) add_restart(problem);
       if (code == ProblemCode::replaced || code == ProblemCode::quorum_gone) add_replaced(problem);
-      if (code == ProblemCode::decommissioning_done && !has_step_ && do_others_work(problem.nodes))
-        problem.proof = proof_of(RiskyStep::finish_decommissioning, problem.nodes);
-      if (code == ProblemCode::versions_differ || code == ProblemCode::upgrade_open)
-        add_upgrade(problem);
     }
-    std::erase_if(problems, [&](const Problem& one) {
-      if (one.code == ProblemCode::lost_with_place) return one.nodes == decommissioned_;
+    std::erase_if(problems, [](const Problem& one) {
       return one.nodes.empty() &&
              (one.code == ProblemCode::store_missing || one.code == ProblemCode::drained);
     });
     problems.insert(problems.end(), added_.begin(), added_.end());
-    return problems;
+    return in_order(std::move(problems));
   }
 
  private:
@@ -51,61 +44,36 @@ class Prover {
     std::set<NodeId> awaited = {};  ///< The absent nodes that make that difference.
   };
 
-  Proof proof_of(RiskyStep step, std::vector<NodeId> nodes, std::string proviso = {}) {
+  Proof proof_of(std::vector<NodeId> nodes, std::string proviso = {}) {
     has_step_ = true;
-    return {step, std::move(nodes), std::move(proviso)};
-  }
-
-  /// Returns the basis for the questions of a proof. A drained node still votes.
-  const ImpactBasis& supposed() {
-    if (supposed_) return *supposed_;
-    auto& basis = supposed_.emplace(seen_);
-    basis.is_supposed = true;
-    const auto is_drain = [](const observe::Absence& one) {
-      return one.code == ReasonCode::draining;
-    };
-    for (auto& node : basis.nodes) {
-      const auto* absence = absence_of(seen_, {}, node.id);
-      if (absence == nullptr || !is_drain(*absence) || !node.up) continue;
-      node.in_doubt = !node.stores.allows_yes();
-      drained_.push_back(node.id);
-    }
-    std::erase_if(basis.absences, is_drain);
-    return basis;
+    return {std::move(nodes), std::move(proviso)};
   }
 
   /// Returns why the node cannot stop now, or nothing if it can.
   std::optional<std::string> obstacle_to_stop(NodeId id) {
-    const auto& basis = supposed();
     if (is_outage_) {
       const bool is_free =
-          !cannot_rejoin_ && basis.placement != nullptr && trade_of(id).cost_now == 0;
+          !cannot_rejoin_ && seen_.placement != nullptr && trade_of(id).cost_now == 0;
       if (is_free) return std::nullopt;
       return "more ranges may lose quorum without " + node_name(id);
     }
     const auto lost_with = [&](const std::set<NodeId>& up) {
       const auto stays = [&](NodeId one) { return one != id && up.contains(one); };
-      return observe::count_quorum(*basis.placement, basis.stores, stays).without_quorum;
+      return observe::count_quorum(*seen_.placement, seen_.stores, stays).without_quorum;
     };
     const ImpactQuestion question{{id}, ImpactFault::stop, {}};
-    const auto list = check_conditions(
-        basis, question, {lost_with, " without " + node_name(id), {{id}}}, seen_.made_at);
+    const auto list = check_conditions(seen_, question,
+                                       {.ranges_lost = lost_with,
+                                        .without = " without " + node_name(id),
+                                        .batches = {{id}},
+                                        .wants_steps = false},
+                                       seen_.made_at);
     if (!list.obstacle) return std::nullopt;
     return list.obstacle->sentence;
   }
 
-  /// Returns what a restart that is proven still asks of the operator.
-  [[nodiscard]] std::string caution_for(NodeId id) const {
-    auto others = drained_;
-    std::erase(others, id);
-    // `can-i` counts the other drained nodes as gone, so it may be a no for each of them.
-    if (others.empty()) return "Ask `faultline can-i stop " + node_name(id) + "` first.";
-    return "Drained nodes still vote, so make sure that nobody stops " +
-           observe::few_node_names(others) + " meanwhile.";
-  }
-
   /// Moves the first of the problem's nodes that can stop into a problem with a proof.
-  void add_restart(Problem& problem, RiskyStep step) {
+  void add_restart(Problem& problem) {
     constexpr std::size_t kTriedMax = 5;  // Each try visits all ranges.
     std::string obstacle = is_outage_ ? "a restart would not end the outage" : "";
     for (std::size_t i = 0; i < std::min(problem.nodes.size(), kTriedMax); ++i) {
@@ -115,8 +83,8 @@ class Prover {
         if (obstacle.empty()) obstacle = std::move(*found);
         continue;
       }
-      added_.push_back({problem.code, {id}, caution_for(id), 0, problem.seen_at});
-      added_.back().proof = proof_of(step, {id});
+      added_.push_back({problem.code, {id}, "", 0, problem.seen_at});
+      added_.back().proof = proof_of({id});
       std::erase(problem.nodes, id);
     }
     problem.detail = has_step_ ? "only one node can be restarted at a time" : obstacle;
@@ -183,30 +151,18 @@ class Prover {
     const std::vector<NodeId> awaited{best.awaited.begin(), best.awaited.end()};
     if (best.cost_now == 0) {
       needed.detail = "No other range loses quorum meanwhile.";
-      needed.proof = proof_of(RiskyStep::restart_with_stores, needed.nodes);
+      needed.proof = proof_of(needed.nodes);
     } else if (best.cost_then == 0 && !awaited.empty()) {
       const auto are = nodes_with_verb(awaited, "is", "are");
       needed.detail = "While " + are + " not back, " + cost +
                       " during the restart. Accept that only if " + are +
                       " lost: it is then the only way to bring back a missing replica of " +
                       counted(best.needing, "unavailable range") + ".";
-      needed.proof =
-          proof_of(RiskyStep::restart_with_stores, needed.nodes, ", once " + are + " back");
+      needed.proof = proof_of(needed.nodes, ", once " + are + " back");
     } else {
       needed.detail = "It has replicas of " + counted(best.needing, "unavailable range") +
                       ". Only a restart brings a store back, but " + cost + " meanwhile.";
     }
-  }
-
-  /// While other nodes come and go, ranges change faster than their descriptors are read. And a
-  /// node that is decommissioned could not take their replicas if they do not return.
-  [[nodiscard]] bool do_others_work(const std::vector<NodeId>& leaving) const {
-    return seen_.liveness_known && seen_.placement != nullptr &&
-           std::ranges::all_of(seen_.nodes, [&](const observe::NodeRecord& node) {
-             return std::ranges::count(leaving, node.id) > 0 ||
-                    observe::cannot_return(node, seen_) ||
-                    (node.up && !node.away && !node.lacks_a_store);
-           });
   }
 
   /// Ranges get voters on a node that has just joined. Returns whether the descriptors were read
@@ -222,8 +178,7 @@ class Prover {
            *seen_.placement_read_at;
   }
 
-  /// Adds the two ways out for a node whose address another has. They exclude each other, because
-  /// its old store either exists or does not.
+  /// Adds the way back to its old store for a node whose address another has.
   void add_replaced(const Problem& problem) {
     if (has_step_) return;
     const auto id = problem.nodes.front();
@@ -232,47 +187,17 @@ class Prover {
     if (taker == nullptr) return;
     if (taker->id > id && has_settled(*taker) && !obstacle_to_stop(taker->id)) {
       added_.push_back({problem.code, {id}, node_name(taker->id)});
-      added_.back().proof = proof_of(RiskyStep::return_to_old_store, {taker->id});
-    }
-    if (is_outage_ || !do_others_work({id})) return;
-    const auto answer = decommission(supposed(), {{id}, ImpactFault::stop, {}}, seen_.made_at);
-    if (!answer || answer->answer != YesNo::yes) return;
-    decommissioned_ = {id};
-    added_.push_back({problem.code, {id}});
-    added_.back().proof = proof_of(RiskyStep::decommission_replaced, {id});
-  }
-
-  void add_upgrade(Problem& problem) {
-    std::optional<std::string> obstacle;
-    for (const auto& node : seen_.nodes) {
-      if (node.is_member && !obstacle && !node.against_upgrade.empty())
-        obstacle = node.against_upgrade;
-    }
-    const bool is_last_step = problem.nodes.empty();
-    if (!obstacle && is_last_step) {
-      const auto list = check_conditions(supposed(), {}, {}, seen_.made_at);
-      if (list.obstacle) obstacle = list.obstacle->sentence;
-    } else if (!obstacle) {
-      obstacle = obstacle_to_stop(problem.nodes.front());
-    }
-    if (obstacle) {
-      problem.detail = *obstacle;
-    } else if (is_last_step) {
-      problem.proof = proof_of(RiskyStep::finalize_upgrade, {});
-    } else {
-      problem.detail = node_name(problem.nodes.front());
-      problem.proof = proof_of(RiskyStep::continue_upgrade, problem.nodes);
+      added_.back().proof = proof_of({taker->id});
     }
   }
 
   const ImpactBasis& seen_;
   const bool is_outage_ = seen_.verdict.state == VerdictState::unavailable ||
                           seen_.verdict.state == VerdictState::unreachable;
-  std::optional<ImpactBasis> supposed_;
-  std::vector<NodeId> drained_;
-  std::vector<NodeId> decommissioned_;
-  /// With a refused certificate, a node that stops cannot rejoin.
-  const bool cannot_rejoin_ = std::ranges::any_of(seen_.closed_ports, is_about_certificate);
+  /// A node that stops could not rejoin, as with a refused certificate.
+  const bool cannot_rejoin_ = std::ranges::any_of(seen_.closed_ports, [](const Problem& one) {
+    return kind_of(one.code).stop == ProblemKind::Stop::forbidden;
+  });
   bool has_step_ = false;
   std::vector<Problem> added_;
 };

@@ -117,7 +117,8 @@ class CauseFinder {
   Causes causes_;
 };
 
-std::string advice_on(Shortage shortage, const Causes& causes, const ImpactBasis& basis) {
+std::string advice_on(Shortage shortage, const Causes& causes, const ImpactBasis& basis,
+                      const std::vector<NodeId>& asked) {
   const auto only = [](const std::string& why, const Problem& problem) {
     return std::string{kWaitingIsUseless} + why + ". " + judge::step_text(problem);
   };
@@ -125,7 +126,7 @@ std::string advice_on(Shortage shortage, const Causes& causes, const ImpactBasis
       shortage == Shortage::voter_lost) {
     // The replicas of a missing store count as lost, although a restart may bring them back.
     if (std::ranges::any_of(basis.nodes, &observe::NodeRecord::lacks_a_store))
-      return with_steps("Ask again when the missing replicas are back", basis, {});
+      return with_step("Ask again when the missing replicas are back", basis, asked);
   }
   switch (shortage) {
     case Shortage::quorum_gone:
@@ -141,8 +142,8 @@ std::string advice_on(Shortage shortage, const Causes& causes, const ImpactBasis
       return "Some of these ranges have only one replica. Raise their num_replicas to 3, or ask "
              "again in a minute if it is already 3 or more";
     case Shortage::voter_lost:
-      return with_steps("Ask again when these ranges have been re-replicated to other nodes", basis,
-                        {});
+      return with_step("Ask again when these ranges have been re-replicated to other nodes", basis,
+                       asked);
     case Shortage::being_copied: break;
   }
   return "Ask again in a minute: some of these ranges are being re-replicated";
@@ -192,15 +193,16 @@ std::string advice_on_gone_nodes(const QuorumRefusal& refusal, const Causes& cau
                                  const ImpactBasis& basis, WallTime now) {
   auto events = ends_of_absences(refusal.gone, causes.needed, basis, now);
   if (events.empty()) events.emplace_back("the nodes that are down are back");
-  return with_steps("Ask again when " + listed(events), basis, causes.needed);
+  return with_step("Ask again when " + listed(events), basis, refusal.stopping, causes.needed);
 }
 
-/// Adds the problem's step, unless it only repeats what the advice waits for.
-void add_step(std::string& advice, const Problem& problem) {
-  const bool only_waits =
-      problem.code == ProblemCode::reserved || problem.code == ProblemCode::starting ||
-      problem.code == ProblemCode::recovering || problem.code == ProblemCode::catching_up;
-  if (advice.empty() || !only_waits) add_item(advice, ". ", judge::step_text(problem));
+/// Adds the first of the problems' steps that does not only repeat what the advice waits for.
+std::string with_first_step(std::string advice, const std::vector<Problem>& problems) {
+  const auto first = std::ranges::find_if(problems, [&](const Problem& one) {
+    return advice.empty() || !kind_of(one.code).is(ProblemKind::passes);
+  });
+  if (first != problems.end()) add_item(advice, ". ", judge::step_text(*first));
+  return advice;
 }
 
 }  // namespace
@@ -208,7 +210,8 @@ void add_step(std::string& advice, const Problem& problem) {
 Remedy remedy_for(const QuorumRefusal& refusal, const ImpactBasis& basis, WallTime now) {
   const auto causes = CauseFinder{refusal, basis}.find();
   if (!causes.shortage) return {advice_on_gone_nodes(refusal, causes, basis, now)};
-  return {advice_on(*causes.shortage, causes, basis), *causes.shortage <= Shortage::too_few_asked};
+  return {advice_on(*causes.shortage, causes, basis, refusal.stopping),
+          *causes.shortage <= Shortage::too_few_asked};
 }
 
 std::string advice_on_moves(const std::map<ReasonCode, std::vector<NodeId>>& gone,
@@ -233,17 +236,26 @@ std::string advice_on_records(const ImpactBasis& basis, const std::vector<NodeId
     if (!seen.wait_for.empty()) advice = seen.wait_for;
     for (const auto code : seen.problems) problems[code].push_back(node.id);
   }
-  for (const auto& [code, those] : problems) add_step(advice, {code, those});
-  return advice;
+  std::vector<Problem> all;
+  all.reserve(problems.size());
+  for (const auto& [code, those] : problems) all.push_back({code, those});
+  return with_first_step(std::move(advice), in_order(std::move(all)));
 }
 
-std::string with_steps(std::string advice, const ImpactBasis& basis,
-                       const std::set<NodeId>& nodes) {
-  if (basis.is_supposed) return advice;
-  for (const auto& problem : judge::in_order(problems_with_proofs(basis))) {
-    if (nodes.empty() || !those_in(problem.nodes, nodes).empty()) add_step(advice, problem);
-  }
-  return advice;
+std::string with_step(std::string advice, const ImpactBasis& basis,
+                      const std::vector<NodeId>& asked, const std::set<NodeId>& needed) {
+  auto problems = problems_with_proofs(basis);
+  const auto restarts = std::erase_if(problems, [&](const Problem& one) {
+    return one.proof && !those_in(one.proof->nodes(), {asked.begin(), asked.end()}).empty();
+  });
+  std::erase_if(problems, [&](const Problem& one) {
+    return !needed.empty() && those_in(one.nodes, needed).empty();
+  });
+  const auto steps = std::ranges::count_if(
+      problems, [](const Problem& one) { return !kind_of(one.code).is(ProblemKind::passes); });
+  const bool has_more = steps > 1 || restarts > 0;
+  return with_first_step(std::move(advice), problems) +
+         (has_more ? ". `faultline status` has the other steps" : "");
 }
 
 }  // namespace faultline::questions

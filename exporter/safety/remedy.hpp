@@ -12,7 +12,7 @@
 namespace faultline::questions {
 
 // Says what turns a no into a yes. The advice waits only for what can happen, and only for nodes
-// that the ranges need. Its steps are those of the next action. All functions are pure.
+// that the ranges need. Its one step is from the next action. All functions are pure.
 
 /// Returns whether the ranges of a group stand in the way of a yes.
 using GroupTest = std::function<bool(const sources::VoterGroup&)>;
@@ -46,9 +46,10 @@ struct Remedy {
                                             const std::vector<NodeId>& nodes,
                                             observe::Observation observe::NodeRecord::*observation);
 
-/// Returns `advice`, followed by the steps that the next action has for these nodes, or for all
-/// nodes if none is given.
-[[nodiscard]] std::string with_steps(std::string advice, const observe::ImpactBasis& basis,
-                                     const std::set<NodeId>& nodes);
+/// Returns `advice`, followed by the first step that the next action has for the `needed` nodes, or
+/// for any if none is given. A refusal to stop the `asked` nodes never says to restart one of them.
+[[nodiscard]] std::string with_step(std::string advice, const observe::ImpactBasis& basis,
+                                    const std::vector<NodeId>& asked,
+                                    const std::set<NodeId>& needed = {});
 
 }  // namespace faultline::questions

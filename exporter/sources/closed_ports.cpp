@@ -6,6 +6,7 @@
 
 #include "common/base/text.hpp"
 #include "common/cluster/membership.hpp"
+#include "common/cluster/problem_kinds.hpp"
 
 namespace faultline::sources {
 
@@ -113,8 +114,7 @@ std::vector<Problem> find_closed_ports(const ProcessPart* processes,
   add_waiting(problems, *processes, nodes, starting);
   const auto gossip = std::ranges::find(sources, "gossip", &SourceHealth::name);
   if (gossip != sources.end()) add_refusals(problems, *processes, *gossip);
-  std::ranges::sort(problems, {}, &Problem::code);
-  return problems;
+  return in_order(std::move(problems));
 }
 
 }  // namespace faultline::sources

@@ -90,7 +90,8 @@ std::vector<Problem> all_problems(const ClusterSnapshot& snapshot) {
   if (verdict.state == VerdictState::unreachable) {
     const auto is_unexplained = [&](const NodeView& node) {
       const auto names_it = [&](const Problem& one) {
-        return one.code < ProblemCode::fault_must_end && std::ranges::count(one.nodes, node.id) > 0;
+        return kind_of(one.code).is(ProblemKind::absence) &&
+               std::ranges::count(one.nodes, node.id) > 0;
       };
       return is_member(node) && !node.status.ours && std::ranges::none_of(problems, names_it);
     };
@@ -99,20 +100,18 @@ std::vector<Problem> all_problems(const ClusterSnapshot& snapshot) {
       problems.push_back({ProblemCode::nothing_answers});
     return problems;
   }
-  const auto has_any_up_to = [&](ProblemCode last) {
-    // A fault that does not hinder its node is no reason for the cluster's trouble.
-    return std::ranges::any_of(problems, [&](const Problem& one) {
-      return one.code <= last && (one.code != ProblemCode::fault_open || !is_in_outage(snapshot));
-    });
+  const auto explains_outage = [](const Problem& one) {
+    return kind_of(one.code).is(ProblemKind::outage);
   };
+  const auto is_aside = [](const Problem& one) { return kind_of(one.code).is(ProblemKind::aside); };
   if (std::ranges::any_of(snapshot.cluster.missing_stores, [](auto one) { return !one.node; }))
     problems.push_back({ProblemCode::store_unclaimed});
   if (is_in_outage(snapshot) && !is_outage_ending(snapshot) &&
-      (verdict.cannot_serve || !has_any_up_to(ProblemCode::ranges_do_not_serve)))
+      (verdict.cannot_serve || std::ranges::none_of(problems, explains_outage)))
     problems.push_back({ProblemCode::ranges_do_not_serve, {}, sentence(verdict.sentence)});
   if (const auto& catch_up = snapshot.healing.catch_up; catch_up.is_awaited())
     problems.push_back({ProblemCode::catching_up, catch_up.nodes});
-  if (verdict.state == VerdictState::degraded && !has_any_up_to(ProblemCode::degraded))
+  if (verdict.state == VerdictState::degraded && std::ranges::all_of(problems, is_aside))
     problems.push_back(problem_of_ranges(snapshot));
   for (const auto& one : snapshot.reservations) {
     if (const auto nodes = unsafe_to_stop(one, snapshot); !nodes.empty())
@@ -130,12 +129,13 @@ void add_cause(NextAction& action, const std::vector<Problem>& problems,
   };
   const bool has_fault = std::ranges::any_of(snapshot.faults, can_hinder);
   for (const auto& problem : problems) {
-    if (!is_failure(problem)) continue;
+    const auto& kind = kind_of(problem.code);
+    if (!kind.is(ProblemKind::failure) || problem.may_be_fault) continue;
     if (problem.nodes.empty() && !has_fault) began(snapshot.verdict.since);
     for (const auto& node : snapshot.nodes) {
       if (std::ranges::count(problem.nodes, node.id) == 0) continue;
-      const bool is_absence = problem.code <= ProblemCode::not_live;
-      if (is_absence && routine.contains(node.id) && !is_in_outage(snapshot)) continue;
+      if (kind.is(ProblemKind::absence) && routine.contains(node.id) && !is_in_outage(snapshot))
+        continue;
       began(node.status.gone ? node.status.gone_since : snapshot.verdict.since);
     }
   }

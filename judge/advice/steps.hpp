@@ -1,19 +1,18 @@
 #pragma once
 
 #include <string>
-#include <vector>
+#include <string_view>
 
 #include "common/cluster/judgement.hpp"
-#include "common/cluster/problems.hpp"
+#include "common/cluster/problem_kinds.hpp"
 
 namespace faultline::judge {
 
-// This is the one table of what to do about each problem. `status`, `doctor`, the web UI and the
-// answers of `can-i` all quote it. All functions are pure.
+// These functions fill in the words of common/cluster/problem_kinds.cpp, which `status`, `doctor`,
+// the web UI and the answers of `can-i` all quote. They are pure.
 
-/// Returns the problems in the order of their steps: what a node had before it went down, failures
-/// that nothing explains, the other things to do, what to wait for, and what a fault may explain.
-[[nodiscard]] std::vector<Problem> in_order(std::vector<Problem> problems);
+/// Returns a sentence or a step of the problem's kind, with its marks filled in.
+[[nodiscard]] std::string with_marks_filled(std::string_view words, const Problem& problem);
 
 /// Returns the step that mends the problem. It is a harmless one, unless the problem has a proof.
 [[nodiscard]] ActionStep step_for(const Problem& problem);
@@ -21,8 +20,5 @@ namespace faultline::judge {
 /// Returns that step as running text, without a full stop at its end.
 [[nodiscard]] std::string step_text(const Problem& problem);
 [[nodiscard]] std::string running_text(const Remark& step);
-
-/// Returns whether the problem means that something has failed, and is not just work in progress.
-[[nodiscard]] bool is_failure(const Problem& problem);
 
 }  // namespace faultline::judge

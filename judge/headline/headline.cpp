@@ -11,6 +11,7 @@
 #include "common/cluster/membership.hpp"
 #include "common/cluster/node_names.hpp"
 #include "common/cluster/node_status.hpp"
+#include "common/cluster/problem_kinds.hpp"
 #include "common/cluster/timings.hpp"
 #include "common/report/sentences.hpp"
 #include "judge/clients/clients.hpp"
@@ -134,12 +135,13 @@ Found nodes_do_not_serve(const Facts& facts) {
   const bool is_outage = facts.snapshot.verdict.state == VerdictState::unavailable;
   if (!problems || problems->empty() || (facts.sample.without_quorum && !is_outage))
     return std::nullopt;
-  const auto& first = problems->front();
-  if (first.code != ProblemCode::awaits_init && first.code != ProblemCode::accepts_no_clients)
-    return std::nullopt;
-  return Headline{
-      Code::not_known,        Tone::hurt, true, "Nodes are running, but not serving clients",
-      sentence(first.detail), first.nodes};
+  for (const auto& one : *problems) {
+    const auto& kind = kind_of(one.code);
+    if (!kind.headline.empty() && (&one == &problems->front() || kind.is(ProblemKind::absence)))
+      return Headline{Code::not_known,      Tone::hurt, true, std::string{kind.headline},
+                      sentence(one.detail), one.nodes};
+  }
+  return std::nullopt;
 }
 
 Found quorum_is_suspected(const Facts& facts) {

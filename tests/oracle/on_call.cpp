@@ -10,6 +10,7 @@
 
 #include "common/base/text.hpp"
 #include "exporter/safety/decommission.hpp"
+#include "tests/oracle/answers_agree.hpp"
 #include "tests/oracle/blame_check.hpp"
 #include "tests/oracle/past.hpp"
 #include "tests/oracle/truth.hpp"
@@ -22,6 +23,8 @@ namespace {
 constexpr std::chrono::seconds kStepIsReadFor{3};
 /// A new node takes a while to show, so nobody adds the next one sooner.
 constexpr std::chrono::seconds kNewNodeShowsIn{40};
+/// After a refusal, the other steps get this long.
+constexpr std::chrono::seconds kAsksAgainAfter{20};
 /// No wait may take longer than this, beyond the time until a store counts as dead.
 constexpr std::chrono::minutes kWaitEndsWithin{4};
 
@@ -71,7 +74,9 @@ class OnCall {
     }
     ++findings_.counts["advice followed"];
     if (has(Mishap::crash) && !distrusts_the_upgrade()) return;
-    if (!history_.leaving_hosts.empty() && !try_to_decommission()) return;
+    std::vector<NodeId> leaving;
+    for (const int host : history_.leaving_hosts) leaving.push_back(NodeId{host});
+    if (!leaving.empty() && !try_to_decommission(leaving)) return;
     for (const auto end = deadline(); stage_.now() < end; pass_time()) {
       const auto step = first_possible_step();
       if (!step && needs_nobody(world_)) return;
@@ -143,6 +148,7 @@ class OnCall {
     stage_.advance();
     stage_.observe();
     blame_.look(stage_, findings_);
+    check_answers_agree(stage_, findings_);
     for (const auto node : removals_)
       world_.set_membership(node, has_voters(world_, node) ? "decommissioning" : "decommissioned");
   }
@@ -169,32 +175,57 @@ class OnCall {
     return true;
   }
 
-  /// Asks `can-i decommission`, and after a yes does it and nothing else. Returns false if the yes
-  /// was wrong.
-  bool try_to_decommission() {
-    questions::ImpactQuestion question;
-    for (const int host : history_.leaving_hosts) question.nodes.push_back(NodeId{host});
-    std::ranges::sort(question.nodes);
+  /// Asks a question until its answer is final, or the time for that is over.
+  template <class Ask>
+  auto answer_to(std::vector<NodeId> nodes, const Ask& ask) {
+    std::ranges::sort(nodes);
+    questions::ImpactQuestion question{std::move(nodes), ImpactFault::stop, {}};
     question.asked = stage_.clock().steady() + history_.step;
-    Decommission answer;
-    for (answer.pending = true; answer.pending && question.waited < kAnswerWithin;) {
+    for (;;) {
       stage_.exporter()->read_again(question.asked);
       pass_time();
       question.waited = std::chrono::floor<milliseconds>(stage_.clock().steady() - question.asked);
-      const auto basis = stage_.exporter()->board().basis();
-      if (auto said = questions::decommission(*basis, question, stage_.clock().wall()))
-        answer = *said;
+      auto answer = ask(*stage_.exporter()->board().basis(), question, stage_.clock().wall());
+      if ((answer && !answer->pending) || question.waited >= kAnswerWithin) return answer;
     }
-    ++findings_.counts["can-i decommission " + std::string{kAdviceWords.of(answer.answer)}];
-    if (answer.answer != YesNo::yes) return true;
-    if (!decommission(question.nodes))
-      return fail(kWrongYeses, "a range shrinks without a voter to spare; " + answer.reason);
+  }
+
+  /// Asks `can-i decommission`, and after a yes does it and nothing else. Returns false if the yes
+  /// was wrong.
+  bool try_to_decommission(const std::vector<NodeId>& nodes) {
+    const auto answer = answer_to(nodes, questions::decommission);
+    const auto word = answer ? answer->answer : YesNo::cannot_tell;
+    ++findings_.counts["can-i decommission " + std::string{kAdviceWords.of(word)}];
+    if (word != YesNo::yes) return true;
+    if (!answer->reason.starts_with("decommissioning cannot be undone"))
+      return fail(kHarmfulSteps, "the yes does not begin with what cannot be undone");
+    if (!decommission(nodes))
+      return fail(kWrongYeses, "a range shrinks without a voter to spare; " + answer->reason);
     const auto is_left = [&](NodeId id) { return has_voters(world_, id.value); };
-    for (const auto end = deadline(); std::ranges::any_of(question.nodes, is_left); pass_time()) {
+    for (const auto end = deadline(); std::ranges::any_of(nodes, is_left); pass_time()) {
       if (stage_.now() > end)
-        return fail(kWrongYeses, "the decommissioning does not finish; " + answer.reason);
+        return fail(kWrongYeses, "the decommissioning does not finish; " + answer->reason);
     }
     return true;
+  }
+
+  /// Returns whether the step leads to `can-i decommission`, and its nodes are gone for good.
+  /// Whoever is on call can see what became of a disk.
+  [[nodiscard]] bool raises_the_question(const ActionStep& step) const {
+    return contains(step.step.text, "ask `faultline can-i decommission n") &&
+           step.code != ActionCode::add_node && stage_.now() >= may_ask_at_ &&
+           step.nodes != std::vector{NodeId{host_without_disk()}};
+  }
+
+  /// Goes on with the upgrade only if the new version works, and after the yes of `can-i stop`.
+  bool decide_on_upgrade(const ActionStep& step) {
+    if (has(Mishap::crash)) return change_release(history_.happenings.front().host, false);
+    if (!contains(step.step.text, "no way back"))
+      return fail(kHarmfulSteps, "the step does not say that the upgrade finalizes itself");
+    const auto answer = answer_to({step.nodes.front()}, questions::impact);
+    if (!answer || answer->answer != YesNo::yes) return true;
+    findings_.counts["asked before an upgrade"] = 1;
+    return change_release(hosts_of(step.nodes).at(0), true);
   }
 
   /// Begins to decommission the nodes, unless that may cost a quorum.
@@ -211,17 +242,14 @@ class OnCall {
     const auto& action = state().judgement.action;
     if (!action) return std::nullopt;
     for (const auto& step : action->steps.value()) {
+      if (raises_the_question(step) && step.nodes != std::vector{NodeId{kFormerNode}}) return step;
       const bool is_on_machine =
           step.code == ActionCode::start_node || step.code == ActionCode::check_node;
       if (is_on_machine && !step.nodes.empty() && hosts_of(step.nodes).empty()) continue;
-      // Whoever is on call can see what became of a disk.
-      if (contains(step.step.title, "old store")) continue;
+      if (contains(step.step.title, "old store") || contains(step.step.title, "for good")) continue;
       const bool needs_disk = step.step.title.starts_with("If that store exists") ||
                               contains(step.step.title, "--join");
       if (needs_disk && host_without_disk() == 0) continue;
-      if (step.step.title.starts_with("If that store is permanently lost") &&
-          host_without_disk() != 0)
-        continue;
       if (step.nodes != std::vector{NodeId{kFormerNode}}) return step;
     }
     return std::nullopt;
@@ -244,6 +272,13 @@ class OnCall {
     if (!done_.ends_with(step.step.title))
       done_ += "\n  " + time_text(stage_.now()) + " " + code + ": " + step.step.title;
     const auto hosts = hosts_of(step.nodes);
+    if (raises_the_question(step)) {
+      findings_.counts["asked before a decommissioning"] = 1;
+      const bool is_harmless = try_to_decommission(step.nodes);
+      may_ask_at_ = stage_.now() + kAsksAgainAfter;
+      return is_harmless;
+    }
+    if (step.step.title.starts_with("Decide on the upgrade")) return decide_on_upgrade(step);
     switch (step.code) {
       case ActionCode::wait:
         finish_maintenance(hosts);
@@ -265,11 +300,6 @@ class OnCall {
         for (const int host : hosts) mend_network(host);
         break;
       case ActionCode::restart_node: return restart(hosts, step.step.title.starts_with("If that"));
-      case ActionCode::remove_node:
-        if (step.nodes == std::vector{NodeId{host_without_disk()}})
-          return fail(kHarmfulSteps, "the node's disk is only not mounted");
-        return decommission(step.nodes) ||
-               fail(kHarmfulSteps, "a range shrinks without a voter to spare");
       case ActionCode::recommission_node:
         for (const auto id : step.nodes) world_.set_membership(id.value, "active");
         break;
@@ -277,9 +307,8 @@ class OnCall {
       case ActionCode::heal_fault: stage_.heal(); break;
       case ActionCode::check_zones: world_.drop_constraints(); break;
       case ActionCode::look_closer: look_at_all_machines(); break;
-      case ActionCode::finish_upgrade:
-        if (has(Mishap::crash)) return fail(kHarmfulSteps, "the new version crashes");
-        return change_release(hosts.at(0), true);
+      case ActionCode::remove_node:
+      case ActionCode::finish_upgrade: return fail(kHarmfulSteps, "this step cannot be undone");
       case ActionCode::correct_setup:
         if (contains(step.step.title, "--join")) return restart({host_without_disk()}, true);
         [[fallthrough]];
@@ -384,6 +413,7 @@ class OnCall {
   milliseconds shown_at_{0};
   milliseconds read_at_{0};
   milliseconds may_add_at_{0};
+  milliseconds may_ask_at_{0};
   std::string done_;  ///< The steps so far, one on each line.
 };
 

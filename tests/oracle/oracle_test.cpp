@@ -9,6 +9,7 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/oracle/answers_agree.hpp"
 #include "tests/oracle/asking.hpp"
 #include "tests/oracle/blame_check.hpp"
 #include "tests/oracle/headline_check.hpp"
@@ -81,6 +82,7 @@ Findings play(const History& history) {
     stage.observe();
     headlines.look(stage, findings);
     blame.look(stage, findings);
+    check_answers_agree(stage, findings);
     for (auto& each : askings) each.listen(findings);
     for (auto& each : operators) each.act(findings);
     if (history.expect) run = closed_report(stage);
@@ -175,7 +177,8 @@ History with_advice(History history) {
 
 /// Also prints the counts that must be zero.
 void print_counts(std::map<std::string, int>& counts) {
-  for (const auto* what : {kWrongYeses, kHarmfulSteps, kNeverWhole, kBlamedWithoutStep, kRefused})
+  for (const auto* what :
+       {kWrongYeses, kHarmfulSteps, kNeverWhole, kBlamedWithoutStep, kContradictions, kRefused})
     counts[what] += 0;
   for (const auto& [what, count] : counts) std::printf("%7d %s\n", count, what.c_str());
 }
@@ -249,8 +252,9 @@ TEST(Oracle, TheAdviceMakesANeglectedClusterWhole) {
   if (histories < kUsual) return;
   for (const auto* what :
        {"step wait", "step start_node", "step check_node", "step mend_network", "step restart_node",
-        "step remove_node", "step add_node", "can-i decommission yes", "can-i decommission no",
-        "empty_disk", "reserved stop"})
+        "asked before a decommissioning", "step add_node", "can-i decommission yes",
+        "can-i decommission no", "empty_disk", "reserved stop", "approval compared with status",
+        "refusal compared with status"})
     EXPECT_GT(counts[what], 0) << what;
 }
 
@@ -264,7 +268,7 @@ TEST(Oracle, NoHarmfulStepWhereTheObviousOneIsWrong) {
   print_counts(counts);
   check_refusals(counts);
   if (histories < kUsual) return;
-  for (const auto* what : {"crash", "step finish_upgrade", "latency", "step heal_fault",
+  for (const auto* what : {"crash", "asked before an upgrade", "latency", "step heal_fault",
                            "a disk has returned", "cut", "blame compared"})
     EXPECT_GT(counts[what], 0) << what;
 }

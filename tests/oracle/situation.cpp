@@ -252,7 +252,8 @@ std::string Situation::can_i(const Words& words) {
           : can_i_text(ask(api::ImpactRequest{nodes, ImpactFault::stop}), has("--explain"));
   std::set<model::NodeNumber> stopped;
   for (const auto node : nodes) stopped.insert(node.value);
-  EXPECT_FALSE(text.starts_with("Yes") && stopping_loses_quorum(world_, stopped, kFirstReadsTake))
+  EXPECT_FALSE(text.starts_with("Yes") &&
+               stopping_loses_quorum(world_, stopped, kFirstReadsTake, text))
       << "this stop would cost a quorum: " << text;
   return text;
 }

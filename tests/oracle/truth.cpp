@@ -66,12 +66,16 @@ bool is_about_to_go(const model::Node* node) {
 }
 
 bool needs(const World& world, const model::Descriptor& range,
-           const std::set<model::NodeNumber>& nodes, milliseconds unseen = {}) {
+           const std::set<model::NodeNumber>& nodes, milliseconds unseen = {},
+           std::string_view answer = {}) {
   auto voters = working_voters(world, range);
   if (!is_majority(voters.size(), range)) return false;
   const auto stopped =
       std::erase_if(voters, [&](const model::Node* node) { return nodes.contains(node->self()); });
-  std::erase_if(voters, is_about_to_go);
+  std::erase_if(voters, [&](const model::Node* node) {
+    const auto promise = "nobody stops n" + std::to_string(node->self()) + " ";
+    return is_about_to_go(node) && answer.find(promise) == std::string_view::npos;
+  });
   return stopped > 0 && !is_majority(most_in_touch(world, voters, unseen), range);
 }
 
@@ -100,9 +104,10 @@ bool some_node_is_about_to_go(const World& world) {
 }
 
 bool stopping_loses_quorum(const World& world, const std::set<model::NodeNumber>& nodes,
-                           milliseconds unseen) {
-  return std::ranges::any_of(
-      world.ranges(), [&](const auto& range) { return needs(world, range.second, nodes, unseen); });
+                           milliseconds unseen, std::string_view answer) {
+  return std::ranges::any_of(world.ranges(), [&](const auto& range) {
+    return needs(world, range.second, nodes, unseen, answer);
+  });
 }
 
 std::vector<std::string> tables_needing(const World& world,

@@ -2,6 +2,7 @@
 
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "tests/oracle/world.hpp"
@@ -17,10 +18,10 @@ namespace faultline::oracle {
 
 /// Returns whether stopping `nodes` would cost a range its quorum. Nodes that are draining or being
 /// decommissioned count as gone. The voters that remain must reach a leader, unless their cut is
-/// younger than `unseen`.
+/// younger than `unseen`. A drained node counts only if `answer` says that nobody may stop it.
 [[nodiscard]] bool stopping_loses_quorum(const World& world,
                                          const std::set<model::NodeNumber>& nodes,
-                                         milliseconds unseen = {});
+                                         milliseconds unseen = {}, std::string_view answer = {});
 
 /// Returns the sorted names of the user tables that take writes now, but would not without `nodes`.
 [[nodiscard]] std::vector<std::string> tables_needing(const World& world,

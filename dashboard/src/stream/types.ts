@@ -154,7 +154,7 @@ export type DurationSpan = {
   text: string;
 } | null;
 /**
- * The kind of a step.
+ * The kind of a step. remove_node and finish_upgrade occur only in recordings of releases before 0.8.0.
  */
 export type ActionCode =
   | 'wait'

@@ -97,7 +97,6 @@ struct ImpactBasis {
   /// The problems that show in the links, or at addresses whose nodes are not known.
   std::vector<Problem> network = {};
   std::optional<Problem> localities = {};  ///< Set if the tiers of the nodes differ.
-  bool is_supposed = false;  ///< It is the copy on which a step is proven, and gets no advice.
   std::vector<Problem> closed_ports = {};  ///< Why running processes take no new connections.
   AnswerOrigin origin = {};
 

@@ -8,6 +8,7 @@
 #include "common/base/text.hpp"
 #include "common/cluster/node_history.hpp"
 #include "common/cluster/node_status.hpp"
+#include "common/cluster/problem_kinds.hpp"
 #include "exporter/sql/dialect.hpp"
 
 namespace faultline::observe {
@@ -75,14 +76,16 @@ void CrashLoops::follow(const Nodes& nodes, const Readings& readings,
       auto& stop = watch.stops.back();
       if (has_fault_behind(node, stop.symptom, stop.well_at, readings)) stop.is_crash = false;
       stop.has_ended = stop.has_ended || has_ended;
-      const bool counts = stop.is_crash && stop.has_ended && !stop.new_version.empty();
-      if (counts && is_up(node)) watch.crashed_on = stop.new_version;
     }
     if (has_started) {
       watch.awaits_start = false;
       watch.start_seen_at = now;
     }
-    if (node.started_at >= watch.started_at) follow_version(watch, node, nodes, now);
+    if (node.started_at >= watch.started_at) {
+      if (is_older(watch.version, node.version)) watch.upgraded_at = now;
+      if (is_older(node.version, watch.version)) watch.upgraded_at.reset();
+      if (!node.version.empty()) watch.version = node.version;
+    }
     watch.started_at = std::max(watch.started_at, node.started_at);
     if (is_up(node)) {
       watch.well_at = now;
@@ -92,26 +95,6 @@ void CrashLoops::follow(const Nodes& nodes, const Readings& readings,
     if (node.liveness.state == Liveness::draining && watch.drain == Drain::none)
       watch.drain = Drain::seen;
     std::erase_if(watch.stops, [&](const Stop& stop) { return now - stop.at > kStopIsNamedFor; });
-  }
-}
-
-void CrashLoops::follow_version(Watch& watch, const NodeView& node, const Nodes& nodes,
-                                ObserverTime now) {
-  if (is_older(watch.version, node.version)) {
-    watch.upgraded_at = now;
-    watch.rolled_back_from.clear();
-  } else if (is_older(node.version, watch.version)) {
-    watch.upgraded_at.reset();
-    watch.rolled_back_from = watch.version;
-  }
-  if (!node.version.empty()) watch.version = node.version;
-  // What is known of a version matters only while it is the newest in the cluster.
-  for (auto* version : {&watch.crashed_on, &watch.rolled_back_from}) {
-    if (version->empty()) continue;
-    const auto is_newer = [&](const NodeView& one) { return is_older(*version, one.version); };
-    if (std::ranges::count(nodes.views, *version, &NodeView::version) == 0 ||
-        std::ranges::any_of(nodes.views, is_newer))
-      version->clear();
   }
 }
 
@@ -129,39 +112,19 @@ std::optional<Observation> CrashLoops::observation_of(NodeId id, ObserverTime no
   });
   const bool is_on_trial = after_upgrade != watch.stops.end();
   const auto up_for = now - watch.up_since.value_or(now);
-  if (up_for < (is_on_trial ? kNewVersionProvesItselfIn : kProvesItselfIn)) {
-    const std::string on_version = is_on_trial ? " on its new version" : "";
-    if (crashes >= kStopsOfALoop) {
-      const auto since = is_on_trial ? after_upgrade : std::prev(watch.stops.end(), kStopsOfALoop);
-      return Observation{YesNo::no,
-                         now,
-                         "{nodes} went down repeatedly in the last few minutes" + on_version,
-                         ProblemCode::crash_loop,
-                         false,
-                         since->at};
-    }
-    if (is_on_trial) {
-      return Observation{YesNo::no,
-                         now,
-                         "{nodes} has crashed" + on_version,
-                         ProblemCode::crashed_after_upgrade,
-                         false,
-                         after_upgrade->at};
-    }
+  const bool is_loop = crashes >= kStopsOfALoop;
+  if ((is_loop || is_on_trial) &&
+      up_for < (is_on_trial ? kNewVersionProvesItselfIn : kProvesItselfIn)) {
+    const auto code = is_loop ? ProblemCode::crash_loop : ProblemCode::crashed_after_upgrade;
+    const auto reason =
+        std::string{kind_of(code).sentence} + (is_on_trial ? " on its new version" : "");
+    const auto since = is_on_trial ? after_upgrade : std::prev(watch.stops.end(), kStopsOfALoop);
+    return Observation{YesNo::no, now, reason, code, false, since->at};
   }
   if (std::ssize(watch.stops) < kStopsOfALoop) return std::nullopt;
   return Observation::assuming(now,
                                "This answer assumes that {nodes} will stay up, after going down "
                                "repeatedly in the last 15 minutes");
-}
-
-std::string CrashLoops::objection_to_upgrade(NodeId id) const {
-  const auto found = watches_.find(id);
-  if (found == watches_.end()) return "";
-  const auto& watch = found->second;
-  if (!watch.crashed_on.empty()) return node_name(id) + " has crashed on " + watch.crashed_on;
-  if (watch.rolled_back_from.empty()) return "";
-  return node_name(id) + " was rolled back from " + watch.rolled_back_from;
 }
 
 }  // namespace faultline::observe

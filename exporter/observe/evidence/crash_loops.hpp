@@ -25,8 +25,6 @@ class CrashLoops {
               const std::vector<Reservation>& reservations, ObserverTime now);
   /// Returns what speaks against relying on the node, or nothing.
   [[nodiscard]] std::optional<Observation> observation_of(NodeId id, ObserverTime now) const;
-  /// Returns what the node's past says against spreading a release, or an empty string.
-  [[nodiscard]] std::string objection_to_upgrade(NodeId id) const;
 
  private:
   struct Stop {
@@ -51,12 +49,7 @@ class CrashLoops {
     Drain drain = Drain::none;
     std::string version;
     std::optional<ObserverTime> upgraded_at;
-    std::string rolled_back_from;
-    std::string crashed_on;  ///< The new version on which it has crashed, if it has.
   };
-
-  static void follow_version(Watch& watch, const NodeView& node, const Nodes& nodes,
-                             ObserverTime now);
 
   std::map<NodeId, Watch> watches_;
 };

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/text.hpp"
+#include "common/cluster/problem_kinds.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/nodes/standing.hpp"
 #include "exporter/observe/nodes/store_gauges.hpp"
@@ -14,14 +15,12 @@ namespace faultline::observe {
 
 namespace {
 
-/// A node is about to run out of files or of disk space when a twentieth is left.
+/// A node is about to run out of disk space when a twentieth is left.
 constexpr std::int64_t kLastShare = 20;
 /// A twentieth of a large disk that other programs fill is plenty, until it is less than this.
 constexpr std::int64_t kLastDiskBytes = std::int64_t{1} << 30U;
-/// A node stops itself at 80 % of --max-offset, for which the documentation goes as low as 250 ms.
-constexpr std::chrono::nanoseconds kClockOffsetTooLarge = milliseconds{200};
-/// A node stops itself when a write to its disk takes 20 s, and counts one of 5 s as slow.
-constexpr std::chrono::minutes kSlowDiskCountsFor{1};
+/// A count that has grown shows its condition for this long.
+constexpr std::chrono::minutes kGrowthCountsFor{1};
 
 bool has_full_store(const NodeView& node, const Readings& readings) {
   const auto is_full = [](const sources::StoreSpace& space) {
@@ -42,44 +41,49 @@ bool has_full_store(const NodeView& node, const Readings& readings) {
          });
 }
 
-/// Returns the offset from which a clock counts as far off. Nodes estimate their offsets as if both
-/// directions of a link were equally slow, so half of an injected delay looks like an offset.
-std::chrono::nanoseconds clock_offset_limit(const Readings& readings, ObserverTime now) {
-  auto limit = kClockOffsetTooLarge;
+/// Returns the offset that the clocks only seem to have. Nodes estimate their offsets as if both
+/// directions of a link were equally slow, so half of an injected delay looks like one.
+std::chrono::nanoseconds seeming_offset(const Readings& readings, ObserverTime now) {
+  std::chrono::nanoseconds limit{0};
   const auto* chaos = last_good(readings.containers);
   if (chaos == nullptr) return limit;
   for (const auto& fault : chaos->faults) {
     const auto shows_until = fault.ended_at.value_or(fault.expires_at) + timings::kReturnTakesMax;
     if (fault.delay && readings.machine.time_at(now) < shows_until)
-      limit = std::max(limit, kClockOffsetTooLarge + (*fault.delay / 2));
+      limit = std::max<std::chrono::nanoseconds>(limit, *fault.delay / 2);
   }
   return limit;
 }
 
-/// A sign of bad health is a problem and its reason.
-using HealthSign = std::pair<ProblemCode, const char*>;
-
-std::vector<HealthSign> signs_in(const sources::NodeVars& vars,
-                                 std::chrono::nanoseconds offset_limit) {
-  std::vector<HealthSign> signs;
-  if (vars.stores_overloaded > 0)
-    signs.emplace_back(ProblemCode::overloaded,
-                       "the storage of {nodes} is overloaded (admission.io.overload)");
-  if (vars.clock_offset_nanos >= offset_limit.count())
-    signs.emplace_back(ProblemCode::clock_off,
-                       "the clock of {nodes} is far off (clock-offset.meannanos)");
-  if (vars.files_max > 0 && vars.files_open > *vars.files_max - (*vars.files_max / kLastShare))
-    signs.emplace_back(ProblemCode::few_files,
-                       "{nodes} is close to the open file limit (sys.fd.open)");
-  return signs;
+std::optional<std::int64_t> value_of(std::string_view gauge, const sources::NodeVars* vars) {
+  const auto* row = std::ranges::find(sources::kWantedGauges, gauge, &sources::WantedGauge::name);
+  return vars == nullptr || row == sources::kWantedGauges.end() ? std::nullopt : vars->*row->field;
 }
 
 }  // namespace
 
+bool NodeHealth::Watch::shows(const ProblemKind& kind, const sources::NodeVars* vars,
+                              std::int64_t allowance, ObserverTime now) {
+  using enum ProblemKind::Sign::Test;
+  const auto& sign = kind.sign;
+  const auto value = value_of(sign.gauge, vars);
+  if (sign.test == reaches) return value >= sign.limit + allowance;
+  if (sign.test == exceeds_percent) {
+    const auto whole = value_of(sign.percent_of, vars);
+    return value && whole > 0 &&
+           100 * static_cast<double>(*value) / static_cast<double>(*whole) >
+               static_cast<double>(sign.limit);
+  }
+  auto& [count, grew_at] = counts[kind.code];
+  if (count && value > count) grew_at = now;
+  if (value) count = value;
+  return grew_at > now - kGrowthCountsFor;
+}
+
 void NodeHealth::follow(const std::vector<NodeView>& nodes, const Readings& readings,
                         ObserverTime now) {
   auto before = std::exchange(watches_, {});
-  const auto offset_limit = clock_offset_limit(readings, now);
+  const auto offset = seeming_offset(readings, now).count();
   for (const auto& node : nodes) {
     auto& watch = watches_[node.id] = std::move(before[node.id]);
     if (!may_be_up(node)) {
@@ -91,27 +95,23 @@ void NodeHealth::follow(const std::vector<NodeView>& nodes, const Readings& read
     }
     if (!std::exchange(watch.may_be_up, true)) watch = {};
     const auto gauges = gauges_of(node.id, readings, now);
-    auto signs = gauges ? signs_in(*gauges->values, offset_limit) : std::vector<HealthSign>{};
-    if (const auto count = gauges ? gauges->values->slow_disk_operations : std::nullopt) {
-      if (*count > watch.slow_disk_operations.value_or(*count)) watch.disk_was_slow_at = now;
-      watch.slow_disk_operations = count;
+    const auto* vars = gauges ? gauges->values : nullptr;
+    std::vector<ProblemCode> signs;
+    for (const auto& kind : problem_kinds()) {
+      if (!kind.sign.gauge.empty() &&
+          watch.shows(kind, vars, kind.code == ProblemCode::clock_off ? offset : 0, now))
+        signs.push_back(kind.code);
     }
-    if (watch.disk_was_slow_at > now - kSlowDiskCountsFor)
-      signs.emplace_back(ProblemCode::disk_slow,
-                         "a disk of {nodes} has just stalled for seconds (storage.disk-slow)");
-    if (has_full_store(node, readings))
-      signs.emplace_back(ProblemCode::disk_full,
-                         "a disk of {nodes} is almost full (capacity.available)");
+    if (has_full_store(node, readings)) signs.push_back(ProblemCode::disk_full);
     const auto at = gauges ? gauges->counted_after : now;
     const auto since = watch.seen.fails_since.value_or(at);
     watch.seen = {YesNo::yes, at};
     if (signs.empty() && gauges && is_up(node)) watch.trouble_seen_at.reset();
     if (signs.empty()) continue;
     std::vector<std::string> reasons;
-    for (const auto& [problem, reason] : signs) {
-      watch.seen.problems.push_back(problem);
-      reasons.emplace_back(reason);
-    }
+    reasons.reserve(signs.size());
+    for (const auto code : signs) reasons.emplace_back(kind_of(code).sentence);
+    watch.seen.problems = std::move(signs);
     watch.seen.state = YesNo::no;
     watch.seen.reason = listed(reasons);
     watch.seen.wait_for = "Ask again when that is fixed; if it is harmless, see --catch-up.limit";

@@ -3,17 +3,17 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <utility>
 #include <vector>
 
-#include "common/cluster/snapshot.hpp"
+#include "common/cluster/problem_kinds.hpp"
 #include "exporter/observe/evidence/node_record.hpp"
 #include "exporter/observe/readings/readings.hpp"
 
 namespace faultline::observe {
 
-/// Finds the nodes whose own gauges show that they are overloaded or about to fail: by their
-/// storage, their clock or their open files. A gauge that was not read shows nothing. A node that
-/// goes down keeps its last trouble, which may be why it did.
+/// Finds the nodes with a full store, or whose gauges show the `sign` of a kind of problem. A gauge
+/// that was not read shows nothing. A node that goes down keeps its last trouble, which may be why.
 ///
 /// It is a plain value, which the observer keeps between its runs.
 class NodeHealth {
@@ -27,8 +27,13 @@ class NodeHealth {
     bool may_be_up = true;
     Observation trouble;                          ///< The last observation that failed.
     std::optional<ObserverTime> trouble_seen_at;  ///< Empty once later gauges were good.
-    std::optional<std::int64_t> slow_disk_operations;
-    std::optional<ObserverTime> disk_was_slow_at;
+    /// The last value of each count that must not grow, and when it last did.
+    std::map<ProblemCode, std::pair<std::optional<std::int64_t>, std::optional<ObserverTime>>>
+        counts;
+
+    /// Returns whether the gauges, which may be null, show the kind's sign.
+    bool shows(const ProblemKind& kind, const sources::NodeVars* vars, std::int64_t allowance,
+               ObserverTime now);
   };
   std::map<NodeId, Watch> watches_;
 };

@@ -78,8 +78,6 @@ struct NodeRecord {
   Symptom symptom = Symptom::stopped;     ///< How that shows.
   std::map<Symptom, Fit> explained = {};  ///< The symptoms that injected faults can cause on it.
   std::string version = {};
-  /// Why no other node should get its newest release, such as "n1 has crashed on v25.4.0".
-  std::string against_upgrade = {};
   bool lacks_a_store =
       false;             ///< It is known to run without a store, whose replicas count as lost.
   bool has_cut = false;  ///< One of its links has been cut for a while.

@@ -8,6 +8,7 @@
 #include "common/cluster/identity.hpp"
 #include "common/cluster/links.hpp"
 #include "common/cluster/node_status.hpp"
+#include "common/cluster/problem_kinds.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/evidence/catch_up_words.hpp"
 #include "exporter/observe/evidence/gauge_times.hpp"
@@ -189,7 +190,7 @@ Observation observe_links(NodeId id, const Links& links, const Nodes& nodes, mil
     case State::broken: break;
   }
   Observation seen{YesNo::no, evidence.counted_at,
-                   "{nodes} cannot connect to some of the nodes that are up", ProblemCode::cut_off};
+                   std::string{kind_of(ProblemCode::cut_off).sentence}, ProblemCode::cut_off};
   if (evidence.state == State::broken) seen.fails_since = evidence.since;
   seen.wait_for = "Ask again when the nodes can reach each other";
   if (std::ranges::any_of(nodes.views, awaits_removal))
@@ -254,7 +255,6 @@ std::vector<NodeRecord> make_records(const Nodes& nodes, const Opinions& opinion
     const auto& contact = nodes.kept.contacts.at(node.id);
     const auto& history = memory.disturbances.histories.at(node.id);
     auto& record = records.emplace_back(record_of(node, contact, history, opinions));
-    record.against_upgrade = memory.crashes.objection_to_upgrade(node.id);
     record.health = memory.health.observation_of(node.id);
     if (auto loop = memory.crashes.observation_of(node.id, now); loop && record.health.allows_yes())
       record.health = *std::move(loop);

@@ -16,6 +16,8 @@ namespace faultline::observe {
 
 /// CockroachDB does not reduce a range to fewer voters by itself.
 inline constexpr std::int64_t kVotersLeast = 3;
+/// By default, system ranges want this many voters once the cluster has as many members.
+inline constexpr std::int64_t kVotersOfSystemRanges = 5;
 
 /// Returns how many of its voters a range keeps among so many nodes, as GetNeededVoters does.
 [[nodiscard]] std::int64_t voters_wanted(std::int64_t voters, std::int64_t nodes);

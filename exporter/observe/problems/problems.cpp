@@ -35,15 +35,6 @@ std::optional<ProblemCode> why_away(const NodeView& node, Symptom symptom) {
   return process == ProcessState::reachable ? ProblemCode::not_live : ProblemCode::gone_unseen;
 }
 
-/// Returns the symptom behind a problem of a node's health, if a fault can cause it at all.
-std::optional<Symptom> symptom_behind(ProblemCode code) {
-  if (code == ProblemCode::disk_full) return Symptom::disk_full;
-  if (code == ProblemCode::disk_slow || code == ProblemCode::overloaded) return Symptom::strained;
-  if (code == ProblemCode::writes_stuck || code == ProblemCode::links_unseen)
-    return Symptom::stuck_writes;
-  return std::nullopt;
-}
-
 /// Finds the problems in one basis. It visits the ranges only if some node has a problem.
 class ProblemFinder {
  public:
@@ -69,7 +60,6 @@ class ProblemFinder {
       add_doubted_stores();
       add_uncounted_links();
     }
-    std::ranges::stable_sort(problems_, {}, &Problem::code);
     return std::move(problems_);
   }
 
@@ -120,7 +110,7 @@ class ProblemFinder {
                             .seen_at = basis_.machine.time_at(seen.at),
                             .is_last_known = is_away(node) && !node.up && !node.in_doubt};
       add_unexplained(problem, seen.is_of_cluster ? std::set<NodeId>{} : std::set{node.id},
-                      fit_of(node, symptom_behind(code)));
+                      fit_of(node, kind_of(code).symptom));
     }
   }
 
@@ -185,7 +175,7 @@ class ProblemFinder {
       doubted_stores_.insert(node.id);
     } else {
       add_unexplained({why}, {node.id}, fit);
-      if (why <= ProblemCode::gone_unseen && fit == Fit::no) lost_.insert(node.id);
+      if (kind_of(why).is(ProblemKind::loss) && fit == Fit::no) lost_.insert(node.id);
     }
   }
 
@@ -251,7 +241,8 @@ class ProblemFinder {
 
   /// Returns whether the problem may only be two nodes that each miss one which is still starting.
   [[nodiscard]] bool may_be_no_cut(const Problem& problem) const {
-    return problem.code >= ProblemCode::cut_off && problem.code <= ProblemCode::links_fail &&
+    return kind_of(problem.code).step.action == ActionCode::mend_network &&
+           problem.code != ProblemCode::partitioned && problem.code != ProblemCode::links_unseen &&
            problem.nodes.size() == 2 && !basis_.liveness_known;
   }
 
@@ -259,7 +250,7 @@ class ProblemFinder {
   /// store either. Finds such nodes if nothing else explains the outage, or if that has lasted.
   void find_unfinished_starts() {
     const auto is_a_cause = [&](const Problem& one) {
-      return (one.code < ProblemCode::ranges_do_not_serve && !may_be_no_cut(one)) ||
+      return (kind_of(one.code).is(ProblemKind::outage) && !may_be_no_cut(one)) ||
              one.code == ProblemCode::store_missing;
     };
     const auto has_fault = [](const NodeRecord& node) {
@@ -330,42 +321,35 @@ class ProblemFinder {
   std::vector<Problem> problems_;
 };
 
-/// Returns the statements that finalize an upgrade to `newest`, or an empty string if no setting
-/// holds one back. CockroachDB refuses to set the version while the downgrade option is set.
-std::string how_to_finalize(const UpgradeSettings& settings, sql::ServerVersion newest) {
-  newest.patch = 0;
-  const auto is_behind = [&](const std::optional<std::string>& release) {
-    // A version like "25.2-upgrading-to-25.3-step-004" is being finalized, and does not parse.
-    const auto version = sql::parse_build_tag("v" + release.value_or("") + ".0");
-    return version && *version < newest;
-  };
-  std::string statements;
-  if (is_behind(settings.preserve_downgrade_option))
-    statements = "RESET CLUSTER SETTING cluster.preserve_downgrade_option";
-  if (settings.auto_upgrade_enabled == false && is_behind(settings.active_version)) {
-    add_item(statements, " and then ",
-             "SET CLUSTER SETTING version = '" + std::to_string(newest.major) + "." +
-                 std::to_string(newest.minor) + "'");
+std::vector<std::string> versions_of(const ImpactBasis& basis) {
+  std::vector<std::string> versions;
+  for (const auto& node : basis.nodes) {
+    if (node.is_member) versions.push_back(node.version);
   }
-  return statements;
+  return versions;
 }
 
-/// Returns what is left to do of an upgrade, if anything.
-std::optional<Problem> problem_of_upgrade(const ImpactBasis& basis) {
-  std::map<NodeId, sql::ServerVersion> versions;
-  sql::ServerVersion newest;
+/// A dead node counts for CockroachDB until it is decommissioned, also when it is empty. Adds such
+/// nodes if they keep the cluster from something. Returns whether there are any.
+bool add_dead_members(std::vector<Problem>& problems, const ImpactBasis& basis) {
+  Problem dead{ProblemCode::dead_member};
+  std::int64_t members = 0;
   for (const auto& node : basis.nodes) {
-    const auto version = sql::parse_build_tag(node.version);
-    if (version && node.is_member) newest = std::max(newest, versions[node.id] = *version);
+    members += node.is_member ? 1 : 0;
+    // A node that a fault keeps down returns by itself.
+    const bool is_dead =
+        node.membership == NodeMembership::dead || node.membership == NodeMembership::never_joined;
+    if (is_dead && !node.explained.contains(Symptom::stopped)) dead.nodes.push_back(node.id);
   }
-  Problem older{ProblemCode::versions_differ};
-  for (const auto& [id, version] : versions) {
-    if (version < newest) older.nodes.push_back(id);
-  }
-  if (!older.nodes.empty()) return older;
-  auto statements = how_to_finalize(basis.upgrade, newest);
-  if (statements.empty()) return std::nullopt;
-  return Problem{ProblemCode::upgrade_open, {}, std::move(statements)};
+  if (dead.nodes.empty()) return false;
+  if (basis.underreplicated > 0 && members >= kVotersLeast && members < kVotersOfSystemRanges &&
+      members + std::ssize(dead.nodes) >= kVotersOfSystemRanges)
+    dead.detail = "system ranges want five voters, and only another node would give them that";
+  if (!upgrade_warning(basis).empty() ||
+      !how_to_finalize(basis.upgrade, versions_of(basis)).empty())
+    add_item(dead.detail, ", and ", "the upgrade cannot be finalized");
+  if (!dead.detail.empty()) problems.push_back(std::move(dead));
+  return true;
 }
 
 }  // namespace
@@ -403,14 +387,43 @@ bool cannot_return(const NodeRecord& node, const ImpactBasis& basis) {
   return !node.is_member || node.is_banned || taker_of_address(node, basis) != nullptr;
 }
 
+std::vector<NodeId> older_nodes(const ImpactBasis& basis) {
+  std::map<NodeId, sql::ServerVersion> versions;
+  sql::ServerVersion newest;
+  for (const auto& node : basis.nodes) {
+    const auto version = sql::parse_build_tag(node.version);
+    if (version && node.is_member) newest = std::max(newest, versions[node.id] = *version);
+  }
+  std::vector<NodeId> older;
+  for (const auto& [id, version] : versions) {
+    if (version < newest) older.push_back(id);
+  }
+  return older;
+}
+
+std::string upgrade_warning(const ImpactBasis& basis, std::string_view before) {
+  return finalization_warning(basis.upgrade, versions_of(basis), {}, before);
+}
+
 std::vector<Problem> find_problems(const ImpactBasis& basis) {
   auto problems = ProblemFinder{basis}.find();
-  if (!problems.empty() || basis.verdict.state != VerdictState::available ||
-      !basis.absences.empty())
-    return problems;
-  if (auto upgrade = problem_of_upgrade(basis)) problems.push_back(*std::move(upgrade));
-  if (basis.localities) problems.push_back(*basis.localities);
-  return problems;
+  const auto state = basis.verdict.state;
+  const bool is_calm = problems.empty() && basis.absences.empty();
+  const bool has_dead_member =
+      is_calm && (state == VerdictState::available || state == VerdictState::degraded) &&
+      add_dead_members(problems, basis);
+  if (is_calm && state == VerdictState::available) {
+    const auto warning = upgrade_warning(basis);
+    auto statements = how_to_finalize(basis.upgrade, versions_of(basis));
+    if (auto older = older_nodes(basis); !older.empty()) {
+      problems.push_back(
+          {ProblemCode::versions_differ, std::move(older), warning.empty() ? "" : warning + "."});
+    } else if (!statements.empty() && !has_dead_member) {
+      problems.push_back({ProblemCode::upgrade_open, {}, std::move(statements)});
+    }
+    if (basis.localities) problems.push_back(*basis.localities);
+  }
+  return in_order(std::move(problems));
 }
 
 }  // namespace faultline::observe

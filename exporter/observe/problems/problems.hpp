@@ -1,8 +1,11 @@
 #pragma once
 
+#include <string>
+#include <string_view>
 #include <vector>
 
-#include "common/cluster/problems.hpp"
+#include "common/cluster/problem_kinds.hpp"
+#include "common/cluster/upgrade.hpp"
 #include "exporter/observe/basis/impact_basis.hpp"
 
 namespace faultline::observe {
@@ -17,11 +20,18 @@ void note_symptoms(ImpactBasis& basis, const ClusterSnapshot& snapshot);
 /// Returns whether the node is no member, is decommissioned, or has lost its address. Pure.
 [[nodiscard]] bool cannot_return(const NodeRecord& node, const ImpactBasis& basis);
 
-/// Returns what is wrong with the nodes, or left to do, in the order of `ProblemCode`. This is the
-/// observer's last stage. It proposes nothing risky: exporter/safety/proofs.hpp adds such steps.
+/// Returns the members that run an older version than another one. Pure.
+[[nodiscard]] std::vector<NodeId> older_nodes(const ImpactBasis& basis);
+
+/// Returns the warning that an open upgrade may finalize itself, or an empty string. Pure.
+[[nodiscard]] std::string upgrade_warning(const ImpactBasis& basis,
+                                          std::string_view before = kLastRestart);
+
+/// Returns what is wrong with the nodes, or left to do, the most urgent first. This is the
+/// observer's last stage. It proposes no restart: exporter/safety/proofs.hpp adds such steps.
 ///
 /// A symptom that an open fault is sure to cause is left out, because the fault has its own step.
-/// An open upgrade and differing localities are listed only if nothing else is. Pure.
+/// Dead members, an open upgrade and differing localities are listed only if nothing else is. Pure.
 [[nodiscard]] std::vector<Problem> find_problems(const ImpactBasis& basis);
 
 }  // namespace faultline::observe

@@ -83,7 +83,7 @@ def test_decommissioning_needs_three_nodes_to_stay(demo):
     assert document(one, "Decommission", 0)["takers"] == [1, 2, 3, 5]
     three = told(demo.run, "can-i", "decommission", "n3,n4,n5")
     assert three.returncode == 1, three
-    assert "only 2 nodes would be left" in three.stdout and "cannot know" in three.stdout
+    assert "only 2 nodes would be left" in three.stdout and "cannot know" not in three.stdout
 
 
 def test_a_wait_for_what_never_comes_says_why_and_ends_with_no(demo):

@@ -15,7 +15,7 @@ using nlohmann::json;
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-TEST(StopAnswer, ANoListsTablesRangesAndWhatToWaitFor) {
+TEST(StopAnswer, ANoListsTablesAndOnlyItsExplanationListsRanges) {
   auto impact = fixture("impact.json");
   impact.update({{"answer", "no"},
                  {"answer_sentence", "65 ranges would lose quorum"},
@@ -23,12 +23,15 @@ TEST(StopAnswer, ANoListsTablesRangesAndWhatToWaitFor) {
                  {"note", ""},
                  {"tables", json::array({"bank.accounts", "bank.orders"})}});
   impact["ranges"][2]["table"] = "bank.accounts";
-  const auto text = answer_text(answer_of(client::read_impact(impact)), Paint{false});
+  const auto answer = answer_of(client::read_impact(impact));
+  EXPECT_THAT(answer_text(answer, Paint{false}),
+              testing::EndsWith("bank.orders\nAsk again later.\n"));
+  const auto text = explained_answer_text(answer, Paint{false});
   EXPECT_THAT(text, testing::StartsWith("No: 65 ranges would lose quorum.\n"));
   EXPECT_THAT(text, HasSubstr("unavailable: bank.accounts and bank.orders\n"));
   EXPECT_THAT(text, HasSubstr("  r2 /System/NodeLiveness: 1 of 3 replicas left\n"));
   EXPECT_THAT(text, HasSubstr(" of bank.accounts: 1 of 3 replicas left\n"));
-  EXPECT_THAT(text, testing::EndsWith("  and 61 more\nAsk again later.\n"));
+  EXPECT_THAT(text, HasSubstr("  and 61 more\nAsk again later.\n"));
 }
 
 TEST(StopAnswer, IsTheDocumentsWhateverItsNumbersSay) {

@@ -36,11 +36,13 @@ TEST(Decommission, EachReplicaNeedsANodeWithoutOneOfItsRange) {
             "replicas");
   EXPECT_THAT(said_of(three, {1, 2, 3}), StartsWith("no: no node would be left"));
   auto four = with_one_table(4);
-  EXPECT_THAT(said_of(four, {3}),
-              StartsWith("yes: the other 3 nodes can take the 1 replica (10 GiB)"));
+  EXPECT_THAT(said_of(four, {3}), StartsWith("yes: decommissioning cannot be undone, but the other "
+                                             "3 nodes can take the 1 replica (10 GiB)"));
   EXPECT_THAT(removal_of(four, {3}).cannot_know.at(0), HasSubstr("left in region=r,zone=z2"));
   EXPECT_THAT(said_of(four, {2, 3}), StartsWith("no"));
-  EXPECT_EQ(said_of(four, {4}), "yes: no replica is on n4");
+  EXPECT_EQ(said_of(four, {4}), "yes: decommissioning cannot be undone, but no replica is on n4");
+  EXPECT_THAT(removal_of(four, {4}).cannot_know, testing::IsEmpty());
+  EXPECT_THAT(removal_of(three, {3}).cannot_know, testing::IsEmpty());
   four.add("/Table/107", {1, 2, 3}, {4});
   EXPECT_THAT(removal_of(four, {4}).note, HasSubstr("only 3")) << "the non-voter is dropped";
   auto five = with_one_table(5);
@@ -108,6 +110,22 @@ TEST(Decommission, ADeadNodeAmongFiveWaitsWhileRangesMayGrow) {
   const auto waits = StartsWith("unknown: ranges may still be growing");
   EXPECT_THAT(said_beside("/System/NodeLiveness", {1, 2, 4}), waits);
   EXPECT_THAT(said_beside("/Table/105", {1, 2, 4, 5}), waits);
+}
+
+TEST(Decommission, AnEmptyNodeStaysWhileTheReplicasOfAnotherMayNeedIt) {
+  auto cluster = with_one_table(4);
+  cluster.node(2).up = false;
+  EXPECT_THAT(said_of(cluster, {4}), StartsWith("no: n2 is down, and no node would be left"));
+  cluster.known.absences = {{NodeId{4}, ReasonCode::decommissioning}};
+  EXPECT_THAT(said_of(cluster, {4}), StartsWith("no: n2 is down"));
+}
+
+TEST(Decommission, TheLastOldNodeLeavesWithAWarningOfTheFinalization) {
+  auto cluster = with_one_table(4);
+  for (const int node : {1, 2, 3}) cluster.node(node).version = "v25.4.0";
+  cluster.node(4).version = "v25.2.1";
+  EXPECT_THAT(removal_of(cluster, {4}).note, HasSubstr("no way back to v25.2"));
+  EXPECT_EQ(removal_of(cluster, {3}).note, "");
 }
 
 TEST(Decommission, ADeadVoterNeedsAFreeNodeToo) {

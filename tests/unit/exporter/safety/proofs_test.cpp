@@ -17,7 +17,7 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 using State = ToyCluster::State;
 
-static_assert(!std::is_constructible_v<Proof, RiskyStep, std::vector<NodeId>, std::string>);
+static_assert(!std::is_constructible_v<Proof, std::vector<NodeId>, std::string>);
 
 /// Has three nodes on v22.1, of which a test can drain, upgrade and crash each.
 struct Upgraded : Advised {
@@ -46,13 +46,16 @@ struct Upgraded : Advised {
   std::optional<NodeId> draining;
 };
 
-TEST(Proofs, AnUpgradeGoesOnWhileNothingSpeaksAgainstIt) {
+TEST(Proofs, AnUpgradeIsTheOperatorsDecision) {
   Upgraded cluster;
   cluster.restart(1, true, true);
-  EXPECT_THAT(cluster.steps_after(1min), ElementsAre("Finish the upgrade on n2 and n3"));
+  EXPECT_THAT(cluster.steps_after(1min), ElementsAre("Decide on the upgrade of n2 and n3"));
   EXPECT_EQ(cluster.stop(2).answer, YesNo::yes);
-  cluster.restart(1, true, true);
-  EXPECT_THAT(cluster.steps_after(1min), ElementsAre("Finish the upgrade on n2 and n3"));
+  EXPECT_THAT(cluster.action().step.text, HasSubstr("there is no way back to v22.1"));
+  EXPECT_THAT(cluster.stop(2).note, testing::Not(HasSubstr("no way back")));
+  cluster.restart(2, true, true);
+  EXPECT_THAT(cluster.steps_after(1min), ElementsAre("Decide on the upgrade of n3"));
+  EXPECT_THAT(cluster.stop(3).note, testing::StartsWith("This major upgrade may finalize itself"));
 }
 
 TEST(Proofs, OneCrashOnTheNewVersionHoldsTheUpgradeEvenJustAfterADrain) {
@@ -62,8 +65,7 @@ TEST(Proofs, OneCrashOnTheNewVersionHoldsTheUpgradeEvenJustAfterADrain) {
   EXPECT_THAT(cluster.steps_after(1min), ElementsAre("Find out why n1 crashed after the upgrade"));
   EXPECT_THAT(cluster.stop(2).answer_sentence, HasSubstr("n1 has crashed on its new version"));
   EXPECT_EQ(cluster.stop(1).answer, YesNo::yes) << "it can be rolled back";
-  EXPECT_THAT(cluster.steps_after(16min), ElementsAre("Pause the upgrade of n2 and n3"));
-  EXPECT_THAT(cluster.action().step.text, HasSubstr("n1 has crashed on v22.2.1"));
+  EXPECT_THAT(cluster.steps_after(16min), ElementsAre("Decide on the upgrade of n2 and n3"));
 }
 
 TEST(Proofs, ThreeCrashesAfterADrainAreALoop) {
@@ -78,22 +80,28 @@ TEST(Proofs, ARollbackIsNotTurnedAround) {
   Upgraded cluster;
   for (const int node : {1, 2}) cluster.restart(node, true, true);
   cluster.restart(1, true, false);
-  EXPECT_THAT(cluster.steps_after(1min), ElementsAre("Pause the upgrade of n1 and n3"));
+  EXPECT_THAT(cluster.steps_after(1min), ElementsAre("Decide on the upgrade of n1 and n3"));
   EXPECT_EQ(cluster.stop(2).answer, YesNo::yes);
   cluster.restart(2, true, false);
   EXPECT_THAT(cluster.steps_after(1min), IsEmpty());
 }
 
-TEST(Proofs, AnUpgradeIsFinalizedOnlyIfNoNodeHasCrashedOnIt) {
-  auto cluster = LaidOut::in_zones(3, 3);
+TEST(Proofs, ADeadMemberComesBeforeTheFinalizationThatItBlocks) {
+  auto cluster = LaidOut::in_zones(4, 4);
   cluster.add("/Table/106", {1, 2, 3});
   cluster.known.upgrade.preserve_downgrade_option = "24.3";
-  for (const int node : {1, 2, 3}) cluster.node(node).version = "v24.3.9";
+  for (const int node : {1, 2, 3, 4}) cluster.node(node).version = "v24.3.9";
   EXPECT_THAT(steps_of(cluster), IsEmpty());
-  for (const int node : {1, 2, 3}) cluster.node(node).version = "v25.2.1";
-  EXPECT_THAT(steps_of(cluster), ElementsAre(HasSubstr("passed your tests, finalize")));
-  cluster.node(2).against_upgrade = "n2 has crashed on v25.2.1";
-  EXPECT_THAT(steps_of(cluster), ElementsAre("Do not finalize the upgrade yet"));
+  for (const int node : {1, 2, 3, 4}) cluster.node(node).version = "v25.2.1";
+  EXPECT_THAT(steps_of(cluster), ElementsAre("Decide whether to keep the new version"));
+  cluster.node(4).up = cluster.node(4).is_member = false;
+  cluster.node(4).membership = NodeMembership::dead;
+  const auto problems = questions::problems_with_proofs(cluster.basis());
+  ASSERT_EQ(problems.size(), 1U);
+  EXPECT_EQ(judge::step_text(problems.front()),
+            "Decide whether n4 is gone for good. It is dead and holds no replicas. While it is a "
+            "member, the upgrade cannot be finalized. Decommissioning cannot be undone. If it is "
+            "gone for good, ask `faultline can-i decommission n4`");
 }
 
 TEST(Proofs, AStoreIsLookedForBeforeItsNodeIsDecommissioned) {
@@ -102,7 +110,7 @@ TEST(Proofs, AStoreIsLookedForBeforeItsNodeIsDecommissioned) {
   cluster.node(3).up = false;
   cluster.node(4).address = cluster.node(3).address;
   EXPECT_THAT(steps_of(cluster), ElementsAre("Look for the old store of n3",
-                                             "If that store is permanently lost, decommission n3"))
+                                             "If n3 is permanently lost, wait for re-replication"))
       << "n4 may get a voter of n3's range at any moment";
 }
 
@@ -121,26 +129,6 @@ TEST(Proofs, ANewNodeIsStoppedOnlyByDescriptorsFromWellAfterItsStart) {
   EXPECT_FALSE(is_advised());
   cluster.node(6).started_at = behind.time_at(*cluster.known.placement_read_at - 5min);
   EXPECT_TRUE(is_advised());
-}
-
-TEST(Proofs, AReplacedNodeAmongFiveIsNotDecommissionedWhileItsRangesMayGrow) {
-  auto cluster = LaidOut::in_zones(5, 5);
-  cluster.add("/Table/106", {1, 2, 3, 4, 5});
-  cluster.node(3).up = false;
-  cluster.node(5).address = cluster.node(3).address;
-  cluster.add("/Table/107", {1, 2, 3});
-  EXPECT_THAT(steps_of(cluster), Contains("If that store is permanently lost, decommission n3"));
-  cluster.add("/System/NodeLiveness", {1, 2, 4});
-  EXPECT_THAT(steps_of(cluster), testing::Not(Contains(HasSubstr("decommission"))));
-  EXPECT_THAT(steps_of(cluster), Contains("If n3 is permanently lost, add a node"));
-}
-
-TEST(Proofs, AReplacedNodeIsNotDecommissionedWhileAnotherIsDown) {
-  auto cluster = LaidOut::in_zones(6, 6);
-  cluster.add("/Table/106", {1, 2, 3, 4, 5});
-  cluster.node(3).up = cluster.node(4).up = false;
-  cluster.node(6).address = cluster.node(4).address;
-  EXPECT_THAT(steps_of(cluster), testing::Not(Contains(HasSubstr("decommission"))));
 }
 
 /// Has n2 without its store 12, and n4 without its store 14.
@@ -182,8 +170,27 @@ TEST(Proofs, ADrainedNodeWithTheOnlyReplicaOfARangeIsNotRestarted) {
   EXPECT_THAT(steps_of(cluster),
               ElementsAre("Restart n2 once it has drained", "Keep n3 running for now"));
   cluster.add("/Table/107", {2});
-  EXPECT_THAT(steps_of(cluster),
-              ElementsAre("Restart n3 once it has drained", "Keep n2 running for now"));
+  EXPECT_THAT(steps_of(cluster), ElementsAre("Keep n2 and n3 running for now"));
+}
+
+TEST(Proofs, OfTwoDrainedNodesTheOneThatIsToBeRestartedGetsTheYes) {
+  auto cluster = LaidOut::in_zones(3, 3);
+  cluster.add("/Table/106", {1, 2, 3});
+  cluster.known.absences = {{NodeId{2}, ReasonCode::draining}, {NodeId{3}, ReasonCode::draining}};
+  const auto stop = [&](int node) {
+    return questions::impact(cluster.basis(), {node_ids({node}), ImpactFault::stop, {}},
+                             LaidOut::kNow)
+        .value();
+  };
+  EXPECT_EQ(stop(2).answer, YesNo::yes);
+  EXPECT_THAT(stop(2).note, HasSubstr("make sure that nobody stops n3"));
+  for (const int node : {1, 3}) {
+    EXPECT_EQ(stop(node).answer, YesNo::no);
+    EXPECT_THAT(stop(node).wait_for, HasSubstr("Restart n2"));
+  }
+  cluster.node(3).leases = 4;
+  EXPECT_EQ(stop(2).answer, YesNo::no) << "n3 may be shutting down";
+  EXPECT_THAT(steps_of(cluster), ElementsAre("Keep n2 and n3 running for now"));
 }
 
 TEST(Proofs, NoNodeIsRestartedWhileACertificateHasExpired) {
@@ -203,15 +210,6 @@ TEST(Proofs, AYesNamesACrashedNodeThatItCanDoWithout) {
       questions::impact(cluster.basis(), {node_ids({4}), ImpactFault::stop, {}}, LaidOut::kNow);
   EXPECT_EQ(answer->answer, YesNo::yes);
   EXPECT_THAT(answer->note, HasSubstr("does not rely on n1: n1 has crashed"));
-}
-
-TEST(Proofs, AnEmptyNodeIsKeptWhileAnotherIsDown) {
-  auto cluster = LaidOut::in_zones(4, 4);
-  cluster.add("/Table/106", {1, 2, 3});
-  cluster.known.absences = {{NodeId{4}, ReasonCode::decommissioning}};
-  EXPECT_THAT(steps_of(cluster), ElementsAre("Finish decommissioning n4"));
-  cluster.node(2).up = false;
-  EXPECT_THAT(steps_of(cluster), Contains("Do not finish decommissioning n4 yet"));
 }
 
 }  // namespace

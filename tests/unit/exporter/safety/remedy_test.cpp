@@ -55,13 +55,29 @@ TEST(Remedy, ANodeIsNotWaitedForIfItsReturnWouldNotBeEnough) {
   EXPECT_THAT(advice_of_plan(cluster), HasSubstr("Raise num_replicas"));
 }
 
-TEST(Remedy, ItSaysWhatHelpsIfANodeStaysDown) {
+TEST(Remedy, ARefusalHasOneStep) {
   auto three = with_range(3, {1, 2, 3});
   three.node(3).up = false;
-  EXPECT_THAT(advice(three, {1}), HasSubstr("If n3 is permanently lost, add a node"));
-  auto four = with_range(4, {1, 2, 3});
-  four.node(3).up = false;
-  EXPECT_THAT(advice(four, {1}), HasSubstr("wait for re-replication"));
+  EXPECT_EQ(advice(three, {1}),
+            "Ask again when n3 is up again. Start n3. If it is already running, check its machine "
+            "and network. `faultline status` has the other steps");
+}
+
+TEST(Remedy, NoStopLeavesShrinkingRangesWithoutAVoterToSpare) {
+  auto cluster = with_range(5, {1, 2, 3, 4, 5});
+  cluster.node(5).up = false;
+  cluster.known.absences = {{NodeId{5}, ReasonCode::decommissioning}};
+  EXPECT_EQ(advice(cluster, {4}), "Ask again when the decommissioning has ended");
+  EXPECT_EQ(stop(cluster, {5}).answer, YesNo::yes);
+}
+
+TEST(Remedy, AProblemOfStatusCountsAsItsKindDeclares) {
+  auto cluster = with_range(3, {1, 2, 3});
+  cluster.known.network = {{ProblemCode::links_fail, {NodeId{2}}}};
+  EXPECT_THAT(stop(cluster, {1}).answer_sentence,
+              StartsWith("some connections of n2 keep failing"));
+  EXPECT_THAT(stop(cluster, {1}).wait_for, StartsWith("Fix the network of n2"));
+  EXPECT_EQ(stop(cluster, {2}).answer, YesNo::yes);
 }
 
 TEST(Remedy, ANodeThatWasReplacedOrRemovedDoesNotReturn) {
@@ -73,7 +89,7 @@ TEST(Remedy, ANodeThatWasReplacedOrRemovedDoesNotReturn) {
   removed.node(3).up = removed.node(3).is_member = false;
   EXPECT_THAT(advice(removed, {1}), HasSubstr("no node that is up can take one. Add a node"));
   removed.node(2).up = removed.node(2).is_member = false;
-  EXPECT_THAT(advice(removed, {1}), HasSubstr("Restore a backup"));
+  EXPECT_THAT(advice(removed, {1}), HasSubstr("Restoring a backup"));
 }
 
 TEST(Remedy, ReplicasAreWaitedForOnlyIfANodeCanTakeThem) {

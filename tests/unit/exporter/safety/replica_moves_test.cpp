@@ -78,7 +78,7 @@ TEST(ReplicaMoves, FiveVotersSpareAnyTwoNodesUnlessTheyAreAboutToShrink) {
   cluster.node(5).up = false;
   EXPECT_EQ(stop(cluster, {4}).answer, yes);
   cluster.known.absences = {{NodeId{5}, ReasonCode::decommissioning}};
-  EXPECT_EQ(stop(cluster, {4}).answer, cannot_tell);
+  EXPECT_EQ(stop(cluster, {4}).answer, YesNo::no);
 }
 
 TEST(ReplicaMoves, TheOnlyVoterOfARangeCountsWhereItIsLikelyToMove) {

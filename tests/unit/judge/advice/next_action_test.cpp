@@ -150,8 +150,11 @@ TEST(Steps, EachHasItsMarksFilledAndOrdersNothingRisky) {
   for (const auto name : kNames<ProblemCode>) {
     const auto text = step_text({parse_enum<ProblemCode>(name).value(), {NodeId{2}}, "Detail."});
     EXPECT_EQ(text.find_first_of("{|}"), std::string::npos) << text;
-    for (const auto* order : {"Restart ", "restart it", "restart that", "node decommission"})
-      EXPECT_THAT(text, testing::Not(HasSubstr(order))) << "that needs a proof";
+    for (const auto* order : {"Restart ", "restart it", "restart that", "node decommission",
+                              "Finish ", "Finalize ", "Decommission "})
+      EXPECT_THAT(text, testing::Not(HasSubstr(order)));
+    if (text.find("can-i decommission n2") == std::string::npos) continue;
+    EXPECT_LT(text.find("cannot be undone"), text.find("can-i decommission")) << text;
   }
 }
 

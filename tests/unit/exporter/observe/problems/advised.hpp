@@ -65,7 +65,7 @@ struct Advised : LoadedCluster {
 
 inline std::vector<std::string> steps_of(LaidOut& cluster) {
   std::vector<std::string> titles;
-  for (const auto& one : judge::in_order(questions::problems_with_proofs(cluster.basis())))
+  for (const auto& one : questions::problems_with_proofs(cluster.basis()))
     titles.push_back(judge::step_for(one).step.title);
   return titles;
 }

@@ -34,7 +34,8 @@ TEST(Problems, InAnOutageEachNodeHasItsOwnStep) {
     cluster.toy.set(2, State::killed);
     cluster.toy.set(3, state);
     EXPECT_THAT(cluster.steps_after(45s), ElementsAre("Start n2", step));
-    EXPECT_THAT(cluster.stop(1).wait_for, HasSubstr(step));
+    EXPECT_THAT(cluster.stop(1).wait_for, HasSubstr("Start n2"));
+    EXPECT_THAT(cluster.stop(1).wait_for, testing::Not(HasSubstr(step))) << "one step is enough";
   }
 }
 
@@ -90,7 +91,8 @@ TEST(Problems, EachSignOfBadHealthHasTheSameStepInTheActionAndInARefusal) {
   const auto steps = cluster.steps_after(40s);
   EXPECT_THAT(steps,
               ElementsAre("Free or add disk space on n3", "Raise the open file limit on n3"));
-  for (const auto& step : steps) EXPECT_THAT(cluster.stop(1).wait_for, HasSubstr(step));
+  EXPECT_THAT(cluster.stop(1).wait_for, HasSubstr(steps.at(0)));
+  EXPECT_THAT(cluster.stop(1).answer_sentence, HasSubstr("open file limit"));
 }
 
 TEST(Problems, ADecommissioningIsRoutineEvenIfTheEmptyNodeIsSwitchedOff) {
@@ -101,7 +103,7 @@ TEST(Problems, ADecommissioningIsRoutineEvenIfTheEmptyNodeIsSwitchedOff) {
   cluster.steps_after(5s);
   cluster.toy.set(6, State::killed);
   for (int i = 0; i < 10; ++i) {
-    EXPECT_THAT(cluster.steps_after(3s), ElementsAre("Finish decommissioning n6"));
+    EXPECT_THAT(cluster.steps_after(3s), ElementsAre("Decide whether n6 is gone for good"));
     EXPECT_TRUE(cluster.is_routine());
   }
 }
@@ -162,7 +164,7 @@ TEST(Problems, RangesWithoutAVoterToSpareGetNewNodesAndAreNotShrunk) {
   for (const int node : {4, 5}) cluster.toy.set(node, State::killed);
   const std::string add = "If n4 and n5 are permanently lost, add 2 nodes";
   EXPECT_THAT(cluster.steps_after(20s), ElementsAre("Start n4 and n5", add));
-  EXPECT_THAT(cluster.stop(3).wait_for, HasSubstr(add));
+  EXPECT_THAT(cluster.stop(3).wait_for, HasSubstr("Start n4 and n5"));
   cluster.toy.decommission(5, sources::Membership::decommissioning);
   EXPECT_THAT(cluster.steps_after(2s), Contains("Recommission n5"));
 }
@@ -268,6 +270,25 @@ TEST(Problems, ADeadNodeWithoutReplicasHasNone) {
   cluster.node(4).up = cluster.node(4).is_member = false;
   cluster.node(4).membership = NodeMembership::dead;
   EXPECT_THAT(steps_of(cluster), IsEmpty());
+}
+
+TEST(Problems, ReplicasThatOnlyADeadMemberMakesRangesWantAreNotWaitedFor) {
+  auto cluster = LaidOut::in_zones(5, 5);
+  cluster.add("/Min", {1, 2, 3});
+  cluster.node(4).up = cluster.node(4).is_member = false;
+  cluster.node(4).membership = NodeMembership::dead;
+  cluster.known.underreplicated = 1;
+  EXPECT_THAT(steps_of(cluster), ElementsAre("Decide whether n4 is gone for good"));
+}
+
+TEST(Problems, EachSignNamesGaugesThatAreRead) {
+  for (const auto& kind : problem_kinds()) {
+    for (const auto gauge : {kind.sign.gauge, kind.sign.percent_of}) {
+      EXPECT_EQ(std::ranges::count(sources::kWantedGauges, gauge, &sources::WantedGauge::name),
+                gauge.empty() ? 0 : 1)
+          << gauge;
+    }
+  }
 }
 
 }  // namespace
