@@ -237,6 +237,11 @@ constexpr auto kProblemKinds = std::to_array<ProblemKind>({
      {57, Do::look_closer, "Find the ranges that cannot serve requests",
       "{detail} The DB Console's Problem Ranges page lists them. Check the disks and the network "
       "of the nodes that hold them."}},
+    {Code::quorum_may_be_gone, 0, kByCount, kMayRemove, "",
+     {101, Do::look_closer, "If {nodes} {is|are} permanently lost, decide which data to give up",
+      "Ranges without quorum cannot be re-replicated. Restoring their tables from a backup, "
+      "dropping them, or `cockroach debug recover` loses writes and cannot be undone. First ask "
+      "whether {its|their} disks can run in another machine."}},
     {Code::no_free_node, 0, kByCount, kMayRemove, "",
      {70, Do::add_node, "Add {detail}",
       "A range needs three voters on different nodes to survive the loss of one. Do not "

@@ -176,6 +176,8 @@ class ProblemFinder {
     } else {
       add_unexplained({why}, {node.id}, fit);
       if (kind_of(why).is(ProblemKind::loss) && fit == Fit::no) lost_.insert(node.id);
+      if (node.is_dead && lost_.contains(node.id) && lacking_.contains(node.id))
+        add(ProblemCode::quorum_may_be_gone, {node.id});
     }
   }
 

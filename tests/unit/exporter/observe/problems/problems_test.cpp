@@ -281,6 +281,19 @@ TEST(Problems, ReplicasThatOnlyADeadMemberMakesRangesWantAreNotWaitedFor) {
   EXPECT_THAT(steps_of(cluster), ElementsAre("Decide whether n4 is gone for good"));
 }
 
+TEST(Problems, ADeadNodeWithTheOnlyReplicaRaisesTheQuestionOfABackup) {
+  auto cluster = LaidOut::in_zones(4, 4);
+  cluster.add("/Table/106", {1});
+  cluster.add("/Table/107", {2, 3, 4});
+  cluster.known.verdict.state = VerdictState::unavailable;
+  cluster.node(1).up = cluster.node(2).up = false;
+  EXPECT_THAT(steps_of(cluster), ElementsAre("Start n1 and n2"));
+  cluster.node(1).is_dead = cluster.node(2).is_dead = true;
+  EXPECT_THAT(
+      steps_of(cluster),
+      ElementsAre("Start n1 and n2", "If n1 is permanently lost, decide which data to give up"));
+}
+
 TEST(Problems, EachSignNamesGaugesThatAreRead) {
   for (const auto& kind : problem_kinds()) {
     for (const auto gauge : {kind.sign.gauge, kind.sign.percent_of}) {
