@@ -52,6 +52,10 @@ void Allocator::refresh() {
     if (stores_[id] != next || !can_take(next)) stir();
     stores_[id] = next;
   }
+  // An empty node can go from active to decommissioned between two looks.
+  for (auto& [id, load] : stores_) {
+    if (!heard.contains(id) && !std::exchange(load.leaving, true)) settled_.clear();
+  }
   seen_ = std::move(heard);
 }
 
