@@ -207,13 +207,20 @@ void Situation::tell_nodes(const std::string& key, const std::string& value) {
 }
 
 bool Situation::is_question(const Words& words) {
-  const std::set<std::string> all{"status", "headline", "steps",        "state",
-                                  "can-i",  "survival", "restart-plan", "doctor"};
+  const std::set<std::string> all{"status",   "headline",     "steps",  "state",     "can-i",
+                                  "survival", "restart-plan", "doctor", "conditions"};
   return all.contains(words[0]);
 }
 
 std::string Situation::answer(const Words& words) {
   if (words[0] == "can-i") return can_i(words);
+  if (words[0] == "conditions") {
+    const auto impact = ask(api::ImpactRequest{nodes_among(words), ImpactFault::stop});
+    auto text = can_i_text(impact, false);
+    for (const auto& one : impact ? impact->conditions : std::vector<SafetyCondition>{})
+      text += one.name + "=" + std::string{kConditionWords.of(one.state)} + "\n";
+    return text;
+  }
   if (words[0] == "restart-plan") {
     const auto plan = ask(api::RestartPlanRequest{});
     return plan ? cli::restart_plan_text(*plan, {}) : plan.error().message + "\n";
