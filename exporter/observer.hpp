@@ -72,13 +72,15 @@ class Observer {
   /// Holds all that is remembered of the cluster. A new cluster begins with none of it.
   struct History {
     Memory memory;
-    SteadyTime refill_until;  ///< Until then, replicas may be moving back to a node that returned.
+    SteadyTime moving_until;    ///< Until then, replicas may be moving although no node is dead.
+    std::int64_t replicas = 0;  ///< As the nodes counted them before the last large change.
     ContainerEvents container_events;
     NodeHistories nodes;
     RangeCounts range_counts;
   };
 
   [[nodiscard]] Readings read_present_cluster();
+  void notice_new_replicas(const ClusterSnapshot& snapshot);
   void publish(ClusterSnapshot snapshot, std::vector<ClusterEvent> events);
   [[nodiscard]] std::vector<ClusterEvent> read_log(const Readings& readings,
                                                    const ClusterSnapshot& snapshot);

@@ -16,6 +16,7 @@ import {
 } from "./looks.mjs";
 import { Clients } from "./lib/clients.mjs";
 import { until } from "./lib/stage.mjs";
+import { surviveTwoFailures } from "./five_replicas.mjs";
 import { sameNumbers } from "./same_numbers.mjs";
 import { startAfterFailure, stopAndStart } from "./stop_and_start.mjs";
 
@@ -150,6 +151,12 @@ journey(
     await healthy(page);
   },
 );
+
+journey("with five replicas, every table survives two stopped nodes", async (page, stage) => {
+  await healthy(page);
+  await surviveTwoFailures(page, stage);
+  await healthy(page);
+});
 
 journey("a node that failed by itself has a button Start", async (page, stage) => {
   await healthy(page);

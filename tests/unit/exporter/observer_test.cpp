@@ -74,8 +74,14 @@ TEST_F(ObserverTest, PublishesAtOnceThenOnChangeThenOnceASecond) {
   EXPECT_EQ(board.latest()->seq, 3);
 }
 
-/// Returns how often the descriptors are asked for in 10 s while a dead node's ranges are copied.
-int reads_while_copying(int ranges, bool is_watched) {
+void let_a_node_die(test::ToyCluster& cluster) {
+  cluster.set(2, test::ToyCluster::State::killed);
+  cluster.advance(seconds{310});
+}
+
+/// Returns how often the descriptors are asked for in the 10 s after `change`.
+int reads_while_copying(int ranges, bool is_watched,
+                        const std::function<void(test::ToyCluster&)>& change = let_a_node_die) {
   test::ToyCluster cluster{5, ranges};
   const ToyClock clock{cluster};
   const ObserverClock observer_clock{clock};
@@ -90,8 +96,7 @@ int reads_while_copying(int ranges, bool is_watched) {
       roster, board,         observer_clock, std::make_shared<spdlog::logger>("test")};
   cluster.poll();
   observer.step();
-  cluster.set(2, test::ToyCluster::State::killed);
-  cluster.advance(seconds{310});
+  change(cluster);
   SteadyTime read_at;
   for (int step = 0; step < 50; ++step) {
     cluster.advance(milliseconds{200});
@@ -108,6 +113,17 @@ TEST(ObserverOfCopies, ReadsTheDescriptorsEverySecondOnlyForAWatchedSmallCluster
   EXPECT_EQ(reads_while_copying(50, true), 10);
   EXPECT_EQ(reads_while_copying(50, false), 0);
   EXPECT_EQ(reads_while_copying(2'001, true), 0);
+}
+
+TEST(ObserverOfCopies, ReadsTheDescriptorsWhenTheNodesCountManyMoreReplicas) {
+  const auto adding = [](int more) {
+    return [more](test::ToyCluster& cluster) {
+      cluster.bend_gauges = [more](sources::NodeVars& vars) { vars.replicas = 100 + more; };
+    };
+  };
+  EXPECT_EQ(reads_while_copying(100, true, adding(60)), 2);
+  EXPECT_EQ(reads_while_copying(100, true, adding(1)), 0);
+  EXPECT_EQ(reads_while_copying(100, false, adding(60)), 0);
 }
 
 TEST_F(ObserverTest, ADelayedPodIsPublishedAtOnceAndIsOneEvent) {
