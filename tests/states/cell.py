@@ -128,7 +128,7 @@ class Cell:
         if not phase.alert:
             yield
             return
-        prometheus = pager.prometheus_of(daemon, self.cluster.nodes)
+        prometheus = pager.prometheus_of(daemon)
         try:
             prometheus.start(ready="/-/ready", seconds=60)
             yield

@@ -3,26 +3,24 @@
 import json
 from typing import Any
 
+import yaml
+
 import wire
 from cluster import HOST, ROOT, Daemon, free_ports
 
 
-def prometheus_of(exporter: Any, nodes: list[Any]) -> Any:
-    """Returns a Prometheus that scrapes this exporter and the nodes. It is not started yet."""
-
-    def job(name: str, path: str, targets: list[str]) -> dict[str, Any]:
-        found = [{"targets": targets, "labels": {"cluster": "prod"}}]
-        return {"job_name": name, "metrics_path": path, "static_configs": found}
-
+def prometheus_of(exporter: Any) -> Any:
+    """Returns a Prometheus that scrapes this exporter and its nodes. It is not started yet."""
+    manual = (ROOT / "docs/PRODUCTION.md").read_text().replace("exporter:8095", exporter.address)
+    jobs = yaml.safe_load(manual.partition("\nscrape_configs:\n")[2].partition("```")[0])
+    for job in jobs:
+        job.pop("tls_config", None)
     name = f"prometheus-of-{exporter.name}"
     configuration = exporter.directory / f"{name}.yml"
     settings = {
         "global": {"scrape_interval": "5s", "evaluation_interval": "5s"},
         "rule_files": [str(ROOT / "prometheus/rules/faultline.rules.yml")],
-        "scrape_configs": [
-            job("faultline", "/metrics", [exporter.address]),
-            job("cockroachdb", "/_status/vars", [node.http_address for node in nodes]),
-        ],
+        "scrape_configs": jobs,
     }
     configuration.write_text(json.dumps(settings))
     [port] = free_ports(1)  # type: ignore[no-untyped-call]
