@@ -14,13 +14,13 @@ steady-state:
 
 method:
   - faults:  # 3: a disk stalls.
-      - {kind: disk.stall, node_id: 2, duration_s: 10}
+      - {kind: disk.stall, select: {mode: random, count: 1, seed: 2}, duration_s: 10}
     wait_s: 60
   - faults:  # 4: a node is cut off.
-      - {kind: net.isolate, node_id: 3, duration_s: 60}
+      - {kind: net.isolate, select: {mode: random, count: 1, seed: 3}, duration_s: 60}
     wait_s: 60
   - faults:  # 5: a node restarts.
-      - {kind: restart, node_id: 1, duration_s: 60}
+      - {kind: restart, select: {mode: random, count: 1, seed: 1}, duration_s: 60}
     wait_s: 60
   - faults:  # 6: a zone is down.
       - {kind: kill, select: {locality: "region=eu,zone=b", mode: all}, duration_s: 60}

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../schema/scenario.schema.json
-# Nodes 2 and 3 die at the same time, for 30 s.
+# Two nodes die at the same time, for 30 s.
 #
 # Watch: ranges with two of their three replicas on these nodes have no quorum. Their reads and writes wait until a node is back.
-# Learn: three replicas survive one failure at a time, not two. This scenario fails unless the data has five replicas.
+# Learn: three replicas survive one failure at a time, not two. With five replicas, any two nodes may fail. Another `seed` selects other nodes.
 # Here it may fail safely: nothing that was acknowledged is lost.
 title: Lose two nodes at once
 
@@ -11,7 +11,7 @@ steady-state:
 
 method:
   - faults:
-      - {kind: kill, select: {node_ids: [2, 3], mode: all}, duration_s: 30}
+      - {kind: kill, select: {mode: random, count: 2}, duration_s: 30}
 
 expect:
   ranges_without_quorum: 0

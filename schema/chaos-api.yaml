@@ -1219,7 +1219,7 @@ components:
       required: [mode]
       additionalProperties: false
       description: |
-        Targets that match all given criteria. At least one of names, node_ids, labels, locality and role is required, except for client.*.
+        Targets that match all given criteria. At least one of names, node_ids, labels, locality and role is required, except in mode random and for client.*.
         No match is an error. The same seed selects the same of these targets.
       properties:
         names: {type: [array, "null"], minItems: 1, maxItems: 256, items: {type: string, minLength: 1}, description: The names of the targets.}

@@ -19,9 +19,11 @@ Error invalid(std::string sentence, std::string field) {
 /// What is wrong with the selector itself.
 Status check(const Selector& selector) {
   if (selector.names.empty() && selector.node_ids.empty() && selector.labels.empty() &&
-      selector.locality.empty() && !selector.role) {
-    return invalid("select has no criterion; give names, node_ids, labels, locality or role",
-                   "/select");
+      selector.locality.empty() && !selector.role && selector.mode != SelectMode::random) {
+    return invalid(
+        "select has no criterion; give names, node_ids, labels, locality or role, or use mode "
+        "random",
+        "/select");
   }
   const bool by_table = selector.role == NodeRole::leaseholder;
   if (by_table && selector.table.empty()) {

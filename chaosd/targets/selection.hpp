@@ -20,8 +20,8 @@ FAULTLINE_ENUM(SelectMode, one, all, random, percent);
 /// A node's current role, as the exporter reports it.
 FAULTLINE_ENUM(NodeRole, most_leases, gateway, leaseholder, quorum);
 
-/// Selects targets. Every criterion that is set must match, and at least one must be set: an empty
-/// selector never means "all".
+/// Selects targets. Every criterion that is set must match, and at least one must be set unless a
+/// count limits the choice: an empty selector never means "all".
 struct Selector {
   std::vector<std::string> names;
   std::vector<NodeId> node_ids;

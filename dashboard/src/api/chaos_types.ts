@@ -463,7 +463,7 @@ export interface FaultRequest {
   on_restart?: 'end' | 'reapply' | 'ignore' | null;
 }
 /**
- * Targets that match all given criteria. At least one of names, node_ids, labels, locality and role is required, except for client.*.
+ * Targets that match all given criteria. At least one of names, node_ids, labels, locality and role is required, except in mode random and for client.*.
  * No match is an error. The same seed selects the same of these targets.
  *
  */

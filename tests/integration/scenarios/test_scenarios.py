@@ -65,13 +65,15 @@ def replicated(running):
 
 
 def pin_risks(running):
-    """Keeps two replicas of one table on n2 and n3, and two of another in the region us.
+    """Keeps two replicas of one table on the nodes that lose-two selects, and two of another in the region us.
 
     A run is refused if its risks change. These stay the same, wherever the other replicas move."""
     node = running.cluster.node(1)
     tiers = {one["node_id"]: one["locality"].split(",") for one in wire.state(running.exporter)["nodes"]}
     in_us = {number for number, own in tiers.items() if "region=us" in own}
-    for table, nodes in zip(parts.BANK_TABLES, ({2, 3}, in_us)):
+    two = {"kind": "kill", "select": {"mode": "random", "count": 2}, "duration_s": 30}
+    selected = {one["node_id"] for one in running.api.post("plans", two).json["targets"]}
+    for table, nodes in zip(parts.BANK_TABLES, (selected, in_us)):
         zones = json.dumps({f"+{tiers[number][-1]}": 1 for number in nodes})
         truth.ask(node, f"ALTER TABLE bank.{table} CONFIGURE ZONE USING num_replicas = 3, constraints = '{zones}'", 30)
         stores = {store for store, owner in truth.owners_of_stores(node).items() if owner in nodes}
@@ -98,6 +100,10 @@ def cli(stand, tmp_path):
 
 def test_every_scenario_is_tested():
     assert {path.stem for path in (ROOT / "scenarios").glob("*.yaml")} == LOCAL.keys() | DOCKER | OWN_TEST
+
+
+def test_no_scenario_names_a_node_that_may_have_been_replaced():
+    assert [path.name for path in (ROOT / "scenarios").glob("*.yaml") if re.search(r"node_ids?:|target:|names:", path.read_text())] == []
 
 
 def possible(stand, names):

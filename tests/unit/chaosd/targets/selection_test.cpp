@@ -81,6 +81,14 @@ TEST(Selection, EveryCriterionMustMatch) {
   EXPECT_THAT(chosen_by([](auto& s) { s.role = NodeRole::gateway; }), ElementsAre("n3"));
 }
 
+TEST(Selection, ARandomChoiceNeedsNoCriterion) {
+  const auto two = [](Selector& selector) {
+    selector.mode = SelectMode::random;
+    selector.count = 2;
+  };
+  EXPECT_EQ(chosen_by(two).size(), 2U);
+}
+
 TEST(Selection, ATierMustMatchCompletely) {
   EXPECT_THAT(chosen_by([](auto& s) { s.locality = {"region=e"}; }),
               ElementsAre("error: /select/locality"));
