@@ -632,6 +632,18 @@ Headline with_unsafe_reservations(Headline now, const ClusterSnapshot& snapshot)
   return now;
 }
 
+/// Adds the progress of each decommissioning. That of a node that is down is its re-replication.
+Headline with_decommissioning(Headline now, const ClusterSnapshot& snapshot) {
+  if (now.tone == Tone::hurt) return now;
+  for (const auto& node : snapshot.nodes) {
+    if (node.status.code != NodeCode::leaving || !node.ranges.has_value()) continue;
+    add_item(now.text, " ",
+             node_name(node.id) + " has " + report::count(*node.ranges, "replica", "replicas") +
+                 " left to move.");
+  }
+  return now;
+}
+
 /// Puts lost writes first for good, as they never heal, and adds what is wrong `now` to the text.
 Headline with_loss(Headline now, const Sample& sample) {
   const auto lost = sample.ledger ? sample.ledger->lost : 0;
@@ -683,7 +695,8 @@ Headline Headlines::next(const ClusterSnapshot& snapshot, const Sample& sample,
   const auto rejoining = recovery_.next(snapshot, shown_, reconnection, sample.without_quorum > 0);
   const auto told = rejoining.empty() ? as_held(shown_, found, facts)
                                       : as_recovery(shown_, found, rejoining, facts);
-  return with_loss(with_unsafe_reservations(told, snapshot), sample);
+  return with_loss(with_unsafe_reservations(with_decommissioning(told, snapshot), snapshot),
+                   sample);
 }
 
 }  // namespace faultline::judge

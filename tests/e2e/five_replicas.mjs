@@ -32,7 +32,9 @@ export async function surviveTwoFailures(page, stage) {
       const rows = await psql('SELECT array_length(replicas, 1) FROM [SHOW CLUSTER RANGES]');
       const sizes = rows.trim().split('\n').map(Number);
       const total = sizes.reduce((sum, size) => sum + size);
-      return Math.min(...sizes) === count && sizes.at(-1) === count && total === (await replicasShown());
+      return (
+        Math.min(...sizes) === count && sizes.at(-1) === count && total === (await replicasShown())
+      );
     };
     await until(`the page shows ${count} replicas of every table`, isPlaced, kSettleMs);
   };
