@@ -12,6 +12,7 @@ faultline_library(faultline_exporter_observe
     observe/evidence/node_record.cpp observe/evidence/raft_backlog.cpp observe/evidence/range_service.cpp observe/evidence/records.cpp
     observe/evidence/disturbances.cpp observe/nodes/store_gauges.cpp observe/evidence/send_queues.cpp observe/evidence/gauge_times.cpp
     observe/evidence/stuck_writes.cpp observe/evidence/usual_backlog.cpp observe/healing/places.cpp observe/healing/healing.cpp
+    observe/healing/allocation.cpp observe/healing/intent.cpp observe/healing/zone_rules.cpp sources/zone_config.cpp sources/zones.cpp
     observe/healing/replacement.cpp observe/nodes/connectivity.cpp observe/nodes/inventory.cpp observe/nodes/liveness.cpp
     observe/nodes/lost_peers.cpp observe/nodes/membership.cpp observe/nodes/node_fields.cpp observe/nodes/nodes.cpp
     observe/nodes/standing.cpp observe/quorum/descriptors.cpp observe/quorum/lost_stores.cpp observe/quorum/opinions.cpp
@@ -19,7 +20,7 @@ faultline_library(faultline_exporter_observe
     probe/probe.cpp probe/probe_ledger.cpp probe/probe_table.cpp questions/ask.cpp reservations/reservation_store.cpp
     reservations/reservation_table.cpp reservations/reservations.cpp safety/conditions.cpp safety/decommission.cpp safety/evidence.cpp
     safety/impact.cpp safety/restart_plan.cpp safety/survival.cpp safety/overview.cpp safety/rebuild_forecast.cpp safety/remedy.cpp
-    safety/replica_moves.cpp
+    safety/lost_goals.cpp safety/replica_moves.cpp
     sources/cluster_log.cpp sources/containers.cpp sources/drains.cpp sources/gateway_session.cpp sources/gossip.cpp sources/kv_status.cpp
     sources/lease_watch.cpp sources/leaseholder_desk.cpp sources/leaseholders.cpp sources/node_http.cpp sources/node_metrics.cpp
     sources/node_pages.cpp sources/placement.cpp sources/process.cpp sources/roster.cpp sources/statement_counts.cpp sources/table_names.cpp

@@ -22,6 +22,9 @@ inline constexpr poll::Cadence kGossip{.rest = milliseconds{3000},
 inline constexpr poll::Cadence kWitness{milliseconds{8000}, milliseconds{200}, milliseconds{9000}};
 inline constexpr poll::Cadence kPlacement{milliseconds{60'000}, milliseconds{10'000},
                                           milliseconds{10'000}, milliseconds{2000}};
+// These are the pauses after a failure. After a good read, ZonesSource asks for a longer one.
+inline constexpr poll::Cadence kZones{milliseconds{10'000}, milliseconds{2000},
+                                      milliseconds{10'000}};
 inline constexpr poll::Cadence kContainers{milliseconds{10}, milliseconds{10},
                                            sources::ContainersSource::kWait + milliseconds{700},
                                            milliseconds{500}, true};

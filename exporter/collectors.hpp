@@ -200,6 +200,12 @@ struct Collectors {
                                                          clock};
   Collector<sources::PlacementPart> placement{links, "placement", placement_tier, kPlacement};
 
+  sources::GatewaySession zones_session =
+      session("zones", sources::ZonesSource::kSlowRead, sources::kKvCheckBudget);
+  sources::ZonesSource zones_source{zones_session, clock};
+  sources::KvTier<sources::ZonesPart> zones_tier{zones_source, zones_session, clock};
+  Collector<sources::ZonesPart> zones{links, "zones", zones_tier, kZones};
+
   net::HttpClient http_client{shared.book, stop.descriptor()};
   sources::ContainersSource containers_source{cluster.chaosd_address, cluster.chaosd_token,
                                               http_client};
@@ -277,7 +283,8 @@ struct Collectors {
             cluster.collect_probe ? std::optional{probe.latest(machine)} : std::nullopt,
             machine,
             std::move(of_alerts),
-            cluster.collect_tables ? std::optional{tables.latest()} : std::nullopt};
+            cluster.collect_tables ? std::optional{tables.latest()} : std::nullopt,
+            zones.reading()};
   }
 };
 

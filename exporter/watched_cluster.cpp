@@ -136,6 +136,7 @@ void WatchedCluster::read_again(const questions::ImpactQuestion& question) {
   if (!basis) return;
   if (config_.collect_tables) collectors_->tables.hurry();
   if (basis->looks.lacks_ranges(asked, now)) collectors_->placement.pace().hurry();
+  if (question.needs_zones && basis->looks.zones < asked) collectors_->zones.pace().hurry();
   if (question.needs_scan) {
     // To ask while the scan runs would cause a second one.
     const auto last = collectors_->placement.reading();

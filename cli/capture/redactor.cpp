@@ -13,6 +13,7 @@
 #include "exporter/sources/gossip.hpp"
 #include "exporter/sources/node_metrics.hpp"
 #include "exporter/sources/placement.hpp"
+#include "exporter/sources/zones.hpp"
 #include "exporter/sql/keys.hpp"
 
 namespace faultline::capture {
@@ -103,9 +104,11 @@ KnownStatement with_gauges(KnownStatement statement) {
 const std::vector<KnownStatement>& known_statements() {
   using enum Column;
   using sources::GossipSource, sources::MetricsSource, sources::PlacementSource,
-      sources::StatusTables;
+      sources::StatusTables, sources::ZonesSource;
   const auto figures = [](std::size_t count) { return std::vector<Column>(count, figure); };
   static const std::vector<Column> kOfRanges{figure, figure, key, figure, figure, key};
+  static const std::vector<Column> kOfStores{figure, figure, figure, figure,
+                                             figure, figure, figure, attributes};
   static const std::vector<KnownStatement> kKnown{
       {"gossip",
        GossipSource::kStatement,
@@ -116,8 +119,8 @@ const std::vector<KnownStatement>& known_statements() {
       {"node_gauges", MetricsSource::kGaugesStatement, {figure, quoted, figure}},
       with_gauges(
           {"node_status", StatusTables::kNodesStatement, {figure, figure, activity, figure}}),
-      {"store_status", StatusTables::kStoresStatement, figures(7)},
-      with_gauges({"store_status", StatusTables::kGaugesStatement, figures(7)}),
+      {"store_status", StatusTables::kStoresStatement, kOfStores},
+      with_gauges({"store_status", StatusTables::kGaugesStatement, kOfStores}),
       {"settings", sources::ClusterSettings::kStatement, {quoted, figure}},
       {"replica_counts", PlacementSource::kReplicasStatement, figures(1)},
       {"node_starts", PlacementSource::kStartsStatement, figures(2)},
@@ -128,6 +131,9 @@ const std::vector<KnownStatement>& known_statements() {
        {figure, figure, figure, descriptor_name}},
       {"databases", TableNameReader::kDatabasesStatement, {database, figure}},
       {"tables", TableNameReader::relations_statement(""), {figure, schema, table, quoted}},
+      {"zones", ZonesSource::kStatement, {figure, figure, database, table, zone_config}},
+      {"roles", ZonesSource::kRolesStatement, {quoted}},
+      {"node_attributes", ZonesSource::kAttributesStatement, {figure, attributes}},
       {"ping", "SELECT 1", figures(1)}};
   return kKnown;
 }
@@ -230,6 +236,8 @@ std::string Redactor::cell(const KnownStatement& statement, const sql::Row& cell
     case Column::field: return field_value(text, "") == kLeftOut ? kLeftOut : text;
     case Column::field_value: return field_value(cells[at - 1].value_or(""), text);
     case Column::activity: return round_trips(text);
+    case Column::attributes: return attributes(text);
+    case Column::zone_config: return zone_config(text);
   }
   return kLeftOut;
 }
@@ -264,6 +272,26 @@ std::string Redactor::locality(std::string_view text) {
     if (equals < tier.size()) tiers += "=" + alias("place", trimmed(tier.substr(equals + 1)));
   }
   return tiers;
+}
+
+std::string Redactor::attributes(std::string_view json) {
+  std::string items;
+  for (const auto& name : sources::parse_attributes(json))
+    add_item(items, ", ", '"' + alias("attribute", name) + '"');
+  return "[" + items + "]";
+}
+
+// A term gets the alias of the tier or attribute that it names, so the same stores still match it.
+std::string Redactor::zone_config(std::string_view statement) {
+  auto config = sources::parse_zone_config(statement);
+  if (!config) return kLeftOut;
+  for (auto& constraint : config->constraints) {
+    for (auto& term : constraint.terms) {
+      const auto name = term.substr(1);
+      term = term.front() + (contains(name, "=") ? locality(name) : alias("attribute", name));
+    }
+  }
+  return sources::zone_config_text(*config);
 }
 
 std::string Redactor::build_tag(std::string_view tag) {

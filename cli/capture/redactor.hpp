@@ -29,6 +29,8 @@ enum class Column : std::uint8_t {
   field,            ///< Says what the next column holds.
   field_value,
   activity,
+  attributes,
+  zone_config,
 };
 
 /// A statement that a source sends, with the rule for each column of its answer.
@@ -72,6 +74,8 @@ class Redactor {
   [[nodiscard]] std::string schema(std::string_view name);
   [[nodiscard]] std::string table(std::string_view name);
   [[nodiscard]] std::string locality(std::string_view text);
+  [[nodiscard]] std::string attributes(std::string_view json);
+  [[nodiscard]] std::string zone_config(std::string_view statement);
   [[nodiscard]] std::string build_tag(std::string_view tag);
   [[nodiscard]] std::string key(std::string_view text);
   [[nodiscard]] std::string field_value(std::string_view field, std::string_view text);

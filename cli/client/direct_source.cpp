@@ -197,7 +197,10 @@ ClusterSource::Reply<typename Request::Answer> DirectSource::await_answer(const 
     const auto usual = patience_now();
     if (answer.pending && pending.waited < (is_open ? wait.limit(pending, usual) : usual)) {
       if (is_open) say(wait.news(pending));
-      cluster_.read_again({.nodes = {}, .from = {}, .asked = asked_});
+      cluster_.read_again({.nodes = {},
+                           .from = {},
+                           .asked = asked_,
+                           .needs_zones = std::is_same_v<Request, api::DecommissionRequest>});
       continue;
     }
     if (is_open) answer.wait_for = EvidenceWait::advice(pending).value_or(answer.wait_for);
@@ -230,8 +233,11 @@ bool is_read(const ClusterSnapshot& snapshot, const observe::ImpactBasis& basis)
   };
   // The first read includes the login, and may miss its deadline where the second does not.
   return health_of(snapshot, "gossip").ok && std::ranges::none_of(snapshot.nodes, is_open) &&
-         std::ranges::all_of(snapshot.sources,
-                             [](const auto& one) { return one.took_ms.has_value(); });
+         std::ranges::all_of(snapshot.sources, [&](const auto& one) {
+           // Without quorum, the read of the zone configurations may hang.
+           return one.took_ms ||
+                  (one.name == "zones" && snapshot.verdict.state == VerdictState::unavailable);
+         });
 }
 
 }  // namespace faultline::cli

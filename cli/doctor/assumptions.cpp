@@ -12,6 +12,7 @@
 #include "common/base/printable.hpp"
 #include "common/report/sentences.hpp"
 #include "exporter/observe/evidence/range_service.hpp"
+#include "exporter/observe/healing/places.hpp"
 #include "exporter/observe/nodes/liveness.hpp"
 #include "exporter/observe/nodes/node_fields.hpp"
 #include "exporter/observe/nodes/standing.hpp"
@@ -270,6 +271,38 @@ Tested test_finalization_settings(const Answers& answers) {
   return {YesNo::no, "there is no " + listed(missing)};
 }
 
+/// Tests that each range is matched with the right configuration, by the nodes' own count of the
+/// ranges that want more voters.
+Tested test_zones(const Answers& answers) {
+  const auto& [snapshot, basis, readings] = answers.now;
+  const auto& reading = readings.zones;
+  if (!reading || reading->reads == 0)
+    return {YesNo::cannot_tell, "they were not read in time", true};
+  if (!reading->health.ok) return after_failure(reading->health);
+  if (auto why = observe::doubt(*basis, true, snapshot->at); !why.empty())
+    return {YesNo::cannot_tell, std::move(why)};
+  if (snapshot->ranges_underreplicated != 0)
+    return {YesNo::cannot_tell, "some ranges may be under-replicated"};
+  std::int64_t hidden = 0;
+  std::int64_t lacking = 0;
+  const auto& groups = basis->placement->groups;
+  observe::ReplicaPlaces{*basis}.visit(
+      [](const auto& /*group*/) { return true; },
+      [&](const observe::ZonedRanges& some, const observe::RangePlaces& range) {
+        hidden += range.config->replicas == 0 ? some.ranges : 0;
+        const bool lacks = std::ssize(groups[some.group].voters) < range.voters;
+        lacking += lacks && some.zones.subzones.empty() ? some.ranges : 0;
+      });
+  // On a single node, replication may be switched off.
+  if (lacking > 0 && basis->nodes.size() >= observe::kVotersLeast) {
+    return {
+        YesNo::no,
+        "by them " + counted(lacking, "range") + " should have more voters, and no node says so",
+        true};
+  }
+  return {YesNo::yes, hidden == 0 ? "" : "the user sees none for " + counted(hidden, "range")};
+}
+
 struct AssumptionTest {
   const char* name;
   const char* claim;
@@ -286,6 +319,7 @@ constexpr auto kAssumptionTests = std::to_array<AssumptionTest>({
     {"breakers", "no replica's circuit breaker is tripped while the cluster is stable",
      test_breakers},
     {"raft_leaders", "every range has a Raft leader while the cluster is stable", test_leaders},
+    {"zones", "the zone configurations can be read, and agree with the ranges", test_zones},
     {"finalization_settings", "the settings that finalize an upgrade can be read",
      test_finalization_settings},
 });

@@ -140,6 +140,7 @@ std::string lost_without(const std::string& source) {
   if (source == "metrics") return "ranges and leases by node, and the load of clients";
   if (source == "gossip") return "which nodes are live";
   if (source == "placement") return "`can-i stop`, the plans of faults, and ranges without quorum";
+  if (source == "zones") return "where replicas may go, and whether they are where they should be";
   if (source == "kv_status") return "stores, and nodes that have left";
   if (source == "cluster_log") return "the cluster's own events";
   if (source == "containers") return "containers and faults";

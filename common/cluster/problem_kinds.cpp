@@ -255,6 +255,14 @@ constexpr auto kProblemKinds = std::to_array<ProblemKind>({
     {Code::lost_with_place, 0, kByCount, kMayRemove, "",
      {97, Do::wait, "If {nodes} {is|are} permanently lost, wait for re-replication",
       "Other nodes take over the replicas once {it is|they are} declared dead."}},
+    {Code::lost_in_doubt, 0, kByCount, kMayRemove, "",
+     {97, Do::add_node, "If {nodes} {is|are} permanently lost, you may have to add {detail}",
+      "A zone configuration that Faultline cannot see may keep the other nodes from taking the "
+      "replicas. `cockroach node decommission {ids} --dry-run` checks that, and changes nothing."}},
+    {Code::zones_unmet, aside, kByCount, kMayRemove, "",
+     {99, Do::check_zones, "Meet the zone configurations: {detail}",
+      "Add the missing nodes, or start those that are down. If a configuration is wrong, change "
+      "it only while all nodes are up."}},
     {Code::copying_stalled, 0, kByCount, kMayRemove, "",
      {75, Do::check_zones, "Check the zone configurations",
       "Ranges are waiting for re-replication, but it has made no progress recently. Compare SHOW "

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -54,20 +55,25 @@ struct Replacement {
   bool only_system_ranges = false;     ///< All replicas without a free node are of system ranges.
   bool confirmed = false;              ///< The range descriptors show all that `rebuilt` counts.
   std::optional<WallTime> done_at;     ///< The forecast; empty until a rate was measured.
+  /// Of those to come: a zone configuration that is not seen may rule out the free nodes.
+  std::optional<std::int64_t> in_doubt = {};
 
   /// Returns how many replicas are still expected to be replaced.
   [[nodiscard]] std::int64_t to_come() const {
     return total - rebuilt - without_free_node - without_quorum - not_taken;
   }
+  static constexpr std::array kLeftOutIfEmpty{"in_doubt"};
   FAULTLINE_FIELDS(counted_by, lost, gained, total, rebuilt, without_free_node, without_quorum,
-                   not_taken, nodes_needed, needed_in, only_system_ranges, confirmed, done_at);
+                   not_taken, nodes_needed, needed_in, only_system_ranges, confirmed, done_at,
+                   in_doubt);
   bool operator==(const Replacement&) const = default;
 };
 
 /// Counts the nodes that must be added in one locality.
 struct NodesNeeded {
   std::int64_t nodes = 0;
-  std::string locality;  ///< Its tiers, such as "region=eu", which are inferred. Empty: anywhere.
+  /// Its tiers, such as "region=eu", or other constraints, such as "[+ssd]". Empty: anywhere.
+  std::string locality;
   bool operator==(const NodesNeeded&) const = default;
 };
 

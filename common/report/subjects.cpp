@@ -46,6 +46,7 @@ NamedNodes named_nodes(const std::vector<NodeId>& nodes, const std::vector<NodeV
 }
 
 std::string locality_words(const std::string& tiers) {
+  if (tiers.starts_with('[')) return "a place that matches " + tiers;
   std::string words;
   for (const auto tier : split(tiers, ',')) add_item(words, ", ", tier);
   std::ranges::replace(words, '=', ' ');

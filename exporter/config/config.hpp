@@ -27,6 +27,7 @@ inline constexpr std::array kCollectorSwitches{
     CollectorSwitch{"metrics", "Read each node's own metrics"},
     CollectorSwitch{"gossip", "Read nodes and liveness from gossip"},
     CollectorSwitch{"placement", "Read which nodes hold the replicas of each range"},
+    CollectorSwitch{"zones", "Read the zone configurations"},
     CollectorSwitch{"containers", "Read containers and faults from chaosd"},
     CollectorSwitch{"alerts", "Read the alerts of --prometheus.address"},
     CollectorSwitch{"kv-status", "Read what nodes and stores report about themselves"},

@@ -249,6 +249,8 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   basis.tables = std::move(tables.evidence);
   auto replacement = follow_replacement(before.replacement, snapshot, basis, readings);
   basis.upgrade = snapshot.cluster.upgrade;
+  auto zones = follow_zones(before.zones, basis);
+  basis.differences = zones.differences;
   basis.rebuilt_on = replacement.rebuilt_on;
   basis.time_until_store_dead = snapshot.cluster.time_until_store_dead;
 
@@ -262,7 +264,7 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   return {std::move(snapshot),
           {before.previous, std::move(inventory), std::move(nodes.kept), std::move(opinions.kept),
            std::move(load), std::move(pace), std::move(evidence.kept), std::move(contents),
-           std::move(replacement), readings.machine, std::move(tables.kept)},
+           std::move(replacement), readings.machine, std::move(tables.kept), std::move(zones)},
           std::move(basis),
           opinions.descriptors_wanted};
 }

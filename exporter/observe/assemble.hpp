@@ -5,6 +5,7 @@
 #include "exporter/observe/client_load.hpp"
 #include "exporter/observe/evidence/records.hpp"
 #include "exporter/observe/healing/healing.hpp"
+#include "exporter/observe/healing/intent.hpp"
 #include "exporter/observe/healing/replacement.hpp"
 #include "exporter/observe/nodes/inventory.hpp"
 #include "exporter/observe/nodes/nodes.hpp"
@@ -26,6 +27,7 @@ struct Memory {
   ReplacementMemory replacement = {};
   MachineOffset machine = {};  ///< As it was when `previous` was made.
   TableMemory tables = {};
+  ComparedZones zones = {};
 };
 
 struct Assembled {

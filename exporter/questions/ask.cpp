@@ -79,8 +79,8 @@ Attempt<Impact> ask(Cluster& cluster, const api::ImpactRequest& request,
 
 Attempt<Decommission> ask(Cluster& cluster, const api::DecommissionRequest& request,
                           const AskOptions& options) {
-  return attempt<Decommission>(cluster, options, {request.nodes, ImpactFault::kill, {}},
-                               decommission);
+  return attempt<Decommission>(
+      cluster, options, {.nodes = request.nodes, .from = {}, .needs_zones = true}, decommission);
 }
 
 Attempt<RestartPlan> ask(Cluster& cluster, const api::RestartPlanRequest& request,

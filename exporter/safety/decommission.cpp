@@ -5,14 +5,13 @@
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "common/cluster/node_names.hpp"
 #include "common/report/subjects.hpp"
 #include "exporter/observe/healing/places.hpp"
 #include "exporter/observe/problems/problems.hpp"
 #include "exporter/safety/conditions.hpp"
+#include "exporter/safety/lost_goals.hpp"
 #include "exporter/safety/remedy.hpp"
 #include "judge/advice/steps.hpp"
-#include "judge/headline/rebuild.hpp"
 
 namespace faultline::questions {
 
@@ -37,13 +36,16 @@ struct Taker {
 /// Sums up what leaves the nodes. Where it can go is decided by observe::ReplicaPlaces.
 struct Moves {
   std::map<NodeId, Taker> takers;
-  // These fields count ranges, except the last two.
+  // The integers count ranges, except `reduced_to` and `replicas_needed`.
   std::int64_t too_few_nodes = 0;  ///< They have no place, whatever their constraints are.
   std::int64_t in_change = 0;  ///< They have no place, unless one of their voters is about to go.
   std::int64_t reduced = 0;    ///< System ranges that go on with fewer replicas.
   std::int64_t users_reduced = 0;  ///< Other ranges that go on with fewer replicas.
   std::int64_t reduced_to = 0;     ///< The most replicas that any of `users_reduced` keeps.
   std::int64_t replicas_needed = 0;
+  std::int64_t constrained = 0;  ///< Their constraints rule out the nodes that are free.
+  observe::ZonedRanges first_constrained;
+  bool relies_on_hidden = false;  ///< Some move, and their configuration is hidden.
   // The sizes are in bytes, and assume that all replicas of a store are equally large.
   double bytes = 0;
   double copied = 0;  ///< What the takers get.
@@ -78,37 +80,37 @@ class MoveCounter {
   }
 
   [[nodiscard]] Moves count() && {
-    for (const auto& [id, table] : placement_.groups.tables()) {
-      for (const auto& share : table.shares) {
-        add(placement_.groups[share.group], share.ranges, id == sources::kSystemRanges);
-      }
-    }
+    places_.visit([&](const auto& group) { return observe::replicas_among(group, leaves_) > 0; },
+                  [&](const auto& some, const auto& range) { add(some, range); });
     return std::move(moves_);
   }
 
  private:
-  void add(const sources::VoterGroup& group, std::int64_t ranges, bool is_system) {
-    std::int64_t leaving = 0;
+  void add(const observe::ZonedRanges& some, const observe::RangePlaces& range) {
+    const auto group = placement_.groups[some.group];
+    const auto ranges = some.ranges;
     double bytes = 0;
     for (const auto slots : {group.voters, group.others}) {
-      for (const auto slot : slots) {
-        leaving += leaves_[slot];
-        bytes += replica_bytes_[slot] * static_cast<double>(ranges);
-      }
+      for (const auto slot : slots) bytes += replica_bytes_[slot] * static_cast<double>(ranges);
     }
-    if (leaving == 0) return;
-    const auto range = places_.of_range(group);
     const auto voters = std::ssize(group.voters);
-    if (range.dropped > 0) {
+    // A range that is between two sizes drops a replica, and still has all that it wants.
+    if (range.dropped > 0 && range.wanted != range.config->replicas) {
+      const bool is_system = some.table == sources::kSystemRanges;
       (is_system ? moves_.reduced : moves_.users_reduced) += ranges;
       if (!is_system) moves_.reduced_to = std::max(moves_.reduced_to, range.wanted);
     }
+    moves_.relies_on_hidden = moves_.relies_on_hidden || (some.zones.is_hidden && range.copies > 0);
     if (range.without_place == 0) {
-      spread(bytes / static_cast<double>(leaving), range.copies, places_.free_nodes(group));
-    } else if (voters % 2 == 0 && voters > observe::kVotersLeast && range.dropped == 0 &&
-               range.without_place == 1) {
+      spread(bytes / static_cast<double>(observe::replicas_among(group, leaves_)), range.copies,
+             places_.allocator().free_nodes(group, range.kinds));
+    } else if (range.is_constrained) {
+      if (moves_.constrained == 0) moves_.first_constrained = {some.table, 0, 0, {range.config}};
+      moves_.constrained += ranges;
+    } else if (range.config->replicas == 0 && voters % 2 == 0 && voters > observe::kVotersLeast &&
+               range.dropped == 0 && range.without_place == 1) {
       moves_.in_change += ranges;
-    } else if (range.is_certain) {
+    } else {
       moves_.too_few_nodes += ranges;
       moves_.replicas_needed = std::max(moves_.replicas_needed, range.wanted);
     }
@@ -161,8 +163,8 @@ std::string how_to_check_zones(const std::set<NodeId>& leaving) {
   return command + " --dry-run` checks the zone constraints";
 }
 
-/// Returns whether ranges may still be growing to five voters. Faultline does not read
-/// num_replicas, but by default every system range wants five, except those of the time series.
+/// Returns whether ranges whose num_replicas is not seen may still be growing to five voters. By
+/// default every system range wants five, except those of the time series.
 bool may_be_growing(const sources::VoterGroups& groups) {
   for (std::size_t i = 0; i < groups.size(); ++i) {
     if (std::ssize(groups[i].voters) == kVotersOfSystemRanges - 1) return true;
@@ -178,25 +180,57 @@ bool may_be_growing(const sources::VoterGroups& groups) {
 /// With the fifth node, ranges grow faster than their descriptors are read. One that has got its
 /// fourth voter shrinks again if `staying` nodes are too few. Returns whether that can happen to a
 /// range that has no live voter to spare.
-bool may_grow_and_shrink(const ImpactBasis& basis, std::int64_t staying) {
-  const auto roles = observe::roles_of(basis);
-  const auto& groups = basis.placement->groups;
-  if (roles.counted < kVotersOfSystemRanges || staying >= kVotersOfSystemRanges ||
-      !may_be_growing(groups))
+bool may_grow_and_shrink(const ImpactBasis& basis, const observe::ReplicaPlaces& places) {
+  const auto members = observe::roles_of(basis).counted;
+  if (members < kVotersOfSystemRanges || places.roles().counted >= kVotersOfSystemRanges)
     return false;
-  const auto up = observe::Seating{groups, basis.stores}.attendance(roles.up);
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    if (std::ssize(groups[i].voters) == observe::kVotersLeast &&
-        observe::voters_to_spare(groups[i], up) <= 0)
-      return true;
+  const auto up = places.seating().attendance(places.roles().up);
+  const bool others_grow = may_be_growing(basis.placement->groups);
+  bool may_grow = false;
+  places.visit(
+      [&](const auto& group) {
+        return std::ssize(group.voters) == observe::kVotersLeast &&
+               observe::voters_to_spare(group, up) <= 0;
+      },
+      [&](const auto& /*some*/, const observe::RangePlaces& range) {
+        const auto asked = range.config->voters;
+        may_grow = may_grow || (asked == 0 ? others_grow : asked > range.voters);
+      });
+  return may_grow;
+}
+
+/// Says which constraint leaves ranges without a place.
+std::string why_constrained(const Moves& moves, const observe::ReplicaPlaces& places) {
+  const auto& first = moves.first_constrained;
+  const auto owner = places.rules().owner_of(first.table);
+  const auto shortage = places.rules().shortage(*first.zones.config, places.roles().takers, true);
+  const auto ranges = counted(moves.constrained, "range");
+  if (shortage.empty())
+    return "no node that the zone configuration of " + owner + " allows can take " + ranges;
+  return owner + " needs " + shortage + ", so " + ranges + " could not move";
+}
+
+/// Says why the place of some ranges is not known.
+std::string why_in_doubt(const ImpactBasis& basis, const observe::NodePlaces& found) {
+  const auto table = basis.placement->table_name(found.doubted->table);
+  const auto whether = "whether the other nodes may take " + counted(found.in_doubt, "range");
+  if (!found.doubted->zones.is_hidden) {
+    return whether + " depends on what is not known of " + table +
+           ": the index or partition of each range, or the locality of a lost store";
   }
-  return false;
+  const auto depends = whether + " depends on zone configurations such as that of " + table;
+  if (!basis.looks.zones_error.empty())
+    return depends + ", which cannot be read (" + basis.looks.zones_error + ")";
+  const bool is_admin = basis.zones && basis.zones->is_complete;
+  return depends + (is_admin ? ", which the cluster does not show"
+                             : ", which Faultline's SQL user may not see");
 }
 
 /// Returns a conclusion if nodes are or may be too few; nothing if every replica has a place.
 std::optional<Conclusion> by_count(const ImpactBasis& basis, const observe::NodePlaces& found,
-                                   const Moves& moves, const observe::NodeRoles& roles,
+                                   const Moves& moves, const observe::ReplicaPlaces& places,
                                    const std::set<NodeId>& leaving) {
+  const auto& roles = places.roles();
   const auto names = node_names({leaving.begin(), leaving.end()});
   const auto left =
       (moves.takers.empty() ? "no node" : "only " + counted(std::ssize(moves.takers), "node")) +
@@ -226,14 +260,8 @@ std::optional<Conclusion> by_count(const ImpactBasis& basis, const observe::Node
                           " with up to " + counted(moves.replicas_needed, "replica") + full,
                       add};
   }
-  if (found.without_place > moves.in_change) {
-    return Conclusion{YesNo::cannot_tell,
-                      "no node can take " +
-                          counted(found.without_place - moves.in_change, "range") +
-                          ", because some ranges seem to be constrained to " +
-                          report::localities_of(found.needed) + judge::kInferredLocality + full,
-                      add + ". " + how_to_check_zones(leaving)};
-  }
+  if (moves.constrained > 0)
+    return Conclusion{YesNo::no, why_constrained(moves, places) + full, add};
   if (moves.in_change > 0) {
     return Conclusion{YesNo::cannot_tell,
                       left + ", and the even number of voters of " +
@@ -241,24 +269,37 @@ std::optional<Conclusion> by_count(const ImpactBasis& basis, const observe::Node
                       "If their num_replicas is even, add a node. Otherwise replicas "
                       "are moving, so ask again in a minute"};
   }
-  if (may_grow_and_shrink(basis, roles.counted)) {
+  if (may_grow_and_shrink(basis, places)) {
     return Conclusion{YesNo::cannot_tell,
                       "ranges may still be growing to five voters, and would then shrink with no "
                       "live voter to spare",
                       "Ask again when the replicas of the nodes that are down are re-replicated"};
   }
-  if (found.in_doubt > 0) {
+  if (found.stalled > 0) {
     return Conclusion{
         YesNo::cannot_tell,
-        "the cluster does not use the nodes that could take " + counted(found.in_doubt, "range") +
-            ", so a zone constraint may rule them out",
+        "the cluster does not use the nodes that could take " + counted(found.stalled, "range"),
         step_to_add("a node with the locality of " + names) + ". " + how_to_check_zones(leaving)};
   }
-  if (std::ssize(roles.takers) + std::ssize(roles.full) >= observe::kVotersLeast)
+  if (found.in_doubt > 0) {
+    const auto nodes = report::more_nodes(found.to_end_doubt);
+    return Conclusion{
+        YesNo::cannot_tell, why_in_doubt(basis, found),
+        how_to_check_zones(leaving) +
+            (found.to_end_doubt.empty() ? "" : ". Or add " + nodes + ", and ask again")};
+  }
+  if (!basis.differences.unsplit.empty()) {
+    return Conclusion{YesNo::cannot_tell,
+                      basis.differences.unsplit +
+                          " still shares a range with a table whose zone configuration differs",
+                      "Ask again in a minute. " + how_to_check_zones(leaving)};
+  }
+  if (std::ssize(roles.takers) + std::ssize(roles.full) >= observe::kVotersLeast ||
+      (basis.zones && basis.zones->is_complete))
     return std::nullopt;
   return Conclusion{YesNo::cannot_tell,
                     left + ", which is enough only if num_replicas is below 3 everywhere",
-                    "Check SHOW ALL ZONE CONFIGURATIONS"};
+                    how_to_check_zones(leaving)};
 }
 
 Conclusion by_space(const Moves& moves, const std::string& replicas, const std::string& names) {
@@ -311,28 +352,15 @@ std::optional<Conclusion> by_absent_nodes(const ImpactBasis& basis, const std::s
 
 /// Returns the doubts that apply to a yes for which replicas move.
 std::vector<std::string> what_cannot_be_known(const ImpactBasis& basis, const Moves& moves,
-                                              const std::set<NodeId>& leaving,
-                                              const std::vector<NodeId>& takers) {
-  std::set<std::string> emptied;
-  const auto zone_or_region = [](const observe::NodeRecord& node) {
-    const auto zone = zone_of(node.locality);
-    return zone.empty() ? region_of(node.locality) : zone;
-  };
-  for (const auto& node : basis.nodes) {
-    if (leaving.contains(node.id)) emptied.insert(zone_or_region(node));
-  }
-  for (const auto& node : basis.nodes) {
-    if (std::ranges::binary_search(takers, node.id)) emptied.erase(zone_or_region(node));
-  }
-  emptied.erase("");
+                                              const observe::ZoneRules& rules) {
   std::vector<std::string> doubts;
-  if (std::ranges::any_of(basis.nodes, [&](const observe::NodeRecord& node) {
-        return node.is_member && node.locality != basis.nodes.front().locality;
-      })) {
-    doubts.push_back("whether zone constraints let the replicas go to these nodes" +
-                     (emptied.empty()
-                          ? ""
-                          : "; none would be left in " + listed({emptied.begin(), emptied.end()})));
+  // The first kind stands for unknown stores. No constraint can tell the stores of one kind apart.
+  if (rules.kinds().size() > 2) {
+    if (moves.relies_on_hidden)
+      doubts.emplace_back("whether a replica already breaks the hidden constraints of its table");
+    if (!basis.zones || !basis.zones->is_complete)
+      doubts.emplace_back(
+          "whether the system database has constraints; it is assumed to have none");
   }
   if (2 * moves.copied > moves.room)
     doubts.emplace_back(
@@ -358,13 +386,22 @@ void add_consequences(Decommission& found, const ImpactBasis& basis, const Moves
 
 }  // namespace
 
-Result<Decommission> decommission(const ImpactBasis& basis, const ImpactQuestion& question,
+Result<Decommission> decommission(const ImpactBasis& known, const ImpactQuestion& question,
                                   WallTime now) {
-  if (auto known = check_nodes(basis, question); !known) return known.error();
+  // The last configurations serve a forecast, but any of them may have changed since.
+  auto basis = known;
+  if (!basis.looks.zones_error.empty()) basis.zones.reset();
+  if (auto checked = check_nodes(basis, question); !checked) return checked.error();
   Decommission found;
   found.nodes = question.nodes;
   const auto list = begin_advice(found, basis, question, now, {.removes = true});
   if (!list) return found;
+  if (basis.looks.awaits_zones(question.asked, question.waited)) {
+    found.pending = true;
+    found.reason = "the zone configurations are still being read";
+    found.wait_for = judge::step_text({ProblemCode::not_read});
+    return found;
+  }
   std::set<NodeId> leaving{question.nodes.begin(), question.nodes.end()};
   for (const auto& absence : basis.absences) {
     if (absence.code == ReasonCode::decommissioning) leaving.insert(absence.node);
@@ -380,7 +417,7 @@ Result<Decommission> decommission(const ImpactBasis& basis, const ImpactQuestion
   auto conclusion =
       placed.replicas == 0
           ? Conclusion{YesNo::yes, "no replica is on " + names}
-          : by_count(basis, placed, moves, places.roles(), leaving)
+          : by_count(basis, placed, moves, places, leaving)
                 .value_or(by_space(moves, counted(placed.replicas, "replica"), names));
   if (conclusion.answer == YesNo::yes) {
     conclusion.reason.insert(0, "decommissioning cannot be undone, but ");
@@ -392,8 +429,10 @@ Result<Decommission> decommission(const ImpactBasis& basis, const ImpactQuestion
   found.wait_for = std::move(conclusion.wait_for);
   if (found.answer == YesNo::yes && confirm_advice(found, *list)) {
     add_consequences(found, basis, moves);
-    if (placed.replicas > 0)
-      found.cannot_know = what_cannot_be_known(basis, moves, leaving, found.takers);
+    if (placed.replicas > 0) found.cannot_know = what_cannot_be_known(basis, moves, places.rules());
+  }
+  if (found.answer != YesNo::no) {
+    for (const auto& loss : lost_goals(basis, places)) add_item(found.note, "; ", loss);
   }
   found.replicas_to_move = placed.replicas;
   found.ranges_without_place =

@@ -22,7 +22,8 @@ struct ImpactQuestion {
   bool sees_reservations = true;     ///< False for a command that reads the cluster itself.
   /// Nothing stops on this answer without another question, so it is not worth a scan.
   bool only_proposes = false;
-  bool needs_scan = false;  ///< The last attempt to answer it lacked newer range descriptors.
+  bool needs_zones = false;  ///< Its answer depends on the zone configurations.
+  bool needs_scan = false;   ///< The last attempt to answer it lacked newer range descriptors.
 };
 
 /// Checks the question's nodes. Fails with `invalid` for an unknown node, and with `unavailable` if

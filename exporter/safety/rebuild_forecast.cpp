@@ -25,7 +25,8 @@ std::string rebuild_sentences(const Impact& impact, const Replacement& places) {
   } else {
     text +=
         " for " + (dead_after ? report::duration(*dead_after) : "5 minutes by default") +
-        ", the cluster declares " + (is_one ? "it" : "them") + " dead and re-replicates " +
+        ", the cluster declares " + (is_one ? "it" : "them") + " dead and " +
+        judge::re_replicates(places) +
         (places.to_come() < places.total ? report::with_commas(places.to_come()) + " of " : "") +
         its_copies + " to other nodes.";
   }

@@ -66,19 +66,22 @@ class CauseFinder {
     const auto objects_now = refusal_.test_with(refusal_.present);
     const auto objects_with_all = refusal_.test_with(lasting_);
     const auto& groups = basis_.placement->groups;
+    std::vector<bool> is_short(groups.size());
     for (std::size_t i = 0; i < groups.size(); ++i) {
       const auto group = groups[i];
       if (!objects_now(group)) continue;
-      if (objects_with_all(group)) add_shortage(group);
+      is_short[i] = objects_with_all(group);
       add_needed_nodes(group);
     }
+    places_.rules().visit(
+        [&](std::size_t group) { return is_short[group]; },
+        [&](const observe::ZonedRanges& some) { add_shortage(groups[some.group], some.zones); });
     return std::move(causes_);
   }
 
  private:
-  [[nodiscard]] Shortage shortage_of(const VoterGroup& group) const {
+  [[nodiscard]] Shortage shortage_of(const VoterGroup& group, std::int64_t free) const {
     const auto voters = observe::voters_up(group, lasts_);
-    const auto free = places_.of_range(group).free_for_voters;
     if (!observe::has_quorum(group, lasts_)) return Shortage::quorum_gone;
     if (voters + free < observe::kVotersLeast) return Shortage::no_free_node;
     if (voters < std::ssize(group.voters))
@@ -91,13 +94,15 @@ class CauseFinder {
                                                       : Shortage::too_few_asked;
   }
 
-  void add_shortage(const VoterGroup& group) {
-    const auto shortage = shortage_of(group);
+  void add_shortage(const VoterGroup& group, const observe::RangeZones& zones) {
+    const bool is_known = !zones.is_hidden && zones.subzones.empty();
+    const auto room = places_.allocator().room_for_voters(
+        group, is_known ? *zones.config : observe::kUnconstrained);
+    const auto shortage = shortage_of(group, room.nodes);
     if (causes_.shortage && *causes_.shortage <= shortage) return;
     causes_.shortage = shortage;
-    const auto places = observe::voters_up(group, lasts_) + places_.of_range(group).free_for_voters;
-    causes_.to_add = {std::max<std::int64_t>(1, observe::kVotersLeast - places),
-                      places_.confinement(group)};
+    const auto places = observe::voters_up(group, lasts_) + room.nodes;
+    causes_.to_add = {std::max<std::int64_t>(1, observe::kVotersLeast - places), room.locality};
   }
 
   void add_needed_nodes(const VoterGroup& group) {

@@ -11,8 +11,8 @@ namespace faultline::sources {
 namespace {
 
 constexpr std::string_view kStoreColumns =
-    "SELECT node_id, store_id, capacity, available, used, range_count, lease_count";
-constexpr std::size_t kFirstGaugeColumn = 7;
+    "SELECT node_id, store_id, capacity, available, used, range_count, lease_count, attrs";
+constexpr std::size_t kFirstGaugeColumn = 8;
 
 std::string gauge_columns(bool of_node) {
   std::string columns;

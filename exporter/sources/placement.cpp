@@ -6,6 +6,7 @@
 #include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/sources/voter_groups.hpp"
+#include "exporter/sources/zone_config.hpp"
 #include "exporter/sql/cells.hpp"
 #include "exporter/sql/dialect.hpp"
 
@@ -105,6 +106,7 @@ Status parse_stores(const sql::Rows& rows, PlacementPart& into) {
                            cells.maybe_integer(4, "used").value_or(0)};
     if (cells.error()) return *cells.error();
     stores.insert_or_assign(store, node);
+    into.store_attributes[store] = parse_attributes(cells.maybe_text(7).value_or(""));
     if (bytes.capacity > 0) space.insert_or_assign(store, bytes);
   }
   into.stores = std::move(stores);

@@ -49,6 +49,7 @@ struct PlacementPart {
   /// How long the good read before this one took. One slow read may only have waited for a lease.
   milliseconds previous_took = milliseconds::max();
   UpgradeSettings upgrade = {};
+  std::map<StoreId, std::vector<std::string>> store_attributes = {};
 
   /// Without the system's, the probe's and those that were dropped.
   [[nodiscard]] std::vector<UsersTable> users_tables() const;
@@ -69,7 +70,7 @@ struct PlacementPart {
 };
 
 [[nodiscard]] Result<PlacementPart> parse_placement(const sql::Rows& rows, VoterGroups groups = {});
-/// Sets `stores` and `space`.
+/// Sets `stores`, `space` and `store_attributes`.
 [[nodiscard]] Status parse_stores(const sql::Rows& rows, PlacementPart& into);
 
 /// Tier T4: range descriptors (a scan of meta2; no RPC per range). Fails for as long

@@ -205,16 +205,16 @@ void add_outlook(NextAction& action, const ClusterSnapshot& snapshot) {
     action.outlook = {"The outage continues", "Ranges without quorum cannot be re-replicated."};
   } else if (judgement.rebuild && counts && !ends_by_itself) {
     const auto& rebuild = *judgement.rebuild;
+    const auto copying = re_replicates(*counts) + copies(counts->to_come());
     if (rebuild.stage == RebuildStage::waiting && counts->rebuilt == 0) {
       const auto death = std::ranges::find(judgement.next, LineCode::node_dead, &StoryLine::code);
       const auto who =
           named_nodes(death != judgement.next.end() ? death->nodes : rebuild.nodes, {});
       action.outlook = {capital(who.name) + " will be declared dead",
-                        "At about that time, the cluster re-replicates " +
-                            copies(counts->to_come()) + " to other nodes."};
+                        "At about that time, the cluster " + copying + " to other nodes."};
       action.outlook_at = rebuild.dead_at;
     } else if (rebuild.stage == RebuildStage::waiting || rebuild.stage == RebuildStage::copying) {
-      action.outlook = {"The cluster re-replicates " + copies(counts->to_come())};
+      action.outlook = {"The cluster " + copying};
       action.outlook_at = counts->done_at;
     } else if (rebuild.stage == RebuildStage::nowhere || rebuild.stage == RebuildStage::partly) {
       action.outlook = {"The ranges stay under-replicated"};

@@ -146,7 +146,7 @@ std::string Rebuilds::outlook_of(const RebuildSample& sample) const {
         return report::with_commas(counts.rebuilt) + " of " + copies(counts.total) +
                " already re-replicated";
       }
-      return "then it re-replicates " +
+      return "then it " + re_replicates(counts) +
              (counts.to_come() < counts.total ? report::with_commas(counts.to_come()) + " of "
                                               : "") +
              copies(counts.total);
@@ -193,11 +193,15 @@ std::string advice_on_places(const Replacement& counts) {
     text = copies(counts.without_free_node) +
            (counts.only_system_ranges ? " of system ranges" : "") + (is_one ? " has" : " have") +
            " no node to move to, because " +
-           (counts.needed_in.empty() ? "the replicas of a range must be on different nodes. "
-                                     : "some ranges seem to be constrained to " + counts.needed_in +
-                                           kInferredLocality + ". ") +
+           (counts.needed_in.empty()
+                ? "the replicas of a range must be on different nodes. "
+                : "the zone configuration needs a free node in " + counts.needed_in + ". ") +
            (is_one ? "To re-replicate it, add " : "To re-replicate them, add ") +
            report::nodes_in(counts.nodes_needed, counts.needed_in) + ".";
+  }
+  if (counts.in_doubt && counts.not_taken == 0) {
+    text += " Whether other nodes may take " + copies(*counts.in_doubt) +
+            " depends on zone configurations that Faultline cannot see.";
   }
   if (counts.not_taken > 0) {
     text += " The cluster is not re-replicating " + copies(counts.not_taken) +

@@ -53,8 +53,10 @@ void mark_dead_nodes(ClusterSnapshot& snapshot, const std::optional<RebuildSampl
 /// Returns "1 copy has no free node" or "43 copies have no free node".
 [[nodiscard]] std::string no_free_node_words(std::int64_t number);
 
-/// Follows the name of a locality to which ranges seem confined.
-inline constexpr auto kInferredLocality = " (inferred from where their replicas are)";
+/// Returns the verb for the replicas that are to come, followed by a space.
+[[nodiscard]] inline std::string re_replicates(const Replacement& counts) {
+  return counts.in_doubt ? "tries to re-replicate " : "re-replicates ";
+}
 
 /// Says in full sentences which replicas cannot be rebuilt and what would help, or returns an empty
 /// string if all can. What to do about the nodes that are down is left to the next action.

@@ -12,6 +12,7 @@
 #include "exporter/sources/gossip.hpp"
 #include "exporter/sources/node_metrics.hpp"
 #include "exporter/sources/placement.hpp"
+#include "exporter/sources/zones.hpp"
 #include "exporter/sql/access.hpp"
 #include "tests/captures/capture_file.hpp"
 #include "tests/captures/scratch_file.hpp"
@@ -201,6 +202,23 @@ TEST_F(Redaction, ALocalityStillNamesItsZoneAndRegion) {
   EXPECT_EQ(kept, "tier-1=place-1,tier-2/region=place-2,zone=place-1");
   EXPECT_EQ(zone_of(kept), kept);
   EXPECT_EQ(region_of(kept), "tier-2/region=place-2");
+}
+
+TEST_F(Redaction, AConstraintStillMatchesTheSameStores) {
+  const auto zone = redactor_.row(
+      recognise(sources::ZonesSource::kStatement),
+      {"106", "1", "marker", "marker",
+       "ALTER PARTITION marker OF INDEX marker@marker CONFIGURE ZONE USING\n\tnum_replicas = 5,\n"
+       "\tconstraints = '{+region=marker: 2}',\n\tvoter_constraints = '[-marker]',\n"
+       "\tlease_preferences = '[[+region=marker2]]'"});
+  for (const auto& cell : zone) EXPECT_THAT(cell.value_or(""), Not(HasSubstr("marker")));
+  EXPECT_EQ(sources::parse_zone_config(zone.back().value_or("")),
+            (sources::ZoneConfig{5, 5, {{{"+region=place-1"}, 2}, {{"-attribute-1"}, 0, true}}}));
+  sql::Row node(10);
+  node.back() = "region=marker";
+  EXPECT_EQ(redactor_.row(recognise(GossipSource::kStatement), node).back(), "region=place-1");
+  const auto of_attributes = recognise(sources::ZonesSource::kAttributesStatement);
+  EXPECT_EQ(redactor_.row(of_attributes, {"1", R"(["marker"])"}).back(), R"(["attribute-1"])");
 }
 
 TEST_F(Redaction, ACaptureAtItsLimitIsStillWhole) {

@@ -46,6 +46,7 @@ Status parse_rows(const Exchange& exchange) {
   if (name == "node_status") return status_of(parse_node_status(rows));
   if (name == "store_status") return status_of(parse_store_status(rows));
   if (name == "ranges" || name == "shown_ranges") return status_of(parse_placement(rows));
+  if (name == "zones") return status_of(parse_zones(rows));
   if (name == "namespace") return status_of(parse_table_names(rows));
   for (const auto& row : rows) {
     if (std::ranges::count(row, sql::Cell{kLeftOut}) > 0)
@@ -117,7 +118,10 @@ std::vector<Conclusion> watch_again(const CaptureFile& file, Replayed& into) {
   constexpr milliseconds kLookEvery{1'000};
   RecordedNodes nodes{file};
   net::AddressBook book;
-  const exporter::CollectorConfig collect{.is_examination = true};
+  exporter::CollectorConfig collect{.is_examination = true};
+  // The release that made the capture may not have read the zone configurations.
+  std::ranges::find(collect.switches, "zones", &exporter::CollectorSwitch::name)->on =
+      std::ranges::count(file.reads, "zones", &Read::source) > 0;
   exporter::ClusterConfig config;
   config.sql = file.sql;
   config.http = file.http;

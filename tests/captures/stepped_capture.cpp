@@ -60,7 +60,7 @@ std::string capture_in_turns(const std::string& sql_address) {
   look();
   do {
     for (const auto* source :
-         {"process", "gossip", "witness", "metrics", "kv_status", "placement"}) {
+         {"process", "gossip", "witness", "metrics", "kv_status", "placement", "zones"}) {
       clock.catch_up();
       cluster.step(source);
     }

@@ -66,6 +66,13 @@ ReadingTimes looks_of(const Readings& readings, bool is_whole) {
   if (looks.has_chaosd) looks.chaosd_read_at = readings.containers->health.read_at;
   const auto& metrics = readings.metrics;
   looks.pages_missing = metrics && metrics->health.ok && metrics->part->in_turns;
+  looks.zones_error = "the zones collector is off";
+  if (const auto& zones = readings.zones) {
+    const auto& health = zones->health;
+    looks.zones_error = zones->reads > 0 ? health.error : "";
+    if (!is_final_refusal(health))
+      looks.zones = health.began + (health.ok ? zones->part->serves_for : milliseconds{0});
+  }
   const auto& placement = readings.placement;
   looks.ranges_refused = !placement || is_final_refusal(placement->health);
   // The first node that was asked may be cut off. Trying again costs only a read of gossip.
@@ -124,6 +131,7 @@ ImpactBasis basis_of(std::vector<NodeRecord> records, const GaugeTimes& gauges, 
     basis.placement = readings.placement->part;
     basis.placement_read_at = readings.placement->health.read_at;
   }
+  if (readings.zones) basis.zones = readings.zones->part;
   basis.placement_age_max = placement_age_max(readings);
   basis.departed = opinions.departed;
   basis.lost_early = opinions.lost_early > 0;

@@ -16,6 +16,7 @@
 #include "exporter/observe/quorum/quorum.hpp"
 #include "exporter/observe/verdict/measured_tables.hpp"
 #include "exporter/sources/placement.hpp"
+#include "exporter/sources/zones.hpp"
 
 namespace faultline::observe {
 
@@ -50,13 +51,26 @@ struct ReadingTimes {
   bool are_replicas_missing = false;
   bool has_chaosd = false;
   std::optional<ObserverTime> chaosd_read_at = {};
+  SteadyTime zones = SteadyTime::max();
+  std::string zones_error = {};  ///< Why the zone configurations cannot be read now.
 
+  /// Returns whether an answer should wait for the zone configurations to be read again.
+  [[nodiscard]] bool awaits_zones(SteadyTime asked, milliseconds waited) const {
+    return zones < asked && (zones_error.empty() || waited < std::chrono::seconds{2});
+  }
   /// Returns whether a waiting question needs the descriptors to be read again. A yes takes
   /// seconds, in which missing replicas may be re-created, so they are then read every second.
   [[nodiscard]] bool lacks_ranges(SteadyTime asked, SteadyTime now) const {
     return ranges < asked || ranges_stale ||
            (are_replicas_missing && ranges <= now - std::chrono::seconds{1});
   }
+};
+
+/// Says where the cluster differs from its zone configurations, in sentences without a full stop.
+struct ZoneDifferences {
+  std::vector<std::string> lasting = {};  ///< The nodes are too few for a configuration.
+  std::vector<std::string> passing = {};  ///< The nodes suffice, and replicas have yet to move.
+  std::string unsplit = {};  ///< Names a table that still shares a range with one that differs.
 };
 
 /// Holds some nodes for each range id.
@@ -99,6 +113,8 @@ struct ImpactBasis {
   std::optional<Problem> localities = {};  ///< Set if the tiers of the nodes differ.
   std::vector<Problem> closed_ports = {};  ///< Why running processes take no new connections.
   AnswerOrigin origin = {};
+  std::shared_ptr<const sources::ZonesPart> zones = {};  ///< The last ones read; null: none.
+  ZoneDifferences differences = {};
 
   /// Returns how old evidence from the time `at` is. An age is never negative.
   [[nodiscard]] std::optional<milliseconds> age_of(std::optional<ObserverTime> at,

@@ -75,36 +75,42 @@ std::pair<Remedy, std::optional<WallTime>> remedy_of(const std::vector<Vacancy>&
   return {dead_at ? Remedy::copy : Remedy::unknown, dead_at};
 }
 
+std::optional<std::int64_t> first_range_of(const sources::VoterGroups& groups,
+                                           const ZonedRanges& some) {
+  const auto found = std::ranges::find_if(groups.named(), [&](const sources::KnownRange& range) {
+    return range.group == some.group && range.table == some.table;
+  });
+  return found == groups.named().end() ? std::nullopt : std::optional{found->id};
+}
+
 void add_remedies(HealingPlan& plan, const ImpactBasis& basis, std::map<NodeId, Vacancy>& absent) {
   const auto& groups = basis.placement->groups;
   const ReplicaPlaces places{basis};
   const auto& seating = places.seating();
   const auto up = seating.attendance(places.roles().up);
   plan.takers = std::ssize(places.roles().takers);
-  std::vector<Remedied*> remedied_in(groups.size());
   std::vector<Vacancy> absences;
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    const auto group = groups[i];
+  const auto add = [&](const ZonedRanges& some, const RangePlaces& range) {
+    const auto group = groups[some.group];
     absences.clear();
     for (const auto slot : group.voters) {
       const auto& node = seating.node(slot);
       if (up[slot] == 0) absences.push_back(node ? absent[*node] : Vacancy{});
     }
-    if (absences.empty()) continue;
-    const bool is_room = places.of_range(group).voters_without_place == 0;
-    const auto [remedy, at] = remedy_of(absences, has_quorum(group, up), is_room);
-    auto& remedied = *(remedied_in[i] = &plan.remedies[remedy]);
-    remedied.ranges += group.ranges;
+    const auto [remedy, at] =
+        remedy_of(absences, has_quorum(group, up), range.voters_without_place == 0);
+    auto& remedied = plan.remedies[remedy];
+    if (remedied.ranges == 0) remedied.range = first_range_of(groups, some);
+    remedied.ranges += some.ranges;
+    if (remedy == Remedy::copy && range.in_doubt) remedied.in_doubt += some.ranges;
     remedied.at = std::max(remedied.at, at);
     for (const auto slot : group.voters) {
       if (const auto& node = seating.node(slot); node && up[slot] == 0)
         remedied.nodes.insert(*node);
     }
-  }
-  for (const auto& range : groups.named()) {
-    auto* remedied = remedied_in[range.group];
-    if (remedied != nullptr && !remedied->range) remedied->range = range.id;
-  }
+  };
+  places.visit([&](const auto& group) { return voters_up(group, up) < std::ssize(group.voters); },
+               add);
 }
 
 /// At the default of kv.snapshot_rebalance.max_rate. A store's files are compressed, so this is
@@ -186,6 +192,13 @@ std::string clause(Remedy remedy, const Remedied& some, const ClusterSnapshot& s
       return one_node ? nodes + " returns" + in() + ", when its fault ends"
                       : nodes + " return" + in() + ", when their faults end";
     case Remedy::copy:
+      if (some.in_doubt > 0) {
+        return (has_begun(some, now)
+                    ? ranges + (one ? " needs" : " need") + " new replicas"
+                    : nodes + (one_node ? " is declared" : " are declared") + " dead" + in()) +
+               "; whether another node may take " + counted(some.in_doubt, "range") +
+               " depends on zone configurations that Faultline cannot see";
+      }
       if (!has_begun(some, now)) {
         return nodes + (one_node ? " is declared" : " are declared") + " dead" + in() + ", then " +
                ranges + (one ? " is" : " are") + " re-replicated";
@@ -202,7 +215,7 @@ std::string clause(Remedy remedy, const Remedied& some, const ClusterSnapshot& s
       return ranges + (one ? " waits" : " wait") + " for " + nodes +
              ": no other node can take the replicas";
     case Remedy::not_taken:
-      return ranges + (one ? " waits" : " wait") + ": the zone configuration allows no other node";
+      return ranges + (one ? " waits" : " wait") + ": the cluster does not use the free nodes";
     case Remedy::no_quorum:
       return ranges + (one ? " has" : " have") + " no quorum until " +
              (one_node ? nodes : "one of " + nodes) + " returns";
@@ -246,6 +259,7 @@ HealingPlan with_copies_made(HealingPlan plan, std::int64_t copies) {
   if (copied == plan.remedies.end()) return plan;
   plan.copied_by_gauges = std::min(copies, copied->second.ranges - 1);
   copied->second.ranges -= plan.copied_by_gauges;
+  copied->second.in_doubt = std::min(copied->second.in_doubt, copied->second.ranges);
   return plan;
 }
 
@@ -286,7 +300,7 @@ Replacement with_pace(Replacement counts, const HealingPlan& plan, const CopyPac
   if (copied == nullptr || counts.to_come() == 0) return counts;
   if (!is_copying(pace)) {
     counts.not_taken = counts.to_come();
-  } else if (pace.is_measured) {
+  } else if (pace.is_measured && copied->in_doubt == 0) {
     counts.done_at =
         std::chrono::ceil<std::chrono::seconds>(copies_done_at(*copied, plan, pace, now));
   }
@@ -323,7 +337,6 @@ Healing forecast_healing(const ClusterSnapshot& snapshot, HealingPlan plan, cons
   }
   const bool copies = copied_now(plan, now) != nullptr;
   if (copies && !is_copying(pace)) {
-    // A zone configuration does not allow the nodes that are free.
     auto stalled = plan.remedies.extract(Remedy::copy);
     stalled.key() = Remedy::not_taken;
     plan.remedies.insert(std::move(stalled));
@@ -343,6 +356,7 @@ Healing forecast_healing(const ClusterSnapshot& snapshot, HealingPlan plan, cons
   } else {
     healing.state = copies ? HealingState::copying : HealingState::waiting;
     done_at = std::chrono::ceil<std::chrono::seconds>(std::max(*done_at, now));
+    if (has(Remedy::copy) && plan.remedies.at(Remedy::copy).in_doubt > 0) done_at.reset();
   }
   healing.done_at = done_at;
   for (const auto& [remedy, some] : plan.remedies) {

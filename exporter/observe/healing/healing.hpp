@@ -29,6 +29,7 @@ struct Remedied {
   std::set<NodeId> nodes;      ///< Where the missing replicas are.
   std::optional<WallTime> at;  ///< When the last of these nodes returns, or counts as dead.
   std::optional<std::int64_t> range = {};  ///< One of the ranges.
+  std::int64_t in_doubt = 0;  ///< Of the ranges to copy: a hidden configuration may forbid it.
 };
 
 struct HealingPlan {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
+#include <tuple>
 #include <utility>
 
 #include "common/base/text.hpp"
@@ -12,16 +13,6 @@
 namespace faultline::observe {
 
 namespace {
-
-std::int64_t count_in(std::span<const sources::Slot> slots, const Attendance& attendance) {
-  return std::ranges::count_if(slots, [&](sources::Slot slot) { return attendance[slot] != 0; });
-}
-
-/// Returns the non-voters of a range. The learner of a range that is moving is about to replace a
-/// voter or to be dropped, so it needs no place, and its node still counts as free.
-std::span<const sources::Slot> non_voters_of(const sources::VoterGroup& group) {
-  return group.moving ? std::span<const sources::Slot>{} : group.others;
-}
 
 /// Returns whether the meta or the liveness range has no quorum. No range can then be changed.
 bool cluster_stands_still(const sources::VoterGroups& groups, const Attendance& up) {
@@ -54,11 +45,21 @@ std::vector<NodesNeeded> fewest_nodes(const std::map<std::string, std::int64_t>&
   return all;
 }
 
+/// Raises the number of nodes to add in each locality to what one range lacks there.
+void add_lacking(std::map<std::string, std::int64_t>& needed,
+                 const std::vector<std::string>& lacking) {
+  for (const auto& locality : lacking) {
+    auto& nodes = needed[locality];
+    nodes = std::max(
+        nodes, locality.empty() ? std::ssize(lacking) : std::ranges::count(lacking, locality));
+  }
+}
+
 }  // namespace
 
-std::int64_t voters_wanted(std::int64_t voters, std::int64_t nodes) {
-  if (nodes >= voters) return voters;
-  return std::min(voters, std::max(kVotersLeast, nodes - 1 + (nodes % 2)));
+std::int64_t replicas_among(const sources::VoterGroup& group, const Attendance& stores) {
+  return voters_up(group, stores) +
+         std::ranges::count_if(group.others, [&](sources::Slot slot) { return stores[slot] != 0; });
 }
 
 std::map<NodeId, double> room_by_node(const ImpactBasis& basis) {
@@ -108,70 +109,104 @@ ReplicaPlaces::ReplicaPlaces(const ImpactBasis& basis, const Supposed& supposed)
       seating_(basis.placement->groups, basis.stores),
       up_(seating_.attendance(roles_.up)),
       steady_(seating_.attendance(roles_.steady)),
-      takes_(seating_.attendance(roles_.takers)),
       stays_(seating_.attendance(
           [this](NodeId id) { return roles_.up.contains(id) && !roles_.leaving.contains(id); })),
       stands_still_(cluster_stands_still(basis.placement->groups, up_)),
-      localities_(1) {
-  std::map<std::string, std::size_t> index_of;
-  std::map<NodeId, std::vector<std::size_t>> path_of;
-  for (const auto& node : basis.nodes) {
-    auto& path = path_of[node.id];
-    path.push_back(0);
-    std::string tiers;
-    for (const auto tier : split(node.locality, ',')) {
-      if (tier.empty()) continue;
-      add_item(tiers, ",", tier);
-      const auto [known, is_new] = index_of.try_emplace(tiers, localities_.size());
-      if (is_new) localities_.push_back({tiers, path.size()});
-      path.push_back(known->second);
-    }
-    for (const auto index : path) {
-      localities_[index].members += node.is_member ? 1 : 0;
-      if (roles_.takers.contains(node.id)) localities_[index].takers.push_back(node.id);
-    }
-  }
-  for (auto& locality : localities_) {
-    if (locality.members == localities_.front().members) locality.tiers.clear();
-  }
-  for (const auto& node : seating_.nodes()) {
-    const auto path = node ? path_of.find(*node) : path_of.end();
-    paths_.push_back(path == path_of.end() ? std::vector<std::size_t>{0} : path->second);
-  }
+      rules_(basis),
+      allocator_(rules_, seating_, stays_, roles_.takers, roles_.counted) {}
+
+RangePlaces ReplicaPlaces::under(const sources::VoterGroup& group,
+                                 const sources::ZoneConfig& config) const {
+  RangePlaces places{allocator_.allocate(group, config)};
+  places.config = &config;
+  places.is_constrained = places.without_place > 0 && !config.constraints.empty() &&
+                          (config.replicas != std::ssize(group.voters) + std::ssize(group.others) ||
+                           allocator_.allocate(group, kUnconstrained).without_place == 0);
+  return places;
 }
 
-RangePlaces ReplicaPlaces::of_range(const sources::VoterGroup& group) const {
-  const auto others = non_voters_of(group);
-  const auto voters = voters_wanted(std::ssize(group.voters), roles_.counted);
-  const auto non_voters = std::clamp<std::int64_t>(roles_.counted - voters, 0, std::ssize(others));
-  const auto new_voters = std::max<std::int64_t>(0, voters - count_in(group.voters, stays_));
-  const auto new_others = non_voters - count_in(others, stays_);  // Negative: some are too many.
-  const auto demands = demands_of(group);
-  const auto home = demands.front().locality;
-  const auto promotable = takers_among(others, home);
-
-  RangePlaces places;
-  places.can_change = !stands_still_ && has_quorum(group, up_);
-  places.wanted = voters + non_voters;
-  places.dropped = std::ssize(group.voters) + std::ssize(others) - places.wanted;
-  places.free_for_voters = free_in(group, home) + promotable;
-  places.voters_without_place = std::max<std::int64_t>(0, new_voters - places.free_for_voters);
-  places.copies = new_voters + std::max(new_others, -std::min(new_voters, promotable));
-  std::int64_t placed = 0;
-  for (const auto& demand : demands)
-    placed += std::min(demand.replicas, free_in(group, demand.locality));
-  places.without_place = std::max(places.voters_without_place, places.copies - placed);
-  places.is_certain = new_voters + new_others > free_in(group, 0);
-  places.needs_avoided_locality =
-      places.without_place == 0 && needs_avoided_locality(group, home, new_voters - promotable);
-  places.shrinks_unsafely =
-      voters < std::ssize(group.voters) && voters_to_spare(group, steady_) <= 0;
-  if (places.without_place == 0 && !places.shrinks_unsafely) return places;
-  for (const auto& demand : demands) {
-    const auto lacking = demand.replicas - free_in(group, demand.locality);
-    if (lacking > 0) places.needed.push_back({lacking, localities_[demand.locality].tiers});
+RangePlaces ReplicaPlaces::under_any(const sources::VoterGroup& group,
+                                     const sources::ZoneConfig& inherited) const {
+  auto places = under(group, kUnconstrained);
+  if (places.copies == 0 && places.voters <= voters_up(group, stays_)) return places;
+  auto lacking = allocator_.without_like_store(group);
+  const bool has_constraints = !inherited.constraints.empty();
+  // Most tables have no configuration of their own.
+  if (lacking.empty() && has_constraints) lacking = allocator_.allocate(group, inherited).lacking;
+  if (places.without_place > 0) {
+    if (std::ssize(lacking) == places.without_place && has_constraints) places.lacking = lacking;
+    return places;
   }
+  const bool is_explained = has_constraints && rules_.meets_constraints(group, inherited);
+  places.in_doubt = !lacking.empty() || (!is_explained && allocator_.may_be_misplaced(group));
+  places.lacking = std::move(lacking);
   return places;
+}
+
+// A range that meets some of its table's configurations has one of them, or one that it cannot
+// meet.
+RangePlaces ReplicaPlaces::under_one_of(const sources::VoterGroup& group,
+                                        const RangeZones& zones) const {
+  std::vector<const sources::ZoneConfig*> configs{zones.config};
+  for (const auto& subzone : zones.subzones) configs.push_back(subzone.get());
+  const auto is_met = [&](const auto* one) { return rules_.meets_constraints(group, *one); };
+  if (std::ranges::any_of(configs, is_met)) {
+    std::erase_if(configs, [&](const auto* one) {
+      const auto [known, is_new] = cannot_be_met_.try_emplace(one);
+      if (is_new) known->second = !rules_.shortage(*one, roles_.up).empty();
+      return !is_met(one) && !known->second;
+    });
+  }
+  std::vector<RangePlaces> all;
+  for (const auto* config : configs) all.push_back(under(group, *config));
+  const auto [best, worst] = std::ranges::minmax_element(all, {}, &RangePlaces::without_place);
+  if (best->without_place > 0 || worst->without_place == 0) return *best;
+  best->in_doubt = true;
+  best->lacking = worst->lacking;
+  return *best;
+}
+
+RangePlaces ReplicaPlaces::of_range(const sources::VoterGroup& group,
+                                    const RangeZones& zones) const {
+  auto places = zones.is_hidden          ? under_any(group, *zones.config)
+                : zones.subzones.empty() ? under(group, *zones.config)
+                                         : under_one_of(group, zones);
+  const auto others = group.moving ? 0 : std::ssize(group.others);
+  places.can_change = !stands_still_ && has_quorum(group, up_);
+  places.dropped = std::ssize(group.voters) + others - places.wanted;
+  places.shrinks_unsafely =
+      places.voters < std::ssize(group.voters) && voters_to_spare(group, steady_) <= 0;
+  // The rules of a store whose locality is not known cannot be applied to its replica.
+  const auto is_unknown = [&](auto slot) {
+    return rules_.kind_at(slot) == ZoneRules::kUnknownKind;
+  };
+  if (places.copies > 0 && places.without_place == 0 && !places.config->constraints.empty() &&
+      std::ranges::any_of(group.voters, is_unknown))
+    places.in_doubt = true;
+  if (places.shrinks_unsafely)
+    places.lacking = allocator_.allocate(group, *places.config, true).lacking;
+  return places;
+}
+
+void ReplicaPlaces::visit(
+    const std::function<bool(const sources::VoterGroup&)>& is_wanted,
+    const std::function<void(const ZonedRanges&, const RangePlaces&)>& on_ranges) const {
+  // In a cluster of few nodes, thousands of tables have the same stores and configuration.
+  constexpr std::size_t kKeptMax = 4096;
+  const auto& groups = basis_.placement->groups;
+  std::vector<bool> wanted(groups.size());
+  for (std::size_t i = 0; i < groups.size(); ++i) wanted[i] = is_wanted(groups[i]);
+  std::map<std::tuple<std::size_t, const void*, const void*, bool>, RangePlaces> kept;
+  const auto on_zoned = [&](const ZonedRanges& some) {
+    const auto& zones = some.zones;
+    if (groups.size() > kKeptMax) return on_ranges(some, of_range(groups[some.group], zones));
+    if (kept.size() == kKeptMax) kept.clear();
+    const auto [known, is_new] =
+        kept.try_emplace({some.group, zones.config, zones.subzones.data(), zones.is_hidden});
+    if (is_new) known->second = of_range(groups[some.group], zones);
+    on_ranges(some, known->second);
+  };
+  rules_.visit([&](std::size_t group) { return wanted[group]; }, on_zoned);
 }
 
 NodePlaces ReplicaPlaces::of_nodes(const std::set<NodeId>& nodes) const {
@@ -179,148 +214,37 @@ NodePlaces ReplicaPlaces::of_nodes(const std::set<NodeId>& nodes) const {
   const auto is_asked = seating_.attendance(nodes);
   if (std::ranges::count(is_asked, 0) == std::ssize(is_asked)) return sum;
   const auto is_stalled = seating_.attendance(basis_.not_replaced);
-  const auto& groups = basis_.placement->groups;
   std::map<std::string, std::int64_t> needed;
-  std::vector<bool> lacks_place(groups.size());
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    const auto group = groups[i];
-    const auto here = count_in(group.voters, is_asked) + count_in(group.others, is_asked);
-    if (here == 0) continue;
-    sum.replicas += here * group.ranges;
-    const auto range = of_range(group);
-    if (!range.can_change) {
-      sum.without_quorum += group.ranges;
-      sum.replicas_without_quorum += here * group.ranges;
-      continue;
-    }
-    if (range.shrinks_unsafely) sum.shrink_unsafely += group.ranges;
-    for (const auto& one : range.needed)
-      needed[one.locality] = std::max(needed[one.locality], one.nodes);
-    if (range.without_place == 0) {
-      const bool has_stalled = range.copies > 0 && count_in(group.voters, is_stalled) > 0;
-      if (range.needs_avoided_locality || has_stalled) sum.in_doubt += group.ranges;
-      continue;
-    }
-    lacks_place[i] = true;
-    sum.without_place += group.ranges;
-    const auto stranded = add_stranded(sum.stranded, group, is_asked);
-    sum.replicas_without_place += std::min(range.without_place, stranded) * group.ranges;
-  }
-  sum.needed = fewest_nodes(needed);
+  std::map<std::string, std::int64_t> to_end_doubt;
   std::int64_t of_system = 0;
-  if (const auto system = groups.tables().find(sources::kSystemRanges);
-      system != groups.tables().end()) {
-    for (const auto& share : system->second.shares)
-      of_system += lacks_place[share.group] ? share.ranges : 0;
-  }
+  const auto add = [&](const ZonedRanges& some, const RangePlaces& range) {
+    const auto group = basis_.placement->groups[some.group];
+    const auto here = replicas_among(group, is_asked);
+    sum.replicas += here * some.ranges;
+    if (!range.can_change) {
+      sum.without_quorum += some.ranges;
+      sum.replicas_without_quorum += here * some.ranges;
+      return;
+    }
+    if (range.shrinks_unsafely) sum.shrink_unsafely += some.ranges;
+    add_lacking(range.in_doubt && !range.shrinks_unsafely ? to_end_doubt : needed, range.lacking);
+    if (range.without_place > 0) {
+      sum.without_place += some.ranges;
+      sum.replicas_without_place += std::min(range.without_place, here) * some.ranges;
+      if (some.table == sources::kSystemRanges) of_system += some.ranges;
+      return;
+    }
+    if (range.copies > 0 && voters_up(group, is_stalled) > 0) sum.stalled += some.ranges;
+    if (!range.in_doubt) return;
+    sum.in_doubt += some.ranges;
+    sum.replicas_in_doubt += here * some.ranges;
+    if (!sum.doubted) sum.doubted = some;
+  };
+  visit([&](const auto& group) { return replicas_among(group, is_asked) > 0; }, add);
+  sum.needed = fewest_nodes(needed);
+  sum.to_end_doubt = fewest_nodes(to_end_doubt);
   sum.only_system_ranges = of_system > 0 && of_system == sum.without_place;
   return sum;
-}
-
-std::vector<NodeId> ReplicaPlaces::free_nodes(const sources::VoterGroup& group) const {
-  std::vector<NodeId> nodes;
-  for (const auto& demand : demands_of(group)) {
-    if (demand.replicas > 0)
-      std::ranges::copy(localities_[demand.locality].takers, std::back_inserter(nodes));
-  }
-  for (const auto slots : {group.voters, non_voters_of(group)}) {
-    for (const auto slot : slots) std::erase(nodes, seating_.node(slot));
-  }
-  return nodes;
-}
-
-const std::string& ReplicaPlaces::confinement(const sources::VoterGroup& group) const {
-  return localities_[home_of(group)].tiers;
-}
-
-/// Returns the narrowest locality that has all voters. One voter alone shows no constraint.
-std::size_t ReplicaPlaces::home_of(const sources::VoterGroup& group) const {
-  if (group.voters.size() < 2) return 0;
-  const auto& first = paths_[group.voters.front()];
-  auto shared_end = first.end();
-  for (const auto slot : group.voters) {
-    const auto& path = paths_[slot];
-    shared_end = std::mismatch(first.begin(), shared_end, path.begin(), path.end()).first;
-  }
-  return *std::prev(shared_end);
-}
-
-/// Returns where the replica in `slot` is replaced: in the voters' `home` if it is there, and
-/// otherwise in the widest of its localities that has no voter.
-std::size_t ReplicaPlaces::locality_for(const sources::VoterGroup& group, std::size_t home,
-                                        sources::Slot slot) const {
-  if (is_in(slot, home)) return home;
-  const auto& path = paths_[slot];
-  const auto own = std::ranges::mismatch(path, paths_[group.voters.front()]).in1;
-  return own == path.end() ? path.back() : *own;
-}
-
-/// Counts the replicas that do not stay, by locality. The voters' locality is always the first.
-std::vector<ReplicaPlaces::Demand> ReplicaPlaces::demands_of(
-    const sources::VoterGroup& group) const {
-  const auto home = home_of(group);
-  std::vector<Demand> demands{{home, std::ssize(group.voters) - count_in(group.voters, stays_)}};
-  for (const auto slot : non_voters_of(group)) {
-    if (stays_[slot] != 0) continue;
-    const auto locality = locality_for(group, home, slot);
-    const auto known = std::ranges::find(demands, locality, &Demand::locality);
-    ++(known == demands.end() ? demands.emplace_back(Demand{locality}) : *known).replicas;
-  }
-  return demands;
-}
-
-/// Adds the nodes of the range's asked replicas whose locality has too few free nodes, and returns
-/// the number of those replicas.
-std::int64_t ReplicaPlaces::add_stranded(std::set<NodeId>& nodes, const sources::VoterGroup& group,
-                                         const Attendance& is_asked) const {
-  const auto demands = demands_of(group);
-  std::int64_t replicas = 0;
-  for (const auto slots : {group.voters, non_voters_of(group)}) {
-    for (const auto slot : slots) {
-      const auto& node = seating_.node(slot);
-      if (!node || is_asked[slot] == 0) continue;
-      const auto locality = locality_for(group, demands.front().locality, slot);
-      const auto demand = std::ranges::find(demands, locality, &Demand::locality);
-      if (demand == demands.end() || demand->replicas <= free_in(group, locality)) continue;
-      nodes.insert(*node);
-      ++replicas;
-    }
-  }
-  return replicas;
-}
-
-bool ReplicaPlaces::is_in(sources::Slot slot, std::size_t locality) const {
-  return std::ranges::count(paths_[slot], locality) > 0;
-}
-
-std::int64_t ReplicaPlaces::takers_among(std::span<const sources::Slot> slots,
-                                         std::size_t locality) const {
-  return std::ranges::count_if(
-      slots, [&](sources::Slot slot) { return takes_[slot] != 0 && is_in(slot, locality); });
-}
-
-std::int64_t ReplicaPlaces::free_in(const sources::VoterGroup& group, std::size_t locality) const {
-  const auto holders =
-      takers_among(group.voters, locality) + takers_among(non_voters_of(group), locality);
-  // While a replica moves between two stores of one node, that node is counted twice.
-  return std::max<std::int64_t>(0, std::ssize(localities_[locality].takers) - holders);
-}
-
-/// CockroachDB gives one region a second voter while another has none only if a constraint says so,
-/// or until it has rebalanced. The same goes for zones. Returns whether the range is placed like
-/// that, and the localities that it uses have too few free nodes.
-bool ReplicaPlaces::needs_avoided_locality(const sources::VoterGroup& group, std::size_t home,
-                                           std::int64_t new_voters) const {
-  if (new_voters <= 0) return false;
-  const auto depth = localities_[home].depth + 1;
-  std::set<std::size_t> used;
-  std::int64_t free = 0;
-  for (const auto slot : group.voters) {
-    if (paths_[slot].size() <= depth) return false;
-    if (used.insert(paths_[slot][depth]).second) free += free_in(group, paths_[slot][depth]);
-    if (free >= new_voters) return false;
-  }
-  return used.size() < group.voters.size();
 }
 
 NodePlaces if_decommissioned(const ImpactBasis& basis, const std::set<NodeId>& nodes) {
@@ -334,6 +258,7 @@ Replacement find_places(const ImpactBasis& basis, const std::set<NodeId>& lost) 
   counts.total = found.replicas;
   counts.without_quorum = found.replicas_without_quorum;
   counts.without_free_node = found.replicas_without_place;
+  if (found.in_doubt > 0) counts.in_doubt = found.replicas_in_doubt;
   if (counts.without_free_node == 0) return counts;
   counts.only_system_ranges = found.only_system_ranges;
   for (const auto& one : found.needed) counts.nodes_needed += one.nodes;

@@ -2,25 +2,22 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
+#include <optional>
 #include <set>
-#include <span>
 #include <string>
 #include <vector>
 
 #include "common/cluster/rebuild.hpp"
 #include "exporter/observe/basis/impact_basis.hpp"
+#include "exporter/observe/healing/allocation.hpp"
 #include "exporter/observe/nodes/store_gauges.hpp"
 
 namespace faultline::observe {
 
-/// CockroachDB does not reduce a range to fewer voters by itself.
-inline constexpr std::int64_t kVotersLeast = 3;
 /// By default, system ranges want this many voters once the cluster has as many members.
 inline constexpr std::int64_t kVotersOfSystemRanges = 5;
-
-/// Returns how many of its voters a range keeps among so many nodes, as GetNeededVoters does.
-[[nodiscard]] std::int64_t voters_wanted(std::int64_t voters, std::int64_t nodes);
 
 /// Returns `room_on` for each node whose space is known. `basis` must have range descriptors.
 [[nodiscard]] std::map<NodeId, double> room_by_node(const ImpactBasis& basis);
@@ -48,19 +45,14 @@ struct NodeRoles {
 [[nodiscard]] NodeRoles roles_of(const ImpactBasis& basis, const Supposed& supposed = {});
 
 /// Says what becomes of one range's replicas on nodes that are down or leaving.
-struct RangePlaces {
+struct RangePlaces : Allocation {
   bool can_change = false;   ///< The range has quorum, and so have the meta and liveness ranges.
-  std::int64_t wanted = 0;   ///< The replicas that the range is to have, whether they vote or not.
-  std::int64_t copies = 0;   ///< The new replicas that it needs for that.
   std::int64_t dropped = 0;  ///< The replicas that go without a replacement.
-  std::int64_t free_for_voters = 0;  ///< The nodes that could take one more voter.
-  std::int64_t without_place = 0;    ///< Those of `copies` that no node can take.
-  std::int64_t voters_without_place = 0;
-  bool is_certain = false;  ///< Some would have no place even if any locality could take them.
-  bool needs_avoided_locality = false;  ///< A voter can only go where the range seems not allowed.
+  /// The configuration that `Allocation` follows. It has no count of replicas if that is not seen.
+  const sources::ZoneConfig* config = &kUnconstrained;
+  bool is_constrained = false;    ///< Without its constraints, all replicas would have a place.
+  bool in_doubt = false;          ///< Nodes are free, but some configuration would rule them out.
   bool shrinks_unsafely = false;  ///< It is to have fewer voters, and has no live one to spare.
-  /// If it lacks a place or shrinks unsafely: the nodes to add so that it keeps all its replicas.
-  std::vector<NodesNeeded> needed = {};
 };
 
 /// Sums up `RangePlaces` over the ranges that have a replica on certain nodes.
@@ -69,84 +61,69 @@ struct NodePlaces {
   std::int64_t replicas = 0;
   std::int64_t replicas_without_quorum = 0;
   std::int64_t replicas_without_place = 0;
+  std::int64_t replicas_in_doubt = 0;
   // These fields count ranges.
   std::int64_t without_quorum = 0;
   std::int64_t without_place = 0;
-  std::int64_t in_doubt = 0;  ///< They have a free node, which the cluster seems not to use.
+  std::int64_t in_doubt = 0;  ///< As in RangePlaces.
+  std::int64_t stalled = 0;   ///< They have a free node, which the cluster does not use.
   std::int64_t shrink_unsafely = 0;
 
   bool only_system_ranges = false;  ///< All of `without_place` are system ranges.
-  std::set<NodeId> stranded;        ///< Those of the nodes that have a replica without a place.
-  std::vector<NodesNeeded> needed;  ///< The nodes to add.
-
-  /// Returns whether every replica can leave the nodes, and no quorum is at risk meanwhile.
-  [[nodiscard]] bool can_all_leave() const {
-    return without_quorum + without_place + in_doubt + shrink_unsafely == 0;
-  }
+  std::vector<NodesNeeded>
+      needed;  ///< The nodes to add, so that no range lacks a place or shrinks.
+  std::vector<NodesNeeded> to_end_doubt;  ///< Those that would do under any configuration.
+  std::optional<ZonedRanges> doubted;     ///< Some of the ranges that are in doubt.
 };
 
-/// Says where replicas can go. No other code decides that. It follows CockroachDB's allocator:
+/// Says where replicas can go. No other code decides that.
 ///
-/// - A node holds at most one replica of a range, and takes none while it is full or leaving.
-/// - A range wants the replicas that it has, but no more than there are nodes (GetNeededVoters).
-/// - While a range shrinks, a live voter may be removed before a dead one (cockroach#155734).
-///
-/// Zone configurations are not read, so localities are inferred. CockroachDB spreads voters over
-/// all localities unless a constraint forbids that. So voters that are all in one locality count as
-/// confined to it, and a non-voter outside of it counts as confined to its own.
+/// A range whose zone configuration is known follows `Allocator`. One whose configuration is hidden
+/// has a place only if it has one under any configuration that lets its replicas be where they are.
+/// While a range shrinks, a live voter may be removed before a dead one (cockroach#155734).
 class ReplicaPlaces {
  public:
   /// `basis` must have range descriptors, and must outlive this object.
   explicit ReplicaPlaces(const ImpactBasis& basis, const Supposed& supposed = {});
+  ReplicaPlaces(const ReplicaPlaces&) = delete;
+  ReplicaPlaces& operator=(const ReplicaPlaces&) = delete;
 
-  [[nodiscard]] RangePlaces of_range(const sources::VoterGroup& group) const;
+  /// Visits all ranges of the wanted groups.
+  void visit(const std::function<bool(const sources::VoterGroup&)>& is_wanted,
+             const std::function<void(const ZonedRanges&, const RangePlaces&)>& on_ranges) const;
   /// Sums up the ranges of nodes that are down or leaving, or are supposed to be.
   [[nodiscard]] NodePlaces of_nodes(const std::set<NodeId>& nodes) const;
-  /// Returns the takers that could get a new replica which the range needs.
-  [[nodiscard]] std::vector<NodeId> free_nodes(const sources::VoterGroup& group) const;
-  /// Returns the locality that the voters seem confined to, such as "region=eu", or nothing.
-  [[nodiscard]] const std::string& confinement(const sources::VoterGroup& group) const;
   [[nodiscard]] const NodeRoles& roles() const { return roles_; }
   [[nodiscard]] const Seating& seating() const { return seating_; }
+  [[nodiscard]] const ZoneRules& rules() const { return rules_; }
+  [[nodiscard]] const Allocator& allocator() const { return allocator_; }
 
  private:
-  /// Describes the whole cluster, or the nodes whose localities begin with the same tiers.
-  struct Locality {
-    std::string tiers;      ///< Empty if it has all members.
-    std::size_t depth = 0;  ///< Its index in the paths that lead through it.
-    std::int64_t members = 0;
-    std::vector<NodeId> takers = {};
-  };
-  /// Counts the replicas of one range that need a new node in one locality.
-  struct Demand {
-    std::size_t locality = 0;
-    std::int64_t replicas = 0;
-  };
-
-  [[nodiscard]] std::size_t home_of(const sources::VoterGroup& group) const;
-  [[nodiscard]] std::vector<Demand> demands_of(const sources::VoterGroup& group) const;
-  [[nodiscard]] std::size_t locality_for(const sources::VoterGroup& group, std::size_t home,
-                                         sources::Slot slot) const;
-  std::int64_t add_stranded(std::set<NodeId>& nodes, const sources::VoterGroup& group,
-                            const Attendance& is_asked) const;
-  [[nodiscard]] bool is_in(sources::Slot slot, std::size_t locality) const;
-  [[nodiscard]] std::int64_t takers_among(std::span<const sources::Slot> slots,
-                                          std::size_t locality) const;
-  [[nodiscard]] std::int64_t free_in(const sources::VoterGroup& group, std::size_t locality) const;
-  [[nodiscard]] bool needs_avoided_locality(const sources::VoterGroup& group, std::size_t home,
-                                            std::int64_t new_voters) const;
+  [[nodiscard]] RangePlaces of_range(const sources::VoterGroup& group,
+                                     const RangeZones& zones) const;
+  [[nodiscard]] RangePlaces under(const sources::VoterGroup& group,
+                                  const sources::ZoneConfig& config) const;
+  [[nodiscard]] RangePlaces under_any(const sources::VoterGroup& group,
+                                      const sources::ZoneConfig& inherited) const;
+  [[nodiscard]] RangePlaces under_one_of(const sources::VoterGroup& group,
+                                         const RangeZones& zones) const;
 
   const ImpactBasis& basis_;
   NodeRoles roles_;
   Seating seating_;
   Attendance up_;
   Attendance steady_;
-  Attendance takes_;
   Attendance stays_;  ///< The store is on a node that is up and not leaving.
   bool stands_still_;
-  std::vector<Locality> localities_;             ///< The first is the whole cluster.
-  std::vector<std::vector<std::size_t>> paths_;  ///< By slot: its localities, the widest first.
+  ZoneRules rules_;
+  Allocator allocator_;
+  /// Caches whether the nodes that are up are too few for a configuration's constraints.
+  mutable std::map<const sources::ZoneConfig*, bool> cannot_be_met_;
 };
+
+/// Returns how many of the range's replicas are on these stores.
+[[nodiscard]] std::int64_t replicas_among(const sources::VoterGroup& group,
+                                          const Attendance& stores);
 
 /// Returns what would become of the replicas if `nodes` were decommissioned, together with the
 /// nodes that are leaving already. `basis` must have range descriptors. Pure.

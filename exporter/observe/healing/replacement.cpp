@@ -249,7 +249,8 @@ ReplacementMemory follow_replacement(ReplacementMemory memory, const ClusterSnap
   memory.counted = basis.placement;
   const auto down = still_down(memory);
   auto roles = roles_of(basis);
-  if (is_new_read || roles != memory.roles) {
+  if (is_new_read || roles != memory.roles || memory.zones.lock() != basis.zones) {
+    memory.zones = basis.zones;
     memory.places = find_places(basis, down);
     memory.roles = std::move(roles);
   }

@@ -41,7 +41,8 @@ struct ReplacementMemory {
   std::int64_t ahead = 0;
 
   Replacement places;  ///< The result of `find_places`, which visits every range.
-  NodeRoles roles;     ///< As they were when `places` was computed.
+  std::weak_ptr<const sources::ZonesPart> zones;  ///< As they were when `places` was computed.
+  NodeRoles roles;                                ///< Likewise.
 };
 
 /// Returns `memory` one run of the observer later. `snapshot` has its nodes and ranges.

@@ -305,6 +305,9 @@ class ProblemFinder {
     if (places.without_place > 0) {
       add_of_ranges(ProblemCode::lost_without_place, lost_).detail =
           report::more_nodes(places.needed);
+    } else if (places.in_doubt > 0) {
+      add_of_ranges(ProblemCode::lost_in_doubt, lost_).detail =
+          report::more_nodes(places.to_end_doubt);
     } else if (places.without_quorum == 0 && places.replicas > 0) {
       add_of_ranges(ProblemCode::lost_with_place, lost_);
     }
@@ -424,6 +427,11 @@ std::vector<Problem> find_problems(const ImpactBasis& basis) {
       problems.push_back({ProblemCode::upgrade_open, {}, std::move(statements)});
     }
     if (basis.localities) problems.push_back(*basis.localities);
+  }
+  if (const auto& lasting = basis.differences.lasting;
+      !lasting.empty() && (state == VerdictState::available || state == VerdictState::degraded)) {
+    auto& unmet = problems.emplace_back(Problem{ProblemCode::zones_unmet});
+    for (const auto& sentence : lasting) add_item(unmet.detail, "; ", sentence);
   }
   return in_order(std::move(problems));
 }

@@ -15,6 +15,7 @@
 #include "exporter/sources/node_metrics.hpp"
 #include "exporter/sources/placement.hpp"
 #include "exporter/sources/process.hpp"
+#include "exporter/sources/zones.hpp"
 #include "exporter/tables/table_checker.hpp"
 
 namespace faultline::observe {
@@ -33,6 +34,7 @@ struct Readings {
   MachineOffset machine = {};  ///< Converts the times of chaosd, of the probe and of snapshots.
   std::optional<poll::Reading<sources::AlertsPart>> alerts = std::nullopt;
   std::optional<poll::Reading<sources::TablesPart>> tables = std::nullopt;
+  std::optional<poll::Reading<sources::ZonesPart>> zones = std::nullopt;
 };
 
 /// Alarms wait this long for what the cluster may sort out by itself: after one death the survivors
@@ -52,6 +54,7 @@ inline constexpr milliseconds kTablesAgeMax = sources::TableChecker::kRest * 3 /
 inline constexpr milliseconds kClusterLogAgeMax{60'000};
 inline constexpr milliseconds kKvStatusAgeMax{90'000};
 inline constexpr milliseconds kPlacementAgeMax{300'000};
+inline constexpr milliseconds kZonesAgeMax{660'000};  ///< The slowest read is made every 10 min.
 
 /// The same for a cluster so big that its descriptors are read every ten minutes only.
 [[nodiscard]] inline milliseconds placement_age_max(const Readings& readings) {
@@ -73,6 +76,7 @@ void visit_sources(const Readings& readings, const Visit& source) {
   source("metrics", readings.metrics, kMetricsAgeMax);
   source("gossip", gossip, kGossipAgeMax);
   source("placement", readings.placement, placement_age_max(readings));
+  source("zones", readings.zones, kZonesAgeMax);
   source("containers", readings.containers, kContainersAgeMax);
   source("kv_status", readings.kv_status, kKvStatusAgeMax);
   source("cluster_log", readings.cluster_log, kClusterLogAgeMax);

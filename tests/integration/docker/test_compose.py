@@ -218,7 +218,7 @@ def secure_page(stack):
 
 def test_the_page_of_the_secure_cluster_is_complete(secure_page):
     url, state = secure_page
-    assert {source["name"] for source in state["sources"]} == {"process", "metrics", "gossip", "placement", "containers", "kv_status", "probe", "tables"}
+    assert {source["name"] for source in state["sources"]} == {"process", "metrics", "gossip", "placement", "zones", "containers", "kv_status", "probe", "tables"}
     assert wire.call(url + "/api/v1/impact?nodes=1").json["valid"]
     assert {target["name"] for target in wire.call(url + "/api/chaos/v1/targets").json["targets"]} == {
         PREFIX + f"secure-{number}" for number in (1, 2, 3)}

@@ -24,7 +24,7 @@ faultline_test(unit_exporter LABEL unit ONE_THREAD
     sources/cluster_log_test.cpp sources/followed_range_test.cpp sources/kv_status_test.cpp sources/kv_tier_test.cpp
     sources/leaseholders_test.cpp sources/placement_cost_test.cpp sources/vars_text_test.cpp sql/access_test.cpp sql/cells_test.cpp
     sql/connection_url_test.cpp sources/alerts_test.cpp sql/keys_test.cpp tables/table_checker_test.cpp tables/table_keys_test.cpp
-    probe/counter_test.cpp safety/proofs_test.cpp safety/replica_moves_test.cpp
+    observe/healing/intent_test.cpp sources/zones_test.cpp probe/counter_test.cpp safety/proofs_test.cpp safety/replica_moves_test.cpp
   LINKS faultline_toy_cluster faultline_exporter)
 
 # What waits for peers, with threads and deadlines.

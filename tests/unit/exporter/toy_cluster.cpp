@@ -1,5 +1,7 @@
 #include "tests/unit/exporter/toy_cluster.hpp"
 
+#include "tests/unit/exporter/sources/placed.hpp"
+
 #include <algorithm>
 #include <map>
 
@@ -267,6 +269,8 @@ void ToyCluster::poll() {
     for (const auto& node : nodes_) {
       if (reachable) placement.stores[StoreId{node.id.value + 10}] = node.id;
     }
+    readings.zones = good(unconstrained_zones(), now, sql(NodeId{1}));
+    readings.zones->health.began = SteadyTime::max();
     readings.placement = good(std::move(placement), now, sql(NodeId{1}));
   } else {
     fail(readings.placement, "57014: query execution canceled due to statement timeout");

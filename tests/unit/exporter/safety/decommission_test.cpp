@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "common/base/text.hpp"
 #include "tests/unit/exporter/safety/laid_out.hpp"
 
 namespace faultline::observe {
@@ -38,7 +39,7 @@ TEST(Decommission, EachReplicaNeedsANodeWithoutOneOfItsRange) {
   auto four = with_one_table(4);
   EXPECT_THAT(said_of(four, {3}), StartsWith("yes: decommissioning cannot be undone, but the other "
                                              "3 nodes can take the 1 replica (10 GiB)"));
-  EXPECT_THAT(removal_of(four, {3}).cannot_know.at(0), HasSubstr("left in region=r,zone=z2"));
+  EXPECT_THAT(removal_of(four, {3}).cannot_know, testing::IsEmpty());
   EXPECT_THAT(said_of(four, {2, 3}), StartsWith("no"));
   EXPECT_EQ(said_of(four, {4}), "yes: decommissioning cannot be undone, but no replica is on n4");
   EXPECT_THAT(removal_of(four, {4}).cannot_know, testing::IsEmpty());
@@ -135,24 +136,138 @@ TEST(Decommission, ADeadVoterNeedsAFreeNodeToo) {
   EXPECT_THAT(removal_of(cluster, {3}).wait_for, testing::Not(HasSubstr("num_replicas")));
 }
 
-TEST(Decommission, ARegionWithoutAFreeNodeOrWithoutRoomIsNoYes) {
-  LaidOut cluster{{"region=eu", "region=eu", "region=eu", "region=us", "region=us", "region=us"}};
-  cluster.add("/Table/106", {1, 2, 3}, {4});
-  EXPECT_THAT(said_of(cluster, {3}), testing::MatchesRegex("unknown: .*region eu .inferred.*"));
-  EXPECT_THAT(removal_of(cluster, {3}).wait_for, StartsWith("Add a node in region eu."));
-  EXPECT_THAT(said_of(cluster, {4}), StartsWith("yes"));
-  cluster.node(6).locality = "region=eu";
-  EXPECT_THAT(said_of(cluster, {3}), StartsWith("yes"));
-  cluster.use(6, 90);
-  EXPECT_THAT(said_of(cluster, {3}), HasSubstr("can only go to n6"));
+/// Returns a cluster with the table shop.orders, and a node in each of the `regions`.
+LaidOut shop_in(std::string_view regions, const std::vector<int>& voters,
+                const std::vector<int>& others = {}) {
+  std::vector<std::string> localities;
+  for (const auto region : split(regions, ' '))
+    localities.push_back("region=" + std::string{region});
+  LaidOut cluster{localities};
+  cluster.add("/Table/106", voters, others);
+  test::name_tables(cluster.part, {{106, "shop.orders"}});
+  return cluster;
 }
 
-TEST(Decommission, ARegionThatARangeAvoidsIsNotCountedOn) {
-  LaidOut cluster{{"region=eu", "region=eu", "region=ap", "region=us"}};
+TEST(Decommission, AReplicaThatAConstraintNeedsStaysInItsRegion) {
+  auto cluster = shop_in("eu eu us us ap ap", {1, 2, 3});
+  EXPECT_THAT(said_of(cluster, {2}), StartsWith("yes"));
+  cluster.configure(106, {"num_replicas = 3", "constraints = '{+region=eu: 2, +region=us: 1}'"});
+  EXPECT_EQ(said_of(cluster, {2}),
+            "no: shop.orders needs 2 nodes in region eu, and 1 would be left, so 1 range could not "
+            "move");
+  EXPECT_THAT(removal_of(cluster, {2}).wait_for, StartsWith("Add a node in region eu."));
+  EXPECT_THAT(said_of(cluster, {3}), StartsWith("yes"));
+  EXPECT_THAT(said_of(cluster, {3, 4}), HasSubstr("a node in region us, and none would be left"));
+  cluster.node(6).locality = "region=eu";
+  EXPECT_THAT(said_of(cluster, {2}), StartsWith("yes"));
+  cluster.use(6, 90);
+  EXPECT_THAT(said_of(cluster, {2}), HasSubstr("can only go to n6"));
+}
+
+TEST(Decommission, AReplicaThatNoConstraintNeedsGoesAnywhere) {
+  auto cluster = shop_in("eu eu us ap", {1, 2, 3});
+  cluster.configure(106, {"num_replicas = 3", "constraints = '{+region=eu: 1}'"});
+  for (const int node : {1, 2, 3}) EXPECT_THAT(said_of(cluster, {node}), StartsWith("yes"));
+}
+
+TEST(Decommission, AReplicaThatBreaksAConstraintHasNoSuccessorEither) {
+  auto cluster = shop_in("eu eu us us", {1, 2, 3});
+  cluster.zones.databases["shop"] =
+      test::zone_config({"num_replicas = 3", "constraints = '[-region=us]'"});
+  EXPECT_THAT(said_of(cluster, {3}),
+              StartsWith("no: shop needs 3 nodes in a place that matches [-region=us], and 2"));
+  cluster.hide_tables();
+  EXPECT_THAT(said_of(cluster, {3}), StartsWith("unknown")) << "the table may have its own";
+  cluster.zones.databases.clear();
+  EXPECT_THAT(said_of(cluster, {3}), StartsWith("unknown")) << "its own may be that one";
+}
+
+TEST(Decommission, ConstraintsMatchTheAttributesOfNodesAndStores) {
+  auto cluster = shop_in("eu eu eu eu", {1, 2, 3});
+  cluster.configure(106, {"num_replicas = 3", "constraints = '[+ssd]'"});
+  for (const int store : {1, 2, 3}) cluster.part.store_attributes[StoreId{store}] = {"ssd"};
+  EXPECT_THAT(said_of(cluster, {3}), StartsWith("no"));
+  auto hidden = cluster;
+  hidden.hide_tables();
+  EXPECT_THAT(said_of(hidden, {3}), StartsWith("unknown"));
+  cluster.zones.node_attributes[NodeId{4}] = {"ssd"};
+  EXPECT_THAT(said_of(cluster, {3}), StartsWith("yes"));
+}
+
+TEST(Decommission, AHiddenConfigurationAllowsOnlyANodeOfTheSameKind) {
+  auto cluster = shop_in("eu eu us us ap", {1, 3, 5});
+  cluster.hide_tables();
+  EXPECT_THAT(said_of(cluster, {1}), StartsWith("yes"));
+  EXPECT_THAT(removal_of(cluster, {1}).cannot_know,
+              testing::Contains(HasSubstr("system database")));
+  EXPECT_EQ(said_of(cluster, {5}),
+            "unknown: whether the other nodes may take 1 range depends on zone configurations such "
+            "as that of shop.orders, which Faultline's SQL user may not see");
+  EXPECT_EQ(removal_of(cluster, {5}).wait_for,
+            "`cockroach node decommission 5 --dry-run` checks the zone constraints. Or add a node "
+            "in region ap, and ask again");
+  EXPECT_THAT(said_of(cluster, {1, 2}), StartsWith("unknown"));
+  EXPECT_THAT(said_of(cluster, {2, 4, 5}), StartsWith("no")) << "too few under any configuration";
+}
+
+TEST(Decommission, ConfigurationsThatCannotBeReadNowCountAsHidden) {
+  auto cluster = shop_in("eu us ap sa", {1, 2, 3});
+  EXPECT_THAT(said_of(cluster, {1}), StartsWith("yes"));
+  cluster.known.looks.zones_error = "no response";
+  EXPECT_THAT(said_of(cluster, {1}), testing::MatchesRegex("unknown: .*read .no response."));
+}
+
+TEST(Decommission, TheConfigurationsMustBeNewerThanTheQuestion) {
+  auto cluster = with_one_table(4);
+  cluster.known.looks.zones = SteadyTime::min();
+  const auto found = removal_of(cluster, {3});
+  EXPECT_EQ(found.answer, YesNo::cannot_tell);
+  EXPECT_TRUE(found.pending);
+}
+
+TEST(Decommission, ADroppedTableKeepsAConfigurationThatNobodySees) {
+  auto cluster = shop_in("eu us ap sa", {1, 2, 3});
+  cluster.part.names_known = sources::NamesKnown::all;
+  cluster.add("/Table/107", {1, 2, 3});
+  EXPECT_THAT(said_of(cluster, {1}), HasSubstr("table 107, which the cluster does not show"));
+}
+
+TEST(Decommission, ARangeOfAPartitionedTableHasOneOfTheConfigurationsThatItMeets) {
+  const auto home_in = [](const std::string& region) {
+    return test::zone_config({"num_replicas = 4", "num_voters = 3",
+                              "constraints = '{+region=eu: 1, +region=us: 1}'",
+                              "voter_constraints = '[+region=" + region + "]'"});
+  };
+  auto cluster = shop_in("eu eu eu eu us us us", {1, 2, 3}, {5});
+  cluster.add("/Table/106/1/x", {5, 6, 7}, {1});
+  cluster.zones.tables[106] = home_in("eu");
+  cluster.zones.subzones[106] = {home_in("eu"), home_in("us")};
+  EXPECT_THAT(said_of(cluster, {1}), StartsWith("yes"));
+  EXPECT_THAT(said_of(cluster, {6}), StartsWith("no: shop.orders needs 3 nodes in region us"));
+  cluster.configure(106, {"num_replicas = 3"});
+  EXPECT_THAT(said_of(cluster, {6}), HasSubstr("the index or partition of each range"));
+}
+
+TEST(Decommission, ARangeThatIsToGrowNeedsAPlaceForThatFirst) {
+  auto cluster = shop_in("eu eu eu eu us us", {1, 2, 3});
+  cluster.configure(106, {"num_replicas = 5", "constraints = '[+region=eu]'"});
+  EXPECT_THAT(said_of(cluster, {1}), StartsWith("no: shop.orders needs 5 nodes in region eu"));
+}
+
+TEST(Decommission, NamesTheSurvivalGoalThatIsLost) {
+  auto cluster = LaidOut::in_zones(5, 3);
   cluster.add("/Table/106", {1, 2, 3});
-  EXPECT_THAT(said_of(cluster, {2}), StartsWith("unknown: the cluster does not use"));
-  EXPECT_THAT(removal_of(cluster, {2}).wait_for,
-              HasSubstr("`cockroach node decommission 2 --dry-run`"));
+  test::name_tables(cluster.part, {{106, "shop.orders"}, {107, "bank.cards"}});
+  EXPECT_EQ(removal_of(cluster, {1}).note, "");
+  const auto* lost = "bank and shop would no longer survive the loss of a zone";
+  EXPECT_EQ(removal_of(cluster, {3}).answer, YesNo::yes);
+  EXPECT_EQ(removal_of(cluster, {3}).note, lost);
+  cluster.hide_tables();
+  EXPECT_EQ(removal_of(cluster, {3}).note, lost);
+  cluster.add("/Table/107", {1, 4, 2});
+  EXPECT_THAT(removal_of(cluster, {3}).note, StartsWith("shop would")) << "bank does not today";
+  auto regions = shop_in("eu us ap eu", {1, 2, 3});
+  EXPECT_EQ(removal_of(regions, {2}).note, "shop would no longer survive the loss of a region");
 }
 
 TEST(Decommission, TheDataMustFitWhereItCanGo) {
@@ -182,6 +297,8 @@ TEST(Decommission, WhatIsNotKnownIsNoYes) {
   EXPECT_EQ(removal_of(cluster, {3}).bytes_free, std::nullopt);
   auto young = LaidOut::in_zones(3, 3);
   young.add("/Table/106", {1});
+  young.node(2).locality = young.node(1).locality;
+  young.hide_tables();
   EXPECT_THAT(said_of(young, {1}), HasSubstr("only if num_replicas is below 3"));
   auto moving = with_one_table(5);
   moving.node(5).up = false;

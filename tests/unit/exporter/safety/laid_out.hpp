@@ -74,11 +74,18 @@ struct LaidOut {
     all.resize(std::min(all.size(), lot == 0 ? 1 : wanted));
     add(key, all);
   }
+  /// Gives a table its own zone configuration.
+  void configure(std::int64_t table, const std::vector<std::string>& fields) {
+    zones.tables[table] = zone_config(fields);
+  }
+  /// Leaves what a user without privileges on tables sees.
+  void hide_tables() { zones = {zones.named, zones.databases}; }
   observe::NodeRecord& node(int number) {
     return known.nodes.at(static_cast<std::size_t>(number) - 1);
   }
   const observe::ImpactBasis& basis() {
     known.placement = std::make_shared<const sources::PlacementPart>(part);
+    known.zones = std::make_shared<const sources::ZonesPart>(zones);
     return known;
   }
 
@@ -94,6 +101,7 @@ struct LaidOut {
 
   observe::ImpactBasis known;
   sources::PlacementPart part;
+  sources::ZonesPart zones = unconstrained_zones();
   std::vector<std::vector<int>> voters;
 };
 

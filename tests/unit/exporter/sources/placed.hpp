@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "exporter/sources/placement.hpp"
+#include "exporter/sources/zones.hpp"
 
 namespace faultline::test {
 
@@ -36,6 +37,24 @@ inline void name_tables(sources::PlacementPart& part,
   for (const auto& [id, name] : names) tables[id] = {name.substr(0, name.find('.')), name};
   part.names = std::make_shared<const sources::TableNames>(std::move(tables));
   part.names_known = sources::NamesKnown::visible;
+}
+
+/// Returns the statement that the server prints for fields such as "num_replicas = 5".
+inline std::string zone_statement(const std::vector<std::string>& fields) {
+  std::string text = "ALTER TABLE shop.public.orders CONFIGURE ZONE USING\n\tgc.ttlseconds = 600";
+  for (const auto& field : fields) text += ",\n\t" + field;
+  return text;
+}
+
+inline sources::ZonesPart::Config zone_config(const std::vector<std::string>& fields) {
+  return std::make_shared<const sources::ZoneConfig>(
+      sources::parse_zone_config(zone_statement(fields)).value());
+}
+
+/// Returns what an admin sees if every range is to have the replicas that it has, anywhere.
+inline sources::ZonesPart unconstrained_zones() {
+  return {.named = {{sources::kDefaultZone, std::make_shared<const sources::ZoneConfig>()}},
+          .is_complete = true};
 }
 
 inline std::vector<StoreId> stores_at(const sources::VoterGroups& groups,

@@ -23,7 +23,8 @@ observe::NodePlaces places_without(LaidOut& cluster, const std::vector<int>& dow
 }
 
 bool can_leave(LaidOut& cluster, int node) {
-  return observe::if_decommissioned(cluster.basis(), {NodeId{node}}).can_all_leave();
+  const auto found = observe::if_decommissioned(cluster.basis(), {NodeId{node}});
+  return found.without_quorum + found.without_place + found.in_doubt + found.shrink_unsafely == 0;
 }
 
 /// Returns a database that survives zone failures: its voters are in eu, and each other region has
@@ -32,6 +33,9 @@ LaidOut multi_region() {
   LaidOut cluster{{"region=eu,zone=a", "region=eu,zone=b", "region=eu,zone=c", "region=us,zone=a",
                    "region=us,zone=b", "region=ap,zone=a"}};
   cluster.add("/Table/106", {1, 2, 3}, {4, 6});
+  cluster.configure(106, {"num_replicas = 5", "num_voters = 3",
+                          "constraints = '{+region=ap: 1, +region=eu: 1, +region=us: 1}'",
+                          "voter_constraints = '[+region=eu]'"});
   return cluster;
 }
 
@@ -39,13 +43,42 @@ TEST(ReplicaPlaces, AVoterStaysInTheRegionOfTheVoters) {
   auto cluster = multi_region();
   const auto counts = observe::find_places(cluster.basis(), {NodeId{3}});
   EXPECT_EQ(counts.to_come(), 0);
-  EXPECT_THAT(judge::advice_on_places(counts), HasSubstr("region eu (inferred"));
+  EXPECT_THAT(judge::advice_on_places(counts), HasSubstr("add a node in region eu"));
+}
+
+TEST(ReplicaPlaces, AHiddenConfigurationLeavesTheForecastInDoubt) {
+  auto cluster = multi_region();
+  cluster.hide_tables();
+  const auto counts = observe::find_places(cluster.basis(), {NodeId{3}});
+  EXPECT_EQ(counts.without_free_node, 0);
+  EXPECT_EQ(counts.in_doubt, 1);
+  EXPECT_THAT(judge::advice_on_places(counts), HasSubstr("that Faultline cannot see"));
+  EXPECT_EQ(report::more_nodes(places_without(cluster, {3}).to_end_doubt),
+            "a node in region eu, zone c");
+}
+
+TEST(ReplicaPlaces, EachSystemRangeFollowsItsOwnZone) {
+  LaidOut cluster{{"region=eu", "region=eu", "region=eu", "region=us"}};
+  for (const auto* key : {"/Min", "/System/NodeLiveness", "/System/NodeLivenessMax", "/System/tsd",
+                          "/Table/3", "/Table/17"})
+    cluster.add(key, {1, 2, 3});
+  const auto in_eu = zone_config({"num_replicas = 3", "constraints = '[+region=eu]'"});
+  const auto stuck = [&] { return places_without(cluster, {3}).without_place; };
+  EXPECT_EQ(stuck(), 0);
+  std::int64_t ranges = 0;
+  for (const auto id : {sources::kMetaZone, sources::kLivenessZone, sources::kSystemZone,
+                        sources::kTimeseriesZone}) {
+    cluster.zones.named[id] = in_eu;
+    EXPECT_EQ(stuck(), ++ranges);
+  }
+  cluster.zones.databases["system"] = in_eu;
+  EXPECT_EQ(stuck(), 6);
 }
 
 TEST(ReplicaPlaces, ANonVoterStaysInItsOwnRegion) {
   auto cluster = multi_region();
   const auto places = places_without(cluster, {3, 4, 6});
-  EXPECT_THAT(places.stranded, ElementsAre(NodeId{3}, NodeId{6}));
+  EXPECT_EQ(places.replicas_without_place, 2);
   EXPECT_EQ(report::more_nodes(places.needed), "a node in region ap and a node in region eu");
 }
 
@@ -58,13 +91,13 @@ TEST(ReplicaPlaces, ANodeForOneRegionAlsoServesRangesThatMayGoAnywhere) {
 TEST(ReplicaPlaces, ANonVoterThatIsNoLongerWantedIsPromoted) {
   auto cluster = LaidOut::in_zones(4, 4);
   cluster.add("/Table/106", {1, 2, 3}, {4});
-  EXPECT_TRUE(observe::if_decommissioned(cluster.basis(), {NodeId{3}}).can_all_leave());
+  EXPECT_TRUE(can_leave(cluster, 3));
 }
 
 TEST(ReplicaPlaces, FiveVotersNeedNoNewNodeOnceOneOfFiveNodesLeaves) {
   auto cluster = LaidOut::in_zones(5, 5);
   cluster.add("/Min", {1, 2, 3, 4, 5});
-  EXPECT_THAT(places_without(cluster, {5}).stranded, ElementsAre(NodeId{5}));
+  EXPECT_EQ(places_without(cluster, {5}).without_place, 1);
   cluster.known.absences = {{NodeId{5}, ReasonCode::decommissioning}};
   EXPECT_THAT(places_without(cluster, {5}).needed, IsEmpty());
 }
@@ -95,7 +128,7 @@ TEST(ReplicaPlaces, FilesOfOtherProgramsDoNotMakeAStoreFull) {
   auto cluster = LaidOut::in_zones(4, 4);
   cluster.add("/Table/106", {1, 2, 3});
   cluster.part.space[StoreId{4}] = {1'800 * LaidOut::kGiB, 65 * LaidOut::kGiB, LaidOut::kGiB};
-  EXPECT_THAT(places_without(cluster, {3}).stranded, IsEmpty());
+  EXPECT_EQ(places_without(cluster, {3}).without_place, 0);
   cluster.use(4, 96);
   EXPECT_THAT(observe::roles_of(cluster.basis()).full, ElementsAre(NodeId{4}));
 }

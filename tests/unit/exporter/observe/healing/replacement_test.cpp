@@ -248,15 +248,6 @@ TEST_F(ReplacementTest, CountsNoNodeAsFreeThatIsDownDrainingOrFull) {
   EXPECT_EQ(find_places(basis, {NodeId{2}}).without_free_node, 1);
 }
 
-TEST_F(ReplacementTest, KeepsARangeInTheRegionThatHasAllItsReplicas) {
-  add_nodes({"region=eu,zone=a", "region=eu,zone=b", "region=eu,zone=c", "region=us,zone=b",
-             "region=ap,zone=b"});
-  read({{{1, 2, 3}}, {{2, 4, 5}}});
-  const auto places = find_places(basis, {NodeId{2}});
-  EXPECT_EQ(places.without_free_node, 1) << "zones of the same name in three regions are no limit";
-  EXPECT_EQ(places.needed_in, "region eu");
-}
-
 TEST_F(ReplacementTest, PromisesNothingWhileTheLivenessRangeHasNoQuorum) {
   add_nodes(6);
   read({{{1, 2, 3}, {}, "/System/NodeLiveness"}, {{2, 4, 5}}});
@@ -286,7 +277,7 @@ TEST(ReplacementInToyCluster, SaysWhenTheClusterDoesNotTakeItsFreeNodes) {
   EXPECT_EQ(cluster.look().healing.replacement.value_or(Replacement{}).to_come(), 30);
   cluster.advance(seconds{100});
   EXPECT_EQ(cluster.look().healing.replacement.value_or(Replacement{}).not_taken, 30);
-  EXPECT_EQ(if_decommissioned(cluster.basis, {NodeId{2}}).in_doubt, 30);
+  EXPECT_EQ(if_decommissioned(cluster.basis, {NodeId{2}}).stalled, 30);
 }
 
 TEST(ReplacementInToyCluster, FollowsTheGaugesOfALargeClusterUntilTheDescriptorsConfirmThem) {

@@ -1,0 +1,99 @@
+#include "exporter/observe/healing/intent.hpp"
+
+#include <gmock/gmock.h>
+
+#include "exporter/safety/decommission.hpp"
+#include "tests/unit/exporter/safety/laid_out.hpp"
+
+namespace faultline::test::intent {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+LaidOut shop() {
+  LaidOut cluster{{"region=eu", "region=eu", "region=us", "region=ap"}};
+  cluster.add("/Min", {1, 2, 3});
+  cluster.add("/Table/106", {1, 2, 3});
+  name_tables(cluster.part, {{106, "shop.orders"}, {107, "shop.items"}});
+  cluster.zones.named[sources::kDefaultZone] = zone_config({"num_replicas = 3"});
+  cluster.zones.named[sources::kMetaZone] = zone_config({"num_replicas = 5"});
+  return cluster;
+}
+
+observe::ZoneDifferences differences_of(LaidOut& cluster) {
+  return observe::compare_with_zones(cluster.basis());
+}
+
+TEST(Intent, ADefaultClusterWithFewerThanFiveNodesMeetsIt) {
+  auto cluster = shop();
+  EXPECT_THAT(differences_of(cluster).lasting, IsEmpty());
+  EXPECT_THAT(differences_of(cluster).passing, IsEmpty());
+}
+
+TEST(Intent, TooFewNodesForTheReplicasShowWithoutPrivilegesToo) {
+  auto cluster = shop();
+  cluster.zones.databases["shop"] = zone_config({"num_replicas = 5"});
+  const auto said = ElementsAre("shop wants 5 replicas and has 3, because there are only 4 nodes");
+  EXPECT_THAT(differences_of(cluster).lasting, said);
+  cluster.hide_tables();
+  EXPECT_THAT(differences_of(cluster).lasting, said);
+}
+
+TEST(Intent, ANodeIsMissingFromItsRegionOnceItIsDeadOrLeaves) {
+  auto cluster = shop();
+  for (const int table : {106, 107})
+    cluster.configure(table, {"num_replicas = 3", "constraints = '{+region=eu: 2}'"});
+  cluster.node(2).up = false;
+  EXPECT_THAT(differences_of(cluster).lasting, IsEmpty());
+  cluster.node(2).is_dead = true;
+  const auto said =
+      ElementsAre("shop.items and shop.orders need 2 nodes in region eu, and 1 is left");
+  EXPECT_THAT(differences_of(cluster).lasting, said);
+  cluster.node(2).up = true;
+  cluster.known.absences = {{NodeId{2}, ReasonCode::decommissioning}};
+  EXPECT_THAT(differences_of(cluster).lasting, said);
+}
+
+TEST(Intent, ReplicasThatHaveYetToMoveAreToldOnlyIfTheirConfigurationIsSeen) {
+  auto cluster = shop();
+  cluster.zones.databases["shop"] =
+      zone_config({"num_replicas = 3", "constraints = '[-region=us]'"});
+  EXPECT_THAT(differences_of(cluster).passing,
+              ElementsAre("shop has replicas that are not yet where its constraints want them"));
+  cluster.hide_tables();
+  EXPECT_THAT(differences_of(cluster).passing, IsEmpty());
+}
+
+TEST(Intent, ATableThatHasNotGotItsOwnRangeYetPreventsAYes) {
+  auto cluster = shop();
+  cluster.configure(107, {"num_replicas = 3", "constraints = '{+region=eu: 2}'"});
+  cluster.known.differences = differences_of(cluster);
+  const auto found = questions::decommission(cluster.basis(), {{NodeId{2}}, {}, {}}, LaidOut::kNow);
+  EXPECT_THAT(found->reason, testing::StartsWith("shop.items still shares a range"));
+}
+
+TEST(Intent, ThousandsOfDatabasesMakeOneSentence) {
+  constexpr int kDatabases = 5'000;
+  auto cluster = LaidOut::in_zones(4, 4);
+  std::map<std::int64_t, std::string> names;
+  for (int i = 0; i < kDatabases; ++i) {
+    const auto database = "db" + std::to_string(10'000 + i);
+    names[200 + i] = database + ".t";
+    cluster.zones.databases[database] = zone_config({"num_replicas = 5"});
+    for (int part = 0; part < 20; ++part) {
+      cluster.add("/Table/" + std::to_string(200 + i) + (part == 0 ? "" : "/1/7"),
+                  {1 + (part % 2), 3, 4});
+    }
+  }
+  name_tables(cluster.part, names);
+  EXPECT_THAT(differences_of(cluster).lasting,
+              ElementsAre("db10000, db10001, db10002 and 4997 others want 5 replicas and have 3, "
+                          "because there are only 4 nodes"));
+  const auto found = questions::decommission(cluster.basis(), {{NodeId{3}}, {}, {}}, LaidOut::kNow);
+  EXPECT_EQ(found->answer, YesNo::yes) << found->reason;
+  EXPECT_EQ(found->replicas_to_move, 100'000);
+}
+
+}  // namespace
+}  // namespace faultline::test::intent
