@@ -94,7 +94,7 @@ Attempt<RestartPlan> ask(Cluster& cluster, const api::RestartPlanRequest& reques
 
 Attempt<Survival> ask(Cluster& cluster, const api::SurvivalRequest& request,
                       const AskOptions& options) {
-  return attempt<Survival>(cluster, options, {},
+  return attempt<Survival>(cluster, options, {.nodes = {}, .from = {}, .needs_zones = true},
                            [&](const ImpactBasis& basis, const ImpactQuestion& question,
                                WallTime now) { return survival(basis, question, request, now); });
 }

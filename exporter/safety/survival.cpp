@@ -395,6 +395,9 @@ Result<Survival> weigh_survival(const ImpactBasis& basis, const ImpactQuestion& 
   found.undivided = undivided_levels(basis);
   const auto list = begin_advice(found, basis, question, now);
   if (!list) return found;
+  for (const auto* sentences : {&basis.differences.lasting, &basis.differences.passing}) {
+    for (const auto& sentence : *sentences) add_item(found.note, "; ", sentence);
+  }
   found.databases = survival_of(basis, list->nodes.proven);
   if (explain_missing_names(found, *basis.placement, goal.databases)) {
     found.databases.clear();

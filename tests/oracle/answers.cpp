@@ -16,9 +16,11 @@
 #include "exporter/sources/kv_status.hpp"
 #include "exporter/sources/kv_tier.hpp"
 #include "exporter/sources/placement.hpp"
+#include "exporter/sources/zones.hpp"
 #include "simulator/cluster/layout.hpp"
 #include "simulator/cluster/report.hpp"
 #include "tests/oracle/past.hpp"
+#include "tests/oracle/zone_rows.hpp"
 #include "tests/unit/exporter/sql/sql_error.hpp"
 
 namespace faultline::oracle {
@@ -124,6 +126,7 @@ sql::Rows store_rows(const World& world, const model::KvReply& status,
       row.insert(row.end(), {"100000000000", "90000000000", "1000000000"});
       for (const auto* count : {"replicas", "replicas.leaseholders"})
         row.emplace_back(std::to_string(std::stoll(number_before(json, count, at).value_or("0"))));
+      row.emplace_back("[]");
       const auto counting = counting_in(key, json);
       for (const auto name : metrics) {
         auto& value = row.emplace_back(number_before(json, name, at));
@@ -212,6 +215,13 @@ class NodeSession final : public sql::Session {
       if (!meta) return late;
       time_.clock.waited += world.history().scan_takes;
       return descriptor_rows(way_.world(), *meta);
+    }
+    if (statement == sources::ZonesSource::kAttributesStatement) return sql::Rows{};
+    if (statement == sources::ZonesSource::kRolesStatement)
+      return sql::Rows(world.history().hides_zones ? 0 : 1, sql::Row{"admin"});
+    if (statement == sources::ZonesSource::kStatement) {
+      if (!read(node, model::kSystemConfigRange, "none")) return late;
+      return zone_rows(node, world);
     }
     if (statement.ends_with("_status")) {
       const auto status = read(node, model::kStatusRange, "status/");

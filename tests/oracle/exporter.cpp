@@ -130,6 +130,13 @@ struct Exporter::Parts {
   sources::KvTier<sources::PlacementPart> tier{placement_source, placement_session, around.clock};
   Turns<sources::PlacementPart> placement{tier, placement_time, exporter::kPlacement, news};
 
+  ReadTime zones_time{around.clock};
+  sources::GatewaySession zones_session =
+      session("zones", zones_time, sources::kKvCheckBudget, false);
+  sources::ZonesSource zones_source{zones_session, zones_time.clock};
+  sources::KvTier<sources::ZonesPart> zones_tier{zones_source, zones_session, around.clock};
+  Turns<sources::ZonesPart> zones{zones_tier, zones_time, exporter::kZones, news};
+
   ReadTime feed_time{around.clock};
   CopyOf<ChaosView> feed{around.chaosd};
   Turns<ChaosView> containers{feed, feed_time, exporter::kContainers, news};
@@ -150,6 +157,7 @@ struct Exporter::Parts {
     all.second_gossip = witness.reading();
     all.placement = placement.reading();
     if (around.chaosd != nullptr) all.containers = containers.reading();
+    all.zones = zones.reading();
     all.kv_status = kv_status.reading();
     all.machine = observer_clock.offset();
     if (probe) all.probe = probe->latest(all.machine);
@@ -163,7 +171,7 @@ struct Exporter::Parts {
       boot,
       around.seeds,
       {[this] { return readings(); },
-       {&process, &metrics, &gossip, &witness, &placement, &containers, &kv_status},
+       {&process, &metrics, &gossip, &witness, &placement, &containers, &kv_status, &zones},
        {&process, &metrics, &witness},
        {&placement},
        {},
@@ -207,6 +215,7 @@ void Exporter::step() {
   parts.witness.step(clock);
   parts.placement.step(clock);
   parts.kv_status.step(clock);
+  parts.zones.step(clock);
   if (parts.around.chaosd != nullptr) parts.containers.step(clock);
   if (parts.probe) parts.probe->step();
   if (std::exchange(parts.news, false) || clock.steady() >= parts.look_due) {
@@ -227,6 +236,12 @@ void Exporter::read_again(SteadyTime asked) {
     parts.pages_due = now + exporter::kMetrics.fast;
   }
   if (basis && basis->lacks_status(asked, now)) parts.kv_status.hurry();
+}
+
+void Exporter::read_again(const questions::ImpactQuestion& question) {
+  read_again(question.asked);
+  const auto basis = parts_->board.basis();
+  if (question.needs_zones && basis && basis->looks.zones < question.asked) parts_->zones.hurry();
 }
 
 Result<api::Reserved> Exporter::reserve(const questions::ImpactQuestion& question, bool is_due) {

@@ -50,9 +50,7 @@ class Exporter final : public questions::Cluster {
   [[nodiscard]] observe::SnapshotBoard& board() override;
   [[nodiscard]] questions::Reservations& reservations() override;
   [[nodiscard]] const Clock& clock() const override;
-  void read_again(const questions::ImpactQuestion& question) override {
-    read_again(question.asked);
-  }
+  void read_again(const questions::ImpactQuestion& question) override;
 
  private:
   struct Parts;

@@ -343,6 +343,7 @@ History make_neglected_history(std::uint64_t seed) {
   history.release = dice.one_of({Release::v23_1, Release::v24_3, Release::v25_4});
   history.hosts = dice.one_of({3, 3, 4, 5, 5, 6});
   history.has_five_replicas = history.hosts >= 5 && dice.one_in(2);
+  history.hides_zones = seed % 4 == 1;
   history.dead_after = seconds{30};
   history.follows_advice = true;
   const auto order = dice.order(history.hosts);
@@ -477,6 +478,7 @@ std::string describe(const History& history) {
             " apart and moves from " + time_text(history.moves_from) + " to " +
             time_text(history.moves_until);
   }
+  if (history.hides_zones) text += ", with hidden zone configurations";
   if (history.wants_more) text += ", with a zone that wants more replicas";
   if (history.scan_takes.count() > 0) text += ", with a slow scan";
   if (history.records_to_disk) text += ", recorded to disk";

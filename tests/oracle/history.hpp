@@ -88,6 +88,7 @@ struct History {
   std::vector<std::string> localities;  ///< If there are any, the hosts take turns in these.
   bool has_chaosd = false;              ///< chaosd runs even if it has no fault to inject.
   bool forecasts_losses = false;        ///< The snapshots say which losses are survived.
+  bool hides_zones = false;             ///< The exporter's user is no admin.
   bool non_voters = false;
   bool one_address = false;      ///< The exporter reaches a load balancer and nothing else.
   bool records_to_disk = false;  ///< After a restart the judge is shown what was recorded.

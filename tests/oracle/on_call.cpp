@@ -181,8 +181,9 @@ class OnCall {
     std::ranges::sort(nodes);
     questions::ImpactQuestion question{std::move(nodes), ImpactFault::stop, {}};
     question.asked = stage_.clock().steady() + history_.step;
+    question.needs_zones = true;
     for (;;) {
-      stage_.exporter()->read_again(question.asked);
+      stage_.exporter()->read_again(question);
       pass_time();
       question.waited = std::chrono::floor<milliseconds>(stage_.clock().steady() - question.asked);
       auto answer = ask(*stage_.exporter()->board().basis(), question, stage_.clock().wall());
@@ -305,7 +306,10 @@ class OnCall {
         break;
       case ActionCode::add_node: add_node(); break;
       case ActionCode::heal_fault: stage_.heal(); break;
-      case ActionCode::check_zones: world_.drop_constraints(); break;
+      case ActionCode::check_zones:
+        world_.drop_constraints();
+        if (contains(step.step.title, "because there")) add_node();
+        break;
       case ActionCode::look_closer: look_at_all_machines(); break;
       case ActionCode::remove_node:
       case ActionCode::finish_upgrade: return fail(kHarmfulSteps, "this step cannot be undone");

@@ -71,6 +71,8 @@ bool set_option(History& history, std::string_view name, std::string_view value)
     history.zones = whole_number(value);
   } else if (name == "five-replicas") {
     history.has_five_replicas = true;
+  } else if (name == "hidden-zones") {
+    history.hides_zones = true;
   } else if (name == "balancer") {
     history.one_address = true;
   } else if (name == "chaosd") {
@@ -79,6 +81,18 @@ bool set_option(History& history, std::string_view name, std::string_view value)
     return false;
   }
   return true;
+}
+
+model::Zone zone_in(const Situation::Words& words) {
+  model::Zone zone{whole_number(words[2])};
+  for (const auto& word : std::span{words}.subspan(3)) {
+    if (const auto parts = split(word, ':'); parts.size() == 2) {
+      zone.shares[std::string{parts[0]}] = whole_number(parts[1]);
+    } else {
+      zone.constraints.push_back(word);
+    }
+  }
+  return zone;
 }
 
 template <class Answer>
@@ -190,10 +204,9 @@ bool Situation::act_on_cluster(const Words& words) {
   } else if (is("set", 2)) {
     world_.settings[words[1]] = words[2];
     tell_nodes("setting/" + words[1], words[2]);
-  } else if (is("zone", 2) || is("zone", 3)) {
+  } else if (words[0] == "zone" && words.size() > 2) {
     const auto range = words[1] == "default" ? model::kDefaultZone : whole_number(words[1]);
-    tell_nodes(model::row_key("zone", range),
-               model::encode_zone({whole_number(words[2]), {words.begin() + 3, words.end()}}));
+    tell_nodes(model::row_key("zone", range), model::encode_zone(zone_in(words)));
   } else {
     return false;
   }

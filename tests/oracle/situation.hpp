@@ -25,6 +25,7 @@ class Situation {
   /// Returns what `faultline` prints. Time passes while the question waits for evidence.
   [[nodiscard]] std::string answer(const Words& words);
   void wait(milliseconds time);
+  [[nodiscard]] const World& world() const { return world_; }
   [[nodiscard]] milliseconds now() const { return stage_.now(); }
 
  private:
