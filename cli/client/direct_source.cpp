@@ -200,7 +200,8 @@ ClusterSource::Reply<typename Request::Answer> DirectSource::await_answer(const 
       cluster_.read_again({.nodes = {},
                            .from = {},
                            .asked = asked_,
-                           .needs_zones = std::is_same_v<Request, api::DecommissionRequest>});
+                           .needs_zones = std::is_same_v<Request, api::DecommissionRequest> ||
+                                          std::is_same_v<Request, api::SurvivalRequest>});
       continue;
     }
     if (is_open) answer.wait_for = EvidenceWait::advice(pending).value_or(answer.wait_for);
@@ -233,11 +234,9 @@ bool is_read(const ClusterSnapshot& snapshot, const observe::ImpactBasis& basis)
   };
   // The first read includes the login, and may miss its deadline where the second does not.
   return health_of(snapshot, "gossip").ok && std::ranges::none_of(snapshot.nodes, is_open) &&
-         std::ranges::all_of(snapshot.sources, [&](const auto& one) {
-           // Without quorum, the read of the zone configurations may hang.
-           return one.took_ms ||
-                  (one.name == "zones" && snapshot.verdict.state == VerdictState::unavailable);
-         });
+         // An answer that needs the zone configurations waits for them itself.
+         std::ranges::all_of(snapshot.sources,
+                             [](const auto& one) { return one.took_ms || one.name == "zones"; });
 }
 
 }  // namespace faultline::cli

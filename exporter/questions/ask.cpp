@@ -94,9 +94,17 @@ Attempt<RestartPlan> ask(Cluster& cluster, const api::RestartPlanRequest& reques
 
 Attempt<Survival> ask(Cluster& cluster, const api::SurvivalRequest& request,
                       const AskOptions& options) {
-  return attempt<Survival>(cluster, options, {.nodes = {}, .from = {}, .needs_zones = true},
-                           [&](const ImpactBasis& basis, const ImpactQuestion& question,
-                               WallTime now) { return survival(basis, question, request, now); });
+  constexpr std::chrono::seconds kZonesAwaitedFor{3};
+  return attempt<Survival>(
+      cluster, options, {.nodes = {}, .from = {}, .needs_zones = true},
+      [&](const ImpactBasis& basis, const ImpactQuestion& question, WallTime now) {
+        auto found = survival(basis, question, request, now);
+        // Only the note depends on them, so the answer stands meanwhile.
+        if (found && !found->databases.empty() && question.waited < kZonesAwaitedFor &&
+            basis.looks.awaits_zones(question.asked, question.waited))
+          found->pending = true;
+        return found;
+      });
 }
 
 Attempt<api::Reserved> ask(Cluster& cluster, const api::ReserveRequest& request,

@@ -43,9 +43,9 @@ struct Moves {
   std::int64_t users_reduced = 0;  ///< Other ranges that go on with fewer replicas.
   std::int64_t reduced_to = 0;     ///< The most replicas that any of `users_reduced` keeps.
   std::int64_t replicas_needed = 0;
-  std::int64_t constrained = 0;  ///< Their constraints rule out the nodes that are free.
-  observe::ZonedRanges first_constrained;
-  bool relies_on_hidden = false;  ///< Some move, and their configuration is hidden.
+  std::int64_t constrained = 0;          ///< Their constraints rule out the nodes that are free.
+  observe::ZonedRanges one_constrained;  ///< It is of a user's table, if any is.
+  bool relies_on_hidden = false;         ///< Some move, and their configuration is hidden.
   // The sizes are in bytes, and assume that all replicas of a store are equally large.
   double bytes = 0;
   double copied = 0;  ///< What the takers get.
@@ -105,7 +105,10 @@ class MoveCounter {
       spread(bytes / static_cast<double>(observe::replicas_among(group, leaves_)), range.copies,
              places_.allocator().free_nodes(group, range.kinds));
     } else if (range.is_constrained) {
-      if (moves_.constrained == 0) moves_.first_constrained = {some.table, 0, 0, {range.config}};
+      const bool is_users = some.table != sources::kSystemRanges &&
+                            placement_.database_of(some.table) != sql::kProbeDatabase;
+      if (moves_.constrained == 0 || is_users)
+        moves_.one_constrained = {some.table, 0, 0, {range.config}};
       moves_.constrained += ranges;
     } else if (range.config->replicas == 0 && voters % 2 == 0 && voters > observe::kVotersLeast &&
                range.dropped == 0 && range.without_place == 1) {
@@ -201,9 +204,9 @@ bool may_grow_and_shrink(const ImpactBasis& basis, const observe::ReplicaPlaces&
 
 /// Says which constraint leaves ranges without a place.
 std::string why_constrained(const Moves& moves, const observe::ReplicaPlaces& places) {
-  const auto& first = moves.first_constrained;
-  const auto owner = places.rules().owner_of(first.table);
-  const auto shortage = places.rules().shortage(*first.zones.config, places.roles().takers, true);
+  const auto& one = moves.one_constrained;
+  const auto owner = places.rules().owner_of(one.table);
+  const auto shortage = places.rules().shortage(*one.zones.config, places.roles().takers, true);
   const auto ranges = counted(moves.constrained, "range");
   if (shortage.empty())
     return "no node that the zone configuration of " + owner + " allows can take " + ranges;

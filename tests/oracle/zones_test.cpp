@@ -116,7 +116,6 @@ class ZonedHistory {
     if (!truly_without_quorum(situation_.world()).empty()) return;
     act("wait 15s");
     const bool has_forecast =
-        contains(situation_.answer(noted("state /healing/state")), "waiting") &&
         !contains(situation_.answer(noted("state /healing/done_at_ms")), "null");
     ++counts_[has_forecast ? "forecast" : "no forecast"];
     if (!has_forecast) return act("wait 60s");

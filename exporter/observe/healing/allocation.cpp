@@ -89,16 +89,10 @@ class Allocator::Range {
     return std::move(found_);
   }
 
-  [[nodiscard]] NodesNeeded room_for_voters(const sources::VoterGroup& group) const {
-    const auto demand = demand_for(true, nullptr);
-    std::vector<std::size_t> kinds;
-    for (std::size_t kind = 0; kind < matches_.size(); ++kind) {
-      if (demand.allows(matches_[kind])) kinds.push_back(kind);
-    }
-    const auto promotable = std::ranges::count_if(
-        replicas_, [&](const Replica& one) { return one.can_vote && demand.allows(one.matches); });
-    return {std::ssize(allocator_.free_nodes(group, kinds)) + promotable,
-            locality_for(config_, demand.of_new_node())};
+  [[nodiscard]] NodesNeeded room_for_voters() && {
+    const auto locality = locality_for(config_, demand_for(true, nullptr).of_new_node());
+    for (std::int64_t i = 0; i < kVotersLeast; ++i) place(true, nullptr);
+    return {kVotersLeast - found_.without_place, locality};
   }
 
  private:
@@ -228,7 +222,7 @@ Allocation Allocator::allocate(const sources::VoterGroup& group, const sources::
 
 NodesNeeded Allocator::room_for_voters(const sources::VoterGroup& group,
                                        const sources::ZoneConfig& config) const {
-  return Range{*this, group, config}.room_for_voters(group);
+  return Range{*this, group, config}.room_for_voters();
 }
 
 std::vector<std::string> Allocator::without_like_store(const sources::VoterGroup& group) const {

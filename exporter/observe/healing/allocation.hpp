@@ -56,7 +56,7 @@ class Allocator {
   [[nodiscard]] std::vector<NodeId> free_nodes(const sources::VoterGroup& group,
                                                const std::vector<std::size_t>& kinds) const;
 
-  /// Returns the number of nodes that could take one more voter, and where all voters must be.
+  /// Returns how many nodes could take one more voter, up to three, and where all voters must be.
   [[nodiscard]] NodesNeeded room_for_voters(const sources::VoterGroup& group,
                                             const sources::ZoneConfig& config) const;
 

@@ -188,22 +188,44 @@ RangePlaces ReplicaPlaces::of_range(const sources::VoterGroup& group,
   return places;
 }
 
+std::u16string ReplicaPlaces::parts_of_stores() const {
+  using Part = std::tuple<std::size_t, bool, bool, bool, std::set<std::size_t>>;
+  std::map<Part, char16_t> numbers;
+  std::u16string parts;
+  for (sources::Slot slot = 0; slot < up_.size(); ++slot) {
+    const auto& node = seating_.node(slot);
+    const bool takes = node && roles_.takers.contains(*node);
+    const Part part{rules_.kind_at(slot), up_[slot] != 0, steady_[slot] != 0, stays_[slot] != 0,
+                    takes ? rules_.kinds_on(*node) : std::set<std::size_t>{}};
+    parts += numbers.try_emplace(part, static_cast<char16_t>(numbers.size())).first->second;
+  }
+  return parts;
+}
+
 void ReplicaPlaces::visit(
     const std::function<bool(const sources::VoterGroup&)>& is_wanted,
     const std::function<void(const ZonedRanges&, const RangePlaces&)>& on_ranges) const {
-  // In a cluster of few nodes, thousands of tables have the same stores and configuration.
   constexpr std::size_t kKeptMax = 4096;
   const auto& groups = basis_.placement->groups;
   std::vector<bool> wanted(groups.size());
   for (std::size_t i = 0; i < groups.size(); ++i) wanted[i] = is_wanted(groups[i]);
-  std::map<std::tuple<std::size_t, const void*, const void*, bool>, RangePlaces> kept;
+  // Ranges on stores that play the same parts have the same places, and even a million ranges
+  // have few such combinations.
+  const auto parts = parts_of_stores();
+  using Key = std::tuple<std::u16string, std::size_t, bool, const void*, const void*, bool>;
+  std::map<Key, RangePlaces> kept;
   const auto on_zoned = [&](const ZonedRanges& some) {
+    const auto group = groups[some.group];
     const auto& zones = some.zones;
-    if (groups.size() > kKeptMax) return on_ranges(some, of_range(groups[some.group], zones));
+    std::u16string stores;
+    for (const auto slot : group.voters) stores += parts[slot];
+    std::ranges::sort(stores);
+    for (const auto slot : group.others) stores += parts[slot];
     if (kept.size() == kKeptMax) kept.clear();
     const auto [known, is_new] =
-        kept.try_emplace({some.group, zones.config, zones.subzones.data(), zones.is_hidden});
-    if (is_new) known->second = of_range(groups[some.group], zones);
+        kept.try_emplace({std::move(stores), group.voters.size(), group.moving, zones.config,
+                          zones.subzones.data(), zones.is_hidden});
+    if (is_new) known->second = of_range(group, zones);
     on_ranges(some, known->second);
   };
   rules_.visit([&](std::size_t group) { return wanted[group]; }, on_zoned);

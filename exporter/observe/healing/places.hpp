@@ -99,6 +99,8 @@ class ReplicaPlaces {
   [[nodiscard]] const Allocator& allocator() const { return allocator_; }
 
  private:
+  /// Returns a number for each slot. Those of stores that no rule can tell apart are equal.
+  [[nodiscard]] std::u16string parts_of_stores() const;
   [[nodiscard]] RangePlaces of_range(const sources::VoterGroup& group,
                                      const RangeZones& zones) const;
   [[nodiscard]] RangePlaces under(const sources::VoterGroup& group,

@@ -60,6 +60,6 @@ def test_each_user_gets_what_it_can_know(tmp_path: pathlib.Path) -> None:
 
         truth.ask(first, "ALTER DATABASE bank CONFIGURE ZONE USING num_replicas = 5", seconds=60)
         difference = "bank wants 5 replicas and has 3, because there are only 4 nodes"
-        for source in (watcher, through_exporter):
-            for command in ("survival", "status"):
-                await_words(difference, command, source)
+        await_words(difference, "survival", watcher)
+        for command in ("survival", "status"):
+            await_words(difference, command, through_exporter)

@@ -351,7 +351,7 @@ TEST(Assemble, OldReadingsBecomeUnknownWithTheirAgeKept) {
   EXPECT_FALSE(node.replication.valid);
   EXPECT_EQ(node.replication.read_at, last_read);
   for (const auto& source : snapshot.sources) {
-    EXPECT_EQ(source.stale, source.name != "placement") << source.name;
+    EXPECT_EQ(source.stale, source.name != "placement" && source.name != "zones") << source.name;
     EXPECT_EQ(source.read_at, last_read);
   }
 }
