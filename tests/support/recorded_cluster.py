@@ -28,7 +28,15 @@ RECORDED = pathlib.Path(__file__).resolve().parent / "recorded"
 SQL_PORTS = {1: "26357|26551", 2: "26358|26552", 3: "26359|26553"}
 HTTP_PORTS = {1: "18481|18681", 2: "18482|18682", 3: "18483|18683"}
 # Statements that match this read through the key-value layer, and hung when quorum was lost.
-NEEDS_QUORUM = re.compile(r"\bkv_|\branges_no_leases\b|crdb_internal\.ranges\b|\bsystem\.")
+NEEDS_QUORUM = re.compile(r"\bkv_|\branges_no_leases\b|crdb_internal\.(ranges|zones)\b|\bsystem\.")
+# These were not recorded. They are what a user without privileges sees in a new cluster.
+UNRECORDED = """
+    ATTACH ':memory:' AS information_schema;
+    CREATE TABLE information_schema.enabled_roles (role_name);
+    CREATE TABLE crdb_internal.zones AS SELECT 0 AS zone_id, 0 AS subzone_id, NULL AS database_name,
+        NULL AS table_name,
+        'ALTER RANGE default CONFIGURE ZONE USING\n\tnum_replicas = 3' AS full_config_sql;
+"""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -235,6 +243,8 @@ class RecordedCluster:
         if table == "ranges_no_leases" and not self.with_solo:
             text = text.replace(",/Table/108,", ",/Max,")
         rows = csv.DictReader(self.moved_here(text).splitlines())
+        if table == "kv_store_status":  # This column was not recorded.
+            return [{**row, "attrs": "[]"} for row in rows]
         return [row for row in rows if self.with_solo or row.get("table_name") != "solo"]
 
     def as_of_now(self, row):
@@ -270,6 +280,7 @@ class RecordedCluster:
             raise RefusedError("57014", "query execution canceled due to statement timeout")
         with contextlib.closing(sqlite3.connect(":memory:")) as database:
             database.execute("ATTACH ':memory:' AS crdb_internal")
+            database.executescript(UNRECORDED)
             database.create_function("metric", 2, self.metric)
             database.create_function("now", 0, lambda: f"{time.time():.6f}")
             database.create_function("array_to_string", 2, lambda array, _: array.strip("{}"))

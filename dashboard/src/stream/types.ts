@@ -815,6 +815,7 @@ export interface Source {
     | 'metrics'
     | 'gossip'
     | 'placement'
+    | 'zones'
     | 'containers'
     | 'kv_status'
     | 'cluster_log'
@@ -1223,6 +1224,10 @@ export interface Replacement {
    * Those that cannot be replaced because their range, or the meta or liveness range, has no quorum.
    */
   without_quorum: number;
+  /**
+   * Of those still to be replaced: a zone configuration that the exporter cannot see may rule out the free nodes, so there is no forecast. Absent if there are none.
+   */
+  in_doubt?: number;
   /**
    * Those that another node could take, although the cluster has re-replicated nothing for 90 s.
    */

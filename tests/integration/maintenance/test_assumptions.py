@@ -131,6 +131,11 @@ BREAKS = {
         "counts a tripped breaker",
     ),
     "ranges lack leaders": (without_leaders, "raft_leaders", "leaders in"),
+    "zone configurations have another form": (
+        in_rows("crdb_internal.zones", lambda cells: [*cells[:4], "num_replicas: 3"]),
+        "zones",
+        "unknown form",
+    ),
     "a setting is gone": (
         in_rows("cluster_settings", lambda cells: None if "auto_upgrade" in cells[0] else cells),
         "finalization_settings",
