@@ -25,7 +25,8 @@ void add_rebuilding(std::vector<StoryLine>& lines, const ClusterSnapshot& snapsh
     if (lost.back_at || lost.dead_at <= snapshot.at || is_dead) continue;
     const auto name = node_name(lost.node_id);
     const auto starts_at = *lost.dead_at - kTypicalHeadStart;
-    if (starts_at > snapshot.at && lost.left == lost.replicas && counts.to_come() > 0) {
+    if (starts_at > snapshot.at && lost.left == lost.replicas &&
+        counts.to_come() > counts.in_doubt.value_or(0)) {
       lines.push_back({starts_at,
                        LineCode::copying,
                        Tone::none,
