@@ -19,7 +19,9 @@ def _no_grace_period(monkeypatch):
 def test_the_probe_leaves_room_for_other_clients_while_its_writes_hang(tmp_path):
     # Without the reads through the key-value layer, which hang too, only the probe holds any.
     flags = ["--collector.probe", "--probe.rate=20"]
-    flags += [f"--no-collector.{name}" for name in ("placement", "zones", "kv-status", "cluster-log")]
+    flags += [
+        f"--no-collector.{name}" for name in ("placement", "zones", "kv-status", "cluster-log")
+    ]
     with Stand(tmp_path, with_chaosd=False, exporter_extra=flags) as stand:
         survivor = stand.cluster.node(1)
         until(
