@@ -48,7 +48,7 @@ constexpr auto kProblemKinds = std::to_array<ProblemKind>({
       "certificate or address. Otherwise replace the node's certificate, and send the process "
       "SIGHUP to load it without a restart."}},
     {Code::cannot_join, failure | outage | absence, kByCount, kMayRemove, "",
-     {13, Do::correct_setup, "Check --store and --join of the waiting nodes",
+     {29, Do::correct_setup, "Check --store and --join of the waiting nodes",
       "Unless its log shows that it is still starting, a waiting node has an empty store: "
       "{detail}. If it had data, mount its disk. A new node joins once --join leads to a cluster "
       "with quorum. Do not initialize it, because that would create a second cluster. If quorum "
@@ -81,7 +81,7 @@ constexpr auto kProblemKinds = std::to_array<ProblemKind>({
     // A node does not take part. The count of the voters leaves it out.
     {Code::stopped, failure | outage | absence | loss, kByCount, kMayRemove, "",
      {20, Do::start_node, "Start {nodes}",
-      "If {it is|they are} already running, check {its|their} machine and network."}},
+      "If {it is|they are} already running, check {its|their} machine and network. {detail}"}},
     {Code::reserved_but_needed, outage | absence, kByCount, kMayRemove, "",
      {21, Do::start_node, "Start {nodes} despite the reservation",
       "Ranges need {it|them} for quorum, so the maintenance must wait. Tell whoever holds the "

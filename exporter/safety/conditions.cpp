@@ -588,6 +588,8 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
   } else if (basis.verdict.state == VerdictState::unavailable && list.wait_for == kAskAgain) {
     // An outage hides evidence, such as node liveness, for as long as it lasts.
     list.wait_for = with_step("Ask again when the cluster is available", basis, question.nodes);
+  } else if (basis.verdict.state == VerdictState::unreachable && list.wait_for == kAskAgain) {
+    list.wait_for = "Check whether the nodes are running; if they are, run `faultline doctor`";
   }
   return list;
 }

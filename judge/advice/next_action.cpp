@@ -106,10 +106,10 @@ std::vector<Problem> all_problems(const ClusterSnapshot& snapshot) {
   const auto is_aside = [](const Problem& one) { return kind_of(one.code).is(ProblemKind::aside); };
   if (std::ranges::any_of(snapshot.cluster.missing_stores, [](auto one) { return !one.node; }))
     problems.push_back({ProblemCode::store_unclaimed});
-  if (is_in_outage(snapshot) && !is_outage_ending(snapshot) &&
-      (verdict.cannot_serve || std::ranges::none_of(problems, explains_outage)))
+  const bool lacks_quorum = is_in_outage(snapshot) && !is_outage_ending(snapshot);
+  if (lacks_quorum && (verdict.cannot_serve || std::ranges::none_of(problems, explains_outage)))
     problems.push_back({ProblemCode::ranges_do_not_serve, {}, sentence(verdict.sentence)});
-  if (const auto& catch_up = snapshot.healing.catch_up; catch_up.is_awaited())
+  if (const auto& catch_up = snapshot.healing.catch_up; catch_up.is_awaited() && !lacks_quorum)
     problems.push_back({ProblemCode::catching_up, catch_up.nodes});
   if (verdict.state == VerdictState::degraded && std::ranges::all_of(problems, is_aside))
     problems.push_back(problem_of_ranges(snapshot));

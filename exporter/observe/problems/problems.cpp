@@ -174,7 +174,13 @@ class ProblemFinder {
                (node.lacks_a_store || !node.gives_metrics)) {
       doubted_stores_.insert(node.id);
     } else {
-      add_unexplained({why}, {node.id}, fit);
+      Problem problem{why};
+      for (const auto& other : basis_.nodes) {
+        if (why == ProblemCode::stopped && other.up && !node.address.empty() &&
+            other.address == node.address)
+          problem.detail = node_name(other.id) + " now has its address, so it needs another.";
+      }
+      add_unexplained(problem, {node.id}, fit);
       if (kind_of(why).is(ProblemKind::loss) && fit == Fit::no) lost_.insert(node.id);
       if (node.is_dead && lost_.contains(node.id) && lacking_.contains(node.id))
         add(ProblemCode::quorum_may_be_gone, {node.id});

@@ -50,12 +50,13 @@ def test_nodes_that_lost_their_stores_are_never_told_to_init(tmp_path):
             stand.cluster.kill(node.number)
             shutil.rmtree(node.store)
         stand.cluster.restart(3)
-        said = status_with(stand.exporter, "Next action: Check --store and --join")
+        said = status_with(stand.exporter, "Check --store and --join")
         assert "is waiting to join a cluster" in said and "cockroach init" not in said, said
 
         for other in (1, 2):
             stand.cluster.restart(other)
         said = status_with(stand.exporter, "n1, n2 and n3 are waiting to join a cluster")
+        assert "Next action: Check --store and --join" in said, said
         assert "cockroach init" not in said, said
 
 
