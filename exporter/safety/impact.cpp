@@ -438,19 +438,23 @@ bool needs_renewal(const ImpactBasis& basis, const ImpactQuestion& question) {
          std::ranges::count(basis.absences, ReasonCode::fault_open, &observe::Absence::code) == 0;
 }
 
-// Drained nodes count only on higher ids, so no two of them count on each other. A node that is
-// shutting down exits once its leases are gone, so one that runs on without any was only drained.
+// Drained nodes count only on higher ids, so no two of them count on each other. A node that shuts
+// down exits once its leases are gone, or is soon killed, so one that runs on was only drained.
 bool votes_despite_drain(const ImpactBasis& basis, const ImpactQuestion& question, NodeId id) {
-  const auto is_drained = [&](NodeId node) {
-    return std::ranges::any_of(basis.absences, [&](const observe::Absence& one) {
+  const auto drain_of = [&](NodeId node) {
+    return std::ranges::find_if(basis.absences, [&](const observe::Absence& one) {
       return one.node == node && one.code == ReasonCode::draining;
     });
   };
-  if (question.nodes.size() != 1 || question.ignores_chaosd || !is_drained(id)) return false;
+  const auto none = basis.absences.end();
+  if (question.nodes.size() != 1 || question.ignores_chaosd || drain_of(id) == none) return false;
   const auto node = std::ranges::find(basis.nodes, id, &observe::NodeRecord::id);
   const auto asked = std::ranges::find(basis.nodes, question.nodes[0], &observe::NodeRecord::id);
-  return asked != basis.nodes.end() && asked != node && node->up && node->leases == 0 &&
-         (asked->lacks_a_store || (is_drained(asked->id) && asked->id < id));
+  const auto serves = [&](const auto& one) { return one.up && drain_of(one.id) == none; };
+  const bool runs_on = node->leases == 0 || drain_of(id)->until < basis.made_at ||
+                       std::ranges::none_of(basis.nodes, serves);
+  return asked != basis.nodes.end() && asked != node && node->up && runs_on &&
+         (asked->lacks_a_store || (drain_of(asked->id) != none && asked->id < id));
 }
 
 const observe::Absence* absence_of(const ImpactBasis& basis, const ImpactQuestion& question,

@@ -65,6 +65,14 @@ bool is_about_to_go(const model::Node* node) {
   return node->phase() == model::Phase::draining || (record && record->membership != "active");
 }
 
+bool is_told_to_stay(model::NodeNumber node, std::string_view answer) {
+  answer.remove_prefix(std::min(answer.find("nobody stops "), answer.size()));
+  answer = answer.substr(0, answer.find("meanwhile"));
+  const auto name = " n" + std::to_string(node);
+  return answer.find(name + " ") != std::string_view::npos ||
+         answer.find(name + ",") != std::string_view::npos;
+}
+
 bool needs(const World& world, const model::Descriptor& range,
            const std::set<model::NodeNumber>& nodes, milliseconds unseen = {},
            std::string_view answer = {}) {
@@ -73,8 +81,7 @@ bool needs(const World& world, const model::Descriptor& range,
   const auto stopped =
       std::erase_if(voters, [&](const model::Node* node) { return nodes.contains(node->self()); });
   std::erase_if(voters, [&](const model::Node* node) {
-    const auto promise = "nobody stops n" + std::to_string(node->self()) + " ";
-    return is_about_to_go(node) && answer.find(promise) == std::string_view::npos;
+    return is_about_to_go(node) && !is_told_to_stay(node->self(), answer);
   });
   return stopped > 0 && !is_majority(most_in_touch(world, voters, unseen), range);
 }

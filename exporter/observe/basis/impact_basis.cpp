@@ -29,7 +29,11 @@ void add_absences(std::vector<Absence>& all, const NodeView& node, const Reading
   if (!is_member(node)) return;
   const auto* chaos = last_good(readings.containers);
   const auto state = node.liveness.state;
-  if (state == Liveness::draining) all.push_back({node.id, ReasonCode::draining});
+  // Service managers kill a node that takes longer than this to shut down.
+  constexpr std::chrono::minutes kShutdownTakesMax{5};
+  if (const auto& since = node.liveness.since; state == Liveness::draining)
+    all.push_back(
+        {node.id, ReasonCode::draining, {}, since ? *since + kShutdownTakesMax : WallTime::max()});
   if (is_being_decommissioned(node, readings))
     all.push_back({node.id, ReasonCode::decommissioning});
   if (chaos == nullptr) return;

@@ -189,8 +189,11 @@ TEST(Proofs, OfTwoDrainedNodesTheOneThatIsToBeRestartedGetsTheYes) {
     EXPECT_THAT(stop(node).wait_for, HasSubstr("Restart n2"));
   }
   cluster.node(3).leases = 4;
+  cluster.known.absences.back().until = LaidOut::kNow + 1s;
   EXPECT_EQ(stop(2).answer, YesNo::no) << "n3 may be shutting down";
   EXPECT_THAT(steps_of(cluster), ElementsAre("Keep n2 and n3 running for now"));
+  cluster.known.made_at += 2s;
+  EXPECT_EQ(stop(2).answer, YesNo::yes) << "a shutdown would have ended by now";
 }
 
 TEST(Proofs, NoNodeIsRestartedWhileACertificateHasExpired) {
