@@ -55,9 +55,15 @@ export interface Overview {
   at_ms: number;
   evidence_age_ms: number | null;
   nodes: NodeAnswer[];
-  restart_plan: { answer: AdviceAnswer; reason: string; batches: { nodes: number[] }[] };
+  restart_plan: {
+    answer: AdviceAnswer;
+    reason: string;
+    batches: { nodes: number[] }[];
+    left_out: number[];
+  };
   survival: {
     reason: string;
+    note: string;
     undivided: string[];
     databases: ({ name: string; can_lose_nodes: number; alike: number } & Survives)[];
   };
