@@ -40,15 +40,15 @@
   });
   $effect(() => (desk.hasLesson && desk.preferences.lesson ? desk.lesson?.poll() : undefined));
   const clients = $derived(desk.fitsMap && !desk.isPast ? desk.lesson?.clients : null);
-  $effect(() => clients?.observe());
   $effect(() => clients?.poll());
+  $effect(() => clients?.firstVoters.poll());
   $effect(() => feed?.follow(desk.fitsMap && !desk.isPast ? desk.followed.range?.id : undefined));
   $effect(() => {
     const timer = setInterval(() => desk.tick(), replay.playing ? kReplayTickMs : kTickMs);
     return () => clearInterval(timer);
   });
 
-  // The address keeps the view. A moment of the past is loaded once the server's time is known.
+  // The address keeps the view. A moment of the past is loaded once the cluster's size is known.
   untrack(() => desk.show(readAddress(location.search)));
   let addressedTab = untrack(() => desk.view.tab);
   let isAtHome = !choosesTab(location.search);
@@ -58,29 +58,28 @@
     if (desk.view.tab === 'cluster') desk.show({ tab: desk.homeTab });
     addressedTab = desk.view.tab;
   });
-  let wanted = untrack(() => desk.view.at);
   $effect(() => {
-    if (wanted === null || !desk.cluster.snapshot) return;
-    void desk.goTo(wanted);
-    wanted = null;
+    const { at } = desk.view;
+    if (at !== null && !replay.isOpen && desk.cluster.snapshot) void desk.goTo(at);
   });
+  // Browsers limit how often the address may change, so it follows a playing replay once a second.
+  const second = $derived(replay.playing && Math.floor(desk.cluster.serverNow / 1_000));
   $effect(() => {
-    // While it plays, the address keeps the moment where that began.
-    const moment = replay.playing ? readAddress(location.search).at : replay.at;
-    const at = replay.tape && replay.source === '' ? moment : null;
-    const address = writeAddress({ ...desk.view, at: wanted ?? at }, location.search, desk.homeTab);
+    const moment = second ? untrack(() => replay.at) : replay.at;
+    const at = replay.wanted ?? (replay.tape ? (replay.source ? null : moment) : desk.view.at);
+    const address = writeAddress({ ...desk.view, at }, location.search, desk.homeTab);
     // Each tab that the user opens is an entry of the browser's history.
     const write = desk.view.tab === addressedTab ? 'replaceState' : 'pushState';
     addressedTab = desk.view.tab;
     if (feed && address !== location.search) history[write](null, '', `${location.pathname}${address}`);
   });
 
-  /** Follows the browser's Back and Forward. A replay keeps its moment. */
+  /** Follows the browser's Back and Forward. A file stays open, because no address names it. */
   function followAddress(): void {
     if (!feed) return;
-    const view = readAddress(location.search);
-    addressedTab = choosesTab(location.search) ? view.tab : desk.homeTab;
-    desk.show({ ...view, tab: addressedTab, at: desk.view.at, span: desk.view.span });
+    addressedTab = choosesTab(location.search) ? readAddress(location.search).tab : desk.homeTab;
+    if (!replay.tape || !replay.source) replay.close();
+    desk.show({ ...readAddress(location.search), tab: addressedTab });
   }
 
   // The document's head and root are outside of this component.
@@ -97,7 +96,7 @@
   function drop(event: DragEvent): void {
     const file = event.dataTransfer?.files[0];
     event.preventDefault();
-    if (file) void replay.openFile(file);
+    if (file) desk.openFile(file);
   }
 </script>
 
@@ -112,15 +111,15 @@
 <div class={['page', { watching: desk.monitors }]}>
   <TopBar retry={() => feed?.retryNow()} />
   <Banner />
+  <Side bind:this={side} />
   <main>
     {#if desk.view.tab === 'operate'}<OperateView />
     {:else if desk.view.tab === 'tests' && !desk.offline}{#if later.parts}<later.parts.TestsView />{/if}
     {:else}<Picture />{/if}
     {#if desk.view.tab !== 'tests' || desk.testRun || desk.isPast}<div class="time">{#if desk.teaches}<Fold />{:else}<TimeAxis />{/if}<TimeBar /></div>{/if}
   </main>
-  <Side bind:this={side} />
 </div>
-<Question />
+{#if desk.controls?.question}{#key desk.controls.question}<Question question={desk.controls.question} />{/key}{/if}
 <Announcements />
 
 <style>
@@ -131,7 +130,7 @@
       'band band' auto
       'main side' minmax(0, 1fr) / minmax(0, 1fr) var(--side);
     height: 100vh;
-    min-height: 42.5rem;
+    min-height: 40rem;
   }
   /* In production nothing has the colour of what we break. */
   .watching {
@@ -174,9 +173,6 @@
     }
     .page {
       padding-bottom: 3.75rem;
-    }
-    .page:has(:global(.lesson)) {
-      padding-bottom: 18rem;
     }
   }
 </style>

@@ -27,7 +27,7 @@ async function live(): Promise<void> {
   const desk = new Desk(new ChaosApi(), new ExporterApi());
   takeToken();
   // A link that differs only in its fragment does not load the page again.
-  addEventListener('hashchange', () => takeToken() && void desk.faults.loadCapabilities());
+  addEventListener('hashchange', () => takeToken() && void desk.chaosd.loadCapabilities());
   const dial = () => new WebSocket(besidePage('/ws').replace(/^http/, 'ws'), kProtocol);
   const feed = new ClusterFeed({ dial, listener: batched(desk.listener) });
   feed.start();
@@ -58,7 +58,7 @@ function inReport(packed: string, startedAt: number): void {
   const desk = new Desk(new ChaosApi(), new ExporterApi(), Date.now, true);
   const bytes = Uint8Array.from(atob(packed), (byte) => byte.charCodeAt(0));
   const opened = desk.replay.openFile(new File([bytes], 'recording.gz'));
-  void opened.then(() => desk.replay.playFrom(startedAt));
+  void opened.then(() => (desk.replay.earliest = desk.replay.playFrom(startedAt)));
   document.body.replaceChildren();
   mount(App, { target: document.body, props: { desk, feed: null } });
 }

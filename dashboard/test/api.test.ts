@@ -1,7 +1,8 @@
 import { describe, expect, test, vi } from 'vitest';
 import { problemSentence } from '../src/api/call';
 import { ChaosApi } from '../src/api/chaos_api';
-import { capabilities, deskWith, fakeFetch, healthySnapshot, json, later } from './fixtures';
+import { watchPlan } from '../src/state/questions';
+import { accept, capabilities, deskWith, fakeFetch, healthySnapshot, json, later } from './fixtures';
 
 describe('a call', () => {
   test('sends the header that Caddy asks for, and encodes names', async () => {
@@ -50,84 +51,98 @@ describe('breaking something', () => {
     guard: { verdict, reasons: ['14 ranges would lose quorum'] },
     forecast: null,
   });
+  const order = { kind: 'kill', node_id: 2, duration_s: 30 } as const;
   async function planned(...answers: Response[]) {
     vi.useFakeTimers();
     const { fetcher, calls } = fakeFetch(capabilities(), ...answers);
-    const { desk } = deskWith(healthySnapshot(), fetcher);
-    desk.faults.change({ kind: 'kill', nodes: [2], durationS: 30 });
-    await vi.advanceTimersByTimeAsync(200);
-    return { desk, calls };
+    const { desk, controls } = deskWith(healthySnapshot(), fetcher);
+    desk.show({ panel: 'break', nodes: [2] });
+    const plans = watchPlan(desk, () => ({ ...order, node_id: desk.view.nodes[0] ?? 0 }));
+    plans.poll();
+    await vi.advanceTimersByTimeAsync(10);
+    const inject = () =>
+      controls.inject('Kill n2', order, plans.value?.state === 'ready' ? plans.value.plan : expect.fail());
+    return { desk, controls, plans, inject, calls };
   }
 
   test('the plan comes first, and a harmless fault needs no confirmation', async () => {
-    const { desk, calls } = await planned(json(200, plan('allow')), json(202, {}));
-    expect(desk.faults.planned.state).toBe('ready');
-    const done = vi.fn();
-    await desk.faults.inject('Kill n2', done);
-    expect(done).toHaveBeenCalledOnce();
+    const { inject, calls } = await planned(json(200, plan('allow')), json(202, {}));
+    expect(await inject()).toBe(true);
     expect(calls.map((call) => call.url)).toEqual([
       '/api/chaos/v1/capabilities',
       '/api/chaos/v1/plans?wait=false',
       '/api/chaos/v1/faults',
     ]);
-    expect(calls.at(-1)?.body).toEqual({ kind: 'kill', node_id: 2, duration_s: 30 });
+    expect(calls.at(-1)?.body).toEqual(order);
+  });
+
+  test('a plan ends with its choice', async () => {
+    const { desk, plans } = await planned(json(200, plan('allow')));
+    desk.show({ nodes: [3] });
+    expect(plans.value).toBeNull();
   });
 
   test('a loss of quorum must be accepted, and again if the plan has changed', async () => {
     const changed = { code: 'plan_not_accepted', plan: plan('needs_acceptance', 'bb') };
-    const { desk, calls } = await planned(
+    const { controls, inject, calls } = await planned(
       json(200, plan('needs_acceptance')),
       json(409, changed),
       json(202, {}),
     );
-    const done = vi.fn();
-    await desk.faults.inject('Kill n2', done);
-    expect(desk.faults.question?.reasons).toEqual(['14 ranges would lose quorum']);
-    await desk.faults.question?.accept();
-    expect(calls.at(-1)?.body).toMatchObject({ accept_plan: 'aa' });
-    await desk.faults.question?.accept();
-    expect(calls.at(-1)?.body).toMatchObject({ accept_plan: 'bb' });
-    expect([desk.faults.question, desk.faults.error]).toEqual([null, null]);
-    expect(done).toHaveBeenCalledOnce();
+    const isInjected = inject();
+    await vi.advanceTimersByTimeAsync(10);
+    expect(controls.question?.risk.reasons).toEqual(['14 ranges would lose quorum']);
+    await accept(controls);
+    await accept(controls);
+    expect([await isInjected, controls.question, controls.error]).toEqual([true, null, null]);
+    expect(calls.slice(-2)).toMatchObject([{ body: { accept_plan: 'aa' } }, { body: { accept_plan: 'bb' } }]);
+  });
+
+  test('an order that is under way is not sent once the page has left the present', async () => {
+    const { desk, controls, inject, calls } = await planned(json(200, plan('needs_acceptance')));
+    const isInjected = inject();
+    await vi.advanceTimersByTimeAsync(10);
+    desk.show({ at: 1 });
+    await accept(controls);
+    expect([await isInjected, desk.controls, desk.view.panel, calls.length]).toEqual([false, null, 'story', 2]);
   });
 
   test('a plan is shown while it is checking, and its doubt is never accepted', async () => {
     const checking = { ...plan('needs_acceptance'), checking: true };
-    const { desk, calls } = await planned(json(200, checking), json(202, {}));
-    expect(desk.faults.planned).toEqual({ state: 'ready', plan: checking });
-    await desk.faults.inject('Kill n2', () => {});
-    expect(desk.faults.question).toBeNull();
-    expect(calls.at(-1)?.body).toEqual({ kind: 'kill', node_id: 2, duration_s: 30 });
+    const { plans, inject, calls } = await planned(json(200, checking), json(202, {}));
+    expect(plans.value).toEqual({ state: 'ready', plan: checking });
+    expect(await inject()).toBe(true);
+    expect(calls.at(-1)?.body).toEqual(order);
   });
 
   test('a plan with its answer stays while it is checked again', async () => {
     const checking = () => json(200, { ...plan('needs_acceptance'), checking: true });
-    const { desk, calls } = await planned(checking(), json(200, plan('allow')), checking());
-    await vi.advanceTimersByTimeAsync(3_200);
+    const { plans, calls } = await planned(checking(), json(200, plan('allow')), checking());
+    await vi.advanceTimersByTimeAsync(3_400);
     expect(calls).toHaveLength(4);
-    expect(desk.faults.planned).toEqual({ state: 'ready', plan: plan('allow') });
+    expect(plans.value).toEqual({ state: 'ready', plan: plan('allow') });
   });
 
   test('an error is shown and announced', async () => {
-    const { desk } = await planned(json(200, plan('allow')), json(409, { detail: 'n2 is down' }));
-    await desk.faults.inject('Kill n2', () => {});
-    expect(desk.faults.error).toBe('Kill n2 failed: n2 is down.');
+    const { desk, controls, inject } = await planned(json(200, plan('allow')), json(409, { detail: 'n2 is down' }));
+    await inject();
+    expect(controls.error).toBe('Kill n2 failed: n2 is down.');
     expect(desk.announcer.polite).toBe('Kill n2 failed: n2 is down.');
   });
 
   test("without chaosd's own reply the result is unknown, and the plan is void", async () => {
-    const { desk } = await planned(json(200, plan('allow')), json(502, { detail: 'no response' }));
-    await desk.faults.inject('Kill n2', () => {});
-    expect(desk.faults.error).toMatch(/^Kill n2: the result is unknown .* Check that chaosd/);
-    expect(desk.faults.planned.state).toBe('refused');
+    const { controls, plans, inject } = await planned(json(200, plan('allow')), json(502, { detail: 'no response' }));
+    await inject();
+    expect(controls.error).toMatch(/^Kill n2: the result is unknown .* Check that chaosd/);
+    expect(plans.value).toBeNull();
   });
 
   test('healing goes on until no fault is open', async () => {
     const { fetcher } = fakeFetch(capabilities(), json(202, { faults: [] }));
-    const { desk } = deskWith(healthySnapshot(), fetcher);
-    await desk.heal();
-    expect(desk.faults.healing).toBe(true);
+    const { desk, controls } = deskWith(healthySnapshot(), fetcher);
+    await controls.healAll();
+    expect(controls.healing).toBe(true);
     desk.listener.snapshot(later(healthySnapshot()));
-    expect(desk.faults.healing).toBe(false);
+    expect(controls.healing).toBe(false);
   });
 });

@@ -25,9 +25,6 @@ const seen: Report = {
   faults: [
     {
       id: 'f-1',
-      kind: 'kill',
-      node_id: 1,
-      started_at_ms: 0,
       planned_end_ms: 300_000,
       ended_at_ms: 20_000,
     },
@@ -106,8 +103,8 @@ test('a fault without an effect is left out, with a note', async () => {
   };
   const fetcher = async (url: string) =>
     json(200, answers[/v1\/([^?]*)/.exec(url)?.[1] ?? ''] ?? {});
-  const { desk } = deskWith(null, fetcher as typeof fetch);
-  expect(await draftOf(desk, ['r-1'], healthySnapshot())).toMatchObject({
+  const { desk, controls } = deskWith(null, fetcher as typeof fetch);
+  expect(await draftOf(desk, controls.api, ['r-1'], healthySnapshot())).toMatchObject({
     scenario: { title: 'Kill n1' },
     warnings: ['A fault that had no effect is left out: no client was connected.'],
   });

@@ -1,7 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { vi } from 'vitest';
 import { ChaosApi } from '../src/api/chaos_api';
 import { ExporterApi } from '../src/api/exporter_api';
+import type { Controls } from '../src/state/controls.svelte';
 import { Desk } from '../src/state/desk.svelte';
 import type { SocketLike } from '../src/stream/feed';
 import type { Fault, Frame, Judgement, Node, Snapshot } from '../src/stream/types';
@@ -177,7 +179,13 @@ export function deskWith(snapshot: Snapshot | null, fetcher?: typeof fetch) {
     desk.listener.serverTime(snapshot.timestamp);
     desk.listener.snapshot(snapshot);
   }
-  return { desk, clock };
+  return { desk, clock, controls: desk.controls as Controls };
+}
+
+/** Waits for a question, and accepts its risk. */
+export async function accept(controls: Controls): Promise<void> {
+  const question = await vi.waitUntil(() => controls.question, 20_000);
+  question.answer(question.risk);
 }
 
 export const idleFeed = { start: () => {}, stop: () => {}, retryNow: () => {}, follow: () => {} };

@@ -48,27 +48,6 @@ describe('History', () => {
     expect([history.column('unavailable'), history.column('failing')]).toEqual([[null], [null]]);
   });
 
-  test('puts the recording in front of what the page has seen itself', () => {
-    const live = new History();
-    live.add(at(10));
-    const recorded = new History();
-    for (const second of [8, 9])
-      recorded.add(at(second, (it) => (it.judgement.ranges_without_quorum = second)));
-    live.merge(recorded);
-    expect(live.column('unavailable')).toEqual([8, 9, 0]);
-    expect(live.column(nodeColumn(2, 'leases'))).toHaveLength(3);
-  });
-
-  test('fills a gap from the recording, and leaves one where that has nothing either', () => {
-    const merged = (...seconds: number[]) => {
-      const live = historyOf(at(0), at(20), at(100));
-      live.merge(historyOf(...seconds.map((second) => at(second))));
-      return live.column('unavailable');
-    };
-    expect(merged(0, 10, 20)).toEqual([0, 0, 0, null, 0]);
-    expect(merged(-60)).toEqual([0, null, 0, null, 0, null, 0]);
-  });
-
   test('gets the figures of nodes from the whole recording', () => {
     const summary = historyOf(...[0, 1, 2, 3].map((second) => at(second, (it) => (it.nodes = []))));
     const leases = (second: number) => at(second, (it) => (node(it, 2).leader_ranges = second));
@@ -84,10 +63,9 @@ describe('History', () => {
     expect(history.faults.get('f-2')?.ended_at_ms).toBe(kZero + 30_000);
   });
 
-  test('has the incidents of the recording', () => {
-    const live = historyOf(at(100));
-    live.merge(historyOf(outage(1)));
-    expect([...live.incidents.keys()]).toEqual(['f-2']);
+  test('an incident that a restarted exporter does not know ends where it was last seen', () => {
+    const history = historyOf(outage(1), outage(5), at(100));
+    expect(history.incidents.get('f-2')?.closed_at_ms).toBe(kZero + 5_000);
   });
 
   test('forgets what is too old', () => {

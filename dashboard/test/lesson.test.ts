@@ -1,17 +1,21 @@
+import { readFileSync } from 'node:fs';
 import { afterEach, expect, test, vi } from 'vitest';
 import type { LessonRecord } from '../src/api/chaos_api';
 import type { Counter, CounterResult } from '../src/api/exporter_api';
 import { Lesson } from '../src/state/lesson.svelte';
-import type { Rebuild, Snapshot } from '../src/stream/types';
+import type { Fault, Rebuild, Snapshot } from '../src/stream/types';
 import { placeToCut } from '../src/view/lesson';
-import { kStep } from '../src/view/lesson_page';
+import { kStep } from '../src/view/lesson_state';
 import { regionsOf } from '../src/view/map';
-import { capabilities, deskWith, json, kFirstStep, node } from './fixtures';
+import { isOpen } from '../src/view/words';
+import { accept, capabilities, deskWith, json, kFirstStep, node } from './fixtures';
 import { accounts, five, probeOnly, split } from './map_scenes';
 import { down, kill, rangesOn } from './scenes';
 
 const kPlan = {
   plan_hash: 'h1',
+  answer: 'yes',
+  risks: [] as object[],
   targets: [],
   guard: { verdict: 'allow', reasons: [] },
   forecast: { sentence: 'Killing n2 takes quorum from no range' },
@@ -32,6 +36,8 @@ class Chaosd {
   orders: string[] = [];
   nowMs = five().timestamp;
   counter: Counter | null = null;
+  recording = '';
+  plan: object = kPlan;
   /** The status of the calls that begin with such a text, such as "POST faults". */
   refusals: Record<string, number> = {};
 
@@ -50,8 +56,9 @@ class Chaosd {
     if (refusal) return json(refusal[1], { detail: 'not allowed' });
     if (call === 'GET counter') return json(this.counter ? 200 : 404, this.counter);
     if (call.startsWith('GET impact')) return json(200, { answer: 'yes', tables: [], ranges: [] });
+    if (call.startsWith('GET recording?from')) return new Response(this.recording);
     if (call === 'GET capabilities') return capabilities();
-    if (call.startsWith('POST plans')) return json(200, kPlan);
+    if (call.startsWith('POST plans')) return json(200, this.plan);
     if (call === 'PUT lesson') {
       const order = JSON.parse(body as string) as LessonRecord;
       if (order.revision !== this.record.revision) return json(409, {});
@@ -65,21 +72,27 @@ class Chaosd {
 
 /** Opens the page in one more browser. */
 async function browser(chaosd: Chaosd, snapshot = five(), ranges = accounts()) {
-  const { desk } = deskWith(snapshot, chaosd.fetch as typeof fetch);
+  const { desk, controls } = deskWith(snapshot, chaosd.fetch as typeof fetch);
   desk.listener.ranges(ranges);
   const lesson = desk.addLesson(Lesson);
   stops.push(lesson.poll());
   const isLoaded = () =>
-    desk.faults.capabilities !== null && lesson.changedAtMs === (chaosd.record.changed_at_ms ?? 0);
+    desk.chaosd.capabilities !== null && lesson.changedAtMs === (chaosd.record.changed_at_ms ?? 0);
   await vi.waitFor(() => expect(isLoaded()).toBe(true), kWaitMs);
   await lesson.clients.read();
-  lesson.clients.observe();
-  lesson.observe();
-  return { desk, lesson };
+  /** Waits for the plan of the fault that is offered now. */
+  const planned = async () => {
+    const stop = lesson.plans.poll();
+    await vi.waitUntil(() => lesson.plans.value, kWaitMs);
+    stop();
+    return lesson.page;
+  };
+  const next = async () =>
+    lesson.act(controls, (await planned())?.action ?? expect.fail(textOf(lesson)));
+  return { desk, controls, lesson, planned, next };
 }
 
 const textOf = (lesson: Lesson) => lesson.page?.text.join(' ');
-const next = (lesson: Lesson) => lesson.act(lesson.page?.action ?? expect.fail(textOf(lesson)));
 const simulated = (it: Snapshot) => (it.cluster.simulated = true);
 
 function n2Killed(stage: Rebuild['stage'], change: (it: Snapshot) => void = () => {}, seconds = 1) {
@@ -105,14 +118,14 @@ async function atStep(step: number, snapshot = n2Killed('waiting')) {
 
 test('each chapter opens directly, and that changes nothing in the cluster', async () => {
   const chaosd = new Chaosd();
-  const { lesson } = await browser(chaosd);
+  const { controls, lesson } = await browser(chaosd);
   expect([lesson.page, lesson.banner?.title]).toEqual([
     null,
     'Five CockroachDB nodes keep three replicas of every table',
   ]);
   const buttons = [];
   for (const step of [kStep.rebuild, kStep.write, kStep.lose]) {
-    await lesson.act({ does: 'open', step });
+    await lesson.act(controls, { does: 'open', step });
     buttons.push(lesson.page?.button);
   }
   expect(buttons).toEqual(['Kill n2 and leave it down', 'Next: kill n2', 'Kill n2']);
@@ -121,60 +134,76 @@ test('each chapter opens directly, and that changes nothing in the cluster', asy
 
 test('on a real cluster nothing starts before the plan has been accepted', async () => {
   const chaosd = new Chaosd({ step: kStep.write });
-  const { desk, lesson } = await browser(
+  const { controls, next } = await browser(
     chaosd,
     five((it) => (it.cluster.simulated = false)),
   );
-  await next(lesson);
-  expect(desk.faults.question?.reasons[0]).toBe(kPlan.forecast.sentence);
-  expect([chaosd.orders, chaosd.record.step]).toEqual([[], kStep.write]);
-  await desk.faults.question?.accept();
+  const isDone = next();
+  expect((await vi.waitUntil(() => controls.question, kWaitMs)).risk.reasons[0]).toBe(
+    kPlan.forecast.sentence,
+  );
+  expect([chaosd.orders, chaosd.record.step]).toEqual([[], kStep.lose]);
+  await accept(controls);
+  await isDone;
   expect(chaosd.orders).toEqual([expect.stringContaining('"accept_plan":"h1"')]);
-  expect(chaosd.record).toMatchObject({ step: kStep.lose, nodes: [2] });
 });
 
 test('its kill outlasts the time after which the cluster declares a node dead', async () => {
   const slow = five((it) => (simulated(it), (it.cluster.time_until_store_dead_ms = 900_000)));
-  const { chaosd, lesson } = await atStep(kStep.rebuild, slow);
-  await next(lesson);
+  const { chaosd, next } = await atStep(kStep.rebuild, slow);
+  await next();
   expect(Number(/"duration_s":(\d+)/.exec(chaosd.orders[0] ?? '')?.[1])).toBeGreaterThan(1_000);
 });
 
 test('two browsers that click at once, and twice, inject one fault', async () => {
   const chaosd = new Chaosd({ step: kStep.lose });
   const both = [await browser(chaosd, five(simulated)), await browser(chaosd, five(simulated))];
-  await Promise.all(
-    [...both, ...both].map(({ lesson }) =>
-      lesson.act({ does: 'kill', step: kStep.lose, nodes: [2] }),
-    ),
-  );
+  const action =
+    (await Promise.all(both.map(({ planned }) => planned())))[0]?.action ?? expect.fail();
+  await Promise.all([...both, ...both].map(({ controls, lesson }) => lesson.act(controls, action)));
   expect(chaosd.orders).toHaveLength(1);
-  for (const { desk, lesson } of both)
-    expect([lesson.page?.action, lesson.problem, desk.faults.error]).toEqual([null, null, null]);
+  expect(both.map(({ controls }) => controls.error)).toEqual([null, null]);
 });
 
-test('a refused fault leaves the lesson where it was', async () => {
+test('a refused fault is offered again at once', async () => {
   const chaosd = new Chaosd({ step: kStep.write });
   chaosd.refusals['POST faults'] = 409;
-  const { desk, lesson } = await browser(chaosd, five(simulated));
-  await next(lesson);
-  expect([lesson.step, lesson.page?.button]).toEqual([kStep.write, 'Next: kill n2']);
-  expect(desk.faults.error).toBe('Kill n2 failed: not allowed.');
+  const { controls, lesson, next } = await browser(chaosd, five(simulated));
+  await next();
+  expect([lesson.state, lesson.page?.button]).toEqual(['before_loss', 'Kill n2']);
+  expect(controls.error).toBe('Kill n2 failed: not allowed.');
 });
 
-test('a fault that never began does not hold the lesson up', async () => {
-  const { lesson } = await browser(
-    new Chaosd({ step: kStep.lose, nodes: [2] }),
-    five(() => {}, 16),
-  );
-  expect(lesson.page?.button).toBe('Kill n2');
+test.each([
+  [{ checking: true }, /checking that the other nodes are live/],
+  [
+    { answer: 'no', risks: [{ needs_acceptance: true, sentence: 'n3 is catching up' }] },
+    /n3 is catching up/,
+  ],
+  [{ targets: [{ obstacle: 'n2 is starting' }] }, /n2 is starting/],
+])('with the plan %j, a fault is not offered, and the lesson says why', async (plan, why) => {
+  const chaosd = new Chaosd({ step: kStep.lose });
+  chaosd.plan = { ...kPlan, ...plan };
+  const recovering = five((it) => Object.assign(it.judgement ?? {}, { healed: false }));
+  const page = await (await browser(chaosd, recovering)).planned();
+  expect(page).toMatchObject({
+    button: 'Kill n2',
+    action: null,
+    waits: expect.stringMatching(why),
+  });
+});
+
+test('nothing is offered while a fault is beginning', async () => {
+  const beginning = five((it) => (it.faults = [{ ...kill(2, 1, 300), state: 'injecting' }]), 1);
+  const { lesson } = await browser(new Chaosd({ step: kStep.lose }), beginning);
+  expect(lesson.page).toMatchObject({ button: 'Wait a moment…', action: null });
 });
 
 test("a viewer's token opens no chapter, and the card says why", async () => {
-  const { chaosd, lesson } = await atStep(kStep.write);
+  const { chaosd, controls, lesson } = await atStep(kStep.write);
   chaosd.refusals['PUT lesson'] = 403;
-  await lesson.act({ does: 'open', step: kStep.cut });
-  expect([lesson.step, lesson.problem]).toEqual([
+  await lesson.act(controls, { does: 'open', step: kStep.cut });
+  expect([lesson.step, controls.error]).toEqual([
     kStep.write,
     'The lesson cannot continue: not allowed.',
   ]);
@@ -190,7 +219,6 @@ test.each([
   async (from, to) => {
     const { desk, lesson } = await atStep(from, five());
     desk.listener.snapshot(n2Killed('waiting', (it) => (it.faults = [kill(2, 1, 300)]), 2));
-    lesson.observe();
     expect([lesson.step, textOf(lesson)]).toEqual([to, expect.stringContaining('n2')]);
     desk.listener.snapshot(five(() => {}, 3));
     expect(lesson.step).toBe(to);
@@ -203,8 +231,8 @@ test('a fault of a scenario opens no chapter', async () => {
 });
 
 test('the second chapter kills as many nodes as the quorum takes, and then starts them', async () => {
-  const { desk, lesson } = await atStep(kStep.lose);
-  expect(lesson.page?.action).toEqual({ does: 'kill', step: kStep.lose, nodes: [4] });
+  const { desk, lesson, planned } = await atStep(kStep.lose);
+  expect((await planned())?.action).toMatchObject({ title: 'Kill n4', order: { node_id: 4 } });
   desk.listener.ranges(accounts({ replicas: [1, 3, 4], voters: [1, 3, 4] }));
   expect(lesson.page?.button, 'the replica of n2 was rebuilt').toBe('Kill n3 and n4 too');
   desk.listener.snapshot(
@@ -215,6 +243,7 @@ test('the second chapter kills as many nodes as the quorum takes, and then start
 
 test.each([
   ['waiting', 'The cluster waits', 'Start n2 and finish'],
+  ['copying', 'has stopped waiting', 'Start n2 and finish'],
   ['rebuilt', 'no operator had to step in', 'Start n2 and finish'],
   ['partly', 'no node has taken the rest', 'Start n2 and finish'],
   ['nowhere', 'this cluster has none', 'Start n2 and finish'],
@@ -278,7 +307,7 @@ async function inCut(presses?: Press[]) {
   }, 1);
   const chaosd = new Chaosd({ step: kStep.cut, nodes: [4, 5] });
   if (presses) chaosd.counter = counterAfter(presses);
-  return browser(chaosd, cut, probeOnly([2, 3, 4]));
+  return { chaosd, ...(await browser(chaosd, cut, probeOnly([2, 3, 4]))) };
 }
 
 const kWrites: Press[] = [
@@ -297,9 +326,20 @@ test('a read of the minority counts only after the majority has written', async 
   expect(page?.action).toEqual({ does: 'press', node: 4, action: 'read' });
 });
 
+test('the guess stays if the minority reads first', async () => {
+  const { page } = (await inCut([[4, 'read', null]])).lesson;
+  expect([page?.choices?.length, page?.button]).toEqual([3, expect.stringMatching(/^Add 1/)]);
+});
+
 test('the minority keeps its disc and its old value, also when its replica is rebuilt', async () => {
-  const { desk, lesson } = await inCut(kWrites);
+  const { chaosd, desk, lesson } = await inCut(kWrites);
+  const [first, ranges] = readFileSync('../schema/fixtures/recording.ndjson', 'utf8')
+    .split('\n')
+    .filter((line) => /"type":"(snapshot|ranges)"/.test(line));
+  chaosd.recording = `${first}\n${JSON.stringify({ ...JSON.parse(ranges ?? ''), ranges: probeOnly([2, 3, 4]) })}`;
   desk.listener.ranges(probeOnly([1, 2, 3]));
+  stops.push(lesson.clients.firstVoters.poll());
+  await vi.waitUntil(() => lesson.clients.cut?.voters.includes(4), kWaitMs);
   expect(discsOf(lesson)).toEqual([
     'n1  gateway',
     'n2 42 replica',
@@ -326,6 +366,34 @@ test('it begins anew after a restart of chaosd', async () => {
   await vi.waitFor(() => expect(lesson.step).toBe(kStep.none), kWaitMs);
 });
 
+test.each([1, 2, 3, 4, 5, 6])(
+  'after any faults since step %i, an open page equals a new one',
+  async (step) => {
+    const chaosd = new Chaosd({ step });
+    const open = await browser(chaosd);
+    let [seed, faults] = [step, [] as Fault[]];
+    for (let second = 1; second <= 12; second += 1) {
+      seed = (seed * 48_271) % 2_147_483_647;
+      const [id, kind] = [1 + (seed % 5), seed % 3 === 0 ? 'net.partition' : 'kill'] as const;
+      const ended = { state: 'reverted', ended_at_ms: chaosd.nowMs + second * 1_000 } as const;
+      faults =
+        seed % 7 < 3
+          ? faults.map((one) => (isOpen(one) ? { ...one, ...ended } : one))
+          : [...faults, { ...kill(id, second, 300), id: `f-${second}`, kind }];
+      const snapshot = five((it) => (it.faults = faults), second);
+      open.desk.listener.snapshot(snapshot);
+      const fresh = await browser(chaosd, snapshot);
+      stops.pop()?.();
+      expect([open.lesson.state, open.lesson.page]).toEqual([
+        fresh.lesson.state,
+        fresh.lesson.page,
+      ]);
+      expect(open.lesson.page?.text.join(' ') ?? '').not.toMatch(/^ |undefined|NaN| {2}/);
+    }
+  },
+  60_000,
+);
+
 test('closing the card changes nothing for the others', async () => {
   const { chaosd, desk } = await atStep(kStep.lose);
   desk.closeLesson();
@@ -335,19 +403,22 @@ test('closing the card changes nothing for the others', async () => {
 
 test('under the link for watching, the page follows the lesson and cannot heal', async () => {
   history.replaceState(null, '', '/?watch=1');
-  const { chaosd, desk, lesson } = await atStep(kStep.lose);
-  await desk.heal();
-  expect([desk.teaches, lesson.step, chaosd.orders]).toEqual([true, kStep.lose, []]);
-  expect(desk.whyNoFaults).toBe('This is a watch-only link.');
+  const { desk, lesson } = await atStep(kStep.lose);
+  expect([desk.teaches, lesson.step, desk.mode, desk.controls]).toEqual([
+    true,
+    kStep.lose,
+    'watching',
+    null,
+  ]);
 });
 
 test('"Healing failed" stays until all is well, and no longer', async () => {
   const chaosd = new Chaosd();
   chaosd.refusals['POST heal'] = 403;
-  const { desk } = await browser(chaosd, n2Killed('waiting'));
-  await desk.heal();
+  const { desk, controls } = await browser(chaosd, n2Killed('waiting'));
+  await controls.healAll();
   desk.listener.snapshot(n2Killed('waiting', () => {}, 2));
-  expect(desk.faults.error).toMatch(/^Healing failed/);
+  expect(controls.error).toMatch(/^Healing failed/);
   desk.listener.snapshot(five(() => {}, 3));
-  expect(desk.faults.error).toBeNull();
+  expect(controls.error).toBeNull();
 });

@@ -50,7 +50,7 @@ async function deskFor(snapshot: Snapshot, ...answers: Response[]) {
   await pass();
   const orders = () => calls.filter(({ url }) => /faults|start/.test(url));
   const press = async (...ids: number[]) => {
-    for (const id of ids) void desk.switches.press(id);
+    for (const id of ids) void desk.switches?.press(id);
     await pass();
   };
   return { desk, orders, press };
@@ -70,8 +70,10 @@ test('a safe Stop is ordered once, and the next one shows its forecast first', a
   );
   await press(2, 2, 3);
   expect(orders()).toMatchObject([{ body: { kind: 'stop', node_id: 2 } }]);
-  expect(desk.faults.question?.reasons.join()).toMatch(/bank.cards,9 ranges would lose quorum/);
-  await desk.faults.question?.accept();
+  expect(desk.controls?.question?.risk.reasons.join()).toMatch(
+    /bank.cards,9 ranges would lose quorum/,
+  );
+  desk.controls?.question?.answer(desk.controls.question.risk);
   await pass();
   expect(orders()[1]?.body).toMatchObject({ node_id: 3, accept_plan: 'h1' });
 });
@@ -79,11 +81,11 @@ test('a safe Stop is ordered once, and the next one shows its forecast first', a
 test('a Stop that is cancelled or refused orders nothing, and can be pressed again', async () => {
   const { desk, orders, press } = await deskFor(at(0), plan('no'), impact(), plan('no', 'refuse'));
   await press(2);
-  desk.faults.dismiss();
+  desk.controls?.question?.answer(null);
   await pass();
   await press(2);
-  expect(desk.faults.error).toBe('Stop n2 failed: it is isolated.');
-  expect([orders(), desk.switches.of(2)?.word]).toEqual([[], 'Stop']);
+  expect(desk.controls?.error).toBe('Stop n2 failed: it is isolated.');
+  expect([orders(), desk.switches?.of(2)?.word]).toEqual([[], 'Stop']);
 });
 
 test('a second click on Start does not stop a node that started quickly', async () => {
@@ -92,7 +94,7 @@ test('a second click on Start does not stop a node that started quickly', async 
   desk.listener.snapshot(withN2({}, undefined, 1));
   await press(2);
   await pass(1_000);
-  expect([orders().length, desk.faults.error, desk.switches.of(2)?.word]).toEqual([
+  expect([orders().length, desk.controls?.error, desk.switches?.of(2)?.word]).toEqual([
     1,
     null,
     'Stop',
@@ -103,6 +105,6 @@ test('a Start without effect says so', async () => {
   const { desk, press } = await deskFor(withN2({ state: 'exited' }), json(202, {}));
   await press(2);
   await pass(30_000);
-  expect(desk.faults.error).toMatch(/^Start n2 has had no effect/);
-  expect(desk.switches.of(2)?.word).toBe('Start');
+  expect(desk.controls?.error).toMatch(/^Start n2 has had no effect/);
+  expect(desk.switches?.of(2)?.word).toBe('Start');
 });

@@ -1,4 +1,4 @@
-import { render, screen, within } from '@testing-library/svelte';
+import { fireEvent, render, screen, within } from '@testing-library/svelte';
 import axe from 'axe-core';
 import { tick } from 'svelte';
 import { beforeEach, expect, test, vi } from 'vitest';
@@ -72,19 +72,21 @@ test('the tab is in the address, and Escape leads back to Cluster', async () => 
   }
 });
 
-test('the delay of a slow link stands on its button', async () => {
-  const { desk } = open(healthySnapshot());
-  desk.faults.change({ kind: 'net.latency', nodes: [2], fields: { latency_ms: 1_500 } });
-  desk.open('break');
+test('the delay of a slow link stands on its button, and ends when More is folded', async () => {
+  open(healthySnapshot()).desk.show({ panel: 'break', fault: 'net.latency', nodes: [2] });
   await tick();
+  await fireEvent.click(button('More'));
+  await fireEvent.input(screen.getByLabelText('Delay'), { target: { value: 1_500 } });
   expect(button('Add 1,500 ms to n2 for 1 min')).toBeDefined();
+  await fireEvent.click(button('More'));
+  expect(button('Add 100 ms to n2 for 1 min')).toBeDefined();
 });
 
 test('Break takes its target from the map, and warns of a fault that needs an application', async () => {
   const { desk } = open(healthySnapshot());
   desk.open('break');
   await tick();
-  for (const name of [/^n2/, /^n3/, 'Stall']) button(name).click();
+  for (const name of [/^n2,/, /^n3,/, 'Stall']) button(name).click();
   await tick();
   expect(button('Stall the disk of n3 for 1 min')).toBeDefined();
   expect([screen.queryByLabelText('Role'), screen.queryByTestId('needs-clients')]).toEqual([null, null]);
@@ -254,7 +256,7 @@ test('the menu of a node opens its five truths', async () => {
 
 test('Heal everything is there while a panel is open, and does nothing without a fault', async () => {
   const { desk } = open(healthySnapshot());
-  await vi.waitFor(() => expect(desk.faults.capabilities).not.toBeNull());
+  await vi.waitFor(() => expect(desk.chaosd.capabilities).not.toBeNull());
   button('Break…').click();
   await tick();
   expect(screen.getByTestId('answer').textContent).toContain('Choose a node');

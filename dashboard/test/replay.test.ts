@@ -56,6 +56,17 @@ test('what happened without a connection is read when it is back', async () => {
   expect(desk.scene?.history.column('unavailable')).not.toContain(null);
 });
 
+test.each([-100, 900])('second %i is not recorded, and no other moment is shown for it', async (second) => {
+  const { desk } = await opened();
+  const isShown = desk.goTo(kZero + second * 1_000);
+  expect([desk.mode, desk.controls]).toEqual(['past', null]);
+  await isShown;
+  expect([desk.mode, desk.scene]).toEqual(['past', null]);
+  expect(desk.headline.title).toMatch(/^There is no recording of /);
+  desk.backToLive();
+  expect([desk.mode, desk.scene?.past]).toEqual(['live', false]);
+});
+
 test('a replay reads the part around its moment, and shows the whole history', async () => {
   const { desk, asked } = await opened();
   await desk.goTo(kZero + 100_000);

@@ -185,6 +185,11 @@ journey("a slow link shows its delay before and after the click", async (page) =
   await page.button("Heal everything").click();
   await page.tab.setViewportSize(kDesk);
   await healthy(page);
+  await page.openTab("Tests");
+  await page.button("All reports").click();
+  await page.button("Run again").first().click();
+  await page.untilText(page.tab.getByTestId("steps"), /Latency on n4 \(delay 120 ms/);
+  await page.openTab("Cluster");
 });
 
 journey(

@@ -69,17 +69,16 @@ class Play {
     await ready.filter({ hasText: new RegExp(`^${words}`) }).click({ timeout: kStepMs });
   }
 
-  /** Clicks a button that injects a fault. It must ask first on a real cluster, and before a risk. */
+  /** Clicks a button that injects a fault. It asks only on a real cluster, and before a risk. */
   async inject(words) {
-    const isPlan = (response) => /\/v1\/plans/.test(response.url());
-    const planned = this.page.tab.waitForResponse(isPlan, { timeout: kStepMs });
+    const isOrder = (response) => /\/v1\/faults$/.test(response.url()) && response.ok();
+    const ordered = this.page.tab.waitForResponse(isOrder, { timeout: kStepMs });
     await this.next(words);
-    const { guard } = await (await planned).json();
-    if (!this.isReal && guard.verdict === 'allow') return;
     const consent = this.page.tab
       .getByRole('dialog')
       .getByRole('button', { name: /^(Kill|Isolate)/ });
-    await consent.click({ timeout: kStepMs });
+    if (this.isReal || /too$/.test(words)) await consent.click({ timeout: kStepMs });
+    await ordered;
   }
 
   async open(title) {
@@ -235,7 +234,7 @@ class Play {
   async tryBothSides() {
     await lessonSays(this.page, /what will Read return/);
     await this.page.button('The old value').click();
-    await untilShown(this.page, 'the leases have moved', ({ button }) => /^Add 1/.test(button));
+    await this.page.tab.locator('#lesson-next[aria-disabled=false]').waitFor({ timeout: kStepMs });
     this.raised = await this.add();
     await this.press('majority', 'read', 'Read (in|on)');
     assert.equal(await this.press('minority', 'add', 'Add 1'), 'No response');
@@ -249,17 +248,15 @@ class Play {
     await this.tryBothSides();
     const [large] = await this.running();
     assert.equal(await this.counterAt(large), this.raised);
+    const old = await this.press('minority', 'read_old', 'Read old data');
+    await lessonSays(page, /You guessed the old value/);
     await page.tab.reload();
     await page.tab.locator('[data-testid=stopped].red').waitFor({ timeout: kStepMs });
-    const old = await this.press('minority', 'read_old', 'Read old data');
     const small = Number(await page.tab.getByTestId('minority').getAttribute('data-through'));
     const statement = await this.result('minority', 'read_old').getAttribute('title');
     assert.equal(Number(old), await this.counterAt(small, statement));
     assert.ok(Number(old) < this.raised);
-    const { discs } = await lessonSays(
-      page,
-      /You guessed the old value.*Consistency kept.*only serve old data/,
-    );
+    const { discs } = await lessonSays(page, /Consistency kept.*only serve old data/);
     for (const { node, value } of discs)
       assert.equal(value, node === small ? old : String(this.raised));
     assert.match(
@@ -301,6 +298,7 @@ class Play {
   async heal() {
     const { page } = this;
     await untilShown(page, 'it offers to heal', ({ button }) => button === 'Heal the partition');
+    await page.tab.locator('#lesson-next[aria-disabled=false]').waitFor({ timeout: kStepMs });
     for (const key of ['n', 'Enter']) await page.tab.keyboard.press(key);
     const { text } = await lessonSays(page, /both clients read \d+/);
     const value = Number(/read (\d+)/.exec(text)[1]);

@@ -47,7 +47,7 @@ class Stage:
         simulator = {name: value for name, value in os.environ.items() if name.startswith("CRDBSIM_")}
         nodes = os.environ.get("FAULTLINE_E2E_NODES", "5")
         program = [ROOT / "tools/demo", f"--build={BIN.parent}"] if nodes == "as-make-demo" else None
-        self.demo = Launched(self.dir, "demo", f"--dir={self.dir}", page=ROOT / "dashboard/dist",
+        self.demo = Launched(self.dir, "demo", f"--dir={self.dir}", page=os.environ.get("FAULTLINE_E2E_PAGE", ROOT / "dashboard/dist"),
                              nodes=NODES_MAX if program else int(nodes), program=program, **simulator)
         if program:
             self.demo.argv.remove(f"--nodes={NODES_MAX}")

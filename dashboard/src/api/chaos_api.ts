@@ -24,8 +24,17 @@ export type FaultOrder = FaultRequest & Acceptance;
 /** As it was written, or as it runs. */
 export type StepOrder = ExperimentStep;
 
+/** The calls that change nothing. */
+export type ChaosReader = Pick<ChaosApi, 'capabilities' | 'fault' | 'experiment' | 'experiments' | 'lesson'>;
+
+/** What a user is asked to accept, with the hash of its plan. */
+export interface Risk {
+  hash: string | undefined;
+  reasons: string[];
+}
+
 /** The plan in an error that says that a plan must be accepted first; null for other errors. */
-export function requiredPlan(body: unknown): { hash: string; reasons: string[] } | null {
+export function requiredPlan(body: unknown): Risk | null {
   const problem = body as Partial<PlanNotAccepted> | null;
   const hash = problem?.plan?.plan_hash ?? problem?.plan_hash;
   if (problem?.code !== 'plan_not_accepted' || typeof hash !== 'string') return null;
@@ -33,9 +42,11 @@ export function requiredPlan(body: unknown): { hash: string; reasons: string[] }
   return { hash, reasons: plans.flatMap((plan) => plan.guard?.reasons ?? []) };
 }
 
-/** A plan waits for evidence, as after the return of a node. */
-const kPlanMs = 35_000;
 const kRoot = '/api/chaos/v1';
+
+/** A call that makes a plan may wait for evidence, as after the return of a node. */
+const planned = (path: string, body: unknown) =>
+  ({ method: 'POST', url: `${kRoot}/${path}`, body, deadlineMs: 35_000 }) as const;
 
 /**
  * The calls to chaosd. Success means that chaosd accepted the call; the stream shows its effect.
@@ -47,21 +58,25 @@ export class ChaosApi {
     this.#fetch = fetcher;
   }
 
+  /** Returns the same calls, which fail without being sent unless `isAllowed`. */
+  onlyWhile(isAllowed: () => boolean): ChaosApi {
+    const [fetcher, detail] = [this.#fetch, 'the web UI no longer shows the live cluster'];
+    return new ChaosApi(async (...request) =>
+      isAllowed() ? fetcher(...request) : Response.json({ detail }, { status: 403 }),
+    );
+  }
+
   capabilities(): Promise<Outcome<Capabilities>> {
     return this.#call({ url: `${kRoot}/capabilities` }, json(hasList('faults')));
   }
 
   /** Unless it `waits`, the plan comes at once and may still be `checking`. */
   plan(order: FaultOrder, waits: boolean): Promise<Outcome<Plan>> {
-    const url = `${kRoot}/plans${waits ? '' : '?wait=false'}`;
-    return this.#call(
-      { method: 'POST', url, body: order, deadlineMs: kPlanMs },
-      json(hasList('targets')),
-    );
+    return this.#call(planned(waits ? 'plans' : 'plans?wait=false', order), json(hasList('targets')));
   }
 
   inject(order: FaultOrder): Promise<Outcome<unknown>> {
-    return this.#call({ method: 'POST', url: `${kRoot}/faults`, body: order, deadlineMs: kPlanMs });
+    return this.#call(planned('faults', order));
   }
 
   fault(id: string): Promise<Outcome<FaultRecord>> {
@@ -69,18 +84,13 @@ export class ChaosApi {
   }
 
   undo(faultId: string): Promise<Outcome<unknown>> {
-    return this.#call({
-      method: 'DELETE',
-      url: `${kRoot}/faults/${encodeURIComponent(faultId)}`,
-    });
+    return this.#call({ method: 'DELETE', url: `${kRoot}/faults/${encodeURIComponent(faultId)}` });
   }
 
   /** For a node that is down without a fault. */
   startTarget(name: string): Promise<Outcome<unknown>> {
-    return this.#call({
-      method: 'POST',
-      url: `/api/chaos/node/start?name=${encodeURIComponent(name)}`,
-    });
+    const url = `/api/chaos/node/start?name=${encodeURIComponent(name)}`;
+    return this.#call({ method: 'POST', url });
   }
 
   healAll(): Promise<Outcome<unknown>> {
@@ -96,24 +106,15 @@ export class ChaosApi {
   }
 
   planExperiment(order: ExperimentOrder): Promise<Outcome<ExperimentPlan>> {
-    const url = `${kRoot}/experiment-plans`;
-    return this.#call({ method: 'POST', url, body: order, deadlineMs: kPlanMs }, json(hasList('steps')));
+    return this.#call(planned('experiment-plans', order), json(hasList('steps')));
   }
 
   run(order: ExperimentOrder): Promise<Outcome<unknown>> {
-    return this.#call({
-      method: 'POST',
-      url: `${kRoot}/experiments`,
-      body: order,
-      deadlineMs: kPlanMs,
-    });
+    return this.#call(planned('experiments', order));
   }
 
   stopExperiment(id: string): Promise<Outcome<unknown>> {
-    return this.#call({
-      method: 'DELETE',
-      url: `${kRoot}/experiments/${encodeURIComponent(id)}`,
-    });
+    return this.#call({ method: 'DELETE', url: `${kRoot}/experiments/${encodeURIComponent(id)}` });
   }
 
   lesson(): Promise<Outcome<Lesson>> {

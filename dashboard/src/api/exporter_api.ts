@@ -1,6 +1,6 @@
 import { fetchBesidePage } from './beside_page';
 import { call, hasList, json, type Outcome } from './call';
-import type { FaultKind, Plan } from './chaos_api';
+import type { Plan } from './chaos_api';
 import type { Incident } from '../stream/types';
 
 const kJudgeMsMax = 60_000;
@@ -55,12 +55,7 @@ export interface Overview {
   at_ms: number;
   evidence_age_ms: number | null;
   nodes: NodeAnswer[];
-  restart_plan: {
-    answer: AdviceAnswer;
-    reason: string;
-    batches: { nodes: number[] }[];
-    left_out: number[];
-  };
+  restart_plan: { answer: AdviceAnswer; reason: string; batches: { nodes: number[] }[]; left_out: number[] };
   survival: {
     reason: string;
     note: string;
@@ -95,9 +90,6 @@ export interface Report extends Pick<Incident, 'healed_at_ms' | 'downtime'> {
     ended_at_ms: number | null;
     /** Why the fault says nothing about the cluster. */
     doubt?: string;
-    kind: FaultKind;
-    node_id: number | null;
-    started_at_ms: number;
     planned_end_ms: number;
   }[];
 }
@@ -162,10 +154,9 @@ export class ExporterApi {
     return this.#get(`/api/v1/recording?${query}`, (answer) => answer.text());
   }
 
-  /** The same without nodes and ranges, since `fromMs` or for the last 15 minutes. */
-  summary(fromMs: number | null): Promise<Outcome<string>> {
-    const from = fromMs === null ? '' : `&from=${Math.floor(fromMs)}`;
-    return this.#get(`/api/v1/recording?detail=summary${from}`, (answer) => answer.text());
+  /** The same without nodes and ranges, for the last 15 minutes. */
+  summary(): Promise<Outcome<string>> {
+    return this.#get('/api/v1/recording?detail=summary', (answer) => answer.text());
   }
 
   /** A recording of an earlier release, with its judgement. */

@@ -1,13 +1,13 @@
 import { untrack } from 'svelte';
-import type { ChaosApi } from '../api/chaos_api';
-import type { ExporterApi } from '../api/exporter_api';
+import type { ChaosApi, ExperimentOrder } from '../api/chaos_api';
+import type { ExporterApi, Impact } from '../api/exporter_api';
 import type { FeedListener } from '../stream/feed';
 import type { NextAction } from '../stream/types';
-import { contactHeadline, kOpening, withoutNodes } from '../view/contact';
+import { contactHeadline, kOpening, notRecorded, withoutNodes } from '../view/contact';
 import { forOperator, forTester, headlineOf, type Headline } from '../view/headline';
-import { kStartView, type Panel, type Tab, type View } from '../view/address';
+import { kStartView, shownView, type Panel, type Tab, type View } from '../view/address';
 import { kMapNodesMax } from '../view/map';
-import { isSame, kNoMarks, type Marks } from '../view/marks';
+import { kNoMarks, marksOf, type Marks } from '../view/marks';
 import { goneNodes, membersOf } from '../view/node_state';
 import { situationOf } from '../view/operate';
 import { pageTitle, type PageTone } from '../view/page_title';
@@ -15,8 +15,9 @@ import { isRunning, type Run } from '../view/run';
 import { isActive, isWatchOnly, sceneOf, whyNoFaults, type Scene } from '../view/scene';
 import { isWatchLink } from '../view/watch_link';
 import { Announcer } from './announcer.svelte';
+import { ChaosdState } from './chaosd_state.svelte';
 import { ClusterState } from './cluster_state.svelte';
-import { FaultDesk } from './fault_desk.svelte';
+import { Controls } from './controls.svelte';
 import { Followed } from './followed.svelte';
 import type { Lesson } from './lesson.svelte';
 import { LiveHistory } from './live_history.svelte';
@@ -27,8 +28,8 @@ import { Tests } from './tests.svelte';
 
 /** Outside of an incident the axis is long, and moves by less than a pixel in this time. */
 const kQuietChartsMs = 1_000;
-/** Of a moment that is older than the page's history, so much is read. */
-const kOlder = { beforeMs: 60_000, afterMs: 5 * 60_000 };
+/** After an incident has been closed for this time, the lesson's first screen returns. */
+const kStoryMs = 60_000;
 
 /** Everything that components share. Built once, in main.ts or in a test. */
 export class Desk {
@@ -37,30 +38,27 @@ export class Desk {
   readonly preferences = new Preferences();
   readonly recorded: LiveHistory;
   readonly replay: Replay;
-  readonly faults: FaultDesk;
-  readonly followed = new Followed(
-    () => this.scene,
-    () => this.#follow,
-    () => this.marked,
-  );
-  readonly switches: NodeSwitches = new NodeSwitches(this);
+  readonly chaosd: ChaosdState;
+  readonly #controls: Controls;
+  readonly #switches: NodeSwitches;
+  readonly followed: Followed = new Followed(this);
   /** null until the second script has arrived, and always in a report. */
   lesson = $state.raw<Lesson | null>(null);
   readonly tests: Tests;
-  readonly exporter: ExporterApi;
+  readonly exporter: Omit<ExporterApi, 'sendToCounter'>;
   /** There is no server, only a recording. */
   readonly offline: boolean;
   readonly #now: () => number;
   #chartsAt = $state.raw(0);
   readonly #hasSnapshot = $derived.by(() => this.cluster.snapshot !== null);
   #onRanges = () => {};
-  view = $state.raw<View>(kStartView);
-  readonly #follow: string | null = $derived.by(() => {
+  #asked = $state.raw<View>(kStartView);
+  readonly view: View = $derived.by(() => shownView(this.#asked, this.mode === 'live'));
+  /** The name of the table that the lesson or the reader has chosen. */
+  readonly follow: string | null = $derived.by(() => {
     const taught = this.isPast ? null : (this.lesson?.followedTable ?? null);
     return this.teaches ? taught : (this.view.follow ?? taught);
   });
-  /** When the first snapshot was taken. */
-  #openedMs = Infinity;
   readonly #operates: boolean = $derived.by(() => this.monitors || this.view.tab === 'operate');
   /** The ranges that would lose their quorum if what is being planned happened. */
   marked = $state.raw<Marks>(kNoMarks);
@@ -76,10 +74,21 @@ export class Desk {
     this.exporter = exporter;
     this.cluster = new ClusterState(now());
     this.recorded = new LiveHistory(exporter);
-    this.replay = new Replay(exporter);
-    this.faults = new FaultDesk(chaos, (sentence) => this.announcer.say(sentence));
+    this.replay = new Replay(exporter, this.recorded);
+    this.chaosd = new ChaosdState(chaos);
+    this.#controls = new Controls(this, chaos, exporter, (text) => this.announcer.say(text));
+    this.#switches = new NodeSwitches(this, this.#controls);
     this.tests = new Tests(exporter, chaos);
   }
+
+  /** The page is in the past from when a moment is asked for, also if that cannot be shown. */
+  readonly mode: 'live' | 'past' | 'watching' = $derived.by(() => {
+    if (this.offline || this.replay.isOpen || this.#asked.at !== null) return 'past';
+    return this.watchOnly ? 'watching' : 'live';
+  });
+  /** The means to change the cluster. Only a live page has them. */
+  readonly controls: Controls | null = $derived.by(() => (this.mode === 'live' ? this.#controls : null));
+  readonly switches: NodeSwitches | null = $derived.by(() => this.controls && this.#switches);
 
   /** What the page shows: live, or the moment that is replayed. null: nothing is known yet. */
   readonly scene: Scene | null = $derived.by(() => this.#past() ?? this.#live());
@@ -96,8 +105,9 @@ export class Desk {
 
   readonly headline: Headline = $derived.by(() => {
     const { scene, cluster } = this;
+    if (this.replay.missing !== null) return notRecorded(this.replay.missing, scene !== null);
     if (scene?.past) return headlineOf(scene);
-    if (this.offline) return kOpening;
+    if (!scene && this.mode === 'past' && cluster.retryInMs === null) return kOpening;
     if (!scene || cluster.stale) return contactHeadline(cluster);
     if (scene.snapshot.nodes.length === 0) return withoutNodes(scene.snapshot);
     if (this.view.tab === 'tests') return forTester(headlineOf(scene), scene);
@@ -108,17 +118,19 @@ export class Desk {
   );
   readonly title: string = $derived(pageTitle(this.tone, this.headline));
   /** There is no chaosd, so the page monitors a cluster and teaches nothing. */
-  readonly monitors: boolean = $derived(this.scene !== null && isWatchOnly(this.scene.snapshot));
+  readonly monitors: boolean = $derived.by(() => {
+    const { snapshot } = this.scene ?? this.cluster;
+    return snapshot !== null && isWatchOnly(snapshot);
+  });
   /** The page offers nothing that changes the cluster: it monitors, may not, or its address says so. */
   readonly watchOnly: boolean = $derived.by(
-    () => isWatchLink(location.search) || this.monitors || this.faults.needsToken,
+    () => isWatchLink(location.search) || this.monitors || this.chaosd.needsToken,
   );
-  /** Why nothing can be broken now; null if it can. */
+  /** Why even a live page can break nothing now; null if it can. */
   readonly whyNoFaults: string | null = $derived.by(() => {
-    if (this.watchOnly && !this.monitors) return 'This is a watch-only link.';
     return !this.cluster.live || this.cluster.stale
       ? 'Faults are disabled, because the web UI has no current data to show their effects.'
-      : whyNoFaults(this.cluster.snapshot, this.faults.capabilities);
+      : whyNoFaults(this.cluster.snapshot, this.chaosd.capabilities);
   });
 
   /** The tab that an address without one opens. */
@@ -132,10 +144,8 @@ export class Desk {
   });
 
   readonly isPast: boolean = $derived(this.scene?.past ?? false);
-  /** The page shows the present, and may offer to change it. */
-  readonly canAct: boolean = $derived.by(() => !this.isPast && !this.watchOnly && !this.offline);
-  /** What is shown as live may be out of date. */
-  readonly isOld: boolean = $derived.by(() => !this.isPast && this.cluster.stale);
+  /** What is shown may not be true of its moment. */
+  readonly isOld: boolean = $derived.by(() => (this.isPast ? this.replay.missing !== null : this.cluster.stale));
   /** What an operator should do now, if the page speaks to one. */
   readonly action: NextAction | null = $derived.by(() =>
     this.#operates && !this.isPast && !this.isOld
@@ -144,11 +154,11 @@ export class Desk {
   );
   /** The run that the tab Tests shows: one that goes on, or the last one until the user chooses. */
   readonly testRun: Run | null = $derived.by(() => {
-    const { scene, tests } = this;
-    if (!scene?.run || tests.pane !== 'scenario') return null;
+    const { scene, view } = this;
+    if (!scene?.run || view.pane !== 'scenario') return null;
     const { experiment } = scene.run;
     const goesOn = isRunning(experiment) || isActive(scene);
-    return tests.chosen === null || (goesOn && tests.chosen === experiment.name) ? scene.run : null;
+    return view.scenario === null || (goesOn && view.scenario === experiment.name) ? scene.run : null;
   });
   readonly fitsMap: boolean = $derived.by(() => {
     const nodes = membersOf(this.followed.snapshot?.nodes ?? []).length;
@@ -162,7 +172,7 @@ export class Desk {
   readonly showsLesson: boolean = $derived.by(() => {
     const { view, scene, followed } = this;
     const isIllTimed = scene?.maintenance?.ended_at_ms === null || followed.unavailable !== null;
-    const isFree = view.tab === 'cluster' && view.panel === 'story' && !this.faults.isRunning;
+    const isFree = view.tab === 'cluster' && view.panel === 'story' && !this.chaosd.running;
     return this.hasLesson && this.preferences.lesson && isFree && (!isIllTimed || !!this.lesson?.hasBegun);
   });
   /** The page shows only what the lesson needs. An incident outside of its chapters brings the rest. */
@@ -171,7 +181,7 @@ export class Desk {
     const { incident, snapshot } = this.scene;
     if (!incident || this.lesson?.hasBegun || incident.started_at_ms < (this.lesson?.changedAtMs ?? 0)) return true;
     const matters = incident.has_report || goneNodes(snapshot).size > 0;
-    return !matters || (!isActive(this.scene) && incident.started_at_ms < this.#openedMs);
+    return !matters || snapshot.timestamp - (incident.closed_at_ms ?? Infinity) > kStoryMs;
   });
 
   /** Receives what the feed reads. */
@@ -184,9 +194,9 @@ export class Desk {
     },
     snapshot: (snapshot) => {
       if (!this.cluster.apply(snapshot)) return;
-      this.#openedMs = Math.min(this.#openedMs, snapshot.timestamp);
       this.recorded.add(snapshot);
-      this.faults.observe(snapshot);
+      this.chaosd.observe(snapshot);
+      this.#controls.observe(snapshot);
       this.announcer.observe(snapshot);
     },
     ranges: (ranges) => {
@@ -211,7 +221,7 @@ export class Desk {
   }
 
   show(view: Partial<View>): void {
-    this.view = { ...this.view, ...view };
+    this.#asked = { ...this.view, ...view };
   }
 
   open(panel: Panel, nodes: number[] = []): void {
@@ -223,11 +233,17 @@ export class Desk {
     if (tab !== 'tests' || !this.offline) this.show({ tab, panel: 'story', nodes: [] });
   }
 
-  saveAsScenario(incident: string): void {
-    this.tests.included = [incident];
-    this.tests.pane = 'by_hand';
-    this.tests.wantsFile = true;
-    this.openTab('tests');
+  /** Shows the scenario that repeats the manual faults of a report, to run it or to save it. */
+  repeatAsScenario(report: string, wantsFile: boolean): void {
+    this.tests.wantsFile = wantsFile;
+    this.show({ tab: 'tests', panel: 'story', pane: 'manual', reports: [report] });
+  }
+
+  /** Runs an experiment, and shows its scenario before the stream tells of that run. */
+  async run(order: ExperimentOrder): Promise<void> {
+    if (!(await this.controls?.run(order))) return;
+    await this.tests.loadSaved();
+    this.show({ pane: 'scenario', scenario: order.name });
   }
 
   /** The same again closes it. */
@@ -255,42 +271,43 @@ export class Desk {
     this.preferences.showLesson(false);
   }
 
-  async heal(): Promise<void> {
-    if (!this.watchOnly) await this.faults.healAll();
-  }
-
-  mark(marks: Marks): void {
-    if (!isSame(marks, this.marked)) this.marked = marks;
+  /** Marks the ranges of an impact until the returned function is called. Call it in an effect. */
+  mark(impact: Impact | null = null): () => void {
+    this.marked = impact ? marksOf(impact) : kNoMarks;
+    return () => (this.marked = kNoMarks);
   }
 
   /** Replays the moment `at` of the exporter's recording. `until`: the end of what is of interest. */
-  async goTo(at: number, until = at + kOlder.afterMs): Promise<void> {
-    await this.recorded.load();
-    const { history } = this.recorded;
-    const nodes = this.cluster.snapshot?.nodes.length ?? 0;
-    if (at >= (history.from ?? Infinity)) await this.replay.openIn(history, at, nodes);
-    else await this.replay.open(at, at - kOlder.beforeMs, until, nodes);
+  async goTo(at: number, until?: number): Promise<void> {
+    await this.replay.open(at, until, this.cluster.snapshot?.nodes.length ?? 0);
   }
 
   /** Another moment of what the page shows now: of the replay, or else of the last 15 minutes. */
   moveTo(at: number): void {
+    const { span } = this.view;
+    if (span && (at < span.from || at > span.to)) this.show({ span: null });
     if (this.replay.tape) this.replay.seek(at);
     else void this.goTo(Math.max(at, this.recorded.history.from ?? at));
   }
 
+  openFile(file: File): void {
+    this.show({ at: null, span: null });
+    void this.replay.openFile(file);
+  }
+
   backToLive(): void {
     if (this.offline) return;
-    this.replay.close();
     this.show({ at: null, span: null });
+    this.replay.close();
   }
 
   #live(): Scene | null {
     const { snapshot, ranges } = this.cluster;
-    if (!snapshot) return null;
+    if (!snapshot || this.#asked.at !== null || this.replay.missing !== null) return null;
     // Without current data, time stands still.
     const now = this.cluster.stale ? snapshot.timestamp : this.cluster.serverNow;
     const given = { snapshot, ranges, history: this.recorded.history, now, past: false };
-    return sceneOf(given, this.faults.definition);
+    return sceneOf(given, this.chaosd.definition);
   }
 
   #past(): Scene | null {

@@ -4,25 +4,21 @@ import type { Marks } from '../view/marks';
 import { membersOf } from '../view/node_state';
 import type { Scene } from '../view/scene';
 import { squaresOf, type Squares } from '../view/squares';
-import { SteadyLatency } from '../view/steady_latency';
 import { looksOf, tellingTable, unavailableOf, worstRange, type TableLook } from '../view/tables';
 import { writesOf, type Write } from '../view/write';
 
+type Parts = { scene: Scene | null; follow: string | null; marked: Marks };
+
 /** Tracks the table that the map and the lesson follow. The clock alone does not update it. */
 export class Followed {
-  readonly #scene: () => Scene | null;
-  readonly #chosen: () => string | null;
-  readonly #marked: () => Marks;
-  readonly #steady = new SteadyLatency();
+  readonly #desk: Parts;
 
-  constructor(scene: () => Scene | null, chosen: () => string | null, marked: () => Marks) {
-    this.#scene = scene;
-    this.#chosen = chosen;
-    this.#marked = marked;
+  constructor(desk: Parts) {
+    this.#desk = desk;
   }
 
-  readonly snapshot = $derived.by(() => this.#scene()?.snapshot ?? null);
-  readonly ranges = $derived.by(() => this.#scene()?.ranges ?? null);
+  readonly snapshot = $derived.by(() => this.#desk.scene?.snapshot ?? null);
+  readonly ranges = $derived.by(() => this.#desk.scene?.ranges ?? null);
   readonly regions: Region[] = $derived(regionsOf(membersOf(this.snapshot?.nodes ?? [])));
   /** The ids of the nodes as the map shows them, from left to right. */
   readonly order: number[] = $derived(this.regions.flatMap((region) => region.nodes));
@@ -37,14 +33,14 @@ export class Followed {
   /** The tables that can be followed: `tables`, and the chosen one even if it is the probe's. */
   readonly choices: TableLook[] = $derived.by(() => {
     const { snapshot, ranges, tables } = this;
-    const isChosen = ({ name }: { name: string }) => name === this.#chosen();
+    const isChosen = ({ name }: { name: string }) => name === this.#desk.follow;
     if (!snapshot || !ranges || tables.some(isChosen)) return tables;
     return [...tables, ...looksOf(snapshot, ranges, ranges.tables.filter(isChosen))];
   });
   readonly table: TableLook | null = $derived.by(() => {
     const named = (name: string | null) => this.choices.find((one) => one.name === name);
     if (!this.snapshot) return null;
-    return named(this.#chosen()) ?? named(tellingTable(this.snapshot, this.ranges)) ?? null;
+    return named(this.#desk.follow) ?? named(tellingTable(this.snapshot, this.ranges)) ?? null;
   });
   readonly range: Range | null = $derived(this.table && worstRange(this.ranges, this.table.name));
   /** The writes that the map draws: one for each side of a partition, or else one. */
@@ -55,8 +51,8 @@ export class Followed {
   readonly squares: Squares | null = $derived.by(() => {
     const { snapshot, ranges, range } = this;
     const leaseholders = this.writes.map((write) => write.leaseholder);
-    return snapshot && squaresOf(snapshot, ranges, { range, leaseholders, marked: this.#marked() });
+    return (
+      snapshot && squaresOf(snapshot, ranges, { range, leaseholders, marked: this.#desk.marked })
+    );
   });
-  /** The latency of each node's clients, smoothed over the snapshots that were shown. */
-  readonly latencies: Map<number, number> = $derived(this.#steady.follow(this.snapshot));
 }

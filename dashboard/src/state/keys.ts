@@ -22,14 +22,14 @@ const kKeys: Key[] = [
     does: 'Break something, or ask which nodes are safe to stop',
     live: true,
     panel: true,
-    run: (desk) => desk.toggle(desk.watchOnly ? 'ask' : 'break'),
+    run: (desk) => desk.toggle(desk.controls ? 'break' : 'ask'),
   },
   {
     keys: ['H'],
     name: 'Shift H',
     does: 'Heal everything',
     live: true,
-    run: (desk) => void desk.heal(),
+    run: (desk) => void desk.controls?.healAll(),
   },
   {
     keys: ['n'],

@@ -1,94 +1,78 @@
 import { untrack } from 'svelte';
-import type { Outcome } from '../api/call';
-import type { FaultOrder, LessonRecord } from '../api/chaos_api';
-import type { ExporterApi } from '../api/exporter_api';
-import type { View } from '../view/address';
-import { nodeNames } from '../view/format';
-import { leaveDeadOf } from '../view/leave_dead';
-import { invitationOf, kChapters, placeToCut, stepAfter, weakestOf } from '../view/lesson';
+import { duration, nodeNames } from '../view/format';
+import { awaitedBy, invitationOf, kPages, lastOfQuorum } from '../view/lesson';
+import { placeToCut, weakestOf } from '../view/lesson';
 import { clientsToRead } from '../view/lesson_cap';
-import { kStep, type Action, type Notes, type Page, type Seen } from '../view/lesson_page';
+import type { Action, Injection, Page, Seen } from '../view/lesson_page';
+import { advance, isCut, kStep, kSteps, stateAfter, type State } from '../view/lesson_state';
 import { membersOf } from '../view/node_state';
 import { switchOf } from '../view/node_switch';
 import { awaitsRemoval } from '../view/operate';
 import { kCounterTable, votersOf, worstRange } from '../view/tables';
 import { tripOf, type Trip } from '../view/trip';
-import { CutClients } from './cut_clients.svelte';
-import type { FaultDesk } from './fault_desk.svelte';
-import type { Followed } from './followed.svelte';
+import { isOpen } from '../view/words';
+import type { Controls } from './controls.svelte';
+import { CutClients, type Parts } from './cut_clients.svelte';
 import type { NodeSwitches } from './node_switches.svelte';
-import { SharedStep, type Position } from './shared_step.svelte';
-import { TabMemory } from './tab_memory.svelte';
+import { watchPlan } from './questions';
+import { SharedStep } from './shared_step.svelte';
+import { repeat } from './watch.svelte';
 
-/** The partition lasts for a guess and five statements. */
-const kCutS = 1_200;
-/** chaosd keeps a chapter open this much longer than its fault, and then begins the lesson anew. */
-const kKeepS = 600;
-const kKeepSMax = 86_400;
-/** A fault that the stream does not show within this time after its order was never injected. */
-const kStartingMsMax = 15_000;
-const kConflict = 409;
+type Desk = Parts & { controls: Controls | null; switches: NodeSwitches | null };
 
-/** What the lesson needs of the desk. */
-interface Parts {
-  faults: FaultDesk;
-  exporter: ExporterApi;
-  followed: Followed;
-  switches: NodeSwitches;
-  view: View;
-  teaches: boolean;
-  canAct: boolean;
-}
+const kReadEveryMs = 1_000;
+const kUnknown = 'its effect is not known';
 
 /**
- * Runs the lesson. chaosd keeps the open chapter, and its page follows from the stream. A click
- * that injects a fault first changes chaosd's record, which only one of several clicks can do. A
- * fault asks first if its plan has a risk, or if the cluster is not simulated.
+ * Runs the lesson. Its state follows from chaosd's record and the exporter's data, so every browser
+ * has the same. A click that injects a fault first changes that record, which only one of several
+ * clicks can do. A fault asks first if its plan has a risk, or if the cluster is not simulated.
  */
 export class Lesson {
-  readonly #desk: Parts;
-  readonly #shared: SharedStep;
-  readonly #memory = new TabMemory<Notes & { record: string; step: number }>('lesson');
+  readonly #desk: Desk;
+  readonly shared = new SharedStep();
   /** They also serve a partition that the lesson has not made. */
   readonly clients: CutClients;
-  /** The page that stays while a click is carried out. */
-  #leaving = $state.raw<Page | null>(null);
-  problem = $state.raw<string | null>(null);
-  /** This browser has ended the last chapter. */
-  isFinished = $state.raw(false);
+  /** The plan of the fault that the button offers. */
+  readonly plans: ReturnType<typeof watchPlan>;
+  /** A click is being carried out. */
+  #isActing = $state.raw(false);
 
-  constructor(desk: Parts) {
+  constructor(desk: Desk) {
     this.#desk = desk;
-    this.#shared = new SharedStep(desk.faults.api);
-    this.clients = new CutClients(desk.exporter, desk.followed, {
-      keeps: () => (desk.teaches ? this.step === kStep.cut && this.#notes.isDone === true : null),
-      reads: () => desk.teaches && (this.step === kStep.write || this.step === kStep.cut),
-    });
+    this.plans = watchPlan(desk, () =>
+      this.#offered?.action?.does === 'inject' ? this.#offered.action.order : null,
+    );
+    this.clients = new CutClients(desk);
   }
 
-  readonly #record: string = $derived.by(
-    () => `${this.#shared.record?.revision}/${this.#shared.record?.step}`,
-  );
-  readonly changedAtMs: number = $derived.by(() => this.#shared.record?.changed_at_ms ?? 0);
-  /** One of `kStep`. A fault that somebody makes by hand opens the chapter that explains it. */
-  readonly step: number = $derived.by(() => {
-    const [{ record }, { snapshot }, noted] = [
-      this.#shared,
-      this.#desk.followed,
-      this.#memory.value,
-    ];
-    const step = noted.record === this.#record ? noted.step : record?.step;
-    const known = kChapters.find((one) => one.step === step)?.step ?? kStep.none;
-    return record && snapshot ? stepAfter(known, this.changedAtMs, snapshot) : known;
+  readonly changedAtMs: number = $derived.by(() => this.shared.record?.changed_at_ms ?? 0);
+  /** The state after all that has happened. The map chooses its table by it. */
+  readonly #told: State = $derived.by(() => {
+    const [{ record }, { followed, recorded }] = [this.shared, this.#desk];
+    const faults = [...recorded.history.faults.values()];
+    return record && followed.snapshot ? stateAfter(record, faults, followed.snapshot) : 'start';
   });
-  readonly hasBegun: boolean = $derived(this.step !== kStep.none);
+  /** The same with what is seen of that table now. */
+  readonly state: State = $derived.by(() => {
+    const seen = this.#seen;
+    if (!seen) return this.#told;
+    const { down, write, added, snapshot } = seen;
+    const hasQuorum = !write || lastOfQuorum(seen).length > 0;
+    const isSplit = snapshot.faults.some((one) => isCut(one) && isOpen(one));
+    const [isDown, isWritten] = [down.length > 0, added !== undefined];
+    return advance(this.#told, { is: 'seen', isDown, hasQuorum, isSplit, isWritten });
+  });
+  /** One of `kStep`. What is seen never changes the chapter. */
+  readonly step: number = $derived(kSteps[this.#told]);
+  /** The reader's own guess, which ends with its partition. */
+  guess: string | undefined = $derived.by(() => void this.clients.sinceMs);
+  readonly hasBegun: boolean = $derived(this.step !== kStep.none && this.step !== kStep.finished);
   /** The chapter is about a node that is down, and so needs the time axis. */
   readonly showsTime: boolean = $derived(this.step === kStep.lose || this.step === kStep.rebuild);
+  readonly showsCounter: boolean = $derived(this.hasBegun && !this.showsTime);
+  readonly hasCut: boolean = $derived(this.#told === 'cut');
   readonly showsRebuild: boolean = $derived(this.step === kStep.rebuild);
-  readonly #notes: Partial<Notes> = $derived.by(() => {
-    const { record, step, ...notes } = this.#memory.value;
-    return record === this.#record && step === this.step ? notes : {};
-  });
   readonly #down: number[] = $derived.by(() => {
     const { snapshot } = this.#desk.followed;
     return membersOf(snapshot?.nodes ?? [])
@@ -101,7 +85,7 @@ export class Lesson {
   /** The table that the map follows in the open chapter, or in a partition; null: any. */
   readonly followedTable: string | null = $derived.by(() => {
     const { followed, teaches, view } = this.#desk;
-    const counts = this.clients.cut || (teaches && this.hasBegun && !this.showsTime);
+    const counts = this.clients.cut || (teaches && this.showsCounter);
     if (counts && this.clients.voters.length > 0) return kCounterTable;
     if (!teaches || this.#down.length === 0) return null;
     const names = followed.tables.map(({ name }) => name);
@@ -110,19 +94,17 @@ export class Lesson {
   });
 
   readonly #seen: Seen | null = $derived.by(() => {
-    const { followed, faults } = this.#desk;
+    const { followed, chaosd } = this.#desk;
     const { snapshot, ranges, regions, writes } = followed;
     if (!snapshot) return null;
     const { counter, cut, results, isRefused, voters } = this.clients;
-    const [down, [write], { sinceMs = Infinity }] = [this.#down, writes, this.#notes];
+    const [down, [write], sinceMs] = [this.#down, writes, this.changedAtMs];
     const holders = voters.length > 0 ? voters : (write?.voters ?? []);
     return {
-      ...this.#notes,
-      ...{ snapshot, down, write, cut, results },
-      place: faults.supports('net.partition')
+      ...{ snapshot, down, write, cut, results, guess: this.guess, maxS: chaosd.maxDurationS },
+      place: chaosd.supports('net.partition')
         ? placeToCut(regions, holders, ranges?.ranges ?? [])
         : undefined,
-      leaveDead: leaveDeadOf(snapshot, down, faults.capabilities?.max_duration_s),
       counter: isRefused || counter?.problem ? null : counter,
       added: counter?.results.findLast((one) => one.action === 'add' && one.sent_at_ms >= sinceMs),
     };
@@ -131,30 +113,23 @@ export class Lesson {
   /** The last write to the counter in this chapter. */
   readonly added = $derived(this.#seen?.added);
 
-  /** What the open chapter says; null if none is open. */
+  readonly #offered: Page | null = $derived(this.#seen && kPages[this.state](this.#seen));
+  /** What the open chapter says; null if none is open. Its button waits until the cluster is ready. */
   readonly page: Page | null = $derived.by(() => {
-    const [seen, { record }] = [this.#seen, this.#shared];
-    const page = seen && kChapters.find(({ step }) => step === this.step)?.pageOf(seen);
-    if (this.#leaving || !page) return this.#leaving;
-    const { faults, timestamp } = seen.snapshot;
-    const hasBegun = (id: number) =>
-      faults.some(
-        (one) =>
-          one.node_id === id &&
-          one.created_at_ms >= this.changedAtMs &&
-          one.state !== 'queued' &&
-          one.state !== 'injecting',
-      );
-    const isStarting =
-      !record?.nodes.every(hasBegun) && timestamp - this.changedAtMs < kStartingMsMax;
-    return isStarting ? { text: page.text, button: 'Wait a moment…', action: null } : page;
+    const [seen, page] = [this.#seen, this.#offered];
+    if (!page || !seen) return null;
+    if (this.#isActing || seen.snapshot.faults.some(({ state }) => /queued|injecting/.test(state)))
+      return { ...page, button: 'Wait a moment…', action: null };
+    const waits =
+      page.action?.does === 'inject' && awaitedBy(page.action, this.plans.value, seen.snapshot);
+    return waits ? { ...page, action: null, waits } : page;
   });
 
   /** The picture of the counter, in the chapters that have one. */
   readonly trip: Trip | null = $derived.by(() => {
     const { followed, teaches } = this.#desk;
-    const isShown = teaches && this.hasBegun && followed.table?.name === kCounterTable;
-    return isShown && !this.showsTime && this.#seen ? tripOf(this.#seen, followed.writes) : null;
+    const isShown = teaches && this.showsCounter && followed.table?.name === kCounterTable;
+    return isShown && this.#seen ? tripOf(this.#seen, followed.writes) : null;
   });
 
   /** Invites on the first screen. In a partition, the judge's sentence would give the answer away. */
@@ -174,104 +149,42 @@ export class Lesson {
     };
   });
 
-  /** Why chaosd's record cannot be read; null if it can. */
-  get failure(): string | null {
-    return this.#shared.failure;
-  }
-
   /** Follows chaosd's record until the returned function is called. */
   poll(): () => void {
-    return untrack(() => this.#shared.poll());
+    return repeat(() => this.shared.take(this.#desk.chaosd.api.lesson()).then(() => kReadEveryMs));
   }
 
-  /** Notes how far the chapter has come, and has both clients read after healing. For an effect. */
+  /** Has both clients read after healing. Call it in an effect. */
   observe(): void {
-    const seen = this.#seen;
-    if (!seen || !this.#shared.record || this.#leaving) return;
-    this.note({
-      sinceMs: seen.sinceMs ?? seen.snapshot.timestamp,
-      ...(this.page?.isDone && { isDone: true }),
-    });
-    if (this.step !== kStep.cut || !this.#desk.canAct || this.clients.problem) return;
+    const [seen, { controls }] = [this.#seen, this.#desk];
+    if (!seen || !controls || this.state !== 'healed' || this.clients.problem) return;
     for (const { node } of clientsToRead(seen))
-      void untrack(() => this.clients.press(node, 'read'));
+      void untrack(() => this.clients.press(controls, node, 'read'));
   }
 
-  note(notes: Partial<Notes>): void {
-    this.#memory.set({ record: this.#record, step: this.step, ...this.#notes, ...notes });
+  async act(controls: Controls, action: Action): Promise<void> {
+    if (action.does === 'press') return this.clients.press(controls, action.node, action.action);
+    if (this.#isActing || !this.shared.record) return;
+    controls.error = null;
+    if (action.does === 'open') return void (await this.shared.move(controls, action.step));
+    this.#isActing = true;
+    if (action.does === 'end') await controls.undo(...action.faults);
+    else if (action.does === 'inject') await this.#inject(controls, action);
+    else await Promise.all(action.nodes.map((id) => this.#desk.switches?.press(id)));
+    if (action.does === 'finish' && !controls.error)
+      await this.shared.move(controls, kStep.finished);
+    this.#isActing = false;
   }
 
-  async act(action: Action): Promise<void> {
-    const [{ record }, { faults, switches }] = [this.#shared, this.#desk];
-    if (action.does === 'press') return this.clients.press(action.node, action.action);
-    if (this.#leaving || !record) return;
-    this.problem = null;
-    this.isFinished = action.does === 'finish';
-    if (action.does === 'open')
-      return void (await this.#move(record, { step: action.step, nodes: [] }));
-    const button = 'step' in action ? 'Checking the plan…' : 'Wait a moment…';
-    this.#leaving = { text: [], ...this.page, button, action: null };
-    try {
-      if (action.does === 'end') await Promise.all(action.faults.map((one) => faults.undo(one)));
-      else if ('step' in action) await this.#inject(record, action);
-      else await Promise.all(action.nodes.map((id) => switches.press(id)));
-      if (action.does === 'finish' && !faults.error)
-        await this.#move(record, { step: kStep.none, nodes: [] });
-    } finally {
-      this.#leaving = null;
-    }
-  }
-
-  /** Returns the new record, or null. That another browser was faster is no problem. */
-  async #move(
-    { revision }: LessonRecord,
-    to: Position,
-    faultS = kCutS,
-  ): Promise<LessonRecord | null> {
-    const outcome = await this.#shared.move(revision, to, Math.min(faultS + kKeepS, kKeepSMax));
-    if (outcome.ok) return outcome.value;
-    if (outcome.status !== kConflict)
-      this.problem = `The lesson cannot continue: ${outcome.sentence}.`;
-    return null;
-  }
-
-  /**
-   * Plans a fault, opens its chapter, and only then injects it. If chaosd refuses the fault, the
-   * lesson moves back. Without an answer it stays, because the fault may have begun.
-   */
-  async #inject(record: LessonRecord, action: Action & { does: 'kill' | 'cut' }): Promise<void> {
-    const { faults, followed } = this.#desk;
-    const { snapshot, order: all } = followed;
-    if (!snapshot) return;
-    const maxS = faults.capabilities?.max_duration_s ?? Infinity;
-    const { name, nodes } =
-      'place' in action ? action.place : { ...action, name: nodeNames(action.nodes) };
-    const order: FaultOrder = {
-      select: { node_ids: nodes, mode: 'all' },
-      ...(action.does === 'kill'
-        ? { kind: 'kill', duration_s: leaveDeadOf(snapshot, nodes, maxS).durationS }
-        : {
-            kind: 'net.partition',
-            peers: all.filter((id) => !nodes.includes(id)),
-            duration_s: Math.min(kCutS, maxS),
-          }),
-    };
-    let from = record;
-    const before = { step: this.step, nodes: [] };
-    const around = async (inject: () => Promise<Outcome<unknown>>): Promise<Outcome<unknown>> => {
-      const moved = await this.#move(from, { step: action.step, nodes }, order.duration_s);
-      if (!moved) return { ok: true, value: null };
-      const outcome = await inject();
-      const isRefused = !outcome.ok && outcome.status !== null && outcome.status < 500;
-      if (isRefused) from = (await this.#move(moved, before)) ?? from;
-      return outcome;
-    };
-    const isWanted = () => this.#shared.record?.revision === record.revision;
-    const title = `${action.does === 'kill' ? 'Kill' : 'Isolate'} ${name}`;
-    await faults.planAndInject(title, order, {
-      asks: snapshot.cluster.simulated !== true,
-      isWanted,
-      around,
+  /** Opens the chapter of a fault, and only then injects it. */
+  async #inject(controls: Controls, { title, step, order }: Injection): Promise<void> {
+    const planned = this.plans.value;
+    if (!order || planned?.state !== 'ready') return;
+    if (!(await this.shared.move(controls, step, order.duration_s))) return;
+    const end = `reverted after ${duration(order.duration_s * 1_000)}`;
+    await controls.inject(title, order, planned.plan, {
+      asks: this.#seen?.snapshot.cluster.simulated !== true,
+      describe: ({ forecast, guard }) => [forecast?.sentence ?? kUnknown, ...guard.reasons, end],
     });
   }
 }

@@ -10,12 +10,14 @@ const kStepMs = 2_000;
 const kStepMsPerNode = 120;
 
 /**
- * The last 15 minutes: what the stream has sent, and from the recorder what happened before the
- * page was opened, or while it had no connection.
+ * The last 15 minutes: the exporter's recording as of the last connection, and what the stream has
+ * sent since. Nothing is kept across connections, so that an open page equals a new one.
  */
 export class LiveHistory {
   readonly #api: ExporterApi;
-  readonly #history = new History({ keepMs: kKeepMs });
+  #history = new History({ keepMs: kKeepMs });
+  /** The snapshots that have arrived while the summary is being read. */
+  #meanwhile: Snapshot[] | null = null;
   #changes = $state.raw(0);
   #summary: Promise<void> | null = null;
   #asksNodes = true;
@@ -33,6 +35,7 @@ export class LiveHistory {
 
   add(snapshot: Snapshot): void {
     this.#history.add(snapshot);
+    this.#meanwhile?.push(snapshot);
     this.#step = Math.max(kStepMs, snapshot.nodes.length * kStepMsPerNode);
   }
 
@@ -41,33 +44,38 @@ export class LiveHistory {
     return (this.#summary ??= this.#loadSummary());
   }
 
-  /** The connection is lost: the next `load` reads what is missed meanwhile. */
+  /** The connection is lost: the next `load` reads the summary again. */
   expire(): void {
     this.#summary = null;
-    this.#asksNodes = true;
   }
 
   /** The figures of single nodes need the whole recording, so they are read on request. */
   async loadNodes(): Promise<void> {
+    await this.load();
     if (!this.#asksNodes) return;
     this.#asksNodes = false;
-    await this.load();
     const { from, to } = this.#history;
     if (from === null || to === null) return;
-    const recorded = await read(this.#api.recording(from, to, this.#step), this.#step);
+    const recorded = await read(await this.#api.recording(from, to, this.#step), this.#step);
     if (recorded) this.#history.fillNodes(recorded);
     this.#changes += 1;
   }
 
   async #loadSummary(): Promise<void> {
-    const recorded = await read(this.#api.summary(this.#history.to), 0);
-    if (!recorded) return;
-    this.#history.merge(recorded);
+    const meanwhile: Snapshot[] = (this.#meanwhile = []);
+    const outcome = await this.#api.summary();
+    const recorded = (await read(outcome, 0)) ?? new History();
+    if (this.#meanwhile !== meanwhile) return;
+    this.#meanwhile = null;
+    if (!outcome.ok) return;
+    recorded.keepMs = kKeepMs;
+    for (const one of meanwhile) if (one.timestamp >= (recorded.to ?? 0)) recorded.add(one);
+    this.#history = recorded;
+    this.#asksNodes = true;
     this.#changes += 1;
   }
 }
 
-async function read(answer: Promise<Outcome<string>>, stepMs: number): Promise<History | null> {
-  const outcome = await answer;
+async function read(outcome: Outcome<string>, stepMs: number): Promise<History | null> {
   return (outcome.ok && (await Tape.read(outcome.value, stepMs))?.history) || null;
 }

@@ -1,34 +1,26 @@
 import { SvelteMap } from 'svelte/reactivity';
-import { requiredPlan, type FaultOrder, type Plan } from '../api/chaos_api';
-import type { ExporterApi } from '../api/exporter_api';
-import type { Snapshot } from '../stream/types';
+import type { FaultOrder, Plan } from '../api/chaos_api';
 import { duration, list } from '../view/format';
 import { leaveDeadOf } from '../view/leave_dead';
 import { switchOf, type Switch } from '../view/node_switch';
-import type { FaultDesk } from './fault_desk.svelte';
+import type { Controls } from './controls.svelte';
+import type { Present } from './present';
 
 /** After an order, the button rests at least so long, so that a second press does not undo it. */
 const kRestMs = 1_000;
 /** The stream must show the effect of an order within this time. */
 const kEffectMs = 30_000;
 
-/** What the buttons need of the desk. */
-interface Parts {
-  faults: FaultDesk;
-  exporter: ExporterApi;
-  cluster: { snapshot: Snapshot | null };
-  isOld: boolean;
-  whyNoFaults: string | null;
-}
-
 /** Stops and starts single nodes, and remembers the orders that the stream does not show yet. */
 export class NodeSwitches {
-  readonly #desk: Parts;
+  readonly #desk: Present;
+  readonly #controls: Controls;
   readonly #pending = new SvelteMap<number, Switch['word']>();
   /** Stops are ordered one after the other, so that each plan counts the stops before it. */
   #lastStop = Promise.resolve(false);
 
-  constructor(desk: Parts) {
+  constructor(desk: Present, controls: Controls) {
+    this.#controls = controls;
     this.#desk = desk;
   }
 
@@ -37,29 +29,29 @@ export class NodeSwitches {
     const seen = this.#seen(id);
     const word = this.#pending.get(id);
     if (!seen || word) return seen && { ...seen, word: word ?? seen.word };
-    const { faults, whyNoFaults, isOld } = this.#desk;
+    const { chaosd, whyNoFaults, cluster } = this.#desk;
     // The emergency stop prevents new faults, but no start.
     const refusal =
       seen.word === 'Stop'
-        ? (whyNoFaults ?? faults.whyUnsupported('stop'))
-        : isOld && 'The web UI has no current data.';
+        ? (whyNoFaults ?? chaosd.whyUnsupported('stop'))
+        : cluster.stale && 'The web UI has no current data.';
     return { ...seen, obstacle: refusal || seen.obstacle };
   }
 
   /** Does what the node's button says, or tells why that is not possible. */
   async press(id: number): Promise<void> {
-    const { faults } = this.#desk;
+    const controls = this.#controls;
     const { word, obstacle, target = '' } = this.of(id) ?? {};
     if (word !== 'Stop' && word !== 'Start') return;
-    if (obstacle) return faults.fail(obstacle);
-    faults.error = null;
+    if (obstacle) return void controls.fail(obstacle);
+    controls.error = null;
     this.#pending.set(id, word === 'Stop' ? 'Checking' : 'Starting');
     const isOrdered = await (word === 'Stop'
       ? (this.#lastStop = this.#lastStop.then(() => this.#stop(id)))
-      : faults.order(`Start n${id}`, () => faults.api.startTarget(target)));
+      : controls.order(`Start n${id}`, () => controls.api.startTarget(target)));
     if (isOrdered && word === 'Stop') this.#pending.set(id, 'Stopping');
     if (isOrdered && !(await this.#changesFrom(word, id)))
-      faults.fail(
+      controls.fail(
         `${word} n${id} has had no effect after ${duration(kEffectMs)}. Check the logs of chaosd and of the node`,
       );
     this.#pending.delete(id);
@@ -81,35 +73,29 @@ export class NodeSwitches {
 
   /** Orders a stop. If it is not safe, asks first, even where chaosd's guard would not. */
   async #stop(id: number): Promise<boolean> {
-    const { faults, cluster } = this.#desk;
+    const [{ chaosd, cluster }, controls] = [this.#desk, this.#controls];
     if (!cluster.snapshot) return false;
     const title = `Stop n${id}`;
-    const { durationS } = leaveDeadOf(cluster.snapshot, [id], faults.capabilities?.max_duration_s);
+    const { durationS } = leaveDeadOf(cluster.snapshot, [id], chaosd.maxDurationS);
     const order: FaultOrder = { kind: 'stop', node_id: id, duration_s: durationS };
     const ends = `n${id} starts again when you press Start, or after ${duration(durationS * 1_000)}`;
-    const planned = await faults.api.plan(
+    const planned = await controls.api.plan(
       order,
-      (faults.capabilities?.guard ?? 'enforce') !== 'enforce',
+      (chaosd.capabilities?.guard ?? 'enforce') !== 'enforce',
     );
-    if (!planned.ok) return this.#refuse(title, planned.sentence);
-    const { guard, answer, checking, plan_hash: hash } = planned.value;
-    if (guard.verdict === 'refuse') return this.#refuse(title, guard.reasons.join('; '));
-    // The guard ends a check that is under way, and refuses the order if that finds a risk.
-    const isSafe = checking ? guard.mode === 'enforce' : answer === 'yes';
-    let risk = isSafe ? null : { hash, reasons: await this.#forecast(id, planned.value) };
-    while (!risk || (await faults.confirm(title, [...risk.reasons, ends]))) {
-      const outcome = await faults.api.inject(risk ? { ...order, accept_plan: risk.hash } : order);
-      if (outcome.ok) return true;
-      risk = requiredPlan(outcome.body);
-      if (risk) continue;
-      faults.failOrder(title, outcome);
-      break;
-    }
-    return false;
+    if (!planned.ok) return controls.fail(`${title} failed: ${planned.sentence}`);
+    const { guard, answer, checking } = planned.value;
+    if (guard.verdict === 'refuse')
+      return controls.fail(`${title} failed: ${guard.reasons.join('; ')}`);
+    return controls.inject(title, order, planned.value, {
+      asks: checking ? guard.mode !== 'enforce' : answer !== 'yes',
+      describe: async (plan) => [...(await this.#forecast(id, plan)), ends],
+    });
   }
 
   /** Returns the risks of a plan, after the tables that it would stop. */
-  async #forecast(id: number, { risks }: Plan): Promise<string[]> {
+  async #forecast(id: number, { risks, answer }: Plan): Promise<string[]> {
+    if (answer === 'yes') return [`It is safe to stop n${id} now`];
     const stopping = this.#desk.cluster.snapshot?.nodes
       .map((node) => node.node_id)
       .filter((one) => this.of(one)?.word === 'Stopping');
@@ -120,10 +106,5 @@ export class NodeSwitches {
       ...(tables.length > 0 ? [`These tables would be unavailable: ${list(tables, 8)}`] : []),
       ...risks.filter((one) => one.needs_acceptance !== false).map((one) => one.sentence),
     ];
-  }
-
-  #refuse(title: string, why: string): false {
-    this.#desk.faults.fail(`${title} failed: ${why}`);
-    return false;
   }
 }

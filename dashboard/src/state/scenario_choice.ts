@@ -3,8 +3,8 @@ import { inOrder, isSameTest, kScenarios, whyNotHere, type Scenario } from '../v
 import type { Desk } from './desk.svelte';
 
 /** Says why a scenario cannot run on this cluster; null if it can. */
-export function whyNotOn({ faults, cluster }: Desk, scenario: Scenario): string | null {
-  return whyNotHere(scenario, faults.capabilities, Boolean(cluster.snapshot?.alerts));
+export function whyNotOn({ chaosd, cluster }: Desk, scenario: Scenario): string | null {
+  return whyNotHere(scenario, chaosd.capabilities, Boolean(cluster.snapshot?.alerts));
 }
 
 /** Returns the scenarios that ship with Faultline, and the others that chaosd has run. */
@@ -17,11 +17,11 @@ export function scenariosOf(desk: Desk): Scenario[] {
 
 /** Returns the scenario that the tab Tests shows, if it shows one. */
 export function shownScenario(desk: Desk): Scenario | undefined {
-  const { tests, testRun } = desk;
-  if (tests.pane !== 'scenario') return undefined;
+  const { tests, testRun, view } = desk;
+  if (view.pane !== 'scenario') return undefined;
   const all = scenariosOf(desk);
   const name = testRun?.experiment.name;
-  if (name === undefined) return all.find(({ title }) => title === tests.chosen) ?? all[0];
+  if (name === undefined) return all.find(({ title }) => title === view.scenario) ?? all[0];
   // An edited copy may have kept the title of a shipped scenario.
   const [shipped, ran] = [kScenarios, tests.saved].map((some) =>
     some.find(({ title }) => title === name),

@@ -1,5 +1,5 @@
 import type { Outcome } from '../api/call';
-import type { ExperimentOrder } from '../api/chaos_api';
+import type { ChaosApi, ExperimentOrder } from '../api/chaos_api';
 import type { Snapshot } from '../stream/types';
 import { expectationsOf, stepsOf } from '../view/by_hand';
 import { entryOf } from '../view/catalogue';
@@ -29,7 +29,8 @@ async function valuesOf<T>(calls: Promise<Outcome<T>>[]): Promise<T[] | string> 
 
 /** Returns the scenario that repeats the faults of these reports, or why there is none. */
 export async function draftOf(
-  { exporter, faults: { api } }: Desk,
+  { exporter }: Desk,
+  api: ChaosApi,
   reportIds: string[],
   snapshot: Snapshot,
 ): Promise<ScenarioDraft | string> {

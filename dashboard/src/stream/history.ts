@@ -1,5 +1,5 @@
 import { failingNow, failingOf, loadOf } from './load';
-import type { Experiment, Fault, Incident, Maintenance, Snapshot } from './types';
+import type { Experiment, Fault, Incident, Maintenance, Partition, Snapshot } from './types';
 
 /** What is kept of every snapshot; for nodes under `nodeColumn`. */
 export type Column =
@@ -32,22 +32,24 @@ export function lastIndexAt<T>(items: T[], at: number, timeOf: (item: T) => numb
  * incidents of that time. Independent of Svelte.
  */
 export class History {
-  readonly #keepMs: number;
-  readonly #gapMs: number;
+  keepMs: number;
+  readonly gapMs: number;
   readonly #columns = new Map<string, Values>();
   #at: number[] = [];
   #last = '';
   readonly faults = new Map<string, Fault>();
   readonly experiments = new Map<string, Experiment>();
-  /** Each as the last snapshot had it. */
+  /** Each as the last snapshot had it. One that an ended exporter left open is closed there. */
   readonly incidents = new Map<string, Incident>();
   /** The same, by their start. */
   readonly maintenances = new Map<number, Maintenance>();
+  /** The last partition, and when it was last seen. */
+  partition: (Partition & { until_ms: number }) | null = null;
 
   /** `gapMs`: a longer time between two snapshots means that some are missing. */
   constructor({ keepMs = Infinity, gapMs = kGapMs } = {}) {
-    this.#keepMs = keepMs;
-    this.#gapMs = gapMs;
+    this.keepMs = keepMs;
+    this.gapMs = gapMs;
   }
 
   /** The times of the rows. */
@@ -101,36 +103,10 @@ export class History {
     const numbers = [...row.values()].join();
     if (before !== null && numbers === this.#last && at - before < kRowEveryMs) return;
     this.#last = numbers;
-    if (before !== null && at - before > this.#gapMs) this.#push(before + 1, new Map());
+    if (before !== null && at - before > this.gapMs) this.#push(before + 1, new Map());
     addNodes(row, snapshot);
     this.#push(at, row);
-    this.#forget(at - this.#keepMs);
-  }
-
-  /** Takes the rows of `recorded` for the time that it covers, and its faults and incidents. */
-  merge(recorded: History): void {
-    const { from, to } = recorded;
-    if (from === null || to === null) return;
-    const [head, tail] = [this.rowAt(from - 1) + 1, this.rowAt(to) + 1];
-    const gap = (last?: number, next?: number) =>
-      last !== undefined && next !== undefined && next - last > recorded.#gapMs ? [last + 1] : [];
-    const [before, after] = [gap(this.#at[head - 1], from), gap(to, this.#at[tail])];
-    const joined = <T>(own: T[], theirs: T[], inGap: (at: number) => T) =>
-      own.slice(0, head).concat(before.map(inGap), theirs, after.map(inGap), own.slice(tail));
-    for (const name of new Set([...recorded.#columns.keys(), ...this.#columns.keys()]))
-      this.#columns.set(
-        name,
-        joined(this.column(name), recorded.column(name), () => null),
-      );
-    this.#at = joined(this.#at, recorded.#at, (at) => at);
-    for (const [id, fault] of recorded.faults)
-      if (fault.ended_at_ms !== null || !this.faults.has(id)) this.faults.set(id, fault);
-    for (const [id, one] of recorded.experiments)
-      if (one.ended_at_ms !== null || !this.experiments.has(id)) this.experiments.set(id, one);
-    for (const [id, one] of recorded.incidents)
-      if (one.story.length >= (this.incidents.get(id)?.story.length ?? 0))
-        this.incidents.set(id, one);
-    for (const [start, one] of recorded.maintenances) this.maintenances.set(start, one);
+    this.#forget(at - this.keepMs);
   }
 
   /** Fills in the columns of nodes, which the exporter's summary does not have. */
@@ -159,6 +135,9 @@ export class History {
     }
     for (const fault of faults) this.faults.set(fault.id, fault);
     for (const one of experiments) this.experiments.set(`${one.id}.${one.run}`, one);
+    if (judgement?.partition) this.partition = { ...judgement.partition, until_ms: at };
+    for (const [id, one] of this.incidents)
+      if (one.closed_at_ms === null) this.incidents.set(id, { ...one, closed_at_ms: this.to ?? at });
     if (judgement?.incident) this.incidents.set(judgement.incident.id, judgement.incident);
     if (judgement?.maintenance)
       this.maintenances.set(judgement.maintenance.started_at_ms, judgement.maintenance);

@@ -63,6 +63,11 @@ export class Tape {
     return this.#moments[Math.max(0, this.#indexAt(at))] as Moment;
   }
 
+  /** Returns whether a snapshot is near enough to `at` to speak for it. */
+  covers(at: number): boolean {
+    return Math.abs(this.at(at).snapshot.timestamp - at) <= this.history.gapMs + this.#everyMs;
+  }
+
   /** The time of the next or previous snapshot. */
   step(at: number, by: 1 | -1): number {
     const index = Math.max(0, this.#indexAt(at)) + by;

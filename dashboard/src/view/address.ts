@@ -1,3 +1,7 @@
+import type { FaultKind } from '../api/chaos_api';
+import { kFaults } from './catalogue';
+
+const kPanes = ['scenario', 'reports', 'manual'] as const;
 const kPanels = ['story', 'break', 'ask', 'node', 'help'] as const;
 export const kTabs = ['cluster', 'operate', 'tests'] as const;
 
@@ -13,6 +17,14 @@ export interface View {
   panel: Panel;
   /** Node ids: of the open node or zone, or those that were chosen. */
   nodes: number[];
+  /** The fault that "Break…" offers. */
+  fault: FaultKind;
+  /** What the tab Tests shows. */
+  pane: (typeof kPanes)[number];
+  /** The name of the chosen scenario. */
+  scenario: string | null;
+  /** The reports whose manual faults are shown as a scenario; null: the latest. */
+  reports: string[] | null;
   /** The moment that is replayed; null: live. */
   at: number | null;
   /** The part of time that the axis shows; null: chosen by the page. */
@@ -43,11 +55,28 @@ export function readAddress(search: string): View {
     tab: kTabs.find((one) => one === query.get('tab')) ?? 'cluster',
     panel: panel && !needsNodes ? panel : 'story',
     nodes,
+    fault: kFaults.find(({ kind }) => kind === query.get('fault'))?.kind ?? 'kill',
+    pane: kPanes.find((one) => one === query.get('pane')) ?? 'scenario',
+    scenario: query.get('scenario'),
+    reports: query.get('reports')?.split(',').filter(Boolean) ?? null,
     at: time('at'),
     span: from !== null && to !== null && from < to ? { from, to } : null,
     wall: query.get('mode') === 'wall',
     grid: query.get('view') === 'ranges',
     follow: query.get('follow'),
+  };
+}
+
+/** Returns the view without what the page cannot offer, and without choices that it does not show. */
+export function shownView(view: View, canAct: boolean): View {
+  const panel = view.panel === 'break' && !canAct ? 'story' : view.panel;
+  const pane = view.tab !== 'tests' ? 'scenario' : view.pane === 'manual' && !canAct ? 'reports' : view.pane;
+  return {
+    ...{ ...view, panel, pane },
+    ...(panel === 'story' && { nodes: kStartView.nodes }),
+    ...(panel !== 'break' && { fault: kStartView.fault }),
+    ...((view.tab !== 'tests' || pane !== 'scenario') && { scenario: null }),
+    ...(pane !== 'manual' && { reports: null }),
   };
 }
 
@@ -67,6 +96,10 @@ export function writeAddress(view: View, search: string, home: Tab = 'cluster'):
   set('tab', view.tab === 'cluster' && home === 'cluster' ? null : view.tab);
   set('panel', view.panel === 'story' ? null : view.panel);
   set('nodes', view.nodes.length > 0 ? view.nodes.join() : null);
+  set('fault', view.fault === 'kill' ? null : view.fault);
+  set('pane', view.pane === 'scenario' ? null : view.pane);
+  set('scenario', view.scenario);
+  set('reports', view.reports?.join() ?? null);
   set('at', view.at === null ? null : String(Math.round(view.at)));
   set('from', view.span ? String(Math.round(view.span.from)) : null);
   set('to', view.span ? String(Math.round(view.span.to)) : null);

@@ -99,7 +99,7 @@ const kWords: { [Kind in FaultKind]: [name: string, word: string, does: string, 
     'Reads and writes of the store are slow.',
     { write_kb_s: ['Writes', 'KB/s'], read_kb_s: ['Reads', 'KB/s'], iops: ['IOPS', 'per second'] },
   ],
-  'disk.stall': ['Stall', 'Stalled disk on', 'The disk does not respond.', {}],
+  'disk.stall': ['Stall', 'Stalled disk on', 'The disk does not respond, so the node exits after 20 s.', {}],
   'client.reset': [
     'Reset',
     'Reset clients of',
@@ -200,6 +200,8 @@ export interface Draft {
   fields: Record<string, number | string | null>;
   durationS: number;
 }
+
+export const kNoChoices = { role: null, peers: [], fields: {} } satisfies Partial<Draft>;
 
 export function valueOf({ fields }: Draft, { name, value }: Field): number | string | null {
   const given = fields[name];

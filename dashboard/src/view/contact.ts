@@ -1,6 +1,6 @@
 import type { FeedStatus } from '../stream/feed';
 import type { Snapshot } from '../stream/types';
-import { countdown, duration } from './format';
+import { countdown, dayAndTime, duration } from './format';
 import { kUnsure, type Headline } from './headline';
 
 export interface Contact {
@@ -12,12 +12,20 @@ export interface Contact {
   retryInMs: number | null;
 }
 
-/** Without a server, until the recording has been read. */
+/** Until the recording has been read. */
 export const kOpening: Headline = {
   ...kUnsure,
   title: 'Opening the recording',
   text: 'The replay starts in a moment.',
 };
+
+/** For a moment that the recording does not have. `hasOther`: another moment is shown instead. */
+export function notRecorded(at: number, hasOther: boolean): Headline {
+  const text = hasOther
+    ? 'The exporter was not recording then. Everything below shows the nearest known state.'
+    : 'The exporter was not recording then, or no longer keeps that time.';
+  return { ...kUnsure, title: `There is no recording of ${dayAndTime(at)}`, text };
+}
 
 /** Instead of the sentence about the cluster, while the page has no current data. */
 export function contactHeadline({

@@ -23,7 +23,6 @@ export interface CutClient {
 
 /** Describes a cut as it began, so that the clients stay where they are when replicas move. */
 export interface Cut {
-  sinceMs: number;
   clients: CutClient[];
   /** The nodes that had a copy of the counter; empty if that is not known. */
   voters: number[];
@@ -41,7 +40,7 @@ export function cutOf(partition: Partition, regions: Region[], voters: number[])
     return { node, side, isMajority: majority, name, where };
   });
   clients.sort((a, b) => order.indexOf(a.node) - order.indexOf(b.node));
-  return { sinceMs: partition.since_ms, clients, voters };
+  return { clients, voters };
 }
 
 /** Returns the results of one action on the client's side, the oldest first. */

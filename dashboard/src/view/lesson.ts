@@ -1,33 +1,24 @@
-// The lesson's chapters. Each page follows from the state of the cluster, whoever has caused it.
-import type { Fault, Range, Ranges, Snapshot } from '../stream/types';
-import { entryOf } from './catalogue';
+// The page of each of the lesson's states.
+import type { Range, Ranges, Snapshot } from '../stream/types';
+import { kNoChoices, orderOf } from './catalogue';
 import { nodeNames } from './format';
+import { leaveDeadOf } from './leave_dead';
 import { afterCut, duringCut } from './lesson_cap';
-import { kStep, type Offer, type Page, type Seen } from './lesson_page';
+import type { Injection, Offer, Page, Seen } from './lesson_page';
+import { isCut, kStep, type State } from './lesson_state';
 import type { Region } from './map';
 import { goneNodes, membersOf } from './node_state';
 import { isCounted } from './operate';
 import type { Place } from './places';
+import { kChecking, obstacleOf, type Planned } from './plan';
 import { votersOf, worstRange } from './tables';
 import { capital, isOpen } from './words';
 
 const kNumbers = 'no one two three four five six seven eight nine'.split(' ');
-
-function isCut({ kind }: Fault): boolean {
-  return kind === 'net.partition' || kind === 'net.isolate';
-}
-
-/** Returns the chapter that explains the newest fault made by hand since `step` was opened. */
-export function stepAfter(step: number, openedMs: number, snapshot: Snapshot): number {
-  if (snapshot.judgement?.maintenance?.ended_at_ms === null) return step;
-  const [newest] = snapshot.faults
-    .filter((one) => isOpen(one) && !one.experiment && one.created_at_ms > openedMs)
-    .filter((one) => isCut(one) || (entryOf(one.kind).stopsNode && one.kind !== 'restart'))
-    .sort((a, b) => b.created_at_ms - a.created_at_ms);
-  if (!newest) return step;
-  if (isCut(newest)) return kStep.cut;
-  return step === kStep.rebuild ? step : kStep.lose;
-}
+/** The partition lasts for a guess and five statements. */
+const kCutS = 1_200;
+/** A doubt that outlasts the healing by this time will not go away, so the reader must decide. */
+const kDoubtMsMax = 30_000;
 
 /** Returns the first of the tables with the fewest replicas left while `down` are stopped. */
 export function weakestOf(tables: string[], ranges: Ranges | null, down: number[]): string | null {
@@ -91,14 +82,35 @@ function repair(seen: Seen): Offer | null {
   return { button: `Waiting for ${nodeNames(away.map((one) => one.node_id))}…`, action: null };
 }
 
+/** Returns the action that isolates `place` in the chapter of the partition, or else kills it. */
+function injection(step: number, { name, nodes }: Place, { snapshot, maxS }: Seen): Injection {
+  const [kind, verb, durationS] =
+    step === kStep.cut
+      ? (['net.partition', 'Isolate', Math.min(kCutS, maxS)] as const)
+      : (['kill', 'Kill', leaveDeadOf(snapshot, nodes, maxS).durationS] as const);
+  const all = membersOf(snapshot.nodes).map((node) => node.node_id);
+  const order = orderOf({ ...kNoChoices, kind, nodes, durationS }, all);
+  return { does: 'inject', step, title: `${verb} ${name}`, order };
+}
+
 /** Returns the button that injects the first fault of a chapter, or null if none can be chosen. */
-function firstFault(step: number, { write, place }: Seen): Offer | null {
-  if (step === kStep.cut)
-    return place ? { button: `Isolate ${place.name}`, action: { does: 'cut', step, place } } : null;
-  const id = write?.leaseholder ?? write?.voters[0];
-  if (id === undefined) return null;
-  const button = `Kill n${id}${step === kStep.rebuild ? ' and leave it down' : ''}`;
-  return { button, action: { does: 'kill', step, nodes: [id] } };
+function firstFault(step: number, seen: Seen): Offer | null {
+  const id = seen.write?.leaseholder ?? seen.write?.voters[0];
+  const place = step === kStep.cut ? seen.place : id && { name: `n${id}`, nodes: [id] };
+  if (!place) return null;
+  const action = injection(step, place, seen);
+  return { button: action.title + (step === kStep.rebuild ? ' and leave it down' : ''), action };
+}
+
+/** Returns what a fault must wait for, or nothing if its plan shows that the cluster is ready. */
+export function awaitedBy(action: Injection, planned: Planned | null, snapshot: Snapshot): string {
+  if (planned?.state === 'refused') return planned.sentence;
+  if (planned?.state !== 'ready' || planned.plan.checking) return kChecking;
+  const { healed, incident, not_healed: missing } = snapshot.judgement ?? {};
+  const isLasting = healed && snapshot.timestamp - (incident?.healed_at_ms ?? 0) > kDoubtMsMax;
+  const isReady = planned.plan.answer === 'yes' || action.isRisky || isLasting;
+  const risk = planned.plan.risks.find((one) => one.needs_acceptance)?.sentence;
+  return obstacleOf(planned.plan) || (isReady ? '' : missing || risk || 'the cluster recovers');
 }
 
 /** Returns the button that leads on from the chapter before `step`. */
@@ -114,8 +126,15 @@ function finish({ down: nodes }: Seen): Offer {
   return { button, action: { does: 'finish', nodes } };
 }
 
+const kQuestions = {
+  [kStep.lose]: 'What if *a node fails*? You can also stop one on its card.',
+  [kStep.cut]: 'What if all nodes are up, but some *cannot reach the others*?',
+  [kStep.rebuild]: 'What does the cluster do about *a node that never returns*?',
+};
+
 /** Returns the page of a chapter before its fault. */
-function opening(step: number, seen: Seen, question: string): Page {
+function opening(step: keyof typeof kQuestions, seen: Seen): Page {
+  const question = kQuestions[step];
   const [needed, offer] = [repair(seen), firstFault(step, seen)];
   if (needed) return { text: [question, 'This chapter needs all nodes to be up.'], ...needed };
   if (offer) return { text: [question], ...offer };
@@ -126,64 +145,48 @@ function opening(step: number, seen: Seen, question: string): Page {
   return { text: [why], ...next(step + 1, seen) };
 }
 
-function followWrite(seen: Seen): Page {
-  const { counter, added, write } = seen;
+function followWrite(seen: Seen, isWritten: boolean): Page {
+  const { counter, write } = seen;
   const text = [
     ...(counter === null ? [] : ['Each disc is a replica of the counter.']),
     'The *gateway* forwards your write to the *leaseholder*, which replicates it to the followers.',
     'It commits as soon as a *quorum*, a majority of the replicas, has it.',
   ];
   const [heal, node] = [healing(seen), write?.gateway];
-  if (heal || counter === null || added || !node)
+  if (heal || counter === null || isWritten || !node)
     return { text, ...(heal ?? next(kStep.lose, seen)) };
   return { text, button: 'Add 1', action: { does: 'press', node, action: 'add' } };
 }
 
-function loseNodes(seen: Seen): Page {
-  const { down, write, isDone } = seen;
-  if (down.length === 0 && isDone) {
-    const needed = repair(seen);
-    const text = ['As soon as a second replica is back, a range has its *quorum* again.'];
-    return { text, ...(needed ?? next(kStep.cut, seen)) };
-  }
-  if (down.length === 0 || !write || healing(seen))
-    return opening(kStep.lose, seen, 'What if *a node fails*? You can also stop one on its card.');
+/** Returns the nodes whose loss would take the quorum of the followed range; none if it is lost. */
+export function lastOfQuorum({ down, write }: Seen): number[] {
+  const voters = write?.voters ?? [];
+  return voters.filter((id) => !down.includes(id)).slice(Math.floor(voters.length / 2));
+}
+
+/** Returns the page while nodes are down, with or without a quorum. */
+function nodesDown(seen: Seen): Page {
+  const { down, write, snapshot } = seen;
   const names = `${nodeNames(down)} ${down.length > 1 ? 'are' : 'is'} down.`;
-  const left = write.voters.filter((id) => !down.includes(id));
-  const nodes = left.slice(Math.floor(write.voters.length / 2));
-  if (nodes.length === 0) {
-    const rule =
-      'A minority cannot know whether its data is current, so the range *stops responding*.';
-    return { text: [`${names} ${rule}`], ...start(down), isDone: true };
-  }
-  return {
-    text: [
-      `${names} Writes wait a few seconds, until other replicas *take over the leases*.`,
-      `${left.length} of ${write.voters.length} replicas are still a quorum. What if that is lost?`,
-    ],
-    button: `Kill ${nodeNames(nodes)} too`,
-    action: { does: 'kill', step: kStep.lose, nodes },
+  const [voters, nodes] = [write?.voters ?? [], lastOfQuorum(seen)];
+  const rule =
+    'A minority cannot know whether its data is current, so the range *stops responding*.';
+  if (nodes.length === 0) return { text: [write ? `${names} ${rule}` : names], ...start(down) };
+  const left = voters.filter((id) => !down.includes(id));
+  const effect = /copying|rebuilt|partly/.test(snapshot.judgement?.rebuild?.stage ?? '')
+    ? 'That has lasted so long that the cluster *re-replicates* on other nodes.'
+    : 'Writes wait a few seconds, until other replicas *take over the leases*.';
+  const question = `${left.length} of ${voters.length} replicas are still a quorum. What if that is lost?`;
+  const action = {
+    ...injection(kStep.lose, { name: nodeNames(nodes), nodes }, seen),
+    isRisky: true,
   };
+  return { text: [`${names} ${effect}`, question], button: `${action.title} too`, action };
 }
 
-function cutNetwork(seen: Seen): Page {
-  const heal = healing(seen);
-  if (heal?.action || (heal && !seen.isDone)) return { ...duringCut(seen, heal), isDone: true };
-  if (seen.isDone) return { text: afterCut(seen), ...(repair(seen) ?? next(kStep.rebuild, seen)) };
-  return opening(kStep.cut, seen, 'What if all nodes are up, but some *cannot reach the others*?');
-}
-
-function watchRebuild(seen: Seen): Page {
-  const { snapshot, down, isDone, leaveDead } = seen;
-  if (down.length === 0 && isDone)
-    return { text: ['A node that returns *catches up* from the other replicas.'], ...finish(seen) };
-  if (down.length === 0 || healing(seen))
-    return opening(
-      kStep.rebuild,
-      seen,
-      'What does the cluster do about *a node that never returns*?',
-    );
-  const names = nodeNames(down);
+function rebuilding(seen: Seen): Page {
+  const { snapshot, down } = seen;
+  const [names, leaveDead] = [nodeNames(down), leaveDeadOf(snapshot, down, seen.maxS)];
   const waits = [
     leaveDead.fits
       ? `The cluster waits, in case ${names} ${down.length > 1 ? 'return' : 'returns'}.`
@@ -191,11 +194,8 @@ function watchRebuild(seen: Seen): Page {
     'Then it *re-replicates*: it creates a new replica on another node for each missing one.',
   ];
   const isFull = membersOf(snapshot.nodes).length - goneNodes(snapshot).size < 3;
-  const texts = {
-    waiting: waits,
-    copying: waits,
-    returned: waits,
-    unknown: waits,
+  const texts: Record<string, string[]> = {
+    copying: [`The cluster has stopped waiting, and *re-replicates* what ${names} had.`],
     rebuilt: [
       `Other nodes now hold every replica that ${names} had, and *no operator had to step in*.`,
     ],
@@ -209,12 +209,37 @@ function watchRebuild(seen: Seen): Page {
   };
   const stage = snapshot.judgement?.rebuild?.stage ?? 'unknown';
   const offer = stage === 'no_quorum' ? start(down.slice(-1)) : finish(seen);
-  return { text: texts[stage], ...offer, isDone: true };
+  return { text: texts[stage] ?? waits, ...offer };
 }
 
+function ending(text: string[], step: number, seen: Seen): Page {
+  return { text, ...((step <= kStep.rebuild && repair(seen)) || next(step, seen)) };
+}
+
+const kQuorumBack = 'As soon as a second replica is back, a range has its *quorum* again.';
+const kReturned = 'A node that returns *catches up* from the other replicas.';
+
+/** The page of each state; null where no chapter is open. */
+export const kPages: Record<State, (seen: Seen) => Page | null> = {
+  start: () => null,
+  write: (seen) => followWrite(seen, false),
+  written: (seen) => followWrite(seen, true),
+  before_loss: (seen) => opening(kStep.lose, seen),
+  one_down: nodesDown,
+  no_quorum: nodesDown,
+  quorum_back: (seen) => ending([kQuorumBack], kStep.cut, seen),
+  before_cut: (seen) => opening(kStep.cut, seen),
+  cut: (seen) => duringCut(seen, healing(seen) ?? next(kStep.rebuild, seen)),
+  healed: (seen) => ending(afterCut(seen), kStep.rebuild, seen),
+  before_rebuild: (seen) => opening(kStep.rebuild, seen),
+  rebuilding,
+  returned: (seen) => ending([kReturned], kStep.finished, seen),
+  finished: () => null,
+};
+
 export const kChapters = [
-  { step: kStep.write, title: 'Follow a write', pageOf: followWrite },
-  { step: kStep.lose, title: 'Lose a node, then quorum', pageOf: loseNodes },
-  { step: kStep.cut, title: 'Partition the network (CAP)', pageOf: cutNetwork },
-  { step: kStep.rebuild, title: 'Watch it re-replicate', pageOf: watchRebuild },
+  { step: kStep.write, title: 'Follow a write' },
+  { step: kStep.lose, title: 'Lose a node, then quorum' },
+  { step: kStep.cut, title: 'Partition the network (CAP)' },
+  { step: kStep.rebuild, title: 'Watch it re-replicate' },
 ];

@@ -1,7 +1,7 @@
 // The lesson's pages during and after a partition. Each claim rests on a result that the reader got.
 import type { CounterAction, CounterResult } from '../api/exporter_api';
 import { kActionNames, resultsOf, staleRead, type CutClient } from './cut_clients';
-import { count } from './format';
+import { count, nodeNames } from './format';
 import type { Offer, Page, Seen } from './lesson_page';
 import { goneNodes } from './node_state';
 import { capital } from './words';
@@ -22,9 +22,13 @@ function capPoints(consistency: string, availability: string): NonNullable<Page[
 
 /** Returns the page while the network is cut. `heal` is the button that ends the partition. */
 export function duringCut(seen: Seen, heal: Offer): Page {
-  const { snapshot, counter, cut, results, guess } = seen;
+  const { snapshot, counter, cut, results } = seen;
   const { partition } = snapshot.judgement ?? {};
   const sides = partition?.sides ?? [];
+  if (seen.down.length > 0) {
+    const text = `With ${nodeNames(seen.down)} down as well, some ranges may have *no quorum on either side*.`;
+    return { text: [text], ...heal };
+  }
   const serves = sides.some(({ majority, state }) => majority && state === 'serves');
   const large = cut?.clients.find((one) => one.isMajority);
   const small = cut?.clients.find((one) => !one.isMajority);
@@ -38,12 +42,14 @@ export function duringCut(seen: Seen, heal: Offer): Page {
   }
   if (!counter || !partition || !large || !small)
     return { text: ['Only a side with *a quorum of the replicas* can keep working.'], ...heal };
-  if (results.length > 0) return tryBothSides(seen, large, small, heal);
+  if (resultsOf(results, large, 'add').length > 0) return tryBothSides(seen, large, small, heal);
   const isSettled = serves || snapshot.timestamp - partition.since_ms > kSettleMsMax;
   return {
     text: [`Suppose you add 1 ${large.where}. Guess: *what will Read return ${small.where}?*`],
-    ...(guess ? {} : { choices: kGuesses }),
-    ...(isSettled ? press(large, 'add') : { button: 'The leases are moving…', action: null }),
+    choices: kGuesses,
+    ...(isSettled
+      ? press(large, 'add')
+      : { ...press(large, 'add'), action: null, waits: 'the leases are moving' }),
   };
 }
 

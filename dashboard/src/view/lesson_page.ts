@@ -1,33 +1,29 @@
+import type { FaultOrder } from '../api/chaos_api';
 import type { Counter, CounterAction, CounterResult } from '../api/exporter_api';
 import type { Fault, Snapshot } from '../stream/types';
 import type { Cut } from './cut_clients';
-import type { LeaveDead } from './leave_dead';
 import type { Place } from './places';
 import type { Write } from './write';
 
-/** The lesson's chapters, by the step that chaosd keeps. At `none`, no chapter is open. */
-export const kStep = { none: 1, write: 2, lose: 3, cut: 4, rebuild: 5 } as const;
+/** Opens the chapter `step` and injects its fault. `isRisky`: the fault is meant to lose quorum. */
+export interface Injection {
+  does: 'inject';
+  step: number;
+  title: string;
+  order: FaultOrder | null;
+  isRisky?: boolean;
+}
 
 /** What a button of the lesson does. With a `step`, it also opens that chapter. */
 export type Action =
   | { does: 'open'; step: number }
-  | { does: 'kill'; step: number; nodes: number[] }
-  | { does: 'cut'; step: number; place: Place }
+  | Injection
   | { does: 'start' | 'finish'; nodes: number[] }
   | { does: 'end'; faults: Fault[] }
   | { does: 'press'; node: number; action: CounterAction };
 
-/** Holds what this browser tab has seen of the open chapter. */
-export interface Notes {
-  /** When the chapter was opened, by the exporter's clock. */
-  sinceMs: number;
-  /** The chapter has made its point, so a healthy cluster leads on to the next one. */
-  isDone: boolean;
-  guess: string;
-}
-
 /** Holds the state of the cluster that a chapter explains. */
-export interface Seen extends Partial<Notes> {
+export interface Seen {
   snapshot: Snapshot;
   /** The nodes that a fault or anything else has stopped, and that can be started. */
   down: number[];
@@ -35,7 +31,9 @@ export interface Seen extends Partial<Notes> {
   write: Write | undefined;
   /** What can be cut off; undefined if nothing can. */
   place: Place | undefined;
-  leaveDead: LeaveDead;
+  /** The longest that chaosd lets a fault last. */
+  maxS: number;
+  guess: string | undefined;
   /** undefined while it is being read; null if there is none that can be used. */
   counter: Counter | null | undefined;
   /** The last write to the counter in this chapter. */
@@ -54,7 +52,8 @@ export interface Offer {
 export interface Page extends Offer {
   /** Its paragraphs. Words between asterisks are stressed. */
   text: string[];
-  isDone?: boolean;
+  /** Says what the button waits for. */
+  waits?: string;
   /** The answers to its question. */
   choices?: string[];
   points?: [letter: string, claim: string, evidence: string][];

@@ -1,4 +1,4 @@
-import { recentClients, recentClientsOf } from '../stream/load';
+import { loadOf, recentClients, recentClientsOf } from '../stream/load';
 import type { ClientsOfNode, Fault, Node, Side, Snapshot } from '../stream/types';
 import { entryOf } from './catalogue';
 import { count, percent } from './format';
@@ -74,15 +74,20 @@ function clientsHitBy({ kind, hits }: Fault): Clients {
   return { state: 'did', text, short: `${number} hit` };
 }
 
+/** Words a median coarsely, so that its label holds still: "<20 ms", "~100 ms". */
+function latencyWords(ms: number | null): string {
+  return ms === null ? '' : ms < 20 ? '<20 ms' : `~${count(Number(ms.toPrecision(1)))} ms`;
+}
+
 /**
  * Returns the label for a node's clients, as the exporter judges them by the probe's writes or else
  * by the node's statements.
  */
-export function clientsAt(node: Node, snapshot: Snapshot, medianMs?: number): Clients {
+export function clientsAt(node: Node, snapshot: Snapshot): Clients {
   const { code = 'unknown', failed_share: failed } = recentClientsOf(node, snapshot) ?? {};
   const what = snapshot.judgement?.clients.source === 'cluster' ? 'queries' : 'writes';
   const share = percent(code === 'some_fail' ? Math.min(99, 100 * (failed ?? 0)) : null);
-  const ms = medianMs === undefined ? '' : `${count(Math.ceil(medianMs))} ms`;
+  const ms = latencyWords(loadOf(node, snapshot)?.p50_ms ?? null);
   const words: Record<ClientsOfNode['code'], [Clients['state'], text: string, short: string]> = {
     succeed: recentClients(snapshot).in_outage
       ? ['partly', 'some may wait', 'may wait']

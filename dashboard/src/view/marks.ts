@@ -7,13 +7,9 @@ export type Marks = ReadonlyMap<number, string>;
 export const kNoMarks: Marks = new Map();
 
 /** Those that the exporter names: of very many, only the first. */
-export function marksOf(impact: Impact | null): Marks {
-  const lost = impact?.ranges.filter((range) => range.loses === 'quorum') ?? [];
+export function marksOf(impact: Impact): Marks {
+  const lost = impact.ranges.filter((range) => range.loses === 'quorum');
   return new Map(lost.map(({ range_id: id, table = 'system' }) => [id, table]));
-}
-
-export function isSame(a: Marks, b: Marks): boolean {
-  return a.size === b.size && [...a.keys()].every((id) => b.has(id));
 }
 
 /** How many marks each table has, or each of whatever `nameOf` makes of a table. */

@@ -4,8 +4,7 @@ import { duration, list } from './format';
 import { capital, stop, type Tone } from './words';
 
 export type Planned =
-  | { state: 'none' }
-  /** The last plan stays until the next one arrives, so that nothing jumps. */
+  | { state: 'none' | 'planning' }
   | { state: 'ready'; plan: Plan }
   | { state: 'refused'; sentence: string };
 
@@ -22,6 +21,12 @@ export function noteBeside(note: string, conditions: Plan['conditions'] = []): s
     .join('. ');
 }
 
+/** Says why chaosd refuses a plan; empty if it does not. An obstacle begins with its target's name. */
+export function obstacleOf({ targets, guard }: Plan): string {
+  const obstacle = targets.find((target) => target.obstacle)?.obstacle;
+  return obstacle ?? (guard.verdict === 'refuse' ? capital(guard.reasons.join('; ')) : '');
+}
+
 export interface PlanWords {
   title: string;
   text: string;
@@ -35,29 +40,15 @@ export interface PlanWords {
 /** chaosd's plan. `tables`: those of the user that would be unavailable. */
 export function planWords(
   planned: Planned,
-  { kind, durationS }: Draft,
+  { kind, durationS }: Pick<Draft, 'kind' | 'durationS'>,
   tables: string[],
 ): PlanWords {
-  if (planned.state === 'none')
-    return {
-      title: 'Choose a node',
-      text: 'The plan appears here first.',
-      tone: 'none',
-      ready: false,
-    };
-  if (planned.state === 'refused')
-    return { title: 'Not possible', text: capital(planned.sentence), tone: 'none', ready: false };
-  const { answer, guard, forecast, risks, targets, checking } = planned.plan;
-  const obstacle = targets.find((target) => target.obstacle !== '')?.obstacle;
-  if (guard.verdict === 'refuse' || obstacle)
-    return {
-      title: 'Not possible now',
-      // An obstacle begins with the name of its target, which keeps its spelling.
-      text: `${obstacle ?? capital(guard.reasons.join('; '))}.`,
-      tone: 'none',
-      ready: false,
-    };
-  const caveats = (planned.plan.caveats ?? []).map((caveat) => `${stop(caveat)} `).join('');
+  const notReady = (title: string, text: string): PlanWords => ({ title, text: stop(text), tone: 'none', ready: false });
+  if (planned.state === 'refused') return notReady('Not possible', capital(planned.sentence));
+  if (planned.state !== 'ready') return notReady(planned.state === 'none' ? 'Choose a node' : 'Planning', 'The plan appears here first');
+  const { answer, guard, forecast, risks, checking } = planned.plan;
+  if (obstacleOf(planned.plan)) return notReady('Not possible now', obstacleOf(planned.plan));
+  const caveats = (planned.plan.caveats ?? []).map((caveat) => `${capital(stop(caveat))} `).join('');
   const reverted = `${caveats}Reverted after ${duration(durationS * 1_000)}.`;
   if (checking) {
     const expected = forecast ? stop(forecast.sentence) : '';

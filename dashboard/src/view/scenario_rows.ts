@@ -4,7 +4,7 @@ import type { Check, Snapshot } from '../stream/types';
 import { alertPromise } from './alerts';
 import { entryOf } from './catalogue';
 import { kShortNames, type Limit } from './expectations';
-import { count, duration, plural } from './format';
+import { count, duration, list, plural } from './format';
 import { isRunning, stepsNear, waitName, whom, type Run } from './run';
 import { capital } from './words';
 
@@ -39,7 +39,14 @@ function stepText(step: StepOrder, snapshot: Snapshot): string {
         ? 'until re-replication is complete'
         : `${one.kind === 'restart' ? 'within' : limit} ${duration(one.duration_s * 1_000)}`;
     const start = one.after_s ? `, starting ${duration(one.after_s * 1_000)} into the step` : '';
-    return `${entryOf(one.kind).word} ${target} ${end}${start}`;
+    const { word, fields } = entryOf(one.kind);
+    const values: Record<string, unknown> = { ...one };
+    const given = fields.flatMap(({ name, label, unit }) =>
+      values[name] ? `${label.toLowerCase()} ${count(Number(values[name]))} ${unit}` : [],
+    );
+    if (Array.isArray(one.peers))
+      given.push(`toward ${list(one.peers.map((id) => (typeof id === 'number' ? `n${id}` : id)))}`);
+    return `${word} ${target}${given.length > 0 ? ` (${given.join(', ')})` : ''} ${end}${start}`;
   });
   if (step.wait_s || step.until) parts.push(waitName(step));
   return parts.join('. ');

@@ -71,7 +71,7 @@ export function whyNoFaults(
   if (!source) return 'The exporter is not connected to chaosd, so you cannot inject faults here.';
   if (!source.ok || source.stale) {
     const why = source.error === '' ? '' : ` (${source.error})`;
-    return `chaosd does not respond${why}, so you cannot inject faults right now.`;
+    return `chaosd does not respond${why}, so you cannot inject or heal faults right now. Check that faultline-chaosd is running.`;
   }
   if (capabilities?.lever_engaged)
     return 'The emergency stop is engaged: chaosd refuses new faults.';

@@ -1,4 +1,3 @@
-import type { Incident } from '../stream/types';
 import { nodeNames, stopwatch } from './format';
 import { kReturnMs, toneOf } from './node_card';
 import { membersOf, stateOf } from './node_state';
@@ -18,9 +17,11 @@ export interface Trouble extends Span {
 const kTogetherMs = 5_000;
 
 /** Returns the nodes that are away now without a fault: the last to go, and all earlier ones. */
-function presentAbsences({ snapshot, now }: Scene, span: Span): Trouble[] {
+function presentAbsences({ snapshot, now }: Scene, span: Span, told: Absence[]): Trouble[] {
   const away = membersOf(snapshot.nodes).flatMap((node) => {
-    const { gone_since_ms: from, code } = stateOf(node);
+    const { gone_since_ms: since, code } = stateOf(node);
+    const earlier = told.find(({ id, isResumed }) => id === node.node_id && isResumed);
+    const from = earlier?.from ?? since;
     if (!from || toneOf(node, snapshot) !== 'hurt') return [];
     return isCounted(node) || from > span.from ? { id: node.node_id, from, code } : [];
   });
@@ -37,32 +38,46 @@ function presentAbsences({ snapshot, now }: Scene, span: Span): Trouble[] {
     });
 }
 
-type Absence = Span & { nodes: number[] };
+/** A time in which one node was away. It can continue until `openUntil`, if no return was seen. */
+type Absence = Span & { id: number; openUntil: number; isResumed?: boolean };
 
-/** Returns the absences in an incident's story that have ended, and that began without a fault. */
-function pastAbsences({ story, closed_at_ms: closed }: Incident, scene: Scene): Absence[] {
-  const { history, snapshot, now } = scene;
+/**
+ * Returns the absences in the incidents' stories that began without a fault. A restarted exporter
+ * begins a new incident, and an absence that this tells of at once continues the earlier one.
+ */
+function toldAbsences({ history, now }: Scene): Absence[] {
   const faults = [...history.faults.values()];
   const isExplained = (at: number) =>
     faults.some((one) => startOf(one) <= at && at < (one.ended_at_ms ?? at) + kReturnMs);
-  return story.flatMap(({ code, nodes, at_ms: from }, index) => {
-    if (code !== 'node_gone' || from > now || isExplained(from)) return [];
-    const returns = story.slice(index).filter((line) => line.code === 'node_back');
-    return nodes.flatMap((id) => {
-      // The story tells of a return a little late, and not at all once its incident is closed.
-      const to = returns.find((line) => line.nodes.includes(id))?.at_ms ?? (closed ? null : now);
-      const isGone = snapshot.nodes.some((node) => node.node_id === id && node.status?.gone);
-      return to === null || (isGone && to >= now) ? [] : { nodes: [id], from, to };
-    });
-  });
+  const all: Absence[] = [];
+  for (const { story, closed_at_ms: closed } of history.incidents.values()) {
+    const nextSeen = closed && history.at[history.rowAt(closed + 1) + 1];
+    const end = { to: closed ?? now, openUntil: (nextSeen ?? Infinity) + kReturnMs };
+    for (const { code, nodes, at_ms: at } of story)
+      for (const id of nodes) {
+        const open = all.find((one) => one.id === id && at <= one.openUntil);
+        if (code === 'node_back' && open) Object.assign(open, { to: at, openUntil: at });
+        else if (code === 'node_gone' && open) Object.assign(open, end, { isResumed: true });
+        else if (code === 'node_gone' && at <= now && !isExplained(at))
+          all.push({ id, from: at, ...end });
+      }
+  }
+  return all;
 }
 
 /** Returns the times in which nodes were away although nobody broke them. */
 export function absencesOf(scene: Scene, span: Span): Trouble[] {
   if (scene.maintenance) return []; // A maintenance has its own bars.
-  const past = [...scene.history.incidents.values()].flatMap((one) => pastAbsences(one, scene));
+  const told = toldAbsences(scene);
+  const present = told.filter(({ id, openUntil }) => {
+    const status = scene.snapshot.nodes.find((node) => node.node_id === id)?.status;
+    return status?.gone && openUntil >= (status.gone_since_ms ?? scene.now);
+  });
+  const past = told.flatMap((one) =>
+    present.includes(one) ? [] : { from: one.from, to: one.to, nodes: [one.id] },
+  );
   // Absences that overlap share a bar, so that any number of them takes one row.
-  const joined: Absence[] = [];
+  const joined: typeof past = [];
   for (const one of past.sort((a, b) => a.from - b.from)) {
     const last = joined.at(-1);
     if (!last || last.to < one.from) joined.push(one);
@@ -71,7 +86,7 @@ export function absencesOf(scene: Scene, span: Span): Trouble[] {
   }
   return [
     ...joined.map((one) => ({ ...one, name: `Loss of ${nodeNames([...new Set(one.nodes)])}` })),
-    ...presentAbsences(scene, span),
+    ...presentAbsences(scene, span, present),
   ];
 }
 

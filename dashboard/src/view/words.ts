@@ -1,5 +1,5 @@
 import type { Fault, Snapshot } from '../stream/types';
-import { entryOf } from './catalogue';
+import { entryOf, kFaults } from './catalogue';
 import { list } from './format';
 
 /** Faults that are ordered together start within this time. */
@@ -56,8 +56,12 @@ export function capital(word: string): string {
   return isName ? word : word.charAt(0).toUpperCase() + word.slice(1);
 }
 
-/** With one full stop at its end. */
-export function stop(sentence: string): string {
+/** With one full stop at its end, and without the ids and names that only callers of the API need. */
+export function stop(text: string): string {
+  const labelOf = (name: string) => kFaults.flatMap((one) => one.fields).find((one) => one.name === name)?.label;
+  const sentence = text
+    .replace(/(fault:? )?\bf-[0-9a-f]+-\d+/gi, (_, named, at) => (named ? 'fault' : at ? 'a fault' : 'A fault'))
+    .replace(/\b[a-z]+_[a-z_]+\b/g, (name) => labelOf(name)?.toLowerCase() ?? name);
   return sentence === '' || sentence.endsWith('.') ? sentence : `${sentence}.`;
 }
 

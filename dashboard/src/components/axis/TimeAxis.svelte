@@ -54,7 +54,7 @@
   const alerts = $derived(scene && span ? alertLanesOf(scene, span) : []);
   const nodeId = $derived(desk.view.panel === 'node' ? (desk.view.nodes[0] ?? null) : null);
   $effect(() => {
-    if (nodeId !== null && !desk.offline) void desk.recorded.loadNodes();
+    if (nodeId !== null && !desk.offline && desk.recorded.history) void desk.recorded.loadNodes();
   });
 
   /** A rebuilding and the expectations of a run need the lane of under-replicated ranges. */

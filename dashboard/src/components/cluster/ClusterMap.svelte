@@ -25,7 +25,7 @@
   let footHeight = $state.raw(0);
   let menu = $state.raw<{ place: Place; anchor: HTMLElement } | null>(null);
 
-  const { snapshot, regions, order, squares, latencies, writes } = $derived(desk.followed);
+  const { snapshot, regions, order, squares, writes } = $derived(desk.followed);
   const room = $derived(
     stage && width > 0
       ? { width, height, em: parseFloat(getComputedStyle(stage).fontSize) }
@@ -62,18 +62,12 @@
     return isWanted && desk.scene ? rebuildBarOf(desk.scene.snapshot, desk.scene.now) : null;
   });
 
-  const hasMenus = $derived(desk.canAct);
+  const hasMenus = $derived(desk.controls !== null);
   /** While "Break…" is open, a click on the map chooses its target. */
-  const targets = $derived(
-    hasMenus && desk.view.panel === 'break' ? desk.faults.draft.nodes : null,
-  );
+  const targets = $derived(desk.view.panel === 'break' ? desk.view.nodes : null);
   function press(chosen: Place, { currentTarget, shiftKey }: MouseEvent): void {
     if (!hasMenus) return desk.open('node', chosen.nodes);
-    if (targets)
-      return desk.faults.change({
-        nodes: shiftKey ? toggled(targets, chosen) : chosen.nodes,
-        role: null,
-      });
+    if (targets) return desk.show({ nodes: shiftKey ? toggled(targets, chosen) : chosen.nodes });
     const anchor = currentTarget as HTMLElement;
     menu = menu?.anchor === anchor ? null : { place: chosen, anchor };
   }
@@ -129,7 +123,7 @@
                   <div class="column">
                     {#if !isWrapped && !teaches}<MapClients
                         {id}
-                        clients={clientsAt(node, snapshot, latencies.get(id))}
+                        clients={clientsAt(node, snapshot)}
                         isShort={isDense}
                       />{/if}
                     <MapNode
@@ -184,9 +178,14 @@
       {:else}<MapPath {layout} em={room.em} cuts={isWrapped ? [] : cuts} />{/if}
     </div>
   </div>
-  {#if menu && later.parts}
+  {#if menu && later.parts && desk.controls}
     {#key menu}
-      <later.parts.MapMenu place={menu.place} anchor={menu.anchor} close={() => (menu = null)} />
+      <later.parts.MapMenu
+        controls={desk.controls}
+        place={menu.place}
+        anchor={menu.anchor}
+        close={() => (menu = null)}
+      />
     {/key}
   {/if}
 </section>

@@ -1,11 +1,11 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { useDesk } from '../../state/context';
-  import { ImpactWatch } from '../../state/impact_watch.svelte';
-  import { durationChoices } from '../../view/catalogue';
+  import type { Controls } from '../../state/controls.svelte';
+  import { watchImpact, watchPlan } from '../../state/questions';
+  import { durationChoices, kNoChoices, orderOf } from '../../view/catalogue';
   import { duration } from '../../view/format';
   import { leaveDeadOf } from '../../view/leave_dead';
-  import { kNoMarks, marksOf } from '../../view/marks';
   import { openFaultsOf } from '../../view/node_state';
   import type { Place } from '../../view/places';
   import { planWords } from '../../view/plan';
@@ -13,14 +13,15 @@
 
   /** The menu that breaks a node or a region, or leaves a node dead. It shows the plan first. */
   interface Props {
+    controls: Controls;
     place: Place;
     /** The button on the map that opened the menu. It gets the focus back. */
     anchor: HTMLElement;
     close: () => void;
   }
-  const { place, anchor, close }: Props = $props();
+  const { controls, place, anchor, close }: Props = $props();
   const desk = useDesk();
-  const { faults, cluster } = desk;
+  const { chaosd, cluster } = desk;
   const { name, nodes } = untrack(() => place);
   const kOffers = [
     { word: 'Kill', kind: 'kill', forGood: false },
@@ -33,53 +34,50 @@
   const offers = $derived(
     kOffers.filter(
       ({ kind, forGood }) =>
-        faults.supports(kind) &&
+        chaosd.supports(kind) &&
         (!forGood || nodes.length === 1) &&
         (kind !== 'net.partition' || nodes.length < desk.followed.order.length),
     ),
   );
-  let chosen = $state.raw<Offer>(kOffers[0]);
-  const maxS = $derived(faults.capabilities?.max_duration_s ?? Infinity);
+  let chosen = $state.raw<Offer>(
+    untrack(() => (nodes.length > 1 ? offers.at(-1) : offers[0])) ?? kOffers[0],
+  );
+  const maxS = $derived(chaosd.maxDurationS);
   const dead = $derived(
     chosen.forGood && cluster.snapshot ? leaveDeadOf(cluster.snapshot, nodes, maxS) : null,
   );
-  const { draft } = $derived(faults);
+  const durationS = $derived(
+    dead?.durationS ?? durationChoices(maxS).findLast((one) => one <= 30) ?? 1,
+  );
+  const draft = $derived({ ...kNoChoices, kind: chosen.kind, nodes, durationS });
+  const order = $derived(orderOf(draft, desk.followed.order));
   const open = $derived.by(() => {
     const { nodes: all = [], faults: known = [] } = cluster.snapshot ?? {};
     const own = all.filter((node) => nodes.includes(node.node_id));
     return groupsOf(own.flatMap((node) => openFaultsOf(node, known)));
   });
   const canBreak = $derived(open.length === 0 && desk.whyNoFaults === null);
-  const watch = new ImpactWatch(desk.exporter, () =>
+  const watch = watchImpact(desk, () =>
     canBreak
       ? { nodes, forecast: true, ...(draft.kind === 'net.partition' && { from: [] }) }
       : null,
   );
-  const words = $derived(planWords(faults.planned, draft, watch.impact?.tables ?? []));
+  const plans = watchPlan(desk, () => (canBreak ? order : null));
+  const planned = $derived(plans.value ?? ({ state: 'planning' } as const));
+  const words = $derived(planWords(planned, draft, watch.value?.impact?.tables ?? []));
   const title = $derived(chosen.forGood ? `Leave ${name} dead` : `${chosen.word} ${name}`);
-  const isReady = $derived(words.ready && !faults.busy && dead?.fits !== false);
+  const isReady = $derived(words.ready && !controls.busy && dead?.fits !== false);
   const text = $derived.by(() => {
-    const planned = words.brief ?? words.text;
-    if (!dead || !words.ready) return planned;
+    const told = words.brief ?? words.text;
+    if (!dead || !words.ready) return told;
     // The rebuilding takes the place of what a kill does, but not of a warning.
-    const warning = words.tone === 'risk' ? planned : '';
-    return [warning, stop(watch.impact?.rebuild ?? ''), dead.caveat].join(' ');
+    const warning = words.tone === 'risk' ? told : '';
+    return [warning, stop(watch.value?.impact?.rebuild ?? ''), dead.caveat].join(' ');
   });
 
-  function choose(offer: Offer): void {
-    chosen = offer;
-    const { kind } = offer;
-    const allowed = durationChoices(maxS);
-    const durationS = dead?.durationS ?? (allowed.includes(30) ? 30 : (allowed[0] as number));
-    faults.leave();
-    faults.change({ kind, nodes, role: null, peers: [], fields: {}, durationS });
-  }
-  untrack(() => choose((nodes.length > 1 ? offers.at(-1) : offers[0]) ?? kOffers[0]));
-  $effect(() => desk.mark(marksOf(watch.impact)));
-  $effect(() => () => {
-    desk.mark(kNoMarks);
-    faults.leave();
-  });
+  $effect(() => plans.poll());
+  $effect(() => watch.poll());
+  $effect(() => desk.mark(watch.value?.impact));
 
   function leave(): void {
     anchor.focus();
@@ -87,13 +85,10 @@
   }
 
   async function inject(): Promise<void> {
-    if (!isReady) return;
+    if (!isReady || !order || planned.state !== 'ready') return;
     // Keep following the current table, which the fault could otherwise change.
     desk.show({ follow: desk.followed.table?.name ?? null });
-    await faults.inject(title, () => {
-      faults.change({ nodes: [] });
-      leave();
-    });
+    if (await controls.inject(title, order, planned.plan)) leave();
   }
 
   function onkeydown(event: KeyboardEvent): void {
@@ -105,7 +100,7 @@
   let menu = $state.raw<HTMLElement>();
   function outside({ target }: Event): void {
     const isOurs = (one?: Element) => one?.contains(target as Element);
-    if (!isOurs(menu) && !isOurs(anchor) && !faults.question) close();
+    if (!isOurs(menu) && !isOurs(anchor) && !controls.question) close();
   }
 
   /** Places the menu below its anchor, and as much higher as it takes to stay on the screen. */
@@ -139,7 +134,7 @@
             type="radio"
             name="kind"
             checked={chosen === offer}
-            onchange={() => choose(offer)}
+            onchange={() => (chosen = offer)}
           />{offer.word}</label
         >
       {/each}
@@ -147,7 +142,7 @@
     <p role="status" data-testid="plan">
       {#if dead?.fits === false}<b>Not possible.</b>
         {dead.caveat}
-      {:else if faults.planned.state === 'none'}Planning…
+      {:else if planned.state === 'planning'}Planning…
       {:else}<b class={[words.tone, { t: words.tone !== 'none' }]}>{words.title}.</b>
         {text}{/if}
     </p>
@@ -162,7 +157,7 @@
       class="go"
       type="button"
       onclick={() => {
-        for (const fault of group) void faults.undo(fault);
+        void controls.undo(...group);
         leave();
       }}>End “{faultName(...group)}” now</button
     >

@@ -120,7 +120,7 @@
   <span class="sum">
     <span class="line">
       <span class="amount" data-testid="replicas"
-        >{isDense || (extra && extra[0].length > 5)
+        >{isDense || (extra && (layout.isWrapped || extra[0].length > 5))
           ? `${count(replicas)} repl.`
           : amountOf(replicas, 'replica')}</span
       >

@@ -6,21 +6,24 @@
   /** The two main buttons. They keep their place: in the header, and at the bottom of a phone. */
   const { retry }: { retry: () => void } = $props();
   const desk = useDesk();
-  const { cluster, faults, replay } = desk;
+  const { cluster, chaosd } = desk;
+  const { controls } = $derived(desk);
   const panel = $derived(desk.view.panel);
   /** Between two steps of a run no fault is open, and healing stops the run. */
-  const canHeal = $derived(faults.isRunning || (cluster.snapshot?.faults.some(isOpen) ?? false));
+  const canHeal = $derived(
+    chaosd.running !== null || (cluster.snapshot?.faults.some(isOpen) ?? false),
+  );
 </script>
 
 <div class="row acts">
   {#if desk.offline}
     <a class="button" href="#report">Back to the report</a>
   {:else}
-    {#if cluster.retryInMs !== null}
-      <button type="button" onclick={retry}>Retry now</button>
-    {:else if replay.tape}
+    {#if desk.mode === 'past'}
       <button type="button" onclick={() => desk.backToLive()}>Back to live</button>
-    {:else if desk.watchOnly}
+    {:else if cluster.retryInMs !== null}
+      <button type="button" onclick={retry}>Retry now</button>
+    {:else if !controls}
       <button type="button" aria-pressed={panel === 'ask'} onclick={() => desk.toggle('ask')}
         >Can I stop a node?</button
       >
@@ -35,14 +38,14 @@
         ><Icon name="bolt" />Break…</button
       >
     {/if}
-    {#if !desk.watchOnly}
+    {#if controls}
       <button
         class="heal"
         type="button"
-        aria-disabled={!canHeal || faults.healing}
+        aria-disabled={!canHeal || controls.healing}
         title={canHeal ? null : 'No fault is active.'}
-        onclick={() => canHeal && desk.heal()}
-        >{faults.healing ? 'Healing…' : 'Heal everything'}</button
+        onclick={() => canHeal && controls.healAll()}
+        >{controls.healing ? 'Healing…' : 'Heal everything'}</button
       >
     {/if}
   {/if}

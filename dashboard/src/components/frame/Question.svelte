@@ -1,9 +1,22 @@
 <script lang="ts">
-  import { useDesk } from '../../state/context';
+  import { untrack } from 'svelte';
+  import type { Question } from '../../state/controls.svelte';
+  import { repeat } from '../../state/watch.svelte';
+  import { restAfter } from '../../state/rest.svelte';
   import { capital, stop } from '../../view/words';
 
   /** Asked where clients would suffer, and by the lesson on a real cluster. */
-  const { faults } = useDesk();
+  const { question }: { question: Question } = $props();
+  const { title, reassess, answer, risk: first } = untrack(() => question);
+  const kAgainMs = 3_000;
+  let risk = $state.raw(first);
+  const isRead = restAfter(() => risk.hash);
+  let askedCount = 0;
+  $effect(() => repeat(async () => {
+    if (askedCount++ > 0) risk = (await reassess?.()) ?? risk;
+    return kAgainMs;
+  }));
+  $effect(() => () => answer(null));
   let dialog = $state.raw<HTMLDialogElement>();
 
   // The native dialog traps the focus, closes on Escape and restores the focus.
@@ -13,34 +26,24 @@
 
   function accept({ detail: clicks }: MouseEvent): void {
     // The dialog may have opened under the pointer between the two halves of a double click.
-    if (clicks > 1) return;
-    void faults.question?.accept();
+    if (clicks > 1 || !isRead()) return;
+    answer(risk);
     dialog?.close();
   }
 </script>
 
-{#if faults.question}
-  <dialog
-    bind:this={dialog}
-    {@attach open}
-    onclose={() => faults.dismiss()}
-    aria-labelledby="question-title"
-    aria-describedby="question-text"
-  >
-    <h2 id="question-title">{faults.question.title}?</h2>
-    <ul id="question-text">
-      {#each faults.question.reasons as reason (reason)}
-        <li>{stop(capital(reason))}</li>
-      {/each}
-    </ul>
-    <div>
-      <!-- Enter cancels. -->
-      <!-- svelte-ignore a11y_autofocus -->
-      <button type="button" autofocus onclick={() => dialog?.close()}>Cancel</button>
-      <button class="go" type="button" onclick={accept}>{faults.question.title}</button>
-    </div>
-  </dialog>
-{/if}
+<dialog bind:this={dialog} {@attach open} onclose={() => answer(null)} aria-labelledby="question-title" aria-describedby="question-text">
+  <h2 id="question-title">{title}?</h2>
+  <ul id="question-text">
+    {#each risk.reasons as reason, index (index)}<li>{stop(capital(reason))}</li>{:else}<li>There is no risk any more.</li>{/each}
+  </ul>
+  <div>
+    <!-- Enter cancels. -->
+    <!-- svelte-ignore a11y_autofocus -->
+    <button type="button" autofocus onclick={() => dialog?.close()}>Cancel</button>
+    <button class="go" type="button" aria-disabled={!isRead()} onclick={accept}>{title}</button>
+  </div>
+</dialog>
 
 <style>
   dialog {

@@ -10,7 +10,8 @@
 
   /** The side column: the lesson and the story, or the panel that was opened in their place. */
   const desk = useDesk();
-  const { cluster, faults, replay } = desk;
+  const { cluster, chaosd } = desk;
+  const { controls } = $derived(desk);
   const kTitles = {
     break: 'Break something',
     ask: 'Can I stop it?',
@@ -48,16 +49,16 @@
 </script>
 
 <aside aria-label="Lesson, timeline and details">
-  {#if faults.error}
-    <p class="notice t hurt" role="alert" data-testid="error">{faults.error}</p>
+  {#if controls?.error}
+    <p class="notice t hurt" role="alert" data-testid="error">{controls.error}</p>
   {:else if later.hasFailed}
     <p class="notice t hurt" role="alert">Part of the web UI did not load. Reload it in your browser.</p>
-  {:else if faults.needsToken && !isWatchLink(location.search)}
+  {:else if chaosd.needsToken && !isWatchLink(location.search)}
     <p class="notice t plain" data-testid="needs-token">
       You can only watch. To inject faults, open the link with a token that <code>faultline up</code>,
       Helm or the Debian package printed. It ends in <code>#token=…</code>
     </p>
-  {:else if !replay.tape && desk.whyNoFaults && !desk.watchOnly && cluster.snapshot}
+  {:else if controls && desk.whyNoFaults && cluster.snapshot}
     <p class="notice t plain" id="why-not" data-testid="why-not">{desk.whyNoFaults}</p>
   {/if}
   {#if desk.showsLesson && later.parts && desk.lesson}
@@ -79,7 +80,7 @@
           <h2>{kTitles[panel]}</h2>
           <button class="bare" type="button" onclick={() => desk.open('story')}>Close</button>
         </div>
-        {#if panel === 'break'}{#if later.parts}<later.parts.BreakPanel />{/if}
+        {#if panel === 'break'}{#if later.parts && controls}<later.parts.BreakPanel {controls} />{/if}
         {:else if panel === 'ask'}<AskPanel />
         {:else if panel === 'node'}<NodePanel />
         {:else}<HelpPanel />{/if}

@@ -10,7 +10,7 @@
   const { retry }: { retry: () => void } = $props();
   const desk = useDesk();
   const { cluster, replay } = desk;
-  const past = $derived(replay.tape !== null);
+  const past = $derived(desk.mode === 'past');
   const mode = $derived(past ? 'Replay' : cluster.stale || !cluster.snapshot ? 'Not live' : 'Live');
   const second = $derived(desk.scene ? Math.floor(desk.scene.now / 1_000) * 1_000 : null);
   const isSimulated = $derived(desk.scene?.snapshot.cluster.simulated);
@@ -60,6 +60,11 @@
       <span data-testid="mode">{mode}</span>
       {#if second !== null}<time>{past ? dayAndTime(second) : timeOfDay(second)}</time>{/if}
     </span>
+    {#if desk.hasLesson && !desk.preferences.lesson}<button
+        class="bare"
+        type="button"
+        onclick={() => desk.openLesson()}>Lesson</button
+      >{/if}
     <button
       class="bare help"
       type="button"

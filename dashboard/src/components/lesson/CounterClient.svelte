@@ -13,6 +13,8 @@
   }
   const { lesson, client, actions }: Props = $props();
   const desk = useDesk();
+  const { controls } = $derived(desk);
+  const { trip } = $derived(lesson);
   const { results, isCut, waiting, cut } = $derived(lesson.clients);
   const page = $derived(desk.teaches ? lesson.page : null);
   const asked = $derived(page?.action?.does === 'press' ? page.action : null);
@@ -33,12 +35,12 @@
   {#each actions as action (action)}
     {@const result = cut ? resultsOf(results, client, action).at(-1) : lesson.added}
     <div class="line" data-testid={action}>
-      {#if desk.canAct}
+      {#if controls}
         <button
           type="button"
           class={{ breaks: asked?.node === client.node && asked.action === action }}
           aria-disabled={!isReady}
-          onclick={() => isReady && lesson.clients.press(client.node, action)}
+          onclick={() => isReady && lesson.clients.press(controls, client.node, action)}
           >{kActionNames[action]}</button
         >
       {:else}<b>{kActionNames[action]}</b>{/if}
@@ -48,10 +50,21 @@
         {:else if result}
           {@const { figure, rest, tone, note } = resultWords(result)}
           {@const isOlder = !isCut && result.cut_since_ms !== null}
-          <p class={['result', isOlder ? 'quiet plain' : tone]} title={result.statement}>
-            <b class="t">{figure}</b>
-            {rest}
-          </p>
+          <!-- The drawn write must have reached a quorum of the discs first. -->
+          {#key result.sent_at_ms}
+            <p
+              class={[
+                'result',
+                isOlder ? 'quiet plain' : tone,
+                { delayed: result === trip?.added },
+              ]}
+              style:animation-delay="{trip?.commitS}s"
+              title={result.statement}
+            >
+              <b class="t">{figure}</b>
+              {rest}
+            </p>
+          {/key}
           {#if note}<p class="quiet">{note}</p>{/if}
           {#if result === page?.refusal}
             <p><Letter mark="C" /> Consistency kept</p>

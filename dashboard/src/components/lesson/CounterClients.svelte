@@ -13,9 +13,12 @@
 
   let both = $state.raw<HTMLElement>();
   const button = $derived(trip && lesson.page?.button);
-  // On a phone, the lesson would cover the result of its own button.
+  // In one column, the lesson would cover the result of its own button. It is measured a frame later.
   $effect(() => {
-    if (button) both?.scrollIntoView({ block: 'nearest' });
+    if (button)
+      requestAnimationFrame(() =>
+        requestAnimationFrame(() => both?.scrollIntoView({ block: 'nearest' })),
+      );
   });
 
   const note = $derived.by(() => {
@@ -48,7 +51,7 @@
   {#if !cut && trip?.added}
     {@const { length } = trip.write.voters}
     {#key trip.added.sent_at_ms}
-      <h3 style:animation-delay="{trip.commitS}s">
+      <h3 class="delayed" style:animation-delay="{trip.commitS}s">
         Committed at {Math.floor(length / 2) + 1} of {length}
       </h3>
     {/key}
@@ -86,21 +89,10 @@
     place-self: end center;
     font-size: var(--head);
   }
-  @media (prefers-reduced-motion: no-preference) {
-    h3 {
-      animation: after 1ms backwards;
-    }
-  }
-  @keyframes after {
-    from {
-      visibility: hidden;
-    }
-  }
   @media (max-width: 700px) {
     .clients {
       grid-template-columns: repeat(2, minmax(0, 1fr));
       column-gap: 1.25rem;
-      scroll-margin-bottom: 3rem;
     }
     .clients:not(.alone) {
       grid-template-rows: auto minmax(4.5rem, auto) minmax(5.625rem, auto);

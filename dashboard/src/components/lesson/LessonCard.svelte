@@ -1,8 +1,11 @@
 <script lang="ts">
+  import { innerWidth } from 'svelte/reactivity/window';
   import { useDesk } from '../../state/context';
   import type { Lesson } from '../../state/lesson.svelte';
+  import { restAfter } from '../../state/rest.svelte';
   import { kChapters } from '../../view/lesson';
   import type { Action } from '../../view/lesson_page';
+  import { stop } from '../../view/words';
   import TableList from '../operate/TableList.svelte';
   import Icon from '../shared/Icon.svelte';
   import Glyph from './Glyph.svelte';
@@ -13,36 +16,53 @@
   /** Lists the lesson's chapters. The open one explains the map, and has one button that leads on. */
   const { lesson, onclose }: { lesson: Lesson; onclose: () => void } = $props();
   const desk = useDesk();
+  const { controls } = $derived(desk);
   const { page, step, hasBegun } = $derived(lesson);
+  const isFinished = $derived(lesson.state === 'finished');
+  const isRead = restAfter(() => page?.button);
+  const isListRead = restAfter(() => step);
   let isShared = $state.raw(false);
   /** A phone shows only the open chapter, unless the reader asks for all. */
   let showsAll = $state.raw(false);
   let next = $state.raw<HTMLElement>();
+  let height = $state.raw(0);
 
+  // In one column the card covers this much of the page.
+  $effect(() => document.documentElement.style.setProperty('--lesson', `${height}px`));
   $effect(() => lesson.observe());
+  $effect(() => lesson.plans.poll());
+  // A chapter opens at the top of the page. One with clients then scrolls on to them.
+  $effect.pre(() => {
+    void step;
+    for (const one of document.querySelectorAll('html, .stage')) one.scrollTop = 0;
+  });
 
   function allows(action: Action | null): action is Action {
-    if (action === null || desk.faults.busy || desk.isOld || desk.watchOnly) return false;
-    if (action.does === 'press') return !lesson.clients.waiting[action.node];
-    return (action.does !== 'kill' && action.does !== 'cut') || desk.whyNoFaults === null;
+    if (action === null || controls?.busy || desk.isOld) return false;
+    if (!(action === page?.action ? isRead() : isListRead())) return false;
+    return action.does !== 'press' || !lesson.clients.waiting[action.node];
   }
 
   async function press(action: Action | null): Promise<void> {
-    if (!allows(action)) return;
+    if (!controls || !allows(action)) return;
     showsAll = false;
-    await lesson.act(action);
+    await lesson.act(controls, action);
     // The button may have gone with its chapter, and taken the focus with it.
     if (action.does === 'open' || document.activeElement === document.body)
       document.getElementById('lesson-next')?.focus({ preventScroll: true });
   }
 </script>
 
-<section class={['lesson', { begun: hasBegun, folded: hasBegun && !showsAll }]} aria-label="Lesson">
+<section
+  class={['lesson', { begun: hasBegun, folded: hasBegun && !showsAll }]}
+  aria-label="Lesson"
+  bind:offsetHeight={height}
+>
   <div class="cap">
     <h2>Lesson</h2>
-    {#if hasBegun}
+    {#if hasBegun && (innerWidth.current ?? 0) <= 1100}
       <button
-        class="bare narrow"
+        class="bare"
         type="button"
         aria-expanded={showsAll}
         onclick={() => (showsAll = !showsAll)}>Chapters</button
@@ -69,12 +89,13 @@
     {#each kChapters as chapter, index (chapter.step)}
       {@const isFirst = !hasBegun && index === 0}
       <li class={{ open: chapter.step === step }}>
-        {#if desk.watchOnly || chapter.step === step}
+        {#if !controls || chapter.step === step}
           <h3 class="title"><Glyph {index} />{chapter.title}</h3>
         {:else}
           <button
-            class={['title', { go: isFirst && !lesson.isFinished }]}
+            class={['title', { go: isFirst && !isFinished }]}
             type="button"
+            aria-disabled={!isListRead()}
             id={isFirst ? 'lesson-next' : undefined}
             onclick={() => press({ does: 'open', step: chapter.step })}
             ><Glyph {index} /><span>{chapter.title}</span><Icon name="next" /></button
@@ -93,15 +114,16 @@
                 <p class="point"><Letter {mark} /> <span><b>{claim}</b> {evidence}</span></p>
               {/each}
             </div>
-            {#if desk.watchOnly}<p>You are watching. Someone else is leading the lesson.</p>
+            {#if !controls}<p>You are watching.</p>
             {:else}
               {#if page.choices}
                 <div class="choices" role="group" aria-label="Your guess">
                   {#each page.choices as guess (guess)}
                     <button
-                      class="breaks"
+                      class={{ breaks: (lesson.guess ?? guess) === guess }}
                       type="button"
-                      onclick={() => (next?.focus(), lesson.note({ guess }))}>{guess}</button
+                      aria-pressed={lesson.guess === guess}
+                      onclick={() => (next?.focus(), (lesson.guess = guess))}>{guess}</button
                     >
                   {/each}
                 </div>
@@ -113,10 +135,11 @@
                 title="Press N to jump to this button"
                 aria-disabled={!allows(page.action)}
                 bind:this={next}
-                onclick={({ detail: clicks }) =>
-                  (clicks < 2 || page.action?.does === 'press') && press(page.action)}
-                >{page.button}</button
+                onclick={() => press(page.action)}>{page.button}</button
               >
+              <p class="waits small" role="status" data-testid="waits">
+                {page.waits && stop(`Waiting: ${page.waits}`)}
+              </p>
             {/if}
             {#if desk.teaches && desk.scene && desk.followed.unavailable}<TableList
                 scene={desk.scene}
@@ -126,12 +149,10 @@
       </li>
     {/each}
   </ol>
-  {#if lesson.problem ?? lesson.failure}
-    <p class="t hurt" role="alert">
-      {lesson.problem ?? `The lesson cannot be read: ${lesson.failure}.`}
-    </p>
+  {#if lesson.shared.failure}
+    <p class="t hurt" role="alert">The lesson cannot be read: {lesson.shared.failure}.</p>
   {/if}
-  {#if lesson.isFinished && !hasBegun}
+  {#if isFinished}
     <OwnCluster isDemo={desk.followed.snapshot?.cluster.simulated === true} />
   {/if}
 </section>
@@ -220,8 +241,20 @@
     padding: 0;
     font-size: var(--text);
   }
-  /* On a phone the lesson replaces the two main buttons, so that it is seen together with the nodes. */
+  .waits:empty {
+    position: absolute;
+  }
+  /* In one column the lesson stays at the bottom, so that it is seen together with the nodes. */
   @media (max-width: 700px) {
+    :global(body:has(section.lesson) header .acts) {
+      display: none;
+    }
+  }
+  @media (max-width: 1100px) {
+    :global(html:has(section.lesson)) {
+      padding-bottom: var(--lesson);
+      scroll-padding-bottom: var(--lesson);
+    }
     section.lesson {
       position: fixed;
       inset: auto 0 0;
@@ -231,7 +264,6 @@
       border-top: 1px solid var(--edge);
       box-shadow: 0 -6px 20px #0002;
     }
-    :global(body:has(section.lesson) header .acts),
     .folded li:not(.open),
     .folded h3 {
       display: none;
@@ -239,6 +271,9 @@
     .lesson .title,
     .next {
       height: 2.625rem;
+    }
+    .next {
+      order: 1;
     }
     .folded .open {
       background: none;

@@ -19,6 +19,7 @@
   .arrows {
     position: absolute;
     overflow: visible;
+    pointer-events: none;
     fill: none;
     stroke: var(--lead);
     stroke-width: 1.5;

@@ -125,6 +125,7 @@
 <style>
   div {
     position: relative;
+    pointer-events: none;
     height: clamp(4.5rem, 20vh - 4.25rem, 8rem);
   }
   .alone {
@@ -132,6 +133,8 @@
   }
   svg {
     position: absolute;
+    width: 100%;
+    height: 100%;
     overflow: visible;
     fill: none;
     stroke: var(--lead);

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { useDesk } from '../../state/context';
-  import { OverviewWatch } from '../../state/overview_watch.svelte';
+  import { watchOverview } from '../../state/questions';
   import { hasCut } from '../../view/node_state';
   import { capital, stop } from '../../view/words';
   import { later } from '../later.svelte';
@@ -13,8 +13,10 @@
   /** The tab Operate: the nodes, how they could restart, what they survive, and who reaches whom. */
   const desk = useDesk();
   const scene = $derived(desk.scene);
-  const watch = new OverviewWatch(desk);
-  const { overview } = $derived(watch);
+  const watch = watchOverview(desk);
+  const overview = $derived(watch.value?.ok ? watch.value.value : null);
+  const problem = $derived(watch.value?.ok === false ? watch.value.sentence : '');
+  $effect(() => watch.poll());
 </script>
 
 <div class="sheet">
@@ -33,10 +35,10 @@
           <section><later.parts.SurvivalTable survival={overview.survival} {lacksNodes} /></section>
         {:else}
           <p class="quiet small">
-            The restart plan and the survival table {desk.isOld || watch.problem
+            The restart plan and the survival table {desk.isOld || problem
               ? 'are not available right now.'
               : 'are being computed.'}
-            {stop(capital(watch.problem))}
+            {stop(capital(problem))}
           </p>
         {/if}
       </div>

@@ -1,9 +1,9 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { useDesk } from '../../state/context';
-  import { ImpactWatch } from '../../state/impact_watch.svelte';
+  import { watchImpact } from '../../state/questions';
   import { timeOfDay } from '../../view/format';
-  import { kNoMarks, marksOf, marksSentence } from '../../view/marks';
+  import { marksSentence } from '../../view/marks';
   import { kChecking, noteBeside } from '../../view/plan';
   import { capital, stop } from '../../view/words';
   import Answer from './Answer.svelte';
@@ -16,28 +16,28 @@
 
   const nodes = $derived(cluster.snapshot?.nodes ?? []);
   const chosen = $derived(desk.view.nodes);
-  const question = () => (chosen.length > 0 ? { nodes: chosen } : null);
-  const watch = new ImpactWatch(desk.exporter, question, true);
+  let round = $state.raw(1);
+  const watch = watchImpact(desk, () => (chosen.length > 0 ? { nodes: chosen, round } : null));
   const kTitles = { yes: 'Yes', no: 'No', cannot_tell: 'Cannot tell' };
-  const { outcome } = $derived(watch);
+  const outcome = $derived(watch.value);
   /** The situation in which the answer came. */
   const answeredIn = $derived(outcome && untrack(() => desk.situation));
   const hasChanged = $derived(outcome !== null && answeredIn !== desk.situation);
-  const impact = $derived(cluster.stale || hasChanged ? null : watch.impact);
+  const impact = $derived(cluster.stale || hasChanged ? null : outcome?.impact);
   const whyNot = $derived.by(() => {
     if (cluster.stale) return 'there is no current data';
     if (outcome?.ok === false) return outcome.sentence;
     return hasChanged ? 'the cluster has changed since you asked' : '';
   });
 
-  $effect(() => desk.mark(marksOf(impact)));
-  $effect(() => () => desk.mark(kNoMarks));
+  $effect(() => watch.poll());
+  $effect(() => desk.mark(impact));
 </script>
 
 {#snippet again(remark: string)}
   <p class="row quiet small">
     {remark}
-    <button class="chip end" type="button" onclick={() => watch.askAgain()}>Refresh</button>
+    <button class="chip end" type="button" onclick={() => (round += 1)}>Refresh</button>
   </p>
 {/snippet}
 
@@ -48,7 +48,7 @@
   <Answer title="Choose a node or a zone" tone="none">
     The answer shows which ranges would lose quorum.
   </Answer>
-{:else if impact && watch.checking}
+{:else if impact && outcome?.checking}
   <Answer title={capital(kChecking)} tone="none">{stop(capital(impact.sentence))}</Answer>
 {:else if impact}
   <Answer title={kTitles[impact.answer]} tone={impact.answer === 'yes' ? 'good' : 'risk'}>

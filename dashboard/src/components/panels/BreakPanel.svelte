@@ -1,16 +1,13 @@
 <script lang="ts">
+  import { MediaQuery } from 'svelte/reactivity';
   import { useDesk } from '../../state/context';
-  import { ImpactWatch } from '../../state/impact_watch.svelte';
-  import {
-    durationChoices,
-    entryOf,
-    kFaults,
-    orderName,
-    type Draft,
-    type Role,
-  } from '../../view/catalogue';
+  import type { Controls } from '../../state/controls.svelte';
+  import { watchImpact, watchPlan } from '../../state/questions';
+  import { durationChoices, entryOf, fieldProblem, kFaults, orderName, orderOf } from '../../view/catalogue';
+  import type { Draft, Role } from '../../view/catalogue';
   import { duration, plural } from '../../view/format';
-  import { kNoMarks, marksOf, marksSentence } from '../../view/marks';
+  import { marksSentence } from '../../view/marks';
+  import { membersOf } from '../../view/node_state';
   import { placeNames, placesOf } from '../../view/places';
   import { planWords, type Planned } from '../../view/plan';
   import { capital } from '../../view/words';
@@ -23,17 +20,29 @@
   import PlacePicker from './PlacePicker.svelte';
 
   /** Asks for a target and a fault, and shows the plan. All else that chaosd can do is under More. */
+  const { controls }: { controls: Controls } = $props();
   const desk = useDesk();
-  const { faults, cluster } = desk;
+  const { chaosd, cluster } = desk;
   const kUsual = ['kill', 'stop', 'pause', 'net.partition', 'net.latency', 'net.loss', 'disk.slow', 'disk.stall'];
   let hasMore = $state.raw(false);
+  let durationS = $state.raw(60);
+  /** In one column, this panel pushes the map out of view. */
+  const isBesideMap = new MediaQuery('min-width: 1101px');
 
-  const draft = $derived(faults.draft);
+  const { fault: kind, nodes: picked } = $derived(desk.view);
+  /** The choices under More. They end when it is folded, or when another fault is chosen. */
+  let more: Partial<Draft> = $derived((void [hasMore, kind], {}));
+  const draft: Draft = $derived.by(() => {
+    // Without netem, only the clients of a node can be delayed.
+    const fields = support.get(kind)?.paths_unsupported?.includes('all') ? { path: 'sql' } : {};
+    const role = (picked.length === 0 && more.role) || null;
+    return { kind, durationS, peers: [], fields, ...more, nodes: picked, role };
+  });
   const entry = $derived(entryOf(draft.kind));
   const nodes = $derived(cluster.snapshot?.nodes ?? []);
   const isPartition = $derived(entry.peers === 'required');
   const support = $derived(
-    new Map(faults.capabilities?.faults.map((one) => [one.kind, one] as const)),
+    new Map(chaosd.capabilities?.faults.map((one) => [one.kind, one] as const)),
   );
   const unsupported = $derived(
     kFaults.filter(({ kind }) => support.get(kind)?.support === 'unsupported'),
@@ -41,9 +50,9 @@
   const offered = $derived(
     kFaults.filter((one) => !unsupported.includes(one) && (hasMore || one === entry || kUsual.includes(one.kind))),
   );
-  const hasMap = $derived(desk.showsMap && desk.view.tab === 'cluster');
+  const hasMap = $derived(desk.showsMap && desk.view.tab === 'cluster' && isBesideMap.current);
   const durations = $derived.by(() => {
-    const choices = durationChoices(faults.capabilities?.max_duration_s ?? Infinity);
+    const choices = durationChoices(chaosd.maxDurationS);
     return [...new Set([...choices, draft.durationS])].sort((a, b) => a - b);
   });
   const roles = $derived([
@@ -60,29 +69,24 @@
     roles.find((one) => JSON.stringify(one.role) === JSON.stringify(draft.role))?.name,
   );
 
-  const planned: Planned = $derived(
-    desk.whyNoFaults === null
-      ? faults.planned
-      : { state: 'refused', sentence: 'No fault can be planned now.' },
-  );
+  const problem = $derived(desk.whyNoFaults ?? chaosd.whyUnsupported(kind) ?? fieldProblem(draft));
+  const order = $derived(problem ? null : orderOf(draft, membersOf(nodes).map((one) => one.node_id)));
+  const plans = watchPlan(desk, () => order);
+  const planned: Planned = $derived(problem ? { state: 'refused', sentence: problem } : (plans.value ?? { state: order ? 'planning' : 'none' }));
   const plan = $derived(planned.state === 'ready' ? planned.plan : null);
   const targets = $derived(
     draft.role !== null && plan ? plan.targets.flatMap((one) => one.node_id ?? []) : draft.nodes,
   );
-  const watch = new ImpactWatch(desk.exporter, () => {
+  const watch = watchImpact(desk, () => {
     if (entry.onlyHinders || entry.family === 'clients' || targets.length === 0) return null;
     const from = draft.peers.filter((id) => !targets.includes(id));
     return { nodes: targets, forecast: true, ...(isPartition && { from }) };
   });
-  $effect(() => desk.mark(marksOf(watch.impact)));
-  $effect(() => () => {
-    desk.mark(kNoMarks);
-    faults.leave();
-  });
-  // The plan is for the cluster as it is when the panel opens.
-  $effect(() => faults.refresh());
+  $effect(() => desk.mark(watch.value?.impact));
+  $effect(() => plans.poll());
+  $effect(() => watch.poll());
 
-  const words = $derived(planWords(planned, draft, watch.impact?.tables ?? []));
+  const words = $derived(planWords(planned, draft, watch.value?.impact?.tables ?? []));
   const whom = $derived.by(() => {
     const region = placesOf(nodes).regions.find((one) => targets.length > 1 && one.nodes.join() === targets.join());
     return region ? `region ${region.name}` : placeNames(nodes, targets);
@@ -98,46 +102,31 @@
       return 'The demo delays only traffic between nodes.';
     return 'The demo simulates this fault.';
   });
-  const change = (part: Partial<Draft>) => faults.change(part);
-
-  function choose(kind: Draft['kind']): void {
-    // Without netem, only the clients of a node can be delayed.
-    const fields = support.get(kind)?.paths_unsupported?.includes('all') ? { path: 'sql' } : {};
-    change({
-      kind,
-      fields,
-      peers: [],
-      role: entryOf(kind).peers === 'required' ? null : draft.role,
-    });
-  }
+  const change = (part: Partial<Draft>) => (more = { ...more, ...part });
 
   async function inject(): Promise<void> {
-    if (!words.ready || faults.busy) return;
-    await faults.inject(name, () => {
-      // The next fault is for another node.
-      change({ nodes: [], peers: [] });
-      desk.open('story');
-    });
+    if (!words.ready || !order || !plan || controls.busy) return;
+    if (await controls.inject(name, order, plan)) desk.open('story');
   }
 </script>
 
 <h3 class="row"><Letter mark="1" /><span>Target{#if whom}: <b class="t did">{whom}</b>{/if}</span></h3>
 {#if hasMap}<p class="quiet small">Pick a node or a region on the map.</p>{/if}
 {#if hasMore || !hasMap}
-  <div class="pick"><PlacePicker {nodes} chosen={draft.nodes} change={(ids) => change({ nodes: ids, role: null })} /></div>
+  <div class="pick"><PlacePicker {nodes} chosen={draft.nodes} change={(ids) => desk.show({ nodes: ids })} /></div>
 {/if}
 <h3 class="row"><Letter mark="2" />Fault</h3>
 {#each new Set(offered.map((one) => one.family)) as family (family)}
   <div class="faults" role="group" aria-label={capital(family)}>
     <p class="quiet small">{capital(family)}</p>
     {#each offered.filter((one) => one.family === family) as one (one.kind)}
-      <button type="button" aria-pressed={draft.kind === one.kind} title={one.does} onclick={() => choose(one.kind)}>{one.name}</button>
+      <button type="button" aria-pressed={draft.kind === one.kind} title={one.does} onclick={() => desk.show({ fault: one.kind })}>{one.name}</button>
     {/each}
   </div>
 {/each}
 <div class="row quiet small">
   <label for="duration">Duration</label>
-  <select id="duration" value={draft.durationS} onchange={({ currentTarget }) => change({ durationS: Number(currentTarget.value) })}>
+  <select id="duration" value={draft.durationS} onchange={({ currentTarget }) => (durationS = Number(currentTarget.value))}>
     {#each durations as seconds (seconds)}<option value={seconds}>{duration(seconds * 1_000)}</option>{/each}
   </select>
   <button class="bare end" type="button" aria-expanded={hasMore} onclick={() => (hasMore = !hasMore)}>More<Icon name="down" /></button>
@@ -151,7 +140,7 @@
       value={role}
       disabled={isPartition}
       onchange={({ currentTarget }) =>
-        change({ role: roles[currentTarget.selectedIndex]?.role ?? null, nodes: [] })}
+        (change({ role: roles[currentTarget.selectedIndex]?.role ?? null }), desk.show({ nodes: [] }))}
     >
       {#each roles as one (one.name)}<option>{one.name}</option>{/each}
     </select>
@@ -176,13 +165,13 @@
     </p>
   {/if}
   <Answer title={words.title} tone={words.tone}>
-    <WithCode text={words.text} />
+    <WithCode text={words.text} />{kind === 'disk.stall' && plan ? ` ${entry.does}` : ''}
     {desk.showsMap ? '' : marksSentence(desk.marked, plan?.forecast?.quorum_lost)}
   </Answer>
   <button
     class="go order"
     type="button"
-    aria-disabled={!words.ready || faults.busy}
+    aria-disabled={!words.ready || controls.busy}
     onclick={inject}>{name}{lasts}</button
   >
 </div>

@@ -8,7 +8,7 @@
 
   function openFile(event: Event & { currentTarget: HTMLInputElement }): void {
     const file = event.currentTarget.files?.[0];
-    if (file) void desk.replay.openFile(file);
+    if (file) desk.openFile(file);
   }
 </script>
 
@@ -23,9 +23,6 @@
     aria-pressed={desk.view.wall}
     onclick={() => desk.show({ wall: !desk.view.wall })}>Wall display</button
   >
-  {#if desk.hasLesson}
-    <button class="chip" type="button" onclick={() => desk.openLesson()}>Lesson</button>
-  {/if}
   {#if document.fullscreenEnabled}
     <button class="chip" type="button" onclick={toggleFullScreen}>Full screen</button>
   {/if}

@@ -3,6 +3,7 @@
   import { useDesk } from '../../state/context';
   import { entryOf } from '../../view/catalogue';
   import { duration } from '../../view/format';
+  import { placeName } from '../../view/locality';
   import { disagreementOf, factsOf, nextOf } from '../../view/node_facts';
   import { hasCut, openFaultsOf, stateOf } from '../../view/node_state';
   import { faultName } from '../../view/words';
@@ -27,21 +28,12 @@
   const next = $derived(node ? nextOf(node, now) : '');
   const faults = $derived(node && snapshot ? openFaultsOf(node, snapshot.faults) : []);
 
-  const quick = $derived(kQuick.filter((kind) => desk.faults.supports(kind)));
-
-  function begin(kind?: FaultKind): void {
-    if (!node) return;
-    desk.faults.change({
-      nodes: [node.node_id],
-      role: null,
-      ...(kind ? { kind, fields: {} } : {}),
-    });
-    desk.open('break');
-  }
+  const quick = $derived(kQuick.filter((kind) => desk.chaosd.supports(kind)));
+  const begin = (fault: FaultKind = 'kill') => desk.show({ panel: 'break', fault });
 </script>
 
 {#if node && snapshot}
-  <h2>n{node.node_id}<span class="quiet"> {node.locality || node.address}</span></h2>
+  <h2>n{node.node_id}<span class="quiet"> {placeName(node.locality) || node.address}</span></h2>
   <table data-testid="facts">
     <tbody>
       {#each facts as fact (fact.name)}
@@ -65,9 +57,9 @@
   {/if}
   {#if node.liveness.disagreement}<p class="t risk">{node.liveness.disagreement}.</p>{/if}
   {#if hasCut(node)}<Mesh {snapshot} />{/if}
-  {#if desk.canAct}
+  {#if desk.controls}
     {#each faults as fault (fault.id)}
-      <button class="go" type="button" onclick={() => desk.faults.undo(fault)}
+      <button class="go" type="button" onclick={() => desk.controls?.undo(fault)}
         >End “{faultName(fault)}” now</button
       >
     {/each}

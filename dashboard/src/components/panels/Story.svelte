@@ -31,7 +31,7 @@
   let heading = $state.raw<HTMLElement>();
 
   function end({ open }: Line): void {
-    for (const fault of open) void desk.faults.undo(fault);
+    void desk.controls?.undo(...open);
     heading?.focus(); // The button goes away.
   }
 </script>
@@ -63,7 +63,7 @@
             >
             <i></i>
             <div>
-              {#if line.open.length > 0 && !desk.watchOnly}
+              {#if line.open.length > 0 && desk.controls}
                 <button
                   class="bare"
                   type="button"
@@ -94,8 +94,8 @@
           >
         {/if}
       {/if}
-      {#if incident?.has_report && !scene.run && desk.canAct}
-        <button class="chip" type="button" onclick={() => desk.saveAsScenario(incident.id)}>Save as scenario</button>
+      {#if incident?.has_report && !scene.run && desk.controls}
+        <button class="chip" type="button" onclick={() => desk.repeatAsScenario(incident.id, true)}>Save as scenario</button>
       {/if}
     {:else if all.length === 0}
       <p class="quiet small">

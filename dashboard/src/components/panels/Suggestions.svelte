@@ -12,7 +12,7 @@
     { kind: 'net.isolate', name: 'Isolate a node', then: 'it keeps running' },
     { kind: 'pause', name: 'Pause a node', then: 'it looks alive' },
   ];
-  const possible = $derived(kTries.filter(({ kind }) => desk.faults.supports(kind)));
+  const possible = $derived(kTries.filter(({ kind }) => desk.chaosd.supports(kind)));
 
   const kScenariosMax = 4;
   const scenarios = $derived(
@@ -24,12 +24,11 @@
   function begin(kind: FaultKind): void {
     const up = desk.scene?.snapshot.nodes.filter((node) => !node.status?.gone) ?? [];
     const node = up[1] ?? up[0];
-    desk.faults.change({ kind, nodes: node ? [node.node_id] : [], role: null });
-    desk.open('break');
+    desk.show({ panel: 'break', fault: kind, nodes: node ? [node.node_id] : [] });
   }
 </script>
 
-{#if !desk.showsLesson && desk.whyNoFaults === null && possible.length > 0}
+{#if desk.controls && !desk.showsLesson && desk.whyNoFaults === null && possible.length > 0}
   <section>
     <h2 class="cap">Things to try</h2>
     {#if desk.hasLesson}
@@ -43,7 +42,7 @@
     {#if scenarios.length > 0}
       <h2 class="cap">Or run a scenario</h2>
       {#each scenarios as one (one.title)}
-        <button type="button" onclick={() => {desk.tests.choose(one.order.name); desk.openTab('tests');}}
+        <button type="button" onclick={() => desk.show({ tab: 'tests', scenario: one.order.name })}
           >{one.title}<span class="quiet">{duration(lengthOf(one.order.steps) * 1_000)}</span
           ></button
         >

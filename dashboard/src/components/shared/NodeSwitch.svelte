@@ -9,7 +9,7 @@
   }
   const { id, onlyStart = false }: Props = $props();
   const desk = useDesk();
-  const button = $derived(desk.canAct ? desk.switches.of(id) : null);
+  const button = $derived(desk.switches?.of(id));
   const starts = $derived(button?.word === 'Start' || button?.word === 'Starting');
   const isBusy = $derived(button?.word !== 'Stop' && button?.word !== 'Start');
 </script>
@@ -21,7 +21,7 @@
     aria-label="{button.word} n{id}"
     aria-disabled={isBusy || button.obstacle !== ''}
     title={button.obstacle}
-    onclick={() => desk.switches.press(id)}>{button.word}</button
+    onclick={() => desk.switches?.press(id)}>{button.word}</button
   >
 {/if}
 

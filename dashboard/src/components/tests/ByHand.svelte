@@ -1,6 +1,7 @@
 <script lang="ts">
-  import { untrack } from 'svelte';
   import { useDesk } from '../../state/context';
+  import type { Controls } from '../../state/controls.svelte';
+  import { repeat } from '../../state/watch.svelte';
   import { draftOf, type ScenarioDraft } from '../../state/scenario_draft';
   import { seriesOf } from '../../view/by_hand';
   import { timeOfDay } from '../../view/format';
@@ -10,48 +11,43 @@
   import ScenarioCard from './ScenarioCard.svelte';
 
   /** Shows the chosen faults that were made by hand as a scenario, and downloads it when asked. */
-  const { scene }: { scene: Scene } = $props();
+  const { scene, controls }: { scene: Scene; controls: Controls } = $props();
   const desk = useDesk();
   const { tests } = desk;
   const kAgainMs = 5_000;
   let isOutdated = $state.raw(false);
   let draft = $state.raw<ScenarioDraft | string | null>(null);
 
-  const series = $derived(seriesOf(tests.reports ?? []));
-  const ids = $derived(tests.included ?? series.slice(-1).map(({ id }) => id));
-
-  /** Writes the draft anew. Returns whether that must be repeated, because it is not complete. */
-  async function write(signal: AbortSignal): Promise<boolean> {
-    await tests.loadReports();
-    const next =
-      tests.problem ?? (await draftOf(desk, ids, desk.cluster.snapshot ?? scene.snapshot));
-    if (signal.aborted) return false;
-    draft = next;
-    isOutdated = false;
-    if (typeof next === 'string' || !next.isComplete) return true;
-    if (tests.wantsFile) download(next.scenario);
-    tests.wantsFile = false;
-    return false;
-  }
-
-  $effect(() => {
-    void tests.included;
-    const end = new AbortController();
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const repeat = async () => {
-      if (await write(end.signal)) timer = setTimeout(repeat, kAgainMs);
-    };
-    void untrack(repeat);
-    return () => {
-      end.abort();
-      clearTimeout(timer);
-    };
+  const { reports: chosen } = $derived(desk.view);
+  const series = $derived.by(() => {
+    const latest = seriesOf(tests.reports ?? []);
+    return (tests.reports ?? [])
+      .filter((one) => latest.includes(one) || chosen?.includes(one.id))
+      .reverse();
   });
+  const ids = $derived(chosen ?? series.slice(-1).map(({ id }) => id));
+
+  // The draft is written anew until it is complete.
+  $effect(() => {
+    void chosen;
+    return repeat(async (signal) => {
+      await tests.loadReports();
+      const next = tests.problem ?? (await draftOf(desk, controls.api, ids, scene.snapshot));
+      if (signal.aborted) return null;
+      draft = next;
+      isOutdated = false;
+      if (typeof next === 'string' || !next.isComplete) return kAgainMs;
+      if (tests.wantsFile) download(next.scenario);
+      tests.wantsFile = false;
+      return null;
+    });
+  });
+  $effect(() => () => (tests.wantsFile = false));
 
   function toggle(id: string): void {
-    tests.included = series
-      .map((one) => one.id)
-      .filter((one) => (one === id) !== ids.includes(one));
+    desk.show({
+      reports: series.map((one) => one.id).filter((one) => (one === id) !== ids.includes(one)),
+    });
     isOutdated = true;
   }
 </script>
@@ -71,7 +67,7 @@
 {#if draft === null}
   <p class="quiet" role="status">Generating the scenario and checking its plan…</p>
 {:else if typeof draft === 'string'}
-  <p role="alert">There is no scenario to save. {stop(capital(draft))}</p>
+  <p role="alert">There is no scenario to run or save. {stop(capital(draft))}</p>
 {:else}
   <ScenarioCard scenario={draft.scenario} {scene}>
     {#if isOutdated}<p class="t did" role="status">Updating the scenario…</p>

@@ -9,7 +9,6 @@
   /** A run of a scenario: its steps while it goes on, and how its expectations stand. */
   const { run, scene }: { run: Run; scene: Scene } = $props();
   const desk = useDesk();
-  const { faults } = desk;
   const { experiment } = $derived(run);
   const steps = $derived(stepsNear(run));
   const { incident } = $derived(scene);
@@ -27,14 +26,8 @@
   <div>
     <div class="title">
       <h2>{experiment.name}</h2>
-      {#if !scene.past && !desk.watchOnly}
-        <button
-          class="chip"
-          type="button"
-          onclick={() =>
-            faults.order('Stopping the run', () => faults.api.stopExperiment(experiment.id))}
-          >End the run</button
-        >
+      {#if desk.controls}
+        <button class="chip" type="button" onclick={() => desk.controls?.endRun(experiment.id)}>End the run</button>
       {/if}
     </div>
     <ol class="lines" data-testid="steps">

@@ -6,7 +6,8 @@
 
   /** What each fault and each run did to the cluster. */
   const desk = useDesk();
-  const { faults, tests } = desk;
+  const { tests } = desk;
+  const { controls } = $derived(desk);
   const { reports } = $derived(tests);
   const kState = { running: 'in progress', complete: '', incomplete: 'incomplete' };
   const kFormats = ['html', 'md', 'json', 'junit'] as const;
@@ -18,35 +19,18 @@
 
   async function replay(report: ReportEntry): Promise<void> {
     const end = report.ended_at_ms ?? desk.cluster.serverNow;
+    desk.show({ tab: 'cluster', panel: 'story', span: null });
     await desk.goTo(report.started_at_ms, end + 15_000);
-    desk.openTab('cluster');
-    desk.replay.play();
+    desk.replay.playFrom(report.started_at_ms);
   }
 
-  /** A run starts again as it was. A fault is planned again first, in "Break…". */
+  /** A run starts again as it was. Manual faults are first shown as the scenario that repeats them. */
   async function again({ id }: ReportEntry): Promise<void> {
-    if (desk.whyNoFaults !== null || faults.busy) return;
-    if (id.startsWith('e-')) {
-      const run = await faults.api.experiment(id.replace(/\..*/, ''));
-      const order = run.ok ? run.value.definition : null;
-      if (order) await faults.run(order, () => tests.follow(order));
-      else
-        tests.problem = `Cannot run it again: ${run.ok ? 'chaosd has no record of it' : run.sentence}.`;
-      return;
-    }
-    const report = await desk.exporter.report(id);
-    const [first] = report.ok ? report.value.faults : [];
-    if (!report.ok || !first)
-      return void (tests.problem = 'Cannot run it again: the report is missing.');
-    const alike = report.value.faults.filter((fault) => fault.kind === first.kind);
-    faults.change({
-      kind: first.kind,
-      nodes: [...new Set(alike.flatMap((fault) => fault.node_id ?? []))],
-      role: null,
-      fields: {},
-      durationS: Math.round((first.planned_end_ms - first.started_at_ms) / 1_000),
-    });
-    desk.open('break');
+    if (desk.whyNoFaults !== null || controls?.busy) return;
+    if (!id.startsWith('e-')) return desk.repeatAsScenario(id, false);
+    const run = await desk.chaosd.api.experiment(id.replace(/\..*/, ''));
+    if (run.ok && run.value.definition) await desk.run(run.value.definition);
+    else tests.problem = `Cannot run it again: ${run.ok ? 'chaosd has no record of it' : run.sentence}.`;
   }
 </script>
 
@@ -76,11 +60,11 @@
           >Open</a
         >
         <button class="chip" type="button" onclick={() => replay(report)}>Replay</button>
-        {#if !desk.watchOnly}
+        {#if controls}
           <button
             class="chip"
             type="button"
-            aria-disabled={desk.whyNoFaults !== null || faults.busy}
+            aria-disabled={desk.whyNoFaults !== null || controls.busy}
             onclick={() => again(report)}>Run again</button
           >
         {/if}

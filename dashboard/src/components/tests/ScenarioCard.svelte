@@ -22,7 +22,8 @@
   const { scenario, scene, children }: { scenario: Scenario; scene: Scene; children?: Snippet } =
     $props();
   const desk = useDesk();
-  const { faults, tests } = desk;
+  const { tests } = desk;
+  const { controls } = $derived(desk);
   let picked = $state.raw('');
 
   const places = $derived(placesFor(scenario.order, scene.snapshot.nodes));
@@ -33,7 +34,9 @@
   /** chaosd may have forgotten the scenario of an old run. */
   const isKnown = $derived(order.steps.length > 0);
   const why = $derived(whyNotOn(desk, scenario));
-  const busy = $derived(desk.whyNoFaults !== null || faults.busy || faults.isRunning);
+  const busy = $derived(
+    desk.whyNoFaults !== null || controls?.busy || desk.chaosd.running !== null,
+  );
 
   const run = $derived(desk.testRun);
   const experiment = $derived(run?.experiment);
@@ -62,25 +65,23 @@
       {#if !goesOn}
         {#if why !== null}<b>Not possible here: {why}.</b>
         {:else if desk.watchOnly}<b>This web UI is watch-only, so it cannot run scenarios.</b>
+        {:else if !controls}<b>Go back to live to run it.</b>
         {:else if tests.saved.includes(scenario)}This is the scenario as chaosd received it, without
           its accepted risks, workload or checks.{/if}
       {/if}
     </p>
   </div>
-  {#if desk.canAct && experiment && isRunning(experiment)}
-    <button
-      class="end"
-      type="button"
-      onclick={() => faults.order('Ending the run', () => faults.api.stopExperiment(experiment.id))}
+  {#if controls && experiment && isRunning(experiment)}
+    <button class="end" type="button" onclick={() => controls.endRun(experiment.id)}
       >End the run</button
     >
-  {:else if why === null && !desk.watchOnly && isKnown && !goesOn}
+  {:else if controls && why === null && isKnown && !goesOn}
     <button
       class="go end"
       type="button"
       aria-disabled={busy}
       aria-label="Run {scenario.title}"
-      onclick={() => !busy && faults.run(order, () => tests.follow(order))}>Run</button
+      onclick={() => !busy && desk.run(order)}>Run</button
     >
   {/if}
 </div>

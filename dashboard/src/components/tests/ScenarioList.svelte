@@ -26,7 +26,8 @@
           class="bare"
           type="button"
           aria-pressed={shown === one.title}
-          onclick={() => tests.choose(one.order.name)}>{one.title}</button
+          onclick={() => desk.show({ pane: 'scenario', scenario: one.order.name })}
+          >{one.title}</button
         >
         <p class="quiet small">
           {#if running?.name === one.order.name}
@@ -52,16 +53,16 @@
   <button
     class="bare"
     type="button"
-    aria-pressed={tests.pane === 'reports'}
-    onclick={() => (tests.pane = tests.pane === 'reports' ? 'scenario' : 'reports')}
+    aria-pressed={desk.view.pane === 'reports'}
+    onclick={() => desk.show({ pane: desk.view.pane === 'reports' ? 'scenario' : 'reports' })}
     >All reports</button
   >
 </div>
-{#if desk.canAct && tests.reports?.some((one) => !one.experiment)}
+{#if desk.controls && tests.reports?.some((one) => !one.experiment)}
   <button
     type="button"
-    aria-pressed={tests.pane === 'by_hand'}
-    onclick={() => ((tests.included = null), (tests.pane = 'by_hand'))}>Manual faults</button
+    aria-pressed={desk.view.pane === 'manual'}
+    onclick={() => desk.show({ pane: 'manual', reports: null })}>Manual faults</button
   >
 {/if}
 {@render rows(all.filter((one) => !impossible.includes(one)))}

@@ -26,10 +26,10 @@
   });
   // A run that was watched stays on the page with its result.
   $effect(() => {
-    if (desk.testRun) tests.chosen = null;
+    if (desk.testRun && desk.view.scenario !== null) desk.show({ scenario: null });
   });
   // In one column, the list of scenarios is far below what it opens.
-  const subject = $derived(scenario?.title ?? tests.pane);
+  const subject = $derived(scenario?.title ?? desk.view.pane);
   $effect(() => {
     void subject;
     top?.scrollTo(0, 0);
@@ -40,9 +40,9 @@
 <!-- It scrolls, so the keyboard must reach it. -->
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
 <div class="sheet" role="region" aria-label="Tests" tabindex="0" bind:this={top}>
-  {#if tests.pane === 'reports'}<ReportsPanel />
+  {#if desk.view.pane === 'reports'}<ReportsPanel />
   {:else if scene && scenario}<ScenarioCard {scenario} {scene} />
-  {:else if scene}<ByHand {scene} />{/if}
+  {:else if scene && desk.controls}<ByHand {scene} controls={desk.controls} />{/if}
 </div>
 
 <style>
