@@ -550,6 +550,7 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
   // Even a yes waits a moment for pages that are on their way, so that it has to assume less.
   list.pending = awaits_gauges(in) || (basis.looks.pages_missing && question.waited < kPagesTake);
   bool only_waits = false;
+  bool awaits_moves = false;
   for (const auto& [name, claim, check, needed] : kRequirements) {
     const auto trusted = in.trusted;
     const auto found = check(in);
@@ -578,6 +579,7 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
     only_waits = found->state == cannot_tell;
     list.obstacle = {found->code, found->evidence, found->nodes, found->ranges};
     list.is_no = found->state == no && (check == quorum_remains || check == shrinking_is_safe);
+    awaits_moves = check == quorum_lasts || check == shrinking_is_safe;
     list.pending = found->pending;
     list.wait_for = found->wait_for;
   }
@@ -590,6 +592,11 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
     list.wait_for = with_step("Ask again when the cluster is available", basis, question.nodes);
   } else if (basis.verdict.state == VerdictState::unreachable && list.wait_for == kAskAgain) {
     list.wait_for = "Check whether the nodes are running; if they are, run `faultline doctor`";
+  } else if (const auto leaving = list.nodes.gone.find(ReasonCode::decommissioning);
+             awaits_moves && leaving != list.nodes.gone.end()) {
+    // The step says whether the decommissioning can end.
+    list.wait_for = with_step(list.wait_for, basis, question.nodes,
+                              {leaving->second.begin(), leaving->second.end()});
   }
   return list;
 }
