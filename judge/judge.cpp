@@ -393,6 +393,15 @@ std::optional<report::Report> Judge::report(std::string_view id) const {
   return std::nullopt;
 }
 
+std::optional<WallTime> Judge::oldest_start() const {
+  const std::lock_guard lock(mutex_);
+  if (!state_->closed.empty()) return state_->closed.front().started_at;
+  for (const auto& tracker : state_->trackers) {
+    if (tracker.incident().has_report()) return tracker.incident().started_at;
+  }
+  return std::nullopt;
+}
+
 std::vector<report::Report> Judge::take_closed() {
   const std::lock_guard lock(mutex_);
   return std::exchange(state_->closed, {});

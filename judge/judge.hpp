@@ -34,6 +34,8 @@ class Judge {
   [[nodiscard]] std::vector<report::Entry> entries() const;
   /// Returns the report among `entries()` that has this fault ("f-17") or run ("e-3.1").
   [[nodiscard]] std::optional<report::Report> report(std::string_view id) const;
+  /// Returns when the oldest incident among `entries()` began, or nothing if there is none.
+  [[nodiscard]] std::optional<WallTime> oldest_start() const;
   /// Removes and returns the reports that are final.
   [[nodiscard]] std::vector<report::Report> take_closed();
 

@@ -16,6 +16,7 @@
 #include "common/base/log.hpp"
 #include "common/base/standard_output.hpp"
 #include "common/base/text.hpp"
+#include "exporter/reports/reports.hpp"
 
 namespace faultline::cli {
 
@@ -49,6 +50,15 @@ Status start_demo(launch::Supervisor& supervisor, launch::DemoCluster& cluster,
   for (auto& argument : cluster.chaosd_arguments()) chaosd.argv.push_back(std::move(argument));
   auto exporter = wiring.exporter();
   exporter.argv.push_back("--reservations.dir=" + wiring.folder + "/reservations");
+  // Every demo has a new cluster, so only the reports of an earlier one are kept.
+  const auto recording = wiring.folder + "/demo-recording";
+  const auto log = make_logger("demo");
+  log->set_level(spdlog::level::err);
+  if (auto closed = reports::Reports::close_folder(recording, SystemClock{}.wall(), log); !closed)
+    return closed;
+  exporter.argv.push_back("--recorder.dir=" + recording);
+  if (!launch::own_variable("FAULTLINE_RECORDER_RETENTION_SIZE"))
+    exporter.argv.emplace_back("--recorder.retention-size=64MiB");
   for (auto& argument : cluster.exporter_arguments()) exporter.argv.push_back(std::move(argument));
   // The demo must never read, or write to, the user's own cluster.
   exporter.not_inherited.insert(exporter.not_inherited.end(),
@@ -267,7 +277,7 @@ void add_demo(Program& program) {
   add_number_flag(command, "nodes", "How many nodes to simulate", {kDemoNodesLeast, kDemoNodesMost},
                   [flags](int count) { flags->nodes_count = count; })
       .default_str(std::to_string(flags->nodes_count));
-  flags->shared.add_to(command, "Keep state and logs there, and not in a temporary folder");
+  flags->shared.add_to(command, "Keep reports and logs there, and not in a temporary folder");
   add_port_flag(command, "sql-port", flags->sql_port);
   add_port_flag(command, "http-port", flags->http_port);
   add_drill_flags(command, *flags);

@@ -12,6 +12,8 @@
 #include "common/recording/line_reader.hpp"
 #include "common/recording/recording.hpp"
 #include "common/report/formats.hpp"
+#include "common/report/sentences.hpp"
+#include "common/wire/json_lenient.hpp"
 #include "common/wire/json_write.hpp"
 #include "judge/recorded.hpp"
 
@@ -39,7 +41,8 @@ int save_recording(Session& session, const std::string& path, milliseconds last)
 
 struct Made {
   report::Report report;
-  std::optional<recording::LineReader> recording;  ///< Empty for a report that was saved as JSON.
+  std::optional<recording::LineReader> recording;  ///< Empty unless it was made from a file.
+  bool is_of_exporter = false;
 };
 
 void warn(const std::string& sentence) {
@@ -71,13 +74,38 @@ Result<Made> read_any(const std::string& path, const std::string& id) {
   return Made{std::move(made).value(), *reader};
 }
 
-std::string write_as(report::Format format, const Made& made) {
+Result<std::string> write_as(report::Format format, const Made& made, Session& session) {
+  if (format == report::Format::html && made.is_of_exporter)
+    return session.exporter().report_text(made.report.id, 60s, "html");
   if (format != report::Format::html || !made.recording) return report::write(made.report, format);
   recording::Cutter cutter{report::replay_window(made.report)};
   (void)made.recording->each([&](std::string_view line) { cutter.feed(line); });
   const auto replay =
       report::replay_with(report::page_folder(), judge::with_judgement(cutter.finish()));
   return report::to_html(made.report, replay ? &*replay : nullptr);
+}
+
+/// Lists the reports, with the newest last.
+std::string report_list_text(const std::vector<report::Entry>& all, Paint paint) {
+  if (all.empty()) return "There are no reports yet. Every fault and every run gets one.\n";
+  std::string text;
+  for (auto one = all.rbegin(); one != all.rend(); ++one) {
+    std::string result{one->result == YesNo::open ? "in progress" : kResultWords.of(one->result)};
+    std::ranges::replace(result, '_', ' ');
+    text += paint(Tone::strong, one->id) + "  " + report::date_and_time(one->started_at) + "  " +
+            (one->experiment ? *one->experiment + ": " : "") + result + "\n  " +
+            wrapped(one->headline, 2, Tone::plain, paint) + "\n";
+  }
+  return text + "\nTo see one: faultline report ID [--format html]\n";
+}
+
+int list_reports(Session& session) {
+  const auto list =
+      session.exporter().connection().get("/api/v1/reports", {{"reports", client::kList}}, 30s);
+  if (!list) return fail(list.error());
+  const auto all = wire::read_leniently<report::EntryList>(*list, wire::Texts::printable);
+  session.print(report_list_text(all.reports, session.paint()), *list);
+  return kOk;
 }
 
 struct Wish {
@@ -97,7 +125,7 @@ Result<Made> find_report(Session& session, const std::string& word, const std::s
   if (!text) return text.error();
   auto found = report::read_report(*text);
   if (!found) return found.error();
-  return Made{std::move(found).value(), {}};
+  return Made{std::move(found).value(), {}, true};
 }
 
 int show_report(Session& session, const Wish& wish) {
@@ -105,11 +133,17 @@ int show_report(Session& session, const Wish& wish) {
   if (!wish.format.empty() && !format) {
     return fail(kUsage, "--format is " + wish.format + "; use " + names_in_words<report::Format>());
   }
-  const auto made = find_report(session, wish.file, wish.id);
+  if (wish.file.empty() && wish.id.empty()) {
+    return format ? fail(kUsage, "--format needs a report; `faultline report` lists them")
+                  : list_reports(session);
+  }
+  const auto made = find_report(session, wish.file.empty() ? wish.id : wish.file, wish.id);
   if (!made) return fail(made.error());
   if (format || session.wants_json()) std::ranges::for_each(made->report.notes, warn);
-  session.print(format ? write_as(*format, *made) : report_text(made->report, session.paint()),
-                wire::to_json(made->report));
+  const auto text = format ? write_as(*format, *made, session)
+                           : Result<std::string>{report_text(made->report, session.paint())};
+  if (!text) return fail(text.error());
+  session.print(*text, wire::to_json(made->report));
   return kOk;
 }
 
@@ -144,19 +178,17 @@ void add_record(Program& program) {
 
 void add_report(Program& program) {
   const auto wish = std::make_shared<Wish>();
-  auto& command = program.add("report", "Show the report of a fault or a run",
+  auto& command = program.add("report", "List the reports of faults and runs, or show one",
                               [wish](Session& session) { return show_report(session, *wish); });
-  command
-      .add_option("FILE", wish->file,
-                  "A recording, a report as JSON, or the id of a fault or a run")
-      ->required();
+  command.add_option("FILE", wish->file,
+                     "A recording, a report as JSON, or the id of a fault or a run");
   command
       .add_option("--id", wish->id,
                   "The fault (f-…) or run (e-….1) to report on; the default is the last one")
       ->type_name("ID");
   command.add_option("--format", wish->format, "json, md, junit or html, instead of a short text")
       ->type_name("FORMAT");
-  command.footer("--output json: a report as in schema/report.schema.json.");
+  command.footer("--output json: a report, or {reports: […]}, as in schema/report.schema.json.");
 }
 
 void add_compare(Program& program) {

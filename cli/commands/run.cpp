@@ -68,7 +68,10 @@ Status write_outputs(const RunRequest& request, const std::vector<RunEnd>& runs,
     return usable && !path.empty() ? write_file(path, make_text()) : usable;
   };
   const auto junit = write(request.junit, [&] { return runs_junit(runs); });
-  const auto html = write(request.report, [&] { return run_html(worst_of(runs), session); });
+  const auto html = write(request.report, [&] {
+    return request.report.ends_with(".md") ? run_markdown(worst_of(runs))
+                                           : run_html(worst_of(runs), session);
+  });
   return junit ? html : junit;
 }
 
@@ -225,6 +228,7 @@ int run_all(Session& session, const RunRequest& request) {
     if (!goes_on()) {
       left_out.push_back({kCouldNotRun, scenario.path,
                           "it was not run, because of how " + runs.back().scenario + " ended"});
+      left_out.back().title = scenario.experiment.name;
       continue;
     }
     RunEnd skip{kOk, scenario.path, (*skipped)[i]};
@@ -234,6 +238,7 @@ int run_all(Session& session, const RunRequest& request) {
       runs.push_back(skip.is_skipped   ? skip
                      : request.dry_run ? runner.dry_run(scenario)
                                        : runner.run(scenario));
+      runs.back().title = scenario.experiment.name;
       say_how_it_ended(session, runs.back());
     }
   }
@@ -252,7 +257,8 @@ void add_run(Program& program) {
                   "Scenarios: files, or names from `faultline scenarios`, as lose-one-node")
       ->required();
   command
-      .add_option("--report", request->report, "Write the report of the worst run as one HTML file")
+      .add_option("--report", request->report,
+                  "Write the report of the worst run as HTML, or to FILE.md as Markdown")
       ->type_name("FILE");
   command.add_option("--junit", request->junit, "Write the results as JUnit XML")
       ->type_name("FILE");

@@ -1,6 +1,7 @@
 #include "cli/commands/run_files.hpp"
 
 #include <algorithm>
+#include <map>
 #include <tuple>
 
 #include "cli/view/report_text.hpp"
@@ -33,18 +34,6 @@ std::string html_with_additions(const report::Report& report, client::ExporterCl
 
 }  // namespace
 
-void mark_interrupted(report::Report& report) {
-  report.title = "The run was interrupted";
-  for (auto& one : report.expectations) {
-    if (one.state != YesNo::open) continue;
-    one.state = YesNo::cannot_tell;
-    one.sentence = "cannot tell: the run was interrupted";
-  }
-  if (report::result_of(report) == YesNo::no) return;
-  report.result = YesNo::cannot_tell;
-  report.summary = "This report ends before the cluster was seen to heal.";
-}
-
 const RunEnd& worst_of(const std::vector<RunEnd>& runs) {
   return *std::ranges::max_element(runs, {}, [](const RunEnd& one) {
     return std::tuple{one.code != kOk, one.report.has_value(), one.code,
@@ -55,9 +44,16 @@ const RunEnd& worst_of(const std::vector<RunEnd>& runs) {
 std::string runs_junit(const std::vector<RunEnd>& runs) {
   std::vector<std::string> suites;
   suites.reserve(runs.size());
+  std::map<std::string, int> times;
   for (const auto& one : runs) {
-    suites.push_back(one.report ? report::to_junit(*one.report)
-                                : report::to_junit(unreported(one)));
+    const bool shares_title = std::ranges::any_of(runs, [&](const RunEnd& other) {
+      return other.title == one.title && other.scenario != one.scenario;
+    });
+    auto bare = unreported(one);
+    auto& suite = bare.scenario;
+    if (!one.title.empty()) suite = shares_title ? one.title + " (" + suite + ")" : one.title;
+    if (const int run = ++times[suite]; run > 1) suite += " (run " + std::to_string(run) + ")";
+    suites.push_back(one.report ? report::to_junit(*one.report, suite) : report::to_junit(bare));
   }
   return merged_junit(suites);
 }
@@ -78,6 +74,10 @@ json runs_json(const std::vector<RunEnd>& runs) {
     if (one.plan) list.back()["plan"] = *one.plan;
   }
   return {{"runs", list}};
+}
+
+std::string run_markdown(const RunEnd& run) {
+  return run.report ? report::to_markdown(*run.report) : report::to_markdown(unreported(run));
 }
 
 std::string run_html(const RunEnd& run, Session* session) {

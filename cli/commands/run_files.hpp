@@ -15,12 +15,11 @@ namespace faultline::cli {
 /// highest exit code, and then the longest time until clients recovered.
 [[nodiscard]] const RunEnd& worst_of(const std::vector<RunEnd>& runs);
 
+/// Each run is a suite with a name of its own, which does not depend on how the run has ended.
 [[nodiscard]] std::string runs_junit(const std::vector<RunEnd>& runs);
 [[nodiscard]] nlohmann::json runs_json(const std::vector<RunEnd>& runs);
+[[nodiscard]] std::string run_markdown(const RunEnd& run);
 /// Returns the run's HTML report. With `session` it has the replay, if the exporter still answers.
 [[nodiscard]] std::string run_html(const RunEnd& run, Session* session);
-
-/// Marks a report that is still open as interrupted, so that it can be written after Ctrl-C.
-void mark_interrupted(report::Report& report);
 
 }  // namespace faultline::cli

@@ -16,7 +16,9 @@
 #include "common/cluster/steady_state.hpp"
 #include "common/report/checks.hpp"
 #include "common/report/formats.hpp"
+#include "common/report/sentences.hpp"
 #include "common/report/tables.hpp"
+#include "common/wire/json_write.hpp"
 
 namespace faultline::cli {
 
@@ -127,6 +129,23 @@ bool warn_of_rebuilding(Session& session, const Scenario& scenario) {
     for (const auto& caveat : step.plan->caveats) session.say(caveat_text(caveat));
   }
   return true;
+}
+
+/// Adds the checks to the exporter's report. Everybody can read that, so it gets neither their
+/// output nor their sentences, which quote it.
+void share_checks(Session& session, const report::Report& report) {
+  constexpr std::size_t kSpansMax = 500;  // More would exceed the size of a request.
+  if (!report.checks) return;
+  report::CheckList list{*report.checks};
+  for (auto& one : list.checks) {
+    one.output.clear();
+    one.sentence = "the details are in the output of faultline run";
+    if (one.spans.size() * list.checks.size() > kSpansMax) one.spans.clear();
+  }
+  const auto sent =
+      session.exporter().connection().post(client::kReportsRoute + report.id, wire::to_json(list),
+                                           {{"id", client::kString}}, kReportPatience);
+  if (!sent) session.say("The exporter's report lacks your checks: " + sent.error().message);
 }
 
 /// Says which alerts the scenario takes for pages, if it expects any.
@@ -427,7 +446,7 @@ RunEnd ScenarioRunner::conclude(RunEnd result, const api::Experiment& experiment
     return failed(result, kCouldNotRun, "it did not run: " + experiment.reason);
   }
   const api::ExperimentRun& last = *experiment.last_run;
-  const auto ending = "the run was " + last.state.spelling + ": " + last.reason;
+  const auto ending = report::ending_words(last.state.spelling, last.reason);
   if (last.state == ExperimentState::refused) return failed(result, kCouldNotRun, ending);
   session_.say(std::string{"Waiting until the cluster has healed"} +
                (experiment.expect.alerts ? ", and Prometheus has evaluated its rules" : ""));
@@ -447,6 +466,7 @@ RunEnd ScenarioRunner::conclude(RunEnd result, const api::Experiment& experiment
   }
   trial.finish(report->healed_at);
   report::add_checks(*report, trial.results());
+  share_checks(session_, *report);
   const YesNo said = report::result_of(*report);
   result.unseen = report->unseen;
   result.report = std::move(report).value();
@@ -472,7 +492,7 @@ RunEnd ScenarioRunner::with_report_so_far(RunEnd result, const std::string& id,
       interrupt_.wait(200ms);
       continue;
     }
-    mark_interrupted(*report);
+    report::mark_interrupted(*report);
     report::add_checks(*report, trial.results());
     result.unseen = report->unseen;
     result.report = std::move(report).value();

@@ -30,6 +30,7 @@ struct RunEnd {
   std::vector<report::Check> checks = {};   ///< The report has them too.
   bool is_skipped = false;                  ///< `trouble` says why.
   std::optional<nlohmann::json> plan = {};  ///< Of a dry run, as chaosd sent it.
+  std::string title = {};                   ///< The scenario's; empty if its file was not read.
 };
 
 /// The exporter makes a report on request, which may take seconds.

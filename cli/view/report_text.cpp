@@ -65,7 +65,8 @@ std::string failed_output(const report::Check& one, Paint paint) {
 
 /// Returns the reasons for which a run can say nothing, whatever it expects.
 std::vector<std::string> doubts_of(const report::Report& report) {
-  std::vector<std::string> all{report::doubt_in(report), report::cut_short(report)};
+  std::vector<std::string> all{report::disturbance_in(report), report::doubt_in(report),
+                               report::cut_short(report)};
   for (const auto& one : report.unseen) all.push_back(one.sentence);
   std::erase(all, "");
   return all;
@@ -164,7 +165,7 @@ ComparedRows compared(const report::Report& one, bool by_phases) {
                {"p99 latency at worst", or_unknown(clients.p99_max_ms, report::latency)},
                {"ranges without quorum", figure(2)},
                {"data unavailable for", figure(3)},
-               {"acknowledged writes lost", figure(4)}});
+               {"acknowledged writes lost", one.writes ? figure(4) : "unknown"}});
   return rows;
 }
 

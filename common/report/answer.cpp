@@ -1,12 +1,12 @@
 #include "common/report/answer.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <map>
 
 #include "common/base/text.hpp"
 #include "common/cluster/node_names.hpp"
 #include "common/report/sentences.hpp"
+#include "common/report/subjects.hpp"
 
 namespace faultline::report {
 
@@ -98,19 +98,6 @@ std::string trial_words(const Report& report, const std::vector<NodeSet>& tested
                                          : listed(std::vector(names.begin(), names.end())));
 }
 
-bool has_gap(const Report& report, UnseenPart part) {
-  return std::ranges::any_of(report.unseen, [&](const UnseenPeriod& one) {
-    return one.what == part || one.what == UnseenPart::everything;
-  });
-}
-
-/// Says how long data was unavailable. Earlier releases stored only the time that they had seen.
-std::string outage_time(const Report& report) {
-  if (const auto* span = outage_span(report)) return span->text;
-  const auto& seen = report.ranges.without_quorum;
-  return seen ? "at least " + duration(*seen) : "";
-}
-
 /// Says whether the cluster has survived, and what stopped or why that is not known.
 struct Fate {
   std::optional<bool> survived;
@@ -119,21 +106,23 @@ struct Fate {
 
 Fate fate_of(const Report& report) {
   const auto& ranges = report.ranges;
-  if (report.writes && report.writes->lost > 0)
-    return {false,
-            count(report.writes->lost, "acknowledged write was", "acknowledged writes were") +
-                " lost."};
+  std::string harm;
+  if (report.writes && report.writes->lost > 0) {
+    harm =
+        count(report.writes->lost, "acknowledged write was", "acknowledged writes were") + " lost.";
+  }
   if (has_outage(report)) {
     const auto tables = std::ssize(ranges.tables);
     std::string what = "Some data was";
     if (tables > 0)
-      what = tables > 2 ? "At least " + counted(tables, "table") : listed(ranges.tables);
+      what = (tables < kTablesListedMax ? "" : "At least ") + table_words(ranges.tables, tables);
     if (tables > 0) what += tables == 1 ? " was" : " were";
     const auto time = outage_time(report);
-    return {false, what + " unavailable" + (time.empty() ? "" : " for " + time) + "."};
+    add_item(harm, " ", what + " unavailable" + (time.empty() ? "" : " for " + time) + ".");
   }
+  if (!harm.empty()) return {false, harm};
   if (report.state == State::running) return {std::nullopt, "The test is not over."};
-  if (!ranges.without_quorum_max || has_gap(report, UnseenPart::quorum))
+  if (!ranges.without_quorum_max || is_unseen(report, UnseenPart::quorum))
     return {std::nullopt, "Some of that time was not observed."};
   if (!doubt_in(report).empty()) return {std::nullopt, "A fault had no visible effect."};
   if (std::ranges::count(report.faults, FaultState::failed, &Fault::state) > 0)
@@ -173,63 +162,11 @@ std::optional<std::pair<Report, Report>> split_by_outage(const Report& report) {
   return std::pair{std::move(calm), part(false)};
 }
 
-std::optional<WallTime> end_of_faults(const Report& report) {
-  std::optional<WallTime> end;
-  for (const auto& fault : report.faults) {
-    if (!fault.ended_at) return std::nullopt;
-    end = std::max(end, fault.ended_at);
-  }
-  return end;
-}
-
-KeyFigure lost_writes(const Report& report) {
-  constexpr auto kLabel = "writes were lost";
-  const auto& writes = report.writes;
-  if (!writes) return {"?", kLabel, "No test writes were made, so this was not checked."};
-  const auto confirmed =
-      count(writes->acknowledged, "acknowledged test write", "acknowledged test writes");
-  if (writes->lost > 0) return {with_commas(writes->lost), kLabel, "Of " + confirmed + ".", false};
-  if (writes->read_back != true || writes->acknowledged == 0)
-    return {"?", kLabel, "The test writes could not all be verified."};
-  return {"0", kLabel, "We verified all " + confirmed + ".", true};
-}
-
-KeyFigure disruption(const Report& report) {
-  constexpr auto kLabel = "of disruption";
-  const auto& clients = report.clients;
-  const auto failed_for = clients.all ? clients.all->affected : clients.affected;
-  const auto share = clients.all ? percent(clients.all->failed_share)
-                                 : "Up to " + percent(clients.failed_share_max.value_or(0));
-  const std::string what = clients.source == ClientSource::probe ? "test writes" : "statements";
-  const bool is_partly = has_gap(report, UnseenPart::clients);
-  const auto outage = report.ranges.without_quorum.value_or(milliseconds{0});
-  if (outage_span(report) != nullptr || outage > failed_for.value_or(milliseconds{0}))
-    return {outage_time(report), kLabel, "Some data could be neither read nor written.", false};
-  const auto paused = report.downtime ? report.downtime->paused : std::nullopt;
-  if (paused && paused->at_least >= failed_for.value_or(milliseconds{0}))
-    return {paused->text, kLabel, "That was the longest pause of a table."};
-  if (!failed_for || (is_partly && failed_for->count() == 0))
-    return {"?", kLabel, "The effect on clients was not measured for part of the time."};
-  if (failed_for->count() == 0) return {"0 s", kLabel, "None of the " + what + " failed.", true};
-  return {duration(*failed_for), kLabel,
-          share + " of the " + what + " failed meanwhile." +
-              (is_partly ? " It may have lasted longer." : "")};
-}
-
-KeyFigure recovery(const Report& report) {
-  constexpr auto kLabel = "until fully replicated";
-  constexpr double kSecondsMax = 1e9;
-  const auto end = end_of_faults(report);
-  if (report.state != State::complete || !report.healed_at || !end)
-    return {"?", kLabel, "The report ends before the cluster was seen to have healed."};
-  if (report.ranges.underreplicated_max > 0 && !report.times.replicated)
-    return {"?", kLabel, "The cluster has too few nodes to replicate every range."};
-  auto took = std::max(*report.healed_at, *end) - *end;
-  // The expectation counts from when the fault was seen to have ended, which can be a little later.
-  const auto healed = std::ranges::find(report.expectations, "healed_within_s", &Expectation::name);
-  if (healed != report.expectations.end() && healed->met == true && healed->actual)
-    took = milliseconds{std::llround(1'000 * std::clamp(*healed->actual, 0.0, kSecondsMax))};
-  return {duration(took), kLabel, "Counted from the end of the last fault."};
+void add_tested(Answer& answer, const std::string& place, const Fate& fate) {
+  const std::string result = !fate.survived   ? "Cannot tell"
+                             : *fate.survived ? "Survived"
+                                              : "Did not survive. " + fate.sentence;
+  answer.losses.rows.push_back({capital(place), result, "Tested in this run"});
 }
 
 /// Adds the rows of one level that were only computed, and returns the places that are fatal.
@@ -255,46 +192,35 @@ std::vector<std::string> add_computed(Answer& answer, SurvivalLevel level, const
       fatal.push_back(&loss);
     }
   }
+  const auto add = [&](const std::string& place, const std::string& result) {
+    answer.losses.rows.push_back({capital(place), result, "Computed, not tested"});
+  };
   const std::string word{to_string(level)};
-  if (harmless.size() == 1)
-    answer.losses.push_back({capital(place_words(level, harmless[0])), true});
+  if (harmless.size() == 1) add(place_words(level, harmless[0]), "Would survive");
   if (harmless.size() > 1)
-    answer.losses.push_back(
-        {(any_tested || !fatal.empty() ? "Any other " : "Any one ") + word, true});
+    add((any_tested || !fatal.empty() ? "any other " : "any one ") + word, "Would survive");
   if (fatal.size() > kPlacesNamedMax) {
     const auto many = "any one of " + counted(std::ssize(fatal), word);
-    answer.losses.push_back({capital(many), false});
+    add(many, "Would not survive");
     return {many};
   }
   std::vector<std::string> places;
   for (const auto* loss : fatal) {
     places.push_back(place_words(level, loss->name));
-    answer.losses.push_back({capital(places.back()), false, false, loss->effect});
+    add(places.back(), "Would not survive. " + loss->effect);
   }
   return places;
 }
 
 void add_losses(Answer& answer, const Report& report, const std::vector<NodeSet>& tested,
                 const Fate& fate) {
-  const auto effect = fate.survived == true ? "" : fate.sentence;
   // Of several losses that were not all survived, any one may have been harmless.
   if (tested.size() == 1 || (tested.size() <= kPlacesNamedMax && fate.survived == true)) {
-    for (const auto& nodes : tested)
-      answer.losses.push_back({capital(place_of(nodes, report)), fate.survived, true, effect});
+    for (const auto& nodes : tested) add_tested(answer, place_of(nodes, report), fate);
   } else if (!tested.empty()) {
-    answer.losses.push_back({trial_words(report, tested), fate.survived, true, effect});
+    add_tested(answer, trial_words(report, tested), fate);
   }
-  if (!report.layout) {
-    answer.lacks =
-        "This report is from an earlier release, which recorded neither the cluster's nodes nor "
-        "what else the cluster would survive.";
-    return;
-  }
-  if (report.layout->losses.empty()) {
-    answer.lacks =
-        "What else the cluster would survive was not computed. That needs release 0.5.0, the "
-        "range descriptors, and all nodes up before the test.";
-  }
+  if (!report.layout) return;
   // A test that has no clear result replaces no forecast.
   const bool is_clear = fate.survived == true || (fate.survived == false && tested.size() == 1);
   std::string fatal;
@@ -306,67 +232,64 @@ void add_losses(Answer& answer, const Report& report, const std::vector<NodeSet>
   if (!fatal.empty()) answer.warning = "The cluster would not survive the loss of " + fatal + ".";
 }
 
-}  // namespace
-
-std::string LossRow::result() const {
-  if (!survived) return "Cannot tell";
-  if (is_tested) return *survived ? "Survived" : "Did not survive";
-  return *survived ? "Would survive" : "Would not survive";
-}
-
-Answer answer_of(const Report& report) {
+/// Returns the answer of a report that has only faults of its own.
+Answer own_answer(const Report& report) {
   Answer answer;
-  answer.figures = {lost_writes(report), disruption(report), recovery(report)};
-  const auto tested = tested_losses(report);
-  const auto fate = fate_of(report);
-  const auto parts = split_by_outage(report);
+  auto fate = fate_of(report);
+  const bool is_disturbed = !disturbance_in(report).empty();
+  if (is_disturbed) fate.survived.reset();
+  answer.survived = fate.survived;
+  answer.harm = fate.sentence;
+  const auto parts = is_disturbed ? std::nullopt : split_by_outage(report);
   const auto survived = parts ? tested_losses(parts->first) : std::vector<NodeSet>{};
-  for (const auto& nodes : survived)
-    answer.losses.push_back({capital(place_of(nodes, report)), true, true});
+  for (const auto& nodes : survived) add_tested(answer, place_of(nodes, report), {true, ""});
   const auto& rest = parts ? parts->second : report;
   add_losses(answer, rest, tested_losses(rest), fate);
   if (report.faults.empty()) {
     answer.headline = "Nothing was tested, because no fault was injected";
     return answer;
   }
-  for (const auto& nodes : tested) answer.lost.insert(nodes.begin(), nodes.end());
+  for (const auto& nodes : tested_losses(report)) answer.lost.insert(nodes.begin(), nodes.end());
   for (const auto& fault : report.faults) {
     if (fault.node_id && !answer.lost.contains(*fault.node_id))
       answer.hindered.insert(*fault.node_id);
   }
   const auto trial = trial_words(rest, tested_losses(rest));
-  answer.headline = "Cannot tell whether the cluster survives " + trial;
-  if (fate.survived)
-    answer.headline =
-        (*fate.survived ? "The cluster survived " : "The cluster did not survive ") + trial;
+  answer.headline = (!fate.survived   ? "Cannot tell whether the cluster survives "
+                     : *fate.survived ? "The cluster survived "
+                                      : "The cluster did not survive ") +
+                    trial + (is_disturbed ? ", because the test was disturbed" : "");
   if (parts) {
     const auto first = trial_words(parts->first, survived);
     answer.headline =
         "The cluster survived " + first + ", but not " + (first == trial ? "each time" : trial);
   }
-  const auto end = end_of_faults(report);
-  answer.text = "Faultline injected this on purpose" +
-                (end ? ", for " + duration(*end - report.faults.front().started_at) : "") + ". ";
-  if (report.layout && !report.layout->other_causes.empty())
-    answer.text += "Apart from the test, " + report.layout->other_causes + ". ";
-  answer.text += fate.sentence;
+  if (is_disturbed && report.writes && report.writes->lost > 0)
+    answer.headline = "The cluster lost acknowledged writes during a disturbed test";
   // Only lost data and an outage are worse than a node that shuts down.
   if (const auto exits = shutdowns_in(report); !exits.empty() && fate.survived == false) {
-    answer.text += " " + capital(exits) + ".";
+    answer.harm += " " + capital(exits) + ".";
   } else if (!exits.empty()) {
     answer.headline.replace(0, 1, capital(exits) + "; " + lower(answer.headline.substr(0, 1)));
   }
   return answer;
 }
 
-Table loss_table(const Answer& answer) {
-  Table table{
-      "What the cluster can survive", {"If this is lost", "The cluster", "How we know"}, {}};
-  for (const auto& row : answer.losses) {
-    table.rows.push_back(
-        {row.place, row.result() + (row.effect.empty() ? "" : ". " + row.effect), row.source()});
+}  // namespace
+
+Answer answer_of(const Report& report) {
+  Report own = report;
+  std::erase_if(own.faults, [](const Fault& one) { return one.foreign == true; });
+  auto answer = own_answer(own);
+  for (const auto& one : report.faults) {
+    if (one.foreign == true && one.node_id && one.state != FaultState::failed)
+      answer.failed.insert(*one.node_id);
   }
-  return table;
+  if (!report.layout) return answer;
+  for (const auto& node : report.layout->nodes) {
+    if (node.failed == true) answer.failed.insert(node.node_id);
+  }
+  return answer;
 }
 
 }  // namespace faultline::report

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <optional>
 #include <set>
 #include <string>
@@ -9,48 +10,46 @@
 
 namespace faultline::report {
 
-/// Holds one of the three numbers on a report's first screen.
+/// Holds one of the large numbers on a report's first screen.
 struct KeyFigure {
   std::string value;  ///< "5 s", or "?" if it is not known.
   std::string label;  ///< "of disruption".
-  std::string text;   ///< How it was measured, or why it was not.
   std::optional<bool> is_good = {};
 };
 
-/// Holds one row of the table of what the cluster survives.
-struct LossRow {
-  std::string place;  ///< "Zone eu-b", "Any other zone".
-  std::optional<bool> survived;
-  bool is_tested = false;
-  std::string effect = {};
-
-  /// Returns words such as "Survived" or "Would not survive".
-  [[nodiscard]] std::string result() const;
-  [[nodiscard]] std::string source() const {
-    return is_tested ? "Tested in this run" : "Computed, not tested";
-  }
-};
-
-/// Answers the question "does the cluster survive?" for a reader who is no engineer.
+/// Says in one sentence whether the cluster survived, and what else it would survive.
 struct Answer {
   std::string headline;  ///< "The cluster survived the loss of zone eu-b (n2)".
-  std::string text;      ///< What was done, and what stopped.
-  std::string warning;   ///< The losses that would not be survived; empty if none is known.
-  std::string lacks;     ///< Why nothing was computed; empty if it was.
-  std::vector<KeyFigure> figures;
-  std::vector<LossRow> losses;
-  std::set<NodeId> lost;      ///< The nodes that a fault stopped or cut off.
-  std::set<NodeId> hindered;  ///< The other nodes with a fault.
+  std::optional<bool> survived;
+  std::string harm;     ///< What became of the data: "All data stayed available."
+  std::string warning;  ///< The losses that would not be survived; empty if none is known.
+  Table losses{
+      "What the cluster can survive", {"If this is lost", "The cluster", "How we know"}, {}};
+  std::set<NodeId> lost;      ///< The nodes that the test stopped or cut off.
+  std::set<NodeId> hindered;  ///< The other nodes with a fault of the test.
+  std::set<NodeId> failed;    ///< The nodes that something else has hit.
 };
 
-/// Returns the answer of a report of any release. A cluster has survived if every range was seen to
-/// keep its quorum, no table was silent, and no write was lost. Pure.
+/// Returns the answer of a report of any release. A cluster has survived if nothing disturbed the
+/// test, every range was seen to keep its quorum, no table was silent, and no write was lost. Pure.
 [[nodiscard]] Answer answer_of(const Report& report);
 
-/// Returns the answer's losses as a table of text.
-[[nodiscard]] Table loss_table(const Answer& answer);
+/// Holds a report's first screen, which is for a reader who is no engineer.
+struct FirstScreen {
+  static constexpr std::int64_t kWordsMax = 150;
+  struct Section {
+    std::string title;
+    std::string text = {};
+  };
+  std::array<Section, 3> sections{
+      {{"What was tested"}, {"What users would have noticed"}, {"What to do"}}};
+  std::vector<KeyFigure> figures = {};
+  std::int64_t words_left = kWordsMax;  ///< After these, the result, the headline and the origin.
+};
+[[nodiscard]] FirstScreen first_screen_of(const Report& report, const Answer& answer);
 
-/// Returns the answer as the first screen of an HTML report. `links` is markup for its end.
+/// Returns the first screen as HTML, from the headline on. `links` is markup for its end. The
+/// picture of the cluster follows the screen if it has too many words.
 [[nodiscard]] std::string answer_html(const Report& report, const Answer& answer,
                                       const std::string& links);
 

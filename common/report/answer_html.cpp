@@ -18,6 +18,7 @@ struct Card {
   std::int64_t replicas = 0;
   std::int64_t nodes = 0;
   std::int64_t lost = 0;
+  std::int64_t failed = 0;
   bool is_hindered = false;
   bool was_down = false;
 };
@@ -34,6 +35,7 @@ std::vector<Card> cards_by(const CardName& name_of, const Layout& layout, const 
     card->replicas += std::clamp<std::int64_t>(node.replicas.value_or(0), 0, 1'000'000'000);
     card->nodes += 1;
     card->lost += answer.lost.contains(node.node_id) ? 1 : 0;
+    card->failed += answer.failed.contains(node.node_id) ? 1 : 0;
     card->is_hindered = card->is_hindered || answer.hindered.contains(node.node_id);
     card->was_down = card->was_down || !node.up;
   }
@@ -43,9 +45,7 @@ std::vector<Card> cards_by(const CardName& name_of, const Layout& layout, const 
 std::vector<Card> cards_of(const Layout& layout, const Answer& answer) {
   constexpr std::size_t kCardsMax = 12;
   const auto zone = [](const LayoutNode& node) { return place_name(zone_of(node.locality)); };
-  const auto each = [&](const LayoutNode& node) {
-    return faultline::node_name(node.node_id) + " " + zone(node);
-  };
+  const auto each = [&](const LayoutNode& node) { return faultline::node_name(node.node_id); };
   if (layout.nodes.size() <= kCardsMax) return cards_by(each, layout, answer);
   auto cards = cards_by(zone, layout, answer);
   if (cards.size() <= kCardsMax) return cards;
@@ -54,19 +54,24 @@ std::vector<Card> cards_of(const Layout& layout, const Answer& answer) {
 }
 
 std::string card_html(const Card& card, std::int64_t per_square) {
+  const auto some = [&](std::int64_t nodes, const char* one, const char* many) {
+    return card.nodes == 1 ? one : with_commas(nodes) + "/" + with_commas(card.nodes) + many;
+  };
   std::string look = "up";
-  std::string state = "✓ Up";
+  std::string state;
   if (card.lost > 0) {
     look = card.lost == card.nodes ? "lost" : "hit";
-    state = card.nodes == 1
-                ? "✕ Lost"
-                : "✕ " + with_commas(card.lost) + " of " + with_commas(card.nodes) + " lost";
+    state = some(card.lost, "Lost", " lost");
   } else if (card.is_hindered) {
     look = "hit";
-    state = "! Fault";
-  } else if (card.was_down) {
+    state = "Fault";
+  }
+  if (card.failed > 0) {
+    look = card.failed == card.nodes ? "down" : "hit";
+    add_item(state, ", ", some(card.failed, "Failed", " failed"));
+  } else if (card.was_down && state.empty()) {
     look = "down";
-    state = "✕ Was down";
+    state = "Down before";
   }
   std::string squares;
   for (std::int64_t drawn = 0; drawn < card.replicas; drawn += per_square) squares += "<i></i>";
@@ -92,57 +97,35 @@ std::string picture_html(const Layout& layout, const Answer& answer) {
     text += "<div>" + (name.empty() ? "" : "<p>Region " + escape(name) + "</p>") +
             "<div class=\"cards\">" + html + "</div></div>";
   }
-  return text + "</div><figcaption>Each square is " +
-         (per_square == 1 ? "one replica" : with_commas(per_square) + " replicas") +
-         " of a range, which is a piece of the data.</figcaption></figure>\n";
+  return text + "</div><figcaption>Squares are replicas of data.</figcaption></figure>\n";
 }
 
-std::string look_of(std::optional<bool> is_good) {
-  if (!is_good) return "open";
-  return *is_good ? "yes" : "no";
-}
-
-std::string figures_html(const Answer& answer) {
-  std::string text = "<ul class=\"key\">";
-  for (const auto& one : answer.figures) {
-    text += "<li><b class=\"" + look_of(one.is_good) + "\">" + escape(one.value) + "</b> <p><b>" +
-            escape(one.label) + "</b> " + escape(one.text) + "</p></li>";
+/// Counts the words between the tags.
+std::int64_t words_in(std::string_view html) {
+  std::int64_t words = 0;
+  for (const auto part : split(html, '<')) {
+    const auto text = trimmed(part.substr(part.find('>') + 1));
+    if (!text.empty() && text != "\n") words += std::ranges::count(text, ' ') + 1;
   }
-  return text + "</ul>\n";
-}
-
-std::string losses_html(const Answer& answer) {
-  if (answer.losses.empty()) return "";
-  const auto table = loss_table(answer);
-  std::string text = "<h2>" + table.title + "</h2>\n<table class=\"losses\">\n<tr>";
-  for (const auto& column : table.columns) text += "<th scope=\"col\">" + column + "</th>";
-  text += "</tr>\n";
-  for (const auto& row : answer.losses) {
-    const std::string sign = row.survived ? std::string{*row.survived ? "✓" : "✕"} : "?";
-    text += "<tr class=\"" + look_of(row.survived) + (row.is_tested ? " tested" : "") + "\"><td>" +
-            escape(row.place) + "</td><td><span>" + sign + " " + row.result() + "</span> " +
-            escape(row.effect) + "</td><td>" + row.source() + "</td></tr>\n";
-  }
-  return text + "</table>\n";
-}
-
-std::string alerts_html(const std::optional<AlertFindings>& alerts) {
-  if (!alerts) return "";
-  return "<p class=\"alerts " + std::string{to_string(alerts->outcome)} + "\"><b>" +
-         escape(alerts->title) + "</b> " + escape(alerts->text) + "</p>\n";
+  return words;
 }
 
 }  // namespace
 
 std::string answer_html(const Report& report, const Answer& answer, const std::string& links) {
-  std::string text =
-      "<h1>" + escape(answer.headline) + "</h1>\n<p class=\"lead\">" + escape(answer.text);
-  if (!answer.warning.empty()) text += " <strong>" + escape(answer.warning) + "</strong>";
-  text += "</p>\n" + alerts_html(report.alerts) + "<div class=\"glance\">" +
-          (report.layout ? picture_html(*report.layout, answer) : "") + figures_html(answer) +
-          "</div>\n" + losses_html(answer);
-  if (!answer.lacks.empty()) text += "<p class=\"lacks\">" + escape(answer.lacks) + "</p>\n";
-  return text + links;
+  const auto screen = first_screen_of(report, answer);
+  std::string text = "<h1>" + escape(answer.headline) + "</h1>\n<div class=\"lead\">\n";
+  for (const auto& [title, sentences] : screen.sections)
+    text += "<h2>" + title + "</h2> <p>" + escape(sentences) + "</p>\n";
+  const auto picture = report.layout ? picture_html(*report.layout, answer) : "";
+  const bool has_room = words_in(picture) <= screen.words_left;
+  text += "</div>\n<div class=\"glance\">" + (has_room ? picture : "") + "<ul class=\"key\">";
+  for (const auto& one : screen.figures) {
+    const std::string look = !one.is_good ? "open" : (*one.is_good ? "yes" : "no");
+    text += "<li><b class=\"" + look + "\">" + escape(one.value) + "</b> " + escape(one.label) +
+            "</li>";
+  }
+  return text + "</ul></div>\n" + links + "</header>\n" + (has_room ? "" : picture);
 }
 
 }  // namespace faultline::report

@@ -47,6 +47,18 @@ void add_checks(Report& report, std::vector<Check> checks) {
   report.result = result_with_checks(report);
 }
 
+void mark_interrupted(Report& report) {
+  report.title = "The run was interrupted";
+  for (auto& one : report.expectations) {
+    if (one.state != YesNo::open) continue;
+    one.state = YesNo::cannot_tell;
+    one.sentence = "cannot tell: the run was interrupted";
+  }
+  if (result_of(report) == YesNo::no) return;
+  report.result = YesNo::cannot_tell;
+  report.summary = "This report ends before the cluster was seen to heal.";
+}
+
 const std::vector<Check>& checks_of(const Report& report) {
   static const std::vector<Check> kNoChecks;
   return report.checks ? *report.checks : kNoChecks;

@@ -13,6 +13,8 @@ namespace faultline::report {
 /// Adds the user's checks to the report and updates its result. Checks count as expectations do:
 /// one that failed fails the run, and a run passes only if all of them passed.
 void add_checks(Report& report, std::vector<Check> checks);
+/// Marks a report that is still open as interrupted, because nobody will wait for its end.
+void mark_interrupted(Report& report);
 /// Returns the report's checks, or an empty list if it has none.
 [[nodiscard]] const std::vector<Check>& checks_of(const Report& report);
 
@@ -35,6 +37,7 @@ struct Unreported {
 /// Returns the run's result as "Skipped.", "Failed." or "Cannot tell."
 [[nodiscard]] std::string result_text(const Unreported& run);
 [[nodiscard]] std::string to_junit(const Unreported& run);
+[[nodiscard]] std::string to_markdown(const Unreported& run);
 [[nodiscard]] std::string to_html(const Unreported& run);
 
 }  // namespace faultline::report

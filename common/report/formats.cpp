@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
+#include <set>
 
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
@@ -33,10 +34,29 @@ std::string row(const std::vector<std::string>& cells) {
   return line + "\n";
 }
 
+std::string markdown_table(const Table& table) {
+  std::string text = "\n## " + cell(table.title) + "\n\n" + row(table.columns) + "|";
+  for (std::size_t i = 0; i < table.columns.size(); ++i) text += "---|";
+  text += "\n";
+  for (const auto& cells : table.rows) text += row(cells);
+  return text;
+}
+
 std::string seconds(milliseconds time) {
   std::array<char, 32> text{};
   std::snprintf(text.data(), text.size(), "%.3f", static_cast<double>(time.count()) / 1'000);
   return text.data();
+}
+
+/// Numbers the cases that repeat a name, because CI systems show only one of them.
+std::vector<TestCase> with_own_names(std::vector<TestCase> cases) {
+  std::set<std::string> taken;
+  for (auto& one : cases) {
+    const auto name = one.name;
+    for (int number = 2; !taken.insert(one.name).second; ++number)
+      one.name = name + " (" + std::to_string(number) + ")";
+  }
+  return cases;
 }
 
 void add_cases(std::vector<TestCase>& cases, const std::vector<Check>& checks) {
@@ -103,7 +123,7 @@ std::vector<TestCase> cases_of(const Report& report) {
   if (result == YesNo::nothing_checked && report.experiment) {
     ensure("skipped", result_text(result, {}));
   }
-  return cases;
+  return with_own_names(std::move(cases));
 }
 
 }  // namespace
@@ -143,7 +163,7 @@ std::string to_json_text(const Report& report) {
 }
 
 std::string to_json_text(const std::vector<Entry>& entries) {
-  return wire::dump({{"reports", wire::to_json(entries)}});
+  return wire::dump(wire::to_json(EntryList{entries}));
 }
 
 bool looks_like_report(std::string_view text) {
@@ -180,16 +200,19 @@ Entry entry_of(const Report& report) {
 }
 
 std::string to_markdown(const Report& report) {
-  std::string text = "# " + cell(report.title) + "\n\n**" + result_text(report) + "**\n\n" +
-                     cell(origin_of(report)) + "\n\n";
   const auto answer = answer_of(report);
-  text += "**" + cell(answer.headline) + ".**";
-  for (const auto* more : {&answer.text, &answer.warning, &answer.lacks})
-    text += more->empty() ? "" : " " + cell(*more);
+  const auto screen = first_screen_of(report, answer);
+  std::string text = "# " + cell(answer.headline) + "\n\n**" + result_text(report) + "**\n\n" +
+                     cell(origin_of(report)) + "\n\n";
+  for (const auto& [title, sentences] : screen.sections)
+    text += "**" + title + ":** " + cell(sentences) + "\n\n";
+  for (const auto& figure : screen.figures)
+    text += "- **" + cell(figure.value) + "** " + cell(figure.label) + "\n";
+  text += "\n## Details for engineers\n\n**" + cell(report.title) + ".** " + cell(report.summary) +
+          "\n\n";
   if (const auto& alerts = report.alerts)
-    text += "\n\n**" + cell(alerts->title) + "**" +
-            (alerts->text.empty() ? "" : " " + cell(alerts->text));
-  text += "\n\n" + cell(report.summary) + "\n\n";
+    text += "**" + cell(alerts->title) + "**" +
+            (alerts->text.empty() ? "" : " " + cell(alerts->text)) + "\n\n";
   if (report.phases) text += cell(phases_line(report.phases)) + "\n\n";
   if (report.downtime) text += cell(report.downtime->basis) + "\n\n";
   for (const auto& finding : findings_of(report)) text += cell(finding) + "\n\n";
@@ -197,18 +220,19 @@ std::string to_markdown(const Report& report) {
     text += "- **" + cell(figure.text()) + "** " + cell(figure.label) + "\n";
   }
   auto tables = tables_of(report);
-  if (!answer.losses.empty()) tables.insert(tables.begin(), loss_table(answer));
-  for (const auto& table : tables) {
-    text += "\n## " + cell(table.title) + "\n\n" + row(table.columns) + "|";
-    for (std::size_t i = 0; i < table.columns.size(); ++i) text += "---|";
-    text += "\n";
-    for (const auto& cells : table.rows) text += row(cells);
-  }
+  if (!answer.losses.rows.empty()) tables.insert(tables.begin(), answer.losses);
+  for (const auto& table : tables) text += markdown_table(table);
   for (const auto& check : checks_of(report)) text += markdown_output(check);
   return text;
 }
 
-std::string to_junit(const Report& report) {
+std::string to_markdown(const Unreported& run) {
+  return "# " + cell(run.scenario) + " has no report\n\n**" + result_text(run) + "** " +
+         cell(run.why) + "\n" + (run.checks.empty() ? "" : markdown_table(check_table(run.checks)));
+}
+
+std::string to_junit(const Report& report, std::string suite) {
+  if (suite.empty()) suite = report.experiment ? report.experiment->name : report.id;
   const YesNo result = result_of(report);
   std::string output = result_text(report) + "\n" + report.title + ". " + report.summary;
   if (report.alerts) output += "\n" + report.alerts->title + " " + report.alerts->text;
@@ -221,7 +245,7 @@ std::string to_junit(const Report& report) {
   for (const auto& line : report.story) {
     output += "\n" + offset_text(line.at - report.started_at) + " " + line.sentence;
   }
-  return junit_of(report.experiment ? report.experiment->name : report.id,
+  return junit_of(suite,
                   " time=\"" + seconds(report.to - report.started_at) + "\" timestamp=\"" +
                       iso_time(report.started_at) + "\"",
                   kResultWords.of(result), cases_of(report), output);
@@ -234,8 +258,8 @@ std::string to_junit(const Unreported& run) {
                                                         : "error";
   std::vector<TestCase> cases{{"the scenario runs", problem, run.why}};
   add_cases(cases, run.checks);
-  return junit_of(run.scenario, "", is_skipped ? "skipped" : kResultWords.of(run.result), cases,
-                  result_text(run) + "\n" + run.why);
+  return junit_of(run.scenario, "", is_skipped ? "skipped" : kResultWords.of(run.result),
+                  with_own_names(cases), result_text(run) + "\n" + run.why);
 }
 
 std::string_view content_type(Format format) {

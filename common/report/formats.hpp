@@ -22,8 +22,8 @@ namespace faultline::report {
 
 [[nodiscard]] std::string to_markdown(const Report& report);
 /// One test case per expectation, and one for "every fault is reverted". What is not met is a
-/// failure, what cannot be told an error.
-[[nodiscard]] std::string to_junit(const Report& report);
+/// failure, what cannot be told an error. `suite` replaces the scenario's title.
+[[nodiscard]] std::string to_junit(const Report& report, std::string suite = "");
 
 /// One test case of JUnit.
 struct TestCase {
@@ -83,6 +83,10 @@ struct Entry {
 };
 [[nodiscard]] Entry entry_of(const Report& report);
 /// As ReportList in the schema.
+struct EntryList {
+  std::vector<Entry> reports;
+  FAULTLINE_FIELDS(reports);
+};
 [[nodiscard]] std::string to_json_text(const std::vector<Entry>& entries);
 
 }  // namespace faultline::report

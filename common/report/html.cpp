@@ -11,6 +11,7 @@
 #include "common/base/encodings.hpp"
 #include "common/base/files.hpp"
 #include "common/base/gzip.hpp"
+#include "common/base/text.hpp"
 #include "common/report/answer.hpp"
 #include "common/report/checks.hpp"
 #include "common/report/formats.hpp"
@@ -36,17 +37,17 @@ body { margin: 0; background: #fff; background: var(--page); color: #15181d; col
   font: 15px/1.45 -apple-system, "Segoe UI", Inter, system-ui, "DejaVu Sans", sans-serif }
 main { box-sizing: border-box; max-width: 1064px; margin: 0 auto; padding: 28px 32px 36px }
 p { margin: 0 0 10px }
-.origin, footer, .lacks { color: #5a616b; color: var(--quiet); font-size: 13px }
+header { min-height: calc(100vh - 28px) }
+.origin, footer { color: #5a616b; color: var(--quiet); font-size: 13px }
 .origin { margin-bottom: 26px; padding-bottom: 14px; border-bottom: 1px solid var(--line) }
-h1 { margin: 0 0 8px; font-size: 36px; font-weight: 600; line-height: 1.15; letter-spacing: -.025em; overflow-wrap: anywhere }
+h1 { margin: 0 0 8px; font-size: 36px; font-weight: 600; line-height: 1.15; letter-spacing: -.025em; text-wrap: balance; overflow-wrap: anywhere }
 h2 { margin: 28px 0 6px; font-size: 17px; font-weight: 600 }
 table { width: 100%; border-collapse: collapse }
 .result { display: inline-block; padding: 3px 12px; border-radius: 14px; background: var(--gap); font-size: 14px; font-weight: 500 }
 .result.passed { color: var(--good); background: var(--good-soft) } .result.failed { color: var(--bad); background: var(--bad-soft) }
 .result.cannot_tell { color: var(--warn); background: var(--warn-soft) }
-.lead { color: var(--quiet); font-size: 18px; overflow-wrap: anywhere } .lead strong { color: var(--warn); font-weight: 500 }
-.alerts { margin-top: 16px; padding: 12px 16px; border-radius: 10px; background: var(--gap); overflow-wrap: anywhere } .alerts b { display: block; font-size: 17px; font-weight: 600 }
-.alerts.missed { background: var(--bad-soft) } .alerts.missed b { color: var(--bad) } .alerts.cannot_tell { background: var(--warn-soft) }
+.lead { display: grid; grid-template-columns: 190px 1fr; gap: 14px 24px; align-items: baseline; margin-top: 22px; font-size: 18px; overflow-wrap: anywhere }
+.lead h2 { margin: 0; color: var(--quiet); font-size: 15px } .lead p { margin: 0; text-wrap: pretty }
 .glance { display: flex; flex-wrap: wrap; align-items: center; gap: 12px 48px; margin-top: 26px }
 figure { flex: 3 1 600px; box-sizing: border-box; min-width: 0; margin: 0; padding: 16px 20px 14px; border-radius: 14px; background: var(--gap); font-size: 13px }
 figcaption { margin-top: 10px; color: var(--quiet) }
@@ -54,20 +55,14 @@ figcaption { margin-top: 10px; color: var(--quiet) }
 .card { display: flex; flex-direction: column; gap: 6px; width: 62px; padding: 8px; border: 1px solid var(--line); border-radius: 9px; background: var(--page); overflow-wrap: anywhere }
 .card div { flex: 1; display: flex; flex-wrap: wrap; align-content: start; gap: 2px } .card b { font-weight: 600 }
 .card i { box-sizing: border-box; width: 6px; height: 6px; border-radius: 2px; background: var(--copy) }
-.card span { color: var(--good); font-weight: 500 }
-.card.lost, .card.hit { border-color: var(--ours); color: var(--ours); background: var(--ours-soft) } .card.down { color: var(--bad) }
-.card:not(.up) span { color: inherit } .card.lost i, .card.down i { border: 1px solid; background: none }
+.card span { min-height: 1.45em; font-weight: 500 }
+.card.lost, .card.hit { border-color: var(--ours); color: var(--ours); background: var(--ours-soft) } .card.down { border-color: var(--bad); color: var(--bad); background: var(--bad-soft) }
+.card.lost i, .card.down i { border: 1px solid; background: none }
 .key { flex: 2 1 340px; margin: 0; padding: 0; list-style: none }
 .key li { display: flex; align-items: center; gap: 16px; padding: 10px 0 } .key li + li { border-top: 1px solid var(--line) }
 .key li > b { flex: none; min-width: 92px; font-size: 32px; font-weight: 600; letter-spacing: -.02em } .key .yes { color: var(--good) } .key .no { color: var(--bad) }
-.key p { margin: 0; color: var(--quiet); font-size: 13px } .key p b { display: block; color: var(--ink); font-size: 15px; font-weight: 600 }
-.losses { width: calc(100% + 24px); margin: 0 -12px 12px } .losses th { color: var(--quiet); font-size: 13px; font-weight: normal; text-align: left }
-.losses th, .losses td { padding: 6px 12px } .losses td { padding-block: 10px; border-top: 1px solid var(--line) } .losses td:last-child { color: var(--quiet) }
-.losses .no { --tone: var(--warn); background: var(--warn-soft) } .losses .yes.tested { --tone: var(--good); background: var(--good-soft) }
-.losses .no.tested { --tone: var(--bad); background: var(--bad-soft) }
-.losses :is(.no, .tested) :is(span, td:first-child) { font-weight: 600 } .losses span { margin-right: 6px; color: var(--tone) }
 .links { display: flex; gap: 24px; margin-top: 16px; font-size: 13px }
-#details { margin-top: 56px; padding-top: 24px; border-top: 1px solid var(--line); font-size: 22px; line-height: 1.25 }
+#details { padding-top: 24px; border-top: 1px solid var(--line); font-size: 22px; line-height: 1.25 }
 .finding { font-weight: 600; overflow-wrap: anywhere }
 .figures small { position: absolute; top: 0; font-size: 13px }
 .figures tr { display: flex; flex-wrap: wrap }
@@ -97,12 +92,12 @@ a { color: var(--quiet); text-underline-offset: 3px }
 .scroll { overflow-x: auto }
 .data th, .data td { padding: 8px 12px 8px 0; border-top: 1px solid #d8d8d4; border-color: var(--line); text-align: left; vertical-align: top; font-size: 14px }
 .data th { color: var(--quiet); font-weight: normal }
-.data td:first-child { white-space: nowrap }
+.data td:first-child, .met { white-space: nowrap }
 .met { font-weight: 600 } .not-met { color: #b81d1d; color: var(--bad); font-weight: 600 }
 footer { margin-top: 28px; font-size: 13px }
 @media (max-width: 560px) {
   main { padding: 18px 14px 24px }
-  h1 { font-size: 26px } .lead { font-size: 16px } figure { padding: 12px } .losses { font-size: 14px } .losses th, .losses td { padding-right: 4px }
+  h1 { font-size: 26px } .lead { display: block; font-size: 16px } .lead h2 { margin-top: 12px } figure { padding: 12px }
   .figures td { flex-basis: 35% }
   .charts th { width: 112px; font-size: 12px; white-space: nowrap }
   .charts small { font-size: 11px }
@@ -112,7 +107,7 @@ footer { margin-top: 28px; font-size: 13px }
   body { font-size: 12px; -webkit-print-color-adjust: exact; print-color-adjust: exact }
   main { max-width: none; padding: 0 }
   h1 { font-size: 26px } .lead { font-size: 15px } .glance { gap: 24px } figure { flex-basis: 340px } .key { flex-basis: 240px }
-  .links { display: none }
+  header { min-height: 0 } .links { display: none }
   #details { margin: 0; border: 0; break-before: page }
   figure, .frame, tr { break-inside: avoid }
   h2, tr:has([scope=col]) { break-after: avoid }
@@ -160,9 +155,9 @@ std::string phase_list(const Report& report) {
 }
 
 std::string cell(const std::string& text) {
-  const std::string_view css_class = text == "met" || text == "passed"       ? "met"
-                                     : text == "not met" || text == "failed" ? "not-met"
-                                                                             : "";
+  const bool is_bad = text == "not met" || text == "failed" || contains(text, " not survive");
+  const std::string_view css_class =
+      is_bad ? "not-met" : (text == "met" || text == "passed" || text == "Survived" ? "met" : "");
   return (css_class.empty() ? "<td>" : "<td class=\"" + std::string{css_class} + "\">") +
          words(text) + "</td>";
 }
@@ -214,7 +209,7 @@ std::string replay_parts(const Replay& replay, WallTime started_at) {
          "</script>\n<script type=\"module\">" + replay.script + "</script>\n";
 }
 
-/// From the start of the file to the result.
+/// From the start of the file to the result. With an `origin` it opens the first screen.
 std::string opening(const std::string& title, const Replay* replay, YesNo result,
                     const std::string& result_words, const std::string& origin = "") {
   return "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
@@ -223,7 +218,7 @@ std::string opening(const std::string& title, const Replay* replay, YesNo result
          "\">\n<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n<title>" +
          escape(title) + "</title>\n<style>" + std::string{kStyle} +
          "</style>\n</head>\n<body>\n<main>\n" +
-         (origin.empty() ? "" : paragraph("origin", origin)) +
+         (origin.empty() ? "" : "<header>" + paragraph("origin", origin)) +
          paragraph("result " + std::string{kResultWords.of(result)}, result_words);
 }
 
@@ -253,13 +248,17 @@ std::string to_html(const Report& report, const Replay* replay) {
       answer_html(report, answer, links) + "<h2 id=\"details\">" + words(report.title) + "</h2>\n" +
       paragraph("summary", report.summary);
   if (report.downtime) text += paragraph("summary", report.downtime->basis);
+  if (const auto& alerts = report.alerts)
+    text += paragraph("alerts", alerts->title + " " + alerts->text);
   for (const auto& finding : findings_of(report)) text += paragraph("finding", finding);
   text += figures(report) + phase_list(report) + "<div class=\"frame\">\n" + charts(report) +
           "</div>\n";
+  if (!answer.losses.rows.empty()) text += section(answer.losses);
   for (const auto& table : tables_of(report)) text += section(table);
   text += check_outputs(checks_of(report));
   text += "<footer>Times are UTC. Report " + escape(report.id) +
-          ", made by Faultline from a recording.</footer>\n</main>\n";
+          ", made by Faultline from a recording." +
+          (replay == nullptr ? " This file has no replay." : "") + "</footer>\n</main>\n";
   if (replay != nullptr) text += replay_parts(*replay, report.started_at);
   return text + "</body>\n</html>\n";
 }

@@ -70,9 +70,10 @@ struct Fault {
   std::optional<bool> simulated = {};
   std::string doubt = {};  ///< Why it says nothing about the cluster; empty: it had its effect.
   std::optional<ClientHits> hits = {};
-  static constexpr std::array kLeftOutIfEmpty{"simulated", "doubt", "hits"};
+  std::optional<bool> foreign = {};  ///< Set if the report's run did not inject it.
+  static constexpr std::array kLeftOutIfEmpty{"simulated", "doubt", "hits", "foreign"};
   FAULTLINE_FIELDS(id, kind, target, node_id, started_at, planned_end, ended_at, state, reason,
-                   effect, forecast, simulated, doubt, hits);
+                   effect, forecast, simulated, doubt, hits, foreign);
 };
 
 /// After the start of the first fault; 0: it never was otherwise.
@@ -190,19 +191,27 @@ struct Check {
   FAULTLINE_FIELDS(name, kind, state, sentence, output, spans, longest_gap);
 };
 
+/// Holds the checks that `faultline run` sends to the exporter.
+struct CheckList {
+  std::vector<Check> checks;
+  FAULTLINE_FIELDS(checks);
+};
+
 struct LayoutNode {
   NodeId node_id;
   std::string locality;
   std::optional<std::int64_t> replicas;
   bool up = true;
-  FAULTLINE_FIELDS(node_id, locality, replicas, up);
+  std::optional<bool> failed = {};  ///< Set if it failed during the test, but not by a fault.
+  static constexpr std::array kLeftOutIfEmpty{"failed"};
+  FAULTLINE_FIELDS(node_id, locality, replicas, up, failed);
 };
 
 /// The cluster as it was before the first fault.
 struct Layout {
   std::vector<LayoutNode> nodes;       ///< Its members.
   std::vector<PlaceLoss> losses = {};  ///< Empty: they were not computed.
-  std::string other_causes = {};       ///< Such as "n1 was down", if no fault explains that.
+  std::string other_causes = {};       ///< What disturbed the test, such as "n1 was down".
   FAULTLINE_FIELDS(nodes, losses, other_causes);
 };
 

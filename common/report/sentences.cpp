@@ -44,6 +44,13 @@ std::string capital(std::string text) {
   return text;
 }
 
+std::string first_words(const std::string& name) {
+  constexpr std::size_t kWordsMax = 8;
+  const auto words = split(name, ' ');
+  if (words.size() <= kWordsMax) return name;
+  return std::string{name.data(), words[kWordsMax].data() - 1} + "…";
+}
+
 std::string with_commas(std::int64_t number) {
   std::string text = std::to_string(number);
   const std::size_t first = number < 0 ? 1 : 0;
@@ -126,6 +133,16 @@ std::string doubt_in(const Report& report) {
   return "";
 }
 
+std::string disturbance_in(const Report& report) {
+  if (!report.layout || report.layout->other_causes.empty()) return "";
+  return "the test was disturbed: " + report.layout->other_causes;
+}
+
+std::string ending_words(const std::string& state, const std::string& reason) {
+  if (reason.starts_with(state)) return "the run was " + reason;
+  return "the run was " + state + (reason.empty() ? "" : ": " + reason);
+}
+
 std::string shutdowns_in(const Report& report) {
   constexpr std::size_t kNamedMax = 2;
   std::vector<std::string> all;
@@ -143,7 +160,7 @@ std::string cut_short(const Report& report) {
   if (run->state == "running" || run->state == "stopping") {
     return report.state == State::running ? "" : "the end of the run was not seen";
   }
-  return "the run was " + run->state + (run->reason.empty() ? "" : ": " + run->reason);
+  return ending_words(run->state, run->reason);
 }
 
 }  // namespace faultline::report

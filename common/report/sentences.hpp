@@ -16,6 +16,8 @@ namespace faultline::report {
 
 /// Returns `text` with a capital first letter, unless it begins with the name of a node.
 [[nodiscard]] std::string capital(std::string text);
+/// Shortens a name that the user has chosen to eight words.
+[[nodiscard]] std::string first_words(const std::string& name);
 /// "18,204".
 [[nodiscard]] std::string with_commas(std::int64_t number);
 /// "1 range", "4 ranges".
@@ -53,11 +55,16 @@ namespace faultline::report {
 /// Why one of its faults says nothing about the cluster; empty if all had their effect.
 [[nodiscard]] std::string doubt_in(const Report& report);
 
+/// Returns "the test was disturbed: n1 was down", or an empty string.
+[[nodiscard]] std::string disturbance_in(const Report& report);
+
 /// Returns "n3 shut down after 20 s" if a node's process ended under a fault that does not stop it.
 /// The story has a red line for each, which names the fault.
 [[nodiscard]] std::string shutdowns_in(const Report& report);
 
-/// "the run was stopped: on request", if it ended before its last step; else empty. What would have
+/// Returns "the run was aborted: n1 is down", or "the run was stopped on request".
+[[nodiscard]] std::string ending_words(const std::string& state, const std::string& reason);
+/// Returns the run's `ending_words` if it ended before its last step; else empty. What would have
 /// happened is unknown then.
 [[nodiscard]] std::string cut_short(const Report& report);
 

@@ -24,19 +24,13 @@ std::string latency_or_unknown(const std::optional<double>& ms) {
   return ms ? latency(*ms) : kUnknown;
 }
 
-bool is_unseen(const Report& report, UnseenPart part) {
-  return std::ranges::any_of(report.unseen, [&](const UnseenPeriod& one) {
-    return one.what == part || one.what == UnseenPart::everything;
-  });
-}
-
 std::string forecast_text(const Forecast& forecast) {
   if (!forecast.expected) return "no forecast";
   const std::string expected =
       count(*forecast.expected, "range", "ranges") + " without quorum expected";
-  return forecast.actual
-             ? forecast.result + ": " + expected + ", " + with_commas(*forecast.actual) + " seen"
-             : expected + ", outcome unknown";
+  if (!forecast.actual) return expected + ", outcome unknown";
+  return (forecast.result == "unknown" ? "" : forecast.result + ": ") + expected + ", " +
+         with_commas(*forecast.actual) + " seen";
 }
 
 /// Says what the faults did until the next one began, and how that compares with their forecast.
@@ -90,6 +84,18 @@ Table downtime_table(const Report& report) {
   return table;
 }
 
+/// Explains why quorum is seen to be back later than the certain end of the outage.
+std::string lateness(const Report& report, const StoryLine& line) {
+  if (line.code != LineCode::quorum_back || !report.downtime) return "";
+  WallTime end = line.at;
+  for (const auto& outage : report.downtime->periods) {
+    if (outage.from <= line.at) end = std::min(outage.to, line.at);
+  }
+  if (line.at - end < std::chrono::seconds{1}) return "";
+  return " (this is seen late: the outage may have ended at " +
+         offset_text(end - report.started_at) + ")";
+}
+
 /// Returns the one table of events. Reports of the first releases have the exporter's events in
 /// place of a story.
 Table story_table(const Report& report) {
@@ -106,7 +112,7 @@ Table story_table(const Report& report) {
   Table table{"Timeline", {"At", "What happened", "Until the next fault"}, {}};
   for (const auto& line : lines) {
     table.rows.push_back(
-        {offset_text(line.at - report.started_at), line.sentence,
+        {offset_text(line.at - report.started_at), line.sentence + lateness(report, line),
          line.code == LineCode::fault_began ? effects_text(report, line.faults) : ""});
   }
   return table;
@@ -167,6 +173,7 @@ Table client_table(const Report& report) {
               {"Node", "Errors", "Longest gap", "p99 before", "p99, worst second",
                "p99 without the worst 5 % of seconds", "Ratio"},
               {}};
+  if (clients.source == ClientSource::none) return table;
   for (const auto& node : clients.nodes) {
     const auto ratio = node.p99_ratio ? "×" + short_number(*node.p99_ratio) : kUnknown;
     table.rows.push_back({node_name(node.node_id), whole(node.errors),
@@ -187,6 +194,18 @@ std::string short_version(const std::string& version) {
 }
 
 }  // namespace
+
+bool is_unseen(const Report& report, UnseenPart part) {
+  return std::ranges::any_of(report.unseen, [&](const UnseenPeriod& one) {
+    return one.what == part || one.what == UnseenPart::everything;
+  });
+}
+
+std::string outage_time(const Report& report) {
+  if (const auto* span = outage_span(report)) return span->text;
+  const auto& seen = report.ranges.without_quorum;
+  return seen ? "at least " + duration(*seen) : "";
+}
 
 std::string result_text(YesNo result, const std::vector<Expectation>& all) {
   const auto share = [&](std::optional<bool> met, const char* what) -> std::string {
@@ -209,9 +228,9 @@ std::vector<std::string> findings_of(const Report& report) {
   std::vector<std::string> all;
   for (const auto& one : report.unseen) all.push_back("Missing: " + one.sentence + ".");
   if (const auto& tables = report.ranges.tables; !tables.empty()) {
-    constexpr std::size_t kListedMost = 20;
-    all.push_back((tables.size() < kListedMost ? "Tables that were unavailable: "
-                                               : "Among the tables that were unavailable: ") +
+    all.push_back((std::ssize(tables) < kTablesListedMax
+                       ? "Tables that were unavailable: "
+                       : "Among the tables that were unavailable: ") +
                   listed(tables) + ".");
   }
   if (report.downtime && !report.downtime->disagreement.empty())
@@ -299,9 +318,11 @@ std::vector<Figure> figures_of(const Report& report) {
       figure(ranges.without_quorum_max, with_commas, of_all + "ranges without quorum, at worst",
              quorum_unseen),
       outage != nullptr ? Figure{outage->text, "with data unavailable"}
-                        : figure(ranges.without_quorum, duration, "of lost quorum", quorum_unseen),
-      figure(report.writes ? std::optional{report.writes->lost} : std::nullopt, with_commas,
-             "test writes lost", !report.writes || report.writes->read_back == false)};
+                        : figure(ranges.without_quorum, duration, "of lost quorum", quorum_unseen)};
+  if (const auto& writes = report.writes) {
+    all.push_back(figure(std::optional{writes->lost}, with_commas, "test writes lost",
+                         writes->read_back == false));
+  }
   if (report.reads) {
     all.push_back({with_commas(report.reads->stale),
                    "of " + with_commas(report.reads->checked) + " checked reads were stale"});
@@ -328,7 +349,7 @@ std::vector<Table> tables_of(const Report& report) {
 
 std::string origin_of(const Report& report) {
   std::string text = "Faultline · " + date_and_time(report.started_at);
-  if (report.experiment) text += " · " + report.experiment->name;
+  if (report.experiment) text += " · " + first_words(report.experiment->name);
   text += " · " + count(report.cluster.nodes, "node", "nodes");
   if (report.cluster.simulated) text += ", simulated";
   if (report.cluster.version) text += " · CockroachDB " + short_version(*report.cluster.version);

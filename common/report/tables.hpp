@@ -11,6 +11,13 @@ namespace faultline::report {
 
 // What the files show. The charts are for HTML only.
 
+/// A report that lists this many unavailable tables may have left out others.
+inline constexpr std::int64_t kTablesListedMax = 20;
+
+/// Returns whether that part of the cluster's state was not seen for some time.
+[[nodiscard]] bool is_unseen(const Report& report, UnseenPart part);
+/// Says how long data was unavailable. Earlier releases stored only the time that they had seen.
+[[nodiscard]] std::string outage_time(const Report& report);
 /// "Passed: …", "Failed: …", "Cannot tell: …": what every form of a report begins with.
 [[nodiscard]] std::string result_text(YesNo result, const std::vector<Expectation>& all);
 /// The seconds that were not seen, the unavailable tables, and the other notes: a sentence each.

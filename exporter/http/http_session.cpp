@@ -111,6 +111,7 @@ class HttpSession final : public std::enable_shared_from_this<HttpSession> {
     if (!only_reads() && !resume_ && Routes::can_change(path)) {
       if (const auto refusal = refusal_of_change(page)) return refuse(*refusal);
     }
+    if (Routes::is_report(path) && page.method == "POST") return receive(page);
     if (Routes::is_history(path)) return serve_aside(page);
     if (path == api::kOverviewPath) return serve_in_turn(context_.overviews, page);
     if (caller_) return change_reservations(page);
@@ -172,7 +173,7 @@ class HttpSession final : public std::enable_shared_from_this<HttpSession> {
     timer_.async_wait([this, self = shared_from_this()](boost::system::error_code) { serve(); });
   }
 
-  /// Reads the body, which is a recording, and has it judged.
+  /// Reads the body, which is a recording or the checks of a run, and then answers.
   void receive(Request page) {
     request_->expect_upload();
     if (!is_origin_allowed(page)) return refuse(foreign_origin());

@@ -9,6 +9,7 @@
 #include "common/recording/line_reader.hpp"
 #include "common/recording/recording.hpp"
 #include "common/report/formats.hpp"
+#include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
 #include "judge/recorded.hpp"
 
@@ -205,7 +206,7 @@ Reply targets_page(const Targets& targets, std::string_view host) {
   return json_page(groups);
 }
 
-Reply recording_page(recorder::Recorder& recorder, Query& query) {
+Reply recording_page(recorder::Recorder& recorder, reports::Reports& reports, Query& query) {
   constexpr std::int64_t kYearMs = 366LL * 24 * 3'600 * 1'000;
   constexpr std::int64_t kLatest = 200 * kYearMs;
   constexpr std::int64_t kSpanMs = 15LL * 60 * 1'000;
@@ -221,8 +222,9 @@ Reply recording_page(recorder::Recorder& recorder, Query& query) {
   if (is_summary && step > 0)
     query.fail("step", "cannot be used with detail=summary; leave it out");
   if (query.error()) return problem(*query.error());
-  auto lines = is_summary ? Result<std::string>{recorder.read_summary(from_ms(from), from_ms(to))}
-                          : recorder.read({from_ms(from), from_ms(to), milliseconds{step}});
+  auto lines = is_summary
+                   ? Result<std::string>{recorder.read_summary(from_ms(from), from_ms(to))}
+                   : reports.read_recording({from_ms(from), from_ms(to), milliseconds{step}});
   if (!lines) return problem(lines.error());
   return {.content_type = "application/x-ndjson",
           .body = is_summary ? std::move(lines).value() : judge::with_judgement(*lines)};
@@ -251,6 +253,16 @@ Reply judgement_page(std::string_view body) {
     return problem(400, "malformed", "this is not a Faultline recording: it has no snapshot");
   }
   return {.content_type = "application/x-ndjson", .body = judge::with_judgement(lines)};
+}
+
+Reply checks_page(reports::Reports& reports, std::string_view path, std::string_view body) {
+  constexpr std::size_t kChecksMax = 64U << 10U;
+  if (body.size() > kChecksMax) return problem(413, "too_large", "the checks are over 64 KiB");
+  const auto document = wire::parse_json(body);
+  const auto list = document ? wire::read<report::CheckList>(*document) : document.error();
+  if (!list) return problem(list.error());
+  const auto entry = reports.add_checks(path.substr(kReportsPath.size() + 1), list->checks);
+  return entry ? json_page(wire::to_json(*entry)) : problem(entry.error());
 }
 
 Reply reports_page(reports::Reports& reports, std::string_view path, Query& query) {

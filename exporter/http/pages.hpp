@@ -103,7 +103,8 @@ using ClusterPage = Reply (*)(const Subject& subject, Query& query);
 
 /// ?from=&to=&step=, all in milliseconds: what the stream sent in that time, as NDJSON. Without
 /// `from` the last 15 minutes until `to`, without `to` until now. Any thread.
-[[nodiscard]] Reply recording_page(recorder::Recorder& recorder, Query& query);
+[[nodiscard]] Reply recording_page(recorder::Recorder& recorder, reports::Reports& reports,
+                                   Query& query);
 
 /// Of a recording that is sent to be judged, packed and unpacked: the most that the recorder
 /// answers.
@@ -115,5 +116,8 @@ inline constexpr std::size_t kUploadMax = 64U << 20U;
 /// The list, or at /api/v1/reports/{id}?format= one as JSON, Markdown, JUnit XML or HTML. Any
 /// thread; may take seconds.
 [[nodiscard]] Reply reports_page(reports::Reports& reports, std::string_view path, Query& query);
+/// Adds the checks in `body` to the report at `path`. Any thread.
+[[nodiscard]] Reply checks_page(reports::Reports& reports, std::string_view path,
+                                std::string_view body);
 
 }  // namespace faultline::stream

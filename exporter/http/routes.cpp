@@ -137,7 +137,11 @@ bool Routes::is_reservation(std::string_view path) {
 }
 
 bool Routes::can_change(std::string_view path) {
-  return is_reservation(path) || path == kCounterPath || path == kReloadPath;
+  return is_reservation(path) || is_report(path) || path == kCounterPath || path == kReloadPath;
+}
+
+bool Routes::is_report(std::string_view path) {
+  return is_at_or_below(path, kReportsPath) && path.size() > kReportsPath.size() + 1;
 }
 
 Reply Routes::page(const Request& request) {
@@ -148,6 +152,8 @@ Reply Routes::page(const Request& request) {
   if (path == kJudgementPath) {
     return request.method == "POST" ? judgement_page(request.body) : use_methods("POST");
   }
+  if (is_report(path) && request.method == "POST" && history_.reports != nullptr)
+    return checks_page(*history_.reports, path, request.body);
   const bool exists = path == "/" || path == options_.telemetry_path || is_page(path);
   if (!exists) return problem(404, "not_found", "unknown route; / lists all routes");
   if (request.method != "GET" && request.method != "HEAD") return use_methods("GET", "HEAD");
@@ -250,7 +256,7 @@ Reply Routes::history(std::string_view path, Query& query) const {
   if (history_.recorder == nullptr || history_.reports == nullptr) {
     return problem(404, "not_found", "this exporter records nothing");
   }
-  return path == kRecordingPath ? recording_page(*history_.recorder, query)
+  return path == kRecordingPath ? recording_page(*history_.recorder, *history_.reports, query)
                                 : reports_page(*history_.reports, path, query);
 }
 

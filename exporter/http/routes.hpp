@@ -21,7 +21,7 @@ struct Request {
   std::string_view query = {};  ///< What follows "?", still encoded.
   std::string_view host = {};   ///< By which name we were asked.
   Waiting waiting = {};
-  std::string_view body = {};  ///< Only that of a recording to judge is read.
+  std::string_view body = {};  ///< Only a recording to judge and the checks of a run are read.
 };
 
 /// Every page but the stream, answered from memory. No I/O; one thread.
@@ -40,6 +40,8 @@ class Routes {
   /// Whether a page is about reservations, whose changes wait for the disk. Any thread may answer
   /// it.
   [[nodiscard]] static bool is_reservation(std::string_view path);
+  /// Whether a page is that of one report.
+  [[nodiscard]] static bool is_report(std::string_view path);
   /// Whether a method other than GET and HEAD changes something at this path.
   [[nodiscard]] static bool can_change(std::string_view path);
   /// Whether a request under this name is answered: a page of another site could otherwise read by

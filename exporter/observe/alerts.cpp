@@ -168,11 +168,17 @@ void note_blind(AlertSelection& to, const Rules& rules, const AlertsPart& part) 
   constexpr std::size_t kExplainedMax = 3;
   std::multimap<milliseconds, const AlertRule*> by_need;
   BlindRules blind;
+  // The exporter has these series only while the feature is in use, so their absence is no news.
+  const auto is_optional = [](const AlertRule* rule) {
+    return contains(rule->query, "faultline_gate_") ||
+           contains(rule->query, "faultline_reservation_");
+  };
+  const bool has_others = !std::ranges::all_of(rules, is_optional);
   for (const auto* rule : rules) {
     const auto found = part.sights.find(rule->query);
     if (found == part.sights.end() || found->second.state == sources::Sight::State::unknown) {
       to.unchecked = to.unchecked.value_or(0) + 1;
-    } else if (found->second.is_blind()) {
+    } else if (found->second.is_blind() && !(has_others && is_optional(rule))) {
       const auto need = fault_needed(*rule, found->second);
       const auto wait = std::max(need, pending_time(*rule)) + part.evaluation_delay;
       by_need.emplace(need, rule);

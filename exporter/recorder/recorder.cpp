@@ -109,6 +109,8 @@ void Recorder::flush(WallTime at) {
 void Recorder::forget_old() {
   while (!segments_.empty() && (bytes_ > options_.memory_max ||
                                 elapsed_ - segments_.front().elapsed > options_.memory_for)) {
+    const auto end = segments_.size() > 1 ? segments_[1].id.first : newest_.first;
+    if (held_from_ && end > *held_from_ && bytes_ <= kHeldMax) return;
     bytes_ -= segments_.front().bytes.size();
     segments_.pop_front();
   }
@@ -164,6 +166,11 @@ void Recorder::note_damage(const std::string& path) {
   log_->warn("a file of the recording is damaged, and is read as far as it can be path={}", path);
 }
 
+Error Recorder::too_large() {
+  return {ErrorCode::too_large,
+          "the response would be larger than 64 MiB; use a larger step, or less time", "step"};
+}
+
 Result<std::string> Recorder::read(const recording::Window& window) {
   std::string lines;
   const auto segments = segments_of(window);
@@ -174,11 +181,7 @@ Result<std::string> Recorder::read(const recording::Window& window) {
       const auto unreadable = cutter.unreadable();
       recording::each_line(text_of(*segment), [&](std::string_view line) { cutter.feed(line); });
       if (cutter.unreadable() > unreadable && !segment->path.empty()) note_damage(segment->path);
-      if (lines.size() + cutter.size() > kAnswerMax) {
-        return Error{ErrorCode::too_large,
-                     "the response would be larger than 64 MiB; use a larger step, or less time",
-                     "step"};
-      }
+      if (lines.size() + cutter.size() > kAnswerMax) return too_large();
     }
     lines = lines.empty() ? cutter.finish() : lines + cutter.finish();
   }
@@ -204,6 +207,16 @@ void Recorder::summarize_files(WallTime before) {
     });
   }
   summary_.prepend(std::move(older));
+}
+
+void Recorder::hold(std::optional<WallTime> from) {
+  const std::lock_guard lock(mutex_);
+  held_from_ = from;
+}
+
+WallTime Recorder::newest() const {
+  const std::lock_guard lock(mutex_);
+  return segments_.empty() ? WallTime::max() : segments_.back().last;
 }
 
 RecorderStats Recorder::stats() const {

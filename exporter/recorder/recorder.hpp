@@ -58,6 +58,12 @@ class Recorder {
   /// A part of the recording as NDJSON; empty when there is none. `too_large` above `kAnswerMax`.
   /// Times that came twice, because the clock jumped back, are there twice, as they were recorded.
   [[nodiscard]] Result<std::string> read(const recording::Window& window);
+  [[nodiscard]] static Error too_large();
+  /// Keeps the frames from `from` on in memory beyond its limits, up to `kHeldMax`. An open report
+  /// needs them for its replay, and the disk may lose them.
+  void hold(std::optional<WallTime> from);
+  /// Returns the time of the last frame, or the latest possible time if none was added yet.
+  [[nodiscard]] WallTime newest() const;
   [[nodiscard]] RecorderStats stats() const;
   /// Waits until the files have all that was added. Returns false if the disk hangs.
   bool await_files() { return disk_.drain(kIoWaitMax); }
@@ -68,6 +74,7 @@ class Recorder {
   [[nodiscard]] std::string read_summary(WallTime from, WallTime to);
 
   static constexpr std::size_t kAnswerMax = 64U << 20U;
+  static constexpr std::size_t kHeldMax = 16U << 20U;
 
  private:
   /// One gzip stream, flushed and perhaps not ended.
@@ -107,6 +114,7 @@ class Recorder {
   std::size_t bytes_ = 0;
   std::optional<GzipWriter> writer_;  ///< Of the last segment.
   WallTime flushed_at_;
+  std::optional<WallTime> held_from_;
   milliseconds elapsed_{0};        ///< Since the first frame; a jump back takes nothing away.
   SegmentId newest_;               ///< Also of an earlier start.
   std::set<std::string> damaged_;  ///< Paths.

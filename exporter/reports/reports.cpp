@@ -2,9 +2,12 @@
 
 #include <algorithm>
 #include <chrono>
+#include <filesystem>
 #include <utility>
 
+#include "common/report/checks.hpp"
 #include "common/report/formats.hpp"
+#include "common/wire/frame_json.hpp"
 #include "common/wire/snapshot_read.hpp"
 #include "judge/incidents/window.hpp"
 #include "judge/recorded.hpp"
@@ -12,6 +15,16 @@
 namespace faultline::reports {
 
 using std::chrono::seconds;
+
+namespace {
+
+/// Returns the time of the first snapshot, or the latest possible time if there is none.
+WallTime start_of(std::string_view lines) {
+  const auto frame = wire::read_frame(lines.substr(0, lines.find('\n')));
+  return frame ? frame->at.value_or(WallTime::max()) : WallTime::max();
+}
+
+}  // namespace
 
 Reports::Reports(recorder::Recorder& recorder, judge::Judge& judge, const std::string& dir,
                  WallTime now, Logger log)
@@ -34,17 +47,24 @@ void Reports::recall(WallTime now) {
       (incident->closed_at > from || !shelf_.find(incident->id))) {
     from = std::min(from, incident->started_at);
   }
-  // Hours of a large cluster are too much to read whole. What is left out counts as not seen.
-  for (const auto step : {seconds{0}, seconds{1}, seconds{10}, seconds{60}}) {
-    const auto lines = recorder_.read({from - judge::kBefore, now, step});
-    if (!lines) continue;
-    judge::read_into(judge_, judge::lines_of(*lines));
-    return;
+  // What is left out counts as not seen.
+  const auto lines = read_thinned({from - judge::kBefore, now});
+  judge::read_into(judge_, judge::lines_of(lines));
+}
+
+std::string Reports::read_thinned(recording::Window window) {
+  for (const milliseconds step : {seconds{0}, seconds{1}, seconds{10}, seconds{60}}) {
+    window.step = std::max(window.step, step);
+    if (auto lines = recorder_.read(window)) return std::move(lines).value();
   }
+  return "";
 }
 
 void Reports::collect() {
   const std::lock_guard lock(mutex_);
+  auto held = judge_.oldest_start();
+  if (!finished_.empty()) held = finished_.front().started_at;
+  recorder_.hold(held ? std::optional{*held - judge::kBefore} : std::nullopt);
   auto closed = judge_.take_closed();
   if (closed.empty()) return;
   std::move(closed.begin(), closed.end(), std::back_inserter(finished_));
@@ -67,9 +87,13 @@ void Reports::shelve() {
   while (!finished_.empty()) {
     const auto report = finished_.front();
     lock.unlock();
+    // The recorder gets a snapshot a moment after the judge.
+    const auto deadline = std::chrono::steady_clock::now() + seconds{2};
+    while (recorder_.newest() < report.closed_at && std::chrono::steady_clock::now() < deadline)
+      wakeup_.wait({}, std::chrono::steady_clock::now() + milliseconds{10});
     // One that an earlier exporter has finished is never made again from less.
-    if (!shelf_.find(report.id)) {
-      shelf_.add(report);
+    if (const std::lock_guard shelving(shelving_); !shelf_.find(report.id)) {
+      shelf_.add(report, recording_of(report));
       log_->info("report finished id={} state={} title='{}'", report.id, to_string(report.state),
                  report.title);
     }
@@ -112,9 +136,71 @@ Result<report::Report> Reports::find(std::string_view id) {
                "there is no report " + std::string{id} + "; /api/v1/reports lists all", "id"};
 }
 
+Result<report::Entry> Reports::add_checks(std::string_view id, std::vector<report::Check> checks) {
+  const std::lock_guard shelving(shelving_);
+  auto report = find(id);
+  if (!report) return report.error();
+  if (!report->experiment || !report->closed_at)
+    return Error{ErrorCode::conflict, "only the finished report of a run takes checks"};
+  if (!report->checks) {
+    report::add_checks(*report, std::move(checks));
+    shelf_.add(*report, recording_of(*report));
+    wakeup_.ring();  // If the disk has failed, the thread tries again.
+  }
+  return report::entry_of(*report);
+}
+
 std::string Reports::recording_of(const report::Report& report) {
-  auto lines = recorder_.read(report::replay_window(report));
-  return lines ? std::move(lines).value() : "";
+  if (auto stored = shelf_.replay(report.id); !stored.empty()) return stored;
+  auto lines = read_thinned(report::replay_window(report));
+  // A replay without its beginning would show other figures than the report.
+  return start_of(lines) <= report.from + seconds{1} ? std::move(lines) : "";
+}
+
+Result<std::string> Reports::read_recording(const recording::Window& window) {
+  auto recent = recorder_.read(window);
+  if (!recent || start_of(*recent) <= window.from) return recent;
+  recording::Window rest = window;
+  rest.to = std::min(window.to, start_of(*recent) - milliseconds{1});
+  std::string lines;
+  const auto replays = shelf_.replays_in(rest.from, rest.to);
+  for (auto one = replays.begin(); one != replays.end(); ++one) {
+    const auto& [whole, id] = *one;
+    // Replays overlap, and the later one is preferred.
+    const bool is_replaced = one + 1 != replays.end() && (one + 1)->first.from <= rest.from;
+    if (is_replaced || (!lines.empty() && rest.from >= std::min(whole.to, rest.to))) continue;
+    recording::Cutter cutter{rest};
+    recording::each_line(shelf_.replay(id), [&](std::string_view line) { cutter.feed(line); });
+    lines += cutter.finish();
+    rest.from = whole.to;
+    if (lines.size() + recent->size() > recorder::Recorder::kAnswerMax)
+      return recorder::Recorder::too_large();
+  }
+  return lines.empty() ? std::move(recent).value() : lines + *recent;
+}
+
+Status Reports::close_folder(const std::string& dir, WallTime now, const Logger& log) {
+  std::error_code error;
+  if (!std::filesystem::exists(dir, error)) return kDone;
+  const auto recorder = recorder::Recorder::create({.dir = dir}, log);
+  if (!recorder) return recorder.error();
+  judge::Judge judge;
+  Reports reports{**recorder, judge, dir, now, log};
+  for (const auto& entry : judge.entries()) {
+    auto report = judge.report(entry.id);
+    if (!report || reports.shelf_.find(entry.id)) continue;
+    if (!report->closed_at) {
+      report::mark_interrupted(*report);
+      report->state = report::State::incomplete;
+      report->reason = "Faultline was stopped before the report was complete";
+      report->unseen.push_back({report->to, report->to, UnseenPart::everything, report->reason});
+    }
+    reports.shelf_.add(*report, reports.recording_of(*report));
+  }
+  for (const auto& file : std::filesystem::directory_iterator(dir, error)) {
+    if (file.path().string().ends_with(".ndjson.gz")) std::filesystem::remove(file.path(), error);
+  }
+  return kDone;
 }
 
 }  // namespace faultline::reports

@@ -34,8 +34,17 @@ class Reports {
   [[nodiscard]] std::vector<report::Entry> entries();
   /// Fails with `not_found`.
   [[nodiscard]] Result<report::Report> find(std::string_view id);
-  /// What it replays; empty if that is no longer kept.
+  /// Adds the user's checks to the finished report of a run. A second call changes nothing.
+  [[nodiscard]] Result<report::Entry> add_checks(std::string_view id,
+                                                 std::vector<report::Check> checks);
+  /// Returns all that the report replays, or else an empty string.
   [[nodiscard]] std::string recording_of(const report::Report& report);
+  /// Reads the recorder. The time that it has forgotten comes from the replays of the reports.
+  [[nodiscard]] Result<std::string> read_recording(const recording::Window& window);
+
+  /// Stores the reports that are still open in `dir` as interrupted, and removes its recording. The
+  /// next exporter then keeps the reports, and continues nothing of the earlier cluster.
+  [[nodiscard]] static Status close_folder(const std::string& dir, WallTime now, const Logger& log);
 
  private:
   void recall(WallTime now);
@@ -43,11 +52,14 @@ class Reports {
   [[nodiscard]] std::vector<report::Entry> unshelved() const;
   [[nodiscard]] std::optional<report::Report> find_unshelved(std::string_view id) const;
   void shelve();
+  /// Returns the window, with a larger step if it is too large to be read whole.
+  [[nodiscard]] std::string read_thinned(recording::Window window);
 
   recorder::Recorder& recorder_;
   judge::Judge& judge_;
   const Logger log_;
   Shelf shelf_;
+  std::mutex shelving_;       // Held while a report is looked up on the shelf and then added.
   mutable std::mutex mutex_;  // Guards finished_; held for copies.
   std::vector<report::Report> finished_;
   poll::Wakeup wakeup_;

@@ -22,9 +22,11 @@ namespace fs = std::filesystem;
 namespace {
 
 constexpr std::string_view kEnding = ".json.gz";
+constexpr std::string_view kReplayEnding = ".ndjson.gz";
 constexpr std::size_t kReportMax = 16U << 20U;
+constexpr std::size_t kReplayMax = 128U << 20U;
 
-std::string compressed(const std::string& text) {
+std::string compressed(std::string_view text) {
   GzipWriter writer;
   std::string bytes = writer.add(text);
   return bytes + writer.finish();
@@ -54,9 +56,11 @@ Shelf::~Shelf() {
   if (!flush()) log_->error("exiting with reports that could not be stored dir={}", folder_);
 }
 
-void Shelf::add(const report::Report& report) {
+void Shelf::add(const report::Report& report, std::string_view replay) {
   Kept item = kept(report);
   item.bytes = compressed(to_json_text(report));
+  if (!replay.empty()) item.replay = compressed(replay);
+  item.replay_size = item.replay.size();
   item.waits = !folder_.empty();
   const std::lock_guard lock(mutex_);
   load();
@@ -80,7 +84,7 @@ std::optional<report::Report> Shelf::find(std::string_view id) {
     const auto& kept = *item;
     if (std::find(kept.ids.begin(), kept.ids.end(), id) == kept.ids.end()) continue;
     if (!kept.bytes.empty()) return read(kept.bytes);
-    const auto file = read_file(path_of(kept.entry));
+    const auto file = read_file(path_of(kept.entry, kEnding));
     return file ? read(*file) : std::nullopt;
   }
   return std::nullopt;
@@ -94,14 +98,40 @@ std::vector<report::Entry> Shelf::entries() {
   return all;
 }
 
+std::vector<std::pair<recording::Window, std::string>> Shelf::replays_in(WallTime from,
+                                                                         WallTime to) {
+  const std::lock_guard lock(mutex_);
+  load();
+  std::vector<std::pair<recording::Window, std::string>> all;
+  for (const auto& kept : kept_) {
+    if (kept.replay_size > 0 && kept.window.from <= to && kept.window.to >= from)
+      all.emplace_back(kept.window, kept.entry.id);
+  }
+  std::ranges::sort(all, {}, [](const auto& one) { return one.first.from; });
+  return all;
+}
+
+std::string Shelf::replay(std::string_view id) {
+  std::unique_lock lock(mutex_);
+  load();
+  const auto item = std::find_if(kept_.rbegin(), kept_.rend(),
+                                 [&](const Kept& one) { return one.entry.id == id; });
+  if (item == kept_.rend()) return "";
+  const auto bytes = item->bytes.empty() ? read_file(path_of(item->entry, kReplayEnding))
+                                         : Result<std::string>{item->replay};
+  lock.unlock();
+  auto lines = gunzip(bytes ? *bytes : "", kReplayMax);
+  return lines.whole ? std::move(lines.text) : "";
+}
+
 Shelf::Kept Shelf::kept(const report::Report& report) {
   std::vector<std::string> ids{report.id};
   for (const auto& fault : report.faults) ids.push_back(fault.id);
-  return {entry_of(report), std::move(ids), {}};
+  return {entry_of(report), std::move(ids), replay_window(report)};
 }
 
-std::string Shelf::path_of(const report::Entry& entry) const {
-  return folder_ + "/" + name_of(entry) + std::string{kEnding};
+std::string Shelf::path_of(const report::Entry& entry, std::string_view ending) const {
+  return folder_ + "/" + name_of(entry) + std::string{ending};
 }
 
 bool Shelf::store_waiting() {
@@ -112,8 +142,8 @@ bool Shelf::store_waiting() {
     if (stored) continue;
     all_stored = false;
     if (std::exchange(failing_, true)) continue;
-    log_->warn("cannot store a report, it waits in memory path={} error={}", path_of(item.entry),
-               stored.error().message);
+    log_->warn("cannot store a report, it waits in memory path={} error={}",
+               path_of(item.entry, kEnding), stored.error().message);
   }
   if (all_stored && std::exchange(failing_, false)) {
     log_->info("all reports are stored again dir={}", folder_);
@@ -122,19 +152,26 @@ bool Shelf::store_waiting() {
 }
 
 Status Shelf::store(Kept& item) {
-  const auto path = path_of(item.entry);
+  const auto path = path_of(item.entry, kEnding);
   if (is_of_newer_version(path)) {
     log_->warn("a newer version has stored this report, its file is left as it is path={}", path);
   } else {
-    const auto work = [this, path, bytes = item.bytes]() -> Status {
+    const auto work = [this, path, bytes = item.bytes, replay = item.replay,
+                       replay_path = path_of(item.entry, kReplayEnding)]() -> Status {
       std::error_code error;
       fs::create_directories(folder_, error);
       if (error) return Error{ErrorCode::unavailable, error.message()};
+      // The replay comes first, so that no report is stored without it.
+      if (!replay.empty()) {
+        const auto first = replace_file(replay_path, replay, {.is_flushed = true});
+        if (!first) return first.error();
+      }
       const auto file = replace_file(path, bytes, {.is_flushed = true});
       return file ? Status{kDone} : file.error();
     };
     if (auto stored = disk_.run(work, kIoWaitOfAnswer); !stored) return stored;
     std::string{}.swap(item.bytes);
+    std::string{}.swap(item.replay);
   }
   item.waits = false;
   return kDone;
@@ -148,7 +185,10 @@ void Shelf::load() {
     if (!path.ends_with(kEnding)) continue;
     const auto bytes = read_file(path);
     if (const auto report = bytes ? read(*bytes) : std::nullopt) {
-      kept_.push_back(kept(*report));
+      auto& item = kept_.emplace_back(kept(*report));
+      std::error_code missing;
+      const auto size = fs::file_size(path_of(item.entry, kReplayEnding), missing);
+      item.replay_size = missing ? 0 : size;
     } else if (is_of_newer_version(path)) {
       log_->warn("a report is of a newer version, and is left as it is path={}", path);
     } else {
@@ -161,20 +201,25 @@ void Shelf::load() {
 
 void Shelf::remove_old() {
   std::size_t bytes = 0;
-  for (const auto& item : kept_) bytes += item.bytes.size();
+  std::size_t replays = 0;
+  for (const auto& item : kept_) bytes += item.bytes.size() + item.replay.size();
   // Reports that are in their files take no memory, so they stay. So does the newest.
   for (auto item = kept_.begin(); bytes > kMemoryMax && std::next(item) != kept_.end();) {
     if (item->waits) log_->warn("dropping a report that cannot be stored id={}", item->entry.id);
-    bytes -= item->bytes.size();
+    bytes -= item->bytes.size() + item->replay.size();
     item = item->bytes.empty() ? std::next(item) : kept_.erase(item);
   }
-  while (kept_.size() > kFilesMax) {
+  for (const auto& item : kept_) replays += item.replay_size;
+  while (kept_.size() > kFilesMax || (replays > kDiskMax && kept_.size() > 1)) {
     const auto& oldest = kept_.front();
-    const auto remove = [path = path_of(oldest.entry)] {
+    const auto remove = [path = path_of(oldest.entry, kEnding),
+                         replay = path_of(oldest.entry, kReplayEnding)] {
       ::unlink(path.c_str());
+      ::unlink(replay.c_str());
       return kDone;
     };
     if (oldest.bytes.empty()) (void)disk_.post(remove).await(kIoWaitOfAnswer);
+    replays -= oldest.replay_size;
     kept_.pop_front();
   }
 }

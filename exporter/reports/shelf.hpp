@@ -16,13 +16,15 @@
 
 namespace faultline::reports {
 
-/// Finished reports as compressed JSON. With a folder each is a file, and those of earlier starts
-/// are there; without one they are in memory. Those that came first go when there are too many. A
-/// file of a newer version is never overwritten or removed. Any thread.
+/// Keeps finished reports as compressed JSON, each with the part of the recording that it replays.
+/// With a folder each has two files, and those of earlier starts are there; without one they are in
+/// memory. Those that came first go when there are too many, and a replay goes only with its
+/// report. A file of a newer version is never overwritten or removed. Any thread.
 class Shelf {
  public:
   static constexpr std::size_t kFilesMax = 1'000;
-  static constexpr std::size_t kMemoryMax = 1U << 20U;  ///< Some hundred reports without a file.
+  static constexpr std::size_t kDiskMax = 256U << 20U;  ///< Of the replays.
+  static constexpr std::size_t kMemoryMax = 8U << 20U;  ///< Some dozen reports without a file.
 
   /// An empty `folder`: in memory. It is made when there is something to write.
   Shelf(std::string folder, Logger log) : folder_(std::move(folder)), log_(std::move(log)) {}
@@ -31,23 +33,32 @@ class Shelf {
   Shelf& operator=(const Shelf&) = delete;
 
   /// A report that cannot be stored now waits in memory, and is found like the others.
-  void add(const report::Report& report);
+  void add(const report::Report& report, std::string_view replay = {});
   /// Tries again to store the reports that wait. True: none is left.
   bool flush();
   /// By the id of any of its faults, or of its run.
   [[nodiscard]] std::optional<report::Report> find(std::string_view id);
   [[nodiscard]] std::vector<report::Entry> entries();
+  /// Returns the window and the id of each report whose replay has some of that time, ordered by
+  /// time.
+  [[nodiscard]] std::vector<std::pair<recording::Window, std::string>> replays_in(WallTime from,
+                                                                                  WallTime to);
+  /// Returns the whole replay of the report with this id, or else an empty string.
+  [[nodiscard]] std::string replay(std::string_view id);
 
  private:
   struct Kept {
     report::Entry entry;
     std::vector<std::string> ids;
-    std::string bytes;   ///< Empty: in its file.
+    recording::Window window;
+    std::string bytes = {};  ///< Empty: it is in its file, as is the replay.
+    std::string replay = {};
+    std::size_t replay_size = 0;
     bool waits = false;  ///< To be stored.
   };
 
   [[nodiscard]] static Kept kept(const report::Report& report);
-  [[nodiscard]] std::string path_of(const report::Entry& entry) const;
+  [[nodiscard]] std::string path_of(const report::Entry& entry, std::string_view ending) const;
   bool store_waiting();
   [[nodiscard]] Status store(Kept& item);
   /// Reads what earlier starts have left; once.

@@ -254,9 +254,10 @@ void DowntimeMeter::follow_silence(const CheckedTable& checked, WallTime now, Wa
 
 std::string DowntimeMeter::basis() const {
   const std::string computed = "computed from replica placement.";
-  if (!most_ || most_->ranges_measured == 0) {
+  if (!most_) return "Outages are " + computed;
+  if (most_->ranges_measured == 0) {
     return "No table was measured, so outages are " + computed +
-           (most_ && !most_->problem.empty() ? " " + sentence(most_->problem) : "");
+           (most_->problem.empty() ? "" : " " + sentence(most_->problem));
   }
   const bool was_steady = ranges_measured_min_ == most_->ranges_measured;
   return sentence(most_->sentence + (was_steady ? "" : ", but not all the time")) + " Quorum is " +

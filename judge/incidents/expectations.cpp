@@ -174,10 +174,6 @@ Finding healed(std::chrono::seconds limit, const Report& report, const Evidence&
                         " after the last fault ended" + last_phase_words(report, since));
   finding.is_seen = finding.is_seen && evidence.last_end;
   if (evidence.last_end) finding.expectation.due = end + limit;
-  if (evidence.overlapped && finding.broken) {
-    finding.broken = false;
-    finding.lacks = "a fault from outside this run ended later";
-  }
   if (const auto gap = unseen(evidence, UnseenPart::everything); !gap.empty()) {
     finding.broken = finding.broken && window.wrong_at > end + limit;
     finding.lacks = gap;
@@ -300,7 +296,8 @@ YesNo result_by_expectations(const Report& report) {
   const bool stale = report.reads && report.reads->stale > 0 && !allows("stale_reads");
   if (lost || stale || any(YesNo::no)) return YesNo::no;
   if (report.state == report::State::running) return YesNo::open;
-  if (report.experiment && !report::doubt_in(report).empty()) return YesNo::cannot_tell;
+  if (report.experiment && !(report::doubt_in(report) + report::disturbance_in(report)).empty())
+    return YesNo::cannot_tell;
   if (all.empty()) return YesNo::nothing_checked;
   return any(YesNo::cannot_tell) ? YesNo::cannot_tell : YesNo::yes;
 }
@@ -314,6 +311,13 @@ void check_expectations(Report& report, const Expectations& expect, const Eviden
     }
     if (auto doubt = report::doubt_in(report); finding.lacks.empty())
       finding.lacks = std::move(doubt);
+    // Nothing excuses a lost write or a stale read. All else may be due to the disturbance.
+    const auto& name = finding.expectation.name;
+    if (auto other = report::disturbance_in(report);
+        !other.empty() && name != "writes_lost" && name != "stale_reads") {
+      finding.broken = false;
+      finding.lacks = std::move(other);
+    }
     if (report.faults.empty()) finding.lacks = "no fault was injected";
     report.expectations.push_back(decide(std::move(finding), report));
   };

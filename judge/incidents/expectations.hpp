@@ -29,7 +29,6 @@ struct Evidence {
   bool waited = false;               ///< The run went on after its last fault.
   const Effect& effect;
   const Outages& outages;
-  bool overlapped = false;  ///< A fault that is not part of the run ended later.
   RebuildResult rebuild = {};
   std::vector<Finding> alerts = {};
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "common/cluster/membership.hpp"
 #include "common/cluster/timings.hpp"
 #include "common/report/checks.hpp"
@@ -323,7 +324,15 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
   if (run != nullptr) {
     all.experiment = report::Run{run->id, run->name, run->run, run->state, run->reason};
   }
-  for (const auto& fault : incident_.faults) all.faults.push_back(fault_of(fault));
+  auto& others = all.layout.emplace().other_causes = other_causes_.words();
+  for (const auto& fault : incident_.faults) {
+    all.faults.push_back(fault_of(fault));
+    if (run == nullptr || !is_beside(fault, *run, incident_)) continue;
+    all.faults.back().foreign = true;
+    const auto words = "somebody injected the " + report::describe(fault);
+    if (fault.state != FaultState::failed && !contains(others, words))
+      add_item(others, " and ", words);
+  }
   all.unseen = coverage_.unseen();
   // A time of 0 says that nothing went wrong, which needs the whole incident to have been seen.
   const bool partly = is_partly_seen(all.unseen);
@@ -363,7 +372,7 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
   check_expectations(
       all, run != nullptr ? run->expect : Expectations{},
       {coverage_, window_, dip, last_end, last_end != incident_.ended_at(), effect_, outages_,
-       overlapped, rebuild_.result_for(incident_, run),
+       rebuild_.result_for(incident_, run),
        run != nullptr ? expected_alerts_.findings_of(*run) : std::vector<Finding>{}});
   write_title(all, {incident_, run, other_causes_, place_}, effect_, outages_);
   all.summary += rebuild_.summary(started);
@@ -462,8 +471,11 @@ report::Report IncidentTracker::report(const ExperimentView* run) const {
   all.events = events_;
   std::ranges::stable_sort(all.events, {}, &report::Event::at);
   all.notes = notes();
-  all.layout = layout_;
-  if (other_causes_.since()) all.layout->other_causes = other_causes_.words();
+  all.layout =
+      report::Layout{layout_.nodes, layout_.losses, all.layout.value_or(layout_).other_causes};
+  for (auto& node : all.layout->nodes) {
+    if (other_causes_.includes(node.node_id)) node.failed = true;
+  }
   if (const auto cut = report::cut_short(all); !cut.empty()) all.notes.push_back(sentence(cut));
   return all;
 }

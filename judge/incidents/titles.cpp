@@ -244,7 +244,7 @@ std::string probe_limit_sentence(const Report& report, const Effect& effect,
 
 std::string loss_sentence(const Report& report) {
   const auto& writes = report.writes;
-  if (!writes) return " It is not known whether writes were lost, because test writes were off.";
+  if (!writes) return "";
   if (writes->lost > 0) {
     return " " +
            count(writes->lost, "acknowledged test write was", "acknowledged test writes were") +

@@ -73,7 +73,7 @@ TEST(ReportResult, AnInterruptedRunNeverPasses) {
   report::Report made;
   made.state = report::State::complete;
   made.result = YesNo::yes;
-  mark_interrupted(made);
+  report::mark_interrupted(made);
   EXPECT_EQ(made.result, YesNo::cannot_tell);
 }
 

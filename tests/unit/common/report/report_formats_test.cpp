@@ -82,12 +82,12 @@ TEST(ReportFormats, ABrokenPromiseIsAFailedTestCaseThatSaysBy) {
 TEST(ReportFormats, ARunThatWasStoppedIsNotJudgedByWhatDidNotHappen) {
   auto story = run_with(expectations(10), 5, 20);
   story.experiments[0]["state"] = "stopped";
-  story.experiments[0]["reason"] = "on request";
+  story.experiments[0]["reason"] = "stopped on request";
   const auto report = report_of(story.run(36));
   EXPECT_EQ(report.result, YesNo::cannot_tell);
-  EXPECT_EQ(report.notes, std::vector<std::string>{"The run was stopped: on request."});
+  EXPECT_EQ(report.notes, std::vector<std::string>{"The run was stopped on request."});
   const auto junit = to_junit(report);
-  EXPECT_TRUE(has(junit, "name=\"every step was run\"><error message=\"the run was stopped: on"))
+  EXPECT_TRUE(has(junit, "name=\"every step was run\"><error message=\"the run was stopped on"))
       << junit;
 }
 
@@ -173,7 +173,7 @@ TEST(ReportFormats, TextFromTheClusterStaysText) {
   EXPECT_FALSE(has(html, "<img")) << html;
   EXPECT_FALSE(has(html, "<script"));
   EXPECT_TRUE(has(html, ">a &lt;b&gt; &amp; &quot;c&quot; | d\xEF\xBF\xBD</h2>"));
-  EXPECT_TRUE(has(to_markdown(report), "# a \\<b\\> \\& \"c\" \\| d"));
+  EXPECT_TRUE(has(to_markdown(report), "**a \\<b\\> \\& \"c\" \\| d"));
 }
 
 }  // namespace

@@ -230,7 +230,7 @@ TEST(Report, WithoutClientFiguresTheyAreUnknownAndNotZero) {
   EXPECT_EQ(report.times.clients_back, std::nullopt);
   EXPECT_FALSE(report.writes);
   EXPECT_EQ(report.title, "Killing n2 caused no loss of quorum");
-  EXPECT_NE(report.summary.find("test writes were off"), std::string::npos) << report.summary;
+  EXPECT_EQ(report.summary.find("test writes"), std::string::npos) << report.summary;
 }
 
 TEST(Report, WithoutAProbeTheNodesOwnCountsAreUsedAndNamedSo) {

@@ -9,6 +9,7 @@
 #include "common/report/formats.hpp"
 #include "common/wire/frame_json.hpp"
 #include "common/wire/json_write.hpp"
+#include "judge/recorded.hpp"
 
 namespace faultline::reports {
 namespace {
@@ -34,6 +35,8 @@ class ReportsTest : public testing::Test {
   std::unique_ptr<recorder::Recorder> make_recorder(const std::string& dir = "") {
     recorder::RecorderOptions options;
     options.dir = dir;
+    options.memory_for = std::chrono::minutes{2};
+    options.disk.age = std::chrono::minutes{3};
     return std::move(recorder::Recorder::create(options, make_logger("test"))).value();
   }
 
@@ -131,23 +134,72 @@ TEST_F(ReportsTest, TheNextExporterHasFinishedReportsAndMakesTheMissingOne) {
   EXPECT_EQ(second->notes[1], "The recording does not show how the kill of n1 ended.");
 }
 
-TEST_F(ReportsTest, OnlySomeFinishedReportsStayInMemory) {
-  Shelf shelf{"", make_logger("test")};
-  report::Report large;
-  std::uint32_t noise = 1;
-  for (int i = 0; i < 20'000; ++i) {
-    noise = noise * 1'664'525 + 1'013'904'223;
-    large.notes.push_back(std::to_string(noise));
+TEST_F(ReportsTest, AReportKeepsItsWholeReplayWhenTheRecorderHasForgottenIt) {
+  for (const auto& dir : {std::string{}, folder_}) {
+    second_ = -31;
+    const auto check = [&](Reports& reports) {
+      const auto made = reports.find("f-1").value();
+      const auto again = judge::make_report(reports.recording_of(made)).value();
+      EXPECT_EQ(report::to_json_text(again), report::to_json_text(made));
+      const auto on_page = reports.read_recording({at(-10), at(900)}).value();
+      EXPECT_EQ(judge::make_report(on_page).value().healed_at, made.healed_at);
+    };
+    {
+      const auto recorder = make_recorder(dir);
+      judge::Judge judge;
+      Reports reports{*recorder, judge, dir, at(-31), make_logger("test")};
+      run(*recorder, judge, reports, 0);
+      fault("f-1", 0, 400);  // Longer than the recorder's limits.
+      run(*recorder, judge, reports, 400);
+      end_fault(400);
+      run(*recorder, judge, reports, 430);
+      snapshot_.faults.clear();
+      // The recorder holds the frames until another thread has stored the report.
+      while (!recorder->read({at(0), at(410)})->empty()) {
+        ASSERT_LT(second_, 1'000'000);
+        run(*recorder, judge, reports, second_ + 100);
+      }
+      check(reports);
+    }
+    if (dir.empty()) continue;
+    const auto recorder = make_recorder(dir);
+    judge::Judge judge;
+    Reports reports{*recorder, judge, dir, at(second_), make_logger("test")};
+    check(reports);
   }
-  for (int i = 0; i < 30; ++i) {
-    large.id = "f-" + std::to_string(i);
-    large.started_at = at(i);
-    shelf.add(large);
+}
+
+TEST_F(ReportsTest, AReportOfAnEarlierReleaseGetsNoHalfReplay) {
+  const auto recorder = make_recorder();
+  judge::Judge judge;
+  Reports reports{*recorder, judge, "", at(-31), make_logger("test")};
+  run(*recorder, judge, reports, 30);
+  report::Report old;
+  old.to = at(20);
+  old.from = at(-20);
+  EXPECT_NE(reports.recording_of(old), "");
+  old.from = at(-50);
+  EXPECT_EQ(reports.recording_of(old), "");
+}
+
+TEST_F(ReportsTest, AClosedFolderKeepsAnOpenReportAsInterruptedAndNoRecording) {
+  {
+    const auto recorder = make_recorder(folder_);
+    judge::Judge judge;
+    Reports reports{*recorder, judge, folder_, at(-31), make_logger("test")};
+    run(*recorder, judge, reports, 0);
+    fault("f-1", 0, 10);
+    run(*recorder, judge, reports, 5);
   }
-  EXPECT_LT(shelf.entries().size(), 30);
-  EXPECT_FALSE(shelf.find("f-0"));
-  ASSERT_TRUE(shelf.find("f-29"));
-  EXPECT_EQ(shelf.find("f-29")->notes, large.notes);
+  ASSERT_TRUE(Reports::close_folder(folder_, at(9), make_logger("test")));
+  const auto recorder = make_recorder(folder_);
+  judge::Judge judge;
+  Reports reports{*recorder, judge, folder_, at(9), make_logger("test")};
+  EXPECT_EQ(*recorder->read({at(-31), at(9)}), "");
+  ASSERT_EQ(reports.entries().size(), 1);
+  EXPECT_EQ(reports.entries()[0].result, YesNo::cannot_tell);
+  EXPECT_TRUE(reports.entries()[0].headline.starts_with("Cannot tell"));
+  EXPECT_NE(reports.recording_of(*reports.find("f-1")), "");
 }
 
 }  // namespace

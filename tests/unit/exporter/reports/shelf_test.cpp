@@ -17,17 +17,18 @@ namespace {
 
 class ShelfTest : public testing::Test {
  protected:
-  /// `notes` of noise make it large: 20,000 are 100 KB when compressed.
-  static report::Report made(const std::string& id, std::int64_t started_ms, int notes = 0) {
+  static report::Report made(const std::string& id, std::int64_t started_ms) {
     report::Report report;
     report.id = id;
     report.started_at = from_ms(started_ms);
-    std::uint32_t noise = 1;
-    for (int i = 0; i < notes; ++i) {
-      noise = noise * 1'664'525 + 1'013'904'223;
-      report.notes.push_back(std::to_string(noise));
-    }
     return report;
+  }
+  /// Returns a replay that takes a tenth of the shelf's memory, also when it is compressed.
+  static std::string large() {
+    std::string bytes;
+    for (std::uint32_t noise = 1; bytes.size() < Shelf::kMemoryMax / 10;)
+      bytes += static_cast<char>((noise = noise * 1'664'525 + 1'013'904'223) >> 24U);
+    return bytes;
   }
   [[nodiscard]] Shelf opened() const { return Shelf{folder_, make_logger("test")}; }
 
@@ -39,13 +40,16 @@ TEST_F(ShelfTest, AReportThatMetAFullDiskIsStoredLater) {
   auto shelf = opened();
   {
     const chaos::FullDisk full;
-    shelf.add(made("f-1", 1'000));
+    shelf.add(made("f-1", 1'000), "a frame\n");
     EXPECT_FALSE(shelf.flush());
     EXPECT_TRUE(shelf.find("f-1"));
     EXPECT_TRUE(std::filesystem::is_empty(folder_));
   }
   EXPECT_TRUE(shelf.flush());
   EXPECT_TRUE(opened().find("f-1"));
+  EXPECT_EQ(opened().replay("f-1"), "a frame\n");
+  std::filesystem::resize_file(folder_ + "/1000-f-1.ndjson.gz", 20);
+  EXPECT_EQ(opened().replay("f-1"), "") << "half a replay is none";
 }
 
 TEST_F(ShelfTest, ReportsThatWaitForTheDiskHaveALimitAndPushNoStoredOneOut) {
@@ -53,11 +57,19 @@ TEST_F(ShelfTest, ReportsThatWaitForTheDiskHaveALimitAndPushNoStoredOneOut) {
   shelf.add(made("stored", 1'000));
   {
     const chaos::FullDisk full;
-    for (int i = 0; i < 14; ++i) shelf.add(made("f-" + std::to_string(i), 2'000 + i, 20'000));
+    for (int i = 0; i < 14; ++i) shelf.add(made("f-" + std::to_string(i), 2'000 + i), large());
   }
   EXPECT_TRUE(shelf.flush());
   EXPECT_TRUE(opened().find("stored") && opened().find("f-13") && opened().find("f-7"));
   EXPECT_FALSE(opened().find("f-0"));
+}
+
+TEST_F(ShelfTest, OnlySomeReportsStayInMemoryEachWithItsReplay) {
+  Shelf shelf{"", make_logger("test")};
+  for (int i = 0; i < 12; ++i) shelf.add(made("f-" + std::to_string(i), 2'000 + i), large());
+  EXPECT_FALSE(shelf.find("f-0"));
+  EXPECT_TRUE(shelf.find("f-11"));
+  for (const auto& one : shelf.entries()) EXPECT_TRUE(shelf.replay(one.id) == large());
 }
 
 TEST_F(ShelfTest, WhatWaitsIsStoredAtTheEnd) {
@@ -73,8 +85,8 @@ TEST_F(ShelfTest, WhatWaitsIsStoredAtTheEnd) {
 
 TEST_F(ShelfTest, TheLastReportStaysAfterTheClockJumpedBack) {
   Shelf shelf{"", make_logger("test")};
-  for (int i = 0; i < 14; ++i) shelf.add(made("f-" + std::to_string(i), 9'000 + i, 20'000));
-  shelf.add(made("last", 1'000, 20'000));
+  for (int i = 0; i < 14; ++i) shelf.add(made("f-" + std::to_string(i), 9'000 + i), large());
+  shelf.add(made("last", 1'000), large());
   EXPECT_TRUE(shelf.find("last"));
   EXPECT_TRUE(shelf.flush());
 }

@@ -94,7 +94,7 @@ TEST_F(RunWithWrites, OneFailedWriteOfThousandsBreaksALimitOfZeroAtOnce) {
 TEST_F(RunWithWrites, WritesThroughANodeThatIsNotReadyDoNotCount) {
   begin({{"writes_failed_percent", 0}});
   set_down(script, 2, true);
-  script.nodes[1].more = {{"serving", false}};
+  script.nodes[1].more = {{"serving", false}, {"container", {{"state", "paused"}}}};
   script.run(20).nodes[1] = {};
   EXPECT_EQ(in_the_end().met, true);
 }

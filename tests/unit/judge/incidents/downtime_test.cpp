@@ -103,7 +103,7 @@ TEST_F(OneTable, ALossThatIsNoticedLateMayHaveBegunWithItsFaultInEveryFormat) {
     const auto text =
         report::write(made, parse_enum<report::Format>(format).value_or(report::Format::json));
     EXPECT_THAT(text, HasSubstr("Data was unavailable for 11 to 39 s.")) << format;
-    EXPECT_THAT(text, HasSubstr("No table was measured")) << format;
+    EXPECT_THAT(text, HasSubstr("computed from replica placement")) << format;
   }
   EXPECT_EQ(made.ranges.without_quorum, 14s);
   EXPECT_EQ(report::read_report(report::to_json_text(made))->downtime, made.downtime);

@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 
+#include "common/report/answer.hpp"
 #include "common/report/formats.hpp"
 #include "common/report/tables.hpp"
 #include "tests/unit/judge/judged.hpp"
@@ -178,6 +179,9 @@ TEST_F(LoseOneNode, ANodeThatIsFrozenByHandIsASecondCause) {
       report::to_markdown(made),
       HasSubstr("+11 s | Another cause, which no fault of this run explains: n1 was paused"));
   EXPECT_EQ(made.faults.at(0).forecast.result, "unknown");
+  EXPECT_EQ(made.result, YesNo::cannot_tell);
+  EXPECT_THAT(made.expectations.at(0).sentence, HasSubstr("was disturbed: n1 was paused"));
+  EXPECT_EQ(report::answer_of(made).failed, std::set{NodeId{1}});
 }
 
 TEST_F(LoseOneNode, SoIsOneThatJustStopsAnswering) {
@@ -208,6 +212,9 @@ TEST_F(LoseOneNode, SoIsAFaultThatIsNotOfTheRun) {
   EXPECT_THAT(made.title, StartsWith("Killing n2 and pausing n1 left"));
   EXPECT_THAT(made.summary, HasSubstr("This run did not inject the pause of n1."));
   EXPECT_THAT(report::to_markdown(made), HasSubstr("Pause n1 (not part of the run)"));
+  EXPECT_EQ(made.result, YesNo::cannot_tell);
+  EXPECT_THAT(report::entry_of(made).headline,
+              HasSubstr("the loss of node n2, because the test was disturbed"));
 }
 
 TEST_F(LoseOneNode, NodesThatAllLoseTheirLivenessAreNoCause) {
