@@ -88,10 +88,10 @@ void tell_hits(const ClientFault& fault) {
   std::fprintf(stderr, "%s\n", text.c_str());
 }
 
-int serve_until_interrupted(proxy::Proxy& proxy, const std::optional<ProxyFault>& fault,
-                            const Interrupt& interrupt) {
+int serve_until_interrupted(proxy::Proxy& proxy, const std::string& url,
+                            const std::optional<ProxyFault>& fault, const Interrupt& interrupt) {
   if (fault) proxy.arm(*fault);
-  auto variables = proxy::proxy_variables(proxy);
+  auto variables = proxy::proxy_variables(proxy, url, true);
   print_out("DATABASE_URL=" + variables["DATABASE_URL"] +
             "\nFAULTLINE_FAULT_URL=" + variables["FAULTLINE_FAULT_URL"] + "\n");
   std::fputs("faultline: the proxy runs until you press Ctrl-C\n", stderr);
@@ -115,7 +115,8 @@ int run_proxy(ProxyFlags& flags) {
   auto& proxy = **made;
   if (flags.as_try) flags.order.only_kind = flags.kind;
   if (flags.each_commit || flags.as_try) return proxy::sweep(proxy, flags.order, interrupt);
-  if (commands.command.empty()) return serve_until_interrupted(proxy, *fault, interrupt);
+  if (commands.command.empty())
+    return serve_until_interrupted(proxy, commands.url, *fault, interrupt);
   const auto ran = proxy::attempt(proxy, commands, *fault, interrupt.descriptor());
   if (interrupt.seen()) return kInterrupted;
   if (!ran.hint.empty()) std::fprintf(stderr, "faultline: %s\n", ran.hint.c_str());

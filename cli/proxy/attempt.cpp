@@ -76,7 +76,7 @@ Attempt attempt(Proxy& proxy, const Commands& commands, const std::optional<Prox
   };
   auto rival_thread =
       armed && armed->order.awaits_writer ? std::jthread{run_rivals} : std::jthread{};
-  workload::Command command{commands.command, ".", proxy_variables(proxy)};
+  workload::Command command{commands.command, ".", proxy_variables(proxy, commands.url)};
   // These would lead past the proxy, or ask it for what only the server has.
   command.not_inherited = {"PGHOSTADDR", "PGSERVICE",        "PGSSL",
                            "PGREQUIRE",  "PGCHANNELBINDING", "PGGSSENCMODE"};

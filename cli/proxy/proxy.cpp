@@ -1,6 +1,7 @@
 #include "cli/proxy/proxy.hpp"
 
 #include <cstring>
+#include <filesystem>
 #include <future>
 #include <list>
 
@@ -8,6 +9,7 @@
 #include <openssl/crypto.h>
 #include <poll.h>
 #include <sys/eventfd.h>
+#include <sys/resource.h>
 
 #include "cli/launch/wiring.hpp"
 #include "common/net/tcp_socket.hpp"
@@ -20,25 +22,39 @@ namespace {
 using namespace std::chrono_literals;
 
 /// Asks for a password in clear text, which does not leave this machine.
-std::string ask_password(const Caller& caller) {
+std::string ask_password(const Peer& caller) {
   caller.write(pg::message('R', pg::number(3)));
-  const auto header = caller.read(pg::kHeaderBytes);
-  const auto size = header.starts_with('p') ? pg::number_at(header, 1) - pg::kLengthBytes : 0;
-  const auto answer = size <= pg::kStartupMax ? caller.read(size) : "";
-  return answer.substr(0, answer.find('\0'));
+  const auto answer = caller.read_message().value_or("");
+  return answer.starts_with('p') ? answer.substr(pg::kHeaderBytes).c_str() : "";
 }
 
-/// Returns the message that offers protocol 3.0, if the client has asked for more than that.
-std::string version_offer(const std::string& startup) {
+/// Limits a startup message to protocol 3.0. Returns the message that tells the client so, if it
+/// has asked for more.
+std::string limit_version(std::string& startup) {
+  std::string kept;
   std::string unknown;
-  std::size_t count = 0;
-  for (const auto& [name, value] : pg::parameters_of(startup)) {
-    if (!name.starts_with("_pq_.")) continue;
-    unknown += pg::text(name);
-    count += 1;
+  auto rest = std::string_view{startup}.substr(pg::kStartupHeaderBytes);
+  for (auto name = pg::take_text(rest); !name.empty(); name = pg::take_text(rest)) {
+    const auto value = pg::take_text(rest);
+    if (name.starts_with("_pq_.")) unknown += pg::text(name);
+    if (!name.starts_with("_pq_.")) kept += pg::text(name) + pg::text(value);
   }
-  if (count == 0 && pg::number_at(startup, pg::kLengthBytes) == pg::kVersion3) return {};
+  if (unknown.empty() && pg::number_at(startup, pg::kLengthBytes) == pg::kVersion3) return {};
+  startup = pg::startup(kept);
+  const auto count = static_cast<std::size_t>(std::ranges::count(unknown, '\0'));
   return pg::message('v', pg::number(pg::kVersion3) + pg::number(count) + unknown);
+}
+
+/// Returns whether so many logins can open their files, and still leave some for --check.
+bool has_descriptors_for(std::size_t logins) {
+  constexpr std::size_t kForEachLogin = 5;
+  constexpr std::size_t kSpare = 16;
+  rlimit limit{};
+  std::error_code failure;
+  const auto open =
+      std::distance(std::filesystem::directory_iterator{"/proc/self/fd", failure}, {});
+  return failure != std::errc::too_many_files_open && ::getrlimit(RLIMIT_NOFILE, &limit) == 0 &&
+         static_cast<std::size_t>(open) + logins * kForEachLogin + kSpare <= limit.rlim_cur;
 }
 
 }  // namespace
@@ -46,32 +62,6 @@ std::string version_offer(const std::string& startup) {
 bool is_secret(std::string_view given, std::string_view secret) {
   return !secret.empty() && given.size() == secret.size() &&
          ::CRYPTO_memcmp(given.data(), secret.data(), secret.size()) == 0;
-}
-
-std::string Caller::read_some(std::size_t most) const {
-  std::string bytes(most, '\0');
-  while (true) {
-    const auto size = tls ? tls->read(bytes) : read_now(socket.get(), nullptr, bytes);
-    if (size != 0U) return bytes.substr(0, size.value_or(0));
-    if (!await_socket(socket.get(), POLLIN, deadline, stop)) return {};
-  }
-}
-
-std::string Caller::read(std::size_t size) const {
-  std::string bytes;
-  while (bytes.size() < size) {
-    const auto more = read_some(size - bytes.size());
-    if (more.empty()) return {};
-    bytes += more;
-  }
-  return bytes;
-}
-
-void Caller::write(std::string_view bytes) const {
-  while (!bytes.empty() && await_socket(socket.get(), POLLOUT, deadline, stop)) {
-    const auto sent = tls ? tls->write(bytes) : write_now(socket.get(), nullptr, bytes);
-    bytes.remove_prefix(sent.value_or(bytes.size()));
-  }
 }
 
 Result<std::unique_ptr<Proxy>> Proxy::create(sql::ConnectionUrl url, std::uint16_t port,
@@ -106,7 +96,8 @@ Result<std::unique_ptr<Proxy>> Proxy::create(sql::ConnectionUrl url, std::uint16
   proxy->port_ = ntohs(at.sin_port);
   proxy->has_credentials_ = trial->has_credentials();
   proxy->knows_users_ = net::listening_user(ntohs(at.sin_port)).has_value();
-  proxy->gives_password_ = proxy->has_credentials_ || !trial->status() || !proxy->knows_users_;
+  proxy->needs_password_ = proxy->has_credentials_ || !trial->status() || !proxy->knows_users_;
+  proxy->gives_password_ = proxy->needs_password_ || trial->is_encrypted();
   proxy->acceptor_ = std::jthread{[self = proxy.get()] { self->accept_callers(); }};
   return proxy;
 }
@@ -153,12 +144,15 @@ void Proxy::accept_callers() {
   for (pollfd stopped{stop_.get(), POLLIN, 0}; ::poll(&stopped, 1, 0) <= 0;) {
     if (!await_socket(listener_.get(), POLLIN, Deadline::max(), stop_.get())) continue;
     callers.remove_if([](auto& one) { return one.wait_for(0s) == std::future_status::ready; });
-    Descriptor socket{callers.size() < kLoginsMax ? ::accept4(listener_.get(), nullptr, nullptr,
-                                                              SOCK_CLOEXEC | SOCK_NONBLOCK)
-                                                  : -1};
+    const bool has_descriptors = has_descriptors_for(callers.size() + 1);
+    // A caller waits for other logins to end, and is refused only if there are none.
+    Descriptor socket{
+        callers.size() < (has_descriptors ? kLoginsMax : 1)
+            ? ::accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK)
+            : -1};
     if (socket) {
       callers.push_back(std::async(std::launch::async, &Proxy::serve, this,
-                                   Caller{std::move(socket), stop_.get()}));
+                                   Peer{std::move(socket), stop_.get()}, has_descriptors));
     } else {
       ::poll(&stopped, 1, kPauseMs);
     }
@@ -167,7 +161,7 @@ void Proxy::accept_callers() {
 
 /// The secrets can show in `ps`, as the arguments of a client. So another user is turned away even
 /// with them, wherever the kernel tells whose a socket is.
-void Proxy::serve(Caller caller) {
+void Proxy::serve(Peer caller, bool has_descriptors) {
   const bool is_stranger = knows_users_ && !net::is_from_owner(caller.socket.get());
   auto first = caller.read(pg::kStartupHeaderBytes);
   const auto code = [&] { return first.empty() ? 0 : pg::number_at(first, pg::kLengthBytes); };
@@ -185,10 +179,14 @@ void Proxy::serve(Caller caller) {
   const auto rest = size > first.size() ? caller.read(size - first.size()) : "";
   if (code() == pg::kCancelRequest) return cancel(rest);
   if (code() >> 16U != 3 || rest.empty()) return;
-  const auto done = is_stranger
-                        ? Error{ErrorCode::forbidden, "it serves only the user who started it", "",
-                                SqlState{"28000"}}
-                        : log_in(caller, first + rest, knows_users_);
+  const auto refusal = [](const char* why, const char* state) {
+    return Error{ErrorCode::forbidden, why, "", SqlState{state}};
+  };
+  const auto done = !has_descriptors
+                        ? refusal("it has run out of file descriptors; raise ulimit -n", "53300")
+                    : is_stranger      ? refusal("it serves only the user who started it", "28000")
+                    : relay_.is_full() ? refusal("too many clients", "53300")
+                                       : log_in(caller, first + rest, knows_users_);
   if (done) return;
   const auto state = done.error().sqlstate.text();
   dialect_.observe_failed_login(state, done.error().message);
@@ -199,19 +197,18 @@ void Proxy::serve(Caller caller) {
 /// A caller gets the URL's credentials only for the proxy's password, or for the real one.
 /// Another role logs in with what the caller gives. If the kernel has not told who the caller is
 /// (`is_known`), the server must check that password: it may trust us for who we are.
-Result<std::shared_ptr<Upstream>> Proxy::open_session(const Caller& caller,
-                                                      const sql::Parameters& startup,
-                                                      bool is_known) {
+Result<std::shared_ptr<Upstream>> Proxy::open_session(const Peer& caller,
+                                                      const std::string& startup, bool is_known) {
   const Error wrong{ErrorCode::unauthorized, "wrong password; use the proxy's DATABASE_URL", "",
                     SqlState{"28P01"}};
   const auto with =
       [&](const std::optional<Secret>& password) -> Result<std::shared_ptr<Upstream>> {
-    auto session = log_in_at_server({startup, password, is_cockroachdb_}, stop_.get());
+    auto session = log_in_at_server({startup, password}, stop_.get());
     if (!session->status()) return session->status().error();
     if (password && !is_known && !session->has_used_password()) return wrong;
     return session;
   };
-  const bool is_urls_role = !startup.contains("user") || startup.at("user") == server_.user;
+  const bool is_urls_role = pg::parameters_of(startup)["user"] == server_.user;
   if (is_known && !(is_urls_role && has_credentials_)) {
     // A client that has no password gives up when it is asked, so the server must want one first.
     auto session = with(Secret{});
@@ -223,25 +220,24 @@ Result<std::shared_ptr<Upstream>> Proxy::open_session(const Caller& caller,
   return is_urls_role ? wrong : with(Secret{given});
 }
 
-Status Proxy::log_in(Caller& caller, const std::string& startup, bool is_known) {
-  if (relay_.is_full())
-    return Error{ErrorCode::too_large, "too many clients", "", SqlState{"53300"}};
-  caller.write(version_offer(startup));
-  auto parameters = pg::parameters_of(startup);
-  const auto session = open_session(caller, parameters, is_known);
+Status Proxy::log_in(Peer& caller, std::string startup, bool is_known) {
+  uses_ += 1;
+  caller.write(limit_version(startup));
+  const auto session = open_session(caller, startup, is_known);
   if (!session) return session.error();
-  const auto key = pg::number((*session)->process_id()) + pg::number(std::random_device{}());
   {
     const std::lock_guard lock(mutex_);
     std::erase_if(by_cancel_key_, [](const auto& one) { return one.second.expired(); });
-    by_cancel_key_[key] = *session;
+    by_cancel_key_[(*session)->cancel_key()] = *session;
   }
-  const auto observe = [this](const pg::Report& report) { dialect_.observe(report); };
-  relay_.adopt(std::move(caller.socket), *session,
-               std::make_shared<pg::Interceptor>(parameters["application_name"], observe),
-               pg::message('R', pg::number(0)) + (*session)->parameter_messages() +
-                   pg::message('K', key) + pg::message('Z', "I"),
-               std::move(caller.tls));
+  const auto observe = [this](const pg::Report& report) {
+    uses_ += 1;
+    dialect_.observe(report);
+  };
+  relay_.adopt(
+      std::move(caller.socket), *session,
+      std::make_shared<pg::Interceptor>(pg::parameters_of(startup)["application_name"], observe),
+      (*session)->greeting(), std::move(caller.tls));
   return kDone;
 }
 

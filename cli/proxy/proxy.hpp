@@ -18,20 +18,6 @@
 
 namespace faultline::cli::proxy {
 
-/// A new connection to the proxy, while it logs in.
-struct Caller {
-  Descriptor socket;
-  int stop = -1;
-  Deadline deadline = std::chrono::steady_clock::now() + kLoginLimit;
-  std::shared_ptr<relay::Session> tls = {};  ///< Null unless it has asked for TLS.
-
-  /// Returns up to `most` bytes, or none if the caller has left or is too late.
-  [[nodiscard]] std::string read_some(std::size_t most) const;
-  /// Returns exactly so many bytes, or none.
-  [[nodiscard]] std::string read(std::size_t size) const;
-  void write(std::string_view bytes) const;
-};
-
 /// Listens on one loopback port for SQL clients, and for HTTP requests about the fault. Each caller
 /// has a thread until it has logged in, and is then handed to the relay. Any thread may use it.
 class Proxy {
@@ -53,6 +39,8 @@ class Proxy {
   [[nodiscard]] const sql::ConnectionUrl& server() const { return server_; }
   /// Returns how a client reaches the proxy. Its password, if it has one, is the proxy's own.
   [[nodiscard]] sql::ConnectionUrl entrance() const;
+  /// Returns a number that grows with each login and each statement.
+  [[nodiscard]] std::int64_t uses() const { return uses_; }
   /// Returns the secret path under which the fault is armed and read.
   [[nodiscard]] std::string control_path() const { return "/" + control_token_; }
 
@@ -63,6 +51,8 @@ class Proxy {
   [[nodiscard]] std::shared_ptr<const ClientFault> fault() const;
   /// Returns whether faults were armed, and none of them has hit anything.
   [[nodiscard]] bool has_missed() const;
+  /// Returns whether the URL's own role may be asked for the proxy's password.
+  [[nodiscard]] bool needs_password() const { return needs_password_; }
   [[nodiscard]] bool knows_users() const { return knows_users_; }
   [[nodiscard]] bool is_cockroachdb() const { return is_cockroachdb_; }
   [[nodiscard]] DialectWatch& dialect() { return dialect_; }
@@ -74,24 +64,26 @@ class Proxy {
  private:
   Proxy() = default;
   void accept_callers();
-  void serve(Caller caller);
-  [[nodiscard]] Status log_in(Caller& caller, const std::string& startup, bool is_known);
-  [[nodiscard]] Result<std::shared_ptr<Upstream>> open_session(const Caller& caller,
-                                                               const sql::Parameters& startup,
+  void serve(Peer caller, bool has_descriptors);
+  [[nodiscard]] Status log_in(Peer& caller, std::string startup, bool is_known);
+  [[nodiscard]] Result<std::shared_ptr<Upstream>> open_session(const Peer& caller,
+                                                               const std::string& startup,
                                                                bool is_known);
   [[nodiscard]] std::shared_ptr<Upstream> log_in_at_server(const Login& login, int stop);
   void cancel(const std::string& key);
 
   sql::ConnectionUrl server_;
   bool has_credentials_ = true;  ///< The URL's role needs a password or a certificate.
-  bool gives_password_ = true;   ///< A client may be asked for `password_`.
-  bool knows_users_ = false;     ///< The kernel tells whose a socket is.
+  bool needs_password_ = true;
+  bool gives_password_ = true;  ///< A client may be asked for `password_`.
+  bool knows_users_ = false;    ///< The kernel tells whose a socket is.
   std::string password_;
   std::string real_password_;  ///< From the URL, or from where libpq has found one.
   std::string control_token_;
   ClientTls tls_;
   std::atomic<bool> has_logged_in_ = false;
   std::atomic<bool> is_cockroachdb_ = false;
+  std::atomic<std::int64_t> uses_ = 0;
   Descriptor listener_;
   std::uint16_t port_ = 0;
   Descriptor stop_;

@@ -51,7 +51,7 @@ std::string output_of(const Attempt& ended, std::size_t lines_max) {
 
 std::string lines_of(const Tried& tried, std::size_t output_lines_max) {
   const auto& [name, problem, message, output] = tried.result;
-  auto text = tried.number + " " + name + ": " + verdict_of(problem) +
+  auto text = tried.title + ": " + verdict_of(problem) +
               (tried.remark.empty() ? "" : " (" + tried.remark + ")") + "\n";
   if (problem.empty()) return text;
   return text + "    " + message + "\n" + output_of(tried.ended, output_lines_max) + "    " +

@@ -16,8 +16,8 @@ inline constexpr std::string_view kCannotTell = "error";
 /// The result of one try.
 struct Tried {
   report::TestCase result;
-  std::string label;   ///< That of its transaction.
-  std::string number;  ///< Its place in the sweep, such as "[3/14]".
+  std::string label;  ///< That of its transaction.
+  std::string title;  ///< Its place in the sweep and its name, as in "[3/14] commit 1 …".
   Attempt ended = {};
   std::string remark = {};  ///< What the application did.
   std::string repeat = {};  ///< The line that says how to repeat it.

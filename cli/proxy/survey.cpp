@@ -1,6 +1,7 @@
 #include "cli/proxy/survey.hpp"
 
 #include <algorithm>
+#include <array>
 #include <span>
 #include <utility>
 
@@ -37,7 +38,54 @@ FaultWords recurring(milliseconds timeout) {
   return {{"count", "60"}, {"within_s", std::to_string(std::clamp<std::int64_t>(seconds, 1, 600))}};
 }
 
+/// Returns a name without its numbers of six or more digits, which may be times.
+std::string without_times(std::string name) {
+  constexpr std::size_t kDigitsOfATime = 6;
+  for (std::size_t at = 0; at < name.size(); ++at) {
+    const auto digits = std::min(name.find_first_not_of("0123456789", at), name.size()) - at;
+    if (digits >= kDigitsOfATime) name.replace(at, digits, "*");
+  }
+  return name;
+}
+
 }  // namespace
+
+std::string writes_by_group(const pg::WriteCounts& writes) {
+  std::array<std::int64_t, 4> counts{};
+  for (const auto& [one, count] : writes) counts.at(static_cast<std::size_t>(one.group)) += count;
+  const auto [tested, rolled_back, left_out, not_understood] = counts;
+  if (rolled_back + left_out + not_understood == 0) return {};
+  return "Its writes: " + std::to_string(tested) + " to test, " + std::to_string(rolled_back) +
+         " rolled back, " + std::to_string(left_out) + " left out, " +
+         std::to_string(not_understood) + " not understood.\n";
+}
+
+std::string untested_writes(const pg::WriteCounts& first, const pg::WriteCounts& second) {
+  using enum pg::WriteGroup;
+  std::map<pg::WriteGroup, std::set<std::string>> labels;
+  for (const auto* writes : {&first, &second}) {
+    for (const auto& [one, count] : *writes) {
+      if (!second.contains({committed, one.shape, one.label})) labels[one.group].insert(one.label);
+    }
+  }
+  std::string text;
+  if (const auto& undone = labels[rolled_back]; !undone.empty()) {
+    text =
+        "the command rolled back these writes, so they were not tested: " + listed_labels(undone) +
+        ". Make its tests commit: use TransactionTestCase in Django, django_db(transaction=True) "
+        "in pytest-django, use_transactional_tests = false in Rails, and no outer transaction or "
+        "@Transactional test elsewhere. Then choose your writes, as with --set 'match=" +
+        printable(*undone.begin()) +
+        "', or leave out those that do not matter with --set exclude=TEXT";
+  }
+  if (!labels[not_understood].empty()) {
+    add_item(text, ". Also, ",
+             "the proxy could not follow these writes: " + listed_labels(labels[not_understood]) +
+                 ". Send shorter queries and transactions and wait for their end, move them to "
+                 "--before, or leave them out with --set exclude=TEXT");
+  }
+  return text;
+}
 
 std::string listed_labels(const std::set<std::string>& labels) {
   constexpr std::size_t kShownMax = 5;
@@ -52,7 +100,8 @@ std::string listed_labels(const std::set<std::string>& labels) {
   return text;
 }
 
-Survey::Survey(Log first, Log second, SweepOrder order, bool is_cockroachdb)
+Survey::Survey(Log first, Log second, const pg::WriteCounts& writes, SweepOrder order,
+               bool is_cockroachdb)
     : first_(std::move(first)),
       usual_(std::move(second)),
       order_(std::move(order)),
@@ -66,8 +115,10 @@ Survey::Survey(Log first, Log second, SweepOrder order, bool is_cockroachdb)
   plan();
   std::set<std::string> unmatched;
   std::set<std::string> implicit;
+  for (const auto& [one, count] : writes) {
+    if (one.group == pg::WriteGroup::left_out) unmatched.insert(one.label);
+  }
   for (const Transaction& one : usual_) {
-    if (one.is_commit() && !one.matches) unmatched.insert(one.label());
     if (is_chosen(one) && !one.is_block && is_cockroachdb_) implicit.insert(one.label());
   }
   const auto& words = order_.words;
@@ -194,16 +245,20 @@ std::vector<FaultWords> Survey::words_for_place(const Transaction::Place& place,
 void Survey::add_tries(std::size_t index, std::int64_t occurrence, bool is_counted) {
   const Transaction& one = usual_[index];
   const auto& chosen = order_.words;
+  const auto label = printable(one.label());
+  const TransactionId kind{one.id.write,
+                           pg::hashed(one.id.statements, std::to_string(one.outcome()))};
+  const auto lasting = without_times(label) + " (" + kind.text() + ", occurrence " +
+                       std::to_string(occurrence) + ") ";
   const auto add = [&](const std::string& what, std::vector<FaultWords> all, const FaultWords& more,
-                       bool counts) {
+                       bool counts, const std::string& lasting_what = {}) {
     for (auto& words : all) {
       words.insert(chosen.begin(), chosen.end());
       for (const auto& [name, value] : more) words[name] = value;
     }
-    const auto label = printable(one.label());
     tries_.push_back({"commit " + std::to_string(commits_) + " (" + label + ") " + what,
                       more.contains("reply") ? "client.ambiguous" : "client.retry", std::move(all),
-                      label, counts});
+                      label, counts, lasting + (lasting_what.empty() ? what : lasting_what)});
   };
   const auto at_commit = words_for_commit(index);
   for (const bool committed : {true, false}) {
@@ -222,7 +277,10 @@ void Survey::add_tries(std::size_t index, std::int64_t occurrence, bool is_count
     if (place.repeat > 0) more["repeat"] = std::to_string(place.repeat);
     add("gets error 40001 at statement " + std::to_string(place.number) + " (" +
             printable(place.label) + ")",
-        std::move(at_place), more, is_counted && &place == &one.places.back());
+        std::move(at_place), more, is_counted && &place == &one.places.back(),
+        "gets error 40001 at " + without_times(printable(place.label)) + " (" +
+            place.id.with_any_values().text() + ", execution " + std::to_string(place.repeat + 1) +
+            ")");
   }
   // A statement outside a block is its own commit.
   add(one.is_block ? "gets error 40001 at COMMIT" : "gets error 40001", at_commit, {}, is_counted);
@@ -258,15 +316,15 @@ Survey::Effects Survey::effects_of(const Log& run) {
   return all;
 }
 
-std::vector<std::string> Survey::changed_effects(const Log& run) const {
+std::set<std::string> Survey::changed_effects(const Log& run) const {
   auto effects = effects_of(run);
   for (const auto& [shape, usual] : effects_) effects.try_emplace(shape, Effect{usual.label});
-  std::vector<std::string> sentences;
+  std::set<std::string> sentences;
   for (const auto& [shape, effect] : effects) {
     const auto usual = effects_.contains(shape) ? effects_.at(shape).count : 0;
     if (effect.count == usual || unsteady_.contains(shape)) continue;
-    sentences.push_back(printable(effect.label) + " took effect " + times(effect.count) + ", and " +
-                        times(usual) + " without faults");
+    sentences.insert(printable(effect.label) + " took effect " + times(effect.count) + ", and " +
+                     times(usual) + " without faults");
   }
   return sentences;
 }

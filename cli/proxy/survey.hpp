@@ -20,8 +20,9 @@ struct Try {
   /// The fault's parameters. They name the transaction as exactly as they can, so that threads
   /// cannot swap two occurrences. The later ones are for runs that do not reach it so.
   std::vector<FaultWords> words;
-  std::string label = {};  ///< That of the transaction.
-  bool is_counted = true;  ///< It counts towards --max-tries.
+  std::string label = {};           ///< That of the transaction.
+  bool is_counted = true;           ///< It counts towards --max-tries.
+  std::string lasting_name = name;  ///< For JUnit. It does not depend on the order of the commits.
 };
 
 /// Returns whether these are the parameters of a try in which the error recurs.
@@ -34,7 +35,8 @@ struct Try {
 /// What two runs without faults have shown, and what follows from it for a sweep. Pure.
 class Survey {
  public:
-  Survey(Log first, Log second, SweepOrder order, bool is_cockroachdb);
+  Survey(Log first, Log second, const pg::WriteCounts& writes, SweepOrder order,
+         bool is_cockroachdb);
 
   [[nodiscard]] const std::vector<Try>& tries() const { return tries_; }
   /// Returns how many transactions of a run may write, and match.
@@ -52,7 +54,7 @@ class Survey {
   }
   /// Returns a sentence for each write that has taken effect more or less often than without
   /// faults.
-  [[nodiscard]] std::vector<std::string> changed_effects(const Log& run) const;
+  [[nodiscard]] std::set<std::string> changed_effects(const Log& run) const;
 
  private:
   /// How many transactions a write has taken effect in.
@@ -93,6 +95,13 @@ class Survey {
   Effects effects_;
   std::set<std::uint32_t> unsteady_;  ///< The writes whose counts differ between the two runs.
 };
+
+/// Returns the line that counts the writes in each group, or nothing if all are to be tested.
+[[nodiscard]] std::string writes_by_group(const pg::WriteCounts& writes);
+/// Returns why the writes of the runs without faults forbid a pass, or nothing. A statement that
+/// the `second` run has also committed is tested there, and so does not matter.
+[[nodiscard]] std::string untested_writes(const pg::WriteCounts& first,
+                                          const pg::WriteCounts& second);
 
 /// Returns up to five labels as a list for a sentence, and counts the rest.
 [[nodiscard]] std::string listed_labels(const std::set<std::string>& labels);

@@ -35,6 +35,8 @@ struct Run {
   Attempt ended;
   Log log = {};
   pg::Names names = {};
+  pg::WriteCounts writes = {};
+  bool has_connected = false;
 
   [[nodiscard]] bool has_passed() const { return ended.code == 0 && ended.command_code == 0; }
   [[nodiscard]] std::ptrdiff_t hits() const {
@@ -86,6 +88,7 @@ class Sweep {
     auto doubt = run_tries(only_.empty() ? survey_->tries() : only_);
     if (!order_.shows_each_try) print_out(summary_by_transaction(tried_));
     if (doubt.empty() && only_.empty()) doubt = what_was_missed();
+    if (only_.empty() && !untested_.empty()) add_item(doubt, ". Also, ", untested_);
     std::vector<TestCase> all{{kFirstCase}};
     for (const Tried& one : tried_) all.push_back(one.result);
     if (!doubt.empty()) all.push_back({"every commit is tried", kCannotTell, doubt});
@@ -131,6 +134,7 @@ class Sweep {
     auto commands = order_.commands;
     if (!has_rival) commands.rival.clear();
     const auto earlier = proxy_.fault();
+    const auto uses = proxy_.uses();
     Run run{attempt(proxy_, commands, fault, interrupt_.descriptor())};
     if (proxy_.fault() == earlier) return run;  // --before has failed.
     if (!run.ended.hint.empty()) run.ended.sentence += "; " + run.ended.hint;
@@ -138,6 +142,8 @@ class Sweep {
     proxy_.disarm();
     run.log = proxy_.fault()->log();
     run.names = proxy_.fault()->names();
+    run.writes = proxy_.fault()->writes();
+    run.has_connected = proxy_.uses() != uses;
     if (!proxy_.fault()->order.keeps_log) {
       run.ended = {std::nullopt, 0, "the command has armed a fault of its own"};
     } else if (run.log.size() >= ClientFault::kLogMax) {
@@ -201,16 +207,24 @@ class Sweep {
     }
     note_late(first);
     note_late(second);
-    survey_.emplace(std::move(first.log), std::move(second.log), order_, proxy_.is_cockroachdb());
+    survey_.emplace(std::move(first.log), std::move(second.log), second.writes, order_,
+                    proxy_.is_cockroachdb());
+    untested_ = untested_writes(first.writes, second.writes);
+    print_out("Without faults, the command passes with " + counted(survey_->commits(), "commit") +
+              ".\n" + writes_by_group(second.writes));
     if (survey_->has_spent_state()) {
       return std::string{"only the first of two runs changed any row, so state outlives a run"} +
              kResetState;
     }
     if (survey_->commits() > 0) return {};
     if (!late_.empty()) return what_was_missed();
-    if (order_.words.contains("exclude")) return "exclude leaves no commit of the command to test";
-    return std::string{"the command committed no write through the proxy"} +
-           (order_.words.contains("match") ? " that matches" : "; it must connect to DATABASE_URL");
+    if (!untested_.empty()) return untested_;
+    const std::string none = "the command committed no write";
+    if (!second.has_connected)
+      return none + ": it did not connect to the proxy, and must use DATABASE_URL or PG* variables";
+    if (second.writes.empty()) return none + ": it connected to the proxy, but only read";
+    return order_.words.contains("exclude") ? "exclude leaves no commit of the command to test"
+                                            : none + " that matches";
   }
 
   void note_late(const Run& run) {
@@ -260,9 +274,9 @@ class Sweep {
     const auto total = std::to_string(tries.size());
     auto left = order_.tries_max;
     const bool fits = std::ranges::count_if(tries, &Try::is_counted) <= left;
-    print_out("Without faults, the command passes with " + counted(survey_->commits(), "commit") +
-              ".\n");
     if (only_.empty()) {
+      // The test cases of a runner's set-up can take minutes, so this must not wait for their end.
+      if (!untested_.empty()) print_out("The test run cannot pass: " + untested_ + ".\n");
       print_out(
           "The test run needs " + total + " test cases" +
           (fits ? "" : ", so it cannot pass with a limit of " + std::to_string(left) + kTooMany) +
@@ -306,7 +320,10 @@ class Sweep {
   Tried run_try(const Try& wanted, const std::string& number) {
     const auto [run, words] = run_until_hit(wanted);
     const auto& ended = run.ended;
-    Tried tried{{wanted.name, kCannotTell, ended.sentence}, wanted.label, number, ended};
+    Tried tried{{wanted.lasting_name, kCannotTell, ended.sentence},
+                wanted.label,
+                number + " " + wanted.name,
+                ended};
     TestCase& result = tried.result;
     if (run.hits() == 0) {
       if (ended.code) {
@@ -314,12 +331,12 @@ class Sweep {
                                           : "before any fault had hit, " + ended.sentence;
       }
     } else if (ended.has_hung) {
-      result = {wanted.name, kFailed, "after the fault had hit, " + ended.sentence};
+      result = {result.name, kFailed, "after the fault had hit, " + ended.sentence};
     } else if (ended.code) {
       judge(run, wanted.kind, *words, tried);
     }
     may_be_broken_ = !run.has_passed() && (run.hits() == 0 || has_outsider());
-    if (result.problem.empty()) return {{wanted.name}, wanted.label, number, {}, tried.remark};
+    if (result.problem.empty()) return {{result.name}, wanted.label, tried.title, {}, tried.remark};
     // By itself, a single fault returns the exit code of the check or the command.
     const bool has_own_code = ended.code && (ended.code != 1 || result.problem != kFailed);
     const bool needs_retry = order_.requires_retry && wanted.kind == "client.retry";
@@ -385,6 +402,7 @@ class Sweep {
   const Interrupt& interrupt_;
   std::vector<Try> only_;  ///< The try that takes the place of the survey's, if there is one.
   std::optional<Survey> survey_;
+  std::string untested_;  ///< Why the writes that no try can reach forbid a pass, if they do.
   std::vector<Tried> tried_;
   bool may_be_broken_ = false;      ///< The last try may have left the application unable to pass.
   std::set<std::string> late_;      ///< Commits that came after the command's end.

@@ -3,36 +3,24 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <csignal>
 #include <filesystem>
 
+#include <fcntl.h>
 #include <libpq-fe.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <poll.h>
-#include <sys/wait.h>
 
 #include "cli/launch/folders.hpp"
+#include "cli/proxy/authentication.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
-#include "common/base/url.hpp"
 #include "common/net/http_service.hpp"
 #include "common/pgwire/messages.hpp"
 
 namespace faultline::cli::proxy {
 
 namespace {
-
-/// Returns a session setting as a part of libpq's `options`, which CockroachDB decodes as a URL.
-std::string as_option(const std::string& setting, bool is_cockroachdb) {
-  std::string option = " -c ";
-  for (const char letter : setting) {
-    if (letter == '\\' || std::isspace(static_cast<unsigned char>(letter)) != 0) option += '\\';
-    const std::string plain(1, letter);
-    option += is_cockroachdb && contains("+%", plain) ? percent_encoded(plain) : plain;
-  }
-  return option;
-}
 
 /// Most drivers fall back on the system's CAs, and libpq does not.
 void add_system_roots(sql::Parameters& tls) {
@@ -46,24 +34,17 @@ void add_system_roots(sql::Parameters& tls) {
 sql::Parameters libpq_parameters(const sql::ConnectionUrl& url, const Login& login) {
   auto all = url.tls;
   add_system_roots(all);
+  if (url.skips_verification) all["sslrootcert"] = "/dev/null/none";
   all.insert({{"user", url.user},
               {"password", url.password.reveal()},
               {"dbname", url.database},
               {"sslpassword", url.key_password.reveal()},
               {"options", url.options},
               {"gssencmode", "disable"}});
-  for (const auto& [name, value] : login.startup) {
-    if (name == "user" || name == "application_name" || name == "client_encoding" ||
-        name == "replication") {
-      all[name] = value;
-    } else if (name == "database") {
-      all["dbname"] = value;
-    } else if (name == "options") {
-      // A client that has the URL's options repeats them.
-      if (trimmed(value) != trimmed(url.options)) all[name] += " " + value;
-    } else if (!name.starts_with("_pq_.")) {
-      all["options"] += as_option(std::string{name}.append("=") + value, login.is_cockroachdb);
-    }
+  if (!login.startup.empty()) {  // libpq looks for the password of this user and database.
+    auto asked = pg::parameters_of(login.startup);
+    all["user"] = asked["user"];
+    all["dbname"] = asked["database"];
   }
   std::erase_if(all, [](const auto& one) { return one.second.empty(); });
   if (login.own_password) {
@@ -72,20 +53,6 @@ sql::Parameters libpq_parameters(const sql::ConnectionUrl& url, const Login& log
     all["password"] = login.own_password->reveal();
   }
   return all;
-}
-
-/// Reads libpq's "connection to server at … failed: FATAL:  28P01: …".
-Error login_error(std::string_view text) {
-  constexpr std::string_view kBeforeCause = " failed: ";
-  constexpr std::string_view kCode = ":  XXXXX: ";
-  text = split(text, '\n').front();
-  if (contains(text, kBeforeCause))
-    text.remove_prefix(text.find(kBeforeCause) + kBeforeCause.size());
-  const auto at = text.find(":  ");
-  if (at == text.npos || text.size() < at + kCode.size())
-    return {ErrorCode::unavailable, printable(text)};
-  return {ErrorCode::upstream, printable(text.substr(at + kCode.size())), "",
-          SqlState{text.substr(at + 3)}};
 }
 
 /// Turns the result of a read or write into that of Session.
@@ -121,49 +88,123 @@ std::optional<std::size_t> write_now(int socket, SSL* tls, std::string_view byte
   return moved(::SSL_write(tls, bytes.data(), static_cast<int>(bytes.size())), tls);
 }
 
+std::string Peer::read(std::size_t size) const {
+  std::string bytes(size, '\0');
+  for (std::span<char> rest{bytes}; !rest.empty();) {
+    const auto got = tls ? tls->read(rest) : read_now(socket.get(), nullptr, rest);
+    if (!got || (got == 0U && !await_socket(socket.get(), POLLIN, deadline, stop))) return {};
+    rest = rest.subspan(*got);
+  }
+  return bytes;
+}
+
+std::optional<std::string> Peer::read_message() const {
+  auto message = read(pg::kHeaderBytes);
+  const auto size = pg::size_of(message);
+  if (size > message.size() && size <= pg::kStartupMax && !message.empty())
+    message += read(size - message.size());
+  return message.size() == size ? std::optional{message} : std::nullopt;
+}
+
+void Peer::write(std::string_view bytes) const {
+  while (!bytes.empty() && await_socket(socket.get(), POLLOUT, deadline, stop)) {
+    const auto sent = tls ? tls->write(bytes) : write_now(socket.get(), nullptr, bytes);
+    bytes.remove_prefix(sent.value_or(bytes.size()));
+  }
+}
+
 std::shared_ptr<Upstream> Upstream::log_in(const sql::ConnectionUrl& url, const Login& login,
                                            int stop) {
   auto parameters = libpq_parameters(url, login);
   std::shared_ptr<Upstream> session;
   for (const auto& address : url.addresses) {
     std::tie(parameters["host"], parameters["port"]) = sql::host_and_port(address);
-    session = std::make_shared<Upstream>(parameters);
-    session->address_ = address;
-    session->status_ = session->await_login(stop);
+    const auto with = [&](const sql::Parameters& chosen) {
+      auto one = std::make_shared<Upstream>(chosen);
+      one->address_ = address;
+      if (const auto done = one->await_login(login.startup, stop); !done) {
+        auto error = done.error();
+        error.message.insert(0, "cannot log in at " + address + ": ");
+        one->status_ = error;
+      }
+      return one;
+    };
+    session = with(parameters);
+    // As in libpq, these two modes try the other way if the server's rules refuse the first.
+    if (!session->status_ && session->status_.error().sqlstate == "28000" &&
+        session->setting("sslmode") == (session->tls_ != nullptr ? "prefer" : "allow")) {
+      auto other = parameters;
+      other["sslmode"] = session->tls_ != nullptr ? "disable" : "require";
+      if (auto second = with(other); second->status_ || second->status_.error().sqlstate == "28P01")
+        session = std::move(second);
+    }
     if (session->status_) break;
   }
   return session;
 }
 
 Upstream::Upstream(const sql::Parameters& parameters)
-    : connection_(::PQconnectStart(sql::as_keywords(parameters).c_str())) {
-  ::PQsetErrorVerbosity(connection_, PQERRORS_VERBOSE);  // Only then does it give the SQLSTATE.
-  ::PQsetNoticeProcessor(
-      connection_, [](void*, const char*) {}, nullptr);
+    : connection_(::PQconnectStart(sql::as_keywords(parameters).c_str())) {}
+
+Upstream::~Upstream() { ::PQfinish(connection_); }
+
+std::string Upstream::setting(std::string_view name) const {
+  const std::unique_ptr<PQconninfoOption, void (*)(PQconninfoOption*)> all{
+      ::PQconninfo(connection_), ::PQconninfoFree};
+  for (const auto* one = all.get(); one != nullptr && one->keyword != nullptr; ++one) {
+    if (one->keyword == name && one->val != nullptr) return one->val;
+  }
+  return {};
 }
 
-Upstream::~Upstream() {
-  // libpq says goodbye, which must not become the end of a message that the client has begun.
-  if (has_relayed_) ::shutdown(socket(), SHUT_RDWR);
-  ::PQfinish(connection_);
-}
-
-Status Upstream::await_login(int stop) {
-  const auto deadline = std::chrono::steady_clock::now() + kLoginLimit;
-  for (auto step = PGRES_POLLING_WRITING; step != PGRES_POLLING_OK;
-       step = ::PQconnectPoll(connection_)) {
-    if (::PQstatus(connection_) == CONNECTION_BAD) {
-      auto error = login_error(::PQerrorMessage(connection_));
-      error.message.insert(0, "cannot log in at " + address_ + ": ");
-      if (::PQconnectionNeedsPassword(connection_) != 0) error.sqlstate = SqlState{"28P01"};
-      return error;
+/// Lets libpq work until its next step would be to send its own startup message.
+Status Upstream::connect(Deadline deadline, int stop) {
+  const auto mode = setting("sslmode");
+  bool may_be_plain = mode == "disable" || mode == "allow" || address_.starts_with('/');
+  for (auto step = PGRES_POLLING_WRITING;; step = ::PQconnectPoll(connection_)) {
+    const auto state = ::PQstatus(connection_);
+    if (state == CONNECTION_MADE && (may_be_plain || ::PQsslInUse(connection_) != 0)) return kDone;
+    may_be_plain |= state == CONNECTION_SSL_STARTUP && mode == "prefer";
+    if (state == CONNECTION_BAD || state == CONNECTION_AWAITING_RESPONSE) {
+      constexpr std::string_view kBeforeCause = " failed: ";
+      auto text = split(::PQerrorMessage(connection_), '\n').front();
+      if (contains(text, kBeforeCause))
+        text.remove_prefix(text.find(kBeforeCause) + kBeforeCause.size());
+      return Error{ErrorCode::unavailable, printable(text)};
     }
     if (!await_socket(socket(), step == PGRES_POLLING_READING ? POLLIN : POLLOUT, deadline, stop))
-      return Error{ErrorCode::timeout, "cannot log in at " + address_ +
-                                           ": it did not respond within " +
-                                           counted(kLoginLimit.count(), "second")};
+      return Error{ErrorCode::unavailable, "it was interrupted"};
   }
+}
+
+Status Upstream::await_login(std::string startup, int stop) {
+  Peer server{.socket = {}, .stop = stop, .tls = shared_from_this()};
+  const auto in_time = [&](const Error& error) {
+    if (std::chrono::steady_clock::now() < server.deadline) return error;
+    return Error{ErrorCode::timeout,
+                 "it did not respond within " + counted(kLoginLimit.count(), "second")};
+  };
+  if (const auto connected = connect(server.deadline, stop); !connected)
+    return in_time(connected.error());
+  server.socket = Descriptor{::fcntl(socket(), F_DUPFD_CLOEXEC, 0)};
   tls_ = static_cast<SSL*>(::PQsslStruct(connection_, "OpenSSL"));
+  const bool is_trial = startup.empty();
+  if (is_trial) {
+    const auto options = setting("options");
+    startup = pg::startup(pg::text("user") + pg::text(::PQuser(connection_)) +
+                          pg::text("database") + pg::text(::PQdb(connection_)) +
+                          (options.empty() ? "" : pg::text("options") + pg::text(options)));
+  }
+  const auto binding = setting("channel_binding");
+  const auto greeting = authenticate(
+      server, startup,
+      {::PQuser(connection_), password(),
+       tls_ != nullptr && binding != "disable" ? ::SSL_get0_peer_certificate(tls_) : nullptr,
+       binding == "require"},
+      has_used_password_);
+  if (!greeting) return in_time(greeting.error());
+  greeting_ = *greeting;
+  if (is_trial) server.write(pg::message('X'));
   return kDone;
 }
 
@@ -174,7 +215,6 @@ std::optional<std::size_t> Upstream::read(std::span<char> bytes) {
 }
 
 std::optional<std::size_t> Upstream::write(std::string_view bytes) {
-  has_relayed_ = true;
   return write_now(socket(), tls_, bytes);
 }
 
@@ -187,46 +227,32 @@ void Upstream::complete(sql::ConnectionUrl& url) const {
 
 std::string Upstream::password() const { return ::PQpass(connection_); }
 
-bool Upstream::has_used_password() const { return ::PQconnectionUsedPassword(connection_) != 0; }
-
-bool Upstream::has_credentials() const { return tls_ != nullptr || !password().empty(); }
-
-bool Upstream::is_cockroachdb() const {
-  return ::PQparameterStatus(connection_, "crdb_version") != nullptr;
+bool Upstream::has_credentials() const {
+  return !password().empty() || (tls_ != nullptr && ::SSL_get_certificate(tls_) != nullptr);
 }
 
-std::string Upstream::parameter_messages() const {
-  std::string all;
-  // libpq cannot list them. These are the ones that PostgreSQL and CockroachDB send.
-  for (const char* const name :
-       {"application_name", "client_encoding", "crdb_version", "DateStyle",
-        "default_transaction_read_only", "in_hot_standby", "integer_datetimes", "IntervalStyle",
-        "is_superuser", "scram_iterations", "search_path", "server_encoding", "server_version",
-        "session_authorization", "standard_conforming_strings", "TimeZone"}) {
-    if (const char* const value = ::PQparameterStatus(connection_, name))
-      all += pg::message('S', pg::text(name) + pg::text(value));
-  }
-  return all;
+bool Upstream::is_cockroachdb() const { return contains(greeting_, pg::text("crdb_version")); }
+
+std::string Upstream::cancel_key() const {
+  std::string_view rest = greeting_;
+  while (!rest.empty() && rest.front() != 'K') rest.remove_prefix(pg::size_of(rest));
+  return std::string{rest.empty() ? rest
+                                  : rest.substr(0, pg::size_of(rest)).substr(pg::kHeaderBytes)};
 }
 
-std::uint32_t Upstream::process_id() const {
-  return static_cast<std::uint32_t>(::PQbackendPID(connection_));
-}
-
-/// PQcancel waits for the server without a deadline, so a process of its own calls it.
 void Upstream::cancel(int stop) const {
-  const std::unique_ptr<PGcancel, void (*)(PGcancel*)> request{::PQgetCancel(connection_),
-                                                               ::PQfreeCancel};
-  const pid_t child = ::fork();
-  if (child == 0) {
-    ::closefrom(STDERR_FILENO + 1);
-    ::alarm(kLoginLimit.count());
-    std::array<char, 256> ignored{};
-    ::_exit(::PQcancel(request.get(), ignored.data(), ignored.size()));
-  }
-  for (pollfd stopped{stop, POLLIN, 0}; child > 0 && ::waitpid(child, nullptr, WNOHANG) == 0;) {
-    if (::poll(&stopped, 1, 2) > 0) ::kill(child, SIGKILL);
-  }
+  sockaddr_storage at{};
+  socklen_t size = sizeof at;
+  if (::getpeername(socket(), reinterpret_cast<sockaddr*>(&at), &size) != 0) return;
+  const Peer server{
+      Descriptor{::socket(at.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)}, stop};
+  if (::connect(server.socket.get(), reinterpret_cast<sockaddr*>(&at), size) != 0 &&
+      errno != EINPROGRESS)
+    return;
+  const auto key = cancel_key();
+  server.write(pg::number(pg::kStartupHeaderBytes + key.size()) + pg::number(pg::kCancelRequest) +
+               key);
+  (void)server.read(1);  // The server closes the connection once it has acted.
 }
 
 }  // namespace faultline::cli::proxy

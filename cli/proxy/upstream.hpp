@@ -26,18 +26,31 @@ inline constexpr std::chrono::seconds kLoginLimit{10};
 [[nodiscard]] std::optional<std::size_t> read_now(int socket, SSL* tls, std::span<char> bytes);
 [[nodiscard]] std::optional<std::size_t> write_now(int socket, SSL* tls, std::string_view bytes);
 
+/// A client or a server, while a login is under way.
+struct Peer {
+  Descriptor socket;
+  int stop = -1;
+  Deadline deadline = std::chrono::steady_clock::now() + kLoginLimit;
+  std::shared_ptr<relay::Session> tls = {};  ///< It reads and writes the socket, unless it is null.
+
+  /// Returns exactly so many bytes, or none if the peer has left or is too late.
+  [[nodiscard]] std::string read(std::size_t size) const;
+  [[nodiscard]] std::optional<std::string> read_message() const;
+  void write(std::string_view bytes) const;
+};
+
 /// Says how a client wants to log in at the server.
 struct Login {
-  sql::Parameters startup = {};  ///< The client's parameters, which win over the URL's.
+  std::string startup = {};  ///< The client's message. If it is empty, the URL says who logs in.
   /// If it is set, it is the only credential. The URL's password and client certificate are then
   /// not used, nor those that libpq finds by itself.
   std::optional<Secret> own_password = {};
-  bool is_cockroachdb = false;
 };
 
-/// One session with the server. libpq logs in, with all that the URL says about TLS and passwords.
-/// From then on the relay uses libpq's socket, and its TLS state if there is one.
-class Upstream final : public relay::Session {
+/// One session with the server. libpq connects, with all that the URL says about TLS, and finds the
+/// password. It cannot send another client's startup message, so the login uses only its socket and
+/// its TLS state, as the relay does afterwards.
+class Upstream final : public relay::Session, public std::enable_shared_from_this<Upstream> {
  public:
   /// Tries each address in turn. Returns the first session that has logged in, or else the last.
   [[nodiscard]] static std::shared_ptr<Upstream> log_in(const sql::ConnectionUrl& url,
@@ -59,24 +72,28 @@ class Upstream final : public relay::Session {
   /// Returns the password that libpq has, which may come from a variable or a password file.
   [[nodiscard]] std::string password() const;
   /// Returns whether the server has asked for a password.
-  [[nodiscard]] bool has_used_password() const;
-  /// Returns whether the login took a password, or may have taken a client certificate.
+  [[nodiscard]] bool has_used_password() const { return has_used_password_; }
+  /// Returns whether the login has a password or a client certificate.
   [[nodiscard]] bool has_credentials() const;
+  [[nodiscard]] bool is_encrypted() const { return tls_ != nullptr; }
   [[nodiscard]] bool is_cockroachdb() const;
-  /// Returns the server's ParameterStatus messages.
-  [[nodiscard]] std::string parameter_messages() const;
-  [[nodiscard]] std::uint32_t process_id() const;
+  /// Returns the server's messages from AuthenticationOk to ReadyForQuery.
+  [[nodiscard]] const std::string& greeting() const { return greeting_; }
+  [[nodiscard]] std::string cancel_key() const;
   /// Cancels the running statement. Any thread may call it.
   void cancel(int stop) const;
 
  private:
-  [[nodiscard]] Status await_login(int stop);
+  [[nodiscard]] std::string setting(std::string_view name) const;
+  [[nodiscard]] Status connect(Deadline deadline, int stop);
+  [[nodiscard]] Status await_login(std::string startup, int stop);
 
   pg_conn* const connection_;
   std::string address_;
   Status status_ = kDone;
   SSL* tls_ = nullptr;
-  bool has_relayed_ = false;
+  std::string greeting_;
+  bool has_used_password_ = false;
 };
 
 }  // namespace faultline::cli::proxy

@@ -1,40 +1,35 @@
 #include "cli/proxy/variables.hpp"
 
 #include "common/base/text.hpp"
-#include "common/base/url.hpp"
 
 namespace faultline::cli::proxy {
 
 namespace {
 
-/// Writes the proxy's URL in the form that the user's had. It has no parameter that theirs lacked,
-/// because applications rewrite their URL, and hand its parameters to drivers that know few.
-std::string url_text(const sql::ConnectionUrl& url) {
-  const auto [host, port] = sql::host_and_port(url.addresses.front());
-  const auto& password = url.password.reveal();
-  const sql::Parameters ours{{"dbname", url.database},
-                             {"host", host},
-                             {"options", url.options},
-                             {"password", password},
-                             {"port", port},
-                             {"ssl", url.named.contains("ssl=true") ? "false" : "disable"},
-                             {"sslmode", url.tls.at("sslmode")},
-                             {"sslrootcert", url.tls.at("sslrootcert")},
-                             {"user", url.user}};
-  auto query = url.for_driver;
-  for (const auto& [name, value] : ours) {
-    if (url.named.contains(name)) query[name] = value;
-  }
-  auto text = url.scheme + "://";
-  if (url.scheme.starts_with("jdbc:")) {
-    query.insert({{"user", url.user}, {"password", password}});
-  } else {
-    text += percent_encoded(url.user) + (password.empty() ? "" : ":" + password) + "@";
-  }
-  text += url.addresses.front() + "/" + percent_encoded(url.database);
-  for (const char* joint = "?"; const auto& [name, value] : query)
-    text += std::exchange(joint, "&") + percent_encoded(name) + "=" + percent_encoded(value);
-  return text;
+/// Returns what must change in the user's URL. TLS stays on, unless the client would check the
+/// proxy's certificate against CAs that do not include it.
+sql::UrlChanges changes_for(const sql::ConnectionUrl& url, bool gets_only_url) {
+  const auto has = [&](const char* name) { return url.written.contains(name); };
+  const auto is = [&](const char* name, const char* value) {
+    return has(name) && lower(url.written.at(name)).starts_with(value);
+  };
+  sql::UrlChanges changes{{"sslrootcert", url.tls.at("sslrootcert")},
+                          {"sslcrl", {}},
+                          {"sslcrldir", {}},
+                          {"require_auth", {}}};
+  if (is("channel_binding", "require")) changes["channel_binding"] = "disable";
+  if (is("channelbinding", "require")) changes["channelbinding"] = "disable";
+  if (is("gssencmode", "require")) changes["gssencmode"] = "disable";
+  if (is("sslnegotiation", "direct")) changes["sslnegotiation"] = "postgres";
+  if (has("sslpassword")) changes.insert({{"sslpassword", {}}, {"sslcert", {}}, {"sslkey", {}}});
+  if (url.skips_verification || (has("sslrootcert") && !gets_only_url)) return changes;
+  const auto verifies = [&](const char* name) {
+    return is(name, "verify") || (gets_only_url && is(name, "require"));
+  };
+  if (verifies("sslmode")) changes["sslmode"] = "disable";
+  if (verifies("ssl")) changes["ssl"] = "disable";
+  if (is("ssl", "true") || is("ssl", "1")) changes["ssl"] = is("ssl", "1") ? "0" : "false";
+  return changes;
 }
 
 Variables variables_for(const sql::ConnectionUrl& url, const std::string& text) {
@@ -42,6 +37,7 @@ Variables variables_for(const sql::ConnectionUrl& url, const std::string& text) 
   Variables all{{"DATABASE_URL", text}, {"FAULTLINE_SQL_URL", text}, {"PGHOST", host},
                 {"PGPORT", port},       {"PGUSER", url.user},        {"PGDATABASE", url.database}};
   if (!url.password.empty()) all["PGPASSWORD"] = url.password.reveal();
+  if (!url.options.empty()) all["PGOPTIONS"] = url.options;
   for (const std::string name :
        {"PASSFILE", "SSLCERT", "SSLCRL", "SSLKEY", "SSLMODE", "SSLROOTCERT"}) {
     if (url.tls.contains(lower(name))) all["PG" + name] = url.tls.at(lower(name));
@@ -51,19 +47,20 @@ Variables variables_for(const sql::ConnectionUrl& url, const std::string& text) 
 
 }  // namespace
 
-Variables proxy_variables(const Proxy& proxy) {
-  const auto url = proxy.entrance();
-  auto all = variables_for(url, url_text(url));
+Variables proxy_variables(const Proxy& proxy, const std::string& url, bool gets_only_url) {
+  const auto entrance = proxy.entrance();
+  auto shown = entrance;
+  if (!gets_only_url && !proxy.needs_password()) shown.password = Secret{};
+  auto all =
+      variables_for(entrance, sql::redirected_url(url, shown, changes_for(shown, gets_only_url)));
   all["NODE_EXTRA_CA_CERTS"] = proxy.tls().node_file();
   all["SSL_CERT_FILE"] = proxy.tls().system_file();
-  all["FAULTLINE_FAULT_URL"] = "http://" + url.addresses.front() + proxy.control_path();
+  all["FAULTLINE_FAULT_URL"] = "http://" + entrance.addresses.front() + proxy.control_path();
   return all;
 }
 
 Variables server_variables(const Proxy& proxy, const std::string& url) {
-  auto all = variables_for(proxy.server(), url);
-  if (!proxy.server().options.empty()) all["PGOPTIONS"] = proxy.server().options;
-  return all;
+  return variables_for(proxy.server(), url);
 }
 
 }  // namespace faultline::cli::proxy

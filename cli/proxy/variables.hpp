@@ -9,9 +9,11 @@ namespace faultline::cli::proxy {
 
 using Variables = std::map<std::string, std::string>;
 
-/// Returns the variables that lead a command through the proxy.
-[[nodiscard]] Variables proxy_variables(const Proxy& proxy);
-/// Returns the variables that lead a command past the proxy. `url` is as the user gave it.
+/// Returns the variables that lead a command through the proxy. `url` is as the user gave it. A
+/// client that `gets_only_url` lacks the variables that make it trust the proxy's certificate.
+[[nodiscard]] Variables proxy_variables(const Proxy& proxy, const std::string& url,
+                                        bool gets_only_url = false);
+/// Returns the variables that lead a command past the proxy.
 [[nodiscard]] Variables server_variables(const Proxy& proxy, const std::string& url);
 
 }  // namespace faultline::cli::proxy

@@ -9,6 +9,7 @@
 #include <linux/rtnetlink.h>
 #include <linux/sock_diag.h>
 #include <netinet/in.h>
+#include <netinet/ip.h>
 #include <netinet/tcp.h>
 #include <unistd.h>
 
@@ -38,6 +39,19 @@ bool is_on_loopback(const sockaddr_storage& end) {
   const auto& six = reinterpret_cast<const sockaddr_in6&>(end).sin6_addr;
   return IN6_IS_ADDR_LOOPBACK(&six) || (IN6_IS_ADDR_V4MAPPED(&six) && bytes[12] == kNetwork);
 }
+
+/// The addresses of a connection.
+struct Ends {
+  sockaddr_storage here{};
+  sockaddr_storage there{};
+
+  sockaddr& ours() { return reinterpret_cast<sockaddr&>(here); }
+  sockaddr& far() { return reinterpret_cast<sockaddr&>(there); }
+  bool read(int socket) {
+    socklen_t size = sizeof here;
+    return ::getsockname(socket, &ours(), &size) == 0 && ::getpeername(socket, &far(), &size) == 0;
+  }
+};
 
 }  // namespace
 
@@ -82,15 +96,9 @@ std::optional<uid_t> listening_user(std::uint16_t port) {
 }
 
 bool is_from_owner(int socket) {
-  sockaddr_storage here{};
-  sockaddr_storage there{};
-  auto& our_end = reinterpret_cast<sockaddr&>(here);
-  auto& far_end = reinterpret_cast<sockaddr&>(there);
-  socklen_t size = sizeof here;
-  if (::getsockname(socket, &our_end, &size) != 0 || ::getpeername(socket, &far_end, &size) != 0 ||
-      !is_on_loopback(there))
-    return false;
-  const auto far = find_tcp_socket(far_end, our_end);
+  Ends ends;
+  if (!ends.read(socket) || !is_on_loopback(ends.there)) return false;
+  const auto far = find_tcp_socket(ends.far(), ends.ours());
   return far && !far->is_listener && (far->owner == ::geteuid() || far->owner == uid_t{0});
 }
 
@@ -100,17 +108,33 @@ bool is_header_of_proxy(std::string_view name) {
          plain == "x-real-ip";
 }
 
+/// A peer whose packets are dropped sends them ever more rarely, and may resume only two minutes
+/// after the silence. So on loopback its packets arrive, and ours are dropped: they carry an option
+/// to record their route that has no room for a second address. That needs no privilege.
 bool silence(int socket) {
+  constexpr std::array<unsigned char, 8> kShortRoute{IPOPT_RR, 8, IPOPT_MINOFF};
+  Ends ends;
+  const auto& six = reinterpret_cast<const sockaddr_in6&>(ends.there).sin6_addr;
+  if (ends.read(socket) && is_on_loopback(ends.there) &&
+      (ends.there.ss_family == AF_INET || IN6_IS_ADDR_V4MAPPED(&six)) &&
+      ::setsockopt(socket, IPPROTO_IP, IP_OPTIONS, &kShortRoute, sizeof kShortRoute) == 0)
+    return true;
   sock_filter drop{BPF_RET, 0, 0, 0};
   const sock_fprog filter{1, &drop};
   return ::setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof filter) == 0;
 }
 
-void listen_again(int socket) {
+bool listen_again(int socket) {
   const int one = 1;
-  if (::setsockopt(socket, SOL_SOCKET, SO_DETACH_FILTER, &one, sizeof one) != 0) return;
+  (void)::setsockopt(socket, IPPROTO_IP, IP_OPTIONS, nullptr, 0);
+  (void)::setsockopt(socket, SOL_SOCKET, SO_DETACH_FILTER, &one, sizeof one);
   (void)::setsockopt(socket, SOL_SOCKET, SO_KEEPALIVE, &one, sizeof one);
   (void)::setsockopt(socket, IPPROTO_TCP, TCP_KEEPIDLE, &one, sizeof one);
+  Ends ends;
+  if (!ends.read(socket)) return false;
+  if (!is_on_loopback(ends.there) || !find_tcp_socket(ends.ours(), ends.far())) return true;
+  const auto far = find_tcp_socket(ends.far(), ends.ours());
+  return far && far->owner && !far->is_listener;
 }
 
 }  // namespace faultline::net

@@ -36,9 +36,11 @@ struct TcpSocket {
 /// clients spare them by it, even with TLS and from the application's own address.
 inline constexpr int kOwnTrafficClass = 0x1c;
 
-/// Makes the kernel drop all that a connection receives, unacknowledged. Returns whether it does.
+/// Keeps all acknowledgements from a connection's peer, so that its TCP timeouts fire. Returns
+/// whether it does. Bytes may still arrive, so the caller must neither read nor write meanwhile.
 bool silence(int socket);
-/// Ends a silence. A keepalive then finds out whether the client has given up meanwhile.
-void listen_again(int socket);
+/// Ends a silence. Returns false if the peer has given up, so that its last bytes must be dropped.
+/// A keepalive finds that out about a peer on another machine.
+[[nodiscard]] bool listen_again(int socket);
 
 }  // namespace faultline::net

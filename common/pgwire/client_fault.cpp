@@ -24,6 +24,11 @@ std::unique_ptr<pg::FaultPolicy> policy_of(ClientFault& fault) {
   return order.committed ? pg::lost_reply(fault) : pg::refused_commit(fault);
 }
 
+bool has_text(const pg::Statement& statement, const std::string& text) {
+  return contains(lower(statement.text), lower(text)) ||
+         contains(lower(statement.label), lower(text));
+}
+
 }  // namespace
 
 ClientFault::ClientFault(Order asked)
@@ -83,14 +88,12 @@ bool ClientFault::is_selected(const pg::OpenTransaction& open) const {
 }
 
 bool ClientFault::matches(const pg::Statement& statement) const {
-  return !order.match.empty() && contains(lower(statement.text), lower(order.match));
+  return !order.match.empty() && has_text(statement, order.match);
 }
 
 bool ClientFault::excludes(const pg::Statement& statement) const {
-  return std::ranges::any_of(order.exclude, [&](const std::string& text) {
-    return contains(lower(statement.text), lower(text)) ||
-           contains(lower(statement.label), lower(text));
-  });
+  return std::ranges::any_of(order.exclude,
+                             [&](const auto& text) { return has_text(statement, text); });
 }
 
 bool ClientFault::offer(const std::string& label, bool can_be_hit) {
@@ -127,6 +130,23 @@ void ClientFault::note_end(const pg::OpenTransaction& open, bool is_committed) {
   // Reads only help to find a statement again, so they must not use up the room for writes.
   if (log_.size() < (ended.writes.empty() ? kLogMax / 2 : kLogMax))
     log_.push_back(std::move(ended));
+}
+
+void ClientFault::note_writes(const pg::OpenTransaction& open, const pg::WriteCounts& writes) {
+  using enum pg::WriteGroup;
+  const std::lock_guard lock(mutex_);
+  for (const auto& [one, count] : writes) {
+    // What was not read may contain the text of `match`.
+    const bool is_left_out = one.shape == 0 ? open.excluded_by == id : !is_selected(open);
+    // No test case reaches a commit after the command's end, and `log` shows those.
+    if (!is_disarmed_ || one.group != committed)
+      writes_[{is_left_out ? left_out : one.group, one.shape, one.label}] += count;
+  }
+}
+
+pg::WriteCounts ClientFault::writes() const {
+  const std::lock_guard lock(mutex_);
+  return writes_;
 }
 
 void ClientFault::note_names(const pg::Statement& statement) {

@@ -13,6 +13,7 @@
 
 #include "common/cluster/hit_counter.hpp"
 #include "common/pgwire/fault_policy.hpp"
+#include "common/pgwire/write_account.hpp"
 
 namespace faultline {
 
@@ -69,7 +70,7 @@ class ClientFault : public HitCounter {
   /// with the parameters `bound`. Nothing is held, split, put in a block or hit without this test.
   [[nodiscard]] bool may_hit(const pg::OpenTransaction& open, const pg::Statement* next = nullptr,
                              std::uint32_t bound = 0) const;
-  /// Returns whether there is a `match`, and a statement contains it in any case.
+  /// Returns whether there is a `match`, and a statement or its label has it in any case.
   [[nodiscard]] bool matches(const pg::Statement& statement) const;
   /// Returns whether a statement or its label contains a text of `exclude`.
   [[nodiscard]] bool excludes(const pg::Statement& statement) const;
@@ -83,6 +84,8 @@ class ClientFault : public HitCounter {
 
   /// Keeps a transaction that has ended, up to kLogMax of them.
   void note_end(const pg::OpenTransaction& open, bool is_committed);
+  /// Counts the writes of a transaction. `match` and `exclude` may change their group.
+  void note_writes(const pg::OpenTransaction& open, const pg::WriteCounts& writes);
   /// Keeps the names in a statement, for `names`.
   void note_names(const pg::Statement& statement);
   /// Takes note that a transaction was rolled back for error 40001, and returns its number.
@@ -98,6 +101,7 @@ class ClientFault : public HitCounter {
   /// Returns the transactions in the order in which they have ended.
   [[nodiscard]] std::vector<pg::Transaction> log() const;
   [[nodiscard]] pg::Names names() const;
+  [[nodiscard]] pg::WriteCounts writes() const;
 
   static constexpr std::size_t kLogMax = 200'000;
   const Order order;
@@ -119,6 +123,7 @@ class ClientFault : public HitCounter {
   std::string first_hit_;
   std::vector<pg::Transaction> log_;
   pg::Names names_;
+  pg::WriteCounts writes_;
   std::optional<SteadyTime> first_hit_at_;
   std::int64_t rollbacks_ = 0;
   bool is_disarmed_ = false;

@@ -11,7 +11,25 @@ namespace faultline::pg {
 namespace {
 
 constexpr std::size_t kSqlReadMax = 1U << 20U;
+constexpr std::size_t kScriptMax = 16U << 20U;  // The proxy reads such a query whole for a fault.
 constexpr std::size_t kOtherReadMax = 4'096;
+
+/// Cuts a Query after `count` statements. The rest is cut into short parts too, wherever that
+/// changes no transaction, so that no statement is read again and again.
+std::vector<std::string> parts_of(std::string_view sql, const std::vector<Statement>& all,
+                                  std::size_t count, bool is_in_block) {
+  constexpr std::size_t kPartMax = 16;
+  std::vector<std::string> parts;
+  std::size_t begin = 0;
+  for (std::size_t seen = 0; const Statement& one : all) {
+    is_in_block = one.leaves_in_block(is_in_block);
+    const bool may_end = (++seen % kPartMax == 0 && is_in_block) || one.ends_transaction();
+    if (seen != count && seen != all.size() && (seen < count || !may_end)) continue;
+    parts.push_back(message('Q', text(sql.substr(begin, one.end - begin))));
+    begin = one.end;
+  }
+  return parts;
+}
 
 }  // namespace
 
@@ -47,9 +65,24 @@ void Interceptor::follow(std::string_view bytes, bool is_from_client, ClientFaul
 
 std::string Interceptor::server_closed(ClientFault* fault) {
   fault_ = fault;
+  if (std::exchange(has_server_closed_, true)) return {};
+  for (const Request& request : tracker_.pending()) {
+    if (keeps_log() && is_one_of(request.type, "QEF") && !request.is_injected)
+      account_.add(request.next(), request.next().writes >= Statement::Writes::maybe, false);
+  }
+  close_accounts(fault);
   end_transaction(false);
   release_tag();
   return has_ended() ? "" : std::exchange(out_, {}).to_client.append(replies_.forward());
+}
+
+void Interceptor::close_accounts(ClientFault* fault) {
+  fault_ = fault;
+  if (!keeps_log()) return;
+  if (tracker_.state() == SessionState::unreadable) account_.add(Request{}.next(), false, false);
+  fault_->note_writes(open_, account_.close(tracker_.awaits_commit() ? WriteGroup::not_understood
+                                                                     : WriteGroup::rolled_back));
+  fault_->note_writes(prepared_, prepared_account_.close(WriteGroup::not_understood));
 }
 
 Interceptor::Output Interceptor::drain(bool is_overdue, ClientFault* fault) {
@@ -110,7 +143,9 @@ bool Interceptor::read_request() {
   if (pass_unread(requests_, out_.to_server)) return true;
   const char type = bytes.front();
   const bool decides = !requests_.is_inside_message() && (is_armed() || is_intervening());
-  const auto read = std::min(size, is_one_of(type, "QP") ? kSqlReadMax : kOtherReadMax);
+  const bool is_read_whole = decides && tracker_.keeps_text() && size <= kScriptMax;
+  const auto sql_max = is_read_whole ? size : kSqlReadMax;
+  const auto read = std::min(size, is_one_of(type, "QP") ? sql_max : kOtherReadMax);
   if (bytes.size() < read && !decides) emit(out_.to_server, requests_.forward());
   holds_request_ = bytes.size() >= read && decides && must_wait(type);
   if (bytes.size() < read || holds_request_) return false;
@@ -145,12 +180,12 @@ Decision Interceptor::decide(const Request& request) {
   if (request.type != 'S' && !request.statements) return {};
   // CockroachDB restarts an aborted transaction whose client sets the retry savepoint again.
   // After a hit, PostgreSQL is made to do the same.
-  const auto& savepoint = request.next().retry_savepoint;
-  if (has_aborted_block_ && !savepoint.empty() &&
-      std::ranges::any_of(open_.set_up,
-                          [&](const auto& sql) { return contains(sql, savepoint); })) {
+  const auto& savepoint = request.next().savepoint;
+  if (has_aborted_block_ && request.next().sets_retry_savepoint &&
+      std::ranges::any_of(
+          open_.set_up, [&](const auto& sql) { return contains(lower(sql), lower(savepoint)); })) {
     has_aborted_block_ = false;
-    inject("ROLLBACK TO SAVEPOINT " + savepoint);
+    inject("ROLLBACK TO SAVEPOINT \"" + savepoint + '"');
     if (tracker_.awaits_reply()) return {Action::hold};
   }
   if (request.type == 'P') return {};
@@ -180,9 +215,10 @@ void Interceptor::pass(Request request, std::string_view message, const Decision
   }
   if (request.can_be_split && decision.statements < request.statements->size()) {
     const auto first = std::span{*request.statements}.first(decision.statements);
-    const auto sql = message.substr(kHeaderBytes);
-    rest_of_query_ = pg::message('Q', sql.substr(first.back().end));
-    out_.to_server += pg::message('Q', text(sql.substr(0, first.back().end)));
+    const auto parts = parts_of(message.substr(kHeaderBytes), *request.statements, first.size(),
+                                tracker_.is_in_block());
+    out_.to_server += parts.front();
+    rest_of_query_.insert(rest_of_query_.begin(), parts.begin() + 1, parts.end());
     request.statements = std::make_shared<const std::vector<Statement>>(first.begin(), first.end());
   } else {
     emit(out_.to_server, message);
@@ -278,15 +314,26 @@ bool Interceptor::handle_result(const Report& report, CommitStage stage) {
   if (report.result != Report::Result::none && !is_injected) {
     reservation_.reset();
     if (observer_) observer_(report);
-    if (fault_ != nullptr && fault_->order.keeps_log) fault_->note_names(statement);
+    if (keeps_log()) fault_->note_names(statement);
   }
   if (report.result >= Report::Result::failed) return handle_error(report);
   if (report.result == Report::Result::succeeded && !is_injected) {
-    if (statement.role == Statement::Role::commits_prepared) open_ = std::exchange(prepared_, {});
+    if (statement.role == Statement::Role::commits_prepared) {
+      open_ = std::exchange(prepared_, {});
+      account_ = std::exchange(prepared_account_, {});
+    }
+    if (keeps_log() && report.end != prepared)
+      account_.add(statement, report.has_written, open_.seen.has_room_for(statement));
     open_.add(statement, report.request->bound, fault_, report.has_written, report.yield);
     has_aborted_block_ = false;
   }
-  if (report.end == prepared) prepared_ = std::exchange(open_, {});
+  if (report.end == prepared) {
+    // Another session may commit the earlier one, or nobody.
+    if (keeps_log())
+      fault_->note_writes(prepared_, prepared_account_.close(WriteGroup::not_understood));
+    prepared_ = std::exchange(open_, {});
+    prepared_account_ = std::exchange(account_, {});
+  }
   // CockroachDB commits at the release of its retry savepoint, so its clients ignore the COMMIT
   // that follows. On PostgreSQL, a release that is hit therefore commits too.
   if ((report.end == committed || report.end == released) && !is_injected) {
@@ -304,7 +351,10 @@ bool Interceptor::handle_error(const Report& report) {
   const auto code = error_field(report.error, 'C');
   rest_of_query_.clear();
   // The statement cannot run in the injected block, as a procedure that commits cannot.
-  if (has_injected_block_ && (code == "25001" || code == "2D000")) {
+  const bool is_opaque =
+      report.statement->is_procedure() || report.statement->label.starts_with("EXECUTE");
+  if (has_injected_block_ &&
+      (code == "25001" || code == "2D000" || (code == "0A000" && is_opaque))) {
     open_ = open_.with({report.statement, 1}, report.request->bound, fault_, true);
     offer_commit(CommitStage::preventable);
   } else if (report.result == Report::Result::failed && !report.request->is_injected) {
@@ -332,7 +382,8 @@ bool Interceptor::handle_ready(const Report& report, CommitStage stage) {
   open_.seen.is_block = tracker_.is_in_block();
   if (hit_.stage == Hit::Stage::reported) hit_.stage = Hit::Stage::over;
   if (rest_of_query_.empty()) return !has_ended();
-  requests_.put_back(std::exchange(rest_of_query_, {}));
+  requests_.put_back(rest_of_query_.front());
+  rest_of_query_.pop_front();
   holds_request_ = true;
   return false;
 }
@@ -351,7 +402,10 @@ bool Interceptor::offer_commit(CommitStage stage, bool keeps_block) {
 }
 
 void Interceptor::end_transaction(bool is_committed) {
-  if (fault_ != nullptr && fault_->order.keeps_log) fault_->note_end(open_, is_committed);
+  const auto writes =
+      account_.close(is_committed ? WriteGroup::committed : WriteGroup::rolled_back);
+  if (keeps_log()) fault_->note_writes(open_, writes);
+  if (keeps_log()) fault_->note_end(open_, is_committed);
   open_ = {};
   has_aborted_block_ = false;
 }

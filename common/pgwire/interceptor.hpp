@@ -34,6 +34,8 @@ class Interceptor {
   void follow(std::string_view bytes, bool is_from_client, ClientFault* fault);
   /// Takes note that the server has closed the connection. Returns what was held for the client.
   [[nodiscard]] std::string server_closed(ClientFault* fault);
+  /// Counts the writes whose end `fault` will not see, because the session or the fault is over.
+  void close_accounts(ClientFault* fault);
   /// Ends the session with error 57P01 as soon as it has no open transaction.
   /// A second call with `is_overdue` stops waiting for that transaction.
   [[nodiscard]] Output drain(bool is_overdue, ClientFault* fault);
@@ -88,6 +90,7 @@ class Interceptor {
   /// Asks the policy about the commit of the open transaction, and returns whether it was hit.
   bool offer_commit(CommitStage stage, bool keeps_block = false);
   void end_transaction(bool is_committed);
+  [[nodiscard]] bool keeps_log() const { return fault_ != nullptr && fault_->order.keeps_log; }
 
   void begin_hit(bool is_committed, bool keeps_block);
   void close_suspended_portal();
@@ -104,15 +107,18 @@ class Interceptor {
   MessageStream replies_;
   OpenTransaction open_;
   OpenTransaction prepared_;
+  WriteAccount account_;
+  WriteAccount prepared_account_;
   Hit hit_;
   Drain drain_ = Drain::none;
-  std::string rest_of_query_;                ///< The second part of a Query that was split.
+  std::deque<std::string> rest_of_query_;    ///< The later parts of a Query that was split.
   std::string held_tag_;                     ///< The CommandComplete that a hit would replace.
   std::string held_notices_;                 ///< The messages that have followed that tag.
   std::shared_ptr<const void> reservation_;  ///< From ClientFault::reserve_hit.
   std::uint64_t last_hit_by_ = 0;
   std::uint64_t connection_hit_by_ = 0;
   bool holds_request_ = false;
+  bool has_server_closed_ = false;
   bool is_extended_ = false;         ///< The client's last statement used the extended protocol.
   bool has_injected_block_ = false;  ///< A block surrounds a write that would commit by itself.
   bool has_aborted_block_ = false;   ///< The open block is the failed one that a hit has left.

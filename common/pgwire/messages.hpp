@@ -72,6 +72,12 @@ inline std::string_view error_field(std::string_view body, char name) {
   return field.substr(field.empty() ? 0 : 1);
 }
 
+/// Returns a startup message of protocol 3.0. `parameters` has names and values as `text` makes
+/// them.
+inline std::string startup(std::string_view parameters) {
+  return number(kStartupHeaderBytes + parameters.size() + 1) + number(kVersion3) + text(parameters);
+}
+
 /// Returns the parameters of a startup message, such as user and application_name.
 inline std::map<std::string, std::string> parameters_of(std::string_view startup) {
   std::map<std::string, std::string> all;

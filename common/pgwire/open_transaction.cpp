@@ -13,7 +13,7 @@ void OpenTransaction::add(const Statement& statement, std::uint32_t bound, const
   if (statement.role == Statement::Role::begins && !seen.is_block) set_up.clear();
   if (statement.sets_up && seen.id.statements == 0 && set_up.size() < kSetUpMax &&
       !statement.text.empty() &&
-      (statement.retry_savepoint.empty() || std::ranges::count(set_up, statement.text) == 0))
+      (!statement.sets_retry_savepoint || std::ranges::count(set_up, statement.text) == 0))
     set_up.push_back(statement.text);
   const bool surely_writes = has_written || statement.writes == always;
   if (!surely_writes && statement.writes != maybe) yield = Yield::unchanged;
@@ -29,7 +29,8 @@ void OpenTransaction::add(const Statement& statement, std::uint32_t bound, const
 void OpenTransaction::record(const Statement& statement, std::uint32_t bound,
                              const ClientFault* fault, Yield yield) {
   if (statement.touches_data()) was_offered = false;
-  if (statement.touches_data() && fault != nullptr && fault->order.keeps_log)
+  if (statement.touches_data() && fault != nullptr && fault->order.keeps_log &&
+      !statement.is_unread && seen.has_room_for(statement))
     seen.keep(seen.place_of(statement, bound));
   seen.add(statement, bound, yield);
 }

@@ -32,6 +32,7 @@ constexpr std::string_view kWords =
     "age clock_timestamp current_timestamp date_bin date_part date_trunc extract "
     "follower_read_timestamp cluster_logical_timestamp make_date make_interval now "
     "statement_timestamp timezone to_char to_date to_number to_timestamp transaction_timestamp "
+    "with_max_staleness with_min_timestamp "
     // Arrays and JSON.
     "array_append array_cat array_length array_lower array_position array_remove array_to_json "
     "array_to_string array_upper cardinality generate_series generate_subscripts string_to_array "

@@ -58,6 +58,7 @@ class Relay::Connection : public std::enable_shared_from_this<Connection> {
   }
   ~Connection() {
     close();
+    if (interceptor_) (void)interceptor_->server_closed(relay_.fault_.get());
     relay_.held_ -= up_.held + down_.held;
     relay_.connections_count_ -= 1;
   }
@@ -107,9 +108,14 @@ class Relay::Connection : public std::enable_shared_from_this<Connection> {
     return up_.ended || awaits_reply() || ::poll(&unread, 1, 0) > 0;
   }
 
+  void close_accounts() {
+    if (interceptor_) interceptor_->close_accounts(relay_.fault_.get());
+  }
+
   /// Continues with what has waited for the fault.
   void resume() {
-    if (!relay_.fault_ && std::exchange(is_silent_, false)) net::listen_again(up_.from.get());
+    if (!relay_.fault_ && std::exchange(is_silent_, false) && !net::listen_again(up_.from.get()))
+      close();
     if (down_.waits_for == Wait::end_of_silence) write(down_);
     if (interceptor_) pass(interceptor_->from_client({}, relay_.fault_.get()));
   }
@@ -139,7 +145,8 @@ class Relay::Connection : public std::enable_shared_from_this<Connection> {
            interceptor_->tracker().awaits_reply();
   }
   [[nodiscard]] bool may_read(const Flow& flow) const {
-    if (flow.ended || (&flow == &up_ && interceptor_ && interceptor_->holds_request()))
+    if (flow.ended ||
+        (&flow == &up_ && (is_silent_ || (interceptor_ && interceptor_->holds_request()))))
       return false;
     return flow.held < kEnough || (flow.held < kMost && relay_.held_ < kMostTogether);
   }
@@ -155,7 +162,7 @@ class Relay::Connection : public std::enable_shared_from_this<Connection> {
 
   /// Waits for the sockets that can make progress. While bytes flow, this makes no system call.
   void update() {
-    bool waits = false;
+    bool waits = is_silent_;
     for (Flow* const flow : {&up_, &down_}) {
       const bool writes = is_connecting_ ? flow == &down_ : other(*flow).waits_for == Wait::socket;
       const auto events =
@@ -345,6 +352,7 @@ bool Relay::await(const std::function<bool()>& condition, std::chrono::milliseco
 }
 
 void Relay::replace_fault(std::shared_ptr<ClientFault> fault) {
+  std::ranges::for_each(connections_, &Connection::close_accounts);
   if (const auto ended = std::exchange(fault_, nullptr)) ended->disarm();
   std::ranges::for_each(connections_, &Connection::resume);
   fault_ = std::move(fault);

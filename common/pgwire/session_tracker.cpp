@@ -39,7 +39,7 @@ bool can_answer(char reply, char request) {
 }  // namespace
 
 const Statement& Request::next() const {
-  static const Statement kUnknown{.writes = Statement::Writes::maybe};
+  static const Statement kUnknown{.writes = Statement::Writes::maybe, .is_unread = true};
   return statements && answered < statements->size() ? (*statements)[answered] : kUnknown;
 }
 
@@ -77,9 +77,17 @@ Request SessionTracker::describe(std::string_view message, const GeneratedNames*
   auto body = message.substr(kHeaderBytes);
   if (is_one_of(request.type, "PBEC")) request.name = take_text(body);
   if (is_one_of(request.type, "QPF")) {
-    request.statements = std::make_shared<const std::vector<Statement>>(read_statements(
-        request.type == 'F' ? sql_like_call(body) : take_text(body), text_bytes_, generated));
-    request.can_be_split = request.type == 'Q' && message.size() == size_of(message);
+    const std::string_view sql = request.type == 'F' ? sql_like_call(body) : take_text(body);
+    auto all = read_statements(sql, text_bytes_, generated);
+    const auto end = all.empty() ? 0 : all.back().end;
+    const bool is_cut = request.type != 'F' && message.size() < size_of(message);
+    if (is_cut && end == sql.size() && end > 0 && all.back().writes < Statement::Writes::by_tag) {
+      all.back().writes = Statement::Writes::maybe;
+      all.back().is_unread = true;
+    }
+    request.can_be_split =
+        request.type == 'Q' && !is_cut && read_statements(sql.substr(end), 0).empty();
+    request.statements = std::make_shared<const std::vector<Statement>>(std::move(all));
   } else if (request.type == 'B') {
     const auto prepared = prepared_.find(take_text(body));
     if (prepared != prepared_.end()) request.statements = prepared->second.statements;

@@ -74,6 +74,8 @@ class SessionTracker {
     return state_ == SessionState::starting || (is_following() && encryption_requests_ > 0);
   }
   [[nodiscard]] const std::string& application() const { return application_; }
+  [[nodiscard]] bool keeps_text() const { return text_bytes_ > 0; }
+  [[nodiscard]] const std::deque<Request>& pending() const { return pending_; }
   [[nodiscard]] bool awaits_reply() const { return !pending_.empty(); }
   [[nodiscard]] bool awaits_commit() const { return commits_pending_ > 0; }
   [[nodiscard]] bool awaits_injected() const { return injected_pending_ > 0; }

@@ -181,7 +181,7 @@ Statement read_beginning(const Token& verb, Tokens rest) {
     if (!one.needs_block) one.role = rolls_back;
   } else if (is_word(verb, {"SAVEPOINT"})) {
     one.needs_block = true;
-    if (is_retry_savepoint(second)) one.retry_savepoint = second;
+    one.sets_retry_savepoint = is_retry_savepoint(second);
   } else if (is_word(verb, {"SELECT", "SHOW", "SET", "PREPARE", "DEALLOCATE"})) {
     one.writes = never;
   } else if (queries || is_word(verb, {"FETCH", "MOVE", "CLOSE", "LOCK", "LISTEN", "UNLISTEN",
@@ -195,6 +195,11 @@ Statement read_beginning(const Token& verb, Tokens rest) {
   } else {
     one.writes = maybe;
     one.is_command = true;
+  }
+  if (one.needs_block) {
+    const auto name = is_word(second, {"TO"}) ? rest.next_after({"SAVEPOINT"}) : second;
+    one.savepoint = name.starts_with('"') ? std::string{name} : lower(name);
+    std::erase(one.savepoint, '"');
   }
   return one;
 }
@@ -287,6 +292,7 @@ void read_rest(const Token& verb, Tokens& tokens, const GeneratedNames* generate
   const bool queries = is_query(verb, tokens);
   const bool fetches = is_word(verb, {"FETCH", "MOVE"});
   bool reads_catalog = false;
+  bool reads_past = false;
   int depth = verb == "(" ? 1 : 0;
   Recent recent{verb};
   add_to_hashes(recent, generated, one);
@@ -304,11 +310,15 @@ void read_rest(const Token& verb, Tokens& tokens, const GeneratedNames* generate
     if (!queries) continue;
     read_query_token(recent, tokens, depth, one);
     if (is_word(token, {"FROM"})) one.reads_table = true;
+    reads_past |=
+        is_word(token, {"TIME"}) && is_word(recent[1], {"SYSTEM"}) && is_word(recent[2], {"OF"});
     if ((is_word(Token{token.substr(0, 3)}, {"PG_"}) || is_word(token, {"INFORMATION_SCHEMA"})) &&
         (is_word(recent[1], {"FROM", "JOIN"}) || Tokens{tokens}.next() != "("))
       reads_catalog = true;
   }
   if (reads_catalog) one.reads_table = false;
+  // AS OF SYSTEM TIME forbids every write, and CockroachDB refuses it in a transaction block.
+  if (reads_past && one.writes <= Statement::Writes::maybe) one.writes = Statement::Writes::never;
 }
 
 }  // namespace
@@ -323,9 +333,9 @@ std::uint32_t hashed(std::uint32_t hash, std::string_view bytes) {
 
 std::vector<Statement> read_statements(std::string_view sql, std::size_t text_bytes,
                                        const GeneratedNames* generated) {
-  constexpr std::size_t kStatementsMax = 20'000;
+  const std::size_t most = text_bytes == 0 ? 20'000 : 200'000;
   std::vector<Statement> all;
-  for (Tokens tokens{sql}; all.size() < kStatementsMax;) {
+  for (Tokens tokens{sql}; all.size() < most;) {
     const auto begin = tokens.offset();
     const auto verb = tokens.next_after({";"});
     if (verb.empty()) break;

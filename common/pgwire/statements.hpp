@@ -23,18 +23,19 @@ struct Statement {
 
   Role role = Role::other;
   Writes writes = Writes::never;
-  bool keeps_block = false;  ///< The session is still in a transaction block after this end.
-  bool sets_up = false;      ///< It is a BEGIN, SET or SAVEPOINT, which can be run again.
-  bool reads_table = false;  ///< It is a query of the user's tables, and not only of the catalog.
-  bool is_command = false;   ///< It may write, and may refuse a transaction block or commit it.
-  bool needs_block = false;  ///< It is about a savepoint, and so fails outside a block.
-  std::uint32_t shape = 0;   ///< The hash of its words, without its values and comments.
-  std::uint32_t values = 0;  ///< The hash of its values.
-  std::string label = {};    ///< Its verb and table, such as "INSERT payments". It has no value.
-  std::string text = {};     ///< Its beginning, as far as that was asked for.
-  std::size_t end = 0;       ///< The offset after it and its semicolon.
-  std::string retry_savepoint =
-      {};  ///< The name of CockroachDB's retry savepoint, if it sets that.
+  bool keeps_block = false;    ///< The session is still in a transaction block after this end.
+  bool sets_up = false;        ///< It is a BEGIN, SET or SAVEPOINT, which can be run again.
+  bool reads_table = false;    ///< It is a query of the user's tables, and not only of the catalog.
+  bool is_command = false;     ///< It may write, and may refuse a transaction block or commit it.
+  bool needs_block = false;    ///< It is about a savepoint, and so fails outside a block.
+  bool is_unread = false;      ///< A limit has kept a part of it, or all, from being read.
+  std::uint32_t shape = 0;     ///< The hash of its words, without its values and comments.
+  std::uint32_t values = 0;    ///< The hash of its values.
+  std::string label = {};      ///< Its verb and table, such as "INSERT payments". It has no value.
+  std::string text = {};       ///< Its beginning, as far as that was asked for.
+  std::size_t end = 0;         ///< The offset after it and its semicolon.
+  std::string savepoint = {};  ///< The savepoint that it names, as the server spells it.
+  bool sets_retry_savepoint = false;
   std::vector<std::string> names = {};  ///< The words of its shape, if they were asked for.
 
   /// Returns whether it reads or may write the user's data, and so can meet a conflict.
@@ -56,9 +57,9 @@ struct Statement {
 /// Continues a hash (FNV-1a) that began as 0. It is the same in every run and on every machine.
 [[nodiscard]] std::uint32_t hashed(std::uint32_t hash, std::string_view bytes);
 
-/// Splits SQL into up to 20,000 statements, and keeps `text_bytes` of each. Like a server, it
-/// leaves out empty ones. It knows comments and quotes, but checks no grammar. With `generated`,
-/// it keeps the names, and leaves the generated ones out of shapes and labels.
+/// Splits SQL into up to 20,000 statements, or ten times as many if it keeps `text_bytes` of each.
+/// Like a server, it leaves out empty ones. It knows comments and quotes, but checks no grammar.
+/// With `generated`, it keeps the names, and leaves the generated ones out of shapes and labels.
 [[nodiscard]] std::vector<Statement> read_statements(std::string_view sql, std::size_t text_bytes,
                                                      const GeneratedNames* generated = nullptr);
 

@@ -69,6 +69,12 @@ std::int64_t Transaction::runs_of(std::uint32_t shape) const {
   return found == runs_.end() ? 0 : found->count;
 }
 
+bool Transaction::has_room_for(const Statement& statement) const {
+  const bool may_write = statement.writes >= Statement::Writes::maybe;
+  return (may_write ? writes.size() : runs_.size() - writes.size()) < kShapesMax ||
+         runs_of(statement.shape) > 0;
+}
+
 Transaction::Place Transaction::place_of(const Statement& statement, std::uint32_t bound) const {
   const auto repeat = runs_of(statement.shape);
   return {
@@ -84,7 +90,6 @@ Transaction::Place Transaction::place_of(const Statement& statement, std::uint32
 
 void Transaction::keep(Place place) {
   constexpr std::int64_t kFirstKept = 3;
-  if (runs_.size() == kShapesMax) return;
   std::erase_if(places, [&](const Place& one) {
     return one.id.write == place.id.write && one.repeat >= kFirstKept;
   });
@@ -99,7 +104,7 @@ void Transaction::add(const Statement& statement, std::uint32_t bound, Yield yie
   if (const auto known = std::ranges::find(runs_, statement.shape, &Runs::shape);
       known != runs_.end()) {
     known->count += 1;
-  } else if (runs_.size() < kShapesMax) {
+  } else if (has_room_for(statement)) {
     runs_.push_back({statement.shape, 1});
     id.statements = with_number(id.statements, statement.shape);
     if (may_write) id.write = statement.shape;

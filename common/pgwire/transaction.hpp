@@ -71,6 +71,8 @@ class Transaction {
   void keep(Place place);
   /// Adds a statement that has run.
   void add(const Statement& statement, std::uint32_t bound, Yield yield);
+  /// Returns whether it can record a statement. It has room for 1,000 reads, and as many writes.
+  [[nodiscard]] bool has_room_for(const Statement& statement) const;
   /// Returns how often it has run a statement.
   [[nodiscard]] std::int64_t runs_of(std::uint32_t shape) const;
   /// Returns the verbs and tables of its first writes, such as "INSERT orders, UPDATE stock".

@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <memory>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "common/base/text.hpp"
@@ -50,6 +51,7 @@ constexpr std::array kIgnoredParameters{
     "keepalives"sv,        "keepalives_idle"sv,           "keepalives_interval"sv,
     "keepalives_count"sv,  "tcp_user_timeout"sv,          "target_session_attrs"sv,
     "load_balance_hosts"sv};
+constexpr std::array kPasswordNames{"password"sv, "passwd"sv, "pwd"sv};
 constexpr auto kEscapeAdvice = "write / ? % and @ in a password as %2F %3F %25 and %40";
 
 template <std::size_t kCount>
@@ -130,11 +132,12 @@ std::optional<Parameters> parameters_in_front(std::string front) {
 }
 
 /// Parses a query string. If a name is repeated, its last value counts, as in libpq.
-std::optional<Parameters> parameters_in(std::string_view query) {
+std::optional<Parameters> parameters_in(std::string_view query, bool allows_flags) {
   const auto items = parse_query(query, Plus::plus);
-  if (!items || !std::ranges::all_of(*items, &QueryItem::has_value)) return std::nullopt;
+  if (!items || (!allows_flags && !std::ranges::all_of(*items, &QueryItem::has_value)))
+    return std::nullopt;
   Parameters found;
-  for (const auto& item : *items) found[item.name] = item.value;
+  for (const auto& item : *items) found[item.name] = item.has_value ? item.value : "true";
   // `cockroach` prints the blanks of options as plus signs.
   const auto spaced = parse_query(query, Plus::space);
   for (const auto& item : *spaced) {
@@ -224,7 +227,8 @@ std::string_view take_any_of(std::string_view& text, std::string_view characters
 /// Removes "keyword=" from the front of `text`, and returns the keyword; empty if there is none.
 std::string_view take_keyword(std::string_view& text) {
   take_any_of(text, kWhiteSpace);
-  const auto keyword = take_any_of(text, "abcdefghijklmnopqrstuvwxyz_");
+  const auto keyword =
+      take_any_of(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.");
   take_any_of(text, kWhiteSpace);
   if (!text.starts_with('=')) return {};
   text.remove_prefix(1);
@@ -248,29 +252,115 @@ std::optional<std::string> take_value(std::string_view& text) {
   return value;
 }
 
-/// Moves the parameters that say nothing about TLS to `url`.
-void take_driver_parameters(Parameters& rest, ConnectionUrl& url) {
-  for (const auto& [name, value] : std::exchange(rest, {})) {
-    // What is left for the driver is printed, so no spelling of the password may be among it.
-    if (is_among(lower(name), std::array{"password"sv, "passwd"sv, "pwd"sv})) {
-      url.password = Secret{value};
-      continue;
-    }
-    const bool is_of_tls = name.starts_with("ssl") || is_among(name, kTlsFileParameters) ||
-                           is_among(name, kOtherTlsParameters);
-    // asyncpg calls the mode so.
-    (is_of_tls ? rest : url.for_driver)[name == "ssl" && value != "true" ? "sslmode" : name] =
-        name == "ssl" && value == "false" ? "disable" : value;
+/// Turns the ways in which drivers ask for TLS into libpq's, and drops the parameters that concern
+/// only the driver. It refuses a setting that may ask for a check which libpq would not make.
+Status take_driver_parameters(Parameters& rest, ConnectionUrl& url) {
+  Parameters tls;
+  for (const auto& [spelled, value] : std::exchange(rest, {})) {
+    const auto name = lower(spelled);
+    if (name == "host" || name == "server" || contains(lower(value), ";password="))
+      return bad_url(
+          "its keywords are not libpq's; write host=NAME port=5432 user=NAME dbname=NAME");
+    if (is_among(name, kPasswordNames)) url.password = Secret{value};
+    url.written[name] = is_among(name, kPasswordNames) ? "" : value;
+    if (name.starts_with("ssl") || name == "passfile") tls[name] = value;
+    if (name == "channel_binding" || name == "channelbinding") tls["channel_binding"] = value;
   }
+  if (!url.key_password.empty()) url.written["sslpassword"] = "";
+  auto mode = lower(take_parameter(tls, "sslmode"));
+  const auto ssl = lower(take_parameter(tls, "ssl"));
+  if (mode.empty())
+    mode = ssl == "true" || ssl == "1" ? "require" : ssl == "false" || ssl == "0" ? "disable" : ssl;
+  const char* const variable = ::secure_getenv("PGSSLMODE");
+  if (mode.empty() && variable != nullptr && variable == "no-verify"sv) mode = variable;
+  const auto accepted = take_parameter(tls, "sslaccept");  // Prisma's.
+  const auto factory = take_parameter(tls, "sslfactory");  // JDBC's.
+  tls.erase("sslresponsetimeout");
+  // To Prisma, sslcert is the CA.
+  if (!accepted.empty() && tls.contains("sslcert") && !tls.contains("sslkey"))
+    tls["sslrootcert"] = take_parameter(tls, "sslcert");
+  url.skips_verification = mode == "no-verify" || accepted == "accept_invalid_certs" ||
+                           factory.ends_with(".NonValidatingFactory");
+  const bool is_on = mode == "no-verify" || mode == "require" || mode.starts_with("verify-");
+  if (url.skips_verification) tls.erase("sslrootcert");
+  if (url.skips_verification && is_on) mode = "require";
+  const bool is_strict = accepted == "strict" || factory.ends_with(".DefaultJavaSSLFactory");
+  if (is_strict && is_on) mode = "verify-full";
+  if (!factory.empty() && !is_strict && !url.skips_verification &&
+      !factory.ends_with(".LibPQFactory"))
+    tls["sslfactory"] = factory;
+  tls["sslmode"] = mode;
+  for (const auto& [name, value] : tls) {
+    if (is_among(name, kTlsFileParameters) || is_among(name, kOtherTlsParameters)) continue;
+    return bad_url("its parameter " + name +
+                   " cannot be honoured; write sslmode=require for TLS without verification, or "
+                   "sslmode=verify-full with the files sslrootcert, sslcert and sslkey");
+  }
+  rest = std::move(tls);
+  return kDone;
 }
 
-std::set<std::string> names_in(const Parameters& query) {
-  std::set<std::string> names;
-  for (const auto& [name, value] : query) {
-    names.insert(name);
-    if (name == "ssl" && (value == "true" || value == "false")) names.insert("ssl=true");
+/// Describes one parameter of a URL or of keywords, by offsets into the text.
+struct WrittenParameter {
+  std::string name;       ///< In lower case.
+  std::size_t begin = 0;  ///< That of the separator before it.
+  std::size_t value = 0;
+  std::size_t end = 0;
+};
+
+std::vector<WrittenParameter> written_parameters(std::string_view text) {
+  std::vector<WrittenParameter> all;
+  if (has_keywords(text)) {
+    for (auto rest = text; !rest.empty();) {
+      auto name = lower(take_keyword(rest));
+      const auto value = text.size() - rest.size();
+      if (name.empty() || !take_value(rest)) break;
+      const auto end = text.find_last_not_of(kWhiteSpace, text.size() - rest.size() - 1) + 1;
+      all.push_back(
+          {std::move(name), all.empty() ? 0 : all.back().end, value, std::max(end, value)});
+    }
+    return all;
   }
-  return names;
+  for (auto begin = text.find('?'); begin < text.size(); begin = all.back().end) {
+    const auto end = std::min(text.find('&', begin + 1), text.size());
+    const auto equals = std::min(text.find('=', begin), end);
+    const auto name = percent_decoded(text.substr(begin + 1, equals - begin - 1));
+    all.push_back({lower(name.value_or("")), begin, std::min(equals + 1, end), end});
+  }
+  return all;
+}
+
+std::string as_value(const std::string& value, bool is_keyword) {
+  if (is_keyword && (value.empty() || value.find_first_of(" '\\") != value.npos))
+    return std::string{trimmed(as_keywords({{"", value}})).substr(1)};
+  return is_keyword || value.starts_with('/') ? value : percent_encoded(value);
+}
+
+/// Changes the parameters, and then adds those that are `needed` and missing.
+std::string with_changes(std::string_view text, const UrlChanges& changes, Parameters needed) {
+  const bool is_keywords = has_keywords(text);
+  const auto all = written_parameters(text);
+  const auto front = text.substr(0, all.empty() ? text.size() : all.front().begin);
+  std::string rest;
+  std::set<std::string> seen;
+  for (const auto& [name, begin, value, end] : all) {
+    needed.erase(is_among(name, kPasswordNames) ? "password" : name);
+    const auto change = changes.find(name);
+    if (change == changes.end()) {
+      rest += text.substr(begin, end - begin);
+    } else if (change->second && seen.insert(name).second) {
+      rest += text.substr(begin, value - begin);
+      if (!contains(text.substr(begin, value - begin), "=")) rest += '=';
+      rest += as_value(*change->second, is_keywords);
+    }
+  }
+  for (const auto& [name, value] : needed)
+    rest.append(is_keywords ? " " : "&")
+        .append(name)
+        .append("=")
+        .append(as_value(value, is_keywords));
+  if (!is_keywords && !rest.empty()) rest.front() = '?';
+  return std::string{front}.append(trimmed(rest));
 }
 
 void take_database(const std::string& database, ConnectionUrl& url) {
@@ -305,13 +395,12 @@ Result<ConnectionUrl> parse_url(std::string_view text, const std::filesystem::pa
   const auto query = text.substr(std::min(front.size() + 1, text.size()));
   const auto authority = front.substr(0, front.find('/'));
   auto in_front = parameters_in_front(std::string{front});
-  auto rest = parameters_in(query);
+  auto rest = parameters_in(query, !drivers_port.empty() && !contains(query, "@"));
   // An @ in the path: a password with a slash, whose first part must not be taken for an address.
   // With a question mark in the password, the @ is in a query that comes before the path.
   const auto path =
       front == authority ? query.substr(0, query.rfind('/') + 1) : front.substr(authority.size());
   if (!in_front || !rest || contains(path, "@")) return not_a_url(may_have_password);
-  auto named = names_in(as_keywords ? Parameters{} : *rest);
   rest->merge(*in_front);
   const auto addresses = take_addresses(*rest, drivers_port);
   if (!addresses) return addresses.error();
@@ -329,9 +418,9 @@ Result<ConnectionUrl> parse_url(std::string_view text, const std::filesystem::pa
                     Secret{take_parameter(*rest, "sslpassword")},
                     take_parameter(*rest, "options")};
   take_database(take_parameter(*rest, "dbname"), url);
-  url.scheme = scheme;
-  url.named = std::move(named);
-  if (!drivers_port.empty()) take_driver_parameters(*rest, url);
+  if (!drivers_port.empty()) {
+    if (auto taken = take_driver_parameters(*rest, url); !taken) return taken.error();
+  }
   const auto unknown = [&](const std::string& name) {
     return unknown_parameter(name, query, as_keywords);
   };
@@ -361,6 +450,37 @@ Result<ConnectionUrl> parse_connection_url(std::string_view text,
 Result<ConnectionUrl> parse_application_url(std::string_view text,
                                             const std::string& default_port) {
   return parse_url(text, {}, default_port);
+}
+
+std::string redirected_url(std::string_view text, const ConnectionUrl& to, UrlChanges changes) {
+  text = trimmed(text.substr(0, text.find_last_not_of("\r\n") + 1));
+  const auto [host, port] = host_and_port(to.addresses.front());
+  const auto& password = to.password.reveal();
+  changes.insert({{"host", host}, {"hostaddr", host}, {"port", port}});
+  for (const auto name : kPasswordNames) changes[std::string{name}] = password;
+  Parameters needed;
+  if (!password.empty()) needed = {{"user", to.user}, {"password", password}};
+  if (has_keywords(text)) {
+    needed.insert({{"host", host}, {"port", port}});
+    return with_changes(text, changes, needed);
+  }
+  const auto begin = text.find("://") + "://"sv.size();
+  const auto authority = text.substr(begin, text.find_first_of("/?", begin) - begin);
+  std::string login{authority.substr(0, authority.rfind('@') + 1)};
+  const auto in_query = written_parameters(text);
+  const auto is_in_query = [&](std::string_view name) {
+    return std::ranges::count(in_query, name, &WrittenParameter::name) > 0;
+  };
+  if (text.starts_with("jdbc:")) {  // JDBC takes a login only from the query.
+    if (!std::exchange(login, {}).empty()) needed["user"] = to.user;
+  } else if (!password.empty() && (!login.empty() || !is_in_query("user"))) {
+    const auto user = login.empty() ? percent_encoded(to.user)
+                                    : login.substr(0, std::min(login.find(':'), login.size() - 1));
+    if (contains(login, ":") || !is_in_query("password")) login = user + ":" + password + "@";
+    needed.clear();
+  }
+  const auto moved = std::string{text.substr(0, begin)} + login + to.addresses.front();
+  return with_changes(moved + std::string{text.substr(begin + authority.size())}, changes, needed);
 }
 
 bool has_keywords(std::string_view text) { return !take_keyword(text).empty(); }

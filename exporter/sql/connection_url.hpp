@@ -1,7 +1,8 @@
 #pragma once
 
 #include <filesystem>
-#include <set>
+#include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -24,10 +25,9 @@ struct ConnectionUrl {
   Secret key_password;
   std::string options;
   std::string database = {};  ///< The exporter ignores this; its sessions use `system`.
-  std::string scheme = {};
-  Parameters for_driver = {};  ///< Only of an application's URL: all that is not about the login.
-  /// The names in the URL's query, and "ssl=true" if it has that word. Keywords have no query.
-  std::set<std::string> named = {};
+  /// An application's parameters as it wrote them, with names in lower case and without secrets.
+  Parameters written = {};
+  bool skips_verification = false;  ///< It asks for TLS, and says that any certificate will do.
 };
 
 /// Splits one of a URL's addresses. An IPv6 address loses its brackets.
@@ -46,6 +46,14 @@ struct ConnectionUrl {
 /// what it means to psql: PGHOST, or else the local server.
 [[nodiscard]] Result<ConnectionUrl> parse_application_url(std::string_view text,
                                                           const std::string& default_port);
+
+/// Has new values for parameters, by their names in lower case. No value removes the parameter.
+using UrlChanges = std::map<std::string, std::optional<std::string>>;
+
+/// Returns an application's URL or keywords, which have been parsed, with the first address and the
+/// password of `to`. `changes` apply to the parameters that it has. Every other byte stays.
+[[nodiscard]] std::string redirected_url(std::string_view text, const ConnectionUrl& to,
+                                         UrlChanges changes);
 
 /// Returns whether the text begins like libpq's keyword form: "host=n1 user=root".
 [[nodiscard]] bool has_keywords(std::string_view text);

@@ -93,8 +93,9 @@ struct Client {
   ConnectionFlags flags;
   std::atomic<bool> finished{false};
   std::atomic<bool> is_ending{false};  ///< The node ends this session, and says so with 57P01.
-  std::atomic<bool> is_users{false};   ///< It has a session that is not Faultline's own.
-  std::string application;             ///< It is set once, before `is_users`.
+  std::atomic<bool> is_silent{false};
+  std::atomic<bool> is_users{false};  ///< It has a session that is not Faultline's own.
+  std::string application;            ///< It is set once, before `is_users`.
   std::thread thread;
 };
 
@@ -140,7 +141,10 @@ class Server::Impl {
     const auto now = std::chrono::steady_clock::now();
     const std::lock_guard lock(mutex_);
     if (std::exchange(fault_, fault) != fault) {
-      for (const auto& client : clients_) net::listen_again(client->descriptor);
+      for (const auto& client : clients_) {
+        if (client->is_silent && net::listen_again(client->descriptor)) client->is_silent = false;
+        if (client->is_silent) client->flags.gone = true;
+      }
       due_ = now;
     }
     if (!fault || fault->order.effect == ClientFault::Effect::ambiguous || now < due_) return;
@@ -149,6 +153,7 @@ class Server::Impl {
     for (const auto& client : clients_) {
       const bool is_open = client->is_users && !client->finished && !client->flags.gone;
       const auto quiet = quiet_for(client->descriptor);
+      if (is_open && hit != reset) client->is_silent = true;
       if (is_open && hit(client->descriptor)) fault->note_hit({client->application, quiet});
     }
   }
@@ -324,6 +329,9 @@ class Server::Impl {
     Channel channel(descriptor);
     pg::Interceptor interceptor;
     const auto pass = [&](const pg::Interceptor::Output& output) {
+      for (; client.is_silent; (void)::poll(nullptr, 0, kLoginPollMs)) {
+        if (client.flags.gone) return false;
+      }
       connection.feed(output.to_server);
       return channel.send_all(output.to_client) && !interceptor.has_ended();
     };

@@ -3,6 +3,9 @@
 import contextlib
 import os
 import pathlib
+import shutil
+import socket
+import struct
 import subprocess
 import sys
 import urllib.parse
@@ -10,7 +13,7 @@ import urllib.parse
 import psycopg
 import pytest
 
-from support.cluster import BIN, until
+from support.cluster import BIN, free_ports, until
 from support.postgres import PASSWORD, Proxy
 
 WHO = "SELECT current_user"
@@ -81,6 +84,66 @@ def test_the_commands_url_has_the_scheme_and_the_parameters_of_ours(postgres, sc
     with Proxy(f"{scheme}://root@localhost:{postgres.port}/postgres?{query}".rstrip("?")) as proxy:
         given = urllib.parse.urlsplit(proxy.url)
         assert (given.scheme, given.query) == (scheme, query.replace("require", "disable"))
+
+
+@pytest.mark.parametrize(
+    ("form", "is_encrypted"),
+    [
+        ("postgresql://root@{}:{}/postgres?TimeZone=Asia/Tokyo&a=%2f&sslmode=disable", False),
+        ("jdbc:postgresql://{}:{}/postgres?user=root&ApplicationName=Night+Job&ssl=false", False),
+        ("host={} user=root  dbname='postgres' TimeZone=Asia/Tokyo port={} sslmode=require", True),
+        ("postgres://root@{}:{}/postgres?sslmode=no-verify", True),
+        ("postgres://root@{}:{}/postgres?ssl=no-verify", True),
+        ("postgres://root@{}:{}/postgres?sslmode=require&sslaccept=accept_invalid_certs", True),
+        ("postgres://root@{}:{}/postgres?ssl=true&sslfactory=a.ssl.NonValidatingFactory", True),
+    ],
+)
+def test_only_the_address_of_the_url_changes(postgres, form, is_encrypted):
+    asked = "SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()"
+    script = f'echo $PGPORT; echo "$DATABASE_URL"; psql -Atc "{asked}"'
+    done = run(form.format("localhost", postgres.port), "--", "sh", "-c", script)
+    port, url, ssl = done.stdout.splitlines()
+    assert (url, ssl == "t") == (form.format("127.0.0.1", port), is_encrypted)
+
+
+def test_a_setting_of_tls_is_honoured_or_gets_advice(postgres):
+    url = postgres.urls["plain"].removesuffix("sslmode=disable")
+    assert run(url, "--", "psql", "-c", "", PGSSLMODE="no-verify").returncode == 0
+    assert "certificate verify failed" in run(url + "sslmode=require&sslaccept=strict").stderr
+    assert "write sslmode=require" in run(url + "ssl=true&sslfactory=com.shop.Pinned").stderr
+    bound = postgres.urls["password"] + "&channel_binding=require"
+    assert run(bound, "--", "sh", "-c", 'psql "$DATABASE_URL" -c ""').returncode == 0
+    assert "does not offer it" in run(url + "channel_binding=require").stderr
+
+
+@pytest.mark.skipif(not shutil.which("pgbouncer"), reason="needs PgBouncer")
+@pytest.mark.parametrize("method", ["plain", "md5", "scram-sha-256"])
+def test_a_pooler_gets_the_login_that_jdbc_sends(postgres, method):
+    [port], folder = free_ports(1), postgres.folder
+    (folder / "users").write_text(f'"root" "{PASSWORD}"')
+    (folder / "pooler.ini").write_text(
+        f"[databases]\n* = host=127.0.0.1 port={postgres.port}\n[pgbouncer]\nunix_socket_dir =\n"
+        f"listen_addr = 127.0.0.1\nlisten_port = {port}\nauth_type = {method}\nauth_file = users\n"
+    )
+    login = b"\0\3\0\0user\0root\0database\0postgres\0DateStyle\0ISO\0TimeZone\0Asia/Tokyo\0\0"
+    how = {"cwd": folder, "user": "nobody" if os.geteuid() == 0 else None}
+    with subprocess.Popen([shutil.which("pgbouncer"), "-q", "pooler.ini"], **how) as pooler:
+        try:
+            url = f"postgresql://root:{PASSWORD}@127.0.0.1:{port}/postgres"
+            until(lambda: subprocess.call(["psql", url, "-c", ""]) == 0, 60, "it listens")
+            with Proxy(url) as proxy:
+                at = "127.0.0.1", urllib.parse.urlsplit(proxy.url).port
+                with socket.create_connection(at, 60) as link, link.makefile("rb") as replies:
+                    link.sendall(struct.pack(">I", len(login) + 4) + login)
+                    replies.read(9)
+                    answer = PASSWORD.encode() + b"\0"
+                    link.sendall(struct.pack(">cI", b"p", len(answer) + 4) + answer)
+                    said = b""
+                    while not said.endswith(b"Z\0\0\0\5I") and (more := replies.read1()):
+                        said += more
+        finally:
+            pooler.kill()
+    assert b"TimeZone\0Asia/Tokyo\0" in said, said
 
 
 @pytest.mark.parametrize("form", ["postgresql://root@{0}:{1}/postgres", "host={2} port={1}"])

@@ -166,11 +166,62 @@ def test_a_silent_connection_goes_on_afterwards(postgres, proxy, choice):
     assert postgres.ask("SELECT count(*) FROM t") == [1]
 
 
-def test_a_silence_lets_the_timeouts_of_tcp_fire(proxy):
-    with connect(proxy, tcp_user_timeout=500) as link:
+def test_a_silence_lets_the_timeouts_of_tcp_fire(postgres, proxy):
+    with connect(proxy, tcp_user_timeout=2000) as link:
+        pid = link.info.backend_pid
         proxy.arm("client.silence")
         with pytest.raises(psycopg.OperationalError, match="timed out"):
-            link.execute("SELECT 1")
+            link.execute(ADD)
+    proxy.disarm()
+    session = f"SELECT 1 FROM pg_stat_activity WHERE pid = {pid}"
+    until(lambda: not postgres.ask(session), 60, "its session has ended")
+    assert postgres.ask("SELECT count(*) FROM t") == [0]
+
+
+def test_a_query_that_hung_needs_no_further_retransmission(proxy):
+    def retransmissions():
+        with socket.socket(fileno=os.dup(link.fileno())) as copy:
+            info = copy.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 104)
+        return int.from_bytes(info[100:], sys.byteorder)
+
+    with connect(proxy) as link:
+        proxy.arm("client.silence")
+        waiting = threading.Thread(target=link.execute, args=["SELECT 1"])
+        waiting.start()
+        until(lambda: retransmissions() >= 6, 120, "TCP pauses for many seconds")
+        before = retransmissions()
+        proxy.disarm()
+        waiting.join(60)
+        assert link.execute("SELECT 2").fetchone() == (2,) and retransmissions() == before
+
+
+def test_running_out_of_descriptors_is_named(postgres):
+    client = """
+import os, psycopg
+links = [psycopg.connect(os.environ["DATABASE_URL"]) for _ in range(30)]"""
+    command = [BIN / "faultline", "proxy", "--url", postgres.urls["password"], "--"]
+    limited = [
+        "sh",
+        "-c",
+        'ulimit -n 64 && exec "$@"',
+        "sh",
+        *command,
+        sys.executable,
+        "-c",
+        client,
+    ]
+    done = subprocess.run(limited, capture_output=True, text=True, timeout=300, check=False)
+    assert "run out of file descriptors" in done.stderr, done
+
+
+@pytest.mark.parametrize("at", ["commit", "statement"])
+def test_the_last_transaction_of_a_long_script_is_hit(postgres, proxy, at):
+    count = 30_000
+    with connect(proxy) as link:
+        proxy.arm("client.retry", skip=count - 1, at=at)
+        with pytest.raises(psycopg.errors.SerializationFailure):
+            link.execute(f"BEGIN; {ADD}; COMMIT;" * count)
+    assert postgres.ask("SELECT count(*) FROM t") == [count - 1]
 
 
 def test_cancel_requests_settings_errors_and_large_values_pass_tls(postgres, proxy):

@@ -154,6 +154,16 @@ def test_a_commit_of_the_first_start_alone_is_named_and_passes(sweep, tmp_path):
     assert code == 0 and "only the first run made them: UPDATE t." in said, said
 
 
+def test_each_case_has_a_name_of_its_own_whatever_the_order_of_commits(sweep, tmp_path):
+    block = "psql -c BEGIN -c 'TABLE t' -c 'TABLE t' -c 'UPDATE t SET a = 2' -c COMMIT"
+    names = []
+    for script in (f"{ADD}; {ADD}; {block}", f"{ADD}; {block}; {ADD}"):
+        assert sweep("--check=true", "--", "sh", "-c", script)[0] == 0
+        cases = ElementTree.parse(tmp_path / "results.xml").iter("testcase")
+        names.append(sorted(case.get("name") for case in cases))
+    assert names[0] == names[1] == sorted(set(names[0]))
+
+
 def test_a_rival_that_fails_is_no_pass(sweep):
     code, said, cases = sweep("--rival=false", "--", "sh", "-c", f"{ADD}; true")
     assert (code, cases[5]) == (3, "error") and "--rival ended" in said, said
@@ -197,7 +207,8 @@ def test_a_server_outside_the_command_keeps_its_connection(sweep, postgres):
 @pytest.mark.parametrize(
     ("flags", "script", "why"),
     [
-        ([], "true", "committed no write"),
+        ([], "true", "committed no write: it did not connect"),
+        ([], "psql -c 'SELECT * FROM t'", "connected to the proxy, but only read"),
         ([], "exit 5", "must pass, but the command ended with exit code 5"),
         (["--before=false"], ADD, "--before ended"),
         (["--timeout=1s"], "sleep 600", "did not end within"),

@@ -251,6 +251,26 @@ TEST(Interceptor, AProcedureInAnInjectedBlockKeepsTheLastHitForItself) {
   EXPECT_EQ(fault.hits().commits, 1);
 }
 
+TEST(Interceptor, CausesNoErrorOfAStatementThatCockroachDbRefusesInABlock) {
+  ClientFault fault{{.effect = ClientFault::Effect::retry, .committed = false}};
+  const auto past = query("SELECT st_area(a) FROM t AS OF SYSTEM TIME '-1s'");
+  EXPECT_EQ(Interceptor{"shop"}.from_client(past, &fault).to_server, past);
+  Interceptor watch{"shop"};
+  (void)watch.from_client(query("CALL add_column()"), &fault);
+  const auto refused = tag("BEGIN") + ready("T") + message('E', "C0A000\0\0"s);
+  EXPECT_EQ(watch.from_server(refused, &fault).to_client, "");
+  EXPECT_EQ(fault.hits().commits, 1);
+}
+
+TEST(Interceptor, ASessionThatCannotBeFollowedMayHaveWritten) {
+  ClientFault fault{{.percent = 0, .keeps_log = true}};
+  Interceptor watch{"shop"};
+  (void)watch.from_server(message('2'), &fault);
+  (void)watch.server_closed(&fault);
+  ASSERT_EQ(fault.writes().size(), 1U);
+  EXPECT_EQ(fault.writes().begin()->first.group, pg::WriteGroup::not_understood);
+}
+
 TEST(Interceptor, AFaultHitsATransactionThatBeganOnTheDirectPath) {
   ClientFault fault{{.as_error = true}};
   Interceptor watch{"shop"};

@@ -51,6 +51,13 @@ TEST(Statements, OnlyAQueryWithBuiltInFunctionsIsKnownToRead) {
     EXPECT_GE(only(sql).writes, Statement::Writes::maybe) << sql;
 }
 
+TEST(Statements, AQueryOfThePastNeverWrites) {
+  for (const char* sql : {"SELECT * FROM t AS OF SYSTEM TIME with_max_staleness('10s')",
+                          "SELECT st_area(a) FROM t as of system time '-1s' WHERE f(a)"})
+    EXPECT_EQ(only(sql).writes, Statement::Writes::never) << sql;
+  EXPECT_TRUE(only("CREATE TABLE u AS SELECT * FROM t AS OF SYSTEM TIME '-1s'").is_command);
+}
+
 TEST(Statements, TheShapeIgnoresValuesAndHowTheyAreWritten) {
   const auto one = only("INSERT INTO t VALUES (1, 'a')");
   for (const char* sql : {"insert /* 7 */ into t values (-2.5, NULL), ($1, '3'::date);",

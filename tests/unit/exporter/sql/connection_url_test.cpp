@@ -195,9 +195,24 @@ TEST(ApplicationUrl, AMistakeIsNamedWithoutThePassword) {
   }
 }
 
-TEST(ApplicationUrl, NoSpellingOfThePasswordIsLeftForTheDriver) {
-  const auto url = sql::parse_application_url("postgres://a/db?Password=hunter&schema=s", "5432");
-  EXPECT_EQ(url->for_driver, (sql::Parameters{{"schema", "s"}}));
+TEST(ApplicationUrl, OnlyTheAddressAndThePasswordChange) {
+  for (const auto& [text, expected] : std::map<std::string, std::string>{
+           {"postgres://a%2Db:hun@ter@a,b:7/d+b?z=A/B+c&&y&z=%2f",
+            "postgres://a%2Db:new@p:1/d+b?z=A/B+c&&y&z=%2f"},
+           {"postgres://a?Password=hunter&s=s\n", "postgres://p:1?Password=new&s=s"},
+           {"postgres://a/db", "postgres://me:new@p:1/db"},
+           {"postgres:///db?sslcrl=&host=/run&user=u&port=7",
+            "postgres://p:1/db?host=p&user=u&port=1&password=new"},
+           {"jdbc:postgresql://a/db?user=u&password=hunter",
+            "jdbc:postgresql://p:1/db?user=u&password=new"},
+           {"jdbc:postgresql://u:hunter@a/db", "jdbc:postgresql://p:1/db?password=new&user=me"},
+           {"user=u  password = 'hun ter' TimeZone=A/B host=a",
+            "user=u  password = new TimeZone=A/B host=p port=1"}}) {
+    EXPECT_TRUE(sql::parse_application_url(text, "5432")) << text;
+    EXPECT_EQ(
+        sql::redirected_url(text, {{"p:1"}, "me", Secret{"new"}, {}, {}, {}}, {{"sslcrl", {}}}),
+        expected);
+  }
 }
 
 }  // namespace

@@ -1,0 +1,21 @@
+#pragma once
+
+#include "cli/proxy/upstream.hpp"
+
+namespace faultline::cli::proxy {
+
+/// Holds what answers a server's questions during a login.
+struct LoginAnswers {
+  std::string user;
+  std::string password;
+  const X509* certificate = nullptr;  ///< The server's, if SCRAM may bind the login to it.
+  bool needs_binding = false;
+};
+
+/// Sends a startup message, and answers with a password in clear text, MD5 or SCRAM. Returns the
+/// server's messages from AuthenticationOk to ReadyForQuery. An error has the server's SQLSTATE.
+[[nodiscard]] Result<std::string> authenticate(const Peer& server, std::string_view startup,
+                                               const LoginAnswers& answers,
+                                               bool& has_used_password);
+
+}  // namespace faultline::cli::proxy

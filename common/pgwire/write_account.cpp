@@ -1,0 +1,51 @@
+#include "common/pgwire/write_account.hpp"
+
+#include <utility>
+
+namespace faultline::pg {
+
+namespace {
+
+void move_writes(const WriteCounts& from, WriteGroup group, WriteCounts& to) {
+  for (const auto& [one, count] : from)
+    to[{one.group == WriteGroup::committed ? group : one.group, one.shape, one.label}] += count;
+}
+
+}  // namespace
+
+void WriteAccount::add(const Statement& statement, bool has_written, bool is_recorded) {
+  using enum WriteGroup;
+  const auto& label = statement.label;
+  if (statement.needs_block && label != "SAVEPOINT") {
+    auto at = savepoints_.size();
+    while (at > 0 && savepoints_[at - 1].first != statement.savepoint) --at;
+    const auto group = label == "RELEASE" ? committed : rolled_back;
+    // An unknown savepoint may be older than all writes.
+    unwind(at > 0 ? at - 1 : 0, group);
+    if (at == 0) move_writes(std::exchange(outermost_, {}), group, outermost_);
+  }
+  if (statement.needs_block && label != "RELEASE") savepoints_.push_back({statement.savepoint, {}});
+  // An INSERT counts even without rows, because a trigger may have put them into another table.
+  const bool has_found_nothing = statement.writes == Statement::Writes::by_tag &&
+                                 (label.starts_with("UPDATE") || label.starts_with("DELETE"));
+  if (!has_written && (statement.writes < Statement::Writes::maybe || has_found_nothing)) return;
+  auto& level = savepoints_.empty() ? outermost_ : savepoints_.back().second;
+  level[{is_recorded && !statement.is_unread ? committed : not_understood,
+         statement.is_unread ? 0 : statement.shape,
+         label.empty() ? "statements that it could not read" : label}] += 1;
+}
+
+void WriteAccount::unwind(std::size_t savepoints, WriteGroup group) {
+  auto& before = savepoints == 0 ? outermost_ : savepoints_[savepoints - 1].second;
+  for (; savepoints_.size() > savepoints; savepoints_.pop_back())
+    move_writes(savepoints_.back().second, group, before);
+}
+
+WriteCounts WriteAccount::close(WriteGroup group) {
+  unwind(0, group);
+  WriteCounts all;
+  move_writes(std::exchange(outermost_, {}), group, all);
+  return all;
+}
+
+}  // namespace faultline::pg
