@@ -99,7 +99,10 @@ Found quorum_is_lost(const Facts& facts) {
   }
   // Once every table is unavailable, it no longer matters what else has stopped.
   if (!outage.system.empty() && (number == 0 || number != outage.tables_total))
-    text += (text.empty() ? "This stops " : ", which stops ") + listed(outage.system);
+    text += (number > 0     ? "; that also stops "
+             : text.empty() ? "This stops "
+                            : ", which stops ") +
+            listed(outage.system);
   if (outage.tables_total && may_be_more) {
     if (number <= 2)
       add_item(text, "; ",
