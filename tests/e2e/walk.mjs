@@ -134,7 +134,9 @@ class Walk {
       ['watching', 'watch=1'],
       ['live', ''],
     ]) {
-      await this.visit([query, this.#views[mode]()].filter(Boolean).join('&'));
+      // With two views at a time, one round has every view in every mode.
+      for (const view of [this.#views[mode](), this.#views[mode]()])
+        await this.visit([query, view].filter(Boolean).join('&'));
       await this.resize();
       const key = this.#key();
       await this.step(`key ${key}`, () => this.tab.keyboard.press(key));
@@ -213,7 +215,15 @@ class Walk {
     await this.restart('exporter');
     await this.untilState(`n${id} is still down`, isGone);
     await this.step(`n${id} returns`, () => this.chaosd(`node/start?name=${name}`));
-    await this.heal();
+    await this.step('the cluster heals', async () => {
+      await this.heal();
+      await this.page.untilText(this.page.row(id), /Live|Back/, kClusterMs);
+      await this.page.untilText(
+        this.tab.getByTestId('bars'),
+        /^(?!.*(down|unavailable) for)/,
+        kClusterMs,
+      );
+    });
     await this.compare();
   }
 

@@ -111,13 +111,29 @@ function wrongAddress({ tab }) {
   });
 }
 
+/** "Loss of n2" is the bar of a node that is back, so the present must move away from its end. */
+function endlessLoss({ tab }) {
+  return tab.evaluate(() => {
+    const now = document.querySelector('.plot > .later')?.getBoundingClientRect().left;
+    const bar = [...document.querySelectorAll('li.trouble')].find(
+      (one) =>
+        one.textContent.includes('Loss of') &&
+        Math.abs(one.querySelector('.done')?.getBoundingClientRect().right - now) < 1,
+    );
+    return bar && window.modeOf() !== 'past' && `"${bar.textContent.trim()}" lasts until now`;
+  });
+}
+
 /** The subject of a chapter is its progress, its clients, or else the nodes. */
 export function hiddenSubject({ tab }) {
   return tab.evaluate(() => {
     const subject = ['[data-testid=rebuild]', '[data-testid=side-clients] .head', '[data-node]']
       .map((selector) => document.querySelector(selector))
       .find(Boolean);
-    const isOpen = document.querySelector('.lesson .open') && !document.querySelector('dialog');
+    // What the reader has unfolded may lie over it.
+    const isOpen =
+      document.querySelector('.lesson .open') &&
+      !document.querySelector('dialog, .lesson [aria-expanded=true]');
     const cover = isOpen && subject && window.coverOf(subject);
     return cover && `${subject.outerHTML.slice(0, 60)} is under ${cover}`;
   });
@@ -151,6 +167,7 @@ export const kRules = {
   'the past cannot act': cannotAct('past'),
   'a page that watches cannot act': cannotAct('watching'),
   'the address says what is shown': wrongAddress,
+  'a loss ends when its node is back': endlessLoss,
   'no control is covered': coveredControl,
   'no raw id is shown': rawId,
   'the lesson’s button rests when it changes': ({ tab }) =>

@@ -91,7 +91,7 @@ export function clientsAt(node: Node, snapshot: Snapshot): Clients {
   const words: Record<ClientsOfNode['code'], [Clients['state'], text: string, short: string]> = {
     succeed: recentClients(snapshot).in_outage
       ? ['partly', 'some may wait', 'may wait']
-      : ['well', ms ? `clients, ${ms}` : `${what} succeed`, ms || 'ok'],
+      : ['well', ms ? `clients ${ms}` : `${what} succeed`, ms || 'ok'],
     some_fail: ['hurt', `${share} fail`, share],
     all_fail: ['hurt', `${what} fail`, 'fail'],
     wait: ['hurt', `${what} wait`, 'wait'],

@@ -69,6 +69,7 @@
 <style>
   .sheet {
     --list-height: 14vh;
+    mask: linear-gradient(#000 calc(100% - 1rem), #0000); /* A cut line fades, as more follows. */
     gap: clamp(0.75rem, 1.8vh, 2rem);
   }
   .advice {
