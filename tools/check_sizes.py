@@ -12,6 +12,7 @@ SUFFIXES = {".cpp", ".hpp", ".py", ".ts", ".svelte", ".mjs", ".css", ".sh", ""}
 # path -> why it may be longer
 EXCEPTIONS = {
     "tests/unit/simulator/sql/sql_fake_catalog.cpp": "one table of rows",
+    "common/cluster/problem_kinds.cpp": "one table of rows",
     "dashboard/src/api/chaos_types.ts": "generated",
     "dashboard/src/stream/types.ts": "generated",
 }

@@ -274,6 +274,15 @@ Result<Verb> verb_of(const std::vector<std::string>& arguments, std::size_t& use
   return wrong(verb, "unknown command; see crdbsim help");
 }
 
+std::optional<Error> refusal_of(const Flag& flag) {
+  for (const auto& [names, why] : kRefusedFlags) {
+    if (!is_among(names, flag.name)) continue;
+    return wrong(flag.name, std::string("not supported by the simulated node, because ") + why +
+                                "; remove it");
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 Result<Options> parse(const std::vector<std::string>& given) {
@@ -300,11 +309,7 @@ Result<Options> parse(const std::vector<std::string>& given) {
       insecure = flag.value.empty() || flag.value == "true";
       continue;
     }
-    for (const auto& [names, why] : kRefusedFlags) {
-      if (!is_among(names, flag.name)) continue;
-      return wrong(flag.name, std::string("not supported by the simulated node, because ") + why +
-                                  "; remove it");
-    }
+    if (const auto error = refusal_of(flag)) return *error;
     if (flag.name == "--certs-dir") {
       if (flag.value.empty())
         return wrong(flag.name, "must be the directory of ca.crt and node.crt");

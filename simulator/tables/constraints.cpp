@@ -60,7 +60,7 @@ std::string constraints_sql(const cluster::Zone& zone) {
   for (const auto& [terms, count] : zone.shares) {
     std::string key;
     for (const std::string_view term : split(terms, ',')) add_item(key, ",", with_sign(term));
-    if (contains(key, ",")) key = "\\'" + key + "\\'";
+    if (contains(key, ",")) key.insert(0, "\\'").append("\\'");
     add_item(items, ", ", key + ": " + std::to_string(count));
   }
   return (contains(items, "'") ? "e'{" : "'{") + items + "}'";

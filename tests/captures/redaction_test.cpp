@@ -205,12 +205,12 @@ TEST_F(Redaction, ALocalityStillNamesItsZoneAndRegion) {
 }
 
 TEST_F(Redaction, AConstraintStillMatchesTheSameStores) {
-  const auto zone = redactor_.row(
-      recognise(sources::ZonesSource::kStatement),
-      {"106", "1", "marker", "marker",
-       "ALTER PARTITION marker OF INDEX marker@marker CONFIGURE ZONE USING\n\tnum_replicas = 5,\n"
-       "\tconstraints = '{+region=marker: 2}',\n\tvoter_constraints = '[-marker]',\n"
-       "\tlease_preferences = '[[+region=marker2]]'"});
+  const auto* const statement =
+      "ALTER PARTITION marker OF INDEX marker@marker CONFIGURE ZONE USING\n\tnum_replicas = 5,\n"
+      "\tconstraints = '{+region=marker: 2}',\n\tvoter_constraints = '[-marker]',\n"
+      "\tlease_preferences = '[[+region=marker2]]'";
+  const auto zone = redactor_.row(recognise(sources::ZonesSource::kStatement),
+                                  {"106", "1", "marker", "marker", statement});
   for (const auto& cell : zone) EXPECT_THAT(cell.value_or(""), Not(HasSubstr("marker")));
   EXPECT_EQ(sources::parse_zone_config(zone.back().value_or("")),
             (sources::ZoneConfig{5, 5, {{{"+region=place-1"}, 2}, {{"-attribute-1"}, 0, true}}}));

@@ -4,6 +4,8 @@
 #include <string>
 #include <vector>
 
+#include <fmt/format.h>
+
 #include "common/base/text.hpp"
 #include "exporter/observe/problems/problems.hpp"
 #include "exporter/safety/impact.hpp"
@@ -78,9 +80,9 @@ void check_answers_agree(const Stage& stage, Findings& findings) {
     const auto against = contradiction_in(*answer, state, basis);
     if (against.empty()) continue;
     findings.counts[kContradictions] = 1;
-    findings.broken.push_back("at " + time_text(stage.now()) + " the " + word + " for " +
-                              node_name(node.id) + " (" + answer->answer_sentence +
-                              ") goes against this: " + against);
+    findings.broken.push_back(fmt::format("at {} the {} for {} ({}) goes against this: {}",
+                                          time_text(stage.now()), word, node_name(node.id),
+                                          answer->answer_sentence, against));
   }
 }
 

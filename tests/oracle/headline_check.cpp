@@ -32,6 +32,8 @@ const std::vector<Phrase>& known_phrases() {
       {"metrics take # s", {gauge_interval}},
       {"its # tables", {tables}},
       {"has # to # replicas", {replicas_min, replicas_max}},
+      {"has # replica left to move", {replicas_on_node}},
+      {"has # replicas left to move", {replicas_on_node}},
       {"has # replica", {replicas_min}},
       {"may stall in up to # range", {may_stall}},
       {"redundancy is left: # range", {at_risk}},

@@ -75,6 +75,7 @@ class OnCall {
     ++findings_.counts["advice followed"];
     if (has(Mishap::crash) && !distrusts_the_upgrade()) return;
     std::vector<NodeId> leaving;
+    leaving.reserve(history_.leaving_hosts.size());
     for (const int host : history_.leaving_hosts) leaving.push_back(NodeId{host});
     if (!leaving.empty() && !try_to_decommission(leaving)) return;
     for (const auto end = deadline(); stage_.now() < end; pass_time()) {

@@ -93,6 +93,9 @@ void TrueNumbers::look_at_host(const Stage& stage, int number, const World::Host
     note_state(id, {});
   }
   note(Quantity::node_id, id);
+  note(Quantity::replicas_on_node,
+       std::ranges::count_if(stage.world().ranges(),
+                             [&](const auto& range) { return range.second.store_on(id) != 0; }));
   if (node != nullptr) look_at_gauges(stage.world(), number, *node);
 }
 
@@ -114,6 +117,10 @@ void TrueNumbers::age_states(const World& world) {
 }
 
 void TrueNumbers::look_at_gauges(const World& world, int host, const model::Node& node) {
+  double replicas = 0;
+  for (const auto store : node.store_ids())
+    replicas += model::metric_value(node, "replicas", store);
+  note(Quantity::replicas_on_node, static_cast<std::int64_t>(replicas));
   constexpr std::array kGauges{
       std::pair{Quantity::gauge_unavailable, "ranges.unavailable"},
       std::pair{Quantity::gauge_leaders, "replicas.leaders"},

@@ -158,6 +158,7 @@ RangePlaces ReplicaPlaces::under_one_of(const sources::VoterGroup& group,
     });
   }
   std::vector<RangePlaces> all;
+  all.reserve(configs.size());
   for (const auto* config : configs) all.push_back(under(group, *config));
   const auto [best, worst] = std::ranges::minmax_element(all, {}, &RangePlaces::without_place);
   if (best->without_place > 0 || worst->without_place == 0) return *best;
@@ -192,8 +193,8 @@ std::u16string ReplicaPlaces::parts_of_stores() const {
   using Part = std::tuple<std::size_t, bool, bool, bool, std::set<std::size_t>>;
   std::map<Part, char16_t> numbers;
   std::u16string parts;
-  for (sources::Slot slot = 0; slot < up_.size(); ++slot) {
-    const auto& node = seating_.node(slot);
+  for (std::size_t slot = 0; slot < up_.size(); ++slot) {
+    const auto& node = seating_.node(static_cast<sources::Slot>(slot));
     const bool takes = node && roles_.takers.contains(*node);
     const Part part{rules_.kind_at(slot), up_[slot] != 0, steady_[slot] != 0, stays_[slot] != 0,
                     takes ? rules_.kinds_on(*node) : std::set<std::size_t>{}};

@@ -125,7 +125,11 @@ def test_the_manuals_line_restarts_every_node_under_load_without_an_outage(demo,
     assert load.written["bank.busy"] and reserved == {1, 2, 3, 4, 5}, said
     assert all(node["started_at_ms"] > before[node["node_id"]] for node in demo.state()["nodes"])
     ending = "5 of 5 nodes restarted. It is done."
-    until(lambda: ending in demo.state()["judgement"]["maintenance"]["text"], 60, "the state tells the whole run")
+    until(
+        lambda: ending in demo.state()["judgement"]["maintenance"]["text"],
+        60,
+        "the state tells the whole run",
+    )
     assert "restarted" not in told(demo.run, "status").stdout
 
 
