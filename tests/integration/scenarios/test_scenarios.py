@@ -74,7 +74,7 @@ def pin_risks(running):
     two = {"kind": "kill", "select": {"mode": "random", "count": 2}, "duration_s": 30}
     selected = {one["node_id"] for one in running.api.post("plans", two).json["targets"]}
     for table, nodes in zip(parts.BANK_TABLES, (selected, in_us)):
-        zones = json.dumps({f"+{tiers[number][-1]}": 1 for number in nodes})
+        zones = json.dumps({",".join(f"+{tier}" for tier in tiers[number]): 1 for number in nodes})
         truth.ask(node, f"ALTER TABLE bank.{table} CONFIGURE ZONE USING num_replicas = 3, constraints = '{zones}'", 30)
         stores = {store for store, owner in truth.owners_of_stores(node).items() if owner in nodes}
         until(lambda: all(stores <= set(one) for one in truth.replicas_of(node, f"bank.{table}")), 180, f"{table} is on {nodes}")
