@@ -67,7 +67,10 @@ TEST(Remedy, NoStopLeavesShrinkingRangesWithoutAVoterToSpare) {
   auto cluster = with_range(5, {1, 2, 3, 4, 5});
   cluster.node(5).up = false;
   cluster.known.absences = {{NodeId{5}, ReasonCode::decommissioning}};
-  EXPECT_EQ(advice(cluster, {4}), "Ask again when the decommissioning has ended");
+  EXPECT_EQ(advice(cluster, {4}),
+            "Ask again when the decommissioning has ended. Wait for the decommissioning of n5. Its "
+            "replicas are moving to other nodes. If that has stalled, `cockroach node recommission "
+            "5` cancels it");
   EXPECT_EQ(stop(cluster, {5}).answer, YesNo::yes);
 }
 

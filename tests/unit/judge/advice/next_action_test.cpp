@@ -150,9 +150,11 @@ TEST(Steps, EachHasItsMarksFilledAndOrdersNothingRisky) {
   for (const auto name : kNames<ProblemCode>) {
     const auto text = step_text({parse_enum<ProblemCode>(name).value(), {NodeId{2}}, "Detail."});
     EXPECT_EQ(text.find_first_of("{|}"), std::string::npos) << text;
-    for (const auto* order : {"Restart ", "restart it", "restart that", "node decommission",
-                              "Finish ", "Finalize ", "Decommission "})
+    for (const auto* order :
+         {"Restart ", "restart it", "restart that", "Finish ", "Finalize ", "Decommission "})
       EXPECT_THAT(text, testing::Not(HasSubstr(order)));
+    // Only the dry run may be named, because it changes nothing.
+    EXPECT_EQ(text.rfind("node decommission"), text.find("node decommission 2 --dry-run")) << text;
     if (text.find("can-i decommission n2") == std::string::npos) continue;
     EXPECT_LT(text.find("cannot be undone"), text.find("can-i decommission")) << text;
   }
