@@ -126,7 +126,7 @@ def test_the_manuals_line_restarts_every_node_under_load_without_an_outage(demo,
     assert all(node["started_at_ms"] > before[node["node_id"]] for node in demo.state()["nodes"])
     ending = "5 of 5 nodes restarted. It is done."
     until(
-        lambda: ending in demo.state()["judgement"]["maintenance"]["text"],
+        lambda: ending in "{title}. {text}".format(**demo.state()["judgement"]["maintenance"]),
         60,
         "the state tells the whole run",
     )
