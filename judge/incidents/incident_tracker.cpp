@@ -321,9 +321,7 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
   all.started_at = started;
   if (!is_open()) all.healed_at = window_.well_since;
   all.closed_at = closed_at_;
-  if (run != nullptr) {
-    all.experiment = report::Run{run->id, run->name, run->run, run->state, run->reason};
-  }
+  if (run != nullptr) all.experiment = {run->id, run->name, run->run, run->state, run->reason};
   auto& others = all.layout.emplace().other_causes = other_causes_.words();
   for (const auto& fault : incident_.faults) {
     all.faults.push_back(fault_of(fault));
