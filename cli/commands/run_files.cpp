@@ -51,7 +51,8 @@ std::string runs_junit(const std::vector<RunEnd>& runs) {
     });
     auto bare = unreported(one);
     auto& suite = bare.scenario;
-    if (!one.title.empty()) suite = shares_title ? one.title + " (" + suite + ")" : one.title;
+    const auto file = shares_title ? " (" + bare.scenario + ")" : "";
+    if (!one.title.empty()) suite = one.title + file;
     if (const int run = ++times[suite]; run > 1) suite += " (run " + std::to_string(run) + ")";
     suites.push_back(one.report ? report::to_junit(*one.report, suite) : report::to_junit(bare));
   }

@@ -193,8 +193,9 @@ std::u16string ReplicaPlaces::parts_of_stores() const {
   using Part = std::tuple<std::size_t, bool, bool, bool, std::set<std::size_t>>;
   std::map<Part, char16_t> numbers;
   std::u16string parts;
-  for (std::size_t slot = 0; slot < up_.size(); ++slot) {
-    const auto& node = seating_.node(static_cast<sources::Slot>(slot));
+  for (std::size_t i = 0; i < up_.size(); ++i) {
+    const auto slot = static_cast<sources::Slot>(i);
+    const auto& node = seating_.node(slot);
     const bool takes = node && roles_.takers.contains(*node);
     const Part part{rules_.kind_at(slot), up_[slot] != 0, steady_[slot] != 0, stays_[slot] != 0,
                     takes ? rules_.kinds_on(*node) : std::set<std::size_t>{}};
