@@ -110,7 +110,8 @@ constexpr auto kProblemKinds = std::to_array<ProblemKind>({
       "Run `faultline can-i stop` before you stop another node."}},
     {Code::drained, 0, kByCount, kMayRemove, "",
      {94, Do::wait, "Keep {nodes} running for now",
-      "Only a restart ends a drain, and that is not safe yet: {detail}."},
+      "Only a restart ends a drain, and that is not safe yet: {detail}. Waiting does not help "
+      "ranges with fewer than three replicas: give them three, or plan a short outage."},
      {}, {}, {},
      {61, Do::restart_node, "Restart {nodes} once it has drained",
       "Only a restart ends a drain. Ask `faultline can-i stop {nodes}` first."}},
