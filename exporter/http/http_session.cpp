@@ -97,8 +97,9 @@ class HttpSession final : public std::enable_shared_from_this<HttpSession> {
                        .if_none_match = request_->header("If-None-Match"),
                        .query = target.substr(std::min(target.size(), path.size() + 1)),
                        .host = request_->header("Host"),
-                       .waiting = waiting_};
-    if (is_abandoned(page)) return refuse(abandoned());
+                       .waiting = waiting_,
+                       .is_abandoned = [this, path] { return is_abandoned(path); }};
+    if (page.is_abandoned()) return refuse(abandoned());
     if (!context_.routes.is_host_allowed(path, page.host)) {
       return refuse(problem(403, "forbidden",
                             "this Host is not allowed here; add it with "
@@ -134,8 +135,8 @@ class HttpSession final : public std::enable_shared_from_this<HttpSession> {
 
   /// Returns whether nobody waits for the answer any more. What was asked to change is changed all
   /// the same. Any thread.
-  [[nodiscard]] bool is_abandoned(const Request& page) const {
-    return (only_reads() || !Routes::can_change(page.path)) &&
+  [[nodiscard]] bool is_abandoned(std::string_view path) const {
+    return (only_reads() || !Routes::can_change(path)) &&
            std::chrono::steady_clock::now() - waiting_.since > kAbandonedAfter &&
            request_->has_left();
   }
@@ -205,7 +206,7 @@ class HttpSession final : public std::enable_shared_from_this<HttpSession> {
     // What `page` looks at stays until this session has answered.
     return aside.run(
         [this, reply, page] {
-          *reply = is_abandoned(page) ? abandoned() : context_.routes.answer(page);
+          *reply = page.is_abandoned() ? abandoned() : context_.routes.answer(page);
         },
         [this, self = shared_from_this(), reply] {
           reply->is_pending ? serve_soon() : answer(std::move(*reply));
