@@ -134,7 +134,7 @@ int serve(const ChaosdConfig& config, const std::vector<std::string>& arguments,
   auto opened = Journal::open(config.state_dir, Ledger::kEndedKept);
   if (!opened) return complain(opened.error(), "--state-dir");
   log_damage(opened->contents, "journal.jsonl", log);
-  Audit audit{config.state_dir, make_logger("chaosd.audit")};
+  std::optional<Audit> audit;
   auto kept = ExperimentBook::open(config.state_dir, read_experiment, clock.now().wall);
   if (!kept) return complain(kept.error(), "--state-dir");
   const std::string run = name_of_this_run(clock.now());
@@ -159,10 +159,6 @@ int serve(const ChaosdConfig& config, const std::vector<std::string>& arguments,
   const ConditionSources sources{exporter, config.prometheus ? &prometheus : nullptr};
   ExperimentService experiment_service{experiments, service, guard, ledger, sources};
   ExperimentRunner runner{experiments, service, guard, ledger, sources, clock, runs_log};
-  const Api api{
-      {service, feed, audit, clock, make_logger("chaosd.http"), guard, desk, experiment_service,
-       opened->contents.corrupt_lines + (opened->contents.unreadable ? 1 : 0)},
-      config.access};
   std::deque<FaultWorker> workers;
   // Threads from here on; joined bottom up, before the objects that they use are destroyed.
   std::vector<std::jthread> threads;
@@ -182,6 +178,12 @@ int serve(const ChaosdConfig& config, const std::vector<std::string>& arguments,
                          std::ref(clock));
     run_beside(vigil);
   }
+  // The workers already run, so overdue faults do not wait for this file.
+  audit.emplace(config.state_dir, make_logger("chaosd.audit"));
+  const Api api{
+      {service, feed, *audit, clock, make_logger("chaosd.http"), guard, desk, experiment_service,
+       opened->contents.corrupt_lines + (opened->contents.unreadable ? 1 : 0)},
+      config.access};
   const auto server = HttpServer::start({config.listen_address, 2, connections_max()}, api,
                                         make_logger("chaosd.http"));
   if (!server) return complain(server.error());

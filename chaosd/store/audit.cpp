@@ -1,9 +1,9 @@
 #include "chaosd/store/audit.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
-#include <sstream>
 #include <utility>
 
 #include <fcntl.h>
@@ -12,13 +12,14 @@
 #include "chaosd/store/durable_file.hpp"
 #include "chaosd/store/saved_lines.hpp"
 #include "common/base/files.hpp"
+#include "common/base/text.hpp"
 #include "common/wire/json_read.hpp"
 
 namespace faultline::chaos {
 
 namespace {
 
-std::optional<AuditEntry> from_line(const std::string& line) {
+std::optional<AuditEntry> from_line(std::string_view line) {
   const auto document = wire::parse_json(line);
   if (!document) return std::nullopt;
   wire::ObjectReader reader{*document, ""};
@@ -31,12 +32,58 @@ std::optional<AuditEntry> from_line(const std::string& line) {
   return entry;
 }
 
-/// Leaves only whole lines in the file, so that the next one can be read.
-Status mend(const std::string& path, std::string_view saved, std::string_view written) {
+/// Holds the last lines of a file, as they were saved.
+struct Tail {
+  std::string text;
+  off_t offset = 0;  ///< Where they begin.
+};
+
+constexpr off_t kTailBytes = 16 << 10;
+
+/// Returns the lines that begin in the last `bytes` of a file. A missing file has none.
+Result<Tail> tail_of(const std::string& path, off_t bytes) {
+  // Without O_NONBLOCK, a FIFO in place of the file would block this thread.
+  const Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK)};
+  if (!file && errno == ENOENT) return Tail{};
+  const off_t size = file ? ::lseek(file.get(), 0, SEEK_END) : -1;
+  if (size < 0) return file_error("cannot read", path);
+  const off_t offset = std::max<off_t>(size - bytes, 0);
+  std::string text(static_cast<std::size_t>(size - offset), '\0');
+  if (::pread(file.get(), text.data(), text.size(), offset) != size - offset)
+    return file_error("cannot read", path);
+  if (offset == 0) return Tail{std::move(text)};
+  const auto cut = text.find('\n');
+  if (cut == std::string::npos) return tail_of(path, 4 * bytes);
+  return Tail{text.substr(cut + 1), offset + static_cast<off_t>(cut) + 1};
+}
+
+/// Returns up to `count` entries below the number `before`, newest first. It reads from the end.
+Result<std::vector<AuditEntry>> newest_in(const std::string& path, std::size_t count,
+                                          std::int64_t before) {
+  for (off_t bytes = kTailBytes;; bytes *= 4) {
+    const auto tail = tail_of(path, bytes);
+    if (!tail) return tail.error();
+    const auto written = as_written(tail->text);
+    const auto lines = split(written, '\n');
+    std::vector<AuditEntry> found;
+    for (auto line = lines.rbegin(); line != lines.rend() && found.size() < count; ++line) {
+      auto entry = from_line(*line);
+      if (entry && entry->seq < before) found.push_back(std::move(*entry));
+    }
+    if (found.size() == count || tail->offset == 0) return found;
+  }
+}
+
+/// Leaves only whole lines at the end of the file, so that the next one can be read.
+Status mend(const std::string& path, off_t bytes = kTailBytes) {
+  const auto tail = tail_of(path, bytes);
+  if (!tail) return tail.error();
+  const auto written = as_written(tail->text);
   const auto whole = written.substr(0, written.rfind('\n') + 1);
-  if (!saved.starts_with(whole)) return DurableFile{path}.replace(whole);
+  if (!tail->text.starts_with(whole))  // An editor has changed it.
+    return tail->offset == 0 ? DurableFile{path}.replace(whole) : mend(path, bytes + tail->offset);
   // Unlike replacing, this works on a full disk.
-  if (saved == whole || ::truncate(path.c_str(), static_cast<off_t>(whole.size())) == 0)
+  if (tail->text == whole || ::truncate(path.c_str(), tail->offset + std::ssize(whole)) == 0)
     return kDone;
   return file_error("cannot shorten", path);
 }
@@ -55,21 +102,28 @@ Audit::Audit(const std::string& directory, Logger log, std::int64_t bytes_max,
       log_(std::move(log)),
       bytes_max_(bytes_max),
       disk_wait_(disk_wait) {
-  for (const int age : {1, 0}) {
-    const auto text = read_file(path_of(age));
-    if (!text) {
-      if (text.error().code == ErrorCode::not_found) continue;
-      log_->error("cannot read the audit log path={} error={}", path_of(age), text.error().message);
+  read_older(1);
+  if (!entries_.empty()) newest_seq_ = entries_.back().seq;
+  if (const auto mended = mend(path_); !mended) {
+    log_->error("cannot repair the audit log error={}", mended.error().message);
+  }
+}
+
+void Audit::read_older(std::size_t count) const {
+  for (const int age : {0, 1}) {
+    std::unique_lock lock(mutex_);
+    if (entries_.size() >= count) return;
+    const auto before = entries_.empty() ? INT64_MAX : entries_.front().seq;
+    const auto missing = count - entries_.size();
+    lock.unlock();
+    const auto older = newest_in(path_of(age), missing, before);
+    if (!older) {
+      log_->error("cannot read the audit log error={}", older.error().message);
       continue;
     }
-    const auto written = as_written(*text);
-    std::istringstream lines{written};
-    for (std::string line; std::getline(lines, line);) {
-      if (auto entry = from_line(line)) remember(std::move(*entry));
-    }
-    if (age != 0) continue;
-    if (const auto mended = mend(path_, *text, written); !mended) {
-      log_->error("cannot repair the audit log error={}", mended.error().message);
+    lock.lock();
+    for (const auto& entry : *older) {
+      if (entries_.size() < count) entries_.push_front(entry);
     }
   }
 }
@@ -135,6 +189,7 @@ void Audit::append(AuditEntry entry) {
 }
 
 std::vector<AuditEntry> Audit::last(std::size_t limit, std::optional<std::int64_t> before) const {
+  std::call_once(older_read_, [this] { read_older(kEntriesKept); });
   const std::lock_guard lock(mutex_);
   std::vector<AuditEntry> newest;
   for (auto entry = entries_.rbegin(); entry != entries_.rend() && newest.size() < limit; ++entry) {

@@ -40,7 +40,7 @@ class Audit {
  public:
   /// An audit log that cannot be written never stops chaosd, which must undo its faults: the
   /// failure is logged, and each entry tries again. If the disk is later than `disk_wait`, entries
-  /// wait in memory and are written in order.
+  /// wait in memory and are written in order. Only the last entry is read, until `last` is called.
   Audit(const std::string& directory, Logger log, std::int64_t bytes_max = kBytesMax,
         milliseconds disk_wait = kIoWaitOfAnswer);
 
@@ -58,6 +58,8 @@ class Audit {
 
  private:
   [[nodiscard]] std::string path_of(int age) const;
+  /// Adds older entries from the files, until there are `count`.
+  void read_older(std::size_t count) const;
   void remember(AuditEntry entry);
   // False with errno.
   [[nodiscard]] bool open_file();
@@ -69,9 +71,10 @@ class Audit {
   const std::int64_t bytes_max_;
   const milliseconds disk_wait_;
   std::atomic<std::int64_t> failures_ = 0;
+  mutable std::once_flag older_read_;
   mutable std::mutex mutex_;  // Guards the next two, and the order of writes.
   std::int64_t newest_seq_ = 0;
-  std::deque<AuditEntry> entries_;
+  mutable std::deque<AuditEntry> entries_;
   // Only the queue's thread uses the next three.
   Descriptor file_;  ///< Empty: it could not be opened yet.
   std::int64_t size_ = 0;

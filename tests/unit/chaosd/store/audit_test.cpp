@@ -90,6 +90,34 @@ TEST_F(AuditLog, ARotatedFileIsKeptAndTheNumbersContinue) {
   EXPECT_EQ(open().newest_seq(), 11);
 }
 
+std::int64_t bytes_read_by_this_thread() {
+  std::string name;
+  std::int64_t bytes = -1;
+  std::ifstream{"/proc/thread-self/io"} >> name >> bytes;
+  return bytes;
+}
+
+TEST_F(AuditLog, AStartReadsOnlyTheEndAndOlderEntriesComeWhenTheyAreAskedFor) {
+  AuditEntry entry = entry_of(401);
+  entry.path = std::string(500, 'x');
+  for (const auto& [file, count] : {std::pair{path() + ".1", 700}, {path(), 600}}) {
+    std::ofstream out{file};
+    for (int i = 0; i < count; ++i) {
+      entry.seq += 1;
+      out << wire::dump(to_json(entry)) << '\n';
+    }
+  }
+  std::ofstream{path(), std::ios::app} << R"({"seq":1301,"at)";
+  const auto before = bytes_read_by_this_thread();
+  Audit audit{folder.path(), silent_logger()};
+  EXPECT_LT(bytes_read_by_this_thread() - before, 50'000);
+  audit.append(entry_of(202));
+  const auto all = audit.last(5000);
+  ASSERT_EQ(all.size(), Audit::kEntriesKept);
+  for (std::size_t i = 0; i < all.size(); ++i) ASSERT_EQ(all[i].seq, 1301 - static_cast<int>(i));
+  EXPECT_EQ(open().newest_seq(), 1301);
+}
+
 TEST_F(AuditLog, AFullDiskIsCountedAndTheNextEntryIsWritten) {
   Audit audit = open();
   {
