@@ -1,12 +1,14 @@
 #include "judge/recorded.hpp"
 
+#include <set>
 #include <utility>
 
-#include "common/base/text.hpp"
 #include "common/recording/recording.hpp"
 #include "common/wire/json_write.hpp"
 #include "common/wire/snapshot_diff.hpp"
 #include "common/wire/snapshot_read.hpp"
+#include "judge/incidents/incident.hpp"
+#include "judge/recorded_index.hpp"
 
 namespace faultline::judge {
 
@@ -17,7 +19,9 @@ namespace {
 /// Passes a recording to a judge, line by line.
 class Reader {
  public:
-  explicit Reader(Judge& judge) : judge_(judge) {}
+  /// The faults and runs in `past` ended before the first line, and get no report.
+  explicit Reader(Judge& judge, std::set<std::string> past = {})
+      : judge_(judge), past_(std::move(past)) {}
 
   /// Reads one line. If it completes a new snapshot, returns that snapshot with its judgement.
   std::optional<ClusterSnapshot> feed(std::string_view line) {
@@ -32,6 +36,7 @@ class Reader {
       // A segment may begin with the snapshot that ended the one before.
       const std::pair id{snapshot.boot, snapshot.seq};
       if (std::exchange(last_, id) == id) return std::nullopt;
+      hide_past(snapshot);
       judge_.see(snapshot);
       return snapshot;
     }
@@ -44,7 +49,17 @@ class Reader {
   [[nodiscard]] bool ends_damaged() const { return ends_damaged_; }
 
  private:
+  /// The judge itself passes over a past fault, unless it belongs to a run.
+  void hide_past(ClusterSnapshot& snapshot) const {
+    std::erase_if(snapshot.experiments,
+                  [&](const ExperimentView& run) { return past_.contains(id_of(run)); });
+    for (auto& fault : snapshot.faults) {
+      if (past_.contains(fault.id.value)) fault.experiment.reset();
+    }
+  }
+
   Judge& judge_;
+  const std::set<std::string> past_;
   recording::Replay replay_;
   std::optional<std::pair<std::string, std::int64_t>> last_;
   bool ends_damaged_ = false;
@@ -60,6 +75,82 @@ json with_judgement_of(json recorded, const ClusterSnapshot& judged) {
   return recorded;
 }
 
+/// Most recordings already have judgements. Searching the text for them saves parsing it.
+bool lacks_judgement(const Lines& lines) {
+  const std::string mark = wire::dump(wire::key_of<&ClusterSnapshot::judgement>());
+  bool lacks = false;
+  lines([&](std::string_view line) {
+    lacks |= recording::may_have_snapshot(line) && recording::find_word(line, mark) == line.npos;
+  });
+  return lacks;
+}
+
+void add_judgement(const Lines& lines, const std::function<void(std::string_view)>& on_line) {
+  const auto& judgement_key = wire::key_of<&ClusterSnapshot::judgement>();
+  Judge judge;
+  Reader reader{judge};
+  json written;
+  wire::FrameHead written_head;
+  lines([&](std::string_view line) {
+    const auto judged = reader.feed(line);
+    (void)judge.take_closed();  // They would only take memory.
+    const auto& replay = reader.replay();
+    if (!replay.has_new_snapshot() || replay.snapshot().contains(judgement_key)) {
+      on_line(line);
+      if (replay.has_new_snapshot()) written = nullptr;
+      return;
+    }
+    if (!judged) return;
+    json snapshot = with_judgement_of(replay.snapshot(), *judged);
+    const wire::FrameHead head{judged->boot, judged->seq};
+    const bool continues =
+        !written.is_null() && written_head.boot == head.boot && replay.was_delta();
+    on_line(continues
+                ? wire::delta_frame(head, written_head.seq, wire::diff_snapshots(written, snapshot))
+                : wire::snapshot_frame(head, wire::dump(snapshot)));
+    written = std::move(snapshot);
+    written_head = head;
+  });
+}
+
+using Mark = RecordingIndex::Mark;
+
+/// Holds what a part of a recording gives.
+struct Part {
+  std::optional<report::Report> report;
+  JudgedLines judged;
+  bool has_snapshot = false;  ///< This and the next are about the whole recording.
+  bool ends_damaged = false;
+};
+
+/// Judges from `start` until the report of `news` is final. The lines from the last mark on are
+/// read in any case, to see whether the end is damaged.
+Part judge_part(const Lines& lines, const RecordingIndex& index, const RecordingIndex::News* news,
+                const Mark& start, std::string_view id) {
+  Part part{{}, {start.line}};
+  Judge judge;
+  Reader reader{judge, start.listed};
+  Judge judge_of_end;
+  Reader end{judge_of_end};
+  bool is_final = news == nullptr;
+  std::size_t count = 0;
+  lines([&](std::string_view text) {
+    const std::size_t line = count++;
+    if (!is_final && line > news->line && index.has_mark(line)) {
+      const auto report = judge.report(news->id);
+      is_final = report && report->closed_at;
+    }
+    if (line < (is_final ? index.last_mark() : start.line)) return;
+    (is_final ? end : reader).feed(text);
+    part.judged.count += 1;
+  });
+  const auto all = judge.entries();
+  part.report = judge.report(id.empty() && !all.empty() ? all.back().id : id);
+  part.has_snapshot = (is_final ? end : reader).has_snapshot();
+  part.ends_damaged = (is_final ? end : reader).ends_damaged();
+  return part;
+}
+
 }  // namespace
 
 Lines lines_of(std::string_view recording) {
@@ -71,26 +162,28 @@ void read_into(Judge& judge, const Lines& lines) {
   lines([&](std::string_view line) { reader.feed(line); });
 }
 
-Result<report::Report> make_report(const Lines& lines, std::string_view id) {
-  Judge judge;
-  Reader reader{judge};
-  lines([&](std::string_view line) { reader.feed(line); });
-  if (!reader.has_snapshot()) {
+Result<report::Report> make_report(const Lines& lines, std::string_view id, JudgedLines* judged) {
+  const RecordingIndex index{lines};
+  const auto* news = index.find(id);
+  auto part = judge_part(lines, index, news, news ? index.start_for(*news) : Mark{}, id);
+  // The judge passes over some news, such as a fault in a damaged line.
+  if (!part.report && part.judged.first > 0) part = judge_part(lines, index, news, {}, id);
+  if (judged != nullptr) *judged = part.judged;
+  if (!part.has_snapshot) {
     return Error{ErrorCode::malformed,
                  "this file is empty or is not a Faultline recording (each line of a recording is "
                  "a JSON object)"};
   }
-  const auto all = judge.entries();
-  if (auto found = judge.report(id.empty() && !all.empty() ? all.back().id : id)) {
-    if (reader.ends_damaged()) {
-      found->notes.emplace_back("The end of the recording is damaged and was left out.");
+  if (part.report) {
+    if (part.ends_damaged) {
+      part.report->notes.emplace_back("The end of the recording is damaged and was left out.");
     }
-    return std::move(*found);
+    return std::move(*part.report);
   }
   const std::string what = id.empty() ? "any fault" : "the fault or run " + std::string{id};
   return Error{ErrorCode::not_found,
                "the recording does not have " + what +
-                   (reader.ends_damaged() ? "; its end is damaged, or not UTF-8" : ""),
+                   (part.ends_damaged ? "; its end is damaged, or not UTF-8" : ""),
                "id"};
 }
 
@@ -98,42 +191,22 @@ Result<report::Report> make_report(std::string_view recording, std::string_view 
   return make_report(lines_of(recording), id);
 }
 
-std::string with_judgement(std::string_view recording) {
-  const auto& judgement_key = wire::key_of<&ClusterSnapshot::judgement>();
-  // Most recordings already have judgements. Searching the text for them saves parsing it.
-  const std::string judgement_mark = wire::dump(judgement_key);
-  const std::string snapshot_mark = wire::dump(to_string(wire::FrameType::snapshot));
-  bool any_without = false;
-  recording::each_line(recording, [&](std::string_view line) {
-    any_without = any_without || (!contains(line, judgement_mark) && contains(line, snapshot_mark));
-  });
-  if (!any_without) return std::string{recording};
-  Judge judge;
-  Reader reader{judge};
+std::string with_judgement(std::string recording, const recording::IsAbandoned& is_abandoned) {
+  if (!lacks_judgement(lines_of(recording))) return recording;
+  const Lines awaited = [&](const auto& on_line) {
+    recording::each_line(recording, [&](std::string_view line) {
+      if (!is_abandoned()) on_line(line);
+    });
+  };
   std::string out;
-  json written;
-  wire::FrameHead written_head;
-  recording::each_line(recording, [&](std::string_view line) {
-    const auto judged = reader.feed(line);
-    const auto& replay = reader.replay();
-    if (!replay.has_new_snapshot() || replay.snapshot().contains(judgement_key)) {
-      out.append(line).push_back('\n');
-      if (replay.has_new_snapshot()) written = nullptr;
-      return;
-    }
-    if (!judged) return;
-    json snapshot = with_judgement_of(replay.snapshot(), *judged);
-    const wire::FrameHead head{judged->boot, judged->seq};
-    const bool continues =
-        !written.is_null() && written_head.boot == head.boot && replay.was_delta();
-    out += continues
-               ? wire::delta_frame(head, written_head.seq, wire::diff_snapshots(written, snapshot))
-               : wire::snapshot_frame(head, wire::dump(snapshot));
-    out += '\n';
-    written = std::move(snapshot);
-    written_head = head;
-  });
+  add_judgement(awaited, [&](std::string_view line) { out.append(line).push_back('\n'); });
   return out;
+}
+
+Lines with_judgement(Lines lines) {
+  return [lines = std::move(lines)](const auto& on_line) {
+    lacks_judgement(lines) ? add_judgement(lines, on_line) : lines(on_line);
+  };
 }
 
 }  // namespace faultline::judge

@@ -11,6 +11,7 @@
 #include "common/base/text.hpp"
 #include "common/base/utf8.hpp"
 #include "common/input/text.hpp"
+#include "common/recording/recording.hpp"
 #include "common/wire/frame_json.hpp"
 #include "common/wire/json_read.hpp"
 
@@ -21,8 +22,9 @@ namespace {
 /// Returns whether any "v" in the line is not 1. Parsing every line twice would double the work.
 bool may_be_newer(std::string_view line) {
   constexpr std::string_view kKey = "\"v\"";
-  for (auto at = line.find(kKey); at != line.npos; at = line.find(kKey, at + 1)) {
-    const auto value = line.find_first_not_of(": \t", at + kKey.size());
+  for (auto at = find_word(line, kKey); at != line.npos; at = find_word(line, kKey)) {
+    line.remove_prefix(at + kKey.size());
+    const auto value = line.find_first_not_of(": \t");
     if (value == line.npos) return false;
     const auto start = line.substr(value, 2);
     if (start != "1," && start != "1}") return true;

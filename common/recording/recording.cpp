@@ -1,5 +1,7 @@
 #include "common/recording/recording.hpp"
 
+#include <algorithm>
+#include <cstring>
 #include <exception>
 #include <stdexcept>
 #include <utility>
@@ -21,6 +23,19 @@ constexpr const char* kDoesNotContinue = "a delta does not continue the snapshot
 Error malformed(const std::string& message) { return Error{ErrorCode::malformed, message}; }
 
 }  // namespace
+
+std::size_t find_word(std::string_view text, std::string_view word) {
+  if (text.empty()) return std::string_view::npos;
+  const auto* found =
+      static_cast<const char*>(::memmem(text.data(), text.size(), word.data(), word.size()));
+  return found == nullptr ? std::string_view::npos : static_cast<std::size_t>(found - text.data());
+}
+
+bool may_have_event(std::string_view text) { return find_word(text, R"("event")") != text.npos; }
+bool may_have_ranges(std::string_view text) { return find_word(text, R"("whole")") != text.npos; }
+bool may_have_snapshot(std::string_view text) {
+  return find_word(text, R"("snapshot")") != text.npos;
+}
 
 Status Replay::feed(std::string_view line) {
   event_ = nullptr;
@@ -91,6 +106,17 @@ void Cutter::feed(std::string_view line) {
   if (written_) return thin(std::move(frame).value());
   if (!replay_.apply(std::move(frame).value())) ++unreadable_;
   if (inside) begin();
+}
+
+std::optional<WallTime> Cutter::idle_until() const {
+  if (!written_ || window_.step == milliseconds{0}) return std::nullopt;
+  return std::min(window_.to, written_at_ + window_.step - milliseconds{1});
+}
+
+void Cutter::skim(std::string_view line) {
+  if (!may_have_event(line) && (has_ranges() || !may_have_ranges(line))) return;
+  const auto frame = wire::read_frame(line);
+  if (!frame || frame->type == FrameType::event || frame->type == FrameType::ranges) feed(line);
 }
 
 std::string Cutter::finish() {

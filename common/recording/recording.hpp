@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,6 +18,18 @@ namespace faultline::recording {
 // (schema/stream.schema.json), one a line, in the order in which they were sent. It begins with a
 // snapshot; others may follow anywhere, and each may begin another boot of the exporter.
 // The events of a snapshot come after it and have its seq. So do its ranges, if they have changed.
+
+/// Returns whether nobody waits for a result any more, so that long work can stop.
+using IsAbandoned = std::function<bool()>;
+inline bool never_abandoned() { return false; }
+
+/// Returns where `word` is in `text`, or npos. For a word in quotes it is several times as fast as
+/// `find`, and a hundred times as fast as parsing.
+[[nodiscard]] std::size_t find_word(std::string_view text, std::string_view word);
+/// These return false only if `text` has no such frame. They do not parse it.
+[[nodiscard]] bool may_have_event(std::string_view text);
+[[nodiscard]] bool may_have_ranges(std::string_view text);
+[[nodiscard]] bool may_have_snapshot(std::string_view text);
 
 /// Reads a recording line by line and holds the snapshot as of the last one. One thread.
 class Replay {
@@ -70,6 +83,12 @@ class Cutter {
   explicit Cutter(Window window) : window_(window) {}
 
   void feed(std::string_view line);
+  /// Returns the time until which no snapshot will be written, if there is one. The lines before a
+  /// whole snapshot of up to that time can be given to `skim`, with the same result.
+  [[nodiscard]] std::optional<WallTime> idle_until() const;
+  /// Takes only what a later snapshot does not replace: events, and the first ranges.
+  void skim(std::string_view line);
+  [[nodiscard]] bool has_ranges() const { return !written_ranges_.is_null(); }
   /// The window as a recording; empty when nothing was recorded in it. No call follows.
   [[nodiscard]] std::string finish();
 

@@ -178,12 +178,18 @@ class HttpSession final : public std::enable_shared_from_this<HttpSession> {
   void receive(Request page) {
     request_->expect_upload();
     if (!is_origin_allowed(page)) return refuse(foreign_origin());
-    if (request_->body_size().value_or(0) > kUploadMax) return refuse(upload_too_large());
-    if (context_.uploads.use_count() > kUploadsMax) {
+    const bool is_recording = page.path == kJudgementPath;
+    const auto bytes_max = is_recording ? kUploadMax : kChecksMax;
+    const Reply too_large = is_recording ? upload_too_large() : checks_too_large();
+    if (request_->body_size().value_or(0) > bytes_max) return refuse(too_large);
+    if (!upload_ && context_.uploads.use_count() <= kUploadsMax) upload_ = context_.uploads;
+    if (!upload_ || std::chrono::steady_clock::now() - waiting_.since > kUploadTime) {
       return refuse(problem(503, "busy", "other recordings are being evaluated; try again later"));
     }
-    const auto too_large = with_web_headers(upload_too_large(), context_);
-    request_->read_body({kUploadMax, kUploadTime, too_large, context_.uploads},
+    if (is_recording && context_.judged.use_count() > 1) return serve_soon();
+    const auto slots = std::make_shared<std::pair<Slot, Slot>>(
+        std::move(upload_), is_recording ? context_.judged : nullptr);
+    request_->read_body({bytes_max, kUploadTime, with_web_headers(too_large, context_), slots},
                         [this, self = shared_from_this(), page]() mutable {
                           page.body = request_->body();
                           serve_aside(page);
@@ -197,7 +203,8 @@ class HttpSession final : public std::enable_shared_from_this<HttpSession> {
 
   /// Minutes of frames take longer to put together than a new frame may wait.
   void serve_aside(const Request& page) {
-    if (!answer_on(context_.history, page)) refuse(too_many_waiting());
+    Aside& aside = page.path.starts_with(kReportsPath) ? context_.reports : context_.history;
+    if (!answer_on(aside, page)) refuse(too_many_waiting());
   }
 
   /// False: too much is waiting there.
@@ -255,6 +262,8 @@ class HttpSession final : public std::enable_shared_from_this<HttpSession> {
   boost::asio::steady_timer timer_{context_.io};
   std::optional<Caller> caller_;   ///< Only if the request would change the reservations.
   std::function<Reply()> resume_;  ///< As in Reply.
+  using Slot = std::shared_ptr<const int>;
+  Slot upload_;  ///< Held while an upload waits for its turn.
 };
 
 }  // namespace

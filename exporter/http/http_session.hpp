@@ -58,11 +58,14 @@ struct HttpContext {
   Logger log;
   // Apart, because a report may take seconds, and a login of Prometheus must not wait for it.
   Aside logins;        ///< Some 50 ms each.
-  Aside history;       ///< Recordings and reports.
+  Aside history;       ///< Recordings, also those that are uploaded.
   Aside reservations;  ///< Their changes, which wait for the disk.
   Aside overviews;     ///< Half a second each for 200 nodes.
   /// Each recording that is being sent or judged holds a copy.
   std::shared_ptr<const int> uploads = std::make_shared<const int>();
+  /// The one recording that may be in memory holds a copy, until its reply has been sent.
+  std::shared_ptr<const int> judged = std::make_shared<const int>();
+  Aside reports{io};  ///< They do not wait for a day of recording.
 };
 
 /// Returns the limits and the handler of the exporter's main port.

@@ -11,6 +11,7 @@
 #include "common/report/formats.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
+#include "exporter/http/confined.hpp"
 #include "judge/recorded.hpp"
 
 namespace faultline::stream {
@@ -18,6 +19,8 @@ namespace faultline::stream {
 using nlohmann::json;
 
 namespace {
+
+constexpr std::size_t kPieceBytes = 16U << 10U;
 
 int status_of(ErrorCode code) {
   switch (code) {
@@ -28,6 +31,34 @@ int status_of(ErrorCode code) {
     case ErrorCode::unavailable: return 503;
     default: return 400;
   }
+}
+
+/// Writes an uploaded recording with its judgement, or fails before it has written anything.
+Status write_judged(std::string_view body, bool compresses,
+                    const std::function<void(std::string_view)>& write) {
+  const auto reader = recording::LineReader::of(body);
+  bool has_snapshot = false;
+  const auto ending = reader.each([&](std::string_view line) {
+    if (has_snapshot || !recording::may_have_snapshot(line)) return;
+    recording::Replay replay;
+    has_snapshot = replay.feed(line) && replay.has_new_snapshot();
+  });
+  if (!ending) return ending.error();
+  if (!has_snapshot)
+    return Error{ErrorCode::malformed, "this is not a Faultline recording: it has no snapshot"};
+  GzipWriter gzip{1};
+  std::string lines;
+  const auto flush = [&] {
+    write(compresses ? gzip.add(std::exchange(lines, {})) : std::exchange(lines, {}));
+  };
+  judge::with_judgement([&](const auto& on_line) { (void)reader.each(on_line); })(
+      [&](std::string_view line) {
+        lines.append(line).push_back('\n');
+        if (lines.size() >= kPieceBytes) flush();
+      });
+  flush();
+  if (compresses) write(gzip.finish());
+  return kDone;
 }
 
 }  // namespace
@@ -206,7 +237,8 @@ Reply targets_page(const Targets& targets, std::string_view host) {
   return json_page(groups);
 }
 
-Reply recording_page(recorder::Recorder& recorder, reports::Reports& reports, Query& query) {
+Reply recording_page(recorder::Recorder& recorder, reports::Reports& reports, Query& query,
+                     const recording::IsAbandoned& is_abandoned) {
   constexpr std::int64_t kYearMs = 366LL * 24 * 3'600 * 1'000;
   constexpr std::int64_t kLatest = 200 * kYearMs;
   constexpr std::int64_t kSpanMs = 15LL * 60 * 1'000;
@@ -222,12 +254,13 @@ Reply recording_page(recorder::Recorder& recorder, reports::Reports& reports, Qu
   if (is_summary && step > 0)
     query.fail("step", "cannot be used with detail=summary; leave it out");
   if (query.error()) return problem(*query.error());
-  auto lines = is_summary
-                   ? Result<std::string>{recorder.read_summary(from_ms(from), from_ms(to))}
-                   : reports.read_recording({from_ms(from), from_ms(to), milliseconds{step}});
+  auto lines = is_summary ? Result<std::string>{recorder.read_summary(from_ms(from), from_ms(to))}
+                          : reports.read_recording({from_ms(from), from_ms(to), milliseconds{step}},
+                                                   is_abandoned);
   if (!lines) return problem(lines.error());
   return {.content_type = "application/x-ndjson",
-          .body = is_summary ? std::move(lines).value() : judge::with_judgement(*lines)};
+          .body = is_summary ? std::move(lines).value()
+                             : judge::with_judgement(std::move(*lines), is_abandoned)};
 }
 
 Reply upload_too_large() {
@@ -235,29 +268,37 @@ Reply upload_too_large() {
                  "the recording is over 64 MiB; use `faultline report FILE --format html`");
 }
 
-Reply judgement_page(std::string_view body) {
+Reply judgement_page(std::string_view body, bool compresses,
+                     const recording::IsAbandoned& is_abandoned) {
   constexpr std::string_view kGzip = "\x1f\x8b";
-  // Unpacked here, because the reader has no limit for the whole.
-  const auto unpacked = body.starts_with(kGzip) ? gunzip(body, kUploadMax + 1).text : "";
-  if (body.starts_with(kGzip)) body = unpacked;
-  if (body.size() > kUploadMax) return upload_too_large();
-  if (body.starts_with(kGzip)) return problem(400, "malformed", "this file is compressed twice");
-  recording::Replay replay;
-  std::string lines;
-  const auto ending = recording::LineReader::of(body).each([&](std::string_view line) {
-    if (replay.snapshot().is_null()) (void)replay.feed(line);
-    lines.append(line).push_back('\n');
-  });
-  if (!ending) return problem(400, to_string(ending.error().code), ending.error().message);
-  if (replay.snapshot().is_null()) {
-    return problem(400, "malformed", "this is not a Faultline recording: it has no snapshot");
+  // With a body of 64 MiB and the exporter itself, this is below the 256 MiB of the Helm chart.
+  constexpr Confinement kLimits{.memory_max = 64U << 20U, .output_max = 80U << 20U};
+  const auto work = [&](const auto& write) { return write_judged(body, compresses, write); };
+  if (body.starts_with(kGzip)) {  // The reader has no limit for the whole.
+    if (gunzip(body.substr(0, kPieceBytes), kGzip.size()).text == kGzip)
+      return problem(400, "malformed", "this file is compressed twice");
+    std::size_t size = 0;
+    GzipReader reader;
+    const auto count = [&](std::string_view text) { return (size += text.size()) <= kUploadMax; };
+    for (std::size_t at = 0; at < body.size(); at += kPieceBytes) {
+      if (!reader.add(body.substr(at, kPieceBytes), count)) return upload_too_large();
+    }
   }
-  return {.content_type = "application/x-ndjson", .body = judge::with_judgement(lines)};
+  auto judged = run_confined(kLimits, work, is_abandoned);
+  if (!judged && judged.error().message.empty()) {
+    return problem(400, "too_large",
+                   "this is not a Faultline recording, or needs more memory than the exporter has "
+                   "for one; use `faultline report FILE --format html`");
+  }
+  if (!judged) return problem({judged.error().code, judged.error().message});
+  Reply reply{.content_type = "application/x-ndjson", .body = std::move(judged).value()};
+  if (compresses) reply.headers.emplace_back("Content-Encoding", "gzip");
+  return reply;
 }
 
+Reply checks_too_large() { return problem(413, "too_large", "the checks are over 64 KiB"); }
+
 Reply checks_page(reports::Reports& reports, std::string_view path, std::string_view body) {
-  constexpr std::size_t kChecksMax = 64U << 10U;
-  if (body.size() > kChecksMax) return problem(413, "too_large", "the checks are over 64 KiB");
   const auto document = wire::parse_json(body);
   const auto list = document ? wire::read<report::CheckList>(*document) : document.error();
   if (!list) return problem(list.error());
@@ -265,7 +306,8 @@ Reply checks_page(reports::Reports& reports, std::string_view path, std::string_
   return entry ? json_page(wire::to_json(*entry)) : problem(entry.error());
 }
 
-Reply reports_page(reports::Reports& reports, std::string_view path, Query& query) {
+Reply reports_page(reports::Reports& reports, std::string_view path, Query& query,
+                   const recording::IsAbandoned& is_abandoned) {
   const auto id = path.substr(std::min(path.size(), kReportsPath.size() + 1));
   if (id.empty()) {
     return {.content_type = "application/json", .body = report::to_json_text(reports.entries())};
@@ -286,8 +328,9 @@ Reply reports_page(reports::Reports& reports, std::string_view path, Query& quer
     reply.body = report::write(*report, *format);
     return reply;
   }
-  const auto replay = report::replay_with(report::page_folder(),
-                                          judge::with_judgement(reports.recording_of(*report)));
+  const auto replay = report::replay_with(
+      report::page_folder(),
+      judge::with_judgement(reports.recording_of(*report, is_abandoned), is_abandoned));
   const auto* carried = replay ? &*replay : nullptr;
   reply.body = report::to_html(*report, carried);
   reply.headers.emplace_back("Content-Security-Policy",

@@ -104,18 +104,23 @@ using ClusterPage = Reply (*)(const Subject& subject, Query& query);
 /// ?from=&to=&step=, all in milliseconds: what the stream sent in that time, as NDJSON. Without
 /// `from` the last 15 minutes until `to`, without `to` until now. Any thread.
 [[nodiscard]] Reply recording_page(recorder::Recorder& recorder, reports::Reports& reports,
-                                   Query& query);
+                                   Query& query, const recording::IsAbandoned& is_abandoned);
 
 /// Of a recording that is sent to be judged, packed and unpacked: the most that the recorder
 /// answers.
 inline constexpr std::size_t kUploadMax = 64U << 20U;
 [[nodiscard]] Reply upload_too_large();
-/// The recording `body`, plain or gzip, with its judgement. Any thread; may take seconds.
-[[nodiscard]] Reply judgement_page(std::string_view body);
+/// The recording `body`, plain or gzip, with its judgement; as gzip if it `compresses`. It takes at
+/// most 144 MiB besides the body. Any thread; may take seconds.
+[[nodiscard]] Reply judgement_page(std::string_view body, bool compresses,
+                                   const recording::IsAbandoned& is_abandoned);
 
 /// The list, or at /api/v1/reports/{id}?format= one as JSON, Markdown, JUnit XML or HTML. Any
 /// thread; may take seconds.
-[[nodiscard]] Reply reports_page(reports::Reports& reports, std::string_view path, Query& query);
+[[nodiscard]] Reply reports_page(reports::Reports& reports, std::string_view path, Query& query,
+                                 const recording::IsAbandoned& is_abandoned);
+inline constexpr std::size_t kChecksMax = 64U << 10U;
+[[nodiscard]] Reply checks_too_large();
 /// Adds the checks in `body` to the report at `path`. Any thread.
 [[nodiscard]] Reply checks_page(reports::Reports& reports, std::string_view path,
                                 std::string_view body);

@@ -120,7 +120,9 @@ bool Routes::is_host_allowed(std::string_view path, std::string_view host) const
 Reply Routes::answer(const Request& request) {
   try {
     Reply reply = page(request);
-    if (reply.status == 200) compress(reply, request.accept_encoding);
+    // A judged recording is compressed while it is made.
+    if (reply.status == 200 && request.path != kJudgementPath)
+      compress(reply, request.accept_encoding);
     return reply;
   } catch (const std::exception& error) {
     log_->error("route failed path={} error={}", request.path, error.what());
@@ -150,7 +152,9 @@ Reply Routes::page(const Request& request) {
   if (is_reservation(path)) return reservations(request);
   if (path == kCounterPath) return counter(request);
   if (path == kJudgementPath) {
-    return request.method == "POST" ? judgement_page(request.body) : use_methods("POST");
+    if (request.method != "POST") return use_methods("POST");
+    return judgement_page(request.body, accepts_gzip(request.accept_encoding),
+                          request.is_abandoned);
   }
   if (is_report(path) && request.method == "POST" && history_.reports != nullptr)
     return checks_page(*history_.reports, path, request.body);
@@ -178,7 +182,7 @@ Reply Routes::page(const Request& request) {
   Query query{request.query};
   if (path == options_.telemetry_path) return metrics(query);
   if (path == kLeaseholdersPath) return leaseholders_page(clusters_, query);
-  if (is_history(path)) return history(path, query);
+  if (is_history(path)) return history(request, query);
 
   const auto subject = subject_of(path, query);
   if (!subject) return problem(subject.error());
@@ -252,12 +256,13 @@ Reply Routes::state(Cluster& cluster, std::string_view if_none_match) {
   return reply;
 }
 
-Reply Routes::history(std::string_view path, Query& query) const {
+Reply Routes::history(const Request& request, Query& query) const {
   if (history_.recorder == nullptr || history_.reports == nullptr) {
     return problem(404, "not_found", "this exporter records nothing");
   }
-  return path == kRecordingPath ? recording_page(*history_.recorder, *history_.reports, query)
-                                : reports_page(*history_.reports, path, query);
+  return request.path == kRecordingPath
+             ? recording_page(*history_.recorder, *history_.reports, query, request.is_abandoned)
+             : reports_page(*history_.reports, request.path, query, request.is_abandoned);
 }
 
 Reply Routes::reservations(const Request& request) const {

@@ -62,7 +62,7 @@ class Routes {
   [[nodiscard]] Reply page(const Request& request);
   [[nodiscard]] Reply metrics(Query& query) const;
   [[nodiscard]] Reply state(Cluster& cluster, std::string_view if_none_match);
-  [[nodiscard]] Reply history(std::string_view path, Query& query) const;
+  [[nodiscard]] Reply history(const Request& request, Query& query) const;
   [[nodiscard]] Reply reservations(const Request& request) const;
   [[nodiscard]] Reply counter(const Request& request) const;
   [[nodiscard]] Reply reload(std::string_view method) const;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/base/files.hpp"
+#include "common/base/text.hpp"
 #include "judge/recorded.hpp"
 
 namespace faultline::recorder {
@@ -15,6 +16,14 @@ constexpr milliseconds kFlushEvery{1'000};  ///< What a killed exporter may lose
 constexpr std::size_t kSegmentShare = 8;
 // The empty block with which a flush ends, and so the file of an exporter that was killed.
 constexpr std::string_view kFlushMark{"\x00\x00\xff\xff", 4};
+
+/// Unpacks the file, or without a path the bytes. Returns whether it came to an undamaged end.
+bool unpack(const std::string& path, const std::string& bytes, const GzipReader::OnText& on_text) {
+  const auto packed = path.empty() ? Result<std::string>{bytes} : read_file(path);
+  GzipReader reader;
+  return packed && reader.add(*packed, on_text) &&
+         (reader.is_whole() || (!reader.is_damaged() && packed->ends_with(kFlushMark)));
+}
 
 }  // namespace
 
@@ -56,6 +65,7 @@ void Recorder::add(WallTime at, std::string_view frame, const std::vector<std::s
   std::string bytes = writer_->add(frame);
   bytes += writer_->add("\n");
   for (const auto each : more) {
+    segments_.back().has_events |= recording::may_have_event(each);
     bytes += writer_->add(each);
     bytes += writer_->add("\n");
   }
@@ -67,6 +77,8 @@ void Recorder::add(WallTime at, std::string_view frame, const std::vector<std::s
 
 void Recorder::begin_segment(WallTime at) {
   if (writer_) store(writer_->finish());
+  if (files_ && writer_ && !segments_.back().has_events) quiet_.insert(newest_);
+  quiet_.erase(quiet_.begin(), quiet_.lower_bound(stored_.empty() ? newest_ : stored_.front()));
   const bool jumped = at < (segments_.empty() ? newest_.first : segments_.back().last);
   // Files are named by the millisecond, and two segments must not share one.
   const bool same_name = at == newest_.first;
@@ -138,7 +150,40 @@ std::vector<Recorder::Wanted> Recorder::segments_of(const recording::Window& win
   return found;
 }
 
+const Recorder::Wanted* Recorder::last_begun(std::span<const Wanted> segments, WallTime until) {
+  auto one = std::ranges::partition_point(
+      segments, [&](const Wanted& segment) { return segment.id.first <= until; });
+  while (one != segments.begin()) {
+    --one;
+    std::string line;
+    unpack(one->path, one->bytes, [&](std::string_view text) {
+      line += text.substr(0, text.find('\n'));
+      return !contains(text, "\n") && line.size() < kAnswerMax;
+    });
+    recording::Replay replay;
+    if (replay.feed(line) && replay.has_new_snapshot() && replay.at() <= until) return &*one;
+  }
+  return nullptr;
+}
+
+bool Recorder::is_quiet(const Wanted& segment) {
+  std::unique_lock lock(mutex_);
+  if (quiet_.contains(segment.id)) return true;
+  lock.unlock();
+  segments_read_ += 1;
+  constexpr std::size_t kOverlap = 8;  // The word may begin in the piece before.
+  std::string piece;
+  const bool has_none = unpack(segment.path, segment.bytes, [&](std::string_view text) {
+    piece.erase(0, piece.size() - std::min(piece.size(), kOverlap)).append(text);
+    return !recording::may_have_event(piece);
+  });
+  lock.lock();
+  if (has_none && !segment.path.empty()) quiet_.insert(segment.id);
+  return has_none;
+}
+
 std::string Recorder::text_of(const Wanted& segment) {
+  segments_read_ += 1;
   if (segment.path.empty()) return gunzip(segment.bytes, kAnswerMax).text;
   const auto bytes = read_file(segment.path);
   if (!bytes) {
@@ -171,21 +216,43 @@ Error Recorder::too_large() {
           "the response would be larger than 64 MiB; use a larger step, or less time", "step"};
 }
 
-Result<std::string> Recorder::read(const recording::Window& window) {
+Result<std::string> Recorder::read(const recording::Window& window,
+                                   const recording::IsAbandoned& is_abandoned) {
   std::string lines;
   const auto segments = segments_of(window);
-  for (auto segment = segments.begin(); segment != segments.end();) {
+  for (auto first = segments.begin(), end = first; first != segments.end(); first = end) {
+    while (end != segments.end() && end->id.jumps == first->id.jumps) ++end;
     recording::Cutter cutter{window};  // Its time only goes forward.
-    const auto jumps = segment->id.jumps;
-    for (; segment != segments.end() && segment->id.jumps == jumps; ++segment) {
-      const auto unreadable = cutter.unreadable();
-      recording::each_line(text_of(*segment), [&](std::string_view line) { cutter.feed(line); });
-      if (cutter.unreadable() > unreadable && !segment->path.empty()) note_damage(segment->path);
-      if (lines.size() + cutter.size() > kAnswerMax) return too_large();
-    }
+    const auto room = kAnswerMax - std::min(kAnswerMax, lines.size());
+    if (const auto done = cut({first, end}, cutter, room, is_abandoned); !done) return done.error();
     lines = lines.empty() ? cutter.finish() : lines + cutter.finish();
   }
   return lines;
+}
+
+Status Recorder::cut(std::span<const Wanted> segments, recording::Cutter& cutter,
+                     std::size_t bytes_max, const recording::IsAbandoned& is_abandoned) {
+  std::optional<WallTime> idle_until;
+  const Wanted* resumes = nullptr;  // Its first snapshot replaces all snapshots before it.
+  for (std::size_t i = 0; i < segments.size(); ++i) {
+    if (is_abandoned()) return Error{ErrorCode::unavailable, "the client has left"};
+    const Wanted& segment = segments[i];
+    const auto is_replaced = [&] {
+      if (const auto until = cutter.idle_until(); until && until != idle_until) {
+        idle_until = until;
+        resumes = last_begun(segments.subspan(i + 1), *until);
+      }
+      return resumes != nullptr && resumes->id > segment.id;
+    };
+    if (is_replaced() && cutter.has_ranges() && is_quiet(segment)) continue;
+    const auto unreadable = cutter.unreadable();
+    recording::each_line(text_of(segment), [&](std::string_view line) {
+      is_replaced() ? cutter.skim(line) : cutter.feed(line);
+    });
+    if (cutter.unreadable() > unreadable && !segment.path.empty()) note_damage(segment.path);
+    if (cutter.size() > bytes_max) return too_large();
+  }
+  return kDone;
 }
 
 std::string Recorder::read_summary(WallTime from, WallTime to) {
@@ -222,6 +289,7 @@ WallTime Recorder::newest() const {
 RecorderStats Recorder::stats() const {
   const std::lock_guard lock(mutex_);
   RecorderStats stats;
+  stats.segments_read_total = segments_read_;
   stats.memory_bytes = bytes_ + summary_.bytes();
   if (files_) {
     stats.disk_bytes = disk_bytes_;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -8,6 +9,7 @@
 #include <mutex>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -36,6 +38,7 @@ struct RecorderStats {
   std::optional<std::size_t> disk_bytes;  ///< Empty without files.
   std::int64_t disk_errors_total = 0;
   std::int64_t damaged_segments_total = 0;  ///< Each file once, when it is first read.
+  std::int64_t segments_read_total = 0;     ///< How often one was unpacked to be read.
 };
 
 /// Keeps what the stream sends: the frames of faultline.v1 as lines, compressed, in segments of a
@@ -57,7 +60,10 @@ class Recorder {
 
   /// A part of the recording as NDJSON; empty when there is none. `too_large` above `kAnswerMax`.
   /// Times that came twice, because the clock jumped back, are there twice, as they were recorded.
-  [[nodiscard]] Result<std::string> read(const recording::Window& window);
+  /// Fails with `unavailable` as soon as it `is_abandoned`.
+  [[nodiscard]] Result<std::string> read(
+      const recording::Window& window,
+      const recording::IsAbandoned& is_abandoned = recording::never_abandoned);
   [[nodiscard]] static Error too_large();
   /// Keeps the frames from `from` on in memory beyond its limits, up to `kHeldMax`. An open report
   /// needs them for its replay, and the disk may lose them.
@@ -83,6 +89,7 @@ class Recorder {
     WallTime last;
     milliseconds elapsed{0};  ///< `elapsed_` at `last`.
     std::string bytes = {};
+    bool has_events = false;
   };
   /// A segment to be read.
   struct Wanted {
@@ -101,6 +108,13 @@ class Recorder {
   void summarize_files(WallTime before);
   /// The segments that hold something of the window, in the order of recording.
   [[nodiscard]] std::vector<Wanted> segments_of(const recording::Window& window);
+  /// Gives `cutter` what can matter of segments between which the clock has not jumped back.
+  [[nodiscard]] Status cut(std::span<const Wanted> segments, recording::Cutter& cutter,
+                           std::size_t bytes_max, const recording::IsAbandoned& is_abandoned);
+  /// Returns the last of the segments that begins with a whole snapshot by `until`, or null.
+  [[nodiscard]] static const Wanted* last_begun(std::span<const Wanted> segments, WallTime until);
+  /// Returns whether it has no events. A file of an earlier start is searched once.
+  [[nodiscard]] bool is_quiet(const Wanted& segment);
   /// As much as can be read of it.
   [[nodiscard]] std::string text_of(const Wanted& segment);
   void note_damage(const std::string& path);
@@ -109,6 +123,7 @@ class Recorder {
   const Logger log_;
   recording::Summary summary_;
   std::once_flag files_summarized_;
+  std::atomic<std::int64_t> segments_read_ = 0;
   mutable std::mutex mutex_;  // Guards all below, except files_.
   std::deque<Segment> segments_;
   std::size_t bytes_ = 0;
@@ -119,6 +134,7 @@ class Recorder {
   SegmentId newest_;               ///< Also of an earlier start.
   std::set<std::string> damaged_;  ///< Paths.
   std::set<std::string> newer_;    ///< Paths.
+  std::set<SegmentId> quiet_;      ///< Ended segments that are known to have no events.
   std::vector<SegmentId> stored_;  ///< This and the next two are copies from files_.
   std::size_t disk_bytes_ = 0;
   std::int64_t disk_errors_ = 0;

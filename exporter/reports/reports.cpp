@@ -52,10 +52,11 @@ void Reports::recall(WallTime now) {
   judge::read_into(judge_, judge::lines_of(lines));
 }
 
-std::string Reports::read_thinned(recording::Window window) {
+std::string Reports::read_thinned(recording::Window window,
+                                  const recording::IsAbandoned& is_abandoned) {
   for (const milliseconds step : {seconds{0}, seconds{1}, seconds{10}, seconds{60}}) {
     window.step = std::max(window.step, step);
-    if (auto lines = recorder_.read(window)) return std::move(lines).value();
+    if (auto lines = recorder_.read(window, is_abandoned)) return std::move(lines).value();
   }
   return "";
 }
@@ -150,21 +151,23 @@ Result<report::Entry> Reports::add_checks(std::string_view id, std::vector<repor
   return report::entry_of(*report);
 }
 
-std::string Reports::recording_of(const report::Report& report) {
+std::string Reports::recording_of(const report::Report& report,
+                                  const recording::IsAbandoned& is_abandoned) {
   if (auto stored = shelf_.replay(report.id); !stored.empty()) return stored;
-  auto lines = read_thinned(report::replay_window(report));
+  auto lines = read_thinned(report::replay_window(report), is_abandoned);
   // A replay without its beginning would show other figures than the report.
   return start_of(lines) <= report.from + seconds{1} ? std::move(lines) : "";
 }
 
-Result<std::string> Reports::read_recording(const recording::Window& window) {
-  auto recent = recorder_.read(window);
+Result<std::string> Reports::read_recording(const recording::Window& window,
+                                            const recording::IsAbandoned& is_abandoned) {
+  auto recent = recorder_.read(window, is_abandoned);
   if (!recent || start_of(*recent) <= window.from) return recent;
   recording::Window rest = window;
   rest.to = std::min(window.to, start_of(*recent) - milliseconds{1});
   std::string lines;
   const auto replays = shelf_.replays_in(rest.from, rest.to);
-  for (auto one = replays.begin(); one != replays.end(); ++one) {
+  for (auto one = replays.begin(); one != replays.end() && !is_abandoned(); ++one) {
     const auto& [whole, id] = *one;
     // Replays overlap, and the later one is preferred.
     const bool is_replaced = one + 1 != replays.end() && (one + 1)->first.from <= rest.from;

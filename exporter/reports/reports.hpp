@@ -38,9 +38,13 @@ class Reports {
   [[nodiscard]] Result<report::Entry> add_checks(std::string_view id,
                                                  std::vector<report::Check> checks);
   /// Returns all that the report replays, or else an empty string.
-  [[nodiscard]] std::string recording_of(const report::Report& report);
+  [[nodiscard]] std::string recording_of(
+      const report::Report& report,
+      const recording::IsAbandoned& is_abandoned = recording::never_abandoned);
   /// Reads the recorder. The time that it has forgotten comes from the replays of the reports.
-  [[nodiscard]] Result<std::string> read_recording(const recording::Window& window);
+  [[nodiscard]] Result<std::string> read_recording(
+      const recording::Window& window,
+      const recording::IsAbandoned& is_abandoned = recording::never_abandoned);
 
   /// Stores the reports that are still open in `dir` as interrupted, and removes its recording. The
   /// next exporter then keeps the reports, and continues nothing of the earlier cluster.
@@ -53,7 +57,9 @@ class Reports {
   [[nodiscard]] std::optional<report::Report> find_unshelved(std::string_view id) const;
   void shelve();
   /// Returns the window, with a larger step if it is too large to be read whole.
-  [[nodiscard]] std::string read_thinned(recording::Window window);
+  [[nodiscard]] std::string read_thinned(
+      recording::Window window,
+      const recording::IsAbandoned& is_abandoned = recording::never_abandoned);
 
   recorder::Recorder& recorder_;
   judge::Judge& judge_;

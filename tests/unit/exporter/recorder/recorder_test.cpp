@@ -48,7 +48,8 @@ class RecorderTest : public testing::Test {
         frame["nodes"] = json::object();
         frame["removed_nodes"] = json::array();
       }
-      recorder.add(from_ms(s * 1000), frame.dump(), {}, whole);
+      const auto more = more_ ? more_(s, whole) : std::vector<std::string>{};
+      recorder.add(from_ms(s * 1000), frame.dump(), {more.begin(), more.end()}, whole);
     }
     EXPECT_TRUE(recorder.await_files());
   }
@@ -75,6 +76,8 @@ class RecorderTest : public testing::Test {
 
   std::string folder_;
   int snapshots_ = 0;
+  /// Returns the ranges and events of a second.
+  std::function<std::vector<std::string>(std::int64_t, bool is_whole)> more_;
 };
 
 using Span = std::array<std::int64_t, 3>;
@@ -240,6 +243,67 @@ TEST_F(RecorderTest, TheFilesOfEveryReleaseAreReadWhole) {
     EXPECT_EQ(recorder->stats().damaged_segments_total, 0);
   }
   EXPECT_GT(sets, 0);
+}
+
+/// The ranges change every 100 s, and there is an event every 450 s.
+std::vector<std::string> ranges_and_events(std::int64_t s, bool is_whole) {
+  std::vector<std::string> lines;
+  const json list = json::array({{{"id", 1}, {"leaseholder", s / 100}}});
+  const json ranges{
+      {"whole", is_whole}, {"removed", json::array()}, {"ranges", {{"ranges", list}}}};
+  if (is_whole || s % 100 == 0) lines.push_back(wire::ranges_frame({"b", s}, ranges));
+  if (s % 450 == 0) lines.push_back(wire::recorded_event_frame({"b", s}, {{"id", s}}));
+  return lines;
+}
+
+TEST_F(RecorderTest, SeekingGivesWhatReadingEveryLineGives) {
+  more_ = ranges_and_events;
+  record(*make({.dir = folder_}), 1, 1000);
+  std::ofstream{folder_ + "/601000.ndjson.gz"} << "not gzip";
+  fs::resize_file(folder_ + "/961000.ndjson.gz", 0);
+  const auto recorder = make({.dir = folder_});
+  for (const auto& [from, to, step] : {std::array{0, 2000, 300},
+                                       {0, 2000, 5000},
+                                       {1, 901, 60},
+                                       {30, 630, 200},
+                                       {61, 700, 59},
+                                       {130, 781, 7},
+                                       {400, 900, 221}}) {
+    const recording::Window window{from_ms(from * 1000L), from_ms(to * 1000L),
+                                   std::chrono::seconds{step}};
+    recording::Cutter plain{window};
+    for (int first = 1; first < 1000; first += 60) {
+      const auto bytes = read_file(folder_ + "/" + std::to_string(first) + "000.ndjson.gz");
+      recording::each_line(gunzip(*bytes, Recorder::kAnswerMax).text,
+                           [&](std::string_view line) { plain.feed(line); });
+    }
+    EXPECT_EQ(*recorder->read(window), plain.finish()) << from << " " << to << " " << step;
+  }
+}
+
+TEST_F(RecorderTest, SegmentsWithoutAFrameOrAnEventToGiveAreNotUnpacked) {
+  more_ = ranges_and_events;
+  const auto read_count = [](Recorder& recorder) {
+    const auto before = recorder.stats().segments_read_total;
+    EXPECT_TRUE(recorder.read({from_ms(0), from_ms(1'800'000), std::chrono::hours{1}}));
+    return recorder.stats().segments_read_total - before;
+  };
+  auto recorder = make({.dir = folder_});
+  record(*recorder, 1, 1800);
+  // The first, the last, and twice each of three with an event.
+  EXPECT_EQ(read_count(*recorder), 8);
+  recorder.reset();
+  recorder = make({.dir = folder_});
+  EXPECT_EQ(read_count(*recorder), 33);
+  EXPECT_EQ(read_count(*recorder), 8);
+}
+
+TEST_F(RecorderTest, AReadStopsWhenItIsAbandoned) {
+  const auto recorder = make();
+  record(*recorder, 1, 600);
+  const auto is_abandoned = [&] { return recorder->stats().segments_read_total >= 2; };
+  EXPECT_FALSE(recorder->read({from_ms(0), from_ms(600'000)}, is_abandoned));
+  EXPECT_EQ(recorder->stats().segments_read_total, 2);
 }
 
 TEST_F(RecorderTest, AFolderThatCannotBeMadeIsRefusedWithTheFlag) {
