@@ -4,11 +4,9 @@
 #include <optional>
 
 #include "cli/commands/commands.hpp"
-#include "cli/commands/flags.hpp"
 #include "cli/program/program.hpp"
 #include "cli/view/report_text.hpp"
 #include "common/base/printable.hpp"
-#include "common/base/standard_output.hpp"
 #include "common/recording/line_reader.hpp"
 #include "common/recording/recording.hpp"
 #include "common/report/formats.hpp"
@@ -23,26 +21,11 @@ namespace {
 
 using namespace std::chrono_literals;
 
-int save_recording(Session& session, const std::string& path, milliseconds last) {
-  // A long recording takes its time; an exporter that does not answer is noticed before.
-  const auto state = session.exporter().state();
-  if (!state) return fail(kCouldNotRun, state.error().message);
-  const auto lines = session.exporter().recording({state->at - last}, 60s);
-  if (!lines) return fail(kCouldNotRun, lines.error().message);
-  if (lines->empty()) return fail(kCouldNotRun, "nothing was recorded in that time");
-  if (path == "-") {
-    print_out(*lines);
-    return kOk;
-  }
-  if (auto written = write_file(path, *lines); !written) return fail(written.error());
-  session.print("Saved " + path + "; `faultline report " + path + "` shows it\n", {{"file", path}});
-  return kOk;
-}
-
 struct Made {
   report::Report report;
   std::optional<recording::LineReader> recording;  ///< Empty unless it was made from a file.
   bool is_of_exporter = false;
+  judge::JudgedLines judged = {};
 };
 
 void warn(const std::string& sentence) {
@@ -65,13 +48,15 @@ Result<Made> read_any(const std::string& path, const std::string& id) {
     return Error{ErrorCode::invalid, path + " is the report of " + saved->id + ", not of " + id};
   }
   Result<recording::Ending> ending = recording::Ending{};
-  auto made = judge::make_report([&](const auto& on_line) { ending = reader->each(on_line); }, id);
+  judge::JudgedLines judged;
+  auto made =
+      judge::make_report([&](const auto& on_line) { ending = reader->each(on_line); }, id, &judged);
   if (!ending) return wrong(ending.error());
   if (!made)
     return wrong({ErrorCode::invalid,
                   made.error().message + (ending->whole ? "" : "; it is truncated or damaged")});
   if (!ending->whole) warn(path + " is truncated or damaged; it was read as far as possible");
-  return Made{std::move(made).value(), *reader};
+  return Made{std::move(made).value(), *reader, false, judged};
 }
 
 Result<std::string> write_as(report::Format format, const Made& made, Session& session) {
@@ -79,7 +64,10 @@ Result<std::string> write_as(report::Format format, const Made& made, Session& s
     return session.exporter().report_text(made.report.id, 60s, "html");
   if (format != report::Format::html || !made.recording) return report::write(made.report, format);
   recording::Cutter cutter{report::replay_window(made.report)};
-  (void)made.recording->each([&](std::string_view line) { cutter.feed(line); });
+  (void)made.recording->each([&, number = std::size_t{0}](std::string_view line) mutable {
+    // A snapshot replaces all before it, but not the ranges.
+    if (number++ >= made.judged.first || recording::may_have_ranges(line)) cutter.feed(line);
+  });
   const auto replay =
       report::replay_with(report::page_folder(), judge::with_judgement(cutter.finish()));
   return report::to_html(made.report, replay ? &*replay : nullptr);
@@ -160,21 +148,6 @@ int compare(Session& session, const std::vector<std::string>& files) {
 }
 
 }  // namespace
-
-void add_record(Program& program) {
-  const auto path = std::make_shared<std::string>();
-  const auto last = std::make_shared<milliseconds>(15min);
-  auto& command =
-      program.add("record", "Save what the exporter has recorded",
-                  [=](Session& session) { return save_recording(session, *path, *last); });
-  command.add_option("FILE", *path, "Where to write it, as NDJSON; - for standard output")
-      ->required();
-  add_duration(command, "--last", *last, "How far to go back (15m)");
-  command.footer(
-      "The exporter keeps 15 minutes, and more with --recorder.dir.\n"
-      "A line is a frame as in schema/stream.schema.json.\n"
-      "--output json: {file: FILE}.");
-}
 
 void add_report(Program& program) {
   const auto wish = std::make_shared<Wish>();

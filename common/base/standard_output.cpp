@@ -89,6 +89,10 @@ std::int64_t dropped_log_lines() { return dropped_lines; }
 
 void print_out(std::string_view text) { write_queued(STDOUT_FILENO, text); }
 
+void await_output() {
+  while (!queue_of(STDOUT_FILENO).drain(kIoWaitMax)) continue;
+}
+
 bool has_output_failed() { return output_errno != 0; }
 
 bool is_output_gone() {
@@ -98,8 +102,7 @@ bool is_output_gone() {
 }
 
 int finish_output(int code, int code_if_failed, bool waits_for_reader) {
-  while (waits_for_reader && !queue_of(STDOUT_FILENO).drain(kIoWaitMax)) {
-  }
+  if (waits_for_reader) await_output();
   if (!has_output_failed()) return code;
   if (output_errno != EPIPE) {
     std::fprintf(stderr, "%s: cannot write to standard output: %s\n", program_invocation_short_name,

@@ -19,6 +19,8 @@ void reserve_standard_streams();
 /// Writes to stdout through a queue, which `printf` would bypass. A full queue is a failed write.
 /// Any thread.
 void print_out(std::string_view text);
+/// Waits until stdout has taken all that was printed, so that long output never fills the queue.
+void await_output();
 
 /// Returns whether a write to stdout has failed. A long-running command should then end.
 [[nodiscard]] bool has_output_failed();

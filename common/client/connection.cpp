@@ -113,6 +113,13 @@ Error Connection::no_answer(const Error& cause) const {
     return {cause.code, "cannot connect to " + name_ + where + "check " + flag_ +
                             ", --ca-file, --cert-file and --key-file"};
   }
+  // A connection that was not made is `unavailable`, and a slow lookup names the host.
+  if (cause.code == ErrorCode::timeout && cause.message.starts_with("no response")) {
+    return {cause.code, name_ + " does not respond" + where +
+                            "it has accepted the connection, so it is busy or frozen; try again, "
+                            "or set " +
+                            flag_};
+  }
   return {cause.code, name_ + " does not respond" + where +
                           "start it with `faultline demo` or `faultline up`, forward its port from "
                           "Kubernetes, or set " +
