@@ -176,13 +176,24 @@ void Survey::plan() {
             repeated);
 }
 
-/// Finds what only the first run has done, as an application does that records a migration.
+/// Finds what only the first run has done, as an application does that records a migration. That
+/// is harmless if it has changed no row, or if the second run has its statements in other commits.
 void Survey::compare_runs() {
   const auto first_effects = effects_of(first_);
+  std::set<std::uint32_t> tested;
+  for (const Transaction& one : usual_) {
+    for (const auto& write : one.writes) {
+      if (is_chosen(one)) tested.insert(write.shape);
+    }
+  }
   std::set<std::string> once;
   for (const Transaction& one : first_) {
-    if (is_chosen(one) && !one.is_late && !kinds_.contains(one.id.with_any_values()))
-      once.insert(one.label());
+    if (!is_chosen(one) || one.is_late || kinds_.contains(one.id.with_any_values())) continue;
+    once.insert(one.label());
+    for (const auto& write : one.writes) {
+      if (write.has_effect() && !write.is_command && !tested.contains(write.shape))
+        unrepeated_.insert(write.label);
+    }
   }
   add_limit("Not tested, because only the first run made them", once);
   std::set<std::string> idle;

@@ -43,6 +43,8 @@ class Survey {
   [[nodiscard]] std::int64_t commits() const { return commits_; }
   /// Returns whether the first run has changed rows, and the second has changed none.
   [[nodiscard]] bool has_spent_state() const { return has_spent_state_; }
+  /// Returns the labels of the statements that have changed rows and that only the first run made.
+  [[nodiscard]] const std::set<std::string>& unrepeated() const { return unrepeated_; }
   /// Returns a sentence for each group of transactions that is not tried, for a stated reason.
   [[nodiscard]] const std::vector<std::string>& limits() const { return limits_; }
 
@@ -87,6 +89,7 @@ class Survey {
   std::vector<Try> tries_;
   std::int64_t commits_ = 0;
   bool has_spent_state_ = false;
+  std::set<std::string> unrepeated_;
   std::vector<std::string> limits_;
   std::set<pg::TransactionId> kinds_;       ///< The commits of the second run, with any values.
   std::set<pg::TransactionId> busy_kinds_;  ///< Those of them that were not always idle.

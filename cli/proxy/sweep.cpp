@@ -210,6 +210,13 @@ class Sweep {
     survey_.emplace(std::move(first.log), std::move(second.log), second.writes, order_,
                     proxy_.is_cockroachdb());
     untested_ = untested_writes(first.writes, second.writes);
+    if (!survey_->unrepeated().empty()) {
+      add_item(untested_, ". Also, ",
+               "only the first run made these writes, so they were not tested: " +
+                   listed_labels(survey_->unrepeated()) +
+                   ". Reset their state in --before, move one-time work such as migrations "
+                   "there, or leave them out with --set exclude=TEXT");
+    }
     print_out("Without faults, the command passes with " + counted(survey_->commits(), "commit") +
               ".\n" + writes_by_group(second.writes));
     if (survey_->has_spent_state()) {

@@ -148,10 +148,36 @@ def test_without_a_check_the_verdict_says_so_and_names_the_double_write(sweep):
     )
 
 
-def test_a_commit_of_the_first_start_alone_is_named_and_passes(sweep, tmp_path):
-    script = f"! mkdir $0/once || psql -c 'UPDATE t SET a = 2'; {ADD}"
+@pytest.mark.parametrize(
+    ("statement", "label"),
+    [
+        ("UPDATE t SET a = 2 WHERE false", "UPDATE t"),
+        ("CREATE TABLE IF NOT EXISTS once (a INT)", "CREATE"),
+        ("BEGIN; TABLE t; INSERT INTO t (a) VALUES (1); COMMIT", "INSERT t"),
+    ],
+)
+def test_a_harmless_commit_of_the_first_run_is_named_and_passes(sweep, tmp_path, statement, label):
+    script = f"! mkdir $0/once || psql -c '{statement}'; {ADD}"
     code, said, _ = sweep("--check=true", "--", "sh", "-c", script, tmp_path)
-    assert code == 0 and "only the first run made them: UPDATE t." in said, said
+    assert code == 0 and f"only the first run made them: {label}" in said, said
+
+
+@pytest.mark.parametrize(
+    ("advice", "expected", "words"),
+    [
+        ([], 3, "only the first run made these writes, so they were not tested: UPDATE t. Reset"),
+        (["--before=rm -f $DONE"], 0, "with 2 commits"),
+        (["--before=touch $DONE"], 0, "with 1 commit"),
+        (["--set=exclude=UPDATE t"], 0, "with 1 commit"),
+    ],
+)
+def test_rows_that_only_the_first_run_changes_need_a_decision(
+    sweep, tmp_path, monkeypatch, advice, expected, words
+):
+    monkeypatch.setenv("DONE", str(tmp_path / "done"))
+    script = f"{ADD}; test -e $DONE || psql -c 'UPDATE t SET a = 2'; touch $DONE"
+    code, said, _ = sweep("--check=true", *advice, "--", "sh", "-c", script)
+    assert code == expected and words in said, said
 
 
 def test_each_case_has_a_name_of_its_own_whatever_the_order_of_commits(sweep, tmp_path):
