@@ -380,7 +380,8 @@ HolderSpec DockerHolds::spec_for(const HoldOrder& order) const {
   spec.labels[kTargetLabel] = order.target_id;
   if (const auto* const rules = std::get_if<NetRules>(&order.what)) {
     spec.arguments = command("hold", "--rules=" + to_word(*rules));
-    if (hits_clients(rules->effect)) spec.capability += ",NET_RAW";
+    const bool drops = rules->effect == NetEffect::drop || rules->effect == NetEffect::loss;
+    if (drops || hits_clients(rules->effect)) spec.capability += ",NET_RAW";
     spec.relays = rules->effect == NetEffect::relay || rules->effect == NetEffect::ambiguous;
     return spec;
   }

@@ -11,10 +11,10 @@
 
 namespace faultline::chaos {
 
-/// Helpers as containers, one for each fault: in the network namespace of the target with NET_ADMIN
-/// only; or without a network, with the target's volume and, for limits, its cgroup. A helper is
-/// found by its name and labels, gets signals, and answers in its log. The Engine removes it when
-/// it ends. If its last line does not say that it removed everything, another helper cleans up.
+/// Helpers as containers, one for each fault: in the network namespace of the target; or without a
+/// network, with the target's volume and, for limits, its cgroup. A helper is found by its name
+/// and labels, gets signals, and answers in its log. The Engine removes it when it ends.
+/// If its last line does not say that it removed everything, another helper cleans up.
 class DockerHolds final : public Holds {
  public:
   /// `engine` outlives this. `owner`: the opt-in label, so that chaosds with different labels leave

@@ -145,7 +145,9 @@ class ClientsHeld final : public Held {
       relay_->drain(2s);
       relay_.reset();
     }
-    return table_.remove();
+    auto removed = table_.remove();
+    if (removed && rules_.effect == NetEffect::silence) resume(hit_);
+    return removed;
   }
 
   [[nodiscard]] Result<std::int64_t> met(bool /*first*/) override { return table_.packets(); }

@@ -5,6 +5,7 @@
 #include "chaosd/nethold/holder.hpp"
 #include "chaosd/nethold/nft_table.hpp"
 #include "chaosd/nethold/shaper.hpp"
+#include "chaosd/nethold/sockets.hpp"
 #include "chaosd/nethold/witness.hpp"
 
 namespace faultline::nethold {
@@ -39,6 +40,7 @@ class NetHeld final : public Held {
 
   [[nodiscard]] Status remove() override {
     auto removed = table_.remove();
+    if (removed && !shaper_) resume(affected_links());
     return removed && shaper_ ? shaper_->remove() : removed;
   }
 
@@ -65,6 +67,20 @@ class NetHeld final : public Held {
   [[nodiscard]] bool owned() const override { return table_.owned(); }
 
  private:
+  [[nodiscard]] std::set<Link> affected_links() const {
+    using std::ranges::count;
+    auto links = list_sockets().links;
+    std::erase_if(links, [&](const Link& link) {
+      const auto peer = link.remote.address().to_string();
+      const bool is_peer = rules_.peers.empty()
+                               ? !rules_.no_peers && count(rules_.exempt, peer) == 0
+                               : count(rules_.peers, peer) > 0;
+      return !is_peer ||
+             count(rules_.ports, link.local.port()) + count(rules_.ports, link.remote.port()) == 0;
+    });
+    return links;
+  }
+
   [[nodiscard]] Result<std::int64_t> packets() {
     const auto packets = table_.packets();
     if (!packets || !shaper_) return packets;

@@ -1,5 +1,6 @@
 #include "chaosd/nethold/sockets.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstring>
@@ -89,8 +90,16 @@ Descriptor open_tap() {
   return tap;
 }
 
-/// Returns the connection of a received TCP packet, and whether it has Faultline's traffic class.
-std::optional<std::pair<Link, bool>> sender_of(std::string_view packet) {
+/// The headers of a TCP packet.
+struct Segment {
+  Link link;               ///< Its sender is `remote`.
+  bool is_marked = false;  ///< It has kOwnTrafficClass.
+  std::uint32_t sequence = 0;
+  std::uint32_t acknowledged = 0;
+  unsigned flags = 0;
+};
+
+std::optional<Segment> segment_in(std::string_view packet) {
   const unsigned first = word_at(packet, 0);
   const bool is_v4 = first >> 12U == 4;
   if (packet[is_v4 ? 9 : 6] != IPPROTO_TCP) return std::nullopt;
@@ -99,8 +108,69 @@ std::optional<std::pair<Link, bool>> sender_of(std::string_view packet) {
   const std::size_t ports = ip_header_size(packet);
   const Link link{{address_from(packet.substr(source + size, size)), word_at(packet, ports + 2)},
                   {address_from(packet.substr(source, size)), word_at(packet, ports)}};
+  const auto number_at = [&](std::size_t at) {
+    return word_at(packet, ports + at) * 0x10000U + word_at(packet, ports + at + 2);
+  };
   // The last two bits of the class signal congestion.
-  return std::pair{link, ((is_v4 ? first : first >> 4U) & 0xfcU) == net::kOwnTrafficClass};
+  return Segment{link, ((is_v4 ? first : first >> 4U) & 0xfcU) == net::kOwnTrafficClass,
+                 number_at(4), number_at(8), word_at(packet, ports + 12)};
+}
+
+/// Returns the start of a TCP packet without data, up to its ports. The kernel completes the header
+/// of IPv4.
+std::string packet_start(const tcp::endpoint& from, const tcp::endpoint& to) {
+  // These are for 20 bytes of TCP and 64 hops.
+  const auto header =
+      to.address().is_v4() ? "\x45\0\0\x28\0\0\0\0\x40\x06\0\0"s : "\x60\0\0\0\0\x14\x06\x40"s;
+  return header + address_bytes(from) + address_bytes(to) + bytes_of(htons(from.port())) +
+         bytes_of(htons(to.port()));
+}
+
+/// A packet that cannot be sent is no error. It gets no answer, which tells enough.
+Status send_raw(int protocol, const std::string& packet, const ip::address& to, int times = 1) {
+  const tcp::endpoint host{to, 0};
+  const Descriptor raw{::socket(host.protocol().family(), SOCK_RAW | SOCK_CLOEXEC, protocol)};
+  if (!raw) return refused_by_kernel();
+  while (times-- > 0) {
+    (void)::sendto(raw.get(), packet.data(), packet.size(), MSG_DONTWAIT, host.data(),
+                   static_cast<socklen_t>(host.size()));
+  }
+  return kDone;
+}
+
+/// Nudges the remote ends of `links`, and returns the next segment of each that sends one in time.
+std::map<Link, Segment> answers_of(const std::set<Link>& links, const Descriptor& tap,
+                                   std::chrono::milliseconds patience) {
+  constexpr int kReadsMax = 100'000;
+  for (const Link& link : links) (void)nudge(link.local, link.remote);
+  std::map<Link, Segment> answers;
+  const auto until = std::chrono::steady_clock::now() + patience;
+  for (int reads = 0; reads < kReadsMax && answers.size() < links.size(); ++reads) {
+    const auto left = (until - std::chrono::steady_clock::now()) / 1ms;
+    pollfd readable{tap.get(), POLLIN, 0};
+    if (::poll(&readable, 1, std::max(0, static_cast<int>(left))) <= 0) break;
+    std::array<char, 80> headers{};
+    (void)!::recv(tap.get(), headers.data(), headers.size(), MSG_DONTWAIT);
+    const auto seen = segment_in({headers.data(), headers.size()});
+    if (seen && (seen->flags & TH_SYN) == 0 && links.contains(seen->link))
+      answers.emplace(seen->link, *seen);
+  }
+  return answers;
+}
+
+/// Makes the sender of `sent` repeat at once what `reply` does not acknowledge. For each ICMP
+/// "destination unreachable" about that data, TCP undoes one doubling of its timer (RFC 6069).
+void hurry(const Segment& sent, const Segment& reply) {
+  constexpr int kDoublingsMax = 16;
+  if (((sent.flags | reply.flags) & TH_RST) != 0 ||
+      static_cast<std::int32_t>(sent.sequence - reply.acknowledged) <= 0)
+    return;
+  const auto& [to, from] = sent.link;
+  const bool is_v4 = from.address().is_v4();
+  const auto kind = is_v4 ? "\3\1"s : "\1\0"s;  // The kernel corrects the checksum of IPv6.
+  const auto body = "\0\0\0\0"s + packet_start(from, to) + bytes_of(htonl(reply.acknowledged));
+  (void)send_raw(is_v4 ? IPPROTO_ICMP : IPPROTO_ICMPV6, kind + checksum(kind + body) + body,
+                 from.address(), kDoublingsMax);
 }
 
 }  // namespace
@@ -123,45 +193,45 @@ Sockets list_sockets() {
 }
 
 Status nudge(const tcp::endpoint& from, const tcp::endpoint& to) {
-  const auto addresses = address_bytes(from) + address_bytes(to);
-  // The ports, sequence numbers of 0, a header of 5 words, the flags, and a window.
-  auto segment = bytes_of(htons(from.port())) + bytes_of(htons(to.port())) + std::string(8, '\0') +
-                 '\x50' + static_cast<char>(TH_SYN | TH_ACK) + "\xff\xff";
-  segment += checksum(addresses + "\0\x06\0\x14"s + segment) + "\0\0"s;
-  // The start of an IP header for 20 bytes of TCP and 64 hops. The kernel completes that of IPv4.
-  const auto header =
-      to.address().is_v4() ? "\x45\0\0\x28\0\0\0\0\x40\x06\0\0"s : "\x60\0\0\0\0\x14\x06\x40"s;
-  const auto packet = header + addresses + segment;
-  const tcp::endpoint host{to.address(), 0};
-  const Descriptor raw{::socket(host.protocol().family(), SOCK_RAW | SOCK_CLOEXEC, IPPROTO_RAW)};
-  if (!raw) return refused_by_kernel();
-  // A packet that cannot be sent gets no answer, which tells enough.
-  (void)::sendto(raw.get(), packet.data(), packet.size(), MSG_DONTWAIT, host.data(),
-                 static_cast<socklen_t>(host.size()));
-  return kDone;
+  const auto start = packet_start(from, to);
+  // Sequence numbers of 0, a header of 5 words, the flags, and a window.
+  const auto rest = std::string(8, '\0') + '\x50' + static_cast<char>(TH_SYN | TH_ACK) + "\xff\xff";
+  const auto addresses_and_ports = start.substr(to.address().is_v4() ? 12 : 8);
+  const auto sum = checksum("\0\x06\0\x14"s + addresses_and_ports + rest);
+  return send_raw(IPPROTO_RAW, start + rest + sum + "\0\0"s, to.address());
 }
 
 Result<std::map<Link, bool>> marks_among(std::set<Link> links) {
-  constexpr int kLookMs = 50;
   const Descriptor tap = open_tap();
   if (!tap) return refused_by_kernel();
   std::map<Link, bool> marks;
-  const auto now = std::chrono::steady_clock::now;
-  for (auto due = now(), until = due + 1s; !links.empty() && now() < until;) {
-    if (now() >= due) {
-      const auto open = list_sockets().links;
-      std::erase_if(links, [&](const Link& link) { return !open.contains(link); });
-      for (const Link& link : links) (void)nudge(link.local, link.remote);
-      due = now() + 200ms;
+  const auto until = std::chrono::steady_clock::now() + 1s;
+  while (!links.empty() && std::chrono::steady_clock::now() < until) {
+    const auto open = list_sockets().links;
+    std::erase_if(links, [&](const Link& link) { return !open.contains(link); });
+    for (const auto& [link, answer] : answers_of(links, tap, 200ms)) {
+      marks[link] = answer.is_marked;
+      links.erase(link);
     }
-    std::array<char, 64> headers{};
-    pollfd readable{tap.get(), POLLIN, 0};
-    if (::poll(&readable, 1, kLookMs) <= 0) continue;
-    (void)!::recv(tap.get(), headers.data(), headers.size(), MSG_DONTWAIT);
-    const auto sender = sender_of({headers.data(), headers.size()});
-    if (sender && links.erase(sender->first) > 0) marks.insert(*sender);
   }
   return marks;
+}
+
+/// The two ACKs that the nudges cause tell each end what the other has received, and let it send
+/// what it has not sent yet. They also show whether data is missing.
+void resume(const std::set<Link>& links) {
+  constexpr auto kPatience = 100ms;
+  const Descriptor tap = links.empty() ? Descriptor{} : open_tap();
+  if (!tap) return;
+  const auto theirs = answers_of(links, tap, kPatience);
+  // A silent peer may have a fault of its own, at whose end our side must be free to answer.
+  std::set<Link> reversed;
+  for (const auto& [link, answer] : theirs) reversed.insert({link.remote, link.local});
+  for (const auto& [link, ours] : answers_of(reversed, tap, kPatience)) {
+    const Segment& answer = theirs.at({link.remote, link.local});
+    hurry(answer, ours);
+    hurry(ours, answer);
+  }
 }
 
 Result<Descriptor> tap_logins() {
@@ -197,12 +267,12 @@ std::vector<Login> read_logins(const Descriptor& tap) {
   for (int reads = 0; reads < kReadsMax; ++reads) {
     std::string packet(2048, '\0');
     if (::recv(tap.get(), packet.data(), packet.size(), MSG_DONTWAIT) <= 0) break;
-    const auto sender = sender_of(packet);
+    const auto sender = segment_in(packet);
     const auto segment = std::string_view{packet}.substr(ip_header_size(packet));
     auto parameters =
         pg::parameters_of(segment.substr(std::size_t{4} * (word_at(segment, 12) >> 12U)));
     if (sender && parameters.contains("user"))
-      all.push_back({sender->first, sender->second, parameters["application_name"]});
+      all.push_back({sender->link, sender->is_marked, parameters["application_name"]});
   }
   return all;
 }

@@ -13,7 +13,7 @@ COPY . .
 RUN [ -n "$PREBUILT" ] || tools/build programs
 RUN compose/images/collect "${PREBUILT:-build/release}" /out
 
-# Nothing but the program and its libraries: it runs in the network of a target, with NET_ADMIN.
+# Nothing but the program and its libraries: it runs in the network of a target, with NET_ADMIN and NET_RAW.
 FROM scratch AS nethold
 ARG VERSION
 LABEL org.opencontainers.image.title=faultline-nethold org.opencontainers.image.version=$VERSION

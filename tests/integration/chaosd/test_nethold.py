@@ -7,6 +7,7 @@ import re
 import signal
 import socket
 import subprocess
+import time
 
 import pytest
 
@@ -14,6 +15,7 @@ import network
 from cluster import BIN, until
 from local.processes import Process
 from stalls import StalledOutput
+from support.retransmission import await_long_pause
 
 pytestmark = pytest.mark.skipif(bool(network.why_not()), reason=str(network.why_not()))
 
@@ -22,16 +24,22 @@ COUNTED = 'counter name "met"'
 
 
 @pytest.fixture
-def hold(tmp_path):
-    def start(rules):
-        argv = [BIN / "faultline-nethold", "hold", "--fault=f-1", f"--rules={rules}"]
+def lab():
+    with contextlib.closing(network.Network(1)) as made:
+        yield made
+
+
+@pytest.fixture
+def hold(lab, tmp_path):
+    def start(rules, fault="f-1"):
+        argv = [BIN / "faultline-nethold", "hold", f"--fault={fault}", f"--rules={rules}"]
         argv += ["--deadline-ms=600000", "--lease-ms=600000"]
-        helper = Process("nethold", argv, tmp_path / "nethold.log")
+        helper = Process("nethold", argv, tmp_path / f"{fault}.log")
         stack.callback(helper.stop, grace=0)
         assert until(helper.log.read_text, 60, "the helper answers").startswith("held ")
         return helper
 
-    with contextlib.closing(network.Network(1)), contextlib.ExitStack() as stack:
+    with contextlib.ExitStack() as stack:
         yield start
 
 
@@ -74,6 +82,41 @@ def test_its_table_and_no_other_ends_with_the_helper(hold, end):
     helper.signal(end)
     until(lambda: dropped_of(1) == 0, 60, "packets pass")
     until(lambda: ruleset() == before, 60, "only the other table is left")
+
+
+def test_connections_resume_before_their_next_retransmission(lab, hold):
+    """Each fault has a port of its own, so that the test waits only once."""
+    subprocess.run("ip address add fd00::fe/64 dev lab nodad".split(), check=True)
+    with lab.inside(1):
+        subprocess.run("ip address add fd00::1/64 dev eth0 nodad".split(), check=True)
+    faults = ["drop", "drop,direction=in", "drop,direction=out", "loss,percent=100"]
+    faults.append(f"drop,peer={PEER},peer=fd00::1")
+    helpers, flows, message = [], [], bytes(range(256)) * 40
+    for port, effect in enumerate(faults, start=26257):
+        with socket.create_server(("::", port), family=socket.AF_INET6, dualstack_ipv6=True) as ear:
+            for address in ("10.77.0.254", "fd00::fe") * 2:
+                with lab.inside(1):
+                    far = socket.create_connection((address, port), 60)
+                near = ear.accept()[0]
+                flows.append((far, near) if len(flows) % 4 < 2 else (near, far))
+        if effect == faults[-1]:
+            # The peer has had a fault of its own, which has lost data that our side had sent.
+            lab.hosts.append("10.77.0.254")
+            lab.drop(1, [2])
+            flows[-2][0].sendall(b"lost")
+        helpers.append(hold(f"effect={effect},port={port}", f"f-{port}"))
+    lab.heal(1)
+    for sender, _ in flows:
+        sender.sendall(message)
+    due = await_long_pause(*(sender for sender, _ in flows))
+    for helper in helpers:
+        helper.signal(signal.SIGTERM)
+    for number, (sender, receiver) in enumerate(flows):
+        wanted = b"lost" * (sender is flows[-2][0]) + message
+        receiver.settimeout(60)
+        assert receiver.makefile("rb").read(len(wanted)) == wanted
+        assert time.monotonic() < due, (faults[number // 4], number % 4)
+        assert receiver.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR) == 0
 
 
 @pytest.mark.parametrize("kind", ["pipe", "terminal"])

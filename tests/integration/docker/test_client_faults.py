@@ -18,6 +18,7 @@ import netns
 from bench import docker
 from support import postgres_container
 from support.cluster import free_ports, until
+from support.retransmission import await_long_pause
 from test_network_faults import NetBench, helper  # noqa: F401
 
 HERE = pathlib.Path(__file__).parent / "drivers"
@@ -237,6 +238,41 @@ def test_a_silent_connection_is_not_closed_and_goes_on_afterwards(shop, way):
         assert not select.select([link], [], [], 0)[0]
         assert shop.end(fault) == {"connections": 1, "commits": 0, "applications": ["(unnamed)"]}
         assert link.recv(1) == b"I"
+
+
+def send_query(link, statement):
+    """Returns the socket of the session, from which the answer can be read."""
+    same = socket.socket(fileno=os.dup(link.fileno()))
+    same.settimeout(60)
+    same.sendall(b"Q" + struct.pack(">I", len(statement) + 5) + statement.encode() + b"\0")
+    return same
+
+
+def test_queries_that_hung_need_not_wait_for_a_retransmission(shop):
+    shop.ask("SELECT pg_advisory_lock(1)")
+    links = [shop.connect(way) for way in ("direct", "published") * 3]
+    waits = "SELECT pg_advisory_xact_lock_shared(1), repeat('x', 100000)"
+    hanging = [send_query(link, waits) for link in links[:2]]
+    until(lambda: shop.activity().count("advisory") == 2, 60, "two queries have arrived")
+    impatient = shop.connect(tcp_user_timeout=500)
+    fault = shop.inject("client.silence")
+    shop.ask("SELECT pg_advisory_unlock(1)")
+    pays = "INSERT INTO payments VALUES (1)"
+    hanging += [send_query(link, pays) for link in links[2:4]]
+    hanging += [send_query(link, pays + " " * 30_000) for link in links[4:]]
+    with pytest.raises(psycopg2.OperationalError):
+        impatient.cursor().execute(pays)
+    due = await_long_pause(hanging[2])
+    assert not select.select(hanging, [], [], 0)[0]
+    assert shop.ask("SELECT count(*) FROM payments") == 0
+    shop.end(fault)
+    for link in hanging:
+        answer = b""
+        while not answer.endswith(b"Z\0\0\0\5I"):
+            answer += link.recv(65536) or pytest.fail("the connection was closed")
+    assert time.monotonic() < due
+    until(lambda: shop.sessions() == 6, 60, "the server has ended the abandoned session")
+    assert shop.ask("SELECT count(*) FROM payments") == 4
 
 
 @pytest.mark.parametrize("victim", ["chaosd", "helper"])

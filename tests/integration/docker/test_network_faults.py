@@ -14,6 +14,7 @@ import netns
 from bench import Bench, docker, engine_api
 from support import wire
 from support.cluster import BUILD, ROOT, until
+from support.retransmission import await_long_pause
 
 PORT = 26257
 CONSOLE = 8080
@@ -106,6 +107,20 @@ def test_a_partition_cuts_established_and_new_connections_both_ways_and_nothing_
     assert netns.can_connect(one, at_two, PORT) and netns.can_connect(two, at_one, PORT)
     assert netns.fingerprint(one) == before
     assert not bench.holders()
+
+
+def test_connections_resume_at_the_end_of_a_fault_and_before_tcp_tries_again(bench, pair):
+    one, two = pair
+    for name in pair:
+        netns.Echo(name, PORT)
+    links = [netns.connect(a, netns.address_of(b), PORT, 60) for a, b in (pair, (two, one))]
+    bench.await_fault(bench.inject("net.loss", two, 600, percent=100), "active")
+    bench.await_fault(bench.inject("net.isolate", one, 600), "active")
+    for link in links:
+        link.sendall(b"x")
+    due = await_long_pause(*links)
+    bench.call("/heal", method="POST")
+    assert [link.recv(1) for link in links] == [b"x", b"x"] and time.monotonic() < due
 
 
 def test_one_way_is_what_the_packets_do(bench, pair):
