@@ -25,9 +25,10 @@ inline constexpr poll::Cadence kPlacement{milliseconds{60'000}, milliseconds{10'
 // These are the pauses after a failure. After a good read, ZonesSource asks for a longer one.
 inline constexpr poll::Cadence kZones{milliseconds{10'000}, milliseconds{2000},
                                       milliseconds{10'000}};
-inline constexpr poll::Cadence kContainers{milliseconds{10}, milliseconds{10},
-                                           sources::ContainersSource::kWait + milliseconds{700},
-                                           milliseconds{500}, true};
+inline constexpr poll::Cadence kContainers{
+    milliseconds{10}, milliseconds{10},
+    sources::ContainersSource::kWaitUnwatched + sources::ContainersSource::kGrace,
+    milliseconds{500}, true};
 inline constexpr poll::Cadence kClusterLog{milliseconds{15'000}, milliseconds{5000},
                                            milliseconds{4000}, milliseconds{2000}};
 // While something happens, the status is read at every turn that StatusTables allows.

@@ -208,7 +208,7 @@ struct Collectors {
 
   net::HttpClient http_client{shared.book, stop.descriptor()};
   sources::ContainersSource containers_source{cluster.chaosd_address, cluster.chaosd_token,
-                                              http_client};
+                                              http_client, links.is_unwatched};
   Collector<ChaosView> containers{links, "containers", containers_source, kContainers,
                                   !cluster.chaosd_address.empty()};
 

@@ -31,6 +31,12 @@ def cpu_s(pid):
     return time.clock_gettime(~pid << 3 | 2)
 
 
+def wakeups(pid: int) -> int:
+    """Returns how often the threads of a process have gone to sleep."""
+    texts = [path.read_text() for path in pathlib.Path(f"/proc/{pid}/task").glob("*/status")]
+    return sum(int(text.split("\nvoluntary_ctxt_switches:")[1].split()[0]) for text in texts)
+
+
 def rss_mb(pid):
     return int(pathlib.Path(f"/proc/{pid}/statm").read_text().split()[1]) * PAGE_KB / 1024
 
@@ -175,11 +181,13 @@ def measure_rest(build, quick=False, against=None):
         # For 30 s after an event, such as the start, the exporter reads more often.
         rest_for(45, exporters.values())
         before = {name: cpu_s(one.process.pid) for name, one in exporters.items()}
+        woken = {name: wakeups(one.process.pid) for name, one in exporters.items()}
         rest_for(seconds, exporters.values())
         used = {name: cpu_s(one.process.pid) - before[name] for name, one in exporters.items()}
         for name, one in exporters.items():
             yield Figure(f"{name}, at rest: RSS", rss_mb(one.process.pid), "MB", 13 if one is running.exporter else None)
             yield Figure(f"{name}, at rest: CPU", 100 * used[name] / seconds, "% of a core")
+            yield Figure(f"{name}, at rest: wake-ups", 60 * (wakeups(one.process.pid) - woken[name]) / seconds, "a minute")
         ours, theirs, *_ = used.values()
         yield Figure("exporter at rest: CPU", ours / theirs, "× postgres_exporter", 0.8, f"over {seconds} s")
 

@@ -86,6 +86,10 @@ struct Cadence {
       milliseconds{0};  ///< In place of `rest` while nobody watches, if longer.
 };
 
+/// While nobody watches, reads begin at multiples of this time, so that the machine wakes once for
+/// all of them. A read moves to the tick before it is due, unless that adds over 5 % more reads.
+inline constexpr milliseconds kTick{3333};
+
 /// The pause before the next read. After failures it doubles, up to twice the pause
 /// at rest (while fast: up to the pause at rest), so that a dead peer is not
 /// hammered and its return is still noticed soon. `jitter` in [-1, 1] moves the
@@ -186,7 +190,10 @@ class Poller final : public Pace {
     // After a good read the interval counts from its start. A failed one may have taken all of its
     // budget: then the peer gets the whole pause.
     const auto breath = cadence_.is_long_poll ? milliseconds{0} : kPauseMin;
-    const auto due = ok ? std::max(started_ + pause, ended + breath) : ended + pause;
+    auto next = started_ + pause;
+    if (is_slow && pause % kTick <= pause / 20 && pause > source_.pause_least())
+      next -= next.time_since_epoch() % kTick;
+    const auto due = ok ? std::max(next, ended + breath) : ended + pause;
     due_ = resumes ? std::min(due_, due) : due;
     return unfinished ? ended : due_;
   }

@@ -70,7 +70,7 @@ void add_faults(ClusterSnapshot& snapshot, const Readings& readings,
                 const ClusterSnapshot* previous, ObserverTime now) {
   if (!readings.containers || !readings.containers->part) return;
   const auto& view = *readings.containers->part;
-  const bool heard = fresh(readings.containers, now, kContainersAgeMax) != nullptr;
+  const bool heard = fresh(readings.containers, now, containers_age_max(readings)) != nullptr;
   const auto node_of = [&](const std::optional<NodeId>& known, const std::string& target) {
     auto found = known;
     for (const auto& node : snapshot.nodes) {

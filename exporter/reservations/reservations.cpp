@@ -72,8 +72,9 @@ void Reservations::start_synchronizing() {
     poll::Wakeup pause;  // Never rung.
     while (!stop.stop_requested()) {
       synchronize();
-      pause.wait(stop, clock_.steady() + kSynchronizePause);
-      wanted_.wait(stop, clock_.steady() + kSynchronizeEvery);
+      const auto ended = clock_.steady();
+      wanted_.wait(stop, ended + kSynchronizeEvery);
+      pause.wait(stop, ended + kSynchronizePause);
     }
   }};
 }

@@ -1,5 +1,7 @@
 #include "exporter/sources/containers.hpp"
 
+#include <algorithm>
+
 #include "common/client/chaos_client.hpp"
 #include "common/wire/json_read.hpp"
 
@@ -8,16 +10,19 @@ namespace faultline::sources {
 Result<ChaosView> ContainersSource::read(Deadline deadline) {
   net::HttpRequest request{
       .endpoint = endpoint_, .target = "/api/chaos/v1/events", .keep_open = true};
+  const auto wait = is_quiet_ && is_unwatched_ && is_unwatched_() ? kWaitUnwatched : kWait;
   // The first time, and after a failure, we want to know what is, not wait for news.
   request.target += seq_ < 0 ? std::string{"?wait_ms=0"}
                              : "?after=" + std::to_string(seq_) + "&boot=" + view_.boot +
-                                   "&wait_ms=" + std::to_string(kWait.count());
-  if (seq_ >= 0) request.held = kWait;
+                                   "&wait_ms=" + std::to_string(wait.count());
+  if (seq_ >= 0) request.held = wait;
   if (const auto token = token_.current(); !token.empty()) {
     request.headers.emplace_back("Authorization", "Bearer " + token.reveal());
   }
-  const auto answer = http_.call(request, deadline);
+  const auto answer =
+      http_.call(request, std::min(deadline, std::chrono::steady_clock::now() + wait + kGrace));
   seq_ = -1;
+  is_quiet_ = answer && answer->body == body_;
   if (!answer) return answer.error();
   if (answer->status != 200) {
     const bool refused = answer->status == 401 || answer->status == 403;
@@ -25,7 +30,7 @@ Result<ChaosView> ContainersSource::read(Deadline deadline) {
                                           (refused ? "; check --chaosd.token-file" : "")};
   }
   // Mostly the same again, which need not be parsed.
-  if (answer->body != body_) {
+  if (!is_quiet_) {
     const auto document = wire::parse_json(answer->body);
     if (!document) return Error{ErrorCode::upstream, "chaosd: " + document.error().message};
     auto view = client::read_chaos_feed(*document);

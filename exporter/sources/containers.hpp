@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -25,14 +26,20 @@ namespace faultline::sources {
 
 /// Containers and faults, from chaosd's event feed by long poll: what happens there is
 /// known here within milliseconds. The poll is short, so that a chaosd that was paused is missed
-/// soon.
+/// soon, unless the last one brought nothing and nobody watches.
 class ContainersSource final : public poll::Source<ChaosView> {
  public:
   static constexpr milliseconds kWait{5000};
+  static constexpr milliseconds kWaitUnwatched{20'000};
+  static constexpr milliseconds kGrace{700};  ///< For the answer, after the wait.
 
   /// `token` may be empty; `http` outlives this.
-  ContainersSource(std::string endpoint, RenewedSecret token, net::HttpClient& http)
-      : endpoint_(std::move(endpoint)), token_(std::move(token)), http_(http) {}
+  ContainersSource(std::string endpoint, RenewedSecret token, net::HttpClient& http,
+                   std::function<bool()> is_unwatched = {})
+      : endpoint_(std::move(endpoint)),
+        token_(std::move(token)),
+        http_(http),
+        is_unwatched_(std::move(is_unwatched)) {}
 
   [[nodiscard]] Result<ChaosView> read(Deadline deadline) override;
   [[nodiscard]] std::optional<std::string> gateway() const override { return endpoint_; }
@@ -46,8 +53,10 @@ class ContainersSource final : public poll::Source<ChaosView> {
   std::string endpoint_;
   RenewedSecret token_;
   net::HttpClient& http_;
-  std::string body_;  ///< Of the last good answer.
-  ChaosView view_;    ///< What it says.
+  std::function<bool()> is_unwatched_;
+  bool is_quiet_ = false;  ///< The last answer repeated the one before.
+  std::string body_;       ///< Of the last good answer.
+  ChaosView view_;         ///< What it says.
   std::int64_t seq_ = -1;
   mutable std::mutex mutex_;  // Guards next_nodes_.
   std::vector<NodeId> next_nodes_;

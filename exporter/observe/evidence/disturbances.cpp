@@ -39,7 +39,7 @@ std::set<NodeId> cut_off_nodes(const Connectivity& connectivity, const NodeHisto
 }
 
 bool is_blocked_by_fault(const NodeView& node, const Readings& readings, ObserverTime now) {
-  const auto* chaos = fresh(readings.containers, now, kContainersAgeMax);
+  const auto* chaos = fresh(readings.containers, now, containers_age_max(readings));
   return chaos != nullptr && std::ranges::any_of(chaos->faults, [&](const FaultView& fault) {
            const bool blocks =
                cuts_connections(fault) || row_of(fault.kind).effect == NodeEffect::stalls;

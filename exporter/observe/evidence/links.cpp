@@ -74,7 +74,7 @@ bool is_on_larger_side(NodeId node, const Nodes& nodes) {
 /// several nodes on each side has the same counts as some partial partitions.
 bool is_split_certain(const Nodes& nodes, const Readings& readings, ObserverTime now) {
   std::set<LinkPair> injected;
-  if (const auto* chaos = fresh(readings.containers, now, kContainersAgeMax)) {
+  if (const auto* chaos = fresh(readings.containers, now, containers_age_max(readings))) {
     for (const auto& fault : chaos->faults) {
       if (fault.state == FaultState::active) injected.merge(links_cut_by(fault, nodes.views));
     }

@@ -167,7 +167,7 @@ Connectivity fill_connectivity(std::vector<NodeView>& nodes, const PeerCounter& 
          links.fails_since(pair, reported_since(pair, reports), nodes, readings.machine, wall)});
   }
   const std::vector<FaultView> no_faults;
-  const auto* chaos = fresh(readings.containers, now, kContainersAgeMax);
+  const auto* chaos = fresh(readings.containers, now, containers_age_max(readings));
   connectivity.links =
       links.follow(connectivity, nodes, chaos != nullptr ? chaos->faults : no_faults,
                    {counter.offset(), readings.machine}, wall);

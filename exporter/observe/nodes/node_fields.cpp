@@ -149,7 +149,7 @@ std::map<NodeId, NodeContainer> containers_of(const std::vector<NodeView>& nodes
   }
   const auto& targets = readings.containers->part->targets;
   const auto ids = match_targets(named_nodes(targets), claims);
-  const bool is_fresh = fresh(readings.containers, now, kContainersAgeMax) != nullptr;
+  const bool is_fresh = fresh(readings.containers, now, containers_age_max(readings)) != nullptr;
   for (std::size_t i = 0; i < targets.size(); ++i) {
     if (!ids[i]) continue;
     const auto& target = targets[i];

@@ -10,6 +10,7 @@
 #include "exporter/probe/probe.hpp"
 #include "exporter/sources/alerts.hpp"
 #include "exporter/sources/cluster_log.hpp"
+#include "exporter/sources/containers.hpp"
 #include "exporter/sources/gossip.hpp"
 #include "exporter/sources/kv_status.hpp"
 #include "exporter/sources/node_metrics.hpp"
@@ -47,8 +48,7 @@ inline constexpr milliseconds kHold = timings::kGaugesCountedEvery * 3 / 2;
 inline constexpr milliseconds kProcessAgeMax{5'000};
 inline constexpr milliseconds kMetricsAgeMax{45'000};  ///< Every 30 s at least; 10 s to arrive.
 inline constexpr milliseconds kGossipAgeMax{10'000};
-inline constexpr milliseconds kContainersAgeMax{8'500};  ///< The long poll and 3.5 s.
-inline constexpr milliseconds kProbeAgeMax{10'000};      ///< Writes get 8 s at most.
+inline constexpr milliseconds kProbeAgeMax{10'000};  ///< Writes get 8 s at most.
 inline constexpr milliseconds kAlertsAgeMax{40'000};
 inline constexpr milliseconds kTablesAgeMax = sources::TableChecker::kRest * 3 / 2;
 inline constexpr milliseconds kClusterLogAgeMax{60'000};
@@ -64,6 +64,13 @@ inline constexpr milliseconds kZonesAgeMax{660'000};  ///< The slowest read is m
   return many ? 2 * sources::PlacementSource::kPauseOfMany : kPlacementAgeMax;
 }
 
+/// chaosd's view is current while a long poll is open, and for 3.5 s after a short one has failed.
+[[nodiscard]] inline milliseconds containers_age_max(const Readings& readings) {
+  using Source = sources::ContainersSource;
+  const bool is_open = readings.containers && readings.containers->health.ok;
+  return (is_open ? Source::kWaitUnwatched : Source::kWait) + milliseconds{3'500};
+}
+
 /// Every source once: its name, its reading and its age limit. The health of the sources in the
 /// stream, and the metrics and events about it, follow from this list.
 template <class Visit>
@@ -77,7 +84,7 @@ void visit_sources(const Readings& readings, const Visit& source) {
   source("gossip", gossip, kGossipAgeMax);
   source("placement", readings.placement, placement_age_max(readings));
   source("zones", readings.zones, kZonesAgeMax);
-  source("containers", readings.containers, kContainersAgeMax);
+  source("containers", readings.containers, containers_age_max(readings));
   source("kv_status", readings.kv_status, kKvStatusAgeMax);
   source("cluster_log", readings.cluster_log, kClusterLogAgeMax);
   source("probe", readings.probe, kProbeAgeMax);

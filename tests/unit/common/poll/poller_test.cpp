@@ -206,7 +206,7 @@ TEST_F(PollerTest, FastIsFast) {
 
 TEST_F(PollerTest, WhileNobodyWatchesItIsSlowerUnlessItFailsOrSomethingHappens) {
   auto cadence = kCadence;
-  cadence.unwatched = milliseconds{5000};
+  cadence.unwatched = milliseconds{7000};
   bool unwatched = false;
   Poller<int> slow{"process",
                    source,
@@ -222,8 +222,12 @@ TEST_F(PollerTest, WhileNobodyWatchesItIsSlowerUnlessItFailsOrSomethingHappens) 
   source.answers = {1, 1, failure, 1};
   EXPECT_EQ(pause(), cadence.rest);
   unwatched = true;
-  EXPECT_EQ(pause(), cadence.unwatched);
-  EXPECT_LT(pause(), cadence.unwatched);
+  const auto before = clock.steady().time_since_epoch();
+  const auto to_tick = pause();
+  EXPECT_EQ((before + to_tick) % kTick, milliseconds{0});
+  EXPECT_LE(to_tick, cadence.unwatched);
+  EXPECT_GT(to_tick, cadence.unwatched - kTick);
+  EXPECT_LT(pause(), milliseconds{5000});
   slow.set_fast(true);
   EXPECT_EQ(pause(), cadence.fast);
 }

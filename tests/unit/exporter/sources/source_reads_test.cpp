@@ -384,6 +384,18 @@ TEST_F(HttpSources, ContainersAsksForWhatIsAndThenWaitsForNews) {
   EXPECT_THAT(requests[1], HasSubstr("events?after=5&boot=c-1&wait_ms=5000 "));
 }
 
+TEST_F(HttpSources, ContainersWaitsLongerOnlyAfterNoNewsAndWhileNobodyWatches) {
+  CannedServer chaosd{{CannedServer::ok(kView)}};
+  bool is_unwatched = true;
+  ContainersSource source{chaosd.address(), Secret{}, http, [&] { return is_unwatched; }};
+  for (int i = 0; i < 3; ++i) ASSERT_TRUE(source.read(soon()));
+  is_unwatched = false;
+  ASSERT_TRUE(source.read(soon()));
+  EXPECT_THAT(chaosd.requests(),
+              testing::ElementsAre(HasSubstr("wait_ms=0 "), HasSubstr("wait_ms=5000 "),
+                                   HasSubstr("wait_ms=20000 "), HasSubstr("wait_ms=5000 ")));
+}
+
 TEST_F(HttpSources, ContainersSaysWhatIsWrongWithChaosd) {
   CannedServer chaosd{{"HTTP/1.1 401 Unauthorized\r\nContent-Length: 0\r\n\r\n",
                        "HTTP/1.1 500 Oops\r\nContent-Length: 0\r\n\r\n", CannedServer::ok("{"),
