@@ -1,4 +1,4 @@
-"""Compares pgbench's rate through the helper's relay and `faultline proxy` with Toxiproxy's."""
+"""Compares pgbench's rate through our relay and proxy with a bare relay's and Toxiproxy's."""
 
 import os
 import pathlib
@@ -21,7 +21,7 @@ from .figure import Figure
 from .system import rss_mb
 
 TOXIPROXY = "github.com/Shopify/toxiproxy/v2/cmd/server@v2.11.0"
-PROXIED = 5433
+PROXIED, COPIED = 5433, 5434
 WORKLOADS: list[tuple[str, list[str]]] = [("TPC-B", []), ("SELECT only", ["-S"])]
 
 
@@ -45,8 +45,17 @@ def rate(host: str, port: int, seconds: int, flags: list[str]) -> float:
     return float(re.findall(r"tps = ([\d.]+)", said.stdout)[-1])
 
 
-def against_toxiproxy(what: str, ratio: float, note: str) -> Figure:
-    return Figure(what, ratio, "× Toxiproxy's rate", note=note, at_least=1.3)
+def against_floor(what: str, turns: list[dict[str, float]]) -> Figure:
+    """Each turn has the rate of each way."""
+    ratio = statistics.median(turn["ours"] / turn["bare"] for turn in turns)
+    middle = {way: statistics.median(turn[way] for turn in turns) for way in turns[0]}
+    note = ", ".join(f"{way} {one:,.0f}" for way, one in middle.items()) + " a second"
+    return Figure(what, ratio, "× the bare relay", note=note, at_least=0.97)
+
+
+def rates_of_peers(host: str, seconds: int, flags: list[str]) -> dict[str, float]:
+    ports = {"Toxiproxy": PROXIED, "bare": COPIED}
+    return {way: rate(host, port, seconds, flags) for way, port in ports.items()}
 
 
 def start_postgres(folder: pathlib.Path) -> subprocess.Popen[bytes]:
@@ -131,24 +140,25 @@ def measure_proxy(build: pathlib.Path, host: str, rounds: int, seconds: int) -> 
         port = urllib.parse.urlsplit(proxy.url).port or 0
         for name, flags in WORKLOADS:
             turns = [
-                (rate("127.0.0.1", port, seconds, flags), rate(host, PROXIED, seconds, flags))
+                rates_of_peers(host, seconds, flags)
+                | {"ours": rate("127.0.0.1", port, seconds, flags)}
                 for _ in range(rounds)
             ]
-            ours, theirs = map(statistics.median, zip(*turns, strict=True))
-            note = f"Toxiproxy {theirs:,.0f} a second, proxy {ours:,.0f} a second"
-            yield against_toxiproxy(f"pgbench {name} through the proxy", ours / theirs, note)
+            yield against_floor(f"pgbench {name} through the proxy", turns)
         yield Figure("the proxy: RSS", rss_mb(proxy.process.pid), "MB", 30)
         yield measure_switching(proxy, host)
     yield measure_sweep(build, url)
 
 
 def measure(build: pathlib.Path, quick: bool = False) -> Iterator[Figure]:
-    """The server and both relays share a network namespace. The three ways take turns."""
+    """The server and all relays share a network namespace. The ways take turns."""
     rounds, seconds = (1, 2) if quick else (5, 4)
     tools = build / "toxiproxy"
     subprocess.run(
         ["go", "install", TOXIPROXY], env={**os.environ, "GOBIN": str(tools)}, check=True
     )
+    source = pathlib.Path(__file__).with_name("bare_relay.c")
+    subprocess.run(["cc", "-O2", "-o", tools / "bare", source], check=True)
     network, running = Network(1), []
     [host] = network.hosts
     with tempfile.TemporaryDirectory() as folder:
@@ -157,6 +167,7 @@ def measure(build: pathlib.Path, quick: bool = False) -> Iterator[Figure]:
                 running.append(start_postgres(pathlib.Path(folder)))
                 proxy = [str(tools / "server"), f"-host={host}"]
                 running.append(subprocess.Popen(proxy, stdout=subprocess.DEVNULL))
+                running.append(subprocess.Popen([tools / "bare", host, str(COPIED), "5432"]))
             fill = [f"{BINARIES}/pgbench", f"-h{host}", "-Uroot", "-i", "-s8", "postgres"]
             until(
                 lambda: subprocess.run(fill, capture_output=True, check=False).returncode == 0,
@@ -169,20 +180,16 @@ def measure(build: pathlib.Path, quick: bool = False) -> Iterator[Figure]:
                 == 201
             )
             for name, flags in WORKLOADS:
-                rates: dict[str, list[float]] = {"direct": [], "Toxiproxy": [], "relay": []}
+                turns = []
                 for _ in range(rounds):
-                    rates["direct"].append(rate(host, 5432, seconds, flags))
-                    rates["Toxiproxy"].append(rate(host, PROXIED, seconds, flags))
+                    turns.append(rates_of_peers(host, seconds, flags))
                     with network.inside(1):
                         running.append(relay := start_relay(build))
-                    rates["relay"].append(rate(host, 5432, seconds, flags))
+                    turns[-1]["ours"] = rate(host, 5432, seconds, flags)
                     resident = rss_mb(relay.pid)
                     relay.terminate()
                     relay.wait(30)
-                middle = {way: statistics.median(seen) for way, seen in rates.items()}
-                note = ", ".join(f"{way} {one:,.0f} a second" for way, one in middle.items())
-                ratio = middle["relay"] / middle["Toxiproxy"]
-                yield against_toxiproxy(f"pgbench {name} through the relay", ratio, note)
+                yield against_floor(f"pgbench {name} through the relay", turns)
             theirs = f"Toxiproxy {rss_mb(running[1].pid):.1f} MB"
             yield Figure("the relay: RSS", resident, "MB", 30, theirs)
             with network.inside(1):
