@@ -1,5 +1,7 @@
 """Measures the time and memory of can-i, restart-plan and survival in a cluster of 200 nodes."""
 
+import contextlib
+import json
 import os
 import pathlib
 import re
@@ -9,16 +11,18 @@ import tempfile
 import time
 import types
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor, wait
+from urllib.request import urlopen
 
 from cluster import Daemon, exporter
 from local.parts import HOST
 from local.processes import wait_until
 from server import BIN
-from wire import state
+from wire import Scraper, state
 
 from .figure import Figure
 from .fleet import all_counted, fleet
-from .system import exporter_like
+from .system import cpu_s, exporter_like
 
 QUESTIONS = {
     "can-i": ["can-i", "stop", "n3"],
@@ -43,6 +47,20 @@ def most_memory_mb(pid: int) -> float:
     return int(size) / 1024
 
 
+@contextlib.contextmanager
+def exporter_of_fleet(nodes: int, ranges: int) -> Iterator[tuple[Daemon, range]]:
+    """Yields an exporter that has yet to start, and the nodes' SQL ports."""
+    with (
+        fleet(nodes, ranges) as (sql, http),
+        tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as directory,
+    ):
+        seeds = [
+            types.SimpleNamespace(address=f"{HOST}:{one}", http_address=f"{HOST}:{other}")
+            for one, other in zip(sql[:3], http[:3], strict=True)
+        ]
+        yield exporter(directory, seeds), sql
+
+
 def seconds_to_read(daemon: Daemon, nodes: int) -> float:
     """Waits until a new exporter knows the cluster, and returns how long the descriptors took."""
     assert wait_until(
@@ -61,6 +79,39 @@ def reading_in_turns(name: str, model: Daemon, nodes: int, builds: list[pathlib.
     ours, theirs = map(statistics.median, times)
     note = f"medians of 3: {ours:.1f} and {theirs:.1f} s"
     return Figure(f"{name}: reading the descriptors / the other build", ours / theirs, "", 1, note)
+
+
+def crowd(name: str, daemon: Daemon, nodes: list[int]) -> Iterator[Figure]:
+    """Asks about each of `nodes`, a hundred times a second, and scrapes until all have answers."""
+    assert daemon.process
+    scraper, longest, used = Scraper(daemon), 0.0, -cpu_s(daemon.process.pid)
+
+    def ask(turn: int) -> bool:
+        time.sleep(turn / 100)
+        with urlopen(f"{daemon.url}/api/v1/impact?nodes={nodes[turn]}", timeout=120) as reply:
+            return bool(json.load(reply)["answer"] == "yes")
+
+    with ThreadPoolExecutor(len(nodes)) as pool:
+        answers = [pool.submit(ask, turn) for turn in range(len(nodes))]
+        while wait(answers, timeout=0.2).not_done:
+            longest = max(longest, scraper.scrape()[2])
+    used += cpu_s(daemon.process.pid)
+    note = f"{sum(one.result() for one in answers)} approved"
+    yield Figure(f"{name}: the longest scrape", 1000 * longest, "ms", 50)
+    yield Figure(f"{name}: the exporter's CPU for each", 1000 * used / len(nodes), "ms", 10, note)
+
+
+def measure_crowd(build: pathlib.Path, quick: bool = False) -> Iterator[Figure]:
+    with exporter_of_fleet(20 if quick else 200, 100_000 if quick else 1_000_000) as (daemon, sql):
+        daemon.start(ready="/-/ready", seconds=60)
+        try:
+            seconds_to_read(daemon, len(sql))
+            asked(["can-i", "stop", "n1", f"--exporter={daemon.url}", "--wait=1m"])
+            Scraper(daemon).scrape()
+            yield from crowd("100 equal questions", daemon, [1] * 100)
+            yield from crowd("100 about other nodes", daemon, [1 + i % len(sql) for i in range(100)])
+        finally:
+            daemon.stop()
 
 
 def of_exporter(name: str, daemon: Daemon, nodes: int, times: int) -> Iterator[Figure]:
@@ -85,15 +136,7 @@ def measure(
 ) -> Iterator[Figure]:
     for ranges in (100_000,) if quick else (100_000, 1_000_000):
         name = f"{ranges:,} ranges"
-        with (
-            fleet(20 if quick else 200, ranges) as (sql, http),
-            tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as directory,
-        ):
-            seeds = [
-                types.SimpleNamespace(address=f"{HOST}:{one}", http_address=f"{HOST}:{other}")
-                for one, other in zip(sql[:3], http[:3], strict=True)
-            ]
-            daemon = exporter(directory, seeds)
+        with exporter_of_fleet(20 if quick else 200, ranges) as (daemon, sql):
             yield from of_exporter(name, daemon, len(sql), 2 if quick else 10)
             if against:
                 yield reading_in_turns(name, daemon, len(sql), [build, against])

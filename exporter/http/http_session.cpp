@@ -13,6 +13,7 @@
 #include "common/base/text.hpp"
 #include "common/net/allowed_host.hpp"
 #include "common/net/tcp_socket.hpp"
+#include "exporter/http/question_pages.hpp"
 #include "exporter/http/reservation_access.hpp"
 
 namespace faultline::stream {
@@ -31,10 +32,6 @@ constexpr std::chrono::seconds kAbandonedAfter{1};
 
 Reply foreign_origin() {
   return problem(403, "forbidden", "this Origin is not allowed; add it with --web.allow-origin");
-}
-
-Reply abandoned() {
-  return problem(400, "malformed", "the client closed the connection before the answer was ready");
 }
 
 Reply too_many_waiting() {
@@ -115,6 +112,7 @@ class HttpSession final : public std::enable_shared_from_this<HttpSession> {
     if (Routes::is_report(path) && page.method == "POST") return receive(page);
     if (Routes::is_history(path)) return serve_aside(page);
     if (path == api::kOverviewPath) return serve_in_turn(context_.overviews, page);
+    if (question_page(path) != nullptr) return ask(page);
     if (caller_) return change_reservations(page);
     Reply reply = resume_ ? resume_() : context_.routes.answer(page);
     if (reply.resume) resume_ = reply.resume;
@@ -147,6 +145,11 @@ class HttpSession final : public std::enable_shared_from_this<HttpSession> {
     send(std::move(reply), only_reads());
   }
 
+  void ask(const Request& page) {
+    const auto then = [this, self = shared_from_this()](Reply reply) { answer(std::move(reply)); };
+    if (!context_.questions.add(page, then)) refuse(too_many_waiting());
+  }
+
   void change_reservations(Request page) {
     page.accept_encoding = {};  // The log's line is made from the reply.
     if (has_body() && page.query.empty() && page.method == "POST") {
@@ -168,9 +171,7 @@ class HttpSession final : public std::enable_shared_from_this<HttpSession> {
   }
 
   void serve_soon() {
-    const SteadyTime::duration pause = (std::chrono::steady_clock::now() - waiting_.since) / 8;
-    timer_.expires_after(
-        std::clamp<SteadyTime::duration>(pause, milliseconds{5}, milliseconds{150}));
+    timer_.expires_after(waiting_.pause());
     timer_.async_wait([this, self = shared_from_this()](boost::system::error_code) { serve(); });
   }
 

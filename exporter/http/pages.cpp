@@ -96,6 +96,15 @@ Reply not_yet(std::string_view what) {
   return problem(503, "no_snapshot_yet", what, {{"Retry-After", "1"}});
 }
 
+Reply abandoned() {
+  return problem(400, "malformed", "the client closed the connection before the answer was ready");
+}
+
+SteadyTime::duration Waiting::pause() const {
+  return std::clamp<SteadyTime::duration>((std::chrono::steady_clock::now() - since) / 8,
+                                          milliseconds{5}, milliseconds{150});
+}
+
 bool accepts_gzip(std::string_view accept_encoding) {
   std::string header = lower(accept_encoding);
   std::erase(header, ' ');

@@ -55,6 +55,8 @@ struct Reply {
 [[nodiscard]] net::ServerReply to_server_reply(Reply reply);
 /// While nothing is known that an answer could be made of.
 [[nodiscard]] Reply not_yet(std::string_view what);
+/// For a client that has left.
+[[nodiscard]] Reply abandoned();
 
 /// Whether an Accept-Encoding header takes gzip: named, or covered by "*", and not with q=0.
 [[nodiscard]] bool accepts_gzip(std::string_view accept_encoding);
@@ -65,6 +67,9 @@ void compress(Reply& reply, std::string_view accept_encoding);
 struct Waiting {
   SteadyTime since = {};
   milliseconds most{0};  ///< Unless the request has wait_ms.
+
+  /// Returns the pause before the next attempt, which grows with the wait.
+  [[nodiscard]] SteadyTime::duration pause() const;
 };
 
 /// The cluster that a page is about.

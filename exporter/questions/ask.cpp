@@ -35,6 +35,7 @@ Attempt<Answer> attempt(Cluster& cluster, const AskOptions& options, ImpactQuest
   const auto& clock = cluster.clock();
   question.asked = options.asked;
   question.waited = std::chrono::floor<milliseconds>(clock.steady() - options.asked);
+  question.may_wait = question.waited < options.wait_max;
   question.ignores_chaosd = options.ignores_chaosd;
   question.sees_reservations = options.sees_reservations;
   auto basis = *latest;
@@ -46,7 +47,7 @@ Attempt<Answer> attempt(Cluster& cluster, const AskOptions& options, ImpactQuest
   }
   Result<Answer> answer = rule(basis, question, clock.wall());
   if (answer) origin_in(*answer) = basis.origin;
-  if (!answer || !awaits_evidence(*answer) || question.waited >= options.wait_max) return answer;
+  if (!answer || !awaits_evidence(*answer) || !question.may_wait) return answer;
   question.needs_scan = std::ranges::count(conditions_of(*answer), std::string{kPlacementCurrent},
                                            &SafetyCondition::name) > 0;
   cluster.read_again(question);
@@ -112,8 +113,7 @@ Attempt<api::Reserved> ask(Cluster& cluster, const api::ReserveRequest& request,
   return attempt<api::Reserved>(
       cluster, options, {request.nodes, ImpactFault::stop, {}},
       [&](const ImpactBasis& basis, const ImpactQuestion& question, WallTime /*now*/) {
-        const bool is_due = question.waited >= options.wait_max;
-        auto answer = cluster.reservations().reserve(basis, question, request, is_due);
+        auto answer = cluster.reservations().reserve(basis, question, request, !question.may_wait);
         if (answer && answer->reservation) cluster.publish_soon();
         return answer;
       });

@@ -115,9 +115,12 @@ ReservationChange ReservationTable::changes_since(const ReservationTable& before
 Result<api::Reserved> ReservationTable::reserve(const ImpactBasis& basis,
                                                 const ImpactQuestion& question,
                                                 const api::ReserveRequest& request, bool is_due) {
-  auto found = impact(applied_to(basis), question, clock_->wall());
+  const auto other = in_the_way_of(request);
+  auto asked = question;
+  asked.may_wait = question.may_wait && !other;
+  auto found = impact(applied_to(basis), asked, clock_->wall());
   if (!found) return found.error();
-  if (const auto other = in_the_way_of(request)) {
+  if (other) {
     found->pending = !basis.reservations_unknown.empty();  // Another exporter may have ended it.
     return api::Reserved{refused_for(*other, *found)};
   }

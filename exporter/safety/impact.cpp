@@ -276,16 +276,23 @@ ImpactReason reason_for_no(const Impact& impact) {
   return {ReasonCode::quorum_lost, sentence, impact.nodes, impact.quorum_lost};
 }
 
-/// Adds the answer to whether the fault is safe. It is no if some range has no quorum even with all
-/// nodes in doubt up, and yes if no condition fails or is unknown. Otherwise it is `cannot_tell`,
-/// with `pending` set if waiting could still make it a yes. Pure.
-Impact with_answer(Impact impact, const ImpactBasis& basis, const ImpactQuestion& question) {
+/// Sets the conditions of the answer, and `pending` if waiting could still make it a yes.
+Checklist check_impact(Impact& impact, const ImpactBasis& basis, const ImpactQuestion& question) {
   const auto lost_with = [&](const NodeSet& up) { return ranges_lost(basis, question, up); };
-  const auto list = check_conditions(
-      basis, question, {lost_with, without_asked(impact), {question.nodes}}, impact.at);
-  const auto& nodes = list.nodes;
+  auto list = check_conditions(basis, question,
+                               {lost_with, without_asked(impact), {question.nodes}}, impact.at);
+  const auto& looks = basis.looks;
+  const bool is_old = std::min({looks.processes, looks.gossip, looks.ranges}) < question.asked;
   impact.conditions = list.conditions;
-  impact.pending = list.pending;
+  impact.pending = list.pending || (is_old && list.obstacle && question.waited < kFirstLook);
+  return list;
+}
+
+/// Adds the answer to whether the fault is safe. It is no if some range has no quorum even with all
+/// nodes in doubt up, and yes if no condition fails or is unknown. Otherwise it is `cannot_tell`.
+Impact with_answer(Impact impact, const Checklist& list, const ImpactBasis& basis,
+                   const ImpactQuestion& question) {
+  const auto& nodes = list.nodes;
   if (!list.obstacle) {
     impact.answer = YesNo::yes;
     const auto all = "all " + counted(*impact.ranges_total, "range") + " keep quorum";
@@ -312,10 +319,6 @@ Impact with_answer(Impact impact, const ImpactBasis& basis, const ImpactQuestion
     impact.wait_for = list.wait_for;
   }
   const auto& looks = basis.looks;
-  const bool is_old = std::min({looks.processes, looks.gossip, looks.ranges}) < question.asked;
-  if (is_old && impact.answer != YesNo::yes && question.waited < kFirstLook) {
-    impact.pending = true;
-  }
   impact.answer_sentence = impact.reasons.front().sentence;
   for (const auto& [code, gone] : nodes.gone) {
     impact.reasons.push_back({code, gone_sentence(code, gone, basis), gone});
@@ -399,10 +402,12 @@ Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, 
   answer.nodes = question.nodes;
   answer.fault = question.fault;
   answer.from = question.from;
+  const auto list = check_impact(answer, basis, question);
+  if (answer.pending && question.may_wait) return answer;
   if (basis.placement == nullptr) {
     answer.reason = doubt(basis, true, now);
     answer.sentence = sentence_of(answer);
-    return with_answer(with_rebuild_forecast(std::move(answer), basis), basis, question);
+    return with_answer(with_rebuild_forecast(std::move(answer), basis), list, basis, question);
   }
   answer.placement_age = basis.age_of(basis.placement_read_at, now);
   answer.ranges_total = basis.placement->groups.ranges();
@@ -430,7 +435,7 @@ Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, 
     answer.sentence += ". " + answer.note;
   }
   answer = with_rebuild_forecast(std::move(answer), basis);
-  return with_age_of_descriptors(with_answer(std::move(answer), basis, question));
+  return with_age_of_descriptors(with_answer(std::move(answer), list, basis, question));
 }
 
 bool needs_renewal(const ImpactBasis& basis, const ImpactQuestion& question) {

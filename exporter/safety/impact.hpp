@@ -24,6 +24,8 @@ struct ImpactQuestion {
   bool only_proposes = false;
   bool needs_zones = false;  ///< Its answer depends on the zone configurations.
   bool needs_scan = false;   ///< The last attempt to answer it lacked newer range descriptors.
+  /// A `pending` answer will not be shown, so it needs nothing but its conditions.
+  bool may_wait = false;
 };
 
 /// Checks the question's nodes. Fails with `invalid` for an unknown node, and with `unavailable` if

@@ -117,8 +117,9 @@ std::int64_t ReplicaMoves::least_to_spare(const observe::Attendance& others, std
     places.push_back(numbers.try_emplace(name, numbers.size()).first->second);
   }
   const auto& groups = basis_.placement->groups;
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    const auto group = groups[i];
+  const bool are_alike = tiers == 0 && std::ranges::count(others, 0) == 0;
+  for (std::size_t i = 0; i < (are_alike ? groups.samples().size() : groups.size()); ++i) {
+    const auto group = groups[are_alike ? groups.samples()[i] : i];
     const auto voters = std::ssize(group.voters);
     if (voters == 1 && !group.moving && !with_single_voters) continue;
     // A range shrinks when too few nodes stay, and any of its voters may be the one to go.

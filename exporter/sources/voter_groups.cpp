@@ -31,7 +31,11 @@ bool VoterGroups::add(RangeRow range) {
   append_slots(std::move(range.voters), &StoreReplicas::voters);
   append_slots(std::move(range.others), &StoreReplicas::others);
   const auto group = merge_last();
-  ++rows_[group].ranges;
+  const auto is_alike = [&](std::size_t other) {
+    return rows_[other].voters == rows_[group].voters && rows_[other].moving == rows_[group].moving;
+  };
+  if (++rows_[group].ranges == 1 && std::ranges::none_of(samples_, is_alike))
+    samples_.push_back(group);
 
   const auto start = key_prefix(range.name);
   const bool is_users = start.table > (start.tenant ? kSystemTableMax : system_table_max_);

@@ -111,6 +111,9 @@ class VoterGroups {
     const Slot* voters = slots_.data() + row.at;
     return {{voters, row.voters}, {voters + row.voters, row.others}, row.ranges, row.moving};
   }
+  /// Returns one group for each number of voters, moving or not. While all stores are alike, a rule
+  /// that only counts voters needs no other groups.
+  [[nodiscard]] const std::vector<std::size_t>& samples() const { return samples_; }
   /// Returns the stores that have a replica.
   [[nodiscard]] const std::vector<StoreReplicas>& stores() const { return stores_; }
   [[nodiscard]] StoreReplicas replicas_on(StoreId store) const;
@@ -159,6 +162,7 @@ class VoterGroups {
   std::int64_t ranges_ = 0;
   std::vector<Row> rows_;
   std::vector<Slot> slots_;
+  std::vector<std::size_t> samples_;
   std::vector<StoreReplicas> stores_;
   std::unordered_map<std::int64_t, Slot> slot_of_;
   std::map<std::int64_t, TableGroups> tables_;

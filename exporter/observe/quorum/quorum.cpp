@@ -47,7 +47,8 @@ std::int64_t losses_survived(const sources::VoterGroup& group, const Seating& se
   const auto shares_node = [&](sources::Slot slot) {
     return voters_beside(group, up, seating.nodes(), slot) > 1;
   };
-  if (std::ranges::none_of(group.voters, shares_node)) return spare;
+  if (!seating.has_node_with_two_stores() || std::ranges::none_of(group.voters, shares_node))
+    return spare;
   std::map<NodeId, std::int64_t> voters_of_node;
   for (const auto slot : group.voters) {
     if (up[slot] != 0) ++voters_of_node[*seating.node(slot)];
@@ -70,11 +71,13 @@ std::optional<NodeId> node_of(StoreId store, const StoreOwners& stores) {
 }
 
 Seating::Seating(const sources::VoterGroups& groups, const StoreOwners& stores) {
+  std::set<NodeId> seated;
   for (const auto& store : groups.stores()) {
     if (store.voters > 0 && !stores.contains(store.id)) {
       unknown_.insert(static_cast<sources::Slot>(nodes_.size()));
     }
-    nodes_.push_back(node_of(store.id, stores));
+    const auto node = nodes_.emplace_back(node_of(store.id, stores));
+    if (node && !seated.insert(*node).second) has_node_with_two_stores_ = true;
   }
 }
 

@@ -32,6 +32,7 @@ class Seating {
   /// Whether the store of each voter belongs to a known node, in the group or in all.
   [[nodiscard]] bool is_known(const sources::VoterGroup& group) const;
   [[nodiscard]] bool is_known() const { return unknown_.empty(); }
+  [[nodiscard]] bool has_node_with_two_stores() const { return has_node_with_two_stores_; }
   [[nodiscard]] Attendance attendance(const IsUp& is_up) const;
   [[nodiscard]] Attendance attendance(const std::set<NodeId>& up) const;
   bool operator==(const Seating&) const = default;
@@ -39,6 +40,7 @@ class Seating {
  private:
   std::vector<std::optional<NodeId>> nodes_;
   std::set<sources::Slot> unknown_;
+  bool has_node_with_two_stores_ = false;
 };
 
 [[nodiscard]] inline std::int64_t voters_up(const sources::VoterGroup& group,

@@ -1,6 +1,6 @@
 faultline_test(unit_exporter_stream LABEL unit
   SOURCES
-    http/stream_http_test.cpp http/stream_server_test.cpp http/stream_targets_test.cpp http/web_config_test.cpp recorder/recorder_test.cpp
+    http/question_queue_test.cpp http/stream_http_test.cpp http/stream_server_test.cpp http/stream_targets_test.cpp http/web_config_test.cpp recorder/recorder_test.cpp
     reports/reports_test.cpp reports/shelf_test.cpp websocket/stream_outbox_test.cpp
     websocket/stream_peer.cpp websocket/stream_ranges_test.cpp websocket/stream_wire_test.cpp
   LINKS faultline_exporter)
