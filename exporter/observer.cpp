@@ -45,7 +45,7 @@ Readings Observer::read_present_cluster() {
   const auto id = cluster_id_in(readings);
   if (!id.empty() && id != history_.memory.inventory.cluster.cluster_id.value_or(id)) {
     log_->warn("another cluster has taken over cluster_id={}", id);
-    history_ = {};
+    history_ = History();
     new_cluster_at_ = clock_.now();
     last_event_at_ = clock_.steady();
     for (auto* poller : wiring_.pollers) poller->hurry();

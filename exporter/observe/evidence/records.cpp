@@ -152,7 +152,8 @@ Observation observe_links(NodeId id, const Links& links, const Nodes& nodes, mil
                           ObserverTime now) {
   using State = LinkEvidence::State;
   const auto found = links.of_node.find(id);
-  const auto evidence = found == links.of_node.end() ? LinkEvidence{} : found->second;
+  static const LinkEvidence kNone;
+  const auto& evidence = found == links.of_node.end() ? kNone : found->second;
   const auto assume = [&](const std::string& why) {
     return Observation::assuming(evidence.counted_at,
                                  "The links of {nodes} are assumed to work, because " + why);
