@@ -69,6 +69,10 @@ class Aftermath {
     return best;
   }
 
+  [[nodiscard]] bool keeps_quorum(const sources::VoterGroup& group) const {
+    return is_partial() ? best(group).second : observe::has_quorum(group, after_);
+  }
+
   /// Returns whether every voter that may hold the lease of such a range still sees a quorum.
   [[nodiscard]] bool any_keeps(const sources::VoterGroup& group) const {
     return std::ranges::all_of(group.voters, [&](sources::Slot leader) {
@@ -79,8 +83,8 @@ class Aftermath {
   /// Returns the worst that happens to a group that has its quorum now; empty if nothing happens.
   [[nodiscard]] std::optional<RangeLoss> loss_of(const sources::VoterGroup& group) const {
     if (!observe::has_quorum(group, before_)) return std::nullopt;
-    const auto [left, keeps] = best(group);
-    if (!keeps) return RangeLoss::quorum;
+    if (!keeps_quorum(group)) return RangeLoss::quorum;
+    const auto left = is_partial() ? best(group).first : observe::voters_up(group, after_);
     return left < observe::voters_up(group, before_) ? std::optional{RangeLoss::replica}
                                                      : std::nullopt;
   }
@@ -126,7 +130,8 @@ std::int64_t ranges_lost(const ImpactBasis& basis, const ImpactQuestion& questio
   std::int64_t lost = 0;
   const auto& groups = basis.placement->groups;
   for (std::size_t i = 0; i < groups.size(); ++i) {
-    if (!after.best(groups[i]).second) lost += groups[i].ranges;
+    const auto group = groups[i];
+    lost += after.keeps_quorum(group) ? 0 : group.ranges;
   }
   return lost;
 }
@@ -250,7 +255,7 @@ Remedy advice_after_no(const NodesByEvidence& nodes, const ImpactBasis& basis,
                        const ImpactQuestion& question, WallTime now) {
   const auto test_with = [&](const NodeSet& up) -> GroupTest {
     return [after = Aftermath{basis, question, up, up}](const sources::VoterGroup& group) {
-      return !after.best(group).second;
+      return !after.keeps_quorum(group);
     };
   };
   return remedy_for({question.nodes, nodes.possible, nodes.gone, test_with}, basis, now);
