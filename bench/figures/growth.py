@@ -86,6 +86,7 @@ def measure_history(build: pathlib.Path, quick: bool = False) -> Iterator[Figure
 
 def start_cpu_s(daemon: Daemon) -> float:
     daemon.start(seconds=120)
+    assert daemon.process is not None
     try:
         return float(cpu_s(daemon.process.pid))
     finally:

@@ -169,8 +169,8 @@ void hurry(const Segment& sent, const Segment& reply) {
   const bool is_v4 = from.address().is_v4();
   const auto kind = is_v4 ? "\3\1"s : "\1\0"s;  // The kernel corrects the checksum of IPv6.
   const auto body = "\0\0\0\0"s + packet_start(from, to) + bytes_of(htonl(reply.acknowledged));
-  (void)send_raw(is_v4 ? IPPROTO_ICMP : IPPROTO_ICMPV6, kind + checksum(kind + body) + body,
-                 from.address(), kDoublingsMax);
+  (void)send_raw(is_v4 ? int{IPPROTO_ICMP} : int{IPPROTO_ICMPV6},
+                 kind + checksum(kind + body) + body, from.address(), kDoublingsMax);
 }
 
 }  // namespace

@@ -238,7 +238,8 @@ void add_can_i(Program& program) {
   add_question(program, group, "decommission", "Say whether the other nodes can take every replica")
       .footer(
           "It exits with 0 for yes, with 1 for no, and with 3 if it cannot tell. The answer is\n"
-          "based on the nodes, their free space and the zone configurations. A yes names any doubt.\n"
+          "based on the nodes, their free space and the zone configurations.\n"
+          "A yes names any doubt.\n"
           "--output json: {answer: yes|no|unknown, reason, wait_for, note, cannot_know} and more,\n"
           "as in schema/advice.schema.json.");
 }
