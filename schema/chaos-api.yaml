@@ -280,7 +280,7 @@ paths:
                 properties:
                   fault_id: {type: string}
                   plan:
-                    description: "Null: injected without a plan (guard off, or a call of the first version)."
+                    description: "Null: injected without a plan (the guard was off, or an earlier release injected it)."
                     oneOf: [{$ref: "#/components/schemas/PlanNote"}, {type: "null"}]
         "400": {$ref: "#/components/responses/Malformed"}
         "401": {$ref: "#/components/responses/Unauthorized"}
