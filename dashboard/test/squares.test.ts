@@ -154,4 +154,10 @@ describe('a card', () => {
       expect(Math.ceil(130 / full.columns) * full.pitch).toBeLessThanOrEqual(full.squaresHeight);
     },
   );
+
+  test('says when the room is too low, so that the map scrolls and covers nothing', () => {
+    const isCramped = (height: number) =>
+      layoutOf([2, 2, 2], { room: 80, most: 66 }, { ...kRoom, height }).isCramped;
+    expect([250, 420].map(isCramped)).toEqual([true, false]);
+  });
 });

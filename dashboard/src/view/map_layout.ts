@@ -23,6 +23,8 @@ export interface Layout {
   isWrapped: boolean;
   /** The cards are too narrow for whole words. */
   isDense: boolean;
+  /** The room is too low even for the smallest cards. */
+  isCramped: boolean;
   cardWidth: number;
   cardPadding: number;
   cardGap: number;
@@ -79,6 +81,7 @@ function wrappedLayout(regions: number[], squares: Amounts, { width, em }: Room)
   return {
     isWrapped: true,
     isDense: cardWidth < 8 * em,
+    isCramped: false,
     ...sizes,
     ...grid,
     across,
@@ -128,6 +131,7 @@ export function layoutOf(regions: number[], squares: Amounts, room: Room): Layou
   return {
     isWrapped: false,
     isDense: !isWide,
+    isCramped: grid.squaresHeight > spare,
     ...sizes,
     ...grid,
     middles,

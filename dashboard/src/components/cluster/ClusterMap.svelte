@@ -83,6 +83,7 @@
 <section class={['map', { old: desk.isOld }]} aria-label="Map of the cluster" data-testid="map">
   <div
     class={['stage', { taught: teaches, wrapped: isWrapped, columns: layout.hasColumns }]}
+    class:cramped={layout.isCramped}
     style:--card-width="{layout.cardWidth}px"
     style:--card-padding="{layout.cardPadding}px"
     style:--card-gap="{layout.cardGap}px"
@@ -287,8 +288,9 @@
   .grown:not(:has(:global(svg))) {
     padding-top: 1.25em;
   }
-  /* Many clients, or a long error, may need more room than there is. */
+  /* Many clients, a long error or many lanes may leave less room than the map needs. */
   .stage:has(.grown),
+  .cramped,
   .taught {
     justify-content: safe center;
     overflow: hidden auto;
