@@ -304,7 +304,7 @@ journey(
     assert.match(await page.figure("ranges"), /ago/);
     await noFindings(page, "lost-contact");
     await stage.restart("exporter");
-    await page.untilHeadline(/^(?!No contact)/, 30_000);
+    await page.untilHeadline(/^(?!No contact)/, kSettleMs);
     page.outage = false;
     await healthy(page);
   },
