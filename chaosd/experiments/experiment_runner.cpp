@@ -10,6 +10,7 @@
 
 #include "chaosd/experiments/expected_alerts.hpp"
 #include "common/cluster/judgement.hpp"
+#include "common/report/sentences.hpp"
 
 namespace faultline::chaos {
 
@@ -34,14 +35,15 @@ std::string ended_early(const std::vector<FaultRecord>& faults, const Experiment
                         bool is_step_reverted, const Now& now) {
   for (const auto& record : faults) {
     const FaultView& view = record.view;
-    if (view.has_lost_node()) return view.id.value + ": " + view.unconfirmed;
+    const auto name = "the " + report::describe(view);
+    if (view.has_lost_node()) return name + ": " + view.unconfirmed;
     if (is_open(view.state)) continue;
-    if (view.state == FaultState::failed) return view.id.value + " failed: " + view.reason;
+    if (view.state == FaultState::failed) return name + " failed: " + view.reason;
     if (!is_of_current_step(view, run) || is_step_reverted || row_of(view.kind).ends_at_once ||
         deadline_passed(record, now)) {
       continue;
     }
-    return view.id.value + " ended before its deadline: " + view.reason;
+    return name + " ended before its deadline: " + view.reason;
   }
   return "";
 }

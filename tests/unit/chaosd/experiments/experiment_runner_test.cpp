@@ -123,6 +123,7 @@ TEST_F(Runner, AFaultThatIsUndoneOnRequestAbortsTheRun) {
   pass(10s);
   EXPECT_EQ(state(id), State::aborted);
   EXPECT_THAT(get(id).reason, HasSubstr("ended before its deadline: reverted on request"));
+  EXPECT_THAT(get(id).reason, testing::ContainsRegex("^the [a-z]+ of n[0-9] ended"));
   EXPECT_EQ(container("n2"), ContainerState::running);
 }
 
