@@ -178,7 +178,7 @@ int save_recording(Session& session, const RecordWish& wish) {
                 std::string{wish.from && !from ? "--from" : "--to"} +
                     " is not a time; use 02:00, '2027-01-04 02:00' or 2027-01-04T02:00:00Z");
   }
-  if (from >= to.value_or(now))
+  if (from.value_or(WallTime::min()) >= to.value_or(now))
     return fail(kUsage, to ? "--from must be before --to" : "--from is in the future");
   // A long recording takes its time; an exporter that does not answer is noticed before.
   const auto state = session.exporter().state();
