@@ -13,7 +13,7 @@ namespace faultline {
 
 namespace {
 
-Error failure(int reason, const std::string& path) {
+Error cannot_read(int reason, const std::string& path) {
   // ESRCH, ENODEV: the process, or the cgroup, that this file is about has ended.
   const bool missing = reason == ENOENT || reason == ESRCH || reason == ENODEV;
   return {missing ? ErrorCode::not_found : ErrorCode::unavailable,
@@ -25,14 +25,14 @@ Error failure(int reason, const std::string& path) {
 Result<std::string> read_file(const std::string& path) {
   // Without O_NONBLOCK, a FIFO in place of the file would block this thread.
   const Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK)};
-  if (!file) return failure(errno, path);
+  if (!file) return cannot_read(errno, path);
   std::string text;
   std::array<char, 4096> chunk{};
   for (;;) {
     const ssize_t got = ::read(file.get(), chunk.data(), chunk.size());
     if (got == 0) return text;
     if (got > 0) text.append(chunk.data(), static_cast<std::size_t>(got));
-    if (got < 0 && errno != EINTR) return failure(errno, path);
+    if (got < 0 && errno != EINTR) return cannot_read(errno, path);
   }
 }
 
