@@ -170,23 +170,24 @@ Result<WallTime> copy_period(client::ExporterClient& exporter,
 
 int save_recording(Session& session, const RecordWish& wish) {
   const WallTime now = SystemClock{}.wall();
-  const auto from = wish.from ? parse_time(*wish.from, now, false) : std::nullopt;
-  const auto to =
-      wish.to ? parse_time(*wish.to, from.value_or(now), from.has_value()) : std::nullopt;
-  if ((wish.from && !from) || (wish.to && !to)) {
+  const auto not_a_time = [](const std::string& flag) {
     return fail(kUsage,
-                std::string{wish.from && !from ? "--from" : "--to"} +
-                    " is not a time; use 02:00, '2027-01-04 02:00' or 2027-01-04T02:00:00Z");
-  }
-  if (from.value_or(WallTime::min()) >= to.value_or(now))
-    return fail(kUsage, to ? "--from must be before --to" : "--from is in the future");
+                flag + " is not a time; use 02:00, '2027-01-04 02:00' or 2027-01-04T02:00:00Z");
+  };
+  const auto from = wish.from ? parse_time(*wish.from, now, false) : now;
+  if (!from) return not_a_time("--from");
+  const auto to = wish.to ? parse_time(*wish.to, *from, wish.from.has_value()) : now;
+  if (!to) return not_a_time("--to");
+  if (wish.from && *from >= *to)
+    return fail(kUsage, wish.to ? "--from must be before --to" : "--from is in the future");
   // A long recording takes its time; an exporter that does not answer is noticed before.
   const auto state = session.exporter().state();
   if (!state) return fail(kCouldNotRun, state.error().message);
   RecordingOutput output{wish.path};
   if (auto opened = output.open(); !opened) return fail(opened.error());
-  const auto start = std::max(WallTime{}, from.value_or(to.value_or(state->at) - wish.last));
-  const auto first = copy_period(session.exporter(), {start, to}, state->at, output);
+  const auto start = wish.from ? *from : (wish.to ? *to : state->at) - wish.last;
+  const client::RecordingRequest period{std::max(WallTime{}, start), wish.to ? to : std::nullopt};
+  const auto first = copy_period(session.exporter(), period, state->at, output);
   if (!first && first.error().code == ErrorCode::invalid) return fail(first.error());
   if (!first) return fail(kCouldNotRun, first.error().message);
   if (auto finished = output.finish(); !finished) return fail(finished.error());
