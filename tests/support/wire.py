@@ -115,8 +115,9 @@ class Scraper:
         return answer.status, body.decode(), time.perf_counter() - began
 
 
-def listen(daemon, enough, seconds, subprotocol=None, send=(), headers=None, times=None):
-    """Messages of /ws, decoded, until `enough(messages)` or the time is over. `times` takes when each came."""
+def listen(daemon, enough, seconds, subprotocol=None, send=(), headers=None, times=None, send_after=0):
+    """Messages of /ws, decoded, until `enough(messages)` or the time is over. `times` takes when each came.
+    `send` goes out once `send_after` messages have come."""
 
     async def collect():
         messages = []
@@ -124,10 +125,12 @@ def listen(daemon, enough, seconds, subprotocol=None, send=(), headers=None, tim
         async with websockets.connect(f"ws://{daemon.address}/ws", max_size=None, extra_headers=headers or {},
                                       **options) as socket:
             assert socket.subprotocol == subprotocol
-            for message in send:
-                await socket.send(message if isinstance(message, str) else json.dumps(message))
             deadline = time.monotonic() + seconds
-            while not enough(messages) and time.monotonic() < deadline:
+            while True:
+                for message in send if len(messages) == send_after else ():
+                    await socket.send(message if isinstance(message, str) else json.dumps(message))
+                if enough(messages) or time.monotonic() >= deadline:
+                    break
                 try:
                     text = await asyncio.wait_for(socket.recv(), max(0.01, deadline - time.monotonic()))
                 except asyncio.TimeoutError:

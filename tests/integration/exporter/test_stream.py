@@ -92,7 +92,7 @@ def test_no_silence_is_longer_than_hello_announced(healthy):
 
 def test_a_client_that_asks_gets_a_whole_snapshot_again(healthy):
     frames = wire.listen(healthy.exporter, lambda got: sum(f["type"] == "snapshot" for f in got) >= 2, 10, "faultline.v1",
-                         send=[{"type": "resync"}])
+                         send=[{"type": "resync"}], send_after=2)  # After hello and the first snapshot.
     assert sum(frame["type"] == "snapshot" for frame in frames) >= 2
 
 
