@@ -119,6 +119,8 @@ journey(
     assert.match(await page.text(page.answer), /stop|quorum/);
     await noFindings(page, "plan");
     await page.tab.getByText(/safety checks passed/).click();
+    await page.button("Show the evidence").click();
+    await page.button("Hide the evidence").waitFor();
     await page.tab.getByText("Fails: every range keeps a quorum").waitFor();
     await order.click();
     const dialog = page.tab.getByRole("dialog");

@@ -18,13 +18,15 @@
     unknown: ['unsure', 'plain'],
   } as const;
   let showsAll = $state.raw(false);
+  /** The reader's choice outlasts each new plan. */
+  let isOpen = $derived(open);
 </script>
 
 {#if conditions.length > 0}
   <!-- The list opens below the fold of its panel, where the answer may cover it. -->
   <details
     class="small"
-    {open}
+    bind:open={isOpen}
     ontoggle={({ currentTarget: list }) => {
       if (list.open && !open) list.scrollIntoView();
     }}
