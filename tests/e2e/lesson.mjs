@@ -26,6 +26,10 @@ function look(page) {
       chapter: textOf(all('.lesson .open h3')[0]),
       text: textOf(all('[data-testid=lesson]')[0]),
       button: textOf(all('#lesson-next')[0]),
+      isReady: all('#lesson-next[aria-disabled=false]').length > 0,
+      waits: textOf(all('[data-testid=waits]')[0]),
+      question: textOf(all('dialog[open]')[0]),
+      alerts: all('[role=alert]').map(textOf),
       discs: all('[data-testid=disc]:has(b)').map((disc) => ({
         node: Number(disc.closest('[data-node]').dataset.node),
         value: textOf(disc.querySelector('[data-testid=value]')),
@@ -61,24 +65,56 @@ class Play {
     Object.assign(this, { page, stage, clients: clients ?? Clients.local(stage.build, nodes) });
     this.nodes = nodes.map((node) => node.node_id);
     this.isReal = !cluster.simulated;
+    /** What chaosd has told the page since the lesson's last fault. */
+    this.heard = {};
+    page.tab.on('response', async (response) => {
+      if (!/\/v1\/(faults$|plans)/.test(response.url())) return;
+      if (response.url().endsWith('faults') && response.ok()) this.heard.isOrdered = true;
+      const body = await response.text().catch(() => '');
+      if (/"verdict":\s*"needs_acceptance"/.test(body)) this.heard.hasRisk = true;
+    });
   }
 
-  /** Clicks the lesson's button once it is ready and begins with these words. */
+  /**
+   * Clicks the lesson's button once it is ready and begins with these words. The button rightly
+   * ignores a click if it begins to wait again while the pointer is on its way.
+   */
   async next(words) {
-    const ready = this.page.tab.locator('#lesson-next[aria-disabled=false]');
-    await ready.filter({ hasText: new RegExp(`^${words}`) }).click({ timeout: kStepMs });
+    const { tab } = this.page;
+    const pattern = new RegExp(`^${words}`);
+    const isOffered = ({ button, isReady }) => isReady && pattern.test(button);
+    const meetsReadyButton = async () => {
+      await untilShown(this.page, `the lesson offers ${pattern}`, isOffered);
+      const clicks = await tab.evaluateHandle(() => {
+        const met = [];
+        const note = ({ target }) => met.push(target.closest('#lesson-next')?.ariaDisabled);
+        addEventListener('click', note, { capture: true, once: true });
+        return met;
+      });
+      await tab.locator('#lesson-next').filter({ hasText: pattern }).click({ timeout: kStepMs });
+      return (await clicks.jsonValue())[0] === 'false';
+    };
+    await until('a click meets the ready button', meetsReadyButton, kStepMs);
   }
 
-  /** Clicks a button that injects a fault. It asks only on a real cluster, and before a risk. */
+  /**
+   * Clicks a button that injects a fault. It asks only on a real cluster, and where chaosd finds a
+   * risk. That is always so for a loss of quorum, and on a busy machine for nodes that answer late.
+   */
   async inject(words) {
-    const isOrder = (response) => /\/v1\/faults$/.test(response.url()) && response.ok();
-    const ordered = this.page.tab.waitForResponse(isOrder, { timeout: kStepMs });
+    const { tab } = this.page;
+    this.heard.isOrdered = false;
     await this.next(words);
-    const consent = this.page.tab
-      .getByRole('dialog')
-      .getByRole('button', { name: /^(Kill|Isolate)/ });
-    if (this.isReal || /too$/.test(words)) await consent.click({ timeout: kStepMs });
-    await ordered;
+    let wasAsked = false;
+    const isDecided = ({ question }) => this.heard.isOrdered || question;
+    while ((await untilShown(this.page, 'the fault is ordered', isDecided)).question) {
+      wasAsked = true;
+      const consent = tab.getByRole('dialog').getByRole('button', { name: /^(Kill|Isolate)/ });
+      await consent.click({ timeout: kStepMs });
+    }
+    if (this.isReal || /too$/.test(words)) assert.ok(wasAsked, 'the page asks first');
+    if (wasAsked && !this.isReal) await until('chaosd has found a risk', () => this.heard.hasRisk);
+    this.heard.hasRisk = false;
   }
 
   async open(title) {
