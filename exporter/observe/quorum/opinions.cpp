@@ -220,7 +220,7 @@ void weigh_gauges(Opinions& opinions, const Nodes& nodes, const OpinionMemory& b
   const bool second_source = computed > 0 || reporting.size() > 1 || node_lost || probe_fails;
   if (now - since < kHold) {
     opinions.claim = GaugeClaim::too_young;
-    if (computed == 0) return;
+    if (computed == 0 && !probe_fails) return;
     native = invalid("the nodes report more than the range descriptors explain", native.read_at);
   } else if (second_source || now - since >= kOneNodeIsBelievedAfter) {
     opinions.claim = GaugeClaim::confirmed;
