@@ -253,8 +253,7 @@ struct Verdict {
   bool only_own_tables = false;  ///< The ranges without quorum hold only Faultline's own tables.
   /// What the cluster lacks, if all its nodes are up and it is degraded for no other reason.
   std::string lacks = {};
-  bool has_cuts =
-      false;  ///< Connections between nodes keep failing, even if it is not known which.
+  bool has_cuts = false;  ///< Connections between nodes fail, or are no longer seen to work.
 };
 
 /// Nodes that are live, and may not have the writes that they missed yet.

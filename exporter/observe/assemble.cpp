@@ -220,6 +220,7 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
                                   catch_up_limit, now);
   opinions.stalls = std::move(evidence.stalls);
   opinions.catch_up = std::move(evidence.catch_up);
+  opinions.links_in_doubt = evidence.kept.disturbances.links.are_in_doubt;
   auto tables = measure_tables(before.tables, readings, opinions, evidence.records, now);
   opinions.silent_tables = tables.evidence.silent;
   const bool is_outage =

@@ -399,7 +399,8 @@ Found nodes_catch_up(const Facts& facts) {
 Found replicas_are_missing(const Facts& facts) {
   if (facts.sample.available) return std::nullopt;
   const auto& cuts = facts.snapshot.connectivity.sentence;
-  std::string title = cuts.empty() ? "Available, but degraded" : capital(cuts);
+  std::string title = tables_are_known(facts) ? "Available, but degraded" : "Degraded";
+  if (!cuts.empty()) title = capital(cuts);
   if (facts.sample.underreplicated > 0)
     title = "Some ranges are under-replicated; " + availability_words(facts);
   return Headline{Code::replicas_missing, Tone::risk, false, title, facts.verdict(), {}};
@@ -427,6 +428,12 @@ Found scenario_runs(const Facts& facts) {
         {}};
   }
   return std::nullopt;
+}
+
+Found links_are_in_doubt(const Facts& facts) {
+  if (!facts.snapshot.verdict.has_cuts) return std::nullopt;
+  return Headline{Code::not_known, Tone::none, true, "Checking the connections between nodes",
+                  facts.verdict(), {}};
 }
 
 /// Reports a draining or decommissioning node. It still votes, so the verdict counts on it.
@@ -520,13 +527,13 @@ std::string starting_sentence(const Facts& facts) {
 }
 
 /// The first of these rules that applies gives the headline.
-constexpr std::array kRules{no_node_answers,      quorum_is_lost,      tables_are_silent,
-                            nodes_do_not_serve,   quorum_is_suspected, reads_were_stale,
-                            own_tables_are_lost,  one_side_writes,     nodes_reconnect,
-                            leases_move,          writes_stall,        clients_have_errors,
-                            replicas_are_rebuilt, node_is_down,        gauges_lag,
-                            nodes_catch_up,       is_not_known,        replicas_are_missing,
-                            fault_is_open,        scenario_runs,       node_is_leaving};
+constexpr std::array kRules{
+    no_node_answers,      quorum_is_lost,       tables_are_silent,   nodes_do_not_serve,
+    quorum_is_suspected,  reads_were_stale,     own_tables_are_lost, one_side_writes,
+    nodes_reconnect,      leases_move,          writes_stall,        clients_have_errors,
+    replicas_are_rebuilt, node_is_down,         gauges_lag,          nodes_catch_up,
+    is_not_known,         replicas_are_missing, fault_is_open,       scenario_runs,
+    links_are_in_doubt,   node_is_leaving};
 
 /// Returns whether a lost node's liveness record may still be valid. If that node was the witness,
 /// the records are unknown until another gateway node has been read.

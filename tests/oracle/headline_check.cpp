@@ -138,14 +138,16 @@ bool is_good_news(const std::string& said) {
   return std::ranges::any_of(kWords, [&](const char* words) { return contains(text, words); });
 }
 
+bool has_cut(const History& history) {
+  return std::ranges::count(history.happenings, Mishap::cut, &Happening::what) > 0;
+}
+
 /// Returns how long a loss of quorum at `lost_at` may go unnoticed. docs/reference/status.md has
 /// these times.
 milliseconds time_to_notice(const History& history, milliseconds lost_at) {
   constexpr milliseconds kOfKnownCause{3'000};
   constexpr milliseconds kOfSilentCause{20'000};
-  const auto is_cut = [](const Happening& one) { return one.what == Mishap::cut; };
-  if (history.one_address && std::ranges::any_of(history.happenings, is_cut))
-    return kOfSilentCause + timings::kRecordHolds;
+  if (history.one_address && has_cut(history)) return kOfSilentCause + timings::kRecordHolds;
   const auto is_known = [&](const Happening& one) {
     return one.by_chaosd || (one.what == Mishap::kill && !history.one_address);
   };
@@ -167,9 +169,15 @@ void HeadlineCheck::check_good_news(const std::string& said, const Stage& stage,
     findings.counts["headline with a side that can write"] += contains(said, "can write") ? 1 : 0;
     return;
   }
-  if (stage.now() - *lost_since_ <= time_to_notice(stage.world().history(), *lost_since_)) return;
+  const auto& history = stage.world().history();
+  if (stage.now() - *lost_since_ <= time_to_notice(history, *lost_since_)) return;
   ++findings.counts["headline while a table has no quorum"];
   if (!is_good_news(said) || std::exchange(has_found_good_news_, true)) return;
+  // That release has no gauge of failed connections, so nothing shows a partial partition.
+  if (history.release == sim::cluster::Release::v23_1 && has_cut(history)) {
+    ++findings.counts["excused: a partial partition that v23.1 does not show"];
+    return;
+  }
   findings.broken.push_back("false good news at " + time_text(stage.now()) + " in \"" + said +
                             "\"; a table has had no quorum since " + time_text(*lost_since_));
 }

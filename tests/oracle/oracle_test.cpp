@@ -379,6 +379,19 @@ TEST(Oracle, APartialPartitionWithTheCountsOfACompleteOneGetsNoYes) {
   EXPECT_TRUE(findings.counts.contains("unsafe beside a cut"));
 }
 
+TEST(Oracle, NoTableIsCalledAvailableWhileNodesHaveLostPeersOrGiveNoCount) {
+  for (const auto seed : {7607735, 7607983, 7608109, 7608425, 7608473, 7608989, 7609623, 7610243}) {
+    auto history = make_cut_history(static_cast<std::uint64_t>(seed));
+    history.has_five_replicas = history.hosts == 5 && seed % 2 == 0;
+    EXPECT_EQ(play(history).broken, std::vector<std::string>{}) << seed;
+  }
+}
+
+TEST(Oracle, GaugesThatAreLeftOverFromAnOutageGiveNoCountWhileTestWritesStillFail) {
+  for (const std::uint64_t seed : {7608633U, 7609651U})
+    EXPECT_EQ(play(make_split_history(seed)).broken, std::vector<std::string>{}) << seed;
+}
+
 TEST(Oracle, ASimulatedRangeResetsItsBreakerAndItsMovesReachMeta2) {
   for (auto history : {make_cut_history(400389797), make_history(400391822)}) {
     history.follows_advice = true;

@@ -400,7 +400,7 @@ export interface Verdict {
    */
   at_least?: boolean;
   /**
-   * Connections between nodes keep failing, even if it is not known which. The count of ranges without quorum does not allow for that.
+   * Connections between nodes fail, or the cluster no longer shows that they work. The count of ranges without quorum does not allow for that.
    */
   has_cuts?: boolean;
   /**

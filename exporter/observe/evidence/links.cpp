@@ -167,6 +167,9 @@ Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories&
     links.status_hangs_since = before.status_hangs_since.value_or(now);
   const bool is_unanswered = now - links.status_hangs_since.value_or(now) >= age_max;
   const auto unread = is_unanswered ? CountShows::unanswered : CountShows::unread;
+  // Where reads are refused, a missing count says nothing of the cluster.
+  const bool expects_counts =
+      reads_status && (readings.kv_status->health.ok || has_timed_out(readings.kv_status->health));
   const bool is_certain = is_split_certain(nodes, readings, now);
   for (const auto& node : nodes.views) {
     if (!may_be_up(node)) continue;
@@ -184,6 +187,9 @@ Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories&
     if (evidence.counted_at < now - age_max)
       evidence = {has_source ? unread : CountShows::out_of_reach};
     if (evidence.state == CountShows::unread) evidence.unread_since = unread_since;
+    if (is_up(node))
+      links.are_in_doubt |=
+          evidence.state == CountShows::broken || (expects_counts && !evidence.counted_at);
   }
   follow_cuts(links, before, settled_at, now);
   return links;

@@ -46,6 +46,9 @@ struct Links {
   ObserverTime mended_by = {};  ///< When all ends of the last cut had healthy connections again.
   /// Since when reads of the status tables have timed out, while no node came or went.
   std::optional<ObserverTime> status_hangs_since = {};
+  /// A node that is up has lost peers, or the cluster no longer gives its count. Voters that are up
+  /// may then be unable to form a quorum.
+  bool are_in_doubt = false;
 };
 
 /// Returns the links after one run of the observer. Pure.

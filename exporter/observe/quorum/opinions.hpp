@@ -60,6 +60,7 @@ struct Opinions {
   CatchUp catch_up = {};           ///< Set by `assemble`, because it needs the rest.
   Stalls stalls = {};              ///< The same.
   std::string silent_tables = {};  ///< Also set by `assemble`: which tables do not answer.
+  bool links_in_doubt = false;     ///< The same: see `Links::are_in_doubt`.
   StoreOwners owners = {};
   bool descriptors_wanted = false;  ///< They are worth reading at once.
   OpinionMemory kept = {};

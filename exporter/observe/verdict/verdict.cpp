@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/text.hpp"
+#include "common/report/sentences.hpp"
 #include "exporter/observe/quorum/opinions.hpp"
 
 namespace faultline::observe {
@@ -162,21 +163,25 @@ std::string lack_of(const NodeCounts& nodes, const Opinions& opinions) {
   return nodes.expected == 2 ? "a third node" : "two more nodes";
 }
 
-/// Quorum everywhere: is anything missing?
+/// Enough voters are up everywhere: is anything missing? With `has_cuts`, they may not reach each
+/// other, so nothing is called available.
 Finding from_health(const NodeCounts& nodes, const Opinions& opinions, bool has_cuts) {
   const auto under = opinions.underreplicated.value_or(0);
   const bool missing = nodes.up < nodes.expected || under > 0;
   const auto state = missing ? VerdictState::degraded : VerdictState::available;
+  const auto available = [&](const std::string& joint, const std::string& rest) {
+    return has_cuts ? report::capital(rest) : "Available" + joint + rest;
+  };
   if (!opinions.quorum) {
     // One lost node takes the quorum of no range with three voters; two may.
     const bool may_be_lost = nodes.expected - nodes.up > 1 && !worst_valid(opinions);
     const auto up = up_text(nodes.up, nodes.expected);
-    if (!may_be_lost) return {state, "Available: " + up};
+    if (!may_be_lost) return {state, available(": ", up)};
     return {VerdictState::unknown,
             "Cluster status unknown: " + up + ", and it is not yet known which ranges have quorum"};
   }
   if (opinions.quorum->only_own_tables)
-    return {VerdictState::degraded, "Available, but Faultline's own tables have no quorum"};
+    return {VerdictState::degraded, available(", but ", "Faultline's own tables have no quorum")};
   if (const auto ranges = opinions.stalls.ranges.value_or(0); ranges > 0) {
     return {VerdictState::degraded,
             "Degraded: writes may stall in up to " + counted(ranges, "range")};
@@ -185,18 +190,18 @@ Finding from_health(const NodeCounts& nodes, const Opinions& opinions, bool has_
     return {VerdictState::degraded, "Degraded, although every range has quorum"};
   const auto can_lose = nodes_to_spare(opinions);
   if (can_lose == 0 && opinions.quorum->can_lose_nodes > 0) {
-    return {VerdictState::degraded, "Available, but losing one more node may stall writes"};
+    return {VerdictState::degraded, available(", but ", "losing one more node may stall writes")};
   }
   if (can_lose == 0 && nodes.expected == 1)
     return {state, "Available, with a single node", false, missing ? lack_of(nodes, opinions) : ""};
   if (can_lose == 0) {
     // Also with all nodes up: ranges that are still being copied have too few voters.
     return {VerdictState::degraded,
-            (has_cuts ? "No redundancy is left: " : "Available, but no redundancy is left: ") +
+            available(", but ", "no redundancy is left: ") +
                 counted(opinions.quorum->at_risk, "range") + " cannot lose another replica",
             false, lack_of(nodes, opinions)};
   }
-  Finding finding{state, has_cuts ? "Available, but another node may not be safe to stop"
+  Finding finding{state, has_cuts ? "Another node may not be safe to stop"
                                   : "Available, can lose " + counted(can_lose, "more node")};
   if (under > 0) finding.add(counted(under, "range") + " under-replicated");
   return finding;
@@ -215,10 +220,12 @@ Finding find(const NodeCounts& nodes, const Opinions& opinions, const std::strin
     return {VerdictState::unavailable,
             "Ranges cannot serve although their voters are live: " + signs, true};
   }
-  auto finding = from_health(nodes, opinions, !cuts.empty());
+  auto finding = from_health(nodes, opinions, !cuts.empty() || opinions.links_in_doubt);
   if (finding.state == VerdictState::unknown) return finding;
   // With a cut every gauge is green, and clients of both nodes get errors.
   finding.add(cuts, VerdictState::degraded);
+  if (cuts.empty() && opinions.links_in_doubt)
+    finding.add("it is not certain that the nodes can reach each other");
   finding.add(opinions.lost_stores, VerdictState::degraded);
   finding.add(opinions.stalls.sentence, VerdictState::degraded);
   if (opinions.claim == GaugeClaim::unconfirmed) {
@@ -256,7 +263,7 @@ Verdict judge(const NodeCounts& nodes, const Opinions& opinions, const std::stri
   verdict.cannot_serve = finding.cannot_serve;
   verdict.at_least = opinions.at_least;
   verdict.only_own_tables = finding.state != VerdictState::unavailable && only_own;
-  verdict.has_cuts = !cuts.empty();
+  verdict.has_cuts = !cuts.empty() || opinions.links_in_doubt;
   verdict.lacks = std::move(finding.lacks);
   verdict.sentence = std::move(finding.sentence);
   verdict.since = previous != nullptr && previous->state == verdict.state ? previous->since : now;

@@ -75,7 +75,7 @@ const Case kCases[] = {
      "Available, can lose 1 more node; cannot connect to n2, n3 from here"},
     {"Cut", [](Given& given) { given.cuts = "n1 and n2 cannot reach each other"; },
      VerdictState::degraded,
-     "Available, but another node may not be safe to stop; n1 and n2 cannot reach each other"},
+     "Another node may not be safe to stop; n1 and n2 cannot reach each other"},
     {"StoreMissing", [](Given& given) { given.opinions.lost_stores = "store 6 of n2 is missing"; },
      VerdictState::degraded, "Available, can lose 1 more node; store 6 of n2 is missing"},
     {"TwoLost",
