@@ -187,9 +187,12 @@ Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories&
     if (evidence.counted_at < now - age_max)
       evidence = {has_source ? unread : CountShows::out_of_reach};
     if (evidence.state == CountShows::unread) evidence.unread_since = unread_since;
-    if (is_up(node))
-      links.are_in_doubt |=
-          evidence.state == CountShows::broken || (expects_counts && !evidence.counted_at);
+    // Failures that may be left over from a restart raise no doubt, but they do not end one.
+    const bool has_lost_peers =
+        evidence.state == CountShows::broken &&
+        (before.are_in_doubt || evidence.counted_at >= nodes.kept.links.settled_at());
+    if (is_up(node) && (has_lost_peers || (expects_counts && !evidence.counted_at)))
+      links.are_in_doubt = true;
   }
   follow_cuts(links, before, settled_at, now);
   return links;
