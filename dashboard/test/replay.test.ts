@@ -13,11 +13,12 @@ function lineOf(snapshot: Snapshot): string {
 }
 
 /** A page at second 600, and an exporter with a snapshot every 5 s since second 0. */
-async function opened() {
+async function opened(exporter = { responds: true }) {
   const asked: string[] = [];
   const fakeExporter = (async (url: string) => {
     const query = new URL(url, 'http://exporter').searchParams;
     if (!url.startsWith('/api/v1/recording')) return new Response('{}', { status: 404 });
+    if (!exporter.responds) throw new DOMException('late', 'TimeoutError');
     const second = (name: string, none: number) =>
       query.has(name) ? (Number(query.get(name)) - kZero) / 1_000 : none;
     const [from, to] = [second('from', 0), second('to', 700)];
@@ -65,6 +66,17 @@ test.each([-100, 900])('second %i is not recorded, and no other moment is shown 
   expect(desk.headline.title).toMatch(/^There is no recording of /);
   desk.backToLive();
   expect([desk.mode, desk.scene?.past]).toEqual(['live', false]);
+});
+
+test('a moment whose recording cannot be read is not said to be missing', async () => {
+  const exporter = { responds: false };
+  const { desk } = await opened(exporter);
+  await desk.goTo(kZero + 100_000);
+  expect(desk.headline.title).toBe('The recording cannot be read');
+  expect(desk.replay.error).toMatch(/did not respond within 60 s/);
+  exporter.responds = true;
+  await desk.goTo(kZero + 100_000);
+  expect([desk.scene?.snapshot.ranges_total, desk.scene?.history.from]).toEqual([100, kZero]);
 });
 
 test('a replay reads the part around its moment, and shows the whole history', async () => {

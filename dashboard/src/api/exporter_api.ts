@@ -3,7 +3,7 @@ import { call, hasList, json, type Outcome } from './call';
 import type { Plan } from './chaos_api';
 import type { Incident } from '../stream/types';
 
-const kJudgeMsMax = 60_000;
+const kRecordingMsMax = 60_000;
 
 /** As in schema/impact.schema.json, without what the page does not use. */
 export interface Impact {
@@ -151,12 +151,12 @@ export class ExporterApi {
   /** The recording as NDJSON, with at least `stepMs` from one snapshot to the next. */
   recording(fromMs: number, toMs: number, stepMs: number): Promise<Outcome<string>> {
     const query = `from=${Math.floor(fromMs)}&to=${Math.ceil(toMs)}&step=${Math.round(stepMs)}`;
-    return this.#get(`/api/v1/recording?${query}`, (answer) => answer.text());
+    return this.#getRecording(query);
   }
 
   /** The same without nodes and ranges, for the last 15 minutes. */
   summary(): Promise<Outcome<string>> {
-    return this.#get('/api/v1/recording?detail=summary', (answer) => answer.text());
+    return this.#getRecording('detail=summary');
   }
 
   /** A recording of an earlier release, with its judgement. */
@@ -166,7 +166,7 @@ export class ExporterApi {
       method: 'POST',
       url: '/api/v1/judgement',
       body: new Blob([file], { type }),
-      deadlineMs: kJudgeMsMax,
+      deadlineMs: kRecordingMsMax,
     } as const;
     return call(this.#fetch, { ...request, program: 'the exporter' }, (answer) => answer.text());
   }
@@ -177,6 +177,12 @@ export class ExporterApi {
 
   report(id: string): Promise<Outcome<Report>> {
     return this.#get(reportUrl(id, 'json'), json<Report>(hasList('faults')));
+  }
+
+  /** The exporter reads one recording or report at a time, so this may have to wait for others. */
+  #getRecording(query: string): Promise<Outcome<string>> {
+    const request = { url: `/api/v1/recording?${query}`, deadlineMs: kRecordingMsMax };
+    return call(this.#fetch, { ...request, program: 'the exporter' }, (answer) => answer.text());
   }
 
   #get<T>(url: string, read: (answer: Response) => Promise<T | null>): Promise<Outcome<T>> {

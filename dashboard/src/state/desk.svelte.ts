@@ -3,7 +3,7 @@ import type { ChaosApi, ExperimentOrder } from '../api/chaos_api';
 import type { ExporterApi, Impact } from '../api/exporter_api';
 import type { FeedListener } from '../stream/feed';
 import type { NextAction } from '../stream/types';
-import { contactHeadline, kOpening, notRecorded, withoutNodes } from '../view/contact';
+import { contactHeadline, kNotRead, kOpening, notRecorded, withoutNodes } from '../view/contact';
 import { forOperator, forTester, headlineOf, type Headline } from '../view/headline';
 import { kStartView, shownView, type Panel, type Tab, type View } from '../view/address';
 import { kMapNodesMax } from '../view/map';
@@ -105,6 +105,7 @@ export class Desk {
 
   readonly headline: Headline = $derived.by(() => {
     const { scene, cluster } = this;
+    if (this.replay.missing !== null && !scene && this.replay.error) return kNotRead;
     if (this.replay.missing !== null) return notRecorded(this.replay.missing, scene !== null);
     if (scene?.past) return headlineOf(scene);
     if (!scene && this.mode === 'past' && cluster.retryInMs === null) return kOpening;

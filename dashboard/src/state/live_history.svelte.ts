@@ -44,7 +44,7 @@ export class LiveHistory {
     return (this.#summary ??= this.#loadSummary());
   }
 
-  /** The connection is lost: the next `load` reads the summary again. */
+  /** The connection or the response is lost: the next `load` reads the summary again. */
   expire(): void {
     this.#summary = null;
   }
@@ -67,7 +67,7 @@ export class LiveHistory {
     const recorded = (await read(outcome, 0)) ?? new History();
     if (this.#meanwhile !== meanwhile) return;
     this.#meanwhile = null;
-    if (!outcome.ok) return;
+    if (!outcome.ok) return this.expire();
     recorded.keepMs = kKeepMs;
     for (const one of meanwhile) if (one.timestamp >= (recorded.to ?? 0)) recorded.add(one);
     this.#history = recorded;

@@ -27,6 +27,13 @@ export function notRecorded(at: number, hasOther: boolean): Headline {
   return { ...kUnsure, title: `There is no recording of ${dayAndTime(at)}`, text };
 }
 
+/** For a moment of which it is not known whether it was recorded. The time bar says why. */
+export const kNotRead: Headline = {
+  ...kUnsure,
+  title: 'The recording cannot be read',
+  text: 'Reload the page to try again.',
+};
+
 /** Instead of the sentence about the cluster, while the page has no current data. */
 export function contactHeadline({
   status,
