@@ -49,7 +49,8 @@ step(page LOAD 4 NEEDS npm AFTER ctest-build COMMAND ${vitest})
 # Each area has one journey with the real programs here, and the oracle tests its rules in virtual time. The longest come first.
 set(tier submission)
 step(e2e-lesson GROUP e2e STARTS demo LOAD 3 ${after_quick} COMMAND tools/with_node npm --prefix tests/e2e run lesson)
-step(e2e-walk GROUP e2e STARTS demo LOAD 3 ${after_quick} COMMAND tools/with_node npm --prefix tests/e2e run walk)
+# A browser takes more than a core, so two at once would starve the programs that they watch.
+step(e2e-walk GROUP e2e STARTS demo LOAD 3 ${after_quick} AFTER e2e-lesson COMMAND tools/with_node npm --prefix tests/e2e run walk)
 set(in_docker GROUP areas STARTS demo ${with_engine} NEEDS helper-build)
 set(area GROUP areas STARTS demo ${integration})
 area_step(compose integration/docker/test_compose.py OPTIONS ${in_docker} ONLY "two_of_three_cards or another_user or container_of_chaosd")
@@ -78,9 +79,9 @@ step(gcc-syntax COMPUTES IDLE NEEDS packages AFTER oracle-build COMMAND tools/ch
 
 # This tier runs every file of tests that `quick` does not, on the programs of a release.
 set(tier release)
-step(e2e-rest GROUP e2e STARTS demo LOAD 3 ${after_quick} AFTER e2e-main
+step(e2e-rest GROUP e2e STARTS demo LOAD 3 ${after_quick} AFTER e2e-main e2e-walk
   COMMAND env "FAULTLINE_E2E_JOURNEYS=^(?!.*(${main_in_browser}))" ${browser})
-step(e2e-long-walk GROUP e2e STARTS demo LOAD 3 ${after_quick} COMMAND bash -c
+step(e2e-long-walk GROUP e2e STARTS demo LOAD 3 ${after_quick} AFTER e2e-rest COMMAND bash -c
   "FAULTLINE_E2E_SEED=\${FAULTLINE_E2E_SEED:-$SRANDOM} tools/with_node npm --prefix tests/e2e run walk -- 4 8")
 step(e2e-saved-scenario GROUP e2e STARTS demo LOAD 3 COMMAND tools/with_node npm --prefix tests/e2e run saved-scenario)
 compile_step(asan-build asan tests NEEDS packages npm AFTER release-build)
