@@ -251,9 +251,15 @@ class Play {
     // On a slow machine, replicas are rebuilt between the kills, and the lesson offers another.
     const isDecided = ({ text, button }) => /stops responding/.test(text) || /too$/.test(button);
     while (/too$/.test((await untilShown(page, 'the kill shows', isDecided)).button)) {
-      const before = (await this.running()).length;
+      const before = await this.running();
       await this.inject('Kill n.* too');
-      await until('a node is killed', async () => (await this.running()).length < before, kStepMs);
+      const findKilled = async () => {
+        const running = await this.running();
+        return before.find((id) => !running.includes(id));
+      };
+      const killed = await until('a node is killed', findKilled, kStepMs);
+      // Until the page has heard of that, it still offers the same kill.
+      await lessonSays(page, new RegExp(`^[^.]*\\bn${killed}\\b[^.]* down\\.`));
     }
     const [node] = await this.running();
     await untilShown(page, 'the listed tables take no writes', async ({ tables }) => {
