@@ -42,12 +42,13 @@ Result<sql::Rows> GatewaySession::query(const std::string& statement, Deadline d
                                       .message = "there is no other node to ask",
                                       .cause = ErrorCause::no_other_node});
   const auto members = order();
-  renew(deadline);
-  hear_late_logins();
   const auto may_answer = [&](const Member& member) {
     return member.answering != Answering::silent || is_slow(member);
   };
   const bool is_only_one = std::count_if(members.begin(), members.end(), may_answer) == 1;
+  const bool may_be_balancer = is_only_one || (!members.empty() && !members.front().id);
+  renew(deadline, std::exchange(is_doubted_, false) && may_be_balancer);
+  hear_late_logins();
   bool may_reconnect = is_only_one;
   for (auto next = members.begin(); next != members.end();) {
     const auto& member = *next;
@@ -114,12 +115,12 @@ bool GatewaySession::note_lookup_error(const Error& error) {
   return true;
 }
 
-void GatewaySession::renew(Deadline deadline) {
+void GatewaySession::renew(Deadline deadline, bool may_mislead) {
   constexpr milliseconds kAfterFailure{5'000};
   // A new session gets the time that a login needs.
   if (session_ && session_->was_closed()) session_.reset();
   const auto now = std::chrono::steady_clock::now();
-  if (!session_ || now < renew_at_ || !session_->is_expired()) return;
+  if (!session_ || (!may_mislead && (now < renew_at_ || !session_->is_expired()))) return;
   auto next = dial_(address_);
   const auto patience = kSlowLogin + 2 * troubles_[address_].login_took;
   if (!next->open(std::min(now + patience, now + (deadline - now) / 2))) {

@@ -50,6 +50,8 @@ class GatewaySession {
   [[nodiscard]] Status check_cluster(const std::string& cluster_id);
   /// Leaves the gateway that answered last. All others have their turn before it is asked again.
   void move_on();
+  /// Makes the next query try a new connection, if the address may lead to another node.
+  void doubt_gateway() { is_doubted_ = true; }
 
   [[nodiscard]] std::optional<std::string> gateway() const;
   /// Changes with each new connection.
@@ -73,9 +75,9 @@ class GatewaySession {
 
   void choose(const std::string& address);
   void leave();
-  /// Replaces a session that was closed or has expired. The latter is kept until another has logged
-  /// in: without quorum, a load balancer accepts no new connections.
-  void renew(Deadline deadline);
+  /// Replaces a session that was closed, has expired or `may_mislead`. An open one is kept until
+  /// another has logged in: without quorum, a load balancer accepts no new connections.
+  void renew(Deadline deadline, bool may_mislead);
   /// `is_alone`: all other nodes are silent.
   [[nodiscard]] Status log_in(const Member& member, bool is_alone, Deadline deadline,
                               Deadline with_login);
@@ -111,6 +113,7 @@ class GatewaySession {
       lookup_error_;  ///< What a node has lately said that could not find the user.
   SteadyTime lookup_failed_at_;
   std::int64_t sessions_ = 0;
+  bool is_doubted_ = false;
   SteadyTime renew_at_;    ///< Not before.
   milliseconds extra_{0};  ///< During `query_slow`.
   milliseconds slack_{0};  ///< Added to each attempt: how slow the way has been lately.

@@ -21,6 +21,7 @@ const std::string GossipSource::kIdentityStatement =
 namespace {
 
 constexpr std::size_t kNowColumn = 5;
+constexpr milliseconds kDoubtEvery{10'000};
 
 Membership membership(CellReader& cells, std::size_t column) {
   const auto text = cells.text(column, "membership");
@@ -130,6 +131,13 @@ Result<GossipView> GossipSource::read(Deadline deadline) {
   if (!now) return now.error();
   auto nodes = parse_gossip(*rows);
   if (!nodes) return nodes.error();
+  // A node that is cut off calls every node lost, however well the others are doing.
+  const auto own = std::ranges::find(*nodes, identity_->node_id, &GossipRow::id);
+  if (own != nodes->end() && own->expires_at < *now &&
+      (!doubted_at_ || std::chrono::abs(*now - *doubted_at_) >= kDoubtEvery)) {
+    doubted_at_ = *now;
+    session_.doubt_gateway();
+  }
   return GossipView{session_.gateway().value_or(""),
                     identity_->node_id,
                     identity_->cluster_id,

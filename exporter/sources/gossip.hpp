@@ -72,6 +72,7 @@ class GossipSource final : public poll::Source<GossipView> {
   GatewaySession& session_;
   std::optional<GatewayIdentity> identity_;
   std::int64_t identity_generation_ = -1;
+  std::optional<ClusterTime> doubted_at_;
 };
 
 inline constexpr milliseconds kKvCheckBudget{2'000};

@@ -186,6 +186,12 @@ class NodeSession final : public sql::Session {
     if (!rows && rows.error().code != ErrorCode::unavailable) time_.hung += patience_;
     return rows;
   }
+  Status open(Deadline /*deadline*/) override {
+    const auto node = way_.reach_sql(connection_);
+    if (node) return kDone;
+    if (node.error().code != ErrorCode::unavailable) time_.hung += patience_;
+    return node.error();
+  }
   [[nodiscard]] std::int64_t generation() const override { return connection_.generation; }
   [[nodiscard]] std::string server_version() const override { return version_; }
 
