@@ -316,7 +316,9 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   judgement.all_clients = node_clients_.all_now(sample.seems_to_have_quorum());
   const bool suspected = sample.quorum == Quorum::suspected;
   judgement.ranges_without_quorum = suspected ? 1 : sample.without_quorum;
-  judgement.at_least = suspected || sample.at_least || snapshot.verdict.at_least;
+  const bool is_held =
+      sample.without_quorum > 0 && sample.without_quorum < snapshot.ranges_unavailable;
+  judgement.at_least = suspected || is_held || sample.at_least || snapshot.verdict.at_least;
   judgement.partitioned = is_partitioned(sample);
   judgement.partition = sample.partition;
   judgement.rebuild = sample.rebuild ? std::optional{sample.rebuild->rebuild} : std::nullopt;

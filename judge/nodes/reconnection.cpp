@@ -64,6 +64,12 @@ void Reconnection::follow(ClusterSnapshot& snapshot, const Sides& sides) {
   }
   for (auto& node : snapshot.nodes) {
     if (!is_one_of(node.id, cut_.cut_off)) continue;
+    // While liveness could not be read, a node that died long ago may have been put on a side.
+    if (node.liveness.state == Liveness::dead && node.process.state != ProcessState::reachable) {
+      std::erase(cut_.cut_off, node.id);
+      std::erase(cut_.awaited, node.id);
+      continue;
+    }
     if (is_back(node, snapshot)) std::erase(cut_.awaited, node.id);
     if (is_one_of(node.id, cut_.awaited)) {
       mark_cut_off(node);

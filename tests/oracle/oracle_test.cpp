@@ -387,6 +387,20 @@ TEST(Oracle, NoTableIsCalledAvailableWhileNodesHaveLostPeersOrGiveNoCount) {
   }
 }
 
+TEST(Oracle, AGatewayThatStaysCutOffBehindOneAddressIsLeft) {
+  auto history = make_history_with_a_past(3825445589);
+  history.follows_advice = true;
+  EXPECT_EQ(play(history).broken, std::vector<std::string>{});
+}
+
+TEST(Oracle, ACountThatIsHeldForAMomentIsALowerBound) {
+  EXPECT_EQ(play(make_misleading_history(4426092)).broken, std::vector<std::string>{});
+}
+
+TEST(Oracle, ALongDeadNodeIsNotAwaitedAfterAPartition) {
+  EXPECT_EQ(play(make_history_with_a_past(4425884)).broken, std::vector<std::string>{});
+}
+
 TEST(Oracle, GaugesThatAreLeftOverFromAnOutageGiveNoCountWhileTestWritesStillFail) {
   for (const std::uint64_t seed : {7608633U, 7609651U})
     EXPECT_EQ(play(make_split_history(seed)).broken, std::vector<std::string>{}) << seed;
