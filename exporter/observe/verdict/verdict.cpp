@@ -208,7 +208,7 @@ Finding from_health(const NodeCounts& nodes, const Opinions& opinions, bool has_
 }
 
 Finding find(const NodeCounts& nodes, const Opinions& opinions, const std::string& cuts,
-             const std::string& remarks, bool only_own) {
+             const std::string& remarks, bool only_own, bool has_cuts) {
   if (!nodes.anything_read) return {VerdictState::unknown, "Nothing read yet"};
   if (auto finding = from_processes(nodes, opinions)) return *finding;
   if (auto finding = from_quorum(nodes, opinions); finding && !only_own) return *finding;
@@ -220,11 +220,11 @@ Finding find(const NodeCounts& nodes, const Opinions& opinions, const std::strin
     return {VerdictState::unavailable,
             "Ranges cannot serve although their voters are live: " + signs, true};
   }
-  auto finding = from_health(nodes, opinions, !cuts.empty() || opinions.links_in_doubt);
+  auto finding = from_health(nodes, opinions, has_cuts);
   if (finding.state == VerdictState::unknown) return finding;
   // With a cut every gauge is green, and clients of both nodes get errors.
   finding.add(cuts, VerdictState::degraded);
-  if (cuts.empty() && opinions.links_in_doubt)
+  if (cuts.empty() && has_cuts)
     finding.add("it is not certain that the nodes can reach each other");
   finding.add(opinions.lost_stores, VerdictState::degraded);
   finding.add(opinions.stalls.sentence, VerdictState::degraded);
@@ -242,7 +242,8 @@ Finding find(const NodeCounts& nodes, const Opinions& opinions, const std::strin
 Verdict judge(const NodeCounts& nodes, const Opinions& opinions, const std::string& cuts,
               const std::string& remarks, const Verdict* previous, WallTime now) {
   const bool only_own = only_own_tables(opinions, previous);
-  auto finding = find(nodes, opinions, cuts, remarks, only_own);
+  const bool has_cuts = !cuts.empty() || opinions.links_in_doubt;
+  auto finding = find(nodes, opinions, cuts, remarks, only_own, has_cuts);
   // A measured outage holds whatever was computed. A measured answer changes nothing, because a
   // leaseholder can answer without a quorum.
   if (!opinions.silent_tables.empty() && finding.state != VerdictState::unavailable &&
@@ -263,7 +264,7 @@ Verdict judge(const NodeCounts& nodes, const Opinions& opinions, const std::stri
   verdict.cannot_serve = finding.cannot_serve;
   verdict.at_least = opinions.at_least;
   verdict.only_own_tables = finding.state != VerdictState::unavailable && only_own;
-  verdict.has_cuts = !cuts.empty() || opinions.links_in_doubt;
+  verdict.has_cuts = has_cuts;
   verdict.lacks = std::move(finding.lacks);
   verdict.sentence = std::move(finding.sentence);
   verdict.since = previous != nullptr && previous->state == verdict.state ? previous->since : now;
