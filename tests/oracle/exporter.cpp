@@ -27,8 +27,7 @@ Logger silent_logger() {
 /// v23.1 gets no yes without --catch-up.limit, so its operator gives one that no wait reaches. A
 /// history with a cut goes without, and so shows that the cut is not missed by default.
 milliseconds catch_up_limit_of(const History& history) {
-  const bool has_cut = std::ranges::count(history.happenings, Mishap::cut, &Happening::what) > 0;
-  return std::chrono::hours{history.release == model::Release::v23_1 && !has_cut ? 24 : 0};
+  return std::chrono::hours{history.release == model::Release::v23_1 && !has_cut(history) ? 24 : 0};
 }
 
 /// In place of a poller's thread. A read is made when it begins, and is seen when it has ended.

@@ -138,10 +138,6 @@ bool is_good_news(const std::string& said) {
   return std::ranges::any_of(kWords, [&](const char* words) { return contains(text, words); });
 }
 
-bool has_cut(const History& history) {
-  return std::ranges::count(history.happenings, Mishap::cut, &Happening::what) > 0;
-}
-
 /// Returns how long a loss of quorum at `lost_at` may go unnoticed. docs/reference/status.md has
 /// these times.
 milliseconds time_to_notice(const History& history, milliseconds lost_at) {
@@ -173,8 +169,12 @@ void HeadlineCheck::check_good_news(const std::string& said, const Stage& stage,
   if (stage.now() - *lost_since_ <= time_to_notice(history, *lost_since_)) return;
   ++findings.counts["headline while a table has no quorum"];
   if (!is_good_news(said) || std::exchange(has_found_good_news_, true)) return;
-  // That release has no gauge of failed connections, so nothing shows a partial partition.
-  if (history.release == sim::cluster::Release::v23_1 && has_cut(history)) {
+  // That release has no gauge of failed connections, so only a status that hangs shows a partial
+  // partition.
+  const auto& sources = stage.published().back().snapshot->sources;
+  const auto status = std::ranges::find(sources, "kv_status", &SourceHealth::name);
+  if (history.release == sim::cluster::Release::v23_1 && has_cut(history) &&
+      status != sources.end() && status->ok) {
     ++findings.counts["excused: a partial partition that v23.1 does not show"];
     return;
   }

@@ -447,6 +447,10 @@ milliseconds end_of(const Happening& happening) {
   return jumps ? happening.at : happening.at + happening.lasts;
 }
 
+bool has_cut(const History& history) {
+  return std::ranges::count(history.happenings, cut, &Happening::what) > 0;
+}
+
 std::string time_text(milliseconds time) {
   const auto rest = std::to_string(1000 + time.count() % 1000).substr(1, 2);
   return "+" + std::to_string(time.count() / 1000) + (rest == "00" ? "" : "." + rest) + " s";

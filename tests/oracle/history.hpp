@@ -149,6 +149,7 @@ struct History {
 /// Returns one of the other kinds of history, in a cluster with a past.
 [[nodiscard]] History make_history_with_a_past(std::uint64_t seed);
 [[nodiscard]] std::string describe(const History& history);
+[[nodiscard]] bool has_cut(const History& history);
 /// Formats a time of the history, such as "+3 s" or "+3.50 s".
 [[nodiscard]] std::string time_text(milliseconds time);
 

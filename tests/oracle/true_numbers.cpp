@@ -26,9 +26,7 @@ std::set<std::int64_t> from_to(std::int64_t least, std::int64_t most) {
 }
 
 bool has_cuts_behind_one_address(const World& world) {
-  const auto& history = world.history();
-  return history.one_address &&
-         std::ranges::count(history.happenings, Mishap::cut, &Happening::what) > 0;
+  return world.history().one_address && has_cut(world.history());
 }
 
 /// Returns whether cuts may have left the exporter without a live node to look through.
