@@ -99,6 +99,7 @@ SteadyTime Observer::step() {
 
   basis.boot = boot_;
   basis.origin = {snapshot.cluster.cluster_id, seeds_.sql.empty() ? "" : seeds_.sql.front()};
+  if (const auto before = board_.basis()) basis.caches = before->caches;
   if (wiring_.forecast_losses) snapshot.cluster.losses = wiring_.forecast_losses(basis);
   board_.set_basis(std::make_shared<const ImpactBasis>(std::move(basis)));
   if (wiring_.follow_reservations) {

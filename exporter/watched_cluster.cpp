@@ -8,6 +8,7 @@
 #include "exporter/observe/basis/ranges.hpp"
 #include "exporter/reservations/reservation_config_map.hpp"
 #include "exporter/reservations/reservation_files.hpp"
+#include "exporter/safety/survival.hpp"
 
 namespace faultline::exporter {
 
@@ -54,9 +55,7 @@ observe::Observer::Wiring wiring_of(Collectors& collectors, questions::Reservati
           collectors.cluster.catch_up_limit,
           &collectors.kv_status.pace(),
           [&collectors] { return collectors.audience.is_there(collectors.clock.steady()); },
-          [forecast = questions::LossForecast{}](const observe::ImpactBasis& basis) mutable {
-            return forecast.now(basis);
-          },
+          questions::forecast_losses,
           &collectors.alerts.pace(),
           &collectors.tables};
 }
@@ -83,7 +82,8 @@ std::string WatchedCluster::render_metrics(const stream::Collect& collect) const
   if (board_.is_frozen()) return metrics::render_frozen(board_.latest().get());
   const auto now = clock_.wall();
   return metrics::render_cluster(board_.latest().get(), event_counts(), now, collect,
-                                 survival_.now(board_.basis().get(), now), &last_scrape_);
+                                 questions::survival_gauges(board_.basis().get(), now),
+                                 &last_scrape_);
 }
 
 Result<TableLeases> WatchedCluster::leaseholders(const std::string& table) {

@@ -11,7 +11,6 @@
 #include "exporter/metrics/page.hpp"
 #include "exporter/observer.hpp"
 #include "exporter/questions/clusters.hpp"
-#include "exporter/safety/survival.hpp"
 #include "exporter/sources/transport.hpp"
 
 namespace faultline::exporter {
@@ -89,7 +88,6 @@ class WatchedCluster final : public stream::Cluster {
   observe::SnapshotBoard board_;
   const std::shared_ptr<questions::Reservations> reservations_;
   observe::Observer observer_;
-  mutable questions::SurvivalGauges survival_;
   mutable metrics::LastScrape last_scrape_;
 };
 

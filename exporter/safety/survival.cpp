@@ -75,8 +75,13 @@ class Losses {
     }
     // Under different keys, two names may mean one place.
     if (spellings.size() > 1) is_vague_.assign(up.size(), true);
+    is_fatal_.resize(names_.size());
+    // Tables refer to the groups in no order, so each group is examined here, once and in order.
+    states_.reserve(groups_.size());
+    for (std::size_t index = 0; index < groups_.size(); ++index)
+      states_.push_back(examine(groups_[index]));
     for (const auto& range : groups_.named()) {
-      if (is_weak(range.group)) weak_[range.table].push_back(&range);
+      if (states_[range.group].is_weak) weak_[range.table].push_back(&range);
     }
   }
 
@@ -104,27 +109,18 @@ class Losses {
     return std::move(found);
   }
 
-  [[nodiscard]] bool any_is_weak() const {
-    for (std::size_t index = 0; index < groups_.size(); ++index) {
-      if (is_weak(index)) return true;
-    }
-    return false;
-  }
-
   /// Adds a row for each place that holds a voter, unless some locality names no such place.
   void add_places(std::vector<PlaceLoss>& rows, SurvivalLevel level) const {
     constexpr int kExplainedMax = 3;
     if (std::ranges::count(is_vague_, true) > 0) return;
-    Tally tally{{}, std::vector<std::uint8_t>(names_.size())};
-    for (std::size_t index = 0; index < groups_.size(); ++index) count(tally, index, 0);
-    const bool are_few = std::ranges::count(tally.is_fatal, 1) <= kExplainedMax;
+    const bool are_few = std::ranges::count(is_fatal_, 1) <= kExplainedMax;
     for (std::size_t place = 0; place < names_.size(); ++place) {
       const auto is_lost = [&](std::size_t index) {
         const auto group = groups_[index];
         return std::ranges::any_of(
             group.voters, [&](auto slot) { return places_[slot] == place && needs(group, slot); });
       };
-      const bool is_fatal = tally.is_fatal[place] != 0 && !placement_.hits_only_own_tables(is_lost);
+      const bool is_fatal = is_fatal_[place] != 0 && !placement_.hits_only_own_tables(is_lost);
       rows.push_back({level, place_name(names_[place]), !is_fatal,
                       is_fatal && are_few ? effect_of(is_lost) : ""});
     }
@@ -141,10 +137,15 @@ class Losses {
                       : "Parts of the cluster would stop.";
   }
 
+  struct GroupState {
+    bool is_weak;   ///< It has no quorum, or would lose it with some place.
+    bool is_vague;  ///< Some voter's locality does not name its place.
+  };
+
   struct Tally {
     LevelSurvival found;
     std::vector<std::uint8_t> is_fatal;  ///< By place.
-    bool is_vague = false;               ///< Some voter's locality does not name its place.
+    bool is_vague = false;
   };
 
   /// Returns whether the voter in `slot` is up, and the group has no quorum without its place.
@@ -153,10 +154,17 @@ class Losses {
            observe::voters_beside(group, up_, places_, slot) > observe::voters_to_spare(group, up_);
   }
 
-  [[nodiscard]] bool is_weak(std::size_t index) const {
-    const auto group = groups_[index];
-    return !observe::has_quorum(group, up_) ||
-           std::ranges::any_of(group.voters, [&](auto slot) { return needs(group, slot); });
+  [[nodiscard]] GroupState examine(const sources::VoterGroup& group) {
+    const auto spare = observe::voters_to_spare(group, up_);
+    GroupState state{spare < 0, false};
+    for (const auto slot : group.voters) {
+      state.is_vague = state.is_vague || is_vague_[slot];
+      if (spare < 0 || up_[slot] == 0 || observe::voters_beside(group, up_, places_, slot) <= spare)
+        continue;
+      state.is_weak = true;
+      is_fatal_[places_[slot]] = 1;
+    }
+    return state;
   }
 
   [[nodiscard]] const std::vector<const sources::KnownRange*>& weak_named(
@@ -168,17 +176,16 @@ class Losses {
 
   /// Adds the group's ranges to the tally, and returns whether they are at risk.
   bool count(Tally& tally, std::size_t index, std::int64_t ranges) const {
+    const auto state = states_[index];
+    tally.is_vague = tally.is_vague || state.is_vague;
+    if (!state.is_weak) return false;
+    tally.found.ranges_at_risk += ranges;
+    if (tally.is_fatal == is_fatal_) return true;  // No group can add a place.
     const auto group = groups_[index];
-    const bool is_lost = !observe::has_quorum(group, up_);
-    bool weak = is_lost;
     for (const auto slot : group.voters) {
-      tally.is_vague = tally.is_vague || is_vague_[slot];
-      if (is_lost || !needs(group, slot)) continue;
-      tally.is_fatal[places_[slot]] = 1;
-      weak = true;
+      if (observe::has_quorum(group, up_) && needs(group, slot)) tally.is_fatal[places_[slot]] = 1;
     }
-    if (weak) tally.found.ranges_at_risk += ranges;
-    return weak;
+    return true;
   }
 
   void list(Tally& tally, const sources::KnownRange& range) const {
@@ -218,6 +225,8 @@ class Losses {
   std::vector<std::string> names_;   ///< The names of the places.
   std::vector<std::size_t> places_;  ///< By slot, as is `is_vague_`.
   std::vector<bool> is_vague_;
+  std::vector<std::uint8_t> is_fatal_;  ///< By place: some group needs it.
+  std::vector<GroupState> states_;
   std::map<std::int64_t, std::vector<const sources::KnownRange*>> weak_;  ///< By table.
 };
 
@@ -340,18 +349,20 @@ void weigh_goal(Survival& found, SurvivalLevel level) {
 /// Returns which losses each database survives, on top of the loss of the nodes that are not in
 /// `up`. The list is sorted by name, and omits the probe's database. No database survives a loss
 /// that takes the meta or the liveness range. Needs descriptors. Pure.
-std::vector<DatabaseSurvival> survival_of(const ImpactBasis& basis, const std::set<NodeId>& up) {
+std::vector<DatabaseSurvival> count_survival(const ImpactBasis& basis, const std::set<NodeId>& up) {
   const auto& groups = basis.placement->groups;
   const observe::Seating seating{groups, basis.stores};
   const auto present = seating.attendance(up);
   const Losses nodes{basis, seating, present, SurvivalLevel::node};
   const Losses zones{basis, seating, present, SurvivalLevel::zone};
   const Losses regions{basis, seating, present, SurvivalLevel::region};
-  const auto spare = [&](std::size_t index) {
+  std::vector<std::uint8_t> spares(groups.size());
+  for (std::size_t index = 0; index < groups.size(); ++index) {
     const auto group = groups[index];
-    return observe::has_quorum(group, present) ? observe::losses_survived(group, seating, present)
-                                               : 0;
-  };
+    if (observe::has_quorum(group, present))
+      spares[index] = static_cast<std::uint8_t>(observe::losses_survived(group, seating, present));
+  }
+  const auto spare = [&](std::size_t index) { return std::int64_t{spares[index]}; };
   auto spare_of_all = std::numeric_limits<std::int64_t>::max();
   for (const auto& range : groups.named()) {
     if (range.table == sources::kSystemRanges &&
@@ -381,10 +392,17 @@ std::vector<DatabaseSurvival> survival_of(const ImpactBasis& basis, const std::s
   return databases;
 }
 
-bool has_weak_range(const ImpactBasis& basis, SurvivalLevel level) {
-  if (basis.placement == nullptr) return false;
-  const observe::Seating seating{basis.placement->groups, basis.stores};
-  return Losses{basis, seating, seating.attendance(up_nodes(basis)), level}.any_is_weak();
+std::map<NodeId, std::string> localities_of(const ImpactBasis& basis, const std::set<NodeId>& up) {
+  std::map<NodeId, std::string> localities;
+  for (const auto& node : basis.nodes) {
+    if (up.contains(node.id)) localities[node.id] = node.locality;
+  }
+  return localities;
+}
+
+std::vector<DatabaseSurvival> survival_of(const ImpactBasis& basis, const std::set<NodeId>& up) {
+  return basis.caches->survival.get(basis.placement, basis.stores, localities_of(basis, up),
+                                    [&] { return count_survival(basis, up); });
 }
 
 Result<Survival> weigh_survival(const ImpactBasis& basis, const ImpactQuestion& question,
@@ -436,8 +454,7 @@ YesNo all_survive(const std::vector<DatabaseSurvival>& databases, SurvivalLevel 
 Result<Survival> survival(const ImpactBasis& basis, const ImpactQuestion& question,
                           const api::SurvivalRequest& goal, WallTime now) {
   auto found = weigh_survival(basis, question, goal, now);
-  if (!found || !found->pending) return found;
-  if (!goal.require_nodes && !(goal.require && has_weak_range(basis, *goal.require))) return found;
+  if (!found || !found->pending || (!goal.require && !goal.require_nodes)) return found;
   // Renewals can only show that fewer nodes are live, so a no need not wait for them.
   auto at_once = question;
   at_once.renewed_within = timings::kRecordHoldsMax;
@@ -445,49 +462,36 @@ Result<Survival> survival(const ImpactBasis& basis, const ImpactQuestion& questi
   return early && early->answer == YesNo::no ? early : found;
 }
 
-std::vector<PlaceLoss> LossForecast::now(const ImpactBasis& basis) {
+std::vector<PlaceLoss> forecast_losses(const ImpactBasis& basis) {
   const auto is_away = [](const auto& node) { return node.is_member && !node.up; };
   if (basis.placement == nullptr || !basis.verdict.computed.valid ||
-      std::ranges::any_of(basis.nodes, is_away))
+      basis.verdict.computed.ranges_unavailable != 0 || std::ranges::any_of(basis.nodes, is_away))
     return {};
-  std::map<NodeId, std::string> localities;
-  for (const auto& node : basis.nodes) localities[node.id] = node.locality;
-  if (placement_.lock() == basis.placement && stores_ == basis.stores && localities_ == localities)
-    return losses_;
-  placement_ = basis.placement;
-  stores_ = basis.stores;
-  localities_ = std::move(localities);
-  losses_.clear();
-  const observe::Seating seating{basis.placement->groups, basis.stores};
-  const auto up = seating.attendance(up_nodes(basis));
-  if (basis.verdict.computed.ranges_unavailable != 0) return losses_;
-  for (const auto level : kSurvivalLevels)
-    Losses{basis, seating, up, level}.add_places(losses_, level);
-  return losses_;
+  const auto up = up_nodes(basis);
+  return basis.caches->losses.get(basis.placement, basis.stores, localities_of(basis, up), [&] {
+    static_cast<void>(survival_of(basis, up));  // So that no scrape has to compute it.
+    const observe::Seating seating{basis.placement->groups, basis.stores};
+    const auto present = seating.attendance(up);
+    std::vector<PlaceLoss> losses;
+    for (const auto level : kSurvivalLevels)
+      Losses{basis, seating, present, level}.add_places(losses, level);
+    return losses;
+  });
 }
 
-std::vector<DatabaseSurvival> SurvivalGauges::now(const ImpactBasis* basis, WallTime now) {
+std::vector<DatabaseSurvival> survival_gauges(const ImpactBasis* basis, WallTime now) {
   if (basis == nullptr || !doubt_of_all(*basis, now).empty()) return {};
   // A scrape does not wait for signs of life: what has been seen until now is all there is.
   ImpactQuestion question;
   question.asked = SteadyTime::min();
   const auto nodes = witness_nodes(*basis, question);
-  if (!nodes.unheard.empty() || basis->verdict.state == VerdictState::settling) return {};
-  std::map<NodeId, std::string> localities;
-  for (const auto& node : basis->nodes) {
-    if (!nodes.proven.contains(node.id)) continue;
-    if (node.links.state == YesNo::no) return {};
-    localities[node.id] = node.locality;
-  }
-  const std::scoped_lock lock{mutex_};
-  if (placement_.lock() != basis->placement || stores_ != basis->stores ||
-      localities_ != localities) {
-    placement_ = basis->placement;
-    stores_ = basis->stores;
-    localities_ = std::move(localities);
-    databases_ = survival_of(*basis, nodes.proven);
-  }
-  return databases_;
+  const auto is_cut = [&](const auto& node) {
+    return nodes.proven.contains(node.id) && node.links.state == YesNo::no;
+  };
+  if (!nodes.unheard.empty() || basis->verdict.state == VerdictState::settling ||
+      std::ranges::any_of(basis->nodes, is_cut))
+    return {};
+  return survival_of(*basis, nodes.proven);
 }
 
 }  // namespace faultline::questions

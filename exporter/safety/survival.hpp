@@ -1,10 +1,6 @@
 #pragma once
 
 #include <array>
-#include <memory>
-#include <mutex>
-#include <optional>
-#include <string>
 #include <vector>
 
 #include "common/api/exporter.hpp"
@@ -25,32 +21,11 @@ inline constexpr std::array kSurvivalLevels{SurvivalLevel::node, SurvivalLevel::
 [[nodiscard]] Result<Survival> survival(const ImpactBasis& basis, const ImpactQuestion& question,
                                         const api::SurvivalRequest& goal, WallTime now);
 
-/// Says for the snapshots, and so for reports, which single losses the cluster would survive. It
-/// computes that once for each read of the descriptors. Only the observer's thread calls it.
-class LossForecast {
- public:
-  /// Returns a row for each node, zone and region, or nothing unless every member is up.
-  [[nodiscard]] std::vector<PlaceLoss> now(const ImpactBasis& basis);
+/// Says for the snapshots, and so for reports, which single losses the cluster would survive: a row
+/// for each node, zone and region, or nothing unless every member is up.
+[[nodiscard]] std::vector<PlaceLoss> forecast_losses(const ImpactBasis& basis);
 
- private:
-  std::weak_ptr<const sources::PlacementPart> placement_;
-  observe::StoreOwners stores_;
-  std::map<NodeId, std::string> localities_;
-  std::vector<PlaceLoss> losses_;
-};
-
-/// Caches what each database survives for scrapes, which seldom find a change. Any thread may call.
-class SurvivalGauges {
- public:
-  /// Returns the survival of each database, or an empty list if unknown. `basis` may be null.
-  [[nodiscard]] std::vector<DatabaseSurvival> now(const ImpactBasis* basis, WallTime now);
-
- private:
-  std::mutex mutex_;  // Guards the rest.
-  std::weak_ptr<const sources::PlacementPart> placement_;
-  observe::StoreOwners stores_;
-  std::map<NodeId, std::string> localities_;  ///< The localities of the nodes that were up.
-  std::vector<DatabaseSurvival> databases_;
-};
+/// Returns for a scrape what each database survives, or nothing if unknown. `basis` may be null.
+[[nodiscard]] std::vector<DatabaseSurvival> survival_gauges(const ImpactBasis* basis, WallTime now);
 
 }  // namespace faultline::questions

@@ -178,9 +178,9 @@ struct Exporter::Parts {
        catch_up_limit_of(around.way.world().history()),
        &kv_status,
        {},
-       [this, forecast = questions::LossForecast{}](const observe::ImpactBasis& basis) mutable {
+       [this](const observe::ImpactBasis& basis) {
          const bool is_wanted = around.way.world().history().forecasts_losses;
-         return is_wanted ? forecast.now(basis) : std::vector<PlaceLoss>{};
+         return is_wanted ? questions::forecast_losses(basis) : std::vector<PlaceLoss>{};
        }},
       unused,
       roster,

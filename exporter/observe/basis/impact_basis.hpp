@@ -8,9 +8,11 @@
 #include <string>
 #include <vector>
 
+#include "common/cluster/advice.hpp"
 #include "common/cluster/impact.hpp"
 #include "common/cluster/node_history.hpp"
 #include "common/cluster/snapshot.hpp"
+#include "exporter/observe/basis/placement_cache.hpp"
 #include "exporter/observe/evidence/gauge_times.hpp"
 #include "exporter/observe/evidence/node_record.hpp"
 #include "exporter/observe/quorum/quorum.hpp"
@@ -115,6 +117,11 @@ struct ImpactBasis {
   AnswerOrigin origin = {};
   std::shared_ptr<const sources::ZonesPart> zones = {};  ///< The last ones read; null: none.
   ZoneDifferences differences = {};
+  struct Caches {
+    PlacementCache<std::vector<DatabaseSurvival>> survival;
+    PlacementCache<std::vector<PlaceLoss>> losses;
+  };
+  std::shared_ptr<Caches> caches = std::make_shared<Caches>();  ///< The next basis inherits them.
 
   /// Returns how old evidence from the time `at` is. An age is never negative.
   [[nodiscard]] std::optional<milliseconds> age_of(std::optional<ObserverTime> at,

@@ -95,7 +95,7 @@ TEST(Survival, FaultlinesOwnTablesAreNoLossUnlessTheyShareARangeWithTheUsers) {
     cluster.known.verdict.computed = {true, 0, "", {}};
     const auto quorum =
         count_quorum(cluster.part, cluster.known.stores, [](NodeId id) { return id.value != 4; });
-    const auto losses = LossForecast{}.now(cluster.basis());
+    const auto losses = forecast_losses(cluster.basis());
     EXPECT_EQ(std::ranges::find(losses, "n4", &PlaceLoss::name)->survived, quorum.only_own_tables);
     return quorum.only_own_tables;
   };
@@ -222,12 +222,11 @@ TEST(Survival, ARangeFarBehindThoseThatAreKeptByNameIsFoundAndNamed) {
 
 TEST(Survival, TheGaugesFollowTheNodesAndAreAbsentWhenUnknown) {
   auto cluster = three_regions();
-  SurvivalGauges gauges;
   cluster.basis();
   const auto page = [&] {
     const ClusterSnapshot snapshot;
     return metrics::render_cluster(&snapshot, {}, LaidOut::kNow, {},
-                                   gauges.now(&cluster.known, LaidOut::kNow));
+                                   survival_gauges(&cluster.known, LaidOut::kNow));
   };
   EXPECT_THAT(page(), HasSubstr("faultline_survives{level=\"node\"} 1"));
   EXPECT_THAT(page(), HasSubstr("faultline_survives{level=\"zone\"} 0"));
