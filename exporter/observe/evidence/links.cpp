@@ -163,13 +163,13 @@ Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories&
   const bool reads_status =
       readings.kv_status && nodes.views.size() <= sources::StatusTables::kTooManyNodes;
   Links links;
-  if (reads_status && now >= settled_at && has_timed_out(readings.kv_status->health))
+  const bool status_hangs = reads_status && has_timed_out(readings.kv_status->health);
+  if (status_hangs && now >= settled_at)
     links.status_hangs_since = before.status_hangs_since.value_or(now);
   const bool is_unanswered = now - links.status_hangs_since.value_or(now) >= age_max;
   const auto unread = is_unanswered ? CountShows::unanswered : CountShows::unread;
   // Where reads are refused, a missing count says nothing of the cluster.
-  const bool expects_counts =
-      reads_status && (readings.kv_status->health.ok || has_timed_out(readings.kv_status->health));
+  const bool expects_counts = status_hangs || (reads_status && readings.kv_status->health.ok);
   const bool is_certain = is_split_certain(nodes, readings, now);
   for (const auto& node : nodes.views) {
     if (!may_be_up(node)) continue;
@@ -191,7 +191,9 @@ Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories&
     const bool has_lost_peers =
         evidence.state == CountShows::broken &&
         (before.are_in_doubt || evidence.counted_at >= nodes.kept.links.settled_at());
-    if (is_up(node) && (has_lost_peers || (expects_counts && !evidence.counted_at)))
+    // Where a release counts no connections, a status that hangs is the only sign of a cut.
+    const bool hides_cut = evidence.state == CountShows::not_counted && status_hangs;
+    if (is_up(node) && (has_lost_peers || hides_cut || (expects_counts && !evidence.counted_at)))
       links.are_in_doubt = true;
   }
   follow_cuts(links, before, settled_at, now);
