@@ -41,7 +41,7 @@ class ProblemFinder {
   explicit ProblemFinder(const ImpactBasis& basis) : basis_(basis) {
     for (const auto& one : basis.absences) absent_[one.code].insert(one.node);
     if (basis.placement != nullptr) seating_.emplace(basis.placement->groups, basis.stores);
-    if (is_outage_ && seating_) find_lacking_voters();
+    if ((is_outage_ || basis.verdict.only_own_tables) && seating_) find_lacking_voters();
   }
 
   [[nodiscard]] std::vector<Problem> find() && {
@@ -140,7 +140,8 @@ class ProblemFinder {
   }
 
   void add_member(const NodeRecord& node) {
-    if (is(ReasonCode::decommissioning, node) && !is_outage_) {
+    // No replica can leave a range without quorum, even one of Faultline's own tables.
+    if (is(ReasonCode::decommissioning, node) && !is_outage_ && !lacking_.contains(node.id)) {
       if (replicas_on(node.id) == 0) {
         add_of_ranges(ProblemCode::decommissioning_done, {node.id});
       } else {
@@ -182,7 +183,7 @@ class ProblemFinder {
       }
       add_unexplained(problem, {node.id}, fit);
       if (kind_of(why).is(ProblemKind::loss) && fit == Fit::no) lost_.insert(node.id);
-      if (node.is_dead && lost_.contains(node.id) && lacking_.contains(node.id))
+      if (is_outage_ && node.is_dead && lost_.contains(node.id) && lacking_.contains(node.id))
         add(ProblemCode::quorum_may_be_gone, {node.id});
     }
   }
@@ -207,7 +208,8 @@ class ProblemFinder {
     if (is_stuck && !is_outage_ && !node.has_cut) add_observed(node, node.writes);
     if (node.health.has_failed_for(kHold)) add_observed(node, node.health);
     // A known loss of quorum explains why the status tables do not answer.
-    if (node.has_unseen_links() && lacking_.empty()) add_observed(node, node.links);
+    if (node.has_unseen_links() && (!is_outage_ || lacking_.empty()))
+      add_observed(node, node.links);
     if (node.lacks_a_store && is_outage_ && lacking_.empty() && !basis_.liveness_known) {
       // If no node is live, the descriptors cannot show whether the outage needs this store.
       doubted_stores_.insert(node.id);
