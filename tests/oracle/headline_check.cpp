@@ -69,6 +69,7 @@ const std::vector<Phrase>& known_phrases() {
       {"# of # node respond", {nodes_answering}},
       {"settling: # of # node", {nodes_up_least}},
       {"# of # node", {nodes_up}},
+      {"# nodes are isolated", {nodes_isolated}},
       {"(# accept", {nodes_silent}},
       {"store #", {missing_store}},
       {"# acknowledged write", {writes_lost}},

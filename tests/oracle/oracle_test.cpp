@@ -401,6 +401,22 @@ TEST(Oracle, ALongDeadNodeIsNotAwaitedAfterAPartition) {
   EXPECT_EQ(play(make_history_with_a_past(4425884)).broken, std::vector<std::string>{});
 }
 
+TEST(Oracle, ALeavingNodeIsStartedIfARangeOfTheProbeNeedsIt) {
+  const auto findings = play(make_neglected_history(1923847818));
+  EXPECT_EQ(findings.broken, std::vector<std::string>{});
+  EXPECT_TRUE(findings.counts.contains("step start_node"));
+}
+
+TEST(Oracle, AllNodesAreIsolatedIfNoSideHasAMajority) {
+  const auto findings = play(make_misleading_history(1923847401));
+  EXPECT_EQ(findings.broken, std::vector<std::string>{});
+  EXPECT_TRUE(findings.counts.contains("headline with nodes_isolated"));
+}
+
+TEST(Oracle, WithoutCountsOfConnectionsAStatusThatHangsEndsTheGoodNews) {
+  EXPECT_EQ(play(make_history_with_a_past(1923847909)).broken, std::vector<std::string>{});
+}
+
 TEST(Oracle, GaugesThatAreLeftOverFromAnOutageGiveNoCountWhileTestWritesStillFail) {
   for (const std::uint64_t seed : {7608633U, 7609651U})
     EXPECT_EQ(play(make_split_history(seed)).broken, std::vector<std::string>{}) << seed;

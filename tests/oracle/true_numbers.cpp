@@ -243,6 +243,9 @@ std::set<std::int64_t> TrueNumbers::values_of(Quantity quantity, std::int64_t sa
     case Quantity::no_writes_lost: return {0};
     case Quantity::nodes_up_least:
       return from_to(0, *values_of(Quantity::nodes_up, said, stage).rbegin());
+    // Every node of a side with at most half of the cluster is called isolated.
+    case Quantity::nodes_isolated:
+      return from_to(1, history.hosts - (2 * up_least > history.hosts ? up_least : 0));
     case Quantity::nodes_in_doubt: return from_to(1, ids_max);
     case Quantity::nodes_answering: return from_to(answering_least, history.hosts);
     case Quantity::nodes_silent: return from_to(1, ids_max - answering_least);
