@@ -107,7 +107,6 @@ def measure_crowd(build: pathlib.Path, quick: bool = False) -> Iterator[Figure]:
         try:
             seconds_to_read(daemon, len(sql))
             asked(["can-i", "stop", "n1", f"--exporter={daemon.url}", "--wait=1m"])
-            Scraper(daemon).scrape()
             yield from crowd("100 equal questions", daemon, [1] * 100)
             yield from crowd(
                 "100 about other nodes", daemon, [1 + i % len(sql) for i in range(100)]
