@@ -159,7 +159,9 @@ Error in_terms_of_flags(Error error) {
     error.message = "--for: " + error.message;
   } else if (error.field.find("/select") != std::string::npos) {
     error.message = "--locality, --role or --table: " + error.message;
-  } else if (field != "kind" && field != "target" && field != "node_id") {
+  } else if (field == wire::key_of<&TargetChoices::faults>()) {
+    error.message = "each target counts as one fault: " + error.message;
+  } else if (std::ranges::count(parameter_names(), field) > 0) {
     error.message += "; set it with --set " + field + "=VALUE";
   }
   return error;

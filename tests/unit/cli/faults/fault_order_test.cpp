@@ -98,7 +98,9 @@ TEST(FaultOrder, ComplaintsAboutFieldsNameTheFlag) {
   EXPECT_EQ(message("/faults/0/duration_s"), "--for: is missing");
   EXPECT_EQ(message("/faults/0/percent"), "is missing; set it with --set percent=VALUE");
   EXPECT_EQ(message("/faults/0/select/table"), "--locality, --role or --table: is missing");
-  EXPECT_EQ(message(""), "is missing");
+  EXPECT_EQ(message("/faults"), "each target counts as one fault: is missing");
+  for (const auto* field : {"", "/faults/0/target", "/faults/0/peers/1", "/mode"})
+    EXPECT_EQ(message(field), "is missing") << field;
 }
 
 }  // namespace
