@@ -191,7 +191,8 @@ Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories&
     const bool has_lost_peers =
         evidence.state == CountShows::broken &&
         (before.are_in_doubt || evidence.counted_at >= nodes.kept.links.settled_at());
-    // Where a release counts no connections, a status that hangs is the only sign of a cut.
+    // On v23.1, which has no metric of failed connections, a timeout of the status tables is the
+    // only sign of a partial partition.
     const bool hides_cut = evidence.state == CountShows::not_counted && status_hangs;
     if (is_up(node) && (has_lost_peers || hides_cut || (expects_counts && !evidence.counted_at)))
       links.are_in_doubt = true;
