@@ -91,16 +91,19 @@ bool Coverage::add(const Sample* before, const Sample& sample, const Incident& i
 /// Marks quorum as unseen if a node without a fault stays not live while others are live. When the
 /// lease of the liveness range moves, all records expire within 3 s of each other, so such a node
 /// has another cause. It may have been cut off since its last renewal, while it counted as up.
-/// The same holds if it is still not live when the longest such lapse would be over.
+/// The same holds if it is still not live when the longest such lapse would be over. Time in which
+/// no range has quorum does not count for that, because an isolated node could lose no more.
 void Coverage::follow_stray(const Sample& sample, const Incident& incident) {
   constexpr milliseconds kAloneMax{4'000};
   if (std::exchange(had_witness_, sample.has_witness) && !sample.has_witness && !unwitnessed_since_)
     unwitnessed_since_ = sample.at;
   if (sample.has_witness && !sample.has_stray) unwitnessed_since_.reset();
+  if (sample.without_quorum > 0 && sample.without_quorum == sample.ranges) all_lost_at_ = sample.at;
   if (!sample.has_stray) return stray_.reset();
   if (!stray_) stray_ = Stray{sample.at, sample.at};
   if (sample.up.empty()) stray_->others_live_since = sample.at;
-  const bool outlasts_lapse = sample.at - unwitnessed_since_.value_or(sample.at) > kLapseMax;
+  const bool outlasts_lapse =
+      sample.at - std::max(unwitnessed_since_.value_or(sample.at), all_lost_at_) > kLapseMax;
   if (stray_->is_told || (sample.at - stray_->others_live_since <= kAloneMax && !outlasts_lapse))
     return;
   stray_->is_told = true;
