@@ -138,24 +138,25 @@ Status send_raw(int protocol, const std::string& packet, const ip::address& to, 
   return kDone;
 }
 
-/// Nudges the remote ends of `links`, and returns the next segment of each that sends one in time.
-std::map<Link, Segment> answers_of(const std::set<Link>& links, const Descriptor& tap,
-                                   std::chrono::milliseconds patience) {
+/// Nudges the remote ends of `links` that are not in `heard`, and waits until they are. `heard`
+/// gets the first segment of every sender, because one that has answered another helper ignores us.
+void await_answers(std::set<Link> links, const Descriptor& tap, std::chrono::milliseconds patience,
+                   std::map<Link, Segment>& heard) {
   constexpr int kReadsMax = 100'000;
+  std::erase_if(links, [&](const Link& link) { return heard.contains(link); });
   for (const Link& link : links) (void)nudge(link.local, link.remote);
-  std::map<Link, Segment> answers;
   const auto until = std::chrono::steady_clock::now() + patience;
-  for (int reads = 0; reads < kReadsMax && answers.size() < links.size(); ++reads) {
+  for (int reads = 0; reads < kReadsMax && !links.empty(); ++reads) {
     const auto left = (until - std::chrono::steady_clock::now()) / 1ms;
     pollfd readable{tap.get(), POLLIN, 0};
     if (::poll(&readable, 1, std::max(0, static_cast<int>(left))) <= 0) break;
     std::array<char, 80> headers{};
     (void)!::recv(tap.get(), headers.data(), headers.size(), MSG_DONTWAIT);
     const auto seen = segment_in({headers.data(), headers.size()});
-    if (seen && (seen->flags & TH_SYN) == 0 && links.contains(seen->link))
-      answers.emplace(seen->link, *seen);
+    if (!seen || (seen->flags & TH_SYN) != 0) continue;
+    heard.emplace(seen->link, *seen);
+    links.erase(seen->link);
   }
-  return answers;
 }
 
 /// Makes the sender of `sent` repeat at once what `reply` does not acknowledge. For each ICMP
@@ -209,9 +210,10 @@ Result<std::map<Link, bool>> marks_among(std::set<Link> links) {
   while (!links.empty() && std::chrono::steady_clock::now() < until) {
     const auto open = list_sockets().links;
     std::erase_if(links, [&](const Link& link) { return !open.contains(link); });
-    for (const auto& [link, answer] : answers_of(links, tap, 200ms)) {
-      marks[link] = answer.is_marked;
-      links.erase(link);
+    std::map<Link, Segment> heard;
+    await_answers(links, tap, 200ms, heard);
+    for (const auto& [link, answer] : heard) {
+      if (links.erase(link) > 0) marks[link] = answer.is_marked;
     }
   }
   return marks;
@@ -219,18 +221,26 @@ Result<std::map<Link, bool>> marks_among(std::set<Link> links) {
 
 /// The two ACKs that the nudges cause tell each end what the other has received, and let it send
 /// what it has not sent yet. They also show whether data is missing.
-void resume(const std::set<Link>& links) {
-  constexpr auto kPatience = 100ms;
+void resume(std::set<Link> links) {
   const Descriptor tap = links.empty() ? Descriptor{} : open_tap();
   if (!tap) return;
-  const auto theirs = answers_of(links, tap, kPatience);
-  // A silent peer may have a fault of its own, at whose end our side must be free to answer.
-  std::set<Link> reversed;
-  for (const auto& [link, answer] : theirs) reversed.insert({link.remote, link.local});
-  for (const auto& [link, ours] : answers_of(reversed, tap, kPatience)) {
-    const Segment& answer = theirs.at({link.remote, link.local});
-    hurry(answer, ours);
-    hurry(ours, answer);
+  std::map<Link, Segment> heard;
+  // The last round is for an end whose answer was dropped, and which gives no other for 500 ms.
+  for (const auto patience : {100ms, 420ms, 100ms}) {
+    await_answers(links, tap, patience, heard);
+    // A silent peer may have a fault of its own, at whose end our side must be free to answer.
+    std::set<Link> reversed;
+    for (const Link& link : links) {
+      if (heard.contains(link)) reversed.insert({link.remote, link.local});
+    }
+    await_answers(reversed, tap, patience, heard);
+    for (const Link& link : reversed) {
+      if (!heard.contains(link)) continue;
+      const Segment& theirs = heard.at({link.remote, link.local});
+      hurry(theirs, heard.at(link));
+      hurry(heard.at(link), theirs);
+      links.erase(theirs.link);
+    }
   }
 }
 

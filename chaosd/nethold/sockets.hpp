@@ -43,9 +43,9 @@ struct Sockets {
 [[nodiscard]] Result<std::map<Link, bool>> marks_among(std::set<Link> links);
 
 /// Makes connections continue at once after their packets were dropped. TCP would otherwise wait
-/// for its next retransmission, for up to two minutes. It waits at most 100 ms for each side to
+/// for its next retransmission, for up to two minutes. It waits at most 620 ms for each side to
 /// answer a nudge, and does nothing without NET_RAW.
-void resume(const std::set<Link>& links);
+void resume(std::set<Link> links);
 
 /// The startup message of a session without TLS.
 struct Login {

@@ -106,9 +106,13 @@ def test_connections_resume_before_their_next_retransmission(lab, hold):
             flows[-2][0].sendall(b"lost")
         helpers.append(hold(f"effect={effect},port={port}", f"f-{port}"))
     lab.heal(1)
+    # This fault of the peer ends just before ours, which still drops the answers to its nudges.
+    with lab.inside(1):
+        peers_helper = hold(f"effect=drop,port={26257 + faults.index('drop,direction=out')}")
     for sender, _ in flows:
         sender.sendall(message)
     due = await_long_pause(*(sender for sender, _ in flows))
+    peers_helper.stop()
     for helper in helpers:
         helper.signal(signal.SIGTERM)
     for number, (sender, receiver) in enumerate(flows):
