@@ -74,7 +74,10 @@ export class Stage {
 
   /** What the exporter says, asked directly: the page is compared with it. */
   async state() {
-    return (await fetch(`${this.exporter}/api/v1/state`)).json();
+    const response = await fetch(`${this.exporter}/api/v1/state`);
+    if (!response.ok)
+      throw new Error(`the exporter has no state: ${await response.text()}`);
+    return response.json();
   }
 
   /** The last incident once it is closed; null if there was none. */
