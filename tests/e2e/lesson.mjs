@@ -65,13 +65,17 @@ class Play {
     Object.assign(this, { page, stage, clients: clients ?? Clients.local(stage.build, nodes) });
     this.nodes = nodes.map((node) => node.node_id);
     this.isReal = !cluster.simulated;
-    /** What chaosd has told the page since the lesson's last fault. */
-    this.heard = {};
-    page.tab.on('response', async (response) => {
-      if (!/\/v1\/(faults$|plans)/.test(response.url())) return;
-      if (response.url().endsWith('faults') && response.ok()) this.heard.isOrdered = true;
-      const body = await response.text().catch(() => '');
-      if (/"verdict":\s*"needs_acceptance"/.test(body)) this.heard.hasRisk = true;
+    /** The page's plans and orders, in the order in which it sent them. */
+    this.calls = [];
+    page.tab.on('request', async (request) => {
+      if (!/\/v1\/(faults$|plans)/.test(request.url())) return;
+      const call = {};
+      this.calls.push(call);
+      const response = await request.response().catch(() => null);
+      call.isOrder = request.url().endsWith('faults') && response?.ok();
+      const body = await response?.json().catch(() => null);
+      const plan = body?.plan ?? body;
+      call.hasRisk = plan?.guard?.verdict === 'needs_acceptance' && !plan.checking;
     });
   }
 
@@ -103,18 +107,19 @@ class Play {
    */
   async inject(words) {
     const { tab } = this.page;
-    this.heard.isOrdered = false;
+    // The page plans a fault as soon as the one before has its effect, which may be long ago.
+    const first = this.calls.findLastIndex((call) => call.isOrder) + 1;
+    const hasHeard = (what) => this.calls.slice(first).some((call) => call[what]);
     await this.next(words);
     let wasAsked = false;
-    const isDecided = ({ question }) => this.heard.isOrdered || question;
+    const isDecided = ({ question }) => hasHeard('isOrder') || question;
     while ((await untilShown(this.page, 'the fault is ordered', isDecided)).question) {
       wasAsked = true;
       const consent = tab.getByRole('dialog').getByRole('button', { name: /^(Kill|Isolate)/ });
       await consent.click({ timeout: kStepMs });
     }
     if (this.isReal || /too$/.test(words)) assert.ok(wasAsked, 'the page asks first');
-    if (wasAsked && !this.isReal) await until('chaosd has found a risk', () => this.heard.hasRisk);
-    this.heard.hasRisk = false;
+    if (wasAsked && !this.isReal) await until('chaosd has found a risk', () => hasHeard('hasRisk'));
   }
 
   async open(title) {
