@@ -84,7 +84,7 @@ bool Coverage::add(const Sample* before, const Sample& sample, const Incident& i
   } else {
     end_doubt(sample.at);
   }
-  follow_stray(sample, incident);
+  follow_stray(sample, before != nullptr ? before->at : sample.at, incident);
   return !why.empty();
 }
 
@@ -93,17 +93,18 @@ bool Coverage::add(const Sample* before, const Sample& sample, const Incident& i
 /// has another cause. It may have been cut off since its last renewal, while it counted as up.
 /// The same holds if it is still not live when the longest such lapse would be over. Time in which
 /// no range has quorum does not count for that, because an isolated node could lose no more.
-void Coverage::follow_stray(const Sample& sample, const Incident& incident) {
+void Coverage::follow_stray(const Sample& sample, WallTime before, const Incident& incident) {
   constexpr milliseconds kAloneMax{4'000};
+  const bool is_all_lost = sample.without_quorum > 0 && sample.without_quorum == sample.ranges;
+  if (!is_all_lost) lapsed_for_ += sample.at - before;
+  if (!unwitnessed_since_) lapsed_for_ = {};
   if (std::exchange(had_witness_, sample.has_witness) && !sample.has_witness && !unwitnessed_since_)
     unwitnessed_since_ = sample.at;
   if (sample.has_witness && !sample.has_stray) unwitnessed_since_.reset();
-  if (sample.without_quorum > 0 && sample.without_quorum == sample.ranges) all_lost_at_ = sample.at;
   if (!sample.has_stray) return stray_.reset();
   if (!stray_) stray_ = Stray{sample.at, sample.at};
   if (sample.up.empty()) stray_->others_live_since = sample.at;
-  const bool outlasts_lapse =
-      sample.at - std::max(unwitnessed_since_.value_or(sample.at), all_lost_at_) > kLapseMax;
+  const bool outlasts_lapse = lapsed_for_ > kLapseMax;
   if (stray_->is_told || (sample.at - stray_->others_live_since <= kAloneMax && !outlasts_lapse))
     return;
   stray_->is_told = true;

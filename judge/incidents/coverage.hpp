@@ -46,7 +46,7 @@ class Coverage {
     bool is_told = false;
   };
 
-  void follow_stray(const Sample& sample, const Incident& incident);
+  void follow_stray(const Sample& sample, WallTime before, const Incident& incident);
   void end_doubt(WallTime to);
 
   WallTime started_;
@@ -57,7 +57,7 @@ class Coverage {
   bool is_in_outage_ = false;            ///< Quorum is lost, or a table has been silent ever since.
   std::optional<WallTime> lapse_since_;  ///< Since when the verdict settles with no node live.
   std::optional<WallTime> unwitnessed_since_;  ///< The start of a lapse, until all nodes are live.
-  WallTime all_lost_at_;                       ///< The last sample in which no range had quorum.
+  milliseconds lapsed_for_{};                  ///< The time since then in which a range had quorum.
   bool had_witness_ = false;
   std::optional<Stray> stray_;
   std::vector<UnseenPeriod> unseen_;

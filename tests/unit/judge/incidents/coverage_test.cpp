@@ -10,9 +10,9 @@ using ::testing::Field;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 
-/// For a minute no node is live, and `lost` of 78 ranges have no quorum. Then a node without a
-/// fault is live `late` seconds after the others.
-std::vector<UnseenPeriod> unseen_after_outage(std::int64_t lost, int late) {
+/// For a minute no node is live, and from second `from` on, `lost` of 78 ranges have no quorum.
+/// Then a node without a fault is live `late` seconds after the others.
+std::vector<UnseenPeriod> unseen_after_outage(std::int64_t lost, int late, int from = 1) {
   const WallTime start{std::chrono::hours{1}};
   Incident incident;
   incident.started_at = start;
@@ -26,7 +26,7 @@ std::vector<UnseenPeriod> unseen_after_outage(std::int64_t lost, int late) {
     sample.at = start + std::chrono::seconds{second};
     sample.quorum = Quorum::counted;
     sample.ranges = 78;
-    sample.without_quorum = is_outage ? lost : 0;
+    sample.without_quorum = is_outage && second >= from ? lost : 0;
     sample.has_witness = !is_outage;
     sample.has_stray = second >= 60 && second < 60 + late;
     if (!is_outage) sample.up = {NodeId{2}, NodeId{3}};
@@ -45,6 +45,12 @@ TEST(Coverage, ALateNodeMayHaveBeenIsolatedIfSomeRangesWereLeftOrItStaysAway) {
       ElementsAre(Field(&UnseenPeriod::sentence, HasSubstr("may have been isolated")));
   EXPECT_THAT(unseen_after_outage(40, 1), is_in_doubt);
   EXPECT_THAT(unseen_after_outage(78, 10), is_in_doubt);
+}
+
+TEST(Coverage, TheLapseBeforeATotalOutageStillCounts) {
+  EXPECT_THAT(unseen_after_outage(78, 1, 3), IsEmpty());
+  EXPECT_THAT(unseen_after_outage(78, 1, 30),
+              ElementsAre(Field(&UnseenPeriod::sentence, HasSubstr("from +0"))));
 }
 
 }  // namespace
