@@ -34,11 +34,13 @@ milliseconds catch_up_limit_of(const History& history) {
 template <class Part>
 class Turns final : public poll::Pace {
  public:
-  Turns(poll::Source<Part>& source, ReadTime& time, poll::Cadence cadence, bool& news)
+  Turns(poll::Source<Part>& source, ReadTime& time, poll::Cadence cadence, bool& news,
+        std::function<bool()> is_unwatched = {})
       : time_(time),
         news_(news),
         poller_(
-            "oracle", source, clock_, cadence, [this] { has_news_ = true; }, silent_logger()) {}
+            "oracle", source, clock_, cadence, [this] { has_news_ = true; }, silent_logger(),
+            std::move(is_unwatched)) {}
 
   void step(const MachineClock& clock) {
     const auto now = clock.steady();
@@ -94,6 +96,10 @@ struct Exporter::Parts {
   const std::string boot;
   const Surroundings around;
   bool news = true;
+  bool is_calm = false;
+  std::function<bool()> is_unwatched = [this] {
+    return is_calm && !around.way.world().history().is_watched;
+  };
   ObserverClock observer_clock{around.clock};
   sources::Roster roster{around.seeds.sql, around.seeds.http};
 
@@ -104,7 +110,8 @@ struct Exporter::Parts {
 
   ReadTime process_time{around.clock};
   HealthChecks process_source{around.way, roster, process_time.clock};
-  Turns<sources::ProcessPart> process{process_source, process_time, exporter::kProcess, news};
+  Turns<sources::ProcessPart> process{process_source, process_time, exporter::kProcess, news,
+                                      is_unwatched};
 
   ReadTime metrics_time{around.clock};
   GaugeReads metrics_source{around.way, roster, metrics_time.clock};
@@ -113,7 +120,8 @@ struct Exporter::Parts {
   ReadTime gossip_time{around.clock};
   sources::GatewaySession gossip_session = session("gossip", gossip_time, milliseconds{500}, true);
   sources::GossipSource gossip_source{gossip_session};
-  Turns<sources::GossipView> gossip{gossip_source, gossip_time, exporter::kGossip, news};
+  Turns<sources::GossipView> gossip{gossip_source, gossip_time, exporter::kGossip, news,
+                                    is_unwatched};
 
   ReadTime witness_time{around.clock};
   sources::GatewaySession witness_session =
@@ -144,7 +152,8 @@ struct Exporter::Parts {
   sources::GatewaySession status_session =
       session("kv_status", status_time, sources::kKvCheckBudget, false);
   sources::KvStatusSource status_source{status_session, status_tables, roster, around.clock};
-  Turns<sources::KvStatusPart> kv_status{status_source, status_time, exporter::kKvStatus, news};
+  Turns<sources::KvStatusPart> kv_status{status_source, status_time, exporter::kKvStatus, news,
+                                         is_unwatched};
 
   std::optional<sources::Probe> probe = {};
 
@@ -173,7 +182,7 @@ struct Exporter::Parts {
        {&process, &metrics, &gossip, &witness, &placement, &containers, &kv_status, &zones},
        {&process, &metrics, &witness},
        {&placement},
-       {},
+       [this](bool calm) { is_calm = calm; },
        [this](const observe::ImpactBasis& basis) { return reservations.follow(basis); },
        catch_up_limit_of(around.way.world().history()),
        &kv_status,

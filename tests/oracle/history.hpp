@@ -89,6 +89,7 @@ struct History {
   bool has_chaosd = false;              ///< chaosd runs even if it has no fault to inject.
   bool forecasts_losses = false;        ///< The snapshots say which losses are survived.
   bool hides_zones = false;             ///< The exporter's user is no admin.
+  bool is_watched = true;               ///< If not, a calm cluster is read less often.
   bool non_voters = false;
   bool one_address = false;      ///< The exporter reaches a load balancer and nothing else.
   bool records_to_disk = false;  ///< After a restart the judge is shown what was recorded.

@@ -9,6 +9,7 @@
 
 #include <gtest/gtest.h>
 
+#include "common/cluster/timings.hpp"
 #include "tests/oracle/answers_agree.hpp"
 #include "tests/oracle/asking.hpp"
 #include "tests/oracle/blame_check.hpp"
@@ -305,6 +306,43 @@ TEST(Oracle, ARunPassesBesideEveryKindOfFormerNodeWhicheverNodeIsKilled) {
 
 TEST(Oracle, AnExporterThatIsCutOffBesideAFaultReportsNoOutage) {
   EXPECT_EQ(play(make_history_with_a_past(400388893)).broken, std::vector<std::string>{});
+}
+
+/// Returns when the links of a cluster at rest behind a load balancer were in doubt, from its
+/// second minute on.
+std::vector<milliseconds> times_of_doubt(bool is_watched, std::vector<Happening> happenings = {}) {
+  History history;
+  history.one_address = true;
+  history.is_watched = is_watched;
+  history.happenings = std::move(happenings);
+  Stage stage{history};
+  while (stage.now() < std::chrono::minutes{6}) {
+    stage.advance();
+    stage.observe();
+  }
+  std::vector<milliseconds> times;
+  for (const auto& one : stage.published()) {
+    if (one.at > std::chrono::minutes{1} && one.snapshot->verdict.has_cuts) times.push_back(one.at);
+  }
+  return times;
+}
+
+TEST(Oracle, APauseBetweenReadsCastsNoDoubtOnTheLinks) {
+  for (const bool is_watched : {true, false})
+    EXPECT_EQ(times_of_doubt(is_watched).size(), 0U) << is_watched;
+}
+
+TEST(Oracle, ACutIsNoticedWhileNobodyWatches) {
+  for (int second = 120; second < 150; second += 5) {
+    const std::chrono::seconds at{second};
+    const auto times =
+        times_of_doubt(false, {{Mishap::cut, at, std::chrono::minutes{2}, 2, false, 3}});
+    ASSERT_FALSE(times.empty()) << second;
+    EXPECT_GE(times.front(), at) << second;
+    // docs/reference/reads.md allows 40 s from when the metrics show the cut.
+    EXPECT_LE(times.front() - at, timings::kCutShowsWithin + std::chrono::seconds{40}) << second;
+    EXPECT_GE(times.back(), at + std::chrono::seconds{110}) << second;
+  }
 }
 
 TEST(Oracle, ACutThatHidesTheStatusBehindOneAddressGetsAStep) {

@@ -17,14 +17,14 @@ namespace {
 
 using CountShows = LinkEvidence::State;
 
-/// Returns how old a count may be: a status is written, waits for its turn, and is read.
-milliseconds count_age_max(std::size_t nodes, const Readings& readings) {
-  constexpr milliseconds kReadTakes{5'000};
-  auto every = sources::StatusTables::kReadEvery;
-  if (const auto* status = last_good(readings.kv_status))
-    every = std::max(every, status->read_every);
-  if (nodes > sources::KvStatusSource::kManyNodes) every = sources::KvStatusSource::kPauseOfMany;
-  return timings::kStatusWrittenEvery + every + kReadTakes;
+constexpr milliseconds kReadTakes{5'000};
+
+/// Returns the shortest time between two reads of the status.
+milliseconds status_turn(std::size_t nodes, const Readings& readings) {
+  if (nodes > sources::KvStatusSource::kManyNodes) return sources::KvStatusSource::kPauseOfMany;
+  const auto* status = last_good(readings.kv_status);
+  return std::max(sources::StatusTables::kReadEvery,
+                  status != nullptr ? status->read_every : milliseconds{0});
 }
 
 bool has_timed_out(const poll::ReadHealth& health) { return !health.ok && sql::is_late(health); }
@@ -159,7 +159,9 @@ Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories&
     const auto& away = histories.at(node.id).away;
     if (!node.started_at || (away && away->goes_on)) settled_at = ObserverTime::max();
   }
-  const auto age_max = count_age_max(nodes.views.size(), readings);
+  const auto turn = status_turn(nodes.views.size(), readings);
+  // A count is as old as it takes to write a status, to wait for its turn, and to read it.
+  const auto age_max = timings::kStatusWrittenEvery + turn + kReadTakes;
   const bool reads_status =
       readings.kv_status && nodes.views.size() <= sources::StatusTables::kTooManyNodes;
   Links links;
@@ -168,8 +170,11 @@ Links follow_links(const Links& before, const Nodes& nodes, const NodeHistories&
     links.status_hangs_since = before.status_hangs_since.value_or(now);
   const bool is_unanswered = now - links.status_hangs_since.value_or(now) >= age_max;
   const auto unread = is_unanswered ? CountShows::unanswered : CountShows::unread;
-  // Where reads are refused, a missing count says nothing of the cluster.
-  const bool expects_counts = status_hangs || (reads_status && readings.kv_status->health.ok);
+  // Where reads are refused, a missing count says nothing of the cluster. One that expires because
+  // we read less often at rest raises no doubt either, but it does not end one.
+  const bool expects_counts =
+      status_hangs || (reads_status && readings.kv_status->health.ok &&
+                       (before.are_in_doubt || fresh(readings.kv_status, now, turn) != nullptr));
   const bool is_certain = is_split_certain(nodes, readings, now);
   for (const auto& node : nodes.views) {
     if (!may_be_up(node)) continue;
