@@ -258,6 +258,7 @@ Directory learn(Directory known, const Readings& readings) {
 }
 
 Inventory take_inventory(Inventory known, const Readings& readings) {
+  const auto stores_before = known.directory.stores;
   known.directory = learn(std::move(known.directory), readings);
   std::set<NodeId> listed;
   for (const auto* reading : {&readings.second_gossip, &readings.gossip}) {
@@ -274,6 +275,10 @@ Inventory take_inventory(Inventory known, const Readings& readings) {
   if (!listed.empty()) {
     known.nodes = std::move(listed);
     known.named = true;
+    // A new node may name its stores before gossip lists it. They would count as down until then.
+    std::erase_if(known.directory.stores, [&](const auto& store) {
+      return !known.nodes.contains(store.second) && !stores_before.contains(store.first);
+    });
   } else if (const auto* metrics = last_good(readings.metrics)) {
     for (const auto& page : metrics->pages) {
       if (page.vars && page.vars->node_id) known.nodes.insert(*page.vars->node_id);

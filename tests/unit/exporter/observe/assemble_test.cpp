@@ -372,6 +372,20 @@ TEST(Assemble, TheSecondWitnessKeepsGossipAliveWhenTheFirstGatewayIsSilent) {
   }
 }
 
+TEST(Assemble, NewNodesThatGossipDoesNotListYetAreNotDown) {
+  ToyCluster cluster{3, 65};
+  cluster.watch(seconds{1});
+  cluster.poll();
+  auto placement = test::with_ranges(*cluster.readings.placement->part,
+                                     {{{StoreId{11}, StoreId{14}, StoreId{15}}, 1}});
+  placement.stores.insert({{StoreId{14}, NodeId{4}}, {StoreId{15}, NodeId{5}}});
+  cluster.readings.placement->part = std::make_shared<const sources::PlacementPart>(placement);
+  ++cluster.readings.placement->reads;
+  const auto& snapshot = cluster.assemble();
+  EXPECT_EQ(snapshot.verdict.computed.reason, "some replicas are on stores of unknown nodes");
+  EXPECT_EQ(snapshot.verdict.state, VerdictState::available);
+}
+
 TEST(Assemble, AnUnknownStoreMakesTheComputedOpinionInvalid) {
   ToyCluster cluster{3, 65};
   cluster.watch(seconds{1});
