@@ -88,7 +88,7 @@
     if (!isReady || !order || planned.state !== 'ready') return;
     // Keep following the current table, which the fault could otherwise change.
     desk.show({ follow: desk.followed.table?.name ?? null });
-    if (await controls.inject(title, order, planned.plan)) leave();
+    if ((await controls.inject(title, order, planned.plan)) && menu?.isConnected) leave();
   }
 
   function onkeydown(event: KeyboardEvent): void {

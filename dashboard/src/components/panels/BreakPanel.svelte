@@ -106,7 +106,7 @@
 
   async function inject(): Promise<void> {
     if (!words.ready || !order || !plan || controls.busy) return;
-    if (await controls.inject(name, order, plan)) desk.open('story');
+    if ((await controls.inject(name, order, plan)) && desk.view.panel === 'break') desk.open('story');
   }
 </script>
 

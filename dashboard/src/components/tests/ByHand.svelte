@@ -32,6 +32,7 @@
     void chosen;
     return repeat(async (signal) => {
       await tests.loadReports();
+      if (signal.aborted) return null;
       const next = tests.problem ?? (await draftOf(desk, controls.api, ids, scene.snapshot));
       if (signal.aborted) return null;
       draft = next;

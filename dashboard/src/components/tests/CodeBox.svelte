@@ -8,13 +8,14 @@
   let last = $state.raw({ text: '', word: '' });
 
   async function copy(): Promise<void> {
+    const copied = text;
     try {
-      await navigator.clipboard.writeText(text);
-      last = { text, word: 'Copied' };
+      await navigator.clipboard.writeText(copied);
+      last = { text: copied, word: 'Copied' };
     } catch {
       // Browsers offer the clipboard only over HTTPS and on localhost.
       if (box) getSelection()?.selectAllChildren(box);
-      last = { text, word: 'Selected' };
+      last = { text: copied, word: 'Selected' };
     }
   }
 </script>
