@@ -18,6 +18,15 @@ namespace {
 constexpr milliseconds kCountsFor{20'000};
 /// A headline names so many tables or pairs of nodes, and counts the others.
 constexpr std::int64_t kNamedInHeadline = 3;
+constexpr std::array kGauges{
+    std::pair{Quantity::gauge_unavailable, "ranges.unavailable"},
+    std::pair{Quantity::gauge_leaders, "replicas.leaders"},
+    std::pair{Quantity::underreplicated, "ranges.underreplicated"},
+    std::pair{Quantity::gauge_snapshots, "queue.raftsnapshot.pending"},
+    std::pair{Quantity::gauge_snapshots, "raft.flows.state_snapshot"},
+    std::pair{Quantity::gauge_snapshots, "range.snapshots.recv-in-progress"},
+    std::pair{Quantity::gauge_stalled, "raft.flows.state_probe"},
+    std::pair{Quantity::gauge_entries, "raftlog.behind"}};
 
 std::set<std::int64_t> from_to(std::int64_t least, std::int64_t most) {
   std::set<std::int64_t> all;
@@ -94,7 +103,10 @@ void TrueNumbers::look_at_host(const Stage& stage, int number, const World::Host
   note(Quantity::replicas_on_node,
        std::ranges::count_if(stage.world().ranges(),
                              [&](const auto& range) { return range.second.store_on(id) != 0; }));
-  if (node != nullptr) look_at_gauges(stage.world(), number, *node);
+  if (host.node) look_at_gauges(stage.world(), number, *host.node);
+  // A process may count and report its gauges in the step in which it ends.
+  for (const auto& [quantity, name] : kGauges)
+    note_gauge(quantity, number, host.last_gauges.sum(name));
 }
 
 void TrueNumbers::note_state(model::NodeNumber node, const Stores& stores) {
@@ -119,23 +131,18 @@ void TrueNumbers::look_at_gauges(const World& world, int host, const model::Node
   for (const auto store : node.store_ids())
     replicas += model::metric_value(node, "replicas", store);
   note(Quantity::replicas_on_node, static_cast<std::int64_t>(replicas));
-  constexpr std::array kGauges{
-      std::pair{Quantity::gauge_unavailable, "ranges.unavailable"},
-      std::pair{Quantity::gauge_leaders, "replicas.leaders"},
-      std::pair{Quantity::underreplicated, "ranges.underreplicated"},
-      std::pair{Quantity::gauge_snapshots, "queue.raftsnapshot.pending"},
-      std::pair{Quantity::gauge_snapshots, "raft.flows.state_snapshot"},
-      std::pair{Quantity::gauge_snapshots, "range.snapshots.recv-in-progress"},
-      std::pair{Quantity::gauge_stalled, "raft.flows.state_probe"},
-      std::pair{Quantity::gauge_entries, "raftlog.behind"}};
   for (const auto& [quantity, name] : kGauges) {
     double sum = 0;
     for (const auto store : node.store_ids()) sum += model::metric_value(node, name, store);
     if (world.history().past && quantity == Quantity::gauge_entries)
       sum += static_cast<double>(kNoiseEntriesMax * std::ssize(node.store_ids()));
-    auto& most = gauges_max_[quantity][host];
-    most = std::max(most, static_cast<std::int64_t>(sum));
+    note_gauge(quantity, host, sum);
   }
+}
+
+void TrueNumbers::note_gauge(Quantity quantity, int host, double value) {
+  auto& most = gauges_max_[quantity][host];
+  most = std::max(most, static_cast<std::int64_t>(value));
 }
 
 void TrueNumbers::count_all() {

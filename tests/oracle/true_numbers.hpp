@@ -41,6 +41,7 @@ class TrueNumbers {
   /// Records that nodes without a host are down, and forgets the states that no longer count.
   void age_states(const World& world);
   void look_at_gauges(const World& world, int host, const model::Node& node);
+  void note_gauge(Quantity quantity, int host, double value);
   void count_all();
   /// Counts the quantities for one possible state. `up` lists the stores of each node that is up.
   void count(const Voters& ranges, const std::vector<Stores>& up);

@@ -237,6 +237,7 @@ void World::kill(int host) {
       if (saved.store == here.node->store_of(id)) saved.copies[id] = replica->copy();
     }
   }
+  here.last_gauges = here.node->gauges();
   here.node.reset();
   here.paused = false;
   inboxes_[host].clear();

@@ -47,6 +47,7 @@ class World {
  public:
   struct Host {
     std::unique_ptr<model::Node> node;  ///< Null while the process does not run.
+    model::Gauges last_gauges;  ///< Those of its last process, which a status may still hold.
     bool paused = false;
     bool is_loading = false;  ///< Its process only says that it waits, as it loads its stores.
     bool isolated = false;    ///< Cut off from other nodes, but not from the exporter.
