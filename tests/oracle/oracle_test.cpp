@@ -445,6 +445,18 @@ TEST(Oracle, ALeavingNodeIsStartedIfARangeOfTheProbeNeedsIt) {
   EXPECT_TRUE(findings.counts.contains("step start_node"));
 }
 
+TEST(Oracle, AReservedNodeIsStartedIfARangeOfTheProbeNeedsIt) {
+  for (const std::uint64_t seed : {2702223249U, 2702224479U, 2702225286U}) {
+    const auto findings = play(make_neglected_history(seed));
+    EXPECT_EQ(findings.broken, std::vector<std::string>{}) << seed;
+    EXPECT_TRUE(findings.counts.contains("step start_node")) << seed;
+  }
+}
+
+TEST(Oracle, AGaugeThatANodeReportsAsItIsKilledIsATrueNumber) {
+  EXPECT_EQ(play(make_split_history(2702224672)).broken, std::vector<std::string>{});
+}
+
 TEST(Oracle, AllNodesAreIsolatedIfNoSideHasAMajority) {
   const auto findings = play(make_misleading_history(1923847401));
   EXPECT_EQ(findings.broken, std::vector<std::string>{});

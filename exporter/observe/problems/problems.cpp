@@ -164,13 +164,16 @@ class ProblemFinder {
     // If the descriptors do not explain an outage, any node may be the one that it needs.
     const bool is_needed =
         is_outage_ && (lacking_.empty() || !seating_->is_known() || lacking_.contains(node.id));
+    // Maintenance also waits for a range of Faultline's own tables, which is no outage.
+    const bool ends_maintenance = is_needed || lacking_.contains(node.id);
     if (cannot_return(node, basis_)) {
       add_replaced(node, is_needed);
     } else if (why == ProblemCode::cut_off) {
       return;  // The problems of the network name it.
     } else if (is(ReasonCode::reserved, node) && maintenance_explains(node.symptom) &&
-               (!is_needed || why == ProblemCode::stopped || why == ProblemCode::gone_unseen)) {
-      add(is_needed ? ProblemCode::reserved_but_needed : ProblemCode::reserved, {node.id});
+               (!ends_maintenance || why == ProblemCode::stopped ||
+                why == ProblemCode::gone_unseen)) {
+      add(ends_maintenance ? ProblemCode::reserved_but_needed : ProblemCode::reserved, {node.id});
     } else if (why == ProblemCode::not_live && is_outage_ && fit == Fit::no &&
                (node.lacks_a_store || !node.gives_metrics)) {
       doubted_stores_.insert(node.id);
