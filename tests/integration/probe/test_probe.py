@@ -95,6 +95,12 @@ def pair_that_costs_some_ranges(nodes):
     return min(((count, pair) for pair, count in lost.items() if count > 0))
 
 
+def costs_only_the_probe(nodes, pair):
+    gone = {store for store, number in truth.numbers_of_stores(nodes).items() if number in pair}
+    own = dict(enumerate(truth.replicas_of(nodes[0], "faultline_probe.public.ledger")))
+    return len(truth.without_quorum(truth.placement(nodes[0]), gone)) == len(truth.without_quorum(own, gone))
+
+
 def writes(exporter, node_ids):
     """Those that worked and those that failed, through these nodes, since the start."""
     m = wire.metrics(exporter)
@@ -124,9 +130,14 @@ def test_losing_two_of_five_nodes_stops_only_the_writes_to_ranges_without_quorum
         count, pair = pair_that_costs_some_ranges(stand.cluster.nodes)
         ids = truth.node_ids(stand.cluster.nodes)
         alive = [node_id for number, node_id in ids.items() if number not in pair]
+        may_be_no_outage = costs_only_the_probe(stand.cluster.nodes, pair)
         for number in pair:
             stand.cluster.kill(number)
-        picture.state_when(stand.exporter, lambda s: s["verdict"]["state"] == "unavailable" and s["verdict"]["probe"]["ranges_unavailable"] == 1,
+
+        def names_the_loss(verdict):
+            return verdict["state"] == "unavailable" or (may_be_no_outage and "own tables have no quorum" in verdict["sentence"])
+
+        picture.state_when(stand.exporter, lambda s: names_the_loss(s["verdict"]) and s["verdict"]["probe"]["ranges_unavailable"] == 1,
                            60, "the probe finds a range that takes no writes")
 
         def only_they_fail():
