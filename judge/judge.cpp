@@ -146,12 +146,14 @@ Sample Judge::State::take_sample(const ClusterSnapshot& snapshot, const Sides& s
   return sample;
 }
 
-/// Keeps the previous counts of ranges in trouble for a second after a node that answers is called
-/// not live. Gossip may say that for a single reading, which must not make a new peak.
+/// Keeps the previous counts of ranges in trouble for a second after a node that answers, or that
+/// we cannot dial, is called not live. Gossip may say that for a single reading, which must not
+/// make a new peak.
 void Judge::State::hold_blip(Sample& sample, const ClusterSnapshot& snapshot) {
   constexpr milliseconds kBlip{1'000};
   const auto doubted = std::ranges::count_if(snapshot.nodes, [](const NodeView& node) {
-    return !node.up && node.process.state == ProcessState::reachable;
+    return !node.up &&
+           (node.process.state == ProcessState::reachable || node.liveness.state != Liveness::live);
   });
   if (doubted > std::exchange(doubted_, doubted)) doubted_at_ = sample.at;
   if (doubted == 0 || recent_.empty() || std::chrono::abs(sample.at - doubted_at_) >= kBlip) return;

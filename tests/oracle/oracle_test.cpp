@@ -457,6 +457,10 @@ TEST(Oracle, AGaugeThatANodeReportsAsItIsKilledIsATrueNumber) {
   EXPECT_EQ(play(make_split_history(2702224672)).broken, std::vector<std::string>{});
 }
 
+TEST(Oracle, BehindOneAddressASingleReadingOfGossipMakesNoNewPeak) {
+  EXPECT_EQ(play(make_misleading_history(2702225488)).broken, std::vector<std::string>{});
+}
+
 TEST(Oracle, AllNodesAreIsolatedIfNoSideHasAMajority) {
   const auto findings = play(make_misleading_history(1923847401));
   EXPECT_EQ(findings.broken, std::vector<std::string>{});
