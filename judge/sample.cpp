@@ -122,9 +122,12 @@ bool may_run_unseen(const ClusterSnapshot& snapshot) {
 Quorum quorum_of(const ClusterSnapshot& snapshot, bool quorum_computed, bool has_sides) {
   const auto& verdict = snapshot.verdict;
   if (verdict.cannot_serve) return Quorum::suspected;
-  const bool is_any_lost = snapshot.ranges_unavailable > 0 && !verdict.only_own_tables;
+  // Gauges that are not yet believed must not take the place of the doubt that faults raise.
+  const bool is_settling = verdict.state == VerdictState::settling;
+  const bool is_any_lost =
+      snapshot.ranges_unavailable > 0 && !verdict.only_own_tables && !is_settling;
   if (!is_any_lost && faults_may_cost_quorum(snapshot, has_sides)) return Quorum::unseen;
-  if (verdict.state == VerdictState::settling) {
+  if (is_settling) {
     return doubt_may_cost_quorum(snapshot) && !quorum_computed ? Quorum::unseen : Quorum::settling;
   }
   const auto finds = [](const Opinion& one) { return one.valid && one.ranges_unavailable > 0; };

@@ -461,6 +461,10 @@ TEST(Oracle, BehindOneAddressASingleReadingOfGossipMakesNoNewPeak) {
   EXPECT_EQ(play(make_misleading_history(2702225488)).broken, std::vector<std::string>{});
 }
 
+TEST(Oracle, GaugesThatCountLostRangesDoNotEndTheDoubtBesideTwoFaults) {
+  EXPECT_EQ(play(make_history(2702223368)).broken, std::vector<std::string>{});
+}
+
 TEST(Oracle, AllNodesAreIsolatedIfNoSideHasAMajority) {
   const auto findings = play(make_misleading_history(1923847401));
   EXPECT_EQ(findings.broken, std::vector<std::string>{});
