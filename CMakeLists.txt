@@ -1,8 +1,8 @@
-cmake_minimum_required(VERSION 3.22)
+cmake_minimum_required(VERSION 4.4)
 include(cmake/defaults.cmake)
 project(faultline VERSION 0.8.0 LANGUAGES CXX)
 
-set(CMAKE_CXX_EXTENSIONS OFF)
+include(cmake/compiler.cmake)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(FAULTLINE_SANITIZE "" CACHE STRING "Sanitizers for everything of ours, as address,undefined")
 # Ninja compiles in this order. The largest libraries come first, so that no core is idle at the end.

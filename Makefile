@@ -1,7 +1,7 @@
 # The front door. Each line is one command; what it does is in tools/.
 
-demo:        ; @exec tools/container --for demo '$(NEED_PYTHON) && tools/build --install demo page && exec tools/demo'
-helper:      ; @$(NEED_PYTHON) && tools/build helper && build/demo/bin/faultline helper-image
+demo:        ; @exec tools/container --for demo 'tools/build --install demo page && exec tools/demo'
+helper:      ; @tools/build helper && build/demo/bin/faultline helper-image
 build:       ; @tools/install_deps build && tools/build programs page
 install:     ; @tools/install
 check:       ; @tools/test --only rules unit changed-page
@@ -15,8 +15,8 @@ integration: ; @$(RELEASE) tools/test --only release-build journeys integration 
 kubernetes:  ; @tools/kubernetes check && tools/install_deps build && tools/build programs page && exec setpriv --pdeathsig TERM tools/kubernetes test
 matrix:      ; @tools/matrix
 e2e:         ; @$(RELEASE) tools/test --only release-build e2e
-pictures:    ; @tools/install_deps build test && tools/build programs page e2e && tools/with_node node tests/e2e/pictures.mjs
-states:      ; @tools/install_deps build test && tools/build programs && FAULTLINE_STATES=all /usr/bin/python3 -m pytest -q -p no:cacheprovider tests/states
+pictures:    ; @tools/install_deps build test && tools/build programs page e2e && node tests/e2e/pictures.mjs
+states:      ; @tools/install_deps build test && tools/build programs && FAULTLINE_STATES=all tools/python -m pytest -q -p no:cacheprovider tests/states
 tsan:        ; @tools/test --only tsan
 podman:      ; @tools/test --only podman
 rehearsal:   ; @tools/rehearse 25.4 && tools/rehearse 22.2 compose
@@ -24,14 +24,11 @@ soak:        ; @tools/soak
 release:     ; @tools/container --for release 'exec tools/release' && exec tools/debian_13 packages
 debian-13:   ; @tools/debian_13 demo
 current-linux: ; @tests/guest/run
-installations: ; @tools/install_deps build test && tools/build programs page && /usr/bin/python3 -m pytest -q -p no:cacheprovider -m installation tests/integration
-first-start: ; @$(NEED_PYTHON) && bench/first_start
+installations: ; @tools/install_deps build test && tools/build programs page && tools/python -m pytest -q -p no:cacheprovider -m installation tests/integration
+first-start: ; @bench/first_start
 clean:       ; @tools/container --stop; [ ! -d build/demo ] || tools/demo stop; [ ! -d build/kubernetes ] || tools/kubernetes down; rm -rf build .demo dashboard/dist
 help:        ; @cat tools/make_help.txt
 
 RELEASE = FAULTLINE_BUILD="$${FAULTLINE_BUILD:-$(CURDIR)/build/release}"
-
-# Some targets begin with a program in Python, which a minimal Debian lacks.
-NEED_PYTHON = { [ -x /usr/bin/python3 ] || tools/install_deps python; }
 
 .PHONY: demo helper build install check test test-all lint bench fuzz fuzz-api rehearsal soak podman tsan states integration kubernetes matrix e2e pictures first-start release debian-13 current-linux installations clean help

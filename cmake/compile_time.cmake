@@ -12,7 +12,7 @@ set(FAULTLINE_SOURCE_DIR ${PROJECT_SOURCE_DIR})
 # An upgraded package gives its headers the time of its own build, so Ninja misses the change, and Clang then refuses the
 # precompiled header. This file changes with the versions of those packages.
 set(header_versions ${PROJECT_BINARY_DIR}/header_versions.txt)
-execute_process(COMMAND dpkg-query --show libc6-dev linux-libc-dev libstdc++-*-dev libspdlog-dev libfmt-dev nlohmann-json3-dev
+execute_process(COMMAND dpkg-query --show libc6-dev linux-libc-dev libspdlog-dev libfmt-dev nlohmann-json3-dev
   COMMAND grep "\t." OUTPUT_VARIABLE versions ERROR_QUIET)
 file(CONFIGURE OUTPUT ${header_versions} CONTENT "Versions:\n${versions}")
 if(EXISTS /var/lib/dpkg/status)
@@ -60,9 +60,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     _faultline_precompile(faultline_precompiled_O1 precompiled.hpp -O1)
   endif()
 
-  find_program(LLD ld.lld)
+  find_program(LLD ld.lld-22)
   if(LLD)
-    add_link_options(-fuse-ld=lld)
+    set(CMAKE_LINKER_TYPE LLD)
   endif()
 endif()
 

@@ -11,7 +11,7 @@ message(STATUS "This build is for running the tests. For programs to install, ad
 set(CMAKE_BUILD_TYPE Debug CACHE STRING "Debug or Release" FORCE)
 set(CMAKE_CXX_FLAGS_DEBUG "-O0 -D_GLIBCXX_ASSERTIONS" CACHE STRING "Flags of a Debug build")
 
-find_program(clang clang++ NO_CACHE)
+find_program(clang clang++-22 NO_CACHE)
 if(clang AND NOT (CMAKE_CXX_COMPILER OR DEFINED ENV{CXX} OR CMAKE_TOOLCHAIN_FILE OR DEFINED ENV{CMAKE_TOOLCHAIN_FILE}))
   set(CMAKE_CXX_COMPILER ${clang} CACHE FILEPATH "The C++ compiler")
   set(FAULTLINE_SHARED_CODE ON CACHE BOOL "")

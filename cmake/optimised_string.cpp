@@ -1,4 +1,4 @@
-// In C++20 a program compiles std::string itself instead of calling libstdc++. As a part of the
+// Since C++20 a program compiles std::string itself instead of calling libstdc++. As a part of the
 // optimised library, this gives the rest of the simulator a fast one (cmake/compile_time.cmake).
 #include <string>
 

@@ -1,7 +1,6 @@
-# The functions that define all targets, so that each gets the same standard, warnings and labels.
+# The functions that define all targets, so that each gets the same warnings and labels.
 
 function(_faultline_rules target)
-  target_compile_features(${target} PUBLIC cxx_std_20)
   target_compile_options(${target} PRIVATE
     -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wnon-virtual-dtor
     -Werror=switch)  # So that a new kind of fault fails to compile wherever it is forgotten.
@@ -11,9 +10,9 @@ function(_faultline_rules target)
   elseif(FAULTLINE_WERROR)
     target_compile_options(${target} PRIVATE -Werror)
   endif()
-  # GCC 12 reports false overlaps in "text" + std::string with -O2 (GCC bug 105651).
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
-    target_compile_options(${target} PRIVATE -Wno-restrict)
+  # Tests name only the fields that matter to them.
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND folder MATCHES "^tests")
+    target_compile_options(${target} PRIVATE -Wno-missing-designated-field-initializers)
   endif()
   # GCC takes the files of a unity build for headers.
   if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
@@ -24,22 +23,13 @@ function(_faultline_rules target)
     # By default, undefined behaviour is only printed, and the test passes.
     target_compile_options(${target} PRIVATE -fsanitize=${FAULTLINE_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)
     target_link_options(${target} PUBLIC -fsanitize=${FAULTLINE_SANITIZE})
-    # With sanitizers GCC 12 reports members of std::stop_token as uninitialised.
-    if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
-      target_compile_options(${target} PRIVATE -Wno-maybe-uninitialized)
-    endif()
     # Asio uses fences, which the thread sanitizer does not support.
     if(FAULTLINE_SANITIZE MATCHES "thread" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
       target_compile_options(${target} PRIVATE -Wno-tsan)
     endif()
-    # Clang 14 cannot compile Asio's coroutines with the check of function types. The other three take a fifth of the time to
-    # compile, and the address sanitizer reports most of what they find.
+    # These checks take a fifth of the time to compile, and the address sanitizer reports most of what they find.
     if(FAULTLINE_SANITIZE MATCHES "undefined" AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-      target_compile_options(${target} PRIVATE -fno-sanitize=function,null,alignment,vptr)
-    endif()
-    # This check is off at run time in Clang 14, but its code would still be compiled into every function.
-    if(FAULTLINE_SANITIZE MATCHES "address" AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 15)
-      target_compile_options(${target} PRIVATE -fsanitize-address-use-after-return=never)
+      target_compile_options(${target} PRIVATE -fno-sanitize=null,alignment,vptr)
     endif()
   endif()
 endfunction()

@@ -302,7 +302,7 @@ services:
       dockerfile: compose/images/page.Dockerfile
       args:
         CADDY_IMAGE: ${CADDY_IMAGE:-caddy:2.11}
-        NODE_IMAGE: ${NODE_IMAGE:-node:22-bookworm-slim}
+        NODE_IMAGE: ${NODE_IMAGE:-node:26-bookworm-slim}
     user: "10001:10001"
     # The Caddy binary of this image does not start without it.
     cap_add: [NET_BIND_SERVICE]

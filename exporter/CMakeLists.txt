@@ -29,6 +29,7 @@ faultline_library(faultline_exporter_observe
     sql/pqxx_connection.cpp sql/pqxx_session.cpp sql/session_options.cpp sql/session_pool.cpp sql/system_cluster.cpp
     sources/closed_ports.cpp sql/certificates.cpp tables/check_gateways.cpp tables/table_checker.cpp tables/table_keys.cpp
   LINKS faultline_judge faultline_http PkgConfig::PQXX)
+target_compile_options(faultline_exporter_observe PRIVATE -Wno-cpp)  # libpqxx 6 includes <ciso646>, which has a #warning.
 
 faultline_library(faultline_exporter
   SOURCES

@@ -22,6 +22,11 @@ set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 execute_process(COMMAND dpkg --print-architecture OUTPUT_VARIABLE architecture OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
 
+# A program of a package takes libstdc++ from a folder of that package. Elsewhere the folder does not exist.
+function(_find_libraries_in target folder)
+  set_target_properties(${target} PROPERTIES INSTALL_RPATH $ORIGIN/${folder} BUILD_WITH_INSTALL_RPATH ON)
+endfunction()
+
 # _package(component NAME name SUMMARY text TEXT text [ARCHITECTURE all] [TARGET target] [DEPENDS ...] [RECOMMENDS ...] [SUGGESTS ...])
 # A service is what has a unit: it also gets /etc/default/NAME, a user and the scripts of debian/.
 macro(_package component)
@@ -41,6 +46,7 @@ macro(_package component)
   set(CPACK_DEBIAN_${id}_PACKAGE_RECOMMENDS "${ARG_RECOMMENDS}")
   set(CPACK_DEBIAN_${id}_PACKAGE_SUGGESTS "${ARG_SUGGESTS}")
   if(ARG_TARGET)
+    _find_libraries_in(${ARG_TARGET} ../lib/${ARG_NAME})
     install(TARGETS ${ARG_TARGET} COMPONENT ${component})
     install(CODE "
       set(program \"$<TARGET_FILE:${ARG_TARGET}>\")
@@ -95,6 +101,7 @@ _package(chaosd NAME faultline-chaosd TARGET chaosd DEPENDS "adduser, ca-certifi
   TEXT "It stops, pauses, isolates and slows down nodes in containers that have
     opted in. Every fault ends by itself. Do not start it where an outage is not
     acceptable.")
+_find_libraries_in(nethold ../faultline-chaosd)
 install(TARGETS nethold DESTINATION ${helpers} COMPONENT chaosd)
 install(PROGRAMS debian/helper_image ${PROJECT_SOURCE_DIR}/compose/images/closure ${PROJECT_SOURCE_DIR}/compose/images/import_nethold
   DESTINATION ${helpers} COMPONENT chaosd)
@@ -116,6 +123,7 @@ if(TARGET crdbsim)
     SUMMARY "simulated CockroachDB node for the demo of Faultline"
     TEXT "crdbsim answers like a node of CockroachDB, and loses and regains quorum
       like one. It is not a database. faultline demo starts a cluster of it.")
+  _find_libraries_in(crdbsim ../lib/faultline-simulator)
   install(TARGETS crdbsim COMPONENT simulator)
 endif()
 

@@ -43,16 +43,11 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - uses: ./.github/actions/toolchain
       - uses: ./.github/actions/prepare
         with:
           cache: ${{ matrix.tier }}
-      # With it, tools/conda_tools installs Kubernetes, Helm and actionlint. These runners have cgroups v2, so the tier `release`
-      # lists tests/pods as not run; the job `kind` starts the chart's pods here.
-      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
-        if: matrix.tier != 'tsan'
-        with:
-          init-shell: none
-          generate-run-shell: false
+      # These runners have cgroups v2, so the tier `release` lists tests/pods as not run; the job `kind` starts the chart's pods here.
       - name: Get Chaos Mesh's definitions for tests/kubernetes
         if: matrix.tier == 'submission' || matrix.tier == 'release'
         run: |
@@ -85,6 +80,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - uses: ./.github/actions/toolchain
       # Without the data of the runner's older Engine, so that this one uses containerd's image store, as a new installation does.
       - name: Install Engine 29 and Compose v5
         run: |
@@ -136,10 +132,7 @@ jobs:
         with:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
-        with:
-          init-shell: none
-          generate-run-shell: false
+      - uses: ./.github/actions/toolchain
       - run: make debian-13
       - run: make installations
       - run: make current-linux
@@ -167,6 +160,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - uses: ./.github/actions/toolchain
       - uses: ./.github/actions/prepare
         with:
           cache: cockroachdb
@@ -190,18 +184,14 @@ jobs:
         DOCKER_HOST: unix:///run/none.sock
     steps:
       # With upgrades, because the artefacts take their libraries from this container.
-      - run: apt-get update && apt-get upgrade -y && apt-get install -y --no-install-recommends ca-certificates git make python3
+      - run: apt-get update && apt-get upgrade -y && apt-get install -y --no-install-recommends ca-certificates git make
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: ./.github/actions/toolchain
       - run: tools/version --tag "$GITHUB_REF_NAME"
         if: github.ref_type == 'tag'
-      # With it, the archive and the images get a current Caddy.
-      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
-        with:
-          init-shell: none
-          generate-run-shell: false
       - run: |
           DOCKER_HOST=$(tools/dockerd start build/docker)
           export DOCKER_HOST
@@ -211,7 +201,7 @@ jobs:
         if: matrix.architecture == 'arm64'
         run: |
           tools/test --only unit
-          /usr/bin/python3 -m pytest -q tests/integration/docker/test_{archive_image,packages,compose}.py
+          tools/python -m pytest -q tests/integration/docker/test_{archive_image,packages,compose}.py
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: release-${{ matrix.architecture }}
@@ -228,6 +218,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - uses: ./.github/actions/toolchain
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           name: release-amd64
@@ -252,6 +243,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - uses: ./.github/actions/toolchain
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           pattern: release-*

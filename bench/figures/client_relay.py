@@ -20,7 +20,7 @@ from postgres_container import BINARIES
 from .figure import Figure
 from .system import rss_mb
 
-TOXIPROXY = "github.com/Shopify/toxiproxy/v2/cmd/server@v2.11.0"
+TOXIPROXY = "github.com/Shopify/toxiproxy/v2/cmd/server@v2.13.0"
 PROXIED, COPIED = 5433, 5434
 WORKLOADS: list[tuple[str, list[str]]] = [("TPC-B", []), ("SELECT only", ["-S"])]
 

@@ -13,7 +13,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 def measure(build, quick=False):
     rounds, seconds = ("3", "10") if quick else ("30", "60")
     with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as directory:
-        done = subprocess.run([ROOT / "tools/with_node", "node", ROOT / "bench/figures/page.mjs", build, directory, rounds, seconds],
+        done = subprocess.run(["node", ROOT / "bench/figures/page.mjs", build, directory, rounds, seconds],
                               stdout=subprocess.PIPE, text=True, timeout=900, check=True)
     result = json.loads(done.stdout.splitlines()[-1])
     yield Figure("the map while nothing happens: CPU of the page", 100 * result["rest_core"], "% of a core", 5)

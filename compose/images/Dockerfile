@@ -1,12 +1,19 @@
 # faultline-exporter, faultline-chaosd, its helper, and crdbsim: --target exporter, chaosd, nethold, crdbsim. Context: the repository.
 # For the classic builder and BuildKit alike.
 ARG BASE=debian:bookworm-slim
+# With PREBUILT, this may be BASE.
+ARG MICROMAMBA_IMAGE=mambaorg/micromamba:2.9.0
+FROM ${MICROMAMBA_IMAGE} AS micromamba
 
 FROM ${BASE} AS programs
 WORKDIR /src
 # A folder of the context with bin/ and packages, made by compose/images/collect on the same Debian; then
 # nothing is compiled here.
 ARG PREBUILT=
+# The patterns may match nothing, as long as one file is copied.
+COPY --from=micromamba /etc/passwd /bin/micromamba* /etc/ssl/certs/ca-certificates.cr[t] /opt/micromamba/
+COPY tools/toolchain tools/
+RUN [ -n "$PREBUILT" ] || PATH=/opt/micromamba:$PATH MAMBA_SSL_VERIFY=/opt/micromamba/ca-certificates.crt tools/toolchain install
 COPY tools/install_deps tools/
 RUN [ -n "$PREBUILT" ] || tools/install_deps build
 COPY . .
@@ -42,6 +49,8 @@ RUN apt-get update -qq \
 # A new volume takes owner and mode from here; the programs run as users this file does not know.
 RUN install -d -m 1777 /var/lib/faultline /secrets/chaosd /secrets/exporter /secrets/page
 COPY --from=programs /out/runtime/ /
+# The programs need the libstdc++ in there, which is newer than Debian's.
+RUN echo /usr/local/lib >/etc/ld.so.conf.d/0-faultline.conf && ldconfig
 COPY compose/images/http_probe /usr/local/bin/
 
 FROM runtime AS chaosd

@@ -2,7 +2,7 @@
 #
 # Offline, without the two images below: build the page (tools/build page), then use
 #   --build-arg PAGE_DIST=dashboard/dist --build-arg NODE_IMAGE=debian:bookworm-slim --build-arg CADDY_IMAGE=<one with caddy>
-ARG NODE_IMAGE=node:22-bookworm-slim
+ARG NODE_IMAGE=node:26-bookworm-slim
 ARG CADDY_IMAGE=caddy:2.11
 
 FROM ${NODE_IMAGE} AS page

@@ -23,7 +23,7 @@ def current_caddy():
     home = ROOT / "build/tools/caddy"
     binary = home / "bin/caddy"
     if not binary.exists():
-        subprocess.run(["/usr/bin/python3", "-m", "venv", home], check=True, capture_output=True)
+        subprocess.run([sys.executable, "-m", "venv", home], check=True, capture_output=True)
         done = subprocess.run([home / "bin/pip", "install", "-q", CURRENT], capture_output=True, text=True)
         if done.returncode != 0:
             shutil.rmtree(home)
@@ -85,18 +85,19 @@ def exporter_stub():
     loop = asyncio.new_event_loop()
     started = threading.Event()
 
-    async def http_answer(path, headers):
+    async def http_answer(_connection, request):
+        path, headers = request.path, request.headers
         if path == "/ws":
             return None
         recorder.seen.append(("GET", path, headers, b""))
         body = b'{"stub":"exporter","padding":"' + b"x" * 4000 + b'"}'
-        fields = [("Content-Type", "application/json")]
+        fields = [("Content-Type", "application/json"), ("Content-Length", str(len(body)))]
         if path.startswith("/api/v1/reports/"):
             fields.append(("Content-Security-Policy", "default-src 'none'"))
-        return http.HTTPStatus.OK, fields, body
+        return websockets.Response(200, "OK", websockets.Headers(fields), body)
 
     async def echo(socket):
-        recorder.seen.append(("WS", "/ws", socket.request_headers, b""))
+        recorder.seen.append(("WS", "/ws", socket.request.headers, b""))
         await socket.send("hello")
         async for message in socket:
             await socket.send(message)

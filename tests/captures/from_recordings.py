@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S sh -c 'exec "$(dirname "$0")/../../tools/python" "$0" "$@"'
 """Writes the captures v22.1-*.gz again, with the `faultline` of FAULTLINE_BUILD."""
 
 import contextlib

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S sh -c 'exec "$(dirname "$0")/../../tools/python" "$0" "$@"'
 """Compares the names that programs can rely on with the list in surface.txt.
 
 --write writes that list again. FAULTLINE_BUILD names the build (build/dev)."""

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S sh -c 'exec "$(dirname "$0")/../../tools/python" "$0" "$@"'
 """Writes a set of fixtures with the programs of FAULTLINE_BUILD (build/dev). Takes a minute."""
 
 import argparse

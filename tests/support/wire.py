@@ -122,7 +122,7 @@ def listen(daemon, enough, seconds, subprotocol=None, send=(), headers=None, tim
     async def collect():
         messages = []
         options = {"subprotocols": [subprotocol]} if subprotocol else {}
-        async with websockets.connect(f"ws://{daemon.address}/ws", max_size=None, extra_headers=headers or {},
+        async with websockets.connect(f"ws://{daemon.address}/ws", max_size=None, additional_headers=headers or {},
                                       **options) as socket:
             assert socket.subprotocol == subprotocol
             deadline = time.monotonic() + seconds

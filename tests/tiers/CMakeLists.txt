@@ -1,13 +1,13 @@
 # The steps of the three tiers, which tools/test hands to CTest. steps.cmake explains the options.
-cmake_minimum_required(VERSION 3.22)
+cmake_minimum_required(VERSION 4.4)
 project(tiers NONE)
 enable_testing()
 file(REAL_PATH ../.. root)
 include(steps.cmake)
 
 set(ctest ctest --output-on-failure --no-tests=error --no-label-summary --parallel ${cores} --test-dir)
-set(browser tools/with_node npm --prefix tests/e2e test)
-set(vitest tools/with_node npm --prefix dashboard test --)
+set(browser npm --prefix tests/e2e test)
+set(vitest npm --prefix dashboard test --)
 set(main_in_browser "healthy cluster|node is killed|loss of quorum")
 set(slow_in_ctest "^(tests/oracle/|promises_|captures_live)")
 set(journey GROUP journeys STARTS demo LOAD 3)
@@ -48,9 +48,9 @@ step(page LOAD 4 NEEDS npm AFTER ctest-build COMMAND ${vitest})
 
 # Each area has one journey with the real programs here, and the oracle tests its rules in virtual time. The longest come first.
 set(tier submission)
-step(e2e-lesson GROUP e2e STARTS demo LOAD 3 ${after_quick} COMMAND tools/with_node npm --prefix tests/e2e run lesson)
+step(e2e-lesson GROUP e2e STARTS demo LOAD 3 ${after_quick} COMMAND npm --prefix tests/e2e run lesson)
 # A browser takes more than a core, so two at once would starve the programs that they watch.
-step(e2e-walk GROUP e2e STARTS demo LOAD 3 ${after_quick} AFTER e2e-lesson COMMAND tools/with_node npm --prefix tests/e2e run walk)
+step(e2e-walk GROUP e2e STARTS demo LOAD 3 ${after_quick} AFTER e2e-lesson COMMAND npm --prefix tests/e2e run walk)
 set(in_docker GROUP areas STARTS demo ${with_engine} NEEDS helper-build)
 set(area GROUP areas STARTS demo ${integration})
 area_step(compose integration/docker/test_compose.py OPTIONS ${in_docker} ONLY "two_of_three_cards or another_user or container_of_chaosd")
@@ -82,8 +82,8 @@ set(tier release)
 step(e2e-rest GROUP e2e STARTS demo LOAD 3 ${after_quick} AFTER e2e-main e2e-walk
   COMMAND env "FAULTLINE_E2E_JOURNEYS=^(?!.*(${main_in_browser}))" ${browser})
 step(e2e-long-walk GROUP e2e STARTS demo LOAD 3 ${after_quick} AFTER e2e-rest COMMAND bash -c
-  "FAULTLINE_E2E_SEED=\${FAULTLINE_E2E_SEED:-$SRANDOM} tools/with_node npm --prefix tests/e2e run walk -- 4 8")
-step(e2e-saved-scenario GROUP e2e STARTS demo LOAD 3 COMMAND tools/with_node npm --prefix tests/e2e run saved-scenario)
+  "FAULTLINE_E2E_SEED=\${FAULTLINE_E2E_SEED:-$SRANDOM} npm --prefix tests/e2e run walk -- 4 8")
+step(e2e-saved-scenario GROUP e2e STARTS demo LOAD 3 COMMAND npm --prefix tests/e2e run saved-scenario)
 compile_step(asan-build asan tests NEEDS packages npm AFTER release-build)
 step(asan COMPUTES LOAD 9 NEEDS asan-build COMMAND ${ctest} build/asan -LE oracle)
 step(asan-oracle IDLE NEEDS asan-build COMMAND ${ctest} build/asan/tests/oracle --parallel 1)

@@ -1,7 +1,7 @@
 # The functions with which CMakeLists.txt describes steps. CTest schedules them, and `run_step` runs each.
 
-set(pytest /usr/bin/python3 -m pytest -q -rsfE --durations=10 -p no:cacheprovider)
-execute_process(COMMAND /usr/bin/python3 -c "from local.machine import *; print(cores(), compilers(), sep=';', end='')"
+set(pytest ${root}/tools/python -m pytest -q -rsfE --durations=10 -p no:cacheprovider)
+execute_process(COMMAND python3 -c "from local.machine import *; print(cores(), compilers(), sep=';', end='')"
   WORKING_DIRECTORY ${root}/tools OUTPUT_VARIABLE machine COMMAND_ERROR_IS_FATAL ANY)
 list(POP_FRONT machine cores compilers)
 

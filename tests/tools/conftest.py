@@ -8,7 +8,7 @@ import pytest
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tools"))
 
-from linting import linters, tree  # noqa: E402
+from linting import tree  # noqa: E402
 
 
 @pytest.fixture(scope="session", autouse=True)
@@ -24,7 +24,6 @@ def cache(tmp_path_factory):
 @pytest.fixture(scope="session")
 def copy(tmp_path_factory):
     """The repository as a new one without history, with the linters that are installed here."""
-    assert linters.install_python_tools() == ""
     subprocess.run([ROOT / "tools/build", "npm"], check=True)
     folder = tmp_path_factory.mktemp("repository")
     for name in tree.all_files():

@@ -1,5 +1,6 @@
 """What tools/container says before it needs an Engine. tests/integration/docker has the rest."""
 
+import os
 import shutil
 import subprocess
 
@@ -10,7 +11,7 @@ from linting.tree import ROOT
 
 def run(folder, choice, *programs):
     """Runs a script through tools/container, on a system that has only these other programs."""
-    for name in ("sh", "dirname", "grep"):
+    for name in ("sh", "dirname", "grep", "head", "sort"):
         (folder / name).symlink_to(shutil.which(name))
     for name in programs:
         (folder / name).symlink_to(shutil.which("false"))
@@ -19,10 +20,24 @@ def run(folder, choice, *programs):
     return subprocess.run(command, env=environment, capture_output=True, text=True)
 
 
-@pytest.mark.parametrize("choice", ["", "no"])
-def test_on_debian_the_script_runs_here(tmp_path, choice):
-    done = run(tmp_path, choice)
+def test_without_a_container_the_script_runs_here(tmp_path):
+    done = run(tmp_path, "no")
     assert (done.returncode, done.stdout, done.stderr) == (7, "", "")
+
+
+def test_on_debian_with_the_toolchain_the_script_runs_here():
+    command = [ROOT / "tools/container", "--for", "demo", "exit 7"]
+    assert subprocess.run(command, env=os.environ | {"FAULTLINE_CONTAINER": ""}).returncode == 7
+
+
+def test_only_what_is_too_old_or_missing_is_named(tmp_path):
+    said = {"g++": "12.2.0", "cmake": "cmake version 4.10.0", "python3": "Python 3.9.2"}
+    for name, version in said.items():
+        (tmp_path / name).write_text(f"#!/bin/sh\necho {version}\n")
+        (tmp_path / name).chmod(0o755)
+    done = run(tmp_path, "")
+    assert done.returncode == 1
+    assert "lacks GCC 16, Python 3.15, Node.js 26, so `make demo` needs a container" in done.stderr
 
 
 @pytest.mark.parametrize(

@@ -5,6 +5,7 @@ import re
 import shutil
 import signal
 import subprocess
+import sys
 
 import pytest
 
@@ -119,7 +120,7 @@ def test_a_failure_is_shown_with_its_cause_and_the_command_that_repeats_it(proje
 
 def test_a_test_that_is_left_out_runs_when_its_mark_is_asked_for(project):
     (project / "tests/test_podman.py").write_text("def test_one():\n    pass\n")
-    command = ["/usr/bin/python3", "-m", "pytest", "-m", "podman", "tests/test_podman.py"]
+    command = [sys.executable, "-m", "pytest", "-m", "podman", "tests/test_podman.py"]
     assert "1 passed" in subprocess.check_output(command, cwd=project, text=True)
 
 

@@ -5,7 +5,7 @@ import pathlib
 import re
 import shutil
 
-from bundling import caddy, licences
+from bundling import caddy, gcc, licences
 from bundling.commands import ROOT, Failed, run
 from bundling.licences import Parts
 
@@ -46,14 +46,23 @@ def libraries_of(programs: list[pathlib.Path]) -> set[pathlib.Path]:
     return found | {libc.with_name("libnss_compat.so.2")}
 
 
-def add_libraries(root: pathlib.Path, programs: list[pathlib.Path]) -> Parts:
-    """Copies the programs' libraries to their usual paths in `root`, so no starter is needed."""
-    libraries = libraries_of(programs)
-    for library in libraries:
-        copy = root / library.relative_to("/")
+def add_gcc(folder: pathlib.Path) -> Parts:
+    for name in gcc.LIBRARIES:
+        gcc.copy_library(name, folder)
+    return licences.of_gcc()
+
+
+def add_libraries(root: pathlib.Path, programs: list[pathlib.Path], flat: bool = False) -> Parts:
+    """Copies the programs' libraries to their usual paths in `root`, where no starter is needed,
+    or with `flat` into `root` itself."""
+    needed = libraries_of(programs)
+    debians = {library for library in needed if library.name not in gcc.LIBRARIES}
+    for library in debians:
+        copy = root / (library.name if flat else library.relative_to("/"))
         copy.parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(library, copy)
-    return licences.of_installed(libraries)
+    parts = licences.of_installed(debians)
+    return parts if needed == debians else parts | add_gcc(root if flat else root / "usr/lib")
 
 
 def add_cas(root: pathlib.Path) -> Parts:

@@ -7,6 +7,7 @@ import shutil
 import subprocess
 from typing import NamedTuple
 
+from bundling import gcc
 from bundling.commands import ROOT, Failed, run
 
 # Libraries with code in their headers, which is compiled into our programs.
@@ -38,7 +39,7 @@ class Part(NamedTuple):
 
     version: str
     licence: bytes
-    # "debian NAME=VERSION" or "go MODULE@VERSION" if a release includes its source.
+    # "debian NAME=VERSION", "go MODULE@VERSION" or "gcc VERSION" if a release includes its source.
     source: str = ""
 
 
@@ -65,6 +66,10 @@ def of_installed(files: set[pathlib.Path]) -> Parts:
         licence = pathlib.Path("/usr/share/doc", package, "copyright").read_bytes()
         found[source] = Part(version, licence, f"debian {source}={version}")
     return found
+
+
+def of_gcc() -> Parts:
+    return {"gcc": Part(gcc.version(), gcc.TERMS.read_bytes(), f"gcc {gcc.version()}")}
 
 
 @functools.cache

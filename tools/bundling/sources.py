@@ -7,7 +7,7 @@ import shutil
 import tarfile
 import tempfile
 
-from bundling import caddy, licences
+from bundling import caddy, gcc, licences
 from bundling.commands import Failed, run
 
 DPKG_STATUS = "var/lib/dpkg/status"
@@ -88,6 +88,8 @@ def download(sources: set[str], to: pathlib.Path) -> None:
         return sorted(name for where, name in map(str.split, sources) if where == origin)
 
     download_from_debian(named("debian"), to)
+    for release in named("gcc"):
+        gcc.download_source(release, to)
     for module in caddy.download_modules(named("go")) if named("go") else []:
         name = f"{module['Path']}_{module['Version']}.zip".replace("/", "-")
         shutil.copyfile(module["Zip"], to / name)

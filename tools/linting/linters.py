@@ -1,7 +1,6 @@
 """Installs and runs the linters. Each picks its files and returns its findings, or "" if none."""
 
 import ast
-import fcntl
 import functools
 import os
 import pathlib
@@ -10,8 +9,6 @@ from collections.abc import Callable, Sequence
 from linting import tidy
 from linting.tree import ROOT, WORK, Receipt, all_files, exempt, language, program_identity, run
 
-PYTHON_TOOLS = ROOT / "build/tools/linters"
-REQUIREMENTS = "tools/linting/requirements.txt"
 DASHBOARD = ROOT / "dashboard"
 NPM_LOCK = "dashboard/package-lock.json"
 
@@ -25,32 +22,13 @@ def new(files: list[str], *languages: str) -> list[str]:
     return [name for name in written_in(files, *languages) if name not in exempt()]
 
 
-@functools.cache
-def install_python_tools() -> str:
-    wanted, installed = (ROOT / REQUIREMENTS).read_text(), PYTHON_TOOLS / "installed"
-    PYTHON_TOOLS.parent.mkdir(parents=True, exist_ok=True)
-    with PYTHON_TOOLS.with_suffix(".lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)  # The tests of the linters run beside the linters.
-        if installed.exists() and installed.read_text() == wanted:
-            return ""
-        # The venv includes the system's packages, so that mypy finds what our scripts import.
-        create = ["/usr/bin/python3", "-m", "venv", "--clear", "--system-site-packages"]
-        install = ["install", "--quiet", "--ignore-installed", "-r", REQUIREMENTS]
-        failure = run(*create, PYTHON_TOOLS) or run(PYTHON_TOOLS / "bin/pip", *install)
-        if not failure:
-            installed.write_text(wanted)
-        return failure
-
-
 def python_tool(name: str, *arguments: str) -> str:
-    return install_python_tools() or run(PYTHON_TOOLS / "bin" / name, *arguments)
+    return run(ROOT / "tools/python", "-m", name, *arguments)
 
 
 def npm_tool(name: str, *arguments: str, folder: pathlib.Path = DASHBOARD) -> str:
     program = DASHBOARD / "node_modules/.bin" / name
-    return run(ROOT / "tools/build", "npm") or run(
-        ROOT / "tools/with_node", program, *arguments, folder=folder
-    )
+    return run(ROOT / "tools/build", "npm") or run(program, *arguments, folder=folder)
 
 
 def each_alone(

@@ -10,16 +10,14 @@ import json
 import pathlib
 import re
 import shlex
-import shutil
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 
 from linting.tree import ROOT, WORK, Receipt, program_identity, run
 from local.machine import compilers
 
-# From version 22 on, clang-tidy skips system headers, which otherwise take 80% of the time.
-PROGRAM = "clang-tidy-22" if shutil.which("clang-tidy-22") else "clang-tidy"
-COMPILER = PROGRAM.replace("clang-tidy", "clang++")
+PROGRAM = "clang-tidy-22"
+COMPILER = "clang++-22"
 CONFIGURED = WORK / "cmake"
 # Precompiling the common headers takes as long as parsing them this many times.
 PRECOMPILE_FROM = 3
@@ -46,9 +44,9 @@ def compiler_flags() -> list[str]:
     entries = json.loads((CONFIGURED / "compile_commands.json").read_text())
     options = {entry["command"].split(" -o ")[0] for entry in entries}
     words = (shlex.split(text.replace("-isystem ", "-isystem")) for text in options)
-    flags = {word for some in words for word in some if re.match("-(D|I|isystem|std=)", word)}
-    # Warnings are the compiler's business. Debian's fmt has consteval code that Clang 22 refuses.
-    return [*sorted(flags, key=lambda flag: flag.replace(str(ROOT), "")), "-w", "-DFMT_CONSTEVAL="]
+    flags = {word for some in words for word in some if re.match("-(D|I|isystem|std=|-gcc)", word)}
+    # Warnings are the compiler's business.
+    return [*sorted(flags, key=lambda flag: flag.replace(str(ROOT), "")), "-w"]
 
 
 @functools.cache

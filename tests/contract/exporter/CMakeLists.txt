@@ -5,7 +5,7 @@ faultline_program_under_test(contract_stream_server)
 # Not among the programs that users run.
 set_target_properties(contract_stream_server PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
 add_test(NAME contract_exporter_stream
-  COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/stream_check.py
+  COMMAND ${PROJECT_SOURCE_DIR}/tools/python ${CMAKE_CURRENT_SOURCE_DIR}/stream_check.py
     $<TARGET_FILE:contract_stream_server> ${PROJECT_SOURCE_DIR}/schema/stream.schema.json)
 set_tests_properties(contract_exporter_stream PROPERTIES LABELS contract TIMEOUT 60)
 
@@ -14,8 +14,8 @@ faultline_test(contract_exporter LABEL contract
   SOURCES fixtures_test.cpp partition_test.cpp recorded_test.cpp replay_test.cpp
   LINKS faultline_toy_cluster faultline_exporter)
 add_test(NAME contract_exporter_fixtures
-  COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/snapshot_check.py ${PROJECT_SOURCE_DIR})
+  COMMAND ${PROJECT_SOURCE_DIR}/tools/python ${CMAKE_CURRENT_SOURCE_DIR}/snapshot_check.py ${PROJECT_SOURCE_DIR})
 set_tests_properties(contract_exporter_fixtures PROPERTIES LABELS contract TIMEOUT 60)
 add_test(NAME contract_units
-  COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/tests/contract/packaging/units_check.py ${PROJECT_SOURCE_DIR})
+  COMMAND ${PROJECT_SOURCE_DIR}/tools/python ${PROJECT_SOURCE_DIR}/tests/contract/packaging/units_check.py ${PROJECT_SOURCE_DIR})
 set_tests_properties(contract_units PROPERTIES LABELS contract TIMEOUT 200)

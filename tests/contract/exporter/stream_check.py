@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S sh -c 'exec "$(dirname "$0")/../../../tools/python" "$0" "$@"'
 """Every message of a live stream server is valid by schema/stream.schema.json, and the deltas add up.
 
 usage: stream_check.py SERVER_PROGRAM SCHEMA. Another WebSocket client, another JSON library and another

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The systemd units can be read by systemd and stay as narrow as they are. usage: units_check.py ROOT"""
 
 import pathlib

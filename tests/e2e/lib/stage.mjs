@@ -18,7 +18,8 @@ export class Stage {
     const stage = new Stage();
     stage.#build = build;
     const script = fileURLToPath(new URL("../stage.py", import.meta.url));
-    stage.#child = spawn("/usr/bin/python3", [script, build, directory], {
+    const python = fileURLToPath(new URL("../../../tools/python", import.meta.url));
+    stage.#child = spawn(python, [script, build, directory], {
       stdio: ["pipe", "pipe", "inherit"],
     });
     stage.#answers = createInterface({ input: stage.#child.stdout })[

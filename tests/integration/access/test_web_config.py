@@ -105,7 +105,7 @@ def test_only_those_who_log_in_are_served_and_over_tls_the_stream_too(guarded, t
     async def snapshots():
         context = ssl.create_default_context(cafile=str(cert))
         url = f"wss://{HOST}:{guarded.daemon.port}/ws"
-        async with websockets.connect(url, ssl=context, extra_headers=alice, compression=None) as stream:
+        async with websockets.connect(url, ssl=context, additional_headers=alice, compression=None) as stream:
             return [await asyncio.wait_for(stream.recv(), 10) for _ in range(2)]
 
     assert all('"verdict"' in text for text in asyncio.run(snapshots()))

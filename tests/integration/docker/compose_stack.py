@@ -49,7 +49,7 @@ def run_in_browser(script, url, *arguments, seconds=600):
     if not shutil.which("chromium") and not shutil.which("chromium-browser"):
         pytest.skip("chromium is not installed")
     subprocess.run([ROOT / "tools/build", "e2e"], check=True)
-    command = [ROOT / "tools/with_node", "node", ROOT / "tests/e2e" / script, url]
+    command = ["node", ROOT / "tests/e2e" / script, url]
     done = subprocess.run([*command, *arguments], capture_output=True, text=True, timeout=seconds)
     assert done.returncode == 0, done.stdout + done.stderr
 

@@ -27,11 +27,10 @@ ENV NODE_EXTRA_CA_CERTS=/usr/local/ca.pem
 
 def write_node_context(folder):
     """Takes this machine's Node.js and npm, and the CAs by which they trust their registry."""
-    programs = pathlib.Path(run("tools/node_path").strip())
     local = folder / "local"
-    shutil.copytree((programs / "npm").resolve().parents[1], local / "npm")
+    shutil.copytree(pathlib.Path(shutil.which("npm")).resolve().parents[1], local / "npm")
     (local / "bin").mkdir()
-    shutil.copy(programs / "node", local / "bin")
+    shutil.copy(shutil.which("node"), local / "bin")
     (local / "bin/npm").symlink_to("../npm/bin/npm-cli.js")
     shutil.copy(os.environ.get("NODE_EXTRA_CA_CERTS", os.devnull), local / "ca.pem")
     (folder / "Dockerfile").write_text(NODE_DOCKERFILE)
@@ -46,6 +45,7 @@ def write_caddy_context(folder):
 def stand_ins(engine, tmp_path_factory):
     """Returns compose's variables for those images of other makers that cannot be pulled."""
     compose_file = (ROOT / "compose/docker-compose.yml").read_text()
+    run("tools/base_image", "micromamba")
     variables = {}
     for name, write_context in (("node", write_node_context), ("caddy", write_caddy_context)):
         variable = f"{name.upper()}_IMAGE"

@@ -97,9 +97,9 @@ def test_a_client_that_asks_gets_a_whole_snapshot_again(healthy):
 
 
 def test_a_foreign_origin_is_refused(healthy):
-    with pytest.raises(websockets.InvalidStatusCode) as refused:
+    with pytest.raises(websockets.InvalidStatus) as refused:
         wire.listen(healthy.exporter, lambda got: got, 5, headers={"Origin": "https://evil.example"})
-    assert refused.value.status_code == 403
+    assert refused.value.response.status_code == 403
 
 
 @pytest.mark.parametrize("nonsense", ["", "not json", "[]", '{"type":"please"}', '{"type":' + "[" * 500])

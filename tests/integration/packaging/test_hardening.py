@@ -28,7 +28,8 @@ def test_every_program_in_the_packages_has_every_protection(tmp_path):
     for package in tmp_path.glob("*.deb"):
         subprocess.run(["dpkg-deb", "--extract", package, tmp_path / "root"], check=True)
     files = [path for path in (tmp_path / "root").rglob("*") if path.is_file()]
-    programs = [path for path in files if path.read_bytes().startswith(b"\x7fELF")]
+    binaries = [path for path in files if path.read_bytes().startswith(b"\x7fELF")]
+    programs = [path for path in binaries if path.name != "libstdc++.so.6"]  # We do not compile it.
     assert {path.name: lacking(path) for path in programs} == {name: [] for name in SHIPPED}
 
 

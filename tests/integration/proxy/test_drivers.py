@@ -16,8 +16,8 @@ from support.cluster import BIN
 from support.postgres import Proxy
 
 HERE = pathlib.Path(__file__).parent / "drivers"
-GO_MODULES = ["jackc/pgx/v5@v5.7.6", "lib/pq@v1.12.3", "cockroachdb/cockroach-go/v2/crdb@v2.4.3"]
-NODE_MODULES = ["pg@8.16.3", "pg-cursor@2.15.3", "pg-copy-streams@7.0.0"]
+GO_MODULES = ["jackc/pgx/v5@v5.14.1", "lib/pq@v1.12.3", "cockroachdb/cockroach-go/v2/crdb@v2.4.3"]
+NODE_MODULES = ["pg@8.23.1", "pg-cursor@2.22.1", "pg-copy-streams@7.0.0"]
 CONTENT = "SELECT a FROM t UNION ALL SELECT 0 FROM pg_largeobject_metadata ORDER BY 1"
 AT_FIRST = [7]
 # A write inside a function is chosen by its text.
