@@ -130,7 +130,7 @@ Result<HeldLine> read_held_line(const std::string& line) {
 }
 
 Result<ClientHits> read_hits(const std::string& line) {
-  if (!contains(line, " commits=")) return Error{ErrorCode::upstream, "the helper gave no counts"};
+  if (!line.contains(" commits=")) return Error{ErrorCode::upstream, "the helper gave no counts"};
   ClientHits hits{value_of(line, "connections"), value_of(line, "commits")};
   if (const auto idle = value_of(line, "idle")) hits.idle = idle;
   if (const auto unread = value_of(line, "unread")) hits.unread = unread;

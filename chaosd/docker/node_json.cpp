@@ -72,7 +72,7 @@ std::string cell_of(const json& top, const json& process,
 
 StartScript script_of(const NodeCommand& parent) {
   // An init process, such as docker-init or tini, passes signals on.
-  if (contains(parent.words.front(), "ini")) return StartScript::none;
+  if (parent.words.front().contains("ini")) return StartScript::none;
   const auto has = [&](const char* word) { return std::ranges::count(parent.words, word) > 0; };
   return has("/cockroach/cockroach.sh") && has("start-single-node") && !has("-c")
              ? StartScript::of_image

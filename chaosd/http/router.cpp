@@ -77,7 +77,7 @@ std::optional<Router::Match> Router::find(const std::string& method,
   // For a method that has no route, Pistache would add to its table without a lock.
   if (std::ranges::count(state_->methods, method) == 0) return std::nullopt;
   // Pistache drops empty segments, so such a path could get past a proxy's rule for the route.
-  if (!path.starts_with('/') || path.ends_with('/') || contains(path, "//")) return std::nullopt;
+  if (!path.starts_with('/') || path.ends_with('/') || path.contains("//")) return std::nullopt;
   auto request = request_for(method, path);
   if (!request) return std::nullopt;
   std::optional<Match> match;

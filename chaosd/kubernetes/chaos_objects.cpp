@@ -55,7 +55,7 @@ bool gets_no_rules(const json& object, const json& record) {
 /// Chaos Mesh keeps the kernel's answer in its daemon's log.
 std::string explained_trouble(const std::string& message) {
   return message.substr(0, 300) +
-         (contains(message, "unable to set tcs")
+         (message.contains("unable to set tcs")
               ? "; its machine may lack the kernel module sch_netem, sch_prio, sch_sfq or sch_tbf"
               : "");
 }

@@ -78,7 +78,7 @@ std::vector<CommandWords> commands_of_script(std::string_view script) {
     } else if (quote == 0 && c == '#' && word.empty()) {
       i = std::min(script.find('\n', i), script.size()) - 1;
     } else if (quote != 0 || (c == '&' && word.ends_with('>')) ||
-               !contains(" \t\r\n;&|()", {&c, 1})) {
+               !std::string_view{" \t\r\n;&|()"}.contains(c)) {
       word += c;
     } else {
       if (!word.empty()) commands.back().push_back(std::exchange(word, {}));
@@ -106,7 +106,7 @@ void find_starts(std::span<const std::string> words, NodeStarts& found, int shel
     found.changes_folder = true;
   const auto is_known = [](const auto& w) { return is_node_program(w) || is_shell_program(w); };
   auto program = std::find_if(words.begin(), words.end(),
-                              [](const auto& word) { return !contains(word, "="); });
+                              [](const auto& word) { return !word.contains("="); });
   if (program != words.end() && is_wrapper_program(*program)) {
     program = std::find_if(program, words.end(), is_known);
   }
@@ -117,7 +117,7 @@ void find_starts(std::span<const std::string> words, NodeStarts& found, int shel
   if (arguments.empty() || shells >= kNestedShellsMax) return;
   if (is_node_program(*program) && arguments.front() != "shell") return;
   const auto flag = std::find_if(arguments.begin(), arguments.end(), [](const auto& word) {
-    return word.starts_with('-') && !word.starts_with("--") && contains(word, "c");
+    return word.starts_with('-') && !word.starts_with("--") && word.contains("c");
   });
   if (flag == arguments.end())
     return find_starts(arguments, found, shells + 1);  // bash cockroach.sh …
@@ -150,7 +150,7 @@ NodeStarts starts_of(const ContainerSpec& container) {
 /// Returns whether `word` is a variable that may hold flags, because it is not the value of
 /// `before`.
 bool may_hide_flags(std::string_view before, std::string_view word) {
-  const bool takes_value = before.starts_with("--") && !contains(before, "=") &&
+  const bool takes_value = before.starts_with("--") && !before.contains("=") &&
                            is_one_of(before.substr(before.rfind('-') + 1),
                                      {"addr", "attrs", "cache", "dir", "file", "host", "join",
                                       "locality", "log", "memory", "name", "offset", "port"});
@@ -178,7 +178,7 @@ Result<std::vector<std::string>> stores_of(const ContainerSpec& container) {
       return hidden("a variable in the node's command may name a store");
   }
   for (const auto& path : paths) {
-    if (contains(path, "$")) return hidden("the path of a store has a variable");
+    if (path.contains("$")) return hidden("the path of a store has a variable");
     if (starts.changes_folder && !path.empty() && !path.starts_with('/'))
       return hidden("its script changes the folder, and the path of a store is relative");
   }

@@ -49,7 +49,7 @@ bool is_just_woken(const FaultRecord& record, WallTime now) {
 }
 
 void add_reason(FaultView& view, const std::string& reason) {
-  if (!contains(view.reason, reason)) add_item(view.reason, "; ", reason);
+  if (!view.reason.contains(reason)) add_item(view.reason, "; ", reason);
 }
 
 /// CockroachDB exits with a code of its own after a drain. A signal's means that it was killed: by

@@ -163,7 +163,7 @@ std::vector<std::string> NodeCommand::stores() const {
   for (const auto& store : values({"--store", "-s"})) {
     auto& path = paths.emplace_back();
     for (const auto field : split(store, ',')) {
-      if (!contains(field, "=") || field.starts_with("path=")) path = split(field, '=').back();
+      if (!field.contains("=") || field.starts_with("path=")) path = split(field, '=').back();
     }
   }
   if (paths.empty()) paths.emplace_back("cockroach-data");  // CockroachDB's default.
@@ -181,7 +181,7 @@ std::string cgroup_folder(std::string_view cgroups, const std::string& container
     const auto path = split(cgroups.substr(at + begins.size()), '\n').front();
     const auto id = path.find(container);
     // The process may be in a cgroup below that of its container.
-    if (id != std::string_view::npos && !contains(path, ".."))
+    if (id != std::string_view::npos && !path.contains(".."))
       return root + std::string{path.substr(0, path.find('/', id))};
   }
   return {};

@@ -221,7 +221,7 @@ std::string Redactor::cell(const KnownStatement& statement, const sql::Row& cell
                            const std::string& text) {
   switch (statement.columns[at]) {
     case Column::figure: return figure(text);
-    case Column::quoted: return contains(statement.text, "'" + text + "'") ? text : kLeftOut;
+    case Column::quoted: return statement.text.contains("'" + text + "'") ? text : kLeftOut;
     case Column::address: return address(text);
     case Column::locality: return locality(text);
     case Column::build_tag: return build_tag(text);
@@ -288,7 +288,7 @@ std::string Redactor::zone_config(std::string_view statement) {
   for (auto& constraint : config->constraints) {
     for (auto& term : constraint.terms) {
       const auto name = term.substr(1);
-      term = term.front() + (contains(name, "=") ? locality(name) : alias("attribute", name));
+      term = term.front() + (name.contains("=") ? locality(name) : alias("attribute", name));
     }
   }
   return sources::zone_config_text(*config);

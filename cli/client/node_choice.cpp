@@ -47,7 +47,7 @@ Error unknown_pod(const std::vector<NodeView>& nodes, const std::string& name) {
 std::string locality_named(const std::vector<NodeView>& nodes, const std::string& name) {
   for (const auto& node : nodes) {
     for (const auto tier : split(node.locality, ',')) {
-      auto meant = contains(name, "=") ? name : std::string{split(tier, '=').front()} + "=" + name;
+      auto meant = name.contains("=") ? name : std::string{split(tier, '=').front()} + "=" + name;
       if (has_tiers(node.locality, {meant})) return meant;
     }
   }
@@ -68,7 +68,7 @@ std::vector<NamedNode> named_targets(const std::vector<api::Target>& targets) {
 }
 
 Status check_no_urls(const std::vector<std::string>& names) {
-  if (std::ranges::none_of(names, [](const auto& name) { return contains(name, "://"); })) {
+  if (std::ranges::none_of(names, [](const auto& name) { return name.contains("://"); })) {
     return kDone;
   }
   return Error{ErrorCode::invalid,
@@ -90,7 +90,7 @@ Result<std::vector<NodeId>> choose_nodes(const ClusterSnapshot& state,
             ErrorCode::invalid,
             "unknown node " + name + "; for the nodes of that place, use --locality " + place};
       }
-      return contains(name, "/") ? unknown_pod(nodes, name) : unknown(named, name);
+      return name.contains("/") ? unknown_pod(nodes, name) : unknown(named, name);
     }
     if (!found) return Error{ErrorCode::invalid, found.error().message};
     chosen.push_back(nodes[*found].id);

@@ -247,7 +247,7 @@ void add_drill_flags(CLI::App& command, DemoFlags& flags) {
       ->delimiter(',')
       ->needs(rules)
       ->check([](const std::string& label) -> std::string {
-        const bool fits = contains(label, "=") && !contains(label, "\"") &&
+        const bool fits = label.contains("=") && !label.contains("\"") &&
                           is_prometheus_name(label.substr(0, label.find('=')));
         return fits ? "" : "use NAME=VALUE without quotes, such as namespace=db";
       });

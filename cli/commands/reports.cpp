@@ -108,7 +108,7 @@ Result<Made> find_report(Session& session, const std::string& word, const std::s
   const bool may_be_id = (word.starts_with("f-") || word.starts_with("e-")) &&
                          word.find_first_not_of("0123456789abcdef-.") == std::string::npos;
   if (!may_be_id || std::filesystem::exists(word, ignored)) return read_any(word, id);
-  const bool lacks_run = word.starts_with("e-") && !contains(word, ".");
+  const bool lacks_run = word.starts_with("e-") && !word.contains(".");
   const auto text = session.exporter().report_text(lacks_run ? word + ".1" : word, 10s);
   if (!text) return text.error();
   auto found = report::read_report(*text);

@@ -127,7 +127,7 @@ bool is_lacking_here(const Error& error) {
   if (error.code == ErrorCode::unsupported) return true;
   if (error.code == ErrorCode::conflict) return field.ends_with("/kind");
   if (error.code == ErrorCode::not_found) {
-    return contains(field, "/node_id") || contains(field, "/peers");
+    return field.contains("/node_id") || field.contains("/peers");
   }
   return error.code == ErrorCode::invalid && (field.starts_with("/expect/") || field == "/abort" ||
                                               field.ends_with("/select/locality"));

@@ -30,7 +30,7 @@ bool starts_a_node(const std::vector<std::string>& words) {
 
 std::string host_and_port(std::string host, const std::string& port, const std::string& machine) {
   if (host.empty() || host == "0.0.0.0" || host == "::" || host == "[::]") host = machine;
-  const bool needs_brackets = contains(host, ":") && !host.starts_with('[');
+  const bool needs_brackets = host.contains(":") && !host.starts_with('[');
   return (needs_brackets ? "[" + host + "]" : host) + ":" + port;
 }
 
@@ -85,7 +85,7 @@ Result<Container> container_from(const json& inspected, const std::string& machi
   for (const auto& node : command.joins()) container.joins.insert(node.host);
   if (target->network_of.empty()) {
     for (const auto& name : target->addresses) {
-      if (contains(name, ":") || net::is_numeric(name) || name == "localhost") continue;
+      if (name.contains(":") || net::is_numeric(name) || name == "localhost") continue;
       container.names.insert(lower(name));
     }
     for (const auto& [network, there] : wire::at(inspected, "NetworkSettings/Networks").items()) {

@@ -22,7 +22,7 @@ Deadline keeper_deadline() { return std::chrono::steady_clock::now() + std::chro
 
 /// Returns whether a container in the Engine's list is a found node, or may be in the same cluster.
 bool may_be_member(const Discovery& found, const nlohmann::json& item) {
-  const bool is_cockroach = contains(wire::text_at(item, "Command"), "cockroach");
+  const bool is_cockroach = wire::text_at(item, "Command").contains("cockroach");
   const auto& networks = wire::at(item, "NetworkSettings/Networks");
   const auto is_in = [&](const auto& network) { return networks.contains(network.first); };
   return std::ranges::any_of(found.nodes, [&](const FoundNode& node) {

@@ -48,7 +48,7 @@ Result<json> target_named(const std::string& name, const std::vector<api::Target
 json parameter_value(const std::string& text) {
   if (const auto number = parse_integer(text)) return *number;
   if (text == "true" || text == "false") return text == "true";
-  return contains(text, ",") ? json(split_commas(text)) : json(text);
+  return text.contains(",") ? json(split_commas(text)) : json(text);
 }
 
 Result<json> targets_named(const std::vector<std::string>& names,

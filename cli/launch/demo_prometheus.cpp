@@ -60,7 +60,7 @@ scrape_configs:
 std::string first_error_in(std::string_view log) {
   constexpr std::string_view kKey = " err=\"";
   for (auto line : split(log, '\n')) {
-    if (!contains(lower(line), "level=error") || !contains(line, kKey)) continue;
+    if (!lower(line).contains("level=error") || !line.contains(kKey)) continue;
     line.remove_prefix(line.find(kKey) + kKey.size());
     std::string error;
     for (std::size_t i = 0; i < line.size() && line[i] != '"'; ++i) {
@@ -153,7 +153,7 @@ Status DemoPrometheus::start(Supervisor& supervisor, const DemoCluster& cluster,
     if (const auto at = error.rfind(copy); at != std::string::npos)
       error = files[i].path + error.substr(at + copy.size());
   }
-  if (contains(error, "field query_offset not found"))
+  if (error.contains("field query_offset not found"))
     error += "; query_offset needs Prometheus 2.53 or later, so install that or remove the key";
   return Error{ErrorCode::invalid, "Prometheus cannot start: " + error};
 }

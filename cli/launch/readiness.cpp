@@ -25,8 +25,8 @@ std::string program_as_typed(const std::filesystem::path& program) {
   }
   const std::string near = program.lexically_relative(std::filesystem::current_path(ignored));
   std::string path = near.empty() || near.starts_with("..") ? program.string() : near;
-  if (!contains(path, "/")) path = "./" + path;
-  return contains(path, " ") ? "'" + path + "'" : path;
+  if (!path.contains("/")) path = "./" + path;
+  return path.contains(" ") ? "'" + path + "'" : path;
 }
 
 }  // namespace

@@ -46,7 +46,7 @@ Result<net::HttpService> service_of(const std::string& name, const std::string& 
   auto service = net::HttpService::from_url(url, "http://localhost:8088");
   if (!service) {
     // What is no URL may hold a password where it is not recognised.
-    const std::string shown = contains(url, "@") ? "not valid" : "\"" + url + "\"";
+    const std::string shown = url.contains("@") ? "not valid" : "\"" + url + "\"";
     return Error{ErrorCode::invalid, flag + " is " + shown + "; " + service.error().message};
   }
   const GivenBy url_by = settings.given_by(flag);

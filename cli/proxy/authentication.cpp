@@ -47,7 +47,7 @@ struct Scram {
     const auto token = launch::random_token();
     nonce = token ? *token : "";
     awaited = "v=";
-    const bool binds = certificate != nullptr && contains(offered, "SCRAM-SHA-256-PLUS");
+    const bool binds = certificate != nullptr && offered.contains("SCRAM-SHA-256-PLUS");
     binding = binds ? "p=tls-server-end-point,," : certificate != nullptr ? "y,," : "n,,";
     const auto answer = binding + "n=,r=" + nonce;
     if (binds) {

@@ -41,7 +41,7 @@ constexpr std::string_view kOwnSyntax =
 bool has_any_part(std::string_view text, std::string_view list) {
   return std::ranges::any_of(split(list, '|'), [&](std::string_view entry) {
     const auto parts = split(entry, '*');
-    return std::ranges::all_of(parts, [&](std::string_view part) { return contains(text, part); });
+    return std::ranges::all_of(parts, [&](std::string_view part) { return text.contains(part); });
   });
 }
 
@@ -52,7 +52,7 @@ bool has_own_syntax(const pg::Statement& statement) {
   for (const auto& one : pg::read_statements(statement.text, 0, &none)) {
     for (const auto& name : one.names) words += name + " ";
   }
-  return has_any_part(words, kOwnSyntax) || contains(statement.text, ":::");
+  return has_any_part(words, kOwnSyntax) || statement.text.contains(":::");
 }
 
 std::string refusal_of(std::string_view message) {
@@ -76,7 +76,9 @@ void DialectWatch::observe(const pg::Report& report) {
     return;
   }
   // Only errors about syntax, unknown names and unknown options depend on the dialect.
-  if (code.empty() || !contains("42601 42703 42704 42883 42P01 3F000 22023 0A000", code)) return;
+  if (code.empty() ||
+      !std::string_view{"42601 42703 42704 42883 42P01 3F000 22023 0A000"}.contains(code))
+    return;
   const auto message = pg::error_field(report.error, 'M');
   const bool is_setting = label == "SET" || label == "SHOW" || label == "RESET";
   // A syntax error stops a Query before its first statement, wherever the error is. PostgreSQL

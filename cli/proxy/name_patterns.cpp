@@ -58,7 +58,7 @@ std::string learn_name_patterns(const std::array<Names, 3>& runs) {
   for (const auto& pattern : patterns) add_item(list, ",", pattern);
   const pg::GeneratedNames found{list};
   for (const auto& name : later) {
-    if (!is_new(name) && !found.pattern_of(name).empty() && !contains(name, ","))
+    if (!is_new(name) && !found.pattern_of(name).empty() && !name.contains(","))
       list += ",!" + name;
   }
   return list;

@@ -16,7 +16,7 @@ namespace {
 std::string shell_word(const std::string& word) {
   const auto is_plain = [](unsigned char letter) {
     return std::isalnum(letter) != 0 ||
-           contains("_-./=:@,+", std::string(1, static_cast<char>(letter)));
+           std::string_view{"_-./=:@,+"}.contains(static_cast<char>(letter));
   };
   if (!word.empty() && std::ranges::all_of(word, is_plain)) return " " + word;
   std::string quoted = " '";

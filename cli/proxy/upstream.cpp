@@ -168,7 +168,7 @@ Status Upstream::connect(Deadline deadline, int stop) {
     if (state == CONNECTION_BAD || state == CONNECTION_AWAITING_RESPONSE) {
       constexpr std::string_view kBeforeCause = " failed: ";
       auto text = split(::PQerrorMessage(connection_), '\n').front();
-      if (contains(text, kBeforeCause))
+      if (text.contains(kBeforeCause))
         text.remove_prefix(text.find(kBeforeCause) + kBeforeCause.size());
       return Error{ErrorCode::unavailable, printable(text)};
     }
@@ -231,7 +231,7 @@ bool Upstream::has_credentials() const {
   return !password().empty() || (tls_ != nullptr && ::SSL_get_certificate(tls_) != nullptr);
 }
 
-bool Upstream::is_cockroachdb() const { return contains(greeting_, pg::text("crdb_version")); }
+bool Upstream::is_cockroachdb() const { return greeting_.contains(pg::text("crdb_version")); }
 
 std::string Upstream::cancel_key() const {
   std::string_view rest = greeting_;

@@ -79,7 +79,7 @@ Result<std::string> with_values(const std::string& word, const NodeView& node) {
 }
 
 bool mentions(const std::vector<std::string>& pattern, std::string_view text) {
-  return std::ranges::any_of(pattern, [&](const auto& word) { return contains(word, text); });
+  return std::ranges::any_of(pattern, [&](const auto& word) { return word.contains(text); });
 }
 
 /// Returns a warning about nodes that share a host, or "" if the command is not about that host.

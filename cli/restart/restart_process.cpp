@@ -29,7 +29,7 @@ namespace {
 /// Returns the file that `name` means, or "" if PATH has none that can run. Naming the file keeps
 /// a shell from running one that is no program.
 std::string file_of_command(const std::string& name) {
-  if (contains(name, "/")) return name;
+  if (name.contains("/")) return name;
   const auto places = launch::own_variable("PATH").value_or("/bin:/usr/bin");
   for (const auto place : split(places, ':')) {
     const auto file = std::filesystem::path{place} / name;

@@ -467,7 +467,7 @@ RestartSummary RollingRestart::finish(Obstacle end) {
 
 RestartSummary RollingRestart::summary(const Obstacle& end) const {
   auto cluster = seen_.verdict.sentence;
-  if (const auto& behind = seen_.healing.catch_up.sentence; !contains(cluster, behind))
+  if (const auto& behind = seen_.healing.catch_up.sentence; !cluster.contains(behind))
     cluster += "; " + behind;
   return {.result = end.result,
           .reason = end.reason,

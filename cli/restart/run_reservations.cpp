@@ -107,8 +107,7 @@ std::vector<NodeId> RunReservations::of_others() const {
 
 const Reservation* RunReservations::of_another_run(const std::vector<NodeId>& nodes) const {
   const auto found = std::ranges::find_if(others_, [&](const Reservation& one) {
-    return contains(one.holder, RestartRun::kHolderMark) &&
-           !nodes_in_both(one.nodes, nodes).empty();
+    return one.holder.contains(RestartRun::kHolderMark) && !nodes_in_both(one.nodes, nodes).empty();
   });
   return found == others_.end() ? nullptr : &*found;
 }

@@ -156,7 +156,7 @@ std::string_view example_for(const wire::Mistake& mistake) {
     part.erase(part.rfind('/'));
   }
   for (const auto& [its_part, yaml] : kScenarioExamples) {
-    if (its_part == part && contains(yaml, key + ":")) return yaml;
+    if (its_part == part && yaml.contains(key + ":")) return yaml;
   }
   return std::ranges::find(kScenarioExamples, part, &ScenarioExample::part)->yaml;
 }

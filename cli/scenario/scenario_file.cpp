@@ -155,7 +155,7 @@ class ScenarioValues {
     std::string* locality = nullptr;  // Set only if the previous key was "locality".
     for (const auto& [key, value] : map.entries()) {
       // To YAML, {locality: region=eu, zone=b} has a key "zone=b" without a value.
-      if (locality != nullptr && value.is_null() && contains(key.text(), "=")) {
+      if (locality != nullptr && value.is_null() && key.text().contains("=")) {
         locality->append(",").append(key.text());
         continue;
       }
@@ -335,14 +335,14 @@ Result<std::vector<ShippedScenario>> shipped_scenarios(const Installation& insta
 Result<std::string> scenario_path(const std::string& word, const Installation& installation) {
   std::error_code ignored;
   const bool exists = std::filesystem::exists(word, ignored);
-  if (contains(word, "/") || (exists && !std::filesystem::is_directory(word, ignored))) return word;
+  if (word.contains("/") || (exists && !std::filesystem::is_directory(word, ignored))) return word;
   const auto shipped = shipped_scenarios(installation);
   std::vector<std::string> names;
   for (const auto& one : shipped ? *shipped : std::vector<ShippedScenario>{}) {
     if (lower(word) == one.name || word == one.name + ".yaml") return one.path;
     names.push_back(one.name);
   }
-  if (exists || contains(word, ".")) return word;
+  if (exists || word.contains(".")) return word;
   const std::string unknown = "there is no file and no shipped scenario named \"" + word + "\"";
   if (!shipped) return Error{ErrorCode::invalid, unknown + "; " + shipped.error().message};
   return Error{ErrorCode::invalid,

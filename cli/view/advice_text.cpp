@@ -114,7 +114,7 @@ Cell state_cell(const SafetyCondition& condition) {
 std::string evidence_line(const SafetyCondition& condition,
                           std::span<const SafetyCondition> earlier, const std::string& reason) {
   const auto& evidence = condition.evidence;
-  if (contains(reason, evidence)) return "see the answer above";
+  if (reason.contains(evidence)) return "see the answer above";
   const auto same = std::ranges::find(earlier, evidence, &SafetyCondition::evidence);
   if (same != earlier.end()) return "as for " + same->name;
   const bool state_says_it = condition.checked == false && evidence.starts_with(kNotChecked);
@@ -137,7 +137,7 @@ std::string closing_lines(const Advice& answer) {
     if (!more->empty()) text += printable(*more) + ".\n";
   }
   const auto age = answer.placement_age.value_or(milliseconds{0});
-  if (age < kWorthAWord || contains(answer.note, "range descriptors that were read")) return text;
+  if (age < kWorthAWord || answer.note.contains("range descriptors that were read")) return text;
   return text + "The range descriptors were read " + duration_text(age) + " ago.\n";
 }
 

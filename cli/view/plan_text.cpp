@@ -96,7 +96,7 @@ std::string fault_sentence(const api::Fault& fault, WallTime now) {
   if (fault.hits) text += ", and has " + report::describe(*fault.hits);
   if (!fault.degraded.empty()) text += " (degraded: " + fault.degraded + ")";
   if (!fault.reason.empty()) text += ": " + fault.reason;
-  return contains(text, fault.unconfirmed) ? text : text + "; " + fault.unconfirmed;
+  return text.contains(fault.unconfirmed) ? text : text + "; " + fault.unconfirmed;
 }
 
 }  // namespace faultline::cli

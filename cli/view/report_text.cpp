@@ -93,7 +93,7 @@ std::vector<VerdictLine> verdict_lines(const report::Report& report, Paint paint
   const auto doubts = doubts_of(report);
   for (const auto& one : doubts) add(doubt, Tone::warning, report::capital(one) + ".");
   const auto repeats_doubt = [&](const std::string& sentence) {
-    return std::ranges::any_of(doubts, [&](const auto& one) { return contains(sentence, one); });
+    return std::ranges::any_of(doubts, [&](const auto& one) { return sentence.contains(one); });
   };
   for (const auto& one : report.expectations) {
     lines.push_back({!one.met ? undecided : (*one.met ? good : bad),

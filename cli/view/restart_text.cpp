@@ -15,7 +15,7 @@ std::string command_text(const std::vector<std::string>& command) {
   std::ostringstream text;
   for (const auto& word : command) {
     if (&word != command.data()) text << ' ';
-    if (word.empty() || contains(word, " "))
+    if (word.empty() || word.contains(" "))
       text << std::quoted(word);
     else
       text << word;
@@ -41,7 +41,7 @@ std::string other_findings(const RestartSummary& summary) {
   const auto findings = split(summary.cluster, ';');
   for (std::size_t i = 1; i < findings.size(); ++i) {
     const std::string finding{trimmed(findings[i])};
-    if (contains(summary.reason, finding)) text = without_part(text, finding);
+    if (summary.reason.contains(finding)) text = without_part(text, finding);
   }
   return text;
 }

@@ -78,7 +78,7 @@ bool reads_the_past(const std::string& text) {
   if (statements.empty() || !statements.front().reads_table) return false;
   std::string words;
   for (const auto& name : statements.front().names) words += " " + name;
-  return contains(words, " as of system time");
+  return words.contains(" as of system time");
 }
 
 }  // namespace

@@ -191,7 +191,7 @@ Result<std::string> find_program(const std::string& name, const std::string& fol
   std::error_code ignored;
   const auto beside = fs::absolute(fs::path{folder} / name, ignored);
   const bool is_beside = fs::is_regular_file(beside, ignored);
-  if (contains(name, "/")) {
+  if (name.contains("/")) {
     if (is_runnable_file(beside)) return beside.string();
     const std::string shown = beside.lexically_normal();
     return Error{ErrorCode::invalid,
@@ -208,7 +208,7 @@ Result<std::string> find_program(const std::string& name, const std::string& fol
     if (!place.empty() && is_runnable_file(file)) return file.string();
   }
   const std::string advice = is_beside ? "; write ./" + name
-                             : contains(name, " ") && !folder.empty()
+                             : name.contains(" ") && !folder.empty()
                                  ? "; make each argument an entry of the list"
                                  : "";
   return Error{ErrorCode::invalid, "there is no program \"" + name + "\" in PATH" + advice};

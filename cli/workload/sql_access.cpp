@@ -20,7 +20,7 @@ std::string address_for_commands(const std::string& address) {
   const auto to = net::parse_endpoint(address);
   const auto numeric = to ? net::address_in_names_file(to->host).value_or("") : "";
   if (numeric.empty()) return address;
-  return (contains(numeric, ":") ? "[" + numeric + "]" : numeric) + ":" + to->port;
+  return (numeric.contains(":") ? "[" + numeric + "]" : numeric) + ":" + to->port;
 }
 
 /// Returns the query part of the SQL URL. Paths are absolute, as commands run in another folder.

@@ -89,8 +89,8 @@ inline constexpr auto kCertificateProblem = "certificate problem: ";
 struct Done {};
 inline constexpr Done kDone{};
 
-/// A value or the reason why there is none. Member names as in std::expected,
-/// which GCC 12 has only in C++23 mode; this type goes when we move there.
+/// A value or the reason why there is none. Member names as in std::expected, but an Error
+/// converts to it, and a wrong access always aborts.
 /// It is a plain union, because a std::variant for each T is a tenth of all that is compiled.
 template <class T>
 class [[nodiscard]] Result {

@@ -14,11 +14,6 @@
 
 namespace faultline {
 
-/// Whether `part` is somewhere in `text`: C++23's string_view::contains.
-inline bool contains(std::string_view text, std::string_view part) {
-  return text.find(part) != std::string_view::npos;
-}
-
 /// ASCII only.
 inline std::string lower(std::string_view text) {
   std::string out{text};

@@ -54,7 +54,7 @@ void hide_in_words(std::string& text) {
     const auto word = std::string_view{text}.substr(at, end - at);
     const auto colon = word.find(':');
     const auto host = word.rfind('@');
-    const bool is_login = host != kNowhere && colon < host && !contains(word, kAfterScheme);
+    const bool is_login = host != kNowhere && colon < host && !word.contains(kAfterScheme);
     at = is_login ? hide_between(text, at + colon + 1, at + host) : end + 1;
   }
 }

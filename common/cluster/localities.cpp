@@ -28,7 +28,7 @@ std::string_view value_of_tier(std::string_view locality, std::string_view key) 
 std::string tier_keys(std::string_view locality) {
   std::string keys;
   for (const auto tier : split(locality, ',')) {
-    if (contains(tier, "=")) add_item(keys, ",", trimmed(tier.substr(0, tier.find('='))));
+    if (tier.contains("=")) add_item(keys, ",", trimmed(tier.substr(0, tier.find('='))));
   }
   return keys;
 }

@@ -95,7 +95,7 @@ bool is_container_loosely(const NamedNode& node, const std::string& name) {
   const std::string container = lower(node.container);
   const std::string& id = node.container_id;
   return is_in_pod(node, name) || container == name || container.starts_with(name + "@") ||
-         (name.size() >= kShortContainerId && !contains(id, ":") && id.starts_with(name));
+         (name.size() >= kShortContainerId && !id.contains(":") && id.starts_with(name));
 }
 
 /// Returns the normalized address at which other nodes reach the node, or "" if it has no port.
@@ -222,7 +222,7 @@ std::string place_name(std::string_view tiers) {
   for (const auto tier : split(tiers, ',')) {
     const auto value = trimmed(tier.substr(tier.find('=') + 1));
     // A cloud's zone, such as us-east-1a, names its region already, but zone az1 in az does not.
-    if (!values.empty() && value.starts_with(values.back()) && contains(value, "-"))
+    if (!values.empty() && value.starts_with(values.back()) && value.contains("-"))
       values.pop_back();
     values.push_back(value);
   }
@@ -258,7 +258,7 @@ PodName pod_name_of(std::string_view target_id, std::string_view address) {
   }
   const std::string host{host_in(address)};
   const bool is_ip =
-      contains(host, ":") || host.find_first_not_of("0123456789.") == std::string::npos;
+      host.contains(":") || host.find_first_not_of("0123456789.") == std::string::npos;
   if (is_ip) return {};
   const auto labels = split(host, '.');
   const bool names_namespace = labels.size() > 3

@@ -40,7 +40,7 @@ std::set<MajorRelease> releases_of(const std::vector<std::string>& versions) {
 
 /// No setting stops a version like "25.2-upgrading-to-25.3-step-004" any more.
 bool is_finalizing(const UpgradeSettings& settings) {
-  return contains(settings.active_version.value_or(""), "-");
+  return settings.active_version.value_or("").contains("-");
 }
 
 }  // namespace

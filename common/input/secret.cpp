@@ -62,10 +62,10 @@ std::string pem_problem(const std::string& path, const std::string& reported) {
   if (std::filesystem::file_size(path, no_regular_file) > kFileBytesMax) return reported;
   const auto bytes = read_file(path);
   if (!bytes) return reported;
-  if (!contains(*bytes, "-----BEGIN "))
+  if (!bytes->contains("-----BEGIN "))
     return reported + (valid_utf8(*bytes) == *bytes ? "" : ", and it is not UTF-8 text");
-  if (!contains(*bytes, "\n") && contains(*bytes, "\r")) return "its lines end in CR, not in LF";
-  if (contains(*bytes, "\xC2\xA0")) return "it has no-break spaces";
+  if (!bytes->contains("\n") && bytes->contains("\r")) return "its lines end in CR, not in LF";
+  if (bytes->contains("\xC2\xA0")) return "it has no-break spaces";
   return reported;
 }
 

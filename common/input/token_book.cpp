@@ -55,7 +55,7 @@ Result<TokenBook> TokenBook::from_file(const std::string& path) {
     const auto text = input::read_text_file(path);
     if (!text) return Error{ErrorCode::invalid, where + " " + text.error().message};
     // An empty file may be about to be written, so only a file with a comment revokes all tokens.
-    auto read = read_lines(*text, !std::exchange(*is_first, false) && contains(*text, "#"));
+    auto read = read_lines(*text, !std::exchange(*is_first, false) && text->contains("#"));
     if (!read) return Error{ErrorCode::invalid, where + ": " + read.error().message};
     return read;
   });

@@ -39,7 +39,7 @@ bool looks_like_an_entry(std::string_view line) {
 bool has_misleading_space(std::string_view line) {
   if (!looks_like_an_entry(line)) return false;
   const auto words = words_in(line);
-  if (contains("\"'", words[0].substr(0, 1))) return false;
+  if (std::string_view{"\"'"}.contains(words[0].substr(0, 1))) return false;
   const auto* const value = words.size() > 1 ? words[1].begin() : line.end();
   const auto is_odd = [](char byte) { return static_cast<unsigned char>(byte) > 0x7F; };
   return std::any_of(line.begin(), words[0].begin(), is_odd) ||
@@ -50,7 +50,7 @@ bool has_misleading_space(std::string_view line) {
 std::string_view after_dash(std::string_view line) {
   if (!trimmed(line).starts_with("- ")) return {};
   const auto rest = trimmed(trimmed(line).substr(2));
-  return contains("[{#", rest.substr(0, 1)) ? "" : rest;
+  return std::string_view{"[{#"}.contains(rest.substr(0, 1)) ? "" : rest;
 }
 
 /// Holds a value, and the size and depth that it has once its aliases are expanded.
@@ -132,8 +132,8 @@ class YamlBuilder {
       const auto begins = parser_.context_mark.line;
       if (begins < at) what += " that begins in line " + std::to_string(begins + 1);
     }
-    if (contains(what, "mapping values")) what += "; a value with \": \" in it needs quotes";
-    if (trimmed(lines_[at].substr(0, lines_[at].find('\t'))).empty() && contains(lines_[at], "\t"))
+    if (what.contains("mapping values")) what += "; a value with \": \" in it needs quotes";
+    if (trimmed(lines_[at].substr(0, lines_[at].find('\t'))).empty() && lines_[at].contains("\t"))
       what += "; indent with spaces, not tabs";
     return mistake_in_line(at, what);
   }

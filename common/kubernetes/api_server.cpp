@@ -27,7 +27,7 @@ std::chrono::seconds retry_after(const net::HttpResponse& answer) {
 
 /// Empty: this is the last page.
 std::string continue_token(const std::string& page) {
-  if (!contains(page, "\"continue\"")) return {};
+  if (!page.contains("\"continue\"")) return {};
   const auto document = wire::parse_json(page);
   return document ? text_at(*document, "metadata/continue") : std::string{};
 }
@@ -145,7 +145,7 @@ Result<std::string> ApiServer::call(const std::string& method, const std::string
 Result<std::vector<std::string>> ApiServer::list(const std::string& target, Deadline deadline,
                                                  Need need) {
   const std::string first =
-      target + (contains(target, "?") ? "&" : "?") + "limit=" + std::to_string(kItemsPerPage);
+      target + (target.contains("?") ? "&" : "?") + "limit=" + std::to_string(kItemsPerPage);
   std::vector<std::string> pages;
   for (std::string next = first;;) {
     auto answer = send("GET", next, deadline);

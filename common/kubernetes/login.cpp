@@ -138,7 +138,7 @@ class Reader {
 
   void read_server(const input::Yaml& cluster, const input::Yaml& user) {
     const auto url = parse_http_url(text(cluster, "server"));
-    if (!url || !url->user.empty() || contains(url->rest, "@"))
+    if (!url || !url->user.empty() || url->rest.contains("@"))
       throw BadLogin{"its server is not valid; use https://host:port"};
     login_.path = url->rest.substr(0, url->rest.find_last_not_of('/') + 1);
     login_.endpoint = url->endpoint;

@@ -233,7 +233,7 @@ void Exchange::dial() {
   is_connecting_ = false;
   if (addresses_) {
     const auto& address = addresses_->address();
-    const auto route = "::" + (contains(address, ":") ? "[" + address + "]" : address) + ":";
+    const auto route = "::" + (address.contains(":") ? "[" + address + "]" : address) + ":";
     connect_to_.reset(curl_slist_append(nullptr, route.c_str()));
     set(CURLOPT_CONNECT_TO, connect_to_.get());
   }
@@ -354,16 +354,16 @@ void Exchange::fail(CURLcode result, int code) {
   if (result == CURLE_URL_MALFORMAT) {
     error_ = Error{ErrorCode::invalid, to_.host + " cannot be the name of a host"};
   } else if (result == CURLE_OUT_OF_MEMORY ||
-             contains(reason, "too large")) {  // A line of over 100 KB.
+             reason.contains("too large")) {  // A line of over 100 KB.
     reject(ErrorCode::too_large, kHeadTooLarge);
   } else if (result == CURLE_UNSUPPORTED_PROTOCOL) {
     reject(ErrorCode::upstream, "not HTTP: it does not begin with HTTP/1 and a status");
   } else if (result == CURLE_WEIRD_SERVER_REPLY || result == CURLE_BAD_CONTENT_ENCODING ||
-             contains(reason, "chunk")) {
+             reason.contains("chunk")) {
     reject(ErrorCode::upstream, "not HTTP: " + reason);
   } else {
     // The errno of an address that was tried before says nothing about this connection.
-    error_ = broken(request_.endpoint, contains(reason, std::strerror(code)) ? code : 0);
+    error_ = broken(request_.endpoint, reason.contains(std::strerror(code)) ? code : 0);
   }
 }
 

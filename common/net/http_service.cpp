@@ -13,7 +13,7 @@ namespace faultline::net {
 Result<HttpService> HttpService::from_url(std::string_view text, const std::string& example) {
   const auto url = parse_http_url(text);
   // What looks like the host may be the first part of a password.
-  if (text.starts_with("http") && contains(url ? std::string_view{url->rest} : text, "@")) {
+  if (text.starts_with("http") && (url ? std::string_view{url->rest} : text).contains("@")) {
     return Error{ErrorCode::invalid,
                  "in a user or a password write / as %2F, ? as %3F, # as %23 and % as %25"};
   }

@@ -55,12 +55,12 @@ Status limit_algorithms(SSL_CTX* context, const TlsSettings& config) {
   std::string of_13;
   for (const auto& suite : config.cipher_suites) {
     const std::string name = OPENSSL_cipher_name(suite.c_str());
-    if (name == "(NONE)" || contains(suite, "NULL") || contains(suite, "_anon_")) {
+    if (name == "(NONE)" || suite.contains("NULL") || suite.contains("_anon_")) {
       return wrong("cipher_suites has \"" + printable(suite) +
                    "\", which is unknown or insecure; use names such as "
                    "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384");
     }
-    add_item(contains(suite, "_WITH_") ? of_12 : of_13, ":", name);
+    add_item(suite.contains("_WITH_") ? of_12 : of_13, ":", name);
   }
   if (of_12.empty() && !of_13.empty()) {
     if (config.max_version == "TLS12") return wrong("cipher_suites has no suite of TLS 1.2");

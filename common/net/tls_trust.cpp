@@ -152,8 +152,8 @@ std::optional<Error> TlsTrust::explain(const SSL_CTX& context, const std::string
     const char* const words =
         ::ERR_reason_error_string(ERR_PACK(ERR_LIB_SSL, 0, SSL_AD_REASON_OFFSET - why));
     const std::string alert = words == nullptr ? "alert " + std::to_string(-why) : words;
-    if (!contains(alert, "certificate") && !contains(alert, "unknown ca") &&
-        !contains(alert, "decrypt error")) {
+    if (!alert.contains("certificate") && !alert.contains("unknown ca") &&
+        !alert.contains("decrypt error")) {
       return error("TLS with " + endpoint + " failed: " + alert);
     }
     return error(endpoint +

@@ -25,8 +25,8 @@ std::unique_ptr<pg::FaultPolicy> policy_of(ClientFault& fault) {
 }
 
 bool has_text(const pg::Statement& statement, const std::string& text) {
-  return contains(lower(statement.text), lower(text)) ||
-         contains(lower(statement.label), lower(text));
+  return lower(statement.text).contains(lower(text)) ||
+         lower(statement.label).contains(lower(text));
 }
 
 }  // namespace

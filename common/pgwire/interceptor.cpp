@@ -182,8 +182,8 @@ Decision Interceptor::decide(const Request& request) {
   // After a hit, PostgreSQL is made to do the same.
   const auto& savepoint = request.next().savepoint;
   if (has_aborted_block_ && request.next().sets_retry_savepoint &&
-      std::ranges::any_of(
-          open_.set_up, [&](const auto& sql) { return contains(lower(sql), lower(savepoint)); })) {
+      std::ranges::any_of(open_.set_up,
+                          [&](const auto& sql) { return lower(sql).contains(lower(savepoint)); })) {
     has_aborted_block_ = false;
     inject("ROLLBACK TO SAVEPOINT \"" + savepoint + '"');
     if (tracker_.awaits_reply()) return {Action::hold};

@@ -177,7 +177,7 @@ std::optional<std::string> LineReader::document() const {
   bool has_ended = false;
   const auto ending = each_while([&](std::string_view line) {
     // A multi-line document does not end in its first line, and no later line looks like a frame.
-    const bool is_frame = line.starts_with("{\"") && contains(line, "\"type\"");
+    const bool is_frame = line.starts_with("{\"") && line.contains("\"type\"");
     is_one =
         !has_ended && (text.empty() || !is_frame) && text.size() + line.size() <= kLineBytesMax;
     has_ended = text.empty() && line.ends_with('}') && wire::parse_json(line);

@@ -75,7 +75,7 @@ std::string result_text(const Report& report) {
   std::string text = result_text(result, report.expectations);
   text.pop_back();  // The full stop.
   for (const auto& part : check_counts(checks_of(report), deciding)) {
-    text += (contains(text, ":") ? ", " : ": ") + part;
+    text += (text.contains(":") ? ", " : ": ") + part;
   }
   const auto note = result_note(report);
   return text + "." + (note.empty() ? "" : " " + note);

@@ -224,8 +224,7 @@ FirstScreen first_screen_of(const Report& report, const Answer& answer) {
   add(tested, checks_sentence(checks_of(report)));
   add(noticed, clients_sentence(report));
   const bool has_failed_check = std::ranges::count(checks_of(report), YesNo::no, &Check::state) > 0;
-  if (const auto failure = first_failure(report);
-      has_failed_check && !contains(to_do.text, failure))
+  if (const auto failure = first_failure(report); has_failed_check && !to_do.text.contains(failure))
     add(noticed, capital(failure) + ".");
   if (report.alerts) {
     const bool is_missed = report.alerts->outcome == AlertOutcome::missed;

@@ -169,8 +169,8 @@ std::string to_json_text(const std::vector<Entry>& entries) {
 bool looks_like_report(std::string_view text) {
   const auto& own_key = wire::key_of<&Report::expectations>();
   if (const auto document = wire::parse_json(text)) return document->contains(own_key);
-  return contains(text, wire::dump(own_key)) &&
-         !contains(text, wire::dump(wire::key_of<&wire::FrameHead::boot>()));
+  return text.contains(wire::dump(own_key)) &&
+         !text.contains(wire::dump(wire::key_of<&wire::FrameHead::boot>()));
 }
 
 Result<Report> read_report(std::string_view text) {

@@ -155,7 +155,7 @@ std::string phase_list(const Report& report) {
 }
 
 std::string cell(const std::string& text) {
-  const bool is_bad = text == "not met" || text == "failed" || contains(text, " not survive");
+  const bool is_bad = text == "not met" || text == "failed" || text.contains(" not survive");
   const std::string_view css_class =
       is_bad ? "not-met" : (text == "met" || text == "passed" || text == "Survived" ? "met" : "");
   return (css_class.empty() ? "<td>" : "<td class=\"" + std::string{css_class} + "\">") +

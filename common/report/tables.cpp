@@ -38,7 +38,7 @@ std::string effects_text(const Report& report, const std::vector<FaultId>& ids) 
   std::string text;
   for (const auto& fault : report.faults) {
     const auto own = capital(fault.effect) + ". " + capital(forecast_text(fault.forecast)) + ".";
-    if (std::ranges::count(ids, fault.id, &FaultId::value) > 0 && !contains(text, own))
+    if (std::ranges::count(ids, fault.id, &FaultId::value) > 0 && !text.contains(own))
       add_item(text, " ", own);
   }
   return text;
@@ -238,7 +238,7 @@ std::vector<std::string> findings_of(const Report& report) {
   for (const auto& note : report.notes) {
     // The notes have the missing seconds too, with a capital letter.
     const auto repeats = [&](const UnseenPeriod& one) {
-      return contains(lower(note), lower(one.sentence));
+      return lower(note).contains(lower(one.sentence));
     };
     if (std::ranges::none_of(report.unseen, repeats)) all.push_back(note);
   }

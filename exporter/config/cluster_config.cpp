@@ -39,7 +39,7 @@ std::vector<std::string> split_addresses(const std::string& text) {
   std::vector<std::string> items;
   for (const auto part : split(text, ',')) {
     const bool goes_on = !items.empty() && sql::is_url(items.back()) &&
-                         (sql::has_keywords(items.back()) || !contains(part, "://"));
+                         (sql::has_keywords(items.back()) || !part.contains("://"));
     if (goes_on) items.back().append(",").append(part);
     if (!goes_on) items.emplace_back(part);
   }

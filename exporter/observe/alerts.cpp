@@ -49,7 +49,7 @@ bool has_labels(const AlertLabels& labels, const AlertLabels& match) {
 std::string unsure_label(const AlertRule& rule, const AlertLabels& match, const AlertsPart& part) {
   for (const auto& [label, value] : match) {
     const bool is_known = label == "alertname" || label == "job" || label == "instance" ||
-                          rule.labels.contains(label) || contains(rule.query, label) ||
+                          rule.labels.contains(label) || rule.query.contains(label) ||
                           std::ranges::count(part.matched_labels, label) > 0;
     if (!is_known) return label;
   }
@@ -106,20 +106,20 @@ std::string keep_most_urgent(ChosenRules& chosen) {
   const auto severity_of = [](const AlertRule* rule) { return value_in(rule->labels, "severity"); };
   for (const auto* rule : chosen.rules) {
     const auto severity = severity_of(rule);
-    const bool may_page = contains(severity, "critical") || contains(severity, "page");
+    const bool may_page = severity.contains("critical") || severity.contains("page");
     const auto of_template = may_page ? Urgency::high : Urgency::low;
     chosen.urgency_min =
-        std::max(chosen.urgency_min, contains(severity, "{{") ? of_template : urgency_of(severity));
+        std::max(chosen.urgency_min, severity.contains("{{") ? of_template : urgency_of(severity));
   }
   std::erase_if(chosen.rules, [&](const AlertRule* rule) {
-    return !contains(severity_of(rule), "{{") && urgency_of(severity_of(rule)) < chosen.urgency_min;
+    return !severity_of(rule).contains("{{") && urgency_of(severity_of(rule)) < chosen.urgency_min;
   });
   std::set<std::string> kinds;
   for (const auto* rule : chosen.rules) {
     const auto severity = printable(severity_of(rule).substr(0, kSeverityBytesMax));
-    kinds.insert(severity.empty()           ? "without a severity"
-                 : contains(severity, "{{") ? "with a computed severity"
-                                            : "with the severity " + severity);
+    kinds.insert(severity.empty()          ? "without a severity"
+                 : severity.contains("{{") ? "with a computed severity"
+                                           : "with the severity " + severity);
   }
   return (chosen.urgency_min == Urgency::high ? "Alerts " : "No rule is critical, so alerts ") +
          first_names({kinds.begin(), kinds.end()}, 4);
@@ -150,7 +150,7 @@ ChosenRules choose_rules(const AlertsPart& part, AlertLabels match) {
 milliseconds fault_needed(const AlertRule& rule, const sources::Sight& sight) {
   const auto is_expiry = [](const auto& selector) {
     const auto text = selector.text();
-    return contains(text, "expir") && (contains(text, "cert") || contains(text, "license"));
+    return text.contains("expir") && (text.contains("cert") || text.contains("license"));
   };
   if (std::ranges::all_of(sources::selectors_in(rule.query), is_expiry))
     return std::chrono::years{1};
@@ -170,8 +170,8 @@ void note_blind(AlertSelection& to, const Rules& rules, const AlertsPart& part) 
   BlindRules blind;
   // The exporter has these series only while the feature is in use, so their absence is no news.
   const auto is_optional = [](const AlertRule* rule) {
-    return contains(rule->query, "faultline_gate_") ||
-           contains(rule->query, "faultline_reservation_");
+    return rule->query.contains("faultline_gate_") ||
+           rule->query.contains("faultline_reservation_");
   };
   const bool has_others = !std::ranges::all_of(rules, is_optional);
   for (const auto* rule : rules) {

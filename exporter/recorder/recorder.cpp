@@ -158,7 +158,7 @@ const Recorder::Wanted* Recorder::last_begun(std::span<const Wanted> segments, W
     std::string line;
     unpack(one->path, one->bytes, [&](std::string_view text) {
       line += text.substr(0, text.find('\n'));
-      return !contains(text, "\n") && line.size() < kAnswerMax;
+      return !text.contains("\n") && line.size() < kAnswerMax;
     });
     recording::Replay replay;
     if (replay.feed(line) && replay.has_new_snapshot() && replay.at() <= until) return &*one;

@@ -38,7 +38,7 @@ std::optional<SegmentId> segment_named(std::string_view name) {
 
 bool is_newer_segment(std::string_view compressed) {
   // As we write it, which saves reading a whole snapshot.
-  if (contains(gunzip(compressed, 256).text, R"("type":"snapshot","v":1,)")) return false;
+  if (gunzip(compressed, 256).text.contains(R"("type":"snapshot","v":1,)")) return false;
   const auto text = gunzip(compressed, 16U << 20U).text;
   const auto frame = wire::read_frame(std::string_view{text}.substr(0, text.find('\n')));
   return !frame && frame.error().code == ErrorCode::invalid;

@@ -118,7 +118,7 @@ struct Inquiry {
 };
 
 void add_sentence(std::string& text, const std::string& more) {
-  if (!contains(text, more)) add_item(text, ". ", more);
+  if (!text.contains(more)) add_item(text, ". ", more);
 }
 
 /// Adds what is assumed, in place of this observation, of the nodes that are still relied on.

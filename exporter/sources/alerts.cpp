@@ -30,7 +30,7 @@ void keep_matching(std::vector<AlertRule>& rules, const LabelMatcher& matcher) {
 std::optional<std::string> fixed_label(const AlertRule& rule, const std::string& label) {
   if (label == "alertname") return rule.name;
   const auto found = rule.labels.find(label);
-  if (found == rule.labels.end() || contains(found->second, "{{")) return std::nullopt;
+  if (found == rule.labels.end() || found->second.contains("{{")) return std::nullopt;
   return found->second;
 }
 

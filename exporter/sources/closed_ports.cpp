@@ -98,7 +98,7 @@ void add_refusals(std::vector<Problem>& problems, const ProcessPart& processes,
   if (gossip.cause == ErrorCause::turned_away)
     problems.push_back({ProblemCode::logins_refused, {}, gossip.error});
   if (!gossip.read_at && mute.size() == processes.probes.size() && problems.empty() &&
-      contains(gossip.error, "no response from"))
+      gossip.error.contains("no response from"))
     add_closed(problems, ProblemCode::logins_hang, mute, "no login at ", " has finished");
 }
 

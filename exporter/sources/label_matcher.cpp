@@ -42,7 +42,7 @@ Result<Accepts> whole_match_of(const std::string& pattern) {
   const Error wrong{ErrorCode::invalid,
                     "use an extended regular expression of POSIX, with [0-9] in place of \\d"};
   // POSIX would take these of Prometheus' syntax for something else.
-  if (contains(lower(pattern), "\\d") || contains(pattern, "(?")) return wrong;
+  if (lower(pattern).contains("\\d") || pattern.contains("(?")) return wrong;
   auto compiled = std::make_unique<regex_t>();
   if (::regcomp(compiled.get(), ("^(" + pattern + ")$").c_str(), REG_EXTENDED | REG_NOSUB) != 0)
     return wrong;

@@ -59,8 +59,8 @@ ProcessProbe judge_process(const Member& member, const HttpAnswer& ready, const 
       const int status = (*ready)->status;
       if (status == 200 || status == 503) probe.ready = status == 200;
       if (status != 200) probe.reason = not_ready_reason(status);
-      probe.is_draining = status == 503 && contains((*ready)->body, "shutting down");
-      probe.awaits_init = status == 503 && contains((*ready)->body, "waiting for cluster init");
+      probe.is_draining = status == 503 && (*ready)->body.contains("shutting down");
+      probe.awaits_init = status == 503 && (*ready)->body.contains("waiting for cluster init");
       if (probe.awaits_init)
         probe.reason = "not ready (503): it is waiting for cluster initialization";
     } else {

@@ -193,7 +193,7 @@ class NodeCountReader : PromqlTokens {
   }
 
   static bool names_a_node(const std::string& label) {
-    return contains(label, "instance") || contains(label, "node") || contains(label, "pod");
+    return label.contains("instance") || label.contains("node") || label.contains("pod");
   }
 
   static Terms of_call(std::string_view name, Terms inner, bool is_by_node) {
@@ -213,11 +213,11 @@ class NodeCountReader : PromqlTokens {
     const auto name = "_" + selector.metric;
     if (const auto query = definition_(selector.metric); !query.empty())
       return NodeCountReader{query, definition_, is_found_}.read(depth + 1);
-    if ((contains(name, "nodes") && !contains(name, "can_lose")) ||
-        contains(name, "set_status_replicas"))
+    if ((name.contains("nodes") && !name.contains("can_lose")) ||
+        name.contains("set_status_replicas"))
       return {.counts = 1};
     const bool is_flag = name.ends_with("_up") || name.ends_with("_ready") ||
-                         contains(name, "node_live") || name == "_probe_success";
+                         name.contains("node_live") || name == "_probe_success";
     return is_flag ? Terms{.flags = 1} : Terms{.others = 1};
   }
 

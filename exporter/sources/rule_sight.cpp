@@ -47,7 +47,7 @@ class SelectorJudge {
     constexpr auto kStems =
         std::to_array<std::string_view>({"_err", "_fail", "_lost", "_timeout", "_drop", "_reject",
                                          "_abort", "_panic", "_refus", "_overdue"});
-    return std::ranges::any_of(kStems, [&](auto stem) { return contains("_" + metric, stem); });
+    return std::ranges::any_of(kStems, [&](auto stem) { return ("_" + metric).contains(stem); });
   }
 
   std::vector<std::string> known(const SeriesIndex::Texts& answer) {
@@ -84,7 +84,7 @@ class SelectorJudge {
     if (auto misnamed = of_prefix(selector, query); misnamed.is_blind()) return misnamed;
     if (counts_no_errors()) return {Sight::State::sees};
     const char* const lack =
-        contains(metric, ":") ? "its recording rule is not loaded" : "there is no such metric";
+        metric.contains(":") ? "its recording rule is not loaded" : "there is no such metric";
     const auto targets = on_targets("up", selector);
     return {Sight::State::missing, reason(selector, exists(targets) ? lack : labels_of(targets))};
   }
@@ -93,11 +93,11 @@ class SelectorJudge {
   /// the database before it. A query may select both names, in order to work with either.
   Sight of_prefix(const SeriesSelector& selector, const std::string& query) {
     const auto& metric = selector.metric;
-    if (metric.empty() || contains(metric, ":") || exists({metric})) return {};
+    if (metric.empty() || metric.contains(":") || exists({metric})) return {};
     const auto first = metric.substr(0, metric.find('_'));
     const auto rest = metric.substr(std::min(first.size() + 1, metric.size()));
     std::string pattern = ".+_" + metric + (rest.empty() ? "" : "|" + rest);
-    if (contains(first, "roach") || first.ends_with("db")) pattern += "|[^_]+_" + rest;
+    if (first.contains("roach") || first.ends_with("db")) pattern += "|[^_]+_" + rest;
     if (std::ranges::count(rest, '_') > 1) pattern += "|" + rest.substr(rest.find('_') + 1);
     const auto names = known(index_.values("__name__", R"({__name__=~")" + pattern + R"("})"));
     const auto is_selected = [&](const SeriesSelector& one) {

@@ -44,7 +44,7 @@ std::string deed_of(const std::string& statement) {
 
 Error refusal_in_our_words(const Refusal& refusal) {
   const auto message = first_line(refusal.message);
-  if (refusal.sqlstate == "42501" && contains(message, "is restricted")) {
+  if (refusal.sqlstate == "42501" && message.contains("is restricted")) {
     return {.code = ErrorCode::forbidden,
             .message =
                 "crdb_internal and system are closed to this session, although it asks for "
@@ -61,7 +61,7 @@ Error refusal_in_our_words(const Refusal& refusal) {
             "the user " + refusal.user + " may not " + deed_of(refusal.statement) + ": run " +
                 grant_for(refusal.statement, message, refusal.user, refusal.version)};
   }
-  if (contains(message, "within a virtual cluster") || contains(message, "in multi-tenancy mode")) {
+  if (message.contains("within a virtual cluster") || message.contains("in multi-tenancy mode")) {
     return {.code = ErrorCode::upstream,
             .message = kInVirtualCluster,
             .cause = ErrorCause::virtual_cluster};

@@ -105,7 +105,7 @@ std::optional<std::vector<std::string>> addresses_in(std::string_view hosts, std
     std::string address{host.empty() ? "localhost" : host};
     in6_addr ignored{};
     if (::inet_pton(AF_INET6, address.c_str(), &ignored) == 1) address.insert(0, "[").append("]");
-    if (!contains(address, ":") || address.ends_with(']')) {
+    if (!address.contains(":") || address.ends_with(']')) {
       address.append(":").append(port.empty() ? default_port : port);
     }
     const auto endpoint = net::parse_endpoint(
@@ -178,7 +178,7 @@ Result<std::vector<std::string>> take_addresses(Parameters& from, const std::str
 
 /// Returns the error for an unknown parameter, named only if it cannot be part of a password.
 Error unknown_parameter(const std::string& name, std::string_view query, bool as_keywords) {
-  if (!as_keywords && contains(query, "@")) return not_a_url(true);
+  if (!as_keywords && query.contains("@")) return not_a_url(true);
   if (as_keywords && query.find("password=") < query.rfind(name + "=")) {
     return bad_url(
         "a keyword after the password is unknown; check the spelling, and put a value with spaces "
@@ -258,7 +258,7 @@ Status take_driver_parameters(Parameters& rest, ConnectionUrl& url) {
   Parameters tls;
   for (const auto& [spelled, value] : std::exchange(rest, {})) {
     const auto name = lower(spelled);
-    if (name == "host" || name == "server" || contains(lower(value), ";password="))
+    if (name == "host" || name == "server" || lower(value).contains(";password="))
       return bad_url(
           "its keywords are not libpq's; write host=NAME port=5432 user=NAME dbname=NAME");
     if (is_among(name, kPasswordNames)) url.password = Secret{value};
@@ -350,7 +350,7 @@ std::string with_changes(std::string_view text, const UrlChanges& changes, Param
       rest += text.substr(begin, end - begin);
     } else if (change->second && seen.insert(name).second) {
       rest += text.substr(begin, value - begin);
-      if (!contains(text.substr(begin, value - begin), "=")) rest += '=';
+      if (!text.substr(begin, value - begin).contains("=")) rest += '=';
       rest += as_value(*change->second, is_keywords);
     }
   }
@@ -369,7 +369,7 @@ void take_database(const std::string& database, ConnectionUrl& url) {
   if (!database.starts_with(kVirtual)) return;
   const auto name = database.substr(kVirtual.size());
   url.options += " -c cluster=" + name.substr(0, name.find('/'));
-  url.database = contains(name, "/") ? name.substr(name.find('/') + 1) : "";
+  url.database = name.contains("/") ? name.substr(name.find('/') + 1) : "";
 }
 
 /// `drivers_port` is empty unless it is the URL of an application.
@@ -383,24 +383,24 @@ Result<ConnectionUrl> parse_url(std::string_view text, const std::filesystem::pa
   text = trimmed(text.substr(0, text.find_last_not_of("\r\n") + 1));  // As read from a file.
   const auto scheme = text.substr(0, text.find("://"));
   const auto dialect = lower(drivers_port.empty() ? scheme : split(scheme, '+').front());
-  if (!contains(text, "://")) return not_a_url(false);
+  if (!text.contains("://")) return not_a_url(false);
   if (!is_among(dialect, kUrlSchemes)) {
     if (drivers_port.empty()) return not_a_url(false);
     if (!is_among(dialect, kFrameworkSchemes)) return unknown_scheme(scheme);
   }
   text.remove_prefix(scheme.size() + "://"sv.size());
   const bool may_have_password =
-      contains(text, "password=") || (contains(text, "@") && text.find(':') < text.rfind('@'));
+      text.contains("password=") || (text.contains("@") && text.find(':') < text.rfind('@'));
   const auto front = text.substr(0, text.find('?'));
   const auto query = text.substr(std::min(front.size() + 1, text.size()));
   const auto authority = front.substr(0, front.find('/'));
   auto in_front = parameters_in_front(std::string{front});
-  auto rest = parameters_in(query, !drivers_port.empty() && !contains(query, "@"));
+  auto rest = parameters_in(query, !drivers_port.empty() && !query.contains("@"));
   // An @ in the path: a password with a slash, whose first part must not be taken for an address.
   // With a question mark in the password, the @ is in a query that comes before the path.
   const auto path =
       front == authority ? query.substr(0, query.rfind('/') + 1) : front.substr(authority.size());
-  if (!in_front || !rest || contains(path, "@")) return not_a_url(may_have_password);
+  if (!in_front || !rest || path.contains("@")) return not_a_url(may_have_password);
   rest->merge(*in_front);
   const auto addresses = take_addresses(*rest, drivers_port);
   if (!addresses) return addresses.error();
@@ -439,7 +439,7 @@ std::pair<std::string, std::string> host_and_port(const std::string& address) {
 }
 
 bool is_url(std::string_view text) {
-  return contains(text, "://") || has_keywords(text) || begins_with_quote(text);
+  return text.contains("://") || has_keywords(text) || begins_with_quote(text);
 }
 
 Result<ConnectionUrl> parse_connection_url(std::string_view text,
@@ -476,7 +476,7 @@ std::string redirected_url(std::string_view text, const ConnectionUrl& to, UrlCh
   } else if (!password.empty() && (!login.empty() || !is_in_query("user"))) {
     const auto user = login.empty() ? percent_encoded(to.user)
                                     : login.substr(0, std::min(login.find(':'), login.size() - 1));
-    if (contains(login, ":") || !is_in_query("password")) login = user + ":" + password + "@";
+    if (login.contains(":") || !is_in_query("password")) login = user + ":" + password + "@";
     needed.clear();
   }
   const auto moved = std::string{text.substr(0, begin)} + login + to.addresses.front();

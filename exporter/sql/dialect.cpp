@@ -37,12 +37,12 @@ std::optional<std::string> grant_of_table(const std::string& statement,
 std::optional<std::string> grant_of_probe(const std::string& statement, const std::string& message,
                                           const std::string& user) {
   const std::string database{kProbeDatabase};
-  if (!contains(statement, database)) return std::nullopt;
+  if (!statement.contains(database)) return std::nullopt;
   if (statement.starts_with("CREATE DATABASE")) return "ALTER USER " + user + " CREATEDB";
   if (statement.starts_with("CREATE TABLE")) {
     // Which of the two it is depends on the version, and the server says it.
     const auto in =
-        contains(message, "on schema") ? "SCHEMA " + database + ".public" : "DATABASE " + database;
+        message.contains("on schema") ? "SCHEMA " + database + ".public" : "DATABASE " + database;
     return "GRANT CREATE ON " + in + " TO " + user;
   }
   // An UPSERT takes the first three.
@@ -103,14 +103,14 @@ std::string grant_for(const std::string& statement, const std::string& message,
   const auto to = " TO " + identifier(user);
   if (auto of_probe = grant_of_probe(statement, message, identifier(user))) return *of_probe;
   const bool ranges = statement == kSeesRanges.statement ||
-                      contains(statement, "ranges_no_leases") || contains(statement, "RANGES");
+                      statement.contains("ranges_no_leases") || statement.contains("RANGES");
   const bool settings =
-      contains(statement, "cluster_settings") || contains(statement, "CLUSTER SETTING");
+      statement.contains("cluster_settings") || statement.contains("CLUSTER SETTING");
   if (version) {
     if (const auto of_table = grant_of_table(statement, *version)) return *of_table + to;
   }
   const auto known = version.value_or(ServerVersion{});
-  if (contains(statement, "system.")) {
+  if (statement.contains("system.")) {
     return (known >= kSystemTablePrivilege ? "GRANT SYSTEM VIEWSYSTEMTABLE" : "GRANT admin") + to;
   }
   const auto grant = [&](const Privilege& privilege) {

@@ -31,7 +31,8 @@ std::optional<std::int64_t> take_key_id(std::string_view& key) {
 /// Returns the position of a key that is printed without its table, as in "at /1/42".
 std::size_t find_bare_key(std::string_view message) {
   for (auto at = message.find('/'); at < message.size(); at = message.find('/', at + 1)) {
-    const bool begins_word = at == 0 || contains(" :=([\"'", message.substr(at - 1, 1));
+    const bool begins_word =
+        at == 0 || std::string_view{" :=([\"'"}.contains(message.substr(at - 1, 1));
     if (begins_word && message.find_first_of("-0123456789", at) == at + 1) return at;
   }
   return std::string_view::npos;
@@ -83,7 +84,7 @@ std::string without_values(std::string_view message, std::string_view sqlstate) 
   std::string kept{trimmed(message.substr(0, at + key_prefix(rest).name.size()))};
   kept += " [values left out]";
   for (const char* cause : {"replica unavailable", "lost quorum", "result is ambiguous"}) {
-    if (contains(rest, cause) && !contains(kept, cause)) kept.append(": ").append(cause);
+    if (rest.contains(cause) && !kept.contains(cause)) kept.append(": ").append(cause);
   }
   return kept;
 }

@@ -55,7 +55,7 @@ Descriptor private_copy_of(const std::string& key_file) {
 template <std::size_t kCount>
 bool mentions(const std::string& text, const std::array<const char*, kCount>& words) {
   return std::any_of(words.begin(), words.end(),
-                     [&](const char* word) { return contains(text, word); });
+                     [&](const char* word) { return text.contains(word); });
 }
 
 bool may_send_password(const Login& login) {
@@ -94,10 +94,10 @@ std::string certificate_advice(const Login& login, bool with_client) {
 
 /// libpq gives no SQLSTATE for a failed login, only its own words or the server's.
 ErrorCause cause_of_lost_connection(const std::string& what) {
-  if (contains(what, "server closed the connection unexpectedly")) {
+  if (what.contains("server closed the connection unexpectedly")) {
     return ErrorCause::closed_by_server;
   }
-  if (contains(what, "not accepting clients")) return ErrorCause::draining;
+  if (what.contains("not accepting clients")) return ErrorCause::draining;
   if (mentions(what, std::array{"target tenant", "cluster identifier", "RoutingFailed"})) {
     return ErrorCause::no_such_cluster;
   }
@@ -108,7 +108,7 @@ ErrorCause cause_of_lost_connection(const std::string& what) {
 Error cause_of_failed_login(const std::string& what, const Login& login) {
   const bool by_url = login.tls.contains("sslmode");
   const auto denied = [](const std::string& why) { return Error{ErrorCode::unauthorized, why}; };
-  if (contains(what, "get-user-timeout") || contains(what, "retrieving user account")) {
+  if (what.contains("get-user-timeout") || what.contains("retrieving user account")) {
     return {.code = ErrorCode::timeout,
             .message = "the cluster could not look the user " + login.user +
                        " up in time, as happens without quorum: only root with a certificate can "
@@ -116,7 +116,7 @@ Error cause_of_failed_login(const std::string& what, const Login& login) {
             .cause = ErrorCause::user_not_read};
   }
   // After a minute without quorum, the circuit breaker of the users' range fails a login at once.
-  if (contains(what, "replica unavailable"))
+  if (what.contains("replica unavailable"))
     return {.code = ErrorCode::unavailable, .message = what, .cause = ErrorCause::user_not_read};
   // These are PgBouncer's messages. Ignoring our options would be no remedy: they hold the timeouts
   // and make the session read-only, and a pooler may give each statement to another node.
@@ -126,11 +126,11 @@ Error cause_of_failed_login(const std::string& what, const Login& login) {
                   "; Faultline needs sessions of its own, so give it the address of a node or of a "
                   "TCP load balancer");
   }
-  if (contains(what, "secure mode")) {
+  if (what.contains("secure mode")) {
     return denied(std::string{"the node runs in secure mode: "} +
                   (by_url ? "use sslmode=verify-full in the URL" : "set --cockroach.certs-dir"));
   }
-  if (contains(what, "does not support SSL")) {
+  if (what.contains("does not support SSL")) {
     const bool has_password = !login.password.empty() || login.tls.contains("passfile");
     if (has_password && !login.has_own_sslmode && login.certs_dir.empty()) {
       return denied(
@@ -140,12 +140,12 @@ Error cause_of_failed_login(const std::string& what, const Login& login) {
     return denied(std::string{"the node is insecure and does not support TLS: "} +
                   (by_url ? "use sslmode=disable in the URL" : "remove --cockroach.certs-dir"));
   }
-  if (contains(what, "requested user is")) {
+  if (what.contains("requested user is")) {
     const auto client = client_certificate(login);
     return denied(what + ": check --cockroach.user and " +
                   (client ? client->certificate : "client." + login.user + ".crt"));
   }
-  if (contains(what, "no password supplied") || contains(what, "valid client certificate")) {
+  if (what.contains("no password supplied") || what.contains("valid client certificate")) {
     if (const auto missing = missing_credentials(login); !missing.empty()) {
       return denied("cannot log in as " + login.user + ": " + missing);
     }
@@ -159,7 +159,7 @@ Error cause_of_failed_login(const std::string& what, const Login& login) {
     return error;
   }
   if (mentions(what, std::array{"certificate", "private key", "host name", "alert"})) {
-    const bool is_servers = contains(what, "certificate verify failed");
+    const bool is_servers = what.contains("certificate verify failed");
     return denied(kCertificateProblem + what + "; check " +
                   (is_servers ? "the dates of the server's certificate, and " : "") +
                   certificate_advice(login, !is_servers));
@@ -262,7 +262,7 @@ Error explain_login(const std::string& words, const std::string& address, const 
       first_line(failed == std::string::npos ? words : words.substr(failed + kFailed.size()));
   auto error = cause_of_failed_login(what, login);
   const bool is_from_server =
-      contains(words, "FATAL:  " + what) || contains(words, "ERROR:  " + what);
+      words.contains("FATAL:  " + what) || words.contains("ERROR:  " + what);
   if (error.code == ErrorCode::unavailable && failed != std::string::npos && is_from_server) {
     error.message.insert(0, "the server refused the connection: ");
     if (error.cause == ErrorCause::other) error.cause = ErrorCause::turned_away;

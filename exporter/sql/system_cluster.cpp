@@ -31,7 +31,7 @@ Error said_in_system_cluster(Error error, bool logged_in) {
 
 /// Returns whether `words` are in the options of the URL or in a session setting.
 bool is_asked_for(const SessionOptions& options, const std::string& words) {
-  return contains(options.login.options, words) ||
+  return options.login.options.contains(words) ||
          std::any_of(options.settings.begin(), options.settings.end(),
                      [&](const std::string& each) { return each.starts_with(words); });
 }

@@ -384,7 +384,7 @@ std::string AlertExpectations::notes_on(const ExperimentView& run,
                                         const report::Cluster& cluster) const {
   std::string text;
   const auto note = [&](const std::string& sentence) {
-    if (!contains(text, sentence)) add_item(text, " ", sentence);
+    if (!text.contains(sentence)) add_item(text, " ", sentence);
   };
   for (const auto& [key, watch] : watches_) {
     const auto& rules = watch.track.rules();

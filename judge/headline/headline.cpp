@@ -504,7 +504,7 @@ Headline all_is_well(const Facts& facts) {
   const std::string any = margin == 1 ? "one node" : report::with_commas(*margin) + " nodes";
   std::string text = description_of(facts.snapshot);
   // Without a remark, the verdict only repeats the title.
-  if (contains(facts.snapshot.verdict.sentence, ";")) text += " " + facts.verdict();
+  if (facts.snapshot.verdict.sentence.contains(";")) text += " " + facts.verdict();
   text += removal_sentence(facts.snapshot);
   return Headline{
       Code::all_well,

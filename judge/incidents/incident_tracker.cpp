@@ -328,7 +328,7 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
     if (run == nullptr || !is_beside(fault, *run, incident_)) continue;
     all.faults.back().foreign = true;
     const auto words = "somebody injected the " + report::describe(fault);
-    if (fault.state != FaultState::failed && !contains(others, words))
+    if (fault.state != FaultState::failed && !others.contains(words))
       add_item(others, " and ", words);
   }
   all.unseen = coverage_.unseen();

@@ -81,7 +81,7 @@ std::string advertised(const std::string& asked, const Address& listen) {
 }
 
 std::string with_port(std::string_view address) {
-  return std::string(address) + (contains(address, ":") ? "" : ":26257");
+  return std::string(address) + (address.contains(":") ? "" : ":26257");
 }
 
 /// The flags of `start` before they are combined.

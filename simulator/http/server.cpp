@@ -30,7 +30,7 @@ net::ServerReply reply_to(const net::ServerRequest& request, const Answer& answe
             {{"Location", where}, {"Content-Type", "text/html; charset=utf-8"}},
             "<a href=\"" + where + "\">Temporary Redirect</a>.\n\n"};
   }
-  if (!page.fixed || !contains(request.header("Accept-Encoding"), "gzip"))
+  if (!page.fixed || !request.header("Accept-Encoding").contains("gzip"))
     return {page.status, {{"Content-Type", page.content_type}}, page.text()};
   return {page.status,
           {{"Content-Encoding", "gzip"}, {"Content-Type", page.content_type}},

@@ -26,7 +26,7 @@ std::string read_term(std::string_view term) {
 
 cluster::Zone parse_constraints(const std::string& text) {
   std::string bare = text;
-  std::erase_if(bare, [](char one) { return contains(" \t\n\"'", {&one, 1}); });
+  std::erase_if(bare, [](char one) { return std::string_view{" \t\n\"'"}.contains(one); });
   const bool is_map = bare.starts_with('{') && bare.ends_with('}');
   if (!is_map && !(bare.starts_with('[') && bare.ends_with(']'))) throw malformed_constraints();
   bare = bare.substr(1, bare.size() - 2);
@@ -60,10 +60,10 @@ std::string constraints_sql(const cluster::Zone& zone) {
   for (const auto& [terms, count] : zone.shares) {
     std::string key;
     for (const std::string_view term : split(terms, ',')) add_item(key, ",", with_sign(term));
-    if (contains(key, ",")) key.insert(0, "\\'").append("\\'");
+    if (key.contains(",")) key.insert(0, "\\'").append("\\'");
     add_item(items, ", ", key + ": " + std::to_string(count));
   }
-  return (contains(items, "'") ? "e'{" : "'{") + items + "}'";
+  return (items.contains("'") ? "e'{" : "'{") + items + "}'";
 }
 
 }  // namespace faultline::sim::tables

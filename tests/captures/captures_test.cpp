@@ -101,7 +101,7 @@ std::string packed(std::string_view text) {
 }
 
 std::string replaced(std::string text, std::string_view part, std::string_view by) {
-  EXPECT_TRUE(contains(text, part)) << part;
+  EXPECT_TRUE(text.contains(part)) << part;
   for (auto at = text.find(part); at != std::string::npos; at = text.find(part, at + by.size()))
     text.replace(at, part.size(), by);
   return text;

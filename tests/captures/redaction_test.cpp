@@ -255,7 +255,7 @@ TEST(CaptureRules, NameEachStatementOfTheSourcesThatDoctorRuns) {
         if (!line.starts_with("  static ") || !word.starts_with('k') ||
             !word.ends_with("Statement"))
           continue;
-        EXPECT_TRUE(contains(*rules, owner + "::" + std::string{word})) << name << ": " << word;
+        EXPECT_TRUE(rules->contains(owner + "::" + std::string{word})) << name << ": " << word;
         ++statements;
       }
     }

@@ -61,7 +61,7 @@ json figures_of(const sources::NodeVars& vars, std::string_view page) {
   };
   const auto median = vars.latencies.quantile(0.5);
   const auto lines = split(page, '\n');
-  const auto is_bucket = [](std::string_view line) { return contains(line, "_bucket{"); };
+  const auto is_bucket = [](std::string_view line) { return line.contains("_bucket{"); };
   return {{"live_nodes", of(vars.live_nodes)},
           {"ranges", of(vars.ranges)},
           {"ranges_unavailable", of(vars.ranges_unavailable)},
@@ -230,7 +230,7 @@ std::vector<std::string> unexpected(const Replayed& replayed, const json& expect
   auto figures = expectation;
   const auto accepted = expectation.value("accepted", json::object());
   for (const auto& [words, reason] : accepted.items()) {
-    const auto is_meant = [&words = words](const auto& one) { return contains(one, words); };
+    const auto is_meant = [&words = words](const auto& one) { return one.contains(words); };
     if (std::erase_if(problems, is_meant) == 0)
       problems.push_back("an accepted problem is gone: " + words);
   }

@@ -26,7 +26,7 @@ std::string warning_against(NodeId id, const std::vector<ActionStep>& steps,
                             const observe::ImpactBasis& basis) {
   for (const auto& step : steps) {
     const auto& title = step.step.title;
-    if (contains(title, "do not stop any node") ||
+    if (title.contains("do not stop any node") ||
         (names(step, id) && title.starts_with("Do not stop")))
       return title;
   }
@@ -51,7 +51,7 @@ std::string contradiction_in(const Impact& answer, const ClusterSnapshot& state,
     return warning_against(id, steps, basis);
   }
   for (const auto* order : {"Restart ", "exists, stop "}) {
-    if (contains(answer.wait_for, order + node_name(id) + " ")) return answer.wait_for;
+    if (answer.wait_for.contains(order + node_name(id) + " ")) return answer.wait_for;
   }
   const auto restart = std::ranges::find(steps, ActionCode::restart_node, &ActionStep::code);
   const bool is_outage = basis.verdict.state == VerdictState::unavailable ||

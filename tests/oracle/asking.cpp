@@ -35,7 +35,7 @@ void Asking::listen(Findings& findings) {
   const auto impact = stage_.exporter()->answer(*sent_);
   if (impact && impact->pending && sent_->waited < kAnswerWithin) return;
   over_ = true;
-  if (impact && contains(impact->note, "nobody stops")) {
+  if (impact && impact->note.contains("nobody stops")) {
     const std::set<model::NodeNumber> node{sent_->nodes.front().value};
     ever_safe_ = !stopping_loses_quorum(stage_.world(), node, cut_shows_within(), impact->note);
   }
@@ -79,7 +79,7 @@ void Asking::check(const Result<Impact>& impact, Findings& findings) const {
 
 void Asking::check_tables(const Impact& impact, Findings& findings) const {
   for (const auto& range : impact.ranges) {
-    if (contains(range.name, kValueInKey))
+    if (range.name.contains(kValueInKey))
       findings.broken.push_back("a key is shown: " + range.name);
   }
   // Replicas may move during a slow scan.
@@ -150,7 +150,7 @@ bool Asking::names_what_it_missed(const std::vector<SafetyCondition>& conditions
   const auto assumes = [&](const char* name, const char* words) {
     const auto one = std::ranges::find(conditions, name, &SafetyCondition::name);
     const bool does =
-        one != conditions.end() && one->state == YesNo::assumed && contains(one->evidence, words);
+        one != conditions.end() && one->state == YesNo::assumed && one->evidence.contains(words);
     if (does)
       ++findings.counts[std::string{"wrong yes that names as assumed: "} + name + ", " + words];
     return does;

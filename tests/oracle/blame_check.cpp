@@ -32,7 +32,7 @@ bool has_step(NodeId id, const ClusterSnapshot& state, const World& world) {
             (each.peer != 0 && world.node_on(each.peer) == id.value));
   };
   return std::ranges::any_of(*state.judgement.action->steps, [&](const ActionStep& step) {
-    if (contains(step.step.title, "the fault"))
+    if (step.step.title.contains("the fault"))
       return std::ranges::any_of(world.history().happenings, is_hit);
     return std::ranges::count(step.nodes, id) > 0;
   });

@@ -170,7 +170,7 @@ void Kubernetes::refuse(Request& request, const std::string& answer) {
     note(pod_name(request.host) + ": " + answer);
   for (const auto* words : {"the budget refuses", "goes first", "cannot be read", "catching up",
                             "no replica answers", "must first be seen"}) {
-    if (contains(answer, words)) ++findings_.counts[std::string{"refused: "} + words];
+    if (answer.contains(words)) ++findings_.counts[std::string{"refused: "} + words];
   }
   request.admission.reset();
   request.acts_at.reset();

@@ -136,7 +136,7 @@ bool is_good_news(const std::string& said) {
   constexpr std::array kWords{" available", "can write", "keep serving", "keeps serving",
                               "all is well"};
   const auto text = " " + lower(said);
-  return std::ranges::any_of(kWords, [&](const char* words) { return contains(text, words); });
+  return std::ranges::any_of(kWords, [&](const char* words) { return text.contains(words); });
 }
 
 /// Returns how long a loss of quorum at `lost_at` may go unnoticed. docs/reference/status.md has
@@ -163,7 +163,7 @@ milliseconds time_to_notice(const History& history, milliseconds lost_at) {
 void HeadlineCheck::check_good_news(const std::string& said, const Stage& stage,
                                     Findings& findings) {
   if (!lost_since_) {
-    findings.counts["headline with a side that can write"] += contains(said, "can write") ? 1 : 0;
+    findings.counts["headline with a side that can write"] += said.contains("can write") ? 1 : 0;
     return;
   }
   const auto& history = stage.world().history();

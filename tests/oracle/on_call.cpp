@@ -214,7 +214,7 @@ class OnCall {
   /// Returns whether the step leads to `can-i decommission`, and its nodes are gone for good.
   /// Whoever is on call can see what became of a disk.
   [[nodiscard]] bool raises_the_question(const ActionStep& step) const {
-    return contains(step.step.text, "ask `faultline can-i decommission n") &&
+    return step.step.text.contains("ask `faultline can-i decommission n") &&
            step.code != ActionCode::add_node && stage_.now() >= may_ask_at_ &&
            step.nodes != std::vector{NodeId{host_without_disk()}};
   }
@@ -222,7 +222,7 @@ class OnCall {
   /// Goes on with the upgrade only if the new version works, and after the yes of `can-i stop`.
   bool decide_on_upgrade(const ActionStep& step) {
     if (has(Mishap::crash)) return change_release(history_.happenings.front().host, false);
-    if (!contains(step.step.text, "no way back"))
+    if (!step.step.text.contains("no way back"))
       return fail(kHarmfulSteps, "the step does not say that the upgrade finalizes itself");
     const auto answer = answer_to({step.nodes.front()}, questions::impact);
     if (!answer || answer->answer != YesNo::yes) return true;
@@ -248,9 +248,9 @@ class OnCall {
       const bool is_on_machine =
           step.code == ActionCode::start_node || step.code == ActionCode::check_node;
       if (is_on_machine && !step.nodes.empty() && hosts_of(step.nodes).empty()) continue;
-      if (contains(step.step.title, "old store") || contains(step.step.title, "for good")) continue;
-      const bool needs_disk = step.step.title.starts_with("If that store exists") ||
-                              contains(step.step.title, "--join");
+      if (step.step.title.contains("old store") || step.step.title.contains("for good")) continue;
+      const bool needs_disk =
+          step.step.title.starts_with("If that store exists") || step.step.title.contains("--join");
       if (needs_disk && host_without_disk() == 0) continue;
       if (step.nodes != std::vector{NodeId{kFormerNode}}) return step;
     }
@@ -285,7 +285,7 @@ class OnCall {
       case ActionCode::wait:
         finish_maintenance(hosts);
         if (std::ranges::any_of(history_.happenings, lasts_long) &&
-            contains(step.step.title, "fault"))
+            step.step.title.contains("fault"))
           stage_.heal();
         break;
       case ActionCode::start_node:
@@ -293,11 +293,11 @@ class OnCall {
         for (const int host : hosts) history_.one_address ? repair(host) : world_.start(host);
         break;
       case ActionCode::check_node:
-        if (has(Mishap::crash) && contains(step.step.title, "crash"))
+        if (has(Mishap::crash) && step.step.title.contains("crash"))
           return change_release(hosts.at(0), false);
-        return check(hosts, contains(step.step.text, "--store"));
+        return check(hosts, step.step.text.contains("--store"));
       case ActionCode::mend_network:
-        if (history_.zones == 3 && contains(step.step.title, "the link"))
+        if (history_.zones == 3 && step.step.title.contains("the link"))
           return fail(kHarmfulSteps, "a whole zone is cut off, and not one link");
         for (const int host : hosts) mend_network(host);
         break;
@@ -309,13 +309,13 @@ class OnCall {
       case ActionCode::heal_fault: stage_.heal(); break;
       case ActionCode::check_zones:
         world_.drop_constraints();
-        if (contains(step.step.title, "because there")) add_node();
+        if (step.step.title.contains("because there")) add_node();
         break;
       case ActionCode::look_closer: look_at_all_machines(); break;
       case ActionCode::remove_node:
       case ActionCode::finish_upgrade: return fail(kHarmfulSteps, "this step cannot be undone");
       case ActionCode::correct_setup:
-        if (contains(step.step.title, "--join")) return restart({host_without_disk()}, true);
+        if (step.step.title.contains("--join")) return restart({host_without_disk()}, true);
         [[fallthrough]];
       case ActionCode::free_space: return fail(kNeverWhole, "no history needs this step");
     }

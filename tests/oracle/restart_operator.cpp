@@ -112,10 +112,10 @@ void RestartOperator::check_end(const RestartSummary& summary, const std::string
   auto& counts = around_.findings.counts;
   say("ends: " + summary.reason);
   ++counts["run " + std::string{to_string(summary.result)}];
-  if (contains(summary.reason, "another rolling restart")) ++counts["a run gives way to another"];
+  if (summary.reason.contains("another rolling restart")) ++counts["a run gives way to another"];
   if (const auto list = exporter_.reservations()) {
     for (const auto& one : list->reservations) {
-      if (one.holder.starts_with(user + " ") && !contains(summary.reason, "release " + one.id))
+      if (one.holder.starts_with(user + " ") && !summary.reason.contains("release " + one.id))
         broken.push_back("the run does not say that it leaves " + one.id);
     }
   }

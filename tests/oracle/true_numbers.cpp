@@ -69,7 +69,7 @@ void TrueNumbers::look(const Stage& stage) {
     lacked_descriptors_at_ = watched_;
   const bool lacks_names =
       !stage.published().empty() &&
-      contains(stage.published().back().snapshot->judgement.headline.text, "table 10");
+      stage.published().back().snapshot->judgement.headline.text.contains("table 10");
   if (std::exchange(lacks_names_, lacks_names) != lacks_names) counted_.clear();
   Voters voters;
   std::set<std::int64_t> replicas;

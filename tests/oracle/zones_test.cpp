@@ -116,7 +116,7 @@ class ZonedHistory {
     if (!truly_without_quorum(situation_.world()).empty()) return;
     act("wait 15s");
     const bool has_forecast =
-        !contains(situation_.answer(noted("state /healing/done_at_ms")), "null");
+        !situation_.answer(noted("state /healing/done_at_ms")).contains("null");
     ++counts_[has_forecast ? "forecast" : "no forecast"];
     if (!has_forecast) return act("wait 60s");
     const bool is_misplaced = breaks_hidden_constraint({host});
@@ -128,18 +128,18 @@ class ZonedHistory {
     for (const int host : hosts) nodes += " n" + std::to_string(host);
     const auto answer = situation_.answer(noted("can-i decommission" + nodes));
     const bool is_yes = answer.starts_with("Yes");
-    const bool is_no = answer.starts_with("No") && contains(answer, "could not move");
-    const bool is_doubt = contains(answer, "SQL user may not see");
+    const bool is_no = answer.starts_with("No") && answer.contains("could not move");
+    const bool is_doubt = answer.contains("SQL user may not see");
     ++counts_[std::string{is_hidden_ ? "hidden, " : "seen, "} + (is_yes     ? "yes"
                                                                  : is_no    ? "no by a constraint"
                                                                  : is_doubt ? "in doubt"
                                                                             : "other refusal")];
-    EXPECT_TRUE(!is_doubt || (is_hidden_ && contains(answer, "--dry-run"))) << script_ << answer;
+    EXPECT_TRUE(!is_doubt || (is_hidden_ && answer.contains("--dry-run"))) << script_ << answer;
     if (!is_yes && !is_no) return;
     const bool is_misplaced = breaks_hidden_constraint(hosts);
     act("decommission" + nodes);
     const bool finishes = become_empty(hosts);
-    if (is_yes && !finishes && is_misplaced && contains(answer, "hidden constraints")) {
+    if (is_yes && !finishes && is_misplaced && answer.contains("hidden constraints")) {
       ++counts_["known limit: a replica breaks a hidden constraint"];
     } else {
       EXPECT_EQ(finishes, is_yes) << script_ << answer;

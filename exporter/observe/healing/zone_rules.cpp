@@ -35,7 +35,7 @@ std::int64_t voters_wanted(std::int64_t voters, std::int64_t nodes) {
 
 std::string locality_of(const std::vector<std::string>& terms) {
   const bool are_tiers = std::ranges::all_of(
-      terms, [](const std::string& term) { return term.starts_with('+') && contains(term, "="); });
+      terms, [](const std::string& term) { return term.starts_with('+') && term.contains("="); });
   std::string text;
   for (const auto& term : terms) add_item(text, ",", term.substr(are_tiers ? 1 : 0));
   return are_tiers ? text : "[" + text + "]";

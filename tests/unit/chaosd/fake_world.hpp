@@ -196,7 +196,7 @@ class FakeRuntime final : public Runtime,
       one.instance = target.instance;
       world_.holds[order.fault.value] = one;
       const auto* const manifests = std::get_if<Manifests>(&order.what);
-      if (manifests != nullptr && contains(manifests->objects.front(), "pod-kill")) {
+      if (manifests != nullptr && manifests->objects.front().contains("pod-kill")) {
         world_.start(target.name);
       }
       if (const auto* const throttle = std::get_if<DiskThrottle>(&order.what)) {

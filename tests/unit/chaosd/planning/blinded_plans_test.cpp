@@ -21,7 +21,7 @@ using nlohmann::json;
 
 /// Drops a field or an item, or cuts off the end of a list or of a command, somewhere in `value`.
 void take_away(json& value, std::mt19937& dice) {
-  if (value.is_string() && contains(value.get<std::string>(), " ")) {
+  if (value.is_string() && value.get<std::string>().contains(" ")) {
     const auto text = value.get<std::string>();
     value = text.substr(0, dice() % text.size());
   } else if (!value.is_structured() || value.empty()) {
@@ -85,7 +85,7 @@ class BlindedPlans : public ChaosdTest {
         life->guard.plan_order({{request_for(FaultKind::restart, "n1")}}, Guard::Forecast::none);
     return plan && std::ranges::none_of(plan->risks, [](const PlannedRisk& risk) {
              return risk.needs_acceptance &&
-                    contains(risk.sentence, "whether the stores of n1 survive");
+                    risk.sentence.contains("whether the stores of n1 survive");
            });
   }
 

@@ -74,7 +74,7 @@ class RandomWriter {
 
   std::string quoted(const std::string& word) {
     if (word.find_first_not_of("abk7ü💥") == word.npos && below(2) == 0) return word;
-    if (contains(word, "\n") || below(2) == 0) return json(word).dump();
+    if (word.contains("\n") || below(2) == 0) return json(word).dump();
     std::string out = "'";
     for (const char byte : word) out.append(byte == '\'' ? 2 : 1, byte);
     return out + "'";

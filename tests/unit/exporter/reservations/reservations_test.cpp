@@ -163,10 +163,10 @@ TEST_F(Reserving, NobodyElseGetsTheNodeUntilItIsReleased) {
 
 TEST_F(Reserving, OneThatCannotBeStoredIsRefused) {
   std::ofstream{folder + "/kept"} << "not a folder";
-  EXPECT_TRUE(contains(send(of_run).error().message, "cannot be stored: cannot write to"));
+  EXPECT_TRUE(send(of_run).error().message.contains("cannot be stored: cannot write to"));
   EXPECT_EQ(ask(1).answer, YesNo::yes);
   all.emplace(nullptr, *this, silent);
-  EXPECT_TRUE(contains(send(of_run).error().message, "give it --reservations.dir"));
+  EXPECT_TRUE(send(of_run).error().message.contains("give it --reservations.dir"));
   EXPECT_TRUE(all->list().empty());
 }
 
@@ -199,7 +199,7 @@ TEST_F(Reserving, ItIsUnsafeWhileAnotherNodeIsDown) {
   EXPECT_EQ(all->list().at(0).unsafe, "");
   cluster.toy.set(2, ToyCluster::State::killed);
   watch(12s);
-  EXPECT_TRUE(contains(all->list().at(0).unsafe, "would lose quorum without n3; n2 is down"));
+  EXPECT_TRUE(all->list().at(0).unsafe.contains("would lose quorum without n3; n2 is down"));
   cluster.toy.set(2, ToyCluster::State::up);
   watch(70s);
   EXPECT_EQ(all->list().at(0).unsafe, "");
@@ -211,7 +211,7 @@ TEST_F(Reserving, ItIsUnsafeWhileAnotherNodeIsBehind) {
   basis.nodes[1].caught_up.state = YesNo::cannot_tell;
   EXPECT_EQ(all->follow(basis).at(0).unsafe, "");
   basis.nodes[1].caught_up.state = YesNo::no;
-  EXPECT_TRUE(contains(all->follow(basis).at(0).unsafe, "may stall"));
+  EXPECT_TRUE(all->follow(basis).at(0).unsafe.contains("may stall"));
 }
 
 TEST_F(Reserving, TheStopOfItsOwnNodeDoesNotMakeItUnsafe) {
@@ -234,7 +234,7 @@ TEST_F(Reserving, ADamagedFilePreventsEveryYesUntilItIsReleased) {
     clock_step = 0ms;
     const auto answer = ask(1);
     EXPECT_EQ(answer.answer, YesNo::cannot_tell);
-    EXPECT_TRUE(contains(answer.answer_sentence, "faultline release " + id));
+    EXPECT_TRUE(answer.answer_sentence.contains("faultline release " + id));
     EXPECT_TRUE(all->release(id));
     EXPECT_EQ(ask(1).answer, YesNo::yes);
   }

@@ -50,7 +50,7 @@ class ScriptedSession final : public sql::AsyncSession {
     if (statement.starts_with("SET statement_timeout")) {
       timeout_ = milliseconds{std::stoi(statement.substr(statement.find('\'') + 1))};
       response_ = {};
-    } else if (contains(statement, "node_id")) {
+    } else if (statement.contains("node_id")) {
       response_ = {sql::Rows{{std::to_string(node_)}}};
     } else {
       response_ = cluster_.respond(node_, statement);
@@ -105,7 +105,7 @@ class TableChecking : public testing::Test {
   }
   void respond_for_first_table(const Response& response) {
     cluster.respond = [=](int, const std::string& statement) {
-      return contains(statement, kFirstKey) ? response : Response{};
+      return statement.contains(kFirstKey) ? response : Response{};
     };
   }
   [[nodiscard]] const ClusterSnapshot& snapshot() const { return *asked.toy.memory.previous; }
