@@ -538,7 +538,10 @@ export interface Schedule {
   times?: number | null;
   not_before_ms?: number | null;
   not_after_ms?: number | null;
-  window?: {
+  window?: /**
+   * In UTC. Can span midnight; `days` are then the days on which it starts.
+   */
+  {
     from: string;
     to: string;
     /**

@@ -29,11 +29,14 @@ export type Alerts = {
    * The longest in Prometheus' configuration. It is read during an incident.
    */
   scrape_interval_ms: number | null;
+  /**
+   * All alerts of this cluster. Its interval is the median, and evaluated_at_ms is the latest.
+   */
   all: AlertSelection;
   /**
    * One for each match that a run expects.
    */
-  selections: AlertSelection1[];
+  selections: AlertSelection[];
 } | null;
 /**
  * What the exporter has measured by asking ranges of the user's tables for their leaseholders. null: --collector.tables is off.
@@ -240,9 +243,18 @@ export interface Snapshot {
    */
   targets: Target[];
   ledger?: Ledger;
-  clients?: ClientLoad2;
-  clients_balanced?: ClientLoad3;
-  traffic?: ClientLoad4;
+  /**
+   * Test writes through all nodes, in the last second.
+   */
+  clients?: ClientLoad;
+  /**
+   * As clients, but rate and errors only count the nodes that are serving, if any is.
+   */
+  clients_balanced?: ClientLoad;
+  /**
+   * The statements of all clients, as the nodes count them.
+   */
+  traffic?: ClientLoad;
   healing?: Healing;
   /**
    * Experiments that run, or whose last run ended in the last minute.
@@ -260,6 +272,9 @@ export interface Snapshot {
   delayed_stops?: DelayedStop[];
   alerts?: Alerts;
   table_checks?: TableChecks;
+  /**
+   * Recordings of earlier releases do not have it.
+   */
   judgement?: Judgement;
 }
 export interface Cluster {
@@ -487,8 +502,14 @@ export interface Node {
    */
   serving?: boolean;
   status?: NodeStatus;
+  /**
+   * Test writes through this node, in the last second.
+   */
   clients?: ClientLoad;
-  traffic?: ClientLoad1;
+  /**
+   * The statements of all clients of this node, from its own metrics (sql_service_latency, sql_failure_count).
+   */
+  traffic?: ClientLoad;
 }
 /**
  * The node's liveness record, from the gossip of another node.
@@ -698,37 +719,9 @@ export interface ClientsOfNode {
   left_out: boolean;
 }
 /**
- * Test writes through this node, in the last second.
+ * Statements of SQL clients during one period. When valid is false, the numbers are null.
  */
 export interface ClientLoad {
-  valid: boolean;
-  /**
-   * Why it is not valid; empty when it is.
-   */
-  reason: string;
-  /**
-   * The end of the period.
-   */
-  at_ms: number | null;
-  period_ms: number | null;
-  /**
-   * Statements per second, including those that failed.
-   */
-  rate: number | null;
-  /**
-   * Statements per second that failed.
-   */
-  errors: number | null;
-  /**
-   * Latency of those that succeeded; null if none did.
-   */
-  p50_ms: number | null;
-  p99_ms: number | null;
-}
-/**
- * The statements of all clients of this node, from its own metrics (sql_service_latency, sql_failure_count).
- */
-export interface ClientLoad1 {
   valid: boolean;
   /**
    * Why it is not valid; empty when it is.
@@ -779,18 +772,10 @@ export interface Connectivity {
   sentence: string;
 }
 export interface Cut {
-  /**
-   * @minItems 2
-   * @maxItems 2
-   */
   nodes: [number, number];
   since_ms: number;
 }
 export interface LinkRecord {
-  /**
-   * @minItems 2
-   * @maxItems 2
-   */
   nodes: [number, number];
   /**
    * A link that fails is suspected, and cut after 10 s. It is reconnecting if one of its nodes has just returned, or its fault has just ended. It is unknown if the counts are missing, or may mean another link.
@@ -1056,90 +1041,6 @@ export interface Ledger {
    * Writes that are due per node and second: --probe.rate.
    */
   rate?: number | null;
-}
-/**
- * Test writes through all nodes, in the last second.
- */
-export interface ClientLoad2 {
-  valid: boolean;
-  /**
-   * Why it is not valid; empty when it is.
-   */
-  reason: string;
-  /**
-   * The end of the period.
-   */
-  at_ms: number | null;
-  period_ms: number | null;
-  /**
-   * Statements per second, including those that failed.
-   */
-  rate: number | null;
-  /**
-   * Statements per second that failed.
-   */
-  errors: number | null;
-  /**
-   * Latency of those that succeeded; null if none did.
-   */
-  p50_ms: number | null;
-  p99_ms: number | null;
-}
-/**
- * As clients, but rate and errors only count the nodes that are serving, if any is.
- */
-export interface ClientLoad3 {
-  valid: boolean;
-  /**
-   * Why it is not valid; empty when it is.
-   */
-  reason: string;
-  /**
-   * The end of the period.
-   */
-  at_ms: number | null;
-  period_ms: number | null;
-  /**
-   * Statements per second, including those that failed.
-   */
-  rate: number | null;
-  /**
-   * Statements per second that failed.
-   */
-  errors: number | null;
-  /**
-   * Latency of those that succeeded; null if none did.
-   */
-  p50_ms: number | null;
-  p99_ms: number | null;
-}
-/**
- * The statements of all clients, as the nodes count them.
- */
-export interface ClientLoad4 {
-  valid: boolean;
-  /**
-   * Why it is not valid; empty when it is.
-   */
-  reason: string;
-  /**
-   * The end of the period.
-   */
-  at_ms: number | null;
-  period_ms: number | null;
-  /**
-   * Statements per second, including those that failed.
-   */
-  rate: number | null;
-  /**
-   * Statements per second that failed.
-   */
-  errors: number | null;
-  /**
-   * Latency of those that succeeded; null if none did.
-   */
-  p50_ms: number | null;
-  p99_ms: number | null;
 }
 /**
  * When all ranges will be fully replicated again, and what that waits for.
@@ -1461,7 +1362,7 @@ export interface DelayedStop {
   enforced: boolean;
 }
 /**
- * All alerts of this cluster. Its interval is the median, and evaluated_at_ms is the latest.
+ * The alerts that have some labels, and the health of the rules that can produce them.
  */
 export interface AlertSelection {
   match: {
@@ -1551,78 +1452,6 @@ export interface ActiveAlert {
   hold_ms: number;
 }
 /**
- * The alerts that have some labels, and the health of the rules that can produce them.
- */
-export interface AlertSelection1 {
-  match: {
-    [k: string]: string;
-  };
-  rules: number;
-  /**
-   * Says which rules were treated as paging alerts. Omitted unless match has the label __pages__.
-   */
-  pages?: string;
-  /**
-   * The rules whose selectors have no series. Omitted if none is known.
-   */
-  blind?: {
-    /**
-     * Those that lack series in every operand of `or`.
-     */
-    count: number;
-    /**
-     * With series, none of them would fire for a shorter fault.
-     */
-    needs_ms: number;
-    /**
-     * With series, none of them would fire sooner after a fault began.
-     */
-    fires_after_ms?: number;
-    sentence: string;
-  };
-  /**
-   * The rules whose series were not looked up, which happens only in incidents. Omitted if 0.
-   */
-  unchecked?: number;
-  /**
-   * How long its firing alerts may outlast their cause, by keep_firing_for and the window of their expression. Omitted if 0 or over 10 minutes.
-   */
-  keeps_firing_ms?: number;
-  /**
-   * Names the rules that compare a count of nodes with a number, also those outside of match. Omitted if none is known.
-   */
-  node_counts?: string;
-  /**
-   * A label of match that none of the rules is known to give.
-   */
-  unsure_label: string;
-  /**
-   * Changes when the definition of one of the rules does.
-   */
-  digest: string;
-  /**
-   * Each rule has been evaluated since this time.
-   */
-  evaluated_at_ms: number | null;
-  interval_ms: number;
-  /**
-   * Names a rule that fails, with its error.
-   */
-  failure: string;
-  /**
-   * Names a rule that is not being evaluated.
-   */
-  stall: string;
-  /**
-   * The newest first.
-   */
-  active: ActiveAlert[];
-  /**
-   * Alerts that became active at this time or before may be left out.
-   */
-  cut_at_ms: number | null;
-}
-/**
  * What was measured of one table.
  */
 export interface CheckedTable {
@@ -1643,7 +1472,7 @@ export interface CheckedTable {
   silence: TableSilence;
 }
 /**
- * Recordings of earlier releases do not have it.
+ * What the facts of the snapshot mean. Clients show it and decide nothing themselves.
  */
 export interface Judgement {
   headline: Headline;
@@ -2267,6 +2096,9 @@ export interface Rebuild {
  */
 export interface NextAction {
   code: ActionCode;
+  /**
+   * What to do.
+   */
   step: Remark;
   /**
    * The nodes that the step is about.
@@ -2280,8 +2112,14 @@ export interface NextAction {
    * When the trouble began.
    */
   since_ms: number | null;
-  risk: Remark1;
-  outlook: Remark2;
+  /**
+   * What is at risk.
+   */
+  risk: Remark;
+  /**
+   * What happens if nobody acts.
+   */
+  outlook: Remark;
   /**
    * When that happens.
    */
@@ -2294,26 +2132,15 @@ export interface NextAction {
    * In an outage, the nodes that must keep running.
    */
   survivors?: number[];
-  leave_alone?: Remark4;
+  /**
+   * Says in words that the survivors must keep running.
+   */
+  leave_alone?: Remark;
 }
 /**
- * What to do.
+ * A short statement, and a sentence or two that explain it. Both may be empty.
  */
 export interface Remark {
-  title: string;
-  text: string;
-}
-/**
- * What is at risk.
- */
-export interface Remark1 {
-  title: string;
-  text: string;
-}
-/**
- * What happens if nobody acts.
- */
-export interface Remark2 {
   title: string;
   text: string;
 }
@@ -2322,25 +2149,14 @@ export interface Remark2 {
  */
 export interface ActionStep {
   code: ActionCode;
-  step: Remark3;
+  /**
+   * What to do.
+   */
+  step: Remark;
   /**
    * The nodes that the step is about.
    */
   nodes: number[];
-}
-/**
- * What to do.
- */
-export interface Remark3 {
-  title: string;
-  text: string;
-}
-/**
- * Says in words that the survivors must keep running.
- */
-export interface Remark4 {
-  title: string;
-  text: string;
 }
 /**
  * Turns the snapshot with seq == base_seq into the one with seq: `set` and each entry of `nodes` are merge patches (as RFC 7396, except that null is a value, unknown, and never removes a member) of the top level and of the node with that id; nodes in `removed_nodes` are removed. A client whose snapshot is not base_seq sends {"type":"resync"} and gets a snapshot.
@@ -2354,12 +2170,16 @@ export interface DeltaFrame {
   /**
    * Merge patch of the top level, without nodes. Arrays are replaced completely.
    */
-  set: {};
+  set: {
+    [k: string]: unknown;
+  };
   /**
    * node_id as text -> merge patch of that node; an unknown id is a new node.
    */
   nodes: {
-    [k: string]: {};
+    [k: string]: {
+      [k: string]: unknown;
+    };
   };
   removed_nodes: number[];
 }
@@ -2464,7 +2284,7 @@ export interface Ranges {
   /**
    * In key order. Empty above 2,000 ranges: `tables` has the sums.
    */
-  ranges: Range1[];
+  ranges: Range[];
 }
 export interface TableRanges {
   /**
@@ -2475,6 +2295,9 @@ export interface TableRanges {
    * Those that begin in the table. The other counts are of these, too.
    */
   ranges: number;
+  /**
+   * The range that begins before the table and contains its first rows, or all of them. Left out if there is none.
+   */
   shared_range?: Range;
   underreplicated: number;
   /**
@@ -2494,37 +2317,7 @@ export interface TableRanges {
     [k: string]: number;
   } | null;
 }
-/**
- * The range that begins before the table and contains its first rows, or all of them. Left out if there is none.
- */
 export interface Range {
-  id: number;
-  /**
-   * As in `tables`.
-   */
-  table: string;
-  /**
-   * Node ids, sorted.
-   */
-  replicas: number[];
-  /**
-   * Those of the replicas that count for quorum, sorted.
-   */
-  voters?: number[];
-  /**
-   * Those of the replicas that were made in place of a node that is still down, sorted. Omitted if there are none.
-   */
-  rebuilt_on?: number[];
-  /**
-   * null: unknown, or none.
-   */
-  leaseholder: number | null;
-  /**
-   * unavailable: without quorum; moving: a replica is being added or removed.
-   */
-  state: 'healthy' | 'underreplicated' | 'unavailable' | 'moving';
-}
-export interface Range1 {
   id: number;
   /**
    * As in `tables`.

@@ -28,10 +28,10 @@
   </p>
   <ul>
     {#each lanes.slice(0, most) as { name, summary, note, bars }, index (index)}
-      {@const end = x(bars.at(-1)?.to ?? 0)}
-      {@const fits = end + textWidth(note, em) < width}
-      {@const start = x(bars[0]?.from ?? 0)}
-      {@const at = !fits && start > textWidth(note, em) ? start : end}
+      {const end = $derived(x(bars.at(-1)?.to ?? 0))}
+      {const fits = $derived(end + textWidth(note, em) < width)}
+      {const start = $derived(x(bars[0]?.from ?? 0))}
+      {const at = $derived(!fits && start > textWidth(note, em) ? start : end)}
       <li>
         <span class="name" title="{name} {summary}">{name}</span>
         <span class="lane">

@@ -54,7 +54,7 @@
 </script>
 
 {#each deaths as at (at)}
-  {@const top = rowTop(1, em)}
+  {const top = $derived(rowTop(1, em))}
   <i class="death" style:left="{x(at)}px" style:top="{top}px" style:height="{floor - top}px"></i>
 {/each}
 <i class="now" style:left="{now}px" style:height="{floor + 3}px"></i>

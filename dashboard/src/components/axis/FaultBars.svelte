@@ -47,7 +47,7 @@
   {#each shown as { bar, name, top, left, done, rest, place, planned } (bar.key)}
     <li class={bar.state} style:top="{top}px" style:left="{left}px">
       {#if bar.bounds}
-        {@const first = x(bar.bounds.from)}
+        {const first = $derived(x(bar.bounds.from))}
         <i class="rest" style:left="{first - left}px" style:width="{x(bar.bounds.to) - first}px"></i>
       {/if}
       {#if done > 0}<i class="done" style:width="{done}px"></i>{/if}

@@ -10,9 +10,9 @@
 </script>
 
 <div class="row quiet small">
-  <button class="bare" type="button" aria-expanded={isOpen} onclick={() => (isOpen = !isOpen)}
-    >Timeline<Icon name="down" /></button
-  >
+  <button class="bare" type="button" aria-expanded={isOpen} onclick={() => (isOpen = !isOpen)}>
+    Timeline<Icon name="down" />
+  </button>
   <p class="row end">
     {#if desk.lesson?.trip}Only the clients’ results are measured. The paths and discs are an
       illustration.

@@ -57,26 +57,30 @@
 </script>
 
 {#each lanes as lane, index (lane.column)}
-  {@const value = values[index] ?? null}
-  {@const tone = lane.tone === 'none' ? 'plain' : lane.tone}
+  {const value = $derived(values[index] ?? null)}
+  {const tone = $derived(lane.tone === 'none' ? 'plain' : lane.tone)}
   {#if lane.peak}
-    {@const { left, top } = placeOf(lane, lane.peak)}
+    {const { left, top } = $derived(placeOf(lane, lane.peak))}
     <p class={['t peak', lane.peak.tone ?? tone]} style:left="{left}px" style:top="{top}px">
       <span class="sr-only">{lane.name}:</span>
       <span data-testid="peak-{lane.column}">{lane.peak.text}</span>
     </p>
   {/if}
   {#if value !== null}
-    {@const at = x(hovered ?? now)}
+    {const at = $derived(x(hovered ?? now))}
     <i
       class={value === 0 && lane.tone !== 'none' ? 'good' : tone}
       style:left="{at}px"
       style:top="{heightOf(lane, value)}px"
     ></i>
     {#if hovered !== null}
-      <b class={{ before: at > width / 2 }} style:left="{at}px" style:top="{lane.base - em * 1.5}px"
-        >{lane.format(value)}</b
+      <b
+        class={{ before: at > width / 2 }}
+        style:left="{at}px"
+        style:top="{lane.base - em * 1.5}px"
       >
+        {lane.format(value)}
+      </b>
     {/if}
   {/if}
 {/each}

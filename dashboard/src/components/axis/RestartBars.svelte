@@ -14,16 +14,14 @@
 <!-- Hidden from screen readers, because the list of nodes says the same in words. -->
 <div aria-hidden="true" data-testid="restarts">
   {#each bars as { name, from, back, to, row } (name)}
-    {@const down = x(back) - x(from)}
-    {@const behind = x(to) - x(back)}
-    {@const first = fitting(down, `${name} down`, name)}
+    {const down = $derived(x(back) - x(from))}
+    {const behind = $derived(x(to) - x(back))}
+    {const first = $derived(fitting(down, `${name} down`, name))}
     <p style:top="{rowTop(row, em)}px" style:left="{x(from)}px">
       <b style:width="{down}px">{first}</b>
-      <span style:width="{behind}px"
-        >{first
-          ? fitting(behind, 'catching up')
-          : fitting(behind, `${name} catching up`, name)}</span
-      >
+      <span style:width="{behind}px">
+        {first ? fitting(behind, 'catching up') : fitting(behind, `${name} catching up`, name)}
+      </span>
     </p>
   {/each}
 </div>

@@ -199,7 +199,7 @@
     white-space: nowrap;
   }
   .lane {
-    margin-top: -1.15em;
+    margin-top: -1.45em; /* The last name must leave room to touch the button below it. */
   }
   .names .last {
     bottom: -0.375rem;

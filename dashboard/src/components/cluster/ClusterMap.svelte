@@ -82,8 +82,15 @@
 
 <section class={['map', { old: desk.isOld }]} aria-label="Map of the cluster" data-testid="map">
   <div
-    class={['stage', { taught: teaches, wrapped: isWrapped, columns: layout.hasColumns }]}
-    class:cramped={layout.isCramped}
+    class={[
+      'stage',
+      {
+        taught: teaches,
+        wrapped: isWrapped,
+        columns: layout.hasColumns,
+        cramped: layout.isCramped,
+      },
+    ]}
     style:--card-width="{layout.cardWidth}px"
     style:--card-padding="{layout.cardPadding}px"
     style:--card-gap="{layout.cardGap}px"
@@ -101,7 +108,7 @@
   >
     <div class="regions">
       {#each regions as region (region.name)}
-        {@const name = `region ${region.name}`}
+        {const name = $derived(`region ${region.name}`)}
         <div class="region">
           {#if region.name}
             <h2>
@@ -112,14 +119,15 @@
                 aria-haspopup={hasMenus && !targets ? 'dialog' : undefined}
                 aria-expanded={expanded(name)}
                 onclick={(event) => press({ name, nodes: region.nodes }, event)}
-                >{capital(name)}</button
               >
+                {capital(name)}
+              </button>
             </h2>
           {/if}
           <div class="nodes">
             {#each region.zones as zone (zone.name)}
               {#each zone.nodes as id (id)}
-                {@const node = snapshot?.nodes.find((one) => one.node_id === id)}
+                {const node = $derived(snapshot?.nodes.find((one) => one.node_id === id))}
                 {#if node && snapshot}
                   <div class="column">
                     {#if !isWrapped && !teaches}<MapClients
@@ -152,7 +160,7 @@
           data-testid="cut"
         >
           {#each cuts as x, index (index)}
-            {@const swing = Math.min(room.em / 2, layout.cardGap * 0.7)}
+            {const swing = $derived(Math.min(room.em / 2, layout.cardGap * 0.7))}
             <svg viewBox="0 0 1 100" width="1" height="100%" preserveAspectRatio="none">
               <path d={crackOf(x, swing, 0, 100)} />
             </svg>

@@ -42,17 +42,17 @@
       onchange={({ currentTarget }) => desk.show({ follow: currentTarget.value })}
     >
       {#each choices as { name, short, state, meaning } (name)}
-        <option value={name} data-state={state}
-          >{short}{state === 'available' ? '' : `: ${meaning}`}</option
-        >
+        <option value={name} data-state={state}>
+          {short}{state === 'available' ? '' : `: ${meaning}`}
+        </option>
       {/each}
     </select>
   </div>
 {/if}
 {#if summary && summary.stopped.length > 0}
-  <button type="button" class="tables bare" data-testid="tables" onclick={showList}
-    ><span class="say hurt"><Icon name="no" /><u>{summary.text}</u></span></button
-  >
+  <button type="button" class="tables bare" data-testid="tables" onclick={showList}>
+    <span class="say hurt"><Icon name="no" /><u>{summary.text}</u></span>
+  </button>
 {:else if summary}
   <p class={['tables say', desk.isOld ? 'plain' : summary.tone]} data-testid="tables">
     {#if desk.isOld}As of the last data: {summary.text.toLowerCase()}{:else}<Icon

@@ -129,14 +129,14 @@
   {#if canBreak}
     <div class="kinds" role="radiogroup" aria-label="Fault">
       {#each offers as offer (offer.word)}
-        <label
-          ><input
+        <label>
+          <input
             type="radio"
             name="kind"
             checked={chosen === offer}
             onchange={() => (chosen = offer)}
-          />{offer.word}</label
-        >
+          />{offer.word}
+        </label>
       {/each}
     </div>
     <p role="status" data-testid="plan">
@@ -146,9 +146,9 @@
       {:else}<b class={[words.tone, { t: words.tone !== 'none' }]}>{words.title}.</b>
         {text}{/if}
     </p>
-    <button class="go" type="button" aria-disabled={!isReady} onclick={inject}
-      >{title} for {duration(draft.durationS * 1_000)}</button
-    >
+    <button class="go" type="button" aria-disabled={!isReady} onclick={inject}>
+      {title} for {duration(draft.durationS * 1_000)}
+    </button>
   {:else if open.length === 0}
     <p>{desk.whyNoFaults}</p>
   {/if}
@@ -159,16 +159,20 @@
       onclick={() => {
         void controls.undo(...group);
         leave();
-      }}>End “{faultName(...group)}” now</button
+      }}
     >
+      End “{faultName(...group)}” now
+    </button>
   {/each}
   <button
     type="button"
     onclick={() => {
       desk.open('node', nodes);
       leave();
-    }}>Details of {name}</button
+    }}
   >
+    Details of {name}
+  </button>
 </div>
 
 <style>

@@ -98,8 +98,9 @@
     aria-haspopup={expanded === null ? undefined : 'dialog'}
     aria-expanded={expanded}
     {onclick}
-    >{#if expanded !== null && !isDense}<Icon name="more" />{/if}</button
   >
+    {#if expanded !== null && !isDense}<Icon name="more" />{/if}
+  </button>
   <span class="top">
     <b>n{id}</b>
     {#if !isDense}<span class={['zone', { spare: !isLive }]}>{zone}</span>{/if}
@@ -119,11 +120,11 @@
   </span>
   <span class="sum">
     <span class="line">
-      <span class="amount" data-testid="replicas"
-        >{isDense || (extra && (layout.isWrapped || extra[0].length > 5))
+      <span class="amount" data-testid="replicas">
+        {isDense || (extra && (layout.isWrapped || extra[0].length > 5))
           ? `${count(replicas)} repl.`
-          : amountOf(replicas, 'replica')}</span
-      >
+          : amountOf(replicas, 'replica')}
+      </span>
       {#if !isDense}{@render remark()}{/if}
     </span>
     <span class="line">

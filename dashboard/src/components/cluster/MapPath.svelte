@@ -59,7 +59,7 @@
       {/each}
     </svg>
     {#each order as id (id)}
-      {@const role = roleOf(id, range, writes)[layout.isDense ? 1 : 0]}
+      {const role = $derived(roleOf(id, range, writes)[layout.isDense ? 1 : 0])}
       {#if role}
         <p class="role" style:left="{middle(id)}px" data-testid="role-n{id}">
           <span class="sr-only">n{id}:</span>
@@ -74,8 +74,10 @@
           style:left="{label.x}px"
           style:top="{label.y}px"
           aria-hidden="true"
-          data-testid="hop">{label.text}</span
+          data-testid="hop"
         >
+          {label.text}
+        </span>
       {/if}
     {/each}
   {/if}

@@ -17,8 +17,10 @@
           <button
             type="button"
             aria-pressed={desk.showsMap === (name === 'Map')}
-            onclick={() => desk.show({ grid: name !== 'Map' })}>{name}</button
+            onclick={() => desk.show({ grid: name !== 'Map' })}
           >
+            {name}
+          </button>
         {/each}
       </div>
     </div>

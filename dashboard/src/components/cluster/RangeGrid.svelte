@@ -153,7 +153,7 @@
   <div class="body">
     <div class="rows">
       {#each rows as row, index (row.key)}
-        {@const label = labels[index]}
+        {const label = $derived(labels[index])}
         <button
           type="button"
           class={['row', { split: index > 0 && row.region !== rows[index - 1]?.region }]}

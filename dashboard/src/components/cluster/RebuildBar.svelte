@@ -12,9 +12,9 @@
     <b class="t num" data-testid="rebuild-figure">{bar.figure}</b>
     <span>{bar.text}</span>
     {#if bar.outlookTone && bar.outlook}
-      <span class={['outlook say', bar.outlookTone]}
-        ><Icon name={bar.outlookTone === 'good' ? 'ok' : 'warn'} />{bar.outlook}</span
-      >
+      <span class={['outlook say', bar.outlookTone]}>
+        <Icon name={bar.outlookTone === 'good' ? 'ok' : 'warn'} />{bar.outlook}
+      </span>
     {:else}
       <span class="outlook quiet">{bar.outlook}</span>
     {/if}

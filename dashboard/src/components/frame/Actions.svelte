@@ -24,9 +24,9 @@
     {:else if cluster.retryInMs !== null}
       <button type="button" onclick={retry}>Retry now</button>
     {:else if !controls}
-      <button type="button" aria-pressed={panel === 'ask'} onclick={() => desk.toggle('ask')}
-        >Can I stop a node?</button
-      >
+      <button type="button" aria-pressed={panel === 'ask'} onclick={() => desk.toggle('ask')}>
+        Can I stop a node?
+      </button>
     {:else}
       <button
         class="breaks"
@@ -35,8 +35,9 @@
         aria-disabled={desk.whyNoFaults !== null}
         aria-describedby={desk.whyNoFaults ? 'why-not' : undefined}
         onclick={() => desk.whyNoFaults === null && desk.toggle('break')}
-        ><Icon name="bolt" />Break…</button
       >
+        <Icon name="bolt" />Break…
+      </button>
     {/if}
     {#if controls}
       <button
@@ -45,8 +46,9 @@
         aria-disabled={!canHeal || controls.healing}
         title={canHeal ? null : 'No fault is active.'}
         onclick={() => canHeal && controls.healAll()}
-        >{controls.healing ? 'Healing…' : 'Heal everything'}</button
       >
+        {controls.healing ? 'Healing…' : 'Heal everything'}
+      </button>
     {/if}
   {/if}
 </div>

@@ -21,7 +21,7 @@
 
 <dl>
   {#each figures as figure, index (figure.id)}
-    {@const note = age || figure.note}
+    {const note = $derived(age || figure.note)}
     <div>
       <dt><Term term={figure.term} text={figure.label} end={index > 1 || figures.length < 3} /></dt>
       <dd data-testid="number-{figure.id}">

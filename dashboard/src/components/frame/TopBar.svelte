@@ -45,15 +45,17 @@
           desk.homeTab,
         ) || '?'}
         aria-current={desk.view.tab === tab ? 'page' : undefined}
-        onclick={(event) => choose(event, tab)}>{capital(tab)}</a
+        onclick={(event) => choose(event, tab)}
       >
+        {capital(tab)}
+      </a>
     {/each}
   </nav>
   <div class="row where">
     {#if past && !desk.offline && replay.source}<span class="file">{replay.source}</span>{/if}
-    {#if isSimulated}<span title="This is Faultline’s simulator, not a real CockroachDB cluster"
-        >Simulated</span
-      >{/if}
+    {#if isSimulated}<span title="This is Faultline’s simulator, not a real CockroachDB cluster">
+        Simulated
+      </span>{/if}
     {#if desk.watchOnly}<span class="say plain"><Icon name="eye" />Watch only</span>{/if}
     <span class="row mode" hidden={desk.teaches && mode === 'Live'}>
       <i class={['dot', { off: mode !== 'Live' }]}></i>
@@ -63,14 +65,18 @@
     {#if desk.hasLesson && !desk.preferences.lesson}<button
         class="bare"
         type="button"
-        onclick={() => desk.openLesson()}>Lesson</button
-      >{/if}
+        onclick={() => desk.openLesson()}
+      >
+        Lesson
+      </button>{/if}
     <button
       class="bare help"
       type="button"
       aria-pressed={desk.view.panel === 'help'}
-      onclick={() => desk.toggle('help')}>Help</button
+      onclick={() => desk.toggle('help')}
     >
+      Help
+    </button>
   </div>
   <Actions {retry} />
 </header>

@@ -33,7 +33,7 @@
     {#if client.name !== `n${client.node}`}<span class="quiet">on n{client.node}</span>{/if}
   </p>
   {#each actions as action (action)}
-    {@const result = cut ? resultsOf(results, client, action).at(-1) : lesson.added}
+    {const result = $derived(cut ? resultsOf(results, client, action).at(-1) : lesson.added)}
     <div class="line" data-testid={action}>
       {#if controls}
         <button
@@ -41,15 +41,16 @@
           class={{ breaks: asked?.node === client.node && asked.action === action }}
           aria-disabled={!isReady}
           onclick={() => isReady && lesson.clients.press(controls, client.node, action)}
-          >{kActionNames[action]}</button
         >
+          {kActionNames[action]}
+        </button>
       {:else}<b>{kActionNames[action]}</b>{/if}
       <div role="status">
         {#if waiting[client.node] === action}
           <p class="quiet">waiting for n{client.node}…</p>
         {:else if result}
-          {@const { figure, rest, tone, note } = resultWords(result)}
-          {@const isOlder = !isCut && result.cut_since_ms !== null}
+          {const { figure, rest, tone, note } = $derived(resultWords(result))}
+          {const isOlder = $derived(!isCut && result.cut_since_ms !== null)}
           <!-- The drawn write must have reached a quorum of the discs first. -->
           {#key result.sent_at_ms}
             <p

@@ -49,7 +49,7 @@
     {/if}
   {/each}
   {#if !cut && trip?.added}
-    {@const { length } = trip.write.voters}
+    {const { length } = $derived(trip.write.voters)}
     {#key trip.added.sent_at_ms}
       <h3 class="delayed" style:animation-delay="{trip.commitS}s">
         Committed at {Math.floor(length / 2) + 1} of {length}

@@ -8,12 +8,12 @@
 
 <span class={['hold', { old: isOld, bare: !value }]} data-testid="disc">
   {#if value}
-    <b style:--digits={Math.max(2, value.length)}
-      ><span data-testid="value">{value}</span>
-      {#key value}{#if was}<i style:animation-delay="{was.untilS}s" aria-hidden="true"
-            >{was.value}</i
-          >{/if}{/key}</b
-    >
+    <b style:--digits={Math.max(2, value.length)}>
+      <span data-testid="value">{value}</span>
+      {#key value}{#if was}<i style:animation-delay="{was.untilS}s" aria-hidden="true">
+            {was.value}
+          </i>{/if}{/key}
+    </b>
   {/if}
   <span class="role">{label}</span>
 </span>

@@ -65,8 +65,10 @@
         class="bare"
         type="button"
         aria-expanded={showsAll}
-        onclick={() => (showsAll = !showsAll)}>Chapters</button
+        onclick={() => (showsAll = !showsAll)}
       >
+        Chapters
+      </button>
     {/if}
     <button
       class="bare"
@@ -74,20 +76,24 @@
       aria-label="Share a watch-only link"
       title="Share a watch-only link"
       aria-expanded={isShared}
-      onclick={() => (isShared = !isShared)}><Icon name="eye" /></button
+      onclick={() => (isShared = !isShared)}
     >
+      <Icon name="eye" />
+    </button>
     <button
       class="bare"
       type="button"
       aria-label="Close the lesson"
       title="Close the lesson"
-      onclick={onclose}><Icon name="no" /></button
+      onclick={onclose}
     >
+      <Icon name="no" />
+    </button>
   </div>
   {#if isShared}<WatchLink />{/if}
   <ol>
     {#each kChapters as chapter, index (chapter.step)}
-      {@const isFirst = !hasBegun && index === 0}
+      {const isFirst = $derived(!hasBegun && index === 0)}
       <li class={{ open: chapter.step === step }}>
         {#if !controls || chapter.step === step}
           <h3 class="title"><Glyph {index} />{chapter.title}</h3>
@@ -98,16 +104,18 @@
             aria-disabled={!isListRead()}
             id={isFirst ? 'lesson-next' : undefined}
             onclick={() => press({ does: 'open', step: chapter.step })}
-            ><Glyph {index} /><span>{chapter.title}</span><Icon name="next" /></button
           >
+            <Glyph {index} /><span>{chapter.title}</span><Icon name="next" />
+          </button>
         {/if}
         {#if chapter.step === step && page}
           <div class="text">
             <div class="text" data-testid="lesson" aria-live="polite">
               {#each desk.isOld ? ['The lesson is waiting for current data.'] : page.text as text, at (at)}
                 <p>
-                  {#each text.split('*') as part, place (place)}{#if place % 2}<b>{part}</b
-                      >{:else}{part}{/if}{/each}
+                  {#each text.split('*') as part, place (place)}{#if place % 2}<b>
+                        {part}
+                      </b>{:else}{part}{/if}{/each}
                 </p>
               {/each}
               {#each page.points ?? [] as [mark, claim, evidence] (mark)}
@@ -123,8 +131,10 @@
                       class={{ breaks: (lesson.guess ?? guess) === guess }}
                       type="button"
                       aria-pressed={lesson.guess === guess}
-                      onclick={() => (next?.focus(), (lesson.guess = guess))}>{guess}</button
+                      onclick={() => (next?.focus(), (lesson.guess = guess))}
                     >
+                      {guess}
+                    </button>
                   {/each}
                 </div>
               {/if}
@@ -135,8 +145,10 @@
                 title="Press N to jump to this button"
                 aria-disabled={!allows(page.action)}
                 bind:this={next}
-                onclick={() => press(page.action)}>{page.button}</button
+                onclick={() => press(page.action)}
               >
+                {page.button}
+              </button>
               <p class="waits small" role="status" data-testid="waits">
                 {page.waits && stop(`Waiting: ${page.waits}`)}
               </p>

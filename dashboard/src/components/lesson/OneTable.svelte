@@ -10,9 +10,9 @@
   };
 </script>
 
-<svg class="arrows" aria-hidden="true"
-  ><path d="M{x} {4 * em}v{2 * em}{middles.map(arrowTo).join('')}" /></svg
->
+<svg class="arrows" aria-hidden="true">
+  <path d="M{x} {4 * em}v{2 * em}{middles.map(arrowTo).join('')}" />
+</svg>
 <p style:left="{x}px"><Icon name="table" /><b>One table</b></p>
 
 <style>

@@ -65,8 +65,10 @@
     class="token"
     style:offset-path="path('{d}')"
     style:animation-delay="{fromS}s"
-    style:animation-duration="{toS - fromS}s">{text}</b
+    style:animation-duration="{toS - fromS}s"
   >
+    {text}
+  </b>
 {/snippet}
 
 <div
@@ -93,16 +95,18 @@
   </svg>
   {#each wires as { d, hop, label }, index (index)}
     {#if label.text}
-      <span class={{ red: isBlocked(hop) }} style:left="{label.x}px" style:top="{label.y}px"
-        >{label.text}</span
-      >
+      <span class={{ red: isBlocked(hop) }} style:left="{label.x}px" style:top="{label.y}px">
+        {label.text}
+      </span>
     {/if}
     {#if isBlocked(hop)}
       <b
         class={['stays', { red: isStopped, moves: isSending }]}
         style:offset-path="path('{d}')"
-        data-testid="stopped">+1</b
+        data-testid="stopped"
       >
+        +1
+      </b>
     {/if}
   {/each}
   {#key added?.sent_at_ms}

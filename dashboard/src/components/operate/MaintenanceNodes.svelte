@@ -14,8 +14,10 @@
         <span>{began === null ? '' : stopwatch(began - maintenance.started_at_ms)}</span>
         <span
           class={{ 't risk': stage === 'down' || stage === 'catching_up', quiet: began === null }}
-          ><b>n{id}</b> {text}</span
         >
+          <b>n{id}</b>
+          {text}
+        </span>
       </li>
     {/each}
   </ol>

@@ -34,7 +34,7 @@
       <tr>
         <th scope="row">n{from.node_id}</th>
         {#each nodes as to (to.node_id)}
-          {@const link = from.connectivity.peers.find((peer) => peer.node_id === to.node_id)}
+          {const link = $derived(from.connectivity.peers.find((peer) => peer.node_id === to.node_id))}
           {#if from === to}<td class="self"></td>
           {:else}
             <td

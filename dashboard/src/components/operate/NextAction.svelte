@@ -49,9 +49,9 @@
     <p class="quiet small"><WithCode text={step.text} /></p>
     {#each machinesOf(index) as node (node.node_id)}
       <p class="row small machine">
-        <b>n{node.node_id}</b><code>{node.address}</code><span class="quiet end"
-          >{zoneOf(node)}</span
-        >
+        <b>n{node.node_id}</b><code>{node.address}</code><span class="quiet end">
+          {zoneOf(node)}
+        </span>
         {#if code !== 'remove_node'}<NodeSwitch id={node.node_id} onlyStart />{/if}
       </p>
     {/each}

@@ -55,16 +55,18 @@
         placeholder="Filter: n3, eu-b, down…"
         bind:value={filter}
       />
-      <span class="quiet" role="status"
-        >{isWhole ? listed.length : Math.min(listed.length, kFewNodes)} of {members.length} nodes</span
-      >
+      <span class="quiet" role="status">
+        {isWhole ? listed.length : Math.min(listed.length, kFewNodes)} of {members.length} nodes
+      </span>
       {#if listed.length > kFewNodes}
         <button
           class="bare end"
           type="button"
           aria-expanded={isWhole}
-          onclick={() => (isWhole = !isWhole)}>{isWhole ? 'Show less' : 'Show all'}</button
+          onclick={() => (isWhole = !isWhole)}
         >
+          {isWhole ? 'Show less' : 'Show all'}
+        </button>
       {/if}
     </div>
   {/if}
@@ -83,11 +85,11 @@
     </thead>
     <tbody>
       {#each isWhole ? listed : listed.slice(0, kFewNodes) as node (node.node_id)}
-        {@const id = node.node_id}
-        {@const { sign, word, gone, gone_since_ms: went } = stateOf(node)}
-        {@const changed = word === 'Live' ? node.started_at_ms : gone && went}
-        {@const colour = colourOf(node)}
-        {@const said = answers.get(id)}
+        {const id = $derived(node.node_id)}
+        {const { sign, word, gone, gone_since_ms: went } = $derived(stateOf(node))}
+        {const changed = $derived(word === 'Live' ? node.started_at_ms : gone && went)}
+        {const colour = $derived(colourOf(node))}
+        {const said = $derived(answers.get(id))}
         <tr class={[colour, { gone, chosen: desk.view.nodes.includes(id) }]}>
           <th scope="row">
             <button
@@ -95,14 +97,16 @@
               type="button"
               aria-label="Details of n{id}"
               data-testid="row-n{id}"
-              onclick={() => desk.open('node', [id])}>n{id}</button
+              onclick={() => desk.open('node', [id])}
             >
+              n{id}
+            </button>
           </th>
           <td>{zoneOf(node) || kUnknown}</td>
           <td class="wide quiet address" title={node.address}><code>{node.address}</code></td>
-          {#if hasVersions}<td class="wide quiet version" title={node.version}
-              >{node.version || kUnknown}</td
-            >{/if}
+          {#if hasVersions}<td class="wide quiet version" title={node.version}>
+              {node.version || kUnknown}
+            </td>{/if}
           <td>
             <span class="say">
               {#if sign}<span aria-hidden="true">{sign}</span>{:else}<i class="dot"></i>{/if}
@@ -115,7 +119,7 @@
           <td class="number num wide">{count(node.leader_ranges)}</td>
           <td>
             {#if !desk.isPast && !gone}
-              {@const look = said && kAnswerLooks[said.answer]}
+              {const look = $derived(said && kAnswerLooks[said.answer])}
               <button
                 class="bare answer"
                 type="button"

@@ -21,16 +21,17 @@
 
 <div class="sheet">
   {#if scene}
-    {@const isCut = scene.snapshot.nodes.some(hasCut)}
+    {const isCut = $derived(scene.snapshot.nodes.some(hasCut))}
     {#if desk.followed.hasTableNews}<TableList {scene} />{/if}
     <NodeTable snapshot={scene.snapshot} now={scene.now} {overview} />
     {#if isCut}<section><Mesh snapshot={scene.snapshot} /></section>{/if}
     {#if !scene.past}
-      {@const { nodes, cluster } = scene.snapshot}
+      {const { nodes, cluster } = $derived(scene.snapshot)}
       <div class="pair advice">
         {#if overview && later.parts}
-          {@const lacksNodes =
-            cluster.nodes_up < cluster.nodes_expected || overview.restart_plan.left_out.length > 0}
+          {const lacksNodes = $derived(
+            cluster.nodes_up < cluster.nodes_expected || overview.restart_plan.left_out.length > 0,
+          )}
           <section><later.parts.RestartPlan plan={overview.restart_plan} {nodes} /></section>
           <section><later.parts.SurvivalTable survival={overview.survival} {lacksNodes} /></section>
         {:else}

@@ -21,21 +21,23 @@
     <thead>
       <tr>
         <th scope="col"><h2>{title}</h2></th>
-        {#each levels as level (level)}<th scope="col" class="quiet small">{capital(level)}</th
-          >{/each}
+        {#each levels as level (level)}<th scope="col" class="quiet small">
+            {capital(level)}
+          </th>{/each}
       </tr>
     </thead>
     <tbody>
       {#each survival.databases as database (database.name)}
-        {@const { name, alike, can_lose_nodes: spare } = database}
+        {const { name, alike, can_lose_nodes: spare } = $derived(database)}
         <tr>
-          <th scope="row">{name || 'Other tables'}{alike > 0 ? ` and ${count(alike)} more` : ''}</th
-          >
+          <th scope="row">
+            {name || 'Other tables'}{alike > 0 ? ` and ${count(alike)} more` : ''}
+          </th>
           {#each levels as level (level)}
-            {@const { survives, lost_with: places } = database[level]}
-            {@const { word, icon, tone } = kAnswerLooks[survives]}
-            {@const named = alike > 0 ? [] : places}
-            {@const note = level === 'node' && spare > 1 ? [`${spare} at once`] : named}
+            {const { survives, lost_with: places } = $derived(database[level])}
+            {const { word, icon, tone } = $derived(kAnswerLooks[survives])}
+            {const named = $derived(alike > 0 ? [] : places)}
+            {const note = $derived(level === 'node' && spare > 1 ? [`${spare} at once`] : named)}
             <td title={list(named, 8)}>
               <span class={['say', tone]}>
                 <Icon name={icon} />{word}{note.length === 1 ? ` (${note[0]})` : ''}

@@ -16,16 +16,16 @@
 </script>
 
 {#snippet table(name: string)}
-  {@const short = tables.find((one) => one.name === name)?.short ?? name}
-  <button type="button" class="bare" onclick={() => desk.show({ tab: 'cluster', follow: name })}
-    ><span class="sr-only">{name.slice(0, -short.length)}</span>{short}</button
-  >
+  {const short = $derived(tables.find((one) => one.name === name)?.short ?? name)}
+  <button type="button" class="bare" onclick={() => desk.show({ tab: 'cluster', follow: name })}>
+    <span class="sr-only">{name.slice(0, -short.length)}</span>{short}
+  </button>
 {/snippet}
 
 {#if desk.followed.hasTableNews || isPartly}
   <section class={['small', desk.isOld ? 'plain' : 'hurt']} id="table-list" tabindex="-1">
     {#if unavailable}
-      {@const { listed, more } = unavailable}
+      {const { listed, more } = $derived(unavailable)}
       <div class="head">
         <h2>Unavailable tables{desk.isOld ? ', as of the last data' : ''}</h2>
         {#if lasted}<span class="say num"><Icon name="clock" />for {lasted}</span>{/if}

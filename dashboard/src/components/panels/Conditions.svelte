@@ -31,19 +31,19 @@
       if (list.open && !open) list.scrollIntoView();
     }}
   >
-    <summary
-      >{held < conditions.length ? `${held} of ` : ''}{conditions.length} safety checks passed</summary
-    >
+    <summary>
+      {held < conditions.length ? `${held} of ` : ''}{conditions.length} safety checks passed
+    </summary>
     <ul>
       {#each conditions as one (one.name)}
-        {@const [icon, tone] = kLooks[one.state]}
-        {@const isSkipped = one.checked === false}
+        {const [icon, tone] = $derived(kLooks[one.state])}
+        {const isSkipped = $derived(one.checked === false)}
         <li class={tone}>
           <span class="t"><Icon name={icon} /></span>
           <p>
-            <b class={{ 'sr-only': one.state === 'holds' }}
-              >{isSkipped ? 'Not checked' : capital(one.state)}:</b
-            >
+            <b class={{ 'sr-only': one.state === 'holds' }}>
+              {isSkipped ? 'Not checked' : capital(one.state)}:
+            </b>
             {stop(capital(one.claim))}
             {#if showsAll || (one.state !== 'holds' && one.state !== 'assumed' && !isSkipped)}
               <span class="quiet">
@@ -60,8 +60,9 @@
       type="button"
       aria-expanded={showsAll}
       onclick={() => (showsAll = !showsAll)}
-      >{showsAll ? 'Hide the evidence' : 'Show the evidence'}</button
     >
+      {showsAll ? 'Hide the evidence' : 'Show the evidence'}
+    </button>
   </details>
 {/if}
 

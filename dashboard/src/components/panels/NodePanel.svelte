@@ -79,7 +79,7 @@
   <h2>{nodes.length} nodes</h2>
   <ul class="lines">
     {#each nodes as one (one.node_id)}
-      {@const state = stateOf(one)}
+      {const state = $derived(stateOf(one))}
       <li>
         <span>n{one.node_id}</span>
         <button class="chip" type="button" onclick={() => desk.open('node', [one.node_id])}

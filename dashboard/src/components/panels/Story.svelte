@@ -43,7 +43,7 @@
         {isLastTime ? `Last incident, ${ago(scene.now - start)}` : 'What happened'}
       </h2>
       {#if all.length > brief.length}
-        {@const more = scene.maintenance ? 'Show the last incident' : 'Show all'}
+        {const more = $derived(scene.maintenance ? 'Show the last incident' : 'Show all')}
         <button
           class="bare"
           type="button"
@@ -82,7 +82,7 @@
       </ol>
       {#if isOver && incident}
         <p class="small" data-testid="outcome">{incident.summary}</p>
-        {@const lasted = failedFor(incident, incident.started_at_ms)}
+        {const lasted = $derived(failedFor(incident, incident.started_at_ms))}
         {#if lasted}
           <p class="quiet small" data-testid="failed-for">
             {clientsOf(scene.snapshot).name} failed{lasted}.

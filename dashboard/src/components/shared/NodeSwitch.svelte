@@ -21,8 +21,10 @@
     aria-label="{button.word} n{id}"
     aria-disabled={isBusy || button.obstacle !== ''}
     title={button.obstacle}
-    onclick={() => desk.switches?.press(id)}>{button.word}</button
+    onclick={() => desk.switches?.press(id)}
   >
+    {button.word}
+  </button>
 {/if}
 
 <style>

@@ -3,5 +3,6 @@
   const { text }: { text: string } = $props();
 </script>
 
-{#each text.split('`') as part, index (index)}{#if index % 2 === 1}<code>{part}</code
-    >{:else}{part}{/if}{/each}
+{#each text.split('`') as part, index (index)}{#if index % 2 === 1}<code>
+      {part}
+    </code>{:else}{part}{/if}{/each}

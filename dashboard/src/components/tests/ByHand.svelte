@@ -57,11 +57,13 @@
   <div role="group" aria-labelledby="included">
     <h2 id="included">Incidents to include</h2>
     {#each series as { id, title, started_at_ms: at } (id)}
-      <label class="row small"
-        ><input type="checkbox" checked={ids.includes(id)} onchange={() => toggle(id)} /><span
-          class="quiet num">{timeOfDay(at)}</span
-        >{title}</label
-      >
+      <label class="row small">
+        <input type="checkbox" checked={ids.includes(id)} onchange={() => toggle(id)} /><span
+          class="quiet num"
+        >
+          {timeOfDay(at)}
+        </span>{title}
+      </label>
     {/each}
   </div>
 {/if}

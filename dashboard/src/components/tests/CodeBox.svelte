@@ -23,9 +23,9 @@
 <div role="group" aria-label={title}>
   <div class="row">
     <h3 class="cap">{title}</h3>
-    <button class="bare end" type="button" aria-live="polite" onclick={copy}
-      ><Icon name="copy" />{last.text === text ? last.word : 'Copy'}</button
-    >
+    <button class="bare end" type="button" aria-live="polite" onclick={copy}>
+      <Icon name="copy" />{last.text === text ? last.word : 'Copy'}
+    </button>
     {@render children?.()}
   </div>
   <pre bind:this={box}>{#each text.split(/([\w-]+:(?=\s))/) as part, index (index)}<span

@@ -11,8 +11,8 @@
   <h3 class="cap">Earlier runs</h3>
   <ul class="small" data-testid="runs">
     {#each reports as report (report.id)}
-      {@const look = lookOf(report)}
-      {@const when = since(report.started_at_ms, now)}
+      {const look = $derived(lookOf(report))}
+      {const when = $derived(since(report.started_at_ms, now))}
       <li class="row">
         {#if look}<span class={['say', look.tone]}>{look.sign} {look.word}</span>{/if}
         <span class="num">{when}</span>
@@ -22,8 +22,10 @@
           href=".{reportUrl(report.id, 'html')}"
           target="_blank"
           rel="noopener"
-          aria-label="Report of {when}">Report</a
+          aria-label="Report of {when}"
         >
+          Report
+        </a>
       </li>
     {:else}
       <li class="quiet">There are no earlier runs with a report.</li>

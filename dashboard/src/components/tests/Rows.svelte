@@ -19,7 +19,7 @@
   <h3 class="cap">{title}</h3>
   <ol data-testid={id}>
     {#each rows as { text, state, note }, index (index)}
-      {@const [icon, tone, word] = kLooks[state ?? 'planned']}
+      {const [icon, tone, word] = $derived(kLooks[state ?? 'planned'])}
       <li class={tone}>
         {#if state}<span class="say" role="img" aria-label={word}><Icon name={icon} /></span>
         {:else}<span class="t small">{index + 1}</span>{/if}

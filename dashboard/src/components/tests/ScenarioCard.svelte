@@ -51,11 +51,11 @@
   <div>
     <h2>{scenario.title}</h2>
     {#if goesOn}
-      <span class="say did small num"
-        ><Icon name="busy" />Running for {stopwatch(
+      <span class="say did small num">
+        <Icon name="busy" />Running for {stopwatch(
           scene.now - (experiment?.started_at_ms ?? scene.now),
-        )}</span
-      >
+        )}
+      </span>
     {/if}
     <p class="quiet">
       {#if experiment?.reason}
@@ -72,26 +72,33 @@
     </p>
   </div>
   {#if controls && experiment && isRunning(experiment)}
-    <button class="end" type="button" onclick={() => controls.endRun(experiment.id)}
-      >End the run</button
-    >
+    <button class="end" type="button" onclick={() => controls.endRun(experiment.id)}>
+      End the run
+    </button>
   {:else if controls && why === null && isKnown && !goesOn}
     <button
       class="go end"
       type="button"
       aria-disabled={busy}
       aria-label="Run {scenario.title}"
-      onclick={() => !busy && desk.run(order)}>Run</button
+      onclick={() => !busy && desk.run(order)}
     >
+      Run
+    </button>
   {/if}
 </div>
 {@render children?.()}
 {#if places.length > 0 && !goesOn}
   <div class="chips" role="group" aria-label="Where">
     {#each places as one (one)}
-      <button class="chip" type="button" aria-pressed={one === place} onclick={() => (picked = one)}
-        >{placeName(one)}</button
+      <button
+        class="chip"
+        type="button"
+        aria-pressed={one === place}
+        onclick={() => (picked = one)}
       >
+        {placeName(one)}
+      </button>
     {/each}
   </div>
 {/if}
@@ -132,9 +139,9 @@
     {#if isKnown}
       <div>
         <CodeBox title={fileNameOf(file)} text={yamlOf(file)}>
-          <button class="bare" type="button" onclick={() => download(file)}
-            ><Icon name="save" />Download</button
-          >
+          <button class="bare" type="button" onclick={() => download(file)}>
+            <Icon name="save" />Download
+          </button>
         </CodeBox>
         <CodeBox
           title="Run it in CI"

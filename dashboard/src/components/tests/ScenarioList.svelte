@@ -19,16 +19,17 @@
 {#snippet rows(scenarios: Scenario[])}
   <ul>
     {#each scenarios as one (one.title)}
-      {@const [report] = tests.reportsOf(one)}
-      {@const look = report && lookOf(report)}
+      {const [report] = $derived(tests.reportsOf(one))}
+      {const look = $derived(report && lookOf(report))}
       <li class={{ chosen: shown === one.title }}>
         <button
           class="bare"
           type="button"
           aria-pressed={shown === one.title}
           onclick={() => desk.show({ pane: 'scenario', scenario: one.order.name })}
-          >{one.title}</button
         >
+          {one.title}
+        </button>
         <p class="quiet small">
           {#if running?.name === one.order.name}
             <span class="say did">Running</span>
@@ -55,21 +56,25 @@
     type="button"
     aria-pressed={desk.view.pane === 'reports'}
     onclick={() => desk.show({ pane: desk.view.pane === 'reports' ? 'scenario' : 'reports' })}
-    >All reports</button
   >
+    All reports
+  </button>
 </div>
 {#if desk.controls && tests.reports?.some((one) => !one.experiment)}
   <button
     type="button"
     aria-pressed={desk.view.pane === 'manual'}
-    onclick={() => desk.show({ pane: 'manual', reports: null })}>Manual faults</button
+    onclick={() => desk.show({ pane: 'manual', reports: null })}
   >
+    Manual faults
+  </button>
 {/if}
 {@render rows(all.filter((one) => !impossible.includes(one)))}
 {#if impossible.length > 0}
   <details>
-    <summary class="small quiet">Not possible here: {plural(impossible.length, 'scenario')}</summary
-    >
+    <summary class="small quiet">
+      Not possible here: {plural(impossible.length, 'scenario')}
+    </summary>
     {@render rows(impossible)}
   </details>
 {/if}

@@ -15,11 +15,11 @@
       <h3>{region.name ? `Region ${region.name}` : 'Nodes'}</h3>
       {#each region.zones as zone (zone.name)}
         {#each zone.nodes as id (id)}
-          {@const node = snapshot?.nodes.find((one) => one.node_id === id)}
+          {const node = $derived(snapshot?.nodes.find((one) => one.node_id === id))}
           {#if node && snapshot}
-            {@const holding = desk.fitsMap ? squares?.nodes.get(id) : undefined}
-            {@const { word } = stateOf(node)}
-            {@const hindrance = hindranceOf(node, snapshot)}
+            {const holding = $derived(desk.fitsMap ? squares?.nodes.get(id) : undefined)}
+            {const { word } = $derived(stateOf(node))}
+            {const hindrance = $derived(hindranceOf(node, snapshot))}
             <div
               class={['card', toneOf(node, snapshot)]}
               role="group"

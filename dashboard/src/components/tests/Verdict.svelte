@@ -49,8 +49,8 @@
   {/if}
   <ul data-testid="checks">
     {#each expectations as check, index (index)}
-      {@const { state, sentence, met_so_far: isSettled } = check}
-      {@const { sign, word, tone } = kCheckLooks[isSettled ? 'met' : state]}
+      {const { state, sentence, met_so_far: isSettled } = $derived(check)}
+      {const { sign, word, tone } = $derived(kCheckLooks[isSettled ? 'met' : state])}
       <li class={tone}>
         <b class="t" role="img" aria-label={word}>{sign}</b>
         <span>{capital(shortNameOf(check))}</span>
