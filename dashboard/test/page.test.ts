@@ -62,7 +62,7 @@ test('the tab is in the address, and Escape leads back to Cluster', async () => 
   screen.getByRole('link', { name: 'Operate' }).click();
   await tick();
   expect(location.search).toBe('?tab=operate');
-  button('Can I stop n2?').click();
+  button(/^Can I stop n2\?/).click();
   await tick();
   expect(location.search).toBe('?tab=operate&panel=ask&nodes=2');
   for (const address of ['?tab=operate', '']) {

@@ -450,7 +450,7 @@ journey(
   "a page that only watches tells an operator what to do about a node that hangs",
   async (page, stage) => {
     await page.tab.goto(stage.url);
-    const canStop = page.button("Can I stop n1?");
+    const canStop = page.button(/^Can I stop n1\?/);
     await page.untilText(canStop, /^Yes/, kSettleMs);
     await page.untilText(page.tab.getByTestId("restart-plan"), /Batch 1/);
     await page.untilText(page.tab.getByTestId("survival"), /bank\s*Yes/);

@@ -120,20 +120,20 @@
           <td>
             {#if !desk.isPast && !gone}
               {const look = $derived(said && kAnswerLooks[said.answer])}
+              {const need = $derived(
+                said?.ranges ? `(needed by ${plural(said.ranges, 'range')})` : '',
+              )}
               <button
                 class="bare answer"
                 type="button"
-                aria-label="Can I stop n{id}?"
-                aria-describedby="can-stop-{id}"
+                aria-label="Can I stop n{id}? {look?.word ?? 'Ask'} {need}"
                 title={said?.reason}
                 onclick={() => desk.open('ask', [id])}
               >
-                <span id="can-stop-{id}" class={['say', look?.tone ?? 'plain']}>
+                <span class={['say', look?.tone ?? 'plain']}>
                   {#if look}<Icon name={look.icon} />{look.word}{:else}Ask{/if}
                 </span>
-                {#if said?.ranges}
-                  <span class="wide">(needed by {plural(said.ranges, 'range')})</span>
-                {/if}
+                {#if need}<span class="wide">{need}</span>{/if}
               </button>
             {:else}
               <NodeSwitch {id} onlyStart />
