@@ -41,7 +41,8 @@ Stores placed_stores(const NodeCommand& command, const Result<std::vector<std::s
                      const json& inspected, std::string& disk) {
   const auto paths = command.stores();
   // One store in memory rules out ending the node, wherever the others are.
-  if (!places) return std::ranges::count(paths, "") > 0 ? Stores{{Store{}}} : places.error();
+  if (!places && std::ranges::contains(paths, "")) return Stores{{Store{}}};
+  if (!places) return places.error();
   if (places->size() != paths.size() + 1)
     return Error{ErrorCode::upstream, "the list of its processes shows only a part of its command"};
   if (!wire::at(inspected, "HostConfig/AutoRemove").is_boolean())
