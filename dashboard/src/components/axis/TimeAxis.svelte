@@ -127,7 +127,7 @@
   aria-labelledby="time-title"
   style:--more-lanes={hasAll && nodeId === null ? 4 : 0}
   style:--axis={desk.showsClients || desk.teaches ? '0rem' : undefined}
-  style:--least={desk.showsClients ? '6.75rem' : isHealing ? '10rem' : '8.75rem'}
+  style:--least={desk.showsClients ? '7rem' : isHealing ? '10rem' : '8.75rem'}
   style:--more-rows={Math.min(kRowsMax, Math.max(1, rows)) - 1}
 >
   <h2 id="time-title" class="sr-only">Faults and their effects on one time axis</h2>
