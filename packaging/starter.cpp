@@ -8,7 +8,7 @@
 // stay as they are.
 //
 // The starter has no C library, which would claim the thread before the program's C library starts.
-// Nothing relocates the starter, so no static data may hold a pointer. tools/archive compiles it.
+// tools/archive compiles it.
 
 #include <array>
 #include <cstddef>
@@ -87,6 +87,16 @@ Word& entry(Word* entries, Word type) {
   return entries[1];
 }
 
+/// Corrects the pointers in the starter's own data, such as those of the compiler's constant lists.
+/// The dynamic section consists of pairs too.
+void relocate(Word base, Word* dynamic) {
+  const auto* const all = pointer<const Elf64_Rela>(base + entry(dynamic, DT_RELA));
+  for (std::size_t i = 0; i < entry(dynamic, DT_RELASZ) / sizeof *all; ++i) {
+    *pointer<Word>(base + all[i].r_offset) = base + static_cast<Word>(all[i].r_addend);
+  }
+  asm volatile("" : : : "memory");
+}
+
 /// Opens the loader, which is in ../lib from bin, and in ../../lib from libexec/faultline. Sets
 /// `program` to the path of the real program beside the loader.
 Word open_loader(const char* called, Path& loader, Path& program) {
@@ -153,7 +163,8 @@ const Elf64_Ehdr* map_loader(Word file) {
 /// Jumps to the loader. `stack` is the kernel's initial stack: argc, the arguments, 0, the
 /// environment, 0, and pairs that describe the program, up to AT_NULL. The loader gets the same
 /// stack with its own options in front.
-extern "C" [[noreturn]] void start_program(Word* stack) {
+extern "C" [[noreturn]] void start_program(Word* stack, Word base, Word* dynamic) {
+  relocate(base, dynamic);
   Word* entries = stack + stack[0] + 2;
   while (*entries++ != 0) {
   }
@@ -185,6 +196,7 @@ extern "C" [[noreturn]] void start_program(Word* stack) {
   __builtin_unreachable();
 }
 
-asm(".pushsection .text; .globl _start; _start: mov %rsp, %rdi; call start_program; .popsection");
+asm(".pushsection .text; .globl _start; _start: mov %rsp, %rdi; lea __ehdr_start(%rip), %rsi;"
+    "lea _DYNAMIC(%rip), %rdx; call start_program; .popsection");
 
 #endif
