@@ -15,6 +15,7 @@ def make_authority(directory):
     directory = pathlib.Path(directory)
     directory.mkdir(parents=True, exist_ok=True)
     _openssl("req", "-x509", *NEW_KEY, "-days", 2, "-subj", "/O=Cockroach/CN=Cockroach CA",
+             "-addext", "keyUsage=critical,keyCertSign,digitalSignature",
              "-keyout", directory / "ca.key", "-out", directory / "ca.crt")
     return directory
 

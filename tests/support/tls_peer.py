@@ -33,6 +33,7 @@ class Certificates:
         self.directory = pathlib.Path(directory)
         self.directory.mkdir(parents=True)
         run("openssl", "req", "-x509", *NEW_KEY, "-days", "2", "-subj", "/CN=Faultline tests CA",
+            "-addext", "keyUsage=critical,keyCertSign,digitalSignature",
             "-keyout", self.directory / "ca.key", "-out", self.directory / "ca.crt")
         self.sign("node", f"DNS:{host}")
 
