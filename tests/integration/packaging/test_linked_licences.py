@@ -22,7 +22,7 @@ ALLOWED = {
     "OpenLDAP": "ldap lber",
     "PostgreSQL": "pq",
     "Zlib": "z",
-    "LGPL-2.1": "c m resolv crypt nl nl-route keyutils tasn1 gnutls rtmp",
+    "LGPL-2.1": "c dl m resolv crypt nl nl-route keyutils tasn1 gnutls rtmp",
     "LGPL-3.0-or-later": "gmp nettle hogweed idn2 unistring",
     "GPL-3.0-or-later with the GCC Runtime Library Exception": "stdc++ gcc_s atomic",
 }
