@@ -256,8 +256,7 @@ def test_another_user_is_turned_away_even_with_the_secrets(proxy):
     how = {"user": "nobody", "cwd": "/", "capture_output": True, "text": True}
     done = subprocess.run(["psql", proxy.url, "-c", ""], check=False, **how)
     assert "only the user who started it" in done.stderr
-    fetch = f"import urllib.request; urllib.request.urlopen('{proxy.control}')"
-    assert "403" in subprocess.run([sys.executable, "-c", fetch], check=False, **how).stderr
+    assert "403" in subprocess.run(["curl", "-fsS", proxy.control], check=False, **how).stderr
 
 
 def test_what_is_wrong_gets_one_sentence(postgres, tmp_path):
