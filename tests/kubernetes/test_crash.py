@@ -14,7 +14,7 @@ POINTS = [f"{side}:{state}" for state in STATES for side in ("before", "after")]
 KINDS = {"kill": {}, "net.isolate": {}, "disk.stall": {}, "cpu.throttle": {"percent": 20}}
 
 
-@pytest.mark.parametrize("number, point", enumerate(POINTS))
+@pytest.mark.parametrize("number, point", list(enumerate(POINTS)))
 def test_the_objects_are_gone(scene, number, point):
     kind = list(KINDS)[number % len(KINDS)]
     scene.start(PROGRAM, crash_at=point)
