@@ -20,6 +20,7 @@ IMAGES = {
     for name in ("crdbsim", "exporter", "chaosd", "nethold", "page")
 }
 NODE_DOCKERFILE = """FROM debian:bookworm-slim
+RUN apt-get update -qq && apt-get install -y -qq libatomic1
 COPY local /usr/local
 ENV NODE_EXTRA_CA_CERTS=/usr/local/ca.pem
 """
