@@ -5,6 +5,9 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PISTACHE_ASYNC_
 file(READ ${PISTACHE_ASYNC_H} header)
 string(REGEX REPLACE "this->chain_(;[ \n]*core->state = State::Fulfilled;[ \n]*for \\(const auto& req : chainCore)" "chainCore\\1"
   header "${header}")
+# C++23 deprecates std::aligned_storage, and Clang says so even in a system header.
+string(PREPEND header "#pragma GCC diagnostic push\n#pragma GCC diagnostic ignored \"-Wdeprecated-declarations\"\n")
+string(APPEND header "#pragma GCC diagnostic pop\n")
 set(corrected ${PROJECT_BINARY_DIR}/corrected/pistache/async.h)
 file(WRITE ${corrected}.new "${header}")
 file(COPY_FILE ${corrected}.new ${corrected} ONLY_IF_DIFFERENT)
