@@ -4,6 +4,7 @@ import os
 import pathlib
 import shutil
 import subprocess
+import sys
 
 import pytest
 
@@ -38,6 +39,7 @@ def test_a_test_that_is_left_out_by_accident_fails_the_job(tmp_path, mark, code)
     (tmp_path / "tests/states/test_one.py").write_text(test)
     # Docker only has to hand over the image's program, which only has to say its version.
     programs = {"docker": r"printf '#!/bin/sh\necho Build Tag: v25.4.11\n'", "dockerd": "echo none"}
+    programs["python"] = f'exec "{sys.executable}" "$@"'
     for name, line in programs.items():
         (tmp_path / "tools" / name).write_text(f"#!/bin/sh\n{line}\n")
         (tmp_path / "tools" / name).chmod(0o755)

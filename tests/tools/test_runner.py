@@ -200,7 +200,7 @@ def test_a_change_to_one_part_runs_only_its_label_except_in_ci(project):
     git = ["git", "-C", project, "-c", "user.name=test", "-c", "user.email=test@example.invalid"]
     subprocess.run([*git, "add", "--all"], check=True)
     subprocess.run([*git, "commit", "--quiet", "--no-gpg-sign", "--message=all"], check=True)
-    assert "0 tests failed out of 2" in run_step(project, "unit", ci=False)[2]
+    assert "100% tests passed out of 2" in run_step(project, "unit", ci=False)[2]
     (project / "judge").mkdir()
     (project / "judge/rule.cpp").write_text("int rule;\n")
     code, _, log = run_step(project, "unit", ci=False)
