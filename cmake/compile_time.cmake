@@ -12,7 +12,7 @@ set(FAULTLINE_SOURCE_DIR ${PROJECT_SOURCE_DIR})
 # An upgraded package gives its headers the time of its own build, so Ninja misses the change, and Clang then refuses the
 # precompiled header. This file changes with the versions of those packages.
 set(header_versions ${PROJECT_BINARY_DIR}/header_versions.txt)
-execute_process(COMMAND dpkg-query --show libc6-dev linux-libc-dev libspdlog-dev libfmt-dev nlohmann-json3-dev
+execute_process(COMMAND dpkg-query --show libc6-dev linux-libc-dev libstdc++-*-dev libspdlog-dev libfmt-dev nlohmann-json3-dev
   COMMAND grep "\t." OUTPUT_VARIABLE versions ERROR_QUIET)
 file(CONFIGURE OUTPUT ${header_versions} CONTENT "Versions:\n${versions}")
 if(EXISTS /var/lib/dpkg/status)
