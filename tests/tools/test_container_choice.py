@@ -27,7 +27,9 @@ def test_without_a_container_the_script_runs_here(tmp_path):
 
 def test_on_debian_with_the_toolchain_the_script_runs_here():
     command = [ROOT / "tools/container", "--for", "demo", "exit 7"]
-    assert subprocess.run(command, env=os.environ | {"FAULTLINE_CONTAINER": ""}).returncode == 7
+    environment = os.environ | {"FAULTLINE_CONTAINER": ""}
+    done = subprocess.run(command, env=environment, capture_output=True, text=True)
+    assert (done.returncode, done.stdout, done.stderr) == (7, "", "")
 
 
 def test_only_what_is_too_old_or_missing_is_named(tmp_path):
