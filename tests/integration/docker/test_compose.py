@@ -91,12 +91,14 @@ def test_only_the_page_is_published_and_to_this_machine_only(stack):
     assert f"=127.0.0.1:{stack.port}->8088/tcp" in published[0], published
 
 
-def test_exactly_the_database_nodes_are_targets_and_each_has_its_node_id(stack):
-    def resolved():
-        targets = stack.chaos("v1/targets").json["targets"]
-        return all(target["node_id"] for target in targets) and targets
+def resolved_targets(stack):
+    """The targets, if chaosd knows the node id of each."""
+    targets = stack.chaos("v1/targets").json["targets"]
+    return targets if all(target["node_id"] for target in targets) else []
 
-    targets = until(resolved, 20, "every target has a node id")
+
+def test_exactly_the_database_nodes_are_targets_and_each_has_its_node_id(stack):
+    targets = until(lambda: resolved_targets(stack), 20, "every target has a node id")
     assert sorted(target["name"] for target in targets) == [PREFIX + name for name in ("crdb-1", "crdb-2", "crdb-3")]
 
 
@@ -190,6 +192,8 @@ def test_the_profile_five_adds_two_nodes(stack):
 
 def test_a_partition_is_planned_shown_and_healed_on_the_page(stack):
     stack.up("five")
+    # chaosd learns of a new node after the web UI does, and refuses a plan that names it until then.
+    until(lambda: len(resolved_targets(stack)) >= 5, 90, "chaosd knows the five nodes")
     stack.run_in_browser("partition.mjs")
 
 
