@@ -515,6 +515,10 @@ TEST(Oracle, APlanKnowsOfAReplicaThatWasMadeWhileItWaitedForRenewals) {
   EXPECT_EQ(play(make_history(2964)).broken, std::vector<std::string>{});
 }
 
+TEST(Oracle, AnExporterThatStartsInAnOutageNamesNoMoreRangesThanThereAre) {
+  EXPECT_EQ(play(make_history_with_a_past(4'194'258'755)).broken, std::vector<std::string>{});
+}
+
 TEST(Oracle, APlanExpectsReplicasToReturnToARecommissionedNode) {
   EXPECT_EQ(play(make_history(701'485'103)).broken, std::vector<std::string>{});
 }

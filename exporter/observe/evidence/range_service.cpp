@@ -29,7 +29,7 @@ std::optional<LeaderCount> count_leaders(const std::vector<NodeView>& nodes,
                                          const std::vector<NodeId>& catching_up,
                                          const Readings& readings, ObserverTime now) {
   const auto* placement = last_good(readings.placement);
-  LeaderCount count;
+  LeaderCount count{.has_descriptors = placement != nullptr};
   for (const auto& node : nodes) {
     if (!may_be_up(node)) continue;
     const auto gauges = gauges_of(node.id, readings, now);
@@ -134,6 +134,7 @@ std::vector<NodeId> RangeService::nodes_with(std::optional<Sign> Watch::*sign,
 }
 
 std::string RangeService::leaders_sentence() const {
+  if (!count_.has_descriptors) return "some ranges have no Raft leader (replicas.leaders)";
   return "only " + std::to_string(count_.leaders) + " of " + counted(count_.ranges, "range") +
          " have a Raft leader (replicas.leaders)";
 }

@@ -18,6 +18,7 @@ struct LeaderCount {
   std::int64_t ranges = 0;
   std::int64_t leaders = 0;
   ObserverTime counted_after = ObserverTime::max();
+  bool has_descriptors = false;  ///< Without them, `ranges` can be more than the cluster has.
 
   /// Returns whether more leaders are missing than counts from different moments explain.
   [[nodiscard]] bool lacks_leaders() const { return ranges - leaders > 2 + (ranges / 10); }

@@ -212,6 +212,16 @@ TEST_F(Trouble, RangesWithoutALeaderAreAnOutage) {
   EXPECT_EQ(cluster.stop(3).answer, YesNo::yes);
 }
 
+TEST_F(Trouble, WithoutDescriptorsTheSumOfTheNodesCountsIsNotCalledTheNumberOfRanges) {
+  lead(5);
+  cluster.bend = [release = cluster.bend](observe::Readings& all) {
+    release(all);
+    all.placement.reset();
+  };
+  watch(40s);
+  EXPECT_THAT(headline().text, HasSubstr("some ranges have no Raft leader"));
+}
+
 TEST_F(Trouble, IdleRangesWithEpochLeasesNeedNoLeader) {
   lead(5, 3);
   watch(30s);
