@@ -115,19 +115,20 @@ class Scraper:
         return answer.status, body.decode(), time.perf_counter() - began
 
 
-def listen(daemon, enough, seconds, subprotocol=None, send=(), headers=None, times=None, send_after=0):
+def listen(daemon, enough, seconds, subprotocol=None, send=(), headers=None, times=None, send_when=lambda got: True):
     """Messages of /ws, decoded, until `enough(messages)` or the time is over. `times` takes when each came.
-    `send` goes out once `send_after` messages have come."""
+    `send` goes out once, as soon as `send_when(messages)`."""
 
     async def collect():
-        messages = []
+        messages, unsent = [], list(send)
         options = {"subprotocols": [subprotocol]} if subprotocol else {}
         async with websockets.connect(f"ws://{daemon.address}/ws", max_size=None, additional_headers=headers or {},
                                       **options) as socket:
             assert socket.subprotocol == subprotocol
             deadline = time.monotonic() + seconds
             while True:
-                for message in send if len(messages) == send_after else ():
+                while unsent and send_when(messages):
+                    message = unsent.pop(0)
                     await socket.send(message if isinstance(message, str) else json.dumps(message))
                 if enough(messages) or time.monotonic() >= deadline:
                     break

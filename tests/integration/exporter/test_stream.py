@@ -91,8 +91,9 @@ def test_no_silence_is_longer_than_hello_announced(healthy):
 
 
 def test_a_client_that_asks_gets_a_whole_snapshot_again(healthy):
+    # A request that arrives while the first snapshot still waits behind the events is answered by that one.
     frames = wire.listen(healthy.exporter, lambda got: sum(f["type"] == "snapshot" for f in got) >= 2, 10, "faultline.v1",
-                         send=[{"type": "resync"}], send_after=2)  # After hello and the first snapshot.
+                         send=[{"type": "resync"}], send_when=lambda got: any(f["type"] == "snapshot" for f in got))
     assert sum(frame["type"] == "snapshot" for frame in frames) >= 2
 
 
