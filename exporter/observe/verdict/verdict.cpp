@@ -216,10 +216,8 @@ Finding find(const NodeCounts& nodes, const Opinions& opinions, const std::strin
   if (!nodes.confirmed) {
     return {VerdictState::unknown, "Cluster status unknown: " + answer_text(nodes)};
   }
-  if (const auto& signs = opinions.stalls.outage; !signs.empty()) {
-    return {VerdictState::unavailable,
-            "Ranges cannot serve although their voters are live: " + signs, true};
-  }
+  if (const auto& signs = opinions.stalls.outage; !signs.empty())
+    return {VerdictState::unavailable, "Unavailable: " + signs, true};
   auto finding = from_health(nodes, opinions, has_cuts);
   if (finding.state == VerdictState::unknown) return finding;
   // With a cut every gauge is green, and clients of both nodes get errors.

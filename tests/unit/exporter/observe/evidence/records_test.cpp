@@ -207,6 +207,8 @@ TEST_F(Trouble, RangesWithoutALeaderAreAnOutage) {
   watch(16s);
   EXPECT_EQ(cluster.snapshot().verdict.state, VerdictState::unavailable);
   EXPECT_EQ(headline().title, "Some ranges cannot serve requests");
+  EXPECT_EQ(cluster.snapshot().verdict.sentence,
+            "Unavailable: only 15 of 30 ranges have a Raft leader (replicas.leaders)");
   lead(10);
   watch(30s);
   EXPECT_EQ(cluster.stop(3).answer, YesNo::yes);
