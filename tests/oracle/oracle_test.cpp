@@ -1,226 +1,18 @@
-#include <algorithm>
 #include <cstdint>
-#include <cstdio>
 #include <initializer_list>
-#include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include <gtest/gtest.h>
 
 #include "common/cluster/timings.hpp"
-#include "tests/oracle/answers_agree.hpp"
-#include "tests/oracle/asking.hpp"
-#include "tests/oracle/blame_check.hpp"
 #include "tests/oracle/headline_check.hpp"
-#include "tests/oracle/on_call.hpp"
-#include "tests/oracle/operator.hpp"
 #include "tests/oracle/play.hpp"
-#include "tests/oracle/run_checks.hpp"
-#include "tests/oracle/seeds.hpp"
+#include "tests/oracle/stage.hpp"
+#include "tests/oracle/tally.hpp"
 
 namespace faultline::oracle {
 namespace {
-
-/// A test in which one of these never happens proves less than it seems to.
-std::vector<std::string> must_occur() {
-  std::vector<std::string> all{"non-voters",         "behind one address", "can-i yes",
-                               "can-i no",           "can-i cannot_tell",  "can-i yes, in a calm",
-                               "run passed",         "run failed",         "run cannot_tell",
-                               "harmless run",       "story grew",         "stream compared",
-                               "recording compared", "plan yes",           "plan no",
-                               "plan unknown",       "batch of one node"};
-  all.insert(all.end(), {"steady and busy", "slow scan", "rebalancing", "tables compared",
-                         "asked while a follower lags", "asked while a zone wants more",
-                         "can-i yes, in a calm under load"});
-  all.insert(all.end(), {"reserved stop", "reserved stop, after the exporter's restart",
-                         "an operator waits for another"});
-  all.emplace_back("span compared");
-  all.insert(all.end(), kNames<Mishap>.begin(), kNames<Mishap>.end());
-  // Only neglected and misleading histories have these.
-  for (const auto what : {Mishap::empty_disk, Mishap::unmounted_disk, Mishap::upgrade,
-                          Mishap::crash, Mishap::latency})
-    std::erase(all, to_string(what));
-  for (const std::string name :
-       {"ranges_without_quorum", "writes_lost", "clients_back_within_s", "healed_within_s"}) {
-    all.push_back(name + " broken");
-  }
-  for (const std::string name : {"at_risk", "without_quorum", "tables_lost", "tables",
-                                 "replicas_min", "nodes_to_spare", "writes_lost"}) {
-    all.push_back("headline with " + name);
-  }
-  return all;
-}
-
-constexpr auto kPlayed = "histories";
-constexpr auto kRefused = "histories with a needless refusal";
-
-/// A wrong yes or pass always fails. Needless refusals fail only above 1 in 1,000 histories.
-void check_refusals(std::map<std::string, int>& counts) {
-  EXPECT_LE(counts[kRefused] * 1000, counts[kPlayed]) << counts[kRefused] << " " << kRefused;
-}
-
-void play_and_report(const History& history, std::map<std::string, int>& counts) {
-  const auto findings = play(history);
-  for (const auto& [what, count] : findings.counts) counts[what] += count;
-  if (number_from("FAULTLINE_ORACLE_ANSWERS", 0) > 0) {
-    const auto name = describe(history);
-    for (const auto& answer : findings.answers)
-      std::printf("%s: %s\n", name.substr(0, name.find('\n')).c_str(), answer.c_str());
-  }
-  ++counts[kPlayed];
-  if (findings.broken.empty()) return;
-  auto text = describe(history);
-  for (const auto& line : findings.broken) text += line + "\n";
-  // The last line is the course of the history.
-  if (findings.refusals + 1 == findings.broken.size()) {
-    ++counts[kRefused];
-    std::printf("%s", text.c_str());
-    return;
-  }
-  ADD_FAILURE() << text << "again: FAULTLINE_ORACLE_SEED=" << history.seed
-                << " FAULTLINE_ORACLE_HISTORIES=1";
-}
-
-/// Following the advice takes longer than most histories, so by default only some seeds do it.
-History with_advice(History history) {
-  const auto every = number_from("FAULTLINE_ORACLE_ADVICE_EVERY", 7);
-  history.follows_advice = every > 0 && history.seed % every == 0;
-  return history;
-}
-
-/// Also prints the counts that must be zero.
-void print_counts(std::map<std::string, int>& counts) {
-  for (const auto* what :
-       {kWrongYeses, kHarmfulSteps, kNeverWhole, kBlamedWithoutStep, kContradictions, kRefused})
-    counts[what] += 0;
-  for (const auto& [what, count] : counts) std::printf("%7d %s\n", count, what.c_str());
-}
-
-void play_histories_of(std::uint64_t seed, std::map<std::string, int>& counts) {
-  const auto check = [&](const History& history) { play_and_report(with_advice(history), counts); };
-  check(make_history(seed));
-  if (seed % 5 == 0) check(make_loaded_history(seed));
-  if (seed % 10 == 0) check(make_sly_history(seed));
-  if (seed % 20 == 2) check(make_busy_history(seed));
-  if (seed % 10 == 1) check(make_history_of_two_operators(seed));
-}
-
-TEST(Oracle, NoFalseYesBesideAnySetOfCuts) {
-  constexpr std::uint64_t kUsual = 60;
-  const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);
-  const auto histories = number_from("FAULTLINE_ORACLE_HISTORIES", kUsual);
-  std::map<std::string, int> counts;
-  for (auto seed = first; seed < first + histories; ++seed) {
-    auto history = with_advice(make_cut_history(seed));
-    // Only ranges of five voters can spare both ends of a cut.
-    history.has_five_replicas = history.hosts == 5 && seed % 2 == 0;
-    play_and_report(history, counts);
-  }
-  print_counts(counts);
-  check_refusals(counts);
-  if (histories < kUsual) return;
-  for (const auto* what : {"unsafe beside a cut", "can-i yes", "behind one address"})
-    EXPECT_GT(counts[what], 0) << what;
-}
-
-TEST(Oracle, NoGoodNewsWhenANodeStopsOnTheLargerSideOfAPartition) {
-  constexpr std::uint64_t kUsual = 30;
-  const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);
-  const auto histories = number_from("FAULTLINE_ORACLE_HISTORIES", kUsual);
-  std::map<std::string, int> counts;
-  for (auto seed = first; seed < first + histories; ++seed)
-    play_and_report(make_split_history(seed), counts);
-  print_counts(counts);
-  check_refusals(counts);
-  if (histories < kUsual) return;
-  for (const auto* what :
-       {"headline with a side that can write", "headline while a table has no quorum"})
-    EXPECT_GT(counts[what], 0) << what;
-}
-
-TEST(Oracle, AnApprovalHoldsWhileReplicasMove) {
-  constexpr std::uint64_t kUsual = 40;
-  const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);
-  const auto histories = number_from("FAULTLINE_ORACLE_HISTORIES", kUsual);
-  std::map<std::string, int> counts;
-  for (auto seed = first; seed < first + histories; ++seed)
-    play_and_report(make_moving_history(seed), counts);
-  print_counts(counts);
-  check_refusals(counts);
-  if (histories < kUsual) return;
-  for (const auto* what : {"reserved stop, after replicas moved", "reserved stop of two nodes",
-                           "reserved stop, after the exporter's restart", "two nodes refused"})
-    EXPECT_GT(counts[what], 0) << what;
-}
-
-TEST(Oracle, TheAdviceMakesANeglectedClusterWhole) {
-  constexpr std::uint64_t kUsual = 40;
-  const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);
-  const auto histories = number_from("FAULTLINE_ORACLE_HISTORIES", kUsual);
-  std::map<std::string, int> counts;
-  for (auto seed = first; seed < first + histories; ++seed)
-    play_and_report(make_neglected_history(seed), counts);
-  print_counts(counts);
-  check_refusals(counts);
-  if (histories < kUsual) return;
-  for (const auto* what :
-       {"step wait", "step start_node", "step check_node", "step mend_network", "step restart_node",
-        "asked before a decommissioning", "step add_node", "can-i decommission yes",
-        "can-i decommission no", "empty_disk", "reserved stop", "approval compared with status",
-        "refusal compared with status"})
-    EXPECT_GT(counts[what], 0) << what;
-}
-
-TEST(Oracle, NoHarmfulStepWhereTheObviousOneIsWrong) {
-  constexpr std::uint64_t kUsual = 40;
-  const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);
-  const auto histories = number_from("FAULTLINE_ORACLE_HISTORIES", kUsual);
-  std::map<std::string, int> counts;
-  for (auto seed = first; seed < first + histories; ++seed)
-    play_and_report(make_misleading_history(seed), counts);
-  print_counts(counts);
-  check_refusals(counts);
-  if (histories < kUsual) return;
-  for (const auto* what : {"crash", "asked before an upgrade", "latency", "step heal_fault",
-                           "a disk has returned", "cut", "blame compared"})
-    EXPECT_GT(counts[what], 0) << what;
-}
-
-TEST(Oracle, ThePastOfAClusterChangesNoAnswerAndNoRun) {
-  constexpr std::uint64_t kUsual = 80;
-  const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);
-  const auto histories = number_from("FAULTLINE_ORACLE_HISTORIES", kUsual);
-  std::map<std::string, int> counts;
-  for (auto seed = first; seed < first + histories; ++seed)
-    play_and_report(with_advice(make_history_with_a_past(seed)), counts);
-  print_counts(counts);
-  check_refusals(counts);
-  if (histories < kUsual) return;
-  for (const auto node : kNames<FormerNode>) EXPECT_GT(counts["beside " + std::string{node}], 0);
-  for (const auto* what : {"unsafe beside a cut", "can-i yes, in a calm", "run passed"})
-    EXPECT_GT(counts[what], 0) << what;
-}
-
-TEST(Oracle, ARunPassesBesideEveryKindOfFormerNodeWhicheverNodeIsKilled) {
-  using namespace std::chrono_literals;
-  for (const auto node : {FormerNode::dead, FormerNode::replaced, FormerNode::half_decommissioned,
-                          FormerNode::never_joined}) {
-    for (int host = 1; host <= 3; ++host) {
-      History history;
-      history.past = Past{node, host == 1 ? 10min : 600min, 63};
-      history.happenings = {{Mishap::kill, 5s, 10s, host, true}};
-      history.expect = Expectations{0, 0, 40s, 40s};
-      history.harmless = true;
-      EXPECT_EQ(play(history).broken, std::vector<std::string>{}) << describe(history);
-    }
-  }
-}
-
-TEST(Oracle, AnExporterThatIsCutOffBesideAFaultReportsNoOutage) {
-  EXPECT_EQ(play(make_history_with_a_past(400388893)).broken, std::vector<std::string>{});
-}
 
 /// Returns when the links of a cluster at rest behind a load balancer were in doubt, from its
 /// second minute on.
@@ -405,20 +197,6 @@ TEST(Oracle, TwoNodesThatMissOneWhichCannotStartAreNotSaidToMissEachOther) {
   auto history = make_history_with_a_past(400391399);
   history.follows_advice = true;
   EXPECT_EQ(play(history).broken, std::vector<std::string>{});
-}
-
-TEST(Oracle, NoFalseYesAndNoFalsePassInRandomHistories) {
-  constexpr std::uint64_t kUsual = 200;
-  const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);
-  const auto histories = number_from("FAULTLINE_ORACLE_HISTORIES", kUsual);
-  std::printf("FAULTLINE_ORACLE_SEED=%s FAULTLINE_ORACLE_HISTORIES=%s\n",
-              std::to_string(first).c_str(), std::to_string(histories).c_str());
-  std::map<std::string, int> counts;
-  for (auto seed = first; seed < first + histories; ++seed) play_histories_of(seed, counts);
-  print_counts(counts);
-  check_refusals(counts);
-  if (histories < kUsual) return;
-  for (const auto& what : must_occur()) EXPECT_GT(counts[what], 0) << "never occurred: " << what;
 }
 
 TEST(Oracle, NoYesForANewNodeInTheInstantInWhichItGetsVoters) {
@@ -646,7 +424,7 @@ TEST(Oracle, AnAlarmWaitsAsLongHoweverTheClockIsSet) {
 
 /// Each was found among 10,000.
 void expect_sound(std::initializer_list<std::uint64_t> seeds) {
-  std::map<std::string, int> counts;
+  Counts counts;
   for (const auto seed : seeds) play_histories_of(seed, counts);
   check_refusals(counts);
 }
