@@ -91,11 +91,18 @@ function(faultline_test name)
   endif()
   get_filename_component(part ${CMAKE_CURRENT_SOURCE_DIR} NAME)
   list(FILTER ARG_SOURCES INCLUDE REGEX "_test\\.cpp$")
+  set(command ${name})
+  set(seconds 2400)
+  # The oracle never waits and runs at the lowest priority, so only its CPU time counts.
+  if(ARG_LABEL STREQUAL "oracle")
+    set(command prlimit --cpu=${seconds} $<TARGET_FILE:${name}>)
+    set(seconds 0)
+  endif()
   foreach(source IN LISTS ARG_SOURCES)
     file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/${source})
-    add_test(NAME ${path} COMMAND ${name} ${path} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+    add_test(NAME ${path} COMMAND ${command} ${path} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
     # Recording whole stacks of each allocation takes a seventh of the time. For more in an error, run the test by hand.
-    set_tests_properties(${path} PROPERTIES LABELS "${ARG_LABEL};${name};${part}" TIMEOUT 2400
+    set_tests_properties(${path} PROPERTIES LABELS "${ARG_LABEL};${name};${part}" TIMEOUT ${seconds}
       ENVIRONMENT "ASAN_OPTIONS=malloc_context_size=4")
   endforeach()
 endfunction()
