@@ -60,7 +60,10 @@ function cannotAct(mode) {
     const { sent, names } = await tab.evaluate(
       (wanted) => ({
         sent: window.noted[wanted][0],
-        names: window.modeOf() === wanted ? window.controls().map(window.nameOf) : [],
+        // A saved scenario's title, such as "Stop n5", only chooses that scenario.
+        names: (window.modeOf() === wanted ? window.controls() : [])
+          .filter((one) => !one.matches('[data-testid=scenario-choice]'))
+          .map(window.nameOf),
       }),
       mode,
     );
@@ -127,9 +130,13 @@ function endlessLoss({ tab }) {
 /** The subject of a chapter is its progress, its clients, or else the nodes. */
 export function hiddenSubject({ tab }) {
   return tab.evaluate(() => {
-    const subject = ['[data-testid=rebuild]', '[data-testid=side-clients] .head', '[data-node]']
-      .map((selector) => document.querySelector(selector))
-      .find(Boolean);
+    const find = (selector) => document.querySelector(selector);
+    // A partition shows clients in every chapter, but only two chapters are about them.
+    const hasClients = /write|Partition/.test(find('.lesson .open h3')?.textContent);
+    const subject =
+      find('[data-testid=rebuild]') ??
+      (hasClients ? find('[data-testid=side-clients] .head') : null) ??
+      find('[data-node]');
     // What the reader has unfolded may lie over it.
     const isOpen =
       document.querySelector('.lesson .open') &&

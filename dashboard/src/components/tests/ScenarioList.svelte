@@ -25,6 +25,7 @@
         <button
           class="bare"
           type="button"
+          data-testid="scenario-choice"
           aria-pressed={shown === one.title}
           onclick={() => desk.show({ pane: 'scenario', scenario: one.order.name })}
         >
