@@ -7,14 +7,16 @@ faultline_library(faultline_exporter_observe
     observe/assemble.cpp observe/client_load.cpp observe/basis/impact_basis.cpp observer.cpp
     observe/basis/ranges.cpp observe/alerts.cpp observe/snapshot_board.cpp observe/nodes/explaining_faults.cpp
     observe/problems/network.cpp observe/problems/problems.cpp safety/proofs.cpp
-    observe/events/diff.cpp observe/events/log_events.cpp observe/evidence/catch_up.cpp observe/evidence/catch_up_words.cpp
-    observe/evidence/crash_loops.cpp observe/evidence/first_look.cpp observe/evidence/links.cpp observe/evidence/node_health.cpp
+    observe/events/diff.cpp observe/events/log_events.cpp observe/evidence/catch_up.cpp
+    observe/evidence/node_health.cpp
     observe/evidence/node_record.cpp observe/evidence/raft_backlog.cpp observe/evidence/range_service.cpp observe/evidence/records.cpp
-    observe/evidence/disturbances.cpp observe/nodes/store_gauges.cpp observe/evidence/send_queues.cpp observe/evidence/gauge_times.cpp
-    observe/evidence/stuck_writes.cpp observe/evidence/usual_backlog.cpp observe/healing/places.cpp observe/healing/healing.cpp
+    observe/nodes/store_gauges.cpp observe/evidence/gauge_times.cpp
+    observe/evidence/stuck_writes.cpp observe/healing/places.cpp observe/healing/healing.cpp
     observe/healing/allocation.cpp observe/healing/intent.cpp observe/healing/zone_rules.cpp sources/zone_config.cpp sources/zones.cpp
     observe/healing/replacement.cpp observe/nodes/connectivity.cpp observe/nodes/inventory.cpp observe/nodes/liveness.cpp
     observe/nodes/lost_peers.cpp observe/nodes/membership.cpp observe/nodes/node_fields.cpp observe/nodes/nodes.cpp
+    observe/facts/fact_words.cpp observe/nodes/link_counts.cpp observe/nodes/node_signs.cpp observe/nodes/node_state.cpp
+    observe/problems/addresses.cpp observe/quorum/availability.cpp observe/quorum/quorum_view.cpp
     observe/nodes/standing.cpp observe/quorum/descriptors.cpp observe/quorum/lost_stores.cpp observe/quorum/opinions.cpp
     observe/quorum/quorum.cpp observe/basis/outage.cpp observe/verdict/verdict.cpp observe/verdict/measured_tables.cpp probe/counter.cpp
     probe/probe.cpp probe/probe_ledger.cpp probe/probe_table.cpp questions/ask.cpp reservations/reservation_store.cpp

@@ -57,7 +57,7 @@ Readings Observer::read_present_cluster() {
 SteadyTime Observer::step() {
   const auto readings = read_present_cluster();
   auto [snapshot, memory, basis, descriptors_wanted] =
-      assemble(readings, history_.memory, seeds_, clock_.now(), wiring_.catch_up_limit);
+      assemble(readings, history_.memory, seeds_, clock_.now(), wiring_.catch_up);
   const auto previous = memory.previous;
   history_.memory = std::move(memory);
 

@@ -31,7 +31,7 @@ class Observer {
     std::function<void(bool)> set_calm = {};
     /// Called with each new state of the cluster. Returns the reservations that have not ended.
     std::function<std::vector<Reservation>(const ImpactBasis&)> follow_reservations = {};
-    milliseconds catch_up_limit{0};   ///< As in ClusterConfig.
+    CatchUpLimits catch_up = {};
     poll::Pace* of_status = nullptr;  ///< Also fast while only a newer status can end a doubt.
     std::function<bool()> is_watched = {};  ///< Says whether somebody follows the cluster now.
     /// Returns which single losses the cluster would survive.

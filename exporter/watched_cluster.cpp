@@ -52,7 +52,7 @@ observe::Observer::Wiring wiring_of(Collectors& collectors, questions::Reservati
           {&collectors.placement.pace()},
           [&collectors](bool calm) { collectors.is_calm = calm; },
           [&reservations](const observe::ImpactBasis& basis) { return reservations.follow(basis); },
-          collectors.cluster.catch_up_limit,
+          {collectors.cluster.catch_up_limit, collectors.cluster.catch_up_backlog},
           &collectors.kv_status.pace(),
           [&collectors] { return collectors.audience.is_there(collectors.clock.steady()); },
           questions::forecast_losses,

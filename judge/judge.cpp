@@ -18,8 +18,8 @@
 #include "judge/incidents/incident_tracker.hpp"
 #include "judge/nodes/maintenance.hpp"
 #include "judge/nodes/partition.hpp"
-#include "judge/nodes/reconnection.hpp"
 #include "judge/nodes/routine.hpp"
+#include "judge/upgrade.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::judge {
@@ -56,7 +56,6 @@ class Judge::State {
  private:
   void follow_nodes(ClusterSnapshot& snapshot);
   Sample take_sample(const ClusterSnapshot& snapshot, const Sides& sides);
-  void hold_blip(Sample& sample, const ClusterSnapshot& snapshot);
   JudgeTime time_of(const Sample& sample, const ClusterSnapshot& snapshot);
   /// Returns each newly listed fault and run as an incident of its own, sorted by start time.
   std::vector<Incident> news_of(const ClusterSnapshot& snapshot, JudgeTime now);
@@ -74,14 +73,12 @@ class Judge::State {
   std::map<std::string, WallTime> known_;  ///< When each fault and run was last listed.
   std::optional<WallTime> unheard_since_;  ///< See `JudgeTime`.
   WallTime gap_ended_at_;
-  std::ptrdiff_t doubted_ = 0;  ///< The number of nodes that answer but are called not live.
-  WallTime doubted_at_;         ///< When `doubted_` last rose.
   std::optional<WallTime> trouble_since_;
   std::optional<IncidentView> incident_;
   Headlines headlines_;
   PartitionMeter partitions_;
-  LinkTracker old_links_;  ///< For snapshots of releases that kept no records of links.
-  Reconnection reconnection_;
+  Sides last_sides_;  ///< Those of the last partition, until its clients can have reconnected.
+  WallTime sides_until_;
   Rebuilds rebuilds_;
   NodeHistories histories_;
   ClientsOfNodes node_clients_;
@@ -113,7 +110,7 @@ std::unique_ptr<Judge::State> Judge::State::for_new_cluster() && {
 void Judge::State::follow_nodes(ClusterSnapshot& snapshot) {
   for (auto& node : snapshot.nodes) {
     auto& history = histories_[node.id];
-    history = follow_node(history, node, snapshot.at);
+    history = follow_node(history, node);
     if (history.is_untouched && node.status.code == NodeCode::back)
       node.status.code = NodeCode::live;
   }
@@ -131,7 +128,7 @@ Sample Judge::State::take_sample(const ClusterSnapshot& snapshot, const Sides& s
     trouble_since_.reset();
     began_.reset();
   }
-  Sample sample = sample_of(snapshot, shift_, !sides.empty());
+  Sample sample = sample_of(snapshot, shift_);
   if (!began_) began_ = sample.at;
   sample.set_back = set_back && busy;
   sample.damaged = std::exchange(damaged, false);
@@ -139,32 +136,11 @@ Sample Judge::State::take_sample(const ClusterSnapshot& snapshot, const Sides& s
   if (!sample.load) clients_.reset();
   // Each period counts once.
   if (clients_ && sample.load->at <= clients_->at) sample.load.reset();
-  if (sample.load && sample.load->source == ClientSource::probe) {
-    sample.load->sides = client_sides(sides.empty() ? reconnection_.sides() : sides, snapshot);
-  }
-  hold_blip(sample, snapshot);
+  if (!sides.empty()) sides_until_ = sample.at + timings::kLivenessLapseMax;
+  if (!sides.empty() || sample.at > sides_until_) last_sides_ = sides;
+  if (sample.load && sample.load->source == ClientSource::probe)
+    sample.load->sides = client_sides(last_sides_, snapshot);
   return sample;
-}
-
-/// Keeps the previous counts of ranges in trouble for a second after a node that answers, or that
-/// we cannot dial, is called not live. Gossip may say that for a single reading, which must not
-/// make a new peak.
-void Judge::State::hold_blip(Sample& sample, const ClusterSnapshot& snapshot) {
-  constexpr milliseconds kBlip{1'000};
-  const auto doubted = std::ranges::count_if(snapshot.nodes, [](const NodeView& node) {
-    return !node.up &&
-           (node.process.state == ProcessState::reachable || node.liveness.state != Liveness::live);
-  });
-  if (doubted > std::exchange(doubted_, doubted)) doubted_at_ = sample.at;
-  if (doubted == 0 || recent_.empty() || std::chrono::abs(sample.at - doubted_at_) >= kBlip) return;
-  const Sample& before = recent_.back().sample;
-  if (before.underreplicated > 0 && sample.underreplicated > before.underreplicated) {
-    sample.underreplicated = before.underreplicated;
-  }
-  if (before.without_quorum > 0 && sample.without_quorum > before.without_quorum) {
-    sample.without_quorum = before.without_quorum;
-    sample.outage = before.outage;
-  }
 }
 
 /// Returns the judge's time at a sample. A gap, or the time before the first sample, is remembered
@@ -281,12 +257,9 @@ void Judge::State::put_away() {
 }
 
 void Judge::State::see(ClusterSnapshot& snapshot) {
-  if (!snapshot.problems) {  // It comes from a recording, and not from the observer.
-    old_links_.complete(snapshot);
-    set_statuses(snapshot);
-  }
+  if (!snapshot.problems)
+    upgrade(snapshot);  // It comes from a recording, and not from the observer.
   const Sides sides = sides_of(snapshot);
-  reconnection_.follow(snapshot, sides);
   follow_nodes(snapshot);
   Sample sample = take_sample(snapshot, sides);
   sample.partition = partitions_.next(snapshot, sample, sides);
@@ -318,23 +291,14 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   judgement.all_clients = node_clients_.all_now(sample.seems_to_have_quorum());
   const bool suspected = sample.quorum == Quorum::suspected;
   judgement.ranges_without_quorum = suspected ? 1 : sample.without_quorum;
-  const bool is_held =
-      sample.without_quorum > 0 && sample.without_quorum < snapshot.ranges_unavailable;
-  judgement.at_least = suspected || is_held || sample.at_least || snapshot.verdict.at_least;
+  judgement.at_least = suspected || sample.at_least || snapshot.verdict.at_least;
   judgement.partitioned = is_partitioned(sample);
   judgement.partition = sample.partition;
   judgement.rebuild = sample.rebuild ? std::optional{sample.rebuild->rebuild} : std::nullopt;
   judgement.writes = write_outcomes(snapshot);
   judgement.tables_with_quorum = availability_by(*judgement.writes);
-  reconnection_.keep_known(snapshot, sample, histories_);
-  if (snapshot.verdict.ranges_may_stall > 0 || !snapshot.verdict.stuck_nodes.empty()) {
-    judgement.tables_with_quorum = Availability::unknown;
-    for (auto& side : *judgement.writes) {
-      if (side.with_quorum == WriteOutcome::commits) side.with_quorum = WriteOutcome::unsure;
-    }
-  }
   mark_dead_nodes(snapshot, sample.rebuild);
-  judgement.headline = headlines_.next(snapshot, sample, reconnection_);
+  judgement.headline = headlines_.next(snapshot, sample);
   // The sample leaves out Faultline's own tables. The figure that is shown counts every range.
   if (sample.own_tables_lost) judgement.ranges_without_quorum = snapshot.ranges_unavailable;
   judgement.recent_clients = node_clients_.recent(snapshot);

@@ -38,117 +38,24 @@ std::optional<LoadRow> row_of(const ClusterSnapshot& snapshot, milliseconds shif
   return row;
 }
 
-/// Returns whether the node may have cost a range its quorum while the verdict settles: the node is
-/// silent, or has a fault that no plan has called safe.
-bool may_cost_quorum(const NodeView& node, const ClusterSnapshot& snapshot) {
-  if (node.up.has_value()) return false;
-  if (!node.status.ours) return node.process.state != ProcessState::reachable;
-  return std::any_of(snapshot.faults.begin(), snapshot.faults.end(), [&](const FaultView& fault) {
-    const bool safe = fault.forecast && fault.forecast->quorum_lost == 0;
-    return is_open(fault.state) && is_on(fault, node) && !safe;
-  });
-}
-
-bool doubt_may_cost_quorum(const ClusterSnapshot& snapshot) {
-  return std::ranges::any_of(snapshot.nodes,
-                             [&](const NodeView& node) { return may_cost_quorum(node, snapshot); });
-}
-
-/// Returns whether the fault ended so recently that the probe's figures still show it.
-bool has_just_ended(const FaultView& fault, const ClusterSnapshot& snapshot) {
-  constexpr milliseconds kShowsLater{2'000};
-  return fault.ended_at && snapshot.at - *fault.ended_at < kShowsLater;
-}
-
 /// Returns whether the fault targets the node, or cuts its target off from the node.
 bool concerns(const FaultView& fault, const NodeView& node) {
   return is_on(fault, node) || (cuts_connections(fault) && names_as_peer(fault, node));
 }
 
-/// Returns whether the fault may keep the node from its ranges while it counts as up: until its
-/// liveness record expires, or for good if it reaches some nodes. A fault that only slows the node
-/// counts if the probe's writes through it do not succeed. Without the probe, such a fault counts
-/// if it ends before an expired liveness record would show.
-bool may_hinder(const FaultView& fault, const NodeView& node, const ClusterSnapshot& snapshot,
-                bool has_sides) {
-  const bool open = is_open(fault.state);
-  if (node.status.code == NodeCode::cut_off && open && concerns(fault, node)) return true;
-  const NodeEffect effect = row_of(fault.kind).effect;
-  if (!is_on(fault, node) || effect == NodeEffect::stops) return false;
-  if (effect == NodeEffect::cuts) return open && !has_sides;
-  if (effect == NodeEffect::stalls) return open;
-  if (!snapshot.ledger) {
-    constexpr milliseconds kLivenessShows = timings::kRecordExpiredAfter + milliseconds{1'000};
-    const auto end = fault.ended_at.value_or(fault.expires_at);
-    return open && (effect == NodeEffect::drops || end - fault.created_at < kLivenessShows);
-  }
-  const auto& writes = node.clients;
-  const bool succeed = writes.valid && writes.rate > 0 && writes.errors.value_or(0) <= 0;
-  return !succeed && (open || has_just_ended(fault, snapshot));
-}
-
-/// Returns whether faults may hinder more nodes than the ranges can lose. It is false if plans have
-/// called the faults on all affected nodes safe.
-bool faults_may_cost_quorum(const ClusterSnapshot& snapshot, bool has_sides) {
-  std::int64_t hindered = 0;
-  bool all_planned = true;
-  for (const auto& node : snapshot.nodes) {
-    const auto hinders = [&](const FaultView& fault) {
-      return may_hinder(fault, node, snapshot, has_sides);
-    };
-    const auto is_safe = [&](const FaultView& fault) {
-      return (is_open(fault.state) || has_just_ended(fault, snapshot)) && concerns(fault, node) &&
-             fault.forecast && fault.forecast->quorum_lost == 0;
-    };
-    const bool is_hindered = node.up != false && std::ranges::any_of(snapshot.faults, hinders);
-    hindered += is_hindered ? 1 : 0;
-    const bool is_gone = node.status.gone && is_member(node);
-    if (is_hindered || is_gone) all_planned &= std::ranges::any_of(snapshot.faults, is_safe);
-  }
-  return !all_planned && hindered > snapshot.verdict.can_lose_nodes.value_or(0);
-}
-
-/// Returns whether most members may be running although none answers. Then the exporter may be the
-/// one that is cut off, and its count of ranges without quorum shows no outage.
-bool may_run_unseen(const ClusterSnapshot& snapshot) {
-  const auto running = std::ranges::count_if(snapshot.nodes, [](const NodeView& node) {
-    const auto state = node.container.state;
-    return is_member(node) && node.liveness.state != Liveness::dead &&
-           (state == ContainerState::running || state == ContainerState::unknown);
-  });
-  return running * 2 > snapshot.cluster.nodes_expected;
-}
-
-Quorum quorum_of(const ClusterSnapshot& snapshot, bool quorum_computed, bool has_sides) {
+Quorum quorum_of(const ClusterSnapshot& snapshot) {
   const auto& verdict = snapshot.verdict;
-  if (verdict.cannot_serve) return Quorum::suspected;
-  // Gauges that are not yet believed must not take the place of the doubt that faults raise.
-  const bool is_settling = verdict.state == VerdictState::settling;
-  const bool is_any_lost =
-      snapshot.ranges_unavailable > 0 && !verdict.only_own_tables && !is_settling;
-  if (!is_any_lost && faults_may_cost_quorum(snapshot, has_sides)) return Quorum::unseen;
-  if (is_settling) {
-    return doubt_may_cost_quorum(snapshot) && !quorum_computed ? Quorum::unseen : Quorum::settling;
-  }
-  const auto finds = [](const Opinion& one) { return one.valid && one.ranges_unavailable > 0; };
-  const bool only_probe =
-      finds(verdict.probe) && !finds(verdict.computed) && !finds(verdict.native);
-  const auto& count = snapshot.ranges_unavailable;
-  if (only_probe || (!count && verdict.state == VerdictState::unavailable)) {
-    return Quorum::suspected;
-  }
-  const bool blind =
-      verdict.state == VerdictState::unreachable && (count == 0 || may_run_unseen(snapshot));
-  return count && !blind ? Quorum::counted : Quorum::unseen;
-}
-
-/// Returns whether an incident may have cost more ranges their quorum than the snapshot counts.
-/// Survivors that are only not live for a moment are no reason, as they are none in `quorum_of`.
-bool may_hide_a_loss(const ClusterSnapshot& snapshot, bool has_sides) {
-  const auto& verdict = snapshot.verdict;
-  if (verdict.native.valid && !verdict.computed.valid) return true;  // Gauges miss some ranges.
-  return verdict.at_least &&
-         (doubt_may_cost_quorum(snapshot) || faults_may_cost_quorum(snapshot, has_sides));
+  if (verdict.state == VerdictState::settling)
+    return verdict.checking <= Checking::liveness ? Quorum::settling : Quorum::unseen;
+  if (verdict.state <= VerdictState::degraded)
+    return snapshot.ranges_unavailable ? Quorum::counted : Quorum::unseen;
+  // The probe's count stands for any number of ranges.
+  const bool only_probe = verdict.probe.ranges_unavailable > 0 &&
+                          verdict.computed.ranges_unavailable <= 0 &&
+                          verdict.native.ranges_unavailable <= 0;
+  if (snapshot.ranges_unavailable > 0 && !only_probe && !verdict.cannot_serve)
+    return Quorum::counted;
+  return verdict.state == VerdictState::unavailable ? Quorum::suspected : Quorum::unseen;
 }
 
 bool is_stray(const NodeView& node, const ClusterSnapshot& snapshot) {
@@ -199,18 +106,21 @@ bool shows_effect(const Sample& sample, const FaultView& fault,
   });
 }
 
-Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift, bool has_sides) {
+Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift) {
   Sample sample;
   sample.at = snapshot.at + shift;
   sample.boot = snapshot.boot;
   const auto& computed = snapshot.verdict.computed;
   sample.own_tables_lost = snapshot.verdict.only_own_tables;
-  sample.quorum_computed = (computed.valid && computed.ranges_unavailable == 0) ||
-                           (sample.own_tables_lost && !snapshot.verdict.at_least);
-  sample.quorum = quorum_of(snapshot, sample.quorum_computed, has_sides);
+  sample.quorum_computed =
+      computed.valid && (computed.ranges_unavailable == 0 || sample.own_tables_lost);
+  sample.quorum = quorum_of(snapshot);
   if (sample.quorum == Quorum::counted)
     sample.without_quorum = sample.own_tables_lost ? 0 : snapshot.ranges_unavailable;
-  sample.at_least = sample.without_quorum > 0 && may_hide_a_loss(snapshot, has_sides);
+  // Gauges miss some ranges. Survivors that are only not live for a moment hide no loss.
+  sample.at_least =
+      sample.without_quorum > 0 && (snapshot.verdict.checking > Checking::liveness ||
+                                    (snapshot.verdict.native.valid && !computed.valid));
   sample.ranges = snapshot.ranges_total;
   sample.losses = snapshot.cluster.losses;
   if (snapshot.alerts) sample.alerts = shifted(*snapshot.alerts, shift);

@@ -49,8 +49,8 @@ struct LoadRow {
   std::vector<ClientSide> sides = {};  ///< Set by the judge, for the probe's writes.
 };
 
-/// Says what is known of quorum. `settling` means that the nodes answer but do not agree yet.
-/// `suspected` means that writes hang, and nothing shows which range they wait for.
+/// Says what the verdict knows of quorum. `settling` stands for its doubts that also arise while
+/// every node takes part, and `unseen` for the others. `suspected` is an outage without a count.
 enum class Quorum : std::uint8_t { counted, settling, suspected, unseen };
 
 /// Holds the facts of one snapshot that an incident needs.
@@ -107,8 +107,8 @@ struct Sample {
 };
 
 /// Returns the sample of a snapshot whose nodes have their status. `shift` is added to its times.
-/// `has_sides` says whether `sides_of` found a partition. Pure.
-[[nodiscard]] Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift, bool has_sides);
+/// Pure.
+[[nodiscard]] Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift);
 
 /// Returns whether the sample shows the fault's effect on one of the `nodes` that it concerns, or
 /// on any node if its target is not known as one. Pure.

@@ -16,19 +16,17 @@ namespace {
 constexpr milliseconds kGreetMost{500};
 constexpr auto kUsualTimeout = "10s";
 constexpr auto kDirectHeading = "To ask the cluster itself, without an exporter";
-constexpr auto kCatchUpLimit = "catch-up.limit";
 
 bool is_about_login(const exporter::ClusterFlag& flag) {
   return flag.name.starts_with("cockroach.") || flag.name == "url";
 }
 
-bool is_catch_up_limit(const std::string& flag) {
-  return flag.starts_with(std::string{"--"} + kCatchUpLimit);
-}
+bool is_catch_up_limit(const std::string& flag) { return flag.starts_with("--catch-up."); }
 
 Error limit_is_the_exporters() {
   return {ErrorCode::invalid,
-          "the exporter decides when a node has caught up; give --catch-up.limit to "
+          "the exporter decides when a node has caught up; give --catch-up.limit and "
+          "--catch-up.backlog to "
           "faultline-exporter, or ask the cluster itself with --url and --no-exporter"};
 }
 
@@ -72,7 +70,8 @@ void DirectFlags::add_prometheus_to(CLI::App& command, const std::string& headin
 void DirectFlags::add_to(CLI::App& command) {
   const std::string heading = kDirectHeading;
   add_cluster_to(command, heading);
-  add_flag_to(command, heading, {kCatchUpLimit});
+  add_flag_to(command, heading, {"catch-up.limit"});
+  add_flag_to(command, heading, {"catch-up.backlog"});
   command
       .add_option_function<std::string>(
           "--timeout", [this](const std::string& text) { timeout_text_ = text; },

@@ -198,7 +198,9 @@ Tested test_liveness_pace(const Answers& answers) {
   milliseconds apart_most{0};
   for (const auto& node : answers.now.basis->nodes) {
     const auto seen = answers.renewals.find(node.id);
-    if (!node.is_member || node.is_surely_down || seen == answers.renewals.end()) continue;
+    if (!node.is_member() || node.state == observe::NodeState::down ||
+        seen == answers.renewals.end())
+      continue;
     const auto& [expires_at, holds_most, apart_least] = seen->second;
     const auto name = node_name(node.id);
     const auto* view = observe::find_node(answers.now.snapshot->nodes, node.id);

@@ -60,7 +60,7 @@ void read_view(RestartTracker::Node& node, const NodeView& view, const ClusterSn
   seen.has_caught_up = has_caught_up(view.id, snapshot);
   if (has_restarted(node.history.started_at, view.started_at))
     seen.new_start = as_wall(view.started_at);
-  node.history = follow_node(node.history, view, snapshot.at);
+  node.history = follow_node(node.history, view);
   node.shown.up = view.up;
   // The node that answers may still have the version of the earlier process in its gossip.
   if (view.started_at == node.history.started_at) node.shown.version = view.version;

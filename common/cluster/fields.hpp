@@ -201,6 +201,7 @@ void visit_fields(const Verdict&, const Visit& field) {
   field("only_own_tables", &Verdict::only_own_tables);
   field("lacks", &Verdict::lacks);
   field("has_cuts", &Verdict::has_cuts);
+  field("checking", &Verdict::checking);
 }
 
 template <class Visit>

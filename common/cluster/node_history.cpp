@@ -6,27 +6,17 @@
 
 namespace faultline {
 
-NodeHistory follow_node(NodeHistory history, const NodeView& node, WallTime now) {
+NodeHistory follow_node(NodeHistory history, const NodeView& node) {
   if (node.process.state != ProcessState::unknown) history.process = node.process.state;
   if (node.liveness.state != Liveness::unknown) history.liveness = node.liveness.state;
 
   const auto& status = node.status;
-  if (history.stopped_at > now) history.stopped_at.reset();  // The clock was set back.
-  if (status.gone && (!may_be_running(node) || status.code == NodeCode::starting))
-    history.stopped_at = now;
-
   const bool only_expired =
       node.process.state == ProcessState::reachable && status.code != NodeCode::cut_off;
   const bool is_touched = status.ours || (status.gone && !only_expired);
   const bool ran_on = history.is_untouched && !has_restarted(history.started_at, node.started_at);
   history.is_untouched = !is_touched && (ran_on || status.code == NodeCode::live);
-  return follow_start(history, node.started_at, node.liveness.epoch);
-}
-
-NodeHistory follow_start(NodeHistory history, std::optional<ClusterTime> seen_start,
-                         std::optional<std::int64_t> seen_epoch) {
-  history.started_at = std::max(history.started_at, seen_start);
-  history.epoch = std::max(history.epoch, seen_epoch);
+  history.started_at = std::max(history.started_at, node.started_at);
   return history;
 }
 

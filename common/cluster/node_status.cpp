@@ -123,6 +123,16 @@ bool is_on(const FaultView& fault, const NodeView& node) {
   return fault.node_id ? fault.node_id == node.id : fault.target == node.container.name;
 }
 
+bool may_hinder(const FaultView& fault, const NodeView& node, std::optional<bool> writes_succeed) {
+  constexpr milliseconds kLivenessShows = timings::kRecordExpiredAfter + milliseconds{1'000};
+  const NodeEffect effect = row_of(fault.kind).effect;
+  if (!is_open(fault.state) || !is_on(fault, node)) return false;
+  if (effect == NodeEffect::stops || effect == NodeEffect::cuts) return false;  // Those show.
+  if (effect == NodeEffect::stalls) return true;
+  return !writes_succeed.value_or(effect != NodeEffect::drops &&
+                                  fault.expires_at - fault.created_at >= kLivenessShows);
+}
+
 bool ends_as_planned(const FaultView& fault, const ClusterSnapshot& snapshot) {
   const auto& sources = snapshot.sources;
   const bool silent = std::any_of(sources.begin(), sources.end(), [](const SourceHealth& source) {

@@ -51,6 +51,12 @@ void mark_cut_off(NodeView& node);
   return row_of(fault.kind).effect == NodeEffect::cuts;
 }
 
+/// Returns whether the fault may keep the node from its ranges while it is still live. A stall may.
+/// A fault that only slows the node may unless test writes through it succeed. Without the probe,
+/// it may if it drops packets, or ends before an expired liveness record would show.
+[[nodiscard]] bool may_hinder(const FaultView& fault, const NodeView& node,
+                              std::optional<bool> writes_succeed);
+
 /// Returns whether the fault should end at its deadline. If chaosd does not answer, it may not.
 [[nodiscard]] bool ends_as_planned(const FaultView& fault, const ClusterSnapshot& snapshot);
 

@@ -37,6 +37,28 @@ constexpr auto kProblemKinds = std::to_array<ProblemKind>({
      {10, Do::look_closer, "Check whether the nodes are running",
       "If they are running and clients work, only Faultline has lost its connection. Otherwise "
       "start all nodes, and check the network between them."}},
+    {Code::addresses_wrong, failure | outage, kByCount, kMayRemove, "",
+     {9, Do::correct_setup, "Check Faultline's addresses, and whether the nodes are running",
+      "Faultline has never seen this cluster, and nothing responds at {detail}. If those nodes "
+      "were replaced, give it the addresses of the current ones with --cockroach.sql or --url."},
+     {}, {}, "Faultline finds no node at its addresses"},
+    {Code::balancer_silent, failure | outage, kByCount, kMayRemove, "",
+     {9, Do::correct_setup, "Check the load balancer or port forward at {detail}",
+      "It is Faultline's only way to the nodes, so they may all be running. If it works, check "
+      "whether the nodes behind it are."},
+     {}, {}, "Faultline's only way to the nodes does not respond"},
+    {Code::addresses_retired, aside, kByCount, kMayRemove, "",
+     {78, Do::correct_setup, "Give Faultline the addresses of the current nodes",
+      "Every address that it was given ({detail}) belongs to a node that has left the cluster. "
+      "Once restarted, it would find no node. Change --cockroach.sql or --url."}},
+    {Code::cannot_log_in, outage, kByCount, kMayRemove, "",
+     {13, Do::correct_setup, "Correct Faultline's user or password",
+      "It cannot see the cluster until then: {detail}. You do not need to restart any node."},
+     {}, {}, "Faultline cannot log in"},
+    {Code::cannot_read, outage, kByCount, kMayRemove, "",
+     {13, Do::correct_setup, "Correct Faultline's login or privileges",
+      "It cannot see the cluster until then: {detail}. `faultline doctor` says what to change."},
+     {}, {}, "Faultline may not read the cluster's state"},
     {Code::certificate_expired, failure | outage | absence, kNoStop, kNoRemoval, "{detail}",
      {11, Do::correct_setup, "Renew the certificate, and do not stop any node until then",
       "Open connections still work, but new ones fail, so a node that stops cannot rejoin: "
@@ -162,13 +184,17 @@ constexpr auto kProblemKinds = std::to_array<ProblemKind>({
       "Check the time synchronization on every node, because one wrong clock also shows on the "
       "others. A node stops when its clock is too far off."},
      {}, {"clock-offset.meannanos", Test::reaches, kClockOffsetNanos}},
+    {Code::flapping, failure, kUnreliable, kNoRemoval,
+     "{nodes} lost contact with the cluster repeatedly in the last few minutes",
+     {42, Do::mend_network, "Find out why {nodes} {keeps|keep} losing contact",
+      "{Its|Their} process kept running, so check the network first, and then whether the machine "
+      "hangs. Faultline relies on a node again after 2 to 10 minutes without trouble."}},
     {Code::crash_loop, failure, kUnreliable, kNoRemoval,
      "{nodes} went down repeatedly in the last few minutes",
      {42, Do::check_node, "Find out why {nodes} {keeps|keep} crashing",
       "The log of the node or of its service names the cause, such as a lack of memory. Faultline "
-      "considers a node stable after two minutes without a crash, or ten minutes after an "
-      "upgrade."}},
-    {Code::crashed_after_upgrade, failure, kUnreliable, kNoRemoval, "{nodes} has crashed",
+      "relies on a node again after 2 to 10 minutes without trouble."}},
+    {Code::crashed_after_upgrade, failure, kUnreliable, kNoRemoval, "{nodes} has failed on its new version",
      {42, Do::check_node, "Find out why {nodes} crashed after the upgrade",
       "The log of the node or of its service names the cause. Do not upgrade another node "
       "meanwhile. Faultline considers a node stable after ten minutes without a crash, or once it "

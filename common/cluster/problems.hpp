@@ -29,7 +29,8 @@ FAULTLINE_ENUM(ProblemCode, nothing_answers, certificate_expired, certificate_re
                lost_without_place, store_unclaimed, copying_stalled, catching_up, decommissioning,
                lost_with_place, copying, few_replicas, writes_lost, not_read, degraded,
                versions_differ, upgrade_open, localities_differ, reservation_unsafe, dead_member,
-               quorum_may_be_gone, lost_in_doubt, zones_unmet);
+               quorum_may_be_gone, lost_in_doubt, zones_unmet, flapping, cannot_log_in, cannot_read,
+               addresses_wrong, addresses_retired, balancer_silent);
 
 /// Shows that a restart helps, and costs no quorum after the steps before it. Only the safety code
 /// can make one (exporter/safety/proofs.cpp), and no restart is advised without one.

@@ -102,6 +102,8 @@ struct NodeLiveness {
   /// While gossip calls the node not live although its record holds: when the first such record
   /// expires. It is not in the stream.
   std::optional<ClusterTime> denied_record = {};
+  /// It is marked as decommissioned, and ranges still have replicas on it. Not in the stream.
+  bool is_marked_but_named = false;
 };
 
 struct NodeProcess {
@@ -248,12 +250,15 @@ struct Verdict {
   /// They have quorum only with a node that is behind. An upper bound.
   std::optional<std::int64_t> ranges_may_stall = {};
   std::vector<NodeId> stuck_nodes = {};  ///< They report writes that are not replicated.
-  bool cannot_serve = false;  ///< Some ranges serve no requests although their voters are live.
+  bool cannot_serve = false;             ///< The nodes' metrics or a table's check show an outage.
   bool at_least = false;  ///< `computed` counts on nodes that are in doubt, so it may be too low.
   bool only_own_tables = false;  ///< The ranges without quorum hold only Faultline's own tables.
   /// What the cluster lacks, if all its nodes are up and it is degraded for no other reason.
   std::string lacks = {};
   bool has_cuts = false;  ///< Connections between nodes fail, or are no longer seen to work.
+  /// Why the two counts of quorum differ. Only recordings of older releases lack it.
+  std::optional<Checking> checking = {};
+  bool has_remarks = false;  ///< The sentence says more than the state. Not in the stream.
 };
 
 /// Nodes that are live, and may not have the writes that they missed yet.
@@ -362,6 +367,10 @@ struct SourceHealth {
   std::string off = {};                    ///< Why it is not asked at present; empty when it is.
   ErrorCause cause = ErrorCause::other;    ///< Of `error`. It is not part of the JSON.
   std::optional<MissingGrant> grant = {};  ///< Set if this grant would end `error`.
+  /// The read keeps failing until the user changes something. This and the next are not in the
+  /// JSON.
+  bool needs_change = false;
+  bool is_late = false;  ///< It got no response in time.
 };
 
 struct ClusterSnapshot {

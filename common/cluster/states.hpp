@@ -30,6 +30,12 @@ FAULTLINE_ENUM(ProcessState, reachable, unresponsive, unreachable, unknown);
 /// The headline. See schema/stream.schema.json for what each one promises.
 FAULTLINE_ENUM(VerdictState, available, degraded, settling, unavailable, unreachable, unknown);
 
+/// Says what must be found out before data can be called available, or an outage be counted in
+/// full. The doubts up to `liveness` also arise while every node takes part, and pass by
+/// themselves.
+FAULTLINE_ENUM(Checking, nothing, gauges, stability, liveness, placement, nodes, faults, links,
+               members);
+
 /// Those with an underscore are spelled with a dot outside of C++: "net.partition".
 enum class FaultKind : std::uint8_t {
   stop,

@@ -436,7 +436,7 @@ std::string EvictionGate::why_it_cannot_decide() const {
 bool EvictionGate::is_surely_down(NodeId id) const {
   const auto basis = cluster_.board().basis();
   return basis && std::ranges::any_of(basis->nodes, [&](const observe::NodeRecord& node) {
-           return node.id == id && node.is_surely_down;
+           return node.id == id && node.state == observe::NodeState::down;
          });
 }
 

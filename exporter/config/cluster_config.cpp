@@ -191,7 +191,7 @@ bool ClusterConfig::operator==(const ClusterConfig& other) const {
   const auto parts = [](const ClusterConfig& one) {  // The token follows its file.
     return std::tie(one.sql, one.http, one.login, one.session_settings, one.chaosd_address,
                     one.collect_probe, one.collect_tables, one.included_tables, one.catch_up_limit,
-                    one.evaluation_delay, one.given);
+                    one.catch_up_backlog, one.evaluation_delay, one.given);
   };
   return parts(*this) == parts(other);
 }
@@ -252,6 +252,10 @@ void add_cluster_flags(config::Options& options, ClusterConfig& to) {
       "Rely on nodes after waiting this long, even if their metrics cannot be read or do not show "
       "that they have caught up; 0s: never",
       milliseconds{0}, std::chrono::hours{24});
+  options.add_number("catch-up.backlog", to.catch_up_backlog,
+                     "Raft log entries that caught-up followers may lack in all, beyond two "
+                     "seconds of writes",
+                     0, 1'000'000'000);
 }
 
 const std::vector<ClusterFlag>& cluster_flags() {
@@ -268,6 +272,7 @@ const std::vector<ClusterFlag>& cluster_flags() {
                                                {"tables.include"},
                                                {"url"},
                                                {"catch-up.limit"},
+                                               {"catch-up.backlog"},
                                                {"cockroach.http-cert-name"},
                                                {"prometheus.address"},
                                                {"prometheus.match"},

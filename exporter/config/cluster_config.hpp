@@ -34,6 +34,7 @@ struct ClusterConfig {
   RenewedSecret chaosd_token;
   bool collect_probe = false;      ///< It writes.
   milliseconds catch_up_limit{0};  ///< 0: nodes that are behind are waited for without end.
+  std::int64_t catch_up_backlog = 1'000;
   std::optional<net::HttpService> prometheus;  ///< Empty: no alerts are read.
   bool is_prometheus_optional = false;
   std::vector<sources::LabelMatcher> alert_matchers;

@@ -10,6 +10,7 @@
 #include "common/cluster/node_status.hpp"
 #include "exporter/observe/alerts.hpp"
 #include "exporter/observe/basis/outage.hpp"
+#include "exporter/observe/problems/addresses.hpp"
 #include "exporter/observe/problems/problems.hpp"
 #include "exporter/observe/verdict/verdict.hpp"
 #include "exporter/sources/closed_ports.hpp"
@@ -27,7 +28,8 @@ std::vector<SourceHealth> sources_of(const Readings& readings, ObserverTime now)
     const bool stale = !health.read_at || now - *health.read_at > age_max;
     sources.push_back({name, health.ok, health.error, health.gateway,
                        readings.machine.time_at(health.read_at), health.took_ms, stale, health.off,
-                       health.cause, sql::grant_asked_in(health.error)});
+                       health.cause, sql::grant_asked_in(health.error), is_final_refusal(health),
+                       health.code == ErrorCode::timeout});
   });
   return sources;
 }
@@ -136,26 +138,30 @@ UpgradeSettings upgrade_of(const Readings& readings, ObserverTime now) {
 }
 
 /// The snapshot from the stages before.
-ClusterSnapshot compose(const Inventory& inventory, const Nodes& nodes, const Opinions& opinions,
-                        Verdict verdict, const Readings& readings, ObserverTime now) {
+ClusterSnapshot compose(const Inventory& inventory, const Nodes& nodes, const QuorumView& quorum,
+                        const Opinions& opinions, Verdict verdict, const Readings& readings,
+                        ObserverTime now) {
+  const bool is_settling = verdict.state == VerdictState::settling;
   ClusterSnapshot snapshot;
   snapshot.at = readings.machine.time_at(now);
   snapshot.cluster = inventory.cluster;
   snapshot.cluster.upgrade = upgrade_of(readings, now);
   snapshot.cluster.nodes_known = inventory.named;
   snapshot.cluster.nodes_expected = nodes.counts.expected;
-  snapshot.cluster.nodes_up = opinions.up;
-  snapshot.cluster.missing_stores = opinions.missing_stores;
+  snapshot.cluster.nodes_up = std::ranges::count_if(nodes.views, [&](const NodeView& node) {
+    return is_member(node) && (is_settling ? !is_down(nodes.state_of(node.id)) : is_up(node));
+  });
+  if (!inventory.named) snapshot.cluster.nodes_up = nodes.counts.answering;
+  snapshot.cluster.missing_stores = quorum.missing_stores;
   snapshot.verdict = std::move(verdict);
-  if (readings.placement && readings.placement->part && !opinions.kept.descriptors.expired) {
-    snapshot.ranges_total = readings.placement->part->groups.ranges();
-  }
-  snapshot.ranges_unavailable = worst_valid(opinions);
-  snapshot.ranges_underreplicated = opinions.underreplicated;
+  if (const auto& descriptors = quorum.kept.descriptors; descriptors.part && !descriptors.expired)
+    snapshot.ranges_total = descriptors.part->groups.ranges();
+  if (!is_settling) snapshot.ranges_unavailable = opinions.worst();
+  snapshot.ranges_underreplicated = quorum.underreplicated;
   snapshot.nodes = nodes.views;
   for (auto& node : snapshot.nodes) {
-    const auto missing = opinions.stores_missing.find(node.id);
-    if (missing != opinions.stores_missing.end()) node.stores_missing = missing->second;
+    const auto missing = quorum.stores_missing.find(node.id);
+    if (missing != quorum.stores_missing.end()) node.stores_missing = missing->second;
   }
   drop_unless_sum(snapshot.nodes, &NodeReplication::ranges_unavailable,
                   snapshot.ranges_unavailable);
@@ -166,21 +172,6 @@ ClusterSnapshot compose(const Inventory& inventory, const Nodes& nodes, const Op
   snapshot.sources = sources_of(readings, now);
   if (readings.probe && readings.probe->part) snapshot.ledger = readings.probe->part->ledger;
   return snapshot;
-}
-
-/// Says which links are cut, or else which nodes have lasting failures whose peers are not known,
-/// or else whose links the cluster does not show.
-std::string lasting_cuts(const Connectivity& connectivity, const std::vector<NodeRecord>& records) {
-  std::vector<NodeId> ends;
-  std::vector<NodeId> unseen;
-  for (const auto& node : records) {
-    if (node.up && node.links.has_failed_for(kUnnamedCutHold)) ends.push_back(node.id);
-    if (node.has_unseen_links()) unseen.push_back(node.id);
-  }
-  if (!connectivity.sentence.empty()) return connectivity.sentence;
-  if (!ends.empty()) return "some connections of " + few_node_names(ends) + " keep failing";
-  if (unseen.empty()) return {};
-  return "requests for the status of " + few_node_names(unseen) + " keep timing out";
 }
 
 /// Adds the forecast to the snapshot, and returns the pace one run later.
@@ -202,7 +193,7 @@ CopyPace add_healing(ClusterSnapshot& snapshot, ImpactBasis& basis, const Invent
 
 // README.md lists the stages. Each takes values and returns a new one.
 Assembled assemble(const Readings& readings, const Memory& before, const Seeds& seeds,
-                   ObserverTime now, milliseconds catch_up_limit) {
+                   ObserverTime now, const CatchUpLimits& limits) {
   // The stages carry times over from the last snapshot, so it follows when the clock is set.
   const auto step = readings.machine.ahead - before.machine.ahead;
   const auto last =
@@ -212,36 +203,29 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
 
   auto inventory = take_inventory(before.inventory, readings);
   auto nodes = observe_nodes(inventory, readings, seeds, before.nodes, previous, now);
-  auto opinions = weigh_opinions(inventory, nodes, readings, before.opinions, last_verdict, now);
-
-  const auto reservations =
-      previous == nullptr ? std::vector<Reservation>{} : previous->reservations;
-  auto evidence = gather_evidence(before.evidence, nodes, opinions, readings, reservations,
-                                  catch_up_limit, now);
-  opinions.stalls = std::move(evidence.stalls);
-  opinions.catch_up = std::move(evidence.catch_up);
-  opinions.links_in_doubt = evidence.kept.disturbances.links.are_in_doubt;
-  auto tables = measure_tables(before.tables, readings, opinions, evidence.records, now);
-  opinions.silent_tables = tables.evidence.silent;
+  auto quorum = view_quorum(inventory, nodes, readings, before.quorum, now);
+  const auto opinions = gather_opinions(quorum, nodes, readings, before.claimed_since, now);
+  auto evidence = gather_evidence(before.evidence, nodes, quorum, opinions, readings, limits, now);
+  auto tables = measure_tables(before.tables, readings, opinions.computed, quorum.owners,
+                               evidence.records, now);
   const bool is_outage =
       last_verdict != nullptr && (last_verdict->state == VerdictState::unavailable ||
                                   last_verdict->state == VerdictState::unreachable);
   auto closed_ports =
       sources::find_closed_ports(fresh(readings.process, now, kProcessAgeMax), nodes.views,
                                  sources_of(readings, now), starting_nodes(nodes, is_outage, now));
-  auto cuts = lasting_cuts(nodes.connectivity, evidence.records);
-  for (const auto& problem : closed_ports) {
-    if (is_about_certificate(problem)) add_item(cuts, "; ", problem.detail);
-  }
-  auto verdict = judge(nodes.counts, opinions, cuts, nodes.remarks, last_verdict,
-                       readings.machine.time_at(now));
-  auto basis =
-      basis_of(std::move(evidence.records), evidence.times, nodes, opinions, readings, now);
+  auto verdict = decide_verdict({nodes, quorum, opinions, evidence, tables.evidence.silent,
+                                 closed_ports, last_good(readings.probe)},
+                                last_verdict, readings.machine, now);
+  overrule_lasting_trouble(evidence.records, limits.wait);
+  auto basis = basis_of(std::move(evidence.records), evidence.times, nodes, quorum, readings, now);
+  basis.verdict = verdict;
   basis.closed_ports = std::move(closed_ports);
-
+  basis.addresses = problem_of_addresses(inventory.directory, seeds, nodes);
   auto load = measure_load(readings, before.load, now);
-  auto snapshot = with_load(compose(inventory, nodes, opinions, std::move(verdict), readings, now),
-                            load, previous, now);
+  auto snapshot =
+      with_load(compose(inventory, nodes, quorum, opinions, std::move(verdict), readings, now),
+                load, previous, now);
   auto contents =
       count_contents(before.contents, snapshot.ranges_total ? basis.placement : nullptr);
   snapshot.cluster.contents = contents.contents;
@@ -261,13 +245,14 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   snapshot.alerts = alerts_of(readings, snapshot, before.previous.get());
   snapshot.outlook = outlook_of(snapshot, basis);
   auto pace = add_healing(snapshot, basis, inventory, replacement, before.pace);
-  snapshot.healing = with_catch_up(std::move(snapshot.healing), opinions.catch_up);
+  snapshot.healing = with_catch_up(std::move(snapshot.healing), evidence.kept.catch_up.shown());
   return {std::move(snapshot),
-          {before.previous, std::move(inventory), std::move(nodes.kept), std::move(opinions.kept),
+          {before.previous, std::move(inventory), std::move(nodes.kept), std::move(quorum.kept),
            std::move(load), std::move(pace), std::move(evidence.kept), std::move(contents),
-           std::move(replacement), readings.machine, std::move(tables.kept), std::move(zones)},
+           std::move(replacement), readings.machine, std::move(tables.kept), std::move(zones),
+           opinions.claimed_since},
           std::move(basis),
-          opinions.descriptors_wanted};
+          quorum.descriptors_wanted};
 }
 
 }  // namespace faultline::observe

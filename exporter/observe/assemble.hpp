@@ -19,7 +19,7 @@ struct Memory {
   SnapshotPtr previous;  ///< The last one published; null before the first.
   Inventory inventory;
   NodeMemory nodes;
-  OpinionMemory opinions;
+  QuorumMemory quorum;
   LoadMemory load;
   CopyPace pace = {};
   EvidenceMemory evidence = {};
@@ -28,6 +28,7 @@ struct Memory {
   MachineOffset machine = {};  ///< As it was when `previous` was made.
   TableMemory tables = {};
   ComparedZones zones = {};
+  std::optional<ObserverTime> claimed_since = {};  ///< As in `Opinions`.
 };
 
 struct Assembled {
@@ -40,6 +41,6 @@ struct Assembled {
 /// Readings -> snapshot. Pure: the same readings, memory and time give the same. What is too old,
 /// or comes from a node that is not live, becomes unknown, never 0.
 [[nodiscard]] Assembled assemble(const Readings& readings, const Memory& before, const Seeds& seeds,
-                                 ObserverTime now, milliseconds catch_up_limit = {});
+                                 ObserverTime now, const CatchUpLimits& limits = {});
 
 }  // namespace faultline::observe

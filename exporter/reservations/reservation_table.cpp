@@ -35,8 +35,8 @@ ReservationRecord new_record(const ImpactBasis& basis, const api::ReserveRequest
 bool needs_no_reservation(const ImpactBasis& basis, NodeId id, ClusterTime started) {
   const auto node = std::ranges::find(basis.nodes, id, &observe::NodeRecord::id);
   if (!basis.liveness_known || node == basis.nodes.end()) return false;
-  return !node->is_member || (has_restarted(started, node->started_at) && node->is_working() &&
-                              absence_of(basis, {}, id) == nullptr);
+  return !node->is_member() || (has_restarted(started, node->started_at) && node->is_working() &&
+                                absence_of(basis, {}, id) == nullptr);
 }
 
 std::string reserved_by(const Reservation& other) {
@@ -63,7 +63,7 @@ bool has_stop_begun(const ReservationRecord& record, const ImpactBasis& basis) {
   const auto& nodes = record.reservation.nodes;
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     const auto node = std::ranges::find(basis.nodes, nodes[i], &observe::NodeRecord::id);
-    if (node == basis.nodes.end() || !node->up || node->in_doubt ||
+    if (node == basis.nodes.end() || !node->is_sound() ||
         absence_of(basis, {}, nodes[i]) != nullptr ||
         has_restarted(record.started.at(i), node->started_at))
       return true;

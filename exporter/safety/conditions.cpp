@@ -34,11 +34,14 @@ struct Checked {
   std::vector<NodeId> nodes = {};
   std::optional<std::int64_t> ranges = {};
   bool pending = true;
-  std::string wait_for = kAskAgain;
+  std::optional<std::string> wait_for = {};  ///< Empty if the check knows of nothing to fix.
+  bool is_checked = true;
 };
 
 constexpr auto kNotAwaited = "not checked, because the answer was decided without this evidence";
 constexpr auto kNeedsPlacement = "not checked, because the replica placement is not known";
+
+Checked not_checked(const char* why) { return {.evidence = why, .is_checked = false}; }
 
 /// Holds the inputs of the checks, and the nodes that the checks so far have left to rely on.
 struct Inquiry {
@@ -125,8 +128,8 @@ void add_sentence(std::string& text, const std::string& more) {
 void add_assumptions(std::string& text, const Inquiry& in, Observation NodeRecord::*observation) {
   const auto nodes =
       in.those([&](const NodeRecord& node) { return (node.*observation).state == assumed; });
-  for (const auto& reason : reasons_of(in.basis.nodes, nodes, observation))
-    add_sentence(text, reason);
+  for (const auto& fact : facts_of(in.basis.nodes, nodes, observation))
+    add_sentence(text, words_of(fact));
 }
 
 /// Returns whether a newer reading of the Raft gauges is on its way, and worth waiting for.
@@ -153,7 +156,7 @@ std::optional<Checked> placement_is_known(Inquiry& in) {
   const auto left =
       in.those([&](const NodeRecord& node) { return nodes.awaited.contains(node.id); });
   if (nodes.hanging.empty() ||
-      2 * std::ssize(left) > std::ranges::count(basis.nodes, true, &NodeRecord::is_member))
+      2 * std::ssize(left) > std::ranges::count_if(basis.nodes, &NodeRecord::is_member))
     return found;
   return Checked{
       cannot_tell,
@@ -168,7 +171,7 @@ std::optional<Checked> placement_is_known(Inquiry& in) {
 /// This counts on every node that may be up, so its failure is a no.
 std::optional<Checked> quorum_remains(Inquiry& in) {
   if (!in.reliance.ranges_lost) return std::nullopt;
-  if (!in.counts_ranges()) return Checked{cannot_tell, kNeedsPlacement};
+  if (!in.counts_ranges()) return not_checked(kNeedsPlacement);
   const auto lost = in.reliance.ranges_lost(in.nodes.possible);
   return Checked{lost == 0 ? yes : no,
                  (lost == 0 ? "no range" : counted(lost, "range")) + " would lose quorum" +
@@ -210,9 +213,9 @@ std::optional<Checked> shrinking_is_safe(Inquiry& in) {
 /// An approval is used for minutes, so it must not rest on where the replicas happen to be.
 std::optional<Checked> quorum_lasts(Inquiry& in) {
   if (in.reliance.batches.empty()) return std::nullopt;
-  if (!in.placement_doubt.empty()) return Checked{cannot_tell, kNeedsPlacement};
+  if (!in.placement_doubt.empty()) return not_checked(kNeedsPlacement);
   if (in.counts_ranges() && in.reliance.ranges_lost(in.nodes.possible) > 0)
-    return Checked{cannot_tell, kNotAwaited};
+    return not_checked(kNotAwaited);
   const auto risk = in.risk_with(in.nodes.possible);
   if (!risk && in.moves->assumes_single_voters_stay())
     return Checked{assumed, "Ranges with only one replica are assumed to stay where they are"};
@@ -264,13 +267,11 @@ std::optional<Checked> voters_are_live(Inquiry& in) {
 /// Returns the objection of the nodes whose observation is in `state`.
 Checked objection_of(const Inquiry& in, const std::vector<NodeId>& nodes, YesNo state,
                      Observation NodeRecord::*observation) {
-  Checked found{state, ""};
-  for (const auto& reason : reasons_of(in.basis.nodes, nodes, observation))
-    add_item(found.evidence, "; ", reason);
-  for (const auto& node : in.basis.nodes) {
-    if (!std::ranges::binary_search(nodes, node.id)) continue;
-    const auto& seen = node.*observation;
-    if (!seen.is_of_cluster) found.nodes.push_back(node.id);
+  const auto facts = facts_of(in.basis.nodes, nodes, observation);
+  Checked found{state, words_of(facts)};
+  for (const auto id : nodes) {
+    const auto names_it = [&](const auto& fact) { return std::ranges::contains(fact.nodes, id); };
+    if (std::ranges::any_of(facts, names_it)) found.nodes.push_back(id);
   }
   if (auto advice = advice_on_records(in.basis, nodes, observation); !advice.empty())
     found.wait_for = std::move(advice);
@@ -307,9 +308,9 @@ Checked by_records(Inquiry& in, Observation NodeRecord::*observation, ReasonCode
       assumption = "This answer does not rely on " + few_node_names(nodes) + ": " + found.evidence;
     if (!in.needs(nodes, found)) continue;
     // The counts of connections also fail for some seconds when a node comes or goes.
-    const bool can_come = std::ranges::none_of(in.basis.nodes, [&](const NodeRecord& node) {
-      return (node.*observation).stays_unknown && std::ranges::binary_search(nodes, node.id);
-    });
+    const bool can_come = std::ranges::none_of(
+        facts_of(in.basis.nodes, nodes, observation),
+        [](const observe::Fact& fact) { return kind_of(fact.code).is_lasting; });
     found.pending = (can_come && (state == cannot_tell || observation == &NodeRecord::links)) ||
                     awaits_gauges(in) || others_may_suffice(in, observation);
     return found;
@@ -336,7 +337,7 @@ std::optional<Checked> voters_are_connected(Inquiry& in) {
 
 std::optional<Checked> voters_are_healthy(Inquiry& in) {
   return by_records(in, &NodeRecord::health, ReasonCode::not_heard,
-                    "no overload, full disk, clock offset or crash loop was found on ");
+                    "no overload, full disk, clock offset or repeated failure was found on ");
 }
 
 /// Objects with the first problem whose kind forbids the answer, or makes nodes that it needs
@@ -534,7 +535,9 @@ constexpr auto kRequirements = std::to_array<Requirement>({
 });
 
 bool is_explained_outage(const Inquiry& in) {
-  const auto is_up = [up = up_nodes(in.basis)](NodeId id) { return up.contains(id); };
+  const auto is_up = [up = observe::possible_nodes(in.basis.nodes)](NodeId id) {
+    return up.contains(id);
+  };
   return in.placement_doubt.empty() && in.basis.verdict.state == VerdictState::unavailable &&
          observe::count_quorum(*in.basis.placement, in.basis.stores, is_up).without_quorum > 0;
 }
@@ -551,6 +554,7 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
   list.pending = awaits_gauges(in) || (basis.looks.pages_missing && question.waited < kPagesTake);
   bool only_waits = false;
   bool awaits_moves = false;
+  std::optional<std::string> wait_for;
   for (const auto& [name, claim, check, needed] : kRequirements) {
     const auto trusted = in.trusted;
     const auto found = check(in);
@@ -558,9 +562,10 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
     list.conditions.push_back({name, claim, found->state, found->evidence, found->age});
     // Evidence that is on its way is no sign of trouble, if the answer does not wait for it.
     auto& shown = list.conditions.back();
-    if (found->state == cannot_tell && found->pending && list.obstacle && !list.pending)
-      shown = {name, claim, cannot_tell, kNotAwaited};
-    if (shown.evidence == kNotAwaited || shown.evidence == kNeedsPlacement) shown.checked = false;
+    const bool is_skipped =
+        found->state == cannot_tell && found->pending && list.obstacle && !list.pending;
+    if (is_skipped) shown = {name, claim, cannot_tell, kNotAwaited};
+    if (is_skipped || !found->is_checked) shown.checked = false;
     if (found->state == assumed && needed == Needed::for_yes)
       add_sentence(list.note, found->evidence);
     if (found->state == yes || found->state == assumed) continue;
@@ -573,7 +578,7 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
     if (only_waits && found->state == no && needed == Needed::for_yes) {
       only_waits = false;
       add_sentence(list.obstacle->sentence, found->evidence);
-      list.wait_for = found->wait_for;
+      wait_for = found->wait_for;
     }
     if (std::exchange(in.has_obstacle, true)) continue;
     only_waits = found->state == cannot_tell;
@@ -581,16 +586,17 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
     list.is_no = found->state == no && (check == quorum_remains || check == shrinking_is_safe);
     awaits_moves = check == quorum_lasts || check == shrinking_is_safe;
     list.pending = found->pending;
-    list.wait_for = found->wait_for;
+    wait_for = found->wait_for;
   }
+  if (list.obstacle) list.wait_for = wait_for.value_or(kAskAgain);
   if (is_outage && list.allows_no) list.pending = false;
   if (!reliance.wants_steps) return list;
   if (is_outage && list.allows_no) {
     list.wait_for = with_step("Ask again when all ranges have quorum", basis, question.nodes);
-  } else if (basis.verdict.state == VerdictState::unavailable && list.wait_for == kAskAgain) {
+  } else if (basis.verdict.state == VerdictState::unavailable && list.obstacle && !wait_for) {
     // An outage hides evidence, such as node liveness, for as long as it lasts.
     list.wait_for = with_step("Ask again when the cluster is available", basis, question.nodes);
-  } else if (basis.verdict.state == VerdictState::unreachable && list.wait_for == kAskAgain) {
+  } else if (basis.verdict.state == VerdictState::unreachable && list.obstacle && !wait_for) {
     list.wait_for = "Check whether the nodes are running; if they are, run `faultline doctor`";
   } else if (const auto leaving = list.nodes.gone.find(ReasonCode::decommissioning);
              awaits_moves && leaving != list.nodes.gone.end()) {

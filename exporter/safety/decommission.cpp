@@ -339,7 +339,7 @@ Conclusion by_space(const Moves& moves, const std::string& replicas, const std::
 std::optional<Conclusion> by_absent_nodes(const ImpactBasis& basis, const std::set<NodeId>& asked) {
   std::set<NodeId> down;
   for (const auto& node : basis.nodes) {
-    if (node.is_member && !node.up && !asked.contains(node.id)) down.insert(node.id);
+    if (node.is_member() && !node.runs() && !asked.contains(node.id)) down.insert(node.id);
   }
   if (down.empty()) return std::nullopt;
   const auto before = observe::ReplicaPlaces{basis, {.recommissioned = asked}}.of_nodes(down);

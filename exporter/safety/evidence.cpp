@@ -32,7 +32,7 @@ bool has_shown_life(const observe::NodeRecord& node, const ImpactQuestion& quest
   const bool has_answered = node.alive_at >= question.asked;
   if (!must_renew) return has_answered;
   return node.renewed_at > std::max(SteadyTime{}, question.asked - question.renewed_within) &&
-         (has_answered || node.is_out_of_reach);
+         (has_answered || node.process != ProcessState::reachable);
 }
 
 }  // namespace
@@ -43,19 +43,20 @@ NodesByEvidence witness_nodes(const ImpactBasis& basis, const ImpactQuestion& qu
   for (const auto& node : basis.nodes) {
     const bool is_asked = std::ranges::count(question.nodes, node.id) > 0;
     // Behind a proxy that is slow to connect, a session that is open still gets its answers.
-    const bool hangs = node.is_mute && basis.looks.hangs >= question.asked &&
+    const bool hangs = node.process == ProcessState::unresponsive && !is_live(node.state) &&
+                       node.is_member() && basis.looks.hangs >= question.asked &&
                        node.alive_at <= basis.looks.processes;
     if (hangs) nodes.hanging.push_back(node.id);
     const auto* absence = absence_of(basis, question, node.id);
-    if (absence != nullptr || (!node.up && !node.in_doubt)) {
+    if (absence != nullptr || !node.may_be_up()) {
       const auto why = absence != nullptr ? absence->code : ReasonCode::down;
-      if (node.is_member && !is_asked) nodes.gone[why].push_back(node.id);
+      if (node.is_member() && !is_asked) nodes.gone[why].push_back(node.id);
       continue;
     }
     nodes.possible.insert(node.id);
     if (!hangs) nodes.awaited.insert(node.id);
     const bool is_sound =
-        votes_despite_drain(basis, question, node.id) ? node.stores.allows_yes() : !node.in_doubt;
+        votes_despite_drain(basis, question, node.id) ? node.stores.allows_yes() : node.is_sound();
     if (is_sound && has_shown_life(node, question, must_renew)) {
       nodes.proven.insert(node.id);
     } else if (!is_asked || question.fault == ImpactFault::partition) {

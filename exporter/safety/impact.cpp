@@ -218,7 +218,7 @@ void tidy(Impact& answer) {
 std::optional<std::int64_t> leases_of_lost(const ImpactBasis& basis, const Aftermath& after) {
   std::int64_t sum = 0;
   for (const auto& node : basis.nodes) {
-    if (!node.up || after.left().contains(node.id)) continue;
+    if (!node.may_be_up() || after.left().contains(node.id)) continue;
     // A database may report any number: a sum that overflows is unknown, too.
     if (!node.leases || __builtin_add_overflow(sum, *node.leases, &sum)) return std::nullopt;
   }
@@ -239,7 +239,7 @@ Status check(const ImpactBasis& basis, const ImpactQuestion& question) {
   const bool cut =
       question.fault == ImpactFault::partition || question.fault == ImpactFault::isolate;
   const bool no_other_node = std::ranges::none_of(
-      basis.nodes, [&](const auto& node) { return node.is_member && !is_asked(node.id); });
+      basis.nodes, [&](const auto& node) { return node.is_member() && !is_asked(node.id); });
   if (cut && no_other_node) {
     return Error{ErrorCode::invalid,
                  "names every node; leave at least one out to form the other side of the partition",
@@ -418,7 +418,7 @@ Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, 
   answer.ranges_total = basis.placement->groups.ranges();
   auto present = up_nodes(basis);
   std::erase_if(present, [&](NodeId id) { return absence_of(basis, question, id) != nullptr; });
-  const Aftermath after{basis, question, up_nodes(basis), std::move(present)};
+  const Aftermath after{basis, question, observe::possible_nodes(basis.nodes), std::move(present)};
   const bool stores_known = after.stores_known();
   const bool leases_stay = count_losses(answer, basis.placement->groups, after);
   name_losses(answer, *basis.placement, after);
@@ -460,10 +460,10 @@ bool votes_despite_drain(const ImpactBasis& basis, const ImpactQuestion& questio
   if (question.nodes.size() != 1 || question.ignores_chaosd || drain_of(id) == none) return false;
   const auto node = std::ranges::find(basis.nodes, id, &observe::NodeRecord::id);
   const auto asked = std::ranges::find(basis.nodes, question.nodes[0], &observe::NodeRecord::id);
-  const auto serves = [&](const auto& one) { return one.up && drain_of(one.id) == none; };
+  const auto serves = [&](const auto& one) { return one.runs() && drain_of(one.id) == none; };
   const bool runs_on = node->leases == 0 || drain_of(id)->until < basis.made_at ||
                        std::ranges::none_of(basis.nodes, serves);
-  return asked != basis.nodes.end() && asked != node && node->up && runs_on &&
+  return asked != basis.nodes.end() && asked != node && node->runs() && runs_on &&
          (asked->lacks_a_store || (drain_of(asked->id) != none && asked->id < id));
 }
 

@@ -65,7 +65,7 @@ Result<Overview> overview(const ImpactBasis& basis, const ImpactQuestion& given,
   Overview all{now};
   Dependence dependence{basis};
   for (const auto& node : basis.nodes) {
-    if (!node.is_member || (!node.up && !node.in_doubt)) continue;
+    if (!node.is_member() || !node.may_be_up()) continue;
     const auto lost_with = [&](std::set<NodeId> up) {
       // The other nodes' answers do not rely on a node in trouble, so they share this set.
       if (!node.is_working()) up.erase(node.id);

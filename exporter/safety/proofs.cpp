@@ -97,12 +97,12 @@ class Prover {
     std::set<NodeId> later;
     for (const auto& node : seen_.nodes) {
       if (observe::cannot_return(node, seen_)) continue;
-      if (node.up || node.in_doubt) possible.insert(node.id);
+      if (node.may_be_up()) possible.insert(node.id);
       const auto* absence = absence_of(seen_, {}, node.id);
       const bool may_go = absence != nullptr && absence->code != ReasonCode::draining;
       if (node.id == id) continue;
       later.insert(node.id);
-      if (node.up && !node.away && !may_go && node.stores.allows_yes()) sure.insert(node.id);
+      if (node.runs() && !node.away && !may_go && node.stores.allows_yes()) sure.insert(node.id);
     }
     const auto& groups = seen_.placement->groups;
     const observe::Seating seating{groups, seen_.stores};

@@ -237,9 +237,10 @@ std::string advice_on_records(const ImpactBasis& basis, const std::vector<NodeId
   std::map<ProblemCode, std::vector<NodeId>> problems;
   for (const auto& node : basis.nodes) {
     if (!std::ranges::binary_search(nodes, node.id)) continue;
-    const auto& seen = node.*observation;
-    if (!seen.wait_for.empty()) advice = seen.wait_for;
-    for (const auto code : seen.problems) problems[code].push_back(node.id);
+    for (const auto& fact : (node.*observation).facts) {
+      if (!kind_of(fact.code).advice.empty()) advice = advice_of(fact);
+      if (const auto code = problem_of(fact)) problems[*code].push_back(node.id);
+    }
   }
   std::vector<Problem> all;
   all.reserve(problems.size());

@@ -49,8 +49,8 @@ std::optional<MoveRisk> ReplicaMoves::risk_of(const std::vector<NodeId>& batch,
   std::set<NodeId> takers;
   for (const auto& node : basis_.nodes) {
     const bool stops = std::ranges::count(batch, node.id) > 0;
-    if (!node.is_member || (!stops && relied_on.contains(node.id))) continue;
-    const bool serves = (node.up || node.in_doubt) && !shedding_.contains(node.id);
+    if (!node.is_member() || (!stops && relied_on.contains(node.id))) continue;
+    const bool serves = node.may_be_up() && !shedding_.contains(node.id);
     const bool takes =
         (reserved_.contains(node.id) && !stops) || (!stops_at_once_ && (stops || serves));
     if (!takes && !with_voters_.contains(node.id)) continue;
@@ -140,16 +140,16 @@ std::string ReplicaMoves::why_localities_may_not_hold(const std::set<NodeId>& ho
   if (basis_.localities) return "the nodes' localities have different tiers";
   const auto roles = observe::roles_of(basis_);
   for (const auto& node : basis_.nodes) {
-    if (!node.is_member) continue;
-    if (roles.leaving.contains(node.id) || (node.is_dead && with_voters_.contains(node.id)))
+    if (!node.is_member()) continue;
+    if (roles.leaving.contains(node.id) || (node.is_dead() && with_voters_.contains(node.id)))
       return "the replicas of " + node_name(node.id) + " are being replaced";
     if (roles.full.contains(node.id) ||
-        std::ranges::count(node.health.problems, ProblemCode::disk_full) > 0)
+        std::ranges::contains(node.health.facts, ProblemCode::disk_full, observe::problem_of))
       return "a store of " + node_name(node.id) + " is full";
   }
   // A node that is down explains missing replicas. Otherwise some ranges are about to get more.
   const bool is_one_down = std::ranges::any_of(basis_.nodes, [&](const auto& node) {
-    return with_voters_.contains(node.id) && (!node.up || holders.contains(node.id));
+    return with_voters_.contains(node.id) && (!node.runs() || holders.contains(node.id));
   });
   return basis_.underreplicated > 0 && !is_one_down ? "some ranges are under-replicated" : "";
 }

@@ -110,7 +110,7 @@ RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& questio
   const auto needed = needed_nodes(basis, list->nodes.proven);
   std::vector<const observe::NodeRecord*> free;
   for (const auto& node : basis.nodes) {
-    if (!node.is_member) continue;
+    if (!node.is_member()) continue;
     if (!is_proven(node.id)) {
       plan.left_out.push_back(node.id);
     } else if (lost > 0 || needed.contains(node.id)) {

@@ -298,7 +298,7 @@ std::vector<SurvivalLevel> undivided_levels(const ImpactBasis& basis) {
   for (const auto level : {SurvivalLevel::zone, SurvivalLevel::region}) {
     std::set<std::pair<std::string, bool>> places;
     for (const auto& node : basis.nodes) {
-      if (node.is_member) places.insert(place_of(node, level));
+      if (node.is_member()) places.insert(place_of(node, level));
     }
     if (places.size() == 1 && places.begin()->second) levels.push_back(level);
   }
@@ -463,7 +463,9 @@ Result<Survival> survival(const ImpactBasis& basis, const ImpactQuestion& questi
 }
 
 std::vector<PlaceLoss> forecast_losses(const ImpactBasis& basis) {
-  const auto is_away = [](const auto& node) { return node.is_member && !node.up; };
+  const auto is_away = [](const auto& node) {
+    return node.is_member() && !observe::is_live(node.state);
+  };
   if (basis.placement == nullptr || !basis.verdict.computed.valid ||
       basis.verdict.computed.ranges_unavailable != 0 || std::ranges::any_of(basis.nodes, is_away))
     return {};

@@ -95,10 +95,15 @@ void add_refusals(std::vector<Problem>& problems, const ProcessPart& processes,
   }
   add_closed(problems, ProblemCode::accepts_no_clients, drained, "clients are refused by ",
              ", as after a drain");
+  if (gossip.cause == ErrorCause::login_refused) {
+    problems.push_back({ProblemCode::cannot_log_in, {}, gossip.error});
+  } else if (gossip.needs_change && problems.empty()) {
+    problems.push_back({ProblemCode::cannot_read, {}, gossip.error});
+  }
   if (gossip.cause == ErrorCause::turned_away)
     problems.push_back({ProblemCode::logins_refused, {}, gossip.error});
   if (!gossip.read_at && mute.size() == processes.probes.size() && problems.empty() &&
-      gossip.error.contains("no response from"))
+      gossip.is_late)
     add_closed(problems, ProblemCode::logins_hang, mute, "no login at ", " has finished");
 }
 

@@ -3,6 +3,7 @@
 #include <string_view>
 
 #include "common/base/text.hpp"
+#include "common/cluster/marks.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::judge {
@@ -25,21 +26,13 @@ std::string value_of_mark(std::string_view mark, const Problem& problem) {
       add_item(ids, " ", mark == "ids" ? std::to_string(id.value) : node_name(id));
     return ids;
   }
-  const auto bar = mark.find('|');
-  return std::string{nodes.size() == 1 ? mark.substr(0, bar) : mark.substr(bar + 1)};
+  return one_or_many(mark, nodes.size() == 1);
 }
 
 }  // namespace
 
 std::string with_marks_filled(std::string_view words, const Problem& problem) {
-  std::string text;
-  for (auto open = words.find('{'); open != std::string_view::npos; open = words.find('{')) {
-    const auto close = words.find('}');
-    text += words.substr(0, open);
-    text += value_of_mark(words.substr(open + 1, close - open - 1), problem);
-    words.remove_prefix(close + 1);
-  }
-  return std::string{trimmed(text += words)};
+  return fill_marks(words, [&](std::string_view mark) { return value_of_mark(mark, problem); });
 }
 
 ActionStep step_for(const Problem& problem) {

@@ -1,33 +1,22 @@
 #pragma once
 
-#include <deque>
+#include <optional>
 
-#include "common/cluster/snapshot.hpp"
-#include "judge/headline/recovery.hpp"
-#include "judge/nodes/reconnection.hpp"
-#include "judge/sample.hpp"
+#include "judge/headline/headline_words.hpp"
 
 namespace faultline::judge {
 
-/// Picks the worst headline of the last seconds, so bad news shows at once and good news waits.
+/// Gives each snapshot its headline. It has the only hold for display: bad news shows at once, and
+/// stays for `kGoodNewsAfter` after its end. Nothing else is held, so no good news outlives its
+/// evidence.
 class Headlines {
  public:
   /// Returns the headline to show. Needs node statuses and the judgement of clients and tables.
-  Headline next(const ClusterSnapshot& snapshot, const Sample& sample,
-                const Reconnection& reconnection);
+  Headline next(const ClusterSnapshot& snapshot, const Sample& sample);
 
  private:
-  struct Candidate {
-    Headline headline;
-    std::int64_t weight = 0;  ///< Among headlines with the same code, a higher weight is worse.
-    WallTime until;
-    bool of_cut = false;  ///< The headline says that nodes are cut off or reconnecting.
-  };
-  std::deque<Candidate> recent_;
-  Headline shown_;
-  Recovery recovery_;
-  bool knows_ = false;         ///< Some headline was other than `not_known`.
-  bool awaits_nodes_ = false;  ///< Nodes were catching up in the previous snapshot.
+  std::optional<Worded> held_;  ///< The worst bad news of the last seconds.
+  std::optional<WallTime> ended_at_;
 };
 
 }  // namespace faultline::judge

@@ -50,18 +50,14 @@ std::string sentence_of_side(const Side& side, const NamedNodes& subject, bool i
   return sentence(text);
 }
 
-/// Returns whether a range that is listed with quorum really has it. That list also counts nodes
-/// that are in doubt, and nodes that cannot reach each other but form no sides.
+/// Returns whether a write commits if its range is listed with quorum. The list has the rule's
+/// better count, and a client's node may not reach a range if failing links form no sides.
 bool quorum_is_certain(const ClusterSnapshot& snapshot) {
-  const bool in_doubt = std::ranges::any_of(
-      snapshot.nodes, [](const NodeView& node) { return node.status.unsure && is_member(node); });
-  const bool is_cut = snapshot.verdict.has_cuts || !failing_links(snapshot.connectivity).empty() ||
-                      std::ranges::any_of(snapshot.faults, [](const FaultView& fault) {
-                        return is_open(fault.state) && cuts_connections(fault);
-                      });
+  const auto& verdict = snapshot.verdict;
   const auto& judgement = snapshot.judgement;
-  return judgement.ranges_without_quorum.has_value() && !in_doubt &&
-         (!is_cut || judgement.partition.has_value());
+  return judgement.ranges_without_quorum.has_value() && !judgement.at_least &&
+         (!verdict.has_cuts || judgement.partition.has_value()) && verdict.ranges_may_stall <= 0 &&
+         verdict.stuck_nodes.empty();
 }
 
 }  // namespace

@@ -16,7 +16,7 @@
 namespace faultline::judge {
 
 /// Returns what becomes of a write on each side, or in the whole cluster if it is not split. Needs
-/// node statuses, and the judgement's `partition` and `ranges_without_quorum`. Pure.
+/// node statuses, and the judgement's `partition`, `ranges_without_quorum` and `at_least`.
 [[nodiscard]] std::vector<WriteOutcomes> write_outcomes(const ClusterSnapshot& snapshot);
 
 /// Returns the availability of a table whose ranges all have quorum.

@@ -31,7 +31,7 @@ std::string warning_against(NodeId id, const std::vector<ActionStep>& steps,
       return title;
   }
   auto after = basis;
-  std::ranges::find(after.nodes, id, &observe::NodeRecord::id)->up = false;
+  std::ranges::find(after.nodes, id, &observe::NodeRecord::id)->state = observe::NodeState::down;
   if (has_unsafe_shrink(after) && !has_unsafe_shrink(basis)) return "it then says to recommission";
   const auto up = observe::up_nodes(after);
   const auto is_up = [&](NodeId node) { return up.contains(node); };
@@ -72,7 +72,7 @@ void check_answers_agree(const Stage& stage, Findings& findings) {
     for (const auto id : one.nodes) basis.absences.push_back({id, ReasonCode::reserved});
   }
   for (const auto& node : basis.nodes) {
-    if (!node.is_member) continue;
+    if (!node.is_member()) continue;
     const auto answer = questions::impact(basis, {{node.id}, ImpactFault::stop, {}}, basis.made_at);
     if (!answer) continue;
     const std::string word = answer->answer == YesNo::yes ? "approval" : "refusal";

@@ -184,7 +184,7 @@ struct Exporter::Parts {
        {&placement},
        [this](bool calm) { is_calm = calm; },
        [this](const observe::ImpactBasis& basis) { return reservations.follow(basis); },
-       catch_up_limit_of(around.way.world().history()),
+       {catch_up_limit_of(around.way.world().history())},
        &kv_status,
        {},
        [this](const observe::ImpactBasis& basis) {

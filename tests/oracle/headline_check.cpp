@@ -68,6 +68,7 @@ const std::vector<Phrase>& known_phrases() {
       {"# of # nodes respond", {nodes_answering}},
       {"# of # node respond", {nodes_answering}},
       {"settling: # of # node", {nodes_up_least}},
+      {"whether # nodes", {nodes_in_doubt}},
       {"# of # node", {nodes_up}},
       {"# nodes are isolated", {nodes_isolated}},
       {"(# accept", {nodes_silent}},

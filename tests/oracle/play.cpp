@@ -54,6 +54,20 @@ void check_wait(milliseconds waited, Findings& findings) {
   findings.broken.emplace_back("a steady, busy cluster got no yes");
 }
 
+/// Adds one step to the time that was watched, and to the times without a definite answer.
+void count_checking(const Stage& stage, Findings& findings) {
+  if (stage.moments().back().blind || stage.published().empty()) return;
+  const auto& snapshot = *stage.published().back().snapshot;
+  const auto quarters = static_cast<int>(stage.world().history().step / milliseconds{250});
+  const auto state = snapshot.verdict.state;
+  const auto& judgement = snapshot.judgement;
+  findings.counts["quarter seconds watched"] += quarters;
+  if (state == VerdictState::settling || state == VerdictState::unknown)
+    findings.counts["quarter seconds of checking"] += quarters;
+  if (judgement.tables_with_quorum == Availability::unknown && judgement.ranges_without_quorum <= 0)
+    findings.counts["quarter seconds with no table called available or unavailable"] += quarters;
+}
+
 }  // namespace
 
 Findings play(const History& history) {
@@ -82,6 +96,7 @@ Findings play(const History& history) {
     stage.observe();
     headlines.look(stage, findings);
     blame.look(stage, findings);
+    count_checking(stage, findings);
     check_answers_agree(stage, findings);
     for (auto& each : askings) each.listen(findings);
     for (auto& each : operators) each.act(findings);

@@ -10,20 +10,11 @@
 #include "common/cluster/node_status.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/nodes/liveness.hpp"
-#include "exporter/observe/quorum/opinions.hpp"
-#include "exporter/observe/verdict/verdict.hpp"
 #include "exporter/sql/keys.hpp"
 
 namespace faultline::observe {
 
 namespace {
-
-/// Returns whether the read will keep failing until the user changes something.
-bool is_final_refusal(const poll::ReadHealth& health) {
-  return !health.ok &&
-         (health.code == ErrorCode::unauthorized || health.code == ErrorCode::forbidden ||
-          health.code == ErrorCode::too_large || health.cause == ErrorCause::virtual_cluster);
-}
 
 void add_absences(std::vector<Absence>& all, const NodeView& node, const Readings& readings) {
   if (!is_member(node)) return;
@@ -121,7 +112,7 @@ bool predate_a_loss(const ImpactBasis& basis, const poll::ReadHealth& placement,
 }  // namespace
 
 ImpactBasis basis_of(std::vector<NodeRecord> records, const GaugeTimes& gauges, const Nodes& nodes,
-                     const Opinions& opinions, const Readings& readings, ObserverTime now) {
+                     const QuorumView& quorum, const Readings& readings, ObserverTime now) {
   ImpactBasis basis;
   basis.nodes = std::move(records);
   basis.gauges = gauges;
@@ -137,20 +128,20 @@ ImpactBasis basis_of(std::vector<NodeRecord> records, const GaugeTimes& gauges, 
   }
   if (readings.zones) basis.zones = readings.zones->part;
   basis.placement_age_max = placement_age_max(readings);
-  basis.departed = opinions.departed;
-  basis.lost_early = opinions.lost_early > 0;
-  basis.stores = opinions.owners;
-  basis.missing_stores = opinions.missing_stores;
+  if (quorum.ranges) basis.departed = quorum.kept.leaving;
+  basis.lost_early = quorum.is_early;
+  basis.not_serving = quorum.not_serving;
+  basis.stores = quorum.owners;
+  basis.missing_stores = quorum.missing_stores;
   if (const auto& silent = nodes.counts.silent_addresses;
       !silent.empty() && nodes.counts.answering > 0)
     basis.network.push_back({ProblemCode::addresses_silent, {}, listed(silent)});
-  basis.verdict = judge(nodes.counts, opinions, "", "", nullptr, {});
-  basis.underreplicated = opinions.underreplicated.value_or(0);
+  basis.underreplicated = quorum.underreplicated.value_or(0);
   const bool lacks_a_store = std::ranges::any_of(nodes.views, [&](const NodeView& node) {
-    return lacks_store(node.id, basis.placement.get(), opinions.owners);
+    return lacks_store(node.id, basis.placement.get(), quorum.owners);
   });
   basis.looks = looks_of(
-      readings, basis.underreplicated == 0 && !lacks_a_store && !opinions.kept.descriptors.expired);
+      readings, basis.underreplicated == 0 && !lacks_a_store && !quorum.kept.descriptors.expired);
   for (const auto& node : nodes.views) {
     add_absences(basis.absences, node, readings);
     const bool answers = node.process.state == ProcessState::reachable;
@@ -169,7 +160,7 @@ ImpactBasis basis_of(std::vector<NodeRecord> records, const GaugeTimes& gauges, 
 
 bool ImpactBasis::awaits_gauges() const {
   return gauges.link_may_break || std::ranges::any_of(nodes, [](const NodeRecord& node) {
-           return node.up &&
+           return node.may_be_up() &&
                   (!node.links.allows_yes() || node.caught_up.state == YesNo::cannot_tell ||
                    node.writes.state == YesNo::cannot_tell);
          });
@@ -186,16 +177,14 @@ std::string doubt(const ImpactBasis& basis, bool stores_known, WallTime now) {
            duration_text(basis.placement_age_max, DurationForm::seconds);
   }
   if (!basis.departed.empty()) {
-    return basis.departed + " left after the range descriptors were read";
+    return node_names(basis.departed) + " left after the range descriptors were read";
   }
   return "";
 }
 
 std::set<NodeId> up_nodes(const ImpactBasis& basis) {
-  std::set<NodeId> up;
-  for (const auto& node : basis.nodes) {
-    if (node.up) up.insert(node.id);
-  }
+  auto up = possible_nodes(basis.nodes);
+  for (const auto id : basis.not_serving) up.erase(id);
   return up;
 }
 

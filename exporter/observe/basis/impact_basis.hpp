@@ -16,6 +16,7 @@
 #include "exporter/observe/evidence/gauge_times.hpp"
 #include "exporter/observe/evidence/node_record.hpp"
 #include "exporter/observe/quorum/quorum.hpp"
+#include "exporter/observe/quorum/quorum_view.hpp"
 #include "exporter/observe/verdict/measured_tables.hpp"
 #include "exporter/sources/placement.hpp"
 #include "exporter/sources/zones.hpp"
@@ -88,11 +89,12 @@ struct ImpactBasis {
   std::shared_ptr<const sources::PlacementPart> placement;  ///< Null: never read.
   std::optional<ObserverTime> placement_read_at;
   milliseconds placement_age_max{300'000};  ///< Older ones are unusable; higher in big clusters.
-  std::string departed = {};  ///< Nodes with replicas that left after that read; empty: none.
-  /// Ranges of one or two replicas that seem lost may have more by now: see EarlyLoss.
+  std::vector<NodeId> departed = {};        ///< Nodes with replicas that left after that read.
+  /// Ranges of one or two replicas that seem lost may have more by now.
   bool lost_early = false;
   StoreOwners stores;
-  std::vector<NodeRecord> nodes;  ///< By id.
+  std::vector<NodeRecord> nodes;      ///< By id.
+  std::set<NodeId> not_serving = {};  ///< As in `QuorumView`.
   std::vector<Absence> absences = {};
   Verdict verdict = {};
   std::int64_t underreplicated = 0;
@@ -113,6 +115,7 @@ struct ImpactBasis {
   /// The problems that show in the links, or at addresses whose nodes are not known.
   std::vector<Problem> network = {};
   std::optional<Problem> localities = {};  ///< Set if the tiers of the nodes differ.
+  std::optional<Problem> addresses = {};   ///< Set if the addresses that we were given will not do.
   std::vector<Problem> closed_ports = {};  ///< Why running processes take no new connections.
   AnswerOrigin origin = {};
   std::shared_ptr<const sources::ZonesPart> zones = {};  ///< The last ones read; null: none.
@@ -142,12 +145,12 @@ struct ImpactBasis {
   [[nodiscard]] bool awaits_gauges() const;
 };
 
-/// Returns the nodes that count as up in the cluster's verdict.
+/// Returns the nodes whose replicas count when ranges are called under-replicated.
 [[nodiscard]] std::set<NodeId> up_nodes(const ImpactBasis& basis);
 
 /// Builds the basis from one run of the observer. Pure.
 [[nodiscard]] ImpactBasis basis_of(std::vector<NodeRecord> records, const GaugeTimes& gauges,
-                                   const Nodes& nodes, const Opinions& opinions,
+                                   const Nodes& nodes, const QuorumView& quorum,
                                    const Readings& readings, ObserverTime now);
 
 /// Returns why answers computed from `basis` cannot be trusted, or an empty string if they can.

@@ -52,7 +52,7 @@ Outage computed_outage(const ClusterSnapshot& snapshot, const ImpactBasis& basis
   if (!basis.placement || !computed.valid || computed.ranges_unavailable == 0) return {};
   const auto& placement = *basis.placement;
   const auto& groups = placement.groups;
-  const auto up = counted_attendance(computed, placement, basis.stores, basis.nodes);
+  const auto up = Seating{groups, basis.stores}.attendance(possible_nodes(basis.nodes));
   const auto is_lost = [&](const auto& some) { return !has_quorum(groups[some.group], up); };
   std::set<std::string> system;
   for (const auto& range : groups.named()) {
@@ -73,7 +73,6 @@ Outage computed_outage(const ClusterSnapshot& snapshot, const ImpactBasis& basis
 
 }  // namespace
 
-// The nodes in doubt are up, unless the verdict's count has needed them to be down.
 Outage outage_of(const ClusterSnapshot& snapshot, const ImpactBasis& basis,
                  const std::vector<std::string>& silent) {
   constexpr std::size_t kNamedMax = 20;

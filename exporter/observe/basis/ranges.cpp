@@ -24,7 +24,8 @@ class Listing {
         leases_(groups_.ranges() <= kRangesListed ? leases : nullptr),
         up_(up_nodes(basis)),
         seating_(groups_, basis.stores),
-        attendance_(seating_.attendance(up_)) {
+        attendance_(seating_.attendance(up_)),
+        possible_(seating_.attendance(possible_nodes(basis.nodes))) {
     for (const auto id : basis.placement->largest_tables()) {
       tables_[id].name = basis.placement->table_name(id);
     }
@@ -55,8 +56,8 @@ class Listing {
     if (voters_up(group, attendance_) == std::ssize(group.voters) || !seating_.is_known(group)) {
       return group.moving ? RangeState::moving : RangeState::healthy;
     }
-    return basis_.lost_early || has_quorum(group, attendance_) ? RangeState::underreplicated
-                                                               : RangeState::unavailable;
+    return basis_.lost_early || has_quorum(group, possible_) ? RangeState::underreplicated
+                                                             : RangeState::unavailable;
   }
 
   void count(const sources::TableGroups& table, TableRanges& into) const {
@@ -128,6 +129,7 @@ class Listing {
   const std::set<NodeId> up_;
   const Seating seating_;
   const Attendance attendance_;
+  const Attendance possible_;
   std::map<std::int64_t, TableRanges> tables_;  ///< By id, which is key order.
 };
 
@@ -168,11 +170,12 @@ sources::FollowedRanges followed_ranges(const sources::RangeIds& wanted,
 
 bool same_ranges(const ImpactBasis& a, const ImpactBasis& b) {
   const auto same_node = [](const NodeRecord& one, const NodeRecord& other) {
-    return one.id == other.id && one.up == other.up;
+    return one.id == other.id && one.may_be_up() == other.may_be_up();
   };
   return a.placement == b.placement && a.placement_on == b.placement_on &&
          a.liveness_known == b.liveness_known && a.departed == b.departed &&
-         a.lost_early == b.lost_early && a.stores == b.stores && a.rebuilt_on == b.rebuilt_on &&
+         a.lost_early == b.lost_early && a.not_serving == b.not_serving && a.stores == b.stores &&
+         a.rebuilt_on == b.rebuilt_on &&
          std::equal(a.nodes.begin(), a.nodes.end(), b.nodes.begin(), b.nodes.end(), same_node);
 }
 

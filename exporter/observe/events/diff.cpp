@@ -266,7 +266,7 @@ std::vector<ClusterEvent> diff(const ClusterSnapshot* before, const ClusterSnaps
   add_membership(list, *before, after);
   compare_nodes(*before, after, [&](const auto& old, const auto& node) {
     auto& history = known[node.id];
-    history = follow_node(history, old, before->at);
+    history = follow_node(history, old);
     add_node(list, old, node, history);
   });
   add_disagreement(list, *before, after);

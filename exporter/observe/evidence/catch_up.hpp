@@ -1,86 +1,91 @@
 #pragma once
 
-#include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
-#include <string>
 
-#include "exporter/observe/evidence/disturbances.hpp"
-#include "exporter/observe/evidence/first_look.hpp"
-#include "exporter/observe/evidence/send_queues.hpp"
-#include "exporter/observe/evidence/stuck_writes.hpp"
-#include "exporter/observe/evidence/usual_backlog.hpp"
+#include "exporter/observe/evidence/node_record.hpp"
+#include "exporter/observe/evidence/raft_backlog.hpp"
 
 namespace faultline::observe {
 
-/// Tracks one period in which some node is doubted, which means that it may still lack writes.
-struct CatchUpWait {
-  ObserverTime since;
-  bool is_unnamed = false;      ///< There is a backlog that no returned node explains.
-  ObserverTime behind_at = {};  ///< When the gauges last showed that a node is behind.
-  /// The only evidence was log entries or probed followers, which a down node also causes.
-  bool is_in_logs = false;
-  std::set<NodeId> behind = {};  ///< The nodes that were behind at the last run.
-  std::int64_t snapshots_most = 0;
-  std::int64_t entries_most = 0;
-  std::set<NodeId> stuck = {};  ///< The nodes that had stuck writes in this period.
-  ObserverTime stuck_at = {};   ///< When a node was last added to `stuck`.
+/// Holds what the operator has set with the flags --catch-up.*.
+struct CatchUpLimits {
+  milliseconds wait{0};          ///< Trouble that lasts this long is assumed away; 0 means never.
+  std::int64_t backlog = 1'000;  ///< So many entries are outstanding even in an idle cluster.
 };
 
-/// Holds what the catch-up rule keeps from one run of the observer to the next.
-struct CatchUpMemory {
-  ProgressByFollower progress;
-  ObserverTime all_read_at;  ///< When the gauges of all nodes were last available.
-  UsualBacklog usual;
-  SendQueues queues;
-  FirstLook first_look;
-  CatchUpWait wait;
-  StuckWrites stuck;
-  QuorumCounts quorums;
+/// Describes the cluster for the detectors of this folder, in one run of the observer.
+struct Presence {
+  std::set<NodeId> nodes;      ///< The members that are not in a disturbance.
+  bool any_down = false;       ///< Some replicas are on another node, or on a lost store.
+  ObserverTime returned_at;    ///< When the last disturbance of any of `nodes` ended.
+  ObserverTime watched_since;  ///< Since when the cluster is watched without a gap.
 };
 
-/// Says which nodes are up but may be unable to acknowledge writes.
-struct DoubtedFollowers {
-  CatchUp catch_up;
-  std::set<NodeId> doubted;                   ///< These nodes may lack writes.
-  std::set<NodeId> stuck;                     ///< These nodes report stuck writes.
-  std::optional<ObserverTime> counted_after;  ///< Of the oldest gauges; empty if none were read.
-  std::string rests_on;          ///< What a yes rests on, if the evidence is weaker than usual.
-  std::string unstuck_rests_on;  ///< The same for the evidence that no writes are stuck.
-  std::string wait_for;          ///< The advice to the user while some nodes are doubted.
-  bool is_overruled = false;     ///< --catch-up.limit has ended the wait.
-  std::string unread;            ///< Which Raft metrics could not be read; empty if all could.
-  milliseconds unread_for{0};
+/// Finds the nodes that are live, but may lack writes and so be unable to acknowledge new ones.
+///
+/// 1. A node is awaited when it returns, or gets a snapshot because it is behind. All nodes are
+///    awaited when the backlog is far above its limit, and no such node explains that.
+/// 2. The wait ends when gauges that were counted after its start show that the node is quiet, that
+///    all followers replicate, and that the backlog is within its limit.
+/// 3. Where replicas that are down hide the backlog, the wait ends after a minute, and a yes says
+///    so. Time excuses nothing else, unless the operator has set a limit.
+///
+/// It is a plain value, which the observer keeps between its runs.
+class CatchUpWatch {
+ public:
+  void follow(const Nodes& nodes, const Presence& presence, const Readings& readings,
+              const CatchUpLimits& limits, ObserverTime now);
+
+  [[nodiscard]] Observation observation_of(NodeId id) const;
+  /// Returns what the status shows. A backlog of unknown cause shows only once it has lasted.
+  [[nodiscard]] const CatchUp& shown() const { return shown_; }
+  [[nodiscard]] const RaftBacklog& backlog() const { return backlog_; }
+  /// Returns the nodes that are seen to be behind.
+  [[nodiscard]] std::set<NodeId> behind() const;
+  /// Returns whether some follower lacks writes, or nothing if a node that is down hides that.
+  [[nodiscard]] std::optional<bool> lags() const { return lags_; }
+  /// Returns whether the gauges cannot be believed yet, because a node may have returned just
+  /// before we began to watch.
+  [[nodiscard]] bool is_first_look() const { return is_first_look_; }
+
+ private:
+  struct Wait {
+    ObserverTime since;
+    CatchUpState state = CatchUpState::checking;
+    ObserverTime behind_at = {};  ///< When the gauges last showed a backlog.
+  };
+  /// Stands for a backlog that no node explains.
+  static constexpr NodeId kAnyNode{0};
+
+  [[nodiscard]] std::vector<Fact> find_backlog(std::int64_t allowed, bool any_down) const;
+  [[nodiscard]] CatchUpState state_of(NodeId id, Wait& wait, bool is_hidden,
+                                      ObserverTime now) const;
+  void follow_first_look(const Presence& presence, ObserverTime now);
+  void describe(const Presence& presence, const CatchUpLimits& limits, bool is_hidden,
+                ObserverTime now);
+
+  ProgressByFollower progress_;
+  RaftBacklog backlog_;
+  std::vector<Fact> found_;  ///< What shows that followers lack writes.
+  std::map<NodeId, Wait> waits_;
+  std::map<NodeId, ObserverTime> proven_;  ///< The last return of each node that was made up for.
+  ObserverTime watched_since_;
+  ObserverTime all_read_at_;  ///< When the gauges of all nodes were last available.
+  bool is_first_look_ = true;
+  std::optional<bool> lags_;
+  Observation of_awaited_;
+  Observation of_others_;
+  CatchUp shown_;
 };
 
-/// Holds what the catch-up rule has found in one run, before it is put into words.
-struct CatchUpFindings {
-  RaftBacklog backlog;
-  bool any_down = false;
-  std::int64_t in_flight = 0;     ///< Up to this many entries are normal at this load.
-  bool lags = false;              ///< There are more entries than usual.
-  bool probes = false;            ///< More followers are probed than usual.
-  std::set<NodeId> holding = {};  ///< Leaders whose send queues are too long.
-  bool is_masked = false;         ///< Replicas that are down may explain what the gauges show.
-  bool stays_unread = false;      ///< The missing gauges are overdue.
-  std::set<NodeId> alarmed = {};  ///< Leaders whose backlog alone is enough for a doubt.
-  /// Set if only the entries are too many: they become usual after staying level for this long.
-  std::optional<milliseconds> level_for = {};
-};
+/// Returns an observation that allows a yes and names the limit, if the trouble in `seen` has
+/// lasted for `lasted`, and that is the operator's `limit` or more. Otherwise returns `seen`.
+[[nodiscard]] Observation unless_overruled(Observation seen, milliseconds lasted,
+                                           milliseconds limit);
 
-/// Holds the result of `follow_catch_up`.
-struct CaughtUp {
-  DoubtedFollowers followers;
-  Stalls stalls;
-  RaftBacklog backlog;
-};
-
-/// Finds the nodes that are up but may be unable to acknowledge writes, by the rule at the top of
-/// catch_up.cpp. It notes in `seen` which returns need proof, and which have had it. `limit` is the
-/// value of --catch-up.limit.
-[[nodiscard]] CaughtUp follow_catch_up(CatchUpMemory& memory, Disturbances& seen,
-                                       const Nodes& nodes, const Opinions& opinions,
-                                       const Readings& readings, milliseconds limit,
-                                       ObserverTime now);
+/// Returns the observation for evidence that has been missing for `lasted`.
+[[nodiscard]] Observation observe_unread(Fact unread, milliseconds lasted, milliseconds limit);
 
 }  // namespace faultline::observe

@@ -1,6 +1,7 @@
 #include "exporter/observe/evidence/gauge_times.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "exporter/observe/nodes/node_fields.hpp"
 #include "exporter/observe/nodes/store_gauges.hpp"
@@ -21,11 +22,11 @@ SteadyTime serves_until(const std::optional<poll::Reading<Part>>& reading) {
 
 /// Returns when all nodes will have written a status whose gauges were counted after `time`, or
 /// nothing if they have.
-std::optional<ObserverTime> status_counted_after(ObserverTime time, const Disturbances& seen,
-                                                 const Readings& readings) {
+std::optional<ObserverTime> status_counted_after(ObserverTime time, const Presence& presence,
+                                                 const Readings& readings, ObserverTime now) {
   std::optional<ObserverTime> due;
-  for (const auto id : seen.present) {
-    const auto gauges = gauges_of(id, readings, seen.looked_at);
+  for (const auto id : presence.nodes) {
+    const auto gauges = gauges_of(id, readings, now);
     if (!gauges || !gauges->is_from_status || gauges->counted_after >= time) continue;
     // The second status after that time is the first whose gauges were surely counted after it.
     const bool is_first = gauges->reported_at() >= time;
@@ -38,26 +39,30 @@ std::optional<ObserverTime> status_counted_after(ObserverTime time, const Distur
 
 }  // namespace
 
-GaugeTimes gauge_times(const Disturbances& seen, const RaftBacklog& backlog, bool is_doubted,
-                       bool is_first_look, const Nodes& nodes, const Readings& readings) {
+GaugeTimes gauge_times(const Presence& presence, const CatchUpWatch& catch_up, const Nodes& nodes,
+                       const Readings& readings, ObserverTime now) {
+  constexpr milliseconds kFirstPagesTake{10'000};
   const auto lacks_its_page = [&](const NodeView& node) {
     return is_up(node) && node.process.state == ProcessState::reachable &&
-           page_of(node.id, readings, seen.looked_at) == nullptr;
+           page_of(node.id, readings, now) == nullptr;
   };
-  GaugeTimes times;
-  times.pages_until = serves_until(readings.metrics);
+  const auto& backlog = catch_up.backlog();
+  const auto& links = nodes.kept.links;
+  const auto watched_since = catch_up.is_first_look() ? presence.watched_since : ObserverTime{};
+  GaugeTimes times{
+      .pages_until = serves_until(readings.metrics),
+      .first_pages_due = readings.metrics && now - presence.watched_since < kFirstPagesTake &&
+                         std::ranges::any_of(nodes.views, lacks_its_page),
+      .link_may_break =
+          std::ranges::any_of(links.of_node | std::views::values, &LinkCount::may_be_breaking),
+      .status_due = status_counted_after(std::max(presence.returned_at, watched_since), presence,
+                                         readings, now),
+      .returned_at = presence.returned_at};
   if (backlog.uses_status || !backlog.unread.empty())
     times.status_until = serves_until(readings.kv_status);
-  times.first_pages_due =
-      readings.metrics && seen.is_young() && std::ranges::any_of(nodes.views, lacks_its_page);
-  times.link_may_break = std::ranges::any_of(
-      seen.links.of_node, [](const auto& each) { return each.second.may_be_breaking; });
-  times.returned_at = seen.returned_at;
-  times.status_due = status_counted_after(
-      std::max(seen.returned_at, is_first_look ? seen.watched_since : ObserverTime{}), seen,
-      readings);
-  if (backlog.uses_status && (is_doubted || is_first_look || !seen.links.cut.empty()))
-    times.status_due = std::max(times.status_due, std::optional{seen.looked_at});
+  if (backlog.uses_status &&
+      (catch_up.shown().is_awaited() || catch_up.is_first_look() || !links.doubted.empty()))
+    times.status_due = std::max(times.status_due, std::optional{now});
   return times;
 }
 

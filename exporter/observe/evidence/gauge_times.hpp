@@ -2,8 +2,7 @@
 
 #include <optional>
 
-#include "exporter/observe/evidence/disturbances.hpp"
-#include "exporter/observe/evidence/raft_backlog.hpp"
+#include "exporter/observe/evidence/catch_up.hpp"
 
 namespace faultline::observe {
 
@@ -19,10 +18,9 @@ struct GaugeTimes {
   ObserverTime returned_at = {};  ///< The last return of any node.
 };
 
-/// Returns when the nodes' gauges are worth reading again. `is_doubted` says that some node may
-/// lack writes, and `is_first_look` that the gauges cannot be believed yet. Pure.
-[[nodiscard]] GaugeTimes gauge_times(const Disturbances& seen, const RaftBacklog& backlog,
-                                     bool is_doubted, bool is_first_look, const Nodes& nodes,
-                                     const Readings& readings);
+/// Returns when the nodes' gauges are worth reading again. Pure.
+[[nodiscard]] GaugeTimes gauge_times(const Presence& presence, const CatchUpWatch& catch_up,
+                                     const Nodes& nodes, const Readings& readings,
+                                     ObserverTime now);
 
 }  // namespace faultline::observe

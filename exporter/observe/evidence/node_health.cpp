@@ -108,14 +108,10 @@ void NodeHealth::follow(const std::vector<NodeView>& nodes, const Readings& read
     watch.seen = {YesNo::yes, at};
     if (signs.empty() && gauges && is_up(node)) watch.trouble_seen_at.reset();
     if (signs.empty()) continue;
-    std::vector<std::string> reasons;
-    reasons.reserve(signs.size());
-    for (const auto code : signs) reasons.emplace_back(kind_of(code).sentence);
-    watch.seen.problems = std::move(signs);
-    watch.seen.state = YesNo::no;
-    watch.seen.reason = listed(reasons);
-    watch.seen.wait_for = "Ask again when that is fixed; if it is harmless, see --catch-up.limit";
-    watch.seen.fails_since = since;
+    watch.seen = {YesNo::no, at, {}, since};
+    for (const auto code : signs)
+      watch.seen.facts.push_back(
+          {.code = FactCode::condition, .nodes = {node.id}, .problem = code});
     watch.trouble = watch.seen;
     watch.trouble_seen_at = now;
   }

@@ -14,15 +14,6 @@ namespace {
 
 constexpr sql::ServerVersion kLeaderLeasesSince{25, 2};
 
-std::string slow_leases_on(const std::string& nodes) {
-  return "requests on " + nodes + " are waiting for a lease (requests.slow.lease)";
-}
-
-std::string refusals_of(const std::vector<NodeId>& nodes) {
-  return "replicas refuse the requests of " + few_node_names(nodes) +
-         " (distsender.rpc.err.replicaunavailableerrtype)";
-}
-
 }  // namespace
 
 std::optional<LeaderCount> count_leaders(const std::vector<NodeView>& nodes,
@@ -50,7 +41,6 @@ std::optional<LeaderCount> count_leaders(const std::vector<NodeView>& nodes,
 
 void RangeService::follow(const std::vector<NodeView>& nodes, const Context& context,
                           const Readings& readings, ObserverTime now) {
-  has_cuts_ = context.has_cuts;
   auto before = std::exchange(watches_, {});
   for (const auto id : context.present) {
     const auto gauges = gauges_of(id, readings, now);
@@ -76,9 +66,8 @@ void RangeService::follow(const std::vector<NodeView>& nodes, const Context& con
               count_.counted_after);
 
   of_cluster_.reset();
-  const auto blame_all = [&](const std::string& reason, const Sign& sign) {
-    of_cluster_ = {YesNo::no, sign.last, reason, ProblemCode::ranges_do_not_serve,
-                   true,      sign.first};
+  const auto blame_all = [&](Fact fact, const Sign& sign) {
+    of_cluster_ = {YesNo::no, sign.last, {std::move(fact)}, sign.first};
   };
   const auto any = [&](bool Watch::*flag) {
     return std::ranges::any_of(watches_, [&](const auto& each) { return each.second.*flag; });
@@ -86,13 +75,11 @@ void RangeService::follow(const std::vector<NodeView>& nodes, const Context& con
   // A refusal does not name its replica. A tripped breaker does, and is trouble of that node.
   const auto refused = nodes_with(&Watch::refusals, {});
   if (leaderless_) {
-    blame_all(leaders_sentence(), *leaderless_);
+    blame_all(missing_leaders(), *leaderless_);
   } else if (!refused.empty() && !any(&Watch::has_tripped)) {
-    blame_all(refusals_of(refused), *watches_.at(refused.front()).refusals);
+    blame_all({FactCode::requests_refused, refused}, *watches_.at(refused.front()).refusals);
   } else if (any(&Watch::is_read_once)) {
-    of_cluster_ = {YesNo::cannot_tell, now,
-                   "only the next reading can show whether replicas still refuse requests",
-                   ProblemCode::not_read, true};
+    of_cluster_ = {YesNo::cannot_tell, now, {{FactCode::refusals_undecided}}};
   }
 }
 
@@ -100,23 +87,21 @@ std::optional<Observation> RangeService::observation_of(NodeId id) const {
   const auto watch = watches_.find(id);
   if (watch == watches_.end() || !watch->second.slow_leases) return of_cluster_;
   const auto [first, last] = *watch->second.slow_leases;
-  return Observation{YesNo::no, last, slow_leases_on(kTheseNodes), ProblemCode::writes_stuck,
-                     false,     first};
+  return Observation{YesNo::no, last, {{FactCode::slow_leases, {id}}}, first};
 }
 
 // One node's requests may wait for reasons of its own, and a refused request may succeed on another
 // replica. So each of those two signs needs a second one.
-std::string RangeService::outage() const {
-  if (has_cuts_) return "";
+std::vector<Fact> RangeService::outage() const {
   const auto slow = nodes_with(&Watch::slow_leases, kHold);
   const auto refused = nodes_with(&Watch::refusals, kHold);
   const bool lacks_leaders = leaderless_ && leaderless_->last - leaderless_->first >= kHold;
-  if (!lacks_leaders && slow.size() < 2 && (slow.empty() || refused.empty())) return "";
-  std::vector<std::string> signs;
-  if (lacks_leaders) signs.push_back(leaders_sentence());
-  if (!slow.empty()) signs.push_back(slow_leases_on(few_node_names(slow)));
-  if (!refused.empty()) signs.push_back(refusals_of(refused));
-  return listed(signs);
+  if (!lacks_leaders && slow.size() < 2 && (slow.empty() || refused.empty())) return {};
+  std::vector<Fact> signs;
+  if (lacks_leaders) signs.push_back(missing_leaders());
+  if (!slow.empty()) signs.push_back({FactCode::slow_leases, slow});
+  if (!refused.empty()) signs.push_back({FactCode::requests_refused, refused});
+  return signs;
 }
 
 void RangeService::follow_sign(std::optional<Sign>& sign, bool shows, ObserverTime at) {
@@ -133,10 +118,9 @@ std::vector<NodeId> RangeService::nodes_with(std::optional<Sign> Watch::*sign,
   return nodes;
 }
 
-std::string RangeService::leaders_sentence() const {
-  if (!count_.has_descriptors) return "some ranges have no Raft leader (replicas.leaders)";
-  return "only " + std::to_string(count_.leaders) + " of " + counted(count_.ranges, "range") +
-         " have a Raft leader (replicas.leaders)";
+Fact RangeService::missing_leaders() const {
+  if (!count_.has_descriptors) return {FactCode::leaderless};
+  return {.code = FactCode::leaderless_of_all, .count = count_.leaders, .total = count_.ranges};
 }
 
 }  // namespace faultline::observe

@@ -48,7 +48,6 @@ class RangeService {
     std::set<NodeId> present;  ///< The nodes whose gauges count.
     std::vector<NodeId> catching_up;
     ObserverTime explained_until;  ///< An outage or an absence explains gauges that are older.
-    bool has_cuts = false;  ///< A cut between nodes may explain the signs, and has its own alarm.
   };
 
   void follow(const std::vector<NodeView>& nodes, const Context& context, const Readings& readings,
@@ -56,9 +55,8 @@ class RangeService {
 
   /// Returns what speaks against relying on the node, or nothing.
   [[nodiscard]] std::optional<Observation> observation_of(NodeId id) const;
-  /// Returns the signs that have lasted and show an outage, or an empty string.
-  [[nodiscard]] std::string outage() const;
-  [[nodiscard]] bool has_cuts() const { return has_cuts_; }
+  /// Returns the signs that have lasted and show an outage, if there are any.
+  [[nodiscard]] std::vector<Fact> outage() const;
 
  private:
   /// Says from which gauges to which a sign has shown without a pause.
@@ -78,13 +76,12 @@ class RangeService {
   static void follow_sign(std::optional<Sign>& sign, bool shows, ObserverTime at);
   [[nodiscard]] std::vector<NodeId> nodes_with(std::optional<Sign> Watch::*sign,
                                                milliseconds least) const;
-  [[nodiscard]] std::string leaders_sentence() const;
+  [[nodiscard]] Fact missing_leaders() const;
 
   std::map<NodeId, Watch> watches_;
   std::optional<Sign> leaderless_;
   LeaderCount count_;
   std::optional<Observation> of_cluster_;  ///< What speaks against relying on any node.
-  bool has_cuts_ = false;
 };
 
 }  // namespace faultline::observe

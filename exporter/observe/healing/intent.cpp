@@ -20,7 +20,7 @@ using sources::ZoneConfig;
 std::set<NodeId> lasting_members(const ImpactBasis& basis, const NodeRoles& roles) {
   std::set<NodeId> nodes;
   for (const auto& node : basis.nodes) {
-    if (node.is_member && (node.up || !node.is_dead) && !roles.leaving.contains(node.id))
+    if (node.is_member() && (node.runs() || !node.is_dead()) && !roles.leaving.contains(node.id))
       nodes.insert(node.id);
   }
   return nodes;

@@ -23,8 +23,11 @@ bool cluster_stands_still(const sources::VoterGroups& groups, const Attendance& 
 }
 
 bool is_seen_to_lag(const NodeRecord& node) {
-  const auto fails = [](const Observation& seen) {
-    return seen.state == YesNo::no && !seen.is_of_cluster;
+  const auto fails = [&](const Observation& seen) {
+    return seen.state == YesNo::no && std::ranges::all_of(seen.facts, [&](const Fact& fact) {
+             return problem_of(fact) != ProblemCode::ranges_do_not_serve &&
+                    std::ranges::contains(fact.nodes, node.id);
+           });
   };
   return fails(node.caught_up) || fails(node.writes) || fails(node.links);
 }
@@ -92,7 +95,7 @@ NodeRoles roles_of(const ImpactBasis& basis, const Supposed& supposed) {
     if (node.membership == NodeMembership::decommissioning) roles.leaving.insert(id);
     const bool leaves = roles.leaving.contains(id);
     roles.counted += leaves ? 0 : 1;
-    if (!node.up || supposed.down.contains(id)) continue;
+    if (!node.may_be_up() || basis.not_serving.contains(id) || supposed.down.contains(id)) continue;
     roles.up.insert(id);
     // A drain announces a stop, except before a decommissioning.
     if (drained.contains(id) && !leaves) continue;

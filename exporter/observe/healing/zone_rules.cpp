@@ -56,7 +56,7 @@ ZoneRules::ZoneRules(const ImpactBasis& basis)
   std::map<StoreId, std::size_t> kind_of;
   for (const auto& node : basis.nodes) {
     auto& kinds = kinds_on_[node.id];
-    if (has_localities && node.locality.empty() && !node.up) continue;
+    if (has_localities && node.locality.empty() && !node.runs()) continue;
     for (const auto store : stores_on[node.id]) {
       kind_of[store] = add_kind(node, attributes_of(placement_.store_attributes, store));
       if (node_of(store, basis.stores)) kinds.insert(kind_of[store]);

@@ -1,10 +1,11 @@
 #include "exporter/observe/nodes/connectivity.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "common/base/text.hpp"
 #include "exporter/observe/nodes/node_fields.hpp"
-#include "exporter/observe/nodes/standing.hpp"
+#include "exporter/observe/nodes/nodes.hpp"
 
 namespace faultline::observe {
 
@@ -19,46 +20,42 @@ using NodeStatuses = std::map<NodeId, const sources::NodeStatus*>;
 
 struct Reports {
   std::map<NodeId, std::int64_t> lost;   ///< Peers lost that are not down, by who reported.
-  std::set<LinkPair> named;              ///< Pairs that a node named itself.
+  std::set<LinkPair> named;              ///< Pairs of running nodes that one of them named itself.
   std::map<NodeId, WallTime> bad_since;  ///< Of those that report for how long.
   std::string missing;                   ///< Which node has not reported.
 };
 
 /// Takes what each node reports into its row, and all of it together without nodes that are down.
-Reports read_reports(std::vector<NodeView>& nodes, const PeerCounter& counter,
-                     const Readings& readings, ObserverTime now) {
+Reports read_reports(Nodes& nodes, const PeerCounter& counter, const Readings& readings,
+                     ObserverTime now) {
   Reports reports;
-  for (auto& node : nodes) {
+  for (auto& node : nodes.views) {
     if (!is_member(node) || is_gone(node)) continue;
-    const auto* page = page_of(node.id, readings, now);
-    if (page == nullptr || !page->vars->connections_good || !page->vars->connections_bad) {
+    const auto page = gauges_on_page(node.id, readings, now);
+    if (!page || !page->values->connections_good || !page->values->connections_bad) {
       if (reports.missing.empty()) {
         reports.missing = node_name(node.id) + " does not report its connections";
       }
       continue;
     }
-    const auto& vars = *page->vars;
-    const auto counted = counter.members_lost(node, vars, page->read_at);
-    const auto is_lost_member = [&](const auto& item) {
-      const auto* peer = find_node(nodes, item.first);
-      return item.second > 0 && (peer == nullptr || is_member(*peer));
-    };
-    const std::int64_t lost = vars.bad_by_peer.empty()
-                                  ? counted.least
-                                  : std::ranges::count_if(vars.bad_by_peer, is_lost_member);
-    node.connectivity.peers_lost = lost;
-    node.connectivity.source = page->http.empty() ? "node_metrics" : "/_status/vars";
-    const auto read_at = readings.machine.time_at(page->read_at);
-    node.connectivity.read_at = read_at;
-    reports.lost[node.id] = std::max<std::int64_t>(lost - counted.down, 0);
+    const auto& vars = *page->values;
+    const auto lost = counter.lost_by(node, *page, nodes.kept.contacts.at(node.id).woke_at);
+    const auto read_at = readings.machine.time_at(page->reported_at());
+    const bool is_over_sql = page_of(node.id, readings, now)->http.empty();
+    node.connectivity = {.peers_lost = lost.all - lost.non_members,
+                         .peers = {},
+                         .source = is_over_sql ? "node_metrics" : "/_status/vars",
+                         .read_at = read_at};
+    reports.lost[node.id] = lost.unexplained();
     // The time of connections to a node that is down would be in the average.
-    if (counted.down + counted.non_members == 0 && vars.connections_bad_nanos &&
-        *vars.connections_bad > 0) {
+    if (lost.down == 0 && vars.connections_bad_nanos && *vars.connections_bad > 0) {
       const std::chrono::nanoseconds each{*vars.connections_bad_nanos / *vars.connections_bad};
       reports.bad_since[node.id] = read_at - std::chrono::floor<milliseconds>(each);
     }
-    for (const auto& [peer, bad] : vars.bad_by_peer) {
-      if (is_lost_member(std::pair{peer, bad})) reports.named.insert(std::minmax(node.id, peer));
+    for (const auto& [id, bad] : vars.bad_by_peer) {
+      const auto* peer = find_node(nodes.views, id);
+      if (bad > 0 && peer != nullptr && may_be_up(*peer))
+        reports.named.insert(std::minmax(node.id, id));
     }
   }
   return reports;
@@ -80,24 +77,57 @@ std::optional<std::vector<LinkPair>> explain(const Reports& reports,
   return between(not_live, live, reports.lost);
 }
 
-/// Returns since when both ends say that their connections have failed.
-std::optional<WallTime> reported_since(const LinkPair& pair, const Reports& reports) {
-  const auto& bad_since = reports.bad_since;
-  if (!bad_since.contains(pair.first) || !bad_since.contains(pair.second)) return std::nullopt;
-  return std::max(bad_since.at(pair.first), bad_since.at(pair.second));
+using LinksByPair = std::map<LinkPair, LinkRecord>;
+
+/// Returns since when a link has failed. Pages are read rarely at rest, so a cut may have lasted
+/// when it is first seen, if both ends say so. But they may also report the age of failures from
+/// before some node changed its state, which was at `changed_at`.
+WallTime fails_since(const LinkPair& pair, const LinksByPair& before, const Reports& reports,
+                     WallTime changed_at, WallTime now) {
+  const auto known = before.find(pair);
+  if (known != before.end() && (known->second.fails || known->second.has_lasted))
+    return known->second.since;
+  const auto& since = reports.bad_since;
+  if (!since.contains(pair.first) || !since.contains(pair.second)) return now;
+  return std::min(std::max({since.at(pair.first), since.at(pair.second), changed_at}), now);
+}
+
+/// Returns the records of the links that fail. Only a count makes a link whole, so it adds as
+/// unknown those that failed before and whose ends have not both reported that they reach all.
+LinksByPair follow_records(const Connectivity& counted, const LinksByPair& before,
+                           const Nodes& nodes, const Readings& readings, ObserverTime now) {
+  RecentChanges recent{.changed = disturbed_after(nodes.kept.proofs, now - kCutHold)};
+  for (const auto& [id, contact] : nodes.kept.contacts) {
+    if (now - contact.woke_at < kCutHold) recent.returned.insert(id);
+  }
+  LinksByPair links;
+  for (const auto& link : links_of(counted.cuts, nodes.views, faults_of(readings, now), recent,
+                                   readings.machine.time_at(now)))
+    links.emplace(LinkPair{link.a, link.b}, link);
+  for (auto [pair, link] : before) {
+    const auto* a = find_node(nodes.views, link.a);
+    const auto* b = find_node(nodes.views, link.b);
+    if (counted.valid || a == nullptr || b == nullptr || !may_be_up(*a) || !may_be_up(*b) ||
+        (a->connectivity.peers_lost == 0 && b->connectivity.peers_lost == 0))
+      continue;
+    link.state = LinkPhase::unknown;
+    link.fails = false;
+    links.try_emplace(pair, link);
+  }
+  return links;
 }
 
 void fill_row(NodeView& node, const std::vector<NodeView>& nodes, const NodeStatuses& statuses,
-              const LinkTracker& links, bool clear) {
+              const LinksByPair& links, bool clear) {
   const bool whole = nodes.size() <= kWholeRowsMax;
   for (const auto& peer : nodes) {
     if (peer.id == node.id || !is_member(peer)) continue;
-    const LinkPair pair = std::minmax(node.id, peer.id);
     PeerLink link{peer.id, LinkState::unknown, {}};
     if (is_gone(peer)) {
       link.state = LinkState::down;
-    } else if (const auto* record = links.find(pair)) {
-      if (is_broken(*record) || (record->fails && record->has_lasted)) link.state = LinkState::cut;
+    } else if (const auto record = links.find(std::minmax(node.id, peer.id));
+               record != links.end()) {
+      if (is_broken(record->second)) link.state = LinkState::cut;
     } else if (node.connectivity.peers_lost && (clear || *node.connectivity.peers_lost == 0)) {
       link.state = LinkState::connected;
     }
@@ -112,7 +142,7 @@ void fill_row(NodeView& node, const std::vector<NodeView>& nodes, const NodeStat
 
 /// The cuts that have lasted between nodes that the cluster counts on: one that is not live is
 /// reported as such. Only the counts of a link's own ends can end these words.
-std::string words_of_cuts(const std::vector<LinkRecord>& links, const Reports& reports,
+std::string words_of_cuts(const LinksByPair& links, const Reports& reports,
                           const std::vector<NodeView>& nodes) {
   const auto serves = [&](NodeId id) {
     const auto* node = find_node(nodes, id);
@@ -123,10 +153,9 @@ std::string words_of_cuts(const std::vector<LinkRecord>& links, const Reports& r
     return reports.lost.contains(id) && reports.lost.at(id) > 0;
   };
   std::vector<LinkPair> lasting;
-  for (const auto& link : links) {
-    const bool goes_on = link.fails || (misses_one(link.a) && misses_one(link.b));
-    if (goes_on && link.has_lasted && serves(link.a) && serves(link.b))
-      lasting.emplace_back(link.a, link.b);
+  for (const auto& [pair, link] : links) {
+    const bool goes_on = link.fails ? is_broken(link) : misses_one(link.a) && misses_one(link.b);
+    if (goes_on && link.has_lasted && serves(link.a) && serves(link.b)) lasting.push_back(pair);
   }
   return words_for(lasting);
 }
@@ -140,43 +169,41 @@ auto settled(const std::map<NodeId, std::int64_t>& lost) {
 
 }  // namespace
 
-Connectivity fill_connectivity(std::vector<NodeView>& nodes, const PeerCounter& counter,
-                               const Readings& readings, LinkTracker& links, ObserverTime now) {
+Connectivity fill_connectivity(Nodes& nodes, const PeerCounter& counter,
+                               const std::vector<LinkRecord>& before, const Readings& readings,
+                               ObserverTime now) {
   const auto wall = readings.machine.time_at(now);
   const auto reports = read_reports(nodes, counter, readings, now);
   std::vector<LinkPair> cuts(reports.named.begin(), reports.named.end());
-  std::erase_if(cuts, [&](const LinkPair& pair) {
-    const auto* a = find_node(nodes, pair.first);
-    const auto* b = find_node(nodes, pair.second);
-    return a == nullptr || b == nullptr || is_gone(*a) || is_gone(*b);
-  });
   Connectivity connectivity;
   connectivity.reason = reports.missing;
   bool clear = reports.missing.empty();
   if (reports.named.empty() && clear) {
-    const auto explained = explain(reports, nodes);
+    const auto explained = explain(reports, nodes.views);
     clear = explained.has_value();
     if (explained) cuts = *explained;
     if (!clear) connectivity.reason = kUnclear;
   }
   if (reports.lost.empty()) connectivity.reason = "no node reports its connections";
   connectivity.valid = clear && !reports.lost.empty();
-  for (const auto& pair : cuts) {
-    connectivity.cuts.push_back(
-        {pair.first, pair.second,
-         links.fails_since(pair, reported_since(pair, reports), nodes, readings.machine, wall)});
+
+  LinksByPair links;
+  for (const auto& link : before) links.emplace(LinkPair{link.a, link.b}, link);
+  WallTime changed_at;
+  for (const auto& node : nodes.views) {
+    changed_at = std::max(
+        {changed_at, node.liveness.since.value_or(wall), node.process.since.value_or(wall)});
   }
-  const std::vector<FaultView> no_faults;
-  const auto* chaos = fresh(readings.containers, now, containers_age_max(readings));
-  connectivity.links =
-      links.follow(connectivity, nodes, chaos != nullptr ? chaos->faults : no_faults,
-                   {counter.offset(), readings.machine}, wall);
+  for (const auto& [a, b] : cuts)
+    connectivity.cuts.push_back({a, b, fails_since({a, b}, links, reports, changed_at, wall)});
+  links = follow_records(connectivity, links, nodes, readings, now);
+  connectivity.links = links | std::views::values | std::ranges::to<std::vector>();
   NodeStatuses statuses;
   if (const auto* part = fresh(readings.kv_status, now, kKvStatusAgeMax)) {
     for (const auto& status : part->nodes) statuses.emplace(status.node, &status);
   }
-  for (auto& node : nodes) fill_row(node, nodes, statuses, links, clear);
-  connectivity.sentence = words_of_cuts(*connectivity.links, reports, nodes);
+  for (auto& node : nodes.views) fill_row(node, nodes.views, statuses, links, clear);
+  connectivity.sentence = words_of_cuts(links, reports, nodes.views);
   return connectivity;
 }
 

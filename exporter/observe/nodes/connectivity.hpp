@@ -14,11 +14,13 @@
 
 namespace faultline::observe {
 
-/// Which nodes can connect to each other. Fills the row of each node, which has its process,
-/// liveness and standing already, and updates `links`.
-[[nodiscard]] Connectivity fill_connectivity(std::vector<NodeView>& nodes,
-                                             const PeerCounter& counter, const Readings& readings,
-                                             LinkTracker& links, ObserverTime now);
+struct Nodes;
+
+/// Says which nodes can connect to each other, and fills the row of each node. `nodes` has its
+/// views, contacts and `links.changed_at`. `before` has the links of the last snapshot.
+[[nodiscard]] Connectivity fill_connectivity(Nodes& nodes, const PeerCounter& counter,
+                                             const std::vector<LinkRecord>& before,
+                                             const Readings& readings, ObserverTime now);
 
 // The arithmetic behind it. All pure.
 

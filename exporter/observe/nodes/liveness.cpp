@@ -315,7 +315,8 @@ void fill_liveness(NodeView& node, const NodeView* before, const SelfReport& rep
   if (liveness.state == Liveness::decommissioned && before != nullptr &&
       is_named_despite_its_mark(*before, inventory.directory, readings)) {
     liveness.state = Liveness::dead;
-    liveness.reason = kMarkedButNamed;
+    liveness.is_marked_but_named = true;
+    liveness.reason = "it is marked as decommissioned, but ranges still have replicas on it";
   }
   // DB Console calls such a node decommissioned even while ranges wait for it.
   if (liveness.state == Liveness::dead &&

@@ -2,86 +2,60 @@
 
 #include <cstdint>
 #include <map>
-#include <optional>
-#include <set>
-#include <utility>
 #include <vector>
 
 #include "common/cluster/snapshot.hpp"
+#include "exporter/observe/nodes/store_gauges.hpp"
 #include "exporter/observe/readings/readings.hpp"
 
 namespace faultline::observe {
 
-/// Says how many peers a node has lost. Its gauges count connections, of which it has more to some
-/// peers than to others, so several numbers may fit.
+/// Returns the fewest lost peers that fit these counts of good and failed connections. A node has
+/// more connections to some peers than to others, so more may fit too. It dials `peers` other
+/// nodes, and perhaps up to `more` further ones. Pure.
+[[nodiscard]] std::int64_t peers_lost(std::int64_t good, std::int64_t bad, std::int64_t peers,
+                                      std::int64_t more = 0);
+
+/// Says how many peers a node has lost, and how many of them are taken for nodes that are down.
 struct LostPeers {
-  std::int64_t least = 0;
-  std::int64_t most = 0;
-  std::int64_t non_members = 0;  ///< Further lost peers, which are taken for non-members.
-  std::int64_t down = 0;         ///< How many of `least` are taken for members that are down.
+  std::int64_t all = 0;
+  std::int64_t down = 0;
+  std::int64_t non_members = 0;  ///< These are among `down`.
+
+  [[nodiscard]] std::int64_t unexplained() const { return all - down; }
 };
 
-/// Returns the numbers of lost peers that fit these counts of good and failed connections. The node
-/// dials `peers` other nodes, and perhaps up to `more` further ones. Pure.
-[[nodiscard]] LostPeers peers_lost(std::int64_t good, std::int64_t bad, std::int64_t peers,
-                                   std::int64_t more = 0);
+/// Holds the fewest peers that each node has lost since the number of dead nodes last changed. It
+/// dials no more of those than that.
+struct FewestLost {
+  std::int64_t dead = 0;
+  std::map<NodeId, std::int64_t> by_node = {};
+};
 
-/// Works out how many members each node has lost.
+/// Interprets the nodes' counts of connections, in one run of the observer.
 ///
 /// A node that is down, member or not, may or may not be in a peer's count: that depends on the
 /// release, on restarts, and on who has its address now. So it explains only failures that are as
-/// old as its absence. Once it is dead, the same process must also not have counted fewer lost
-/// peers in the meantime.
-///
-/// It is a plain value, which the observer keeps between its runs.
+/// old as its absence.
 class PeerCounter {
  public:
-  /// Takes the nodes, which have their membership, and their latest counts.
-  void follow(const std::vector<NodeView>& nodes, const Readings& readings, ObserverTime now);
+  /// The nodes must have their membership, and outlive the counter, as must `fewest`, which
+  /// `lost_by` keeps up to date.
+  PeerCounter(const std::vector<NodeView>& nodes, FewestLost& fewest, const Readings& readings,
+              ObserverTime now);
 
-  /// Interprets the counts that `node` made at `at`. `vars` must have both of them.
-  [[nodiscard]] LostPeers members_lost(const NodeView& node, const sources::NodeVars& vars,
-                                       ObserverTime at) const;
-
-  /// Returns the offset of the cluster's clock, as it was last seen.
-  [[nodiscard]] ClusterOffset offset() const { return offset_; }
+  /// `count` must have both gauges. `woke_at` is when `node` last started or stopped hanging,
+  /// because it can have noticed no lost peer before that.
+  [[nodiscard]] LostPeers lost_by(const NodeView& node, const StoreGauges& count,
+                                  ObserverTime woke_at) const;
 
  private:
-  /// Describes a node that is down and may still be dialled.
-  struct Absence {
-    ClusterTime expired_at;  ///< When its liveness record expired.
-    ClusterTime down_at;     ///< The same, or when it was last known to run if that is later.
-    bool is_member = false;
-  };
-  /// Says when a node last hung.
-  struct Hang {
-    ObserverTime from;
-    ObserverTime until;
-    bool goes_on = false;
-  };
-  struct Fewest {
-    std::optional<ClusterTime> started_at;  ///< The start of the process that counted.
-    std::int64_t lost = 0;
-  };
-
-  void follow_hangs(const std::vector<NodeView>& nodes, ObserverTime now);
-  [[nodiscard]] LostPeers all_lost(const sources::NodeVars& vars) const;
-  [[nodiscard]] std::int64_t explained_by(const std::vector<Absence>& absences,
-                                          const NodeView& node, const sources::NodeVars& vars,
-                                          ObserverTime at) const;
-  [[nodiscard]] ObserverTime shows_since(const NodeView& node, ClusterTime down_at) const;
-
-  std::int64_t running_ = 0;  ///< The members that may be up.
-  std::int64_t dialled_ = 0;  ///< The members that have an address of their own.
-  ClusterOffset offset_;
-  std::map<NodeId, ClusterTime> answered_at_;      ///< When each member last answered.
-  std::vector<Absence> absences_;                  ///< The latest comes first.
-  std::set<std::pair<ClusterTime, NodeId>> dead_;  ///< The dead ones among them, with `down_at`.
-  /// The fewest peers that each node has lost at once, since all of the dead nodes showed.
-  std::map<NodeId, Fewest> fewest_;
-  std::map<NodeId, Hang> hangs_;
-  /// When a node that hung could first notice the absence with this `down_at`.
-  std::map<std::pair<NodeId, ClusterTime>, ObserverTime> woke_at_;
+  const std::vector<NodeView>& nodes_;
+  FewestLost& fewest_;
+  std::int64_t running_ = 0;           ///< The members that may be up.
+  std::int64_t dialled_ = 0;           ///< The members that have an address of their own.
+  std::int64_t non_members_ = 0;       ///< The former nodes that may still be dialled.
+  std::vector<ObserverTime> down_at_;  ///< When each node that is down went; the latest is first.
 };
 
 }  // namespace faultline::observe

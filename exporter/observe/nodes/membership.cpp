@@ -8,8 +8,15 @@ namespace faultline::observe {
 
 namespace {
 
-/// Returns whether the descriptors place a replica on the node. Returns nothing if they were not
-/// read, or if the node's stores are not known and some replica is on a store of an unknown node.
+/// A node may have got its first replicas after descriptors that were read while it was live.
+bool were_read_after_its_end(const NodeLiveness& liveness, const Readings& readings) {
+  const auto offset = clock_offset(readings);
+  return offset && liveness.expires_at && readings.placement &&
+         readings.placement->health.read_at > offset->to_observer(*liveness.expires_at);
+}
+
+}  // namespace
+
 std::optional<bool> holds_replicas(NodeId id, const Directory& directory,
                                    const Readings& readings) {
   const auto* placement = last_good(readings.placement);
@@ -30,15 +37,6 @@ std::optional<bool> holds_replicas(NodeId id, const Directory& directory,
   return has_unknown_store ? std::nullopt : std::optional{false};
 }
 
-/// A node may have got its first replicas after descriptors that were read while it was live.
-bool were_read_after_its_end(const NodeLiveness& liveness, const Readings& readings) {
-  const auto offset = clock_offset(readings);
-  return offset && liveness.expires_at && readings.placement &&
-         readings.placement->health.read_at > offset->to_observer(*liveness.expires_at);
-}
-
-}  // namespace
-
 bool has_ended_empty(NodeId id, const NodeLiveness& liveness, const Directory& directory,
                      const Readings& readings) {
   return holds_replicas(id, directory, readings) == false &&
@@ -50,7 +48,7 @@ bool is_named_despite_its_mark(const NodeView& before, const Directory& director
                                const Readings& readings) {
   if (holds_replicas(before.id, directory, readings) != true) return false;
   const auto& liveness = before.liveness;
-  if (liveness.state != Liveness::decommissioned) return liveness.reason == kMarkedButNamed;
+  if (liveness.state != Liveness::decommissioned) return liveness.is_marked_but_named;
   const auto& health = readings.placement->health;
   return liveness.since &&
          readings.machine.time_at(health.read_at) > *liveness.since + time_taken(health);
@@ -64,7 +62,7 @@ NodeMembership decide_membership(const NodeView& node, const NodeView* before,
   if (liveness.state == Liveness::decommissioned)
     return is_marked ? NodeMembership::decommissioned : NodeMembership::decommissioning;
   const auto last = before == nullptr ? NodeMembership::member : before->membership;
-  if (last == NodeMembership::decommissioned && liveness.reason != kMarkedButNamed) return last;
+  if (last == NodeMembership::decommissioned && !liveness.is_marked_but_named) return last;
   if (holds_replicas(node.id, directory, readings) == true) return NodeMembership::member;
   if (liveness.epoch == 0) return NodeMembership::never_joined;
   const bool is_dead = liveness.state == Liveness::dead;

@@ -5,6 +5,11 @@
 
 namespace faultline::observe {
 
+/// Returns whether the descriptors place a replica on the node. Returns nothing if they were not
+/// read, or if the node's stores are not known and some replica is on a store of an unknown node.
+[[nodiscard]] std::optional<bool> holds_replicas(NodeId id, const Directory& directory,
+                                                 const Readings& readings);
+
 /// Returns whether descriptors that were read after the node's liveness record expired do not name
 /// it.
 [[nodiscard]] bool has_ended_empty(NodeId id, const NodeLiveness& liveness,
@@ -20,9 +25,6 @@ namespace faultline::observe {
 [[nodiscard]] NodeMembership decide_membership(const NodeView& node, const NodeView* before,
                                                const Directory& directory,
                                                const Readings& readings);
-
-inline constexpr auto kMarkedButNamed =
-    "it is marked as decommissioned, but ranges still have replicas on it";
 
 /// Returns whether descriptors name a node that was marked as decommissioned before they were read,
 /// as after `cockroach debug recover`. `before` is the node in the previous snapshot.

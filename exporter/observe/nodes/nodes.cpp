@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "common/base/text.hpp"
+#include "common/cluster/node_history.hpp"
 #include "exporter/observe/nodes/connectivity.hpp"
 #include "exporter/observe/nodes/membership.hpp"
 #include "exporter/observe/nodes/node_fields.hpp"
@@ -63,7 +63,6 @@ NodeCounts count_seeds(const Readings& readings, const Seeds& seeds, std::size_t
     if (probe.ready == true) counts.processes_known = false;
   }
   counts.answering = std::min(counts.answering, counts.expected);
-  counts.up = counts.may_be_up = counts.answering;
   return counts;
 }
 
@@ -84,16 +83,8 @@ NodeCounts count_nodes(const Nodes& nodes, const std::set<NodeId>& heard, const 
     const bool can_be_probed = !node.address.empty() || is_counted_on(node.liveness);
     if (node.process.state == ProcessState::unknown && can_be_probed)
       counts.processes_known = false;
-    if (is_up(node)) ++counts.up;
-    if (may_be_up(node)) ++counts.may_be_up;
   }
   return counts;
-}
-
-std::int64_t count_unseen(const Nodes& nodes) {
-  return std::ranges::count_if(nodes.views, [&](const NodeView& node) {
-    return !node.up && is_counted_on(node.liveness) && !nodes.kept.contacts.at(node.id).answered;
-  });
 }
 
 /// Some node answers and reports, or shows, that it is not live.
@@ -129,29 +120,50 @@ bool serve_without_liveness(const Nodes& nodes, const Readings& readings, Observ
          std::ranges::count_if(nodes.views, holds_leases) > 1;
 }
 
-/// "n2, n3, n4, n5"; of many the first ones.
-std::string first_names(const std::vector<NodeId>& nodes) {
-  constexpr std::size_t kListed = 8;
-  std::string text;
-  for (std::size_t i = 0; i < std::min(nodes.size(), kListed); ++i) {
-    add_item(text, ", ", node_name(nodes[i]));
+std::vector<Fact> remarks_of(const std::vector<NodeView>& nodes, std::vector<NodeId> mismatched) {
+  std::vector<Fact> remarks{{FactCode::out_of_reach},
+                            {FactCode::mismatched, std::move(mismatched)}};
+  for (const auto& node : nodes) {
+    if (is_up(node) && is_silent(node.process)) remarks.front().nodes.push_back(node.id);
   }
-  const auto more = nodes.size() - std::min(nodes.size(), kListed);
-  return more == 0 ? text : text + " and " + std::to_string(more) + " more";
+  std::erase_if(remarks, [](const Fact& remark) { return remark.nodes.empty(); });
+  return remarks;
 }
 
-std::string remarks_of(const std::vector<NodeView>& nodes, const std::vector<NodeId>& mismatched) {
-  std::vector<NodeId> out_of_reach;
-  for (const auto& node : nodes) {
-    if (is_up(node) && is_silent(node.process)) out_of_reach.push_back(node.id);
+/// Counts the nodes, and says whether any of them is live.
+void count_all(Nodes& nodes, const Inventory& inventory, const Seeds& seeds, const Sight& sight,
+               ObserverTime now) {
+  const auto& readings = sight.readings;
+  auto& counts = nodes.counts;
+  counts = inventory.named ? count_nodes(nodes, sight.heard, readings, now)
+                           : count_seeds(readings, seeds, nodes.views.size(), now);
+  counts.confirmed = any_valid(sight.witnesses) || std::ranges::any_of(nodes.views, [](auto& n) {
+                       return n.process.ready == true;
+                     });
+  const bool is_said = is_denied(nodes.views, sight.witnesses, readings, now);
+  counts.logins_fail = !counts.confirmed && !is_said && cannot_look_up_user(readings);
+  counts.denied = !counts.confirmed && (is_said || counts.logins_fail);
+  counts.anything_read = !nodes.views.empty() || (readings.process && readings.process->reads > 0);
+  if (counts.confirmed || nodes.kept.confirmed_at == ObserverTime{}) nodes.kept.confirmed_at = now;
+}
+
+/// Follows the links, and then what is proven about each node. `previous` may be null.
+void follow_proofs(Nodes& nodes, const ClusterSnapshot* previous, const Readings& readings,
+                   ObserverTime now) {
+  const ClusterSnapshot none;
+  const auto& last = previous == nullptr ? none : *previous;
+  auto& kept = nodes.kept;
+  const PeerCounter counter{nodes.views, kept.fewest_lost, readings, now};
+  nodes.connectivity = fill_connectivity(
+      nodes, counter, last.connectivity.links.value_or(std::vector<LinkRecord>{}), readings, now);
+  kept.links = follow_links(std::move(kept.links), nodes, counter, readings, now);
+  const auto before = std::exchange(kept.proofs, {});
+  for (const auto& node : nodes.views) {
+    const auto signs =
+        read_signs(node, kept.starts[node.id], nodes, readings, last.reservations, now);
+    kept.proofs[node.id] =
+        next_proof(before.contains(node.id) ? before.at(node.id) : NodeProof{}, signs, now);
   }
-  std::string text;
-  if (!out_of_reach.empty()) text = "cannot connect to " + first_names(out_of_reach) + " from here";
-  if (mismatched.empty()) return text;
-  add_item(text, "; ",
-           "chaosd reports " + first_names(mismatched) +
-               " as stopped, but the cluster does not: check how chaosd finds its targets");
-  return text;
 }
 
 }  // namespace
@@ -181,11 +193,12 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
   auto reports = self_reports(nodes.views, heard, readings, now);
   const auto witnesses = judge_witnesses(readings, reports, now);
   const bool trusted = any_valid(witnesses);
-  auto& kept = nodes.kept;
-  kept.witnessed_at = trusted ? std::optional{now} : before.witnessed_at;
+  auto& kept = nodes.kept = before;
+  kept.contacts.clear();
+  if (trusted) kept.witnessed_at = now;
   const bool settling = !witnesses.empty() && kept.witnessed_at && now - *kept.witnessed_at < kHold;
   const auto* chaos = last_good(readings.containers);
-  kept.chaosd = chaos == nullptr ? before.chaosd : chaos->boot;
+  if (chaos != nullptr) kept.chaosd = chaos->boot;
   const Sight sight{
       .witnesses = witnesses,
       .directory = inventory.directory,
@@ -196,7 +209,6 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
       .is_new_chaosd = kept.chaosd != before.chaosd};
   auto containers = containers_of(nodes.views, readings, now);
   std::vector<NodeId> mismatched;
-  bool any_proven_down = false;
   for (auto& node : nodes.views) {
     const auto* old = old_of(node.id);
     const auto known = before.contacts.find(node.id);
@@ -209,7 +221,9 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
     node.container = std::move(containers[node.id]);
     auto standing = decide_standing(node, old, report, std::move(contact), sight, now);
     node.up = standing.up;
-    any_proven_down = any_proven_down || (standing.is_proven_down && is_member(node));
+    if (membership_of(node.id, readings) != sources::Membership::active &&
+        holds_replicas(node.id, inventory.directory, readings) == true)
+      nodes.named_by_descriptors.insert(node.id);
     if (standing.is_mismatched) {
       node.container.state = ContainerState::unknown;
       mismatched.push_back(node.id);
@@ -222,26 +236,11 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
     node.leader_ranges = counts.leases;
     node.probe = probe_of(node.id, readings, now);
   }
-  kept.peers = before.peers;
-  kept.peers.follow(nodes.views, readings, now);
-  kept.links = before.links;
-  nodes.connectivity = fill_connectivity(nodes.views, kept.peers, readings, kept.links, now);
-  nodes.counts = inventory.named ? count_nodes(nodes, sight.heard, readings, now)
-                                 : count_seeds(readings, seeds, nodes.views.size(), now);
-  nodes.counts.unseen = count_unseen(nodes);
-  nodes.counts.cut_off =
-      nodes.counts.processes_known && nodes.counts.answering == 0 && !any_proven_down;
-  nodes.counts.confirmed =
-      trusted || std::any_of(nodes.views.begin(), nodes.views.end(),
-                             [](const auto& n) { return n.process.ready == true; });
-  const bool is_said = is_denied(nodes.views, witnesses, readings, now);
-  nodes.counts.logins_fail = !nodes.counts.confirmed && !is_said && cannot_look_up_user(readings);
-  nodes.counts.denied = !nodes.counts.confirmed && (is_said || nodes.counts.logins_fail);
+  count_all(nodes, inventory, seeds, sight, now);
+  follow_proofs(nodes, previous, readings, now);
   nodes.counts.on_leader_leases =
       nodes.counts.denied && serve_without_liveness(nodes, readings, now);
-  nodes.counts.anything_read =
-      !nodes.views.empty() || (readings.process && readings.process->reads > 0);
-  nodes.remarks = remarks_of(nodes.views, mismatched);
+  nodes.remarks = remarks_of(nodes.views, std::move(mismatched));
   return nodes;
 }
 

@@ -197,7 +197,12 @@ Standing decide_standing(const NodeView& node, const NodeView* before, const Sel
   if (!is_witnessed && (is_left_out || is_merely_unseen)) up.reset();
   contact.is_surely_down =
       up == false && (is_proven || (is_witnessed && !is_counted_on(node.liveness)));
-  return {up, is_proven, is_mismatched(node, contact, now), contact};
+  contact.is_proven_down = is_proven;
+  if (const auto offset = clock_offset(sight.readings); offset && node.started_at)
+    contact.woke_at = std::clamp(offset->to_observer(*node.started_at), contact.woke_at, now);
+  if (up == false || (!up && contact.answered && !report.answers && !contact.out_of_reach))
+    contact.woke_at = now;
+  return {up, is_mismatched(node, contact, now), contact};
 }
 
 const NodeView* find_node(const std::vector<NodeView>& nodes, NodeId id) {

@@ -42,6 +42,10 @@ struct Contact {
   std::optional<ClusterTime> record;  ///< The latest expiration of its liveness record.
   /// It is down by proof, or by the word of a live node, and not merely out of our sight.
   bool is_surely_down = false;
+  /// Its container has ended, its process has no store, or it is dead. Neither silence nor a
+  /// refused connection proves that, because our own network can cause both.
+  bool is_proven_down = false;
+  ObserverTime woke_at = {};  ///< When it last started, or was last seen down or hanging.
 };
 
 /// Holds what one run of the observer knows beside the node itself.
@@ -57,10 +61,7 @@ struct Sight {
 
 /// Says whether a node counts as up.
 struct Standing {
-  std::optional<bool> up;  ///< Empty while that is in doubt.
-  /// Its container has ended, its process has no store, or it is dead. Neither silence nor a
-  /// refused connection proves that, because our own network can cause both.
-  bool is_proven_down = false;
+  std::optional<bool> up;      ///< Empty while that is in doubt.
   bool is_mismatched = false;  ///< It shows life, although chaosd reports its container as ended.
   Contact contact;             ///< For the next run.
 };

@@ -72,9 +72,8 @@ std::vector<Problem> find_network_problems(std::vector<NodeRecord>& records,
   std::set<NodeId> cut_off;
   std::vector<NodeId> recovering;
   for (auto& node : records) {
-    node.has_cut =
-        knows_pairs ? all_ends.contains(node.id) : node.links.has_failed_for(kUnnamedCutHold);
-    const bool is_cut_off = node.is_member && node.symptom == Symptom::cut && node.away;
+    node.has_cut = knows_pairs ? all_ends.contains(node.id) : node.links.has_failed_for(kHold);
+    const bool is_cut_off = node.is_member() && node.symptom == Symptom::cut && node.away;
     if (!ends.contains(node.id) && (is_cut_off || (node.has_cut && !knows_pairs))) {
       const auto fit = explained.of_end(node.id);
       if (fit <= Fit::maybe) ends[node.id] = fit;

@@ -46,10 +46,11 @@ class ProblemFinder {
 
   [[nodiscard]] std::vector<Problem> find() && {
     problems_ = basis_.closed_ports;
+    if (basis_.addresses) problems_.push_back(*basis_.addresses);
     if (!is_unreachable_)
       problems_.insert(problems_.end(), basis_.network.begin(), basis_.network.end());
     for (const auto& node : basis_.nodes) {
-      if (node.is_member) add_member(node);
+      if (node.is_member()) add_member(node);
       if (node.membership == NodeMembership::decommissioning && !is_outage_)
         add(ProblemCode::decommissioning_done, {node.id});
     }
@@ -69,7 +70,7 @@ class ProblemFinder {
     return nodes != absent_.end() && nodes->second.contains(node.id);
   }
   [[nodiscard]] static bool is_away(const NodeRecord& node) {
-    return node.away || (!node.up && !node.in_doubt);
+    return node.away || !node.may_be_up();
   }
   [[nodiscard]] static Fit fit_of(const NodeRecord& node, std::optional<Symptom> symptom) {
     return symptom && node.explained.contains(*symptom) ? node.explained.at(*symptom) : Fit::no;
@@ -105,12 +106,15 @@ class ProblemFinder {
   }
 
   void add_observed(const NodeRecord& node, const Observation& seen) {
-    for (const auto code : seen.problems) {
+    for (const auto& fact : seen.facts) {
+      const auto code = problem_of(fact).value_or(ProblemCode::not_read);
       const Problem problem{.code = code,
                             .seen_at = basis_.machine.time_at(seen.at),
-                            .is_last_known = is_away(node) && !node.up && !node.in_doubt};
-      add_unexplained(problem, seen.is_of_cluster ? std::set<NodeId>{} : std::set{node.id},
-                      fit_of(node, kind_of(code).symptom));
+                            .is_last_known = !node.may_be_up()};
+      add_unexplained(
+          problem,
+          code == ProblemCode::ranges_do_not_serve ? std::set<NodeId>{} : std::set{node.id},
+          fit_of(node, kind_of(code).symptom));
     }
   }
 
@@ -151,7 +155,7 @@ class ProblemFinder {
       if (node.health.state == YesNo::no && !cannot_return(node, basis_))
         add_observed(node, node.health);
       // If no node answers, we may be the ones who are cut off.
-      if (!is_unreachable_ || node.is_surely_down) add_absent(node);
+      if (!is_unreachable_ || node.state == NodeState::down) add_absent(node);
     } else if (!is_unreachable_) {
       add_running(node);
     }
@@ -180,13 +184,13 @@ class ProblemFinder {
     } else {
       Problem problem{why};
       for (const auto& other : basis_.nodes) {
-        if (why == ProblemCode::stopped && other.up && !node.address.empty() &&
+        if (why == ProblemCode::stopped && other.runs() && !node.address.empty() &&
             other.address == node.address)
           problem.detail = node_name(other.id) + " now has its address, so it needs another.";
       }
       add_unexplained(problem, {node.id}, fit);
       if (kind_of(why).is(ProblemKind::loss) && fit == Fit::no) lost_.insert(node.id);
-      if (is_outage_ && node.is_dead && lost_.contains(node.id) && lacking_.contains(node.id))
+      if (is_outage_ && node.is_dead() && lost_.contains(node.id) && lacking_.contains(node.id))
         add(ProblemCode::quorum_may_be_gone, {node.id});
     }
   }
@@ -206,12 +210,12 @@ class ProblemFinder {
 
   void add_running(const NodeRecord& node) {
     // An outage and a cut make writes stick on nodes that are well.
-    const bool is_stuck = std::ranges::count(basis_.verdict.stuck_nodes, node.id) > 0 ||
-                          (node.writes.state == YesNo::no && !node.writes.fails_since);
+    const bool is_stuck = std::ranges::contains(basis_.verdict.stuck_nodes, node.id) ||
+                          node.writes.has(FactCode::counts_unavailable);
     if (is_stuck && !is_outage_ && !node.has_cut) add_observed(node, node.writes);
     if (node.health.has_failed_for(kHold)) add_observed(node, node.health);
     // A known loss of quorum explains why the status tables do not answer.
-    if (node.has_unseen_links() && (!is_outage_ || lacking_.empty()))
+    if (node.links.has(FactCode::links_unanswered) && (!is_outage_ || lacking_.empty()))
       add_observed(node, node.links);
     if (node.lacks_a_store && is_outage_ && lacking_.empty() && !basis_.liveness_known) {
       // If no node is live, the descriptors cannot show whether the outage needs this store.
@@ -235,7 +239,7 @@ class ProblemFinder {
         basis_.liveness_known)
       return;
     for (const auto& node : basis_.nodes) {
-      if (node.is_member && !is_away(node) && !node.up) unseen->nodes.push_back(node.id);
+      if (node.is_member() && !is_away(node) && !node.runs()) unseen->nodes.push_back(node.id);
     }
     std::ranges::sort(unseen->nodes);
   }
@@ -245,9 +249,10 @@ class ProblemFinder {
   void add_uncounted_links() {
     std::set<NodeId> nodes;
     for (const auto& node : basis_.nodes) {
-      if (node.is_member && !is_away(node) && node.counts_no_links) nodes.insert(node.id);
+      if (node.is_member() && !is_away(node) && node.links.has(FactCode::links_not_counted))
+        nodes.insert(node.id);
     }
-    const auto members = std::ranges::count(basis_.nodes, true, &NodeRecord::is_member);
+    const auto members = std::ranges::count_if(basis_.nodes, &NodeRecord::is_member);
     if (!basis_.liveness_known && 2 * std::ssize(nodes) > members)
       add(ProblemCode::links_unseen, nodes);
   }
@@ -273,8 +278,9 @@ class ProblemFinder {
         std::ranges::any_of(problems_, is_a_cause) || std::ranges::any_of(basis_.nodes, has_fault);
     if (std::ranges::none_of(basis_.nodes, &NodeRecord::gives_metrics)) return;
     for (const auto& node : basis_.nodes) {
-      if (is_away(node) || (is_explained && !node.has_unseen_links())) continue;
-      if (node.is_member && node.in_doubt && !node.gives_metrics) doubted_stores_.insert(node.id);
+      if (is_away(node) || (is_explained && !node.links.has(FactCode::links_unanswered))) continue;
+      if (node.is_member() && !node.is_sound() && !node.gives_metrics)
+        doubted_stores_.insert(node.id);
     }
   }
 
@@ -286,7 +292,7 @@ class ProblemFinder {
     auto nodes = doubted_stores_;
     for (const auto& node : basis_.nodes) {
       const bool may_be_cut_off = !basis_.liveness_known && node.links.state != YesNo::yes;
-      if (node.is_member && !is_away(node) && may_be_cut_off) nodes.insert(node.id);
+      if (node.is_member() && !is_away(node) && may_be_cut_off) nodes.insert(node.id);
     }
     std::erase_if(problems_, [&](const Problem& one) { return may_be_no_cut(one); });
     add(ProblemCode::store_doubted, nodes).detail =
@@ -340,7 +346,7 @@ class ProblemFinder {
 std::vector<std::string> versions_of(const ImpactBasis& basis) {
   std::vector<std::string> versions;
   for (const auto& node : basis.nodes) {
-    if (node.is_member) versions.push_back(node.version);
+    if (node.is_member()) versions.push_back(node.version);
   }
   return versions;
 }
@@ -351,7 +357,7 @@ bool add_dead_members(std::vector<Problem>& problems, const ImpactBasis& basis) 
   Problem dead{ProblemCode::dead_member};
   std::int64_t members = 0;
   for (const auto& node : basis.nodes) {
-    members += node.is_member ? 1 : 0;
+    members += node.is_member() ? 1 : 0;
     // A node that a fault keeps down returns by itself.
     const bool is_dead =
         node.membership == NodeMembership::dead || node.membership == NodeMembership::never_joined;
@@ -388,7 +394,7 @@ void note_symptoms(ImpactBasis& basis, const ClusterSnapshot& snapshot) {
 
 const NodeRecord* taker_of_address(const NodeRecord& node, const ImpactBasis& basis) {
   const auto claim = [](const NodeRecord& one) {
-    return AddressClaim{one.id, one.address, one.started_at, !one.is_member, {}, one.up};
+    return AddressClaim{one.id, one.address, one.started_at, !one.is_member(), {}, one.runs()};
   };
   const NodeRecord* taker = nullptr;
   for (const auto& other : basis.nodes) {
@@ -400,7 +406,7 @@ const NodeRecord* taker_of_address(const NodeRecord& node, const ImpactBasis& ba
 }
 
 bool cannot_return(const NodeRecord& node, const ImpactBasis& basis) {
-  return !node.is_member || node.is_banned || taker_of_address(node, basis) != nullptr;
+  return !node.is_member() || node.is_banned || taker_of_address(node, basis) != nullptr;
 }
 
 std::vector<NodeId> older_nodes(const ImpactBasis& basis) {
@@ -408,7 +414,7 @@ std::vector<NodeId> older_nodes(const ImpactBasis& basis) {
   sql::ServerVersion newest;
   for (const auto& node : basis.nodes) {
     const auto version = sql::parse_build_tag(node.version);
-    if (version && node.is_member) newest = std::max(newest, versions[node.id] = *version);
+    if (version && node.is_member()) newest = std::max(newest, versions[node.id] = *version);
   }
   std::vector<NodeId> older;
   for (const auto& [id, version] : versions) {

@@ -104,7 +104,7 @@ Quorum count_quorum(const sources::PlacementPart& placement, const StoreOwners& 
 
 Quorum QuorumCounts::count(const std::shared_ptr<const sources::PlacementPart>& placement,
                            const StoreOwners& stores, const IsUp& is_up) {
-  constexpr std::size_t kKeptMax = 8;
+  constexpr std::size_t kKeptMax = 16;
   const Seating seating{placement->groups, stores};
   if (placement_.lock() != placement || seating_ != seating || counted_.size() == kKeptMax) {
     counted_.clear();

@@ -2,6 +2,7 @@
 
 #include <cmath>
 #include <optional>
+#include <span>
 #include <string>
 
 #include "common/cluster/fault.hpp"
@@ -138,6 +139,28 @@ template <class Part>
                                 milliseconds age_max) {
   if (!reading || !reading->part || !reading->health.read_at) return nullptr;
   return now - *reading->health.read_at <= age_max ? reading->part.get() : nullptr;
+}
+
+/// Returns whether the read will keep failing until the user changes something.
+[[nodiscard]] inline bool is_final_refusal(const poll::ReadHealth& health) {
+  return !health.ok &&
+         (health.code == ErrorCode::unauthorized || health.code == ErrorCode::forbidden ||
+          health.code == ErrorCode::too_large || health.cause == ErrorCause::virtual_cluster);
+}
+
+/// Returns when the last good read of a source began.
+template <class Part>
+[[nodiscard]] std::optional<ObserverTime> read_began(
+    const std::optional<poll::Reading<Part>>& reading) {
+  if (!reading || !reading->health.read_at) return std::nullopt;
+  return *reading->health.read_at - time_taken(reading->health);
+}
+
+/// Returns chaosd's faults, or none if its view is not current.
+[[nodiscard]] inline std::span<const FaultView> faults_of(const Readings& readings,
+                                                          ObserverTime now) {
+  const auto* chaos = fresh(readings.containers, now, containers_age_max(readings));
+  return chaos == nullptr ? std::span<const FaultView>{} : chaos->faults;
 }
 
 }  // namespace faultline::observe

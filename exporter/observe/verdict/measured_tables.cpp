@@ -34,10 +34,10 @@ struct JudgedKey {
 /// others that are may be cut off itself.
 std::vector<NodeId> witnesses_among(std::vector<NodeId> gateways,
                                     const std::vector<NodeRecord>& nodes) {
-  if (std::ranges::none_of(nodes, &NodeRecord::up)) return gateways;
+  const bool any_live = std::ranges::any_of(nodes, [](auto& node) { return is_live(node.state); });
   std::erase_if(gateways, [&](NodeId id) {
     const auto node = std::ranges::find(nodes, id, &NodeRecord::id);
-    return node == nodes.end() || !node->up;
+    return any_live && (node == nodes.end() || !is_live(node->state));
   });
   return gateways;
 }
@@ -161,7 +161,7 @@ std::string disagreement_of(const sources::KeyChoice& choice, KeySet silent, Key
 }
 
 /// Says why tables that should be measured are not.
-std::string problem_of(const poll::Reading<sources::TablesPart>& reading) {
+std::string why_unchecked(const poll::Reading<sources::TablesPart>& reading) {
   if (!reading.health.off.empty()) return reading.health.off;
   if (!reading.health.ok) return reading.health.took_ms ? reading.health.error : "";
   const auto& [choice, results] = *reading.part;
@@ -260,36 +260,20 @@ void sum_up_tables(const sources::KeyChoice& choice, const std::vector<JudgedKey
 
 }  // namespace
 
-Attendance counted_attendance(const Opinion& computed, const sources::PlacementPart& placement,
-                              const StoreOwners& stores, const std::vector<NodeRecord>& nodes) {
-  std::set<NodeId> up;
-  std::set<NodeId> may_be_up;
-  for (const auto& node : nodes) {
-    if (node.up) up.insert(node.id);
-    if (node.up || node.in_doubt) may_be_up.insert(node.id);
-  }
-  const auto may_run = [&](NodeId id) { return may_be_up.contains(id); };
-  const bool spares_them =
-      may_be_up != up &&
-      count_quorum(placement, stores, may_run).without_quorum == computed.ranges_unavailable;
-  return Seating{placement.groups, stores}.attendance(spares_them ? may_be_up : up);
-}
-
 MeasuredTables measure_tables(const TableMemory& before, const Readings& readings,
-                              const Opinions& opinions, const std::vector<NodeRecord>& nodes,
-                              ObserverTime now) {
+                              const Opinion& computed, const StoreOwners& owners,
+                              const std::vector<NodeRecord>& nodes, ObserverTime now) {
   MeasuredTables measured;
   if (!readings.tables) return measured;
   auto& checks = measured.checks.emplace();
-  checks.problem = problem_of(*readings.tables);
+  checks.problem = why_unchecked(*readings.tables);
   checks.sentence = coverage_of(checks, 0);
   if (const auto* part = last_good(readings.tables)) {
     const auto& choice = *part->choice;
-    const auto& computed = opinions.computed;
     const bool is_asking = fresh(readings.tables, now, 4 * TableChecker::kDeadline) != nullptr;
     std::optional<Attendance> up;
     if (computed.valid && computed.ranges_unavailable > 0)
-      up = counted_attendance(computed, *choice.placement, opinions.owners, nodes);
+      up = Seating{choice.placement->groups, owners}.attendance(possible_nodes(nodes));
     std::vector<JudgedKey> keys(choice.keys.size());
     for (std::size_t i = 0; i < keys.size(); ++i) {
       const auto& results = part->results[i];

@@ -39,16 +39,10 @@ struct MeasuredTables {
   TableMemory kept = {};
 };
 
-/// Returns which stores were up in the count of `computed`. Pure.
-[[nodiscard]] Attendance counted_attendance(const Opinion& computed,
-                                            const sources::PlacementPart& placement,
-                                            const StoreOwners& stores,
-                                            const std::vector<NodeRecord>& nodes);
-
 /// Decides which tables answer, pause or are silent, and compares that with the computed quorum.
 /// Pure.
 [[nodiscard]] MeasuredTables measure_tables(const TableMemory& before, const Readings& readings,
-                                            const Opinions& opinions,
+                                            const Opinion& computed, const StoreOwners& owners,
                                             const std::vector<NodeRecord>& nodes, ObserverTime now);
 
 }  // namespace faultline::observe

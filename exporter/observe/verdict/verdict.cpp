@@ -1,282 +1,274 @@
 #include "exporter/observe/verdict/verdict.hpp"
 
 #include <algorithm>
-#include <optional>
-#include <set>
-#include <utility>
+#include <ranges>
 
-#include "common/base/text.hpp"
-#include "common/report/sentences.hpp"
-#include "exporter/observe/quorum/opinions.hpp"
+#include "common/cluster/membership.hpp"
 
 namespace faultline::observe {
-
 namespace {
 
+/// Holds a state, and the facts that say why. The first fact leads the sentence.
 struct Finding {
   VerdictState state = VerdictState::unknown;
-  std::string sentence;
+  std::vector<Fact> facts;
   bool cannot_serve = false;
-  std::string lacks = {};  ///< See `Verdict::lacks`.
-
-  /// Adds a remark; with `state` one that makes it worse.
-  void add(const std::string& remark, std::optional<VerdictState> worse = {}) {
-    if (remark.empty()) return;
-    sentence += "; " + remark;
-    if (!worse) return;
-    state = *worse;
-    lacks.clear();
-  }
 };
 
-/// "1 of 3 nodes is", "2 of 3 nodes are": the verb follows the first number.
-std::string of_nodes(std::int64_t count, std::int64_t all, const char* one, const char* many) {
-  return std::to_string(count) + " of " + counted(all, "node") + " " + (count == 1 ? one : many);
-}
-std::string up_text(std::int64_t count, std::int64_t all) {
-  return of_nodes(count, all, "is up", "are up");
-}
-std::string answer_text(const NodeCounts& nodes) {
-  return of_nodes(nodes.answering, nodes.expected, "responds", "respond");
-}
-
-/// Tells the nodes that are surely up from those that are in doubt.
-std::string doubt_text(const NodeCounts& nodes) {
-  const auto in_doubt = nodes.may_be_up - nodes.up;
-  if (nodes.up == 0) return of_nodes(in_doubt, nodes.expected, "may be up", "may be up");
-  return up_text(nodes.up, nodes.expected) + ", " + std::to_string(in_doubt) + " more may be";
+/// Counts the members that are up, and those that may be.
+Fact count_up(const Nodes& nodes) {
+  std::int64_t up = 0;
+  std::int64_t unknown = 0;
+  for (const auto& node : nodes.views | std::views::filter(is_member)) {
+    if (!is_down(nodes.state_of(node.id))) ++(is_up(node) ? up : unknown);
+  }
+  const auto all = nodes.counts.expected;
+  if (up == 0 && unknown > 0)
+    return {.code = FactCode::none_known_up, .count = unknown, .total = all};
+  const Fact sure{.code = FactCode::nodes_up, .count = up, .total = all};
+  return unknown == 0 ? sure
+                      : Fact{.code = FactCode::nodes_may_be_up, .count = unknown, .parts = {sure}};
 }
 
-std::optional<Finding> from_processes(const NodeCounts& nodes, const Opinions& opinions) {
-  if (!nodes.processes_known || nodes.answering > 0 || nodes.expected == 0) return std::nullopt;
-  // The only nodes that we could connect to are silent: the others may be up all the same.
-  if (opinions.on_hold) return std::nullopt;
+Fact of_responding(FactCode code, const NodeCounts& counts) {
+  return {.code = code, .count = counts.answering, .total = counts.expected};
+}
+
+/// Returns the finding that no node responds. Nodes that we never could connect to may be up all
+/// the same, so beside those the silence must last.
+std::optional<Finding> find_silence(const Nodes& nodes, bool has_lasted) {
+  const auto& counts = nodes.counts;
+  if (!counts.processes_known || counts.answering > 0 || counts.expected == 0) return std::nullopt;
+  if (!has_lasted && 2 * std::ranges::count_if(nodes.views, may_be_up) > counts.expected)
+    return std::nullopt;
   // That address may be a load balancer, with any number of nodes behind it.
-  std::string sentence =
-      "Cluster unreachable: " +
-      (nodes.expected == 1 ? "its only known address does not respond" : answer_text(nodes));
-  if (nodes.silent > 0) {
-    sentence += " (" + std::to_string(nodes.silent) +
-                (nodes.silent == 1 ? " accepts connections but does not respond)"
-                                   : " accept connections but do not respond)");
-  }
-  return Finding{VerdictState::unreachable, sentence};
+  auto fact =
+      of_responding(counts.expected == 1 ? FactCode::address_silent : FactCode::all_silent, counts);
+  if (counts.silent > 0) fact.parts = {{.code = FactCode::accept_only, .count = counts.silent}};
+  return Finding{VerdictState::unreachable, {fact}};
 }
 
-/// Returns whether all that any opinion finds without quorum is Faultline's own. When its nodes
-/// return, the gauges and the probe still find that for some seconds.
-bool only_own_tables(const Opinions& opinions, const Verdict* previous) {
-  // No replica on a missing store is replaced without quorum, so somebody must end that outage.
-  if (!opinions.lost_stores.empty()) return false;
-  const auto found = worst_valid(opinions);
-  const auto& computed = opinions.computed;
-  if (computed.valid && computed.ranges_unavailable > 0)
-    return opinions.quorum && opinions.quorum->only_own_tables &&
-           found == computed.ranges_unavailable;
-  if (previous == nullptr || !previous->only_own_tables || found <= 0) return false;
-  const auto before =
-      std::max({previous->computed.ranges_unavailable, previous->native.ranges_unavailable,
-                previous->probe.ranges_unavailable});
-  return found <= before && (opinions.on_hold || opinions.claim == GaugeClaim::too_young);
+/// Returns whether most nodes have been away for longer than a lapse of liveness explains. Until
+/// the nodes are named, the addresses that we were given stand for them.
+bool are_most_long_away(const Nodes& nodes, ObserverTime now) {
+  const auto& counts = nodes.counts;
+  const auto away = std::ranges::count_if(nodes.views, [&](const NodeView& node) {
+    const auto& proof = nodes.kept.proofs.at(node.id);
+    return is_member(node) &&
+           (is_down(proof.state) || (!is_live(proof.state) && now - proof.since >= kHold));
+  });
+  const auto refusing =
+      counts.processes_known ? counts.expected - counts.answering - counts.silent : 0;
+  return 2 * (nodes.views.empty() ? refusing : away) > counts.expected;
 }
 
-/// Ranges that have lost their quorum, as far as a valid opinion or arithmetic shows.
-std::optional<Finding> from_quorum(const NodeCounts& nodes, const Opinions& opinions) {
-  if (opinions.computed.valid && opinions.computed.ranges_unavailable.value_or(0) > 0) {
-    const auto ranges = (opinions.at_least ? "At least " : "") +
-                        counted(worst_valid(opinions).value_or(0), "range");
-    const auto up = opinions.up > nodes.up ? doubt_text(nodes) : up_text(nodes.up, nodes.expected);
-    Finding finding{VerdictState::unavailable, ranges + " without quorum: " + up};
-    finding.add(opinions.lost_stores);
-    return finding;
+/// Returns the finding of an outage: by the rule, or else by the evidence that can make it worse.
+std::optional<Finding> find_outage(const Findings& in, bool none_live_for_long, bool has_cuts) {
+  using enum FactCode;
+  const auto outage = [](Fact fact, bool cannot_serve = false) {
+    return Finding{VerdictState::unavailable, {std::move(fact)}, cannot_serve};
+  };
+  const auto& result = in.quorum.result;
+  const auto& counts = in.nodes.counts;
+  if (result.is_unavailable()) {
+    if (!in.quorum.ranges) return outage({.code = majority_down, .parts = {count_up(in.nodes)}});
+    return outage({.code = result.worse > result.better ? ranges_lost_at_least : ranges_lost,
+                   .count = *in.opinions.worst(),
+                   .parts = {count_up(in.nodes)}});
   }
-  if (opinions.probe.valid && opinions.probe.ranges_unavailable.value_or(0) > 0) {
-    return Finding{
-        VerdictState::unavailable,
-        "Test writes get no response: at least one range is suspected to have no quorum"};
-  }
-  // Without descriptors the number of ranges is unknown, but half of the nodes cannot hold a
-  // majority of every range. A dead node is left out, because it may hold no replica.
-  const bool majority_gone =
-      nodes.expected > 0 && nodes.up * 2 <= nodes.expected - nodes.dead && !opinions.on_hold;
-  if (nodes.processes_known && majority_gone && !opinions.computed.valid) {
-    return Finding{VerdictState::unavailable, "No quorum: " + up_text(nodes.up, nodes.expected)};
-  }
-  return std::nullopt;
+  if (in.opinions.probe.ranges_unavailable > 0 && !in.quorum.only_own_tables)
+    return outage({test_writes_hang});
+  if (counts.denied && none_live_for_long && !counts.on_leader_leases)
+    return outage(of_responding(counts.logins_fail ? logins_fail : none_live, counts));
+  if (in.opinions.claim == GaugeClaim::believed)
+    return outage({.code = gauges_count_ranges, .count = in.opinions.claimed});
+  // A cut between nodes may explain the nodes' own signs of an outage, and has its own alarm.
+  auto signs =
+      has_cuts || !counts.confirmed ? std::vector<Fact>{} : in.evidence.kept.service.outage();
+  // A measured answer proves nothing, because a leaseholder can answer without a quorum.
+  if (signs.empty() && !in.silent_tables.empty())
+    signs = {{.code = quoted, .quote = in.silent_tables}};
+  if (signs.empty()) return std::nullopt;
+  return outage({.code = signs_of_outage, .parts = std::move(signs)}, true);
 }
 
-/// What the nodes report does not fit together, and may pass.
-std::optional<Finding> from_doubts(const NodeCounts& nodes, const Opinions& opinions) {
-  if (nodes.denied) {
-    const auto sentence =
-        answer_text(nodes) + (nodes.logins_fail ? ", but logins fail as they do without quorum"
-                                                : ", but no node reports itself live");
-    // Without descriptors, a node that is down may have cost the liveness range its quorum.
-    const bool may_lack_quorum = !opinions.quorum && nodes.answering < nodes.expected;
-    if (nodes.on_leader_leases && !may_lack_quorum && !opinions.doubt_is_young) {
-      return Finding{VerdictState::degraded,
-                     "Degraded: " + sentence + "; ranges with leader leases still serve"};
-    }
-    if (!opinions.doubt_is_young) {
-      return Finding{VerdictState::unavailable, "Unavailable: " + sentence};
-    }
-    return Finding{VerdictState::settling,
-                   "Settling: " + sentence + (nodes.logins_fail ? "" : " yet")};
+Finding find_doubt(Checking checking, const Findings& in) {
+  using enum FactCode;
+  const auto& awaited = in.quorum.result.awaited;
+  const auto& counts = in.nodes.counts;
+  if (counts.denied) return {VerdictState::settling, {of_responding(checking_none_live, counts)}};
+  if (checking == Checking::members) return {VerdictState::unknown, {{members_unknown}}};
+  if (checking == Checking::placement && !in.quorum.ranges) {
+    return {VerdictState::unknown,
+            {{placement_unknown, awaited, 0, 0, {count_up(in.nodes)}, in.quorum.why_no_ranges}}};
   }
-  if (opinions.on_hold) return Finding{VerdictState::settling, "Settling: " + doubt_text(nodes)};
-  if (opinions.perhaps_moved > 0) {
-    return Finding{VerdictState::settling, "Settling: checking where " +
-                                               counted(opinions.perhaps_moved, "range") +
-                                               " moved when " + opinions.departed + " left"};
-  }
-  if (opinions.lost_early > 0) {
-    return Finding{VerdictState::settling, "Settling: checking whether " +
-                                               counted(opinions.lost_early, "new range") +
-                                               " had replicas on other nodes"};
-  }
-  const auto claimed = counted(opinions.claimed, "range") + " without quorum";
-  if (opinions.claim == GaugeClaim::too_young) {
-    return Finding{VerdictState::settling, "Settling: nodes report " + claimed};
-  }
-  if (opinions.claim == GaugeClaim::confirmed) {
-    return Finding{VerdictState::unavailable, claimed + ", as the nodes report"};
-  }
-  return std::nullopt;
+  constexpr std::array kCodes{nothing_read,      checking_gauges, checking_stability,
+                              checking_liveness, checking_moves,  checking_nodes,
+                              checking_faults,   checking_links};
+  return {VerdictState::settling,
+          {{kCodes.at(std::to_underlying(checking)), awaited, in.opinions.claimed}}};
 }
 
-/// A node that is behind is as good as lost to some ranges. Needs `quorum`.
-std::int64_t nodes_to_spare(const Opinions& opinions) {
-  const auto spare = opinions.quorum->can_lose_nodes;
-  if (opinions.stalls.sentence.empty()) return spare;
-  std::set<NodeId> behind{opinions.catch_up.nodes.begin(), opinions.catch_up.nodes.end()};
-  behind.insert(opinions.stalls.stuck_nodes.begin(), opinions.stalls.stuck_nodes.end());
-  behind.insert(opinions.stalls.failing_nodes.begin(), opinions.stalls.failing_nodes.end());
-  return std::max<std::int64_t>(0, spare - std::max<std::int64_t>(1, std::ssize(behind)));
+/// Holds the trouble that has lasted long enough to be reported, beside a quorum.
+struct Trouble {
+  std::vector<Fact> cuts;
+  std::vector<Fact> others;
+  std::vector<NodeId> stuck;
+  std::set<NodeId> weak;  ///< Nodes that are proven up, and yet as good as lost to some ranges.
+};
+
+Trouble find_trouble(const Findings& in, bool has_cuts) {
+  using enum FactCode;
+  const auto& records = in.evidence.records;
+  const auto those = [&](const auto& fits) {
+    return records | std::views::filter(fits) | std::views::transform(&NodeRecord::id) |
+           std::ranges::to<std::vector>();
+  };
+  const auto ends =
+      those([](auto& node) { return is_live(node.state) && node.links.has_failed_for(kHold); });
+  const auto unseen =
+      those([](auto& node) { return node.runs() && node.links.has(links_unanswered); });
+  const auto ailing =
+      those([](auto& node) { return node.may_be_up() && node.health.has_failed_for(kHold); });
+  Trouble trouble;
+  for (const auto& problem : in.closed_ports | std::views::filter(is_about_certificate))
+    trouble.cuts.push_back({.code = quoted, .quote = problem.detail});
+  if (const auto& named = in.nodes.connectivity.sentence; !named.empty()) {
+    trouble.cuts.push_back({.code = quoted, .quote = named});
+  } else if (has_cuts && !ends.empty()) {
+    trouble.cuts.push_back({connections_fail, ends});
+  } else if (!unseen.empty()) {
+    trouble.cuts.push_back(
+        {.code = FactCode::condition, .nodes = unseen, .problem = ProblemCode::links_unseen});
+  }
+  // A cut makes requests wait on nodes that are well.
+  trouble.stuck = those([&](const NodeRecord& node) {
+    return node.writes.has(writes_stuck) ||
+           (!has_cuts && node.writes.has_failed_for(kHold) && !node.writes.has(counts_unavailable));
+  });
+  const auto& catch_up = in.evidence.kept.catch_up;
+  trouble.weak = catch_up.behind();
+  if (catch_up.shown().state == CatchUpState::behind)
+    trouble.others.push_back({.code = quoted, .quote = catch_up.shown().sentence});
+  trouble.others.append_range(facts_of(records, trouble.stuck, &NodeRecord::writes));
+  trouble.others.append_range(facts_of(records, ailing, &NodeRecord::health));
+  trouble.weak.insert_range(trouble.stuck);
+  trouble.weak.insert_range(ailing);
+  for (const auto& node : records) {
+    if (node.state != NodeState::up) trouble.weak.erase(node.id);
+  }
+  if (in.opinions.claim == GaugeClaim::of_one_node)
+    trouble.others.push_back({one_node_counts, in.opinions.claimed_by, in.opinions.claimed});
+  return trouble;
+}
+
+/// Says how much is left to spare in a cluster whose data is available.
+Fact find_margin(const Findings& in, const Verdict& verdict, const std::vector<NodeId>& unknown) {
+  using enum FactCode;
+  if (verdict.has_cuts) return {links_in_doubt};
+  if (!in.quorum.ranges) return {.code = all_up, .parts = {count_up(in.nodes)}};
+  const auto& live = in.quorum.ranges->live;
+  if (verdict.only_own_tables) return {own_tables_lost};
+  if (verdict.ranges_may_stall > 0) return {.code = may_stall, .count = *verdict.ranges_may_stall};
+  if (!verdict.stuck_nodes.empty()) return {stuck_with_quorum};
+  if (!unknown.empty() &&
+      (live.can_lose_nodes > in.quorum.ranges->worse.can_lose_nodes || live.without_quorum > 0))
+    return {margin_in_doubt, unknown};
+  if (verdict.can_lose_nodes > 0) return {.code = margin, .count = *verdict.can_lose_nodes};
+  if (live.can_lose_nodes > 0) return {one_more_may_stall};
+  // Also with all nodes up: ranges that are still being copied have too few voters.
+  return in.nodes.counts.expected == 1 ? Fact{single_node}
+                                       : Fact{.code = no_redundancy, .count = live.at_risk};
 }
 
 /// Returns what a cluster without redundancy lacks, if no wait can give it all its replicas.
-std::string lack_of(const NodeCounts& nodes, const Opinions& opinions) {
-  if (nodes.up < nodes.expected || !opinions.underreplicated) return "";
-  if (opinions.underreplicated == 0) return "a zone configuration with more replicas";
+std::string lack_of(std::int64_t nodes, std::optional<std::int64_t> underreplicated) {
+  if (underreplicated == 0) return nodes > 1 ? "a zone configuration with more replicas" : "";
   // A range wants at least three replicas, on different nodes.
-  if (nodes.expected > 2) return "";
-  return nodes.expected == 2 ? "a third node" : "two more nodes";
+  if (!underreplicated || nodes > 2) return "";
+  return nodes == 2 ? "a third node" : "two more nodes";
 }
 
-/// Enough voters are up everywhere: is anything missing? With `has_cuts`, they may not reach each
-/// other, so nothing is called available.
-Finding from_health(const NodeCounts& nodes, const Opinions& opinions, bool has_cuts) {
-  const auto under = opinions.underreplicated.value_or(0);
-  const bool missing = nodes.up < nodes.expected || under > 0;
-  const auto state = missing ? VerdictState::degraded : VerdictState::available;
-  const auto available = [&](const std::string& joint, const std::string& rest) {
-    return has_cuts ? report::capital(rest) : "Available" + joint + rest;
-  };
-  if (!opinions.quorum) {
-    // One lost node takes the quorum of no range with three voters; two may.
-    const bool may_be_lost = nodes.expected - nodes.up > 1 && !worst_valid(opinions);
-    const auto up = up_text(nodes.up, nodes.expected);
-    if (!may_be_lost) return {state, available(": ", up)};
-    return {VerdictState::unknown,
-            "Cluster status unknown: " + up + ", and it is not yet known which ranges have quorum"};
+/// Data is available. Finds what is missing all the same, and adds the margin to `verdict`.
+Finding find_health(const Findings& in, const Trouble& trouble, Verdict& verdict) {
+  using enum FactCode;
+  const auto& quorum = in.quorum;
+  std::vector<NodeId> unknown;
+  bool are_all_up = true;
+  for (const auto& node : in.evidence.records) {
+    are_all_up = are_all_up && (node.state == NodeState::up || !node.is_member());
+    if (node.may_be_up() && node.state != NodeState::up) unknown.push_back(node.id);
   }
-  if (opinions.quorum->only_own_tables)
-    return {VerdictState::degraded, available(", but ", "Faultline's own tables have no quorum")};
-  if (const auto ranges = opinions.stalls.ranges.value_or(0); ranges > 0) {
-    return {VerdictState::degraded,
-            "Degraded: writes may stall in up to " + counted(ranges, "range")};
+  verdict.stuck_nodes = trouble.stuck;
+  if (quorum.ranges) {
+    verdict.can_lose_nodes =
+        std::max<std::int64_t>(0, quorum.ranges->worse.can_lose_nodes - std::ssize(trouble.weak));
+    verdict.ranges_may_stall = in.evidence.ranges_may_stall;
   }
-  if (!opinions.stalls.stuck_nodes.empty())
-    return {VerdictState::degraded, "Degraded, although every range has quorum"};
-  const auto can_lose = nodes_to_spare(opinions);
-  if (can_lose == 0 && opinions.quorum->can_lose_nodes > 0) {
-    return {VerdictState::degraded, available(", but ", "losing one more node may stall writes")};
-  }
-  if (can_lose == 0 && nodes.expected == 1)
-    return {state, "Available, with a single node", false, missing ? lack_of(nodes, opinions) : ""};
-  if (can_lose == 0) {
-    // Also with all nodes up: ranges that are still being copied have too few voters.
-    return {VerdictState::degraded,
-            available(", but ", "no redundancy is left: ") +
-                counted(opinions.quorum->at_risk, "range") + " cannot lose another replica",
-            false, lack_of(nodes, opinions)};
-  }
-  Finding finding{state, has_cuts ? "Another node may not be safe to stop"
-                                  : "Available, can lose " + counted(can_lose, "more node")};
-  if (under > 0) finding.add(counted(under, "range") + " under-replicated");
-  return finding;
-}
-
-Finding find(const NodeCounts& nodes, const Opinions& opinions, const std::string& cuts,
-             const std::string& remarks, bool only_own, bool has_cuts) {
-  if (!nodes.anything_read) return {VerdictState::unknown, "Nothing read yet"};
-  if (auto finding = from_processes(nodes, opinions)) return *finding;
-  if (auto finding = from_quorum(nodes, opinions); finding && !only_own) return *finding;
-  if (auto finding = from_doubts(nodes, opinions)) return *finding;
-  if (!nodes.confirmed) {
-    return {VerdictState::unknown, "Cluster status unknown: " + answer_text(nodes)};
-  }
-  if (const auto& signs = opinions.stalls.outage; !signs.empty())
-    return {VerdictState::unavailable, "Unavailable: " + signs, true};
-  auto finding = from_health(nodes, opinions, has_cuts);
-  if (finding.state == VerdictState::unknown) return finding;
-  // With a cut every gauge is green, and clients of both nodes get errors.
-  finding.add(cuts, VerdictState::degraded);
-  if (cuts.empty() && has_cuts)
-    finding.add("it is not certain that the nodes can reach each other");
-  finding.add(opinions.lost_stores, VerdictState::degraded);
-  finding.add(opinions.stalls.sentence, VerdictState::degraded);
-  if (opinions.claim == GaugeClaim::unconfirmed) {
-    finding.add("only " + opinions.claimed_by + " reports " + counted(opinions.claimed, "range") +
-                    " without quorum",
-                VerdictState::degraded);
-  }
-  finding.add(remarks);
+  Finding finding{VerdictState::degraded, {find_margin(in, verdict, unknown)}};
+  const auto lead = finding.facts.front().code;
+  const bool has_trouble =
+      !trouble.cuts.empty() || !trouble.others.empty() || !quorum.missing_stores.empty();
+  if (are_all_up && !has_trouble && (lead == no_redundancy || lead == single_node))
+    verdict.lacks = lack_of(in.nodes.counts.expected, quorum.underreplicated);
+  if (are_all_up && !has_trouble && quorum.underreplicated <= 0 &&
+      (lead == margin || lead == all_up || lead == single_node))
+    finding.state = VerdictState::available;
+  if (lead == margin && quorum.underreplicated > 0)
+    finding.facts.push_back({.code = underreplicated, .count = *quorum.underreplicated});
+  if (lead == links_in_doubt && trouble.cuts.empty() && !unknown.empty())
+    finding.facts.push_back({links_no_count, unknown});
   return finding;
 }
 
 }  // namespace
 
-Verdict judge(const NodeCounts& nodes, const Opinions& opinions, const std::string& cuts,
-              const std::string& remarks, const Verdict* previous, WallTime now) {
-  const bool only_own = only_own_tables(opinions, previous);
-  const bool has_cuts = !cuts.empty() || opinions.links_in_doubt;
-  auto finding = find(nodes, opinions, cuts, remarks, only_own, has_cuts);
-  // A measured outage holds whatever was computed. A measured answer changes nothing, because a
-  // leaseholder can answer without a quorum.
-  if (!opinions.silent_tables.empty() && finding.state != VerdictState::unavailable &&
-      finding.state != VerdictState::unreachable) {
-    finding = {VerdictState::unavailable, "Unavailable: " + opinions.silent_tables, true};
-    finding.add(cuts);
-  }
-  if (const auto lost = opinions.writes_lost; lost > 0) {
-    // The sentence keeps a loss. The state does not: it would hide what happens next, for good.
-    finding.add(counted(lost, "acknowledged test write") +
-                (lost == 1 ? " was lost" : " were lost"));
-    if (opinions.lost_lately && finding.state == VerdictState::available) {
-      finding.state = VerdictState::degraded;
-    }
-  }
-  Verdict verdict;
+Verdict decide_verdict(const Findings& in, const Verdict* previous, MachineOffset machine,
+                       ObserverTime now) {
+  const auto& result = in.quorum.result;
+  const bool none_live_for_long = now - in.nodes.kept.confirmed_at >= kHold;
+  const bool is_any_cut = std::ranges::any_of(
+      in.nodes.kept.links.doubted, [&](NodeId id) { return is_live(in.nodes.state_of(id)); });
+  const auto trouble = find_trouble(in, is_any_cut);
+  const bool awaits_gauges = result.is_available() && in.opinions.claim == GaugeClaim::too_young;
+  Verdict verdict{.since = machine.time_at(now),
+                  .can_lose_nodes = {},
+                  .native = in.opinions.native,
+                  .computed = in.opinions.computed,
+                  .probe = in.opinions.probe,
+                  .at_least = result.is_unavailable() && result.worse > result.better,
+                  .only_own_tables = in.quorum.only_own_tables,
+                  .has_cuts = is_any_cut || !trouble.cuts.empty(),
+                  .checking = awaits_gauges ? Checking::gauges : result.checking};
+  auto finding = [&] -> Finding {
+    if (!in.nodes.counts.anything_read) return {VerdictState::unknown, {{FactCode::nothing_read}}};
+    if (auto silence = find_silence(in.nodes, none_live_for_long)) return *silence;
+    if (auto outage = find_outage(in, none_live_for_long || are_most_long_away(in.nodes, now),
+                                  !in.nodes.kept.links.doubted.empty()))
+      return *outage;
+    if (verdict.checking != Checking::nothing) return find_doubt(*verdict.checking, in);
+    return find_health(in, trouble, verdict);
+  }();
   verdict.state = finding.state;
   verdict.cannot_serve = finding.cannot_serve;
-  verdict.at_least = opinions.at_least;
-  verdict.only_own_tables = finding.state != VerdictState::unavailable && only_own;
-  verdict.has_cuts = has_cuts;
-  verdict.lacks = std::move(finding.lacks);
-  verdict.sentence = std::move(finding.sentence);
-  verdict.since = previous != nullptr && previous->state == verdict.state ? previous->since : now;
-  const bool quorum_everywhere =
-      verdict.state == VerdictState::available || verdict.state == VerdictState::degraded;
-  if (opinions.quorum && quorum_everywhere) {
-    verdict.can_lose_nodes = nodes_to_spare(opinions);
-    verdict.ranges_may_stall = opinions.stalls.ranges;
+  auto& facts = finding.facts;
+  const bool is_outage = verdict.state == VerdictState::unavailable;
+  if (is_outage) verdict.can_lose_nodes = 0;
+  if (is_outage) verdict.only_own_tables = false;
+  if (!is_outage || verdict.cannot_serve) facts.append_range(trouble.cuts);
+  if (!in.quorum.missing_stores.empty())
+    facts.push_back({.code = FactCode::quoted, .quote = words_of_lost(in.quorum.missing_stores)});
+  if (verdict.state <= VerdictState::settling) facts.append_range(trouble.others);
+  if (verdict.state <= VerdictState::degraded) facts.append_range(in.nodes.remarks);
+  if (in.probe != nullptr && in.probe->ledger.lost > 0) {
+    // The sentence keeps a loss. The state does not: it would hide what happens next, for good.
+    facts.push_back({.code = FactCode::writes_lost, .count = in.probe->ledger.lost});
+    if (in.probe->lost_lately) verdict.state = std::max(verdict.state, VerdictState::degraded);
+    verdict.lacks.clear();
   }
-  if (quorum_everywhere) verdict.stuck_nodes = opinions.stalls.stuck_nodes;
-  if (verdict.state == VerdictState::unavailable) verdict.can_lose_nodes = 0;
-  verdict.native = opinions.native;
-  verdict.computed = opinions.computed;
-  verdict.probe = opinions.probe;
+  verdict.sentence = words_of(facts);
+  verdict.has_remarks = facts.size() > 1;
+  if (previous != nullptr && previous->state == verdict.state) verdict.since = previous->since;
   return verdict;
 }
 

@@ -1,20 +1,26 @@
 #pragma once
 
+#include <span>
 #include <string>
 
-#include "common/cluster/snapshot.hpp"
-#include "exporter/observe/readings/readings.hpp"
+#include "exporter/observe/evidence/records.hpp"
 
 namespace faultline::observe {
 
-struct NodeCounts;
-struct Opinions;
+/// Holds all that the state of the cluster follows from. The references outlive it.
+struct Findings {
+  const Nodes& nodes;
+  const QuorumView& quorum;
+  const Opinions& opinions;
+  const Evidence& evidence;
+  std::string silent_tables = {};  ///< Says which tables do not respond to their checks.
+  std::span<const Problem> closed_ports = {};
+  const sources::ProbePart* probe = nullptr;
+};
 
-/// Stage 4: the headline. `cuts`: which nodes cannot see each other; `remarks`: what is worth
-/// saying although nothing is wrong with the cluster; both may be empty. `since` is kept from
-/// `previous`, which may be null, while the state lasts. Pure.
-[[nodiscard]] Verdict judge(const NodeCounts& nodes, const Opinions& opinions,
-                            const std::string& cuts, const std::string& remarks,
-                            const Verdict* previous, WallTime now);
+/// Stage 5: returns the state of the cluster, which is the result of the rule unless other evidence
+/// makes it worse. `since` is kept from `previous`, which may be null, while the state lasts. Pure.
+[[nodiscard]] Verdict decide_verdict(const Findings& findings, const Verdict* previous,
+                                     MachineOffset machine, ObserverTime now);
 
 }  // namespace faultline::observe

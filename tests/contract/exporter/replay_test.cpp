@@ -254,14 +254,15 @@ struct Recording {
 
 void PrintTo(const Recording& recording, std::ostream* out) { *out << recording.name; }
 
+// Some were recorded without descriptors, and then nothing is available while a node is away.
 constexpr Recording kRecordings[] = {
     {"one-killed", 0, 0, 30, VerdictState::degraded, "65"},
     {"one-killed-with-the-liveness-lease", 0, 0, 40, VerdictState::degraded, "67"},
     {"one-paused", 0, 0, 30, VerdictState::degraded, "67"},
     {"two-of-three-killed", 0, 60, 40, VerdictState::unavailable, "65 1 3"},
     {"two-of-three-killed-breakers", 0, 60, 40, VerdictState::unavailable, "67 1 3"},
-    {"one-cut-off", 0, 0, 30, VerdictState::degraded, "4 5"},
-    {"one-deaf", 0, 0, 30, VerdictState::degraded, "4 5"},
+    {"one-cut-off", 0, 0, 30, VerdictState::unknown, "4 5 5"},
+    {"one-deaf", 0, 0, 30, VerdictState::unknown, "4 5 5"},
     {"split-two-and-three", 1, 40, 38, VerdictState::unavailable, "7"},
     {"two-that-cannot-see-each-other", 0, 0, 30, VerdictState::available, "5 5"},
     {"loss-at-one", 0, 0, 20, VerdictState::available, "5 5"},
@@ -280,7 +281,7 @@ constexpr Recording kRecordings[] = {
     {"one-comes-back-after-two-died", 0, 0, 16, VerdictState::degraded, "65"},
     {"two-of-five-killed", 9, 48, 46, VerdictState::unavailable, "19"},
     {"one-started-without-quorum", 0, 20, 10, VerdictState::unavailable, "1 3"},
-    {"one-of-five-dies-for-good", 0, 0, 60, VerdictState::degraded, "4 5"},
+    {"one-of-five-dies-for-good", 0, 0, 60, VerdictState::unknown, "4 5 4"},
 };
 
 /// "65 1 3" of "65 ranges without quorum: 1 of 3 nodes is up": the facts without the wording.

@@ -16,7 +16,8 @@ faultline_test(unit_exporter LABEL unit ONE_THREAD
     observe/healing/healing_test.cpp observe/nodes/liveness_test.cpp observe/quorum/lost_stores_test.cpp observe/nodes/node_gauges_test.cpp
     observer_test.cpp observe/quorum/old_descriptors_test.cpp observe/quorum/quorum_test.cpp observe/events/range_events_test.cpp
     observe/basis/ranges_test.cpp observe/nodes/replica_counts_test.cpp observe/nodes/standing_test.cpp
-    observe/evidence/stuck_writes_test.cpp observe/events/timeline_test.cpp observe/verdict/verdict_test.cpp observe/nodes/witness_test.cpp
+    observe/evidence/stuck_writes_test.cpp observe/events/timeline_test.cpp observe/verdict/verdict_test.cpp
+    observe/quorum/availability_test.cpp observe/nodes/node_state_test.cpp observe/nodes/witness_test.cpp
     probe/probe_ledger_test.cpp safety/conditions_test.cpp observe/problems/problems_test.cpp observe/nodes/membership_test.cpp
     observe/evidence/records_test.cpp observe/healing/replacement_test.cpp observe/healing/places_test.cpp safety/cut_off_answer_test.cpp
     safety/remedy_test.cpp safety/overview_test.cpp safety/decommission_test.cpp safety/impact_answer_test.cpp safety/impact_test.cpp

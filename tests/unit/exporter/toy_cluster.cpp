@@ -1,9 +1,9 @@
 #include "tests/unit/exporter/toy_cluster.hpp"
 
-#include "tests/unit/exporter/sources/placed.hpp"
-
 #include <algorithm>
 #include <map>
+
+#include "tests/unit/exporter/sources/placed.hpp"
 
 namespace faultline::test {
 
@@ -106,7 +106,8 @@ bool ToyCluster::is_live_itself(const Node& node) const { return node.expires_at
 
 std::int64_t ToyCluster::peers_lost(const Node& node) const {
   return std::count_if(nodes_.begin(), nodes_.end(), [&](const Node& other) {
-    if (other.id == node.id) return false;
+    if (other.id == node.id || other.membership == sources::Membership::decommissioned)
+      return false;
     const auto a = static_cast<int>(node.id.value);
     const auto b = static_cast<int>(other.id.value);
     const bool apart = node.state == State::isolated || other.state != State::up;
@@ -296,7 +297,7 @@ void ToyCluster::poll_containers() {
 const ClusterSnapshot& ToyCluster::assemble() {
   const auto previous = memory.previous;
   auto [snapshot, next, next_basis, wanted] =
-      observe::assemble(readings, memory, seeds, observed(now), catch_up_limit);
+      observe::assemble(readings, memory, seeds, observed(now), catch_up);
   basis = std::move(next_basis);
   descriptors_wanted = wanted;
   events_ = observe::diff(previous.get(), snapshot, last_known_);

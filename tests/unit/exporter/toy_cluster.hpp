@@ -59,7 +59,7 @@ class ToyCluster {
   observe::ImpactBasis basis;       ///< Of the last `assemble`.
   bool descriptors_wanted = false;  ///< The same.
   observe::Seeds seeds;
-  milliseconds catch_up_limit{0};
+  observe::CatchUpLimits catch_up;
   WallTime now;
   /// The nodes that the exporter can connect to; empty: all.
   std::optional<std::set<NodeId>> reachable;

@@ -151,6 +151,7 @@ TEST(Report, FaultsThatOverlapAreOneReportUnderEachId) {
   set_live(story, 2, true);
   story.nodes[0].errors = 0;
   story.without_quorum = 0;
+  story.verdict = "degraded";
   story.run(60);
   story.end_fault(0, 60);
   set_live(story, 1, true);

@@ -179,8 +179,8 @@ TEST_F(RoutesTest, ImpactAnswersAQuestionThatMakesSenseOnceThereIsAnAnswer) {
   observe::ImpactBasis basis;
   basis.boot = "b-test";
   basis.anything_read = true;
-  basis.nodes.push_back({NodeId{1}, true, true, 3});
-  basis.nodes.push_back({NodeId{2}, true, true, 3});
+  basis.nodes.push_back({.id = NodeId{1}, .state = observe::NodeState::up, .leases = 3});
+  basis.nodes.push_back({.id = NodeId{2}, .state = observe::NodeState::up, .leases = 3});
   board_.set_basis(std::make_shared<const observe::ImpactBasis>(basis));
   const Reply reply = ask("nodes=1");
   EXPECT_EQ(reply.status, 200);

@@ -58,11 +58,18 @@ struct LoadedCluster : AskedCluster {
     });
   }
   void restart_n2() { n2_returns_from(ToyCluster::State::killed); }
-  /// Advances the time until no catch-up is awaited, or by `most`. Returns the time that passed.
+  /// Advances the time until no catch-up is awaited and no writes are stuck, or by `most`. Returns
+  /// the time that passed.
   milliseconds wait(milliseconds most) {
+    const auto is_awaited = [&] {
+      return snapshot().healing.catch_up.is_awaited() ||
+             std::ranges::any_of(toy.basis.nodes, [](const observe::NodeRecord& node) {
+               return node.writes.has(observe::FactCode::writes_stuck) ||
+                      node.caught_up.has(observe::FactCode::backlog_unnamed);
+             });
+    };
     auto waited = 0ms;
-    for (; waited < most && (waited == 0ms || snapshot().healing.catch_up.is_awaited());
-         waited += 2s) {
+    for (; waited < most && (waited == 0ms || is_awaited()); waited += 2s) {
       pass(2s);
       read();
     }

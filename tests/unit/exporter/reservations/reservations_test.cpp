@@ -106,7 +106,7 @@ TEST_F(Reserving, ItEndsWhenTheNodeHasRestartedAndCaughtUp) {
   auto behind = back;
   behind.nodes[2].caught_up = {};
   auto down_again = back;
-  down_again.nodes[2].up = false;
+  down_again.nodes[2].state = observe::NodeState::down;
   EXPECT_EQ(all->follow(behind).size(), 1U);
   EXPECT_EQ(all->follow(down_again).size(), 1U);
   EXPECT_TRUE(all->follow(back).empty());
@@ -294,7 +294,7 @@ TEST_F(Reserving, ARenewalRestoresWhatWasLostButNotWhatWasTakenOver) {
 
 TEST_F(Reserving, ItEndsWhenTheNodeIsDecommissioned) {
   reserve(3);
-  cluster.toy.basis.nodes[2].is_member = false;
+  cluster.toy.basis.nodes[2].membership = NodeMembership::decommissioned;
   EXPECT_TRUE(all->follow(cluster.toy.basis).empty());
 }
 

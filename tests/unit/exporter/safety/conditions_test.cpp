@@ -75,7 +75,7 @@ TEST(Conditions, LinksThatAreNotCountedGetAYesOnlyWithTheOperatorsLimit) {
                                           {"v25.4.1", 600s, cannot_tell},
                                           {"v25.4.1", 10s, assumed}}) {
     LoadedCluster cluster;
-    cluster.toy.catch_up_limit = limit;
+    cluster.toy.catch_up.wait = limit;
     cluster.run_current_release("");
     cluster.toy.bend_gauges = [all = cluster.toy.bend_gauges](sources::NodeVars& vars) {
       all(vars);
@@ -88,7 +88,9 @@ TEST(Conditions, LinksThatAreNotCountedGetAYesOnlyWithTheOperatorsLimit) {
     const auto answer = cluster.ask({NodeId{3}});
     EXPECT_EQ(named(answer, "voters_connected").state, state) << tag;
     EXPECT_EQ(answer.answer == YesNo::yes, state == assumed) << tag;
-    EXPECT_THAT(state == assumed ? answer.note : answer.wait_for, HasSubstr("--catch-up.limit"));
+    if (state == assumed || limit == 0s) {
+      EXPECT_THAT(state == assumed ? answer.note : answer.wait_for, HasSubstr("--catch-up.limit"));
+    }
   }
 }
 

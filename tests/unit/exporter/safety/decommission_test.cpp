@@ -48,22 +48,22 @@ TEST(Decommission, EachReplicaNeedsANodeWithoutOneOfItsRange) {
   EXPECT_THAT(removal_of(four, {4}).note, HasSubstr("only 3")) << "the non-voter is dropped";
   auto five = with_one_table(5);
   five.add("/Table/107", {1, 2, 3}, {4});
-  five.node(5).up = false;
+  five.node(5).state = NodeState::down;
   EXPECT_THAT(said_of(five, {4}), StartsWith("no")) << "a non-voter needs a place, too";
 }
 
 TEST(Decommission, NodesThatAreDownOrLeavingTakeNothingAndADeadOneCanGo) {
   auto cluster = with_one_table(4);
-  cluster.node(4).up = false;
+  cluster.node(4).state = NodeState::down;
   EXPECT_THAT(said_of(cluster, {3}), StartsWith("no"));
-  cluster.node(4).up = true;
-  cluster.node(3).up = false;
+  cluster.node(4).state = NodeState::up;
+  cluster.node(3).state = NodeState::down;
   EXPECT_THAT(said_of(cluster, {3}), StartsWith("yes"));
-  cluster.node(3).up = true;
+  cluster.node(3).state = NodeState::up;
   cluster.known.absences = {{NodeId{2}, ReasonCode::decommissioning}};
   EXPECT_THAT(said_of(cluster, {3}), StartsWith("no"));
   auto lost = with_one_table(6);
-  lost.node(2).up = lost.node(3).up = false;
+  lost.node(2).state = lost.node(3).state = NodeState::down;
   EXPECT_THAT(said_of(lost, {3}), StartsWith("no: there is no quorum"));
   lost.known.verdict.state = VerdictState::unavailable;
   EXPECT_THAT(said_of(lost, {6}), StartsWith("unknown")) << "its replicas may not be known";
@@ -86,13 +86,13 @@ TEST(Decommission, NoRangeShrinksWithoutALiveVoterToSpare) {
   auto cluster = with_one_table(5);
   cluster.add("/Table/107", {1, 2, 3, 4, 5});
   EXPECT_THAT(said_of(cluster, {4, 5}), StartsWith("yes"));
-  cluster.node(5).up = false;
+  cluster.node(5).state = NodeState::down;
   EXPECT_THAT(said_of(cluster, {5}), StartsWith("yes"));
   const auto refuses = StartsWith("no: 1 range would shrink with no live voter to spare");
   cluster.known.absences = {{NodeId{4}, ReasonCode::reserved}};
   EXPECT_THAT(said_of(cluster, {5}), refuses);
   cluster.known.absences.clear();
-  cluster.node(4).up = false;
+  cluster.node(4).state = NodeState::down;
   EXPECT_THAT(said_of(cluster, {4}), refuses);
   EXPECT_THAT(said_of(cluster, {4, 5}), refuses);
   EXPECT_THAT(removal_of(cluster, {4, 5}).wait_for, StartsWith("Add 2 nodes. Wait"));
@@ -103,7 +103,7 @@ TEST(Decommission, ADeadNodeAmongFiveWaitsWhileRangesMayGrow) {
     auto cluster = LaidOut::in_zones(5, 5);
     cluster.add(key, voters);
     cluster.add("/Table/106", {1, 2, 3});
-    cluster.node(3).up = false;
+    cluster.node(3).state = NodeState::down;
     return said_of(cluster, {3});
   };
   EXPECT_THAT(said_beside("/System/NodeLiveness", {1, 2, 3, 4, 5}), StartsWith("yes"));
@@ -115,7 +115,7 @@ TEST(Decommission, ADeadNodeAmongFiveWaitsWhileRangesMayGrow) {
 
 TEST(Decommission, AnEmptyNodeStaysWhileTheReplicasOfAnotherMayNeedIt) {
   auto cluster = with_one_table(4);
-  cluster.node(2).up = false;
+  cluster.node(2).state = NodeState::down;
   EXPECT_THAT(said_of(cluster, {4}), StartsWith("no: n2 is down, and no node would be left"));
   cluster.known.absences = {{NodeId{4}, ReasonCode::decommissioning}};
   EXPECT_THAT(said_of(cluster, {4}), StartsWith("no: n2 is down"));
@@ -131,7 +131,7 @@ TEST(Decommission, TheLastOldNodeLeavesWithAWarningOfTheFinalization) {
 
 TEST(Decommission, ADeadVoterNeedsAFreeNodeToo) {
   auto cluster = with_one_table(4);
-  cluster.node(2).up = false;
+  cluster.node(2).state = NodeState::down;
   EXPECT_THAT(said_of(cluster, {3}), StartsWith("no"));
   EXPECT_THAT(removal_of(cluster, {3}).wait_for, testing::Not(HasSubstr("num_replicas")));
 }
@@ -301,7 +301,7 @@ TEST(Decommission, WhatIsNotKnownIsNoYes) {
   young.hide_tables();
   EXPECT_THAT(said_of(young, {1}), HasSubstr("only if num_replicas is below 3"));
   auto moving = with_one_table(5);
-  moving.node(5).up = false;
+  moving.node(5).state = NodeState::down;
   moving.add("/Table/107", {1, 2, 3, 4});
   EXPECT_THAT(said_of(moving, {4}), StartsWith("unknown"));
 }

@@ -88,7 +88,7 @@ TEST(ImpactAnswer, AQuestionThatIsContinuedTakesEarlierRenewalsButNoEarlierAnswe
   EXPECT_EQ(answer(), YesNo::yes);
   second.alive_at = second.renewed_at;
   EXPECT_EQ(answer(), YesNo::cannot_tell) << "it may have frozen since";
-  second.is_out_of_reach = true;
+  second.process = ProcessState::unreachable;
   EXPECT_EQ(answer(), YesNo::yes) << "behind a load balancer it never answers";
 }
 
@@ -116,7 +116,7 @@ TEST(ImpactAnswer, ThroughOneAddressItNeedsARenewalAfterTheQuestionAtAnyPhase) {
     for (const bool freezes : {false, true}) {
       AskedCluster cluster;
       cluster.toy.reachable = {NodeId{1}};
-      cluster.toy.catch_up_limit = 10s;  // The toy has no status tables.
+      cluster.toy.catch_up.wait = 10s;  // The toy has no status tables.
       cluster.watch(24s + phase);
       cluster.pass(2s);  // A renewal in this time is first seen after the question.
       if (freezes) cluster.toy.set(2, ToyCluster::State::paused);

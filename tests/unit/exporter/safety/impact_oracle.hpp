@@ -51,7 +51,10 @@ struct Oracle {
     basis.placement_read_at = test::observed(from_ms(1'000));
     for (const auto& [store, node] : node_of) basis.stores[StoreId{store}] = NodeId{node};
     for (std::int64_t node = 1; node <= nodes; ++node) {
-      basis.nodes.push_back({NodeId{node}, true, up.contains(node), leases.at(node)});
+      basis.nodes.push_back(
+          {.id = NodeId{node},
+           .state = up.contains(node) ? observe::NodeState::up : observe::NodeState::down,
+           .leases = leases.at(node)});
     }
     return basis;
   }

@@ -106,7 +106,7 @@ ImpactBasis three(const std::vector<test::Placed>& groups) {
   basis.anything_read = basis.liveness_known = basis.placement_on = true;
   for (std::int64_t node = 1; node <= 3; ++node) {
     basis.stores[StoreId{node * 10}] = NodeId{node};
-    basis.nodes.push_back({NodeId{node}, true, true, 7});
+    basis.nodes.push_back({.id = NodeId{node}, .state = NodeState::up, .leases = 7});
   }
   const auto part = test::with_ranges({}, groups);
   basis.placement = std::make_shared<const sources::PlacementPart>(part);

@@ -32,7 +32,8 @@ struct LaidOut {
     known.made_at = kNow;
     for (const auto& locality : localities) {
       const NodeId id{std::ssize(known.nodes) + 1};
-      auto& node = known.nodes.emplace_back(observe::NodeRecord{id, true, true, 0});
+      auto& node = known.nodes.emplace_back(
+          observe::NodeRecord{.id = id, .state = observe::NodeState::up, .leases = 0});
       node.renewed_at = SteadyTime::max();
       node.ready = node.stores = node.caught_up = {YesNo::yes, test::observed(kNow)};
       node.writes = node.links = node.health = {YesNo::yes, test::observed(kNow)};
@@ -93,7 +94,7 @@ struct LaidOut {
   std::int64_t lost_without(const std::vector<NodeId>& stopped) {
     return std::ranges::count_if(voters, [&](const std::vector<int>& on) {
       const auto is_left = [&](int one) {
-        return node(one).up && std::ranges::count(stopped, NodeId{one}) == 0;
+        return node(one).may_be_up() && std::ranges::count(stopped, NodeId{one}) == 0;
       };
       return 2 * std::ranges::count_if(on, is_left) <= std::ssize(on);
     });

@@ -15,7 +15,7 @@ TEST(Overview, EachNodeGetsTheAnswerOfItsOwnQuestion) {
     std::mt19937 dice{seed};
     auto cluster = LaidOut::in_zones(5 + static_cast<int>(dice() % 4), 3);
     for (int i = 0; i < 6; ++i) cluster.add_random("/Table/106", dice);
-    if (seed % 2 == 0) cluster.node(1).up = false;
+    if (seed % 2 == 0) cluster.node(1).state = observe::NodeState::down;
     if (seed % 3 == 0) cluster.node(2).caught_up.state = YesNo::no;
     const auto all = overview(cluster.basis(), {}, LaidOut::kNow).value();
     ASSERT_EQ(all.nodes.size() + (seed % 2 == 0 ? 1 : 0), cluster.known.nodes.size());
@@ -35,7 +35,7 @@ TEST(Overview, ANoCountsTheRangesThatNeedTheNode) {
   auto cluster = LaidOut::in_zones(4, 4);
   cluster.add("/Table/106", {1, 2, 3});
   cluster.add("/Table/107", {1, 2, 4});
-  cluster.node(1).up = false;
+  cluster.node(1).state = observe::NodeState::down;
   const auto all = overview(cluster.basis(), {}, LaidOut::kNow).value();
   EXPECT_EQ(all.nodes.at(0).answer, YesNo::no);
   EXPECT_EQ(all.nodes.at(0).ranges, 2);

@@ -63,16 +63,16 @@ TEST(Proofs, OneCrashOnTheNewVersionHoldsTheUpgradeEvenJustAfterADrain) {
   cluster.restart(1, true, true);
   cluster.restart(1, false, true);
   EXPECT_THAT(cluster.steps_after(1min), ElementsAre("Find out why n1 crashed after the upgrade"));
-  EXPECT_THAT(cluster.stop(2).answer_sentence, HasSubstr("n1 has crashed on its new version"));
+  EXPECT_THAT(cluster.stop(2).answer_sentence, HasSubstr("n1 has failed on its new version"));
   EXPECT_EQ(cluster.stop(1).answer, YesNo::yes) << "it can be rolled back";
   EXPECT_THAT(cluster.steps_after(16min), ElementsAre("Decide on the upgrade of n2 and n3"));
 }
 
-TEST(Proofs, ThreeCrashesAfterADrainAreALoop) {
+TEST(Proofs, FurtherCrashesOnTheNewVersionKeepTheStep) {
   Upgraded cluster;
   cluster.restart(1, true, true);
   for (int i = 0; i < 3; ++i) cluster.restart(1, false, true);
-  EXPECT_THAT(cluster.steps_after(1min), ElementsAre("Find out why n1 keeps crashing"));
+  EXPECT_THAT(cluster.steps_after(1min), ElementsAre("Find out why n1 crashed after the upgrade"));
   EXPECT_NE(cluster.stop(2).answer, YesNo::yes);
 }
 
@@ -94,7 +94,7 @@ TEST(Proofs, ADeadMemberComesBeforeTheFinalizationThatItBlocks) {
   EXPECT_THAT(steps_of(cluster), IsEmpty());
   for (const int node : {1, 2, 3, 4}) cluster.node(node).version = "v25.2.1";
   EXPECT_THAT(steps_of(cluster), ElementsAre("Decide whether to keep the new version"));
-  cluster.node(4).up = cluster.node(4).is_member = false;
+  cluster.node(4).state = observe::NodeState::down;
   cluster.node(4).membership = NodeMembership::dead;
   const auto problems = questions::problems_with_proofs(cluster.basis());
   ASSERT_EQ(problems.size(), 1U);
@@ -107,7 +107,7 @@ TEST(Proofs, ADeadMemberComesBeforeTheFinalizationThatItBlocks) {
 TEST(Proofs, AStoreIsLookedForBeforeItsNodeIsDecommissioned) {
   auto cluster = LaidOut::in_zones(4, 4);
   cluster.add("/Table/106", {1, 2, 3});
-  cluster.node(3).up = false;
+  cluster.node(3).state = observe::NodeState::down;
   cluster.node(4).address = cluster.node(3).address;
   EXPECT_THAT(steps_of(cluster), ElementsAre("Look for the old store of n3",
                                              "If n3 is permanently lost, wait for re-replication"))
@@ -117,7 +117,7 @@ TEST(Proofs, AStoreIsLookedForBeforeItsNodeIsDecommissioned) {
 TEST(Proofs, ANewNodeIsStoppedOnlyByDescriptorsFromWellAfterItsStart) {
   auto cluster = LaidOut::in_zones(6, 6);
   cluster.add("/Table/106", {1, 2, 3, 4, 5});
-  cluster.node(3).up = false;
+  cluster.node(3).state = observe::NodeState::down;
   cluster.node(6).address = cluster.node(3).address;
   const auto is_advised = [&] {
     return testing::Value(steps_of(cluster), Contains(HasSubstr("stop n6")));
@@ -147,7 +147,7 @@ TEST(Proofs, TheNodeIsRestartedWhoseStoreTheOutageNeeds) {
   auto cluster = with_two_missing_stores();
   cluster.add("/Table/106", {1, 12, 3});
   cluster.add("/Table/107", {14, 5, 6});
-  cluster.node(5).up = false;
+  cluster.node(5).state = observe::NodeState::down;
   EXPECT_THAT(steps_of(cluster),
               ElementsAre("Start n5", "Restart n4 with all its stores", "Keep n2 running for now"));
   cluster.add("/Table/108", {4, 5, 6});
@@ -207,12 +207,15 @@ TEST(Proofs, NoNodeIsRestartedWhileACertificateHasExpired) {
 TEST(Proofs, AYesNamesACrashedNodeThatItCanDoWithout) {
   auto cluster = LaidOut::in_zones(5, 5);
   cluster.add("/Table/106", {1, 2, 3, 4, 5});
-  cluster.node(1).health = {YesNo::no, observed(LaidOut::kNow), "{nodes} has crashed",
-                            ProblemCode::crashed_after_upgrade};
+  cluster.node(1).health = {YesNo::no,
+                            observed(LaidOut::kNow),
+                            {{.code = observe::FactCode::condition,
+                              .nodes = node_ids({1}),
+                              .problem = ProblemCode::crashed_after_upgrade}}};
   const auto answer =
       questions::impact(cluster.basis(), {node_ids({4}), ImpactFault::stop, {}}, LaidOut::kNow);
   EXPECT_EQ(answer->answer, YesNo::yes);
-  EXPECT_THAT(answer->note, HasSubstr("does not rely on n1: n1 has crashed"));
+  EXPECT_THAT(answer->note, HasSubstr("does not rely on n1: n1 has failed on its new version"));
 }
 
 }  // namespace

@@ -38,17 +38,17 @@ std::string advice_of_plan(LaidOut& cluster) {
 
 TEST(Remedy, ANodeThatTheRangesDoNotNeedIsNotWaitedFor) {
   auto cluster = with_range(5, {1, 2, 3});
-  cluster.node(5).up = false;
+  cluster.node(5).state = observe::NodeState::down;
   cluster.known.absences = {{NodeId{4}, ReasonCode::reserved}};
   EXPECT_EQ(advice(cluster, {1, 2}), "Stop them one after another, and ask before each one");
-  cluster.node(3).up = false;
+  cluster.node(3).state = observe::NodeState::down;
   EXPECT_THAT(advice(cluster, {1}), StartsWith("Ask again when n3 is up again. "));
   EXPECT_THAT(advice_of_plan(cluster), StartsWith("Ask again when n3 is up again. "));
 }
 
 TEST(Remedy, ANodeIsNotWaitedForIfItsReturnWouldNotBeEnough) {
   auto cluster = with_range(4, {1, 2, 3});
-  cluster.node(3).up = false;
+  cluster.node(3).state = observe::NodeState::down;
   EXPECT_THAT(advice(cluster, {1, 2}), StartsWith("Stop them one after another"));
   cluster.add("/Table/107", {1});
   EXPECT_TRUE(stop(cluster, {1}).waiting_is_useless);
@@ -57,7 +57,7 @@ TEST(Remedy, ANodeIsNotWaitedForIfItsReturnWouldNotBeEnough) {
 
 TEST(Remedy, ARefusalHasOneStep) {
   auto three = with_range(3, {1, 2, 3});
-  three.node(3).up = false;
+  three.node(3).state = observe::NodeState::down;
   EXPECT_EQ(advice(three, {1}),
             "Ask again when n3 is up again. Start n3. If it is already running, check its machine "
             "and network. `faultline status` has the other steps");
@@ -65,7 +65,7 @@ TEST(Remedy, ARefusalHasOneStep) {
 
 TEST(Remedy, NoStopLeavesShrinkingRangesWithoutAVoterToSpare) {
   auto cluster = with_range(5, {1, 2, 3, 4, 5});
-  cluster.node(5).up = false;
+  cluster.node(5).state = observe::NodeState::down;
   cluster.known.absences = {{NodeId{5}, ReasonCode::decommissioning}};
   EXPECT_EQ(advice(cluster, {4}),
             "Ask again when the decommissioning has ended. Wait for the decommissioning of n5. Its "
@@ -85,13 +85,15 @@ TEST(Remedy, AProblemOfStatusCountsAsItsKindDeclares) {
 
 TEST(Remedy, ANodeThatWasReplacedOrRemovedDoesNotReturn) {
   auto replaced = with_range(4, {1, 2, 3});
-  replaced.node(3).up = false;
+  replaced.node(3).state = observe::NodeState::down;
   replaced.node(4).address = replaced.node(3).address;
   EXPECT_THAT(advice(replaced, {1}), HasSubstr("these ranges have been re-replicated"));
   auto removed = with_range(3, {1, 2, 3});
-  removed.node(3).up = removed.node(3).is_member = false;
+  removed.node(3).state = observe::NodeState::down;
+  removed.node(3).membership = NodeMembership::dead;
   EXPECT_THAT(advice(removed, {1}), HasSubstr("no node that is up can take one. Add a node"));
-  removed.node(2).up = removed.node(2).is_member = false;
+  removed.node(2).state = observe::NodeState::down;
+  removed.node(2).membership = NodeMembership::dead;
   EXPECT_THAT(advice(removed, {1}), HasSubstr("Restoring a backup"));
 }
 
@@ -113,7 +115,7 @@ TEST(Remedy, ASingleNodeNeedsTwoMore) {
 
 TEST(Remedy, AnOutageThatHidesNodeLivenessHasTheStepsOfStatus) {
   auto cluster = with_range(3, {1, 2, 3});
-  cluster.node(2).up = cluster.node(3).up = false;
+  cluster.node(2).state = cluster.node(3).state = observe::NodeState::down;
   auto basis = cluster.basis();
   basis.verdict.state = VerdictState::unavailable;
   basis.liveness_known = false;
@@ -136,7 +138,7 @@ TEST(Remedy, ADecommissioningIsWaitedForOnlyIfItCanFinish) {
   auto cluster = with_range(4, {1, 2, 3});
   cluster.known.absences = {{NodeId{3}, ReasonCode::decommissioning}};
   EXPECT_THAT(advice(cluster, {1}), StartsWith("Ask again when n3 has no replicas left"));
-  cluster.node(4).up = false;
+  cluster.node(4).state = observe::NodeState::down;
   for (const auto& text : {advice(cluster, {1}), advice_of_plan(cluster)}) {
     EXPECT_THAT(
         text, HasSubstr("Add a node, or recommission n3. The decommissioning of n3 cannot finish"));

@@ -57,7 +57,8 @@ TEST(ReplicaMoves, ANodeThatIsReservedDownOrInTroubleCountsWhateverItShares) {
                 c.known.absences = {{NodeId{5}, ReasonCode::reserved}};
               }),
               HasSubstr("the reservation of n5 has ended"));
-  EXPECT_THAT(advice_if([](LaidOut& c) { c.node(4).up = false; }), HasSubstr("n4 is up again"));
+  EXPECT_THAT(advice_if([](LaidOut& c) { c.node(4).state = observe::NodeState::down; }),
+              HasSubstr("n4 is up again"));
   EXPECT_THAT(advice_if([](LaidOut& c) { c.node(5).renewed_at = {}; }),
               HasSubstr("n5 is live and healthy, and replicas can move"));
 }
@@ -67,7 +68,7 @@ TEST(ReplicaMoves, AnEmptyNodeThatCanGetNoReplicaDoesNotCount) {
   cluster.known.absences = {{NodeId{5}, ReasonCode::decommissioning}};
   EXPECT_EQ(stop(cluster, {1}).answer, yes);
   cluster.known.absences.clear();
-  cluster.node(5).up = false;
+  cluster.node(5).state = observe::NodeState::down;
   EXPECT_EQ(stop(cluster, {1}).answer, yes);
 }
 
@@ -75,7 +76,7 @@ TEST(ReplicaMoves, FiveVotersSpareAnyTwoNodesUnlessTheyAreAboutToShrink) {
   auto cluster = LaidOut::in_zones(5, 1);
   cluster.add("/Table/106", {1, 2, 3, 4, 5});
   EXPECT_EQ(stop(cluster, {1, 4}).answer, yes);
-  cluster.node(5).up = false;
+  cluster.node(5).state = observe::NodeState::down;
   EXPECT_EQ(stop(cluster, {4}).answer, yes);
   cluster.known.absences = {{NodeId{5}, ReasonCode::decommissioning}};
   EXPECT_EQ(stop(cluster, {4}).answer, YesNo::no);
@@ -97,7 +98,7 @@ TEST(ReplicaMoves, TheOnlyVoterOfARangeCountsWhereItIsLikelyToMove) {
 TEST(ReplicaMoves, AZoneMayStopOnlyWhileTheAllocatorKeepsTheVotersSpread) {
   auto whole = nine_in_three_zones();
   EXPECT_EQ(stop(whole, {1, 4, 7}).answer, yes);
-  whole.node(7).up = false;
+  whole.node(7).state = observe::NodeState::down;
   EXPECT_EQ(stop(whole, {1, 4}).answer, yes);
   const auto reason_if = [](void (*change)(LaidOut&)) {
     auto cluster = nine_in_three_zones();
@@ -114,7 +115,8 @@ TEST(ReplicaMoves, AZoneMayStopOnlyWhileTheAllocatorKeepsTheVotersSpread) {
   EXPECT_THAT(reason_if([](LaidOut& c) { c.known.underreplicated = 1; }),
               HasSubstr("under-replicated"));
   EXPECT_THAT(reason_if([](LaidOut& c) { c.known.localities.emplace(); }), HasSubstr("tiers"));
-  EXPECT_THAT(reason_if([](LaidOut& c) { c.node(7).is_dead = true; }), HasSubstr("replaced"));
+  EXPECT_THAT(reason_if([](LaidOut& c) { c.node(7).liveness = Liveness::dead; }),
+              HasSubstr("replaced"));
 }
 
 TEST(ReplicaMoves, RegionsKeepThreeVotersApartButNotFive) {
@@ -144,7 +146,7 @@ TEST(ReplicaMoves, OldDescriptorsServeOnlyOneNodeBesideHealthyOnes) {
   EXPECT_EQ(several.answer, cannot_tell);
   EXPECT_TRUE(several.pending);
   EXPECT_EQ(several.conditions.back().name, kPlacementCurrent);
-  cluster.node(7).up = false;
+  cluster.node(7).state = observe::NodeState::down;
   EXPECT_EQ(stop(cluster, {1}).answer, cannot_tell);
   cluster.known.looks.ranges_fail = true;
   EXPECT_FALSE(stop(cluster, {1}).pending);

@@ -51,7 +51,7 @@ TEST(RestartPlan, NoBatchOfARandomClusterCostsAQuorumAndNoNodeIsForgotten) {
     const int nodes = 3 + static_cast<int>(dice() % 10);
     auto cluster = LaidOut::in_zones(nodes, 1 + static_cast<int>(dice() % 4));
     for (auto ranges = 1 + (dice() % 12); ranges > 0; --ranges) cluster.add_random("", dice);
-    cluster.node(2).up = dice() % 4 != 0;
+    cluster.node(2).state = dice() % 4 != 0 ? NodeState::up : NodeState::down;
     const std::size_t most = 1 + (dice() % 6);
     const auto plan = plan_for(cluster, most);
     ++answers[plan.answer];
@@ -99,7 +99,8 @@ TEST(RestartPlan, ANodeThatDrainsCountsAsGone) {
 TEST(RestartPlan, WaitsForANodeThatSeemsToHangAndHasAnsweredSince) {
   auto cluster = LaidOut::in_zones(3, 3);
   cluster.add("/Table/106", {1, 2, 3});
-  cluster.node(2).is_mute = cluster.node(2).in_doubt = true;
+  cluster.node(2).state = NodeState::missing;
+  cluster.node(2).process = ProcessState::unresponsive;
   cluster.known.looks.hangs = cluster.known.looks.processes = SteadyTime{milliseconds{5}};
   EXPECT_FALSE(plan_for(cluster).pending);
   cluster.node(2).alive_at = SteadyTime{milliseconds{6}};
@@ -120,7 +121,7 @@ TEST(RestartPlan, WithoutEvidenceThereIsNone) {
   };
   EXPECT_THAT(reason_if([](LaidOut& c) { c.node(2).renewed_at = {}; }),
               HasSubstr("n2 is live and healthy"));
-  EXPECT_THAT(reason_if([](LaidOut& c) { c.node(3).in_doubt = true; }),
+  EXPECT_THAT(reason_if([](LaidOut& c) { c.node(3).state = NodeState::not_live; }),
               HasSubstr("n3 is live and healthy"));
   EXPECT_THAT(reason_if([](LaidOut& c) { c.known.looks.ranges = {}; }), HasSubstr("in time"));
   EXPECT_THAT(reason_if([](LaidOut& c) { c.add("", {9}); }), HasSubstr("unknown nodes"));

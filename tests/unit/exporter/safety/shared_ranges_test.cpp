@@ -48,7 +48,7 @@ struct SharedRanges : testing::Test {
     snapshot.verdict.computed.valid = true;
     snapshot.verdict.computed.ranges_unavailable = 1;
     auto basis = cluster.basis();
-    basis.nodes.back().up = false;
+    basis.nodes.back().state = NodeState::down;
     return outage_of(snapshot, basis);
   }
   Survival of_database(const std::string& name) {

@@ -81,7 +81,7 @@ TEST(Survival, ADatabaseCanLoseAsManyNodesAsItsWeakestRangeAndTheLivenessRange) 
   EXPECT_EQ(survival_in(cluster, {{}, {"bank"}, 2}).answer, YesNo::yes);
   EXPECT_EQ(survival_in(cluster, {SurvivalLevel::zone, {"bank"}, 3}).answer, YesNo::no);
   EXPECT_EQ(survival_in(cluster, {SurvivalLevel::region, {"bank"}, 2}).answer, YesNo::no);
-  cluster.node(5).up = false;
+  cluster.node(5).state = NodeState::down;
   EXPECT_EQ(survival_in(cluster).databases.at(0).can_lose_nodes, 1);
 }
 
@@ -105,7 +105,7 @@ TEST(Survival, FaultlinesOwnTablesAreNoLossUnlessTheyShareARangeWithTheUsers) {
 
 TEST(Survival, ARangeThatAllDatabasesNeedIsListedOnce) {
   auto cluster = three_regions();
-  cluster.node(3).up = false;
+  cluster.node(3).state = NodeState::down;
   std::ptrdiff_t listed = 0;
   for (const auto& database : survival_in(cluster).databases)
     listed += std::ranges::count(database.node.ranges, 2, &WeakRange::range_id);
@@ -138,7 +138,7 @@ TEST(Survival, DuringAnOutageAGoalIsMissedOrNotKnownButNeverMet) {
   cluster.add("/Table/106", {1, 2, 3});
   cluster.add("/Table/107", {3, 4, 5});
   EXPECT_EQ(survival_in(cluster, {SurvivalLevel::node, {"bank"}}).answer, YesNo::yes);
-  cluster.node(4).up = cluster.node(5).up = false;
+  cluster.node(4).state = cluster.node(5).state = NodeState::down;
   cluster.known.verdict.state = VerdictState::unavailable;
   EXPECT_EQ(survival_in(cluster, {SurvivalLevel::node, {"bank"}}).answer, YesNo::cannot_tell);
   EXPECT_EQ(survival_in(cluster, {SurvivalLevel::node, {"logs"}}).answer, YesNo::no);
@@ -146,7 +146,7 @@ TEST(Survival, DuringAnOutageAGoalIsMissedOrNotKnownButNeverMet) {
 
 TEST(Survival, NoDatabaseOutlivesTheLivenessRange) {
   auto cluster = three_regions();
-  cluster.node(3).up = false;
+  cluster.node(3).state = NodeState::down;
   const auto bank = survival_in(cluster).databases.at(0);
   EXPECT_EQ(bank.node.survives, YesNo::no);
   EXPECT_THAT(bank.node.lost_with, ElementsAre("n5", "n6"));
@@ -194,7 +194,7 @@ TEST(Survival, AgreesWithLosingEachNodeAndZoneOfRandomClusters) {
     const int zones = 3 + static_cast<int>(dice() % 6);
     auto cluster = LaidOut::in_zones(nodes, zones);
     for (auto ranges = 1 + (dice() % 4); ranges > 0; --ranges) cluster.add_random("", dice);
-    cluster.node(1).up = dice() % 4 != 0;
+    cluster.node(1).state = dice() % 4 != 0 ? NodeState::up : NodeState::down;
     std::map<int, std::vector<NodeId>> of_zone;
     bool needs_node = false;
     for (int node = 1; node <= nodes; ++node) {
@@ -231,7 +231,7 @@ TEST(Survival, TheGaugesFollowTheNodesAndAreAbsentWhenUnknown) {
   EXPECT_THAT(page(), HasSubstr("faultline_survives{level=\"node\"} 1"));
   EXPECT_THAT(page(), HasSubstr("faultline_survives{level=\"zone\"} 0"));
   EXPECT_THAT(page(), HasSubstr("faultline_database_survives{database=\"bank\",level=\"zone\"} 1"));
-  cluster.node(5).up = false;
+  cluster.node(5).state = NodeState::down;
   EXPECT_THAT(page(), HasSubstr("faultline_survives{level=\"node\"} 0"));
   cluster.known.liveness_known = false;
   EXPECT_THAT(page(), Not(HasSubstr("survives")));

@@ -26,7 +26,8 @@ std::shared_ptr<const observe::ImpactBasis> one_range(std::set<std::int64_t> up)
   basis.placement = placement;
   basis.placement_read_at = test::observed(SystemClock{}.wall());
   for (std::int64_t id = 1; id <= 3; ++id) {
-    basis.nodes.push_back({NodeId{id}, true, up.contains(id), {}});
+    basis.nodes.push_back(
+        {NodeId{id}, up.contains(id) ? observe::NodeState::up : observe::NodeState::down});
     basis.stores[StoreId{id}] = NodeId{id};
   }
   return std::make_shared<const observe::ImpactBasis>(std::move(basis));

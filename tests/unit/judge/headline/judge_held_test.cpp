@@ -19,7 +19,7 @@ TEST(HeldHeadline, OfAnOutageIsPastWhileOnlyOldGaugesStillCountIt) {
   const auto held = held_at(script, 3);
   EXPECT_EQ(held.code, HeadlineCode::quorum_lost);
   EXPECT_EQ(held.title, "Quorum was lost");
-  EXPECT_THAT(held.text, ::testing::StartsWith("That was a moment ago."));
+  EXPECT_EQ(held.text, "Now: Checking quorum.");
 }
 
 TEST(HeldHeadline, DoesNotCallTablesAvailableWhileQuorumIsChecked) {
@@ -28,7 +28,7 @@ TEST(HeldHeadline, DoesNotCallTablesAvailableWhileQuorumIsChecked) {
   EXPECT_EQ(held_at(script.skip(0), 2).title, "n2 is back; every table is available");
   script.verdict = "settling";
   script.without_quorum = 9;
-  EXPECT_EQ(held_at(script, 3).title, "n2 is back; checking quorum");
+  EXPECT_EQ(held_at(script, 3).title, "Checking quorum");
 }
 
 TEST(HeldHeadline, DoesNotCallTablesAvailableWhileACutIsBeingMade) {
@@ -67,8 +67,7 @@ TEST(HeldHeadline, DoesNotCallANodeDownThatIsSeenToBeBack) {
   EXPECT_EQ(held_at(script.skip(0), 2).title, "n2 is down; every table is available");
   set_down(script, 2, false);
   script.more["healing"]["catch_up"] = {{"state", "checking"}, {"nodes", {2}}};
-  EXPECT_THAT(held_at(script, 3).text,
-              ::testing::StartsWith("n2 is rejoining. Every table is available."));
+  EXPECT_EQ(held_at(script, 3).title, "n2 is back; every table is available");
 }
 
 /// n2 and n3 were down, and have returned at second 2. Nine ranges still have no quorum.
@@ -82,43 +81,24 @@ Script after_two_returns() {
   return script;
 }
 
-TEST(HeadlineOfARecovery, IsOneUntilAllIsWellAndHidesNoOutage) {
+TEST(HeldHeadline, OfAnOutageSaysWhatIsTrueNowAndEndsAfterAMoment) {
   auto script = after_two_returns();
-  const auto first = held_at(script, 3);
-  EXPECT_EQ(first.code, HeadlineCode::quorum_lost);
-  EXPECT_THAT(first.text, ::testing::HasSubstr("9 ranges have no quorum"));
-  set_lost(script, 0);
-  script.more["healing"]["catch_up"] = {{"state", "checking"}, {"nodes", {2}}};
-  for (int second = 4; second < 12; ++second)
-    EXPECT_EQ(held_at(script, second).title, "Recovering");
-  script.more.erase("healing");
-  EXPECT_EQ(held_at(script, 16).code, HeadlineCode::all_well);
-}
-
-TEST(HeadlineOfARecovery, IsOneAlsoIfTheOutageEndsWithoutTheSecondNode) {
-  auto script = after_two_returns();
-  set_down(script, 3, true);
   EXPECT_EQ(held_at(script, 3).title, "9 ranges have no quorum");
   set_lost(script, 0);
-  script.verdict = "degraded";
-  script.nodes[0].errors = 5;
-  EXPECT_EQ(held_at(script, 4).title, "Recovering");
-  set_lost(script, 9);
-  EXPECT_THAT(held_at(script, 6).text, ::testing::StartsWith("n2 is rejoining. 9 ranges have no"));
-  set_lost(script, 0);
-  script.verdict = "degraded";
-  for (int second = 7; second < 10; ++second)
-    EXPECT_EQ(held_at(script, second).title, "Recovering");
-  script.nodes[0].errors = 0;
-  EXPECT_EQ(held_at(script, 15).title, "n3 is down; every table is available");
+  script.more["healing"]["catch_up"] = {{"state", "checking"}, {"nodes", {2}}};
+  const auto held = held_at(script, 4);
+  EXPECT_EQ(held.title, "Quorum was lost");
+  EXPECT_EQ(held.text, "Now: n2 is back; every table is available.");
+  EXPECT_EQ(held_at(script, 8).title, "n2 is back; every table is available");
+  script.more.erase("healing");
+  EXPECT_EQ(held_at(script, 9).code, HeadlineCode::all_well);
 }
 
-TEST(HeadlineOfARecovery, EndsWithANewLossOrWhenItTakesTooLong) {
-  auto slow = after_two_returns();
-  EXPECT_EQ(held_at(slow, 40).title, "9 ranges have no quorum");
-  auto again = after_two_returns();
-  set_down(again.run(4), 3, true);
-  EXPECT_NE(held_at(again, 5).title, "Recovering");
+TEST(HeldHeadline, NeverDelaysBadNews) {
+  auto script = after_two_returns();
+  set_lost(script.run(3), 0);
+  set_lost(script.run(4), 7);
+  EXPECT_EQ(held_at(script, 5).title, "7 ranges have no quorum");
 }
 
 }  // namespace

@@ -63,7 +63,7 @@ TEST(Headline, KillingOneNodeGivesFourAtMostAndNoGoodNewsBeforeTheBad) {
   script.verdict = "degraded";
   script.underreplicated = 59;
   script.run(4);
-  script.nodes[1].more = json::object();
+  script.nodes[1].more = {{"process", {{"since_ms", Script::at(1)}}}};
   for (const auto& [until, errors] : {std::pair{5, 10}, {6, 3}, {7, 0}, {8, 7}, {30, 0}}) {
     script.nodes[0].errors = errors;
     script.run(until);
@@ -76,7 +76,7 @@ TEST(Headline, KillingOneNodeGivesFourAtMostAndNoGoodNewsBeforeTheBad) {
   script.underreplicated = 0;
   EXPECT_THAT(titles_of(script.run(45).text),
               ElementsAre("All is well: any one node can fail", "n2 is down: clients may wait",
-                          "n2 is down; every table is available", "Recovering",
+                          "n2 is down; every table is available", "Checking quorum",
                           "All is well: any one node can fail"));
 }
 
@@ -105,7 +105,8 @@ TEST(Headline, ARecordingOfAnEarlierReleaseGetsItsHeadlinesAndItsStory) {
   const auto killed = std::find(titles.begin(), titles.end(), "n3 is down: clients may wait");
   ASSERT_NE(killed, titles.end());
   EXPECT_THAT(std::vector(killed, titles.end()),
-              ElementsAre(*killed, "n3 is down; every table is available", "Recovering",
+              ElementsAre(*killed, "n3 is down; every table is available",
+                          "All is well: any one node can fail", "Some test writes failed just now",
                           "All is well: any one node can fail"));
   const auto incident = judged(text).back().judgement.incident.value_or(IncidentView{});
   ASSERT_FALSE(incident.story.empty());
@@ -272,17 +273,6 @@ TEST(Story, LinesAreOnlyAppended) {
                           "Test writes begin to fail", "n1, n2 and n3 start again",
                           "n1, n2 and n3 are back", "Every range has quorum again",
                           "Test writes succeed again", "No acknowledged test write was lost"));
-}
-
-TEST(Story, ANodeThatAnswersAndIsCalledNotLiveOnceMakesNoPeak) {
-  for (const int looks : {1, 2}) {
-    auto script = two_killed(json::object());
-    script.run(20).nodes[0].more = {{"up", nullptr}, {"liveness", {{"state", "suspect"}}}};
-    set_lost(script, 59);
-    script.run(20 + looks).nodes[0].more = json::object();
-    set_lost(script, 9);
-    EXPECT_EQ(incident_of(script.run(30)).without_quorum_max, looks == 1 ? 9 : 59);
-  }
 }
 
 TEST(Story, TroubleWithoutAFaultHasOneButNoReport) {

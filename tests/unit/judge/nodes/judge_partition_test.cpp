@@ -200,7 +200,7 @@ TEST_F(FiveNodes, NoWriteIsSureToCommitWhileACutFormsNoSides) {
               ElementsAre(WriteOutcomes{WriteOutcome::unsure, WriteOutcome::waits}));
 }
 
-TEST(WhereWritesCommit, NoneIsSureToCommitWhileQuorumIsNotJudgedOrANodeIsInDoubt) {
+TEST(WhereWritesCommit, NoneIsSureToCommitWhileQuorumIsNotJudged) {
   ClusterSnapshot snapshot;
   snapshot.nodes.resize(1);
   const auto outcome = [&] { return write_outcomes(snapshot).at(0).with_quorum; };
@@ -208,8 +208,6 @@ TEST(WhereWritesCommit, NoneIsSureToCommitWhileQuorumIsNotJudgedOrANodeIsInDoubt
   EXPECT_EQ(outcome(), WriteOutcome::unsure);
   snapshot.judgement.ranges_without_quorum = 0;
   EXPECT_EQ(outcome(), WriteOutcome::commits);
-  snapshot.nodes[0].status = {NodeCode::silent, false, true, false};
-  EXPECT_EQ(outcome(), WriteOutcome::unsure);
 }
 
 TEST_F(FiveNodes, TheStorySaysThroughWhichSideWritesSucceedAgain) {

@@ -26,14 +26,11 @@ class TwoNodesReturn : public ::testing::Test {
   Script script;
 };
 
-TEST_F(TwoNodesReturn, TablesAreAvailableButTheClusterHasNotHealed) {
-  cut(1, 2);
-  EXPECT_EQ(at(6).tables_with_quorum, Availability::available);
+TEST_F(TwoNodesReturn, NoTableIsCalledAvailableWhileTheVerdictSettles) {
   const auto now = at(10);
-  EXPECT_EQ(now.headline.title, "Recovering");
-  EXPECT_TRUE(now.headline.text.starts_with("n2 and n3 are rejoining. Every table is available."));
-  EXPECT_EQ(now.ranges_without_quorum, 0);
-  EXPECT_EQ(now.healed, false);
+  EXPECT_EQ(now.tables_with_quorum, Availability::unknown);
+  EXPECT_EQ(now.headline.title, "Checking quorum");
+  EXPECT_NE(now.healed, true);
 }
 
 TEST(StoryOfAReturn, ReplicasAreNotBackBeforeQuorumIs) {

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "common/wire/json_write.hpp"
+#include "judge/upgrade.hpp"
 #include "tests/unit/judge/judged.hpp"
 
 namespace faultline::judge::links_test {
@@ -15,37 +16,42 @@ using namespace std::chrono_literals;
 
 constexpr WallTime kMoment{1000h};
 
-LinkPhase after(LinkPhase before, const LinkSigns& signs) {
-  return next_link({NodeId{1}, NodeId{2}, before}, signs, kMoment).state;
+/// Returns the state of the link between n1 and n2, which has failed for so long.
+LinkPhase phase_of(milliseconds fails_for, const RecentChanges& recent = {},
+                   const std::vector<FaultView>& faults = {}) {
+  std::vector<NodeView> nodes(2);
+  nodes[0].id = NodeId{1};
+  nodes[1].id = NodeId{2};
+  return links_of({{NodeId{1}, NodeId{2}, kMoment - fails_for}}, nodes, faults, recent, kMoment)
+      .front()
+      .state;
 }
 
-TEST(NextLink, AFailureIsSuspectedUntilItHasLasted) {
-  EXPECT_EQ(after(LinkPhase::whole, {.fails_since = kMoment - 9s}), LinkPhase::suspected);
-  EXPECT_EQ(after(LinkPhase::suspected, {.fails_since = kMoment - 10s}), LinkPhase::cut);
+FaultView isolation_of_n1(std::optional<WallTime> ended_at) {
+  FaultView fault;
+  fault.kind = FaultKind::net_isolate;
+  fault.node_id = NodeId{1};
+  fault.active_at = kMoment - 1min;
+  fault.ended_at = ended_at;
+  return fault;
 }
 
-TEST(NextLink, OnlyACountMakesALinkWhole) {
-  EXPECT_EQ(after(LinkPhase::cut, {.healed_at = kMoment}), LinkPhase::unknown);
-  EXPECT_EQ(after(LinkPhase::cut, {.works = true}), LinkPhase::whole);
+TEST(LinksOf, AFailureIsSuspectedUntilItHasLasted) {
+  EXPECT_EQ(phase_of(9s), LinkPhase::suspected);
+  EXPECT_EQ(phase_of(10s), LinkPhase::cut);
 }
 
-TEST(NextLink, AReturnExcusesOnlyANewFailure) {
-  LinkSigns signs{.fails_since = kMoment, .returned_at = kMoment, .disturbed_at = kMoment};
-  EXPECT_EQ(after(LinkPhase::whole, signs), LinkPhase::reconnecting);
-  signs.returned_at.reset();
-  EXPECT_EQ(after(LinkPhase::whole, signs), LinkPhase::unknown) << "another node has returned";
-  EXPECT_EQ(after(LinkPhase::suspected, signs), LinkPhase::suspected);
-  signs.fails_since = kMoment - 1min;
-  EXPECT_EQ(after(LinkPhase::cut, signs), LinkPhase::cut);
+TEST(LinksOf, AReturnExcusesOnlyANewFailure) {
+  EXPECT_EQ(phase_of(0s, {.returned = {NodeId{2}}}), LinkPhase::reconnecting);
+  EXPECT_EQ(phase_of(0s, {.changed = {NodeId{3}}}), LinkPhase::unknown);
+  EXPECT_EQ(phase_of(1min, {.returned = {NodeId{2}}, .changed = {NodeId{3}}}), LinkPhase::cut);
 }
 
-TEST(NextLink, TheEndOfAFaultExcusesNeitherTheNextFaultNorACutThatStays) {
-  LinkSigns signs{.fails_since = kMoment - 1min, .healed_at = kMoment - 19s};
-  EXPECT_EQ(after(LinkPhase::cut, signs), LinkPhase::reconnecting);
-  signs.has_fault = true;
-  EXPECT_EQ(after(LinkPhase::reconnecting, signs), LinkPhase::cut);
-  signs = {.fails_since = kMoment - 1min, .healed_at = kMoment - 20s};
-  EXPECT_EQ(after(LinkPhase::reconnecting, signs), LinkPhase::cut);
+TEST(LinksOf, TheEndOfAFaultExcusesNeitherTheNextFaultNorACutThatStays) {
+  const auto healed = isolation_of_n1(kMoment - 19s);
+  EXPECT_EQ(phase_of(1min, {}, {healed}), LinkPhase::reconnecting);
+  EXPECT_EQ(phase_of(1min, {}, {healed, isolation_of_n1({})}), LinkPhase::cut);
+  EXPECT_EQ(phase_of(1min, {}, {isolation_of_n1(kMoment - 20s)}), LinkPhase::cut);
 }
 
 TEST(LinksOfAnOldRecording, AHealedLinkIsNoRealCutAndHidesNone) {
@@ -59,10 +65,10 @@ TEST(LinksOfAnOldRecording, AHealedLinkIsNoRealCutAndHidesNone) {
   }
   script.run(15).end_fault(0, 15);
   auto snapshot = judged(script.run(17).text).back();
+  upgrade(snapshot);
   ASSERT_EQ(real_cuts(snapshot).size(), 1U);
   EXPECT_EQ(real_cuts(snapshot).front().b, NodeId{3});
 
-  LinkTracker{}.complete(snapshot);
   const auto links = wire::read_snapshot(wire::to_json(snapshot)).connectivity.links.value();
   ASSERT_EQ(links.size(), 2U);
   EXPECT_EQ(links.front().b, NodeId{2});

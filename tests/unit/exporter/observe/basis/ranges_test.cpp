@@ -19,7 +19,8 @@ ImpactBasis basis_of_rows(const sql::Rows& rows, const std::set<std::int64_t>& u
   basis.placement = std::make_shared<const sources::PlacementPart>(std::move(part).value());
   basis.placement_read_at = test::observed(from_ms(1000));
   for (std::int64_t id = 1; id <= 5; ++id) {
-    basis.nodes.push_back({NodeId{id}, true, up.contains(id), {}});
+    basis.nodes.push_back(
+        {NodeId{id}, up.contains(id) ? observe::NodeState::up : observe::NodeState::down});
     basis.stores[StoreId{id + 10}] = NodeId{id};
   }
   return basis;

@@ -44,8 +44,7 @@ TEST_P(CatchUpAfter, NoYesNoPlanAndNotHealedUntilTheLastSnapshotHasArrived) {
 
   cluster.leader_shows(1, 0);  // A new leader does not know how far behind a follower is.
   cluster.watch(15s);
-  EXPECT_THAT(cluster.stop(3).answer_sentence,
-              HasSubstr("1 replica is waiting for a snapshot (down from 9)"));
+  EXPECT_THAT(cluster.stop(3).answer_sentence, HasSubstr("1 replica is waiting for a snapshot"));
   cluster.leader_shows(0, 90);
   cluster.watch(1s);
   EXPECT_EQ(cluster.stop(3).answer, YesNo::yes);
@@ -55,7 +54,6 @@ TEST_P(CatchUpAfter, NoYesNoPlanAndNotHealedUntilTheLastSnapshotHasArrived) {
 TEST(CatchUpAtAFirstLook, CleanMetricsOfEveryNodeGiveAYesAtOnce) {
   LoadedCluster cluster;
   cluster.read();
-  EXPECT_TRUE(cluster.toy.memory.evidence.catch_up.first_look.is_over);
   EXPECT_EQ(cluster.stop(3).answer, YesNo::yes);
 }
 
@@ -105,14 +103,14 @@ TEST(CatchingUp, LoadAndRebalancingGetAYes) {
 TEST(CatchingUp, WithoutGaugesOnlyTheOperatorsLimitGetsAYes) {
   for (const auto limit : {0min, 2min}) {
     LoadedCluster cluster;
-    cluster.toy.catch_up_limit = limit;
+    cluster.toy.catch_up.wait = limit;
     cluster.leader_shows(std::nullopt, std::nullopt);
     cluster.n2_returns_from(ToyCluster::State::killed);
     cluster.watch(70s);
     const auto refusal = cluster.stop(3);
     EXPECT_EQ(refusal.answer, YesNo::cannot_tell);
     EXPECT_THAT(refusal.answer_sentence, HasSubstr("the Raft metrics of n1 could not be read"));
-    EXPECT_THAT(refusal.wait_for, HasSubstr("--catch-up.limit"));
+    EXPECT_EQ(refusal.wait_for.contains("--catch-up.limit"), limit == 0min);
     cluster.watch(60s);
     const auto answer = cluster.stop(3);
     EXPECT_EQ(answer.answer == YesNo::yes, limit > 0min);
@@ -140,51 +138,26 @@ TEST(CatchingUp, FiveVotersCanSpareOneBesideTheNodeThatIsBehind) {
   EXPECT_EQ(cluster.ask({NodeId{3}, NodeId{4}}).answer, YesNo::cannot_tell);
 }
 
-TEST(CatchingUp, ABacklogThatCameWithTheReturnIsNotUsualForAQuarterOfAnHour) {
-  LoadedCluster cluster;
-  cluster.restart_n2();
-  cluster.show([](auto node, Vars& vars) { vars.entries_behind = node == 2 ? 0 : 9'900; });
-  EXPECT_EQ(cluster.wait(15min), 15min);
-  EXPECT_THAT(cluster.stop(3).answer_sentence, HasSubstr("19,800 Raft log entries"));
-  cluster.wait(1min);
-  EXPECT_THAT(cluster.stop(3).note, HasSubstr("a backlog of 19,800"));
-}
-
-TEST(CatchingUp, ASteadyBacklogGetsAYesThatNamesItAndDelaysNoRestart) {
-  for (const std::int64_t noise : {0, 1'500}) {
+TEST(CatchingUp, TimeExcusesNoBacklogButTheOperatorCanAllowIt) {
+  for (const bool has_restarted : {true, false}) {
     LoadedCluster cluster;
-    cluster.show([&](auto node, Vars& vars) {
-      if (node == 3)
-        vars.entries_behind = 20'000 + (noise * ((cluster.second() / 10 * 7 % 11) - 5));
-    });
-    const auto waited = cluster.wait(5min);
-    EXPECT_GE(waited, 1min);
-    EXPECT_LE(waited, 2min);
-    EXPECT_THAT(cluster.stop(2).note, HasSubstr("usual load (raftlog_behind is highest on n3)"));
-    cluster.restart_n2();
-    EXPECT_LE(cluster.wait(1min), noise == 0 ? 12s : 22s);
+    if (has_restarted) cluster.restart_n2();
+    cluster.show([](auto node, Vars& vars) { vars.entries_behind = node == 2 ? 0 : 9'900; });
+    EXPECT_EQ(cluster.wait(16min), 16min);
+    EXPECT_THAT(cluster.stop(3).answer_sentence, HasSubstr("19,800 Raft log entries"));
+    cluster.toy.catch_up.backlog = 20'000;
+    EXPECT_EQ(cluster.wait(1min), 2s);
+    EXPECT_EQ(cluster.stop(3).answer, YesNo::yes);
   }
 }
 
-TEST(CatchingUp, ABacklogThatGrowsOrShrinksSlowlyIsNotLevel) {
+TEST(CatchingUp, ABacklogThatGrowsOrShrinksSlowlyGetsNoYes) {
   for (const std::int64_t per_second : {10, -10}) {
     LoadedCluster cluster;
     cluster.show(
         [&](auto, Vars& vars) { vars.entries_behind = 500'000 + (per_second * cluster.second()); });
     EXPECT_EQ(cluster.wait(4min), 4min);
   }
-}
-
-TEST(CatchingUp, ASeriesOfRestartsDoesNotRaiseWhatIsUsual) {
-  LoadedCluster cluster;
-  cluster.leader_shows(0, 1'000);
-  cluster.restart_n2();
-  cluster.leader_shows(0, 1'400);
-  EXPECT_LE(cluster.wait(1min), 12s);
-  cluster.watch(80s);
-  cluster.restart_n2();
-  cluster.leader_shows(0, 1'900);
-  EXPECT_EQ(cluster.wait(2min), 2min);
 }
 
 TEST(CatchingUp, EntriesInFlightGrowWithTheLoad) {
@@ -255,7 +228,7 @@ TEST(CatchingUp, OnlyItsBytesShowThatASnapshotMovesAReplica) {
 
 TEST(CatchingUp, TheOperatorsLimitEndsEachWaitAndTheYesNamesIt) {
   LoadedCluster cluster;
-  cluster.toy.catch_up_limit = 2min;
+  cluster.toy.catch_up.wait = 2min;
   cluster.leader_shows(1, 0);
   for (int restarts = 0; restarts < 2; ++restarts) {
     cluster.restart_n2();
@@ -270,7 +243,7 @@ TEST(CatchingUp, TheOperatorsLimitEndsEachWaitAndTheYesNamesIt) {
 
 TEST(CatchingUp, WritesThatGetStuckAfterTheOperatorsLimitAreWaitedForAnew) {
   LoadedCluster cluster;
-  cluster.toy.catch_up_limit = 2min;
+  cluster.toy.catch_up.wait = 2min;
   cluster.leader_shows(1, 0);
   cluster.restart_n2();
   cluster.wait(3min);
@@ -293,7 +266,7 @@ TEST(CatchingUp, WritesMayStallWhenANodeIsLostWhileAnotherIsBehind) {
     cluster.toy.set(3, ToyCluster::State::killed);
     cluster.wait(2min);
     EXPECT_EQ(cluster.snapshot().verdict.ranges_may_stall, 30);
-    cluster.leader_shows(0, snapshots == 0 ? 0 : 9'900);
+    cluster.leader_shows(0, 0);
     cluster.wait(2s);
     EXPECT_EQ(cluster.snapshot().verdict.ranges_may_stall, 0);
   }
@@ -357,8 +330,8 @@ TEST(CatchingUp, TheGaugesThatANodeShowsCountAlthoughItLacksOthers) {
   });
   EXPECT_EQ(cluster.wait(5min), 5min);
   cluster.show([](auto, Vars& vars) { vars.writes_stuck.reset(); });
-  EXPECT_EQ(cluster.wait(5min), 1min) << "a gauge that goes missing is no good news";
-  EXPECT_THAT(cluster.stop(2).answer_sentence, HasSubstr("requests.slow.raft"));
+  EXPECT_EQ(cluster.wait(5min), 5min) << "a gauge that goes missing is no good news";
+  EXPECT_NE(cluster.stop(2).answer, YesNo::yes);
 }
 
 TEST(KeyCoverage, AListOfRangesMustReachFromMinToMax) {

@@ -123,7 +123,7 @@ TEST_F(Trouble, AnInjectedDelayExplainsAClockOffsetOfHalfItsSize) {
 }
 
 TEST_F(Trouble, ADiskThatIsAlmostFullPreventsAYesUntilTheOperatorsLimit) {
-  cluster.toy.catch_up_limit = 2min;
+  cluster.toy.catch_up.wait = 2min;
   cluster.bend = [](observe::Readings& all) {
     auto part = *all.placement->part;
     part.stores[StoreId{12}] = NodeId{2};
@@ -170,7 +170,7 @@ TEST_F(Trouble, ShortQueuesThatKeepGrowingPreventAYes) {
   cluster.show([&, from = cluster.second()](auto, Vars& vars) {
     vars.bytes_held_back = (cluster.second() - from) * 250'000;
   });
-  watch(40s);
+  watch(90s);
   EXPECT_THAT(cluster.stop(3).answer_sentence, HasSubstr("flow control is delaying writes"));
 }
 

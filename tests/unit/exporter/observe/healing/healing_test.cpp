@@ -155,7 +155,7 @@ struct Copying : testing::Test {
     made.placement = std::make_shared<const sources::PlacementPart>(part);
     made.placement_read_at = test::observed(read_at);
     for (std::int64_t id = 1; id <= 5; ++id) {
-      made.nodes.push_back({NodeId{id}, true, id != 2, {}});
+      made.nodes.push_back({NodeId{id}, id != 2 ? NodeState::up : NodeState::down});
       made.stores[StoreId{id}] = NodeId{id};
     }
     return made;

@@ -44,13 +44,13 @@ TEST(Intent, ANodeIsMissingFromItsRegionOnceItIsDeadOrLeaves) {
   auto cluster = shop();
   for (const int table : {106, 107})
     cluster.configure(table, {"num_replicas = 3", "constraints = '{+region=eu: 2}'"});
-  cluster.node(2).up = false;
+  cluster.node(2).state = observe::NodeState::down;
   EXPECT_THAT(differences_of(cluster).lasting, IsEmpty());
-  cluster.node(2).is_dead = true;
+  cluster.node(2).liveness = Liveness::dead;
   const auto said =
       ElementsAre("shop.items and shop.orders need 2 nodes in region eu, and 1 is left");
   EXPECT_THAT(differences_of(cluster).lasting, said);
-  cluster.node(2).up = true;
+  cluster.node(2).state = observe::NodeState::up;
   cluster.known.absences = {{NodeId{2}, ReasonCode::decommissioning}};
   EXPECT_THAT(differences_of(cluster).lasting, said);
 }

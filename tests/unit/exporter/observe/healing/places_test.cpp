@@ -16,7 +16,7 @@ using testing::IsEmpty;
 observe::NodePlaces places_without(LaidOut& cluster, const std::vector<int>& down) {
   std::set<NodeId> lost;
   for (const int node : down) {
-    cluster.node(node).up = false;
+    cluster.node(node).state = observe::NodeState::down;
     lost.insert(NodeId{node});
   }
   return observe::ReplicaPlaces{cluster.basis()}.of_nodes(lost);
@@ -105,11 +105,11 @@ TEST(ReplicaPlaces, FiveVotersNeedNoNewNodeOnceOneOfFiveNodesLeaves) {
 TEST(ReplicaPlaces, AVoterThatIsDownOrBehindIsNoneToSpare) {
   auto cluster = LaidOut::in_zones(5, 5);
   cluster.add("/Min", {1, 2, 3, 4, 5});
-  cluster.node(5).up = false;
+  cluster.node(5).state = observe::NodeState::down;
   EXPECT_TRUE(can_leave(cluster, 5));
   cluster.node(4).caught_up.state = YesNo::no;
   EXPECT_FALSE(can_leave(cluster, 5));
-  cluster.node(4).up = false;
+  cluster.node(4).state = observe::NodeState::down;
   EXPECT_FALSE(can_leave(cluster, 4));
   EXPECT_FALSE(can_leave(cluster, 5));
 }
@@ -117,7 +117,7 @@ TEST(ReplicaPlaces, AVoterThatIsDownOrBehindIsNoneToSpare) {
 TEST(ReplicaPlaces, EvenAnEmptyNodeStaysIfRangesWouldShrinkWithoutIt) {
   auto cluster = LaidOut::in_zones(6, 6);
   cluster.add("/Min", {1, 2, 3, 4, 5});
-  for (const int node : {4, 5, 6}) cluster.node(node).up = false;
+  for (const int node : {4, 5, 6}) cluster.node(node).state = observe::NodeState::down;
   EXPECT_TRUE(can_leave(cluster, 6));
   EXPECT_FALSE(can_leave(cluster, 5));
   cluster.known.absences = {{NodeId{5}, ReasonCode::decommissioning}};

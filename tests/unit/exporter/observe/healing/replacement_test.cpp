@@ -30,7 +30,7 @@ class ReplacementTest : public testing::Test {
   void add_nodes(const std::vector<std::string>& localities) {
     for (const auto& locality : localities) {
       const NodeId id{std::ssize(basis.nodes) + 1};
-      basis.nodes.push_back({id, true, true, {}});
+      basis.nodes.push_back({id, NodeState::up});
       basis.nodes.back().locality = locality;
       basis.stores[StoreId{id.value}] = id;
       auto& node = snapshot.nodes.emplace_back();
@@ -40,7 +40,8 @@ class ReplacementTest : public testing::Test {
   }
   void add_nodes(std::size_t number) { add_nodes(std::vector<std::string>(number)); }
   void set_up(std::size_t node, bool is_up) {
-    snapshot.nodes.at(node - 1).up = basis.nodes.at(node - 1).up = is_up;
+    snapshot.nodes.at(node - 1).up = is_up;
+    basis.nodes.at(node - 1).state = is_up ? NodeState::up : NodeState::down;
   }
 
   void read(const std::vector<TestRange>& ranges) {

@@ -27,7 +27,7 @@ class PeersLost : public testing::TestWithParam<Recorded> {};
 
 TEST_P(PeersLost, IsWhatTheRealGaugesMeant) {
   const auto& [when, good, bad, peers, lost] = GetParam();
-  EXPECT_EQ(peers_lost(good, bad, peers).least, lost) << when;
+  EXPECT_EQ(peers_lost(good, bad, peers), lost) << when;
 }
 
 // rpc_heartbeats_nominal and _initializing as recorded from a real server.
@@ -53,32 +53,26 @@ TEST(PeersLostToday, IsRightForOneToThreeOwnConnections) {
         const auto good = own + 3 * (peers - lost);
         const auto bad = 3 * lost;
         SCOPED_TRACE(testing::Message() << good << " good, " << bad << " bad, " << peers);
-        EXPECT_EQ(peers_lost(good, bad, peers).least, lost);
-        EXPECT_EQ(peers_lost(good + (lost < peers ? 1 : 0), bad, peers).least, lost);
-        EXPECT_EQ(peers_lost(good, bad + 1, peers).least, lost);
+        EXPECT_EQ(peers_lost(good, bad, peers), lost);
+        EXPECT_EQ(peers_lost(good + (lost < peers ? 1 : 0), bad, peers), lost);
+        EXPECT_EQ(peers_lost(good, bad + 1, peers), lost);
       }
-      EXPECT_EQ(peers_lost(own, 2 * peers, peers).least, peers)
-          << "no Raft connection was made yet";
-      EXPECT_EQ(peers_lost(own + 2 * (peers - 1), 2, peers).least, 1);
-      EXPECT_EQ(peers_lost(own, 4 * peers, peers).least, peers) << "with a class for rangefeeds";
-      EXPECT_EQ(peers_lost(own + 4 * (peers - 1), 4, peers).least, 1);
+      EXPECT_EQ(peers_lost(own, 2 * peers, peers), peers) << "no Raft connection was made yet";
+      EXPECT_EQ(peers_lost(own + 2 * (peers - 1), 2, peers), 1);
+      EXPECT_EQ(peers_lost(own, 4 * peers, peers), peers) << "with a class for rangefeeds";
+      EXPECT_EQ(peers_lost(own + 4 * (peers - 1), 4, peers), 1);
     }
   }
 }
 
-TEST(PeersLostToday, UnevenCountsGiveTheLeastAndTheMostThatFit) {
-  const auto span = [](std::int64_t good, std::int64_t bad) {
-    const auto lost = peers_lost(good, bad, 6);
-    return std::pair{lost.least, lost.most};
-  };
-  using Span = std::pair<std::int64_t, std::int64_t>;
-  EXPECT_EQ(span(14, 8), Span(2, 2));
-  EXPECT_EQ(span(16, 9), Span(2, 3));
+TEST(PeersLostToday, UnevenCountsGiveTheFewestThatFit) {
+  EXPECT_EQ(peers_lost(14, 8, 6), 2);
+  EXPECT_EQ(peers_lost(16, 9, 6), 2);
   for (std::int64_t lost = 1; lost < 6; ++lost) {
     for (std::int64_t bad = 3 * lost; bad <= 4 * lost; ++bad) {
       for (std::int64_t good = 3 + 3 * (6 - lost); good <= 3 + 4 * (6 - lost); ++good) {
-        EXPECT_LE(span(good, bad).first, lost) << good << " " << bad;
-        EXPECT_GE(span(good, bad).second, lost) << good << " " << bad;
+        EXPECT_LE(peers_lost(good, bad, 6), lost) << good << " " << bad;
+        EXPECT_GE(peers_lost(good, bad, 6), 1) << good << " " << bad;
       }
     }
   }
@@ -86,9 +80,9 @@ TEST(PeersLostToday, UnevenCountsGiveTheLeastAndTheMostThatFit) {
 
 TEST(PeersLostToday, DoesNotDependOnHowManyNonMembersAreDialled) {
   for (const std::int64_t more : {1, 5}) {
-    EXPECT_EQ(peers_lost(10, 3, 2, more).least, 1);
-    EXPECT_EQ(peers_lost(7, 3, 2, more).least, 1);
-    EXPECT_EQ(peers_lost(7, 6, 2, more).least, 2);
+    EXPECT_EQ(peers_lost(10, 3, 2, more), 1);
+    EXPECT_EQ(peers_lost(7, 3, 2, more), 1);
+    EXPECT_EQ(peers_lost(7, 6, 2, more), 2);
   }
 }
 
@@ -159,7 +153,8 @@ TEST(Connectivity, TwoNodesThatCannotSeeEachOtherAreNamedAfterTheHold) {
   cluster.watch(seconds{11});
   cluster.cut(2, 4);
   const auto& early = cluster.look();
-  EXPECT_EQ(early.verdict.state, VerdictState::available) << "it may pass";
+  EXPECT_EQ(early.verdict.state, VerdictState::degraded);
+  EXPECT_EQ(early.connectivity.sentence, "") << "it may pass";
   EXPECT_TRUE(early.connectivity.valid);
   ASSERT_EQ(early.connectivity.cuts.size(), 1U);
   EXPECT_EQ(early.nodes[1].connectivity.peers_lost, 1);
@@ -170,7 +165,7 @@ TEST(Connectivity, TwoNodesThatCannotSeeEachOtherAreNamedAfterTheHold) {
   EXPECT_EQ(late.verdict.state, VerdictState::degraded);
   EXPECT_THAT(late.verdict.sentence, HasSubstr("; n2 and n4 cannot reach each other"));
   cluster.mend(2, 4);
-  EXPECT_EQ(cluster.look().verdict.state, VerdictState::available);
+  EXPECT_EQ(cluster.watch(seconds{5}).verdict.state, VerdictState::available);
 }
 
 TEST(Connectivity, ANodeThatIsBackIsNotCalledCutOffWhileItsPeersConnectAgain) {

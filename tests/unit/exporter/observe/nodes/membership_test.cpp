@@ -192,7 +192,7 @@ TEST(DeadNode, IsNotRevivedByAProcessThatIsReadyAtItsAddress) {
 TEST(ReadyNode, ThatRenewsItsRecordIsLiveWhateverIsLiveSays) {
   for (const auto& [version, time] : {std::pair{"v23.1.0", 1s}, {"v22.2.0", 40s}}) {
     AskedCluster cluster;
-    cluster.toy.catch_up_limit = 1min;  // The toy lacks the gauges that came with v23.1.
+    cluster.toy.catch_up.wait = 1min;  // The toy lacks the gauges that came with v23.1.
     bool is_live = true;
     cluster.bend_gossip([&is_live, tag = version](sources::GossipView& view) {
       view.rows.at(2).is_live = is_live;

@@ -55,8 +55,8 @@ VerdictState state_without_liveness(std::int64_t leader_leases) {
   return cluster.toy.memory.previous->verdict.state;
 }
 
-TEST(LeaderLeases, ServeWithoutNodeLiveness) {
-  EXPECT_EQ(state_without_liveness(10), VerdictState::degraded);
+TEST(LeaderLeases, MayServeWithoutNodeLiveness) {
+  EXPECT_EQ(state_without_liveness(10), VerdictState::settling);
   EXPECT_EQ(state_without_liveness(0), VerdictState::unavailable);
 }
 

@@ -36,7 +36,8 @@ TEST_F(OneAddress, AHealthyClusterIsAvailableOnceEveryRecordHasBeenRenewed) {
   }
   const auto& snapshot = *cluster.memory.previous;
   EXPECT_EQ(snapshot.ranges_unavailable, 0);
-  EXPECT_THAT(snapshot.verdict.sentence, HasSubstr("cannot connect to n2, n3, n4, n5 from here"));
+  EXPECT_THAT(snapshot.verdict.sentence,
+              HasSubstr("cannot connect to n2, n3, n4 and n5 from here"));
   EXPECT_EQ(snapshot.nodes.at(1).process.state, ProcessState::unreachable);
   EXPECT_NE(snapshot.nodes.at(1).process.reason, "");
 }
@@ -148,7 +149,7 @@ TEST(Mismatch, ChaosdThatReportsRunningNodesAsExitedIsWrong) {
   EXPECT_EQ(first.verdict.state, VerdictState::available);
   EXPECT_EQ(first.cluster.nodes_up, 3);
   EXPECT_EQ(first.nodes.at(0).container.state, ContainerState::unknown);
-  EXPECT_THAT(first.verdict.sentence, HasSubstr("chaosd reports n1, n2, n3 as stopped"));
+  EXPECT_THAT(first.verdict.sentence, HasSubstr("chaosd reports n1, n2 and n3 as stopped"));
   EXPECT_EQ(cluster.watch(seconds{30}).verdict.state, VerdictState::available);
 }
 

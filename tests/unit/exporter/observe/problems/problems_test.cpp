@@ -259,7 +259,7 @@ TEST(Problems, FreeNodesAreCountedAsTheyAreAfterARecommissioning) {
   cluster.add("/Table/106", {1, 2, 6});
   for (const int node : {4, 5, 6})
     cluster.known.absences.push_back({NodeId{node}, ReasonCode::decommissioning});
-  cluster.node(2).up = false;
+  cluster.node(2).state = observe::NodeState::down;
   EXPECT_THAT(steps_of(cluster), ElementsAre("Start n2", HasSubstr("ecommission n4, n5 and n6"),
                                              "If n2 is permanently lost, wait for re-replication"));
 }
@@ -267,7 +267,7 @@ TEST(Problems, FreeNodesAreCountedAsTheyAreAfterARecommissioning) {
 TEST(Problems, ADeadNodeWithoutReplicasHasNone) {
   auto cluster = LaidOut::in_zones(4, 4);
   cluster.add("/Table/106", {1, 2, 3});
-  cluster.node(4).up = cluster.node(4).is_member = false;
+  cluster.node(4).state = observe::NodeState::down;
   cluster.node(4).membership = NodeMembership::dead;
   EXPECT_THAT(steps_of(cluster), IsEmpty());
 }
@@ -275,7 +275,7 @@ TEST(Problems, ADeadNodeWithoutReplicasHasNone) {
 TEST(Problems, ReplicasThatOnlyADeadMemberMakesRangesWantAreNotWaitedFor) {
   auto cluster = LaidOut::in_zones(5, 5);
   cluster.add("/Min", {1, 2, 3});
-  cluster.node(4).up = cluster.node(4).is_member = false;
+  cluster.node(4).state = observe::NodeState::down;
   cluster.node(4).membership = NodeMembership::dead;
   cluster.known.underreplicated = 1;
   EXPECT_THAT(steps_of(cluster), ElementsAre("Decide whether n4 is gone for good"));
@@ -286,9 +286,9 @@ TEST(Problems, ADeadNodeWithTheOnlyReplicaRaisesTheQuestionOfABackup) {
   cluster.add("/Table/106", {1});
   cluster.add("/Table/107", {2, 3, 4});
   cluster.known.verdict.state = VerdictState::unavailable;
-  cluster.node(1).up = cluster.node(2).up = false;
+  cluster.node(1).state = cluster.node(2).state = observe::NodeState::down;
   EXPECT_THAT(steps_of(cluster), ElementsAre("Start n1 and n2"));
-  cluster.node(1).is_dead = cluster.node(2).is_dead = true;
+  cluster.node(1).liveness = cluster.node(2).liveness = Liveness::dead;
   EXPECT_THAT(
       steps_of(cluster),
       ElementsAre("Start n1 and n2", "If n1 is permanently lost, decide which data to give up"));

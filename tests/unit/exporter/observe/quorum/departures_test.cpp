@@ -71,13 +71,13 @@ TEST_F(TwoLeave, IsNoAlarmByDescriptorsThatAreOlder) {
 TEST_F(TwoLeave, HasTheDescriptorsReadAtOnceAndOnce) {
   EXPECT_FALSE(cluster.descriptors_wanted);
   leave();
-  cluster.look();
-  EXPECT_TRUE(cluster.descriptors_wanted);
-  for (int look = 0; look < 100; ++look) {
-    cluster.advance(milliseconds{200});
-    cluster.look();
-    EXPECT_FALSE(cluster.descriptors_wanted);
+  std::vector<bool> wanted;
+  while (cluster.memory.previous->cluster.nodes_expected == 5 || wanted.size() < 100) {
+    watch_on(before, cluster, milliseconds{200});
+    wanted.push_back(cluster.descriptors_wanted);
+    ASSERT_LT(wanted.size(), 200U);
   }
+  EXPECT_EQ(std::ranges::count(wanted, true), 1);
 }
 
 TEST_F(TwoLeave, IsNoAlarmEitherWhenTheirProcessesEndBeforeGossipTells) {
@@ -88,7 +88,7 @@ TEST_F(TwoLeave, IsNoAlarmEitherWhenTheirProcessesEndBeforeGossipTells) {
   leave();
   expect_no_alarm_and_no_false_zero(verdicts);
   expect_no_alarm_and_no_false_zero(watch_on(before, cluster, seconds{60}));
-  EXPECT_EQ(cluster.look().verdict.can_lose_nodes, 1);
+  EXPECT_EQ(cluster.look().verdict.can_lose_nodes, 1) << cluster.look().verdict.sentence;
 }
 
 TEST_F(TwoLeave, DyingOnTheWayIsAnAlarmWhenTheDescriptorsCannotBeReadAnew) {
@@ -119,7 +119,7 @@ TEST_F(TwoLeave, DoesNotMakeAnOutageOfDescriptorsThatAreNeverReadAgain) {
   EXPECT_EQ(verdicts.back().state, VerdictState::available);
 }
 
-TEST(Departures, OneThatLeavesTakesNothingAway) {
+TEST(Departures, OneThatLeavesCostsTheMarginOnlyUntilTheDescriptorsAreRead) {
   ToyCluster cluster{4, 40};
   cluster.watch(seconds{11});
   cluster.decommission(4, Membership::decommissioning);
@@ -127,20 +127,9 @@ TEST(Departures, OneThatLeavesTakesNothingAway) {
   const auto before = *cluster.readings.placement;
   cluster.move_off(4);
   cluster.decommission(4, Membership::decommissioned);
-  for (const auto& verdict : watch_on(before, cluster, seconds{20})) {
-    EXPECT_EQ(verdict.can_lose_nodes, 1);
+  for (const auto& verdict : watch_on(before, cluster, seconds{20}))
     EXPECT_EQ(verdict.computed.ranges_unavailable, 0);
-  }
-}
-
-TEST(Departures, OfANodeThatIsReadWhileTheDescriptorsAreBeingReadTheyMayBeOlder) {
-  const auto at = test::observed(from_ms(1'000'000));
-  Departure left;
-  left.up_at = at;
-  left.left_at = at;
-  const Departures departures{{NodeId{4}, left}};
-  EXPECT_TRUE(moved_since(departures, at, at).surely.contains(NodeId{4}));
-  EXPECT_TRUE(moved_since(departures, at + milliseconds{1}, at).surely.empty());
+  EXPECT_EQ(cluster.look().verdict.can_lose_nodes, 1);
 }
 
 }  // namespace

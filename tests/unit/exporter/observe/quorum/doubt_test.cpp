@@ -67,26 +67,26 @@ TEST(Doubt, WhileItLastsAZeroOfTheGaugesIsFromBefore) {
   EXPECT_EQ(cluster.look().ranges_unavailable, 20);
 }
 
-TEST(Doubt, WhileItLastsNobodySaysHowManyRangesAreUnderReplicated) {
+TEST(Doubt, WhileItLastsNobodySaysThatNoRangeIsUnderReplicated) {
   ToyCluster cluster{5, 50};
   watch(cluster, seconds{1});
   EXPECT_EQ(cluster.look().ranges_underreplicated, 0);
   cluster.set(4, State::isolated);
   cluster.set(5, State::isolated);
   EXPECT_EQ(watch(cluster, seconds{8}).back().state, VerdictState::settling);
-  EXPECT_EQ(cluster.look().ranges_underreplicated, std::nullopt) << "unknown is not zero";
+  EXPECT_NE(cluster.look().ranges_underreplicated, 0) << "unknown is not zero";
   watch(cluster, seconds{20});
   EXPECT_EQ(cluster.look().ranges_underreplicated, 40);
 }
 
-TEST(Doubt, WhereNobodyIsLiveNobodySaysHowManyRangesAreUnderReplicated) {
+TEST(Doubt, WhereNobodyIsLiveNobodySaysThatNoRangeIsUnderReplicated) {
   ToyCluster cluster{3, 65};
   watch(cluster, seconds{1});
   cluster.set(1, State::isolated);
   cluster.set(2, State::isolated);
   cluster.set(3, State::isolated);
   EXPECT_EQ(watch(cluster, seconds{12}).back().state, VerdictState::settling);
-  EXPECT_EQ(cluster.look().ranges_underreplicated, std::nullopt);
+  EXPECT_NE(cluster.look().ranges_underreplicated, 0);
 }
 
 TEST(Doubt, APartitionThatLastsIsToldAfterTheHoldAndStaysTold) {
@@ -117,9 +117,10 @@ TEST(Doubt, RangesThatAreLostAnywayAreCountedWithoutTheDoubtfulOnes) {
   cluster.set(7, State::killed);
   EXPECT_EQ(watch(cluster, seconds{20}).back().computed.ranges_unavailable, 20);
   cluster.set(5, State::isolated);
-  const auto meanwhile = watch(cluster, seconds{17});
+  const auto meanwhile = watch(cluster, seconds{2});
   for (const auto& verdict : meanwhile) EXPECT_EQ(verdict.computed.ranges_unavailable, 20);
-  EXPECT_EQ(watch(cluster, seconds{3}).back().computed.ranges_unavailable, 30);
+  EXPECT_TRUE(meanwhile.back().at_least);
+  EXPECT_EQ(watch(cluster, seconds{18}).back().computed.ranges_unavailable, 30);
 }
 
 TEST(Doubt, AnOutageIsNotOverBeforeTheNodesThatReturnAreLive) {

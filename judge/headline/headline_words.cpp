@@ -1,0 +1,350 @@
+#include "judge/headline/headline_words.hpp"
+
+#include <algorithm>
+#include <array>
+#include <format>
+#include <ranges>
+#include <set>
+
+#include "common/cluster/marks.hpp"
+#include "common/cluster/membership.hpp"
+#include "common/cluster/node_names.hpp"
+#include "common/cluster/problem_kinds.hpp"
+#include "judge/headline/rebuild_headline.hpp"
+#include "judge/words.hpp"
+
+namespace faultline::judge {
+// The short names stay in a namespace of their own.
+namespace headline_words {
+namespace {
+
+using enum SituationCode;
+using Code = HeadlineCode;
+
+struct Row {
+  SituationCode situation;
+  HeadlineCode code;
+  Tone tone;
+  bool unsure;
+  std::string_view title;
+  std::string_view text;
+  std::string_view past_title = {};  ///< Only bad news has one, and only that is held.
+};
+
+/// `Words::value_of` has the marks. One that begins with a capital letter begins a sentence.
+// clang-format off
+constexpr auto kRows = std::to_array<Row>({
+    {unreachable, Code::unreachable, Tone::hurt, false, "{unreachable}", "{Verdict}",
+     "No node answered just now"},
+    {quorum_lost, Code::quorum_lost, Tone::hurt, false, "{outage}", "{Outage}", "Quorum was lost"},
+    {tables_silent, Code::quorum_suspected, Tone::hurt, false, "{outage}", "{Verdict}",
+     "Some ranges did not respond"},
+    {not_serving, Code::not_known, Tone::hurt, true, "{problem}", "{Detail}"},
+    {cannot_serve, Code::quorum_suspected, Tone::hurt, false, "Some ranges cannot serve requests",
+     "{Verdict}", "Some ranges did not respond"},
+    {quorum_suspected, Code::quorum_suspected, Tone::hurt, true,
+     "At least one range seems to have no quorum", "{Verdict}", "Some ranges did not respond"},
+    {stale_reads, Code::stale_reads, Tone::hurt, false, "Reads have returned stale data",
+     "A test read missed a write that the database had acknowledged, and a later read found it. "
+     "{Verdict}"},
+    {own_tables_lost, Code::node_down, Tone::risk, false,
+     "{who;}only Faultline's own tables have no quorum",
+     "Every range of your tables has quorum. Do not stop another node."},
+    {one_side_writes, Code::clients_fail, Tone::hurt, false, "{one side}", "{sides}"},
+    {leases_move, Code::leases_moving, Tone::risk, true, "{who}: clients may wait",
+     "A range that has lost its leaseholder waits until another node takes the lease.",
+     "{who}: clients may wait"},
+    {writes_stall, Code::node_down, Tone::hurt, false, "{who;}{stall}", "{Verdict}"},
+    {clients_fail, Code::clients_fail, Tone::hurt, false, "{clients} failed just now", "{Cause}",
+     "{clients} failed just now"},
+    {checking, Code::not_known, Tone::none, true, "{who;}{doubt}", "{Verdict}{unread}"},
+    {node_down, Code::node_down, Tone::risk, false, "{who}; {tables}", "{Verdict}"},
+    {catching_up, Code::replicas_missing, Tone::risk, true, "{returned}; {tables}",
+     "{Catch-up} Another node may not be safe to stop now."},
+    {fault_open, Code::fault_open, Tone::did, false, "{faults}: {tables}", "{Verdict}"},
+    {degraded, Code::replicas_missing, Tone::risk, false, "{degraded}", "{Verdict}"},
+    {scenario_runs, Code::running, Tone::did, false, "{scenario}", "{Verdict}"},
+    {node_leaving, Code::node_leaving, Tone::risk, false, "{leaving}; {tables}",
+     "Another node may not be safe to stop now."},
+    {margin_unknown, Code::not_known, Tone::none, true, "Available, as far as is known", "{Verdict}"},
+    {all_well, Code::all_well, Tone::none, false, "All is well{margin}", "{cluster}{removal}"},
+});
+// clang-format on
+static_assert(kRows.size() == kNames<SituationCode>.size() &&
+                  std::ranges::is_sorted(kRows, std::ranges::less_equal{}, &Row::situation),
+              "every SituationCode needs one row, in the order of the codes");
+
+std::vector<NodeId> ids_of(const std::map<NodeId, NodeCode>& nodes) {
+  return nodes | std::views::keys | std::ranges::to<std::vector>();
+}
+
+/// Names the nodes that await their removal, except those that one of our faults keeps down.
+std::string removal_sentence(const ClusterSnapshot& snapshot) {
+  std::vector<NodeView> nodes;
+  for (const auto& node : snapshot.nodes) {
+    if (awaits_removal(node) && !node.status.ours) nodes.push_back(node);
+  }
+  return nodes.empty() ? "" : " " + why_no_members(nodes) + "; " + how_to_remove(nodes) + ".";
+}
+
+/// Returns words such as " in 2 regions", if every node names its place and there are several.
+std::string spread_words(const std::vector<NodeView>& nodes) {
+  std::set<std::string> regions;
+  std::set<std::string> zones;
+  for (const auto& node : nodes) {
+    if (!is_member(node)) continue;
+    regions.insert(region_of(node.locality));
+    zones.insert(zone_of(node.locality));
+  }
+  const auto are_several = [](const auto& all) { return all.size() > 1 && !all.contains(""); };
+  if (are_several(regions)) return " in " + std::to_string(regions.size()) + " regions";
+  return are_several(zones) ? " in " + std::to_string(zones.size()) + " zones" : "";
+}
+
+std::string replication_sentence(const Contents& contents) {
+  if (contents.tables == 0) return " It has no tables of yours yet.";
+  if (!contents.replicas_min || !contents.replicas_max) return "";
+  std::string subject = "Each table";
+  if (contents.tables == 1) subject = "Its table";
+  if (contents.tables > 1) {
+    subject = (contents.databases > 1 ? "Each of their " : "Each of its ") +
+              report::with_commas(*contents.tables) + " tables";
+  }
+  const bool vary = contents.replicas_min != contents.replicas_max;
+  return " " + subject + " has " + (vary ? std::to_string(*contents.replicas_min) + " to " : "") +
+         report::count(*contents.replicas_max, "replica", "replicas") + ".";
+}
+
+/// Describes the cluster, and leaves out what is not known. For example: "5 nodes in 2 regions run
+/// the database bank. Each of its 15 tables has 3 replicas." Pure.
+std::string description_of(const ClusterSnapshot& snapshot) {
+  const auto nodes = snapshot.cluster.nodes_expected;
+  const auto& contents = snapshot.cluster.contents;
+  std::string what = "this cluster";
+  if (contents.databases == 1) what = "the database " + contents.database;
+  if (contents.databases > 1) what = report::with_commas(*contents.databases) + " databases";
+  return report::count(nodes, "node", "nodes") + spread_words(snapshot.nodes) +
+         (nodes == 1 ? " runs " : " run ") + what + "." + replication_sentence(contents);
+}
+
+/// Gives the value of each mark for one snapshot.
+struct Words {
+  const Situation& situation;
+  const ClusterSnapshot& snapshot;
+  const Sample& sample;
+  const std::string who = gone_words(situation.missing, snapshot.nodes);
+
+  /// Names the open faults: "kill n2 and latency on n3".
+  [[nodiscard]] std::string faults() const {
+    std::vector<std::string> names;
+    for (const auto& group : groups_of(open_faults(snapshot, {}))) {
+      names.push_back(line_of(group, LineCode::fault_began, {}, snapshot.nodes).sentence);
+      names.back().replace(0, 1, lower(names.back().substr(0, 1)));
+      if (const auto delay = delay_of(group); !delay.empty()) names.back() += " (" + delay + ")";
+    }
+    return listed(names);
+  }
+
+  [[nodiscard]] std::string tables() const {
+    const auto tables = snapshot.judgement.tables_with_quorum;
+    if (tables == Availability::unknown) return "writes may wait";
+    return tables == Availability::one_side ? "every table is available on the larger side"
+                                            : "every table is available";
+  }
+
+  /// Returns whether more tables than the named ones may be unavailable.
+  [[nodiscard]] bool may_be_more() const {
+    const auto& outage = sample.outage;
+    return sample.without_quorum > 0 &&
+           (!outage.tables_total ||
+            (snapshot.judgement.at_least && outage.tables_unavailable < outage.tables_total));
+  }
+
+  [[nodiscard]] std::string ranges_lost() const {
+    return ranges_have(sample.without_quorum.value_or(0), snapshot.judgement.at_least) +
+           " no quorum";
+  }
+
+  /// The title counts the user's tables, and the list of them is in the snapshot.
+  [[nodiscard]] std::string outage_title() const {
+    const auto number = sample.outage.tables_unavailable;
+    if (number == 0) return capital(ranges_lost());
+    return std::format("{}{} {} unavailable", may_be_more() && number > 2 ? "At least " : "",
+                       table_words(sample.outage.tables, number), number == 1 ? "is" : "are");
+  }
+
+  [[nodiscard]] std::string outage_text() const {
+    const auto& outage = sample.outage;
+    const auto number = outage.tables_unavailable;
+    std::string text = who;
+    if (number > 0) add_item(text, ": ", ranges_lost());
+    if (number > 0 && number <= 2 && !outage.tables_total)
+      text += ", and other tables may share them";
+    // Once every table is unavailable, it no longer matters what else has stopped.
+    if (!outage.system.empty() && (number == 0 || number != outage.tables_total))
+      add_item(text, "; ",
+               (number > 0 ? "that also stops " : "that stops ") + listed(outage.system));
+    if (outage.tables_total && may_be_more() && number <= 2) {
+      add_item(text, "; ",
+               number == 0 ? "your tables may be affected" : "other tables may be affected");
+    } else if (number == 0 && outage.tables_total > 0) {
+      add_item(text, "; ",
+               outage.probe_table ? "Faultline's test table is affected, but none of your tables"
+                                  : "no range of your tables has lost quorum");
+    }
+    return sentence(text);
+  }
+
+  /// Names what may make clients fail. The faults of clients spare the probe.
+  [[nodiscard]] std::string cause() const {
+    const bool may_be_fault = snapshot.judgement.clients.source != ClientSource::probe ||
+                              !std::ranges::all_of(snapshot.faults, spares_node, &FaultView::kind);
+    auto text = who.empty() && may_be_fault ? faults() : who;
+    add_item(text, "; ",
+             sample.without_quorum ? "every range has quorum" : "quorum is not known now");
+    return sentence(text);
+  }
+
+  [[nodiscard]] std::string nodes_are(const std::vector<NodeId>& nodes) const {
+    return named_nodes(nodes, snapshot.nodes).with("is", "are");
+  }
+
+  [[nodiscard]] std::string returned() const {
+    const auto& nodes = sample.catch_up.nodes;
+    const auto subject = nodes.empty() ? "replicas are" : nodes_are(nodes);
+    return subject + (sample.catch_up.state == CatchUpState::behind ? " catching up" : " back");
+  }
+
+  [[nodiscard]] std::string degradation() const {
+    if (sample.underreplicated > 0) return "some ranges are under-replicated; " + tables();
+    if (!snapshot.connectivity.sentence.empty()) return snapshot.connectivity.sentence;
+    if (snapshot.verdict.has_cuts) return "checking the connections between nodes";
+    return "available, but degraded";
+  }
+
+  /// A source that was tried but never read may have a wrong address, for example.
+  [[nodiscard]] std::string unread() const {
+    const auto gossip = std::ranges::find(snapshot.sources, "gossip", &SourceHealth::name);
+    if (gossip == snapshot.sources.end() || !gossip->took_ms || gossip->read_at) return "";
+    return std::format(" The cluster cannot be read: {}.", gossip->error);
+  }
+
+  [[nodiscard]] std::string value_of(std::string_view mark) const {
+    const auto& verdict = snapshot.verdict;
+    const auto* problem = situation.problem;
+    if (mark == "Verdict") return sentence(verdict.sentence);
+    if (mark == "who") return who;
+    if (mark == "who;") return who.empty() ? "" : who + "; ";
+    if (mark == "tables") return tables();
+    if (mark == "faults") return faults();
+    if (mark == "outage") return outage_title();
+    if (mark == "Outage") return outage_text();
+    if (mark == "Cause") return cause();
+    if (mark == "returned") return returned();
+    if (mark == "degraded") return degradation();
+    if (mark == "unread") return unread();
+    if (mark == "removal") return removal_sentence(snapshot);
+    if (mark == "Catch-up") return sentence(sample.catch_up.sentence);
+    if (mark == "Detail") return sentence(problem->detail);
+    if (mark == "sides") return sample.partition->sentence;
+    if (mark == "leaving") return gone_words(leaving_nodes(snapshot), snapshot.nodes);
+    if (mark == "problem" || mark == "unreachable")
+      return problem == nullptr ? "No node answers" : std::string{kind_of(problem->code).headline};
+    if (mark == "one side")
+      return std::format("{} isolated: only {} can write",
+                         nodes_are(sample.partition->sides.back().nodes),
+                         sample.partition->sides.front().name);
+    if (mark == "stall")
+      return verdict.stuck_nodes.empty()
+                 ? "writes may stall"
+                 : "writes are stuck on " + named_nodes(verdict.stuck_nodes, snapshot.nodes).name;
+    if (mark == "clients") {
+      const auto source = snapshot.judgement.clients.source;
+      return (source == ClientSource::probe ? "some " : "many ") + client_words(source);
+    }
+    if (mark == "doubt") {
+      if (verdict.state == VerdictState::settling) return "checking quorum";
+      return verdict.checking == Checking::members ? "not known yet" : "quorum is not known";
+    }
+    if (mark == "scenario") {
+      const auto& run = *running_scenario(snapshot);
+      return std::format("{}, step {} of {}", run.name, run.step, run.steps_total);
+    }
+    if (mark == "cluster")
+      return description_of(snapshot) + (verdict.has_remarks ? " " + value_of("Verdict") : "");
+    const auto margin = *verdict.can_lose_nodes;
+    if (margin == 0) return ", but no node can fail";
+    return std::format(": any {} can fail", margin == 1 ? "one node" : counted(margin, "node"));
+  }
+
+  [[nodiscard]] std::string filled(std::string_view words) const {
+    return fill_marks(words, [&](std::string_view mark) { return value_of(mark); });
+  }
+
+  /// The name of a table or a scenario keeps its case.
+  [[nodiscard]] std::string title(std::string_view words) const {
+    return words == "{outage}" || words == "{scenario}" ? filled(words) : capital(filled(words));
+  }
+};
+
+/// Returns the headline of a re-replication, while nodes stay down and nothing else needs to be
+/// said. A node stops being a member with its last replica, but it stays the story.
+std::optional<Headline> headline_of_rebuild(const Words& words) {
+  const auto& [situation, snapshot, sample, who] = words;
+  const auto is_well = [](const NodeView& node) {
+    const auto code = node.status.code;
+    return !is_member(node) ||
+           (!node.status.ours && (code == NodeCode::live || code == NodeCode::back));
+  };
+  if (!sample.rebuild || situation.code < node_down || !snapshot.cluster.missing_stores.empty() ||
+      snapshot.judgement.tables_with_quorum != Availability::available)
+    return std::nullopt;
+  const bool is_over = sample.rebuild->rebuild.stage == RebuildStage::rebuilt && sample.available &&
+                       situation.code > catching_up && std::ranges::all_of(snapshot.nodes, is_well);
+  if (situation.code != node_down && !is_over) return std::nullopt;
+  auto headline = rebuild_headline(*sample.rebuild, snapshot, who);
+  if (headline)
+    headline->nodes = is_over ? sample.rebuild->rebuild.nodes : ids_of(situation.missing);
+  if (headline && is_over) headline->text += removal_sentence(snapshot);
+  return headline;
+}
+
+/// Returns the nodes that the title names.
+std::vector<NodeId> nodes_of(const Situation& situation, const ClusterSnapshot& snapshot) {
+  if (situation.code == not_serving) return situation.problem->nodes;
+  if (situation.code == catching_up) return snapshot.healing.catch_up.nodes;
+  if (situation.code == node_leaving) return ids_of(leaving_nodes(snapshot));
+  if (situation.code == writes_stall && situation.missing.empty())
+    return snapshot.verdict.stuck_nodes;
+  return situation.code == unreachable ? std::vector<NodeId>{} : ids_of(situation.missing);
+}
+
+}  // namespace
+}  // namespace headline_words
+
+Worded words_of(const Situation& situation, const ClusterSnapshot& snapshot, const Sample& sample) {
+  using namespace headline_words;
+  const Words words{situation, snapshot, sample};
+  if (auto rebuild = headline_of_rebuild(words)) return {*std::move(rebuild)};
+  const auto& row = kRows.at(std::to_underlying(situation.code));
+  Headline now{row.code,
+               row.tone,
+               row.unsure,
+               words.title(row.title),
+               words.filled(row.text),
+               nodes_of(situation, snapshot)};
+  if (situation.code == checking && !now.nodes.empty()) now.tone = Tone::risk;
+  if (situation.code == leases_move && situation.clients_fail) now.tone = Tone::hurt;
+  if (situation.code == writes_stall && situation.missing.empty())
+    now.code = Code::replicas_missing;
+  if (situation.code == writes_stall && situation.clients_fail) now.code = Code::clients_fail;
+  // The title calls such nodes down, while their own status says that they are starting.
+  auto starting = situation.missing;
+  std::erase_if(starting, [](const auto& node) { return node.second != NodeCode::starting; });
+  if (!starting.empty())
+    add_item(now.text, " ",
+             sentence(words.nodes_are(ids_of(starting)) + " starting, but not serving yet"));
+  return {std::move(now), words.title(row.past_title)};
+}
+
+}  // namespace faultline::judge
