@@ -34,7 +34,8 @@ def write_report(folder: pathlib.Path, api: wire.Chaos, exporter: cluster.Daemon
     )
     done = experiment(api, "done once", "crdb-1", 2, expect={"writes_lost": 0})
     until(lambda: api.get(done).json["state"] == "done", 60, "the experiment is done")
-    [stored] = until(lambda: list(folder.glob("recorder/reports/*.gz")), 120, "a report is stored")
+    reports = folder / "recorder/reports"  # Each has its replay beside it, as .ndjson.gz.
+    [stored] = until(lambda: list(reports.glob("*.json.gz")), 120, "a report is stored")
     name = stored.name.partition("-")[2].removesuffix(".json.gz")
     (folder / "report.json").write_bytes(wire.call(f"{exporter.url}/api/v1/reports/{name}").body)
     (folder / "recording.ndjson").write_bytes(wire.call(f"{exporter.url}/api/v1/recording").body)
