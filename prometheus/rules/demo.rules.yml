@@ -88,6 +88,10 @@ groups:
         expr: >-
           (
             max by (cluster, node_id) (faultline_node_liveness{state=~"suspect|dead"}) == 1
+            unless (
+              max by (cluster, node_id) (faultline_node_process{state="reachable"}) == 1
+              and on (cluster) (cluster:faultline_verdict:unavailable or max by (cluster) (faultline_node_liveness{state="live"}) == 0)
+            )
             or max by (cluster, node_id) (faultline_node_process{state=~"unreachable|unresponsive"}) == 1
             unless on (cluster) max by (cluster) (faultline_up) == 0
           )
@@ -108,7 +112,7 @@ groups:
             {{- else -}}
             Its process does not respond. It is stopped, paused or unreachable.
             {{- end }}
-            {{- with printf "max(faultline_verdict_can_lose_nodes{cluster=%q}) == 0" $labels.cluster | query }} If one more node fails, data becomes unavailable.{{ end }}
+            {{- with printf "max(faultline_verdict_can_lose_nodes{cluster=%q}) == 0 unless on () cluster:faultline_verdict:unavailable{cluster=%q}" $labels.cluster $labels.cluster | query }} If one more node fails, data becomes unavailable.{{ end }}
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineNodeDown.md'
 
       - alert: FaultlineNodeFlapping

@@ -96,11 +96,15 @@ groups:
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineClusterNotMonitored.md'
 
       # A rolling restart takes a node away for a minute or two, so a node that is down is a ticket after 5 minutes.
-      # Who reaches no node at all cannot tell which one is down.
+      # Who reaches no node at all cannot tell which one is down. In an outage the surviving nodes cannot renew their liveness either.
       - alert: FaultlineNodeDown
         expr: >-
           (
             max by (cluster, node_id) (faultline_node_liveness{state=~"suspect|dead"}) == 1
+            unless (
+              max by (cluster, node_id) (faultline_node_process{state="reachable"}) == 1
+              and on (cluster) (cluster:faultline_verdict:unavailable or max by (cluster) (faultline_node_liveness{state="live"}) == 0)
+            )
             or max by (cluster, node_id) (faultline_node_process{state=~"unreachable|unresponsive"}) == 1
             unless on (cluster) max by (cluster) (faultline_up) == 0
           )
@@ -121,7 +125,7 @@ groups:
             {{- else -}}
             Its process does not respond. It is stopped, paused or unreachable.
             {{- end }}
-            {{- with printf "max(faultline_verdict_can_lose_nodes{cluster=%q}) == 0" $labels.cluster | query }} If one more node fails, data becomes unavailable.{{ end }}
+            {{- with printf "max(faultline_verdict_can_lose_nodes{cluster=%q}) == 0 unless on () cluster:faultline_verdict:unavailable{cluster=%q}" $labels.cluster $labels.cluster | query }} If one more node fails, data becomes unavailable.{{ end }}
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineNodeDown.md'
 
       # Three times down and up. From v23.1 on, a node that came back stays suspect for 30 s, so only its process shows that it flaps.

@@ -444,3 +444,19 @@ tests:
         exp_samples:
           - {labels: '{cluster="prod",alertname="FaultlineNodeDown",severity="warning"}', value: 1}
           - {labels: '{cluster="prod",alertname="FaultlineForecastMissing",severity="warning"}', value: 1}
+
+  - name: a node that responds is not down while no node is live, but it is beside a live one
+    interval: 15s
+    input_series:
+      - {series: 'faultline_node_liveness{cluster="none",node_id="1",state="live"}', values: '0x40'}
+      - {series: 'faultline_node_liveness{cluster="none",node_id="1",state="dead"}', values: '1x40'}
+      - {series: 'faultline_node_process{cluster="none",node_id="1",state="reachable"}', values: '1x40'}
+      - {series: 'faultline_node_liveness{cluster="some",node_id="1",state="live"}', values: '0x40'}
+      - {series: 'faultline_node_liveness{cluster="some",node_id="1",state="dead"}', values: '1x40'}
+      - {series: 'faultline_node_process{cluster="some",node_id="1",state="reachable"}', values: '1x40'}
+      - {series: 'faultline_node_liveness{cluster="some",node_id="2",state="live"}', values: '1x40'}
+    promql_expr_test:
+      - expr: count by (cluster, node_id) (ALERTS{alertname="FaultlineNodeDown"})
+        eval_time: 9m
+        exp_samples:
+          - {labels: '{cluster="some",node_id="1"}', value: 1}

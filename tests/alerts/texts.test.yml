@@ -14,6 +14,8 @@ tests:
       - {series: 'faultline_node_info{cluster="out",node_id="1",address="crdb-1:26257",instance="e"}', values: '1x99'}
       - {series: 'faultline_node_info{cluster="out",node_id="2",address="crdb-2:26257",instance="e"}', values: '1x99'}
       - {series: 'faultline_node_info{cluster="out",node_id="3",address="crdb-3:26257",instance="e"}', values: '1x99'}
+      - {series: 'faultline_verdict_can_lose_nodes{cluster="out",instance="e"}', values: '0x99'}
+      - {series: 'faultline_node_liveness{cluster="out",node_id="1",state="suspect",instance="e"}', values: '1x99'}
       - {series: 'faultline_node_process{cluster="out",node_id="1",state="reachable",instance="e"}', values: '1x99'}
       - {series: 'faultline_node_process{cluster="out",node_id="2",state="unreachable",instance="e"}', values: '1x99'}
       - {series: 'faultline_node_process{cluster="out",node_id="3",state="unresponsive",instance="e"}', values: '1x99'}
