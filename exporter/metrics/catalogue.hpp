@@ -52,7 +52,7 @@ inline constexpr Metric kCatalogue[] = {
      "absent when unknown."},
     {"faultline_survives", Kind::gauge, "level",
      "Whether every database survives the loss of any one node, zone or region, with the current "
-     "replica placement; absent when unknown, such as when localities lack that tier.",
+     "replica placement; absent when unknown, or if all nodes are in one zone or region.",
      "placement"},
     {"faultline_database_survives", Kind::gauge, "database,level",
      "Whether this database survives the loss of any one node, zone or region; only the first 200 "
@@ -86,7 +86,8 @@ inline constexpr Metric kCatalogue[] = {
     {"faultline_rebuild_dead_timestamp_seconds", Kind::gauge, "node_id",
      "When a node that is down is, or was, declared dead, in seconds since the epoch; absent when "
      "unknown."},
-    {"faultline_node_info", Kind::info, "node_id,address,sql_address,locality,version",
+    {"faultline_node_info", Kind::info,
+     "node_id,address,sql_address,locality,locality_region,locality_zone,version",
      "Information that a node reports about itself; always 1.", "gossip"},
     {"faultline_node_liveness", Kind::states, "node_id,state",
      "The node's liveness as the cluster reports it; 1 for the current state.", "gossip"},

@@ -8,6 +8,7 @@
 
 #include "common/cluster/links.hpp"
 #include "common/cluster/membership.hpp"
+#include "common/cluster/node_names.hpp"
 #include "exporter/metrics/families.hpp"
 #include "exporter/observe/nodes/standing.hpp"
 #include "exporter/safety/survival.hpp"
@@ -89,14 +90,18 @@ void add_rebuild(Families& page, const ClusterSnapshot& snapshot) {
   }
 }
 
-void add_survival(Families& page, const std::vector<DatabaseSurvival>& databases) {
+/// Nobody expects a cluster to survive its only zone or region, unless an alert names that as a
+/// database's goal. So the databases keep such a level, as in `faultline survival --require`.
+void add_survival(Families& page, const Survival& survival) {
   constexpr std::size_t kDatabasesMax = 200;
+  const auto& databases = survival.databases;
   const auto gauge = [](YesNo answer) {
     return answer == YesNo::cannot_tell ? std::nullopt : std::optional{answer == YesNo::yes};
   };
   for (const auto level : questions::kSurvivalLevels) {
     const Labels::value_type label{"level", std::string{to_string(level)}};
-    page.add("faultline_survives", {label}, gauge(questions::all_survive(databases, level)));
+    if (!std::ranges::contains(survival.undivided, level))
+      page.add("faultline_survives", {label}, gauge(questions::all_survive(databases, level)));
     for (std::size_t i = 0; i < std::min(databases.size(), kDatabasesMax); ++i) {
       page.add("faultline_database_survives", {{"database", databases[i].name}, label},
                gauge(databases[i].at(level).survives));
@@ -110,6 +115,8 @@ void add_node(Families& page, const NodeView& node, WallTime now) {
   info.push_back({"address", node.address});
   info.push_back({"sql_address", node.sql_address});
   info.push_back({"locality", node.locality});
+  info.push_back({"locality_region", place_name(region_of(node.locality))});
+  info.push_back({"locality_zone", place_name(zone_of(node.locality))});
   info.push_back({"version", node.version});
   page.add("faultline_node_info", info, 1);
   page.add_states("faultline_node_liveness", labels, node.liveness.state);
@@ -228,7 +235,7 @@ void add_reservations(Families& page, const ClusterSnapshot& snapshot) {
 }
 
 void add_all(Families& page, const ClusterSnapshot* snapshot, const observe::EventCounts& events,
-             WallTime now, const std::vector<DatabaseSurvival>& survival) {
+             WallTime now, const Survival& survival) {
   page.add("faultline_up", {}, snapshot != nullptr && observe::any_answers(*snapshot));
   for (std::size_t i = 0; i < events.size(); ++i) {
     page.add("faultline_events_total", {{"kind", std::string{kNames<EventKind>[i]}}}, events[i]);
@@ -302,7 +309,7 @@ std::string LastScrape::renew(const std::function<void(Families&)>& add,
 
 std::string render_cluster(const ClusterSnapshot* snapshot, const observe::EventCounts& events,
                            WallTime now, const std::vector<std::string>& collect,
-                           const std::vector<DatabaseSurvival>& survival, LastScrape* last) {
+                           const Survival& survival, LastScrape* last) {
   const auto add = [&](Families& page) { add_all(page, snapshot, events, now, survival); };
   return last != nullptr ? last->renew(add, collect) : LastScrape{}.renew(add, collect);
 }

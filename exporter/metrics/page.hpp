@@ -39,8 +39,7 @@ class LastScrape {
 [[nodiscard]] std::string render_cluster(const ClusterSnapshot* snapshot,
                                          const observe::EventCounts& events, WallTime now,
                                          const std::vector<std::string>& collect = {},
-                                         const std::vector<DatabaseSurvival>& survival = {},
-                                         LastScrape* last = nullptr);
+                                         const Survival& survival = {}, LastScrape* last = nullptr);
 
 /// A cluster whose observer is frozen: only the time of its `last` snapshot, which may be null.
 [[nodiscard]] std::string render_frozen(const ClusterSnapshot* last);

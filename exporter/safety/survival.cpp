@@ -481,7 +481,7 @@ std::vector<PlaceLoss> forecast_losses(const ImpactBasis& basis) {
   });
 }
 
-std::vector<DatabaseSurvival> survival_gauges(const ImpactBasis* basis, WallTime now) {
+Survival survival_gauges(const ImpactBasis* basis, WallTime now) {
   if (basis == nullptr || !doubt_of_all(*basis, now).empty()) return {};
   // A scrape does not wait for signs of life: what has been seen until now is all there is.
   ImpactQuestion question;
@@ -493,7 +493,7 @@ std::vector<DatabaseSurvival> survival_gauges(const ImpactBasis* basis, WallTime
   if (!nodes.unheard.empty() || basis->verdict.state == VerdictState::settling ||
       std::ranges::any_of(basis->nodes, is_cut))
     return {};
-  return survival_of(*basis, nodes.proven);
+  return {{}, {}, survival_of(*basis, nodes.proven), {}, undivided_levels(*basis)};
 }
 
 }  // namespace faultline::questions

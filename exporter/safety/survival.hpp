@@ -26,6 +26,6 @@ inline constexpr std::array kSurvivalLevels{SurvivalLevel::node, SurvivalLevel::
 [[nodiscard]] std::vector<PlaceLoss> forecast_losses(const ImpactBasis& basis);
 
 /// Returns for a scrape what each database survives, or nothing if unknown. `basis` may be null.
-[[nodiscard]] std::vector<DatabaseSurvival> survival_gauges(const ImpactBasis* basis, WallTime now);
+[[nodiscard]] Survival survival_gauges(const ImpactBasis* basis, WallTime now);
 
 }  // namespace faultline::questions

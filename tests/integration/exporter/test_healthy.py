@@ -92,6 +92,8 @@ def test_the_metrics_say_the_same_as_the_state(healthy, at_rest):
         assert m.value("faultline_node_replicas", node_id=node_id) == n["ranges"]
         [info] = [dict(key) for key in m.series("faultline_node_info") if dict(key)["node_id"] == str(node_id)]
         assert info["address"] == n["address"] and info["locality"] == n["locality"]
+        tiers = dict(tier.split("=") for tier in n["locality"].split(","))
+        assert (info["locality_region"], info["locality_zone"]) == (tiers["region"], "{region}-{zone}".format(**tiers))
 
 
 def test_each_source_says_whether_and_when_it_was_read(healthy, at_rest):

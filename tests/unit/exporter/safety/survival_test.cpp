@@ -220,6 +220,18 @@ TEST(Survival, ARangeFarBehindThoseThatAreKeptByNameIsFoundAndNamed) {
   EXPECT_EQ(zone.ranges.at(0).range_id, cluster.part.groups.ranges());
 }
 
+TEST(Survival, TheOnlyRegionHasNoGaugeForTheClusterButOneForTheGoalOfADatabase) {
+  auto cluster = LaidOut::in_zones(3, 3);
+  cluster.add("/Table/106", {1, 2, 3});
+  test::name_tables(cluster.part, {{106, "bank.cards"}});
+  const ClusterSnapshot snapshot;
+  const auto page = metrics::render_cluster(&snapshot, {}, LaidOut::kNow, {},
+                                            survival_gauges(&cluster.basis(), LaidOut::kNow));
+  EXPECT_THAT(page, HasSubstr("faultline_survives{level=\"zone\"} 1"));
+  EXPECT_THAT(page, Not(HasSubstr("faultline_survives{level=\"region\"}")));
+  EXPECT_THAT(page, HasSubstr("faultline_database_survives{database=\"bank\",level=\"region\"} 0"));
+}
+
 TEST(Survival, TheGaugesFollowTheNodesAndAreAbsentWhenUnknown) {
   auto cluster = three_regions();
   cluster.basis();
