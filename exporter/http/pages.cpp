@@ -6,6 +6,7 @@
 
 #include "common/base/gzip.hpp"
 #include "common/base/text.hpp"
+#include "common/cluster/node_names.hpp"
 #include "common/recording/line_reader.hpp"
 #include "common/recording/recording.hpp"
 #include "common/report/formats.hpp"
@@ -165,22 +166,34 @@ Reply timeline_page(const Subject& subject, Query& query) {
   return json_page(wire::to_json(page));
 }
 
+/// Lists every node, or fails: Prometheus drops the targets that a list lacks, and keeps them after
+/// a failure. Only a node itself can name its HTTP address. One that has been down since we started
+/// is listed at the address that it advertised, so that Prometheus sees a target that is down. One
+/// that runs is waited for, and then listed without a target, so that it cannot hide the others.
 Reply nodes_page(const Subject& subject, Query& /*query*/) {
+  constexpr std::chrono::seconds kAddressAwaitedFor{30};
   const SnapshotPtr latest = subject.cluster->board().latest();
-  // An empty list would take the nodes away; after a failure Prometheus keeps them.
-  if (!latest || latest->nodes.empty()) return not_yet("no node of the cluster is known yet");
+  if (!latest || latest->nodes.empty() || !latest->cluster.nodes_known)
+    return not_yet("the cluster has not listed its nodes yet");
   json groups = json::array();
   for (const auto& node : latest->nodes) {
-    if (!node.http_address || node.liveness.state == Liveness::decommissioned) continue;
+    if (node.liveness.state == Liveness::decommissioned) continue;
+    const bool is_down = node.up == false;
+    if (!node.http_address && !is_down && node.process.since > latest->at - kAddressAwaitedFor)
+      return not_yet("the HTTP address of " + node_name(node.id) + " is not known yet");
+    const auto target = node.http_address.value_or(is_down ? node.address : "");
     json labels{{"__metrics_path__", "/_status/vars"},
-                {"__scheme__", subject.cluster->over_tls(*node.http_address) ? "https" : "http"},
+                {"__scheme__", subject.cluster->over_tls(target) ? "https" : "http"},
                 {"__meta_faultline_node_id", std::to_string(node.id.value)},
                 {"__meta_faultline_address", node.address},
                 {"__meta_faultline_locality", node.locality},
+                {"__meta_faultline_locality_region", place_name(region_of(node.locality))},
+                {"__meta_faultline_locality_zone", place_name(zone_of(node.locality))},
                 {"__meta_faultline_version", node.version},
                 {"__meta_faultline_cluster_id", latest->cluster.cluster_id.value_or("")}};
     if (!subject.name.empty()) labels["cluster"] = subject.name;
-    groups.push_back({{"targets", json::array({*node.http_address})}, {"labels", labels}});
+    groups.push_back(
+        {{"targets", target.empty() ? json::array() : json::array({target})}, {"labels", labels}});
   }
   return json_page(groups);
 }

@@ -1,4 +1,4 @@
-"""How the exporter starts: on several addresses, and while it is told to reload."""
+"""How the exporter starts: on several addresses, beside a dead node, and while it is told to reload."""
 
 import contextlib
 import os
@@ -10,7 +10,7 @@ import threading
 import pytest
 
 import wire
-from cluster import BIN, HOST, Daemon, free_ports, http_status, until
+from cluster import BIN, HOST, Cluster, Daemon, exporter, free_ports, http_status, until
 
 EXPORTER = [str(BIN / "faultline-exporter"), f"--cockroach.sql={HOST}:1"]
 
@@ -52,6 +52,31 @@ def test_it_listens_on_each_address(tmp_path, flags, reached_at, is_exposed):
         )
     finally:
         daemon.stop()
+
+
+def test_the_first_list_of_targets_has_all_nodes_although_one_is_dead(tmp_path):
+    nodes = Cluster(tmp_path, nodes=4)
+    daemon = exporter(tmp_path, nodes.nodes[:1])
+
+    def listed():
+        answer = wire.call(daemon.url + "/sd")
+        assert answer.status in (200, 503)
+        return answer.status == 200 and answer
+
+    with contextlib.closing(nodes):
+        nodes.start()
+        witness = exporter(tmp_path, nodes.nodes, name="witness")
+        try:
+            witness.start()
+            until(lambda: wire.state(witness)["verdict"]["can_lose_nodes"] == 1, 90, "it is whole")
+            nodes.kill(4)
+            daemon.start()
+            groups = until(listed, 90, "the nodes are listed").json
+        finally:
+            witness.stop()
+            daemon.stop()
+    wanted = [node.http_address for node in nodes.nodes[:3]] + [nodes.node(4).address]
+    assert sorted(group["targets"] for group in groups) == sorted([one] for one in wanted)
 
 
 def test_one_address_that_is_taken_ends_the_start():

@@ -155,22 +155,49 @@ TEST(GateTest, AResultIsRememberedBothWays) {
   EXPECT_EQ(gate.knows(kRight), true);
 }
 
-TEST(ServiceDiscovery, ListsTheNodesWhoseMetricsPageIsKnown) {
-  auto snapshot = sample_snapshot(1);
-  snapshot.nodes[0].http_address = "127.0.0.1:8080";
-  snapshot.nodes[1].http_address = "127.0.0.1:8081";
-  snapshot.nodes[1].liveness.state = Liveness::decommissioned;
-  snapshot.nodes[0].locality = "a=\"\n";
+Reply discovery_of(const ClusterSnapshot& snapshot) {
   const auto cluster = std::make_shared<FakeCluster>();
   cluster->board().publish(share(snapshot), {});
   Query query{""};
-  EXPECT_EQ(nodes_page({cluster}, query).body,
+  return nodes_page({cluster}, query);
+}
+
+TEST(ServiceDiscovery, ListsTheNodesThatAreNotDecommissioned) {
+  auto snapshot = sample_snapshot(1, 2);
+  snapshot.nodes[0].http_address = "127.0.0.1:8080";
+  snapshot.nodes[1].http_address = "127.0.0.1:8081";
+  snapshot.nodes[1].liveness.state = Liveness::decommissioned;
+  snapshot.nodes[0].locality = "region=eu,az=b,a=\"\n";
+  EXPECT_EQ(discovery_of(snapshot).body,
             "[{\"labels\":{\"__meta_faultline_address\":\"127.0.0.1:26257\","
             "\"__meta_faultline_cluster_id\":\"0a1a69d2\","
-            "\"__meta_faultline_locality\":\"a=\\\"\\n\",\"__meta_faultline_node_id\":\"1\","
+            "\"__meta_faultline_locality\":\"region=eu,az=b,a=\\\"\\n\","
+            "\"__meta_faultline_locality_region\":\"eu\","
+            "\"__meta_faultline_locality_zone\":\"eu-b\",\"__meta_faultline_node_id\":\"1\","
             "\"__meta_faultline_version\":\"v22.1.0\",\"__metrics_path__\":\"/_status/"
             "vars\",\"__scheme__\":\"http\"},"
             "\"targets\":[\"127.0.0.1:8080\"]}]");
+}
+
+TEST(ServiceDiscovery, FailsUntilTheClusterHasListedItsNodes) {
+  auto snapshot = sample_snapshot(1, 1);
+  snapshot.nodes[0].http_address = "127.0.0.1:8080";
+  snapshot.cluster.nodes_known = false;
+  EXPECT_EQ(discovery_of(snapshot).status, 503);
+}
+
+TEST(ServiceDiscovery, WaitsForTheAddressOfARunningNodeButNotForOneThatIsDown) {
+  auto snapshot = sample_snapshot(1, 2);
+  snapshot.nodes[0].http_address = "127.0.0.1:8080";
+  auto& second = snapshot.nodes[1];
+  second.process.since = snapshot.at;
+  second.up = true;
+  EXPECT_EQ(discovery_of(snapshot).status, 503);
+  second.up = false;
+  EXPECT_TRUE(discovery_of(snapshot).body.contains(R"("targets":["127.0.0.1:26258"])"));
+  second.up = true;
+  snapshot.at += std::chrono::seconds{30};
+  EXPECT_TRUE(discovery_of(snapshot).body.contains(R"("targets":[])")) << "it is out of reach";
 }
 
 }  // namespace
