@@ -26,10 +26,18 @@ std::set<NodeId> lasting_members(const ImpactBasis& basis, const NodeRoles& role
   return nodes;
 }
 
+/// Inherited constraints can ask for more replicas than a table has, and are then never met.
+std::int64_t constrained_replicas(const ZoneConfig& config) {
+  std::int64_t sum = 0;
+  for (const auto& one : config.constraints) sum += one.of_voters ? 0 : one.replicas;
+  return sum;
+}
+
 class ZoneComparison {
  public:
-  explicit ZoneComparison(const ImpactBasis& basis)
-      : placement_(*basis.placement),
+  ZoneComparison(const ImpactBasis& basis, TableProgress& best)
+      : best_(best),
+        placement_(*basis.placement),
         rules_(basis),
         roles_(roles_of(basis)),
         nodes_(lasting_members(basis, roles_)) {}
@@ -77,11 +85,16 @@ class ZoneComparison {
     if (table.own != nullptr) {
       for (const auto& share : table.own->shares) add_group(share.group);
     }
+    // A cluster moves only towards its configuration, so a step back shows that ours is outdated.
+    if (std::pair{fewest, meets_constraints} < best_[table.id]) return;
+    best_[table.id] = {fewest, meets_constraints};
     const auto wants = counted(config.replicas, "replica") + " and ";
     const auto has = " " + std::to_string(fewest);
-    if (fewest < config.replicas && roles_.counted < config.replicas) {
-      const auto why = std::string{", because there "} + (roles_.counted == 1 ? "is" : "are") +
-                       " only " + counted(roles_.counted, "node");
+    const auto possible = std::min(roles_.counted, voters_wanted(config.replicas, roles_.counted));
+    if (fewest < config.replicas && fewest >= possible) {
+      const auto why =
+          (roles_.counted == 1 ? ", because there is only " : ", because there are only ") +
+          counted(roles_.counted, "node");
       lasting_[{"wants " + wants + "has" + has + why, "want " + wants + "have" + has + why}].insert(
           owner);
     } else if (zones.is_hidden) {
@@ -90,7 +103,7 @@ class ZoneComparison {
       passing_[{"wants " + wants + "has" + has + " so far",
                 "want " + wants + "have" + has + " so far"}]
           .insert(owner);
-    } else if (!meets_constraints) {
+    } else if (!meets_constraints && constrained_replicas(config) <= config.replicas) {
       passing_[{"has replicas that are not yet where its constraints want them",
                 "have replicas that are not yet where their constraints want them"}]
           .insert(owner);
@@ -119,6 +132,7 @@ class ZoneComparison {
     return all;
   }
 
+  TableProgress& best_;
   const sources::PlacementPart& placement_;
   const ZoneRules rules_;
   const NodeRoles roles_;
@@ -141,10 +155,6 @@ std::string few_names(const std::set<std::string>& names) {
   return listed(first);
 }
 
-ZoneDifferences compare_with_zones(const ImpactBasis& basis) {
-  return ZoneComparison{basis}.compare();
-}
-
 ComparedZones follow_zones(const ComparedZones& before, const ImpactBasis& basis) {
   if (!basis.placement || !basis.zones || !basis.liveness_known) return {};
   const auto roles = roles_of(basis);
@@ -156,7 +166,10 @@ ComparedZones follow_zones(const ComparedZones& before, const ImpactBasis& basis
   if (before.placement.lock() == basis.placement && before.zones.lock() == basis.zones &&
       before.nodes == nodes && before.members == roles.counted)
     return before;
-  return {basis.placement, basis.zones, std::move(nodes), roles.counted, compare_with_zones(basis)};
+  const bool is_same = before.zones.lock() == basis.zones && before.members == roles.counted;
+  auto best = std::make_shared<TableProgress>(is_same ? *before.best : TableProgress{});
+  auto differences = ZoneComparison{basis, *best}.compare();
+  return {basis.placement, basis.zones, nodes, roles.counted, std::move(differences), best};
 }
 
 }  // namespace faultline::observe

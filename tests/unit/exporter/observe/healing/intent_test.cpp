@@ -22,7 +22,7 @@ LaidOut shop() {
 }
 
 observe::ZoneDifferences differences_of(LaidOut& cluster) {
-  return observe::compare_with_zones(cluster.basis());
+  return observe::follow_zones({}, cluster.basis()).differences;
 }
 
 TEST(Intent, ADefaultClusterWithFewerThanFiveNodesMeetsIt) {
@@ -38,6 +38,47 @@ TEST(Intent, TooFewNodesForTheReplicasShowWithoutPrivilegesToo) {
   EXPECT_THAT(differences_of(cluster).lasting, said);
   cluster.hide_tables();
   EXPECT_THAT(differences_of(cluster).lasting, said);
+}
+
+TEST(Intent, TooFewNodesAreNoCauseWhileTheyCouldTakeMoreReplicas) {
+  auto cluster = LaidOut::in_zones(6, 3);
+  cluster.add("/Table/106", {1, 2, 3});
+  name_tables(cluster.part, {{106, "shop.orders"}});
+  cluster.configure(106, {"num_replicas = 7"});
+  EXPECT_THAT(differences_of(cluster).lasting, IsEmpty());
+  EXPECT_THAT(differences_of(cluster).passing,
+              ElementsAre("shop.orders wants 7 replicas and has 3 so far"));
+}
+
+TEST(Intent, ATableThatMovesAwayFromItsConfigurationIsNotComparedUntilThatIsReadAgain) {
+  const auto on = [](const std::vector<int>& nodes) {
+    auto cluster = LaidOut::in_zones(6, 3);
+    cluster.add("/Table/106", nodes);
+    name_tables(cluster.part, {{106, "shop.orders"}});
+    cluster.configure(106, {"num_replicas = 7"});
+    return cluster.basis();
+  };
+  const auto grown = on({1, 2, 3, 4, 5});
+  auto compared = observe::follow_zones({}, grown);
+  EXPECT_THAT(
+      compared.differences.lasting,
+      ElementsAre("shop.orders wants 7 replicas and has 5, because there are only 6 nodes"));
+  for (auto shrunk : {on({1, 2, 3}), on({1, 2, 4})}) {
+    shrunk.zones = grown.zones;
+    compared = observe::follow_zones(compared, shrunk);
+    EXPECT_THAT(compared.differences.lasting, IsEmpty());
+    EXPECT_THAT(compared.differences.passing, IsEmpty());
+  }
+  EXPECT_THAT(observe::follow_zones(compared, on({1, 2, 3})).differences.passing,
+              ElementsAre("shop.orders wants 7 replicas and has 3 so far"));
+}
+
+TEST(Intent, ConstraintsForMoreReplicasThanATableWantsAreNotAwaited) {
+  LaidOut cluster{{"region=eu", "region=eu", "region=us"}};
+  cluster.add("/Table/106", {1});
+  name_tables(cluster.part, {{106, "shop.orders"}});
+  cluster.configure(106, {"num_replicas = 1", "constraints = '{+region=eu: 1, +region=us: 1}'"});
+  EXPECT_THAT(differences_of(cluster).passing, IsEmpty());
 }
 
 TEST(Intent, ANodeIsMissingFromItsRegionOnceItIsDeadOrLeaves) {
