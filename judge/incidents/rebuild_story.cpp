@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <utility>
 
 #include "common/report/sentences.hpp"
 #include "common/report/tables.hpp"
@@ -60,7 +61,9 @@ std::vector<StoryLine> RebuildStory::lines_for(const Sample& sample,
   const auto are_rebuilt =
       report::count(counts.rebuilt, "replica is", "replicas are") + " re-replicated";
   const auto stage = rebuild.stage;
-  if ((stage == RebuildStage::waiting || stage == RebuildStage::copying) && counts.rebuilt > 0) {
+  const bool runs = stage == RebuildStage::waiting || stage == RebuildStage::copying;
+  const bool ran = std::exchange(is_running_, runs && sample.underreplicated != 0);
+  if (runs && counts.rebuilt > 0) {
     write(LineCode::copying, Tone::none, counts.rebuilt, "The first replica is re-replicated");
   } else if (stage == RebuildStage::rebuilt) {
     write(LineCode::rebuilt, Tone::none, counts.rebuilt,
@@ -70,7 +73,7 @@ std::vector<StoryLine> RebuildStory::lines_for(const Sample& sample,
     write(LineCode::no_free_node, Tone::risk, left, no_free_node_words(left));
   } else if (stage == RebuildStage::nowhere && !sample.rebuild->dead.empty()) {
     write(LineCode::no_free_node, Tone::risk, left, "No node can take the replicas");
-  } else if (stage == RebuildStage::returned && left > 0) {
+  } else if (stage == RebuildStage::returned && ran && left > 0) {
     write(LineCode::copying, Tone::none, counts.rebuilt,
           "Re-replication stops after " + report::with_commas(counts.rebuilt) + " of " +
               copies(counts.total) + ", because " + rebuild.outlook);

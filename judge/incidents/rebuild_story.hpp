@@ -48,6 +48,7 @@ class RebuildStory {
   std::set<NodeId> dead_;
   std::set<NodeId> dead_before_;   ///< The nodes that were dead before the incident.
   std::set<std::string> written_;  ///< The lines since a node was last declared dead.
+  bool is_running_ = false;        ///< Replicas were being replaced, so that this can stop.
 };
 
 }  // namespace faultline::judge

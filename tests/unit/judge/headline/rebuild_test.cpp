@@ -208,6 +208,26 @@ TEST_F(NodeLeftDead, TellsHowFarItGotWhenTheNodeReturnsHalfway) {
   EXPECT_THAT(report_at(90).summary, HasSubstr("the cluster re-replicated 15 of its 40 replicas"));
 }
 
+TEST_F(NodeLeftDead, TellsOnceThatItStopsAlthoughTheCountsChangeLater) {
+  kill_for(55);
+  declare_dead();
+  set_counts(15);
+  bring_back(55);
+  script.run(57);
+  counts()["total"] = 30;
+  EXPECT_THAT(story_at(60), Contains(HasSubstr("Re-replication stops")).Times(1));
+}
+
+TEST_F(NodeLeftDead, DoesNotStopAfterAllRangesAreFullyReplicated) {
+  kill_for(55);
+  declare_dead();
+  set_counts(15);
+  script.run(52).underreplicated = 0;
+  bring_back(55);
+  EXPECT_THAT(story_at(60), Contains("The first replica is re-replicated"));
+  EXPECT_THAT(story_at(60), Contains(HasSubstr("Re-replication stops")).Times(0));
+}
+
 TEST_F(NodeLeftDead, MeetsItsExpectationWhenAllCopiesAreRebuiltInTime) {
   kill_in_run(100);
   declare_dead();
