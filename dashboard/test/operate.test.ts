@@ -88,6 +88,15 @@ test('an unplanned failure shows the next action, its machine and since when', a
   expect(screen.queryByText('If you do nothing')).toBeNull();
 });
 
+test('the time beside a dead node is when it became unavailable, and says so', async () => {
+  const snapshot = watched();
+  const status = { code: 'dead', gone: true, gone_since_ms: snapshot.timestamp - 60_000 };
+  Object.assign(node(snapshot, 2), { status });
+  await open(snapshot);
+  const row = screen.getByTestId('row-n2').closest('tr');
+  expect(row?.textContent).toMatch(/Dead\s+· unavailable since \d\d:/);
+});
+
 test('of many nodes, those in trouble come first, and the filter takes several words', () => {
   const nodes = fleet(200);
   Object.assign(nodes[149] ?? {}, { status: { code: 'down', gone: true, ours: false } });

@@ -113,7 +113,11 @@
               {word}
             </span>
             {#if !gone && hasCut(node)}<span class="quiet">with a failed link</span>
-            {:else if changed}<span class="quiet wide">since {since(changed, now)}</span>{/if}
+            {:else if changed}
+              <span class="quiet wide">
+                {gone ? '· unavailable ' : ''}since {since(changed, now)}
+              </span>
+            {/if}
           </td>
           <td class="number num wide">{count(node.ranges)}</td>
           <td class="number num wide">{count(node.leader_ranges)}</td>
