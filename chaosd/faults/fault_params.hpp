@@ -40,7 +40,11 @@ struct FaultParams {
   }
 };
 
-/// "from n2, n3; received; 30 percent", for people; empty when there is nothing to say.
+/// "with n2, n3; what it receives; 30 % of packets", for people; empty when there is nothing to
+/// say.
 [[nodiscard]] std::string describe(const FaultParams& params, FaultKind kind);
+/// The same with numbers as "percent 30", for the hash of a plan. Schedules store the hashes that
+/// were accepted, so this text must stay the same between releases.
+[[nodiscard]] std::string text_to_hash(const FaultParams& params, FaultKind kind);
 
 }  // namespace faultline::chaos

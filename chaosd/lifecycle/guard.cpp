@@ -85,7 +85,8 @@ PlanInput Guard::input_of(const std::vector<Draft>& drafts,
     if (draft.is_of_quorum) input.of_quorum.insert(draft.record.target_id);
     const std::string obstacle = draft.free ? "" : draft.free.error().message;
     input.targets.push_back({view.kind, view.target, draft.record.target_id, view.node_id,
-                             draft.target.state, obstacle, view.detail,
+                             draft.target.state, obstacle,
+                             text_to_hash(draft.record.params, view.kind),
                              board_.nodes_of(draft.record.params.peers), draft.rehearsal,
                              draft.record.params.number("latency_ms")});
   }

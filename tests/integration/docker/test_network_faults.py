@@ -261,7 +261,7 @@ def test_sql_clients_wait_and_peers_and_what_was_there_do_not(bench, pair):
     earlier = netns.connect(stranger, at_one, PORT)
     fault = bench.inject("net.latency", one, path="sql", latency_ms=300, jitter_ms=50, duration_s=120)
     record = bench.await_fault(fault, "active", 20)
-    assert record["detail"] == "with its SQL clients; latency_ms 300; jitter_ms 50"
+    assert record["detail"] == "with its SQL clients; 300 ms; 50 ms of jitter"
 
     slow = netns.connect(stranger, at_one, PORT)
     took = [round_trip(slow) for _ in range(3)]

@@ -13,7 +13,7 @@ faultline_test(unit_chaosd_life LABEL unit
     experiments/experiment_schedule_test.cpp experiments/experiment_steps_test.cpp experiments/expected_alerts_test.cpp
     experiments/rebuilding_test.cpp
     experiments/schedule_test.cpp experiments/steady_state_test.cpp fault_point_throw.cpp faults/fault_test.cpp faults/limits_fault_test.cpp
-    faults/marked_fault_test.cpp faults/net_follow_test.cpp faults/overlap_test.cpp http/documents_schema_test.cpp http/documents_test.cpp
+    faults/fault_params_test.cpp faults/marked_fault_test.cpp faults/net_follow_test.cpp faults/overlap_test.cpp http/documents_schema_test.cpp http/documents_test.cpp
     http/experiment_request_test.cpp http/fault_request_test.cpp http/idempotency_test.cpp http/openapi_test.cpp
     kubernetes/pod_fault_test.cpp lifecycle/crash_test.cpp lifecycle/fault_ending_test.cpp lifecycle/guard_test.cpp
     lifecycle/journal_test.cpp lifecycle/lever_test.cpp lifecycle/lost_journal_test.cpp lifecycle/mark_folder_test.cpp

@@ -146,7 +146,7 @@ TEST_F(MarkedLife, ASlowDiskHasTheLimitsThatWereAskedForAndThenThoseOfBefore) {
   const auto before = world.fingerprint();
   const auto id = life->inject(request).id;
   life->work();
-  EXPECT_EQ(life->fault(id).detail, "write_kb_s 64; iops 20");
+  EXPECT_EQ(life->fault(id).detail, "writes at 64 KB/s; 20 IOPS");
   EXPECT_EQ(world.io["id-n1"], (IoLimits{{0, 65'536, 10, 20}})) << "10 is less than 20 already";
   life->pass(13s);
   EXPECT_EQ(life->fault(id).state, FaultState::reverted);
