@@ -1326,6 +1326,7 @@ components:
         ranges_total: {type: integer}
         lease_lost: {type: [integer, "null"], description: "Null: unknown for some node."}
         quorum_lost: {type: integer, description: Ranges that would lose quorum.}
+        quorum_lost_min: {type: integer, description: "Present if running nodes count as unavailable. quorum_lost is then an upper bound, and this is the lower one."}
         quorum_lost_already: {type: integer}
         under_replicated: {type: integer}
         system_ranges: {type: array, items: {type: string}}

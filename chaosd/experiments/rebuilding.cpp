@@ -8,6 +8,7 @@
 #include "common/base/log.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
+#include "common/report/bounds.hpp"
 
 namespace faultline::chaos {
 
@@ -66,9 +67,9 @@ std::string what_is_unknown(const Result<Impact>& impact) {
 /// Returns why the replicas would find no place and what would help, or "" if they all would.
 std::string why_no_place(const Outage& outage, const Impact& impact) {
   if (impact.quorum_lost > 0) {
-    return fmt::format(
-        "without {}, {} would lose quorum and could not be re-replicated; take fewer nodes down",
-        outage.names, counted(*impact.quorum_lost, "range"));
+    return fmt::format("without {}, {}; re-replication needs quorum, so take fewer nodes down",
+                       outage.names,
+                       report::ranges_would(report::quorum_loss_of(impact), "lose quorum"));
   }
   if (impact.without_free_node == 0) return "";
   return fmt::format(

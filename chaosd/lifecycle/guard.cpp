@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/base/text.hpp"
+#include "common/report/bounds.hpp"
 
 namespace faultline::chaos {
 
@@ -47,6 +48,16 @@ Result<bool> costs_quorum(Exporter& exporter, const std::set<NodeId>& nodes) {
   return impact->quorum_lost > 0;
 }
 
+/// Returns how many ranges lose quorum even without the plan's precautions; 0 if that is unknown.
+/// It changes only the words of a plan, so the counts that the exporter has are enough.
+std::int64_t certain_quorum_loss(Exporter& exporter, const PlanInput& input) {
+  auto question = question_without_precautions(input);
+  if (question.nodes.empty() || question == question_of(input)) return 0;
+  question.at_once = true;
+  const auto impact = exporter.impact(question, false);
+  return impact && impact->valid ? report::quorum_loss_of(*impact).least : 0;
+}
+
 }  // namespace
 
 /// Signs of life take up to seconds for each question, and those of now say nothing about a later
@@ -69,6 +80,7 @@ PlanInput Guard::input_of(const std::vector<Draft>& drafts,
   PlanInput input;
   input.mode = mode_;
   input.nodes_known = board_.nodes_known();
+  input.non_members = board_.non_members();
   std::set<std::string> broken;
   for (const auto& target : board_.targets()) {
     if (target.state != ContainerState::running) broken.insert(target.name);
@@ -76,7 +88,10 @@ PlanInput Guard::input_of(const std::vector<Draft>& drafts,
   for (const auto& fault : ledger_.faults(true)) {
     if (fault.id == itself || spares_node(fault.kind)) continue;
     broken.insert(fault.target);
-    if (fault.node_id) input.broken_already.insert(*fault.node_id);
+    if (!fault.node_id) continue;
+    input.broken_already.insert(*fault.node_id);
+    if (row_of(fault.kind).effect == NodeEffect::stops)
+      input.stopped_already.insert(*fault.node_id);
   }
   if (exporter_ == nullptr) input.broken_without_exporter = std::move(broken);
   if (const auto begin = service_.may_begin(); !begin) input.refusal = begin.error().message;
@@ -84,11 +99,10 @@ PlanInput Guard::input_of(const std::vector<Draft>& drafts,
     const auto& view = draft.record.view;
     if (draft.is_of_quorum) input.of_quorum.insert(draft.record.target_id);
     const std::string obstacle = draft.free ? "" : draft.free.error().message;
-    input.targets.push_back({view.kind, view.target, draft.record.target_id, view.node_id,
-                             draft.target.state, obstacle,
-                             text_to_hash(draft.record.params, view.kind),
-                             board_.nodes_of(draft.record.params.peers), draft.rehearsal,
-                             draft.record.params.number("latency_ms")});
+    input.targets.push_back(
+        {view.kind, view.target, draft.record.target_id, view.node_id, draft.target.state, obstacle,
+         text_to_hash(draft.record.params, view.kind), board_.nodes_of(draft.record.params.peers),
+         draft.rehearsal, draft.record.params.number("latency_ms")});
   }
   return input;
 }
@@ -109,6 +123,8 @@ Plan Guard::plan_of(const std::vector<Draft>& drafts, const std::optional<FaultI
                     const std::optional<std::string>& reserved_by, Forecast forecast) const {
   PlanInput input = input_of(drafts, itself);
   Evidence evidence = evidence_for(input, forecast);
+  if (evidence.impact && evidence.impact->quorum_lost > 0)
+    input.quorum_lost_min = certain_quorum_loss(*exporter_, input);
   // Reservations are read last, because a node may be reserved while the evidence is awaited.
   if (exporter_ != nullptr && forecast != Forecast::none) {
     auto reservations = exporter_->reservations();

@@ -6,6 +6,7 @@
 #include "chaosd/lifecycle/outcome.hpp"
 #include "common/base/text.hpp"
 #include "common/poll/wakeup.hpp"
+#include "common/report/bounds.hpp"
 
 namespace faultline::chaos {
 
@@ -172,8 +173,13 @@ std::string Vigil::why_undo(const std::vector<FaultRecord>& records, const std::
     // The sum is the same whether the cluster has noticed the deaths or not.
     const auto lost = *impact->quorum_lost + *impact->quorum_lost_already - forecast_of(records);
     if (lost <= 0) return "";
-    return cause + ", and together with this fault " + counted(lost, "range") +
-           " would lose quorum: undone";
+    const bool is_exact = report::quorum_loss_of(*impact).is_exact() &&
+                          std::ranges::none_of(records, [](const FaultRecord& one) {
+                            return is_open(one.view.state) && only_hinders(one.view.kind);
+                          });
+    return cause + ", and together with this fault " +
+           report::ranges_would({.least = is_exact ? lost : 0, .most = lost}, "lose quorum") +
+           ": undone";
   }
   // Without quorum the survivors may not report the ranges, but the verdict is still known.
   if (state && state->verdict == VerdictState::unavailable) {

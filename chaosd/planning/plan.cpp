@@ -1,11 +1,14 @@
 #include "chaosd/planning/plan.hpp"
 
 #include <algorithm>
+#include <format>
+#include <iterator>
 #include <map>
 
 #include "chaosd/store/digest.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/system_ranges.hpp"
+#include "common/report/bounds.hpp"
 
 namespace faultline::chaos {
 
@@ -22,30 +25,56 @@ api::Forecast forecast_of(const Impact& impact) {
           impact.system_ranges,
           impact.without_free_node,
           impact.time_until_store_dead,
-          impact.rebuild};
+          impact.rebuild,
+          impact.quorum_lost_min};
 }
 
-std::string quorum_sentence(const Impact& impact) {
-  std::string text = counted(*impact.quorum_lost, "range") + " would lose quorum" +
-                     including_system_ranges(impact.system_ranges);
+bool takes_precautions(const PlanInput& input) {
+  return question_without_precautions(input) != question_of(input);
+}
+
+/// The nodes that would be broken, without those that no count of nodes includes.
+std::vector<NodeId> broken_members(const PlanInput& input) {
+  std::vector<NodeId> nodes;
+  std::ranges::set_difference(nodes_of(input), input.non_members, std::back_inserter(nodes));
+  return nodes;
+}
+
+/// Says which nodes count as unavailable although they may keep working.
+std::string precautions_of(const PlanInput& input, const Impact& impact) {
+  std::vector<NodeId> presumed;
+  std::ranges::set_difference(broken_members(input), question_without_precautions(input).nodes,
+                              std::back_inserter(presumed));
+  std::string text;
+  if (!presumed.empty() && !report::quorum_loss_of(impact).is_exact())
+    text = "as a precaution, " + nodes_with_verb(presumed, "counts", "count") + " as unavailable";
   for (const auto& reason : impact.reasons) {
-    if (reason.code == ReasonCode::reserved) text += " (" + reason.sentence + ")";
+    if (reason.code > ReasonCode::down) add_item(text, "; ", reason.sentence);
   }
-  return text + "; reads and writes to them hang until quorum is back";
+  return text;
 }
 
-void add_ranges(std::vector<PlannedRisk>& risks, const Impact& impact) {
-  if (impact.lease_lost.value_or(0) > 0) {
-    risks.push_back(
-        {Risk::lease_loss, impact.lease_lost,
-         counted(*impact.lease_lost, "range") + " would lose their lease for a moment"});
-  }
-  if (impact.under_replicated.value_or(0) > 0) {
-    risks.push_back({Risk::under_replication, impact.under_replicated,
-                     counted(*impact.under_replicated, "range") + " would be under-replicated"});
-  }
+std::string quorum_sentence(const PlanInput& input, const Impact& impact) {
+  const auto lost = report::quorum_loss_of(impact);
+  const auto precautions = precautions_of(input, impact);
+  return std::format("{}{}{}; reads and writes to them {} until quorum is back",
+                     report::ranges_would(lost, "lose quorum"),
+                     including_system_ranges(impact.system_ranges),
+                     precautions.empty() ? "" : " (" + precautions + ")",
+                     lost.is_exact() ? "hang" : "would then hang");
+}
+
+void add_ranges(std::vector<PlannedRisk>& risks, const PlanInput& input, const Impact& impact) {
+  const auto add = [&](Risk risk, std::optional<std::int64_t> ranges, std::string_view predicate) {
+    if (ranges.value_or(0) <= 0) return;
+    risks.push_back({risk, ranges,
+                     std::format("{} {} {}", counted(*ranges, "range"),
+                                 impact.quorum_lost_min ? "may" : "would", predicate)});
+  };
+  add(Risk::lease_loss, impact.lease_lost, "lose their lease for a moment");
+  add(Risk::under_replication, impact.under_replicated, "be under-replicated");
   if (impact.quorum_lost.value_or(0) > 0) {
-    risks.push_back({Risk::quorum_loss, impact.quorum_lost, quorum_sentence(impact)});
+    risks.push_back({Risk::quorum_loss, impact.quorum_lost, quorum_sentence(input, impact)});
   } else if (impact.answer != YesNo::yes) {
     const auto risk = impact.answer == YesNo::no ? Risk::quorum_loss : Risk::unknown_impact;
     risks.push_back({risk, std::nullopt, impact.answer_sentence});
@@ -69,11 +98,6 @@ ImpactFault as_judged(const PlannedTarget& target) {
   return no_peers ? ImpactFault::kill : closest;
 }
 
-bool only_hinders(const PlannedTarget& target) {
-  const NodeEffect effect = row_of(target.kind).effect;
-  return !spares_node(target.kind) && effect != NodeEffect::stops && effect != NodeEffect::cuts;
-}
-
 /// Says what the faults do, as "Adds 100 ms to n4 and n5. Throttling the CPU of n1. "
 std::string actions_of(const std::vector<PlannedTarget>& targets) {
   std::map<std::string, std::vector<std::string>> nodes_by_action;
@@ -90,8 +114,7 @@ std::string actions_of(const std::vector<PlannedTarget>& targets) {
 
 /// A fault that only hinders a node is planned as the loss of that node. The forecast then says
 /// first what the fault does, and then what that worst case would cost.
-std::string forecast_sentence(const PlanInput& input, const Impact& impact) {
-  if (std::ranges::none_of(input.targets, only_hinders)) return impact.sentence;
+std::string worst_case_sentence(const PlanInput& input, const Impact& impact) {
   std::set<NodeId> nodes;
   for (const auto& one : input.targets) {
     if (one.node_id && !spares_node(one.kind)) nodes.insert(*one.node_id);
@@ -100,15 +123,29 @@ std::string forecast_sentence(const PlanInput& input, const Impact& impact) {
                                : nodes.size() == 2 ? "both become unavailable"
                                                    : "they all become unavailable";
   const std::string actions = actions_of(input.targets);
-  if (impact.quorum_lost > 0) {
-    return actions + "If " + drop_out + ", " + counted(*impact.quorum_lost, "range") +
-           " would lose quorum.";
+  if (auto lost = report::quorum_loss_of(impact); lost.most > 0) {
+    if (input.broken_already != input.stopped_already) lost.least = 0;
+    return actions + "If " + drop_out + ", " + report::ranges_would(lost, "lose quorum") + ".";
   }
   if (impact.quorum_lost_already > 0)
     return actions + "If " + drop_out + ", no further range loses quorum.";
   if (impact.answer == YesNo::yes)
     return actions + "Even if " + drop_out + ", every range keeps quorum.";
   return actions + "It is not certain that every range keeps quorum if " + drop_out + ".";
+}
+
+/// The exporter's sentence is about the question, so it fits only if that took no precaution.
+std::string forecast_sentence(const PlanInput& input, const Impact& impact, report::Bounds lost) {
+  if (std::ranges::any_of(input.targets, only_hinders, &PlannedTarget::kind))
+    return worst_case_sentence(input, impact);
+  if (!takes_precautions(input)) return impact.sentence;
+  const std::string actions = actions_of(input.targets);
+  if (lost.most > 0)
+    return actions + "With the other faults, " + report::ranges_would(lost, "lose quorum") + ".";
+  if (impact.quorum_lost_already > 0) return actions + "No further range loses quorum.";
+  return actions + (impact.answer == YesNo::yes
+                        ? "Every range keeps quorum."
+                        : "It is not certain that every range keeps quorum.");
 }
 
 /// Without an exporter no impact is ever known. A cluster is built to lose one node, so the guard
@@ -183,6 +220,11 @@ api::GuardDecision decide(const PlanInput& input, const std::vector<PlannedRisk>
 
 }  // namespace
 
+bool only_hinders(FaultKind kind) {
+  const NodeEffect effect = row_of(kind).effect;
+  return !spares_node(kind) && effect != NodeEffect::stops && effect != NodeEffect::cuts;
+}
+
 std::set<NodeId> nodes_of(const PlanInput& input) {
   std::set<NodeId> nodes = input.broken_already;
   for (const auto& target : input.targets) {
@@ -212,6 +254,21 @@ ImpactQuestion question_of(const PlanInput& input) {
   return question;
 }
 
+ImpactQuestion question_without_precautions(const PlanInput& input) {
+  PlanInput certain = input;
+  // The exporter itself counts a node as lost if a fault that does not stop it has taken it down.
+  certain.broken_already = input.stopped_already;
+  std::erase_if(certain.targets, [](const auto& one) { return only_hinders(one.kind); });
+  const auto cuts = [](const auto& one) { return row_of(one.kind).effect == NodeEffect::cuts; };
+  if (std::ranges::none_of(certain.targets, cuts)) return question_of(certain);
+  // A cut can only be asked about by itself. Beside other faults it would be judged as a kill.
+  PlanInput alone = certain;
+  alone.broken_already.clear();
+  if (auto question = question_of(alone); question.fault != ImpactFault::kill) return question;
+  std::erase_if(certain.targets, cuts);
+  return question_of(certain);
+}
+
 Plan make_plan(const PlanInput& input, const Result<Impact>& impact) {
   Plan plan;
   const bool all_nodes_known = std::ranges::all_of(
@@ -220,13 +277,16 @@ Plan make_plan(const PlanInput& input, const Result<Impact>& impact) {
     plan.forecast =
         api::Forecast{{0, 0, 0, "Only SQL clients are hit, so no range is affected."}, {}, {}};
   } else if (all_nodes_known && impact && impact->valid) {
-    plan.forecast = forecast_of(*impact);
-    plan.forecast->sentence = forecast_sentence(input, *impact);
+    Impact bounded = *impact;
+    if (takes_precautions(input))
+      bounded.quorum_lost_min = std::min(input.quorum_lost_min, impact->quorum_lost.value_or(0));
+    plan.forecast = forecast_of(bounded);
+    plan.forecast->sentence = forecast_sentence(input, *impact, report::quorum_loss_of(bounded));
     plan.awaits_raft_gauges = awaits_raft_gauges(*impact);
-    add_ranges(plan.risks, *impact);
+    add_ranges(plan.risks, input, bounded);
   }
   if (!spares_nodes(input) && all_nodes_known && impact) plan.conditions = impact->conditions;
-  const std::size_t broken = spares_nodes(input) ? 0 : nodes_of(input).size();
+  const std::size_t broken = spares_nodes(input) ? 0 : broken_members(input).size();
   if (input.nodes_known >= 2 && broken * 2 > input.nodes_known) {
     plan.risks.push_back({Risk::majority_of_nodes, std::nullopt,
                           std::to_string(broken) + " of " + std::to_string(input.nodes_known) +

@@ -48,6 +48,10 @@ struct PlanInput {
   std::vector<Reservation> reservations = {};
   /// Set only if chaosd has no exporter: the targets that do not run, or have an open fault.
   std::optional<std::set<std::string>> broken_without_exporter = {};
+  std::set<NodeId> stopped_already = {};  ///< Those of `broken_already` that a fault has stopped.
+  std::set<NodeId> non_members = {};      ///< The listed nodes that `nodes_known` leaves out.
+  /// The ranges that lose quorum by the answer to `question_without_precautions`.
+  std::int64_t quorum_lost_min = 0;
 };
 
 /// What a fault would do, before it is injected. `plan_hash` is of kinds, targets, what is broken
@@ -56,6 +60,8 @@ struct Plan : api::Plan {
   bool awaits_raft_gauges = false;  ///< Its only doubt is whether a node has caught up.
 };
 
+/// Whether a node may keep working under this kind of fault, although plans count it as lost.
+[[nodiscard]] bool only_hinders(FaultKind kind);
 /// Whether all of its faults hit only clients, so that the exporter need not be asked.
 [[nodiscard]] bool spares_nodes(const PlanInput& input);
 /// The nodes that would be broken: the targets and those with an open fault.
@@ -63,6 +69,9 @@ struct Plan : api::Plan {
 /// What to ask the exporter. A mixture of kinds, a partition beside other open faults, and a node
 /// that is only slowed down are judged as if the nodes were killed, which is the worst case.
 [[nodiscard]] ImpactQuestion question_of(const PlanInput& input);
+/// Asks only about what the faults are certain to do, which may be about no node at all. If this
+/// differs from `question_of`, the counts of the plan are upper bounds.
+[[nodiscard]] ImpactQuestion question_without_precautions(const PlanInput& input);
 /// Pure. `impact` is the exporter's answer, or why there is none.
 [[nodiscard]] Plan make_plan(const PlanInput& input, const Result<Impact>& impact);
 

@@ -301,6 +301,15 @@ std::size_t TargetBoard::nodes_known() const {
   return static_cast<std::size_t>(std::ranges::count_if(known_nodes_, &NodeAddress::is_member));
 }
 
+std::set<NodeId> TargetBoard::non_members() const {
+  const std::lock_guard lock(mutex_);
+  std::set<NodeId> nodes;
+  for (const auto& node : known_nodes_) {
+    if (!node.is_member()) nodes.insert(node.id);
+  }
+  return nodes;
+}
+
 RuntimeHealth TargetBoard::runtime_health() const {
   const std::lock_guard lock(mutex_);
   if (hosts_.size() == 1) return hosts_.begin()->second.health;

@@ -74,6 +74,8 @@ class TargetBoard {
   [[nodiscard]] std::vector<Candidate> candidates() const;
   /// How many members the cluster has; 0: unknown.
   [[nodiscard]] std::size_t nodes_known() const;
+  /// The listed nodes that are no members, such as a dead one without replicas.
+  [[nodiscard]] std::set<NodeId> non_members() const;
   /// Of several hosts: ok while one of them answers; the detail is of each.
   [[nodiscard]] RuntimeHealth runtime_health() const;
   /// Empty when there is but one without a name.

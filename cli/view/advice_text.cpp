@@ -1,6 +1,7 @@
 #include "cli/view/advice_text.hpp"
 
 #include <algorithm>
+#include <format>
 #include <map>
 #include <span>
 #include <string_view>
@@ -11,6 +12,7 @@
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/node_names.hpp"
+#include "common/report/bounds.hpp"
 #include "common/report/sentences.hpp"
 
 namespace faultline::cli {
@@ -181,7 +183,9 @@ std::string conditions_text(const Advice& answer, Paint paint) {
 
 std::string lost_tables_line(const Impact& impact) {
   if (impact.tables.empty()) return "";
-  return "  Tables that would be unavailable: " + printable(listed(impact.tables)) + "\n";
+  return std::format("  Tables that {} be unavailable: {}\n",
+                     report::quorum_loss_of(impact).is_exact() ? "would" : "may",
+                     printable(listed(impact.tables)));
 }
 
 std::string lost_range_lines(const Impact& impact) {
@@ -192,7 +196,8 @@ std::string lost_range_lines(const Impact& impact) {
     if (range.loses != RangeLoss::quorum || shown == kRangesMax) continue;
     ++shown;
     text += "  " + range_label(range) + ": " + std::to_string(range.left) + " of " +
-            counted(range.voters, "replica") + " left\n";
+            counted(range.voters, "replica") +
+            (impact.quorum_lost_min ? " left at worst\n" : " left\n");
   }
   if (shown == 0 || impact.quorum_lost <= shown) return text;
   return text + "  and " + std::to_string(*impact.quorum_lost - shown) + " more\n";

@@ -47,7 +47,10 @@ struct Forecast : KeptForecast {
   std::optional<std::int64_t> without_free_node = {};
   std::optional<milliseconds> time_until_store_dead = {};
   std::string rebuild = {};
-  FAULTLINE_FIELDS(ranges_total, system_ranges, without_free_node, time_until_store_dead, rebuild);
+  std::optional<std::int64_t> quorum_lost_min = {};  ///< Set if the forecast takes a precaution.
+  static constexpr std::array kLeftOutIfEmpty{"quorum_lost_min"};
+  FAULTLINE_FIELDS(ranges_total, system_ranges, without_free_node, time_until_store_dead, rebuild,
+                   quorum_lost_min);
 };
 
 struct PlannedTarget {

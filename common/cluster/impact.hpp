@@ -107,14 +107,16 @@ struct Impact {
   /// How long the largest store takes to look at each of its replicas once.
   std::optional<milliseconds> scanner_pass = {};
   std::optional<AnswerOrigin> origin = {};
-  static constexpr std::array kLeftOutIfEmpty{"origin"};
+  std::optional<std::int64_t> quorum_lost_min = {};  ///< Set if running nodes count as lost.
+  static constexpr std::array kLeftOutIfEmpty{"origin", "quorum_lost_min"};
   static constexpr int kVersion = 1;
   static constexpr auto kYesNo = kImpactWords;
   FAULTLINE_FIELDS(boot, at, valid, reason, placement_age, nodes, fault, from, ranges_total,
                    lease_lost, quorum_lost, quorum_lost_already, under_replicated, system_ranges,
                    ranges, truncated, can_lose_nodes_after, sentence, tables, answer,
                    answer_sentence, reasons, wait_for, note, pending, conditions, without_free_node,
-                   time_until_store_dead, rebuild, waiting_is_useless, scanner_pass, origin);
+                   time_until_store_dead, rebuild, waiting_is_useless, scanner_pass, origin,
+                   quorum_lost_min);
 };
 
 }  // namespace faultline

@@ -58,6 +58,15 @@ async function deskFor(snapshot: Snapshot, ...answers: Response[]) {
 
 beforeEach(() => void vi.useFakeTimers());
 
+test('a Stop beside a node that only counts as unavailable says what may happen', async () => {
+  const bound = json(200, { tables: ['bank.cards'], quorum_lost: 9, quorum_lost_min: 0 });
+  const { desk, press } = await deskFor(at(0), plan('no'), bound);
+  await press(3);
+  expect(desk.controls?.question?.risk.reasons[0]).toBe(
+    'These tables may be unavailable: bank.cards',
+  );
+});
+
 test('a safe Stop is ordered once, and the next one shows its forecast first', async () => {
   const accepted = () => json(202, {});
   const { desk, orders, press } = await deskFor(

@@ -3,7 +3,7 @@ import type { Plan } from '../src/api/chaos_api';
 import type { Draft } from '../src/view/catalogue';
 import { noteBeside, planWords } from '../src/view/plan';
 
-function wordsWith(answer: string | null, risks: Plan['risks'] = [], kind = 'kill') {
+function wordsWith(answer: string | null, risks: Plan['risks'] = [], kind = 'kill', counts = {}) {
   const plan: Plan = {
     plan_hash: 'h',
     ...(answer !== null && { answer: answer as 'yes' }),
@@ -23,6 +23,7 @@ function wordsWith(answer: string | null, risks: Plan['risks'] = [], kind = 'kil
       system_ranges: [],
       can_lose_nodes_after: 0,
       sentence: 'every range keeps its quorum',
+      ...counts,
     },
   };
   return planWords({ state: 'ready', plan }, { kind, durationS: 30 } as Draft, []);
@@ -49,6 +50,14 @@ test("the plan of a slow link says what it does, and then chaosd's forecast", ()
     title: 'Every round trip takes longer',
     text: 'every range keeps its quorum. Reverted after 30 s.',
   });
+});
+
+test.each([
+  [{}, 'Ranges would lose quorum'],
+  [{ quorum_lost_min: 8 }, 'Ranges would lose quorum'],
+  [{ quorum_lost_min: 0 }, 'Ranges may lose quorum'],
+])('a loss of quorum with the lower bound %j reads "%s"', (bound, title) => {
+  expect(wordsWith('no', [], 'kill', { quorum_lost: 8, ...bound }).title).toBe(title);
 });
 
 test.each([null, 'probably'])('the answer %s is not taken for yes', (answer) => {

@@ -9,11 +9,12 @@
 #include "common/base/result.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/system_ranges.hpp"
+#include "common/report/bounds.hpp"
+#include "common/report/impact_sentence.hpp"
 #include "exporter/observe/problems/problems.hpp"
 #include "exporter/safety/conditions.hpp"
 #include "exporter/safety/rebuild_forecast.hpp"
 #include "exporter/safety/remedy.hpp"
-#include "judge/words.hpp"
 
 namespace faultline::questions {
 
@@ -275,9 +276,10 @@ ImpactReason reason_for_no(const Impact& impact) {
                 " no quorum now, and the outage can last longer" + without_asked(impact),
             impact.nodes, already};
   }
-  const auto sentence = std::to_string(*impact.quorum_lost) + " of " +
-                        counted(*impact.ranges_total, "range") + " would lose quorum" +
-                        without_asked(impact) + including_system_ranges(impact.system_ranges);
+  const auto sentence =
+      report::ranges_would(report::quorum_loss_of(impact), "lose quorum" + without_asked(impact),
+                           impact.ranges_total) +
+      including_system_ranges(impact.system_ranges);
   return {ReasonCode::quorum_lost, sentence, impact.nodes, impact.quorum_lost};
 }
 
@@ -335,41 +337,6 @@ Impact with_answer(Impact impact, const Checklist& list, const ImpactBasis& basi
   return impact;
 }
 
-std::string doing(ImpactFault fault) {
-  switch (fault) {
-    case ImpactFault::kill: return "killing";
-    case ImpactFault::stop: return "stopping";
-    case ImpactFault::pause: return "pausing";
-    case ImpactFault::partition: return "partitioning";
-    case ImpactFault::isolate: return "isolating";
-  }
-  FAULTLINE_ENSURE(false, "the switch covers every fault");
-}
-
-std::string act(const Impact& impact) {
-  return doing(impact.fault) + " " + node_names(impact.nodes) +
-         (impact.from.empty() ? "" : " from " + node_names(impact.from));
-}
-
-/// Returns the prediction as a sentence, built from the other fields of `impact`.
-std::string sentence_of(const Impact& impact) {
-  if (!impact.quorum_lost) {
-    return "It is not known what " + act(impact) + " would do: " + impact.reason;
-  }
-  const auto lost = *impact.quorum_lost;
-  std::string text = act(impact) + " would leave " +
-                     (lost == 0 ? "no range" : counted(lost, "range")) + " without quorum" +
-                     including_system_ranges(impact.system_ranges);
-  if (impact.lease_lost > 0) text += "; " + counted(*impact.lease_lost, "lease") + " would be lost";
-  if (*impact.under_replicated > 0) {
-    text += "; " + counted(*impact.under_replicated, "range") + " would lose a replica";
-  }
-  if (*impact.quorum_lost_already > 0) {
-    text += "; " + counted(*impact.quorum_lost_already, "range") + " already without quorum";
-  }
-  return impact.valid ? judge::capital(text) : "Not certain (" + impact.reason + "): " + text;
-}
-
 /// Returns an empty string if the cluster has the node. Otherwise returns an error message, to
 /// follow the parameter's name, that lists the nodes that the cluster has.
 std::string unknown_node(const ImpactBasis& basis, NodeId id) {
@@ -409,18 +376,24 @@ Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, 
   answer.from = question.from;
   const auto list = check_impact(answer, basis, question);
   if (answer.pending && question.may_wait) return answer;
+  const auto up = observe::possible_nodes(basis.nodes);
   if (basis.placement == nullptr) {
     answer.reason = doubt(basis, true, now);
-    answer.sentence = sentence_of(answer);
+    answer.sentence = report::impact_sentence(answer, up);
     return with_answer(with_rebuild_forecast(std::move(answer), basis), list, basis, question);
   }
   answer.placement_age = basis.age_of(basis.placement_read_at, now);
   answer.ranges_total = basis.placement->groups.ranges();
-  auto present = up_nodes(basis);
+  auto present = up;
   std::erase_if(present, [&](NodeId id) { return absence_of(basis, question, id) != nullptr; });
-  const Aftermath after{basis, question, observe::possible_nodes(basis.nodes), std::move(present)};
+  const Aftermath after{basis, question, up, present};
   const bool stores_known = after.stores_known();
   const bool leases_stay = count_losses(answer, basis.placement->groups, after);
+  if (question.fault != ImpactFault::partition) present.insert_range(question.nodes);
+  if (!std::ranges::includes(present, up)) {
+    const auto lost = ranges_lost(basis, question, up) - *answer.quorum_lost_already;
+    answer.quorum_lost_min = std::min(lost, *answer.quorum_lost);
+  }
   name_losses(answer, *basis.placement, after);
   tidy(answer);
   answer.reason = doubt(basis, stores_known, now);
@@ -432,7 +405,7 @@ Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, 
           return after.left().contains(id);
         }).can_lose_nodes;
   }
-  answer.sentence = sentence_of(answer);
+  answer.sentence = report::impact_sentence(answer, up);
   const auto& groups = basis.placement->groups;
   const auto is_lost = [&](std::size_t i) { return after.loss_of(groups[i]) == RangeLoss::quorum; };
   if (answer.quorum_lost > 0 && basis.placement->hits_only_own_tables(is_lost)) {

@@ -43,7 +43,7 @@ export async function surviveTwoFailures(page, stage) {
   await page.untilHeadline(/any (two|2) nodes can fail/, kSettleMs);
   await page.picture('five-replicas');
   const headlines = await page.watchHeadlines();
-  for (const id of [2, 3]) assert.doesNotMatch(await stop(page, id), /would lose quorum/);
+  for (const id of [2, 3]) assert.doesNotMatch(await stop(page, id), /(would|may) lose quorum/);
   for (const id of [2, 3]) await page.untilText(page.row(id), /exited.*Start$/, kSettleMs);
   for (const row of (await psql('SHOW TABLES')).trim().split('\n')) {
     await clients.commits(1, `bank.${row.split('|')[1]}`);

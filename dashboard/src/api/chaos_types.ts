@@ -818,6 +818,10 @@ export interface Forecast {
    * Ranges that would lose quorum.
    */
   quorum_lost: number;
+  /**
+   * Present if running nodes count as unavailable. quorum_lost is then an upper bound, and this is the lower one.
+   */
+  quorum_lost_min?: number;
   quorum_lost_already: number;
   under_replicated: number;
   system_ranges: string[];

@@ -22,6 +22,8 @@ export interface Impact {
   /** The user's tables that would be unavailable. */
   tables: string[];
   quorum_lost: number | null;
+  /** Present if running nodes count as unavailable, so that `quorum_lost` is an upper bound. */
+  quorum_lost_min?: number;
   /** The kinds of the system's ranges that would lose quorum. */
   system_ranges?: string[];
   /** At most 200, the worst first. The system's ranges have no table. */

@@ -3,6 +3,7 @@ import type { FaultOrder, Plan } from '../api/chaos_api';
 import { duration, list } from '../view/format';
 import { leaveDeadOf } from '../view/leave_dead';
 import { switchOf, type Switch } from '../view/node_switch';
+import { wouldOrMay } from '../view/plan';
 import type { Controls } from './controls.svelte';
 import type { Present } from './present';
 
@@ -102,8 +103,9 @@ export class NodeSwitches {
     const nodes = [id, ...(stopping ?? [])];
     const impact = await this.#desk.exporter.impact({ nodes, forecast: true }, false);
     const tables = impact.ok ? impact.value.tables : [];
+    const would = impact.ok && wouldOrMay(impact.value);
     return [
-      ...(tables.length > 0 ? [`These tables would be unavailable: ${list(tables, 8)}`] : []),
+      ...(tables.length > 0 ? [`These tables ${would} be unavailable: ${list(tables, 8)}`] : []),
       ...risks.filter((one) => one.needs_acceptance !== false).map((one) => one.sentence),
     ];
   }

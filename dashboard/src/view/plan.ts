@@ -27,6 +27,11 @@ export function obstacleOf({ targets, guard }: Plan): string {
   return obstacle ?? (guard.verdict === 'refuse' ? capital(guard.reasons.join('; ')) : '');
 }
 
+/** Returns "may" if a forecast's loss of quorum rests on a precaution, and otherwise "would". */
+export function wouldOrMay(counts: { quorum_lost: number | null; quorum_lost_min?: number }) {
+  return (counts.quorum_lost_min ?? Infinity) < (counts.quorum_lost ?? 0) ? 'may' : 'would';
+}
+
 export interface PlanWords {
   title: string;
   text: string;
@@ -79,10 +84,11 @@ export function planWords(
       ready: true,
     };
   }
-  const lost =
-    tables.length > 0 ? `${list(tables, 3)} would be unavailable` : 'Ranges would lose quorum';
   // chaosd plans a slow node as a lost one.
   const worst = entryOf(kind).onlyHinders ? 'At worst: ' : '';
+  const would = worst ? 'would' : wouldOrMay(forecast);
+  const lost =
+    tables.length > 0 ? `${list(tables, 3)} ${would} be unavailable` : `Ranges ${would} lose quorum`;
   const harms = risks.filter((risk) => ['other_containers', 'machine'].includes(risk.kind));
   const outcome = forecast.sentence;
   const harmless = worst

@@ -163,7 +163,7 @@ export function keyOf({ per, nodes }: Squares, followed: string): [Square, strin
     [{ fill: 'hollow' }, 'unreachable'],
     [{ fill: 'new' }, 'new replica'],
     [{ fill: 'stuck' }, 'no quorum'],
-    [{ fill: 'would' }, 'would lose quorum'],
+    [{ fill: 'would' }, 'could lose quorum'],
   ];
   const isShown = (entry: Square) =>
     all.some((one) => (entry.followed ? one.followed : one.fill === entry.fill));

@@ -146,7 +146,7 @@
           />{/if}
         {#if anyDown}<i class="gone"></i><span>on a node that is {isCut ? 'isolated' : 'down'}</span
           >{/if}
-        {#if desk.marked.size > 0}<i class="would"></i><span>would lose quorum</span>{/if}
+        {#if desk.marked.size > 0}<i class="would"></i><span>could lose quorum</span>{/if}
       </p>
     {/if}
   </div>

@@ -186,6 +186,18 @@ TEST_F(Guarded, ThePlanIncludesNodesWithOpenFaults) {
   EXPECT_EQ(plan["guard"]["verdict"], "needs_acceptance") << "two of three are a majority";
 }
 
+TEST_F(Guarded, BesideAFaultThatOnlyHindersANodeThePlanAsksWhatIsCertain) {
+  const auto* slow = R"({"kind":"cpu.throttle","percent":20,"target":"n3","duration_s":60})";
+  ASSERT_EQ(planned(kFaults, slow).status, 202);
+  exporter.impact_answer = FakeExporter::losing_quorum(8);
+  exporter.answer_at_once = FakeExporter::losing_quorum(3);
+  const auto plan = json_of(planned(kPlans, kKill));
+  EXPECT_EQ(exporter.impact_questions.back().nodes, std::set{NodeId{1}});
+  EXPECT_EQ(plan["forecast"]["quorum_lost_min"], 3);
+  EXPECT_THAT(plan["guard"]["reasons"][0].get<std::string>(),
+              HasSubstr("3 ranges would lose quorum, and up to 8 may"));
+}
+
 /// For example a call and the step of an experiment.
 TEST_F(Guarded, OfTwoConcurrentOrdersTheSecondIncludesTheFirst) {
   const auto inject = [&](const char* target) {

@@ -167,6 +167,46 @@ TEST(Plan, OpenFaultsCountToo) {
   EXPECT_THAT(plan.guard.reasons, ElementsAre(HasSubstr("3 of 5 nodes")));
 }
 
+TEST(Plan, ADeadNodeWithoutReplicasIsNotCountedAsBroken) {
+  auto input = kill_of_n2();
+  input.broken_already = input.stopped_already = {NodeId{4}, NodeId{6}};
+  input.non_members = {NodeId{6}};
+  EXPECT_THAT(risks_of(make_plan(input, FakeExporter::harmless())),
+              Not(Contains(Risk::majority_of_nodes)));
+  EXPECT_TRUE(question_of(input).nodes.contains(NodeId{6})) << "it may have returned meanwhile";
+}
+
+TEST(Plan, BesideASlowNodeALossIsOnlyPossibleAndStillNeedsAcceptance) {
+  auto input = kill_of_n2();
+  input.broken_already = {NodeId{4}};
+  const auto plan = make_plan(input, FakeExporter::losing_quorum(8));
+  EXPECT_EQ(plan.answer, YesNo::no);
+  EXPECT_THAT(plan.guard.reasons,
+              ElementsAre("up to 8 ranges may lose quorum (as a precaution, n4 counts as "
+                          "unavailable); reads and writes to them would then hang until quorum is "
+                          "back"));
+  EXPECT_EQ(plan.forecast.value_or(api::Forecast{}).sentence,
+            "Killing n2. With the other faults, up to 8 ranges may lose quorum.");
+  EXPECT_EQ(plan.risks[0].sentence, "20 ranges may lose their lease for a moment");
+  input.stopped_already = input.broken_already;
+  EXPECT_THAT(make_plan(input, FakeExporter::losing_quorum(8)).guard.reasons,
+              ElementsAre(HasSubstr("8 ranges would lose quorum; reads and writes to them hang")));
+}
+
+TEST(Plan, WithoutPrecautionsAsksOnlyAboutWhatIsCertain) {
+  auto input = kill_of_n2();
+  EXPECT_EQ(question_without_precautions(input), question_of(input));
+  input.targets.front().kind = FaultKind::disk_slow;
+  EXPECT_TRUE(question_without_precautions(input).nodes.empty());
+  input.targets.front().kind = FaultKind::net_partition;
+  input.targets.front().cut_from = {NodeId{3}};
+  const auto partition = question_of(input);
+  EXPECT_EQ(question_without_precautions(input), partition);
+  input.broken_already = input.stopped_already = {NodeId{4}};
+  EXPECT_EQ(question_of(input).fault, ImpactFault::kill);
+  EXPECT_EQ(question_without_precautions(input), partition);
+}
+
 TEST(Plan, HalfOfTheNodesIsNotAMajority) {
   auto input = kill_of_n2();
   input.nodes_known = 2;

@@ -34,6 +34,15 @@ TEST(StopAnswer, ANoListsTablesAndOnlyItsExplanationListsRanges) {
   EXPECT_THAT(text, HasSubstr("  and 61 more\nAsk again later.\n"));
 }
 
+TEST(StopAnswer, ListsWhatOnlyMayBeLostAsTheWorstCase) {
+  auto impact = fixture("impact.json");
+  impact.update(
+      {{"answer", "no"}, {"quorum_lost_min", 0}, {"tables", json::array({"bank.cards"})}});
+  const auto text = explained_answer_text(answer_of(client::read_impact(impact)), Paint{false});
+  EXPECT_THAT(text, HasSubstr("Tables that may be unavailable: bank.cards\n"));
+  EXPECT_THAT(text, HasSubstr("1 of 3 replicas left at worst\n"));
+}
+
 TEST(StopAnswer, IsTheDocumentsWhateverItsNumbersSay) {
   auto impact = fixture("impact.json");
   for (const auto& [given, word] : {std::pair{"yes", "yes"},

@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 
 #include "tests/unit/exporter/safety/impact_oracle.hpp"
+#include "tests/unit/exporter/safety/laid_out.hpp"
 #include "tests/unit/exporter/sources/placed.hpp"
 #include "tests/unit/exporter/toy_cluster.hpp"
 
@@ -126,6 +127,36 @@ TEST(Impact, NamesTheSystemsRangesThatAreLostAndListsThemFirst) {
   EXPECT_EQ(answer.sentence,
             "Killing n1 would leave 2 ranges without quorum, including system ranges that every "
             "table needs; 7 leases would be lost");
+}
+
+TEST(Impact, ARunningNodeThatCountsAsUnavailableMakesALossPossibleAndTheAnswerNo) {
+  for (const auto code : {ReasonCode::fault_open, ReasonCode::draining, ReasonCode::reserved}) {
+    auto cluster = test::LaidOut::in_zones(4, 4);
+    cluster.add("/Table/106", {1, 2, 3});
+    cluster.add("/Table/107", {1, 3, 4});
+    cluster.known.absences = {{NodeId{2}, code}};
+    const auto answer = [&](std::initializer_list<std::int64_t> nodes) {
+      return impact(cluster.basis(), kill(nodes), test::LaidOut::kNow).value();
+    };
+    EXPECT_EQ(answer({3}).answer, YesNo::no);
+    EXPECT_THAT(answer({3}).answer_sentence,
+                testing::StartsWith("up to 1 of 2 ranges may lose quorum without n3; n2 "));
+    EXPECT_EQ(answer({3}).sentence,
+              "After killing n3, up to 1 range may lose quorum; 1 range may lose a replica");
+    EXPECT_THAT(answer({3, 4}).answer_sentence,
+                HasSubstr("1 of 2 ranges would lose quorum without n3 and n4, and up to 2 may"));
+    EXPECT_EQ(answer({2, 3}).quorum_lost_min, std::nullopt) << "n2 is asked about";
+    cluster.node(2).up = false;
+    EXPECT_THAT(answer({3}).answer_sentence, testing::StartsWith("1 of 2 ranges would lose"));
+  }
+}
+
+TEST(Impact, DoesNotSpeakOfKillingANodeThatIsDown) {
+  auto cluster = test::LaidOut::in_zones(4, 4);
+  cluster.add("/Table/106", {2, 3, 4});
+  cluster.node(1).up = false;
+  EXPECT_THAT(impact(cluster.basis(), kill({1, 4}), test::LaidOut::kNow)->sentence,
+              testing::StartsWith("Killing n4 would leave no range"));
 }
 
 TEST(Impact, NamesTheTablesOfUsers) {
