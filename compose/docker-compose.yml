@@ -180,7 +180,7 @@ services:
   # Runs once. Creates the tokens of the services below, unless they exist. It also builds chaosd's image: two services that build
   # one tag collide in containerd's image store.
   secrets:
-    image: ${FAULTLINE_CHAOSD_IMAGE:-faultline-chaosd:0.8.0}
+    image: ${FAULTLINE_CHAOSD_IMAGE:-faultline-chaosd:0.9.0}
     build:
       context: ..
       dockerfile: compose/images/Dockerfile
@@ -200,7 +200,7 @@ services:
 
   exporter: &exporter
     <<: *ours
-    image: ${FAULTLINE_EXPORTER_IMAGE:-faultline-exporter:0.8.0}
+    image: ${FAULTLINE_EXPORTER_IMAGE:-faultline-exporter:0.9.0}
     build:
       context: ..
       dockerfile: compose/images/Dockerfile
@@ -234,7 +234,7 @@ services:
 
   # Runs once. Shows which faults the kernel supports, and builds the image of chaosd's helpers.
   nethold:
-    image: ${FAULTLINE_NETHOLD_IMAGE:-faultline-nethold:0.8.0}
+    image: ${FAULTLINE_NETHOLD_IMAGE:-faultline-nethold:0.9.0}
     build:
       context: ..
       dockerfile: compose/images/Dockerfile
@@ -253,7 +253,7 @@ services:
   # FAULTLINE_CHAOSD_USER=10001:<group of the socket>.
   chaosd: &chaosd
     <<: *ours
-    image: ${FAULTLINE_CHAOSD_IMAGE:-faultline-chaosd:0.8.0}
+    image: ${FAULTLINE_CHAOSD_IMAGE:-faultline-chaosd:0.9.0}
     user: ${FAULTLINE_CHAOSD_USER:-0:0}
     security_opt: ["no-new-privileges:true", "label=disable"]  # SELinux denies the socket to a container with a label.
     stop_grace_period: 30s  # It takes up to 20 s to revert its faults.
@@ -265,7 +265,7 @@ services:
       FAULTLINE_WEB_ALLOW_ORIGIN: "http://localhost:${FAULTLINE_PORT:-8088},http://127.0.0.1:${FAULTLINE_PORT:-8088},${FAULTLINE_ORIGIN:-http://localhost:8088}"
       FAULTLINE_RUNTIME: docker
       FAULTLINE_DOCKER_HOST: unix:///var/run/docker.sock
-      FAULTLINE_DOCKER_HELPER_IMAGE: "${FAULTLINE_NETHOLD_IMAGE:-faultline-nethold:0.8.0}"
+      FAULTLINE_DOCKER_HELPER_IMAGE: "${FAULTLINE_NETHOLD_IMAGE:-faultline-nethold:0.9.0}"
       FAULTLINE_EXPORTER_ADDRESS: "exporter:8095"
       FAULTLINE_STATE_DIR: /var/lib/faultline
     volumes:
@@ -281,12 +281,12 @@ services:
   # Reverts the faults if chaosd's container is killed or paused.
   watchdog: &watchdog
     <<: *ours
-    image: ${FAULTLINE_CHAOSD_IMAGE:-faultline-chaosd:0.8.0}
+    image: ${FAULTLINE_CHAOSD_IMAGE:-faultline-chaosd:0.9.0}
     user: ${FAULTLINE_CHAOSD_USER:-0:0}
     security_opt: ["no-new-privileges:true", "label=disable"]
     stop_grace_period: 45s
     network_mode: none
-    command: [--watchdog, --state-dir=/var/lib/faultline, "--docker.helper-image=${FAULTLINE_NETHOLD_IMAGE:-faultline-nethold:0.8.0}"]
+    command: [--watchdog, --state-dir=/var/lib/faultline, "--docker.helper-image=${FAULTLINE_NETHOLD_IMAGE:-faultline-nethold:0.9.0}"]
     volumes: ["${DOCKER_SOCKET:-/var/run/docker.sock}:/var/run/docker.sock", "chaosd-state:/var/lib/faultline"]
     labels: {io.faultline.role: watchdog}
     healthcheck: {disable: true}
@@ -296,7 +296,7 @@ services:
   # The only published port, on loopback.
   page: &page
     <<: *ours
-    image: ${FAULTLINE_PAGE_IMAGE:-faultline-page:0.8.0}
+    image: ${FAULTLINE_PAGE_IMAGE:-faultline-page:0.9.0}
     build:
       context: ..
       dockerfile: compose/images/page.Dockerfile
@@ -423,7 +423,7 @@ services:
     <<: *exporter
     profiles: [secure]
     # A tag of its own, because it builds the image, too: it may be started without the other exporter.
-    image: ${FAULTLINE_EXPORTER_IMAGE:-faultline-exporter:0.8.0-secure}
+    image: ${FAULTLINE_EXPORTER_IMAGE:-faultline-exporter:0.9.0-secure}
     environment:
       <<: *exporter-flags
       FAULTLINE_WEB_ALLOW_HOST: secure-exporter
@@ -468,7 +468,7 @@ services:
   secure-page:
     <<: *page
     profiles: [secure]
-    image: ${FAULTLINE_PAGE_IMAGE:-faultline-page:0.8.0-secure}
+    image: ${FAULTLINE_PAGE_IMAGE:-faultline-page:0.9.0-secure}
     ports: ["127.0.0.1:${FAULTLINE_SECURE_PORT:-8089}:8088"]
     environment:
       <<: *page-settings
