@@ -21,6 +21,11 @@ inline constexpr milliseconds kStoodStill{3'000};
 /// A count that is empty when it is unknown.
 using Count = std::optional<std::int64_t>;
 
+/// Keeps `since` at the time from which a condition has held, and empty while it does not hold.
+inline void note_since(std::optional<WallTime>& since, bool holds, WallTime now) {
+  since = holds ? std::optional{since.value_or(now)} : std::nullopt;
+}
+
 /// Holds the statements per second, how many of them failed, and their latency.
 struct Load {
   double rate = 0;

@@ -33,9 +33,22 @@ std::string end_words(FaultKind kind, const NamedNodes& subject) {
 
 }  // namespace
 
-std::string sentence(std::string text) {
+std::string with_full_stop(std::string text) {
   if (!text.empty() && text.back() != '.') text += '.';
-  return capital(std::move(text));
+  return text;
+}
+
+std::string sentence(std::string text) { return capital(with_full_stop(std::move(text))); }
+
+std::string first_of(std::initializer_list<std::string> reasons) {
+  const auto* found = std::ranges::find_if(reasons, [](auto& one) { return !one.empty(); });
+  return found == reasons.end() ? "" : *found;
+}
+
+std::string paragraph(std::initializer_list<std::string> sentences) {
+  std::string text;
+  for (const auto& one : sentences) add_item(text, one.empty() ? "" : " ", one);
+  return text;
 }
 
 std::string gone_words(const std::map<NodeId, NodeCode>& gone, const std::vector<NodeView>& all) {
@@ -57,7 +70,7 @@ std::string past_gone_words(const std::map<NodeId, NodeCode>& gone) {
 std::vector<FaultGroup> groups_of(const FaultGroup& faults) {
   std::vector<FaultGroup> groups;
   for (const auto* fault : faults) {
-    const auto group = std::find_if(groups.begin(), groups.end(), [&](const FaultGroup& one) {
+    const auto group = std::ranges::find_if(groups, [&](const FaultGroup& one) {
       return one.front()->kind == fault->kind &&
              std::chrono::abs(one.front()->expires_at - fault->expires_at) < kTogether;
     });

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <initializer_list>
 #include <map>
 #include <string>
 #include <utility>
@@ -19,8 +20,14 @@ using report::named_nodes;
 using report::NamedNodes;
 using report::table_words;
 
+/// Returns `text` ending in a full stop, unless it is empty.
+[[nodiscard]] std::string with_full_stop(std::string text);
 /// Returns `text` capitalized as by `capital`, and ending in a full stop.
 [[nodiscard]] std::string sentence(std::string text);
+/// Returns the first of the reasons that is not empty, or else an empty string.
+[[nodiscard]] std::string first_of(std::initializer_list<std::string> reasons);
+/// Joins the sentences that are not empty with spaces.
+[[nodiscard]] std::string paragraph(std::initializer_list<std::string> sentences);
 
 /// Says what state the nodes are in, such as "n2 and n3 are down, n4 is paused".
 [[nodiscard]] std::string gone_words(const std::map<NodeId, NodeCode>& gone,

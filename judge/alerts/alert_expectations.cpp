@@ -1,6 +1,7 @@
 #include "judge/alerts/alert_expectations.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "common/base/text.hpp"
 #include "common/report/sentences.hpp"
@@ -90,14 +91,6 @@ void follow_alerts(Watch& watch, const Sample& sample) {
     watch.hopeless = selection->blind->sentence;
 }
 
-const AlertHistory* first_fired(const AlertTrack& track) {
-  const AlertHistory* first = nullptr;
-  for (const auto& alert : track.alerts()) {
-    if (fired_at(alert) && (first == nullptr || fired_at(alert) < fired_at(*first))) first = &alert;
-  }
-  return first;
-}
-
 /// Returns whether Prometheus has evaluated all effects of the faults, and no alert is on its way.
 bool has_settled(const Watch& watch) {
   return watch.ended_at && watch.track.has_evaluated(*watch.ended_at) &&
@@ -113,11 +106,6 @@ std::string cut_words(const Watch& watch, const std::string& what) {
 std::string earlier_words(const AlertTrack& track) {
   if (track.earlier().empty()) return "";
   return *track.earlier().begin() + " was active before the fault, so it proves nothing";
-}
-
-std::string first_of(std::initializer_list<std::string> reasons) {
-  const auto* found = std::ranges::find_if(reasons, [](auto& one) { return !one.empty(); });
-  return found == reasons.end() ? "" : *found;
 }
 
 std::string changed_words(const AlertTrack& track) {
@@ -148,9 +136,7 @@ std::string only_pending_words(const Watch& watch) {
     if (!fired_at(alert)) by_time.emplace(track.would_fire_after(alert), &alert);
   }
   std::string text;
-  std::size_t named = 0;
-  for (const auto& [after, alert] : by_time) {
-    if (++named > kNamedMax) break;
+  for (const auto& [after, alert] : by_time | std::views::take(kNamedMax)) {
     // A metric that is frozen in an outage can show it only when the nodes return.
     const bool is_late = track.start() + after - alert->hold + AlertTrack::kPauseMax >=
                          watch.faults_ended_at.value_or(WallTime::max());
@@ -165,7 +151,7 @@ std::string only_pending_words(const Watch& watch) {
 /// Says why no alert fired, as far as Prometheus shows it.
 std::string why_not_fired(const Watch& watch) {
   const auto& track = watch.track;
-  if (!track.failure().empty()) return "the rule " + track.failure();
+  if (!track.failure().empty()) return track.failure();
   if (track.closest() != nullptr) return only_pending_words(watch);
   if (!track.rules()) return "none was seen to fire";
   return first_of({why_no_rule(watch.expected, *track.rules()), "it never became pending"});
@@ -185,21 +171,24 @@ Finding finding_for(const Watch& watch, const char* name, std::chrono::seconds l
   return finding;
 }
 
+/// Writes into `one` when the first alert fired, and returns that time, or else the greatest time.
+WallTime note_first_alert(Expectation& one, const AlertTrack& track) {
+  const auto firing = track.firing();
+  if (firing.empty()) return WallTime::max();
+  const auto after = firing.front().from - track.start();
+  one.actual = in_seconds(after);
+  one.sentence = firing.front().alert->name + " fired " + duration(after) + " after the fault";
+  return firing.front().from;
+}
+
 Finding fires(const Watch& watch, std::chrono::seconds limit) {
   const auto& track = watch.track;
   const WallTime due = track.start() + limit;
   auto finding =
       finding_for(watch, "alerts.fires_within_s", limit, " fires within " + duration(limit));
   auto& one = finding.expectation;
-  const auto* alert = first_fired(track);
-  constexpr auto kNever = WallTime::max();
-  const auto at = alert != nullptr ? fired_at(*alert).value_or(kNever) : kNever;
-  if (alert != nullptr && at != kNever) {
-    one.actual = in_seconds(at - track.start());
-    one.sentence = alert->name + " fired " + duration(at - track.start()) + " after the fault";
-  } else {
-    one.sentence = "did not fire: " + why_not_fired(watch);
-  }
+  const WallTime at = note_first_alert(one, track);
+  if (!one.actual) one.sentence = "did not fire: " + why_not_fired(watch);
   one.sentence += "; expected within " + duration(limit);
   if (track.start() != WallTime{}) one.due = due;
   finding.is_seen = at <= due;
@@ -207,7 +196,7 @@ Finding fires(const Watch& watch, std::chrono::seconds limit) {
   // A rule whose `for` takes all of the time is late whatever it sees, so it leaves nothing open.
   const auto blind = track.rules() ? track.rules()->blind : std::nullopt;
   const bool is_blind_late = blind && blind->fires_after.value_or(blind->needs) >= limit;
-  const bool is_late = at != kNever || track.seen_until() >= due + kShownWithin ||
+  const bool is_late = one.actual || track.seen_until() >= due + kShownWithin ||
                        (is_blind_late && blind->count >= track.rules()->rules);
   finding.lacks = first_of(
       {track.gap_in({track.start(), due}), changed_words(track),
@@ -224,23 +213,18 @@ Finding resolves(const Watch& watch, std::chrono::seconds limit) {
       finding_for(watch, "alerts.resolves_within_s", limit, " resolves within " + duration(limit));
   auto& one = finding.expectation;
   const auto expected = "; expected within " + duration(limit);
-  if (first_fired(track) == nullptr || !watch.faults_ended_at) {
+  const auto firing = track.firing();
+  if (firing.empty() || !watch.faults_ended_at) {
     one.sentence = "not resolved yet" + expected;
-    finding.lacks =
-        first_of({track.gap_in({track.start(), WallTime::max()}), earlier_words(track),
-                  first_fired(track) == nullptr ? "it did not fire, so it could not resolve"
-                                                : "a fault did not end"});
+    finding.lacks = first_of(
+        {track.gap_in({track.start(), WallTime::max()}), earlier_words(track),
+         firing.empty() ? "it did not fire, so it could not resolve" : "a fault did not end"});
     return finding;
   }
   const WallTime end = *watch.faults_ended_at;
   const bool is_firing = track.has(AlertState::firing);
-  WallTime resolved_at = track.start();
-  for (const auto& alert : track.alerts()) {
-    for (const auto& span : alert.spans) {
-      if (span.state == AlertState::firing)
-        resolved_at = std::max(resolved_at, span.to.value_or(track.seen_until()));
-    }
-  }
+  const WallTime resolved_at =
+      is_firing ? track.seen_until() : std::ranges::max(firing, {}, &AlertTrack::Firing::to).to;
   const WallTime last = std::max(resolved_at, end);
   one.due = end + limit;
   if (!is_firing) one.actual = in_seconds(last - end);
@@ -250,14 +234,11 @@ Finding resolves(const Watch& watch, std::chrono::seconds limit) {
                  expected;
   // An alert that ends with a gap may have ended earlier, or only because Prometheus restarted.
   finding.broken = last > end + limit && track.gap_in({end + limit, last}).empty();
+  const WallTime needed_from = std::min(resolved_at, end + limit) - AlertTrack::kPauseMax;
   finding.lacks =
-      first_of({changed_words(track),
-                track.gap_in({std::min(resolved_at, end + limit) - AlertTrack::kPauseMax,
-                              WallTime::max()})});
+      first_of({track.failure(), changed_words(track), track.gap_in({needed_from, WallTime::max()}),
+                is_firing ? cut_words(watch, "the time limit was reached") : ""});
   finding.is_seen = !is_firing;
-  if (!track.failure().empty()) finding.lacks = "the rule " + track.failure();
-  if (finding.lacks.empty() && is_firing)
-    finding.lacks = cut_words(watch, "the time limit was reached");
   return finding;
 }
 
@@ -266,12 +247,9 @@ Finding stays_silent(const Watch& watch) {
   const bool has_name = watch.expected.pages != true && watch.expected.match.contains("alertname");
   auto finding = finding_for(watch, "alerts.silent", {}, has_name ? " does not fire" : " fires");
   auto& one = finding.expectation;
-  if (const auto* alert = first_fired(track)) {
-    const auto after = fired_at(*alert).value_or(track.start()) - track.start();
-    one.actual = in_seconds(after);
-    one.sentence =
-        alert->name + " fired " + duration(after) + " after the fault; expected no alert";
-    finding.broken = true;
+  finding.broken = note_first_alert(one, track) != WallTime::max();
+  if (finding.broken) {
+    one.sentence += "; expected no alert";
     return finding;
   }
   one.sentence = "none fired";
@@ -281,12 +259,11 @@ Finding stays_silent(const Watch& watch) {
     one.sentence += "; " + left_out_words(watch) + ", which does not count";
   const auto lasted = watch.ended_at.value_or(track.seen_until()) + track.lag() - track.start();
   finding.is_seen = has_settled(watch);
-  finding.lacks =
-      first_of({track.gap_in({track.start(), WallTime::max()}), changed_words(track),
-                track.rules() ? why_no_rule(watch.expected, *track.rules()) : "",
-                track.failure().empty() ? "" : "the rule " + track.failure(), earlier_words(track),
-                is_none_left ? left_out_words(watch) : "", blind_words(watch, lasted),
-                finding.is_seen ? "" : cut_words(watch, "Prometheus had evaluated every alert")});
+  finding.lacks = first_of(
+      {track.gap_in({track.start(), WallTime::max()}), changed_words(track),
+       track.rules() ? why_no_rule(watch.expected, *track.rules()) : "", track.failure(),
+       earlier_words(track), is_none_left ? left_out_words(watch) : "", blind_words(watch, lasted),
+       finding.is_seen ? "" : cut_words(watch, "Prometheus had evaluated every alert")});
   return finding;
 }
 
@@ -294,7 +271,7 @@ bool awaits(const Watch& watch, WallTime now) {
   const auto& expected = watch.expected;
   const auto& track = watch.track;
   if (watch.is_cut_off || (!watch.hopeless.empty() && track.alerts().empty())) return false;
-  const bool has_fired = first_fired(track) != nullptr;
+  const bool has_fired = !track.firing().empty();
   const auto is_before = [&](WallTime due) {
     return track.seen_until() < due + kShownWithin && now < due + kAwaitedFor;
   };
@@ -315,7 +292,7 @@ bool awaits(const Watch& watch, WallTime now) {
 /// no such time, because an alert may stay pending after the faults.
 bool needs_faults(const Watch& watch) {
   const auto& track = watch.track;
-  if (first_fired(track) != nullptr || !watch.hopeless.empty()) return false;
+  if (!track.firing().empty() || !watch.hopeless.empty()) return false;
   if (!watch.expected.fires_within || watch.expected.resolves_within || !track.rules()) return true;
   const auto limit = *watch.expected.fires_within;
   const auto too_slow =

@@ -1,6 +1,7 @@
 #include "judge/alerts/alert_track.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "common/report/sentences.hpp"
@@ -17,6 +18,8 @@ constexpr milliseconds kScrapeByDefault{60'000};
 bool is_of(const ActiveAlert& active, const AlertHistory& alert) {
   return active.name == alert.name && active.severity == alert.severity;
 }
+
+milliseconds time_in(TimeSpan span) { return span.to - span.from; }
 
 std::optional<AlertState> state_of(const AlertHistory& alert) {
   if (alert.spans.empty() || alert.spans.back().to) return std::nullopt;
@@ -48,11 +51,11 @@ std::vector<AlertTrack::Change> AlertTrack::add(const AlertsView* view,
     add_gap(until, has_error ? view->error : "");
   if (!is_new) return {};
   if (!selection->stall.empty()) add_gap(until, selection->stall);
-  if (failure_.empty()) failure_ = selection->failure;
+  if (failure_.empty() && !selection->failure.empty()) failure_ = "the rule " + selection->failure;
   have_rules_changed_ |= rules_ && rules_->digest != selection->digest;
   for (const auto& active : selection->active) {
     if (active.active_at >= start_) {
-      has_more_ |= history_of(active) == nullptr;
+      add_history(active);
     } else if (active.state == AlertState::firing && !is_informational(active.severity) &&
                earlier_.size() < kAlertsMax) {
       earlier_.insert(active.name);
@@ -63,8 +66,10 @@ std::vector<AlertTrack::Change> AlertTrack::add(const AlertsView* view,
   for (auto& alert : alerts_) follow(alert, *selection, until, changes);
   std::ranges::stable_sort(changes, {}, &Change::at);
   seen_until_ = until;
-  scrape_interval_ = view->scrape_interval;
-  evaluation_delay_ = view->evaluation_delay.value_or(milliseconds{0});
+  const auto scrape =
+      view->scrape_interval.value_or(std::max(selection->interval, kScrapeByDefault));
+  lag_ = std::min(scrape, kScrapeMax) + 2 * selection->interval +
+         view->evaluation_delay.value_or(milliseconds{0});
   rules_ = *selection;
   rules_->active.clear();
   return changes;
@@ -77,21 +82,19 @@ void AlertTrack::add_gap(WallTime to, const std::string& why) {
   if (gaps_.back().why.empty()) gaps_.back().why = why;
 }
 
-/// Returns null if there is no room. An alert that fires takes the place of one that matters less.
-AlertHistory* AlertTrack::history_of(const ActiveAlert& active) {
-  const auto known = std::ranges::find_if(alerts_, [&](auto& one) { return is_of(active, one); });
-  if (known != alerts_.end()) return &*known;
+/// Adds nothing if there is no room. An alert that fires takes the place of one that matters less.
+void AlertTrack::add_history(const ActiveAlert& active) {
+  if (std::ranges::any_of(alerts_, [&](auto& one) { return is_of(active, one); })) return;
   if (alerts_.size() >= kAlertsMax) {
     has_more_ = true;
     const auto lesser = std::ranges::find_if(alerts_, [](const AlertHistory& one) {
       return !fired_at(one) || is_informational(one.severity);
     });
     const bool matters = active.state == AlertState::firing && !is_informational(active.severity);
-    if (!matters || lesser == alerts_.end()) return nullptr;
+    if (!matters || lesser == alerts_.end()) return;
     alerts_.erase(lesser);
   }
-  return &alerts_.emplace_back(
-      AlertHistory{active.name, active.severity, active.summary, active.hold});
+  alerts_.push_back({active.name, active.severity, active.summary, active.hold});
 }
 
 /// Prometheus says when an alert became active, and its rule says when it then fired. Neither can
@@ -140,14 +143,19 @@ std::string AlertTrack::gap_in(TimeSpan period) const {
   return rules_ ? "" : "no alerts were read from Prometheus";
 }
 
-bool AlertTrack::has(AlertState state) const {
-  return std::ranges::count(alerts_, state, state_of) > 0;
+std::vector<AlertTrack::Firing> AlertTrack::firing() const {
+  std::vector<Firing> all;
+  for (const auto& alert : alerts_) {
+    for (const auto& [state, from, to] : alert.spans) {
+      if (state == AlertState::firing) all.push_back({from, to.value_or(WallTime::max()), &alert});
+    }
+  }
+  std::ranges::stable_sort(all, {}, &Firing::from);
+  return all;
 }
 
-milliseconds AlertTrack::lag() const {
-  if (!rules_) return {};
-  const auto scrape = scrape_interval_.value_or(std::max(rules_->interval, kScrapeByDefault));
-  return std::min(scrape, kScrapeMax) + 2 * rules_->interval + evaluation_delay_;
+bool AlertTrack::has(AlertState state) const {
+  return std::ranges::contains(alerts_, state, state_of);
 }
 
 bool AlertTrack::has_evaluated(WallTime at) const {
@@ -155,34 +163,27 @@ bool AlertTrack::has_evaluated(WallTime at) const {
   return rules_ && (rules_->rules == 0 || rules_->evaluated_at >= at + lag() - rules_->interval);
 }
 
-milliseconds AlertTrack::longest_pending(const AlertHistory& alert) const {
-  milliseconds longest{0};
-  for (const auto& span : alert.spans)
-    longest = std::max(longest, span.to.value_or(seen_until_) - span.from);
-  return longest;
+TimeSpan AlertTrack::longest_pending(const AlertHistory& alert) const {
+  if (alert.spans.empty()) return {start_, start_};
+  const auto until_now = [&](const AlertSpan& span) {
+    return TimeSpan{span.from, span.to.value_or(seen_until_)};
+  };
+  return std::ranges::max(alert.spans | std::views::transform(until_now), {}, time_in);
 }
 
 std::string AlertTrack::pending_words(const AlertHistory& alert) const {
-  const auto whole = std::chrono::floor<std::chrono::seconds>(longest_pending(alert));
+  const auto whole = std::chrono::floor<std::chrono::seconds>(time_in(longest_pending(alert)));
   return "pending for " + report::duration(whole) + " of its " + hold_words(alert);
 }
 
 milliseconds AlertTrack::would_fire_after(const AlertHistory& alert) const {
-  const auto longest = std::ranges::max_element(alert.spans, {}, [&](const AlertSpan& span) {
-    return span.to.value_or(seen_until_) - span.from;
-  });
-  return (longest == alert.spans.end() ? start_ : longest->from) + alert.hold - start_;
+  return longest_pending(alert).from + alert.hold - start_;
 }
 
 const AlertHistory* AlertTrack::closest() const {
-  const AlertHistory* best = nullptr;
-  for (const auto& alert : alerts_) {
-    if (fired_at(alert)) continue;
-    if (best == nullptr ||
-        alert.hold - longest_pending(alert) < best->hold - longest_pending(*best))
-      best = &alert;
-  }
-  return best;
+  auto unfired = alerts_ | std::views::filter([](const auto& alert) { return !fired_at(alert); });
+  const auto lack = [&](const auto& alert) { return alert.hold - time_in(longest_pending(alert)); };
+  return unfired.empty() ? nullptr : &*std::ranges::min_element(unfired, {}, lack);
 }
 
 }  // namespace faultline::judge

@@ -29,6 +29,12 @@ class AlertTrack {
     std::optional<AlertState> state;
     AlertHistory alert;
   };
+  /// A time in which an alert was firing. `to` is the greatest time while it still is.
+  struct Firing {
+    WallTime from;
+    WallTime to;
+    const AlertHistory* alert;  ///< Valid until the next call of `add`.
+  };
 
   explicit AlertTrack(WallTime start) : start_(start), seen_until_(start) {}
 
@@ -45,18 +51,20 @@ class AlertTrack {
   /// Returns the names of alerts that fired, but were active before the start.
   [[nodiscard]] const std::set<std::string>& earlier() const { return earlier_; }
   [[nodiscard]] const std::vector<Gap>& gaps() const { return gaps_; }
-  /// Returns the first error of a rule, or an empty string.
+  /// Names the first rule that failed, with its error, or returns an empty string.
   [[nodiscard]] const std::string& failure() const { return failure_; }
   [[nodiscard]] bool have_rules_changed() const { return have_rules_changed_; }
 
   /// Returns why some time in `period` was not seen, or an empty string.
   [[nodiscard]] std::string gap_in(TimeSpan period) const;
+  /// Returns the times in which alerts were firing, by their start.
+  [[nodiscard]] std::vector<Firing> firing() const;
   /// Returns whether an alert is in this state now.
   [[nodiscard]] bool has(AlertState state) const;
   /// Returns the time that Prometheus needs to scrape a change and to evaluate its rules on it. Two
   /// evaluations are allowed for, because an alert may depend on a recording rule. It includes the
   /// evaluation delay.
-  [[nodiscard]] milliseconds lag() const;
+  [[nodiscard]] milliseconds lag() const { return lag_; }
   /// Returns whether the rules were evaluated on all that happened until `at`.
   [[nodiscard]] bool has_evaluated(WallTime at) const;
   /// Says how close an alert came that never fired: "pending for 94 s of its 10 min".
@@ -68,16 +76,15 @@ class AlertTrack {
 
  private:
   void add_gap(WallTime to, const std::string& why);
-  [[nodiscard]] AlertHistory* history_of(const ActiveAlert& active);
+  void add_history(const ActiveAlert& active);
   void follow(AlertHistory& alert, const AlertSelection& selection, WallTime read_at,
               std::vector<Change>& changes) const;
-  [[nodiscard]] milliseconds longest_pending(const AlertHistory& alert) const;
+  [[nodiscard]] TimeSpan longest_pending(const AlertHistory& alert) const;
 
   WallTime start_;
   WallTime seen_until_;
   std::optional<AlertSelection> rules_;
-  std::optional<milliseconds> scrape_interval_;
-  milliseconds evaluation_delay_{0};
+  milliseconds lag_{0};
   std::vector<AlertHistory> alerts_;
   bool has_more_ = false;
   std::set<std::string> earlier_;

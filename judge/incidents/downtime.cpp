@@ -24,12 +24,6 @@ constexpr milliseconds kServesAgainWithin = timings::kRecordHolds;
 constexpr milliseconds kRetriedWithin{1'000};
 constexpr std::size_t kTablesFollowedMax = 100;
 
-const CheckedTable* check_of(const Sample& sample, const std::string& name) {
-  if (!sample.checks) return nullptr;
-  const auto found = std::ranges::find(sample.checks->tables, name, &CheckedTable::name);
-  return found == sample.checks->tables.end() ? nullptr : &*found;
-}
-
 /// Returns whether every range of the user's tables is asked. A range that waits for its turn in an
 /// outage counts too, because the age of the checks is allowed for separately.
 bool measures_everything(const Sample& sample) {
@@ -38,9 +32,10 @@ bool measures_everything(const Sample& sample) {
 }
 
 bool measures_table(const Sample& sample, const std::string& name) {
-  const auto* check = check_of(sample, name);
-  return check != nullptr && check->state != TableState::unknown &&
-         check->ranges_asked >= check->ranges;
+  return sample.checks && std::ranges::any_of(sample.checks->tables, [&](const auto& check) {
+           return check.name == name && check.state != TableState::unknown &&
+                  check.ranges_asked >= check.ranges;
+         });
 }
 
 /// Returns the tables that are computed to have no quorum. `outage` lists the silent ones too.
@@ -87,12 +82,8 @@ void DowntimeMeter::Periods::begin(const OutagePeriod& period) {
   latest = period;
 }
 
-void DowntimeMeter::Periods::extend(WallTime at) {
-  if (latest && !latest->ended_by) latest->to = std::max(latest->to, at);
-}
-
 void DowntimeMeter::Periods::end_by(WallTime at) {
-  if (latest && !latest->ended_by) latest->ended_by = at;
+  if (is_open()) latest->ended_by = at;
 }
 
 OutageTimes DowntimeMeter::Periods::all() const {
@@ -182,7 +173,7 @@ void DowntimeMeter::follow_quorum(const Sample& sample, bool after_gap) {
     } else if (is_interrupted_) {
       periods.begin({sample.at, sample.at, sample.at});
     }
-    periods.extend(sure_until);
+    periods.latest->to = std::max(periods.latest->to, sure_until);
   };
   // Where a check will show when the range serves again, no time has to be allowed for that.
   const auto note_return = [&](Periods& periods, bool is_measured) {
@@ -211,8 +202,7 @@ void DowntimeMeter::follow_checks(const Sample& sample, WallTime started) {
   if (!most_ || checks.ranges_measured >= most_->ranges_measured) most_ = sample.checks;
   ranges_measured_min_ = std::min(ranges_measured_min_, checks.ranges_measured);
   // It may begin with the name of a table, which gets no capital letter.
-  if (const auto& text = checks.disagreement; !text.empty())
-    disagreement_ = text + (text.ends_with('.') ? "" : ".");
+  if (!checks.disagreement.empty()) disagreement_ = with_full_stop(checks.disagreement);
   for (const auto& [id, cause] : causes_) {
     const WallTime asked_at = std::max(checks.checked_at.value_or(started), cause.began_at);
     if (asked_at <= cause.held_until)

@@ -42,8 +42,7 @@ class DowntimeMeter {
     std::optional<OutagePeriod> latest;
 
     void begin(const OutagePeriod& period);
-    /// Extends the open period to `at`, or gives it `at` as its latest possible end.
-    void extend(WallTime at);
+    /// Gives the open period `at` as its latest possible end.
     void end_by(WallTime at);
     [[nodiscard]] bool is_open() const { return latest && !latest->ended_by; }
     [[nodiscard]] OutageTimes all() const;

@@ -22,11 +22,7 @@ void Effect::add(const Sample& sample, bool after_gap) {
   }
   if (sample.without_quorum > 0) add_loss(sample);
   if (sample.without_quorum == 0 && !quorum_since) quorum_since = seems_back_.value_or(sample.at);
-  if (sample.without_quorum || !sample.seems_to_have_quorum()) {
-    seems_back_.reset();
-  } else if (!seems_back_) {
-    seems_back_ = sample.at;
-  }
+  note_since(seems_back_, !sample.without_quorum && sample.seems_to_have_quorum(), sample.at);
   without_quorum_max = std::max(without_quorum_max, sample.without_quorum);
   underreplicated_max = std::max(underreplicated_max, sample.underreplicated);
   own_tables_lost |= sample.own_tables_lost;

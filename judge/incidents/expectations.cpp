@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <format>
 #include <utility>
 
 #include "common/cluster/measured.hpp"
@@ -139,30 +140,23 @@ Finding tables_back(std::chrono::seconds limit, const Report& report, const Evid
       wait.text + (outages.all_measured ? "" : " (not all ranges were measured)") +
       "; expected within " + duration(limit);
   finding.is_seen = evidence.last_end.has_value();
-  finding.lacks = unseen(evidence, UnseenPart::everything);
-  if (!finding.lacks.empty()) return finding;
-  if (!report.ranges.without_quorum_max || report.unseen.size() >= kUnseenMax) {
-    finding.lacks = "too little is known about the ranges' quorum";
-  } else if (!wait.at_most) {
-    finding.lacks = "the start or the end of an outage was not seen";
-  } else if (wait.at_most > limit) {
-    finding.lacks = "the wait may have been shorter or longer than the limit";
-  }
+  const bool is_counted = report.ranges.without_quorum_max && report.unseen.size() < kUnseenMax;
+  finding.lacks = first_of(
+      {unseen(evidence, UnseenPart::everything),
+       is_counted ? "" : "too little is known about the ranges' quorum",
+       wait.at_most ? "" : "the start or the end of an outage was not seen",
+       wait.at_most > limit ? "the wait may have been shorter or longer than the limit" : ""});
   return finding;
 }
 
 /// Names the phase that healing waited for, so that a reader sees that both times are the same.
 std::string last_phase_words(const Report& report, std::optional<WallTime> healed_at) {
-  const auto is_then = [&](PhaseCode code) {
-    const auto time = time_of(code, report);
-    return time && healed_at == report.started_at + *time;
-  };
-  const char* const what = is_then(PhaseCode::trusted_again) ? "node was trusted again"
-                           : is_then(PhaseCode::caught_up)   ? "replica had caught up"
-                                                             : nullptr;
-  if (what == nullptr) return "";
-  return " (at " + report::offset_text(*healed_at - report.started_at) + ", when every " + what +
-         ")";
+  for (const auto& [code, what] : {std::pair{PhaseCode::trusted_again, "node was trusted again"},
+                                   {PhaseCode::caught_up, "replica had caught up"}}) {
+    if (const auto time = time_of(code, report); time && healed_at == report.started_at + *time)
+      return std::format(" (at {}, when every {})", report::offset_text(*time), what);
+  }
+  return "";
 }
 
 Finding healed(std::chrono::seconds limit, const Report& report, const Evidence& evidence) {
@@ -191,11 +185,9 @@ Finding rebuilt(std::chrono::seconds limit, const Report& report, const Evidence
              done_at.has_value(), "re-replicated", " after the first fault");
   finding.expectation.sentence.insert(0, "the replicas are ");
   finding.expectation.due = start + limit;
-  if (!done_at) {
-    finding.lacks = unfinished_at ? "the node returned before its data was re-replicated"
-                                  : "no node with replicas was seen to be down";
-  }
-  if (const auto gap = unseen(evidence, UnseenPart::everything); !gap.empty()) finding.lacks = gap;
+  const auto* why_not = unfinished_at ? "the node returned before its data was re-replicated"
+                                      : "no node with replicas was seen to be down";
+  finding.lacks = first_of({unseen(evidence, UnseenPart::everything), done_at ? "" : why_not});
   // A rebuilding that was first seen after the limit may have ended before it.
   if (finding.broken && unfinished_at <= start + limit) {
     finding.broken = false;
@@ -217,9 +209,9 @@ Finding fast_enough(milliseconds limit, const Report& report, const Evidence& ev
   finding.broken = *effect.p99_max_ms > static_cast<double>(limit.count());
   finding.is_seen = evidence.last_end.has_value();
   finding.expectation.actual = effect.p99_max_ms;
-  finding.expectation.sentence = "p99 of " + report::decimal(*effect.p99_max_ms) +
-                                 " ms in the worst second; expected at most " +
-                                 std::to_string(limit.count()) + " ms";
+  finding.expectation.sentence =
+      std::format("p99 of {} ms in the worst second; expected at most {} ms",
+                  report::decimal(*effect.p99_max_ms), limit.count());
   return finding;
 }
 
@@ -264,7 +256,13 @@ Expectation decide(Finding finding, const Report& report) {
   // A long reason is not repeated for each expectation. The notes have it.
   constexpr std::size_t kRepeatedMax = 100;
   if (cut.size() > kRepeatedMax) cut = "the run was " + report.experiment->state;
-  const std::string lacks = cut.empty() ? finding.lacks : cut;
+  // Nothing excuses a lost write or a stale read. All else may be due to the disturbance.
+  const bool has_no_excuse = one.name == "writes_lost" || one.name == "stale_reads";
+  const auto disturbance = has_no_excuse ? "" : report::disturbance_in(report);
+  if (!disturbance.empty()) finding.broken = false;
+  const auto lacks =
+      first_of({cut, report.faults.empty() ? "no fault was injected" : "", disturbance,
+                unmeasured(one.name, report), finding.lacks, report::doubt_in(report)});
   const bool is_open = report.state == report::State::running;
   one.state = finding.broken   ? YesNo::no
               : is_open        ? YesNo::open
@@ -286,11 +284,11 @@ Expectation decide(Finding finding, const Report& report) {
 YesNo result_by_expectations(const Report& report) {
   const auto& all = report.expectations;
   const auto any = [&](YesNo state) {
-    return std::any_of(all.begin(), all.end(), [&](const auto& one) { return one.state == state; });
+    return std::ranges::contains(all, state, &Expectation::state);
   };
   // A lost write or a stale read fails a run, unless the run allows it.
-  const auto allows = [&](const char* name) {
-    return std::any_of(all.begin(), all.end(), [&](const auto& one) { return one.name == name; });
+  const auto allows = [&](std::string_view name) {
+    return std::ranges::contains(all, name, &Expectation::name);
   };
   const bool lost = report.writes && report.writes->lost > 0 && !allows("writes_lost");
   const bool stale = report.reads && report.reads->stale > 0 && !allows("stale_reads");
@@ -306,19 +304,6 @@ YesNo result_by_expectations(const Report& report) {
 
 void check_expectations(Report& report, const Expectations& expect, const Evidence& evidence) {
   const auto add = [&](Finding finding) {
-    if (auto why = unmeasured(finding.expectation.name, report); !why.empty()) {
-      finding.lacks = std::move(why);
-    }
-    if (auto doubt = report::doubt_in(report); finding.lacks.empty())
-      finding.lacks = std::move(doubt);
-    // Nothing excuses a lost write or a stale read. All else may be due to the disturbance.
-    const auto& name = finding.expectation.name;
-    if (auto other = report::disturbance_in(report);
-        !other.empty() && name != "writes_lost" && name != "stale_reads") {
-      finding.broken = false;
-      finding.lacks = std::move(other);
-    }
-    if (report.faults.empty()) finding.lacks = "no fault was injected";
     report.expectations.push_back(decide(std::move(finding), report));
   };
   const auto of_clients = [&](Finding one) {

@@ -19,6 +19,14 @@ bool is_over(const ExperimentView& run) {
   return run.state != "running" && run.state != "stopping";
 }
 
+/// Returns the fault with its start moved to `began`. It takes effect and expires as much later.
+FaultView starting_at(FaultView fault, WallTime began) {
+  fault.expires_at += began - fault.created_at;
+  if (fault.active_at) *fault.active_at += began - fault.created_at;
+  fault.created_at = began;
+  return fault;
+}
+
 }  // namespace
 
 bool belongs_to(const FaultView& fault, const ExperimentView& run) {
@@ -32,12 +40,9 @@ bool is_beside(const FaultView& fault, const ExperimentView& run, const Incident
 
 std::string id_of(const ExperimentView& run) { return run.id + "." + std::to_string(run.run); }
 
-FaultView as_of(FaultView fault, JudgeTime now) {
-  const WallTime began = now.local_start(fault.created_at);
-  fault.expires_at += began - fault.created_at;
-  if (fault.active_at) *fault.active_at += began - fault.created_at;
-  fault.created_at = began;
-  fault.ended_at = end_of(fault.ended_at, {}, began, now);
+FaultView as_of(const FaultView& listed, JudgeTime now) {
+  auto fault = starting_at(listed, now.local_start(listed.created_at));
+  fault.ended_at = end_of(fault.ended_at, {}, fault.created_at, now);
   return fault;
 }
 
@@ -53,8 +58,8 @@ std::string Incident::id() const {
 }
 
 bool Incident::has(std::string_view id) const {
-  return std::ranges::count(runs, id, id_of) > 0 ||
-         std::ranges::count(faults, FaultId{std::string{id}}, &FaultView::id) > 0;
+  return std::ranges::contains(runs, id, id_of) ||
+         std::ranges::contains(faults, FaultId{std::string{id}}, &FaultView::id);
 }
 
 std::optional<WallTime> Incident::ended_at() const {
@@ -68,8 +73,8 @@ std::optional<WallTime> Incident::ended_at() const {
 }
 
 std::optional<WallTime> Incident::faults_ended_at() const {
-  constexpr milliseconds kEndsWithFault{
-      2'000};  // A run that does not wait ends with its last fault.
+  // A run that does not wait ends with its last fault.
+  constexpr milliseconds kEndsWithFault{2'000};
   const auto end = ended_at();
   if (!end || faults.empty()) return end;
   const auto last = std::ranges::max(changes());
@@ -92,22 +97,16 @@ void Incident::update(const ClusterSnapshot& snapshot, JudgeTime now) {
       if (!kept.ended_at) kept.ended_at = std::max(now.at, kept.expires_at);
       continue;
     }
-    FaultView fault = *listed;
+    auto fault = starting_at(*listed, kept.created_at);
     // An exporter that has just started does not know the target's node yet.
     if (!fault.node_id) fault.node_id = kept.node_id;
-    fault.expires_at += kept.created_at - fault.created_at;
-    if (fault.active_at) *fault.active_at += kept.created_at - fault.created_at;
-    fault.created_at = kept.created_at;
     const auto seen = is_open(kept.state) ? std::nullopt : kept.ended_at;
     fault.ended_at = end_of(fault.ended_at, seen, fault.created_at, now);
     kept = std::move(fault);
   }
-  const auto& all = snapshot.experiments;
   for (auto& kept : runs) {
-    const auto listed = std::find_if(all.begin(), all.end(), [&](const ExperimentView& run) {
-      return run.id == kept.id && run.run == kept.run;
-    });
-    if (listed == all.end()) {
+    const auto listed = std::ranges::find(snapshot.experiments, id_of(kept), id_of);
+    if (listed == snapshot.experiments.end()) {
       if (!kept.ended_at) kept.ended_at = now.at;
       continue;
     }

@@ -53,7 +53,7 @@ struct Incident {
 [[nodiscard]] bool is_beside(const FaultView& fault, const ExperimentView& run,
                              const Incident& incident);
 /// Returns the fault or run with its times moved onto the judge's time axis.
-[[nodiscard]] FaultView as_of(FaultView fault, JudgeTime now);
+[[nodiscard]] FaultView as_of(const FaultView& listed, JudgeTime now);
 [[nodiscard]] ExperimentView as_of(ExperimentView run, JudgeTime now);
 
 }  // namespace faultline::judge

@@ -1,6 +1,7 @@
 #include "judge/incidents/incident_tracker.hpp"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "common/base/text.hpp"
@@ -40,7 +41,7 @@ std::optional<WallTime> last_end_of(const ExperimentView& run, const Incident& i
 std::string grade(const FaultView& fault, const report::Forecast& score, const Incident& incident) {
   if (!score.expected || !score.actual || fault.state == FaultState::failed) return "unknown";
   if (score.actual == score.expected) return "as forecast";
-  const bool mixed = std::any_of(incident.faults.begin(), incident.faults.end(), [&](auto& other) {
+  const bool mixed = std::ranges::any_of(incident.faults, [&](const FaultView& other) {
     return std::chrono::abs(other.created_at - fault.created_at) <= 2 * kTogether &&
            (!other.forecast || other.forecast->quorum_lost != score.expected);
   });
@@ -65,8 +66,7 @@ std::string doubt_about(const FaultView& fault, const Incident& incident, bool w
     return one.kind == fault.kind && one.hits && one.hits->connections > one.hits->idle.value_or(0);
   };
   if (spares_node(fault.kind) && std::ranges::none_of(incident.faults, has_hit))
-    return "no " + std::string{to_string(fault.kind)} +
-           " was seen to hit a client of the application";
+    return std::format("no {} was seen to hit a client of the application", to_string(fault.kind));
   // A stall need not show before the liveness record of the node has expired.
   const bool must_show = row.effect == NodeEffect::stops || row.effect == NodeEffect::cuts ||
                          (row.effect == NodeEffect::stalls && left > timings::kRecordExpiredAfter);
@@ -98,14 +98,14 @@ IncidentTracker::IncidentTracker(Incident incident, const std::deque<SampleWithE
   // `first` gives the state at the window's start. Its load and events are older, so are skipped.
   auto first = recent.begin();
   while (first + 1 != recent.end() && (first + 1)->sample.at <= window_.from) ++first;
-  std::vector<const Sample*> before;
+  std::vector<const Sample*> earlier;
   for (auto moment = first + 1; moment != recent.end(); ++moment) {
     const auto& load = moment->sample.load;
-    if (load && load->at <= started) before.push_back(&moment->sample);
+    if (load && load->at <= started) earlier.push_back(&moment->sample);
   }
   // An application's load may drop at any time, so without a fault only the probe has a baseline.
-  const bool by_probe = !before.empty() && before.back()->load->source == ClientSource::probe;
-  if (incident_.has_report() || by_probe) baseline_ = baseline_of(before);
+  const bool by_probe = !earlier.empty() && earlier.back()->load->source == ClientSource::probe;
+  if (incident_.has_report() || by_probe) baseline_ = baseline_of(earlier);
   Sample oldest = first->sample;
   oldest.load.reset();
   add(oldest, nodes);
@@ -118,10 +118,10 @@ IncidentTracker::IncidentTracker(Incident incident, const std::deque<SampleWithE
 void IncidentTracker::add(const Sample& sample, const std::vector<NodeView>& nodes) {
   if (is_closed()) return;
   if (is_open()) window_.check_end(sample, incident_);
-  write_check_.add(last_ ? &*last_ : nullptr, sample, incident_.started_at, is_open());
+  write_check_.add(before(), sample, incident_.started_at, is_open());
   if (is_open()) measure(sample, nodes);
   if (write_check_.writes()) story_.add_losses(sample.at, write_check_.writes()->lost);
-  auto stale = consistency_.add(last_ ? &*last_ : nullptr, sample, incident_.started_at, is_open());
+  auto stale = consistency_.add(before(), sample, incident_.started_at, is_open());
   if (stale) story_.append(std::move(*stale));
   last_ = sample;
   if (!is_open() && write_check_.is_done(window_.to, sample.at)) close(sample.at);
@@ -151,7 +151,7 @@ bool IncidentTracker::has_findings() const {
 void IncidentTracker::measure(const Sample& sample, const std::vector<NodeView>& nodes) {
   const WallTime started = incident_.started_at;
   const bool begun = sample.at > started || (sample.at == started && !incident_.has_report());
-  const bool after_gap = begun && coverage_.add(last_ ? &*last_ : nullptr, sample, incident_);
+  const bool after_gap = begun && coverage_.add(before(), sample, incident_);
   damaged_ |= sample.damaged;
   if (sample.cluster.nodes > 0) cluster_ = sample.cluster;
   if (sample.ranges) ranges_ = sample.ranges;
@@ -185,17 +185,11 @@ void IncidentTracker::measure(const Sample& sample, const std::vector<NodeView>&
     const auto ended = incident_.ended_at();
     node_meter_.add(*sample.load, !ended || row->at <= *ended);
   }
-  measure_faults(sample, row, after_gap);
-  for (const auto& fault : incident_.faults) {
-    const auto until = fault.ended_at.value_or(sample.at) + timings::kGaugesCountedEvery;
-    if (sample.at >= fault.created_at && sample.at <= until && shows_effect(sample, fault, nodes))
-      shown_.insert(fault.id.value);
-  }
+  measure_faults(sample, row, after_gap, nodes);
   tell(sample, nodes);
   downtime_.add(sample, incident_, after_gap, other_causes_.since().has_value());
   outages_ = downtime_.result(coverage_.unseen());
-  for (auto& line : alerts_.add(sample, incident_, outages_.of_data))
-    story_.append(std::move(line));
+  for (auto& line : alerts_.add(sample, incident_, outages_)) story_.append(std::move(line));
   expected_alerts_.add(sample, incident_);
   // Nothing more can be learnt of a run that has ended early.
   const bool is_cut_short = std::ranges::any_of(incident_.runs, [](const ExperimentView& run) {
@@ -218,7 +212,7 @@ void IncidentTracker::tell(const Sample& sample, const std::vector<NodeView>& no
   story_.add_unseen(coverage_.unseen());
   if (incident_.faults.empty() && incident_.has_report()) return;
   if (incident_.has_report()) {
-    for (auto& line : other_causes_.add(last_ ? &*last_ : nullptr, sample, incident_)) {
+    for (auto& line : other_causes_.add(before(), sample, incident_)) {
       story_.append(std::move(line));
     }
   }
@@ -226,15 +220,16 @@ void IncidentTracker::tell(const Sample& sample, const std::vector<NodeView>& no
   story_.add(sample, effect_, has_row ? &*clients_ : nullptr, nodes);
   if (has_row) story_.add_slowness(*clients_, baseline_, incident_);
   for (auto& line : rebuild_.add(sample, nodes)) story_.append(std::move(line));
+  if (nodes.empty() || incident_.faults.size() < 2) return;
   std::vector<NodeId> targets;
   targets.reserve(incident_.faults.size());
   for (const auto& fault : incident_.faults) targets.push_back(fault.node_id.value_or(NodeId{}));
-  if (nodes.empty() || targets.size() < 2) return;
   const auto subject = named_nodes(targets, nodes);
-  place_ = subject.is_one && std::ranges::count(targets, NodeId{}) == 0 ? subject.name : "";
+  place_ = subject.is_one && !std::ranges::contains(targets, NodeId{}) ? subject.name : "";
 }
 
-void IncidentTracker::measure_faults(const Sample& sample, const ClientRow* row, bool after_gap) {
+void IncidentTracker::measure_faults(const Sample& sample, const ClientRow* row, bool after_gap,
+                                     const std::vector<NodeView>& nodes) {
   if (at_start_) {
     const bool ranges_hit = sample.underreplicated > at_start_->underreplicated.value_or(0) ||
                             sample.without_quorum > at_start_->without_quorum.value_or(0);
@@ -242,9 +237,12 @@ void IncidentTracker::measure_faults(const Sample& sample, const ClientRow* row,
     if (!not_live_at_ && sample.not_live > at_start_->not_live) not_live_at_ = sample.at;
   }
   for (const auto& fault : incident_.faults) {
-    if (sample.at < fault.created_at || sample.at > next_after(fault, incident_)) continue;
+    if (sample.at < fault.created_at) continue;
     auto& own =
         fault_effects_.try_emplace(fault.id.value, FaultEffect{{}, lost_, {}}).first->second;
+    const auto until = fault.ended_at.value_or(sample.at) + timings::kGaugesCountedEvery;
+    own.was_shown = own.was_shown || (sample.at <= until && shows_effect(sample, fault, nodes));
+    if (sample.at > next_after(fault, incident_)) continue;
     own.until_next.add(sample, after_gap);
     if (row != nullptr && row->at > fault.created_at) own.until_next.add(*row);
     if (!fault.ended_at || sample.at <= *fault.ended_at) {
@@ -258,7 +256,6 @@ void IncidentTracker::close(WallTime at) {
   closed_at_ = at;
   coverage_.finish(window_.to, window_.well_since.value_or(window_.to), source_);
   outages_ = downtime_.result(coverage_.unseen());
-  alerts_.set_outages(outages_.of_data);
   write_check_.finish(incident_.started_at, window_.to, coverage_);
   story_.add_unseen(coverage_.unseen());
   const auto& writes = write_check_.writes();
@@ -277,13 +274,12 @@ report::Fault IncidentTracker::fault_of(const FaultView& view) const {
     score.actual = std::max<std::int64_t>(0, *own.lost_most - own.lost_before.value_or(0));
   }
   const bool partly = is_partly_seen(coverage_.unseen());
-  score.result = grade(view, score, incident_);
-  if ((partly || effect_.own_tables_lost) && score.result != "worse") score.result = "unknown";
   // The forecast could not know of another cause, so it is not graded as worse.
   const auto other = other_causes_.since();
-  if (other && *other <= view.ended_at.value_or(*other) && score.result == "worse") {
-    score.result = "unknown";
-  }
+  const bool has_other_cause = other && *other <= view.ended_at.value_or(*other);
+  const bool is_in_doubt =
+      score.actual > score.expected ? has_other_cause : partly || effect_.own_tables_lost;
+  if (!is_in_doubt) score.result = grade(view, score, incident_);
   // A fault whose end was never seen is still open as far as the recording shows.
   const auto ended = faultline::is_open(view.state) ? std::nullopt : view.ended_at;
   auto outages = outages_.of_data;
@@ -302,15 +298,12 @@ report::Fault IncidentTracker::fault_of(const FaultView& view) const {
                     : effect_text(own.until_next, outages, source_, partly),
           score,
           view.simulated,
-          is_open() ? "" : doubt_about(view, incident_, partly || shown_.contains(view.id.value)),
+          is_open() ? "" : doubt_about(view, incident_, partly || own.was_shown),
           view.hits};
 }
 
 report::Report IncidentTracker::figures(const ExperimentView* run) const {
   const WallTime started = incident_.started_at;
-  const auto after = [&](const std::optional<WallTime>& at, bool ever) {
-    return at ? std::optional{ever ? *at - started : milliseconds{0}} : std::nullopt;
-  };
   report::Report all;
   all.id = run != nullptr ? id_of(*run) : incident_.id();
   all.state = is_closed() ? window_.state : report::State::running;
@@ -334,16 +327,18 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
   all.unseen = coverage_.unseen();
   // A time of 0 says that nothing went wrong, which needs the whole incident to have been seen.
   const bool partly = is_partly_seen(all.unseen);
+  const auto back_after = [&](std::optional<WallTime> at,
+                              Count most) -> std::optional<milliseconds> {
+    if (!at || (partly && most <= 0)) return std::nullopt;
+    return most > 0 ? *at - started : milliseconds{0};
+  };
+  all.times.quorum = back_after(effect_.quorum_since, effect_.without_quorum_max);
+  all.times.replicated = back_after(effect_.replicated_since, effect_.underreplicated_max);
   const auto dip = baseline_.total ? dips_.longest(started, incident_.changes()) : std::nullopt;
-  // The exporter counts a node's replicas as missing before the cluster calls the node not live.
-  all.times.detected = after(not_live_at_ ? not_live_at_ : ranges_hit_at_, true);
   if (dip && !dip->open_since && !partly) all.times.clients_back = dip->time;
-  if (!partly || effect_.without_quorum_max > 0) {
-    all.times.quorum = after(effect_.quorum_since, effect_.without_quorum_max > 0);
-  }
-  if (!partly || effect_.underreplicated_max > 0) {
-    all.times.replicated = after(effect_.replicated_since, effect_.underreplicated_max > 0);
-  }
+  // The exporter counts a node's replicas as missing before the cluster calls the node not live.
+  if (const auto at = not_live_at_ ? not_live_at_ : ranges_hit_at_)
+    all.times.detected = *at - started;
   all.clients = {source_, effect_.failed_share(), effect_.failed_share_max, {},
                  {},      baseline_.p99_ms,       effect_.p99_max_ms,       {}};
   if (effect_.failed_share()) all.clients.affected = effect_.affected;
@@ -360,8 +355,8 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
   all.writes = write_check_.writes();
   consistency_.write_to(all);
   all.story = story_.lines();
-  all.alerts =
-      alerts_.findings(!is_open(), run != nullptr ? expected_alerts_.notes_on(*run, cluster_) : "");
+  const auto of_rules = run != nullptr ? expected_alerts_.notes_on(*run, cluster_) : "";
+  all.alerts = alerts_.findings(outages_, !is_open(), of_rules);
   if (!incident_.faults.empty()) all.phases = phases_.of(all, effect_);
   const auto any_end = incident_.faults_ended_at();
   const auto own_end = run != nullptr ? last_end_of(*run, incident_) : std::nullopt;
@@ -420,8 +415,7 @@ std::vector<std::string> IncidentTracker::notes() const {
     const auto name = report::describe(fault);
     const auto simulated = spares_node(fault.kind) ? "The faults of clients were simulated."
                                                    : "The " + name + " was simulated.";
-    if (fault.simulated == true && std::ranges::count(all, simulated) == 0)
-      all.push_back(simulated);
+    if (fault.simulated == true && !std::ranges::contains(all, simulated)) all.push_back(simulated);
     if (!fault.degraded.empty())
       all.push_back(sentence("the " + name + " was degraded: " + fault.degraded));
     if (fault.ended_at && !fault.unconfirmed.empty())
@@ -431,8 +425,8 @@ std::vector<std::string> IncidentTracker::notes() const {
     }
   }
   if (events_seen_ > std::ssize(events_)) {
-    all.push_back("Only the first " + std::to_string(kEventsMax) + " of " +
-                  report::with_commas(events_seen_) + " events are listed.");
+    all.push_back(std::format("Only the first {} of {} events are listed.", kEventsMax,
+                              report::with_commas(events_seen_)));
   }
   return all;
 }

@@ -3,7 +3,6 @@
 #include <deque>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -67,12 +66,15 @@ class IncidentTracker {
     Effect until_next;
     Count lost_before;  ///< Ranges without quorum before the fault.
     Count lost_most;
+    bool was_shown = false;  ///< The database has shown the effect, at whatever time.
   };
 
   void measure(const Sample& sample, const std::vector<NodeView>& nodes);
-  void measure_faults(const Sample& sample, const ClientRow* row, bool after_gap);
+  void measure_faults(const Sample& sample, const ClientRow* row, bool after_gap,
+                      const std::vector<NodeView>& nodes);
   void tell(const Sample& sample, const std::vector<NodeView>& nodes);
   void close(WallTime at);
+  [[nodiscard]] const Sample* before() const { return last_ ? &*last_ : nullptr; }
   /// Returns the run of each report, which is null for a report without a run.
   [[nodiscard]] std::vector<const ExperimentView*> runs() const;
   /// Returns the report without its long lists. `run` is null if there is no run.
@@ -96,7 +98,6 @@ class IncidentTracker {
   DowntimeMeter downtime_;
   Outages outages_;  ///< The result of `downtime_` as of the last sample.
   std::map<std::string, FaultEffect> fault_effects_;
-  std::set<std::string> shown_;  ///< The faults whose effect the database has shown.
   Dips dips_;
   NodeMeter node_meter_;
   WriteCheck write_check_;

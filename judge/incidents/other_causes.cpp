@@ -72,8 +72,7 @@ bool OtherCauses::finds_broken_link(const Sample& sample, const Incident& incide
   };
   const bool is_broken = !sample.cuts.value_or("").empty() && nodes_.empty() &&
                          std::ranges::all_of(incident.faults, spares_links);
-  link_broken_since_ =
-      is_broken ? std::optional{link_broken_since_.value_or(sample.at)} : std::nullopt;
+  note_since(link_broken_since_, is_broken, sample.at);
   return is_broken && sample.at - *link_broken_since_ > kEffectShowsWithin;
 }
 
@@ -104,8 +103,7 @@ std::vector<StoryLine> OtherCauses::add(const Sample* before, const Sample& samp
 
 std::string OtherCauses::words() const {
   std::string text = past_gone_words(nodes_);
-  if (!has_broken_link_) return text;
-  add_item(text, " and ", "a link between nodes was broken");
+  if (has_broken_link_) add_item(text, " and ", "a link between nodes was broken");
   return text;
 }
 

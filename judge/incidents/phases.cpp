@@ -1,6 +1,7 @@
 #include "judge/incidents/phases.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "common/cluster/fault_kinds.hpp"
@@ -12,29 +13,24 @@ namespace faultline::judge {
 
 namespace {
 
-RecoveryPhase new_phase(PhaseCode code, std::string name, std::string if_not_needed,
+RecoveryPhase new_phase(PhaseCode code, const char* name, const char* if_not_needed,
                         std::string meaning) {
-  return {code,
-          PhaseState::not_needed,
-          {},
-          std::move(name),
-          std::move(if_not_needed),
-          std::move(meaning)};
+  return {code, PhaseState::not_needed, {}, name, if_not_needed, std::move(meaning)};
 }
 
 RecoveryPhase as_not_seen(const RecoveryPhase& phase, std::string why) {
   return {phase.code, PhaseState::not_seen, {}, phase.name, "not seen", std::move(why)};
 }
 
-/// Returns an unseen period between `from` and `to` in which the phase may lie, or else null.
-const UnseenPeriod* gap_of(PhaseCode code, const report::Report& report, WallTime from,
-                           WallTime to) {
-  const auto found = std::ranges::find_if(report.unseen, [&](const UnseenPeriod& one) {
-    const bool matters = one.what == UnseenPart::everything ||
-                         (one.what == UnseenPart::clients && code == PhaseCode::clients_back);
-    return matters && one.to > from && one.from < to;
-  });
-  return found == report.unseen.end() ? nullptr : &*found;
+/// Returns the phase as not seen if it may lie in an unseen period between `from` and `to`.
+std::optional<RecoveryPhase> if_unseen(const RecoveryPhase& phase, const report::Report& report,
+                                       WallTime from, WallTime to) {
+  for (const auto& gap : report.unseen) {
+    const bool matters = gap.what == UnseenPart::everything ||
+                         (gap.what == UnseenPart::clients && phase.code == PhaseCode::clients_back);
+    if (matters && gap.to > from && gap.from < to) return as_not_seen(phase, gap.sentence);
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -52,9 +48,7 @@ void Phases::Condition::add(WallTime at, bool wrong, bool fine) {
 RecoveryPhase Phases::Condition::date(RecoveryPhase phase, const report::Report& report) const {
   const bool running = report.state == report::State::running;
   const WallTime last = wrong_at.value_or(report.started_at);
-  if (const auto* gap = gap_of(phase.code, report, last, WallTime::max())) {
-    return as_not_seen(phase, gap->sentence);
-  }
+  if (const auto unseen = if_unseen(phase, report, last, WallTime::max())) return *unseen;
   if (fine_since && (!running || report.to - *fine_since >= kGoodNewsAfter)) {
     phase.state = PhaseState::reached;
     phase.after = *fine_since - report.started_at;
@@ -71,9 +65,8 @@ RecoveryPhase Phases::Condition::date(RecoveryPhase phase, const report::Report&
 }
 
 void Phases::begin_after(const Sample& before) {
-  for (const auto* some : {&before.gone, &before.out_of_service}) {
-    for (const auto& node : *some) away_before_.insert(node.first);
-  }
+  away_before_.insert_range(std::views::keys(before.gone));
+  away_before_.insert_range(std::views::keys(before.out_of_service));
 }
 
 void Phases::add(const Sample& sample) {
@@ -119,9 +112,7 @@ RecoveryPhase Phases::noticed(const report::Report& report) const {
       PhaseCode::noticed, "Noticed", "all nodes stayed live",
       "when the cluster first stopped counting a node as live; its leases may move earlier");
   const WallTime until = noticed_at_.value_or(WallTime::max());
-  if (const auto* gap = gap_of(phase.code, report, report.started_at, until)) {
-    return as_not_seen(phase, gap->sentence);
-  }
+  if (const auto unseen = if_unseen(phase, report, report.started_at, until)) return *unseen;
   if (noticed_at_) {
     phase.state = PhaseState::reached;
     phase.after = *noticed_at_ - report.started_at;
@@ -145,18 +136,16 @@ RecoveryPhase Phases::clients_back(const report::Report& report, const Effect& e
   if (report.clients.all) phase.meaning += " on every side";
   if (failing_since_) phase.text = "only single seconds had failures";
   Condition all = clients_;
-  if (effect.without_quorum_max > 0) {
-    phase.meaning += " and every range had quorum";
-    const bool is_fine = effect.quorum_since && (all.fine_since || !all.wrong_at);
-    all.fine_since = is_fine ? std::max(all.fine_since, effect.quorum_since) : std::nullopt;
+  const auto also_wait_for = [&](const char* what, std::optional<WallTime> since) {
+    phase.meaning += what;
+    const bool is_fine = since && (all.fine_since || !all.wrong_at);
+    all.fine_since = is_fine ? std::max(all.fine_since, since) : std::nullopt;
     all.wrong_at = all.wrong_at.value_or(report.started_at);
-  }
-  if (effect.silent_at) {
-    phase.meaning += " and every table responded";
-    const bool is_fine = !effect.is_silent && (all.fine_since || !all.wrong_at);
-    all.fine_since = is_fine ? std::max(all.fine_since, effect.silent_at) : std::nullopt;
-    all.wrong_at = all.wrong_at.value_or(report.started_at);
-  }
+  };
+  if (effect.without_quorum_max > 0)
+    also_wait_for(" and every range had quorum", effect.quorum_since);
+  if (effect.silent_at)
+    also_wait_for(" and every table responded", effect.is_silent ? std::nullopt : effect.silent_at);
   if (all.fine_since && failing_until_ > *all.fine_since) {
     phase.meaning += ", apart from single seconds, the last at " +
                      report::offset_text(failing_until_ - report.started_at);

@@ -102,15 +102,13 @@ std::string cause_of(const Causes& causes) {
 std::string other_causes_sentence(const Causes& causes) {
   std::string text;
   if (const auto beside = faults_in(causes, true); !beside.empty()) {
-    text = " This run did not inject " +
-           (beside.size() == 1 ? "the " + report::describe(*beside.front())
-                               : number_word(beside.size()) + " of the faults") +
-           ".";
+    const auto which = beside.size() == 1 ? "the " + report::describe(*beside.front())
+                                          : number_word(beside.size()) + " of the faults";
+    text = "This run did not inject " + which + ". ";
   }
-  if (causes.others.since()) {
-    text += " No fault of this run explains why " + causes.others.words() + ".";
-  }
-  return text.empty() ? text : text + " The figures show the effect of all causes together.";
+  if (causes.others.since())
+    text += "No fault of this run explains why " + causes.others.words() + ". ";
+  return text.empty() ? text : text + "The figures show the effect of all causes together.";
 }
 
 std::string lasted(milliseconds time, bool partly) {
@@ -202,15 +200,10 @@ std::string now_sentence(const Report& report, const Effect& effect) {
               : "Every range has quorum again. Full replication needs " + effect.lacks + ".");
 }
 
-std::string doubt_sentence(const Report& report) {
-  const auto doubt = report::doubt_in(report);
-  return doubt.empty() ? "" : " " + sentence(doubt);
-}
-
 std::string sides_sentence(const Report& report) {
   const auto& all = report.clients.all;
   if (!all || all->affected.count() == 0 || report.state == report::State::running) return "";
-  std::string text = " Test writes failed for " + all->sentence + ".";
+  std::string text = "Test writes failed for " + all->sentence + ".";
   if (report.partitions.empty()) return text;
   const Side& side = report.partitions.front().sides.back();
   const auto failed = side.writes_failed.value_or(0);
@@ -225,35 +218,32 @@ std::string outage_sentence(const Report& report, const Downtime& downtime) {
   const auto goes_on = [](const auto& span) { return span && !span->at_most; };
   const bool waits = report.state == report::State::running &&
                      (goes_on(downtime.unavailable) || goes_on(downtime.paused));
-  return waits || downtime.sentence.empty() ? "" : " " + downtime.sentence;
+  return waits ? "" : downtime.sentence;
 }
 
 std::string probe_limit_sentence(const Report& report, const Effect& effect,
                                  const Outages& outages) {
   if (std::ranges::any_of(report.faults, spares_node, &report::Fault::kind))
-    return " Client faults do not affect test writes, so only your own checks show their effect.";
+    return "Client faults do not affect test writes, so only your own checks show their effect.";
   if (effect.own_tables_lost && !report::has_outage(report))
-    return " Faultline's own tables had no quorum, so the test writes say nothing about your "
+    return "Faultline's own tables had no quorum, so the test writes say nothing about your "
            "tables.";
   const bool understates = report.clients.source == ClientSource::probe &&
                            outages.of_tables.total().at_least > failed_for(effect) + kGoodNewsAfter;
-  return understates ? " Test writes go only to Faultline's own table, so they do not show the "
-                       "entire outage."
-                     : "";
+  if (!understates) return "";
+  return "Test writes go only to Faultline's own table, so they do not show the entire outage.";
 }
 
 std::string loss_sentence(const Report& report) {
   const auto& writes = report.writes;
   if (!writes) return "";
-  if (writes->lost > 0) {
-    return " " +
-           count(writes->lost, "acknowledged test write was", "acknowledged test writes were") +
-           " lost.";
-  }
+  const auto lost =
+      count(writes->lost, "acknowledged test write was", "acknowledged test writes were");
+  if (writes->lost > 0) return lost + " lost.";
   if (report.state == report::State::running) return "";
-  if (writes->acknowledged == 0) return " No write was acknowledged.";
-  if (writes->read_back != true) return " Cannot tell whether writes were lost.";
-  return " None of " + with_commas(writes->acknowledged) + " acknowledged test writes was lost.";
+  if (writes->acknowledged == 0) return "No write was acknowledged.";
+  if (writes->read_back != true) return "Cannot tell whether writes were lost.";
+  return "None of " + with_commas(writes->acknowledged) + " acknowledged test writes was lost.";
 }
 
 }  // namespace
@@ -283,9 +273,10 @@ std::string effect_text(const Effect& effect, const OutageTimes& outages, Client
 void write_title(Report& report, const Causes& causes, const Effect& effect,
                  const Outages& outages) {
   const Incident& incident = causes.incident;
-  report.summary = now_sentence(report, effect) + outage_sentence(report, outages.downtime) +
-                   doubt_sentence(report) + other_causes_sentence(causes) + sides_sentence(report) +
-                   probe_limit_sentence(report, effect, outages) + loss_sentence(report);
+  report.summary = paragraph(
+      {now_sentence(report, effect), outage_sentence(report, outages.downtime),
+       sentence(report::doubt_in(report)), other_causes_sentence(causes), sides_sentence(report),
+       probe_limit_sentence(report, effect, outages), loss_sentence(report)});
   if (report.state == report::State::running) {
     report.title = cause_of(causes) + ": in progress";
   } else if (incident.faults.empty() && incident.has_report()) {

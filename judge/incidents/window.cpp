@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "common/base/text.hpp"
 #include "common/cluster/membership.hpp"
 #include "common/report/sentences.hpp"
+#include "judge/words.hpp"
 
 namespace faultline::judge {
 
@@ -11,13 +13,14 @@ using report::count;
 
 namespace {
 
-std::string still_open(const Incident& incident, WallTime at) {
-  for (const auto& fault : incident.faults) {
+/// Names the first fault that has not ended by `at`, or returns an empty string.
+std::string still_open(const std::vector<FaultView>& faults, WallTime at) {
+  for (const auto& fault : faults) {
     if (!fault.ended_at || *fault.ended_at > at) {
       return report::describe(fault) + " is " + std::string{to_string(fault.state)};
     }
   }
-  return "the scenario is running";
+  return "";
 }
 
 }  // namespace
@@ -41,15 +44,11 @@ std::string trouble_of(const Sample& sample, bool clients_below) {
 }
 
 std::string why_not_healed(const Sample& sample, const ClusterSnapshot& snapshot) {
-  for (const auto& fault : snapshot.faults) {
-    if (!fault.ended_at)
-      return report::describe(fault) + " is " + std::string{to_string(fault.state)};
-  }
+  if (auto fault = still_open(snapshot.faults, WallTime::max()); !fault.empty()) return fault;
   if (auto trouble = trouble_of(sample, false); !trouble.empty()) return trouble;
   for (const auto& node : snapshot.nodes) {
-    const auto& status = node.status;
-    if (!is_member(node) || (!status.gone && !status.unsure)) continue;
-    return "n" + std::to_string(node.id.value) + " is not known to be up";
+    if (is_member(node) && (node.status.gone || node.status.unsure))
+      return node_name(node.id) + " is not known to be up";
   }
   if (sample.cuts && !sample.cuts->empty()) return *sample.cuts;
   if (sample.catch_up.is_awaited()) return sample.catch_up.sentence;
@@ -93,10 +92,10 @@ void Window::add(const Sample& sample, const Incident& incident, bool clients_be
   if (!reason.empty()) fine_since.reset();
   if (reason.empty()) well_but_open.push_back(sample.at);
   if (well_but_open.size() > kKept) well_but_open.pop_front();
-  if (!is_over) reason = still_open(incident, sample.at);
+  if (!is_over)
+    reason = first_of({still_open(incident.faults, sample.at), "the scenario is running"});
   if (!reason.empty()) return;
-  if (!well_since)
-    well_since = *std::lower_bound(well_but_open.begin(), well_but_open.end(), *ended);
+  if (!well_since) well_since = *std::ranges::lower_bound(well_but_open, *ended);
   reason = awaits_alerts ? "healed; waiting for Prometheus alerts"
                          : "healed just now; waiting 10 s to be sure";
   if (!awaits_alerts && sample.at - *well_since >= kWellFor) end(sample.at, "");
