@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <deque>
-#include <iterator>
 #include <map>
+#include <ranges>
 #include <utility>
 
 #include "common/cluster/node_history.hpp"
@@ -30,12 +30,6 @@ namespace {
 constexpr std::chrono::seconds kHeardLate{30};
 /// Trouble becomes an incident only after this long: a fault's effect may show before the fault.
 constexpr milliseconds kTroubleFor{3'000};
-
-bool is_partitioned(const Sample& sample) {
-  return !sample.gone.empty() &&
-         std::all_of(sample.gone.begin(), sample.gone.end(),
-                     [](const auto& node) { return node.second == NodeCode::cut_off; });
-}
 
 }  // namespace
 
@@ -82,7 +76,6 @@ class Judge::State {
   Rebuilds rebuilds_;
   NodeHistories histories_;
   ClientsOfNodes node_clients_;
-  StaleSuccessFilter old_successes_;
   MaintenanceStory maintenance_;
   RoutineWork routine_;
   NextActions actions_;
@@ -215,18 +208,16 @@ void Judge::State::take(Incident news, const ClusterSnapshot& snapshot) {
           last.ledger && news.started_at - std::max(last.at, incident.started_at) >= kStoodStill;
       const bool begins_anew =
           incident.faults.empty() && !news.faults.empty() && !was_blind && !current->has_findings();
-      incident.faults.insert(incident.faults.end(), news.faults.begin(), news.faults.end());
-      incident.runs.insert(incident.runs.end(), news.runs.begin(), news.runs.end());
+      incident.faults.append_range(news.faults);
+      incident.runs.append_range(news.runs);
       if (!begins_anew) return;
       incident.started_at = news.started_at;
       *current = IncidentTracker{incident, recent_, snapshot.nodes};
       return;
     }
   }
-  if (current != nullptr) {
-    const auto& faults = news.faults;
-    current->interrupt(faults.empty() ? recent_.back().sample.at : news.started_at);
-  }
+  if (current != nullptr)
+    current->interrupt(news.faults.empty() ? recent_.back().sample.at : news.started_at);
   trackers.emplace_back(std::move(news), recent_, snapshot.nodes);
 }
 
@@ -238,8 +229,7 @@ void Judge::State::follow_trouble(const Sample& sample, const ClusterSnapshot& s
   const bool probe_fails = clients_fail && clients_->figures.source == ClientSource::probe;
   const bool wrong = !trouble_of(sample, clients_fail).empty() &&
                      (trouble_since_ || routine_.sees_failure(sample, snapshot, probe_fails));
-  trouble_since_ =
-      wrong && open() == nullptr ? std::optional{trouble_since_.value_or(sample.at)} : std::nullopt;
+  note_since(trouble_since_, wrong && open() == nullptr, sample.at);
   if (!trouble_since_ || sample.at - *trouble_since_ < kTroubleFor) return;
   trackers.emplace_back(Incident{{}, {}, *trouble_since_}, recent_, snapshot.nodes);
 }
@@ -250,7 +240,7 @@ void Judge::State::put_away() {
   incident_ = trackers.back().view();
   // Reports stay in order: a tracker that has closed waits for the trackers before it.
   while (!trackers.empty() && trackers.front().is_closed()) {
-    std::ranges::move(trackers.front().reports(), std::back_inserter(closed));
+    closed.append_range(trackers.front().reports() | std::views::as_rvalue);
     while (closed.size() > kClosedMax) closed.erase(closed.begin());
     trackers.pop_front();
   }
@@ -285,14 +275,12 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   put_away();
 
   Judgement& judgement = snapshot.judgement;
-  const ClientRow clients = old_successes_.withhold(clients_.value_or(ClientRow{}), sample);
-  judgement.clients = clients.figures;
-  node_clients_.judge(snapshot, clients);
-  judgement.all_clients = node_clients_.all_now(sample.seems_to_have_quorum());
+  node_clients_.judge(snapshot, sample, clients_.value_or(ClientRow{}));
   const bool suspected = sample.quorum == Quorum::suspected;
   judgement.ranges_without_quorum = suspected ? 1 : sample.without_quorum;
   judgement.at_least = suspected || sample.at_least || snapshot.verdict.at_least;
-  judgement.partitioned = is_partitioned(sample);
+  const auto cut_off = std::ranges::count(std::views::values(sample.gone), NodeCode::cut_off);
+  judgement.partitioned = cut_off > 0 && cut_off == std::ssize(sample.gone);
   judgement.partition = sample.partition;
   judgement.rebuild = sample.rebuild ? std::optional{sample.rebuild->rebuild} : std::nullopt;
   judgement.writes = write_outcomes(snapshot);
@@ -343,10 +331,8 @@ void Judge::miss() {
 std::vector<report::Entry> Judge::entries() const {
   const std::lock_guard lock(mutex_);
   std::vector<report::Entry> all;
-  std::ranges::transform(state_->closed, std::back_inserter(all), report::entry_of);
-  for (const auto& tracker : state_->trackers) {
-    std::ranges::move(tracker.entries(), std::back_inserter(all));
-  }
+  all.append_range(state_->closed | std::views::transform(report::entry_of));
+  for (const auto& tracker : state_->trackers) all.append_range(tracker.entries());
   return all;
 }
 

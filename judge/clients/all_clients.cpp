@@ -15,29 +15,16 @@ std::vector<ClientSide> client_sides(const Sides& sides, const ClusterSnapshot& 
   for (const auto& nodes : sides) {
     const auto subject = named_nodes(nodes, snapshot.nodes);
     const bool is_place = subject.is_one && nodes.size() > 1;
-    const bool majority = is_majority(nodes, snapshot);
-    const std::string unnamed = majority ? "in the majority" : "on " + subject.name;
+    const auto unnamed = is_majority(nodes, snapshot) ? "in the majority" : "on " + subject.name;
     all.push_back({nodes, is_place ? "in " + subject.name : unnamed});
   }
   return all;
 }
 
-ClientRow StaleSuccessFilter::withhold(ClientRow row, const Sample& sample) {
-  const bool in_trouble = sample.partition || sample.outage.probe_table;
-  trouble_since_ = in_trouble
-                       ? std::optional{std::min(trouble_since_.value_or(sample.at), sample.at)}
-                       : std::nullopt;
-  if (row.from < trouble_since_ && row.all_failed_share == 0) {
-    row.all_failed_share.reset();
-    row.nodes.clear();
-  }
-  return row;
-}
-
 void AllClientsMeter::add(const ClientRow& row) {
   for (const auto& side : row.sides) {
     // A side counts when it is seen twice: the faults of one request take effect one at a time.
-    if (std::ranges::count(sides_before_, side.nodes, &ClientSide::nodes) > 0) add_side(side);
+    if (std::ranges::contains(sides_before_, side.nodes, &ClientSide::nodes)) add_side(side);
   }
   sides_before_ = row.sides;
   if (row.all_failed_share.value_or(0) <= 0) return;
@@ -54,14 +41,13 @@ void AllClientsMeter::add(const ClientRow& row) {
 /// Starts to track a side, and includes the time that its clients failed before it was known.
 void AllClientsMeter::add_side(const ClientSide& side) {
   constexpr std::size_t kSidesMax = 20;
-  const bool is_known = std::ranges::count(sides_, side.nodes, &SideAffected::nodes) > 0;
+  const bool is_known = std::ranges::contains(sides_, side.nodes, &SideAffected::nodes);
   if (is_known || sides_.size() == kSidesMax) return;
   SideAffected added{side.nodes, side.where};
   for (const auto id : side.nodes) added.affected = std::max(added.affected, by_node_[id]);
   // Two partitions of one incident may have different majorities.
-  for (const auto& other : sides_) {
-    if (other.where == side.where) added.where = "on " + node_names(side.nodes);
-  }
+  if (std::ranges::contains(sides_, side.where, &SideAffected::where))
+    added.where = "on " + node_names(side.nodes);
   sides_.push_back(added);
 }
 

@@ -15,18 +15,6 @@ namespace faultline::judge {
 [[nodiscard]] std::vector<ClientSide> client_sides(const Sides& sides,
                                                    const ClusterSnapshot& snapshot);
 
-/// Hides successes that are out of date. Writes that succeeded before a partition, or before the
-/// probe's table lost quorum, say nothing about the time since.
-class StaleSuccessFilter {
- public:
-  /// Returns `row`, the last period, with "none failed" turned into "not known" if the period began
-  /// before such trouble. Its `figures` stay as they are. Call it once for each snapshot.
-  [[nodiscard]] ClientRow withhold(ClientRow row, const Sample& sample);
-
- private:
-  std::optional<WallTime> trouble_since_;
-};
-
 /// Adds up how long clients failed, and on which side.
 class AllClientsMeter {
  public:

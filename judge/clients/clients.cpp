@@ -19,7 +19,7 @@ constexpr double kWorstLeftOut = 0.05;  ///< The latency during a fault omits th
 /// Returns the value below which `share` of the values lie, or nothing if there are none.
 std::optional<double> quantile(std::vector<double> values, double share) {
   if (values.empty()) return std::nullopt;
-  std::sort(values.begin(), values.end());
+  std::ranges::sort(values);
   const auto last = static_cast<double>(values.size() - 1);
   return values[static_cast<std::size_t>(std::floor(share * last))];
 }
@@ -108,7 +108,7 @@ std::optional<double> share_of_sides(const LoadRow& row, const Baseline& before,
   for (const auto& side : row.sides) {
     LoadRow own{row.source, row.from, row.at, {}, {}};
     for (const auto& [id, serving, load] : row.nodes) {
-      if (std::ranges::count(side.nodes, id) == 0) continue;
+      if (!std::ranges::contains(side.nodes, id)) continue;
       // Every node counts as serving, because even the majority loses liveness for some seconds.
       own.nodes.push_back({id, true, load});
     }
@@ -171,15 +171,13 @@ Baseline baseline_of(const std::vector<const Sample*>& before) {
 ClientRow compare(const LoadRow& row, const Baseline& baseline) {
   const auto now = balanced(row, baseline);
   const auto seconds = static_cast<double>((row.at - row.from).count()) / 1'000;
-  ClientRow clients{row.from,
-                    row.at,
-                    {row.source, failed_share(now, baseline.failed),
-                     round_to(now.load.succeeded(), 1), rounded(row.total.p99_ms)},
-                    std::llround(now.load.rate * seconds),
-                    std::llround(now.load.errors * seconds)};
+  ClientRow clients{.from = row.from, .at = row.at, .figures = {}, .sides = row.sides};
   clients.all_failed_share = share_out(row, baseline, clients.nodes);
+  clients.figures = {row.source, clients.all_failed_share, round_to(now.load.succeeded(), 1),
+                     rounded(row.total.p99_ms)};
+  clients.tried = std::llround(now.load.rate * seconds);
+  clients.failed = std::llround(now.load.errors * seconds);
   if (!row.sides.empty()) clients.all_failed_share = share_of_sides(row, baseline, clients.nodes);
-  clients.sides = row.sides;
   return clients;
 }
 
@@ -224,12 +222,8 @@ void NodeMeter::add(const LoadRow& row, bool during) {
     if (load.p99_ms && during) sums.p99_ms.push_back(*load.p99_ms);
     sums.p99_worst_ms = std::max(sums.p99_worst_ms, load.p99_ms);
     sums.errors += load.errors * seconds;
-    if (load.succeeded() > 0) {
-      sums.silent_since.reset();
-      continue;
-    }
-    if (!sums.silent_since) sums.silent_since = row.from;
-    sums.gap = std::max(sums.gap, row.at - *sums.silent_since);
+    note_since(sums.silent_since, load.succeeded() <= 0, row.from);
+    if (sums.silent_since) sums.gap = std::max(sums.gap, row.at - *sums.silent_since);
   }
 }
 

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <numeric>
 #include <string>
+#include <utility>
 
 #include "common/base/text.hpp"
 #include "judge/clients/clients.hpp"
@@ -38,15 +39,23 @@ std::optional<double> mean_share(const std::vector<double>& shares) {
 
 }  // namespace
 
-void ClientsOfNodes::remember(const ClientRow& row) {
+/// Adds the last period. Writes that succeeded before a partition, or before the probe's table lost
+/// quorum, say nothing about the time since, so "none failed" then turns into "not known".
+void ClientsOfNodes::remember(ClientRow row, const Sample& sample) {
   constexpr std::chrono::seconds kLately{4};
+  if (trouble_since_ > sample.at) trouble_since_.reset();  // The clock was set back.
+  note_since(trouble_since_, sample.partition || sample.outage.probe_table, sample.at);
+  if (row.from < trouble_since_ && row.all_failed_share == 0) {
+    row.all_failed_share.reset();
+    row.nodes.clear();
+  }
   // If nothing is known of the last period, the earlier ones are out of date too.
   if (!row.all_failed_share && row.nodes.empty()) recent_.clear();
   // The same period is in several snapshots, and the clock may have been set back.
   std::erase_if(recent_, [&](const ClientRow& one) {
     return one.at >= row.at || one.at + kLately <= row.at;
   });
-  recent_.push_back(row);
+  recent_.push_back(std::move(row));
 }
 
 std::optional<double> ClientsOfNodes::failed_share(NodeId node, bool counted) const {
@@ -59,9 +68,11 @@ std::optional<double> ClientsOfNodes::failed_share(NodeId node, bool counted) co
   return mean_share(shares);
 }
 
-void ClientsOfNodes::judge(ClusterSnapshot& snapshot, const ClientRow& row) {
-  remember(row);
-  const auto source = snapshot.judgement.clients.source;
+void ClientsOfNodes::judge(ClusterSnapshot& snapshot, const Sample& sample, ClientRow last) {
+  snapshot.judgement.clients = last.figures;
+  remember(std::move(last), sample);
+  const ClientRow& row = recent_.back();
+  const auto source = row.figures.source;
   for (auto& node : snapshot.nodes) {
     const bool counted = source != ClientSource::probe || !is_avoided(node, snapshot.nodes);
     const auto own = row.nodes.find(node.id);
@@ -74,6 +85,7 @@ void ClientsOfNodes::judge(ClusterSnapshot& snapshot, const ClientRow& row) {
     // A node that is down has no clients, so these failures must not show after its return.
     for (auto& period : recent_) period.nodes.erase(node.id);
   }
+  snapshot.judgement.all_clients = all_now(sample.seems_to_have_quorum());
 }
 
 AllClientsNow ClientsOfNodes::all_now(bool has_quorum) const {

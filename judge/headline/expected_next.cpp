@@ -24,20 +24,15 @@ void add_rebuilding(std::vector<StoryLine>& lines, const ClusterSnapshot& snapsh
     const bool is_dead = node != snapshot.nodes.end() && node->status.code == NodeCode::dead;
     if (lost.back_at || lost.dead_at <= snapshot.at || is_dead) continue;
     const auto name = node_name(lost.node_id);
+    const auto add = [&](WallTime at, LineCode code, const std::string& text) {
+      lines.push_back({at, code, Tone::none, text, {lost.node_id}});
+    };
     const auto starts_at = *lost.dead_at - kTypicalHeadStart;
     if (starts_at > snapshot.at && lost.left == lost.replicas &&
         counts.to_come() > counts.in_doubt.value_or(0)) {
-      lines.push_back({starts_at,
-                       LineCode::copying,
-                       Tone::none,
-                       "Re-replication of " + name + " expected",
-                       {lost.node_id}});
+      add(starts_at, LineCode::copying, "Re-replication of " + name + " expected");
     }
-    lines.push_back({*lost.dead_at,
-                     LineCode::node_dead,
-                     Tone::none,
-                     name + " will be declared dead",
-                     {lost.node_id}});
+    add(*lost.dead_at, LineCode::node_dead, name + " will be declared dead");
   }
   if (counts.done_at > snapshot.at) {
     const bool is_whole = counts.rebuilt + counts.to_come() == counts.total;
@@ -60,7 +55,7 @@ std::vector<StoryLine> expected_next(const ClusterSnapshot& snapshot) {
     const auto& last = *group.back();
     auto line = line_of(group, LineCode::fault_ended, last.expires_at, snapshot.nodes);
     const bool stays_down = std::ranges::any_of(snapshot.nodes, [&](const NodeView& node) {
-      return std::ranges::count(line.nodes, node.id) > 0 && node.status.gone && !node.status.ours;
+      return std::ranges::contains(line.nodes, node.id) && node.status.gone && !node.status.ours;
     });
     // "Is connected again" would read as if that had happened.
     if (cuts_connections(last) || stays_down)
@@ -72,8 +67,7 @@ std::vector<StoryLine> expected_next(const ClusterSnapshot& snapshot) {
                       " ends: " + (last.reason.empty() ? "chaosd does not respond" : last.reason);
     }
     for (const auto& step : snapshot.outlook) {
-      const bool is_its = std::count(step.faults.begin(), step.faults.end(), last.id) > 0;
-      if (!is_its || step.ranges_unavailable >= lost) continue;
+      if (!std::ranges::contains(step.faults, last.id) || step.ranges_unavailable >= lost) continue;
       lost = step.ranges_unavailable;
       line.count = lost;
       line.sentence +=

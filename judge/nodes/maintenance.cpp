@@ -28,7 +28,7 @@ constexpr std::size_t kOwnersMax = 100;
 
 /// Returns whether the node is up, but not yet known to have the writes that it missed.
 bool is_catching_up(const NodeView& node, const ClusterSnapshot& snapshot) {
-  return !node.status.gone && std::ranges::count(snapshot.healing.catch_up.nodes, node.id) > 0;
+  return !node.status.gone && std::ranges::contains(snapshot.healing.catch_up.nodes, node.id);
 }
 
 /// Records when the node went down, came back and caught up. A short restart may show only in the
@@ -149,8 +149,7 @@ bool is_main_story(const MaintenanceView& view, const std::optional<IncidentView
 
 /// Drops the forecast of new replicas, which expects a node that is restarting to stay away.
 void drop_forecast(Judgement& judgement, const MaintenanceView& view) {
-  if (view.ended_at ||
-      std::ranges::count(view.nodes, NodeStage::down, &MaintenanceNode::stage) == 0)
+  if (view.ended_at || !std::ranges::contains(view.nodes, NodeStage::down, &MaintenanceNode::stage))
     return;
   std::erase_if(judgement.next,
                 [](const StoryLine& line) { return line.code == LineCode::replicas_back; });
@@ -169,7 +168,7 @@ std::string owner_names(const std::vector<MaintenanceOwner>& owners) {
   constexpr std::size_t kNamedMax = 2;
   std::vector<std::string> names;
   for (const auto& who : owners) {
-    if (std::ranges::count(names, who.name) == 0) names.push_back(who.name);
+    if (!std::ranges::contains(names, who.name)) names.push_back(who.name);
   }
   if (names.size() <= kNamedMax) return listed(names);
   return names.front() + " and " + counted(std::ssize(names) - 1, "other");
@@ -231,24 +230,13 @@ std::string between_turns_sentence(const std::vector<MaintenanceOwner>& owners,
   return "No node is reserved now.";
 }
 
-/// Writes the title and the text of `view`, whose nodes must be filled in. Pure.
-void describe_maintenance(MaintenanceView& view, const std::vector<MaintenanceOwner>& owners,
-                          const ClusterSnapshot& snapshot) {
-  view.title = maintenance_title(view, owners);
-  const auto add = [&](const std::string& more) {
-    view.text += (view.text.empty() || more.empty() ? "" : " ") + more;
-  };
+std::string stall_sentence(const std::vector<MaintenanceOwner>& owners) {
   const auto silent = std::ranges::find_if(
       owners, [](const MaintenanceOwner& who) { return who.is_silent && who.has_work_left(); });
-  if (silent != owners.end()) {
-    add("The rolling restart has stalled. If its command has exited, resume it with "
-        "--started-before " +
-        report::iso_time(silent->run->started_before) + ".");
-  }
-  const auto awaited = awaited_nodes_sentence(view);
-  add(awaited);
-  add(delays_sentence(snapshot.delayed_stops, awaited.empty()));
-  if (view.text.empty()) add(between_turns_sentence(owners, snapshot));
+  if (silent == owners.end()) return "";
+  return "The rolling restart has stalled. If its command has exited, resume it with "
+         "--started-before " +
+         report::iso_time(silent->run->started_before) + ".";
 }
 
 }  // namespace
@@ -258,7 +246,7 @@ std::vector<NodeId> unsafe_to_stop(const Reservation& reservation,
   std::vector<NodeId> nodes;
   if (reservation.unsafe.empty()) return nodes;
   for (const auto& node : snapshot.nodes) {
-    if (!node.status.gone && std::ranges::count(reservation.nodes, node.id) > 0)
+    if (!node.status.gone && std::ranges::contains(reservation.nodes, node.id))
       nodes.push_back(node.id);
   }
   return nodes;
@@ -290,7 +278,11 @@ void MaintenanceStory::follow(ClusterSnapshot& snapshot) {
   });
   view.is_main_story = is_main_story(view, snapshot.judgement.incident);
   if (view.is_main_story) drop_forecast(snapshot.judgement, view);
-  describe_maintenance(view, owners_, snapshot);
+  view.title = maintenance_title(view, owners_);
+  const auto awaited = awaited_nodes_sentence(view);
+  view.text = paragraph(
+      {stall_sentence(owners_), awaited, delays_sentence(snapshot.delayed_stops, awaited.empty())});
+  if (view.text.empty()) view.text = between_turns_sentence(owners_, snapshot);
 }
 
 void MaintenanceStory::notice_gap(const ClusterSnapshot& snapshot) {
@@ -385,7 +377,7 @@ void MaintenanceStory::follow_turns(const ClusterSnapshot& snapshot) {
   }
   for (const auto& node : snapshot.nodes) {
     for (const auto& who : owners_) {
-      if (!who.run || std::ranges::count(who.run->nodes, node.id) == 0) continue;
+      if (!who.run || !std::ranges::contains(who.run->nodes, node.id)) continue;
       auto& turn = turn_of(node.id, now_);
       if (!turn.shown.began_at)
         turn.old_start = as_cluster(who.run->started_before) - milliseconds{1};

@@ -3,10 +3,13 @@
 #include <algorithm>
 #include <chrono>
 #include <cmath>
+#include <format>
 #include <string>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "common/cluster/links.hpp"
+#include "common/cluster/marks.hpp"
 #include "common/cluster/membership.hpp"
 #include "common/cluster/node_status.hpp"
 #include "common/report/sentences.hpp"
@@ -20,34 +23,23 @@ namespace {
 /// A side's state uses this many periods, because a statement that hangs fails only after 2 s.
 constexpr std::size_t kPeriodsOfState = 3;
 
-/// Describes one side. With leader leases a minority serves the ranges of which it has most
+/// Says what one side does. With leader leases a minority serves the ranges of which it has most
 /// replicas. "Instead of answering with old data" is said only if none of its reads was stale.
 /// Test writes reach only some ranges, so a side keeps serving only if every range `has_quorum`
 /// there.
-std::string sentence_of_side(const Side& side, const NamedNodes& subject, bool is_isolated,
-                             bool answers_reads, bool has_quorum) {
-  const auto verb = [&](const char* one, const char* many) {
-    return std::string{subject.is_one ? one : many};
-  };
-  const auto* otherwise = is_isolated ? " isolated" : " on a side without a majority";
-  std::string text =
-      subject.with("is", "are") + (side.majority ? " on the majority side" : otherwise);
-  if (side.stale_reads > 0) {
-    text += " and " + verb("has", "have") + " returned stale data";
-  } else if (has_quorum && (side.state == SideState::serves || side.state == SideState::partly)) {
-    text += " and " + verb("keeps", "keep") + " serving" +
-            (side.state == SideState::partly ? ", but some writes fail" : "");
-  } else if (side.state == SideState::partly) {
-    text += is_isolated
-                ? " and " + verb("serves", "serve") +
-                      " only some statements, rejecting the others instead of returning stale data"
-                : ", and some writes fail there";
-  } else if (side.state == SideState::refuses) {
-    text += answers_reads || side.majority
-                ? ", and no write succeeds there"
-                : " and " + verb("rejects", "reject") + " requests instead of returning stale data";
+std::string_view words_of_side(const Side& side, bool is_isolated, bool answers_reads,
+                               bool has_quorum) {
+  if (side.stale_reads > 0) return " and {has|have} returned stale data";
+  if (side.state == SideState::serves && has_quorum) return " and {keeps|keep} serving";
+  if (side.state == SideState::partly) {
+    if (has_quorum) return " and {keeps|keep} serving, but some writes fail";
+    if (!is_isolated) return ", and some writes fail there";
+    return " and {serves|serve} only some statements, rejecting the others instead of returning "
+           "stale data";
   }
-  return sentence(text);
+  if (side.state != SideState::refuses) return "";
+  if (answers_reads || side.majority) return ", and no write succeeds there";
+  return " and {rejects|reject} requests instead of returning stale data";
 }
 
 /// Returns whether a write commits if its range is listed with quorum. The list has the rule's
@@ -111,7 +103,7 @@ std::optional<Partition> PartitionMeter::next(const ClusterSnapshot& snapshot, c
   for (std::size_t i = 0; i < sides.size(); ++i) {
     const bool has_quorum = i == 0 && sample.seems_to_have_quorum();
     const Side& side = partition.sides.emplace_back(side_at(i, snapshot, has_quorum));
-    partition.sentence += (i == 0 ? "" : " ") + side.sentence;
+    add_item(partition.sentence, " ", side.sentence);
     if (!side.reads_checked) continue;
     partition.reads_checked = partition.reads_checked.value_or(0) + *side.reads_checked;
     partition.stale_reads = partition.stale_reads.value_or(0) + side.stale_reads.value_or(0);
@@ -125,7 +117,7 @@ std::optional<Partition> PartitionMeter::next(const ClusterSnapshot& snapshot, c
 void PartitionMeter::count_reads(const ClusterSnapshot& snapshot) {
   for (std::size_t i = 0; i < sides_.size(); ++i) {
     for (const auto& node : snapshot.nodes) {
-      if (!node.probe.read_at || std::ranges::find(sides_[i], node.id) == sides_[i].end()) continue;
+      if (!node.probe.read_at || !std::ranges::contains(sides_[i], node.id)) continue;
       const Counts now{0, 0, node.probe.reads_checked, node.probe.stale_reads};
       const Counts before =
           std::exchange(reads_before_.try_emplace(node.id, now).first->second, now);
@@ -142,16 +134,14 @@ void PartitionMeter::count_writes(const LoadRow& row) {
   const double seconds = std::chrono::duration<double>(row.at - row.from).count();
   for (std::size_t i = 0; i < sides_.size(); ++i) {
     Track& track = tracks_[i];
-    std::optional<Load> sum;
+    Load load;
+    track.clients = {};
     for (const auto& node : row.nodes) {
-      if (std::ranges::find(sides_[i], node.node_id) == sides_[i].end()) continue;
-      const Load before = sum.value_or(Load{});
-      sum = Load{before.rate + node.load.rate, before.errors + node.load.errors,
-                 std::max(before.p99_ms, node.load.p99_ms)};
+      if (!std::ranges::contains(sides_[i], node.node_id)) continue;
+      load = {load.rate + node.load.rate, load.errors + node.load.errors,
+              std::max(load.p99_ms, node.load.p99_ms)};
+      track.clients = {row.source, {}, round_to(load.succeeded(), 1), {}};
     }
-    const Load load = sum.value_or(Load{});
-    track.clients =
-        sum ? ClientsNow{row.source, {}, round_to(load.succeeded(), 1), {}} : ClientsNow{};
     if (load.rate > 0) track.clients.failed_share = round_to(load.errors / load.rate, 3);
     if (load.p99_ms) track.clients.p99_ms = round_to(*load.p99_ms, 1);
     if (row.source != ClientSource::probe) continue;
@@ -191,10 +181,14 @@ Side PartitionMeter::side_at(std::size_t index, const ClusterSnapshot& snapshot,
     side.stale_reads = track.all.stale;
   }
   const bool is_isolated = std::ranges::any_of(snapshot.nodes, [&](const NodeView& node) {
-    return node.status.code == NodeCode::cut_off && std::ranges::count(side.nodes, node.id) > 0;
+    return node.status.code == NodeCode::cut_off && std::ranges::contains(side.nodes, node.id);
   });
-  side.sentence =
-      sentence_of_side(side, subject, is_isolated, any(&Counts::reads), has_quorum && !is_isolated);
+  const auto* otherwise = is_isolated ? "isolated" : "on a side without a majority";
+  const auto words = std::format(
+      "{{is|are}} {}{}", side.majority ? "on the majority side" : otherwise,
+      words_of_side(side, is_isolated, any(&Counts::reads), has_quorum && !is_isolated));
+  const auto verb = [&](std::string_view mark) { return one_or_many(mark, subject.is_one); };
+  side.sentence = sentence(subject.name + " " + fill_marks(words, verb));
   return side;
 }
 
