@@ -132,7 +132,8 @@ void Capture::begin(const exporter::ClusterConfig& cluster) {
          {"began_at_ms", to_ms(began_at_)},
          {"sql", redacted(cluster.sql)},
          {"http", redacted(cluster.http)},
-         {"catch_up_limit_ms", cluster.catch_up_limit.count()}});
+         {"catch_up_limit_ms", cluster.catch_up_limit.count()},
+         {"catch_up_backlog", cluster.catch_up_backlog}});
 }
 
 void Capture::conclude(questions::Cluster& cluster) {

@@ -26,8 +26,8 @@ bool is_catch_up_limit(const std::string& flag) { return flag.starts_with("--cat
 Error limit_is_the_exporters() {
   return {ErrorCode::invalid,
           "the exporter decides when a node has caught up; give --catch-up.limit and "
-          "--catch-up.backlog to "
-          "faultline-exporter, or ask the cluster itself with --url and --no-exporter"};
+          "--catch-up.backlog to faultline-exporter, or ask the cluster itself with --url and "
+          "--no-exporter"};
 }
 
 std::optional<std::string> variable_named(const std::string& name) {

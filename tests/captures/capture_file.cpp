@@ -161,6 +161,7 @@ Result<CaptureFile> from_first_line(std::string_view text) {
   file.sql = line.get<std::vector<std::string>>("sql");
   file.http = line.texts_or_empty("http");
   file.catch_up_limit = line.get<milliseconds>("catch_up_limit_ms");
+  file.catch_up_backlog = line.get<std::optional<std::int64_t>>("catch_up_backlog");
   if (file.began_at < from_ms(0) || file.began_at > from_ms(std::int64_t{1} << 42U))
     line.fail("began_at_ms", "is not a time of this century");
   if (line.error()) return wrong("is damaged in its first line: " + line.error()->message);

@@ -56,6 +56,7 @@ struct CaptureFile {
   std::vector<std::string> sql;
   std::vector<std::string> http;
   milliseconds catch_up_limit{0};
+  std::optional<std::int64_t> catch_up_backlog;
   bool uses_tls = false;  ///< Whether the nodes' HTTP ports use TLS.
   std::vector<Exchange> exchanges;
   std::vector<Read> reads;  ///< Sorted by the time at which they ended.

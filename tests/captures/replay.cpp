@@ -126,6 +126,7 @@ std::vector<Conclusion> watch_again(const CaptureFile& file, Replayed& into) {
   config.sql = file.sql;
   config.http = file.http;
   config.catch_up_limit = file.catch_up_limit;
+  config.catch_up_backlog = file.catch_up_backlog.value_or(config.catch_up_backlog);
   exporter::WatchedCluster cluster{
       "", config, {.book = book, .clock = nodes, .collect = collect, .transport = &nodes}};
   std::vector<Conclusion> found;

@@ -146,7 +146,7 @@ TEST(Impact, ARunningNodeThatCountsAsUnavailableMakesALossPossibleAndTheAnswerNo
     EXPECT_THAT(answer({3, 4}).answer_sentence,
                 HasSubstr("1 of 2 ranges would lose quorum without n3 and n4, and up to 2 may"));
     EXPECT_EQ(answer({2, 3}).quorum_lost_min, std::nullopt) << "n2 is asked about";
-    cluster.node(2).up = false;
+    cluster.node(2).state = observe::NodeState::down;
     EXPECT_THAT(answer({3}).answer_sentence, testing::StartsWith("1 of 2 ranges would lose"));
   }
 }
@@ -154,7 +154,7 @@ TEST(Impact, ARunningNodeThatCountsAsUnavailableMakesALossPossibleAndTheAnswerNo
 TEST(Impact, DoesNotSpeakOfKillingANodeThatIsDown) {
   auto cluster = test::LaidOut::in_zones(4, 4);
   cluster.add("/Table/106", {2, 3, 4});
-  cluster.node(1).up = false;
+  cluster.node(1).state = observe::NodeState::down;
   EXPECT_THAT(impact(cluster.basis(), kill({1, 4}), test::LaidOut::kNow)->sentence,
               testing::StartsWith("Killing n4 would leave no range"));
 }
