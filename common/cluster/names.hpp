@@ -25,6 +25,18 @@ namespace faultline {
   void with_fields(const auto& on_fields) const { on_fields(__VA_ARGS__); } \
   static constexpr std::string_view kFields = #__VA_ARGS__
 
+/// Names a field that JSON does not call by its member. A struct lists those as its `kRenamed`.
+struct Renamed {
+  std::string_view member;
+  std::string_view name;
+};
+
+/// Divides the FAULTLINE_FIELDS of a part of the snapshot. A change of a field before it is sent at
+/// once. Times of reading, latencies and sentences that name an age change all the time, so they
+/// come after it: they go out with the next frame, a second later at most.
+struct TheRestCanWait {};
+inline constexpr TheRestCanWait kTheRestCanWait;
+
 /// Takes the first name off a list such as "live, suspect".
 constexpr std::string_view take_name(std::string_view& names) {
   const auto name = names.substr(0, names.find(','));

@@ -57,6 +57,15 @@ struct NodeProbe {
   [[nodiscard]] const OperationStats& of(ProbeOperation operation) const {
     return operations.at(static_cast<std::size_t>(operation));
   }
+  static constexpr auto kRenamed = std::to_array<Renamed>({{"operations[0].ok", "select_ok"},
+                                                           {"operations[0].took", "select_ms"},
+                                                           {"operations[1].ok", "write_ok"},
+                                                           {"operations[1].took", "write_ms"},
+                                                           {"operations[2].ok", "read_ok"},
+                                                           {"operations[2].took", "read_ms"}});
+  FAULTLINE_FIELDS(valid, reason, operations[0].ok, operations[1].ok, operations[2].ok,
+                   failing_since, stale_reads, kTheRestCanWait, operations[0].took,
+                   operations[1].took, operations[2].took, read_at, reads_checked);
 };
 
 /// What became of the writes that are read back, since the exporter's start.
@@ -79,12 +88,15 @@ struct LedgerCounts {
   std::int64_t stale_reads = 0;           ///< Those of them that had an older value: must be 0.
   std::optional<WallTime> stale_at = {};  ///< When the last one was found.
   std::optional<double> rate = {};        ///< Writes that are due, per node and second.
+  FAULTLINE_FIELDS(lost, phantom, stale_reads, kTheRestCanWait, acknowledged, refused, ambiguous,
+                   landed, absent, unresolved, read_back, checked_from, checked_until,
+                   reads_checked, stale_at, rate);
   bool operator==(const LedgerCounts&) const = default;
 };
 
 // The cluster at one instant: plain data, built once by exporter/observe and then const, shared as
-// shared_ptr<const ClusterSnapshot>. schema/stream.schema.json documents each field, fields.hpp
-// lists them; an empty optional is null in the stream and means unknown, never zero.
+// shared_ptr<const ClusterSnapshot>. schema/stream.schema.json documents each field; an empty
+// optional is null in the stream and means unknown, never zero.
 // A WallTime is by the machine's clock as it was set when the snapshot was made.
 
 struct NodeLiveness {
@@ -104,6 +116,9 @@ struct NodeLiveness {
   std::optional<ClusterTime> denied_record = {};
   /// It is marked as decommissioned, and ranges still have replicas on it. Not in the stream.
   bool is_marked_but_named = false;
+  static constexpr std::array kRenamed{Renamed{"witness", "witness_node_id"}};
+  FAULTLINE_FIELDS(state, since, next_state, epoch, disagreement, kTheRestCanWait, reason, next_at,
+                   expires_at, witness, read_at, disagreement_since);
 };
 
 struct NodeProcess {
@@ -113,6 +128,7 @@ struct NodeProcess {
   std::optional<WallTime> since;
   std::optional<WallTime> read_at;
   bool untrusted = false;  ///< The certificate of its HTTP port is not trusted, as `reason` says.
+  FAULTLINE_FIELDS(state, ready, since, untrusted, kTheRestCanWait, reason, read_at);
 };
 
 struct NodeContainer {
@@ -121,6 +137,7 @@ struct NodeContainer {
   std::optional<std::string> name;
   std::optional<WallTime> since;
   std::optional<WallTime> read_at;
+  FAULTLINE_FIELDS(state, name, since, kTheRestCanWait, read_at);
 };
 
 struct NodeReplication {
@@ -131,6 +148,8 @@ struct NodeReplication {
   std::optional<std::int64_t> ranges_unavailable;
   std::optional<std::int64_t> ranges_underreplicated;
   std::optional<WallTime> read_at;
+  FAULTLINE_FIELDS(valid, reason, live_nodes, ranges_counted, ranges_unavailable,
+                   ranges_underreplicated, kTheRestCanWait, read_at);
 };
 
 /// A store as its node last reported it, which it does every ten seconds.
@@ -141,6 +160,9 @@ struct StoreView {
   std::int64_t capacity_bytes = 0;
   std::int64_t available_bytes = 0;
   std::int64_t used_bytes = 0;
+  static constexpr std::array kRenamed{Renamed{"id", "store_id"}};
+  FAULTLINE_FIELDS(id, kTheRestCanWait, ranges, leases, capacity_bytes, available_bytes,
+                   used_bytes);
   bool operator==(const StoreView&) const = default;
 };
 
@@ -148,6 +170,8 @@ struct PeerLink {
   NodeId peer;
   LinkState state = LinkState::unknown;
   std::optional<double> latency_ms;
+  static constexpr std::array kRenamed{Renamed{"peer", "node_id"}};
+  FAULTLINE_FIELDS(peer, state, kTheRestCanWait, latency_ms);
 };
 
 /// One row of the matrix: a node's connections by its own gauges.
@@ -156,6 +180,7 @@ struct NodeConnectivity {
   std::vector<PeerLink> peers;  ///< By id; in big clusters only those that are not connected.
   std::string source = {};      ///< Which gauges; empty: none.
   std::optional<WallTime> read_at;
+  FAULTLINE_FIELDS(peers, kTheRestCanWait, peers_lost, source, read_at);
 };
 
 /// Two nodes that answer the exporter and cannot connect to each other.
@@ -163,6 +188,8 @@ struct Cut {
   NodeId a;
   NodeId b;
   WallTime since;
+  FAULTLINE_FIELDS(since);
+  bool operator==(const Cut&) const = default;
 };
 
 /// The state of the link between two running nodes. common/cluster/links.cpp has the transitions.
@@ -176,6 +203,7 @@ struct LinkRecord {
   WallTime since = {};      ///< When its connections began to fail.
   bool fails = false;       ///< The latest counts show that they fail.
   bool has_lasted = false;  ///< They have failed for too long to be left over from a restart.
+  FAULTLINE_FIELDS(state, since, fails, has_lasted);
   bool operator==(const LinkRecord&) const = default;
 };
 
@@ -187,6 +215,7 @@ struct Connectivity {
   std::string sentence;   ///< What has been cut for a while, for people; else empty.
   /// The links that are not whole, which say what `cuts` means. Older releases have none.
   std::optional<std::vector<LinkRecord>> links = {};
+  FAULTLINE_FIELDS(valid, sentence, kTheRestCanWait, reason, cuts, links);
 };
 
 /// Statements of SQL clients during one period: how many, how many failed, and how long they took.
@@ -199,6 +228,7 @@ struct ClientLoad {
   std::optional<double> errors;  ///< Failed per second, of these.
   std::optional<double> p50_ms;  ///< Of those that succeeded.
   std::optional<double> p99_ms;
+  FAULTLINE_FIELDS(valid, kTheRestCanWait, reason, at, period, rate, errors, p50_ms, p99_ms);
 };
 
 struct NodeView {
@@ -229,6 +259,13 @@ struct NodeView {
   std::optional<std::string> sql_dial_address = {};    ///< If it differs from `sql_address`.
   NodeStatus status = {};                              ///< See node_status.hpp.
   NodeMembership membership = NodeMembership::member;  ///< Read it with `is_member`.
+  static constexpr auto kRenamed = std::to_array<Renamed>({{"id", "node_id"},
+                                                           {"container.id", "container_id"},
+                                                           {"container.state", "container_state"}});
+  FAULTLINE_FIELDS(id, address, sql_address, sql_dial_address, http_address, locality, version,
+                   started_at, membership, up, is_live, ranges, leader_ranges, container.id,
+                   container.state, liveness, process, container, replication, probe, connectivity,
+                   stores_missing, serving, clients, traffic, kTheRestCanWait, stores, status);
 };
 
 /// One of the three ways to count ranges without quorum.
@@ -237,6 +274,7 @@ struct Opinion {
   std::optional<std::int64_t> ranges_unavailable;
   std::string reason;  ///< Why it is not valid.
   std::optional<WallTime> read_at;
+  FAULTLINE_FIELDS(valid, ranges_unavailable, reason, kTheRestCanWait, read_at);
 };
 
 struct Verdict {
@@ -259,6 +297,9 @@ struct Verdict {
   /// Why the two counts of quorum differ. Only recordings of older releases lack it.
   std::optional<Checking> checking = {};
   bool has_remarks = false;  ///< The sentence says more than the state. Not in the stream.
+  FAULTLINE_FIELDS(state, sentence, since, can_lose_nodes, native, computed, probe,
+                   ranges_may_stall, stuck_nodes, cannot_serve, at_least, only_own_tables, lacks,
+                   has_cuts, checking);
 };
 
 /// Nodes that are live, and may not have the writes that they missed yet.
@@ -272,6 +313,7 @@ struct CatchUp {
   [[nodiscard]] bool is_awaited() const {
     return state == CatchUpState::checking || state == CatchUpState::behind;
   }
+  FAULTLINE_FIELDS(state, nodes, kTheRestCanWait, sentence, snapshots, entries_behind);
 };
 
 /// When all ranges will have all their replicas again, and what that waits for.
@@ -282,6 +324,7 @@ struct Healing {
   std::optional<WallTime> done_at;     ///< The forecast.
   CatchUp catch_up = {};
   std::optional<Replacement> replacement = {};  ///< Empty: no node that held replicas is down.
+  FAULTLINE_FIELDS(state, ranges, catch_up, replacement, kTheRestCanWait, sentence, done_at);
 };
 
 /// What is unavailable: the tables that are silent, and what the ranges without quorum belong to.
@@ -309,6 +352,8 @@ struct Outlook {
 struct MissingStore {
   StoreId id;
   std::optional<NodeId> node;  ///< Empty: it is not known whose it was.
+  static constexpr std::array kRenamed{Renamed{"id", "store_id"}, Renamed{"node", "node_id"}};
+  FAULTLINE_FIELDS(id, node);
 };
 
 /// The user's tables, by the descriptors.
@@ -344,6 +389,8 @@ struct ClusterInfo {
   bool nodes_known = true;
   std::optional<milliseconds> time_until_store_dead = {};  ///< Empty: the setting was not read.
   std::vector<PlaceLoss> losses = {};                      ///< Empty unless every member is up.
+  FAULTLINE_FIELDS(cluster_id, version, simulated, nodes_expected, nodes_up, missing_stores,
+                   contents, upgrade, nodes_known, time_until_store_dead, kTheRestCanWait, losses);
 };
 
 /// A privilege that a source lacks.
@@ -371,6 +418,7 @@ struct SourceHealth {
   /// JSON.
   bool needs_change = false;
   bool is_late = false;  ///< It got no response in time.
+  FAULTLINE_FIELDS(name, ok, error, gateway, stale, off, grant, kTheRestCanWait, read_at, took_ms);
 };
 
 struct ClusterSnapshot {
@@ -404,6 +452,14 @@ struct ClusterSnapshot {
   /// The problems that the observer has found, after giving the nodes their status. The stream has
   /// only their steps, in `judgement.action`, so a snapshot that was read from it has neither.
   std::optional<std::vector<Problem>> problems = {};
+  static constexpr int kVersion = 1;
+  static constexpr std::array kRenamed{Renamed{"at", "timestamp"}};
+  // The judgement can wait, because it follows from the snapshots that are sent.
+  FAULTLINE_FIELDS(cluster, verdict, ranges_total, ranges_unavailable, ranges_underreplicated,
+                   ranges_without_lease, nodes, connectivity, sources, faults, targets, ledger,
+                   clients, clients_balanced, traffic, healing, experiments, outage, reservations,
+                   delayed_stops, alerts, table_checks, kTheRestCanWait, boot, seq, at, outlook,
+                   judgement);
 };
 
 using SnapshotPtr = std::shared_ptr<const ClusterSnapshot>;

@@ -47,6 +47,17 @@ struct SpelledYesNo {
   }
 };
 
+/// Returns the name in JSON of a member of `T`.
+template <class T, class Field>
+[[nodiscard]] std::string json_name(std::string_view member) {
+  if constexpr (requires { T::kRenamed; }) {
+    for (const Renamed& one : T::kRenamed) {
+      if (one.member == member) return std::string{one.name};
+    }
+  }
+  return std::string{member}.append(kUnit<Field>);
+}
+
 /// Calls `on_field` with the name in JSON and the value of each field. A struct that names its base
 /// class `Extends` has the fields of that as well.
 template <class T, class OnField>
@@ -58,10 +69,10 @@ void each_field(T& item, const OnField& on_field) {
   std::string_view names = T::kFields;
   const auto visit = [&](auto& field) {
     using Field = std::remove_cvref_t<decltype(field)>;
-    const auto name = std::string{take_name(names)}.append(kUnit<Field>);
+    const auto name = json_name<T, Field>(take_name(names));
     if constexpr (std::is_same_v<Field, YesNo> || std::is_same_v<Field, std::optional<YesNo>>) {
       SpelledYesNo<std::remove_const_t<T>>::visit(field, [&](auto& word) { on_field(name, word); });
-    } else {
+    } else if constexpr (!std::is_same_v<Field, TheRestCanWait>) {
       on_field(name, field);
     }
   };

@@ -1,6 +1,7 @@
 #pragma once
 
-#include <functional>
+#include <algorithm>
+#include <chrono>
 #include <optional>
 #include <string>
 #include <type_traits>
@@ -14,6 +15,10 @@
 #include "common/wire/json_read.hpp"
 
 namespace faultline::wire {
+
+/// Matches the structs about two nodes, whose members `a` and `b` are the list "nodes" in JSON.
+template <class T>
+concept IsLink = std::is_same_v<T, Cut> || std::is_same_v<T, LinkRecord>;
 
 /// Any value of common/cluster and common/report. Empty becomes null: unknown is written down,
 /// never left out and never zero. Pure; any thread.
@@ -30,17 +35,19 @@ template <class T>
     json object = json::object();
     each_field(value, [&](const std::string& name, const auto& field) {
       json part = to_json(field);
-      bool is_empty = part.is_null() || part == "";
-      if constexpr (requires { T::kLeavesOutEmptyLists; }) is_empty = is_empty || part.empty();
-      if (!is_empty || !is_left_out_if_empty<T>(name)) object[name] = std::move(part);
+      if (is_left_out_if_empty<T>(name)) {
+        constexpr bool kAlsoLists = requires { T::kLeavesOutEmptyLists; };
+        if (part.is_null() || part == "" || (kAlsoLists && part.empty())) return;
+      }
+      object[name] = std::move(part);
     });
     if constexpr (requires { T::kVersion; }) object["v"] = T::kVersion;
+    if constexpr (IsLink<T>) object["nodes"] = json::array({value.a.value, value.b.value});
     return object;
-  } else if constexpr (HasFields<T>) {
-    json object = json::object();
-    visit_fields(value, [&](const char* name, auto get, Change = Change::sent_at_once) {
-      object[name] = to_json(std::invoke(get, value));
-    });
+  } else if constexpr (std::is_same_v<T, std::optional<LedgerCounts>>) {
+    json object = to_json(value.value_or(typename T::value_type{}));
+    if (!value) std::fill(object.begin(), object.end(), nullptr);
+    object["on"] = value.has_value();
     return object;
   } else if constexpr (requires { value.has_value(); }) {
     return value ? to_json(*value) : json(nullptr);
@@ -56,6 +63,8 @@ template <class T>
     return array;
   } else if constexpr (IsPublishedTime<T>) {
     return value.time_since_epoch().count();
+  } else if constexpr (std::is_same_v<T, std::chrono::microseconds>) {
+    return std::chrono::duration<double, std::milli>{value}.count();
   } else if constexpr (requires { value.count(); }) {  // A duration.
     return value.count();
   } else if constexpr (requires { value.value; }) {  // An id.
@@ -87,17 +96,9 @@ template <class Struct, class Field>
 [[nodiscard]] std::string find_key(Field Struct::*member) {
   const Struct item{};
   std::string key;
-  if constexpr (HasFields<Struct>) {
-    visit_fields(item, [&](const char* name, auto get, Change = Change::sent_at_once) {
-      if constexpr (std::is_same_v<decltype(get), Field Struct::*>) {
-        if (get == member) key = name;
-      }
-    });
-  } else {
-    each_field(item, [&](const std::string& name, const auto& field) {
-      if (static_cast<const void*>(&field) == &(item.*member)) key = name;
-    });
-  }
+  each_field(item, [&](const std::string& name, const auto& field) {
+    if (static_cast<const void*>(&field) == &(item.*member)) key = name;
+  });
   FAULTLINE_ENSURE(!key.empty(), "the member is one of the fields that are written");
   return key;
 }

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -63,32 +62,19 @@ NodesById nodes_of(const json& snapshot) {
   return nodes;
 }
 
-/// Unlike `differs`, it counts every field.
-template <class T>
-bool has_same_fields(const T& before, const T& after) {
-  if constexpr (HasFields<T>) {
-    bool same = true;
-    visit_fields(after, [&](const char*, auto get, Change = Change::sent_at_once) {
-      same = same && has_same_fields(std::invoke(get, before), std::invoke(get, after));
-    });
-    return same;
-  } else if constexpr (IsList<T>) {
-    return std::ranges::equal(before, after, has_same_fields<typename T::value_type>);
-  } else {
-    return before == after;
-  }
-}
-
 /// Makes `held` the JSON of `after`, but for the nodes, and returns the patch that does the same.
 template <class T>
 json update_fields(json& held, const T& before, const T& after) {
-  if constexpr (HasFields<T>) {
+  if constexpr (IsSnapshotPart<T>) {
     json patch = json::object();
-    visit_fields(after, [&](const char* name, auto get, Change = Change::sent_at_once) {
-      const auto& was = std::invoke(get, before);
-      const auto& is = std::invoke(get, after);
-      if constexpr (!std::is_same_v<decltype(is), const std::vector<NodeView>&>) {
-        if (!has_same_fields(was, is)) patch[name] = update_fields(held[name], was, is);
+    std::string_view members = T::kFields;
+    each_pair(before, after, [&]<class Field>(const Field& was, const Field& is) {
+      const auto member = take_name(members);
+      if constexpr (!std::is_same_v<Field, std::vector<NodeView>> &&
+                    !std::is_same_v<Field, TheRestCanWait>) {
+        if (!differs(was, is, Compared::all)) return;
+        const auto name = json_name<T, Field>(member);
+        patch[name] = update_fields(held[name], was, is);
       }
     });
     return patch;

@@ -1,11 +1,13 @@
 #include "common/wire/snapshot_read.hpp"
 
+#include <chrono>
 #include <type_traits>
 #include <utility>
 
 #include "common/cluster/fields.hpp"
 #include "common/wire/json_lenient.hpp"
 #include "common/wire/json_read.hpp"
+#include "common/wire/json_write.hpp"
 
 namespace faultline::wire {
 
@@ -16,51 +18,33 @@ namespace {
 template <class T>
 void take_field(const json& object, const char* name, T& to);
 
-// The overloads of take_rest read the fields that fields.hpp does not map directly to a member.
+// The overloads of take_rest read what FAULTLINE_FIELDS does not say.
 template <class T>
 void take_rest(const json& /*from*/, T& /*to*/) {}
 
 void take_rest(const json& from, NodeView& node) {
-  take_field(from, "container_id", node.container.id);
   if (from.contains("serving")) return;
   const auto state = node.process.state;
   node.serving = state != ProcessState::unreachable && state != ProcessState::unresponsive &&
                  node.process.ready != false;
 }
 
-void take_rest(const json& from, NodeProbe& probe) {
-  for (std::size_t i = 0; i < kProbeOperations; ++i) {
-    const auto name = std::string{kNames<ProbeOperation>.at(i)} + "_ok";
-    take_field(from, name.c_str(), probe.operations.at(i).ok);
-  }
-}
-
-template <class T>
-void take_ends(const json& from, T& link) {
+template <IsLink T>
+void take_rest(const json& from, T& link) {
   std::vector<NodeId> nodes;
   take_field(from, "nodes", nodes);
   if (nodes.size() != 2) return;
   link.a = nodes.front();
   link.b = nodes.back();
 }
-void take_rest(const json& from, Cut& cut) { take_ends(from, cut); }
-void take_rest(const json& from, LinkRecord& link) { take_ends(from, link); }
 
-void take_rest(const json& from, std::optional<LedgerCounts>& ledger) {
-  bool is_on = false;
-  take_field(from, "on", is_on);
-  if (!is_on) return;
-  auto& counts = ledger.emplace();
-  visit_ledger(
-      [&](const char* name, auto member, Change) { take_field(from, name, counts.*member); });
-}
-
-template <HasFields T>
+template <class T>
+requires IsSnapshotPart<T> || IsLink<T>
 void take(const json& object, T& to) {
-  visit_fields(to, [&](const char* name, auto member, Change = Change::sent_at_once) {
-    if constexpr (std::is_member_object_pointer_v<decltype(member)>) {
-      take_field(object, name, to.*member);
-    }
+  each_field(to, [&]<class Field>(const std::string& name, Field& field) {
+    // Nothing needs the latencies of the probe's last round.
+    if constexpr (!std::is_same_v<Field, std::optional<std::chrono::microseconds>>)
+      take_field(object, name.c_str(), field);
   });
   take_rest(object, to);
 }
@@ -69,8 +53,10 @@ template <class T>
 void take_field(const json& object, const char* name, T& to) {
   const auto found = object.find(name);
   if (found == object.end() || found->is_null()) return;
-  if constexpr (HasFields<T>) {
+  if constexpr (IsSnapshotPart<T>) {
     take(*found, to);
+  } else if constexpr (std::is_same_v<T, std::optional<LedgerCounts>>) {
+    if (is_true_at(*found, "on")) take(*found, to.emplace());
   } else if constexpr (requires { T::kFields; } || std::is_same_v<T, std::vector<TargetView>> ||
                        std::is_same_v<T, std::optional<Replacement>>) {
     to = read_leniently<T>(*found, Texts::verbatim);
