@@ -56,6 +56,7 @@ enum class ErrorCause : std::uint8_t {
   virtual_cluster,   ///< Only the system virtual cluster runs the statement.
   no_other_node,     ///< Nothing was asked: other sessions have all the nodes.
   user_not_read,     ///< The node says that it could not look the user up.
+  untrusted,         ///< The certificate of an HTTPS server is not trusted. Captures leave it out.
 };
 
 /// The five characters by which an SQL server names an error; the first two are its class.

@@ -144,8 +144,11 @@ std::optional<Error> TlsTrust::explain(const SSL_CTX& context, const std::string
   const auto error = [](const std::string& text) { return Error{ErrorCode::upstream, text}; };
   const auto why = reinterpret_cast<std::intptr_t>(::SSL_CTX_get_ex_data(&context, 0));
   if (why > 0) {
-    return error(kCertificateProblem + endpoint + ": " + ::X509_verify_cert_error_string(why) +
-                 "; " + certificate_advice(why, files_, endpoint));
+    auto untrusted =
+        error(kCertificateProblem + endpoint + ": " + ::X509_verify_cert_error_string(why) + "; " +
+              certificate_advice(why, files_, endpoint));
+    untrusted.cause = ErrorCause::untrusted;
+    return untrusted;
   }
   if (why < 0) {
     // Worded as OpenSSL words a peer's alert: "tlsv1 alert unknown ca".

@@ -66,7 +66,11 @@ ProcessProbe judge_process(const Member& member, const HttpAnswer& ready, const 
     } else {
       probe.reason = "HTTP port: " + ready->error().message;
     }
-    if (greeted && !is_answered(greeted)) probe.reason = "SQL port: " + greeted->error().message;
+    if (greeted && !is_answered(greeted)) {
+      probe.reason = "SQL port: " + greeted->error().message;
+    } else {
+      probe.untrusted = !ready->has_value() && ready->error().cause == ErrorCause::untrusted;
+    }
   } else if (is_answered(greeted)) {
     probe.state = ProcessState::reachable;
     probe.reason = ready ? "HTTP port: " + ready->error().message

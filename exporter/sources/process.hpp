@@ -27,6 +27,7 @@ struct ProcessProbe {
   bool awaits_init = false;       ///< It says that it has no cluster yet.
   std::optional<NodeId> id = {};  ///< As in the roster.
   std::optional<sql::CertificateFlaw> certificate = {};  ///< Of the SQL port.
+  bool untrusted = false;  ///< The certificate of the HTTP port is not trusted, as `reason` says.
   bool operator==(const ProcessProbe&) const = default;
 };
 

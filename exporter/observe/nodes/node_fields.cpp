@@ -128,7 +128,7 @@ NodeProcess process_of(NodeId id, const Readings& readings, const Directory& dir
     process.state = probe->awaits_init ? ProcessState::unreachable : probe->state;
     process.reason = probe->reason;
     process.ready = probe->ready;
-    process.untrusted = probe->reason.contains(kCertificateProblem);
+    process.untrusted = probe->untrusted;
     process.read_at = readings.machine.time_at(readings.process->health.read_at);
   } else {
     process = not_probed(id, readings, directory, before);
