@@ -1,9 +1,12 @@
 #include "exporter/observe/events/log_events.hpp"
 
 #include <algorithm>
+#include <array>
 #include <string>
+#include <string_view>
 
 #include "common/base/text.hpp"
+#include "common/cluster/marks.hpp"
 #include "exporter/observe/events/diff.hpp"
 
 namespace faultline::observe {
@@ -18,9 +21,26 @@ struct Group {
   std::vector<std::int64_t> ranges;
 };
 
-std::string name_of(const std::optional<NodeId>& id) {
-  return id ? node_name(*id) : std::string{"a node"};
-}
+/// Holds the words for one type of entry.
+struct LogWords {
+  std::string_view type;
+  std::string_view words;
+};
+constexpr auto kLogWords = std::to_array<LogWords>({
+    {"node_join", "{node} joined the cluster for the first time"},
+    {"node_restart", "{node} started again"},
+    {"node_decommissioning", "{node} is being decommissioned"},
+    {"node_decommissioned", "{node} is decommissioned"},
+    {"node_recommissioned", "{node} is recommissioned"},
+    {"add_voter", "{ranges} {gets|get} a replica on {node}{reason}"},
+    {"add_non_voter", "{ranges} {gets|get} a non-voting replica on {node}{reason}"},
+    {"remove_voter", "{ranges} {drops|drop} a replica on {node}{reason}"},
+    {"remove_non_voter", "{ranges} {drops|drop} a non-voting replica on {node}{reason}"},
+    {"split", "{ranges} {is|are} split{new_range}"},
+    {"merge", "{ranges} {merges|merge} with {neighbour}"},
+    {"unsafe_quorum_recovery",
+     "{ranges} {was|were} recovered without quorum: acknowledged writes may be lost"},
+});
 
 /// "r72", "3 ranges (r72, r80, r81)".
 std::string ranges_of(const Group& group) {
@@ -34,52 +54,26 @@ std::string ranges_of(const Group& group) {
   return std::to_string(group.ranges.size()) + " ranges (" + names + ")";
 }
 
-std::string replica_sentence(const Group& group) {
-  const auto& type = group.first->type;
-  const bool one = group.ranges.size() == 1;
-  const bool added = type.starts_with("add_");
-  std::string sentence = ranges_of(group) + (added ? (one ? " gets" : " get")
-                                             : one ? " drops"
-                                                   : " drop");
-  sentence += type.ends_with("_non_voter") ? " a non-voting replica on " : " a replica on ";
-  sentence += name_of(group.first->node);
-  return group.first->reason.empty() ? sentence : sentence + ": " + group.first->reason;
+std::string sentence_of(const Group& group) {
+  const auto& entry = *group.first;
+  const bool is_one = group.ranges.size() == 1;
+  const auto node = entry.node ? node_name(*entry.node) : "a node";
+  const auto other = is_one && entry.other_range ? "r" + std::to_string(*entry.other_range) : "";
+  const auto* row = std::ranges::find(kLogWords, entry.type, &LogWords::type);
+  if (row == kLogWords.end()) return (entry.range ? ranges_of(group) : node) + ": " + entry.type;
+  return fill_marks(row->words, [&](std::string_view mark) -> std::string {
+    if (mark == "node") return node;
+    if (mark == "ranges") return ranges_of(group);
+    if (mark == "reason") return entry.reason.empty() ? "" : ": " + entry.reason;
+    if (mark == "new_range") return other.empty() ? "" : ": " + other + " begins";
+    if (mark == "neighbour") return other.empty() ? "their neighbours" : other;
+    return one_or_many(mark, is_one);
+  });
 }
-
-std::string range_sentence(const Group& group) {
-  const auto& type = group.first->type;
-  const bool one = group.ranges.size() == 1;
-  const auto other = group.first->other_range;
-  if (type == "split") {
-    return ranges_of(group) + (one ? " is split" : " are split") +
-           (one && other ? ": r" + std::to_string(*other) + " begins" : "");
-  }
-  if (type == "merge") {
-    return ranges_of(group) + (one ? " merges with" : " merge with") +
-           (one && other ? " r" + std::to_string(*other) : " their neighbours");
-  }
-  if (type == "unsafe_quorum_recovery") {
-    return ranges_of(group) + (one ? " was" : " were") +
-           " recovered without quorum: acknowledged writes may be lost";
-  }
-  return ranges_of(group) + ": " + type;
-}
-
-std::string node_sentence(const LogEntry& entry) {
-  const auto node = name_of(entry.node);
-  if (entry.type == "node_join") return node + " joined the cluster for the first time";
-  if (entry.type == "node_restart") return node + " started again";
-  if (entry.type == "node_decommissioning") return node + " is being decommissioned";
-  if (entry.type == "node_decommissioned") return node + " is decommissioned";
-  if (entry.type == "node_recommissioned") return node + " is recommissioned";
-  return node + ": " + entry.type;
-}
-
-bool is_replica(const std::string& type) { return type.ends_with("_voter"); }
 
 EventKind kind_of(const LogEntry& entry) {
   if (!entry.range) return EventKind::node_log;
-  return is_replica(entry.type) ? EventKind::replica_change : EventKind::range_change;
+  return entry.type.ends_with("_voter") ? EventKind::replica_change : EventKind::range_change;
 }
 
 bool belong_together(const LogEntry& a, const LogEntry& b) {
@@ -93,11 +87,7 @@ ClusterEvent event_of(const Group& group, const ClusterSnapshot& snapshot) {
   event.kind = kind_of(entry);
   event.severity = entry.type == "unsafe_quorum_recovery" ? Severity::critical : Severity::info;
   event.node_id = entry.node;
-  switch (event.kind) {
-    case EventKind::node_log: event.sentence = node_sentence(entry); break;
-    case EventKind::replica_change: event.sentence = replica_sentence(group); break;
-    default: event.sentence = range_sentence(group); break;
-  }
+  event.sentence = sentence_of(group);
   // The fault also explains replicas that other nodes give up.
   const FaultView* fault = entry.node ? fault_behind(snapshot, *entry.node) : nullptr;
   if (fault == nullptr && event.kind == EventKind::replica_change)
@@ -117,9 +107,8 @@ std::vector<ClusterEvent> log_events(const sources::ClusterLogPart& log, std::in
   std::vector<Group> groups;
   for (const auto& entry : log.entries) {
     if (entry.serial <= last_serial) continue;
-    const auto group = std::find_if(groups.begin(), groups.end(), [&](const Group& item) {
-      return belong_together(*item.first, entry);
-    });
+    const auto group = std::ranges::find_if(
+        groups, [&](const Group& one) { return belong_together(*one.first, entry); });
     if (group == groups.end()) {
       groups.push_back({&entry, entry.at, {entry.range.value_or(0)}});
     } else {
