@@ -25,7 +25,7 @@ std::pair<MatchedBy, std::vector<std::size_t>> targets_at(const AddressClaim& no
     const auto key = key_to_match(node, by);
     std::vector<std::size_t> found;
     for (std::size_t i = 0; i < targets.size() && !key.empty(); ++i) {
-      if (std::ranges::count(targets[i].addresses, key) > 0) found.push_back(i);
+      if (std::ranges::contains(targets[i].addresses, key)) found.push_back(i);
     }
     const auto has_key = [&](const AddressClaim& one) { return key_to_match(one, by) == key; };
     const bool is_unique = found.size() == 1 && std::ranges::count_if(nodes, has_key) == 1;
@@ -62,7 +62,7 @@ std::vector<std::optional<NodeId>> match_targets(const std::vector<NamedNode>& t
   std::erase_if(current, [&](const auto& node) { return is_replaced(node, nodes); });
   std::vector<std::pair<MatchedBy, const AddressClaim*>> best(targets.size());
   for (const auto& node : current) {
-    if (std::ranges::count(targets, node.id, &NamedNode::id) > 0) continue;
+    if (std::ranges::contains(targets, node.id, &NamedNode::id)) continue;
     const auto [by, found] = targets_at(node, current, targets);
     for (const auto i : found) {
       const auto [rival_by, rival] = best[i];

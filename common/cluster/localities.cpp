@@ -48,7 +48,7 @@ std::optional<Problem> problem_of_localities(const std::vector<NodeView>& nodes)
   Problem problem{ProblemCode::localities_differ};
   for (const auto& [keys, those] : by_keys) {
     if (keys == usual->first) continue;
-    problem.nodes.insert(problem.nodes.end(), those.begin(), those.end());
+    problem.nodes.append_range(those);
     add_item(problem.detail, ", ", nodes_with_verb(those, "has", "have") + words(keys));
   }
   problem.detail += ", but the other nodes have" + words(usual->first);

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <functional>
-#include <iterator>
 
 #include "common/base/text.hpp"
 #include "common/cluster/identity.hpp"
@@ -66,10 +65,9 @@ bool is_at_exactly(const NamedNode& node, const SpelledAddress& given) {
 bool is_at_loosely(const NamedNode& node, const SpelledAddress& given) {
   const auto all = spelled_addresses(node);
   // A container's names and IP addresses have no port: any port of the node goes with them.
-  const bool has_port =
-      given.port.empty() ||
-      std::ranges::any_of(all, [&](const auto& own) { return own.port == given.port; }) ||
-      std::ranges::all_of(all, [](const auto& own) { return own.port.empty(); });
+  const bool has_port = given.port.empty() ||
+                        std::ranges::contains(all, given.port, &SpelledAddress::port) ||
+                        std::ranges::all_of(all, [](const auto& own) { return own.port.empty(); });
   return std::ranges::any_of(all, [&](const SpelledAddress& own) {
     // Many nodes may be published on loopback, so the port must be that of this very address.
     if (own.is_loopback()) {
@@ -153,7 +151,7 @@ std::vector<std::size_t> nodes_called(const std::vector<NamedNode>& nodes, std::
   if (others.empty()) others = nodes_at(nodes, name);
   for (const auto other : others) {
     const bool is_rival = found.empty() || !nodes[other].decommissioned;
-    if (is_rival && std::ranges::find(found, other) == found.end()) found.push_back(other);
+    if (is_rival && !std::ranges::contains(found, other)) found.push_back(other);
   }
   std::ranges::sort(found);
   return found;
@@ -180,8 +178,7 @@ std::vector<NamedNode> named_nodes(const ClusterSnapshot& snapshot) {
                      node.up.value_or(false),
                      node.started_at});
     for (const auto& target : snapshot.targets) {
-      if (target.name != node.container.name) continue;
-      std::ranges::copy(target.addresses, std::back_inserter(named.back().addresses));
+      if (target.name == node.container.name) named.back().addresses.append_range(target.addresses);
     }
   }
   return named;
@@ -245,8 +242,8 @@ bool has_tiers(std::string_view locality, const std::vector<std::string>& tiers)
     spellings.emplace_back(tier);
     spellings.push_back(place_tier(so_far));
   }
-  return std::ranges::all_of(
-      tiers, [&](const std::string& tier) { return std::ranges::count(spellings, tier) > 0; });
+  return std::ranges::all_of(tiers,
+                             [&](auto& tier) { return std::ranges::contains(spellings, tier); });
 }
 
 PodName pod_name_of(std::string_view target_id, std::string_view address) {

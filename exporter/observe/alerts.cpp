@@ -8,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include "common/base/maps.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/fields.hpp"
@@ -28,13 +29,12 @@ constexpr std::size_t kListedOfMatch = 20;
 constexpr std::size_t kSeverityBytesMax = 40;
 
 std::string value_in(const AlertLabels& labels, const std::string& label) {
-  const auto found = labels.find(label);
-  return found == labels.end() ? "" : found->second;
+  return value_at(labels, label).value_or("");
 }
 
 /// `wanted` is a value, or several with | between them.
 bool is_among(const std::string& value, const std::string& wanted) {
-  return value == wanted || (!value.empty() && std::ranges::count(split(wanted, '|'), value) > 0);
+  return value == wanted || (!value.empty() && std::ranges::contains(split(wanted, '|'), value));
 }
 
 /// An empty match stands for every alert that is meant to reach somebody.
@@ -50,7 +50,7 @@ std::string unsure_label(const AlertRule& rule, const AlertLabels& match, const 
   for (const auto& [label, value] : match) {
     const bool is_known = label == "alertname" || label == "job" || label == "instance" ||
                           rule.labels.contains(label) || rule.query.contains(label) ||
-                          std::ranges::count(part.matched_labels, label) > 0;
+                          std::ranges::contains(part.matched_labels, label);
     if (!is_known) return label;
   }
   return "";
@@ -363,7 +363,7 @@ std::optional<AlertsView> alerts_of(const Readings& readings, const ClusterSnaps
   if (!readings.alerts) return std::nullopt;
   std::vector<AlertLabels> matches;
   const auto add = [&](const AlertLabels& match) {
-    if (matches.size() < kMatchesMax && std::ranges::count(matches, match) == 0)
+    if (matches.size() < kMatchesMax && !std::ranges::contains(matches, match))
       matches.push_back(match);
   };
   for (const auto& run : snapshot.experiments) {

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <initializer_list>
+#include <ranges>
 #include <set>
 #include <utility>
 
+#include "common/base/maps.hpp"
 #include "common/base/result.hpp"
 #include "common/cluster/identity.hpp"
 #include "exporter/sources/drains.hpp"
@@ -17,6 +19,11 @@ ObserverTime time_of(const std::optional<poll::Reading<sources::GossipView>>& re
   return reading ? reading->health.read_at.value_or(ObserverTime{}) : ObserverTime{};
 }
 
+std::optional<NodeId> owner_of(const std::map<std::string, Owner>& owners,
+                               const std::string& address) {
+  return value_at(owners, address).transform([](const Owner& owner) { return owner.id; });
+}
+
 /// One kind of address, SQL or HTTP.
 struct Book {
   std::map<std::string, Owner>& owners;
@@ -27,20 +34,12 @@ struct Book {
 
   /// Whether the address leads to `id` as well as to the node that answered there before.
   [[nodiscard]] bool proves_shared(const std::string& address, NodeId id) const {
-    const auto owner = owners.find(address);
-    if (owner == owners.end()) return false;
-    const auto one = advertised.find(owner->second.id);
-    const auto other = advertised.find(id);
-    if (one == advertised.end() || other == advertised.end() || one->second == other->second) {
-      return false;
-    }
-    return std::none_of(advertised.begin(), advertised.end(),
-                        [&](const auto& item) { return item.second == address; });
-  }
-
-  [[nodiscard]] bool is_owner(NodeId id, const std::string& address) const {
-    const auto owner = owners.find(address);
-    return owner != owners.end() && owner->second.id == id;
+    const auto owner = owner_of(owners, address);
+    if (!owner || owner == id) return false;
+    const auto one = value_at(advertised, *owner);
+    const auto other = value_at(advertised, id);
+    return one && other && one != other &&
+           !std::ranges::contains(advertised | std::views::values, address);
   }
 
   /// No other node is dialled there any more.
@@ -74,7 +73,8 @@ struct Book {
     if (changed) take(address, id);
     // The first address that worked is kept, so that sessions stay where they are.
     const auto dial = dials.find(id);
-    if (dial == dials.end() || !is_owner(id, dial->second)) dials.insert_or_assign(id, address);
+    if (dial == dials.end() || owner_of(owners, dial->second) != id)
+      dials.insert_or_assign(id, address);
   }
 
   /// The node advertises the address, since `at`. A node that answered there later keeps it.
@@ -140,67 +140,54 @@ void add_advertised(Directory& known, Book& sql, Book& http,
 }
 
 bool has_moved_since(const Directory& known, NodeId id, ObserverTime at) {
-  const auto moved = known.moved_at.find(id);
-  return moved != known.moved_at.end() && at < moved->second;
-}
-
-/// Null if the row has no address, or one that the node has left.
-const std::string* current_address(const sources::GossipRow& row, const Directory& known) {
-  const auto found = known.advertised.find(row.id);
-  const bool holds =
-      found != known.advertised.end() && found->second == own_sql_address(row, known);
-  return holds ? &found->second : nullptr;
+  return at < value_at(known.moved_at, id).value_or(at);
 }
 
 /// Takes the gateway's own address, and what the nodes advertise.
 void add_gossip(const Directory& known, Book& sql, const sources::GossipView& view,
                 ObserverTime read_at) {
   if (!has_moved_since(known, view.witness, read_at)) sql.own(view.gateway, view.witness, read_at);
-  std::map<std::string, AddressClaim> latest;
+  std::vector<AddressClaim> claims;
+  std::map<std::string_view, AddressClaim> latest;
   for (const auto& row : view.rows) {
-    const auto* address = current_address(row, known);
-    if (address == nullptr) continue;
-    const AddressClaim claim{row.id, *address, row.started_at};
+    const auto& address = own_sql_address(row, known);
+    // The row may have an address that the node has left.
+    if (!address || address != value_at(known.advertised, row.id)) continue;
+    const auto& claim = claims.emplace_back(row.id, *address, row.started_at);
     auto& last = latest.try_emplace(*address, claim).first->second;
     if (has_replaced(claim, last)) last = claim;
   }
   const auto cluster = offset_of(view.database_now, read_at);
-  for (const auto& row : view.rows) {
-    const auto* address = current_address(row, known);
-    if (address == nullptr) continue;
-    if (const auto last = *latest.at(*address).id; last == row.id) {
-      sql.claim(*address, row.id, cluster.to_observer(row.started_at).value_or(ObserverTime{}));
+  for (const auto& claim : claims) {
+    if (const auto last = *latest.at(claim.address).id; last == claim.id) {
+      const auto since = cluster.to_observer(claim.started_at).value_or(ObserverTime{});
+      sql.claim(std::string{claim.address}, last, since);
     } else {
-      sql.replaced_by.insert_or_assign(row.id, last);
+      sql.replaced_by.insert_or_assign(*claim.id, last);
     }
   }
 }
 
 void add_metrics(Directory& known, Book& sql, Book& http, const sources::MetricsPart& metrics) {
-  const auto is_read = [&](const std::string& address) {
-    return std::ranges::any_of(metrics.pages,
-                               [&](const auto& page) { return page.http == address; });
-  };
   for (const auto& page : metrics.pages) {
     if (!page.vars || !page.vars->node_id) continue;
     const auto id = *page.vars->node_id;
     for (const auto store : page.vars->stores) known.stores.insert_or_assign(store, id);
     if (page.http.empty() || has_moved_since(known, id, page.read_at)) continue;
     http.own(page.http, id, page.read_at);
-    if (!http.is_owner(id, page.http)) continue;
+    if (owner_of(http.owners, page.http) != id) continue;
     // A page that the source has given up gives way to one that answers.
     auto& dial = http.dials[id];
-    if (dial != page.http && !is_read(dial)) dial = page.http;
+    if (dial != page.http &&
+        !std::ranges::contains(metrics.pages, dial, &sources::NodeMetrics::http))
+      dial = page.http;
   }
   for (const auto& identity : metrics.identities) {
     if (has_moved_since(known, identity.id, identity.told_at)) continue;
     sql.own(identity.sql, identity.id, identity.told_at);
     if (!identity.http) continue;
     // Asked at its own address, a node names its own page, whoever had that address before.
-    const auto own = known.advertised.find(identity.id);
-    if (own != known.advertised.end() && own->second == identity.sql) {
-      known.shared.erase(*identity.http);
-    }
+    if (value_at(known.advertised, identity.id) == identity.sql) known.shared.erase(*identity.http);
     http.claim(*identity.http, identity.id, identity.told_at);
   }
 }
@@ -216,15 +203,12 @@ bool has_left(const NodeView& node) {
 void add_disputed(std::vector<sources::Member>& members, const Directory& directory,
                   const std::vector<NodeView>& nodes) {
   for (const auto& node : nodes) {
-    if (has_left(node) || !directory.advertised.contains(node.id)) continue;
-    const auto& address = directory.advertised.at(node.id);
-    const auto owner = directory.sql_owner.find(address);
-    if (owner == directory.sql_owner.end()) continue;
-    const auto of_owner = directory.advertised.find(owner->second.id);
-    if (of_owner == directory.advertised.end() || of_owner->second == address) continue;
-    auto member = std::ranges::find(members, address, &sources::Member::sql);
-    if (member == members.end())
-      member = members.insert(member, {{}, address, {}, sources::Answering::unknown});
+    const auto address = value_at(directory.advertised, node.id);
+    if (has_left(node) || !address) continue;
+    const auto owner = owner_of(directory.sql_owner, *address);
+    if (!owner || value_at(directory.advertised, *owner).value_or(*address) == address) continue;
+    auto member = std::ranges::find(members, *address, &sources::Member::sql);
+    if (member == members.end()) member = members.insert(member, {{}, *address, {}});
     member->is_disputed = true;
   }
 }
@@ -269,7 +253,7 @@ Inventory take_inventory(Inventory known, const Readings& readings) {
     if (!view->version.empty()) known.cluster.version = view->version;
   }
   const auto& version = known.cluster.version;
-  known.cluster.simulated = version && version->find("crdbsim") != std::string::npos;
+  known.cluster.simulated = version && version->contains("crdbsim");
   // A node leaves only when gossip no longer lists it, which is when the cluster deletes its
   // record.
   if (!listed.empty()) {
@@ -305,13 +289,8 @@ std::vector<sources::Member> members_of(const Directory& directory, const Seeds&
   std::set<NodeId> ids;
   for (const auto& node : nodes) {
     if (has_left(node)) continue;
-    sources::Member member{node.id, {}, {}, answering_of(node.process)};
-    if (const auto sql = directory.sql_dial.find(node.id); sql != directory.sql_dial.end()) {
-      member.sql = sql->second;
-    }
-    if (const auto http = directory.http_dial.find(node.id); http != directory.http_dial.end()) {
-      member.http = http->second;
-    }
+    sources::Member member{node.id, value_at(directory.sql_dial, node.id).value_or(""),
+                           value_at(directory.http_dial, node.id), answering_of(node.process)};
     if (member.sql.empty() && !member.http) continue;
     dialled.insert(member.sql);
     if (member.http) dialled.insert(*member.http);
@@ -320,16 +299,14 @@ std::vector<sources::Member> members_of(const Directory& directory, const Seeds&
   }
   // A seed whose node is gone may belong to another node by now.
   const auto is_known = [&](const std::map<std::string, Owner>& owners, const std::string& seed) {
-    const auto owner = owners.find(seed);
-    return dialled.contains(seed) || (owner != owners.end() && ids.contains(owner->second.id));
+    const auto owner = owner_of(owners, seed);
+    return dialled.contains(seed) || (owner && ids.contains(*owner));
   };
   for (const auto& seed : seeds.sql) {
-    if (is_known(directory.sql_owner, seed)) continue;
-    members.push_back({{}, seed, {}, sources::Answering::unknown});
+    if (!is_known(directory.sql_owner, seed)) members.push_back({{}, seed, {}});
   }
   for (const auto& seed : seeds.http) {
-    if (is_known(directory.http_owner, seed)) continue;
-    members.push_back({{}, {}, seed, sources::Answering::unknown});
+    if (!is_known(directory.http_owner, seed)) members.push_back({{}, {}, seed});
   }
   add_disputed(members, directory, nodes);
   return members;
