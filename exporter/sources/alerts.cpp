@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "common/base/maps.hpp"
 #include "common/base/text.hpp"
 
 namespace faultline::sources {
@@ -12,8 +13,7 @@ namespace {
 using client::AlertRule;
 
 bool accepts(const LabelMatcher& matcher, const client::RuleAlert& alert) {
-  const auto found = alert.labels.find(matcher.label);
-  return matcher.accepts(found == alert.labels.end() ? "" : found->second);
+  return matcher.accepts(value_at(alert.labels, matcher.label).value_or(""));
 }
 
 void keep_matching(std::vector<AlertRule>& rules, const LabelMatcher& matcher) {
@@ -29,9 +29,8 @@ void keep_matching(std::vector<AlertRule>& rules, const LabelMatcher& matcher) {
 
 std::optional<std::string> fixed_label(const AlertRule& rule, const std::string& label) {
   if (label == "alertname") return rule.name;
-  const auto found = rule.labels.find(label);
-  if (found == rule.labels.end() || found->second.contains("{{")) return std::nullopt;
-  return found->second;
+  const auto value = value_at(rule.labels, label);
+  return value && !value->contains("{{") ? value : std::nullopt;
 }
 
 milliseconds ClockDifference::add(const client::AlertRules& answer, Request request) {

@@ -1,8 +1,7 @@
 #include "exporter/sources/cluster_log.hpp"
 
 #include <algorithm>
-
-#include <spdlog/fmt/chrono.h>
+#include <format>
 
 #include "exporter/sql/cells.hpp"
 #include "exporter/sql/keys.hpp"
@@ -38,10 +37,8 @@ std::string node_log_statement(const std::string& from) {
 }  // namespace
 
 Result<std::vector<LogRow>> parse_range_log(const sql::Rows& rows) {
-  std::vector<LogRow> found;
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    CellReader cells{rows[i], "rangelog row " + std::to_string(i + 1)};
-    LogRow row;
+  return read_rows<std::vector<LogRow>>(rows, "rangelog", [](CellReader& cells, auto& found) {
+    LogRow& row = found.emplace_back();
     row.entry.at = cells.timestamp(0, "timestamp");
     row.entry.range = cells.integer(1, "rangeID");
     row.entry.type = cells.text(2, "eventType");
@@ -51,33 +48,22 @@ Result<std::vector<LogRow>> parse_range_log(const sql::Rows& rows) {
     const auto removed = node_of(cells.maybe_integer(6, "RemovedReplica.node_id"));
     row.entry.node = added ? added : removed;
     row.key = cells.text(7, "uniqueID");
-    if (cells.error()) return *cells.error();
-    found.push_back(std::move(row));
-  }
-  return found;
+  });
 }
 
 Result<std::vector<LogRow>> parse_node_log(const sql::Rows& rows) {
-  std::vector<LogRow> found;
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    CellReader cells{rows[i], "eventlog row " + std::to_string(i + 1)};
-    LogRow row;
+  return read_rows<std::vector<LogRow>>(rows, "eventlog", [](CellReader& cells, auto& found) {
+    LogRow& row = found.emplace_back();
     row.entry.at = cells.timestamp(0, "timestamp");
     row.entry.type = cells.text(1, "eventType");
     const auto target = node_of(cells.maybe_integer(2, "TargetNodeID"));
     const auto node = node_of(cells.maybe_integer(3, "NodeID"));
     row.entry.node = target ? target : node;
     row.key = cells.text(4, "uniqueID");
-    if (cells.error()) return *cells.error();
-    found.push_back(std::move(row));
-  }
-  return found;
+  });
 }
 
-std::string LogCursor::from() const {
-  const auto ms = since_.time_since_epoch().count();
-  return fmt::format("{:%F %T}.{:03}", fmt::gmtime(ms / 1000), ms % 1000);
-}
+std::string LogCursor::from() const { return std::format("{:%F %T}", as_wall(since_)); }
 
 std::vector<LogEntry> LogCursor::take(const std::vector<LogRow>& rows) {
   std::vector<LogEntry> fresh;
@@ -108,10 +94,8 @@ Result<ClusterLogPart> ClusterLogSource::read(Deadline deadline) {
   const auto ranges = parse_range_log(*range_rows);
   if (!ranges) return ranges.error();
   auto entries = nodes_.take(*nodes);
-  auto more = ranges_.take(*ranges);
-  entries.insert(entries.end(), more.begin(), more.end());
-  std::stable_sort(entries.begin(), entries.end(),
-                   [](const LogEntry& a, const LogEntry& b) { return a.at < b.at; });
+  entries.append_range(ranges_.take(*ranges));
+  std::ranges::stable_sort(entries, {}, &LogEntry::at);
   for (auto& entry : entries) {
     entry.serial = ++last_serial_;
     part_.entries.push_back(std::move(entry));

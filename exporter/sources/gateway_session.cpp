@@ -4,6 +4,8 @@
 #include <tuple>
 #include <utility>
 
+#include "common/base/maps.hpp"
+
 namespace faultline::sources {
 
 namespace {
@@ -36,7 +38,7 @@ GatewaySession::GatewaySession(std::string owner, Roster& roster, sql::SessionFa
       exclusive_(exclusive) {}
 
 Result<sql::Rows> GatewaySession::query(const std::string& statement, Deadline deadline,
-                                        Deadline with_login) {
+                                        Deadline with_login, milliseconds extra) {
   // While the other session asks the only node there is, what that node said is still the news.
   Error last = failed_.value_or(Error{.code = ErrorCode::unavailable,
                                       .message = "there is no other node to ask",
@@ -45,7 +47,7 @@ Result<sql::Rows> GatewaySession::query(const std::string& statement, Deadline d
   const auto may_answer = [&](const Member& member) {
     return member.answering != Answering::silent || is_slow(member);
   };
-  const bool is_only_one = std::count_if(members.begin(), members.end(), may_answer) == 1;
+  const bool is_only_one = std::ranges::count_if(members, may_answer) == 1;
   const bool may_be_balancer = is_only_one || (!members.empty() && !members.front().id);
   renew(deadline, std::exchange(is_doubted_, false) && may_be_balancer);
   hear_late_logins();
@@ -60,7 +62,7 @@ Result<sql::Rows> GatewaySession::query(const std::string& statement, Deadline d
         opening ? log_in(member, is_only_one && may_answer(member), deadline, with_login)
                 : Status{kDone};
     if (opened) deadline = std::min(with_login, deadline + time_since(now));
-    auto rows = opened ? ask(statement, limit(member), deadline) : opened.error();
+    auto rows = opened ? ask(statement, limit(member), deadline, extra) : opened.error();
     server_version_ = session_->server_version();
     auto& trouble = troubles_[member.sql];
     if (rows) {
@@ -147,16 +149,15 @@ Status GatewaySession::log_in(const Member& member, bool is_alone, Deadline dead
 }
 
 Result<sql::Rows> GatewaySession::ask(const std::string& statement, milliseconds limit,
-                                      Deadline deadline) {
+                                      Deadline deadline, milliseconds extra) {
   const auto began = std::chrono::steady_clock::now();
-  auto rows = session_->query(statement, std::min(deadline, began + limit + slack_) + extra_);
+  auto rows = session_->query(statement, std::min(deadline, began + limit + slack_) + extra);
   if (rows) slack_ = std::clamp(2 * time_since(began), slack_ / 2, kSlackMax);
   return rows;
 }
 
 GatewaySession::Trouble GatewaySession::trouble_with(const Member& member) const {
-  const auto found = troubles_.find(member.sql);
-  return found == troubles_.end() ? Trouble{} : found->second;
+  return value_at(troubles_, member.sql).value_or(Trouble{});
 }
 
 bool GatewaySession::is_slow(const Member& member) const {
@@ -167,14 +168,6 @@ milliseconds GatewaySession::limit(const Member& member) const {
   const bool connected = session_->generation() > 0;
   if (connected || member.answering == Answering::silent) return attempt_;
   return attempt_ * (1 << trouble_with(member).late_openings);
-}
-
-Result<sql::Rows> GatewaySession::query_slow(const std::string& statement, Deadline deadline,
-                                             milliseconds extra) {
-  extra_ = extra;
-  auto rows = query(statement, deadline);
-  extra_ = milliseconds{0};
-  return rows;
 }
 
 void GatewaySession::prefer_faster_than(milliseconds took) {
@@ -231,11 +224,9 @@ std::optional<sql::ServerVersion> GatewaySession::server_version() const {
 std::vector<Member> GatewaySession::order() {
   auto members = roster_.gateways(exclusive_ ? std::optional{owner_} : std::nullopt);
   std::erase_if(troubles_, [&](const auto& item) {
-    return std::ranges::find(members, item.first, &Member::sql) == members.end();
+    return !std::ranges::contains(members, item.first, &Member::sql);
   });
-  const auto current = std::find_if(members.begin(), members.end(), [&](const Member& member) {
-    return !address_.empty() && member.sql == address_;
-  });
+  const auto current = std::ranges::find(members, address_, &Member::sql);
   // Leave a node that is silent, or does not consider itself live, before it costs an attempt or
   // reports something wrong.
   const bool stay =
@@ -247,12 +238,11 @@ std::vector<Member> GatewaySession::order() {
   // attempt may take the whole read.
   const auto rank = [&](const Member& member) {
     const auto trouble = trouble_with(member);
-    return std::tuple{address_.empty() || member.sql != address_,
+    return std::tuple{member.sql != address_,
                       member.answering == Answering::silent && !is_slow(member), trouble.failures,
                       trouble.slow_read};
   };
-  std::stable_sort(members.begin(), members.end(),
-                   [&](const Member& a, const Member& b) { return rank(a) < rank(b); });
+  std::ranges::stable_sort(members, {}, rank);
   return members;
 }
 

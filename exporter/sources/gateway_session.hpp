@@ -31,12 +31,10 @@ class GatewaySession {
   [[nodiscard]] Result<sql::Rows> query(const std::string& statement, Deadline deadline) {
     return query(statement, deadline, deadline);
   }
-  /// A slow login moves `deadline`, up to `with_login`.
+  /// A slow login moves `deadline`, up to `with_login`. Once a gateway has the statement, its
+  /// answer may take `extra` longer.
   [[nodiscard]] Result<sql::Rows> query(const std::string& statement, Deadline deadline,
-                                        Deadline with_login);
-  /// As `query`, but once a gateway has the statement, its answer may take `extra` longer.
-  [[nodiscard]] Result<sql::Rows> query_slow(const std::string& statement, Deadline deadline,
-                                             milliseconds extra);
+                                        Deadline with_login, milliseconds extra = {});
   /// The current gateway took so long. The next query goes to one that was faster, or is untried.
   void prefer_faster_than(milliseconds took);
   /// On the gateway that answered last, without trying another: for what belongs to
@@ -85,9 +83,9 @@ class GatewaySession {
   void hear_late_logins();
   /// Keeps the error if it says that the node could not look the user up, and returns whether so.
   bool note_lookup_error(const Error& error);
-  /// On the current session, within `limit` and the slack.
+  /// On the current session, within `limit`, the slack and `extra`.
   [[nodiscard]] Result<sql::Rows> ask(const std::string& statement, milliseconds limit,
-                                      Deadline deadline);
+                                      Deadline deadline, milliseconds extra = {});
   /// How long the attempt that comes may take.
   [[nodiscard]] milliseconds limit(const Member& member) const;
   [[nodiscard]] Trouble trouble_with(const Member& member) const;
@@ -115,7 +113,6 @@ class GatewaySession {
   std::int64_t sessions_ = 0;
   bool is_doubted_ = false;
   SteadyTime renew_at_;    ///< Not before.
-  milliseconds extra_{0};  ///< During `query_slow`.
   milliseconds slack_{0};  ///< Added to each attempt: how slow the way has been lately.
 };
 

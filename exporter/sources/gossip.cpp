@@ -54,16 +54,12 @@ bool is_news(const GossipView& before, const GossipView& now) {
            (a.expires_at < before.database_now) == (b.expires_at < now.database_now);
   };
   return before.witness != now.witness || before.gateway != now.gateway ||
-         !std::equal(before.rows.begin(), before.rows.end(), now.rows.begin(), now.rows.end(),
-                     same);
+         !std::ranges::equal(before.rows, now.rows, same);
 }
 
 Result<std::vector<GossipRow>> parse_gossip(const sql::Rows& rows) {
-  std::vector<GossipRow> found;
-  found.reserve(rows.size());
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    CellReader cells{rows[i], "gossip row " + std::to_string(i + 1)};
-    GossipRow row;
+  return read_rows<std::vector<GossipRow>>(rows, "gossip", [](CellReader& cells, auto& found) {
+    GossipRow& row = found.emplace_back();
     row.id = NodeId{cells.integer(0, "node_id")};
     row.epoch = cells.integer(1, "epoch");
     row.expires_at = cells.seconds(2, "expiration");
@@ -78,10 +74,7 @@ Result<std::vector<GossipRow>> parse_gossip(const sql::Rows& rows) {
     row.ranges = not_negative(cells.maybe_integer(12, "ranges"));
     row.leases = not_negative(cells.maybe_integer(13, "leases"));
     if (row.id.value < 1) cells.fail("node_id", std::to_string(row.id.value), "1 or more");
-    if (cells.error()) return *cells.error();
-    found.push_back(std::move(row));
-  }
-  return found;
+  });
 }
 
 Result<ClusterTime> parse_database_now(const sql::Rows& rows) {
@@ -94,21 +87,21 @@ Result<ClusterTime> parse_database_now(const sql::Rows& rows) {
   return now;
 }
 
+Result<NodeInfo> parse_node_info(const sql::Rows& rows, const std::string& table,
+                                 std::size_t field_column) {
+  auto info = read_rows<NodeInfo>(rows, table, [&](CellReader& cells, NodeInfo& found) {
+    found.node_id = NodeId{cells.integer(0, "node_id")};
+    const auto field = cells.text(field_column, "field");
+    found.fields[field] = cells.text(field_column + 1, "value");
+  });
+  if (!info || info->node_id.value >= 1) return info;
+  return Error{ErrorCode::upstream, table + " does not say which node this is"};
+}
+
 Result<GatewayIdentity> parse_identity(const sql::Rows& rows) {
-  GatewayIdentity identity;
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    CellReader cells{rows[i], "node_build_info row " + std::to_string(i + 1)};
-    identity.node_id = NodeId{cells.integer(0, "node_id")};
-    const auto field = cells.text(1, "field");
-    const auto value = cells.text(2, "value");
-    if (cells.error()) return *cells.error();
-    if (field == "ClusterID") identity.cluster_id = value;
-    if (field == "Build") identity.version = value;
-  }
-  if (identity.node_id.value < 1) {
-    return Error{ErrorCode::upstream, "node_build_info does not say which node this is"};
-  }
-  return identity;
+  auto info = parse_node_info(rows, "node_build_info", 1);
+  if (!info) return info.error();
+  return GatewayIdentity{info->node_id, info->fields["ClusterID"], info->fields["Build"]};
 }
 
 Result<GossipView> GossipSource::read(Deadline deadline) {

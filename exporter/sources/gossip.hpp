@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -50,6 +51,15 @@ struct GatewayIdentity {
   std::string version;
 };
 
+/// Holds a table in which a node describes itself, with one row for each field.
+struct NodeInfo {
+  NodeId node_id;
+  std::map<std::string, std::string> fields;
+};
+
+/// Parses such a table. The value follows the column `field_column`.
+[[nodiscard]] Result<NodeInfo> parse_node_info(const sql::Rows& rows, const std::string& table,
+                                               std::size_t field_column);
 [[nodiscard]] Result<std::vector<GossipRow>> parse_gossip(const sql::Rows& rows);
 /// The database's clock in the first row.
 [[nodiscard]] Result<ClusterTime> parse_database_now(const sql::Rows& rows);

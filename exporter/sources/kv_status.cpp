@@ -79,44 +79,33 @@ ClusterSettings parse_settings(const Result<sql::Rows>& rows) {
 }
 
 Result<std::vector<NodeStatus>> parse_node_status(const sql::Rows& rows) {
-  std::vector<NodeStatus> found;
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    CellReader cells{rows[i], "kv_node_status row " + std::to_string(i + 1)};
+  return read_rows<std::vector<NodeStatus>>(rows, "kv_node_status", [](auto& cells, auto& found) {
     NodeStatus status;
     status.node = NodeId{cells.integer(0, "node_id")};
     const auto updated_at = cells.maybe_timestamp(1, "updated_at");
     const auto activity = cells.maybe_text(2);
     const auto now = cells.seconds(3, "now_s");
-    if (cells.error()) return *cells.error();
-    if (!updated_at || now - *updated_at > KvStatusSource::kStaleAfter) continue;
+    if (!updated_at || now - *updated_at > KvStatusSource::kStaleAfter) return;
     status.updated_at = *updated_at;
     status.age = std::max(milliseconds{0}, now - *updated_at);
     add_gauge_columns(status.gauges, std::nullopt, cells, 4);
-    if (activity) {
-      auto latencies = wire::read_peer_latencies(*activity);
-      if (!latencies) {
-        cells.fail("activity", "not readable (" + latencies.error().message + ")", "JSON");
-        return *cells.error();
-      }
+    if (auto latencies = wire::read_peer_latencies(activity.value_or("{}"))) {
       status.latency_ms = std::move(latencies).value();
+    } else {
+      cells.fail("activity", "not readable (" + latencies.error().message + ")", "JSON");
     }
     found.push_back(std::move(status));
-  }
-  return found;
+  });
 }
 
 Result<std::vector<StoreStatus>> parse_store_status(const sql::Rows& rows) {
-  std::vector<StoreStatus> found;
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    CellReader cells{rows[i], "kv_store_status row " + std::to_string(i + 1)};
+  return read_rows<std::vector<StoreStatus>>(rows, "kv_store_status", [](auto& cells, auto& found) {
     const NodeId node{cells.integer(0, "node_id")};
     const StoreId store{cells.integer(1, "store_id")};
     found.push_back({node, store, cells.integer(5, "range_count"), cells.integer(6, "lease_count"),
                      cells.integer(2, "capacity"), cells.integer(3, "available"),
                      cells.integer(4, "used")});
-    if (cells.error()) return *cells.error();
-  }
-  return found;
+  });
 }
 
 milliseconds StatusTables::until_turn_after(const Answer& last) const {
@@ -204,7 +193,7 @@ Result<KvStatusPart> KvStatusSource::read(Deadline deadline) {
   part.read_every = tables_.read_every();
   for (auto& node : part.nodes) node.age += std::max(kept_for, milliseconds{0});
   std::erase_if(part.stores, [&](const StoreStatus& store) {
-    return std::ranges::find(part.nodes, store.node, &NodeStatus::node) == part.nodes.end();
+    return !std::ranges::contains(part.nodes, store.node, &NodeStatus::node);
   });
   return part;
 }

@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <iomanip>
 #include <memory>
 #include <optional>
+#include <sstream>
 #include <utility>
 
 #include "common/base/text.hpp"
@@ -55,13 +57,6 @@ Result<Accepts> whole_match_of(const std::string& pattern) {
   }};
 }
 
-std::string in_quotes(const std::string& value) {
-  std::string text = "\"";
-  for (const char letter : value)
-    text.append(letter == '"' || letter == '\\' ? "\\" : "") += letter;
-  return text + "\"";
-}
-
 }  // namespace
 
 Result<std::vector<LabelMatcher>> parse_label_matchers(std::string_view text) {
@@ -86,7 +81,7 @@ Result<std::vector<LabelMatcher>> parse_label_matchers(std::string_view text) {
                           ? whole_match_of(*value)
                           : Accepts{[wanted = *value](const auto& one) { return one == wanted; }};
     if (!fits) return fits.error();
-    all.push_back({label, std::string{label}.append(*sign).append(in_quotes(*value)),
+    all.push_back({label, (std::ostringstream{} << label << *sign << std::quoted(*value)).str(),
                    [fits = *fits, is_negated = sign->starts_with('!')](const std::string& one) {
                      return fits(one) != is_negated;
                    }});

@@ -1,6 +1,7 @@
 #include "exporter/sources/leaseholder_desk.hpp"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 #include <variant>
 
@@ -25,10 +26,9 @@ std::optional<LeaseholderDesk::Answer> LeaseholderDesk::ask(const LeaseSubject& 
       const auto idle =
           std::ranges::find_if(entries_, [](const auto& one) { return !one.second.asked_at; });
       if (idle == entries_.end()) {
-        return Answer{
-            Error{ErrorCode::unavailable, "as many as " + std::to_string(kTablesMax) +
-                                              " tables are being read; try again in a second"},
-            clock_.wall()};
+        const auto why =
+            std::format("as many as {} tables are being read; try again in a second", kTablesMax);
+        return Answer{Error{ErrorCode::unavailable, why}, clock_.wall()};
       }
       entries_.erase(idle);
     }
@@ -50,13 +50,10 @@ std::optional<LeaseholderDesk::Answer> LeaseholderDesk::ask(const LeaseSubject& 
 }
 
 LeaseholderDesk::Entry* LeaseholderDesk::next() {
-  Entry* longest = nullptr;
-  for (auto& [name, entry] : entries_) {
-    if (entry.asked_at && (longest == nullptr || *entry.asked_at < *longest->asked_at)) {
-      longest = &entry;
-    }
-  }
-  return longest;
+  const auto longest = std::ranges::min_element(entries_, {}, [](const auto& one) {
+    return one.second.asked_at.value_or(SteadyTime::max());
+  });
+  return longest != entries_.end() && longest->second.asked_at ? &longest->second : nullptr;
 }
 
 bool LeaseholderDesk::step() {

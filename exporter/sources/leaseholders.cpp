@@ -1,6 +1,7 @@
 #include "exporter/sources/leaseholders.hpp"
 
 #include <algorithm>
+#include <format>
 #include <vector>
 
 #include "common/base/text.hpp"
@@ -61,9 +62,7 @@ std::string leases_statement(const std::string& ids) {
 Result<TableName> parse_table_name(std::string_view text) {
   if (text.size() > kNameMax) return not_a_name("it is longer than 256 bytes");
   const auto is_control = [](unsigned char c) { return c < 0x20 || c == 0x7f; };
-  if (std::any_of(text.begin(), text.end(), is_control)) {
-    return not_a_name("it has a control character");
-  }
+  if (std::ranges::any_of(text, is_control)) return not_a_name("it has a control character");
   std::vector<std::string> parts;
   std::string_view left = text;
   while (true) {
@@ -96,22 +95,17 @@ std::string to_string(const TableName& name) {
 }
 
 Result<LeaseholdersPart> parse_leaseholders(const sql::Rows& rows) {
-  LeaseholdersPart part;
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    CellReader cells{rows[i], "SHOW RANGES row " + std::to_string(i + 1)};
+  auto read = read_rows<LeaseholdersPart>(rows, "SHOW RANGES", [](CellReader& cells, auto& part) {
     const auto range = cells.integer(0, "range_id");
     const auto holder = cells.maybe_integer(1, "lease_holder");
-    if (cells.error()) return *cells.error();
     // 0: none, as far as the asked replica knows.
     if (holder.value_or(0) > 0) part.holders.emplace(range, StoreId{*holder});
-  }
-  part.ranges = static_cast<std::int64_t>(rows.size());
-  if (part.ranges > LeaseholdersSource::kRangesMax) {
-    return Error{ErrorCode::too_large, "there are more than " +
-                                           std::to_string(LeaseholdersSource::kRangesMax) +
-                                           " ranges, which would be too expensive to ask"};
-  }
-  return part;
+    ++part.ranges;
+  });
+  if (!read || read->ranges <= LeaseholdersSource::kRangesMax) return read;
+  return Error{ErrorCode::too_large,
+               std::format("there are more than {} ranges, which would be too expensive to ask",
+                           LeaseholdersSource::kRangesMax)};
 }
 
 Result<LeaseholdersPart> LeaseholdersSource::read(const TableName& table, Deadline deadline) {

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "common/base/maps.hpp"
 #include "common/base/text.hpp"
 #include "common/net/address_book.hpp"
 #include "exporter/sources/gossip.hpp"
@@ -20,6 +21,8 @@ constexpr milliseconds kIdentifyBudget{800};
 bool is_wildcard(const std::string& host) {
   return host.empty() || host == "0.0.0.0" || host == "::" || host == "[::]";
 }
+
+bool has_gauges(const NodeMetrics& page) { return page.vars.has_value(); }
 
 }  // namespace
 
@@ -40,48 +43,30 @@ const std::string MetricsSource::kGaugesStatement = [] {
 }();
 
 Result<NodeVars> parse_node_metrics(NodeId id, const sql::Rows& rows) {
-  NodeVars vars;
-  vars.node_id = id;
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    CellReader cells{rows[i], "node_metrics row " + std::to_string(i + 1)};
+  auto read = read_rows<NodeVars>(rows, "node_metrics", [id](CellReader& cells, NodeVars& vars) {
+    vars.node_id = id;
     const auto store = cells.maybe_integer(0, "store_id");
     const auto name = cells.text(1, "name");
     const auto value = cells.text(2, "value");
-    if (cells.error()) return *cells.error();
     add_gauge(vars, name, store ? std::optional{StoreId{*store}} : std::nullopt, value);
-  }
-  if (!vars.live_nodes) {
-    return Error{ErrorCode::upstream, "node_metrics has no liveness.livenodes"};
-  }
-  return vars;
+  });
+  if (!read || read->live_nodes) return read;
+  return Error{ErrorCode::upstream, "node_metrics has no liveness.livenodes"};
 }
 
 Result<NodeIdentity> parse_runtime_info(const std::string& sql, const sql::Rows& rows) {
-  NodeIdentity identity{sql, {}, {}, true};
-  std::string host;
-  std::string port;
-  std::string scheme = "http";
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    CellReader cells{rows[i], "node_runtime_info row " + std::to_string(i + 1)};
-    identity.id = NodeId{cells.integer(0, "node_id")};
-    const auto field = cells.text(2, "field");
-    const auto value = cells.text(3, "value");
-    if (cells.error()) return *cells.error();
-    if (field == "Host") host = value;
-    if (field == "Port") port = value;
-    if (field == "Scheme") scheme = value;
-  }
-  if (identity.id.value < 1) {
-    return Error{ErrorCode::upstream, "node_runtime_info does not say which node this is"};
-  }
+  auto info = parse_node_info(rows, "node_runtime_info", 2);
+  if (!info) return info.error();
+  auto host = info->fields["Host"];
   if (is_wildcard(host)) {
     if (const auto endpoint = net::parse_endpoint(sql)) host = endpoint->host;
   }
-  if (host.find(':') != std::string::npos && !host.starts_with('[')) host = "[" + host + "]";
-  const auto address = host + ":" + port;
-  if (net::parse_endpoint(address)) identity.http = address;
-  identity.http_in_clear = scheme == "http";
-  return identity;
+  if (host.contains(':') && !host.starts_with('[')) host = "[" + host + "]";
+  const auto address = host + ":" + info->fields["Port"];
+  return NodeIdentity{.sql = sql,
+                      .id = info->node_id,
+                      .http = net::parse_endpoint(address) ? std::optional{address} : std::nullopt,
+                      .http_in_clear = value_at(info->fields, "Scheme").value_or("http") == "http"};
 }
 
 Result<MetricsPart> MetricsSource::read(Deadline deadline) {
@@ -106,7 +91,7 @@ Result<MetricsPart> MetricsSource::resume(Deadline deadline) {
 
 Result<MetricsPart> MetricsSource::collected() {
   MetricsPart part{pages_.latest(), {}, pages_.left_some_out()};
-  part.pages.insert(part.pages.end(), over_sql_.begin(), over_sql_.end());
+  part.pages.append_range(over_sql_);
   drop_foreign(part.pages);
   forget_contradicted(part.pages);
   std::string refused;
@@ -114,10 +99,8 @@ Result<MetricsPart> MetricsSource::collected() {
     if (known.identity) part.identities.push_back(*known.identity);
     if (refused.empty()) refused = known.refused;
   }
-  const bool any = std::any_of(part.pages.begin(), part.pages.end(),
-                               [](const NodeMetrics& page) { return page.vars.has_value(); });
   // Who is where is worth telling once, also while no node gives its metrics.
-  is_blind_ = !any && !learnt_;
+  is_blind_ = std::ranges::none_of(part.pages, has_gauges) && !learnt_;
   if (!is_blind_) return part;
   const auto* closed = pages_.why_any_is_closed();
   if (part.pages.empty() && closed == nullptr && pages_.is_waiting()) {
@@ -268,10 +251,8 @@ void MetricsSource::read_over_sql(const std::vector<Member>& members,
   // Behind a load balancer the nodes count as silent, so their pages are neither awaited nor given
   // up.
   const auto latest = pages_.latest();
-  const bool any_silent = std::ranges::count(members, Answering::silent, &Member::answering) > 0;
-  const bool all_fail =
-      (any_silent || !latest.empty()) &&
-      std::ranges::none_of(latest, [](const auto& page) { return page.vars.has_value(); });
+  const bool any_silent = std::ranges::contains(members, Answering::silent, &Member::answering);
+  const bool all_fail = (any_silent || !latest.empty()) && std::ranges::none_of(latest, has_gauges);
   for (const auto& member : members) {
     if (member.sql.empty()) continue;
     auto& known = known_.at(member.sql);

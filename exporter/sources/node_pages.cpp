@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <ranges>
 #include <tuple>
 #include <utility>
 
@@ -61,8 +62,7 @@ void NodePages::ask(const std::map<std::string, PageOwner>& addresses, bool in_t
 
 void NodePages::wait_for_asked(Deadline deadline) {
   calls_.run(deadline, [this] {
-    return std::none_of(pages_.begin(), pages_.end(),
-                        [](const auto& item) { return item.second.is_awaited; });
+    return std::ranges::none_of(pages_ | std::views::values, &Page::is_awaited);
   });
 }
 

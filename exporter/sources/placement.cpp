@@ -1,6 +1,7 @@
 #include "exporter/sources/placement.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "common/base/text.hpp"
@@ -42,7 +43,7 @@ Status add_descriptor(VoterGroups& groups, KeyCoverage& keys, const sql::Row& ro
                  store_list(cells, 3, "non_voting_replicas")};
   const auto learners = store_list(cells, 4, "learner_replicas");
   range.moving = !learners.empty();
-  range.others.insert(range.others.end(), learners.begin(), learners.end());
+  range.others.append_range(learners);
   if (range.voters.empty()) cells.fail("voting_replicas", "\"\"", "store ids, as 1,2,3");
   if (cells.error()) return *cells.error();
   if (const auto end = cells.maybe_text(5)) keys.add(cells.maybe_text(2).value_or(""), *end);
@@ -130,7 +131,7 @@ Result<PlacementPart> PlacementSource::read_descriptors(const std::string& state
                                                         Deadline deadline) {
   VoterGroups groups{kOldSystemTableMax};
   if (!are_many) {
-    const auto rows = session_.query_slow(statement, deadline, extra_time_);
+    const auto rows = session_.query(statement, deadline, deadline, extra_time_);
     return rows ? parse_placement(*rows, std::move(groups)) : rows.error();
   }
   KeyCoverage keys;
@@ -328,11 +329,8 @@ std::vector<std::int64_t> PlacementPart::largest_tables() const {
     if (table.own == nullptr) by_size.emplace_back(0, table.id);
   }
   std::ranges::sort(by_size);
-  by_size.resize(std::min(by_size.size(), kTablesMax));
-  std::vector<std::int64_t> ids;
-  ids.reserve(by_size.size());
-  for (const auto& each : by_size) ids.push_back(each.second);
-  return ids;
+  return by_size | std::views::take(kTablesMax) | std::views::values |
+         std::ranges::to<std::vector>();
 }
 
 }  // namespace faultline::sources

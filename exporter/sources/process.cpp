@@ -29,7 +29,7 @@ bool is_silent(const HttpAnswer& answer) {
 /// We could not even try: that is about this machine, not about the node.
 bool is_our_trouble(int connect_error) {
   constexpr std::array kOurs{EMFILE, ENFILE, ENOBUFS, ENOMEM, EADDRNOTAVAIL};
-  return std::ranges::count(kOurs, connect_error) > 0;
+  return std::ranges::contains(kOurs, connect_error);
 }
 
 std::string not_ready_reason(int status) {
@@ -97,7 +97,7 @@ std::vector<std::string> answering_first(std::vector<std::string> sql, net::Addr
   for (std::size_t i = 0; i < sql.size(); ++i) {
     (is_answered(answers[i]) ? ordered : silent).push_back(std::move(sql[i]));
   }
-  ordered.insert(ordered.end(), silent.begin(), silent.end());
+  ordered.append_range(silent);
   return ordered;
 }
 
@@ -105,27 +105,21 @@ Result<ProcessPart> ProcessSource::read(Deadline deadline) {
   const auto members = roster_.members();
   std::vector<HttpAnswer> ready(members.size());
   std::vector<HttpAnswer> greeted(members.size());
-  std::vector<net::HttpRequest> requests;
-  std::vector<HttpAnswer*> answers;
-  requests.reserve(members.size());
-  answers.reserve(members.size());
   std::vector<int> connect_errors(members.size());
+  std::vector<net::Call> due;
+  const auto add_call = [&](std::size_t i, net::HttpRequest request, HttpAnswer& to) {
+    request.connect_error = &connect_errors[i];
+    due.push_back({std::move(request), [&to](auto answer) { to.emplace(std::move(answer)); }});
+  };
   const auto greet = [&](std::size_t i) {
-    requests.push_back(
-        {.endpoint = members[i].sql, .greeting = kSslRequest, .connect_error = &connect_errors[i]});
-    answers.push_back(&greeted[i]);
+    add_call(i, {.endpoint = members[i].sql, .greeting = kSslRequest}, greeted[i]);
   };
   const auto ask_until = [&](Deadline until) {
     const auto left = std::chrono::ceil<milliseconds>(until - std::chrono::steady_clock::now());
-    net::Calls calls{client_, {requests.size(), left, left, left}};
-    for (std::size_t i = 0; i < requests.size(); ++i) {
-      const auto keep = [to = answers[i]](auto answer) { to->emplace(std::move(answer)); };
-      nodes_.send("process", {std::move(requests[i]), keep}, calls);
-    }
+    net::Calls calls{client_, {due.size(), left, left, left}};
+    for (auto& call : std::exchange(due, {})) nodes_.send("process", std::move(call), calls);
     calls.run(until);
     calls.give_up();
-    requests.clear();
-    answers.clear();
   };
 
   const auto now = clock_.steady();
@@ -133,11 +127,7 @@ Result<ProcessPart> ProcessSource::read(Deadline deadline) {
     if (members[i].http) {
       auto request = nodes_.request(*members[i].http, "/health?ready=1", kAnswerMax);
       if (!request) ready[i].emplace(request.error());
-      if (request) {
-        request->connect_error = &connect_errors[i];
-        requests.push_back(std::move(*request));
-        answers.push_back(&ready[i]);
-      }
+      if (request) add_call(i, std::move(*request), ready[i]);
     }
     if (!members[i].sql.empty() && greetings_[members[i].sql].due <= now) greet(i);
   }

@@ -28,7 +28,7 @@ class PromqlTokens {
   explicit PromqlTokens(std::string_view text) : rest_(text) {}
 
   static bool is_any(std::string_view token, std::initializer_list<std::string_view> words) {
-    return std::ranges::count(words, lower(token)) > 0;
+    return std::ranges::contains(words, lower(token));
   }
   static bool has_label_list(std::string_view token) {
     return is_any(token, {"by", "without", "on", "ignoring", "group_left", "group_right"});

@@ -15,12 +15,11 @@ bool Roster::set(std::vector<Member> members) {
   const auto same = [](const Member& a, const Member& b) {
     return a.id == b.id && a.sql == b.sql && a.http == b.http;
   };
-  const bool changed =
-      !std::equal(members.begin(), members.end(), members_.begin(), members_.end(), same);
+  const bool changed = !std::ranges::equal(members, members_, same);
   members_ = std::move(members);
   if (changed) {
     const auto is_gone = [&](const std::string& address) {
-      return std::ranges::count(members_, address, &Member::sql) == 0;
+      return !std::ranges::contains(members_, address, &Member::sql);
     };
     std::erase_if(unchecked_, is_gone);
     std::erase_if(foreign_, [&](const auto& item) { return is_gone(item.first); });
@@ -71,15 +70,14 @@ std::vector<Member> Roster::gateways(const std::optional<std::string>& owner) co
   std::vector<Member> found;
   for (const auto& member : members_) {
     if (!owner && foreign_.contains(member.sql)) continue;
-    const bool taken = owner && std::any_of(held_.begin(), held_.end(), [&](const auto& item) {
+    const bool taken = owner && std::ranges::any_of(held_, [&](const auto& item) {
                          return item.first != *owner && item.second == member.sql;
                        });
     const bool is_shared = (!member.id && (are_known || members_.size() == 1)) ||
                            (may_stay && own->second == member.sql);
     if (!member.sql.empty() && (!taken || is_shared)) found.push_back(member);
   }
-  std::stable_sort(found.begin(), found.end(),
-                   [](const Member& a, const Member& b) { return a.answering < b.answering; });
+  std::ranges::stable_sort(found, {}, &Member::answering);
   return found;
 }
 
@@ -107,7 +105,7 @@ bool Roster::admit(const std::string& address, const std::string& cluster_id) {
 // Silent nodes count for the old one, so that its outage is not hidden by a healthy stranger,
 // unless the user has given this address: a new exporter would watch that cluster too.
 bool Roster::has_taken_over(const std::string& address) const {
-  const bool is_given = std::ranges::count(given_, address) > 0;
+  const bool is_given = std::ranges::contains(given_, address);
   const auto theirs = std::ranges::count_if(
       foreign_, [&](const auto& item) { return item.second == foreign_.at(address); });
   return theirs > std::ranges::count_if(members_, [&](const Member& member) {

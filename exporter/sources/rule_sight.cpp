@@ -39,7 +39,7 @@ class SelectorJudge {
         {"job", "instance", "cluster", "namespace", "service", "pod", "app", "env", "environment"});
     SeriesSelector part{metric, whole.matchers};
     std::erase_if(part.matchers,
-                  [&](auto& one) { return std::ranges::count(kOfTargets, label_of(one)) == 0; });
+                  [&](auto& one) { return !std::ranges::contains(kOfTargets, label_of(one)); });
     return part;
   }
 
@@ -101,7 +101,7 @@ class SelectorJudge {
     if (std::ranges::count(rest, '_') > 1) pattern += "|" + rest.substr(rest.find('_') + 1);
     const auto names = known(index_.values("__name__", R"({__name__=~")" + pattern + R"("})"));
     const auto is_selected = [&](const SeriesSelector& one) {
-      return std::ranges::count(names, one.metric) > 0;
+      return std::ranges::contains(names, one.metric);
     };
     if (names.empty() || std::ranges::any_of(selectors_in(query), is_selected) ||
         !known(index_.definitions(metric)).empty())

@@ -43,13 +43,6 @@ std::optional<double> Latencies::quantile(double share) const {
   return kLeastMs * std::pow(kGrowth, static_cast<double>(at) - 0.5);
 }
 
-StatementCounts& StatementCounts::operator+=(const StatementCounts& other) {
-  tried += other.tried;
-  failed += other.failed;
-  latencies += other.latencies;
-  return *this;
-}
-
 std::optional<StatementCounts> StatementCounts::since(const StatementCounts& before) const {
   const auto took = latencies.since(before.latencies);
   if (!took || tried < before.tried || failed < before.failed) return std::nullopt;

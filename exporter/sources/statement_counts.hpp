@@ -27,7 +27,6 @@ struct StatementCounts {
   std::int64_t failed = 0;
   Latencies latencies;  ///< Of those that succeeded.
 
-  StatementCounts& operator+=(const StatementCounts& other);
   /// Those since an earlier state; empty if `before` is not one, as after a restart.
   [[nodiscard]] std::optional<StatementCounts> since(const StatementCounts& before) const;
 };

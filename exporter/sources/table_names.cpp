@@ -167,9 +167,7 @@ void TableNameReader::read_catalogs(std::vector<std::string> databases, millisec
 
 Result<TableNameReader::Catalog> TableNameReader::parse_catalog(const std::string& database,
                                                                 const sql::Rows& rows) {
-  Catalog catalog;
-  for (const auto& row : rows) {
-    CellReader cells{row, "pg_class"};
+  return read_rows<Catalog>(rows, "pg_class", [&](CellReader& cells, Catalog& catalog) {
     const auto id = cells.integer(0, "oid");
     if (cells.text(3, "relkind") == "v") {
       catalog.without_rows.insert(id);
@@ -177,9 +175,7 @@ Result<TableNameReader::Catalog> TableNameReader::parse_catalog(const std::strin
       catalog.tables[id] =
           named_table(database, cells.text(1, "nspname"), cells.text(2, "relname"));
     }
-    if (cells.error()) return *cells.error();
-  }
-  return catalog;
+  });
 }
 
 void TableNameReader::publish(TableNames names, NamesKnown known) {

@@ -6,6 +6,7 @@
 #include <cmath>
 #include <cstdlib>
 #include <cstring>
+#include <format>
 #include <limits>
 #include <tuple>
 #include <utility>
@@ -139,10 +140,7 @@ void add_wanted(NodeVars& vars, const Wanted& wanted, std::optional<StoreId> sto
   add_count(vars.*wanted.field, count);
   // Which stores a node has decides about quorum, so only its counts of ranges are asked.
   if (!wanted.name.starts_with("ranges") && !wanted.name.starts_with("replicas")) return;
-  const auto& stores = vars.stores;
-  if (store && std::find(stores.begin(), stores.end(), *store) == stores.end()) {
-    vars.stores.push_back(*store);
-  }
+  if (store && !std::ranges::contains(vars.stores, *store)) vars.stores.push_back(*store);
 }
 
 bool is_system_tenant(std::string_view tenant) { return tenant.empty() || tenant == "system"; }
@@ -223,7 +221,7 @@ struct VarsReader::Sums {
 
   [[nodiscard]] bool counts_for_node(const Wanted& wanted, const std::string& tenant) const {
     return wanted.of_all_tenants || is_system_tenant(tenant) ||
-           std::none_of(counts.begin(), counts.end(), [&](const auto& item) {
+           std::ranges::none_of(counts, [&](const auto& item) {
              return std::get<0>(item.first) == &wanted && is_system_tenant(std::get<1>(item.first));
            });
   }
@@ -266,12 +264,11 @@ void VarsReader::take_line(std::string_view line) {
   if (!too_much_.empty() || (wanted == nullptr && !is_read_from_page(name))) return;
   const auto held = sums_->counts.size() + sums_->bad_by_peer.size() + sums_->latencies.size();
   if (line.size() > kVarsLineMax) {
-    too_much_ =
-        "a line of " + std::string{name} + " over " + std::to_string(kVarsLineMax) + " bytes";
+    too_much_ = std::format("a line of {} over {} bytes", name, kVarsLineMax);
     return;
   }
   if (held > kVarsSeriesMax) {
-    too_much_ = "over " + std::to_string(kVarsSeriesMax) + " series of stores, tenants and peers";
+    too_much_ = std::format("over {} series of stores, tenants and peers", kVarsSeriesMax);
     return;
   }
   const auto series = parse_series(line.substr(name.size()));
@@ -294,14 +291,11 @@ Result<NodeVars> VarsReader::finish() {
     const auto of_tenant = [](const auto& item) {
       return !is_system_tenant(std::get<1>(item.first));
     };
-    if (!counts.empty() && std::all_of(counts.begin(), counts.end(), of_tenant)) {
-      return Error{ErrorCode::upstream,
-                   "the metrics have no node_id gauge: they are of a virtual cluster, which does "
-                   "not show the node's stores"};
-    }
-    return Error{ErrorCode::upstream,
-                 "the metrics have no node_id gauge: not a CockroachDB node, or "
-                 "one that has not joined its cluster yet"};
+    const std::string why =
+        !counts.empty() && std::ranges::all_of(counts, of_tenant)
+            ? "they are of a virtual cluster, which does not show the node's stores"
+            : "not a CockroachDB node, or one that has not joined its cluster yet";
+    return Error{ErrorCode::upstream, "the metrics have no node_id gauge: " + why};
   }
   for (const auto& [key, both] : sums_->counts) {
     const auto& [wanted, tenant, store] = key;

@@ -16,10 +16,8 @@ const std::string ZonesSource::kAttributesStatement =
     "SELECT node_id, attrs FROM crdb_internal.gossip_nodes";
 
 Result<ZonesPart> parse_zones(const sql::Rows& rows) {
-  ZonesPart part;
   std::map<ZoneConfig, ZonesPart::Config> distinct;
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    CellReader cells{rows[i], "zones row " + std::to_string(i + 1)};
+  auto read = read_rows<ZonesPart>(rows, "zones", [&](CellReader& cells, ZonesPart& part) {
     const auto id = cells.integer(0, "zone_id");
     const bool is_subzone = cells.integer(1, "subzone_id") != 0;
     const auto database = cells.maybe_text(2);
@@ -27,19 +25,18 @@ Result<ZonesPart> parse_zones(const sql::Rows& rows) {
     const auto parsed = parse_zone_config(text.value_or(""));
     // The text has the names of partitions, so the error does not quote it.
     if (text && !parsed) cells.fail("full_config_sql", "of an unknown form", "CONFIGURE ZONE");
-    if (cells.error()) return *cells.error();
-    if (!parsed) continue;  // The object has been dropped.
+    if (!parsed) return;  // The object has been dropped.
     auto& config = distinct[*parsed];
     if (!config) config = std::make_shared<const ZoneConfig>(*parsed);
     if (is_subzone) {
-      if (std::ranges::count(part.subzones[id], config) == 0) part.subzones[id].push_back(config);
+      if (!std::ranges::contains(part.subzones[id], config)) part.subzones[id].push_back(config);
     } else if (!database) {
       part.named[id] = config;
     } else {
       (cells.maybe_text(3) ? part.tables[id] : part.databases[*database]) = config;
     }
-  }
-  if (part.named.contains(kDefaultZone)) return part;
+  });
+  if (!read || read->named.contains(kDefaultZone)) return read;
   return Error{ErrorCode::upstream, "the zone configurations lack RANGE default"};
 }
 
@@ -48,7 +45,7 @@ Result<ZonesPart> ZonesSource::read(Deadline deadline) {
   const auto roles = session_.query(kRolesStatement, deadline);
   if (!roles) return roles.error();
   const auto began = clock_.steady();
-  const auto rows = session_.query_slow(kStatement, deadline, kSlowRead);
+  const auto rows = session_.query(kStatement, deadline, deadline, kSlowRead);
   auto part = rows ? parse_zones(*rows) : rows.error();
   if (!part) return part;
   const auto took = std::chrono::ceil<milliseconds>(clock_.steady() - began);

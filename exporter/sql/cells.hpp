@@ -48,6 +48,19 @@ class CellReader {
   std::optional<Error> error_;
 };
 
+/// Builds a `Part` by calling `add_row(cells, part)` for each row. Fails at the first wrong row.
+template <class Part>
+[[nodiscard]] Result<Part> read_rows(const sql::Rows& rows, const std::string& table,
+                                     const auto& add_row) {
+  Part part{};
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    CellReader cells{rows[i], table + " row " + std::to_string(i + 1)};
+    add_row(cells, part);
+    if (cells.error()) return *cells.error();
+  }
+  return part;
+}
+
 [[nodiscard]] std::optional<ClusterTime> parse_seconds(std::string_view text);
 [[nodiscard]] std::optional<ClusterTime> parse_timestamp(std::string_view text);
 /// "1,2,3" as store ids; empty text is an empty list.
