@@ -60,6 +60,7 @@ TEST_F(HttpsCall, AnotherNameIsACertificateProblemThatSaysWhichOneWouldDo) {
   const auto answer = get(peer.at("127.0.0.1"));
   ASSERT_FALSE(answer);
   EXPECT_EQ(answer.error().code, ErrorCode::upstream);
+  EXPECT_EQ(answer.error().cause, ErrorCause::untrusted);
   EXPECT_THAT(answer.error().message, HasSubstr("certificate problem"));
   EXPECT_THAT(answer.error().message, HasSubstr("must be for 127.0.0.1"));
 }

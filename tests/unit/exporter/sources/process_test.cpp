@@ -31,6 +31,15 @@ ProcessState state(const HttpAnswer& ready, const HttpAnswer& greeted) {
   return judge(ready, greeted).state;
 }
 
+TEST(Process, IsUntrustedWhenItsReasonIsTheCertificateOfTheHttpPort) {
+  const HttpAnswer untrusted{
+      Error{.code = ErrorCode::upstream, .message = "expired", .cause = ErrorCause::untrusted}};
+
+  EXPECT_TRUE(judge(untrusted, kSpeaks).untrusted);
+  EXPECT_FALSE(judge(untrusted, kRefused).untrusted) << "the reason is then the SQL port";
+  EXPECT_FALSE(judge(fails(ErrorCode::upstream), kSpeaks).untrusted);
+}
+
 TEST(Process, IsReachableWhenEitherPortAnswers) {
   for (const auto& ready : {status(200), status(503), status(404), fails(ErrorCode::upstream)}) {
     for (const auto& greeted : {kSpeaks, kSilent, kRefused, kNotAsked}) {
