@@ -1,7 +1,6 @@
 #include "exporter/safety/evidence.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include "common/base/text.hpp"
 
@@ -13,8 +12,8 @@ std::string holders_of(const std::vector<NodeId>& nodes, const ImpactBasis& basi
   constexpr std::size_t kHoldersNamed = 3;
   std::vector<std::string> holders;
   for (const auto& one : basis.absences) {
-    if (one.code != ReasonCode::reserved || std::ranges::count(nodes, one.node) == 0) continue;
-    if (std::ranges::count(holders, one.holder) == 0) holders.push_back(one.holder);
+    if (one.code != ReasonCode::reserved || !std::ranges::contains(nodes, one.node)) continue;
+    if (!std::ranges::contains(holders, one.holder)) holders.push_back(one.holder);
   }
   if (holders.size() > kHoldersNamed) {
     holders.resize(kHoldersNamed);
@@ -41,7 +40,7 @@ NodesByEvidence witness_nodes(const ImpactBasis& basis, const ImpactQuestion& qu
   NodesByEvidence nodes;
   const bool must_renew = needs_renewal(basis, question);
   for (const auto& node : basis.nodes) {
-    const bool is_asked = std::ranges::count(question.nodes, node.id) > 0;
+    const bool is_asked = std::ranges::contains(question.nodes, node.id);
     // Behind a proxy that is slow to connect, a session that is open still gets its answers.
     const bool hangs = node.process == ProcessState::unresponsive && !is_live(node.state) &&
                        node.is_member() && basis.looks.hangs >= question.asked &&
@@ -82,13 +81,6 @@ std::string gone_sentence(ReasonCode code, const std::vector<NodeId>& nodes,
 
 std::string chaosd_unknown(const observe::ReadingTimes& looks) {
   return "chaosd's faults and scenarios are not known (" + looks.chaosd_error + ")";
-}
-
-std::string doubt_of_all(const ImpactBasis& basis, WallTime now) {
-  const auto* placement = basis.placement.get();
-  return doubt(basis,
-               placement == nullptr || observe::Seating{placement->groups, basis.stores}.is_known(),
-               now);
 }
 
 }  // namespace faultline::questions

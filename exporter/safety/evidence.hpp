@@ -32,7 +32,4 @@ struct NodesByEvidence {
 /// Returns a sentence that says why chaosd's faults are unknown. Needs `looks.chaosd_error`.
 [[nodiscard]] std::string chaosd_unknown(const observe::ReadingTimes& looks);
 
-/// Returns why the range descriptors cannot be trusted, or an empty string if they can.
-[[nodiscard]] std::string doubt_of_all(const ImpactBasis& basis, WallTime now);
-
 }  // namespace faultline::questions

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <tuple>
 
@@ -57,21 +58,18 @@ class Aftermath {
   /// Returns whether some nodes are cut off from each other while other nodes see both sides.
   [[nodiscard]] bool is_partial() const { return !sides_.empty(); }
 
-  /// Returns the most voters that any voter of the group can reach, and whether they are a quorum.
-  [[nodiscard]] std::pair<std::int64_t, bool> best(const sources::VoterGroup& group) const {
-    if (!is_partial())
-      return {observe::voters_up(group, after_), observe::has_quorum(group, after_)};
-    std::pair<std::int64_t, bool> best{0, false};
+  /// Returns the most voters that any voter of the group can reach.
+  [[nodiscard]] std::int64_t voters_left(const sources::VoterGroup& group) const {
+    if (!is_partial()) return observe::voters_up(group, after_);
+    std::int64_t most = 0;
     for (const auto leader : group.voters) {
-      if (after_[leader] == 0) continue;
-      best = std::max(best, {observe::voters_up(group, seen_by(leader)),
-                             observe::has_quorum(group, seen_by(leader))});
+      if (after_[leader] != 0) most = std::max(most, observe::voters_up(group, seen_by(leader)));
     }
-    return best;
+    return most;
   }
 
   [[nodiscard]] bool keeps_quorum(const sources::VoterGroup& group) const {
-    return is_partial() ? best(group).second : observe::has_quorum(group, after_);
+    return 2 * voters_left(group) > std::ssize(group.voters);
   }
 
   /// Returns whether every voter that may hold the lease of such a range still sees a quorum.
@@ -85,9 +83,8 @@ class Aftermath {
   [[nodiscard]] std::optional<RangeLoss> loss_of(const sources::VoterGroup& group) const {
     if (!observe::has_quorum(group, before_)) return std::nullopt;
     if (!keeps_quorum(group)) return RangeLoss::quorum;
-    const auto left = is_partial() ? best(group).first : observe::voters_up(group, after_);
-    return left < observe::voters_up(group, before_) ? std::optional{RangeLoss::replica}
-                                                     : std::nullopt;
+    if (voters_left(group) < observe::voters_up(group, before_)) return RangeLoss::replica;
+    return std::nullopt;
   }
 
  private:
@@ -119,8 +116,8 @@ class Aftermath {
   observe::Attendance before_;
   NodeSet left_;
   observe::Attendance after_;
-  std::vector<observe::Attendance>
-      sides_;  // In a partial partition: the nodes that each of the two sides sees.
+  /// In a partial partition: the nodes that each of the two sides sees.
+  std::vector<observe::Attendance> sides_;
 };
 
 /// Returns how many ranges have no quorum after the fault, if only the nodes in `up` are up before
@@ -163,7 +160,7 @@ void name_losses(Impact& answer, const sources::PlacementPart& placement, const 
     const auto loss = after.loss_of(group);
     if (!loss) return;
     answer.ranges.push_back(
-        {range.id, range.name, *loss, std::ssize(group.voters), after.best(group).first,
+        {range.id, range.name, *loss, std::ssize(group.voters), after.voters_left(group),
          range.table == sources::kSystemRanges ? "" : placement.table_name(range.table)});
   };
   std::ranges::for_each(groups.named(), list);
@@ -228,7 +225,7 @@ std::optional<std::int64_t> leases_of_lost(const ImpactBasis& basis, const After
 
 Status check(const ImpactBasis& basis, const ImpactQuestion& question) {
   if (auto known = check_nodes(basis, question); !known) return known;
-  const auto is_asked = [&](NodeId id) { return std::ranges::count(question.nodes, id) > 0; };
+  const auto is_asked = [&](NodeId id) { return std::ranges::contains(question.nodes, id); };
   for (const auto id : question.from) {
     if (is_asked(id)) {
       return Error{ErrorCode::invalid,
@@ -337,30 +334,22 @@ Impact with_answer(Impact impact, const Checklist& list, const ImpactBasis& basi
   return impact;
 }
 
-/// Returns an empty string if the cluster has the node. Otherwise returns an error message, to
-/// follow the parameter's name, that lists the nodes that the cluster has.
-std::string unknown_node(const ImpactBasis& basis, NodeId id) {
-  constexpr std::size_t kListed = 20;
-  std::vector<NodeId> known;
-  for (const auto& node : basis.nodes) {
-    if (node.id == id) return "";
-    if (known.size() < kListed) known.push_back(node.id);
-  }
-  return "names " + node_name(id) + ", which the cluster does not have; it has " +
-         node_names(known) + (basis.nodes.size() > kListed ? " and more" : "");
-}
-
 }  // namespace
 
 Status check_nodes(const ImpactBasis& basis, const ImpactQuestion& question) {
+  constexpr std::size_t kListed = 20;
   if (!basis.anything_read || basis.nodes.empty()) {
     return Error{ErrorCode::unavailable, "no node of the cluster is known yet"};
   }
+  const auto known = basis.nodes | std::views::transform(&observe::NodeRecord::id);
   for (const auto* list : {&question.nodes, &question.from}) {
     for (const auto id : *list) {
-      if (auto wrong = unknown_node(basis, id); !wrong.empty()) {
-        return Error{ErrorCode::invalid, wrong, list == &question.nodes ? "nodes" : "from"};
-      }
+      if (std::ranges::contains(known, id)) continue;
+      const auto names = node_names({std::from_range, known | std::views::take(kListed)});
+      return Error{ErrorCode::invalid,
+                   "names " + node_name(id) + ", which the cluster does not have; it has " + names +
+                       (known.size() > kListed ? " and more" : ""),
+                   list == &question.nodes ? "nodes" : "from"};
     }
   }
   return kDone;
@@ -378,7 +367,7 @@ Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, 
   if (answer.pending && question.may_wait) return answer;
   const auto up = observe::possible_nodes(basis.nodes);
   if (basis.placement == nullptr) {
-    answer.reason = doubt(basis, true, now);
+    answer.reason = doubt_of_all(basis, now);
     answer.sentence = report::impact_sentence(answer, up);
     return with_answer(with_rebuild_forecast(std::move(answer), basis), list, basis, question);
   }
@@ -396,7 +385,7 @@ Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, 
   }
   name_losses(answer, *basis.placement, after);
   tidy(answer);
-  answer.reason = doubt(basis, stores_known, now);
+  answer.reason = doubt_of_all(basis, now);
   answer.valid = answer.reason.empty();
   if (leases_stay) answer.lease_lost = leases_of_lost(basis, after);
   if (basis.liveness_known && stores_known && !after.is_partial()) {
@@ -417,8 +406,7 @@ Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, 
 }
 
 bool needs_renewal(const ImpactBasis& basis, const ImpactQuestion& question) {
-  return !question.ignores_chaosd ||
-         std::ranges::count(basis.absences, ReasonCode::fault_open, &observe::Absence::code) == 0;
+  return !question.ignores_chaosd || basis.absent_for(ReasonCode::fault_open).empty();
 }
 
 // Drained nodes count only on higher ids, so no two of them count on each other. A node that shuts

@@ -44,6 +44,11 @@ struct VoterGroup {
   std::span<const Slot> others;
   std::int64_t ranges = 0;
   bool moving = false;
+
+  /// Returns the voters and then the others, which follow them in memory.
+  [[nodiscard]] std::span<const Slot> replicas() const {
+    return {voters.data(), voters.size() + others.size()};
+  }
 };
 
 /// Counts the voting and the other replicas on one store.

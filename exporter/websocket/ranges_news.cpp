@@ -14,7 +14,7 @@ using nlohmann::json;
 bool RangesNews::update(Basis basis, wire::FrameHead head, WallTime at, SteadyTime now) {
   moved_ = false;
   if (!basis.cluster || (updated_at_ && now - *updated_at_ < every_)) return false;
-  auto doubt = observe::doubt(*basis.cluster, true, at);
+  auto doubt = observe::doubt_of_all(*basis.cluster, at);
   const bool is_same = basis_.cluster && basis_.leases == basis.leases && doubt_ == doubt &&
                        observe::same_ranges(*basis_.cluster, *basis.cluster);
   if (is_same) return false;

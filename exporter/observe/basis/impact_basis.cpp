@@ -166,11 +166,12 @@ bool ImpactBasis::awaits_gauges() const {
          });
 }
 
-std::string doubt(const ImpactBasis& basis, bool stores_known, WallTime now) {
+std::string doubt_of_all(const ImpactBasis& basis, WallTime now) {
   if (!basis.placement_on) return "the placement collector is off";
   if (basis.placement == nullptr) return "the range descriptors were never read";
   if (!basis.liveness_known) return kStatusUnknown;
-  if (!stores_known) return "some replicas are on stores of unknown nodes";
+  if (!Seating{basis.placement->groups, basis.stores}.is_known())
+    return "some replicas are on stores of unknown nodes";
   if (!basis.placement_read_at ||
       basis.age_of(basis.placement_read_at, now) > basis.placement_age_max) {
     return "the range descriptors are older than " +
@@ -208,7 +209,7 @@ CountedContents count_contents(const CountedContents& before,
     const auto group = placement->groups[index];
     // A range that is moving has an extra replica for a moment.
     if (group.moving) return;
-    const std::int64_t replicas = std::ssize(group.voters) + std::ssize(group.others);
+    const std::int64_t replicas = std::ssize(group.replicas());
     contents.replicas_min = std::min(contents.replicas_min.value_or(replicas), replicas);
     contents.replicas_max = std::max(contents.replicas_max.value_or(replicas), replicas);
   };

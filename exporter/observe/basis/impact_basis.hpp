@@ -4,6 +4,7 @@
 #include <chrono>
 #include <map>
 #include <memory>
+#include <ranges>
 #include <set>
 #include <string>
 #include <vector>
@@ -126,6 +127,16 @@ struct ImpactBasis {
   };
   std::shared_ptr<Caches> caches = std::make_shared<Caches>();  ///< The next basis inherits them.
 
+  /// Returns the nodes whose records match.
+  [[nodiscard]] std::set<NodeId> nodes_where(const auto& matches) const {
+    return nodes | std::views::filter(matches) | std::views::transform(&NodeRecord::id) |
+           std::ranges::to<std::set>();
+  }
+  /// Returns the nodes that count as gone for this reason.
+  [[nodiscard]] std::set<NodeId> absent_for(ReasonCode code) const {
+    return absences | std::views::filter([&](const Absence& one) { return one.code == code; }) |
+           std::views::transform(&Absence::node) | std::ranges::to<std::set>();
+  }
   /// Returns how old evidence from the time `at` is. An age is never negative.
   [[nodiscard]] std::optional<milliseconds> age_of(std::optional<ObserverTime> at,
                                                    WallTime now) const {
@@ -154,12 +165,14 @@ struct ImpactBasis {
                                    const Readings& readings, ObserverTime now);
 
 /// Returns why answers computed from `basis` cannot be trusted, or an empty string if they can.
-/// `stores_known` says whether every replica is on a store whose node is known.
-[[nodiscard]] std::string doubt(const ImpactBasis& basis, bool stores_known, WallTime now);
+[[nodiscard]] std::string doubt_of_all(const ImpactBasis& basis, WallTime now);
 
 /// Returns the kind of the range whose start_pretty is `name`: meta, liveness, timeseries, system
 /// (other system keys) or system_tables. Returns an empty string for a user's range.
 [[nodiscard]] std::string system_range(const std::string& name);
+[[nodiscard]] inline std::string system_range(const sources::KnownRange& range) {
+  return range.table == sources::kSystemRanges ? system_range(range.name) : "";
+}
 
 /// Caches the count of the user's tables, which is made once for each read of the descriptors.
 struct CountedContents {

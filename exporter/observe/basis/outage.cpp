@@ -2,30 +2,25 @@
 
 #include <algorithm>
 #include <iterator>
+#include <ranges>
 #include <set>
 #include <utility>
 
 #include "common/cluster/explanations.hpp"
 #include "common/cluster/node_status.hpp"
-#include "common/cluster/system_ranges.hpp"
 #include "exporter/probe/probe_table.hpp"
 
 namespace faultline::observe {
 
 namespace {
 
-/// Returns what the cluster needs the system ranges of this kind for.
-std::string purpose_of(const std::string& system) {
-  if (system == "liveness") return "node liveness";
-  if (system == "meta") return "range lookups";
+/// Returns what stops working when a system range of this kind is unavailable.
+std::string stopped_by(const std::string& system) {
+  if (system == "liveness") return "node liveness (which can stop every table)";
+  if (system == "meta") return "range lookups (which can stop every table)";
   if (system == "timeseries") return "DB Console metrics";
   if (system == "system") return "node joins";
   return "some logins, jobs or schema changes";
-}
-
-/// Returns what stops working when a system range of this kind is unavailable.
-std::string stopped_by(const std::string& system) {
-  return purpose_of(system) + (can_stop_every_table(system) ? " (which can stop every table)" : "");
 }
 
 /// Returns whether a range that the probe writes to has no quorum. Once the probe has split its
@@ -53,18 +48,18 @@ Outage computed_outage(const ClusterSnapshot& snapshot, const ImpactBasis& basis
   const auto& placement = *basis.placement;
   const auto& groups = placement.groups;
   const auto up = Seating{groups, basis.stores}.attendance(possible_nodes(basis.nodes));
-  const auto is_lost = [&](const auto& some) { return !has_quorum(groups[some.group], up); };
-  std::set<std::string> system;
+  const auto is_lost = [&](std::size_t group) { return !has_quorum(groups[group], up); };
+  std::set<std::string> kinds;
   for (const auto& range : groups.named()) {
-    const auto kind =
-        range.table == sources::kSystemRanges && is_lost(range) ? system_range(range.name) : "";
-    if (!kind.empty()) system.insert(stopped_by(kind));
+    if (is_lost(range.group)) kinds.insert(system_range(range));
   }
+  kinds.erase("");
   // If the liveness range is lost, the other system ranges do not matter.
-  if (system.contains(stopped_by("liveness"))) system = {stopped_by("liveness")};
-  const auto lost =
-      placement.tables_in([&](std::size_t group) { return !has_quorum(groups[group], up); });
-  Outage outage{lost.total, std::ssize(lost.names), lost.names, {system.begin(), system.end()}};
+  if (kinds.contains("liveness")) kinds = {"liveness"};
+  auto system = kinds | std::views::transform(stopped_by) | std::ranges::to<std::vector>();
+  std::ranges::sort(system);
+  const auto lost = placement.tables_in(is_lost);
+  Outage outage{lost.total, std::ssize(lost.names), lost.names, std::move(system)};
   for (const auto& table : placement.probes_tables()) {
     if (placement.is_of_probe(table.id)) outage.probe_table |= stops_probe(groups, table, up);
   }

@@ -1,9 +1,10 @@
 #include "exporter/observe/basis/ranges.hpp"
 
 #include <algorithm>
+#include <format>
+#include <functional>
 #include <limits>
 #include <set>
-#include <span>
 #include <utility>
 #include <vector>
 
@@ -30,8 +31,6 @@ class Listing {
       tables_[id].name = basis.placement->table_name(id);
     }
   }
-
-  [[nodiscard]] bool stores_known() const { return seating_.is_known(); }
 
   void write(Ranges& into) {
     for (const auto& [id, table] : groups_.tables()) count(table, entry_of(id));
@@ -66,11 +65,9 @@ class Listing {
       const auto group = groups_[share.group];
       const auto state = state_of(group);
       if (state == RangeState::unavailable) into.unavailable += share.ranges;
-      if (state == RangeState::unavailable || state == RangeState::underreplicated) {
+      if (state == RangeState::unavailable || state == RangeState::underreplicated)
         into.underreplicated += share.ranges;
-      }
-      for (const auto slot : group.voters) replicas[slot] += share.ranges;
-      for (const auto slot : group.others) replicas[slot] += share.ranges;
+      for (const auto slot : group.replicas()) replicas[slot] += share.ranges;
     }
     into.ranges += table.ranges;
     for (std::size_t slot = 0; slot < replicas.size(); ++slot) {
@@ -80,30 +77,19 @@ class Listing {
     if (leases_ != nullptr && leases_->read_at && !into.leases) into.leases.emplace();
   }
 
-  /// Sorted.
-  [[nodiscard]] std::vector<NodeId> with_nodes_of(std::span<const sources::Slot> slots,
-                                                  std::vector<NodeId> nodes = {}) const {
-    for (const auto slot : slots) {
-      if (const auto& node = seating_.node(slot)) nodes.push_back(*node);
-    }
-    std::sort(nodes.begin(), nodes.end());
-    return nodes;
-  }
-
   RangeView view_of(const sources::KnownRange& range) {
     const auto group = groups_[range.group];
-    const auto& table = entry_of(range.table);
-    const auto holder = leaseholder_of(range.id);
-    const auto voters = with_nodes_of(group.voters);
-    return {
-        range.id, table.name,          with_nodes_of(group.others, voters), holder, state_of(group),
-        voters,   rebuilt_on(range.id)};
-  }
-
-  [[nodiscard]] std::optional<std::vector<NodeId>> rebuilt_on(std::int64_t range) const {
-    if (basis_.rebuilt_on == nullptr) return std::nullopt;
-    const auto nodes = basis_.rebuilt_on->find(range);
-    return nodes == basis_.rebuilt_on->end() ? std::nullopt : std::optional{nodes->second};
+    RangeView view{range.id,
+                   entry_of(range.table).name,
+                   seating_.nodes_at(group.replicas()),
+                   leaseholder_of(range.id),
+                   state_of(group),
+                   seating_.nodes_at(group.voters)};
+    std::ranges::sort(view.replicas);
+    std::ranges::sort(view.voters);
+    if (basis_.rebuilt_on != nullptr && basis_.rebuilt_on->contains(range.id))
+      view.rebuilt_on = basis_.rebuilt_on->at(range.id);
+    return view;
   }
 
   /// A lease of a node that is not up is worth nothing: another node has it, or soon will.
@@ -137,17 +123,13 @@ class Listing {
 
 Ranges list_ranges(const ImpactBasis* basis, const sources::RangeLeases* leases, WallTime now) {
   Ranges ranges;
-  if (basis == nullptr || basis->placement == nullptr) {
-    ranges.reason =
-        basis == nullptr ? "no node of the cluster is known yet" : doubt(*basis, true, now);
-    return ranges;
-  }
-  Listing listing{*basis, leases};
+  ranges.reason =
+      basis == nullptr ? "no node of the cluster is known yet" : doubt_of_all(*basis, now);
+  if (basis == nullptr || basis->placement == nullptr) return ranges;
   ranges.total = basis->placement->groups.ranges();
   ranges.read_at = basis->machine.time_at(basis->placement_read_at);
   if (leases != nullptr && *ranges.total <= kRangesListed) ranges.leases_read_at = leases->read_at;
-  ranges.reason = doubt(*basis, listing.stores_known(), now);
-  listing.write(ranges);
+  Listing{*basis, leases}.write(ranges);
   return ranges;
 }
 
@@ -175,8 +157,7 @@ bool same_ranges(const ImpactBasis& a, const ImpactBasis& b) {
   return a.placement == b.placement && a.placement_on == b.placement_on &&
          a.liveness_known == b.liveness_known && a.departed == b.departed &&
          a.lost_early == b.lost_early && a.not_serving == b.not_serving && a.stores == b.stores &&
-         a.rebuilt_on == b.rebuilt_on &&
-         std::equal(a.nodes.begin(), a.nodes.end(), b.nodes.begin(), b.nodes.end(), same_node);
+         a.rebuilt_on == b.rebuilt_on && std::ranges::equal(a.nodes, b.nodes, same_node);
 }
 
 TableLeases table_leases(const sources::TableName& table,
@@ -191,19 +172,18 @@ TableLeases table_leases(const sources::TableName& table,
     return leases;
   }
   const auto& part = *answer->part;
-  const auto silent = part.ranges - static_cast<std::int64_t>(part.holders.size());
-  if (silent > 0) {
+  if (const auto silent = part.ranges - std::ssize(part.holders); silent > 0) {
     // Of the rest one cannot say which node has the most.
-    leases.reason = std::to_string(silent) + " of " + std::to_string(part.ranges) +
-                    " ranges do not report their leaseholder";
+    leases.reason =
+        std::format("{} of {} ranges do not report their leaseholder", silent, part.ranges);
     return leases;
   }
   std::map<NodeId, std::int64_t> by_node;
   for (const auto& [range, store] : part.holders) {
     const auto owner = basis == nullptr ? std::nullopt : node_of(store, basis->stores);
     if (!owner) {
-      leases.reason = "store " + std::to_string(store.value) +
-                      " has leases of it, but the node of that store is unknown";
+      leases.reason = std::format(
+          "store {} has leases of it, but the node of that store is unknown", store.value);
       return leases;
     }
     ++by_node[*owner];
@@ -211,8 +191,7 @@ TableLeases table_leases(const sources::TableName& table,
   leases.state = LeasesState::known;
   leases.ranges = part.ranges;
   for (const auto& [node, count] : by_node) leases.nodes.push_back({node, count});
-  std::stable_sort(leases.nodes.begin(), leases.nodes.end(),
-                   [](const auto& a, const auto& b) { return a.leases > b.leases; });
+  std::ranges::stable_sort(leases.nodes, std::greater{}, &TableLeases::Holder::leases);
   return leases;
 }
 

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 #include <bit>
-#include <iterator>
-#include <span>
 #include <tuple>
 #include <utility>
 
@@ -12,12 +10,6 @@ namespace faultline::observe {
 namespace {
 
 using Matches = ZoneRules::Matches;
-
-/// Returns the non-voters of a range. The learner of a range that is moving is about to replace a
-/// voter or to be dropped, so it needs no place, and its node still counts as free.
-std::span<const sources::Slot> non_voters_of(const sources::VoterGroup& group) {
-  return group.moving ? std::span<const sources::Slot>{} : group.others;
-}
 
 /// Says which constraints a new replica must match.
 struct Demand {
@@ -45,7 +37,7 @@ std::string locality_for(const sources::ZoneConfig& config, Matches matches) {
   std::vector<std::string> terms;
   for (std::size_t i = 0; i < config.constraints.size(); ++i) {
     for (const auto& term : config.constraints[i].terms) {
-      if ((matches >> i & 1U) != 0 && std::ranges::count(terms, term) == 0) terms.push_back(term);
+      if ((matches >> i & 1U) != 0 && !std::ranges::contains(terms, term)) terms.push_back(term);
     }
   }
   return locality_of(terms);
@@ -61,15 +53,14 @@ class Allocator::Range {
       : allocator_(allocator),
         config_(config),
         matches_(allocator.rules_.matches(config)),
-        holders_(allocator.holders_of(group)) {
-    replicas_.reserve(group.voters.size() + group.others.size() + 2);
-    for (const bool votes : {true, false}) {
-      for (const auto slot : votes ? group.voters : non_voters_of(group)) {
-        const auto kind = allocator.rules_.kind_at(slot);
-        const auto& node = allocator.seating_.node(slot);
-        replicas_.push_back({kind, matches_[kind], votes, allocator.stays_[slot] != 0,
-                             !votes && node && allocator.takers_.contains(*node)});
-      }
+        holders_(allocator.seating_.nodes_at(placed_replicas(group))) {
+    replicas_.reserve(group.replicas().size() + 2);
+    for (const auto slot : placed_replicas(group)) {
+      const bool votes = replicas_.size() < group.voters.size();
+      const auto kind = allocator.rules_.kind_at(slot);
+      const auto& node = allocator.seating_.node(slot);
+      replicas_.push_back({kind, matches_[kind], votes, allocator.stays_[slot] != 0,
+                           !votes && node && allocator.takers_.contains(*node)});
     }
   }
 
@@ -77,7 +68,7 @@ class Allocator::Range {
     found_.voters = voters;
     found_.wanted = voters + non_voters;
     place_all(true, voters);
-    found_.voters_without_place = found_.without_place;
+    found_.voters_without_place = std::ssize(found_.lacking);
     // A missing non-voter only holds up the replacement of another non-voter.
     const bool replaces = count(false, false) > 0;
     place_all(false, non_voters);
@@ -92,7 +83,7 @@ class Allocator::Range {
   [[nodiscard]] NodesNeeded room_for_voters() && {
     const auto locality = locality_for(config_, demand_for(true, nullptr).of_new_node());
     for (std::int64_t i = 0; i < kVotersLeast; ++i) place(true, nullptr);
-    return {kVotersLeast - found_.without_place, locality};
+    return {kVotersLeast - std::ssize(found_.lacking), locality};
   }
 
  private:
@@ -153,7 +144,7 @@ class Allocator::Range {
       const auto node =
           demand.allows(matches_[kind]) ? allocator_.free_node(kind, holders_) : std::nullopt;
       if (!node) continue;
-      if (std::ranges::count(found_.kinds, kind) == 0) found_.kinds.push_back(kind);
+      if (!std::ranges::contains(found_.kinds, kind)) found_.kinds.push_back(kind);
       if (!best || rank(kind, demand) < rank(best->first, demand)) best = {kind, *node};
     }
     const auto promoted = std::ranges::find_if(replicas_, [&](const Replica& one) {
@@ -168,7 +159,6 @@ class Allocator::Range {
       holders_.push_back(best->second);
       replicas_.push_back({best->first, matches_[best->first], votes});
     } else {
-      ++found_.without_place;
       found_.lacking.push_back(locality_for(config_, demand.of_new_node()));
       replicas_.push_back({ZoneRules::kUnknownKind, demand.of_new_node(), votes});
     }
@@ -212,7 +202,7 @@ Allocation Allocator::allocate(const sources::VoterGroup& group, const sources::
                                bool keeps_all) const {
   const bool is_counted = config.replicas > 0 && !keeps_all;
   auto voters = is_counted ? config.voters : std::ssize(group.voters);
-  auto non_voters = is_counted ? config.replicas - voters : std::ssize(non_voters_of(group));
+  auto non_voters = (is_counted ? config.replicas : std::ssize(placed_replicas(group))) - voters;
   if (!keeps_all) {
     voters = voters_wanted(voters, members_);
     non_voters = std::clamp<std::int64_t>(members_ - voters, 0, non_voters);
@@ -227,15 +217,13 @@ NodesNeeded Allocator::room_for_voters(const sources::VoterGroup& group,
 
 std::vector<std::string> Allocator::without_like_store(const sources::VoterGroup& group) const {
   std::vector<std::string> lacking;
-  auto holders = holders_of(group);
-  for (const auto slots : {group.voters, non_voters_of(group)}) {
-    for (const auto slot : slots) {
-      if (stays_[slot] != 0) continue;
-      if (const auto node = free_node(rules_.kind_at(slot), holders)) {
-        holders.push_back(*node);
-      } else {
-        lacking.push_back(rules_.kinds()[rules_.kind_at(slot)].locality);
-      }
+  auto holders = seating_.nodes_at(placed_replicas(group));
+  for (const auto slot : placed_replicas(group)) {
+    if (stays_[slot] != 0) continue;
+    if (const auto node = free_node(rules_.kind_at(slot), holders)) {
+      holders.push_back(*node);
+    } else {
+      lacking.push_back(rules_.kinds()[rules_.kind_at(slot)].locality);
     }
   }
   return lacking;
@@ -247,17 +235,12 @@ bool Allocator::may_be_misplaced(const sources::VoterGroup& group) const {
     return std::ranges::binary_search(kinds[kind].labels, label);
   };
   const auto is_full_without_it = [&](const std::string& label) {
-    std::int64_t inside = 0;
-    bool one_leaves_outside = false;
-    for (const auto slots : {group.voters, non_voters_of(group)}) {
-      for (const auto slot : slots) {
-        const bool is_inside = has(rules_.kind_at(slot), label);
-        inside += is_inside ? 1 : 0;
-        one_leaves_outside = one_leaves_outside || (!is_inside && stays_[slot] == 0);
-      }
-    }
-    if (inside < 2 || !one_leaves_outside) return false;
-    const auto holders = holders_of(group);
+    const auto is_inside = [&](sources::Slot slot) { return has(rules_.kind_at(slot), label); };
+    const auto leaves_outside = [&](auto slot) { return !is_inside(slot) && stays_[slot] == 0; };
+    const auto slots = placed_replicas(group);
+    if (std::ranges::count_if(slots, is_inside) < 2 || std::ranges::none_of(slots, leaves_outside))
+      return false;
+    const auto holders = seating_.nodes_at(slots);
     for (std::size_t kind = 0; kind < kinds.size(); ++kind) {
       if (has(kind, label) && free_node(kind, holders)) return false;
     }
@@ -271,28 +254,17 @@ bool Allocator::may_be_misplaced(const sources::VoterGroup& group) const {
 std::vector<NodeId> Allocator::free_nodes(const sources::VoterGroup& group,
                                           const std::vector<std::size_t>& kinds) const {
   std::vector<NodeId> nodes;
-  for (const auto kind : kinds) std::ranges::copy(takers_by_kind_[kind], std::back_inserter(nodes));
+  for (const auto kind : kinds) nodes.append_range(takers_by_kind_[kind]);
   std::ranges::sort(nodes);
   nodes.erase(std::unique(nodes.begin(), nodes.end()), nodes.end());
-  for (const auto holder : holders_of(group)) std::erase(nodes, holder);
+  for (const auto holder : seating_.nodes_at(placed_replicas(group))) std::erase(nodes, holder);
   return nodes;
-}
-
-std::vector<NodeId> Allocator::holders_of(const sources::VoterGroup& group) const {
-  std::vector<NodeId> holders;
-  holders.reserve(group.voters.size() + group.others.size() + 2);
-  for (const auto slots : {group.voters, non_voters_of(group)}) {
-    for (const auto slot : slots) {
-      if (const auto& node = seating_.node(slot)) holders.push_back(*node);
-    }
-  }
-  return holders;
 }
 
 std::optional<NodeId> Allocator::free_node(std::size_t kind,
                                            const std::vector<NodeId>& holders) const {
   for (const auto node : takers_by_kind_[kind]) {
-    if (std::ranges::count(holders, node) == 0) return node;
+    if (!std::ranges::contains(holders, node)) return node;
   }
   return std::nullopt;
 }

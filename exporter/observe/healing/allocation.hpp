@@ -2,9 +2,9 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -12,6 +12,12 @@
 #include "exporter/observe/healing/zone_rules.hpp"
 
 namespace faultline::observe {
+
+/// Returns the replicas that need a place. The learner of a range that is moving is about to
+/// replace a voter or to be dropped, so it needs none, and its node still counts as free.
+inline std::span<const sources::Slot> placed_replicas(const sources::VoterGroup& group) {
+  return group.moving ? group.voters : group.replicas();
+}
 
 /// Says what CockroachDB's allocator makes of one range under one zone configuration.
 struct Allocation {
@@ -63,7 +69,6 @@ class Allocator {
  private:
   class Range;
 
-  [[nodiscard]] std::vector<NodeId> holders_of(const sources::VoterGroup& group) const;
   [[nodiscard]] std::optional<NodeId> free_node(std::size_t kind,
                                                 const std::vector<NodeId>& holders) const;
 

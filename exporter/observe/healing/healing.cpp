@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <chrono>
 #include <cmath>
+#include <format>
 #include <utility>
 
 #include "common/base/duration_text.hpp"
 #include "common/base/text.hpp"
+#include "common/cluster/marks.hpp"
 #include "common/cluster/node_status.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/healing/places.hpp"
@@ -29,10 +31,13 @@ constexpr milliseconds kStalledAfter{90'000};
 /// A rate counts as measured when the copying has been followed for this long.
 constexpr milliseconds kMeasuredAfter{4'000};
 
-/// A node that is not up, and when that changes; empty: not by itself, or unknown.
+/// Stands for a time that does not come by itself, or is not known.
+constexpr WallTime kNotForeseen = WallTime::max();
+
+/// Says when a node that is not up returns, and when it counts as dead.
 struct Vacancy {
-  std::optional<WallTime> back_at;
-  std::optional<WallTime> dead_at;
+  WallTime back_at = kNotForeseen;
+  WallTime dead_at = kNotForeseen;
 };
 
 /// Returns the fault that keeps the node down, or that did a moment ago. Null if there is none.
@@ -41,38 +46,23 @@ const FaultView* fault_that_holds(const ClusterSnapshot& snapshot, NodeId id) {
   return node == nullptr ? nullptr : fault_behind(snapshot, id, symptom_of(*node, snapshot));
 }
 
-std::optional<WallTime> return_of(const ClusterSnapshot& snapshot, NodeId id) {
+WallTime return_of(const ClusterSnapshot& snapshot, NodeId id) {
   const auto* fault = fault_that_holds(snapshot, id);
-  if (fault == nullptr) return {};
-  if (is_open(fault->state) && !ends_as_planned(*fault, snapshot)) return {};
+  if (fault == nullptr) return kNotForeseen;
+  if (is_open(fault->state) && !ends_as_planned(*fault, snapshot)) return kNotForeseen;
   const auto ends = fault->ended_at.value_or(fault->expires_at);
-  if (snapshot.at - ends > timings::kReturnTakesMax) return std::nullopt;
-  return ends + kReturnTakes;
+  return snapshot.at - ends > timings::kReturnTakesMax ? kNotForeseen : ends + kReturnTakes;
 }
 
-/// The latest of that time; empty if any is.
-std::optional<WallTime> latest(const std::vector<Vacancy>& absences,
-                               std::optional<WallTime> Vacancy::*time) {
-  std::optional<WallTime> last;
-  for (const auto& absence : absences) {
-    if (!(absence.*time)) return std::nullopt;
-    last = std::max(last, absence.*time);
-  }
-  return last;
-}
-
-/// Also when it is, if that is known.
-std::pair<Remedy, std::optional<WallTime>> remedy_of(const std::vector<Vacancy>& absences,
-                                                     bool has_majority, bool is_room) {
-  const auto back_at = latest(absences, &Vacancy::back_at);
-  const auto dead_at = latest(absences, &Vacancy::dead_at);
-  const bool can_copy = has_majority && is_room;
-  if (back_at && (!can_copy || !dead_at || *back_at <= *dead_at)) {
-    return {Remedy::node_returns, back_at};
-  }
+/// Returns the remedy for a range whose last vacancy ends at these times, and when it comes.
+std::pair<Remedy, std::optional<WallTime>> remedy_of(Vacancy last, bool has_majority,
+                                                     bool is_room) {
+  if (last.back_at != kNotForeseen && (!has_majority || !is_room || last.back_at <= last.dead_at))
+    return {Remedy::node_returns, last.back_at};
   if (!has_majority) return {Remedy::no_quorum, {}};
   if (!is_room) return {Remedy::no_room, {}};
-  return {dead_at ? Remedy::copy : Remedy::unknown, dead_at};
+  if (last.dead_at == kNotForeseen) return {Remedy::unknown, {}};
+  return {Remedy::copy, last.dead_at};
 }
 
 std::optional<std::int64_t> first_range_of(const sources::VoterGroups& groups,
@@ -81,36 +71,6 @@ std::optional<std::int64_t> first_range_of(const sources::VoterGroups& groups,
     return range.group == some.group && range.table == some.table;
   });
   return found == groups.named().end() ? std::nullopt : std::optional{found->id};
-}
-
-void add_remedies(HealingPlan& plan, const ImpactBasis& basis, std::map<NodeId, Vacancy>& absent) {
-  const auto& groups = basis.placement->groups;
-  const ReplicaPlaces places{basis};
-  const auto& seating = places.seating();
-  const auto up = seating.attendance(places.roles().up);
-  plan.takers = std::ssize(places.roles().takers);
-  std::vector<Vacancy> absences;
-  const auto add = [&](const ZonedRanges& some, const RangePlaces& range) {
-    const auto group = groups[some.group];
-    absences.clear();
-    for (const auto slot : group.voters) {
-      const auto& node = seating.node(slot);
-      if (up[slot] == 0) absences.push_back(node ? absent[*node] : Vacancy{});
-    }
-    const auto [remedy, at] =
-        remedy_of(absences, has_quorum(group, up), range.voters_without_place == 0);
-    auto& remedied = plan.remedies[remedy];
-    if (remedied.ranges == 0) remedied.range = first_range_of(groups, some);
-    remedied.ranges += some.ranges;
-    if (remedy == Remedy::copy && range.in_doubt) remedied.in_doubt += some.ranges;
-    remedied.at = std::max(remedied.at, at);
-    for (const auto slot : group.voters) {
-      if (const auto& node = seating.node(slot); node && up[slot] == 0)
-        remedied.nodes.insert(*node);
-    }
-  };
-  places.visit([&](const auto& group) { return voters_up(group, up) < std::ssize(group.voters); },
-               add);
 }
 
 /// At the default of kv.snapshot_rebalance.max_rate. A store's files are compressed, so this is
@@ -130,6 +90,37 @@ milliseconds time_of_snapshot(const sources::PlacementPart& placement) {
       std::llround(std::min(bytes / static_cast<double>(replicas) / kBytesPerMs, kLongestMs))};
 }
 
+void add_remedies(HealingPlan& plan, const ImpactBasis& basis, std::map<NodeId, Vacancy>& absent) {
+  const auto& groups = basis.placement->groups;
+  const ReplicaPlaces places{basis};
+  const auto& seating = places.seating();
+  const auto up = seating.attendance(places.roles().up);
+  plan.per_range = std::max(kPerRangeAndNode, time_of_snapshot(*basis.placement)) /
+                   std::max<std::int64_t>(1, std::ssize(places.roles().takers));
+  const auto add = [&](const ZonedRanges& some, const RangePlaces& range) {
+    const auto group = groups[some.group];
+    Vacancy last{WallTime::min(), WallTime::min()};
+    for (const auto slot : group.voters) {
+      if (up[slot] != 0) continue;
+      const auto one = seating.node(slot) ? absent[*seating.node(slot)] : Vacancy{};
+      last = {std::max(last.back_at, one.back_at), std::max(last.dead_at, one.dead_at)};
+    }
+    const auto [remedy, at] =
+        remedy_of(last, has_quorum(group, up), range.voters_without_place == 0);
+    auto& remedied = plan.remedies[remedy];
+    if (remedied.ranges == 0) remedied.range = first_range_of(groups, some);
+    remedied.ranges += some.ranges;
+    if (remedy == Remedy::copy && range.in_doubt) remedied.in_doubt += some.ranges;
+    remedied.at = std::max(remedied.at, at);
+    for (const auto slot : group.voters) {
+      if (const auto& node = seating.node(slot); node && up[slot] == 0)
+        remedied.nodes.insert(*node);
+    }
+  };
+  places.visit([&](const auto& group) { return voters_up(group, up) < std::ssize(group.voters); },
+               add);
+}
+
 /// Whether new replicas are being made for `copied`, whose remedy is `copy`.
 bool has_begun(const Remedied& copied, WallTime now) { return *copied.at - kBeginsBefore <= now; }
 
@@ -142,15 +133,11 @@ const Remedied* copied_now(const HealingPlan& plan, WallTime now) {
 /// Returns when the ranges of `copied` will have their new replicas.
 WallTime copies_done_at(const Remedied& copied, const HealingPlan& plan, const CopyPace& pace,
                         WallTime now) {
-  const auto nodes = std::max<std::int64_t>(1, plan.takers);
-  const auto per_range =
-      pace.per_range.value_or(std::max(kPerRangeAndNode, plan.snapshot_takes) / nodes);
-  const auto from =
-      has_begun(copied, now) ? plan.machine.time_at(pace.moved_at) : *copied.at - kBeginsBefore;
+  const auto per_range = pace.per_range.value_or(plan.per_range);
+  const auto begins_at = *copied.at - kBeginsBefore;
+  const auto from = begins_at <= now ? plan.machine.time_at(pace.moved_at) : begins_at;
   // A rate that was measured includes the wait for the scanner.
-  const auto found_at = pace.is_measured && has_begun(copied, now)
-                            ? now
-                            : *copied.at - kBeginsBefore + plan.scanner_pass;
+  const auto found_at = pace.is_measured && begins_at <= now ? now : begins_at + plan.scanner_pass;
   return std::max({from + copied.ranges * per_range, now + per_range, found_at});
 }
 
@@ -168,59 +155,57 @@ void note_move(CopyPace& pace, std::int64_t left, ObserverTime at) {
 
 /// By a fault that is still open.
 bool is_held_down(const Remedied& some, const ClusterSnapshot& snapshot) {
-  return std::any_of(some.nodes.begin(), some.nodes.end(), [&](NodeId id) {
+  return std::ranges::any_of(some.nodes, [&](NodeId id) {
     const auto* fault = fault_that_holds(snapshot, id);
     return fault != nullptr && is_open(fault->state);
   });
 }
 
+/// Returns the words for a remedy. {is|are} follows the nodes, and {#is|are} the ranges.
+std::string_view remedy_words(Remedy remedy, const Remedied& some,
+                              const ClusterSnapshot& snapshot) {
+  using enum Remedy;
+  const bool is_in_doubt = some.in_doubt > 0;
+  switch (remedy) {
+    case node_returns:
+      if (!is_held_down(some, snapshot)) return "{nodes} {is|are} starting";
+      return "{nodes} {returns|return}{in}, when {its fault ends|their faults end}";
+    case copy:
+      if (has_begun(some, snapshot.at)) {
+        return is_in_doubt ? "{ranges} {#needs|need} new replicas; {doubt}"
+                           : "{ranges} {#is|are} being re-replicated{left}";
+      }
+      if (is_in_doubt) return "{nodes} {is|are} declared dead{in}; {doubt}";
+      return "{nodes} {is|are} declared dead{in}, then {ranges} {#is|are} re-replicated";
+    case unknown: return "it is not known when {ranges} {#gets|get} new replicas";
+    case wants_more:
+      return "{ranges} {#has|have} fewer live replicas than the zone configuration asks for";
+    case no_room: return "{ranges} {#waits|wait} for {nodes}: no other node can take the replicas";
+    case not_taken: return "{ranges} {#waits|wait}: the cluster does not use the free nodes";
+    case no_quorum: return "{ranges} {#has|have} no quorum until {|one of }{nodes} returns";
+  }
+  return {};
+}
+
 /// Returns one remedy in words, such as "n2 counts as dead in 3:10, then 53 ranges are copied".
 std::string clause(Remedy remedy, const Remedied& some, const ClusterSnapshot& snapshot,
                    const std::optional<WallTime>& done_at) {
-  const auto now = snapshot.at;
-  const bool one = some.ranges == 1;
-  const bool one_node = some.nodes.size() == 1;
-  const auto ranges =
-      one && some.range ? "r" + std::to_string(*some.range) : counted(some.ranges, "range");
-  const auto nodes = node_names({some.nodes.begin(), some.nodes.end()});
-  const auto in = [&] {
-    return *some.at > now ? " in " + duration_text(*some.at - now, DurationForm::clock) : "";
+  const auto until = [&](WallTime at) {
+    return duration_text(at - snapshot.at, DurationForm::clock);
   };
-  switch (remedy) {
-    case Remedy::node_returns:
-      if (!is_held_down(some, snapshot)) return nodes + (one_node ? " is" : " are") + " starting";
-      return one_node ? nodes + " returns" + in() + ", when its fault ends"
-                      : nodes + " return" + in() + ", when their faults end";
-    case Remedy::copy:
-      if (some.in_doubt > 0) {
-        return (has_begun(some, now)
-                    ? ranges + (one ? " needs" : " need") + " new replicas"
-                    : nodes + (one_node ? " is declared" : " are declared") + " dead" + in()) +
-               "; whether another node may take " + counted(some.in_doubt, "range") +
-               " depends on zone configurations that Faultline cannot see";
-      }
-      if (!has_begun(some, now)) {
-        return nodes + (one_node ? " is declared" : " are declared") + " dead" + in() + ", then " +
-               ranges + (one ? " is" : " are") + " re-replicated";
-      }
-      return ranges + (one ? " is" : " are") + " being re-replicated" +
-             (done_at ? ", about " + duration_text(*done_at - now, DurationForm::clock) + " left"
-                      : "");
-    case Remedy::unknown:
-      return "it is not known when " + ranges + (one ? " gets" : " get") + " new replicas";
-    case Remedy::wants_more:
-      return ranges + (one ? " has" : " have") +
-             " fewer live replicas than the zone configuration asks for";
-    case Remedy::no_room:
-      return ranges + (one ? " waits" : " wait") + " for " + nodes +
-             ": no other node can take the replicas";
-    case Remedy::not_taken:
-      return ranges + (one ? " waits" : " wait") + ": the cluster does not use the free nodes";
-    case Remedy::no_quorum:
-      return ranges + (one ? " has" : " have") + " no quorum until " +
-             (one_node ? nodes : "one of " + nodes) + " returns";
-  }
-  return {};
+  return fill_marks(remedy_words(remedy, some, snapshot), [&](std::string_view mark) {
+    if (mark == "nodes") return node_names({some.nodes.begin(), some.nodes.end()});
+    if (mark == "ranges" && some.ranges == 1 && some.range) return std::format("r{}", *some.range);
+    if (mark == "ranges") return counted(some.ranges, "range");
+    if (mark == "in") return some.at > snapshot.at ? " in " + until(*some.at) : "";
+    if (mark == "left") return done_at ? ", about " + until(*done_at) + " left" : "";
+    if (mark == "doubt") {
+      return "whether another node may take " + counted(some.in_doubt, "range") +
+             " depends on zone configurations that Faultline cannot see";
+    }
+    if (mark.starts_with('#')) return one_or_many(mark.substr(1), some.ranges == 1);
+    return one_or_many(mark, some.nodes.size() == 1);
+  });
 }
 
 }  // namespace
@@ -249,7 +234,6 @@ HealingPlan plan_healing(const ClusterSnapshot& snapshot, const ImpactBasis& bas
     }
   }
   add_remedies(plan, basis, absent);
-  plan.snapshot_takes = time_of_snapshot(*basis.placement);
   plan.scanner_pass = scanner_pass(basis);
   return plan;
 }
@@ -342,26 +326,20 @@ Healing forecast_healing(const ClusterSnapshot& snapshot, HealingPlan plan, cons
     plan.remedies.insert(std::move(stalled));
   }
   const auto has = [&](Remedy remedy) { return plan.remedies.contains(remedy); };
-  std::optional<WallTime> done_at;
-  for (const auto& [remedy, remedied] : plan.remedies) {
-    auto at = remedied.at;
-    if (remedy == Remedy::copy) at = copies_done_at(remedied, plan, pace, now);
-    done_at = std::max(done_at, at);
-  }
   if (has(Remedy::no_room) || has(Remedy::not_taken) || has(Remedy::no_quorum)) {
     healing.state = HealingState::blocked;
-    done_at.reset();
-  } else if (has(Remedy::unknown) || has(Remedy::wants_more)) {
-    done_at.reset();
-  } else {
+  } else if (!has(Remedy::unknown) && !has(Remedy::wants_more)) {
     healing.state = copies ? HealingState::copying : HealingState::waiting;
-    done_at = std::chrono::ceil<std::chrono::seconds>(std::max(*done_at, now));
-    if (has(Remedy::copy) && plan.remedies.at(Remedy::copy).in_doubt > 0) done_at.reset();
+    auto done_at = now;
+    for (const auto& [remedy, some] : plan.remedies) {
+      done_at = std::max(done_at,
+                         remedy == Remedy::copy ? copies_done_at(some, plan, pace, now) : *some.at);
+    }
+    if (!has(Remedy::copy) || plan.remedies.at(Remedy::copy).in_doubt == 0)
+      healing.done_at = std::chrono::ceil<std::chrono::seconds>(done_at);
   }
-  healing.done_at = done_at;
-  for (const auto& [remedy, some] : plan.remedies) {
-    add_item(healing.sentence, "; ", clause(remedy, some, snapshot, done_at));
-  }
+  for (const auto& [remedy, some] : plan.remedies)
+    add_item(healing.sentence, "; ", clause(remedy, some, snapshot, healing.done_at));
   return healing;
 }
 

@@ -34,8 +34,7 @@ struct Remedied {
 
 struct HealingPlan {
   std::map<Remedy, Remedied> remedies;
-  std::int64_t takers = 0;            ///< Nodes that new replicas may go to.
-  milliseconds snapshot_takes{0};     ///< Of a range of average size.
+  milliseconds per_range{0};          ///< The pace that is expected until one has been seen.
   std::int64_t copied_by_gauges = 0;  ///< The ranges that `with_copies_made` has taken off.
   milliseconds scanner_pass{0};
   MachineOffset machine = {};  ///< The plan is by the machine's clock, as the ends of faults are.

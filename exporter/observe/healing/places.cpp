@@ -1,8 +1,8 @@
 #include "exporter/observe/healing/places.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <map>
+#include <ranges>
 #include <tuple>
 #include <utility>
 
@@ -17,8 +17,7 @@ namespace {
 /// Returns whether the meta or the liveness range has no quorum. No range can then be changed.
 bool cluster_stands_still(const sources::VoterGroups& groups, const Attendance& up) {
   return std::ranges::any_of(groups.named(), [&](const sources::KnownRange& range) {
-    if (range.table != sources::kSystemRanges || has_quorum(groups[range.group], up)) return false;
-    return can_stop_every_table(system_range(range.name));
+    return !has_quorum(groups[range.group], up) && can_stop_every_table(system_range(range));
   });
 }
 
@@ -61,8 +60,7 @@ void add_lacking(std::map<std::string, std::int64_t>& needed,
 }  // namespace
 
 std::int64_t replicas_among(const sources::VoterGroup& group, const Attendance& stores) {
-  return voters_up(group, stores) +
-         std::ranges::count_if(group.others, [&](sources::Slot slot) { return stores[slot] != 0; });
+  return std::ranges::count_if(group.replicas(), [&](auto slot) { return stores[slot] != 0; });
 }
 
 std::map<NodeId, double> room_by_node(const ImpactBasis& basis) {
@@ -123,7 +121,7 @@ RangePlaces ReplicaPlaces::under(const sources::VoterGroup& group,
   RangePlaces places{allocator_.allocate(group, config)};
   places.config = &config;
   places.is_constrained = places.without_place > 0 && !config.constraints.empty() &&
-                          (config.replicas != std::ssize(group.voters) + std::ssize(group.others) ||
+                          (config.replicas != std::ssize(group.replicas()) ||
                            allocator_.allocate(group, kUnconstrained).without_place == 0);
   return places;
 }
@@ -160,9 +158,8 @@ RangePlaces ReplicaPlaces::under_one_of(const sources::VoterGroup& group,
       return !is_met(one) && !known->second;
     });
   }
-  std::vector<RangePlaces> all;
-  all.reserve(configs.size());
-  for (const auto* config : configs) all.push_back(under(group, *config));
+  auto all = configs | std::views::transform([&](const auto* one) { return under(group, *one); }) |
+             std::ranges::to<std::vector>();
   const auto [best, worst] = std::ranges::minmax_element(all, {}, &RangePlaces::without_place);
   if (best->without_place > 0 || worst->without_place == 0) return *best;
   best->in_doubt = true;
@@ -175,9 +172,8 @@ RangePlaces ReplicaPlaces::of_range(const sources::VoterGroup& group,
   auto places = zones.is_hidden          ? under_any(group, *zones.config)
                 : zones.subzones.empty() ? under(group, *zones.config)
                                          : under_one_of(group, zones);
-  const auto others = group.moving ? 0 : std::ssize(group.others);
   places.can_change = !stands_still_ && has_quorum(group, up_);
-  places.dropped = std::ssize(group.voters) + others - places.wanted;
+  places.dropped = std::ssize(placed_replicas(group)) - places.wanted;
   places.shrinks_unsafely =
       places.voters < std::ssize(group.voters) && voters_to_spare(group, steady_) <= 0;
   // The rules of a store whose locality is not known cannot be applied to its replica.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <ranges>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -36,9 +37,6 @@ std::set<NodeId> still_down(const ReplacementMemory& memory) {
   return down;
 }
 
-/// Returns how many replicas of the lost nodes have a place, by the range descriptors.
-std::int64_t copies_to_come(const ReplacementMemory& memory) { return memory.places.to_come(); }
-
 bool is_large(const sources::PlacementPart& placement) {
   return placement.groups.ranges() > kRangesListed;
 }
@@ -52,26 +50,13 @@ std::map<NodeId, std::int64_t> replicas_by_node(const ImpactBasis& basis) {
   return replicas;
 }
 
-/// Returns the nodes of a range's replicas, the voters first.
-std::vector<NodeId> nodes_of(const sources::VoterGroup& group, const Seating& seating) {
-  std::vector<NodeId> nodes;
-  for (const auto slots : {group.voters, group.others}) {
-    for (const auto slot : slots) {
-      if (const auto& node = seating.node(slot)) nodes.push_back(*node);
-    }
-  }
-  return nodes;
-}
-
 /// Compares one range with its previous descriptor. CockroachDB adds the new replica before it
 /// removes the lost one, so the two changes can show in different reads.
-void compare_range(ReplacementMemory& memory, NodesByRange& rebuilt_on, std::int64_t range,
-                   const std::vector<NodeId>& before, const std::vector<NodeId>& now) {
-  const auto is_lost = [&](NodeId id) {
-    const auto found = memory.lost.find(id);
-    return found != memory.lost.end() && !found->second.back_at;
-  };
-  const auto has_left = [&](NodeId id) { return std::ranges::count(now, id) == 0; };
+void compare_range(ReplacementMemory& memory, const std::set<NodeId>& down,
+                   NodesByRange& rebuilt_on, std::int64_t range, const std::vector<NodeId>& before,
+                   const std::vector<NodeId>& now) {
+  const auto is_lost = [&](NodeId id) { return down.contains(id); };
+  const auto has_left = [&](NodeId id) { return !std::ranges::contains(now, id); };
   if (const auto marked = rebuilt_on.find(range); marked != rebuilt_on.end()) {
     std::erase_if(marked->second, has_left);
     if (marked->second.empty()) rebuilt_on.erase(marked);
@@ -80,7 +65,7 @@ void compare_range(ReplacementMemory& memory, NodesByRange& rebuilt_on, std::int
   auto& arriving = memory.arriving[range];
   std::erase_if(arriving, has_left);
   std::ranges::copy_if(now, std::back_inserter(arriving),
-                       [&](NodeId id) { return std::ranges::count(before, id) == 0; });
+                       [&](NodeId id) { return !std::ranges::contains(before, id); });
   for (const auto id : before) {
     if (!is_lost(id) || !has_left(id) || arriving.empty()) continue;
     ++memory.lost.at(id).replicas;
@@ -100,12 +85,14 @@ void compare_ranges(ReplacementMemory& memory, const ImpactBasis& basis) {
   const Seating seating_now{now, basis.stores};
   std::unordered_map<std::int64_t, std::size_t> group_before;
   for (const auto& range : before.named()) group_before.emplace(range.id, range.group);
+  const auto down = still_down(memory);
   auto rebuilt_on = memory.rebuilt_on ? *memory.rebuilt_on : NodesByRange{};
   for (const auto& range : now.named()) {
     const auto known = group_before.find(range.id);
     if (known == group_before.end()) continue;
-    compare_range(memory, rebuilt_on, range.id, nodes_of(before[known->second], seating_before),
-                  nodes_of(now[range.group], seating_now));
+    compare_range(memory, down, rebuilt_on, range.id,
+                  seating_before.nodes_at(before[known->second].replicas()),
+                  seating_now.nodes_at(now[range.group].replicas()));
   }
   memory.rebuilt_on = std::make_shared<const NodesByRange>(std::move(rebuilt_on));
 }
@@ -114,8 +101,7 @@ void compare_ranges(ReplacementMemory& memory, const ImpactBasis& basis) {
 /// with that until it notices a loss, and the descriptors may show it later still.
 bool is_too_soon_to_rebuild(const ReplacementMemory& memory, MachineOffset machine,
                             ObserverTime now) {
-  return std::ranges::all_of(memory.lost, [&](const auto& entry) {
-    const NodeLoss& node = entry.second;
+  return std::ranges::all_of(std::views::values(memory.lost), [&](const NodeLoss& node) {
     return node.back_at || (as_wall(node.dead_at) > machine.time_at(now) + kCopiesBeforeDeadMax &&
                             now - node.down_since < kCopiesBeforeDeadMax);
   });
@@ -148,8 +134,8 @@ void follow_returns(ReplacementMemory& memory, const ClusterSnapshot& snapshot, 
   const bool all_back = still_down(memory).empty();
   std::erase_if(memory.lost, [&](const auto& entry) {
     const NodeLoss& node = entry.second;
-    const auto view = std::ranges::find(snapshot.nodes, entry.first, &NodeView::id);
-    if (view == snapshot.nodes.end()) return true;
+    const auto* view = find_node(snapshot.nodes, entry.first);
+    if (view == nullptr) return true;
     if (view->liveness.state == Liveness::decommissioned && node.left == 0) return true;
     return node.back_at && (rebuilt_of(node) + memory.ahead == 0 ||
                             (all_back && now - *node.back_at >= kKeptAfterReturn));
@@ -178,7 +164,7 @@ void follow_losses(ReplacementMemory& memory, const ClusterSnapshot& snapshot,
     if (!still_down(memory).contains(view.id)) {
       const auto held = replicas[view.id];
       if (held == 0 || liveness.state == Liveness::decommissioned) continue;
-      if (copies_to_come(memory) == 0) begin_new_count(memory);
+      if (memory.places.to_come() == 0) begin_new_count(memory);
       memory.lost[view.id] = {held, held, now};
     }
     if (liveness.expires_at && dead_after)
@@ -256,16 +242,16 @@ ReplacementMemory follow_replacement(ReplacementMemory memory, const ClusterSnap
   }
   if (down.empty()) return memory;
   if (is_large(*basis.placement)) count_gauges(memory, snapshot, readings);
-  memory.ahead = std::min(memory.ahead, copies_to_come(memory));
+  memory.ahead = std::min(memory.ahead, memory.places.to_come());
   return memory;
 }
 
 bool may_begin_to_copy(const ReplacementMemory& memory, ClusterTime now) {
-  return copies_to_come(memory) > 0 && std::ranges::any_of(memory.lost, [&](const auto& entry) {
-           const NodeLoss& node = entry.second;
-           return !node.back_at && node.dead_at > now &&
-                  *node.dead_at - now <= kCopiesBeforeDeadMax;
-         });
+  const auto is_nearly_dead = [&](const NodeLoss& node) {
+    return !node.back_at && node.dead_at > now && *node.dead_at - now <= kCopiesBeforeDeadMax;
+  };
+  return memory.places.to_come() > 0 &&
+         std::ranges::any_of(std::views::values(memory.lost), is_nearly_dead);
 }
 
 void show_counted_replicas(ClusterSnapshot& snapshot, const ImpactBasis& basis) {

@@ -1,7 +1,6 @@
 #include "exporter/observe/healing/zone_rules.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
 #include "common/base/text.hpp"
@@ -69,9 +68,8 @@ ZoneRules::ZoneRules(const ImpactBasis& basis)
     kind_at_.push_back(kind_of.try_emplace(store.id, otherwise).first->second);
 }
 
-std::size_t ZoneRules::add_kind(const NodeRecord& node, std::vector<std::string> attributes) {
-  auto labels = std::move(attributes);
-  std::ranges::move(attributes_of(zones_.node_attributes, node.id), std::back_inserter(labels));
+std::size_t ZoneRules::add_kind(const NodeRecord& node, std::vector<std::string> labels) {
+  labels.append_range(attributes_of(zones_.node_attributes, node.id));
   for (const auto tier : split(node.locality, ',')) {
     if (!tier.empty()) labels.emplace_back(tier);
   }
@@ -173,10 +171,8 @@ bool ZoneRules::meets_constraints(const sources::VoterGroup& group,
   for (std::size_t i = 0; i < config.constraints.size(); ++i) {
     const auto& one = config.constraints[i];
     const auto fits = [&](sources::Slot slot) { return (by_kind[kind_at(slot)] >> i & 1U) != 0; };
-    const auto others = one.of_voters ? std::span<const sources::Slot>{} : group.others;
-    const auto all = std::ssize(group.voters) + std::ssize(others);
-    if (std::ranges::count_if(group.voters, fits) + std::ranges::count_if(others, fits) <
-        (one.replicas > 0 ? one.replicas : all))
+    const auto slots = one.of_voters ? group.voters : group.replicas();
+    if (std::ranges::count_if(slots, fits) < (one.replicas > 0 ? one.replicas : std::ssize(slots)))
       return false;
   }
   return true;

@@ -84,7 +84,7 @@ class ZoneRules {
 
  private:
   [[nodiscard]] RangeZones with_own(RangeZones inherited, std::int64_t table) const;
-  std::size_t add_kind(const NodeRecord& node, std::vector<std::string> attributes);
+  std::size_t add_kind(const NodeRecord& node, std::vector<std::string> labels);
 
   const sources::PlacementPart& placement_;
   const sources::ZonesPart& zones_;

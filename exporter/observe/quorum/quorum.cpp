@@ -81,6 +81,15 @@ Seating::Seating(const sources::VoterGroups& groups, const StoreOwners& stores) 
   }
 }
 
+std::vector<NodeId> Seating::nodes_at(std::span<const sources::Slot> slots) const {
+  std::vector<NodeId> nodes;
+  nodes.reserve(slots.size());
+  for (const auto slot : slots) {
+    if (nodes_[slot]) nodes.push_back(*nodes_[slot]);
+  }
+  return nodes;
+}
+
 bool Seating::is_known(const sources::VoterGroup& group) const {
   return std::ranges::none_of(group.voters, [&](auto slot) { return unknown_.contains(slot); });
 }

@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <vector>
 
 #include "exporter/sources/placement.hpp"
@@ -29,6 +30,8 @@ class Seating {
   /// Empty, which counts as lost: the store is lost, or belongs to no known node.
   [[nodiscard]] const std::optional<NodeId>& node(sources::Slot slot) const { return nodes_[slot]; }
   [[nodiscard]] const std::vector<std::optional<NodeId>>& nodes() const { return nodes_; }
+  /// Returns the nodes of these slots in their order, without those that count as lost.
+  [[nodiscard]] std::vector<NodeId> nodes_at(std::span<const sources::Slot> slots) const;
   /// Whether the store of each voter belongs to a known node, in the group or in all.
   [[nodiscard]] bool is_known(const sources::VoterGroup& group) const;
   [[nodiscard]] bool is_known() const { return unknown_.empty(); }
