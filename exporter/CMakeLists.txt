@@ -22,7 +22,7 @@ faultline_library(faultline_exporter_observe
     probe/probe.cpp probe/probe_ledger.cpp probe/probe_table.cpp questions/ask.cpp reservations/reservation_store.cpp
     reservations/reservation_table.cpp reservations/reservations.cpp safety/conditions.cpp safety/decommission.cpp safety/evidence.cpp
     safety/impact.cpp safety/restart_plan.cpp safety/survival.cpp safety/overview.cpp safety/rebuild_forecast.cpp safety/remedy.cpp
-    safety/lost_goals.cpp safety/replica_moves.cpp
+    safety/finding.cpp safety/lost_goals.cpp safety/replica_moves.cpp
     sources/cluster_log.cpp sources/containers.cpp sources/drains.cpp sources/gateway_session.cpp sources/gossip.cpp sources/kv_status.cpp
     sources/lease_watch.cpp sources/leaseholder_desk.cpp sources/leaseholders.cpp sources/node_http.cpp sources/node_metrics.cpp
     sources/node_pages.cpp sources/placement.cpp sources/process.cpp sources/roster.cpp sources/statement_counts.cpp sources/table_names.cpp
