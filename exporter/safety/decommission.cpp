@@ -53,91 +53,80 @@ struct Moves {
   bool space_known = true;
 };
 
+/// Spreads so many copies of `bytes` each over the `free` nodes.
+void spread(Moves& moves, double bytes, std::int64_t copies, const std::vector<NodeId>& free) {
+  const auto all = bytes * static_cast<double>(copies);
+  moves.copied += all;
+  double room = 0;
+  for (const auto id : free) room += moves.takers[id].room;
+  for (const auto id : free) {
+    auto& taker = moves.takers[id];
+    taker.expected += all * taker.room / std::max(room, 1.0);
+    if (std::ssize(free) == copies) taker.forced += bytes;
+  }
+}
+
+/// Counts ranges by why they go on with fewer replicas, or have no place.
+void count_shortfall(Moves& moves, const sources::PlacementPart& placement,
+                     const observe::ZonedRanges& some, const observe::RangePlaces& range) {
+  const bool is_system = some.table == sources::kSystemRanges;
+  const auto voters = std::ssize(placement.groups[some.group].voters);
+  // A range that is between two sizes drops a replica, and still has all that it wants.
+  if (range.dropped > 0 && range.wanted != range.config->replicas) {
+    (is_system ? moves.reduced : moves.users_reduced) += some.ranges;
+    if (!is_system) moves.reduced_to = std::max(moves.reduced_to, range.wanted);
+  }
+  if (range.without_place == 0) return;
+  if (range.is_constrained) {
+    const bool is_users = !is_system && placement.database_of(some.table) != sql::kProbeDatabase;
+    if (moves.constrained == 0 || is_users)
+      moves.one_constrained = {some.table, 0, 0, {range.config}};
+    moves.constrained += some.ranges;
+  } else if (range.config->replicas == 0 && voters % 2 == 0 && voters > observe::kVotersLeast &&
+             range.dropped == 0 && range.without_place == 1) {
+    moves.in_change += some.ranges;
+  } else {
+    moves.too_few_nodes += some.ranges;
+    moves.replicas_needed = std::max(moves.replicas_needed, range.wanted);
+  }
+}
+
 /// Works out the `Moves` of the leaving nodes, one group of ranges at a time.
-class MoveCounter {
- public:
-  MoveCounter(const ImpactBasis& basis, const observe::ReplicaPlaces& places)
-      : placement_(*basis.placement),
-        places_(places),
-        leaves_(places.seating().attendance(places.roles().leaving)),
-        replica_bytes_(leaves_.size()) {
-    auto room = observe::room_by_node(basis);
-    for (const auto id : places.roles().takers) {
-      moves_.space_known = moves_.space_known && room.contains(id);
-      moves_.takers[id].room = room[id];
-      moves_.room += room[id];
-    }
-    for (std::size_t slot = 0; slot < leaves_.size(); ++slot) {
-      if (leaves_[slot] == 0) continue;
-      const auto& store = placement_.groups.stores()[slot];
-      const auto space = placement_.space.find(store.id);
-      moves_.space_known = moves_.space_known && space != placement_.space.end();
-      if (space == placement_.space.end()) continue;
-      const auto used = static_cast<double>(std::max<std::int64_t>(space->second.used, 0));
-      moves_.bytes += used;
-      replica_bytes_[slot] = used / static_cast<double>(store.voters + store.others);
-    }
+Moves count_moves(const ImpactBasis& basis, const observe::ReplicaPlaces& places) {
+  const auto& placement = *basis.placement;
+  const auto leaves = places.seating().attendance(places.roles().leaving);
+  Moves moves;
+  auto room = observe::room_by_node(basis);
+  for (const auto id : places.roles().takers) {
+    if (!room.contains(id)) moves.space_known = false;
+    moves.takers[id].room = room[id];
+    moves.room += room[id];
   }
-
-  [[nodiscard]] Moves count() && {
-    places_.visit([&](const auto& group) { return observe::replicas_among(group, leaves_) > 0; },
-                  [&](const auto& some, const auto& range) { add(some, range); });
-    return std::move(moves_);
+  std::vector<double> replica_bytes(leaves.size());  // Indexed by slot.
+  for (std::size_t slot = 0; slot < leaves.size(); ++slot) {
+    if (leaves[slot] == 0) continue;
+    const auto& store = placement.groups.stores()[slot];
+    const auto space = placement.space.find(store.id);
+    moves.space_known = moves.space_known && space != placement.space.end();
+    if (space == placement.space.end()) continue;
+    const auto used = static_cast<double>(std::max<std::int64_t>(space->second.used, 0));
+    moves.bytes += used;
+    replica_bytes[slot] = used / static_cast<double>(store.voters + store.others);
   }
-
- private:
-  void add(const observe::ZonedRanges& some, const observe::RangePlaces& range) {
-    const auto group = placement_.groups[some.group];
-    const auto ranges = some.ranges;
+  const auto add = [&](const observe::ZonedRanges& some, const observe::RangePlaces& range) {
+    count_shortfall(moves, placement, some, range);
+    if (some.zones.is_hidden && range.copies > 0) moves.relies_on_hidden = true;
+    if (range.without_place > 0) return;
+    const auto group = placement.groups[some.group];
     double bytes = 0;
-    for (const auto slots : {group.voters, group.others}) {
-      for (const auto slot : slots) bytes += replica_bytes_[slot] * static_cast<double>(ranges);
-    }
-    const auto voters = std::ssize(group.voters);
-    // A range that is between two sizes drops a replica, and still has all that it wants.
-    if (range.dropped > 0 && range.wanted != range.config->replicas) {
-      const bool is_system = some.table == sources::kSystemRanges;
-      (is_system ? moves_.reduced : moves_.users_reduced) += ranges;
-      if (!is_system) moves_.reduced_to = std::max(moves_.reduced_to, range.wanted);
-    }
-    moves_.relies_on_hidden = moves_.relies_on_hidden || (some.zones.is_hidden && range.copies > 0);
-    if (range.without_place == 0) {
-      spread(bytes / static_cast<double>(observe::replicas_among(group, leaves_)), range.copies,
-             places_.allocator().free_nodes(group, range.kinds));
-    } else if (range.is_constrained) {
-      const bool is_users = some.table != sources::kSystemRanges &&
-                            placement_.database_of(some.table) != sql::kProbeDatabase;
-      if (moves_.constrained == 0 || is_users)
-        moves_.one_constrained = {some.table, 0, 0, {range.config}};
-      moves_.constrained += ranges;
-    } else if (range.config->replicas == 0 && voters % 2 == 0 && voters > observe::kVotersLeast &&
-               range.dropped == 0 && range.without_place == 1) {
-      moves_.in_change += ranges;
-    } else {
-      moves_.too_few_nodes += ranges;
-      moves_.replicas_needed = std::max(moves_.replicas_needed, range.wanted);
-    }
-  }
-
-  /// Spreads so many copies of `bytes` each over the `free` nodes.
-  void spread(double bytes, std::int64_t copies, const std::vector<NodeId>& free) {
-    const auto all = bytes * static_cast<double>(copies);
-    moves_.copied += all;
-    double room = 0;
-    for (const auto id : free) room += moves_.takers[id].room;
-    for (const auto id : free) {
-      auto& taker = moves_.takers[id];
-      taker.expected += all * taker.room / std::max(room, 1.0);
-      if (std::ssize(free) == copies) taker.forced += bytes;
-    }
-  }
-
-  const sources::PlacementPart& placement_;
-  const observe::ReplicaPlaces& places_;
-  observe::Attendance leaves_;
-  std::vector<double> replica_bytes_;  ///< Indexed by slot.
-  Moves moves_;
-};
+    for (const auto slot : group.replicas())
+      bytes += replica_bytes[slot] * static_cast<double>(some.ranges);
+    spread(moves, bytes / static_cast<double>(observe::replicas_among(group, leaves)), range.copies,
+           places.allocator().free_nodes(group, range.kinds));
+  };
+  places.visit([&](const auto& group) { return observe::replicas_among(group, leaves) > 0; }, add);
+  return moves;
+}
 
 struct Conclusion {
   YesNo answer = YesNo::cannot_tell;
@@ -160,7 +149,7 @@ std::string how_to_make_room(const observe::NodePlaces& found, const observe::No
   return step_to_add(text);
 }
 
-std::string how_to_check_zones(const std::set<NodeId>& leaving) {
+std::string how_to_check_zones(const std::vector<NodeId>& leaving) {
   std::string command = "`cockroach node decommission";
   for (const auto id : leaving) command += " " + std::to_string(id.value);
   return command + " --dry-run` checks the zone constraints";
@@ -169,12 +158,11 @@ std::string how_to_check_zones(const std::set<NodeId>& leaving) {
 /// Returns whether ranges whose num_replicas is not seen may still be growing to five voters. By
 /// default every system range wants five, except those of the time series.
 bool may_be_growing(const sources::VoterGroups& groups) {
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    if (std::ssize(groups[i].voters) == kVotersOfSystemRanges - 1) return true;
+  for (const auto sample : groups.samples()) {
+    if (std::ssize(groups[sample].voters) == kVotersOfSystemRanges - 1) return true;
   }
   return std::ranges::any_of(groups.named(), [&](const sources::KnownRange& range) {
-    const auto kind =
-        range.table == sources::kSystemRanges ? observe::system_range(range.name) : "";
+    const auto kind = observe::system_range(range);
     return !kind.empty() && kind != "timeseries" &&
            std::ssize(groups[range.group].voters) < kVotersOfSystemRanges;
   });
@@ -229,85 +217,10 @@ std::string why_in_doubt(const ImpactBasis& basis, const observe::NodePlaces& fo
                              : ", which Faultline's SQL user may not see");
 }
 
-/// Returns a conclusion if nodes are or may be too few; nothing if every replica has a place.
-std::optional<Conclusion> by_count(const ImpactBasis& basis, const observe::NodePlaces& found,
-                                   const Moves& moves, const observe::ReplicaPlaces& places,
-                                   const std::set<NodeId>& leaving) {
-  const auto& roles = places.roles();
-  const auto names = node_names({leaving.begin(), leaving.end()});
-  const auto left =
-      (moves.takers.empty() ? "no node" : "only " + counted(std::ssize(moves.takers), "node")) +
-      " would be left to take replicas";
-  const auto add = how_to_make_room(found, roles);
-  const auto full =
-      roles.full.empty()
-          ? ""
-          : "; " + nodes_with_verb({roles.full.begin(), roles.full.end()}, "is", "are") + " full";
-  if (found.without_quorum > 0) {
-    return Conclusion{
-        YesNo::no,
-        "there is no quorum to move " + counted(found.without_quorum, "range") + " off " + names,
-        with_step("Ask again when all ranges have quorum", basis,
-                  {leaving.begin(), leaving.end()})};
-  }
-  if (found.shrink_unsafely > 0) {
-    return Conclusion{YesNo::no,
-                      counted(found.shrink_unsafely, "range") +
-                          " would shrink with no live voter to spare, and would lose quorum if "
-                          "CockroachDB removed a live voter first",
-                      add};
-  }
-  if (moves.too_few_nodes > 0) {
-    return Conclusion{YesNo::no,
-                      left + ", too few for " + counted(moves.too_few_nodes, "range") +
-                          " with up to " + counted(moves.replicas_needed, "replica") + full,
-                      add};
-  }
-  if (moves.constrained > 0)
-    return Conclusion{YesNo::no, why_constrained(moves, places) + full, add};
-  if (moves.in_change > 0) {
-    return Conclusion{YesNo::cannot_tell,
-                      left + ", and the even number of voters of " +
-                          counted(moves.in_change, "range") + " may or may not be meant to stay",
-                      "If their num_replicas is even, add a node. Otherwise replicas "
-                      "are moving, so ask again in a minute"};
-  }
-  if (may_grow_and_shrink(basis, places)) {
-    return Conclusion{YesNo::cannot_tell,
-                      "ranges may still be growing to five voters, and would then shrink with no "
-                      "live voter to spare",
-                      "Ask again when the replicas of the nodes that are down are re-replicated"};
-  }
-  if (found.stalled > 0) {
-    return Conclusion{
-        YesNo::cannot_tell,
-        "the cluster does not use the nodes that could take " + counted(found.stalled, "range"),
-        step_to_add("a node with the locality of " + names) + ". " + how_to_check_zones(leaving)};
-  }
-  if (found.in_doubt > 0) {
-    const auto nodes = report::more_nodes(found.to_end_doubt);
-    return Conclusion{
-        YesNo::cannot_tell, why_in_doubt(basis, found),
-        how_to_check_zones(leaving) +
-            (found.to_end_doubt.empty() ? "" : ". Or add " + nodes + ", and ask again")};
-  }
-  if (!basis.differences.unsplit.empty()) {
-    return Conclusion{YesNo::cannot_tell,
-                      basis.differences.unsplit +
-                          " still shares a range with a table whose zone configuration differs",
-                      "Ask again in a minute. " + how_to_check_zones(leaving)};
-  }
-  if (std::ssize(roles.takers) + std::ssize(roles.full) >= observe::kVotersLeast ||
-      (basis.zones && basis.zones->is_complete))
-    return std::nullopt;
-  return Conclusion{YesNo::cannot_tell,
-                    left + ", which is enough only if num_replicas is below 3 everywhere",
-                    how_to_check_zones(leaving)};
-}
-
 Conclusion by_space(const Moves& moves, const std::string& replicas, const std::string& names) {
+  using enum YesNo;
   if (!moves.space_known) {
-    return {YesNo::cannot_tell,
+    return {cannot_tell,
             "there are enough nodes for the " + replicas + " of " + names +
                 ", but not every store's space is known",
             "`faultline doctor` says whether crdb_internal.kv_store_status can be read"};
@@ -321,26 +234,90 @@ Conclusion by_space(const Moves& moves, const std::string& replicas, const std::
     if (taker.expected > taker.room) tight.push_back(id);
   }
   const auto add = step_to_add("a node or disk space");
-  if (moves.copied > moves.room) {
-    return {YesNo::no, load + " do not fit: the other nodes have " + free, add};
-  }
+  if (moves.copied > moves.room)
+    return {no, load + " do not fit: the other nodes have " + free, add};
   if (!overfull.empty()) {
     const auto full = node_names(overfull) + ", where there is not enough space";
-    return {YesNo::no, "some of " + load + " can only go to " + full, add};
+    return {no, "some of " + load + " can only go to " + full, add};
   }
-  if (!tight.empty()) {
-    return {YesNo::cannot_tell, load + " may fill " + node_names(tight), add};
+  if (!tight.empty()) return {cannot_tell, load + " may fill " + node_names(tight), add};
+  return {yes, "the other " + counted(std::ssize(moves.takers), "node") + " can take " + load +
+                   ", and have " + free};
+}
+
+/// Returns whether the nodes are enough, and if every replica has a place, whether the space is.
+Conclusion conclude(const ImpactBasis& basis, const observe::NodePlaces& found, const Moves& moves,
+                    const observe::ReplicaPlaces& places, const std::vector<NodeId>& leaving) {
+  using enum YesNo;
+  const auto& roles = places.roles();
+  const auto names = node_names(leaving);
+  if (found.replicas == 0) return {yes, "no replica is on " + names};
+  const auto left =
+      (moves.takers.empty() ? "no node" : "only " + counted(std::ssize(moves.takers), "node")) +
+      " would be left to take replicas";
+  const auto add = how_to_make_room(found, roles);
+  const auto check_zones = how_to_check_zones(leaving);
+  const std::vector full_nodes{std::from_range, roles.full};
+  const auto full =
+      roles.full.empty() ? "" : "; " + nodes_with_verb(full_nodes, "is", "are") + " full";
+  if (found.without_quorum > 0) {
+    return {
+        no,
+        "there is no quorum to move " + counted(found.without_quorum, "range") + " off " + names,
+        with_step("Ask again when all ranges have quorum", basis, leaving)};
   }
-  return {YesNo::yes, "the other " + counted(std::ssize(moves.takers), "node") + " can take " +
-                          load + ", and have " + free};
+  if (found.shrink_unsafely > 0) {
+    return {no,
+            counted(found.shrink_unsafely, "range") +
+                " would shrink with no live voter to spare, and would lose quorum if CockroachDB "
+                "removed a live voter first",
+            add};
+  }
+  if (moves.too_few_nodes > 0) {
+    const auto ranges = counted(moves.too_few_nodes, "range") + " with up to " +
+                        counted(moves.replicas_needed, "replica");
+    return {no, left + ", too few for " + ranges + full, add};
+  }
+  if (moves.constrained > 0) return {no, why_constrained(moves, places) + full, add};
+  if (moves.in_change > 0) {
+    return {cannot_tell,
+            left + ", and the even number of voters of " + counted(moves.in_change, "range") +
+                " may or may not be meant to stay",
+            "If their num_replicas is even, add a node. Otherwise replicas are moving, so ask "
+            "again in a minute"};
+  }
+  if (may_grow_and_shrink(basis, places)) {
+    return {cannot_tell,
+            "ranges may still be growing to five voters, and would then shrink with no live voter "
+            "to spare",
+            "Ask again when the replicas of the nodes that are down are re-replicated"};
+  }
+  if (found.stalled > 0) {
+    return {cannot_tell,
+            "the cluster does not use the nodes that could take " + counted(found.stalled, "range"),
+            step_to_add("a node with the locality of " + names) + ". " + check_zones};
+  }
+  if (found.in_doubt > 0) {
+    const auto or_add = ". Or add " + report::more_nodes(found.to_end_doubt) + ", and ask again";
+    return {cannot_tell, why_in_doubt(basis, found),
+            check_zones + (found.to_end_doubt.empty() ? "" : or_add)};
+  }
+  if (const auto& table = basis.differences.unsplit; !table.empty()) {
+    return {cannot_tell,
+            table + " still shares a range with a table whose zone configuration differs",
+            "Ask again in a minute. " + check_zones};
+  }
+  if (std::ssize(roles.takers) + std::ssize(roles.full) >= observe::kVotersLeast ||
+      (basis.zones && basis.zones->is_complete))
+    return by_space(moves, counted(found.replicas, "replica"), names);
+  return {cannot_tell, left + ", which is enough only if num_replicas is below 3 everywhere",
+          check_zones};
 }
 
 /// Returns a no if the replicas of nodes that are down could only have gone to the `asked` nodes.
 std::optional<Conclusion> by_absent_nodes(const ImpactBasis& basis, const std::set<NodeId>& asked) {
-  std::set<NodeId> down;
-  for (const auto& node : basis.nodes) {
-    if (node.is_member() && !node.runs() && !asked.contains(node.id)) down.insert(node.id);
-  }
+  const auto down = basis.nodes_where(
+      [&](auto& node) { return node.is_member() && !node.runs() && !asked.contains(node.id); });
   if (down.empty()) return std::nullopt;
   const auto before = observe::ReplicaPlaces{basis, {.recommissioned = asked}}.of_nodes(down);
   const auto after = observe::ReplicaPlaces{basis, {.decommissioned = asked}}.of_nodes(down);
@@ -405,23 +382,16 @@ Result<Decommission> decommission(const ImpactBasis& known, const ImpactQuestion
     found.wait_for = judge::step_text({ProblemCode::not_read});
     return found;
   }
-  std::set<NodeId> leaving{question.nodes.begin(), question.nodes.end()};
-  for (const auto& absence : basis.absences) {
-    if (absence.code == ReasonCode::decommissioning) leaving.insert(absence.node);
-  }
+  auto leaving = basis.absent_for(ReasonCode::decommissioning);
+  leaving.insert_range(question.nodes);
   auto busy = up_nodes(basis);
   std::erase_if(busy,
                 [&](NodeId id) { return list->nodes.proven.contains(id) || leaving.contains(id); });
   const observe::ReplicaPlaces places{basis, {.decommissioned = leaving, .busy = busy}};
   found.takers.assign(places.roles().takers.begin(), places.roles().takers.end());
   const auto placed = places.of_nodes(leaving);
-  const auto moves = MoveCounter{basis, places}.count();
-  const auto names = node_names({leaving.begin(), leaving.end()});
-  auto conclusion =
-      placed.replicas == 0
-          ? Conclusion{YesNo::yes, "no replica is on " + names}
-          : by_count(basis, placed, moves, places, leaving)
-                .value_or(by_space(moves, counted(placed.replicas, "replica"), names));
+  const auto moves = count_moves(basis, places);
+  auto conclusion = conclude(basis, placed, moves, places, {leaving.begin(), leaving.end()});
   if (conclusion.answer == YesNo::yes) {
     conclusion.reason.insert(0, "decommissioning cannot be undone, but ");
     conclusion =

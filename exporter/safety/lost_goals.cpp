@@ -1,7 +1,9 @@
 #include "exporter/safety/lost_goals.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <map>
+#include <ranges>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -19,11 +21,8 @@ using VoterPlaces = std::vector<std::string_view>;
 bool can_be_spread(VoterPlaces places, std::int64_t voters) {
   std::ranges::sort(places);
   std::int64_t chosen = 0;
-  for (auto first = places.begin(); first != places.end();) {
-    const auto last = std::upper_bound(first, places.end(), *first);
-    chosen += std::min<std::int64_t>(last - first, (voters - 1) / 2);
-    first = last;
-  }
+  for (const auto same : places | std::views::chunk_by(std::equal_to{}))
+    chosen += std::min<std::int64_t>(std::ssize(same), (voters - 1) / 2);
   return chosen >= voters;
 }
 
@@ -37,7 +36,7 @@ std::set<std::string> databases_that_lose(const observe::ImpactBasis& basis,
     VoterPlaces now;
     for (const auto slot : group.voters)
       now.emplace_back(rules.kinds()[rules.kind_at(slot)].*place);
-    return std::ranges::count(now, "") == 0 && can_be_spread(now, std::ssize(group.voters));
+    return !std::ranges::contains(now, "") && can_be_spread(now, std::ssize(group.voters));
   };
   const auto leaves = places.seating().attendance(places.roles().leaving);
   std::set<std::pair<std::int64_t, std::size_t>> losing;  // Tables and groups.
@@ -48,7 +47,7 @@ std::set<std::string> databases_that_lose(const observe::ImpactBasis& basis,
       [&](const observe::ZonedRanges& some, const observe::RangePlaces& range) {
         VoterPlaces then;
         for (const auto kind : range.voter_kinds) then.emplace_back(rules.kinds()[kind].*place);
-        if (std::ranges::count(then, "") == 0 && !can_be_spread(then, range.voters))
+        if (!std::ranges::contains(then, "") && !can_be_spread(then, range.voters))
           losing.emplace(some.table, some.group);
       });
   if (losing.empty()) return {};

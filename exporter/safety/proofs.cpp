@@ -170,7 +170,7 @@ class Prover {
   [[nodiscard]] bool has_settled(const observe::NodeRecord& node) const {
     if (seen_.placement == nullptr) return false;
     const auto& groups = seen_.placement->groups;
-    for (std::size_t i = 0; i < groups.size(); ++i) {
+    for (const auto i : groups.samples()) {
       if (groups[i].moving || groups[i].voters.size() % 2 == 0) return false;
     }
     if (!seen_.cluster_clock || !seen_.placement_read_at || !node.started_at) return false;

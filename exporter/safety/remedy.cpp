@@ -19,7 +19,6 @@ namespace {
 using observe::ImpactBasis;
 using sources::VoterGroup;
 
-constexpr std::string_view kWaitingIsUseless = "Waiting will not help: ";
 constexpr auto kOneByOne = "Stop them one after another, and ask before each one";
 
 /// Says why ranges stand in the way even when all nodes are back. The worst comes first,
@@ -42,90 +41,63 @@ struct Causes {
   std::set<NodeId> lost;    ///< The nodes that have such a voter and cannot return.
 };
 
-/// Returns the nodes that are there or can return. One whose address another node has taken cannot.
-std::set<NodeId> lasting_nodes(const QuorumRefusal& refusal, const ImpactBasis& basis) {
-  auto nodes = refusal.present;
-  for (const auto& node : basis.nodes) {
-    if (!observe::cannot_return(node, basis)) nodes.insert(node.id);
-  }
-  return nodes;
+/// Says why a group stands in the way. `lasts` has the stores that are there or can return, and
+/// `free` counts the nodes that could take a voter.
+Shortage shortage_of(const VoterGroup& group, const observe::Attendance& lasts, std::int64_t free,
+                     const QuorumRefusal& refusal, const ImpactBasis& basis) {
+  using enum Shortage;
+  const auto voters = observe::voters_up(group, lasts);
+  if (!observe::has_quorum(group, lasts)) return quorum_gone;
+  if (voters + free < observe::kVotersLeast) return no_free_node;
+  if (voters < std::ssize(group.voters)) return free > 0 ? voter_lost : no_free_node;
+  // CockroachDB keeps one voter or an odd number of them, except while it copies a range.
+  if (voters < observe::kVotersLeast && (voters > 1 || group.moving)) return being_copied;
+  if (voters == 1 && basis.underreplicated > 0) return single_voter;
+  return voters > 1 && refusal.stopping.size() > 1 ? too_many_stop : too_few_asked;
 }
 
 /// Goes through the ranges that stand in the way, and collects their `Causes`.
-class CauseFinder {
- public:
-  CauseFinder(const QuorumRefusal& refusal, const ImpactBasis& basis)
-      : refusal_(refusal),
-        basis_(basis),
-        seating_(basis.placement->groups, basis.stores),
-        lasting_(lasting_nodes(refusal, basis)),
-        lasts_(seating_.attendance(lasting_)),
-        places_(basis) {}
-
-  [[nodiscard]] Causes find() && {
-    const auto objects_now = refusal_.test_with(refusal_.present);
-    const auto objects_with_all = refusal_.test_with(lasting_);
-    const auto& groups = basis_.placement->groups;
-    std::vector<bool> is_short(groups.size());
-    for (std::size_t i = 0; i < groups.size(); ++i) {
-      const auto group = groups[i];
-      if (!objects_now(group)) continue;
-      is_short[i] = objects_with_all(group);
-      add_needed_nodes(group);
-    }
-    places_.rules().visit(
-        [&](std::size_t group) { return is_short[group]; },
-        [&](const observe::ZonedRanges& some) { add_shortage(groups[some.group], some.zones); });
-    return std::move(causes_);
-  }
-
- private:
-  [[nodiscard]] Shortage shortage_of(const VoterGroup& group, std::int64_t free) const {
-    const auto voters = observe::voters_up(group, lasts_);
-    if (!observe::has_quorum(group, lasts_)) return Shortage::quorum_gone;
-    if (voters + free < observe::kVotersLeast) return Shortage::no_free_node;
-    if (voters < std::ssize(group.voters))
-      return free > 0 ? Shortage::voter_lost : Shortage::no_free_node;
-    // CockroachDB keeps one voter or an odd number of them, except while it copies a range.
-    if (voters < observe::kVotersLeast && (voters > 1 || group.moving))
-      return Shortage::being_copied;
-    if (voters == 1 && basis_.underreplicated > 0) return Shortage::single_voter;
-    return voters > 1 && refusal_.stopping.size() > 1 ? Shortage::too_many_stop
-                                                      : Shortage::too_few_asked;
-  }
-
-  void add_shortage(const VoterGroup& group, const observe::RangeZones& zones) {
-    const bool is_known = !zones.is_hidden && zones.subzones.empty();
-    const auto room = places_.allocator().room_for_voters(
-        group, is_known ? *zones.config : observe::kUnconstrained);
-    const auto shortage = shortage_of(group, room.nodes);
-    if (causes_.shortage && *causes_.shortage <= shortage) return;
-    causes_.shortage = shortage;
-    const auto places = observe::voters_up(group, lasts_) + room.nodes;
-    causes_.to_add = {std::max<std::int64_t>(1, observe::kVotersLeast - places), room.locality};
-  }
-
-  void add_needed_nodes(const VoterGroup& group) {
+Causes find_causes(const QuorumRefusal& refusal, const ImpactBasis& basis) {
+  const auto& groups = basis.placement->groups;
+  const observe::ReplicaPlaces places{basis};
+  // The nodes that are there or can return. One whose address another node has taken cannot.
+  const auto lasting = basis.nodes_where([&](const observe::NodeRecord& node) {
+    return refusal.present.contains(node.id) || !observe::cannot_return(node, basis);
+  });
+  const auto lasts = places.seating().attendance(lasting);
+  const auto objects_now = refusal.test_with(refusal.present);
+  const auto objects_with_all = refusal.test_with(lasting);
+  Causes causes;
+  std::vector<bool> is_short(groups.size());
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    const auto group = groups[i];
+    if (!objects_now(group)) continue;
+    is_short[i] = objects_with_all(group);
     for (const auto slot : group.voters) {
-      const auto& node = seating_.node(slot);
-      if (node && !refusal_.present.contains(*node))
-        (lasts_[slot] == 0 ? causes_.lost : causes_.needed).insert(*node);
+      const auto& node = places.seating().node(slot);
+      if (node && !refusal.present.contains(*node))
+        (lasts[slot] == 0 ? causes.lost : causes.needed).insert(*node);
     }
   }
-
-  const QuorumRefusal& refusal_;
-  const ImpactBasis& basis_;
-  observe::Seating seating_;
-  std::set<NodeId> lasting_;
-  observe::Attendance lasts_;
-  observe::ReplicaPlaces places_;
-  Causes causes_;
-};
+  const auto add_shortage = [&](const observe::ZonedRanges& some) {
+    const auto group = groups[some.group];
+    const bool is_known = !some.zones.is_hidden && some.zones.subzones.empty();
+    const auto room = places.allocator().room_for_voters(
+        group, is_known ? *some.zones.config : observe::kUnconstrained);
+    const auto shortage = shortage_of(group, lasts, room.nodes, refusal, basis);
+    if (causes.shortage && *causes.shortage <= shortage) return;
+    causes.shortage = shortage;
+    const auto lacking = observe::kVotersLeast - observe::voters_up(group, lasts) - room.nodes;
+    causes.to_add = {std::max<std::int64_t>(1, lacking), room.locality};
+  };
+  places.rules().visit([&](std::size_t group) { return is_short[group]; }, add_shortage);
+  return causes;
+}
 
 std::string advice_on(Shortage shortage, const Causes& causes, const ImpactBasis& basis,
                       const std::vector<NodeId>& asked) {
   const auto only = [](const std::string& why, const Problem& problem) {
-    return std::string{kWaitingIsUseless} + why + ". " + judge::step_text(problem);
+    return "Waiting will not help: " + why + ". " + judge::step_text(problem);
   };
   if (shortage == Shortage::quorum_gone || shortage == Shortage::no_free_node ||
       shortage == Shortage::voter_lost) {
@@ -194,13 +166,6 @@ std::vector<std::string> ends_of_absences(const std::map<ReasonCode, std::vector
   return events;
 }
 
-std::string advice_on_gone_nodes(const QuorumRefusal& refusal, const Causes& causes,
-                                 const ImpactBasis& basis, WallTime now) {
-  auto events = ends_of_absences(refusal.gone, causes.needed, basis, now);
-  if (events.empty()) events.emplace_back("the nodes that are down are back");
-  return with_step("Ask again when " + listed(events), basis, refusal.stopping, causes.needed);
-}
-
 /// Adds the first of the problems' steps that does not only repeat what the advice waits for.
 std::string with_first_step(std::string advice, const std::vector<Problem>& problems) {
   const auto first = std::ranges::find_if(problems, [&](const Problem& one) {
@@ -213,10 +178,14 @@ std::string with_first_step(std::string advice, const std::vector<Problem>& prob
 }  // namespace
 
 Remedy remedy_for(const QuorumRefusal& refusal, const ImpactBasis& basis, WallTime now) {
-  const auto causes = CauseFinder{refusal, basis}.find();
-  if (!causes.shortage) return {advice_on_gone_nodes(refusal, causes, basis, now)};
-  return {advice_on(*causes.shortage, causes, basis, refusal.stopping),
-          *causes.shortage <= Shortage::too_few_asked};
+  const auto causes = find_causes(refusal, basis);
+  if (causes.shortage) {
+    return {advice_on(*causes.shortage, causes, basis, refusal.stopping),
+            *causes.shortage <= Shortage::too_few_asked};
+  }
+  auto events = ends_of_absences(refusal.gone, causes.needed, basis, now);
+  if (events.empty()) events.emplace_back("the nodes that are down are back");
+  return {with_step("Ask again when " + listed(events), basis, refusal.stopping, causes.needed)};
 }
 
 std::string advice_on_moves(const std::map<ReasonCode, std::vector<NodeId>>& gone,

@@ -12,7 +12,12 @@ ReplicaMoves::ReplicaMoves(const ImpactBasis& basis, const ImpactQuestion& quest
     : basis_(basis),
       seating_(basis.placement->groups, basis.stores),
       nodes_staying_(observe::roles_of(basis).counted),
-      stops_at_once_(question.ignores_chaosd || question.fault == ImpactFault::partition) {
+      reserved_(basis.absent_for(ReasonCode::reserved)),
+      shedding_(basis.absent_for(ReasonCode::decommissioning)) {
+  // The replicas of a node that leaves are moving at this very moment.
+  stops_at_once_ =
+      shedding_.empty() && (question.ignores_chaosd || question.fault == ImpactFault::partition);
+  shedding_.merge(basis.absent_for(ReasonCode::draining));
   std::map<NodeId, std::int64_t> voters;
   std::int64_t total = 0;
   for (const auto& store : basis.placement->groups.stores()) {
@@ -23,13 +28,6 @@ ReplicaMoves::ReplicaMoves(const ImpactBasis& basis, const ImpactQuestion& quest
   for (const auto& [node, count] : voters) {
     with_voters_.insert(node);
     if (2 * count * std::ssize(voters) >= total) well_filled_.insert(node);
-  }
-  for (const auto& absence : basis.absences) {
-    const bool leaves = absence.code == ReasonCode::decommissioning;
-    if (absence.code == ReasonCode::reserved) reserved_.insert(absence.node);
-    if (leaves || absence.code == ReasonCode::draining) shedding_.insert(absence.node);
-    // The replicas of a node that leaves are moving at this very moment.
-    if (leaves) stops_at_once_ = false;
   }
   for (const auto& node : basis.nodes) {
     auto& own = localities_[node.id];
@@ -48,7 +46,7 @@ std::optional<MoveRisk> ReplicaMoves::risk_of(const std::vector<NodeId>& batch,
   std::set<NodeId> holders;
   std::set<NodeId> takers;
   for (const auto& node : basis_.nodes) {
-    const bool stops = std::ranges::count(batch, node.id) > 0;
+    const bool stops = std::ranges::contains(batch, node.id);
     if (!node.is_member() || (!stops && relied_on.contains(node.id))) continue;
     const bool serves = node.may_be_up() && !shedding_.contains(node.id);
     const bool takes =

@@ -59,7 +59,7 @@ class ReplicaMoves {
   const ImpactBasis& basis_;
   observe::Seating seating_;
   std::int64_t nodes_staying_ = 0;
-  bool stops_at_once_;
+  bool stops_at_once_ = false;
   std::set<NodeId> with_voters_;
   std::set<NodeId> well_filled_;  ///< They have at least half of the average number of voters.
   std::set<NodeId> reserved_;

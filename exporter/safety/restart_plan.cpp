@@ -36,24 +36,6 @@ std::vector<Batch> batches_of(std::vector<const observe::NodeRecord*> nodes, Rep
   return batches;
 }
 
-/// Returns the nodes without which some range has no quorum, if only the nodes in `up` are there.
-std::set<NodeId> needed_nodes(const ImpactBasis& basis, const std::set<NodeId>& up) {
-  const auto& groups = basis.placement->groups;
-  const observe::Seating seating{groups, basis.stores};
-  const auto present = seating.attendance(up);
-  std::set<NodeId> needed;
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    const auto group = groups[i];
-    const auto spare = observe::voters_to_spare(group, present);
-    for (const auto slot : group.voters) {
-      const auto& node = seating.node(slot);
-      if (node && observe::voters_beside(group, present, seating.nodes(), slot) > spare)
-        needed.insert(*node);
-    }
-  }
-  return needed;
-}
-
 RestartBatch described(const Batch& batch, const ImpactBasis& basis) {
   RestartBatch found;
   std::set<std::string> zones;
@@ -96,22 +78,41 @@ GroupTest lacks_a_spare_node(const ImpactBasis& basis, const std::set<NodeId>& u
 
 }  // namespace
 
+Dependence count_dependence(const ImpactBasis& basis, const std::set<NodeId>& up) {
+  const auto& groups = basis.placement->groups;
+  const observe::Seating seating{groups, basis.stores};
+  const auto present = seating.attendance(up);
+  const auto node_at = [&](sources::Slot slot) { return seating.node(slot); };
+  Dependence count;
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    const auto group = groups[i];
+    const auto spare = observe::voters_to_spare(group, present);
+    if (spare < 0) count.lost += group.ranges;
+    for (const auto slot : group.voters) {
+      // A node can have two voters of a range, which then counts once.
+      if (spare >= 0 && observe::voters_beside(group, present, seating.nodes(), slot) > spare &&
+          *std::ranges::find(group.voters, node_at(slot), node_at) == slot)
+        count.needing[*node_at(slot)] += group.ranges;
+    }
+  }
+  return count;
+}
+
 RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& question,
                          std::size_t max_parallel, WallTime now) {
   RestartPlan plan;
   const auto list = begin_advice(plan, basis, question, now);
   if (!list) return plan;
-  const auto is_proven = [&](NodeId id) { return list->nodes.proven.contains(id); };
-  const auto lost = observe::count_quorum(*basis.placement, basis.stores, is_proven).without_quorum;
+  const auto& proven = list->nodes.proven;
+  const auto [lost, needed] = count_dependence(basis, proven);
   if (lost == 0 && list->obstacle) {
     confirm_advice(plan, *list);
     return plan;
   }
-  const auto needed = needed_nodes(basis, list->nodes.proven);
   std::vector<const observe::NodeRecord*> free;
   for (const auto& node : basis.nodes) {
     if (!node.is_member()) continue;
-    if (!is_proven(node.id)) {
+    if (!proven.contains(node.id)) {
       plan.left_out.push_back(node.id);
     } else if (lost > 0 || needed.contains(node.id)) {
       plan.blocked.push_back(node.id);
@@ -122,10 +123,9 @@ RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& questio
   const auto moves = std::make_shared<ReplicaMoves>(basis, question);
   // The voters of a range that has none to spare may move to any node, which must then stay up too.
   std::erase_if(free, [&](const auto* node) {
-    return !plan.blocked.empty() &&
-           (!plan.left_out.empty() || moves->risk_of({node->id}, list->nodes.proven));
+    return !plan.blocked.empty() && (!plan.left_out.empty() || moves->risk_of({node->id}, proven));
   });
-  const auto batches = batches_of(std::move(free), *moves, list->nodes.proven, max_parallel);
+  const auto batches = batches_of(std::move(free), *moves, proven, max_parallel);
   if (!plan.left_out.empty()) plan.note = "Left out: " + plan.note;
   auto asked = question;
   asked.only_proposes = question.only_proposes || question.renewed_within.count() > 0;
@@ -136,8 +136,7 @@ RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& questio
   conclude_plan(plan, lost);
   if (plan.answer == YesNo::no) {
     const auto test_with = [&](const auto& up) { return lacks_a_spare_node(basis, up); };
-    plan.wait_for =
-        remedy_for({{}, list->nodes.proven, list->nodes.gone, test_with}, basis, now).advice;
+    plan.wait_for = remedy_for({{}, proven, list->nodes.gone, test_with}, basis, now).advice;
   }
   return plan;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 #include <map>
+#include <ranges>
 #include <utility>
 
 #include "common/base/text.hpp"
@@ -78,19 +79,23 @@ class Losses {
     is_fatal_.resize(names_.size());
     // Tables refer to the groups in no order, so each group is examined here, once and in order.
     states_.reserve(groups_.size());
-    for (std::size_t index = 0; index < groups_.size(); ++index)
-      states_.push_back(examine(groups_[index]));
+    const auto is_vague = [&](sources::Slot slot) -> bool { return is_vague_[slot]; };
+    for (std::size_t index = 0; index < groups_.size(); ++index) {
+      const auto group = groups_[index];
+      states_.push_back(
+          {mark_places(group, is_fatal_), std::ranges::any_of(group.voters, is_vague)});
+    }
     for (const auto& range : groups_.named()) {
-      if (states_[range.group].is_weak) weak_[range.table].push_back(&range);
+      if (!states_[range.group].is_weak) continue;
+      weak_[range.table].push_back(&range);
+      if (can_stop_every_table(observe::system_range(range))) vital_.push_back(&range);
     }
   }
 
   [[nodiscard]] LevelSurvival of(const Holdings& holdings) const {
     Tally tally{{}, std::vector<std::uint8_t>(names_.size())};
-    for (const auto* range : weak_named(sources::kSystemRanges)) {
-      const auto kind = observe::system_range(range->name);
-      const bool is_own = holdings.tables.contains(sources::kSystemRanges);
-      if (!is_own && !holdings.borrowed.contains(range->id) && can_stop_every_table(kind))
+    for (const auto* range : vital_) {
+      if (!holdings.tables.contains(range->table) && !holdings.borrowed.contains(range->id))
         add_range(tally, *range);
     }
     for (const auto& [id, range] : holdings.borrowed) add_range(tally, range);
@@ -112,7 +117,7 @@ class Losses {
   /// Adds a row for each place that holds a voter, unless some locality names no such place.
   void add_places(std::vector<PlaceLoss>& rows, SurvivalLevel level) const {
     constexpr int kExplainedMax = 3;
-    if (std::ranges::count(is_vague_, true) > 0) return;
+    if (std::ranges::contains(is_vague_, true)) return;
     const bool are_few = std::ranges::count(is_fatal_, 1) <= kExplainedMax;
     for (std::size_t place = 0; place < names_.size(); ++place) {
       const auto is_lost = [&](std::size_t index) {
@@ -128,10 +133,8 @@ class Losses {
 
  private:
   [[nodiscard]] std::string effect_of(const std::function<bool(std::size_t)>& is_lost) const {
-    for (const auto* range : weak_named(sources::kSystemRanges)) {
-      if (can_stop_every_table(observe::system_range(range->name)) && is_lost(range->group))
-        return "Every table would stop.";
-    }
+    if (std::ranges::any_of(vital_, is_lost, &sources::KnownRange::group))
+      return "Every table would stop.";
     const auto tables = std::ssize(placement_.tables_in(is_lost).names);
     return tables > 0 ? counted(tables, "table") + " would stop."
                       : "Parts of the cluster would stop.";
@@ -154,24 +157,17 @@ class Losses {
            observe::voters_beside(group, up_, places_, slot) > observe::voters_to_spare(group, up_);
   }
 
-  [[nodiscard]] GroupState examine(const sources::VoterGroup& group) {
+  /// Marks the places without which the group would lose its quorum. Returns whether it is weak.
+  bool mark_places(const sources::VoterGroup& group, std::vector<std::uint8_t>& is_fatal) const {
     const auto spare = observe::voters_to_spare(group, up_);
-    GroupState state{spare < 0, false};
+    if (spare < 0) return true;
+    bool is_weak = false;
     for (const auto slot : group.voters) {
-      state.is_vague = state.is_vague || is_vague_[slot];
-      if (spare < 0 || up_[slot] == 0 || observe::voters_beside(group, up_, places_, slot) <= spare)
-        continue;
-      state.is_weak = true;
-      is_fatal_[places_[slot]] = 1;
+      if (up_[slot] == 0 || observe::voters_beside(group, up_, places_, slot) <= spare) continue;
+      is_weak = true;
+      is_fatal[places_[slot]] = 1;
     }
-    return state;
-  }
-
-  [[nodiscard]] const std::vector<const sources::KnownRange*>& weak_named(
-      std::int64_t table) const {
-    static const std::vector<const sources::KnownRange*> kNone;
-    const auto found = weak_.find(table);
-    return found == weak_.end() ? kNone : found->second;
+    return is_weak;
   }
 
   /// Adds the group's ranges to the tally, and returns whether they are at risk.
@@ -180,28 +176,22 @@ class Losses {
     tally.is_vague = tally.is_vague || state.is_vague;
     if (!state.is_weak) return false;
     tally.found.ranges_at_risk += ranges;
-    if (tally.is_fatal == is_fatal_) return true;  // No group can add a place.
-    const auto group = groups_[index];
-    for (const auto slot : group.voters) {
-      if (observe::has_quorum(group, up_) && needs(group, slot)) tally.is_fatal[places_[slot]] = 1;
-    }
+    // Once the tally has every fatal place, no group can add one.
+    if (tally.is_fatal != is_fatal_) mark_places(groups_[index], tally.is_fatal);
     return true;
   }
 
   void list(Tally& tally, const sources::KnownRange& range) const {
     if (tally.found.ranges.size() == kWeakRangesMax) return;
     const auto group = groups_[range.group];
-    const bool is_system = range.table == sources::kSystemRanges;
-    WeakRange weak{
-        range.id, range.name, is_system ? "" : placement_.table_name(range.table), {}, {}};
-    if (is_system) weak.system = observe::system_range(range.name);
-    for (const auto slot : group.voters) {
-      if (const auto& node = seating_.node(slot)) weak.voters.push_back(*node);
-      if (weak.lost_with.empty() && observe::has_quorum(group, up_) && needs(group, slot)) {
-        weak.lost_with = names_[places_[slot]];
-      }
-    }
-    tally.found.ranges.push_back(std::move(weak));
+    const auto needed =
+        std::ranges::find_if(group.voters, [&](auto at) { return needs(group, at); });
+    const bool is_lost_with = observe::has_quorum(group, up_) && needed != group.voters.end();
+    tally.found.ranges.push_back(
+        {range.id, range.name,
+         range.table == sources::kSystemRanges ? "" : placement_.table_name(range.table),
+         seating_.nodes_at(group.voters), is_lost_with ? names_[places_[*needed]] : "",
+         observe::system_range(range)});
   }
 
   void add_range(Tally& tally, const sources::KnownRange& range) const {
@@ -209,7 +199,9 @@ class Losses {
   }
 
   void add_table(Tally& tally, std::int64_t table) const {
-    for (const auto* range : weak_named(table)) list(tally, *range);
+    if (const auto named = weak_.find(table); named != weak_.end()) {
+      for (const auto* range : named->second) list(tally, *range);
+    }
     for (const auto& share : groups_.tables().at(table).shares) {
       const bool weak = count(tally, share.group, share.ranges);
       if (weak && share.example != 0 && tally.found.ranges.size() < kWeakRangesMax) {
@@ -228,29 +220,29 @@ class Losses {
   std::vector<std::uint8_t> is_fatal_;  ///< By place: some group needs it.
   std::vector<GroupState> states_;
   std::map<std::int64_t, std::vector<const sources::KnownRange*>> weak_;  ///< By table.
+  std::vector<const sources::KnownRange*> vital_;  ///< Those of `weak_` that every table needs.
 };
 
 /// Returns names such as "bank and shop", or only their number if there are many.
-std::string database_words(std::vector<std::string> names) {
+std::string database_words(std::ranges::range auto& databases) {
   constexpr std::size_t kNamedMax = 10;
+  std::vector names{std::from_range, databases | std::views::transform(&DatabaseSurvival::name)};
   std::ranges::replace(names, std::string{}, std::string{"tables of unknown name"});
   return names.size() > kNamedMax ? counted(std::ssize(names), "database") : listed(names);
 }
 
 /// Leaves only the databases that are asked for.
 Status choose_databases(Survival& found, const std::vector<std::string>& wanted) {
-  std::vector<std::string> known;
-  known.reserve(found.databases.size());
-  for (const auto& database : found.databases) known.push_back(database.name);
   for (const auto& name : wanted) {
-    if (!name.empty() && std::ranges::count(known, name) > 0) continue;
-    return Error{
-        ErrorCode::invalid,
-        "is \"" + name + "\", of which no table is known; the cluster has " + database_words(known),
-        "database"};
+    if (!name.empty() && std::ranges::contains(found.databases, name, &DatabaseSurvival::name))
+      continue;
+    return Error{ErrorCode::invalid,
+                 "is \"" + name + "\", of which no table is known; the cluster has " +
+                     database_words(found.databases),
+                 "database"};
   }
   std::erase_if(found.databases, [&](const DatabaseSurvival& database) {
-    return !wanted.empty() && std::ranges::count(wanted, database.name) == 0;
+    return !wanted.empty() && !std::ranges::contains(wanted, database.name);
   });
   return kDone;
 }
@@ -259,7 +251,7 @@ Status choose_databases(Survival& found, const std::vector<std::string>& wanted)
 bool explain_missing_names(Survival& found, const sources::PlacementPart& placement,
                            const std::vector<std::string>& wanted) {
   const auto is_found = [&](const std::string& name) {
-    return std::ranges::count(found.databases, name, &DatabaseSurvival::name) > 0;
+    return std::ranges::contains(found.databases, name, &DatabaseSurvival::name);
   };
   const auto& tables = placement.groups.tables();
   const bool has_tenants = tables.lower_bound(sources::kIdsPerTenant) != tables.end();
@@ -307,22 +299,18 @@ std::vector<SurvivalLevel> undivided_levels(const ImpactBasis& basis) {
 
 /// Adds the goal of losing `nodes` at once to an answer that is yes so far, or cannot tell.
 void weigh_number(Survival& found, std::int64_t nodes) {
-  std::vector<std::string> all;
-  std::vector<std::string> weak;
-  for (const auto& database : found.databases) {
-    all.push_back(database.name);
-    if (database.can_lose_nodes < nodes) weak.push_back(database.name);
-  }
+  auto weak =
+      found.databases | std::views::filter([&](auto& one) { return one.can_lose_nodes < nodes; });
   if (!weak.empty()) {
     found.answer = YesNo::no;
-    found.reason = database_words(std::move(weak)) + " cannot lose " + counted(nodes, "node");
+    found.reason = database_words(weak) + " cannot lose " + counted(nodes, "node");
     found.wait_for = "Each range needs " + std::to_string((2 * nodes) + 1) +
                      " voters on nodes that are up, also the meta and liveness ranges";
   } else if (found.require && found.answer == YesNo::yes) {
     found.reason += ", or of any " + counted(nodes, "node");
-  } else if (!found.require && !all.empty()) {
+  } else if (!found.require && !found.databases.empty()) {
     found.answer = YesNo::yes;
-    found.reason = database_words(std::move(all)) + " can lose any " + counted(nodes, "node");
+    found.reason = database_words(found.databases) + " can lose any " + counted(nodes, "node");
   }
 }
 
@@ -336,11 +324,9 @@ void weigh_goal(Survival& found, SurvivalLevel level) {
         "names the nodes that differ";
     return;
   }
-  std::vector<std::string> names;
-  for (const auto& database : found.databases) {
-    if (database.at(level).survives == found.answer) names.push_back(database.name);
-  }
-  found.reason = database_words(std::move(names)) +
+  const auto decides = [&](const auto& one) { return one.at(level).survives == found.answer; };
+  auto deciding = found.databases | std::views::filter(decides);
+  found.reason = database_words(deciding) +
                  (found.answer == YesNo::yes ? " would survive the loss of any one "
                                              : " would not survive the loss of some ") +
                  place;
@@ -365,8 +351,7 @@ std::vector<DatabaseSurvival> count_survival(const ImpactBasis& basis, const std
   const auto spare = [&](std::size_t index) { return std::int64_t{spares[index]}; };
   auto spare_of_all = std::numeric_limits<std::int64_t>::max();
   for (const auto& range : groups.named()) {
-    if (range.table == sources::kSystemRanges &&
-        can_stop_every_table(observe::system_range(range.name)))
+    if (can_stop_every_table(observe::system_range(range)))
       spare_of_all = std::min(spare_of_all, spare(range.group));
   }
   std::vector<DatabaseSurvival> databases;
@@ -443,12 +428,10 @@ Result<Survival> weigh_survival(const ImpactBasis& basis, const ImpactQuestion& 
 }  // namespace
 
 YesNo all_survive(const std::vector<DatabaseSurvival>& databases, SurvivalLevel level) {
-  const auto any = [&](YesNo answer) {
-    return std::ranges::any_of(databases,
-                               [&](const auto& one) { return one.at(level).survives == answer; });
-  };
-  if (any(YesNo::no)) return YesNo::no;
-  return databases.empty() || any(YesNo::cannot_tell) ? YesNo::cannot_tell : YesNo::yes;
+  const auto survives = [&](const DatabaseSurvival& one) { return one.at(level).survives; };
+  if (std::ranges::contains(databases, YesNo::no, survives)) return YesNo::no;
+  const bool is_in_doubt = std::ranges::contains(databases, YesNo::cannot_tell, survives);
+  return databases.empty() || is_in_doubt ? YesNo::cannot_tell : YesNo::yes;
 }
 
 Result<Survival> survival(const ImpactBasis& basis, const ImpactQuestion& question,
