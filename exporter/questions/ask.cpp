@@ -48,8 +48,8 @@ Attempt<Answer> attempt(Cluster& cluster, const AskOptions& options, ImpactQuest
   Result<Answer> answer = rule(basis, question, clock.wall());
   if (answer) origin_in(*answer) = basis.origin;
   if (!answer || !awaits_evidence(*answer) || !question.may_wait) return answer;
-  question.needs_scan = std::ranges::count(conditions_of(*answer), std::string{kPlacementCurrent},
-                                           &SafetyCondition::name) > 0;
+  question.needs_scan = std::ranges::contains(
+      conditions_of(*answer), std::string{kPlacementCurrent}, &SafetyCondition::name);
   cluster.read_again(question);
   return std::nullopt;
 }
@@ -60,7 +60,7 @@ Result<Impact> impact_with_holders(const ImpactBasis& basis, const ImpactQuestio
   auto answer = impact(basis, question, now);
   if (!answer || answer->answer != YesNo::yes) return answer;
   for (const auto& one : basis.absences) {
-    if (one.code != ReasonCode::reserved || std::ranges::count(question.nodes, one.node) == 0)
+    if (one.code != ReasonCode::reserved || !std::ranges::contains(question.nodes, one.node))
       continue;
     add_item(
         answer->note, ". ",
@@ -119,6 +119,23 @@ Attempt<api::Reserved> ask(Cluster& cluster, const api::ReserveRequest& request,
       });
 }
 
+RecentOverview::State RecentOverview::state_of(const ClusterSnapshot& snapshot) {
+  const auto& verdict = snapshot.verdict;
+  State state{.verdict = verdict.state,
+              .checking = verdict.checking,
+              .can_lose_nodes = verdict.can_lose_nodes,
+              .ranges_unavailable = snapshot.ranges_unavailable,
+              .ranges_underreplicated = snapshot.ranges_underreplicated,
+              .ranges_may_stall = verdict.ranges_may_stall,
+              .stuck_nodes = verdict.stuck_nodes,
+              .has_cuts = verdict.has_cuts,
+              .headline = snapshot.judgement.headline.code,
+              .headline_nodes = snapshot.judgement.headline.nodes,
+              .reservations = snapshot.reservations.size()};
+  for (const auto& node : snapshot.nodes) state.nodes.emplace_back(node.id, node.status.code);
+  return state;
+}
+
 Result<Overview> RecentOverview::of(Cluster& cluster) {
   constexpr SteadyTime::duration kServesFor = std::chrono::seconds{2};
   // Every node renews its liveness record, and we read that, several times in this period.
@@ -126,11 +143,7 @@ Result<Overview> RecentOverview::of(Cluster& cluster) {
   const auto basis = cluster.board().basis();
   const auto snapshot = cluster.board().latest();
   const auto now = cluster.clock().steady();
-  std::string state;
-  if (snapshot) {
-    state = snapshot->verdict.sentence + snapshot->judgement.headline.title +
-            std::to_string(snapshot->reservations.size());
-  }
+  const auto state = snapshot ? state_of(*snapshot) : State{};
   // In a large cluster this takes a twentieth of the thread's time, or a fifth during changes.
   const auto serves_for = state == state_ ? std::max(kServesFor, 20 * took_) : 5 * took_;
   if (overview_.at != WallTime{} && now - made_at_ < serves_for) return overview_;

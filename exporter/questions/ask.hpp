@@ -1,6 +1,9 @@
 #pragma once
 
+#include <cstddef>
+#include <cstdint>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "common/api/exporter.hpp"
@@ -59,8 +62,26 @@ class RecentOverview {
   [[nodiscard]] Result<Overview> of(Cluster& cluster);
 
  private:
+  /// Holds the facts whose change makes the last answer outdated.
+  struct State {
+    VerdictState verdict = VerdictState::unknown;
+    std::optional<Checking> checking = {};
+    std::optional<std::int64_t> can_lose_nodes = {};
+    std::optional<std::int64_t> ranges_unavailable = {};
+    std::optional<std::int64_t> ranges_underreplicated = {};
+    std::optional<std::int64_t> ranges_may_stall = {};
+    std::vector<NodeId> stuck_nodes = {};
+    bool has_cuts = false;
+    HeadlineCode headline = HeadlineCode::not_known;
+    std::vector<NodeId> headline_nodes = {};
+    std::vector<std::pair<NodeId, NodeCode>> nodes = {};
+    std::size_t reservations = 0;
+    bool operator==(const State&) const = default;
+  };
+  [[nodiscard]] static State state_of(const ClusterSnapshot& snapshot);
+
   Overview overview_;
-  std::string state_;  ///< The cluster's state when `overview_` was made.
+  State state_;  ///< The cluster's state when `overview_` was made.
   SteadyTime made_at_;
   SteadyTime::duration took_{};
 };
