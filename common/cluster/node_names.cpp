@@ -4,11 +4,11 @@
 #include <array>
 #include <functional>
 
+#include <arpa/inet.h>
+
 #include "common/base/text.hpp"
 #include "common/cluster/identity.hpp"
 #include "common/cluster/snapshot.hpp"
-
-#include <arpa/inet.h>
 
 namespace faultline {
 

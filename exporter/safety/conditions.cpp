@@ -132,7 +132,10 @@ Finding quorum_remains(Inquiry& in) {
   if (!in.reliance.ranges_lost) return {};
   if (!in.counts_ranges()) return {needs_placement};
   const auto lost = in.reliance.ranges_lost(in.nodes.possible);
-  const auto code = lost == 0 ? none_lost : some_lost;
+  auto code = lost == 0 ? none_lost : some_lost;
+  // A node that runs may count as gone only as a precaution.
+  if (lost > 0 && in.reliance.ranges_lost(observe::possible_nodes(in.basis.nodes)) < lost)
+    code = may_be_lost;
   return {.code = code, .ranges = lost, .quote = in.reliance.without, .age = in.placement_age};
 }
 
@@ -433,7 +436,7 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
     }
     if (std::exchange(in.has_obstacle, true)) continue;
     list.obstacle = {kind.reason, words, found.nodes, found.ranges};
-    list.is_no = found.code == some_lost || found.code == shrinks_unsafely;
+    list.is_no = kind.reason == ReasonCode::quorum_lost || found.code == shrinks_unsafely;
     awaits_moves = check == quorum_lasts || check == shrinking_is_safe;
     list.pending = pending;
   }

@@ -34,6 +34,7 @@ const FindingKind& kind_of(FindingCode code) {
        kLasts},
       {none_lost, yes, "no range would lose quorum{quote}"},
       {some_lost, no, "{ranges} would lose quorum{quote}", quorum_lost, kLasts},
+      {may_be_lost, no, "up to {ranges} may lose quorum{quote}", quorum_lost, kLasts},
       {shrinks_unsafely, no, "a decommissioning shrinks {ranges}, which would have no live voter "
                              "to spare without {nodes}", unsettled, kLasts,
        "Ask again when the decommissioning has ended"},

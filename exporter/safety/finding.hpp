@@ -14,8 +14,8 @@ namespace faultline::questions {
 // clang-format off
 FAULTLINE_ENUM(FindingCode,
     no_part, not_awaited, needs_placement, seen, in_doubt, assumptions, problem_objects,
-    ranges_listed, placement_refused, placement_hangs, none_lost, some_lost, shrinks_unsafely,
-    single_voters_stay, moves_harmless, may_move_to, may_gather,
+    ranges_listed, placement_refused, placement_hangs, none_lost, some_lost, may_be_lost,
+    shrinks_unsafely, single_voters_stay, moves_harmless, may_move_to, may_gather,
     quorum_at_stake, writes_at_stake, moves_at_stake,
     none_left, not_heard_yet, nodes_hang, renewal_waived, all_live, lags, may_lag, in_trouble,
     not_relied_on, all_caught_up, none_stuck, all_connected, all_healthy, drained_still_vote,

@@ -58,8 +58,9 @@ Headline with_loss(Headline now, const Sample& sample) {
 Headline Headlines::next(const ClusterSnapshot& snapshot, const Sample& sample) {
   auto found = words_of(situation_of(snapshot, sample), snapshot, sample);
   auto shown = found.now;
-  if (held_ && held_->now.code > shown.code && !ended_at_) ended_at_ = sample.at;
-  if (held_ && held_->now.code > shown.code && sample.at >= *ended_at_ &&
+  const bool is_better = held_ && held_->now.code > shown.code && shown.tone != Tone::hurt;
+  if (is_better && !ended_at_) ended_at_ = sample.at;
+  if (is_better && sample.at >= *ended_at_ &&
       sample.at - *ended_at_ < kGoodNewsAfter) {
     shown = held_->now;
     shown.title = held_->past_title;

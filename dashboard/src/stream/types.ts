@@ -383,7 +383,7 @@ export interface PlaceLoss {
 }
 export interface Verdict {
   /**
-   * available: every range has quorum and all replicas; degraded: every range has quorum, but replicas or nodes are missing; settling: a recent change, not evaluated yet; unavailable: at least one range without quorum; unreachable: no node responds; unknown: not enough data yet.
+   * available: every range has quorum and all replicas; degraded: every range has quorum, but replicas or nodes are missing; settling: quorum depends on nodes that are not proven to be up or down; unavailable: at least one range without quorum; unreachable: no node responds; unknown: the nodes or the replica placement are not known.
    */
   state: 'available' | 'degraded' | 'settling' | 'unavailable' | 'unreachable' | 'unknown';
   /**
@@ -411,11 +411,25 @@ export interface Verdict {
    */
   cannot_serve?: boolean;
   /**
+   * What must be found out before data can be called available, or an outage be counted in full. gauges: whether the ranges that the nodes count as unavailable are so; stability: whether nodes that failed repeatedly stay up; liveness: whether nodes are live; placement: where the replicas are; nodes: whether nodes that do not respond are up; faults: whether nodes work in spite of a fault; links: whether nodes reach each other; members: which nodes there are.
+   */
+  checking?:
+    | 'nothing'
+    | 'gauges'
+    | 'stability'
+    | 'liveness'
+    | 'placement'
+    | 'nodes'
+    | 'faults'
+    | 'links'
+    | 'members'
+    | null;
+  /**
    * Some ranges have no quorum, and others have it only with nodes that are not confirmed to be up. The count and the list of unavailable tables may then be incomplete.
    */
   at_least?: boolean;
   /**
-   * Connections between nodes fail, or the cluster no longer shows that they work. The count of ranges without quorum does not allow for that.
+   * Connections between nodes fail, or the cluster no longer shows that they work. One end of each such link then counts as unknown.
    */
   has_cuts?: boolean;
   /**
