@@ -60,8 +60,7 @@ Headline Headlines::next(const ClusterSnapshot& snapshot, const Sample& sample) 
   auto shown = found.now;
   const bool is_better = held_ && held_->now.code > shown.code && shown.tone != Tone::hurt;
   if (is_better && !ended_at_) ended_at_ = sample.at;
-  if (is_better && sample.at >= *ended_at_ &&
-      sample.at - *ended_at_ < kGoodNewsAfter) {
+  if (is_better && sample.at >= *ended_at_ && sample.at - *ended_at_ < kGoodNewsAfter) {
     shown = held_->now;
     shown.title = held_->past_title;
     shown.text = "Now: " + sentence(found.now.title);

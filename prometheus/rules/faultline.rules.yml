@@ -169,7 +169,7 @@ groups:
           chaos_expected: cluster
         annotations:
           summary: '{{ $labels.cluster }}: it is still unknown whether all data is available.'
-          description: The reports of the nodes contradict each other. This may hide an outage, which would not trigger a paging alert.
+          description: Quorum depends on nodes that are not proven to be up or down. This may hide an outage, which would not trigger a paging alert.
           runbook_url: '{{ $externalLabels.runbooks }}/FaultlineClusterUnsettled.md'
 
       - alert: FaultlineStoreMissing

@@ -48,18 +48,21 @@ std::optional<Finding> find_silence(const Nodes& nodes, bool has_lasted) {
   return Finding{VerdictState::unreachable, {fact}};
 }
 
-/// Returns whether most nodes have been away for longer than a lapse of liveness explains. Until
-/// the nodes are named, the addresses that we were given stand for them.
-bool are_most_long_away(const Nodes& nodes, ObserverTime now) {
+/// Returns whether no node is live for longer than a lapse of liveness explains: all have not been
+/// for `kHold`, or most. A node that has just returned gets that time anew. Until the nodes are
+/// named, the addresses that we were given stand for them.
+bool outlasts_a_lapse(const Nodes& nodes, ObserverTime now) {
   const auto& counts = nodes.counts;
-  const auto away = std::ranges::count_if(nodes.views, [&](const NodeView& node) {
+  std::int64_t away = 0;
+  if (nodes.views.empty() && counts.processes_known)
+    away = counts.expected - counts.answering - counts.silent;
+  for (const auto& node : nodes.views | std::views::filter(is_member)) {
     const auto& proof = nodes.kept.proofs.at(node.id);
-    return is_member(node) &&
-           (is_down(proof.state) || (!is_live(proof.state) && now - proof.since >= kHold));
-  });
-  const auto refusing =
-      counts.processes_known ? counts.expected - counts.answering - counts.silent : 0;
-  return 2 * (nodes.views.empty() ? refusing : away) > counts.expected;
+    const bool responds = node.process.state == ProcessState::reachable;
+    if (responds && now - nodes.kept.contacts.at(node.id).woke_at < kHold) return false;
+    if (is_down(proof.state) || (!is_live(proof.state) && now - proof.since >= kHold)) ++away;
+  }
+  return 2 * away > counts.expected || now - nodes.kept.confirmed_at >= kHold;
 }
 
 /// Returns the finding of an outage: by the rule, or else by the evidence that can make it worse.
@@ -243,8 +246,8 @@ Verdict decide_verdict(const Findings& in, const Verdict* previous, MachineOffse
   auto finding = [&] -> Finding {
     if (!in.nodes.counts.anything_read) return {VerdictState::unknown, {{FactCode::nothing_read}}};
     if (auto silence = find_silence(in.nodes, none_live_for_long)) return *silence;
-    if (auto outage = find_outage(in, none_live_for_long || are_most_long_away(in.nodes, now),
-                                  !in.nodes.kept.links.doubted.empty()))
+    if (auto outage =
+            find_outage(in, outlasts_a_lapse(in.nodes, now), !in.nodes.kept.links.doubted.empty()))
       return *outage;
     if (verdict.checking != Checking::nothing) return find_doubt(*verdict.checking, in);
     return find_health(in, trouble, verdict);
