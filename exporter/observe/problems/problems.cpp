@@ -46,7 +46,9 @@ class ProblemFinder {
 
   [[nodiscard]] std::vector<Problem> find() && {
     problems_ = basis_.closed_ports;
-    if (basis_.addresses) problems_.push_back(*basis_.addresses);
+    if (basis_.addresses &&
+        (is_unreachable_ || basis_.addresses->code == ProblemCode::addresses_retired))
+      problems_.push_back(*basis_.addresses);
     if (!is_unreachable_)
       problems_.insert(problems_.end(), basis_.network.begin(), basis_.network.end());
     for (const auto& node : basis_.nodes) {

@@ -51,7 +51,7 @@ std::optional<Finding> find_silence(const Nodes& nodes, bool has_lasted) {
 /// Returns whether no node is live for longer than a lapse of liveness explains: all have not been
 /// for `kHold`, or most. A node that has just returned gets that time anew. Until the nodes are
 /// named, the addresses that we were given stand for them.
-bool outlasts_a_lapse(const Nodes& nodes, ObserverTime now) {
+bool outlasts_a_lapse(const Nodes& nodes, ObserverTime watched_since, ObserverTime now) {
   const auto& counts = nodes.counts;
   std::int64_t away = 0;
   if (nodes.views.empty() && counts.processes_known)
@@ -60,7 +60,8 @@ bool outlasts_a_lapse(const Nodes& nodes, ObserverTime now) {
     const auto& proof = nodes.kept.proofs.at(node.id);
     const bool responds = node.process.state == ProcessState::reachable;
     if (responds && now - nodes.kept.contacts.at(node.id).woke_at < kHold) return false;
-    if (is_down(proof.state) || (!is_live(proof.state) && now - proof.since >= kHold)) ++away;
+    const bool has_lasted = now - std::max(proof.since, watched_since) >= kHold;
+    if (is_down(proof.state) || (!is_live(proof.state) && has_lasted)) ++away;
   }
   return 2 * away > counts.expected || now - nodes.kept.confirmed_at >= kHold;
 }
@@ -247,7 +248,8 @@ Verdict decide_verdict(const Findings& in, const Verdict* previous, MachineOffse
     if (!in.nodes.counts.anything_read) return {VerdictState::unknown, {{FactCode::nothing_read}}};
     if (auto silence = find_silence(in.nodes, none_live_for_long)) return *silence;
     if (auto outage =
-            find_outage(in, outlasts_a_lapse(in.nodes, now), !in.nodes.kept.links.doubted.empty()))
+            find_outage(in, outlasts_a_lapse(in.nodes, in.evidence.kept.watched_since, now),
+                        !in.nodes.kept.links.doubted.empty()))
       return *outage;
     if (verdict.checking != Checking::nothing) return find_doubt(*verdict.checking, in);
     return find_health(in, trouble, verdict);
