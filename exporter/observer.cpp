@@ -82,7 +82,6 @@ SteadyTime Observer::step() {
   // After that: old entries of the cluster's log are no reason to look faster.
   const auto log = read_log(readings, snapshot);
   events.insert(events.end(), log.begin(), log.end());
-  notice_new_replicas(snapshot);
   const bool fast = unsettled(snapshot);
   if (wiring_.set_calm) wiring_.set_calm(is_calm(snapshot, fast));
   const auto& of_replicas = wiring_.of_replicas;
@@ -119,22 +118,6 @@ SteadyTime Observer::step() {
                          as_cluster(readings.machine.time_at(clock_.now()))))
     return next_publish_;
   return std::min(next_publish_, follow_copies(readings));
-}
-
-/// Follows the replicas for a moment when their number has changed by more than a fiftieth, as
-/// after a change of num_replicas. Rebalancing and single splits change it by less.
-void Observer::notice_new_replicas(const ClusterSnapshot& snapshot) {
-  constexpr std::int64_t kParts = 50;
-  constexpr milliseconds kFollowedFor{2'000};
-  std::int64_t replicas = 0;
-  for (const auto& node : snapshot.nodes) {
-    if (!is_member(node)) continue;
-    if (!node.replication.valid || !node.ranges) return;
-    replicas += *node.ranges;
-  }
-  if (std::abs(replicas - history_.replicas) * kParts <= history_.replicas) return;
-  if (std::exchange(history_.replicas, replicas) == 0) return;
-  history_.moving_until = std::max(history_.moving_until, clock_.steady() + kFollowedFor);
 }
 
 /// Has the descriptors read every second while somebody watches replicas being copied in a cluster

@@ -72,15 +72,13 @@ class Observer {
   /// Holds all that is remembered of the cluster. A new cluster begins with none of it.
   struct History {
     Memory memory;
-    SteadyTime moving_until;    ///< Until then, replicas may be moving although no node is dead.
-    std::int64_t replicas = 0;  ///< As the nodes counted them before the last large change.
+    SteadyTime moving_until;  ///< Until then, replicas may be moving although no node is dead.
     ContainerEvents container_events;
     NodeHistories nodes;
     RangeCounts range_counts;
   };
 
   [[nodiscard]] Readings read_present_cluster();
-  void notice_new_replicas(const ClusterSnapshot& snapshot);
   void publish(ClusterSnapshot snapshot, std::vector<ClusterEvent> events);
   [[nodiscard]] std::vector<ClusterEvent> read_log(const Readings& readings,
                                                    const ClusterSnapshot& snapshot);

@@ -35,7 +35,7 @@ struct Assembled {
   ClusterSnapshot snapshot;         ///< Without boot and seq, which the publisher adds.
   Memory memory;                    ///< For the next run, once `previous` is set.
   ImpactBasis basis = {};           ///< For forecasts; without boot.
-  bool descriptors_wanted = false;  ///< A node has just left: they are worth reading at once.
+  bool descriptors_wanted = false;  ///< Replicas have changed: they are worth reading at once.
 };
 
 /// Readings -> snapshot. Pure: the same readings, memory and time give the same. What is too old,

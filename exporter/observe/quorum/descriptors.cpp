@@ -17,15 +17,18 @@ Descriptors take_descriptors(const Descriptors& before, const Readings& readings
 
 Descriptors age_descriptors(Descriptors descriptors, const Readings& readings, bool outage,
                             ObserverTime now) {
-  const bool young = fresh(readings.placement, now, placement_age_max(readings)) != nullptr;
+  constexpr milliseconds kReadTakes{2'000};
+  const bool young = fresh(readings.placement, now, placement_age_max(readings)) != nullptr &&
+                     now - descriptors.outdated_at.value_or(now) < kReadTakes;
   if (descriptors.part != nullptr && !young && !outage) descriptors.expired = true;
   return descriptors;
 }
 
-std::string why_expired(const Readings& readings) {
+std::string why_expired(const Descriptors& descriptors, const Readings& readings) {
   const auto limit = placement_age_max(readings).count() / 1000;
   std::string why = "the range descriptors are older than " + std::to_string(limit) +
                     " s, and ranges may have moved since";
+  if (descriptors.outdated_at) why = "replicas were removed after the range descriptors were read";
   if (readings.placement && !readings.placement->health.error.empty()) {
     why += "; reading them again fails: " + readings.placement->health.error;
   }

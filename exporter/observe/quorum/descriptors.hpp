@@ -24,12 +24,13 @@ struct Descriptors {
   std::shared_ptr<const sources::PlacementPart> part;
   /// Too old while there was no outage: no use until they are read again, whatever happens later.
   bool expired = false;
+  std::optional<ObserverTime> outdated_at = {};  ///< When the nodes first counted fewer replicas.
 };
 [[nodiscard]] Descriptors take_descriptors(const Descriptors& before, const Readings& readings);
 /// `outage`: now, by these descriptors or by what nodes report of themselves.
 [[nodiscard]] Descriptors age_descriptors(Descriptors descriptors, const Readings& readings,
                                           bool outage, ObserverTime now);
 /// Why expired descriptors are no use, and why there are no newer ones.
-[[nodiscard]] std::string why_expired(const Readings& readings);
+[[nodiscard]] std::string why_expired(const Descriptors& descriptors, const Readings& readings);
 
 }  // namespace faultline::observe

@@ -37,6 +37,22 @@ std::vector<NodeId> lost_too_early(const Quorum& better, const Nodes& nodes,
   return lost;
 }
 
+/// Has the descriptors read again when the nodes count another number of replicas. A large cluster
+/// always splits and merges some ranges, so there the number must change by a fiftieth.
+void follow_replicas(QuorumView& view, const Nodes& nodes, ObserverTime now) {
+  constexpr std::int64_t kFewReplicas = 3'000;
+  std::int64_t replicas = 0;
+  for (const auto& node : nodes.views | std::views::filter(is_member)) {
+    if (!node.replication.valid || !node.ranges) return;
+    replicas += *node.ranges;
+  }
+  if (std::abs(replicas - view.kept.replicas) <= (replicas > kFewReplicas ? replicas / 50 : 0))
+    return;
+  const auto before = std::exchange(view.kept.replicas, replicas);
+  view.descriptors_wanted = view.descriptors_wanted || before > 0;
+  if (auto& at = view.kept.descriptors.outdated_at; replicas < before) at = at.value_or(now);
+}
+
 /// Finds out whether the descriptors are of any use, and if so, counts the ranges by them.
 void count_ranges(QuorumView& view, const NodeStates& states, const std::set<NodeId>& serving,
                   const Nodes& nodes, const Readings& readings, ObserverTime now) {
@@ -56,7 +72,7 @@ void count_ranges(QuorumView& view, const NodeStates& states, const std::set<Nod
   const bool is_outage =
       !nodes.counts.confirmed || (ranges.live.stores_known && ranges.live.without_quorum > 0);
   kept.descriptors = age_descriptors(std::move(kept.descriptors), readings, is_outage, now);
-  view.why_no_ranges = kept.descriptors.expired ? why_expired(readings)
+  view.why_no_ranges = kept.descriptors.expired ? why_expired(kept.descriptors, readings)
                                                 : "some replicas are on stores of unknown nodes";
   if (kept.descriptors.expired || !ranges.better.stores_known) return;
   view.ranges = ranges;
@@ -123,6 +139,7 @@ QuorumView view_quorum(const Inventory& inventory, const Nodes& nodes, const Rea
   view.owners = owners_left(stores, view.missing_stores);
   const auto serving = serving_nodes(nodes, members, now);
   count_ranges(view, states, serving, nodes, readings, now);
+  follow_replicas(view, nodes, now);
   if (kept.descriptors.expired) {  // Only descriptors show whether replicas are on a store.
     kept.lost_stores.clear();
     view.missing_stores.clear();

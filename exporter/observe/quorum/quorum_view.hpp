@@ -21,6 +21,7 @@ struct QuorumMemory {
   QuorumCounts counts;
   WantedReplicas wanted;
   std::vector<NodeId> leaving;  ///< The nodes in that state.
+  std::int64_t replicas = 0;    ///< As the nodes counted them at their last change.
   bool was_lost = false;        ///< Data was unavailable.
   ObserverTime outage_at;       ///< When a range was last proven to have no quorum.
 };
