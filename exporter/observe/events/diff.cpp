@@ -302,7 +302,8 @@ std::vector<ClusterEvent> range_events(RangeCounts& last, const ClusterSnapshot&
   if (lost > had_lost) {
     const auto more = *lost - had_lost;
     add(Severity::critical, "quorum_lost", more,
-        counted(more, had_lost > 0 ? "more range" : "range") +
+        (snapshot.verdict.at_least ? "At least " : "") +
+            counted(more, had_lost > 0 ? "more range" : "range") +
             (more == 1 ? " loses quorum: its" : " lose quorum: their") + " writes fail");
   }
   if (lost == 0 && had_lost > 0)
