@@ -28,7 +28,8 @@ constexpr auto kWhenCaughtUp =
 // clang-format off
 constexpr auto kKinds = std::to_array<FactKind>({
     {nothing_read, "Nothing read yet"},
-    {address_silent, "Cluster unreachable: its only known address does not respond{parts}"},
+    {address_silent, "Cluster unreachable: {#its only known address does|its known addresses do} "
+                     "not respond{parts}"},
     {all_silent, "Cluster unreachable: 0 of {## node|nodes} respond{parts}"},
     {ranges_lost, "{# range|ranges} without quorum: {parts}"},
     {ranges_lost_at_least, "At least {# range|ranges} without quorum: {parts}"},

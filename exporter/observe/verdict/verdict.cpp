@@ -36,14 +36,15 @@ Fact of_responding(FactCode code, const NodeCounts& counts) {
 
 /// Returns the finding that no node responds. Nodes that we never could connect to may be up all
 /// the same, so beside those the silence must last.
-std::optional<Finding> find_silence(const Nodes& nodes, bool has_lasted) {
+std::optional<Finding> find_silence(const Nodes& nodes, bool are_named, bool has_lasted) {
   const auto& counts = nodes.counts;
   if (!counts.processes_known || counts.answering > 0 || counts.expected == 0) return std::nullopt;
   if (!has_lasted && 2 * std::ranges::count_if(nodes.views, may_be_up) > counts.expected)
     return std::nullopt;
-  // That address may be a load balancer, with any number of nodes behind it.
-  auto fact =
-      of_responding(counts.expected == 1 ? FactCode::address_silent : FactCode::all_silent, counts);
+  // Addresses are no count of nodes, and a single one may be a load balancer.
+  auto fact = are_named && counts.expected > 1
+                  ? of_responding(FactCode::all_silent, counts)
+                  : Fact{.code = FactCode::address_silent, .count = counts.expected};
   if (counts.silent > 0) fact.parts = {{.code = FactCode::accept_only, .count = counts.silent}};
   return Finding{VerdictState::unreachable, {fact}};
 }
@@ -231,6 +232,7 @@ Verdict decide_verdict(const Findings& in, const Verdict* previous, MachineOffse
                        ObserverTime now) {
   const auto& result = in.quorum.result;
   const bool none_live_for_long = now - in.nodes.kept.confirmed_at >= kHold;
+  const bool are_named = result.checking != Checking::members;
   const bool is_any_cut = std::ranges::any_of(
       in.nodes.kept.links.doubted, [&](NodeId id) { return is_live(in.nodes.state_of(id)); });
   const auto trouble = find_trouble(in, is_any_cut);
@@ -246,7 +248,7 @@ Verdict decide_verdict(const Findings& in, const Verdict* previous, MachineOffse
                   .checking = awaits_gauges ? Checking::gauges : result.checking};
   auto finding = [&] -> Finding {
     if (!in.nodes.counts.anything_read) return {VerdictState::unknown, {{FactCode::nothing_read}}};
-    if (auto silence = find_silence(in.nodes, none_live_for_long)) return *silence;
+    if (auto silence = find_silence(in.nodes, are_named, none_live_for_long)) return *silence;
     if (auto outage =
             find_outage(in, outlasts_a_lapse(in.nodes, in.evidence.kept.watched_since, now),
                         !in.nodes.kept.links.doubted.empty()))
