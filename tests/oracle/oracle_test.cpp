@@ -172,7 +172,11 @@ TEST(Oracle, GaugesThatCountLostRangesDoNotEndTheDoubtBesideTwoFaults) {
 }
 
 TEST(Oracle, AllNodesAreIsolatedIfNoSideHasAMajority) {
-  const auto findings = play(make_misleading_history(1923847401));
+  auto history = make_misleading_history(1923847401);
+  // Headlines are checked until the last answer, and the sides are named only once they have
+  // lasted.
+  history.questions.push_back({milliseconds{35'000}, history.questions.front().hosts});
+  const auto findings = play(history);
   EXPECT_EQ(findings.broken, std::vector<std::string>{});
   EXPECT_TRUE(findings.counts.contains("headline with nodes_isolated"));
 }
