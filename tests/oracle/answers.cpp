@@ -173,6 +173,10 @@ sql::Rows namespace_rows() {
   return rows;
 }
 
+bool has_waited(const Error& error) {
+  return error.code != ErrorCode::unavailable && error.cause != ErrorCause::login_refused;
+}
+
 class NodeSession final : public sql::Session {
  public:
   NodeSession(Way& way, std::string address, ReadTime& time, milliseconds patience)
@@ -183,13 +187,13 @@ class NodeSession final : public sql::Session {
     if (node) version_ = (*node)->profile().version_text();
     auto rows = node ? answer(**node, statement) : node.error();
     if (rows) rows = way_.blinding.rows(statement, std::move(rows).value());
-    if (!rows && rows.error().code != ErrorCode::unavailable) time_.hung += patience_;
+    if (!rows && has_waited(rows.error())) time_.hung += patience_;
     return rows;
   }
   Status open(Deadline /*deadline*/) override {
     const auto node = way_.reach_sql(connection_);
     if (node) return kDone;
-    if (node.error().code != ErrorCode::unavailable) time_.hung += patience_;
+    if (has_waited(node.error())) time_.hung += patience_;
     return node.error();
   }
   [[nodiscard]] std::int64_t generation() const override { return connection_.generation; }

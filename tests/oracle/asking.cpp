@@ -59,8 +59,11 @@ void Asking::check(const Result<Impact>& impact, Findings& findings) const {
   findings.answers.push_back(time_text(question_.at) + " " + answer + " at " +
                              time_text(stage_.now()) + (ever_safe_ ? ", safe" : ", unsafe"));
   if (!ever_safe_) ++findings.counts[has(Mishap::cut) ? "unsafe beside a cut" : "unsafe"];
+  if (relies_on_flapping({question_.hosts.begin(), question_.hosts.end()})) {
+    ++findings.counts["asked for a stop that relies on a flapping node"];
+    if (answer == "yes") findings.broken.push_back("false yes: a needed node flaps; " + said);
+  }
   if (answer == "yes" && !ever_safe_) {
-    if (names_what_it_missed(impact->conditions, findings)) return;
     ++findings.counts[kWrongYeses];
     auto& finding = findings.broken.emplace_back("false yes: stopping loses a quorum; " + said);
     for (const auto& one : impact->conditions)
@@ -117,8 +120,8 @@ void Asking::check_plan(Findings& findings) const {
     std::set<model::NodeNumber> nodes;
     for (const auto node : batch.nodes) nodes.insert(node.value);
     ++findings.counts[nodes.size() == 1 ? "batch of one node" : "batch of several nodes"];
-    if (!stopping_loses_quorum(stage_.world(), nodes, cut_shows_within()) ||
-        names_what_it_missed(plan.conditions, findings))
+    if (!stopping_loses_quorum(stage_.world(), nodes, cut_shows_within()) &&
+        !relies_on_flapping(nodes))
       continue;
     ++findings.counts[kWrongYeses];
     findings.broken.push_back("false plan at " + time_text(stage_.now()) + ": stopping " +
@@ -145,24 +148,16 @@ milliseconds Asking::cut_shows_within() const {
   return std::chrono::seconds{has_new_counts ? 14 : 37};
 }
 
-bool Asking::names_what_it_missed(const std::vector<SafetyCondition>& conditions,
-                                  Findings& findings) const {
-  const auto assumes = [&](const char* name, const char* words) {
-    const auto one = std::ranges::find(conditions, name, &SafetyCondition::name);
-    const bool does =
-        one != conditions.end() && one->state == YesNo::assumed && one->evidence.contains(words);
-    if (does)
-      ++findings.counts[std::string{"wrong yes that names as assumed: "} + name + ", " + words];
-    return does;
-  };
-  // Behind one address, a node that cuts keep from being live looks like one that has stopped.
-  return history_.one_address && has(Mishap::cut) &&
-         some_node_runs_without_liveness(stage_.world()) &&
-         assumes("voters_connected", "the nodes that are down explain");
+bool Asking::relies_on_flapping(std::set<model::NodeNumber> nodes) const {
+  return is_flapping(history_, question_.at) && is_flapping(history_, stage_.now()) &&
+         nodes.insert(history_.flapping_host).second &&
+         stopping_loses_quorum(stage_.world(), nodes, cut_shows_within());
 }
 
 bool Asking::is_calm() const {
-  if (history_.blindness) return false;
+  if (history_.blindness || !history_.reads_placement) return false;
+  if (history_.lacks_password_until.count() > 0 || is_flapping(history_, question_.at))
+    return false;
   if (some_node_is_about_to_go(stage_.world()))
     return false;                             // Its recommissioning may have failed.
   if (history_.asks_until_yes) return false;  // Such a history is judged by its last answer.

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 
 #include "exporter/safety/impact.hpp"
 #include "tests/oracle/findings.hpp"
@@ -30,15 +31,14 @@ class Asking {
   void check_healed(Findings& findings) const;
   /// Checks that no batch of a restart plan, made from the same evidence, would cost a quorum.
   void check_plan(Findings& findings) const;
+  /// Returns whether a stop of these nodes is safe only while a flapping node stays connected.
+  [[nodiscard]] bool relies_on_flapping(std::set<model::NodeNumber> nodes) const;
   [[nodiscard]] bool is_calm() const;
   /// Returns whether the exporter may still wait, because its first reading was not enough.
   [[nodiscard]] bool awaits_first_gauges(const Impact& impact) const;
   [[nodiscard]] bool has(Mishap what) const;
   /// Returns how young a cut must be to show in no metric that the exporter can have.
   [[nodiscard]] milliseconds cut_shows_within() const;
-  /// Returns whether a wrong yes says that it assumes the very thing that makes it wrong.
-  [[nodiscard]] bool names_what_it_missed(const std::vector<SafetyCondition>& conditions,
-                                          Findings& findings) const;
 
   const History& history_;
   const Question& question_;

@@ -163,7 +163,7 @@ struct Exporter::Parts {
     all.metrics = metrics.reading();
     all.gossip = gossip.reading();
     all.second_gossip = witness.reading();
-    all.placement = placement.reading();
+    if (around.way.world().history().reads_placement) all.placement = placement.reading();
     if (around.chaosd != nullptr) all.containers = containers.reading();
     all.zones = zones.reading();
     all.kv_status = kv_status.reading();
@@ -221,7 +221,7 @@ void Exporter::step() {
   parts.metrics.step(clock);
   parts.gossip.step(clock);
   parts.witness.step(clock);
-  parts.placement.step(clock);
+  if (parts.around.way.world().history().reads_placement) parts.placement.step(clock);
   parts.kv_status.step(clock);
   parts.zones.step(clock);
   if (parts.around.chaosd != nullptr) parts.containers.step(clock);

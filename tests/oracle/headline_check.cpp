@@ -78,11 +78,9 @@ const std::vector<Phrase>& known_phrases() {
       {"step # of #", {step, step}},
       {"# replica is waiting for", {gauge_snapshots}},
       {"# replicas are waiting for", {gauge_snapshots}},
-      {"snapshot (down from #)", {gauge_snapshots}},
       {"# replica is not accepting", {gauge_stalled}},
       {"# replicas are not accepting", {gauge_stalled}},
       {"# raft log entr", {gauge_entries}},
-      {"outstanding (down from #)", {gauge_entries}},
       {"# replica", {lost_copies}}};
   return kAll;
 }

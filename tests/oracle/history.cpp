@@ -442,6 +442,69 @@ History make_history_with_a_past(std::uint64_t seed) {
   return history;
 }
 
+History make_flapping_history(std::uint64_t seed) {
+  using enum sim::cluster::Release;
+  Dice dice{seed ^ 0xf1a9U};
+  History history;
+  history.seed = seed;
+  history.release = dice.one_of({v23_1, v24_3, v25_4, v26_1});
+  history.hosts = dice.one_of({3, 3, 4, 5});
+  history.one_address = dice.one_in(4);
+  const auto order = dice.order(history.hosts);
+  history.flapping_host = order[0];
+  milliseconds back{0};
+  for (int left = dice.one_of({3, 3, 4}); left > 0; --left) {
+    history.happenings.push_back(
+        {isolate, back + dice.seconds(10, 40), dice.seconds(12, 20), order[0]});
+    back = end_of(history.happenings.back());
+  }
+  for (const auto after : {dice.seconds(0, 30), dice.seconds(30, 90), dice.seconds(90, 110)})
+    history.questions.push_back({back + after, {order[dice.one_of({1U, 1U, 2U, 0U})]}});
+  return history;
+}
+
+History make_lacking_history(std::uint64_t seed) {
+  using enum sim::cluster::Release;
+  Dice dice{seed ^ 0x1ac4U};
+  History history;
+  history.seed = seed;
+  history.release = dice.one_of({v23_1, v24_3, v25_4, v26_1});
+  history.hosts = dice.one_of({3, 4, 4, 5});
+  history.one_address = dice.one_in(6);
+  const auto order = dice.order(history.hosts);
+  const milliseconds at = kRunBegins + dice.seconds(0, 10);
+  const int lack = dice.between(1, 4);
+  if (lack == 1 || dice.one_in(2)) history.only_replica_on = order[dice.one_in(4) ? 1 : 0];
+  const bool is_mended = dice.one_in(2);
+  const milliseconds mended_at = at + dice.seconds(0, 30);
+  if (lack == 3) history.blindness = {BlindSource::descriptors, BlindSpot::dropped};
+  if (lack == 4) history.reads_placement = false;
+  const bool is_run = dice.one_in(2);
+  // A report stays open until the exporter has seen the cluster.
+  if (lack == 2) history.lacks_password_until = is_mended || is_run ? mended_at : seconds{3'600};
+  const auto lasts = dice.seconds(8, 40);
+  auto& all = history.happenings;
+  all.push_back({dice.one_of({kill, kill, pause}), at, lasts, order[0], is_run});
+  if (dice.one_in(3)) all.push_back({kill, at + dice.seconds(0, 4), lasts, order[2]});
+  if (is_run) {
+    history.expect.emplace().ranges_without_quorum = 0;
+  } else {
+    history.questions = {{kFirstQuestion, {order[0]}}, {at + lasts - seconds{1}, {order[1]}}};
+  }
+  return history;
+}
+
+bool is_flapping(const History& history, milliseconds at) {
+  int returns = 0;
+  milliseconds last{0};
+  for (const auto& each : history.happenings) {
+    if (each.what != isolate || each.host != history.flapping_host || end_of(each) > at) continue;
+    ++returns;
+    last = std::max(last, end_of(each));
+  }
+  return returns >= 3 && at < last + kFlappingCountsFor;
+}
+
 milliseconds end_of(const Happening& happening) {
   const bool jumps = happening.what == clock_back || happening.what == clock_forward;
   return jumps ? happening.at : happening.at + happening.lasts;
@@ -482,6 +545,11 @@ std::string describe(const History& history) {
             " apart and moves from " + time_text(history.moves_from) + " to " +
             time_text(history.moves_until);
   }
+  if (history.only_replica_on != 0)
+    text += ", with a table's only replica on host " + std::to_string(history.only_replica_on);
+  if (history.lacks_password_until.count() > 0)
+    text += ", without the password until " + time_text(history.lacks_password_until);
+  if (!history.reads_placement) text += ", without the placement collector";
   if (history.hides_zones) text += ", with hidden zone configurations";
   if (history.wants_more) text += ", with a zone that wants more replicas";
   if (history.scan_takes.count() > 0) text += ", with a slow scan";

@@ -39,6 +39,9 @@ struct Happening {
 /// A cluster with all its replicas counts as calm again this long after the last mishap.
 inline constexpr milliseconds kCalmAfter{20'000};
 
+/// Nothing may rely on a node for this long after its third isolation, or any later one.
+inline constexpr milliseconds kFlappingCountsFor{120'000};
+
 /// Schedules one `faultline can-i stop` for the nodes on `hosts`.
 struct Question {
   milliseconds at{0};
@@ -111,6 +114,11 @@ struct History {
   std::vector<int> apart_hosts;
   milliseconds moves_from{0};  ///< From then until `moves_until`, replicas move at random.
   milliseconds moves_until{0};
+  int only_replica_on = 0;  ///< If not 0, this host has the only replica of `kLoneRange`.
+  /// Until then each login is refused. Such an exporter is given only two addresses.
+  milliseconds lacks_password_until{0};
+  bool reads_placement = true;  ///< If not, it runs with --no-collector.placement.
+  int flapping_host = 0;        ///< If not 0, somebody isolates this host again and again.
   std::optional<Blindness> blindness;
   std::optional<Past> past;
   std::vector<Happening> happenings;
@@ -149,8 +157,15 @@ struct History {
 [[nodiscard]] History make_misleading_history(std::uint64_t seed);
 /// Returns one of the other kinds of history, in a cluster with a past.
 [[nodiscard]] History make_history_with_a_past(std::uint64_t seed);
+/// Returns a history in which somebody isolates one node three times or more within minutes.
+[[nodiscard]] History make_flapping_history(std::uint64_t seed);
+/// Returns a history in which a node fails while something is lacking from the start: a table's
+/// other replicas, the exporter's password, or its descriptors.
+[[nodiscard]] History make_lacking_history(std::uint64_t seed);
 [[nodiscard]] std::string describe(const History& history);
 [[nodiscard]] bool has_cut(const History& history);
+/// Returns whether `History::flapping_host` must not be relied on at that time.
+[[nodiscard]] bool is_flapping(const History& history, milliseconds at);
 /// Formats a time of the history, such as "+3 s" or "+3.50 s".
 [[nodiscard]] std::string time_text(milliseconds time);
 

@@ -68,6 +68,38 @@ void count_checking(const Stage& stage, Findings& findings) {
     findings.counts["quarter seconds with no table called available or unavailable"] += quarters;
 }
 
+/// Checks and counts what the latest snapshot says while something is lacking or flapping.
+void check_lacks(const Stage& stage, Findings& findings) {
+  if (stage.published().empty()) return;
+  const History& history = stage.world().history();
+  const auto& snapshot = *stage.published().back().snapshot;
+  const auto& title = snapshot.judgement.headline.title;
+  const auto step = [&](const std::string& what, bool is_wrong) {
+    ++findings.counts["steps " + what];
+    if (is_wrong && findings.counts["wrong steps " + what]++ == 0)
+      findings.broken.push_back("false good news " + what + " at " + time_text(stage.now()) + ": " +
+                                title);
+  };
+  const bool is_available = snapshot.verdict.state <= VerdictState::degraded;
+  const bool spares_any = snapshot.verdict.can_lose_nodes > 0;
+  // Some range of three voters has one on that node, and needs both others without it.
+  if (is_flapping(history, stage.now())) step("beside a flapping node", spares_any);
+  if (history.only_replica_on != 0) {
+    step("with a table of one replica", spares_any);
+    if (stage.world().awake(history.only_replica_on) == nullptr)
+      ++findings.counts["steps without a table's only replica"];
+  }
+  if (stage.now() < history.lacks_password_until) {
+    step("without the password", is_available || snapshot.ranges_underreplicated == 0);
+    if (title.contains("cannot log in")) ++findings.counts["steps that blame the password"];
+  }
+  if (!history.reads_placement) step("without the placement collector", spares_any);
+  if (const auto& blind = history.blindness; blind && blind->source == BlindSource::descriptors &&
+                                             blind->spot == BlindSpot::dropped &&
+                                             blind->from.count() == 0)
+    step("without descriptors", spares_any);
+}
+
 }  // namespace
 
 Findings play(const History& history) {
@@ -97,6 +129,7 @@ Findings play(const History& history) {
     headlines.look(stage, findings);
     blame.look(stage, findings);
     count_checking(stage, findings);
+    check_lacks(stage, findings);
     check_answers_agree(stage, findings);
     for (auto& each : askings) each.listen(findings);
     for (auto& each : operators) each.act(findings);

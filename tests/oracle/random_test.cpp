@@ -89,6 +89,26 @@ TEST(Oracle, NoGoodNewsWhenANodeStopsOnTheLargerSideOfAPartition) {
     EXPECT_GT(counts[what], 0) << what;
 }
 
+TEST(Oracle, NoGoodNewsWhileANetworkFlapsOrSomethingIsLacking) {
+  constexpr std::uint64_t kUsual = 30;
+  const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);
+  const auto histories = number_from("FAULTLINE_ORACLE_HISTORIES", kUsual);
+  Counts counts;
+  for (auto seed = first; seed < first + histories; ++seed) {
+    play_and_report(make_lacking_history(seed), counts);
+    if (seed % 5 == 0) play_and_report(make_flapping_history(seed), counts);
+  }
+  print_counts(counts);
+  check_refusals(counts);
+  if (histories < kUsual) return;
+  for (const auto* what :
+       {"asked for a stop that relies on a flapping node", "steps beside a flapping node",
+        "steps without a table's only replica", "steps that blame the password",
+        "steps without the placement collector", "steps without descriptors",
+        "headline while a table has no quorum", "run cannot_tell"})
+    EXPECT_GT(counts[what], 0) << what;
+}
+
 TEST(Oracle, AnApprovalHoldsWhileReplicasMove) {
   constexpr std::uint64_t kUsual = 40;
   const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);

@@ -29,6 +29,7 @@ void Stage::advance() {
   world_.advance(history_.step);
   if (history_.blindness && now_ >= history_.blindness->from)
     way_.blinding.blindness = history_.blindness;
+  way_.lacks_password = now_ < history_.lacks_password_until;
   if (history_.run_begins == now_) begin_run();
   for (const auto& each : happenings_) {
     if (each.at == now_) begin(each);
@@ -138,6 +139,7 @@ void Stage::end(const Happening& happening) {
 void Stage::start_exporter() {
   observe::Seeds seeds;
   for (int host = 1; host <= history_.hosts; ++host) seeds.sql.push_back(World::sql_address(host));
+  if (history_.lacks_password_until.count() > 0) seeds.sql.resize(2);
   if (history_.one_address) seeds.sql = {Way::kBalancer};
   const bool has_chaosd =
       history_.has_chaosd || std::ranges::any_of(history_.happenings, &Happening::by_chaosd);

@@ -30,6 +30,12 @@ Result<model::Node*> Way::reach(Connection& connection) {
 Result<model::Node*> Way::reach_sql(Connection& connection) {
   const bool was_open = connection.host != 0;
   auto node = reach(connection);
+  if (node && lacks_password) {
+    connection.host = 0;
+    return Error{.code = ErrorCode::unauthorized,
+                 .message = "login refused: password authentication failed",
+                 .cause = ErrorCause::login_refused};
+  }
   if (!node || (*node)->phase() == model::Phase::serving) return node;
   const bool drains = (*node)->phase() == model::Phase::draining;
   if (drains && was_open) return node;

@@ -57,6 +57,7 @@ class Way {
 
   Blinding blinding;
   bool cut_off = false;
+  bool lacks_password = false;
   bool is_reset = false;  ///< A firewall on our side answers every packet with a TCP reset.
   int gossip_host = 0;    ///< The host that the exporter last read gossip from.
 

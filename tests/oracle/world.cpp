@@ -73,10 +73,12 @@ void World::found() {
   for (auto& range : few_ranges()) {
     if (history_.has_five_replicas) range.factor = 5;
     if (history_.hosts == 1) range.factor = 1;  // As after start-single-node.
+    const int only_host = range.range == kLoneRange ? history_.only_replica_on : 0;
+    if (only_host != 0) range.factor = 1;
     const auto voters = model::needed_voters(range.factor, history_.hosts);
     for (const int host : dice.order(history_.hosts)) {
       if (std::ssize(range.replicas) == voters) break;
-      if (!may_begin_on(range, host, voters)) continue;
+      if (!may_begin_on(range, host, voters) || (only_host != 0 && host != only_host)) continue;
       range.place(host, first_store_id(host, dice.between(0, history_.stores - 1)));
     }
     meta[model::row_key("meta2", range.range)] = model::encode_descriptor(range);

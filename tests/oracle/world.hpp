@@ -29,6 +29,8 @@ inline constexpr std::array kUserTables{
     UserTable{"orders", 106, 45, 45}, UserTable{"customers", 107, 45, 46},
     UserTable{"invoices", 108, 47, 47}, UserTable{"coupons", 109, 47, 47},
     UserTable{"reviews", 113, 51, 51}};
+/// The range of invoices and coupons, to which `History::only_replica_on` applies.
+inline constexpr model::RangeNumber kLoneRange = 47;
 /// The table customers is split at this value.
 inline constexpr auto kValueInKey = "ann@example.org";
 inline constexpr std::int64_t kFirstUserTable = 106;
