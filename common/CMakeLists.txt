@@ -14,8 +14,8 @@ faultline_library(faultline_common
     input/secret.cpp input/text.cpp input/token_book.cpp
     net/address_book.cpp net/allowed_host.cpp net/event_loop.cpp net/names_file.cpp net/tcp_socket.cpp
     pgwire/broken_connection.cpp pgwire/client_fault.cpp pgwire/fault_policy.cpp pgwire/generated_names.cpp pgwire/interceptor.cpp
-    pgwire/lost_reply.cpp pgwire/open_transaction.cpp pgwire/reading_words.cpp pgwire/refused_commit.cpp pgwire/refused_statement.cpp
-    pgwire/session_tracker.cpp pgwire/statements.cpp pgwire/transaction.cpp pgwire/write_account.cpp
+    pgwire/lost_reply.cpp pgwire/open_transaction.cpp pgwire/refused_commit.cpp pgwire/refused_statement.cpp
+    pgwire/row_counter.cpp pgwire/session_tracker.cpp pgwire/statements.cpp pgwire/transaction.cpp pgwire/write_account.cpp
     poll/wakeup.cpp
     recording/line_reader.cpp recording/recording.cpp recording/summary.cpp
     report/answer.cpp report/answer_html.cpp report/chart.cpp report/checks.cpp report/formats.cpp report/html.cpp report/sentences.cpp report/tables.cpp

@@ -66,11 +66,12 @@ void DialectWatch::observe(const pg::Report& report) {
   const auto& label = statement.label;
   const auto code = pg::error_field(report.error, 'C');
   if (code == "25P02") return;  // The statement only follows an earlier error of its transaction.
-  if (ends_with_question_ && statement.touches_data() && label != "DROP" &&
-      !label.starts_with("DELETE") && !label.starts_with("TRUNCATE"))
+  const bool is_work = statement.reads_table || statement.writes >= pg::Statement::Writes::maybe;
+  if (ends_with_question_ && is_work && label != "DROP" && !label.starts_with("DELETE") &&
+      !label.starts_with("TRUNCATE"))
     ends_with_question_ = false;
   if (report.result == pg::Report::Result::succeeded) {
-    if (!statement.touches_data() && label == "SELECT" &&
+    if (!is_work && label.starts_with("SELECT") &&
         has_any_part(lower(statement.text), " version()|.version()|(version()"))
       note("the command stopped after it had asked for the server's version", true);
     return;

@@ -105,7 +105,10 @@ Result<std::unique_ptr<Proxy>> Proxy::create(sql::ConnectionUrl url, std::uint16
 Proxy::~Proxy() { ::eventfd_write(stop_.get(), 1); }
 
 Status Proxy::check_login(int interrupt) {
-  return has_logged_in_ ? Status{kDone} : log_in_at_server({}, interrupt)->status();
+  if (is_checked_) return kDone;
+  const auto trial = log_in_at_server({}, interrupt);
+  is_checked_ = trial->status().has_value();
+  return trial->status();
 }
 
 std::vector<std::string> Proxy::secrets() const {
@@ -117,9 +120,10 @@ std::vector<std::string> Proxy::secrets() const {
 
 std::shared_ptr<Upstream> Proxy::log_in_at_server(const Login& login, int stop) {
   auto session = Upstream::log_in(server_, login, stop);
-  if (session->status()) {
-    is_cockroachdb_ = session->is_cockroachdb();
-    has_logged_in_ = true;
+  if (session->status()) is_cockroachdb_ = session->is_cockroachdb();
+  if (session->status() && login.startup.empty()) {
+    (void)catalog_.review_for(*session, true);
+    (void)session->write(pg::message('X'));
   }
   // What a caller has only guessed is not kept, so that the set stays small.
   if (!login.own_password || (session->status() && session->has_used_password())) {
@@ -225,6 +229,8 @@ Status Proxy::log_in(Peer& caller, std::string startup, bool is_known) {
   caller.write(limit_version(startup));
   const auto session = open_session(caller, startup, is_known);
   if (!session) return session.error();
+  auto review = catalog_.review_for(**session, false);
+  if (!(*session)->status()) return (*session)->status();
   {
     const std::lock_guard lock(mutex_);
     std::erase_if(by_cancel_key_, [](const auto& one) { return one.second.expired(); });
@@ -234,10 +240,10 @@ Status Proxy::log_in(Peer& caller, std::string startup, bool is_known) {
     uses_ += 1;
     dialect_.observe(report);
   };
-  relay_.adopt(
-      std::move(caller.socket), *session,
-      std::make_shared<pg::Interceptor>(pg::parameters_of(startup)["application_name"], observe),
-      (*session)->greeting(), std::move(caller.tls));
+  relay_.adopt(std::move(caller.socket), *session,
+               std::make_shared<pg::Interceptor>(pg::parameters_of(startup)["application_name"],
+                                                 observe, std::move(review)),
+               (*session)->greeting(), std::move(caller.tls));
   return kDone;
 }
 

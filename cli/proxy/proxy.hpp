@@ -14,6 +14,7 @@
 #include "cli/proxy/dialect_watch.hpp"
 #include "cli/proxy/fault_request.hpp"
 #include "cli/proxy/upstream.hpp"
+#include "cli/proxy/write_catalog.hpp"
 #include "common/base/descriptor.hpp"
 
 namespace faultline::cli::proxy {
@@ -31,7 +32,7 @@ class Proxy {
   Proxy(const Proxy&) = delete;
   Proxy& operator=(const Proxy&) = delete;
 
-  /// Logs in at the server, unless that has worked before.
+  /// Logs in at the server, unless that has worked since the database was prepared.
   [[nodiscard]] Status check_login(int interrupt);
   /// Returns all passwords that the proxy knows, for `workload::without_forms_of`.
   [[nodiscard]] std::vector<std::string> secrets() const;
@@ -81,7 +82,7 @@ class Proxy {
   std::string real_password_;  ///< From the URL, or from where libpq has found one.
   std::string control_token_;
   ClientTls tls_;
-  std::atomic<bool> has_logged_in_ = false;
+  std::atomic<bool> is_checked_ = false;
   std::atomic<bool> is_cockroachdb_ = false;
   std::atomic<std::int64_t> uses_ = 0;
   Descriptor listener_;
@@ -93,6 +94,7 @@ class Proxy {
   bool earlier_has_hit_ = false;
   std::map<std::string, std::weak_ptr<Upstream>> by_cancel_key_;
   DialectWatch dialect_;
+  WriteCatalog catalog_;
   relay::Relay relay_;
   Control control_{*this};
   std::jthread acceptor_;

@@ -187,6 +187,7 @@ Status Upstream::await_login(std::string startup, int stop) {
   if (const auto connected = connect(server.deadline, stop); !connected)
     return in_time(connected.error());
   server.socket = Descriptor{::fcntl(socket(), F_DUPFD_CLOEXEC, 0)};
+  stop_ = stop;
   tls_ = static_cast<SSL*>(::PQsslStruct(connection_, "OpenSSL"));
   const bool is_trial = startup.empty();
   if (is_trial) {
@@ -204,8 +205,25 @@ Status Upstream::await_login(std::string startup, int stop) {
       has_used_password_);
   if (!greeting) return in_time(greeting.error());
   greeting_ = *greeting;
-  if (is_trial) server.write(pg::message('X'));
   return kDone;
+}
+
+std::optional<std::vector<std::string>> Upstream::ask(std::string_view sql) {
+  constexpr std::size_t kFirstValue = pg::kHeaderBytes + 2 + pg::kLengthBytes;
+  const Peer server{.socket = Descriptor{::fcntl(socket(), F_DUPFD_CLOEXEC, 0)},
+                    .stop = stop_,
+                    .tls = shared_from_this()};
+  server.write(pg::message('Q', pg::text(sql)));
+  std::optional<std::vector<std::string>> values{std::in_place};
+  while (const auto reply = server.read_message()) {
+    if (reply->front() == 'Z') return values;
+    if (reply->front() == 'E') values.reset();
+    if (reply->front() == 'D' && values && reply->size() >= kFirstValue)
+      values->push_back(reply->substr(kFirstValue));
+  }
+  // The rest of the reply must not reach a client.
+  status_ = Error{ErrorCode::timeout, "cannot use " + address_ + ": it did not respond to a query"};
+  return std::nullopt;
 }
 
 int Upstream::socket() const { return ::PQsocket(connection_); }
@@ -224,6 +242,8 @@ void Upstream::complete(sql::ConnectionUrl& url) const {
   add_system_roots(url.tls);
   if (status_) std::swap(url.addresses.front(), *std::ranges::find(url.addresses, address_));
 }
+
+std::string Upstream::database() const { return ::PQdb(connection_); }
 
 std::string Upstream::password() const { return ::PQpass(connection_); }
 

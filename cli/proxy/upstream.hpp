@@ -77,6 +77,9 @@ class Upstream final : public relay::Session, public std::enable_shared_from_thi
   [[nodiscard]] bool has_credentials() const;
   [[nodiscard]] bool is_encrypted() const { return tls_ != nullptr; }
   [[nodiscard]] bool is_cockroachdb() const;
+  [[nodiscard]] std::string database() const;
+  /// Runs a query before the relay has the session, and returns its first column.
+  [[nodiscard]] std::optional<std::vector<std::string>> ask(std::string_view sql);
   /// Returns the server's messages from AuthenticationOk to ReadyForQuery.
   [[nodiscard]] const std::string& greeting() const { return greeting_; }
   [[nodiscard]] std::string cancel_key() const;
@@ -92,6 +95,7 @@ class Upstream final : public relay::Session, public std::enable_shared_from_thi
   std::string address_;
   Status status_ = kDone;
   SSL* tls_ = nullptr;
+  int stop_ = -1;
   std::string greeting_;
   bool has_used_password_ = false;
 };

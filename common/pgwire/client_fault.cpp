@@ -74,12 +74,13 @@ bool ClientFault::may_hit(const pg::OpenTransaction& open, const pg::Statement* 
     return (order.match.empty() ? counts : matches(*next)) && open.excluded_by != id &&
            !excludes(*next);
   }
-  // By itself, client.ambiguous counts only certain writes, and scripts rely on what `skip` counts.
-  const bool counts_all = order.effect == Effect::retry || order.identifies_transactions();
-  return order.hits_transactions() && (open.write || (counts_all && !seen.writes.empty())) &&
-         !open.was_offered && is_selected(open) && !order.targets_one_statement() &&
-         !(order.at_statement && seen.is_block) &&
-         (!order.transaction || order.transaction->names(seen.id)) &&
+  // With at=statement, a write that shows only once it has run is hit at its commit.
+  const bool was_offered_earlier =
+      order.at_statement && seen.is_block && !(open.has_hidden_write && order.match.empty());
+  return order.hits_transactions() &&
+         (open.write || (counts_all_writes() && !seen.writes.empty())) && !open.was_offered &&
+         is_selected(open) && !order.targets_one_statement() && !was_offered_earlier &&
+         (!order.transaction || open.is_id_unknown || order.transaction->names(seen.id)) &&
          (!order.outcome || open.is_forecast || *order.outcome == seen.outcome());
 }
 

@@ -65,6 +65,12 @@ class ClientFault : public HitCounter {
   /// Returns whether it may hit one of so many next candidates.
   [[nodiscard]] bool is_near(std::size_t candidates) const;
   void disarm();
+  /// Returns whether it has to know of every write. By itself, client.ambiguous counts only those
+  /// that tags and words show, and so needs nothing from the server.
+  [[nodiscard]] bool counts_all_writes() const {
+    return order.keeps_log ||
+           (is_armed() && (order.effect == Effect::retry || order.identifies_transactions()));
+  }
 
   /// Returns whether a transaction is a candidate: at its commit, or else at the statement `next`
   /// with the parameters `bound`. Nothing is held, split, put in a block or hit without this test.

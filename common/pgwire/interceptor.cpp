@@ -53,8 +53,9 @@ Interceptor::Output Interceptor::from_server(std::string_view bytes, ClientFault
 }
 
 bool Interceptor::is_passive(const ClientFault* fault) const {
-  return (fault == nullptr || !fault->is_armed()) && !is_intervening() && drain_ == Drain::none &&
-         held_tag_.empty() && !requests_.withholds_bytes() && !replies_.withholds_bytes();
+  return (fault == nullptr || !(fault->is_armed() || fault->counts_all_writes())) &&
+         !is_intervening() && drain_ == Drain::none && held_tag_.empty() &&
+         !requests_.withholds_bytes() && !replies_.withholds_bytes();
 }
 
 void Interceptor::follow(std::string_view bytes, bool is_from_client, ClientFault* fault) {
@@ -67,8 +68,8 @@ std::string Interceptor::server_closed(ClientFault* fault) {
   fault_ = fault;
   if (std::exchange(has_server_closed_, true)) return {};
   for (const Request& request : tracker_.pending()) {
-    if (keeps_log() && is_one_of(request.type, "QEF") && !request.is_injected)
-      account_.add(request.next(), request.next().writes >= Statement::Writes::maybe, false);
+    if (keeps_log() && is_one_of(request.type, "QEF") && !request.is_ours())
+      account_.add(request.next(), request.next().may_write(), false);
   }
   close_accounts(fault);
   end_transaction(false);
@@ -78,6 +79,7 @@ std::string Interceptor::server_closed(ClientFault* fault) {
 
 void Interceptor::close_accounts(ClientFault* fault) {
   fault_ = fault;
+  add_uncounted();
   if (!keeps_log()) return;
   if (tracker_.state() == SessionState::unreadable) account_.add(Request{}.next(), false, false);
   fault_->note_writes(open_, account_.close(tracker_.awaits_commit() ? WriteGroup::not_understood
@@ -142,7 +144,8 @@ bool Interceptor::read_request() {
   const auto size = size_of(bytes);
   if (pass_unread(requests_, out_.to_server)) return true;
   const char type = bytes.front();
-  const bool decides = !requests_.is_inside_message() && (is_armed() || is_intervening());
+  const bool decides =
+      !requests_.is_inside_message() && (is_armed() || counts_rows() || is_intervening());
   const bool is_read_whole = decides && tracker_.keeps_text() && size <= kScriptMax;
   const auto sql_max = is_read_whole ? size : kSqlReadMax;
   const auto read = std::min(size, is_one_of(type, "QP") ? sql_max : kOtherReadMax);
@@ -157,7 +160,7 @@ bool Interceptor::read_request() {
   holds_request_ = decision.action == Action::hold || decision.hits_connection;
   if (holds_request_) return false;
   if (decision.action == Action::pass)
-    pass(std::move(request), requests_.forward(read), decision);
+    pass(std::move(request), requests_.forward(read), decision, decides && read == size);
   else if (decision.hit)
     replace(request, std::move(*decision.hit));
   requests_.consume(read, size - read, decision.action != Action::pass);
@@ -193,6 +196,9 @@ Decision Interceptor::decide(const Request& request) {
   if (is_connection_hit() ||
       (has_injected_block_ && !request.next().is_ordinary() && tracker_.awaits_reply()))
     return {Action::hold};
+  // The results before a Query decide whether it needs a block for the count of its rows.
+  if (counts_rows() && is_one_of(request.type, "QF") && tracker_.awaits_reply())
+    return {Action::hold};
   if (!is_armed()) return {};
   auto decision = fault_->policy->on_request(
       {tracker_, open_, prepared_, tracker_.is_in_block() && !has_injected_block_}, request);
@@ -204,8 +210,25 @@ Decision Interceptor::decide(const Request& request) {
   return decision;
 }
 
-void Interceptor::pass(Request request, std::string_view message, const Decision& decision) {
-  if (decision.needs_block) {
+void Interceptor::pass(Request request, std::string_view message, const Decision& decision,
+                       bool may_ask) {
+  std::vector<std::string> parts;
+  if (request.can_be_split && decision.statements < request.statements->size()) {
+    const auto first = std::span{*request.statements}.first(decision.statements);
+    parts = parts_of(message.substr(kHeaderBytes), *request.statements, first.size(),
+                     tracker_.is_in_block());
+    message = parts.front();
+    rest_of_query_.insert(rest_of_query_.begin(), parts.begin() + 1, parts.end());
+    request.statements = std::make_shared<const std::vector<Statement>>(first.begin(), first.end());
+  }
+  const bool asks =
+      may_ask && counts_rows() &&
+      counter_.choose(request, tracker_, tracker_.is_in_block() && !has_injected_block_,
+                      fault_->order.identifies_transactions());
+  // A single statement reaches the server as it is, with a question before and after it.
+  const bool surrounds = asks && request.statements->size() == 1;
+  const bool hides_ready = request.hides_ready = surrounds && request.ends_cycle();
+  if (decision.needs_block || (hides_ready && !tracker_.is_in_block())) {
     inject("BEGIN");
     has_injected_block_ = true;
     if (request.next().is_procedure()) reservation_ = fault_->reserve_hit();
@@ -213,17 +236,10 @@ void Interceptor::pass(Request request, std::string_view message, const Decision
              tracker_.state() != SessionState::skipping) {
     has_injected_block_ = false;  // The client takes the block over, or ends it.
   }
-  if (request.can_be_split && decision.statements < request.statements->size()) {
-    const auto first = std::span{*request.statements}.first(decision.statements);
-    const auto parts = parts_of(message.substr(kHeaderBytes), *request.statements, first.size(),
-                                tracker_.is_in_block());
-    out_.to_server += parts.front();
-    rest_of_query_.insert(rest_of_query_.begin(), parts.begin() + 1, parts.end());
-    request.statements = std::make_shared<const std::vector<Statement>>(first.begin(), first.end());
-  } else {
-    emit(out_.to_server, message);
-  }
+  if (surrounds) inject(kRowCount);
+  emit(out_.to_server, asks && !surrounds ? with_questions(message, request) : message);
   tracker_.note_sent(std::move(request));
+  if (surrounds) inject(kRowCount, hides_ready);
 }
 
 /// Rolls a transaction back in place of a Sync, a commit, a statement or a lone schema change.
@@ -291,18 +307,25 @@ bool Interceptor::read_reply() {
   const bool has_begun = replies_.is_inside_message();
   const auto stage =
       report.is_last && !has_begun ? CommitStage::reply_pending : CommitStage::too_late;
-  const bool passes = (type == 'Z' ? handle_ready(report, stage)
-                                   : report.request == nullptr || handle_result(report, stage)) ||
-                      has_begun;
+  // A deferred trigger may raise a notice in the COMMIT of an injected block.
+  const bool is_for_client =
+      report.request == nullptr || (type == 'N' && report.statement->is_commit() && !is_hit());
+  const bool passes =
+      (type == 'Z' ? handle_ready(report, stage) : is_for_client || handle_result(report, stage)) ||
+      has_begun;
   const auto message = replies_.forward(read);
   replies_.consume(read, size - read, !passes);
   if (!passes) return true;
   if (!follows_tag) release_tag();
   // The last tag of an implicit transaction waits for ReadyForQuery, as a hit would replace it.
   const bool is_held =
-      type == 'C' && message.size() == size && is_armed() && fault_->may_hit(open_) &&
+      type == 'C' && message.size() == size &&
+      (uncounted_ || (is_armed() && fault_->may_hit(open_))) &&
       (tracker_.awaits_ready() || (holds_request_ && requests_.unread().starts_with('S')));
-  emit(is_held ? held_tag_ : follows_tag ? held_notices_ : out_.to_client, message);
+  if (!report.error.empty() && !report.request->questions.empty() && message.size() == size)
+    out_.to_client += with_clients_position(report.error, *report.request);
+  else
+    emit(is_held ? held_tag_ : follows_tag ? held_notices_ : out_.to_client, message);
   return true;
 }
 
@@ -310,21 +333,25 @@ bool Interceptor::read_reply() {
 bool Interceptor::handle_result(const Report& report, CommitStage stage) {
   using enum Report::End;
   const Statement& statement = *report.statement;
-  const bool is_injected = report.request->is_injected;
-  if (report.result != Report::Result::none && !is_injected) {
+  if (!report.answer.empty()) add_uncounted(counter_.has_changed(report.answer));
+  if (report.result != Report::Result::none && !report.is_ours) {
     reservation_.reset();
     if (observer_) observer_(report);
     if (keeps_log()) fault_->note_names(statement);
   }
   if (report.result >= Report::Result::failed) return handle_error(report);
-  if (report.result == Report::Result::succeeded && !is_injected) {
+  if (report.result == Report::Result::succeeded && !report.is_ours) {
     if (statement.role == Statement::Role::commits_prepared) {
       open_ = std::exchange(prepared_, {});
       account_ = std::exchange(prepared_account_, {});
     }
-    if (keeps_log() && report.end != prepared)
-      account_.add(statement, report.has_written, open_.seen.has_room_for(statement));
-    open_.add(statement, report.request->bound, fault_, report.has_written, report.yield);
+    if (statement.count == Statement::Count::asked) {
+      uncounted_ = {statement, report.request->bound, report.has_written, report.yield};
+    } else {
+      if (keeps_log() && report.end != prepared)
+        account_.add(statement, report.has_written, open_.seen.has_room_for(statement));
+      open_.add(statement, report.request->bound, fault_, report.has_written, report.yield);
+    }
     has_aborted_block_ = false;
   }
   if (report.end == prepared) {
@@ -336,29 +363,47 @@ bool Interceptor::handle_result(const Report& report, CommitStage stage) {
   }
   // CockroachDB commits at the release of its retry savepoint, so its clients ignore the COMMIT
   // that follows. On PostgreSQL, a release that is hit therefore commits too.
-  if ((report.end == committed || report.end == released) && !is_injected) {
+  if ((report.end == committed || report.end == released) && !(report.is_ours && is_hit())) {
     open_.seen.is_released |= report.end == released;
-    release_tag();
+    if (!report.is_ours) release_tag();
     if (offer_commit(stage, statement.keeps_block) && statement.keeps_block)
       end_on_server("COMMIT", tracker_.awaits_reply());
   }
   if (report.end == committed || report.end == rolled_back)
     end_transaction(report.end == committed);
-  return !is_injected && !is_hit();
+  return !report.is_ours && !is_hit();
+}
+
+void Interceptor::add_uncounted(std::optional<bool> has_changed_rows) {
+  if (!uncounted_) return;
+  auto [statement, bound, has_written, yield] = *std::exchange(uncounted_, {});
+  has_written |= has_changed_rows == true;
+  if (!has_written && has_changed_rows.has_value())
+    statement = without_write(std::move(statement));
+  else if (keeps_log())
+    account_.add(statement, has_written, open_.seen.has_room_for(statement));
+  open_.add(statement, bound, fault_, has_written, yield);
 }
 
 bool Interceptor::handle_error(const Report& report) {
   const auto code = error_field(report.error, 'C');
   rest_of_query_.clear();
+  add_uncounted();
+  // The client has got the error that has aborted the block, and expects no other.
+  if (code == "25P02" && report.request->type == 'Q' &&
+      (report.request->is_injected || report.request->hides_ready))
+    return false;
+  // If the commit of a Query fails, a server sends the error in place of the last tag.
+  if (report.is_ours && report.request->type == 'Q') held_tag_.clear();
   // The statement cannot run in the injected block, as a procedure that commits cannot.
   const bool is_opaque =
       report.statement->is_procedure() || report.statement->label.starts_with("EXECUTE");
-  if (has_injected_block_ &&
+  if (has_injected_block_ && report.statement->count != Statement::Count::asked &&
       (code == "25001" || code == "2D000" || (code == "0A000" && is_opaque))) {
     open_ = open_.with({report.statement, 1}, report.request->bound, fault_, true);
     offer_commit(CommitStage::preventable);
-  } else if (report.result == Report::Result::failed && !report.request->is_injected) {
-    open_.record(*report.statement, report.request->bound, fault_);
+  } else if (report.result == Report::Result::failed && !report.is_ours) {
+    open_.record(without_write(*report.statement), report.request->bound, fault_);
   }
   // The savepoint has gone with the injected rollback. CockroachDB repeats error 40001 then.
   const bool repeats_hit = has_aborted_block_ && code == "3B001" && !replies_.is_inside_message();
@@ -394,6 +439,8 @@ void Interceptor::release_tag() {
 }
 
 bool Interceptor::offer_commit(CommitStage stage, bool keeps_block) {
+  // A fault that only loses the reply has its turn after the commit.
+  if (stage == CommitStage::preventable && is_armed() && fault_->order.committed) return false;
   const bool is_replaced =
       is_armed() && !is_hit() && fault_->policy->on_commit(open_, stage) == Action::replace;
   open_.was_offered = true;

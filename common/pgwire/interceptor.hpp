@@ -4,6 +4,7 @@
 
 #include "common/pgwire/client_fault.hpp"
 #include "common/pgwire/message_stream.hpp"
+#include "common/pgwire/row_counter.hpp"
 
 namespace faultline::pg {
 
@@ -23,8 +24,9 @@ class Interceptor {
 
   Interceptor() = default;
   /// Begins with a session that has logged in already.
-  explicit Interceptor(std::string application, StatementObserver observer = {})
-      : tracker_(std::move(application)), observer_(std::move(observer)) {}
+  explicit Interceptor(std::string application, StatementObserver observer = {},
+                       StatementReview review = {})
+      : tracker_(std::move(application), std::move(review)), observer_(std::move(observer)) {}
 
   [[nodiscard]] Output from_client(std::string_view bytes, ClientFault* fault);
   [[nodiscard]] Output from_server(std::string_view bytes, ClientFault* fault);
@@ -65,10 +67,20 @@ class Interceptor {
     bool ends_cycle = false;               ///< The client waits for ReadyForQuery too.
     std::int64_t rollback = 0;             ///< The number from ClientFault::note_rollback.
   };
+  /// Describes a statement that has succeeded, and waits for the count of its rows.
+  struct Uncounted {
+    Statement statement;
+    std::uint32_t bound = 0;
+    bool has_written = false;
+    Yield yield = Yield::full;
+  };
   enum class Drain : std::uint8_t { none, after_transaction, after_statement };
 
   [[nodiscard]] bool is_hit() const { return hit_.stage != Hit::Stage::over; }
   [[nodiscard]] bool is_armed() const { return fault_ != nullptr && fault_->is_armed(); }
+  [[nodiscard]] bool counts_rows() const {
+    return fault_ != nullptr && fault_->counts_all_writes();
+  }
   [[nodiscard]] bool is_intervening() const;
   void emit(std::string& out, std::string_view bytes) const;
   [[nodiscard]] bool pass_unread(MessageStream& stream, std::string& out);
@@ -77,13 +89,15 @@ class Interceptor {
   [[nodiscard]] bool read_request();
   [[nodiscard]] bool must_wait(char type) const;
   [[nodiscard]] Decision decide(const Request& request);
-  void pass(Request request, std::string_view message, const Decision& decision);
+  void pass(Request request, std::string_view message, const Decision& decision, bool may_ask);
   void replace(const Request& request, OpenTransaction hit);
   void inject(std::string_view sql, bool ends_cycle = false);
   void inject(char type, const std::string& body, bool hides_ready = false);
 
   [[nodiscard]] bool read_reply();
   [[nodiscard]] bool handle_result(const Report& report, CommitStage stage);
+  /// Adds the statement that waits for its count, if there is one.
+  void add_uncounted(std::optional<bool> has_changed_rows = {});
   [[nodiscard]] bool handle_error(const Report& report);
   [[nodiscard]] bool handle_ready(const Report& report, CommitStage stage);
   void release_tag();
@@ -109,6 +123,8 @@ class Interceptor {
   OpenTransaction prepared_;
   WriteAccount account_;
   WriteAccount prepared_account_;
+  RowCounter counter_;
+  std::optional<Uncounted> uncounted_;
   Hit hit_;
   Drain drain_ = Drain::none;
   std::deque<std::string> rest_of_query_;    ///< The later parts of a Query that was split.
@@ -120,7 +136,7 @@ class Interceptor {
   bool holds_request_ = false;
   bool has_server_closed_ = false;
   bool is_extended_ = false;         ///< The client's last statement used the extended protocol.
-  bool has_injected_block_ = false;  ///< A block surrounds a write that would commit by itself.
+  bool has_injected_block_ = false;  ///< A block surrounds a statement that would commit by itself.
   bool has_aborted_block_ = false;   ///< The open block is the failed one that a hit has left.
   bool has_given_up_ = false;        ///< The tracker has stopped, and that has been dealt with.
 };

@@ -16,7 +16,9 @@ void OpenTransaction::add(const Statement& statement, std::uint32_t bound, const
       (!statement.sets_retry_savepoint || std::ranges::count(set_up, statement.text) == 0))
     set_up.push_back(statement.text);
   const bool surely_writes = has_written || statement.writes == always;
-  if (!surely_writes && statement.writes != maybe) yield = Yield::unchanged;
+  if (!surely_writes && (statement.writes == by_tag || !statement.may_write()))
+    yield = Yield::unchanged;
+  has_hidden_write |= statement.awaits_count() && statement.writes < maybe;
   record(statement, bound, fault, has_written ? Yield::full : yield);
   if (fault != nullptr && fault->excludes(statement)) excluded_by = fault->id;
   const bool matches = fault != nullptr && fault->matches(statement);
@@ -39,6 +41,11 @@ OpenTransaction OpenTransaction::with(std::span<const Statement> statements, std
                                       const ClientFault* fault, bool will_run) const {
   auto longer = *this;
   longer.is_forecast = will_run;
+  // A procedure by itself may commit, so it must get a block only if it is to be hit.
+  longer.is_id_unknown =
+      will_run && std::ranges::any_of(statements, [&](const Statement& one) {
+        return one.awaits_count() && (statements.size() > 1 || !one.is_procedure());
+      });
   for (const Statement& one : statements)
     longer.add(one, bound, fault, will_run && one.writes == Statement::Writes::by_tag);
   return longer;

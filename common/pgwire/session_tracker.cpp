@@ -9,8 +9,6 @@ namespace faultline::pg {
 
 namespace {
 
-constexpr std::size_t kTextKeptMax = 16U << 10U;
-
 /// Returns whether a tag, such as "INSERT 0 3", counts written rows. UPSERT has the tag of INSERT.
 bool counts_writes(std::string_view tag, bool copies_in) {
   const auto command = tag.substr(0, tag.find(' '));
@@ -22,10 +20,7 @@ bool counts_writes(std::string_view tag, bool copies_in) {
 /// Returns SQL that writes as a FunctionCall does. Drivers use that message for large objects.
 const char* sql_like_call(std::string_view body) {
   constexpr std::array<std::size_t, 6> kWriting{715, 955, 957, 964, 1004, 3172};
-  constexpr std::array<std::size_t, 7> kReading{952, 953, 954, 956, 958, 3170, 3171};
-  const auto function = number_at(body, 0);
-  if (std::ranges::count(kWriting, function) > 0) return "CALL lowrite";
-  return std::ranges::count(kReading, function) > 0 ? "SELECT" : "SELECT function()";
+  return std::ranges::contains(kWriting, number_at(body, 0)) ? "CALL lowrite" : "SELECT function()";
 }
 
 /// Returns whether a request can have a reply of this type. `request` is 0 if none is pending.
@@ -43,9 +38,10 @@ const Statement& Request::next() const {
   return statements && answered < statements->size() ? (*statements)[answered] : kUnknown;
 }
 
-SessionTracker::SessionTracker(std::string application)
+SessionTracker::SessionTracker(std::string application, StatementReview review)
     : state_(is_own_application(application) ? SessionState::ignored : SessionState::serving),
       application_(std::move(application)),
+      review_(std::move(review)),
       text_bytes_(kTextKeptMax) {}
 
 std::size_t SessionTracker::read_startup(std::string_view bytes) {
@@ -85,6 +81,7 @@ Request SessionTracker::describe(std::string_view message, const GeneratedNames*
       all.back().writes = Statement::Writes::maybe;
       all.back().is_unread = true;
     }
+    if (review_) std::ranges::for_each(all, std::cref(review_));
     request.can_be_split =
         request.type == 'Q' && !is_cut && read_statements(sql.substr(end), 0).empty();
     request.statements = std::make_shared<const std::vector<Statement>>(std::move(all));
@@ -111,7 +108,7 @@ void SessionTracker::note_sent(Request request) {
   keep_names(request);
   if (type == 'E') is_in_block_ = request.next().leaves_in_block(is_in_block_);
   commits_pending_ += request.may_commit() ? 1U : 0U;
-  injected_pending_ += request.is_injected ? 1U : 0U;
+  injected_pending_ += request.has_own_part() ? 1U : 0U;
   pending_.push_back(std::move(request));
 }
 
@@ -127,11 +124,12 @@ void SessionTracker::keep_names(const Request& request) {
   }
 }
 
-/// Only the first row of a statement whose tag will not count its writes is read.
+/// A row is read only if it is ours, or the first of a statement whose tag will count no writes.
 bool SessionTracker::needs_body(char type) const {
   if (type != 'D' || first_row_ || pending_.empty()) return is_one_of(type, "CZE");
   const auto writes = pending_.front().next().writes;
-  return writes == Statement::Writes::maybe || writes == Statement::Writes::always;
+  return writes == Statement::Writes::maybe || writes == Statement::Writes::always ||
+         pending_.front().is_ours();
 }
 
 Report SessionTracker::read_reply(std::string_view message) {
@@ -145,6 +143,8 @@ Report SessionTracker::read_reply(std::string_view message) {
   report = {&request, &request.next()};
   if (type == 'D' && needs_body(type))
     first_row_ = message.size() == size_of(message) ? yield_of_row(body) : Yield::full;
+  report.is_ours = request.is_ours();
+  if (type == 'D' && report.is_ours) report.answer = body;
   if (type == 'G') note(SessionEvent::rows_requested);
   // The server ignores the Sync that was sent before the client knew of the COPY.
   if (type == 'G' && state_ == SessionState::copying && pending_.size() == 2 &&
@@ -215,7 +215,7 @@ const Request* SessionTracker::finish_request() {
   finished_ = std::move(pending_.front());
   pending_.pop_front();
   commits_pending_ -= finished_.may_commit() ? 1U : 0U;
-  injected_pending_ -= finished_.is_injected ? 1U : 0U;
+  injected_pending_ -= finished_.has_own_part() ? 1U : 0U;
   return &finished_;
 }
 

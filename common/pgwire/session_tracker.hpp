@@ -1,6 +1,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -9,6 +10,8 @@
 #include "common/pgwire/transaction.hpp"
 
 namespace faultline::pg {
+
+inline constexpr std::size_t kTextKeptMax = 16U << 10U;  ///< Of each statement.
 
 /// Describes a message to the server. A cycle is the requests up to one ReadyForQuery.
 struct Request {
@@ -20,13 +23,19 @@ struct Request {
   bool is_injected = false;   ///< Faultline has sent it, and not the client.
   bool hides_ready = false;   ///< The client must not get its ReadyForQuery.
   std::size_t answered = 0;   ///< How many of its statements have their reply.
+  std::vector<std::size_t> questions = {};  ///< Where those in a Query end, in characters.
 
+  [[nodiscard]] bool has_own_part() const { return is_injected || !questions.empty(); }
   [[nodiscard]] bool ends_cycle() const { return type == 'Q' || type == 'S' || type == 'F'; }
   [[nodiscard]] bool may_commit() const {
     return ends_cycle() || (type == 'E' && next().is_commit());
   }
   /// Returns the first statement that has no reply yet, or a placeholder for an unknown one.
   [[nodiscard]] const Statement& next() const;
+  /// Returns whether the next reply is for Faultline, and not for the client.
+  [[nodiscard]] bool is_ours() const {
+    return is_injected || next().count == Statement::Count::question;
+  }
 };
 
 /// Says what one reply has shown. It is valid until the tracker reads the next reply.
@@ -39,12 +48,17 @@ struct Report {
   const Request* request = nullptr;      ///< Null for a message that answers no request.
   const Statement* statement = nullptr;  ///< Null for ReadyForQuery too.
   Result result = Result::none;
-  bool has_written = false;     ///< The statement's tag counts written rows.
-  Yield yield = Yield::full;    ///< What its result shows otherwise.
-  std::string_view error = {};  ///< The body of an ErrorResponse.
-  End end = End::none;          ///< How the transaction has ended with this reply.
-  bool is_last = false;         ///< The server has got no statement after this one.
+  bool has_written = false;      ///< The statement's tag counts written rows.
+  Yield yield = Yield::full;     ///< What its result shows otherwise.
+  std::string_view error = {};   ///< The body of an ErrorResponse.
+  std::string_view answer = {};  ///< The body of a DataRow that answers a question of Faultline's.
+  End end = End::none;           ///< How the transaction has ended with this reply.
+  bool is_last = false;          ///< The server has got no statement after this one.
+  bool is_ours = false;          ///< It answers a statement of Faultline's.
 };
+
+/// A function that adds to a statement what its server can say about writes.
+using StatementReview = std::function<void(Statement&)>;
 
 /// Follows one session of PostgreSQL's protocol, and reports its statements and the ends of its
 /// transactions. It knows no fault, and changes no byte. One thread at a time may use it.
@@ -53,7 +67,7 @@ class SessionTracker {
   /// Follows a connection from its first byte, and keeps no text of a statement.
   SessionTracker() = default;
   /// Follows a session that has logged in already, and keeps the beginning of each statement.
-  explicit SessionTracker(std::string application);
+  SessionTracker(std::string application, StatementReview review);
 
   /// Reads the client's first message. Returns its size, or 0 if it is incomplete or foreign.
   [[nodiscard]] std::size_t read_startup(std::string_view bytes);
@@ -100,6 +114,7 @@ class SessionTracker {
 
   SessionState state_ = SessionState::starting;
   std::string application_;
+  StatementReview review_;
   std::size_t text_bytes_ = 0;   ///< How much of each statement's text is kept.
   int encryption_requests_ = 0;  ///< The server answers each of them with a single byte.
   Named prepared_;

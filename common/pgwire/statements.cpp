@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 #include <initializer_list>
+#include <tuple>
 
 #include "common/base/text.hpp"
-#include "common/pgwire/reading_words.hpp"
 
 namespace faultline::pg {
 
@@ -167,6 +167,7 @@ Statement read_beginning(const Token& verb, Tokens rest) {
   one.label = label_of(verb, rest);
   const bool queries = is_query(verb, rest);
   const auto second = rest.next_after({"WORK", "TRANSACTION", "SAVEPOINT", "AND"});
+  one.runs_code = queries || is_word(verb, {"FETCH", "MOVE", "EXECUTE", "CALL", "DO"});
   one.keeps_block = is_word(second, {"CHAIN"}) || is_word(verb, {"RELEASE"});
   one.sets_up = is_word(verb, {"BEGIN", "START", "SET", "SAVEPOINT"});
   if (is_word(verb, {"BEGIN", "START"})) {
@@ -190,6 +191,7 @@ Statement read_beginning(const Token& verb, Tokens rest) {
     one.reads_table = is_word(verb, {"FETCH", "MOVE", "LOCK", "TABLE", "COPY"});
   } else if (changes_rows(verb) || is_word(verb, {"COPY", "EXECUTE"})) {
     one.writes = by_tag;
+    one.reads_table = is_word(verb, {"EXECUTE"});
   } else if (is_word(verb, {"CALL", "DO"})) {
     one.writes = always;
   } else {
@@ -255,29 +257,30 @@ void add_code_to_hashes(std::string_view quoted, const GeneratedNames* generated
     add_to_hashes(recent, generated, one);
 }
 
-/// Returns the name before the parenthesis in `recent`, if it is that of a function that may write.
-std::string writing_function(const Recent& recent) {
-  if (!is_name(recent[1]) || is_word(recent[2], {"AS", ":", "WITH", "RECURSIVE"})) return {};
-  std::string name{recent[1]};
-  std::erase(name, '"');
-  const bool is_built_in =
-      recent[2] != "." || is_word(recent[3], {"PG_CATALOG", "INFORMATION_SCHEMA", "CRDB_INTERNAL"});
-  return is_built_in && only_reads(lower(name)) ? "" : name.substr(0, kLabelMax);
+/// Returns the name of the function that a query calls at the last token, or of the table that it
+/// reads there. A keyword usually has a blank before its parenthesis, and a function has none.
+std::string_view name_used(const Recent& recent, std::string_view table) {
+  if (recent[0] != "(") {
+    const bool follows_schema = recent[1] == "." && recent[2] == table;
+    return (table.empty() ? is_word(recent[1], {"FROM", "TABLE"}) : follows_schema) ? recent[0]
+                                                                                    : Token{};
+  }
+  const bool is_call = recent[1].end() == recent[0].begin() && !recent[2].empty() &&
+                       !is_word(recent[2], {"AS", ":", "WITH", "RECURSIVE"});
+  return is_call ? recent[1] : Token{};
 }
 
-/// Reads one token of a query. A query can write in a function, with INTO, in `WITH x AS (INSERT
-/// …)`, after such a clause or EXPLAIN ANALYZE, and in CockroachDB's `FROM [INSERT …]`.
+/// Reads one token of a query. A query can write with INTO, in `WITH x AS (INSERT …)`, after such a
+/// clause or EXPLAIN ANALYZE, and in CockroachDB's `FROM [INSERT …]`.
 void read_query_token(const Recent& recent, const Tokens& rest, int depth, Statement& one) {
   using enum Statement::Writes;
   const auto token = recent[0];
   if (one.writes >= by_tag) return;
   if (token == "(") one.writes = std::max(one.writes, if_matched);
-  if (token == "(" && one.writes < maybe) {
-    const auto function = writing_function(recent);
-    if (!function.empty()) one.writes = maybe;
-    if (!function.empty()) one.label += " " + function;
-  }
-  if (is_word(token, {"INTO"})) one.writes = maybe;
+  if (is_word(token, {"INTO", "EXECUTE"})) one.writes = maybe;
+  // These change no row, so no server tells of their effect.
+  if (token == "(" && is_word(recent[1], {"NEXTVAL", "SETVAL", "PG_NOTIFY"}))
+    std::tie(one.writes, one.runs_code) = std::pair{maybe, false};
   if (!changes_rows(token) || is_word(recent[1], {"FOR", "KEY", "."})) return;
   if (is_word(recent[1], {"(", "[", ")"}) && one.label != "EXPLAIN") {
     one.writes = recent[1] == ")" && depth == 0 ? by_tag : always;
@@ -289,10 +292,14 @@ void read_query_token(const Recent& recent, const Tokens& rest, int depth, State
 
 /// Reads to the end of a statement.
 void read_rest(const Token& verb, Tokens& tokens, const GeneratedNames* generated, Statement& one) {
+  using enum Statement::Writes;
   const bool queries = is_query(verb, tokens);
   const bool fetches = is_word(verb, {"FETCH", "MOVE"});
   bool reads_catalog = false;
   bool reads_past = false;
+  bool is_held = false;
+  std::string_view function;
+  std::string_view table;
   int depth = verb == "(" ? 1 : 0;
   Recent recent{verb};
   add_to_hashes(recent, generated, one);
@@ -309,7 +316,10 @@ void read_rest(const Token& verb, Tokens& tokens, const GeneratedNames* generate
     if (token.front() == '$' && is_word(verb, {"DO"})) add_code_to_hashes(token, generated, one);
     if (!queries) continue;
     read_query_token(recent, tokens, depth, one);
+    if (const auto name = name_used(recent, table); function.empty() && is_name(name))
+      (token == "(" ? function : table) = name;
     if (is_word(token, {"FROM"})) one.reads_table = true;
+    is_held |= is_word(token, {"HOLD"}) && is_word(recent[1], {"WITH"});
     reads_past |=
         is_word(token, {"TIME"}) && is_word(recent[1], {"SYSTEM"}) && is_word(recent[2], {"OF"});
     if ((is_word(Token{token.substr(0, 3)}, {"PG_"}) || is_word(token, {"INFORMATION_SCHEMA"})) &&
@@ -317,8 +327,13 @@ void read_rest(const Token& verb, Tokens& tokens, const GeneratedNames* generate
       reads_catalog = true;
   }
   if (reads_catalog) one.reads_table = false;
+  if (const auto name = function.empty() ? table : function; !name.empty() && one.writes < by_tag)
+    std::erase(one.label.append(" ").append(name.substr(0, kLabelMax)), '"');
+  // A cursor runs its query at FETCH, but one WITH HOLD runs it during the commit.
+  if (is_held && !function.empty()) one.writes = std::max(one.writes, maybe);
   // AS OF SYSTEM TIME forbids every write, and CockroachDB refuses it in a transaction block.
-  if (reads_past && one.writes <= Statement::Writes::maybe) one.writes = Statement::Writes::never;
+  if (reads_past && one.writes <= maybe) one.writes = never;
+  if (reads_past || is_word(verb, {"DECLARE"})) one.runs_code = false;
 }
 
 }  // namespace

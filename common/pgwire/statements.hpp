@@ -15,14 +15,18 @@ struct Statement {
   enum class Role : std::uint8_t { other, begins, commits, commits_prepared, rolls_back };
   enum class Writes : std::uint8_t {
     never,
-    if_matched,  ///< It is known to only read, but counts if a fault's `match` chooses it.
-    maybe,       ///< It calls a function or changes the schema.
+    if_matched,  ///< Its words show no write, but it counts if a fault's `match` chooses it.
+    maybe,       ///< It changes the schema, or the like.
     by_tag,      ///< Its reply counts the rows that it has written.
     always,
   };
+  /// Says whether PostgreSQL counts the rows that the statement changes. See RowCounter.
+  enum class Count : std::uint8_t { none, possible, asked, question };
 
   Role role = Role::other;
   Writes writes = Writes::never;
+  Count count = Count::none;
+  bool runs_code = false;      ///< It may write in a function or a view, whatever its words say.
   bool keeps_block = false;    ///< The session is still in a transaction block after this end.
   bool sets_up = false;        ///< It is a BEGIN, SET or SAVEPOINT, which can be run again.
   bool reads_table = false;    ///< It is a query of the user's tables, and not only of the catalog.
@@ -38,8 +42,11 @@ struct Statement {
   bool sets_retry_savepoint = false;
   std::vector<std::string> names = {};  ///< The words of its shape, if they were asked for.
 
+  /// Returns whether its words say that it may write, or the server has yet to deny that.
+  [[nodiscard]] bool may_write() const { return writes >= Writes::maybe || awaits_count(); }
+  [[nodiscard]] bool awaits_count() const { return runs_code && count != Count::none; }
   /// Returns whether it reads or may write the user's data, and so can meet a conflict.
-  [[nodiscard]] bool touches_data() const { return reads_table || writes >= Writes::maybe; }
+  [[nodiscard]] bool touches_data() const { return reads_table || may_write(); }
   /// Returns whether it runs code that may itself commit.
   [[nodiscard]] bool is_procedure() const { return label == "DO" || label.starts_with("CALL"); }
   /// Returns whether it neither begins nor ends a transaction.

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <cstdio>
+#include <format>
 
 #include "common/base/text.hpp"
 #include "common/pgwire/messages.hpp"
@@ -12,26 +12,17 @@ namespace faultline::pg {
 
 namespace {
 
-constexpr std::size_t kDigits = 8;
 constexpr std::size_t kShapesMax = 1'000;
 
-std::string hexadecimal(std::uint32_t number) {
-  std::array<char, kDigits + 1> digits{};
-  (void)std::snprintf(digits.data(), digits.size(), "%08x", number);
-  return digits.data();
-}
-
-std::uint32_t with_number(std::uint32_t hash, std::uint32_t number) {
-  const std::array bytes{static_cast<char>(number >> 24U), static_cast<char>(number >> 16U),
-                         static_cast<char>(number >> 8U), static_cast<char>(number)};
-  return hashed(hash, {bytes.data(), bytes.size()});
+std::uint32_t with_number(std::uint32_t hash, std::uint32_t value) {
+  return hashed(hash, number(value));
 }
 
 }  // namespace
 
 std::string TransactionId::text() const {
-  return hexadecimal(write) + "-" + hexadecimal(statements) +
-         (values == 0 ? "" : "-" + hexadecimal(values));
+  return std::format("{:08x}-{:08x}", write, statements) +
+         (values == 0 ? "" : std::format("-{:08x}", values));
 }
 
 std::optional<TransactionId> TransactionId::parse(std::string_view text) {
@@ -70,8 +61,7 @@ std::int64_t Transaction::runs_of(std::uint32_t shape) const {
 }
 
 bool Transaction::has_room_for(const Statement& statement) const {
-  const bool may_write = statement.writes >= Statement::Writes::maybe;
-  return (may_write ? writes.size() : runs_.size() - writes.size()) < kShapesMax ||
+  return (statement.may_write() ? writes.size() : runs_.size() - writes.size()) < kShapesMax ||
          runs_of(statement.shape) > 0;
 }
 
@@ -98,7 +88,7 @@ void Transaction::keep(Place place) {
 
 void Transaction::add(const Statement& statement, std::uint32_t bound, Yield yield) {
   if (statement.role == Statement::Role::begins) is_block = true;
-  const bool may_write = yield != Yield::unchanged || statement.writes >= Statement::Writes::maybe;
+  const bool may_write = yield != Yield::unchanged || statement.may_write();
   if (!may_write && !statement.reads_table) return;
   id.values = with_number(with_number(id.values, statement.values), bound);
   if (const auto known = std::ranges::find(runs_, statement.shape, &Runs::shape);

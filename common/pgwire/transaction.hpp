@@ -29,8 +29,8 @@ struct TransactionId {
   auto operator<=>(const TransactionId&) const = default;
 };
 
-/// What the reply to a statement shows of its effect. No tag counts what a function or a WITH
-/// clause has written, so there the result tells an idle poll from one that has found work.
+/// What the reply to a statement shows of its effect. If neither a tag nor the server counts what
+/// it has written, its result tells an idle poll from one that has found work.
 enum class Yield : std::uint8_t {
   unchanged,     ///< It has changed no row.
   blank,         ///< Its result has no row, or only values such as NULL, 0 and false.

@@ -28,7 +28,7 @@ void WriteAccount::add(const Statement& statement, bool has_written, bool is_rec
   // An INSERT counts even without rows, because a trigger may have put them into another table.
   const bool has_found_nothing = statement.writes == Statement::Writes::by_tag &&
                                  (label.starts_with("UPDATE") || label.starts_with("DELETE"));
-  if (!has_written && (statement.writes < Statement::Writes::maybe || has_found_nothing)) return;
+  if (!has_written && (!statement.may_write() || has_found_nothing)) return;
   auto& level = savepoints_.empty() ? outermost_ : savepoints_.back().second;
   level[{is_recorded && !statement.is_unread ? committed : not_understood,
          statement.is_unread ? 0 : statement.shape,

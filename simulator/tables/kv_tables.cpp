@@ -130,7 +130,8 @@ bool has_parents(const Row& entry, std::int64_t database, std::int64_t schema) {
   return std::get<std::int64_t>(entry[0]) == database && std::get<std::int64_t>(entry[1]) == schema;
 }
 
-// The columns that the exporter reads, and psql for its lists. Owners are as in SHOW DATABASES.
+// The columns that the exporter and the proxy read, and psql for its lists. Owners are as in SHOW
+// DATABASES.
 void add_pg_catalog(const TableMaker& maker) {
   static constexpr std::int64_t kOnlyOid = 0;
   add_pg_table(maker, "pg_database",
@@ -157,6 +158,9 @@ void add_pg_catalog(const TableMaker& maker) {
                  return Row{entry[3],      entry[2], entry[1],        std::string("r"),
                             sql::kRootOid, kOnlyOid, std::string("p")};
                });
+  // Nobody can create a function here, and the built-in ones are left out.
+  add_pg_table(maker, "pg_proc", "proname name, pronamespace int8, provolatile text",
+               [](const Row&, std::int64_t) { return Row{}; });
   const auto add_one_row = [&](const char* table, const char* columns, const std::string& name) {
     maker.add(Guard::everyone, make_schema("pg_catalog", table, 0, columns),
               [name](const Context&) -> Rows {

@@ -63,8 +63,12 @@ def test_the_retry_protocol_gets_one_verdict_on_both_servers(
         assert code == 0, said
 
 
-@pytest.mark.parametrize("poll", ["update", "with", "function"])
-def test_the_poll_that_finds_a_job_is_tried(sweep: Sweep, postgres: Postgres, poll: str) -> None:
+@pytest.mark.parametrize(
+    ("poll", "commit", "cases"), [("update", 4, 6), ("with", 1, 2), ("function", 1, 2)]
+)
+def test_the_poll_that_finds_a_job_is_tried(
+    sweep: Sweep, postgres: Postgres, poll: str, commit: int, cases: int
+) -> None:
     postgres.ask(
         "CREATE TABLE IF NOT EXISTS jobs (id INT, taken BOOL);"
         "CREATE OR REPLACE FUNCTION take_job() RETURNS INT LANGUAGE SQL"
@@ -72,7 +76,9 @@ def test_the_poll_that_finds_a_job_is_tried(sweep: Sweep, postgres: Postgres, po
     )
     flags = "--set=reply=close", "--set=exclude=INSERT jobs", "--set=exclude=into t"
     code, said = sweep(f"{EMPTY} -c 'DELETE FROM jobs'", CHECK, *flags, *HABITS, "worker", poll)
-    assert code == 1 and "FAILED 1 of 6 test cases" in said and "commit 4 " in said, said
+    assert (
+        code == 1 and f"FAILED 1 of {cases} test cases" in said and f"commit {commit} " in said
+    ), said
     assert "because exclude leaves them out: INSERT jobs; INSERT t." in said
 
 

@@ -26,6 +26,8 @@ TEST(Statements, ALabelHasTheVerbAndTheTableAndNoValue) {
             "INSERT Shop.orders");
   EXPECT_EQ(only("DELETE FROM ONLY t WHERE a = 1").label, "DELETE t");
   EXPECT_EQ(only("WITH x AS (UPDATE t SET a = 1) SELECT 1").label, "UPDATE t");
+  EXPECT_EQ(only("SELECT a FROM t WHERE a IN (shop.\"Sum\"(1))").label, "SELECT Sum");
+  EXPECT_EQ(only("SELECT a FROM shop.paid, t").label, "SELECT paid");
   EXPECT_EQ(only("COPY E'secret'").label, "COPY");
   EXPECT_EQ(only("'secret'").label, "");
 }
@@ -34,21 +36,24 @@ TEST(Statements, AWriteInsideAQueryIsFound) {
   using enum Statement::Writes;
   EXPECT_EQ(only("SELECT * FROM [UPSERT INTO t VALUES (1) RETURNING a]").writes, always);
   EXPECT_EQ(only("WITH x AS (SELECT 1) DELETE FROM t").writes, by_tag);
-  EXPECT_EQ(only("SELECT pay(1)").writes, maybe);
+  EXPECT_EQ(only("EXPLAIN ANALYZE EXECUTE p").writes, maybe);
   EXPECT_EQ(only("SELECT '(INSERT' FROM t FOR UPDATE").writes, never);
 }
 
-TEST(Statements, OnlyAQueryWithBuiltInFunctionsIsKnownToRead) {
-  for (const char* sql :
-       {"SELECT count(*), x::varchar(3) FROM t AS u(x) WHERE x IN (1) FOR NO KEY UPDATE",
-        "WITH w(a) AS (VALUES (1)) SELECT pg_catalog.version(), pg_advisory_lock(1)",
-        "COPY (SELECT 1) TO STDOUT", "COPY t TO STDOUT", "FETCH 1 FROM c", "DISCARD ALL"})
-    EXPECT_LT(only(sql).writes, Statement::Writes::maybe) << sql;
-  for (const char* sql :
-       {"SELECT * FROM \"book\"(1)", "SELECT shop.count(1)", "SELECT nextval('s')",
-        "SELECT pg_notify('a', 'b')", "SELECT DISTINCT ON (a) f(a) FROM t", "SELECT 1 INTO t",
-        "EXPLAIN ANALYZE DELETE FROM t", "DECLARE c CURSOR FOR SELECT f()", "TRUNCATE t"})
-    EXPECT_GE(only(sql).writes, Statement::Writes::maybe) << sql;
+TEST(Statements, TheServerSaysWhetherAQueryWrites) {
+  for (const char* sql : {"SELECT log('paid')", "TABLE v", "COPY (SELECT 1) TO STDOUT",
+                          "FETCH 1 FROM c", "SELECT * FROM t FOR NO KEY UPDATE"}) {
+    EXPECT_TRUE(only(sql).runs_code) << sql;
+    EXPECT_FALSE(only(sql).may_write()) << sql;
+  }
+}
+
+TEST(Statements, WhatNoCountOfRowsShowsMayWrite) {
+  for (const char* sql : {"SELECT nextval('s')", "SELECT pg_notify('a', 'b')", "TRUNCATE t",
+                          "DECLARE c CURSOR WITH HOLD FOR SELECT f()"}) {
+    EXPECT_FALSE(only(sql).runs_code) << sql;
+    EXPECT_TRUE(only(sql).may_write()) << sql;
+  }
 }
 
 TEST(Statements, AQueryOfThePastNeverWrites) {

@@ -1,0 +1,30 @@
+#pragma once
+
+#include <map>
+#include <mutex>
+
+#include "cli/proxy/upstream.hpp"
+
+namespace faultline::cli::proxy {
+
+/// Learns what the server can say about the writes of a query. Any thread may use it.
+///
+/// PostgreSQL counts changed rows. CockroachDB does not tell a session that count, but lets only
+/// volatile functions write. So its catalog gives the names of those, and of the views that may
+/// call them. On a server that says neither, every query may have written.
+class WriteCatalog {
+ public:
+  /// Returns the review for a session. It first asks through that session, if the database is new
+  /// or `asks_again`. This must outlive the result.
+  [[nodiscard]] pg::StatementReview review_for(Upstream& session, bool asks_again);
+
+ private:
+  [[nodiscard]] bool ask(Upstream& session);
+  [[nodiscard]] bool names_writer(const pg::Statement& statement);
+
+  std::mutex mutex_;                     // Guards the next two.
+  std::map<std::string, bool> can_say_;  ///< For each database.
+  pg::Names writers_;
+};
+
+}  // namespace faultline::cli::proxy
