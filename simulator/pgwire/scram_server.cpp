@@ -35,17 +35,18 @@ std::optional<std::string> ScramServer::final(std::string_view client_final) {
   const auto proof_at = client_final.rfind(",p=");
   if (proof_at == std::string_view::npos || server_first_.empty()) return std::nullopt;
   const std::string_view without_proof = client_final.substr(0, proof_at);
-  const auto proof = sql::from_base64(client_final.substr(proof_at + 3));
+  const auto proof = scram::from_base64(client_final.substr(proof_at + 3));
   if (!proof || attribute(without_proof, 'c') != base64(header_) ||
       attribute(without_proof, 'r') != nonce_) {
     return std::nullopt;
   }
   const std::string signed_text =
       client_bare_ + "," + server_first_ + "," + std::string(without_proof);
-  const std::string signature = sql::hmac_sha256(verifier_.stored_key, signed_text);
+  const std::string signature = scram::hmac_sha256(verifier_.stored_key, signed_text);
   if (proof->size() != signature.size()) return std::nullopt;
-  if (sql::sha256(sql::xor_bytes(*proof, signature)) != verifier_.stored_key) return std::nullopt;
-  return "v=" + base64(sql::hmac_sha256(verifier_.server_key, signed_text));
+  if (scram::sha256(scram::xor_bytes(*proof, signature)) != verifier_.stored_key)
+    return std::nullopt;
+  return "v=" + base64(scram::hmac_sha256(verifier_.server_key, signed_text));
 }
 
 }  // namespace faultline::sim::pgwire

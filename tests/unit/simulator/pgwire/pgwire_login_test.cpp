@@ -62,15 +62,15 @@ class SecureLogin : public testing::Test {
     const std::string server_first = challenge.substr(9);
     const auto salt_at = server_first.find(",s=") + 3;
     const auto salt =
-        sql::from_base64(server_first.substr(salt_at, server_first.find(",i=") - salt_at));
+        scram::from_base64(server_first.substr(salt_at, server_first.find(",i=") - salt_at));
     const std::string nonce = server_first.substr(2, server_first.find(',') - 2);
-    const std::string salted = sql::salted_password(password, *salt, 4096);
-    const std::string client_key = sql::hmac_sha256(salted, "Client Key");
+    const std::string salted = scram::salted_password(password, *salt, 4096);
+    const std::string client_key = scram::hmac_sha256(salted, "Client Key");
     const std::string without_proof = "c=biws,r=" + nonce;
-    const std::string signature =
-        sql::hmac_sha256(sql::sha256(client_key), bare + "," + server_first + "," + without_proof);
+    const std::string signature = scram::hmac_sha256(
+        scram::sha256(client_key), bare + "," + server_first + "," + without_proof);
     return say(
-        password_message(without_proof + ",p=" + base64(sql::xor_bytes(client_key, signature))));
+        password_message(without_proof + ",p=" + base64(scram::xor_bytes(client_key, signature))));
   }
   static void expect_error(const std::string& answer, const std::string& state,
                            const std::string& text) {
@@ -158,7 +158,7 @@ TEST_F(SecureLogin, GarbageForAPasswordEndsIt) {
 
 // RFC 7677, section 3.
 TEST(ScramServer, AnswersTheExampleOfTheStandard) {
-  const auto salt = sql::from_base64("W22ZaJ0SNY7soEsUEjb6gQ==");
+  const auto salt = scram::from_base64("W22ZaJ0SNY7soEsUEjb6gQ==");
   ASSERT_TRUE(salt);
   const auto verifier = sql::parse_verifier(sql::make_verifier("pencil", *salt, 4096));
   ASSERT_TRUE(verifier);
