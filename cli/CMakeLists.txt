@@ -22,7 +22,7 @@ faultline_library(faultline_cli
     maintenance/steady_yes.cpp maintenance/stop_answer.cpp
     program/guide.cpp program/help.cpp program/known_names.cpp program/installation.cpp program/local_token.cpp program/program.cpp program/session.cpp program/settings.cpp
     proxy/attempt.cpp proxy/control.cpp proxy/dialect_watch.cpp proxy/fault_request.cpp proxy/name_patterns.cpp proxy/proxy.cpp proxy/sweep.cpp proxy/upstream.cpp
-    proxy/authentication.cpp proxy/client_tls.cpp proxy/reaction.cpp proxy/repeat_line.cpp proxy/summary.cpp proxy/survey.cpp proxy/variables.cpp proxy/write_catalog.cpp
+    proxy/authentication.cpp proxy/client_tls.cpp proxy/reaction.cpp proxy/repeat_line.cpp proxy/summary.cpp proxy/survey.cpp proxy/url_options.cpp proxy/variables.cpp proxy/write_catalog.cpp
     restart/node_state.cpp restart/obstacles.cpp restart/placeholders.cpp restart/restart_process.cpp restart/restart_progress.cpp
     restart/batch_choice.cpp restart/restart_tracker.cpp restart/rolling_restart.cpp restart/run_reservations.cpp
     scenario/mistakes.cpp scenario/scenario_file.cpp
@@ -30,7 +30,7 @@ faultline_library(faultline_cli
     workload/check_attempts.cpp workload/command.cpp workload/definition.cpp workload/history.cpp workload/keeper.cpp
     workload/secret_forms.cpp workload/sql_access.cpp workload/trial.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/scenario_schema.cpp
-  LINKS faultline_common faultline_exporter faultline_relay chaosd_engine)
+  LINKS faultline_common faultline_exporter faultline_relay chaosd_engine PkgConfig::LIBIDN)
 
 faultline_program(cli OUTPUT faultline SOURCES main.cpp LINKS faultline_cli)
 

@@ -88,6 +88,7 @@ TOPS = sorted({folder.split("/")[0] for folder in MAY_INCLUDE})
 # third-party header prefix -> folders (or files) that may include it.
 FENCES = {
     "pqxx/": ["exporter/sql", "tests"],
+    "stringprep.h": ["cli/proxy/authentication"],
     "libpq-fe.h": ["exporter/sql", "cli/proxy/upstream", "tests"],
     "pistache/": ["chaosd/http", "chaosd/main.cpp"],
     "prometheus/": ["exporter/metrics", "chaosd/metrics", "tests"],

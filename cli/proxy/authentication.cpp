@@ -1,13 +1,17 @@
 #include "cli/proxy/authentication.hpp"
 
+#include <format>
+
 #include <openssl/err.h>
-#include <openssl/hmac.h>
 #include <openssl/x509.h>
 #include <spdlog/fmt/fmt.h>
+#include <stringprep.h>
 
 #include "cli/launch/wiring.hpp"
+#include "cli/proxy/url_options.hpp"
 #include "common/base/encodings.hpp"
 #include "common/base/printable.hpp"
+#include "common/base/scram.hpp"
 #include "common/base/text.hpp"
 #include "common/pgwire/messages.hpp"
 
@@ -15,26 +19,26 @@ namespace faultline::cli::proxy {
 
 namespace {
 
-/// Returns OpenSSL's view of a text.
-unsigned char* raw(std::string& text) { return reinterpret_cast<unsigned char*>(text.data()); }
-
-std::string digest_of(const EVP_MD* kind, std::string_view text) {
-  std::string digest(static_cast<std::size_t>(::EVP_MD_get_size(kind)), '\0');
-  ::EVP_Digest(text.data(), text.size(), raw(digest), nullptr, kind, nullptr);
-  return digest;
-}
+enum Question : std::uint8_t { ok, clear_text = 3, md5 = 5, sasl = 10, sasl_next, sasl_end };
 
 std::string md5_of(std::string_view text) {
-  const auto digest = digest_of(::EVP_md5(), text);
-  return fmt::format("{:02x}",
-                     fmt::join(std::vector<unsigned char>(digest.begin(), digest.end()), ""));
+  std::array<unsigned char, 16> digest{};
+  ::EVP_Digest(text.data(), text.size(), digest.data(), nullptr, ::EVP_md5(), nullptr);
+  return fmt::format("{:02x}", fmt::join(digest, ""));
 }
 
-std::string hmac_of(const std::string& key, std::string text) {
-  std::string code(key.size(), '\0');
-  ::HMAC(::EVP_sha256(), key.data(), static_cast<int>(key.size()), raw(text), text.size(),
-         raw(code), nullptr);
-  return code;
+/// Returns the proofs of the client and of the server for the messages of a SCRAM exchange. As in
+/// PostgreSQL, a password that SASLprep refuses counts as it is.
+std::pair<std::string, std::string> proofs_of(std::string password, std::string_view salt,
+                                              int rounds, std::string_view exchange) {
+  char* prepared = nullptr;
+  ::stringprep_profile(password.c_str(), &prepared, "SASLprep", STRINGPREP_NO_UNASSIGNED);
+  const std::unique_ptr<char, void (*)(void*)> owner{prepared, std::free};
+  if (prepared != nullptr && *prepared != 0) password = prepared;
+  const auto salted = scram::salted_password(password, salt, rounds);
+  const auto key = scram::hmac_sha256(salted, "Client Key");
+  return {",p=" + base64(scram::xor_bytes(key, scram::hmac_sha256(scram::sha256(key), exchange))),
+          "v=" + base64(scram::hmac_sha256(scram::hmac_sha256(salted, "Server Key"), exchange))};
 }
 
 /// The client's half of SCRAM-SHA-256 (RFC 5802), with the channel binding of RFC 5929.
@@ -43,7 +47,7 @@ struct Scram {
   std::string binding = {};
   std::string awaited = {};  ///< The message that the server has yet to prove itself with.
 
-  std::string first(std::string_view offered, const X509* certificate) {
+  std::string first(std::string_view offered, X509* certificate) {
     const auto token = launch::random_token();
     nonce = token ? *token : "";
     awaited = "v=";
@@ -52,11 +56,12 @@ struct Scram {
     const auto answer = binding + "n=,r=" + nonce;
     if (binds) {
       int hash = NID_undef;
-      ::OBJ_find_sigid_algs(::X509_get_signature_nid(certificate), &hash, nullptr);
+      ::X509_get_signature_info(certificate, &hash, nullptr, nullptr, nullptr);
       if (hash == NID_undef || hash == NID_md5 || hash == NID_sha1) hash = NID_sha256;
       std::string digest(EVP_MAX_MD_SIZE, '\0');
       unsigned size = 0;
-      ::X509_digest(certificate, EVP_get_digestbynid(hash), raw(digest), &size);
+      ::X509_digest(certificate, EVP_get_digestbynid(hash),
+                    reinterpret_cast<unsigned char*>(digest.data()), &size);
       binding.append(digest, 0, size);
     }
     return pg::text(binds ? "SCRAM-SHA-256-PLUS" : "SCRAM-SHA-256") + pg::number(answer.size()) +
@@ -70,23 +75,14 @@ struct Scram {
     if (nonce.empty() || parts.size() != 3 || !parts[0].starts_with("r=" + nonce) ||
         !parts[1].starts_with("s=") || !parts[2].starts_with("i="))
       return {};
-    std::string encoded{parts[1].substr(2)};
-    auto salt = encoded;
-    const int size = ::EVP_DecodeBlock(raw(salt), raw(encoded), static_cast<int>(encoded.size())) -
-                     static_cast<int>(std::ranges::count(encoded, '='));
+    const auto salt = scram::from_base64(parts[1].substr(2));
     const int rounds = parse_integer<int>(parts[2].substr(2)).value_or(0);
-    std::string salted(SHA256_DIGEST_LENGTH, '\0');
-    if (size < 0 || rounds < 1 || rounds > kRoundsMax ||
-        ::PKCS5_PBKDF2_HMAC(password.data(), static_cast<int>(password.size()), raw(salt), size,
-                            rounds, ::EVP_sha256(), SHA256_DIGEST_LENGTH, raw(salted)) != 1)
-      return {};
-    const auto answer = ("c=" + base64(binding) + ",").append(parts[0]);
-    const auto exchange = ("n=,r=" + nonce + ",").append(challenge) + "," + answer;
-    auto key = hmac_of(salted, "Client Key");
-    std::ranges::transform(key, hmac_of(digest_of(::EVP_sha256(), key), exchange), key.begin(),
-                           [](char one, char other) { return static_cast<char>(one ^ other); });
-    awaited = "v=" + base64(hmac_of(hmac_of(salted, "Server Key"), exchange));
-    return answer + ",p=" + base64(key);
+    if (!salt || rounds < 1 || rounds > kRoundsMax) return {};
+    const auto answer = std::format("c={},{}", base64(binding), parts[0]);
+    const auto [proof, servers] =
+        proofs_of(password, *salt, rounds, std::format("n=,r={},{},{}", nonce, challenge, answer));
+    awaited = servers;
+    return answer + proof;
   }
 };
 
@@ -94,7 +90,6 @@ struct Scram {
 
 Result<std::string> authenticate(const Peer& server, std::string_view startup,
                                  const LoginAnswers& answers, bool& has_used_password) {
-  enum Question : std::uint8_t { ok, clear_text = 3, md5 = 5, sasl = 10, sasl_next, sasl_end };
   const auto refusal = [](std::string_view why, std::string_view state = {}) {
     return Error{ErrorCode::upstream, printable(why), "", SqlState{state}};
   };
@@ -125,17 +120,26 @@ Result<std::string> authenticate(const Peer& server, std::string_view startup,
     if (answers.needs_binding &&
         (!scram.binding.starts_with('p') || question == clear_text || question == md5))
       return refusal("channel_binding=require is set, but the server does not offer it");
+    const char* const method = question == clear_text ? "password"
+                               : question == md5      ? "md5"
+                               : question == ok       ? "none"
+                                                      : "scram-sha-256";
+    if (!(question == ok && has_used_password) && !allows(answers.require_auth, method))
+      return refusal(std::format("its method of login is {}, which require_auth forbids", method));
     if (question == ok && !scram.awaited.empty())
       return refusal("the server has not proved that it knows the password");
     if (question == ok) greeting = *message;
     if (question == ok || question == sasl_end) continue;
     if (answer.empty()) return refusal("it asks for neither a password nor a client certificate");
     if (answers.password.empty()) return refusal("no password supplied", "28P01");
+    if (answers.needs_tls)
+      return refusal("it asks for a password without TLS; to send one, set sslmode=disable");
     has_used_password = true;
     server.write(pg::message('p', answer));
   }
   const char* const alert = ::ERR_reason_error_string(::ERR_peek_last_error());
-  return refusal(alert != nullptr ? alert : "it has ended the login without a reason");
+  return Error{ErrorCode::unavailable,
+               alert != nullptr ? alert : "it has ended the login without a reason"};
 }
 
 }  // namespace faultline::cli::proxy

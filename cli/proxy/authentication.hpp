@@ -8,8 +8,10 @@ namespace faultline::cli::proxy {
 struct LoginAnswers {
   std::string user;
   std::string password;
-  const X509* certificate = nullptr;  ///< The server's, if SCRAM may bind the login to it.
+  X509* certificate = nullptr;  ///< The server's, if SCRAM may bind the login to it.
   bool needs_binding = false;
+  std::string require_auth = {};
+  bool needs_tls = false;  ///< The connection lacks the TLS that a password would need.
 };
 
 /// Sends a startup message, and answers with a password in clear text, MD5 or SCRAM. Returns the

@@ -3,7 +3,8 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <filesystem>
+#include <format>
+#include <random>
 
 #include <fcntl.h>
 #include <libpq-fe.h>
@@ -11,10 +12,11 @@
 #include <openssl/ssl.h>
 #include <poll.h>
 
-#include "cli/launch/folders.hpp"
 #include "cli/proxy/authentication.hpp"
+#include "cli/proxy/url_options.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
+#include "common/net/address_book.hpp"
 #include "common/net/http_service.hpp"
 #include "common/pgwire/messages.hpp"
 
@@ -22,18 +24,29 @@ namespace faultline::cli::proxy {
 
 namespace {
 
-/// Most drivers fall back on the system's CAs, and libpq does not.
-void add_system_roots(sql::Parameters& tls) {
-  const auto own_roots = launch::own_variable("HOME").value_or("") + "/.postgresql/root.crt";
-  std::error_code none;
-  if (tls.contains("sslmode") && tls["sslmode"] == "verify-full" &&
-      !launch::own_variable("PGSSLROOTCERT") && !std::filesystem::exists(own_roots, none))
-    tls.try_emplace("sslrootcert", net::find_system_ca_file());
+bool has_direct_tls() { return ::PQlibVersion() >= 17'00'00; }
+
+/// Most drivers fall back on the system's CAs. libpq does so from version 16, if it is told to.
+void add_system_roots(sql::ConnectionUrl& url) {
+  const bool is_told = option_of(url, "sslrootcert") == "system";
+  if (is_told && option_of(url, "sslmode").empty()) url.tls.try_emplace("sslmode", "verify-full");
+  if (is_told ||
+      (url.tls.contains("sslmode") && url.tls["sslmode"] == "verify-full" && libpq_roots().empty()))
+    url.tls.try_emplace("sslrootcert", net::find_system_ca_file());
 }
 
-sql::Parameters libpq_parameters(const sql::ConnectionUrl& url, const Login& login) {
+sql::Parameters libpq_parameters(sql::ConnectionUrl url, const Login& login) {
+  constexpr std::array kPassedOn{"connect_timeout", "keepalives",          "keepalives_count",
+                                 "keepalives_idle", "keepalives_interval", "requiressl",
+                                 "tcp_user_timeout"};
+  add_system_roots(url);
   auto all = url.tls;
-  add_system_roots(all);
+  for (const auto& [name, value] : url.written) {
+    if (std::ranges::contains(kPassedOn, name)) all[name] = value;
+  }
+  all.erase("sslcertmode");
+  if (option_of(url, "sslcertmode") == "disable") all["sslcert"] = "/dev/null/none";
+  if (!has_direct_tls()) all.erase("sslnegotiation");
   if (url.skips_verification) all["sslrootcert"] = "/dev/null/none";
   all.insert({{"user", url.user},
               {"password", url.password.reveal()},
@@ -116,35 +129,58 @@ void Peer::write(std::string_view bytes) const {
 std::shared_ptr<Upstream> Upstream::log_in(const sql::ConnectionUrl& url, const Login& login,
                                            int stop) {
   auto parameters = libpq_parameters(url, login);
+  const auto log_in_at = [&](const std::string& address, sql::Parameters chosen) {
+    std::tie(chosen["host"], chosen["port"]) = sql::host_and_port(address);
+    auto one = std::make_shared<Upstream>(chosen, stop);
+    one->address_ = address;
+    if (const auto done = one->await_login(url, login.startup); !done) one->fail(done.error());
+    return one;
+  };
+  auto addresses = url.addresses;
+  if (option_of(url, "load_balance_hosts") == "random")
+    std::ranges::shuffle(addresses, std::random_device{});
+  const auto wanted = option_of(url, "target_session_attrs");
   std::shared_ptr<Upstream> session;
-  for (const auto& address : url.addresses) {
-    std::tie(parameters["host"], parameters["port"]) = sql::host_and_port(address);
-    const auto with = [&](const sql::Parameters& chosen) {
-      auto one = std::make_shared<Upstream>(chosen);
-      one->address_ = address;
-      if (const auto done = one->await_login(login.startup, stop); !done) {
-        auto error = done.error();
-        error.message.insert(0, "cannot log in at " + address + ": ");
-        one->status_ = error;
-      }
-      return one;
-    };
-    session = with(parameters);
+  std::shared_ptr<Upstream> second_best;
+  for (const auto& address : addresses) {
+    session = log_in_at(address, parameters);
     // As in libpq, these two modes try the other way if the server's rules refuse the first.
     if (!session->status_ && session->status_.error().sqlstate == "28000" &&
         session->setting("sslmode") == (session->tls_ != nullptr ? "prefer" : "allow")) {
       auto other = parameters;
       other["sslmode"] = session->tls_ != nullptr ? "disable" : "require";
-      if (auto second = with(other); second->status_ || second->status_.error().sqlstate == "28P01")
-        session = std::move(second);
+      auto second = log_in_at(address, other);
+      if (second->status_ || second->status_.error().sqlstate == "28P01") session = second;
     }
-    if (session->status_) break;
+    // A server that refuses the login ends the search, unless it is starting or stopping.
+    if (session->status_ ? session->fits(wanted)
+                         : session->status_.error().code == ErrorCode::upstream &&
+                               session->status_.error().sqlstate != "57P03")
+      return session;
+    if (session->status_ && wanted == "prefer-standby" && !second_best)
+      second_best = session;
+    else if (session->status_)
+      session->fail({ErrorCode::unavailable, "it does not fit target_session_attrs=" + wanted});
   }
-  return session;
+  return second_best ? second_best : session;
 }
 
-Upstream::Upstream(const sql::Parameters& parameters)
-    : connection_(::PQconnectStart(sql::as_keywords(parameters).c_str())) {}
+bool Upstream::fits(const std::string& wanted) {
+  if (wanted.empty() || wanted == "any") return true;
+  const auto answer = ask(wanted.starts_with("read-") ? "SHOW transaction_read_only"
+                                                      : "SELECT pg_catalog.pg_is_in_recovery()");
+  const bool only_reads =
+      answer == std::vector<std::string>{wanted.starts_with("read-") ? "on" : "t"};
+  return answer && only_reads == (wanted == "read-only" || wanted.ends_with("standby"));
+}
+
+void Upstream::fail(Error error) {
+  error.message.insert(0, "cannot log in at " + address_ + ": ");
+  status_ = error;
+}
+
+Upstream::Upstream(const sql::Parameters& parameters, int stop)
+    : connection_(::PQconnectStart(sql::as_keywords(parameters).c_str())), stop_(stop) {}
 
 Upstream::~Upstream() { ::PQfinish(connection_); }
 
@@ -158,12 +194,15 @@ std::string Upstream::setting(std::string_view name) const {
 }
 
 /// Lets libpq work until its next step would be to send its own startup message.
-Status Upstream::connect(Deadline deadline, int stop) {
+Status Upstream::connect(Deadline deadline, bool is_direct) {
   const auto mode = setting("sslmode");
+  if (is_direct && mode != "require" && !mode.starts_with("verify-"))
+    return Error{ErrorCode::invalid, "sslnegotiation=direct needs sslmode=require or stronger"};
   bool may_be_plain = mode == "disable" || mode == "allow" || address_.starts_with('/');
   for (auto step = PGRES_POLLING_WRITING;; step = ::PQconnectPoll(connection_)) {
     const auto state = ::PQstatus(connection_);
     if (state == CONNECTION_MADE && (may_be_plain || ::PQsslInUse(connection_) != 0)) return kDone;
+    if (state == CONNECTION_MADE && is_direct && !has_direct_tls()) begin_direct_tls();
     may_be_plain |= state == CONNECTION_SSL_STARTUP && mode == "prefer";
     if (state == CONNECTION_BAD || state == CONNECTION_AWAITING_RESPONSE) {
       constexpr std::string_view kBeforeCause = " failed: ";
@@ -172,47 +211,83 @@ Status Upstream::connect(Deadline deadline, int stop) {
         text.remove_prefix(text.find(kBeforeCause) + kBeforeCause.size());
       return Error{ErrorCode::unavailable, printable(text)};
     }
-    if (!await_socket(socket(), step == PGRES_POLLING_READING ? POLLIN : POLLOUT, deadline, stop))
+    if (!await_socket(socket(), step == PGRES_POLLING_READING ? POLLIN : POLLOUT, deadline, stop_))
       return Error{ErrorCode::unavailable, "it was interrupted"};
   }
 }
 
-Status Upstream::await_login(std::string startup, int stop) {
-  Peer server{.socket = {}, .stop = stop, .tls = shared_from_this()};
+/// An older libpq can only ask the server for TLS first. So a stand-in answers that request, and
+/// the handshake that libpq has set up begins again on the server's socket.
+void Upstream::begin_direct_tls() {
+  std::array ends{-1, -1};
+  ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends.data());
+  const Descriptor stand_in{ends[0]};
+  const Peer server = peer();
+  ::dup3(Descriptor{ends[1]}.get(), socket(), O_CLOEXEC);
+  (void)write_now(stand_in.get(), nullptr, "S");
+  while (::PQsslInUse(connection_) == 0 && ::PQconnectPoll(connection_) != PGRES_POLLING_FAILED) {
+  }
+  if (auto* const tls = static_cast<SSL*>(::PQsslStruct(connection_, "OpenSSL"))) {
+    ::dup3(server.socket.get(), socket(), O_CLOEXEC);
+    ::SSL_clear(tls);
+    ::SSL_set_alpn_protos(tls, kAlpn.data(), kAlpn.size() - 1);
+  }
+}
+
+Peer Upstream::peer() {
+  return {.socket = Descriptor{::fcntl(socket(), F_DUPFD_CLOEXEC, 0)},
+          .stop = stop_,
+          .tls = shared_from_this()};
+}
+
+Status Upstream::await_login(const sql::ConnectionUrl& url, std::string startup) {
+  const auto seconds = parse_integer<int>(setting("connect_timeout")).value_or(0);
+  const auto limit = seconds > 0 ? std::chrono::seconds{seconds} : kLoginLimit;
+  const auto deadline = std::chrono::steady_clock::now() + limit;
   const auto in_time = [&](const Error& error) {
-    if (std::chrono::steady_clock::now() < server.deadline) return error;
+    if (std::chrono::steady_clock::now() < deadline) return error;
     return Error{ErrorCode::timeout,
-                 "it did not respond within " + counted(kLoginLimit.count(), "second")};
+                 "it did not respond within " + counted(limit.count(), "second")};
   };
-  if (const auto connected = connect(server.deadline, stop); !connected)
+  if (const auto connected = connect(deadline, option_of(url, "sslnegotiation") == "direct");
+      !connected)
     return in_time(connected.error());
-  server.socket = Descriptor{::fcntl(socket(), F_DUPFD_CLOEXEC, 0)};
-  stop_ = stop;
+  Peer server = peer();
+  server.deadline = deadline;
   tls_ = static_cast<SSL*>(::PQsslStruct(connection_, "OpenSSL"));
-  const bool is_trial = startup.empty();
-  if (is_trial) {
+  if (startup.empty()) {
     const auto options = setting("options");
     startup = pg::startup(pg::text("user") + pg::text(::PQuser(connection_)) +
                           pg::text("database") + pg::text(::PQdb(connection_)) +
                           (options.empty() ? "" : pg::text("options") + pg::text(options)));
   }
   const auto binding = setting("channel_binding");
+  const bool is_local =
+      address_.starts_with('/') || net::Endpoint{::PQhostaddr(connection_), "", ""}.is_loopback();
+  const bool has_mode = url.tls.contains("sslmode") || !option_of(url, "sslmode").empty();
   const auto greeting = authenticate(
       server, startup,
-      {::PQuser(connection_), password(),
-       tls_ != nullptr && binding != "disable" ? ::SSL_get0_peer_certificate(tls_) : nullptr,
-       binding == "require"},
+      {.user = ::PQuser(connection_),
+       .password = password(),
+       .certificate =
+           tls_ != nullptr && binding != "disable" ? ::SSL_get0_peer_certificate(tls_) : nullptr,
+       .needs_binding = binding == "require",
+       .require_auth = option_of(url, "require_auth"),
+       .needs_tls = tls_ == nullptr && !is_local && !has_mode},
       has_used_password_);
   if (!greeting) return in_time(greeting.error());
   greeting_ = *greeting;
+  int own_signature = 0;
+  if (option_of(url, "sslcertmode") == "require" &&
+      (tls_ == nullptr || SSL_get_signature_nid(tls_, &own_signature) != 1))
+    return Error{ErrorCode::upstream,
+                 "sslcertmode=require is set, but it got no client certificate"};
   return kDone;
 }
 
 std::optional<std::vector<std::string>> Upstream::ask(std::string_view sql) {
   constexpr std::size_t kFirstValue = pg::kHeaderBytes + 2 + pg::kLengthBytes;
-  const Peer server{.socket = Descriptor{::fcntl(socket(), F_DUPFD_CLOEXEC, 0)},
-                    .stop = stop_,
-                    .tls = shared_from_this()};
+  const Peer server = peer();
   server.write(pg::message('Q', pg::text(sql)));
   std::optional<std::vector<std::string>> values{std::in_place};
   while (const auto reply = server.read_message()) {
@@ -221,8 +296,7 @@ std::optional<std::vector<std::string>> Upstream::ask(std::string_view sql) {
     if (reply->front() == 'D' && values && reply->size() >= kFirstValue)
       values->push_back(reply->substr(kFirstValue));
   }
-  // The rest of the reply must not reach a client.
-  status_ = Error{ErrorCode::timeout, "cannot use " + address_ + ": it did not respond to a query"};
+  fail({ErrorCode::timeout, "it did not respond to a query"});
   return std::nullopt;
 }
 
@@ -239,7 +313,7 @@ std::optional<std::size_t> Upstream::write(std::string_view bytes) {
 void Upstream::complete(sql::ConnectionUrl& url) const {
   if (const char* const user = ::PQuser(connection_)) url.user = user;
   if (const char* const database = ::PQdb(connection_)) url.database = database;
-  add_system_roots(url.tls);
+  add_system_roots(url);
   if (status_) std::swap(url.addresses.front(), *std::ranges::find(url.addresses, address_));
 }
 

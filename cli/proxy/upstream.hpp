@@ -19,6 +19,9 @@ namespace faultline::cli::proxy {
 /// How long a server has for a login, and a caller for its first messages.
 inline constexpr std::chrono::seconds kLoginLimit{10};
 
+/// PostgreSQL's protocol as TLS names it (ALPN), after the length of that name.
+inline constexpr std::array<unsigned char, 12> kAlpn{"\12postgresql"};
+
 /// Waits for `events` on a socket. Returns false at the deadline, or once `stop` is readable.
 [[nodiscard]] bool await_socket(int socket, short events, Deadline deadline, int stop);
 
@@ -52,11 +55,12 @@ struct Login {
 /// its TLS state, as the relay does afterwards.
 class Upstream final : public relay::Session, public std::enable_shared_from_this<Upstream> {
  public:
-  /// Tries each address in turn. Returns the first session that has logged in, or else the last.
+  /// Tries the addresses as libpq does. Returns the first session that has logged in and fits
+  /// target_session_attrs, or else the last.
   [[nodiscard]] static std::shared_ptr<Upstream> log_in(const sql::ConnectionUrl& url,
                                                         const Login& login, int stop);
 
-  explicit Upstream(const sql::Parameters& parameters);
+  Upstream(const sql::Parameters& parameters, int stop);
   ~Upstream() override;
   Upstream(const Upstream&) = delete;
   Upstream& operator=(const Upstream&) = delete;
@@ -88,14 +92,19 @@ class Upstream final : public relay::Session, public std::enable_shared_from_thi
 
  private:
   [[nodiscard]] std::string setting(std::string_view name) const;
-  [[nodiscard]] Status connect(Deadline deadline, int stop);
-  [[nodiscard]] Status await_login(std::string startup, int stop);
+  [[nodiscard]] Peer peer();
+  [[nodiscard]] Status connect(Deadline deadline, bool is_direct);
+  void begin_direct_tls();
+  [[nodiscard]] Status await_login(const sql::ConnectionUrl& url, std::string startup);
+  /// Returns whether the session is as a value of target_session_attrs wants it.
+  [[nodiscard]] bool fits(const std::string& wanted);
+  void fail(Error error);
 
   pg_conn* const connection_;
+  const int stop_;
   std::string address_;
   Status status_ = kDone;
   SSL* tls_ = nullptr;
-  int stop_ = -1;
   std::string greeting_;
   bool has_used_password_ = false;
 };

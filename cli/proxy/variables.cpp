@@ -16,11 +16,11 @@ sql::UrlChanges changes_for(const sql::ConnectionUrl& url, bool gets_only_url) {
   sql::UrlChanges changes{{"sslrootcert", url.tls.at("sslrootcert")},
                           {"sslcrl", {}},
                           {"sslcrldir", {}},
-                          {"require_auth", {}}};
+                          {"require_auth", {}},
+                          {"sslcertmode", {}},
+                          {"sslnegotiation", {}}};
   if (is("channel_binding", "require")) changes["channel_binding"] = "disable";
   if (is("channelbinding", "require")) changes["channelbinding"] = "disable";
-  if (is("gssencmode", "require")) changes["gssencmode"] = "disable";
-  if (is("sslnegotiation", "direct")) changes["sslnegotiation"] = "postgres";
   if (has("sslpassword")) changes.insert({{"sslpassword", {}}, {"sslcert", {}}, {"sslkey", {}}});
   if (url.skips_verification || (has("sslrootcert") && !gets_only_url)) return changes;
   const auto verifies = [&](const char* name) {

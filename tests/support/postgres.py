@@ -22,6 +22,7 @@ hostssl all by_certificate all cert
 host all root all trust
 host all all all scram-sha-256
 local all root trust
+local replication root trust
 """
 SCHEMA = f"""
 CREATE USER by_password SUPERUSER PASSWORD '{PASSWORD}';

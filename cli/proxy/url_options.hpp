@@ -1,0 +1,16 @@
+#pragma once
+
+#include "exporter/sql/connection_url.hpp"
+
+namespace faultline::cli::proxy {
+
+/// Returns an option of libpq from the URL, or else from its variable, such as PGREQUIREAUTH.
+[[nodiscard]] std::string option_of(const sql::ConnectionUrl& url, const std::string& name);
+/// Checks the options that the proxy carries out in place of libpq, or cannot honour at all.
+[[nodiscard]] Status check_options(const sql::ConnectionUrl& url);
+/// Returns the file of CAs that libpq takes if a URL names none, or nothing.
+[[nodiscard]] std::string libpq_roots();
+/// Returns whether a value of require_auth allows a method, such as "md5".
+[[nodiscard]] bool allows(std::string_view require_auth, const std::string& method);
+
+}  // namespace faultline::cli::proxy
