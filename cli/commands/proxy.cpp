@@ -92,7 +92,8 @@ void tell_hits(const ClientFault& fault) {
 int serve_until_interrupted(proxy::Proxy& proxy, const std::string& url,
                             const std::optional<ProxyFault>& fault, const Interrupt& interrupt) {
   if (fault) proxy.arm(*fault);
-  auto variables = proxy::proxy_variables(proxy, url, true);
+  const proxy::ProxyEnvironment environment{proxy, url, true};
+  auto variables = environment.variables();
   print_out("DATABASE_URL=" + variables["DATABASE_URL"] +
             "\nFAULTLINE_FAULT_URL=" + variables["FAULTLINE_FAULT_URL"] + "\n");
   std::fputs("faultline: the proxy runs until you press Ctrl-C\n", stderr);

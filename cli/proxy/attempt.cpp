@@ -76,10 +76,9 @@ Attempt attempt(Proxy& proxy, const Commands& commands, const std::optional<Prox
   };
   auto rival_thread =
       armed && armed->order.awaits_writer ? std::jthread{run_rivals} : std::jthread{};
-  workload::Command command{commands.command, ".", proxy_variables(proxy, commands.url)};
-  // These would lead past the proxy, or ask it for what only the server has.
-  command.not_inherited = {"PGHOSTADDR", "PGSERVICE",        "PGSSL",
-                           "PGREQUIRE",  "PGCHANNELBINDING", "PGGSSENCMODE"};
+  const ProxyEnvironment environment{proxy, commands.url};
+  workload::Command command{commands.command, ".", environment.variables()};
+  command.not_inherited = {"PGHOSTADDR", "PGSERVICE"};  // These would lead past the proxy.
   auto ran = run_one("the command", command, commands, proxy, interrupt);
   ran.command_code = ran.code.value_or(0);
   const auto last = proxy.fault();

@@ -142,4 +142,33 @@ Result<std::string> authenticate(const Peer& server, std::string_view startup,
                alert != nullptr ? alert : "it has ended the login without a reason"};
 }
 
+std::string ask_password(const Peer& caller, std::span<const std::string> known) {
+  const auto ask = [&](Question question, const std::string& text) {
+    caller.write(pg::message('R', pg::number(question) + text));
+    const auto answer = caller.read_message().value_or("");
+    return answer.starts_with('p') ? answer.substr(pg::kHeaderBytes) : "";
+  };
+  if (option_of({}, "channel_binding") != "require" &&
+      allows(option_of({}, "require_auth"), "password"))
+    return std::string{split(ask(clear_text, ""), '\0').front()};
+  // Nobody can be between two sockets of this machine, so the channel binding is not compared.
+  constexpr int kRounds = 4'096;
+  const auto first = ask(
+      sasl, (caller.tls ? pg::text("SCRAM-SHA-256-PLUS") : "") + pg::text("SCRAM-SHA-256") + '\0');
+  const auto salt = launch::random_token();
+  if (!salt || !first.contains(",n=") || !first.contains(",r=")) return {};
+  const auto challenge = std::format("{}{},s={},i={}", first.substr(first.find(",r=") + 1), *salt,
+                                     base64(*salt), kRounds);
+  const auto last = ask(sasl_next, challenge);
+  const auto exchange = std::format("{},{},{}", first.substr(first.find(",n=") + 1), challenge,
+                                    last.substr(0, last.find(",p=")));
+  for (const auto& password : known) {
+    const auto [proof, ours] = proofs_of(password, *salt, kRounds, exchange);
+    if (!last.ends_with(proof)) continue;
+    caller.write(pg::message('R', pg::number(sasl_end) + ours));
+    return password;
+  }
+  return {};
+}
+
 }  // namespace faultline::cli::proxy

@@ -20,4 +20,8 @@ struct LoginAnswers {
                                                const LoginAnswers& answers,
                                                bool& has_used_password);
 
+/// Asks a caller for a password, and returns it. It comes in clear text, which does not leave this
+/// machine. If the user's variables forbid that, the caller must prove one of `known` with SCRAM.
+[[nodiscard]] std::string ask_password(const Peer& caller, std::span<const std::string> known);
+
 }  // namespace faultline::cli::proxy

@@ -1,6 +1,5 @@
 #include "cli/proxy/client_tls.hpp"
 
-#include <cerrno>
 #include <random>
 
 #include <openssl/err.h>
@@ -8,11 +7,8 @@
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 #include <poll.h>
-#include <sys/mman.h>
 
-#include "cli/launch/folders.hpp"
-#include "common/base/files.hpp"
-#include "common/net/http_service.hpp"
+#include "cli/proxy/url_options.hpp"
 
 namespace faultline::cli::proxy {
 
@@ -87,19 +83,12 @@ bool fill_certificate(X509* certificate, EVP_PKEY* key) {
   return ::X509_sign(certificate, key, ::EVP_sha256()) > 0;
 }
 
-/// Returns a file in memory with the certificate, followed by the file `others` if there is one.
-Descriptor file_with(X509* certificate, const std::string& others) {
-  Descriptor file{::memfd_create("certificates", MFD_CLOEXEC)};
-  const std::unique_ptr<BIO, int (*)(BIO*)> writer{::BIO_new_fd(file.get(), BIO_NOCLOSE),
-                                                   ::BIO_free};
-  const auto more = read_file(others);
-  if (::PEM_write_bio_X509(writer.get(), certificate) != 1 || (more && !write_all(file, *more)))
-    file.reset();
-  return file;
-}
-
-std::string path_of(const Descriptor& file) {
-  return "/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(file.get());
+/// A client that begins with the handshake requires that the server names its protocol.
+int choose_protocol(SSL*, const unsigned char** name, unsigned char* size, const unsigned char*,
+                    unsigned, void*) {
+  *size = kAlpn.front();
+  *name = &kAlpn.at(1);
+  return SSL_TLSEXT_ERR_OK;
 }
 
 }  // namespace
@@ -121,13 +110,14 @@ Result<ClientTls> ClientTls::create() {
   ::SSL_CTX_set_options(context, SSL_OP_IGNORE_UNEXPECTED_EOF | SSL_OP_NO_RENEGOTIATION);
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
   ::SSL_CTX_set_num_tickets(context, 0);
-  made.certificate_file_ = file_with(certificate.get(), "");
-  made.node_file_ =
-      file_with(certificate.get(), launch::own_variable("NODE_EXTRA_CA_CERTS").value_or(""));
-  made.system_file_ =
-      file_with(certificate.get(),
-                launch::own_variable("SSL_CERT_FILE").value_or(net::find_system_ca_file()));
-  if (!made.certificate_file_ || !made.node_file_ || !made.system_file_) return failed;
+  ::SSL_CTX_set_alpn_select_cb(context, choose_protocol, nullptr);
+  // A client may insist that it is asked for its certificate. Any will do.
+  if (option_of({}, "sslcertmode") == "require")
+    ::SSL_CTX_set_verify(context, SSL_VERIFY_PEER, [](int, X509_STORE_CTX*) { return 1; });
+  const std::unique_ptr<BIO, int (*)(BIO*)> pem{::BIO_new(::BIO_s_mem()), ::BIO_free};
+  if (::PEM_write_bio_X509(pem.get(), certificate.get()) != 1) return failed;
+  made.certificate_.resize(::BIO_ctrl_pending(pem.get()));
+  ::BIO_read(pem.get(), made.certificate_.data(), static_cast<int>(made.certificate_.size()));
   return made;
 }
 
@@ -142,9 +132,5 @@ std::shared_ptr<relay::Session> ClientTls::accept(int socket, Deadline deadline,
       return nullptr;
   }
 }
-
-std::string ClientTls::certificate_file() const { return path_of(certificate_file_); }
-std::string ClientTls::node_file() const { return path_of(node_file_); }
-std::string ClientTls::system_file() const { return path_of(system_file_); }
 
 }  // namespace faultline::cli::proxy

@@ -11,7 +11,9 @@
 #include <sys/eventfd.h>
 #include <sys/resource.h>
 
+#include "cli/launch/folders.hpp"
 #include "cli/launch/wiring.hpp"
+#include "cli/proxy/authentication.hpp"
 #include "common/net/tcp_socket.hpp"
 #include "common/pgwire/messages.hpp"
 
@@ -21,28 +23,24 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// Asks for a password in clear text, which does not leave this machine.
-std::string ask_password(const Peer& caller) {
-  caller.write(pg::message('R', pg::number(3)));
-  const auto answer = caller.read_message().value_or("");
-  return answer.starts_with('p') ? answer.substr(pg::kHeaderBytes).c_str() : "";
-}
-
-/// Limits a startup message to protocol 3.0. Returns the message that tells the client so, if it
-/// has asked for more.
-std::string limit_version(std::string& startup) {
+/// Limits a startup message to protocol 3.0, and adds the URL's `options` if it lacks them. Returns
+/// the message that tells the client of that limit, if it has asked for more.
+std::string adapt_startup(std::string& startup, std::string options) {
   std::string kept;
   std::string unknown;
   auto rest = std::string_view{startup}.substr(pg::kStartupHeaderBytes);
   for (auto name = pg::take_text(rest); !name.empty(); name = pg::take_text(rest)) {
-    const auto value = pg::take_text(rest);
+    std::string value{pg::take_text(rest)};
+    if (name == "options" && !value.contains(options)) value.insert(0, options + " ");
+    if (name == "options") options.clear();
     if (name.starts_with("_pq_.")) unknown += pg::text(name);
     if (!name.starts_with("_pq_.")) kept += pg::text(name) + pg::text(value);
   }
-  if (unknown.empty() && pg::number_at(startup, pg::kLengthBytes) == pg::kVersion3) return {};
-  startup = pg::startup(kept);
+  const bool is_known =
+      unknown.empty() && pg::number_at(startup, pg::kLengthBytes) == pg::kVersion3;
+  startup = pg::startup(options.empty() ? kept : kept + pg::text("options") + pg::text(options));
   const auto count = static_cast<std::size_t>(std::ranges::count(unknown, '\0'));
-  return pg::message('v', pg::number(pg::kVersion3) + pg::number(count) + unknown);
+  return is_known ? "" : pg::message('v', pg::number(pg::kVersion3) + pg::number(count) + unknown);
 }
 
 /// Returns whether so many logins can open their files, and still leave some for --check.
@@ -112,7 +110,8 @@ Status Proxy::check_login(int interrupt) {
 }
 
 std::vector<std::string> Proxy::secrets() const {
-  std::vector all{password_, real_password_, server_.key_password.reveal()};
+  std::vector all{password_, real_password_, server_.key_password.reveal(),
+                  launch::own_variable("PGPASSWORD").value_or("")};
   const std::lock_guard lock(mutex_);
   all.insert(all.end(), used_passwords_.begin(), used_passwords_.end());
   return all;
@@ -137,7 +136,6 @@ sql::ConnectionUrl Proxy::entrance() const {
   auto url = server_;
   url.addresses = {"127.0.0.1:" + std::to_string(port_)};
   url.password = Secret{gives_password_ ? password_ : ""};
-  url.tls = {{"sslmode", "disable"}, {"sslrootcert", tls_.certificate_file()}};
   return url;
 }
 
@@ -167,6 +165,10 @@ void Proxy::accept_callers() {
 /// with them, wherever the kernel tells whose a socket is.
 void Proxy::serve(Peer caller, bool has_descriptors) {
   const bool is_stranger = knows_users_ && !net::is_from_owner(caller.socket.get());
+  char byte = 0;
+  if (await_socket(caller.socket.get(), POLLIN, caller.deadline, stop_.get()) &&
+      ::recv(caller.socket.get(), &byte, 1, MSG_PEEK) == 1 && byte == pg::kTlsHandshake)
+    caller.tls = tls_.accept(caller.socket.get(), caller.deadline, stop_.get());
   auto first = caller.read(pg::kStartupHeaderBytes);
   const auto code = [&] { return first.empty() ? 0 : pg::number_at(first, pg::kLengthBytes); };
   for (int asked = 0; asked < 2 && (code() == pg::kSslRequest || code() == pg::kGssRequest);
@@ -219,14 +221,19 @@ Result<std::shared_ptr<Upstream>> Proxy::open_session(const Peer& caller,
     const auto state = session ? SqlState{} : session.error().sqlstate;
     if (state != "28P01" && !(state == "28000" && gives_password_)) return session;
   }
-  const auto given = ask_password(caller);
-  if (is_secret(given, password_) || is_secret(given, real_password_)) return with(std::nullopt);
+  // The command keeps the user's PGPASSWORD, which may be that of another database or role.
+  const std::array known{password_, real_password_,
+                         launch::own_variable("PGPASSWORD").value_or("")};
+  const auto given = ask_password(caller, known);
+  if (is_secret(given, password_) || is_secret(given, real_password_) ||
+      (is_urls_role && is_secret(given, known.back())))
+    return with(std::nullopt);
   return is_urls_role ? wrong : with(Secret{given});
 }
 
 Status Proxy::log_in(Peer& caller, std::string startup, bool is_known) {
   uses_ += 1;
-  caller.write(limit_version(startup));
+  caller.write(adapt_startup(startup, server_.options));
   const auto session = open_session(caller, startup, is_known);
   if (!session) return session.error();
   auto review = catalog_.review_for(**session, false);

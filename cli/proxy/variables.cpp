@@ -1,8 +1,22 @@
 #include "cli/proxy/variables.hpp"
 
+#include <format>
+
+#include <pwd.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+
+#include "cli/launch/folders.hpp"
+#include "cli/proxy/url_options.hpp"
+#include "common/base/files.hpp"
+#include "common/base/spawn.hpp"
 #include "common/base/text.hpp"
+#include "common/base/url.hpp"
+#include "common/net/http_service.hpp"
 
 namespace faultline::cli::proxy {
+
+using launch::own_variable;
 
 namespace {
 
@@ -13,8 +27,7 @@ sql::UrlChanges changes_for(const sql::ConnectionUrl& url, bool gets_only_url) {
   const auto is = [&](const char* name, const char* value) {
     return has(name) && lower(url.written.at(name)).starts_with(value);
   };
-  sql::UrlChanges changes{{"sslrootcert", url.tls.at("sslrootcert")},
-                          {"sslcrl", {}},
+  sql::UrlChanges changes{{"sslcrl", {}},
                           {"sslcrldir", {}},
                           {"require_auth", {}},
                           {"sslcertmode", {}},
@@ -22,7 +35,8 @@ sql::UrlChanges changes_for(const sql::ConnectionUrl& url, bool gets_only_url) {
   if (is("channel_binding", "require")) changes["channel_binding"] = "disable";
   if (is("channelbinding", "require")) changes["channelbinding"] = "disable";
   if (has("sslpassword")) changes.insert({{"sslpassword", {}}, {"sslcert", {}}, {"sslkey", {}}});
-  if (url.skips_verification || (has("sslrootcert") && !gets_only_url)) return changes;
+  const bool has_roots = has("sslrootcert") || own_variable("PGSSLROOTCERT");
+  if (url.skips_verification || (has_roots && !gets_only_url)) return changes;
   const auto verifies = [&](const char* name) {
     return is(name, "verify") || (gets_only_url && is(name, "require"));
   };
@@ -34,8 +48,86 @@ sql::UrlChanges changes_for(const sql::ConnectionUrl& url, bool gets_only_url) {
 
 Variables variables_for(const sql::ConnectionUrl& url, const std::string& text) {
   const auto [host, port] = sql::host_and_port(url.addresses.front());
-  Variables all{{"DATABASE_URL", text}, {"FAULTLINE_SQL_URL", text}, {"PGHOST", host},
-                {"PGPORT", port},       {"PGUSER", url.user},        {"PGDATABASE", url.database}};
+  return {{"DATABASE_URL", text}, {"FAULTLINE_SQL_URL", text}, {"PGHOST", host},
+          {"PGPORT", port},       {"PGUSER", url.user},        {"PGDATABASE", url.database}};
+}
+
+/// Returns another database's URL with the parts that it would take from the variables above.
+/// A URL that names neither a host nor another database is meant to follow them.
+std::string with_own_defaults(std::string text, const std::string& our_database) {
+  const auto url = sql::parse_application_url(text, own_variable("PGPORT").value_or("5432"));
+  if (!url) return text;
+  std::string hosts;
+  for (const auto& one : url->addresses) {
+    const auto [host, port] = sql::host_and_port(one);
+    add_item(hosts, ",", host.starts_with('/') ? percent_encoded(host) + ":" + port : one);
+  }
+  const auto end = std::min(text.find_first_of("/?", text.find("://") + 3), text.size());
+  const auto begin = text.find_last_of("@/", end - 1) + 1;
+  const bool has_query_host = text.contains("host=");
+  if (begin == end && !has_query_host && (url->database.empty() || url->database == our_database))
+    return text;
+  const auto add = [&](const char* name, const std::string& value) {
+    text += std::format("{}{}={}", text.contains('?') ? '&' : '?', name, percent_encoded(value));
+    return value;
+  };
+  if (!has_query_host) text.replace(begin, end - begin, hosts);
+  if (has_query_host && !text.contains("port=")) add("port", sql::host_and_port(hosts).second);
+  const passwd* const self = ::getpwuid(::geteuid());
+  auto user = url->user;
+  if (user.empty())
+    user = add("user", own_variable("PGUSER").value_or(self != nullptr ? self->pw_name : ""));
+  if (url->database.empty()) add("dbname", own_variable("PGDATABASE").value_or(user));
+  return text;
+}
+
+}  // namespace
+
+ProxyEnvironment::ProxyEnvironment(const Proxy& proxy, const std::string& url, bool gets_only_url) {
+  const auto entrance = proxy.entrance();
+  const auto& address = entrance.addresses.front();
+  const auto& certificate = proxy.tls().certificate();
+  const auto roots = file_with(certificate, libpq_roots());
+  auto shown = entrance;
+  if (!gets_only_url && !proxy.needs_password()) shown.password = Secret{};
+  auto changes = changes_for(shown, gets_only_url);
+  changes["sslrootcert"] = roots;
+  auto& all = variables_ = variables_for(entrance, sql::redirected_url(url, shown, changes));
+  all["FAULTLINE_FAULT_URL"] = "http://" + address + proxy.control_path();
+  all["NODE_EXTRA_CA_CERTS"] =
+      file_with(certificate, own_variable("NODE_EXTRA_CA_CERTS").value_or(""));
+  all["SSL_CERT_FILE"] =
+      file_with(certificate, own_variable("SSL_CERT_FILE").value_or(net::find_system_ca_file()));
+  // Once libpq has such a file, it verifies every server in every sslmode.
+  if (read_file(libpq_roots())) all["PGSSLROOTCERT"] = roots;
+  // PGPASSWORD would hide the user's password file. If the user has set it, the proxy accepts it.
+  const auto passwords =
+      own_variable("PGPASSFILE").value_or(own_variable("HOME").value_or("") + "/.pgpass");
+  if (const auto& password = entrance.password.reveal(); !password.empty() && read_file(passwords))
+    all["PGPASSFILE"] = file_with(std::format("{}:*:*:{}\n", address, password), passwords);
+  else if (!password.empty() && !own_variable("PGPASSWORD"))
+    all["PGPASSWORD"] = password;
+  // `cockroach` has its own defaults, and reads none of those variables.
+  for (const auto& entry : own_environment()) {
+    const auto name = entry.substr(0, entry.find('='));
+    const auto value = own_variable(name.c_str()).value_or("");
+    if (!name.starts_with("COCKROACH_") && value.starts_with("postgres") && value.contains("://"))
+      all.try_emplace(name, with_own_defaults(value, entrance.database));
+    if (name == "PGSERVICEFILE") all[name] = value;  // It would go with PGSERVICE.
+  }
+}
+
+std::string ProxyEnvironment::file_with(const std::string& text, const std::string& others) {
+  const auto& file = files_.emplace_back(::memfd_create("faultline", MFD_CLOEXEC));
+  const auto more = read_file(others);
+  ::fchmod(file.get(), S_IRUSR | S_IWUSR);
+  (void)write_all(file, more ? text + *more : text);
+  return std::format("/proc/{}/fd/{}", ::getpid(), file.get());
+}
+
+Variables server_variables(const Proxy& proxy, const std::string& text) {
+  const auto& url = proxy.server();
+  auto all = variables_for(url, text);
   if (!url.password.empty()) all["PGPASSWORD"] = url.password.reveal();
   if (!url.options.empty()) all["PGOPTIONS"] = url.options;
   for (const std::string name :
@@ -43,24 +135,6 @@ Variables variables_for(const sql::ConnectionUrl& url, const std::string& text) 
     if (url.tls.contains(lower(name))) all["PG" + name] = url.tls.at(lower(name));
   }
   return all;
-}
-
-}  // namespace
-
-Variables proxy_variables(const Proxy& proxy, const std::string& url, bool gets_only_url) {
-  const auto entrance = proxy.entrance();
-  auto shown = entrance;
-  if (!gets_only_url && !proxy.needs_password()) shown.password = Secret{};
-  auto all =
-      variables_for(entrance, sql::redirected_url(url, shown, changes_for(shown, gets_only_url)));
-  all["NODE_EXTRA_CA_CERTS"] = proxy.tls().node_file();
-  all["SSL_CERT_FILE"] = proxy.tls().system_file();
-  all["FAULTLINE_FAULT_URL"] = "http://" + entrance.addresses.front() + proxy.control_path();
-  return all;
-}
-
-Variables server_variables(const Proxy& proxy, const std::string& url) {
-  return variables_for(proxy.server(), url);
 }
 
 }  // namespace faultline::cli::proxy

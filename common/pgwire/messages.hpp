@@ -18,6 +18,7 @@ inline constexpr std::uint32_t kVersion3 = 3U << 16U;
 inline constexpr std::uint32_t kCancelRequest = 80'877'102;
 inline constexpr std::uint32_t kSslRequest = 80'877'103;
 inline constexpr std::uint32_t kGssRequest = 80'877'104;
+inline constexpr char kTlsHandshake = 0x16;
 
 /// Returns whether an application_name is that of Faultline's own SQL connections.
 inline bool is_own_application(std::string_view name) {

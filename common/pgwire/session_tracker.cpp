@@ -45,7 +45,6 @@ SessionTracker::SessionTracker(std::string application, StatementReview review)
       text_bytes_(kTextKeptMax) {}
 
 std::size_t SessionTracker::read_startup(std::string_view bytes) {
-  constexpr char kTlsHandshake = 0x16;
   if (bytes.size() < kStartupHeaderBytes) return 0;
   const auto size = number_at(bytes, 0);
   const auto code = number_at(bytes, kLengthBytes);

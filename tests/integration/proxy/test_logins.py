@@ -108,7 +108,8 @@ def test_only_the_address_of_the_url_changes(postgres, form, is_encrypted):
 
 def test_a_setting_of_tls_is_honoured_or_gets_advice(postgres):
     url = postgres.urls["plain"].removesuffix("sslmode=disable")
-    assert run(url, "--", "psql", "-c", "", PGSSLMODE="no-verify").returncode == 0
+    as_node = "--", "psql", "sslmode=require", "-c", ""  # psql does not know node-postgres' mode.
+    assert run(url, *as_node, PGSSLMODE="no-verify").returncode == 0
     assert "certificate verify failed" in run(url + "sslmode=require&sslaccept=strict").stderr
     assert "write sslmode=require" in run(url + "ssl=true&sslfactory=com.shop.Pinned").stderr
     bound = postgres.urls["password"] + "&channel_binding=require"
@@ -183,7 +184,9 @@ asyncio.run(main())
 
 @pytest.mark.parametrize("login", ["plain", "password"])
 def test_a_client_may_insist_on_tls_and_verify_it(postgres, login):
-    done = run(postgres.urls[login], "--", sys.executable, "-c", VERIFYING)
+    # Without the proxy too, libpq verifies only if the URL or this variable names a CA.
+    roots = {"PGSSLROOTCERT": f"{postgres.folder}/ca.crt"} if login == "plain" else {}
+    done = run(postgres.urls[login], "--", sys.executable, "-c", VERIFYING, **roots)
     assert (done.returncode, done.stdout) == (0, "True\n" * 4), done
 
 
