@@ -88,8 +88,9 @@ Attempt attempt(Proxy& proxy, const Commands& commands, const std::optional<Prox
   if (!keeps_log) proxy.disarm();
   const bool is_settled = (commands.check.empty() && !keeps_log) || proxy.settle();
   // The relay may read a reply after it has forwarded it. Both calls above wait for its thread.
-  if (ran.command_code != 0 && !proxy.is_cockroachdb())
-    ran.hint = proxy.dialect().explain_failure(last && last->hits().connections > 0);
+  // After a hit, the fault explains the failure.
+  if (ran.command_code != 0 && !proxy.is_cockroachdb() && !(last && last->hits().connections > 0))
+    ran.hint = proxy.dialect().explain_failure();
   if (armed) armed->disarm();
   proxy.send_released();
   if (rival_thread.joinable()) rival_thread.join();

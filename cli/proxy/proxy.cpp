@@ -195,7 +195,7 @@ void Proxy::serve(Peer caller, bool has_descriptors) {
                                        : log_in(caller, first + rest, knows_users_);
   if (done) return;
   const auto state = done.error().sqlstate.text();
-  dialect_.observe_failed_login(state, done.error().message);
+  if (state == "42704") dialect_.observe_failed_login(done.error().message);
   caller.write(pg::error("FATAL", state.empty() ? "08001" : state,
                          "faultline proxy: " + done.error().message));
 }

@@ -131,7 +131,8 @@ def test_the_sweep_stops_once_runs_fail_without_a_hit(sweep: Sweep, tmp_path: pa
     ("statement", "is_said"),
     [
         ("SET enable_experimental_alter_column_type_general = true", True),
-        ("SELECT VERSION()", True),
+        ("SELECT VERSION()", False),
+        ("SELECT version(); SELECT count(*) FROM pg_class", False),
         ("SELECT * FROM crdb_internal.tables", True),
         ("SELECT version(); SELECT * FROM t", False),
         ("SELECT version(); SELECT * FROM missing", False),
