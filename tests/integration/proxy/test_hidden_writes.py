@@ -7,6 +7,8 @@ import contextlib
 import os
 import random
 import re
+import select
+import socket
 import subprocess
 import sys
 import urllib.parse
@@ -18,6 +20,7 @@ from support.cluster import BIN
 from support.postgres import Proxy
 from test_accounting import BLIND, REPLAY, sweep
 from test_transparency import execute, message, query, replies
+from test_urls import serving
 
 SEEDS = range(*map(int, os.environ.get("SEEDS", "0:4").split(":")))
 ADD = "INSERT INTO ledger DEFAULT VALUES"
@@ -211,3 +214,28 @@ def test_on_cockroachdb_a_query_without_a_volatile_function_only_reads(simulated
     command += ["--", "sh", "-c", script]
     done = subprocess.run(command, capture_output=True, text=True, timeout=600, check=False)
     assert done.returncode == 0 and "with 1 commit." in done.stdout, done
+
+
+def test_on_cockroachdb_the_catalog_names_what_may_write(postgres):
+    """A front makes PostgreSQL pass for CockroachDB, whose catalog has the same columns."""
+    logged_in = message(b"R", bytes(4))
+
+    def front(client):
+        with socket.create_connection(("127.0.0.1", postgres.port)) as server:
+            other = {client: server, server: client}
+            while data := (ready := select.select(other, [], [])[0][0]).recv(65536):
+                if ready is server and data.startswith(logged_in):
+                    data = logged_in + message(b"S", b"crdb_version\0v25.4\0") + data[9:]
+                other[ready].sendall(data)
+
+    statements = [
+        "CREATE OR REPLACE FUNCTION public.later () RETURNS INT LANGUAGE SQL AS 'SELECT 1'",
+        *("BEGIN", "SELECT later()", "SELECT log('paid')", "TABLE paying"),
+        *("SELECT jsonb_pretty('1'), random() FROM public.fixed", "ROLLBACK"),
+    ]
+    with serving(front) as port:
+        url = postgres.urls["plain"].replace(f"localhost:{postgres.port}", f"127.0.0.1:{port}")
+        command = [BIN / "faultline", "proxy", "--url", url, "--each-commit", "--max-tries=1"]
+        command += ["--", "psql", *(f"-c{one}" for one in statements)]
+        done = subprocess.run(command, capture_output=True, text=True, timeout=600, check=False)
+    assert "were not tested: SELECT later; SELECT log; TABLE paying. Make" in done.stdout, done
