@@ -317,7 +317,9 @@ void Upstream::complete(sql::ConnectionUrl& url) const {
   if (status_) std::swap(url.addresses.front(), *std::ranges::find(url.addresses, address_));
 }
 
-std::string Upstream::database() const { return ::PQdb(connection_); }
+std::string Upstream::role_and_database() const {
+  return pg::text(::PQuser(connection_)) + ::PQdb(connection_);
+}
 
 std::string Upstream::password() const { return ::PQpass(connection_); }
 

@@ -81,7 +81,7 @@ class Upstream final : public relay::Session, public std::enable_shared_from_thi
   [[nodiscard]] bool has_credentials() const;
   [[nodiscard]] bool is_encrypted() const { return tls_ != nullptr; }
   [[nodiscard]] bool is_cockroachdb() const;
-  [[nodiscard]] std::string database() const;
+  [[nodiscard]] std::string role_and_database() const;
   /// Runs a query before the relay has the session, and returns its first column.
   [[nodiscard]] std::optional<std::vector<std::string>> ask(std::string_view sql);
   /// Returns the server's messages from AuthenticationOk to ReadyForQuery.

@@ -8,13 +8,13 @@ namespace faultline::cli::proxy {
 
 pg::StatementReview WriteCatalog::review_for(Upstream& session, bool asks_again) {
   std::unique_lock lock(mutex_);
-  if (asks_again || !can_say_.contains(session.database())) {
+  if (asks_again || !can_say_.contains(session.role_and_database())) {
     lock.unlock();
     const bool answer = ask(session);
     lock.lock();
-    can_say_[session.database()] = answer;
+    can_say_[session.role_and_database()] = answer;
   }
-  const bool can_say = can_say_[session.database()];
+  const bool can_say = can_say_[session.role_and_database()];
   if (can_say && !session.is_cockroachdb())
     return [](pg::Statement& one) { one.count = pg::Statement::Count::possible; };
   return [this, can_say](pg::Statement& one) {

@@ -14,8 +14,8 @@ namespace faultline::cli::proxy {
 /// call them. On a server that says neither, every query may have written.
 class WriteCatalog {
  public:
-  /// Returns the review for a session. It first asks through that session, if the database is new
-  /// or `asks_again`. This must outlive the result.
+  /// Returns the review for a session. It first asks through that session, withs role or database
+  /// is new, or with `asks_again`. This must outlive the result.
   [[nodiscard]] pg::StatementReview review_for(Upstream& session, bool asks_again);
 
  private:
@@ -23,7 +23,7 @@ class WriteCatalog {
   [[nodiscard]] bool names_writer(const pg::Statement& statement);
 
   std::mutex mutex_;                     // Guards the next two.
-  std::map<std::string, bool> can_say_;  ///< For each database.
+  std::map<std::string, bool> can_say_;  ///< For each role and database.
   pg::Names writers_;
 };
 

@@ -212,6 +212,10 @@ class Relay::Connection : public std::enable_shared_from_this<Connection> {
     const std::string_view bytes{buffer.data(), size.value_or(0)};
     ClientFault* const fault = relay_.fault_.get();
     if (size == 0U) return;
+    // The statement of a client that has left must still commit, although we have put it in a
+    // block.
+    if (!size && &flow == &up_ && interceptor_ && interceptor_->tracker().awaits_injected())
+      return drain();
     if (!size) {
       flow.ended = true;
       if (interceptor_ && &flow == &down_) pass({"", interceptor_->server_closed(fault)});

@@ -16,7 +16,7 @@ import urllib.parse
 import psycopg
 import pytest
 
-from support.cluster import BIN
+from support.cluster import BIN, until
 from support.postgres import Proxy
 from test_accounting import BLIND, REPLAY, sweep
 from test_transparency import execute, message, query, replies
@@ -191,6 +191,17 @@ def test_the_questions_do_not_show(postgres):
         proxy.arm(transaction="00000001-00000001")
         relayed = replies(postgres, urllib.parse.urlsplit(proxy.url).port, turns)
     assert relayed == replies(postgres, postgres.port, turns)
+
+
+def test_the_statement_of_a_client_that_leaves_at_once_still_commits(postgres):
+    postgres.ask("TRUNCATE ledger")
+    with Proxy(postgres.urls["plain"]) as proxy:
+        proxy.arm("client.retry", skip=1)
+        with contextlib.closing(psycopg.connect(proxy.url, sslmode="disable")) as link:
+            with socket.socket(fileno=os.dup(link.fileno())) as raw:
+                raw.sendall(query("SELECT log('paid'), pg_sleep(0.2)"))
+                raw.shutdown(socket.SHUT_WR)
+            until(lambda: postgres.ask("TABLE ledger"), 60, "the payment is committed")
 
 
 @pytest.mark.parametrize("at", ["commit", "statement"])
