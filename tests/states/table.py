@@ -138,7 +138,7 @@ TABLE = (
     # Behind a load balancer, a port-forward or a firewall. What the exporter cannot connect to is not down.
     Row("seen through one address", nodes=5, broken="all but the first", before=(acts.tables,), network=True, one_address=True, phases=(
         Phase(acts.nothing, seconds=30, report=Report(
-            verdict="available: cannot connect to n[0-9], n[0-9], n[0-9], n[0-9] from here$",
+            verdict="available: cannot connect to n[0-9], n[0-9], n[0-9] and n[0-9] from here$",
             broken="unreachable|unresponsive live", rest="reachable live",
             native="no", computed="0", probe="no")),)),
 
