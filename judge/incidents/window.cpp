@@ -26,9 +26,8 @@ std::string still_open(const std::vector<FaultView>& faults, WallTime at) {
 }  // namespace
 
 std::string trouble_of(const Sample& sample, bool clients_below) {
-  if (sample.without_quorum > 0) {
-    return count(*sample.without_quorum, "range has", "ranges have") + " no quorum";
-  }
+  if (sample.without_quorum > 0)
+    return ranges_have(*sample.without_quorum, sample.at_least) + " no quorum";
   if (sample.tables_silent() > 0)
     return count(sample.tables_silent(), "table does", "tables do") + " not respond";
   if (sample.quorum == Quorum::suspected) return "at least one range seems to have no quorum";

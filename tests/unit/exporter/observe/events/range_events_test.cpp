@@ -36,6 +36,12 @@ TEST_F(RangeEvents, TellThatQuorumIsLostAndBackAndNothingInBetween) {
   EXPECT_THAT(look(0, 0), ElementsAre("All ranges are fully replicated again"));
 }
 
+TEST_F(RangeEvents, WordABoundAsABound) {
+  EXPECT_THAT(look(0, 0), IsEmpty());
+  snapshot.verdict.at_least = true;
+  EXPECT_THAT(look(4, 0), ElementsAre("At least 4 ranges lose quorum: their writes fail"));
+}
+
 TEST_F(RangeEvents, TheFirstSnapshotIsNoChange) { EXPECT_THAT(look(4, 50), IsEmpty()); }
 
 TEST_F(RangeEvents, NameTheOnlyFaultAsTheirCause) {
