@@ -52,6 +52,7 @@ Result<sql::Rows> GatewaySession::query(const std::string& statement, Deadline d
   renew(deadline, std::exchange(is_doubted_, false) && may_be_balancer);
   hear_late_logins();
   bool may_reconnect = is_only_one;
+  std::optional<Error> refused_login;
   for (auto next = members.begin(); next != members.end();) {
     const auto& member = *next;
     const auto now = std::chrono::steady_clock::now();
@@ -76,6 +77,7 @@ Result<sql::Rows> GatewaySession::query(const std::string& statement, Deadline d
     }
     last = rows.error();
     failed_ = last;
+    if (last.cause == ErrorCause::login_refused) refused_login = last;
     ++trouble.failures;
     const bool late = last.code == ErrorCode::timeout && session_->generation() == 0;
     // One that is known to be silent is not slow.
@@ -93,9 +95,9 @@ Result<sql::Rows> GatewaySession::query(const std::string& statement, Deadline d
     const bool has_broken = !opening && last.code == ErrorCode::unavailable && may_answer(member);
     if (!has_broken || !std::exchange(may_reconnect, false)) ++next;
   }
-  // A node that is down says less than one that cannot look the user up.
+  // A node that is down says less than one that refuses the user, or cannot look it up.
   const bool says_little = last.code == ErrorCode::timeout || last.code == ErrorCode::unavailable;
-  return says_little ? lookup_error_.value_or(last) : last;
+  return says_little ? refused_login.value_or(lookup_error_.value_or(last)) : last;
 }
 
 void GatewaySession::hear_late_logins() {

@@ -102,6 +102,12 @@ TEST_F(Gateway, ANodeThatCannotLookUpTheUserSaysMoreThanThoseThatAreDown) {
   EXPECT_EQ(ask().error().cause, ErrorCause::other) << "it is forgotten after a good read";
 }
 
+TEST_F(Gateway, ARefusedLoginSaysMoreThanNodesThatAreDown) {
+  net.broken["a:1"] = {.code = ErrorCode::unauthorized, .cause = ErrorCause::login_refused};
+  net.broken["b:1"] = net.broken["c:1"] = {ErrorCode::unavailable, "refused"};
+  EXPECT_EQ(ask().error().cause, ErrorCause::login_refused);
+}
+
 TEST(LateLogin, IsLeftWaitingUntilTheNodeSaysWhyItFails) {
   /// Its login ends only when it is waited for the third time.
   struct Hanging final : sql::Session {
