@@ -519,7 +519,10 @@ std::string time_text(milliseconds time) {
   return "+" + std::to_string(time.count() / 1000) + (rest == "00" ? "" : "." + rest) + " s";
 }
 
-std::string describe(const History& history) {
+namespace {
+
+/// Returns the first line of `describe`.
+std::string describe_cluster(const History& history) {
   std::string text = "seed " + std::to_string(history.seed) + ": " + std::to_string(history.hosts) +
                      " nodes of v" + sim::cluster::profile(history.release).name;
   if (history.stores > 1) text += ", two stores each";
@@ -554,7 +557,13 @@ std::string describe(const History& history) {
   if (history.wants_more) text += ", with a zone that wants more replicas";
   if (history.scan_takes.count() > 0) text += ", with a slow scan";
   if (history.records_to_disk) text += ", recorded to disk";
-  text += ", in steps of " + std::to_string(history.step.count()) + " ms\n";
+  return text + ", in steps of " + std::to_string(history.step.count()) + " ms\n";
+}
+
+}  // namespace
+
+std::string describe(const History& history) {
+  auto text = describe_cluster(history);
   if (const auto& blind = history.blindness) {
     text += "  " + time_text(blind->from) + " " + std::string{to_string(blind->source)} + " " +
             std::string{to_string(blind->spot)} + ", node " + std::to_string(blind->node) +
