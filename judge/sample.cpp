@@ -114,6 +114,8 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift) {
   sample.own_tables_lost = snapshot.verdict.only_own_tables;
   sample.quorum_computed =
       computed.valid && (computed.ranges_unavailable == 0 || sample.own_tables_lost);
+  sample.awaits_liveness =
+      snapshot.verdict.checking == Checking::liveness && !snapshot.verdict.at_least;
   sample.quorum = quorum_of(snapshot);
   if (sample.quorum == Quorum::counted)
     sample.without_quorum = sample.own_tables_lost ? 0 : snapshot.ranges_unavailable;

@@ -70,6 +70,7 @@ struct Sample {
   Count without_quorum;          ///< Ranges without quorum; set only if `quorum` is `counted`.
   bool at_least = false;         ///< That count may miss ranges that the incident has cost.
   bool quorum_computed = false;  ///< By the range descriptors, every range has quorum.
+  bool awaits_liveness = false;  ///< They would show that, if the nodes that respond were live.
   bool own_tables_lost = false;  ///< Only Faultline's own tables lack quorum, which does not count.
   std::string lacks;             ///< What keeps the cluster from being `available` for good.
   Count ranges;

@@ -70,8 +70,8 @@ bool Coverage::add(const Sample* before, const Sample& sample, const Incident& i
   const bool is_long_lapse = lapses && sample.at - *lapse_since_ >= kLapseMax;
   // Tables answer some seconds after their quorum is back, which casts no doubt on that quorum.
   is_in_outage_ = sample.without_quorum > 0 || (is_in_outage_ && sample.has_outage());
-  const bool is_suspected =
-      sample.quorum == Quorum::suspected && !(is_in_outage_ && sample.quorum_computed);
+  const bool is_suspected = sample.quorum == Quorum::suspected &&
+                            !(is_in_outage_ && (sample.quorum_computed || sample.awaits_liveness));
   if (sample.quorum == Quorum::unseen || is_suspected) {
     had_silence_ = (doubt_since_ && had_silence_) || sample.tables_silent() > 0;
     suspected_ = (doubt_since_ && suspected_) || is_suspected;
