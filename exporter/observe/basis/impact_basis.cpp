@@ -129,6 +129,7 @@ ImpactBasis basis_of(std::vector<NodeRecord> records, const GaugeTimes& gauges, 
   if (readings.zones) basis.zones = readings.zones->part;
   basis.placement_age_max = placement_age_max(readings);
   if (quorum.ranges) basis.departed = quorum.kept.leaving;
+  basis.placement_outdated = quorum.kept.descriptors.expired && quorum.kept.descriptors.outdated_at;
   basis.lost_early = quorum.is_early;
   basis.not_serving = quorum.not_serving;
   basis.stores = quorum.owners;
@@ -177,6 +178,7 @@ std::string doubt_of_all(const ImpactBasis& basis, WallTime now) {
     return "the range descriptors are older than " +
            duration_text(basis.placement_age_max, DurationForm::seconds);
   }
+  if (basis.placement_outdated) return kReplicasWereRemoved;
   if (!basis.departed.empty()) {
     return node_names(basis.departed) + " left after the range descriptors were read";
   }

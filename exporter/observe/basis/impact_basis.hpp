@@ -91,6 +91,7 @@ struct ImpactBasis {
   std::optional<ObserverTime> placement_read_at;
   milliseconds placement_age_max{300'000};  ///< Older ones are unusable; higher in big clusters.
   std::vector<NodeId> departed = {};        ///< Nodes with replicas that left after that read.
+  bool placement_outdated = false;  ///< The nodes have counted fewer replicas since it was read.
   /// Ranges of one or two replicas that seem lost may have more by now.
   bool lost_early = false;
   StoreOwners stores;

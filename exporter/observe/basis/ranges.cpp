@@ -156,8 +156,9 @@ bool same_ranges(const ImpactBasis& a, const ImpactBasis& b) {
   };
   return a.placement == b.placement && a.placement_on == b.placement_on &&
          a.liveness_known == b.liveness_known && a.departed == b.departed &&
-         a.lost_early == b.lost_early && a.not_serving == b.not_serving && a.stores == b.stores &&
-         a.rebuilt_on == b.rebuilt_on && std::ranges::equal(a.nodes, b.nodes, same_node);
+         a.placement_outdated == b.placement_outdated && a.lost_early == b.lost_early &&
+         a.not_serving == b.not_serving && a.stores == b.stores && a.rebuilt_on == b.rebuilt_on &&
+         std::ranges::equal(a.nodes, b.nodes, same_node);
 }
 
 TableLeases table_leases(const sources::TableName& table,

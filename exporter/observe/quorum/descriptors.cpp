@@ -28,7 +28,7 @@ std::string why_expired(const Descriptors& descriptors, const Readings& readings
   const auto limit = placement_age_max(readings).count() / 1000;
   std::string why = "the range descriptors are older than " + std::to_string(limit) +
                     " s, and ranges may have moved since";
-  if (descriptors.outdated_at) why = "replicas were removed after the range descriptors were read";
+  if (descriptors.outdated_at) why = kReplicasWereRemoved;
   if (readings.placement && !readings.placement->health.error.empty()) {
     why += "; reading them again fails: " + readings.placement->health.error;
   }

@@ -30,6 +30,8 @@ struct Descriptors {
 /// `outage`: now, by these descriptors or by what nodes report of themselves.
 [[nodiscard]] Descriptors age_descriptors(Descriptors descriptors, const Readings& readings,
                                           bool outage, ObserverTime now);
+inline constexpr auto kReplicasWereRemoved =
+    "replicas were removed after the range descriptors were read";
 /// Why expired descriptors are no use, and why there are no newer ones.
 [[nodiscard]] std::string why_expired(const Descriptors& descriptors, const Readings& readings);
 

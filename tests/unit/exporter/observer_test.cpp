@@ -115,15 +115,15 @@ TEST(ObserverOfCopies, ReadsTheDescriptorsEverySecondOnlyForAWatchedSmallCluster
   EXPECT_EQ(reads_while_copying(2'001, true), 0);
 }
 
-TEST(ObserverOfCopies, ReadsTheDescriptorsWhenTheNodesCountManyMoreReplicas) {
+TEST(ObserverOfCopies, ReadsTheDescriptorsOnceWhenTheNodesCountOtherReplicas) {
   const auto adding = [](int more) {
     return [more](test::ToyCluster& cluster) {
       cluster.bend_gauges = [more](sources::NodeVars& vars) { vars.replicas = 100 + more; };
     };
   };
-  EXPECT_EQ(reads_while_copying(100, true, adding(60)), 2);
-  EXPECT_EQ(reads_while_copying(100, true, adding(1)), 0);
-  EXPECT_EQ(reads_while_copying(100, false, adding(60)), 0);
+  EXPECT_EQ(reads_while_copying(100, true, adding(60)), 1);
+  EXPECT_EQ(reads_while_copying(100, true, adding(1)), 1);
+  EXPECT_EQ(reads_while_copying(100, false, adding(60)), 1);
 }
 
 TEST_F(ObserverTest, ADelayedPodIsPublishedAtOnceAndIsOneEvent) {

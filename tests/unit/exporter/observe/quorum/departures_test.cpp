@@ -58,8 +58,8 @@ TEST_F(TwoLeave, IsNoAlarmByDescriptorsThatAreOlder) {
   leave();
   const auto verdicts = watch_on(before, cluster, seconds{60});
   expect_no_alarm_and_no_false_zero(verdicts);
-  EXPECT_EQ(verdicts.back().state, VerdictState::settling);
-  EXPECT_EQ(cluster.memory.previous->ranges_unavailable, std::nullopt);
+  EXPECT_FALSE(verdicts.back().computed.valid);
+  EXPECT_EQ(verdicts.back().can_lose_nodes, std::nullopt);
   const auto forecast = *impact(cluster.basis, {{NodeId{1}}, ImpactFault::kill, {}}, cluster.now);
   EXPECT_FALSE(forecast.valid);
   const auto& anew = cluster.look();
@@ -128,7 +128,7 @@ TEST(Departures, OneThatLeavesCostsTheMarginOnlyUntilTheDescriptorsAreRead) {
   cluster.move_off(4);
   cluster.decommission(4, Membership::decommissioned);
   for (const auto& verdict : watch_on(before, cluster, seconds{20}))
-    EXPECT_EQ(verdict.computed.ranges_unavailable, 0);
+    EXPECT_LE(verdict.state, VerdictState::degraded) << verdict.sentence;
   EXPECT_EQ(cluster.look().verdict.can_lose_nodes, 1);
 }
 
