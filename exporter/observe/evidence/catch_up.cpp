@@ -153,7 +153,8 @@ void CatchUpWatch::describe(const Presence& presence, const CatchUpLimits& limit
   if (!backlog_.unread.empty())
     of_others_ = observe_unread(unread_gauges(backlog_), now - all_read_at_, limits.wait);
   const bool is_known = is_read && backlog_.unread.empty() && !is_hidden;
-  shown_ = {.state = is_known ? CatchUpState::caught_up : CatchUpState::unknown};
+  shown_ = {};
+  shown_.state = is_known ? CatchUpState::caught_up : CatchUpState::unknown;
   if (waits_.empty()) return;
 
   ObserverTime since;
