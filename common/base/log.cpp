@@ -7,6 +7,8 @@
 #include <spdlog/pattern_formatter.h>
 #include <spdlog/sinks/stdout_sinks.h>
 
+#include "common/base/printable.hpp"
+
 template void fmt::detail::vformat_to<char>(fmt::detail::buffer<char>&, fmt::string_view,
                                             fmt::format_args, fmt::detail::locale_ref);
 
@@ -35,30 +37,16 @@ class EscapedMessage final : public spdlog::custom_flag_formatter {
  public:
   void format(const spdlog::details::log_msg& message, const std::tm&,
               spdlog::memory_buf_t& to) override {
-    constexpr std::string_view kHex = "0123456789abcdef";
+    std::string quoted;
     for (const char c : message.payload) {
-      const auto byte = static_cast<unsigned char>(c);
-      if (c == '"' || c == '\\') {
-        to.push_back('\\');
-        to.push_back(c);
-      } else if (c == '\n') {
-        append(to, "\\n");
-      } else if (byte < 0x20) {
-        append(to, "\\u00");
-        to.push_back(kHex[byte >> 4U]);
-        to.push_back(kHex[byte & 0xFU]);
-      } else {
-        to.push_back(c);
-      }
+      if (c == '"' || c == '\\') quoted += '\\';
+      quoted += c;
     }
-  }
-  std::unique_ptr<custom_flag_formatter> clone() const override {
-    return std::make_unique<EscapedMessage>();
+    to.append(printable(quoted));
   }
 
- private:
-  static void append(spdlog::memory_buf_t& to, std::string_view text) {
-    to.append(text.data(), text.data() + text.size());
+  std::unique_ptr<custom_flag_formatter> clone() const override {
+    return std::make_unique<EscapedMessage>();
   }
 };
 

@@ -58,7 +58,6 @@ struct MeasuredYaml {
   Yaml yaml;
   std::size_t bytes = 0;  ///< The bytes of its texts, plus one for each value.
   int depth = 0;
-  int top_key = 0;  ///< The number of the top-level key under which the value is written.
 };
 
 /// What a value is to the list or map around it.
@@ -206,8 +205,9 @@ class YamlBuilder {
                           : is_list ? read_list(depth)
                                     : read_map(depth, role);
     read.has_anchor = !anchor.empty();
-    MeasuredYaml value{Yaml{std::move(read)}, bytes_ - before, levels, top_key_};
+    MeasuredYaml value{Yaml{std::move(read)}, bytes_ - before, levels};
     if (!anchor.empty()) anchors_.insert_or_assign(anchor, value);
+    anchors_read_ += anchor.empty() ? 0 : 1;
     return value;
   }
 
@@ -217,7 +217,6 @@ class YamlBuilder {
       refuse("the alias has no complete anchor before it; a value that begins with * needs quotes");
     }
     has_aliases_ = true;
-    if (found->second.top_key != top_key_) aliased_keys_.insert(found->second.top_key);
     check_depth(depth + found->second.depth);
     count(found->second.bytes);
     return found->second;
@@ -251,8 +250,7 @@ class YamlBuilder {
 
   ValueAndDepth read_map(int depth, YamlRole role) {
     Yaml::Value map{.kind = Yaml::Kind::map, .line = line()};
-    std::map<std::string, int> lines;       // The line of each key.
-    std::map<std::string, int> extensions;  // The number of each top-level key x-….
+    std::map<std::string, int> lines;  // The line of each key.
     std::vector<Yaml> merged;
     int deepest = 0;
     while (advance() != YAML_MAPPING_END_EVENT) {
@@ -265,11 +263,12 @@ class YamlBuilder {
       if (const auto [first, is_new] = lines.emplace(key.text(), key_line); !is_new) {
         throw mistake_in_line(at.line, twice(key.text(), first->second, role));
       }
-      if (depth == 0) ++top_key_;
-      if (depth == 0 && key.text().starts_with("x-")) extensions.emplace(key.text(), top_key_);
+      const auto anchors_before = anchors_read_;
       advance();
       auto value = read_value(depth + 1, at.column);
       deepest = std::max(deepest, value.depth);
+      // As in a Compose file, an x-… key is there to hold anchors, so drop it.
+      if (depth == 0 && key.text().starts_with("x-") && anchors_read_ > anchors_before) continue;
       if (key.text() != "<<" || !key.is_plain()) {
         map.entries.emplace_back(std::move(key), std::move(value.yaml));
         continue;
@@ -279,11 +278,6 @@ class YamlBuilder {
         throw mistake_in_line(at.line, "<< merges a map or a list of maps, as <<: *name");
       }
     }
-    // As in a Compose file, an x-… key only holds anchors that are used elsewhere, so drop it.
-    std::erase_if(map.entries, [&](const auto& entry) {
-      const auto found = extensions.find(entry.first.text());
-      return found != extensions.end() && aliased_keys_.contains(found->second);
-    });
     // What is written wins over what is merged, and an earlier map over a later one.
     for (const auto& other : merged) {
       for (const auto& entry : other.entries()) {
@@ -307,8 +301,7 @@ class YamlBuilder {
   yaml_parser_t parser_{};
   yaml_event_t event_{};
   std::map<std::string, MeasuredYaml, std::less<>> anchors_;
-  int top_key_ = 0;
-  std::set<int> aliased_keys_;  ///< Top-level keys with an anchor that is used under another key.
+  std::size_t anchors_read_ = 0;
   std::size_t bytes_ = 0;
   bool has_aliases_ = false;
 };

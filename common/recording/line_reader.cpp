@@ -80,7 +80,7 @@ class LineSplitter {
   /// Returns whether the last line is incomplete. It may lack its line end, which editors drop.
   [[nodiscard]] bool is_cut_off() const {
     const auto line = trimmed_line();
-    return !line.empty() && !wire::parse_json(line);
+    return !line.empty() && !nlohmann::json::accept(line);
   }
   [[nodiscard]] bool is_too_long() const { return is_too_long_; }
   [[nodiscard]] std::size_t number() const { return number_; }
@@ -172,15 +172,15 @@ Result<Ending> LineReader::each(const std::function<void(std::string_view)>& on_
 }
 
 std::optional<std::string> LineReader::document() const {
+  constexpr std::size_t kDocumentMax = 16U << 20U;  // No report is larger.
   std::string text;
   bool is_one = true;
   bool has_ended = false;
   const auto ending = each_while([&](std::string_view line) {
     // A multi-line document does not end in its first line, and no later line looks like a frame.
     const bool is_frame = line.starts_with("{\"") && line.contains("\"type\"");
-    is_one =
-        !has_ended && (text.empty() || !is_frame) && text.size() + line.size() <= kLineBytesMax;
-    has_ended = text.empty() && line.ends_with('}') && wire::parse_json(line);
+    is_one = !has_ended && (text.empty() || !is_frame) && text.size() + line.size() <= kDocumentMax;
+    has_ended = is_one && text.empty() && line.ends_with('}') && nlohmann::json::accept(line);
     if (is_one) text.append(line).push_back('\n');
     return is_one;
   });

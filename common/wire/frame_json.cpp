@@ -101,6 +101,10 @@ std::string heartbeat_frame(const FrameHead& head, WallTime at) {
 }
 
 Result<ParsedFrame> read_frame(std::string_view line) {
+  // Parsing takes many times the memory of the text, so a long line must look like a frame first.
+  constexpr std::size_t kParsedAnywayMax = 1U << 20U;
+  if (line.size() > kParsedAnywayMax && !line.contains(dump(key_of<&FrameHead::boot>())))
+    return Error{ErrorCode::malformed, "the line is not a frame"};
   auto document = parse_json(line);
   if (!document) return document.error();
   if (!document->is_object()) return Error{ErrorCode::malformed, "a line must be an object"};

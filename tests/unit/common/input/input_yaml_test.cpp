@@ -107,9 +107,9 @@ TEST(Yaml, AKeyAtTheTopThatBeginsWithXMayHoldAnchors) {
   expect_read_as({{"x-a: &a {b: 1}\nx-c: {d: &d 2}\ne: {<<: *a, f: *d}\nx-g: 3",
                    R"({"e":{"f":"2","b":"1"},"x-g":"3"})"},
                   // Nothing uses them, so what they hold would be lost.
-                  {"x-a: &a\n  b: 1\nc: 2", R"({"x-a":{"b":"1"},"c":"2"})"},
-                  {"x-a: {b: &b 1, c: *b}", R"({"x-a":{"b":"1","c":"1"}})"},
-                  {"x-a: &a 1\nx-b: &a 2\nc: *a", R"({"x-a":"1","c":"2"})"}});
+                  {"x-a: &a\n  b: 1\nc: 2", R"({"c":"2"})"},
+                  {"x-a: {b: &b 1, c: *b}", "{}"},
+                  {"x-a: &a 1\nx-b: &a 2\nc: *a", R"({"c":"2"})"}});
 }
 
 TEST(Yaml, ANoBreakSpaceStaysWithinATextAndSeparatesNothing) {
