@@ -58,9 +58,7 @@ bool Recorder::wants_snapshot(WallTime at) const {
 void Recorder::add(WallTime at, std::string_view frame, const std::vector<std::string_view>& more,
                    bool begins) {
   const std::lock_guard lock(mutex_);
-  if (!segments_.empty() && at > segments_.back().last) {
-    elapsed_ += at - segments_.back().last;
-  }
+  if (!segments_.empty()) elapsed_ += recorded_time(segments_.back().last, at);
   if (begins) begin_segment(at);
   std::string bytes = writer_->add(frame);
   bytes += writer_->add("\n");

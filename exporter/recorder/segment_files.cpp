@@ -108,15 +108,17 @@ std::string SegmentFiles::path_of(const SegmentId& id) const {
 }
 
 void SegmentFiles::remove_old(WallTime now) {
+  const auto length_of = [&](auto file) {
+    const auto next = std::next(file);
+    return recorded_time(file->first.first,
+                         next == sizes_.end() ? now : end_of(file->first, next->first));
+  };
+  milliseconds age{0};
+  for (auto file = sizes_.begin(); file != sizes_.end(); ++file) age += length_of(file);
   for (auto file = sizes_.begin(); file != sizes_.end();) {
     const SegmentId id = file->first;
-    const auto next = std::next(file);
-    const auto end = next == sizes_.end() ? id.first : end_of(id, next->first);
-    if (bytes_ <= limits_.bytes && now - end <= limits_.age) {
-      // Those from before a jump may seem younger than those after it.
-      file = sizes_.lower_bound({id.jumps + 1, WallTime::min()});
-      continue;
-    }
+    age -= length_of(file);
+    if (bytes_ <= limits_.bytes && age <= limits_.age) return;
     const auto path = path_of(id);
     if (const auto bytes = read_file(path); bytes && is_newer_segment(*bytes)) {
       log_->warn("a file of the recording is of a newer version, and is not removed path={}", path);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <compare>
 #include <cstddef>
@@ -26,6 +27,11 @@ struct SegmentId {
 
 inline constexpr milliseconds kSegmentLength{60'000};  ///< At most.
 
+/// Returns how much of the time between two frames or segments counts for the age of what came
+/// before. A pause counts for little, because it may be a wrong clock.
+[[nodiscard]] inline milliseconds recorded_time(WallTime from, WallTime to) {
+  return std::clamp<milliseconds>(to - from, milliseconds{0}, 2 * kSegmentLength);
+}
 /// A segment ends where the next one begins, unless the clock jumped back between them.
 [[nodiscard]] inline WallTime end_of(const SegmentId& segment, const SegmentId& next) {
   return next.jumps == segment.jumps ? next.first : segment.first + kSegmentLength;
