@@ -16,6 +16,7 @@
 #include "cli/doctor/checks.hpp"
 #include "cli/doctor/from_here.hpp"
 #include "cli/launch/run_record.hpp"
+#include "cli/program/output_file.hpp"
 #include "cli/program/program.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/files.hpp"

@@ -4,6 +4,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/commands/flags.hpp"
 #include "cli/launch/folders.hpp"
+#include "cli/program/output_file.hpp"
 #include "cli/program/program.hpp"
 #include "cli/proxy/sweep.hpp"
 #include "cli/proxy/url_options.hpp"

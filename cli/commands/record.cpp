@@ -2,15 +2,12 @@
 #include <cerrno>
 #include <cstring>
 #include <ctime>
-#include <filesystem>
 #include <memory>
 #include <optional>
 
-#include <fcntl.h>
-#include <sys/stat.h>
-
 #include "cli/commands/commands.hpp"
 #include "cli/commands/flags.hpp"
+#include "cli/program/output_file.hpp"
 #include "cli/program/program.hpp"
 #include "common/base/files.hpp"
 #include "common/base/standard_output.hpp"
@@ -58,34 +55,15 @@ std::optional<WallTime> parse_time(std::string text, WallTime near, bool is_afte
   return days_later(is_after ? 1 : -1);
 }
 
-/// Writes a recording so that it looks whole only after `finish`. A file gets its name only then,
-/// and until then the last line lacks its end, which every reader reports.
+/// Writes a recording so that it looks whole only after `finish`. Until then the last line lacks
+/// its end, which every reader reports.
 class RecordingOutput {
  public:
-  explicit RecordingOutput(std::string path) : path_(std::move(path)) {}
-  ~RecordingOutput() {
-    if (!draft_.empty()) ::unlink(draft_.c_str());
+  explicit RecordingOutput(const std::string& path) {
+    if (path != "-") file_.emplace(path);
   }
-  RecordingOutput(const RecordingOutput&) = delete;
-  RecordingOutput& operator=(const RecordingOutput&) = delete;
 
-  Status open() {
-    if (path_ == "-") return kDone;
-    if (auto writable = check_writable(path_); !writable) return writable;
-    struct stat old {};
-    const bool exists = ::stat(path_.c_str(), &old) == 0;
-    if (exists && !S_ISREG(old.st_mode)) {
-      file_ = Descriptor{::open(path_.c_str(), O_WRONLY | O_CLOEXEC)};
-      return checked(static_cast<bool>(file_));
-    }
-    std::error_code ignored;
-    target_ = exists ? std::filesystem::canonical(path_, ignored).string() : path_;
-    draft_ = target_ + ".partial";
-    ::unlink(draft_.c_str());
-    file_ = Descriptor{::open(draft_.c_str(), O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC,
-                              exists ? old.st_mode & 0777U : 0666U)};
-    return checked(static_cast<bool>(file_));
-  }
+  Status open() { return file_ ? file_->open() : kDone; }
 
   Status add(std::string_view lines) {
     const auto kept = lines.size() - std::min<std::size_t>(lines.size(), 2);
@@ -93,27 +71,19 @@ class RecordingOutput {
   }
 
   Status finish() {
-    if (auto written = write(end_); !written || draft_.empty()) return written;
-    return checked(::fsync(file_.get()) == 0 && std::rename(draft_.c_str(), target_.c_str()) == 0);
+    const auto written = write(end_);
+    return written && file_ ? file_->finish() : written;
   }
 
  private:
-  [[nodiscard]] Status checked(bool is_done) const {
-    if (is_done) return kDone;
-    return Error{ErrorCode::invalid, "cannot write " + path_ + ": " + std::strerror(errno)};
-  }
-
   Status write(std::string_view bytes) {
-    if (file_) return checked(write_all(file_, bytes));
+    if (file_) return file_->write(bytes);
     print_out(bytes);
     await_output();
     return kDone;
   }
 
-  const std::string path_;
-  std::string target_;  ///< The file behind links.
-  std::string draft_;   ///< Empty for a device or a pipe.
-  Descriptor file_;
+  std::optional<OutputFile> file_;  ///< Empty for the standard output.
   std::string end_;
 };
 
@@ -149,7 +119,8 @@ Result<WallTime> copy_period(client::ExporterClient& exporter,
     }
     if (!part) return part.error();
     from += span;
-    if (part->size() < kPartBytes / 2) span = std::min<milliseconds>(2 * span, 4h);
+    // Time without a recording is passed in ever larger steps.
+    if (part->size() < kPartBytes / 2) span *= 2;
     if (part->size() > kPartBytes * 2) span = std::max<milliseconds>(span / 2, 1s);
     const auto lines = without_repetition(*part, last);
     if (lines.empty()) continue;
@@ -161,6 +132,7 @@ Result<WallTime> copy_period(client::ExporterClient& exporter,
       if (start && end && start->head == end->head && at < period.from - 1min) continue;
       first = std::max(period.from, at);
     }
+    span = std::min<milliseconds>(span, 4h);
     last = end ? end->head : wire::FrameHead{};
     if (auto written = output.add(lines); !written) return written.error();
   }

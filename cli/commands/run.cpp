@@ -10,6 +10,7 @@
 #include "cli/commands/run_files.hpp"
 #include "cli/commands/scenario_run.hpp"
 #include "cli/launch/run_record.hpp"
+#include "cli/program/output_file.hpp"
 #include "cli/program/program.hpp"
 #include "cli/scenario/scenario_file.hpp"
 #include "cli/view/report_text.hpp"
@@ -75,12 +76,17 @@ Status write_outputs(const RunRequest& request, const std::vector<RunEnd>& runs,
   return junit ? html : junit;
 }
 
-/// Writes the files for scenarios that have not run, and returns the JSON.
-json write_not_run(const RunRequest& request, ExitCode code, const std::string& why) {
+std::vector<RunEnd> not_run(const RunRequest& request, ExitCode code, const std::string& why) {
   std::vector<RunEnd> runs;
   runs.reserve(request.files.size());
   for (const auto& file : request.files) runs.push_back({code, file, why});
   if (runs.empty()) runs.push_back({code, "faultline run", why});
+  return runs;
+}
+
+/// Writes the files for scenarios that have not run, and returns the JSON.
+json write_not_run(const RunRequest& request, ExitCode code, const std::string& why) {
+  const auto runs = not_run(request, code, why);
   (void)write_outputs(request, runs, nullptr);
   return runs_json(runs);
 }
@@ -101,7 +107,9 @@ Result<std::vector<Scenario>> read_all(Session& session, const RunRequest& reque
     if (!std::filesystem::is_regular_file(*path, ignored)) path->clear();
   }
   // The files of an earlier run must not stay, even if this program is killed.
-  write_not_run(earlier, kCouldNotRun, "faultline run has begun, and has not ended");
+  const auto begun = not_run(earlier, kCouldNotRun, "faultline run has begun, and has not ended");
+  if (auto written = write_outputs(earlier, begun, nullptr); !written)
+    return Error{ErrorCode::unavailable, written.error().message};
   if (is_one_file(request.junit, request.report)) {
     return Error{ErrorCode::invalid, "--junit and --report name the same file; give each its own"};
   }
@@ -175,11 +183,11 @@ Result<workload::SqlAccess> find_sql_access(const std::vector<std::string>& argu
 
 int finish_runs(Session& session, const RunRequest& request, const std::vector<RunEnd>& runs) {
   const RunEnd& worst = worst_of(runs);
-  if (worst.report && !request.report.empty()) {
+  const auto written = write_outputs(request, runs, &session);
+  if (written && worst.report && !request.report.empty()) {
     session.say((runs.size() > 1 ? "Report of the worst run, " + worst.scenario : "Report") + ": " +
                 request.report);
   }
-  const auto written = write_outputs(request, runs, &session);
   session.print("", runs_json(runs));
   const int code = std::ranges::max_element(runs, {}, &RunEnd::code)->code;
   return written ? code : std::max(code, fail(kCouldNotRun, written.error().message));

@@ -159,28 +159,6 @@ int fail(ExitCode code, const std::string& sentence) {
   return code;
 }
 
-Status check_writable(const std::string& path) {
-  const auto wrong = [&](const char* why) {
-    return Error{ErrorCode::invalid, "cannot write " + path + ": " + why};
-  };
-  const std::filesystem::path file{path};
-  std::error_code ignored;
-  if (std::filesystem::is_directory(file, ignored)) return wrong("it is a folder");
-  const std::filesystem::path folder = file.has_parent_path() ? file.parent_path() : ".";
-  const auto& place = std::filesystem::exists(file, ignored) ? file : folder;
-  if (access(place.c_str(), W_OK) != 0) return wrong(std::strerror(errno));
-  return kDone;
-}
-
-Status write_file(const std::string& path, const std::string& text) {
-  if (auto writable = check_writable(path); !writable) return writable;
-  std::ofstream file{path, std::ios::binary | std::ios::trunc};
-  file << text;
-  file.close();
-  if (file) return kDone;
-  return Error{ErrorCode::invalid, "cannot write " + path + ": " + std::strerror(errno)};
-}
-
 void note_several_zones(ClusterSource& cluster, const std::vector<std::string>& locality) {
   if (locality.empty()) return;
   const auto state = cluster.state();

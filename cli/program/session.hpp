@@ -69,11 +69,6 @@ class Session {
 int fail(const Error& error);
 int fail(ExitCode code, const std::string& sentence);
 
-/// Whether `write_file` can work, found out without touching the file. Fails with `invalid`.
-[[nodiscard]] Status check_writable(const std::string& path);
-/// Replaces the file. Fails with `invalid`.
-[[nodiscard]] Status write_file(const std::string& path, const std::string& text);
-
 /// Prints `note_on_zones` to stderr, if there is such a note. Without a locality it asks nothing.
 void note_several_zones(ClusterSource& cluster, const std::vector<std::string>& locality);
 

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "cli/launch/folders.hpp"
+#include "cli/program/output_file.hpp"
 #include "cli/program/session.hpp"
 #include "cli/proxy/name_patterns.hpp"
 #include "cli/proxy/repeat_line.hpp"
