@@ -615,6 +615,34 @@ paths:
         "409": {$ref: "#/components/responses/Conflict"}
         "422": {$ref: "#/components/responses/Invalid"}
         "503": {$ref: "#/components/responses/Unavailable"}
+  /api/chaos/v1/experiments/{id}/heartbeat:
+    post:
+      operationId: sendHeartbeat
+      tags: [experiments]
+      summary: Say that the client of a run is still there
+      description: |
+        Only for an experiment that was created with `client`. Send it twice a second. Once the checks are over, send them with their
+        states, in the order in which they were declared. Only the first results count.
+      x-faultline-role: operator
+      parameters:
+        - {$ref: "#/components/parameters/IdempotencyKey"}
+        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/PlainText"}, example: e-6b042173e3f7-1}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Heartbeat"}, example: {}}}
+      responses:
+        "200":
+          description: The experiment.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Experiment"}}}
+        "400": {$ref: "#/components/responses/Malformed"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/WrongType"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Invalid"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /api/chaos/v1/heal:
     post:
       operationId: healAll
@@ -1137,6 +1165,10 @@ components:
         overdue: {type: boolean, description: More than two seconds past its deadline and not reverted.}
         degraded: {type: string, description: "The part of the fault that this machine cannot inject. Omitted if the fault is injected completely."}
         peers: {type: array, items: {type: string}, description: "The targets that a network fault names. Omitted if it names none."}
+        parameters:
+          type: object
+          additionalProperties: {type: [string, integer]}
+          description: The parameters with which a request would repeat the fault, apart from its peers. Left out if there are none.
         delay_ms: {type: integer, description: "The delay that a net.latency adds between nodes. Omitted for the path sql, and for other kinds."}
         simulated: {type: boolean, description: "True: the simulator acts as if it had this fault. Otherwise omitted."}
         killed: {type: boolean, description: "True: the node should have drained, and was killed. `degraded` says why. Otherwise omitted."}
@@ -1184,10 +1216,6 @@ components:
                 The grade of the forecast in the exporter's report. Begins with "as forecast", "better", "worse" or "unknown"
                 (no forecast, no grade, or no reports from the exporter for more than five seconds); "so far" while it is active. Null:
                 the fault is not in effect.
-            parameters:
-              type: object
-              additionalProperties: {type: [string, integer]}
-              description: The parameters with which a request would repeat the fault, apart from its peers. Left out if there are none.
     KeptForecast:
       type: object
       required: [lease_lost, quorum_lost, quorum_lost_already, under_replicated, can_lose_nodes_after, sentence]
@@ -1381,6 +1409,36 @@ components:
         steady_state: {oneOf: [{$ref: "#/components/schemas/SteadyState"}, {type: "null"}]}
         expect: {oneOf: [{$ref: "#/components/schemas/Expectations"}, {type: "null"}]}
         accept_plan: {type: [string, "null"], description: plan_hash of the accepted plans.}
+        client:
+          description: "With this, a fault begins only within 1 s of a heartbeat, and the run is aborted after 10 s without one. It cannot pass until its checks have. Not with a schedule."
+          oneOf: [{$ref: "#/components/schemas/Heartbeat"}, {type: "null"}]
+    Heartbeat:
+      type: object
+      additionalProperties: false
+      properties:
+        checks: {type: array, minItems: 1, maxItems: 100, items: {$ref: "#/components/schemas/RunCheck"}}
+    RunCheck:
+      type: object
+      additionalProperties: false
+      required: [name, kind]
+      description: The workload or a check of the client. It is open until the client reports it, and cannot tell if the client has gone.
+      properties:
+        name: {type: string, minLength: 1, maxLength: 100}
+        kind: {type: string, enum: [workload, sql, http, command]}
+        state: {type: string, enum: [open, passed, failed, cannot_tell]}
+        longest_gap_ms: {type: [integer, "null"], minimum: 0, maximum: 1000000000}
+        spans:
+          type: array
+          maxItems: 500
+          description: Attempts in a row that ended alike.
+          items:
+            type: object
+            additionalProperties: false
+            required: [from_ms, to_ms, state]
+            properties:
+              from_ms: {type: integer, minimum: 0, maximum: 9000000000000}
+              to_ms: {type: integer, minimum: 0, maximum: 9000000000000}
+              state: {type: string, enum: [passed, failed, cannot_tell]}
     SteadyState:
       type: object
       additionalProperties: false
@@ -1557,15 +1615,16 @@ components:
         steps_total: {type: integer, description: "With for_each expanded, as is the step of a run."}
         expect: {$ref: "#/components/schemas/Expectations"}
         last_run: {oneOf: [{$ref: "#/components/schemas/ExperimentRun"}, {type: "null"}]}
+        definition:
+          description: "The request, without accept_plan and client. Null: not readable by this version of chaosd."
+          oneOf: [{$ref: "#/components/schemas/ExperimentOrder"}, {type: "null"}]
+        checks: {type: array, items: {$ref: "#/components/schemas/RunCheck"}, description: Left out if its client has declared none.}
     ExperimentRecord:
       allOf:
         - {$ref: "#/components/schemas/Experiment"}
         - type: object
           required: [definition, accepted_plans, runs]
           properties:
-            definition:
-              description: "The request. Null: not readable by this version of chaosd."
-              oneOf: [{$ref: "#/components/schemas/ExperimentOrder"}, {type: "null"}]
             steps:
               type: array
               items: {$ref: "#/components/schemas/ExpandedStep"}
@@ -1612,6 +1671,7 @@ components:
       properties:
         mode: {type: string, enum: [normal, heal-only, read-only]}
         guard: {type: string, enum: ["off", warn, enforce]}
+        disk_problem: {type: string, description: "Why the last line could not be written to the journal, so that faults are refused. Left out if it could."}
         has_exporter: {type: boolean, description: "Without one, chaosd knows no node id and no impact."}
         lever_engaged: {type: boolean, description: New faults are refused.}
         role: {type: string, enum: [viewer, operator, admin], description: The caller's role.}

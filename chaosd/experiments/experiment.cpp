@@ -51,6 +51,14 @@ std::string describe(const Experiment& experiment) {
   return text;
 }
 
+RunChecks checks_of(const Experiment& experiment, SteadyTime now) {
+  if (!experiment.spec.client) return std::nullopt;
+  const Client& client = experiment.client;
+  auto checks = client.checks ? client.checks : experiment.spec.client->checks;
+  if (!client.was_heard_within(api::kClientGoneAfter, now)) give_up_on(checks);
+  return checks;
+}
+
 void miss_until(Experiment& experiment, WallTime now) {
   const auto& spec = experiment.spec;
   if (!experiment.next_run_at || *experiment.next_run_at >= now || !spec.schedule) return;

@@ -26,6 +26,7 @@ struct ExperimentSpec {
   std::optional<std::string> accept_plan = {};   ///< Hash of the plans whose risks are accepted.
   std::optional<SteadyState> steady_state = {};  ///< Empty: a run begins in any state.
   Expectations expect = {};                      ///< The reports of its runs judge them.
+  std::optional<api::Heartbeat> client = {};     ///< Empty: its run goes on without anybody.
 };
 
 using api::ExperimentState;
@@ -50,8 +51,18 @@ struct OnceKey {
   std::string digest;  ///< Of the whole call.
 };
 
-/// A requested experiment and its state. API calls write `wanted` and `stop_reason`, the runner
-/// writes the rest.
+/// What chaosd has heard from the client of a run. It is not stored, so a restart loses the client.
+struct Client {
+  std::optional<SteadyTime> heard_at = {};
+  RunChecks checks = {};  ///< Empty until they are reported.
+
+  [[nodiscard]] bool was_heard_within(milliseconds time, SteadyTime now) const {
+    return heard_at && now - *heard_at <= time;
+  }
+};
+
+/// A requested experiment and its state. API calls write `wanted`, `stop_reason` and `client`, the
+/// runner writes the rest.
 struct Experiment {
   std::string id;
   std::string body;  ///< The request; `spec` is read from it again when chaosd restarts.
@@ -63,6 +74,7 @@ struct Experiment {
   std::optional<OnceKey> once = {};  ///< Empty: it was created without a key.
   bool wanted = true;                ///< Desired: on.
   std::string stop_reason;           ///< Why it was stopped.
+  Client client = {};
   ExperimentState state = ExperimentState::scheduled;
   std::string reason;
   std::optional<WallTime> next_run_at;
@@ -92,6 +104,9 @@ struct Experiment {
 [[nodiscard]] std::string describe(const Experiment& experiment);
 
 // All pure.
+
+/// Returns the declared checks with their results. Those of a client that has gone cannot tell.
+[[nodiscard]] RunChecks checks_of(const Experiment& experiment, SteadyTime now);
 
 /// Expands its steps anew. A step that it had before keeps its accepted plan; a new one has none.
 void set_turns(Experiment& experiment, ForEachTargets turns);

@@ -115,6 +115,7 @@ Status ExperimentBook::put(const Experiment& experiment) {
       next.runs_total != entry->runs_total ||
       (run != nullptr && !entry->runs.empty() && run->step != entry->runs.back().step);
   count(*entry, next);
+  next.client = entry->client;
   *entry = std::move(next);
   if (news) publish(*entry);
   clean_up();
@@ -136,6 +137,27 @@ Result<Experiment> ExperimentBook::want_off(const std::string& id, const std::st
   if (written) return *entry;
   return Error{ErrorCode::unavailable,
                "it is stopped, but only until chaosd restarts: " + written.error().message};
+}
+
+Result<Experiment> ExperimentBook::hear(const std::string& id, const api::Heartbeat& heartbeat) {
+  const std::lock_guard lock(mutex_);
+  Experiment* const entry = entry_of(id);
+  if (entry == nullptr) return Error{ErrorCode::not_found, "unknown experiment " + id};
+  if (!entry->spec.client)
+    return Error{ErrorCode::conflict, "the experiment " + id + " was created without a client"};
+  const auto declared = entry->spec.client->checks.value_or(std::vector<RunCheck>{});
+  if (heartbeat.checks &&
+      !std::ranges::equal(*heartbeat.checks, declared, {}, &RunCheck::name, &RunCheck::name)) {
+    return Error{ErrorCode::invalid, "checks must be those that the experiment has declared",
+                 "/checks"};
+  }
+  entry->client.heard_at = clock_.now().steady;
+  // The first results stay, so that a late or repeated call changes nothing.
+  if (!heartbeat.checks || entry->client.checks) return *entry;
+  entry->client.checks = heartbeat.checks;
+  give_up_on(entry->client.checks);
+  publish(*entry);
+  return *entry;
 }
 
 std::optional<Experiment> ExperimentBook::find(const std::string& id) const {

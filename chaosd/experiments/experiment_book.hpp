@@ -43,13 +43,15 @@ class ExperimentBook {
 
   /// Records a new one. `conflict` if too many are open.
   Status add(const Experiment& experiment);
-  /// Records a change by the runner; `wanted` and `stop_reason` stay as they are here. If a new run
+  /// Records a change by the runner; what API calls write stays as it is here. If a new run
   /// cannot be written, nothing changes; all else is kept in memory. `conflict`: it has ended.
   Status put(const Experiment& experiment);
   /// Sets `wanted` to false; an experiment that has ended stays as it is. `unavailable`: this could
   /// not be written, and holds until chaosd ends.
   Result<Experiment> want_off(const std::string& id, const std::string& reason);
 
+  /// Notes that the client of the experiment is there, and the results that it reports.
+  Result<Experiment> hear(const std::string& id, const api::Heartbeat& heartbeat);
   [[nodiscard]] std::optional<Experiment> find(const std::string& id) const;
   /// In order of creation.
   [[nodiscard]] std::vector<Experiment> all() const;

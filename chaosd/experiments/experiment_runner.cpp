@@ -178,6 +178,7 @@ void ExperimentRunner::begin(Experiment experiment) {
     settle(experiment, now);
     return keep(experiment);
   }
+  if (!late && !may_inject(experiment)) return;
   ExperimentRun run;
   run.number = experiment.runs_total + 1;
   run.started_at = now;
@@ -269,7 +270,7 @@ void ExperimentRunner::inject_delayed(Experiment& experiment) {
   const std::chrono::seconds after{
       std::ranges::min_element(order.faults, {}, &FaultRequest::after_s)->after_s};
   const SteadyTime due = progress.step_began + after;
-  if (clock_.now().steady < due) return;
+  if (clock_.now().steady < due || !may_inject(experiment)) return;
   const auto is_due = [&](const FaultRequest& one) { return one.after_s == after.count(); };
   std::erase_if(order.faults, std::not_fn(is_due));
   const auto done = guard_.inject(order);
@@ -300,9 +301,17 @@ bool ExperimentRunner::waits_for_evidence(Experiment& experiment, Rest rest, con
   return true;
 }
 
+bool ExperimentRunner::may_inject(const Experiment& experiment) const {
+  return !experiment.spec.client ||
+         experiment.client.was_heard_within(kClientIsThereFor, clock_.now().steady);
+}
+
 std::string ExperimentRunner::why_abort(const Experiment& experiment) {
   if (const auto begin = service_.may_begin(); !begin) return begin.error().message;
   const Now now = clock_.now();
+  if (experiment.spec.client &&
+      !experiment.client.was_heard_within(api::kClientGoneAfter, now.steady))
+    return "the command that started it has stopped responding";
   const ExperimentRun& run = experiment.runs.back();
   Progress& progress = progress_of(experiment);
   const std::string early = ended_early(ledger_.records_of_run(experiment.id, run.number), run,
@@ -333,6 +342,7 @@ void ExperimentRunner::advance(Experiment experiment) {
     run.ending = ExperimentState::done;
     return finish(experiment);
   }
+  if (!may_inject(experiment)) return;
   run.step += 1;
   inject(experiment);
 }

@@ -49,6 +49,8 @@ class ExperimentRunner {
 
   static constexpr milliseconds kEvery{250};
   static constexpr milliseconds kLookEvery{500};
+  /// A fault begins only if the client of its run, if it has one, was heard within this time.
+  static constexpr milliseconds kClientIsThereFor{1'000};
   /// What a step waits for is recorded and published at most so often.
   static constexpr milliseconds kTellEvery{10'000};
   /// Other runs are not watched meanwhile, so later steps are then planned at their turn only.
@@ -106,6 +108,7 @@ class ExperimentRunner {
   [[nodiscard]] std::vector<Result<QueryAnswer>> ask_prometheus(
       const std::vector<std::string>& queries);
   [[nodiscard]] std::string why_not_begin(Experiment& experiment);
+  [[nodiscard]] bool may_inject(const Experiment& experiment) const;
   [[nodiscard]] std::string why_abort(const Experiment& experiment);
   [[nodiscard]] Progress& progress_of(const Experiment& experiment);
 

@@ -252,6 +252,7 @@ Result<ExperimentAdmission> ExperimentService::create(const ExperimentSpec& spec
       spec.schedule ? first_due(*spec.schedule, longest(experiment.steps), experiment.created_at)
                     : experiment.created_at;
   if (auto waits = sender(); !waits) return waits.error();
+  if (spec.client) experiment.client.heard_at = service_.steady_now();
   if (auto added = book_.add(experiment); !added) return added.error();
   admission.experiment = std::move(experiment);
   return admission;
@@ -313,7 +314,8 @@ std::vector<Experiment> ExperimentService::recent() const {
   const WallTime since = service_.now() - std::chrono::minutes{1};
   auto recent = book_.all();
   std::erase_if(recent, [&](const Experiment& one) {
-    return !one.is_open() && one.ended_at.value_or(since) < since;
+    return !one.is_open() && one.ended_at.value_or(since) < since &&
+           !one.client.was_heard_within(std::chrono::minutes{1}, service_.steady_now());
   });
   return recent;
 }

@@ -48,9 +48,13 @@ class ExperimentService {
   /// Stops all experiments, but leaves the undoing to heal(). Returns the last error.
   Status stop_all(const std::string& reason);
 
+  Result<Experiment> hear(const std::string& id, const api::Heartbeat& heartbeat) {
+    return book_.hear(id, heartbeat);
+  }
   [[nodiscard]] Result<Experiment> find(const std::string& id) const;
   [[nodiscard]] std::vector<Experiment> list(bool open_only) const;
-  /// For readers of the event feed: the open ones, and those that ended within the last minute.
+  /// For readers of the event feed: the open ones, and those that ended, or whose client was
+  /// heard, within the last minute.
   [[nodiscard]] std::vector<Experiment> recent() const;
   [[nodiscard]] ExperimentStats stats() const { return book_.stats(); }
 

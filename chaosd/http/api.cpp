@@ -172,7 +172,7 @@ void Api::finish(Handling& handling, Reply reply, const Responder& respond) cons
   if (handling.answered.exchange(true)) return;
   if (handling.once) book_.finish(*handling.once, reply);
   counts_.count(reply.status);
-  if (changes_something(handling.request.method)) write_audit(handling, reply);
+  if (changes_something(handling.request.method) && !reply.is_routine) write_audit(handling, reply);
   parts_.log->debug("request request_id={} method={} path={} status={}", handling.id,
                     handling.request.method, handling.request.path, reply.status);
   add_request_id(reply, handling.id);

@@ -97,10 +97,15 @@ api::Target document_of(const TargetView& target) { return with_fields_of<api::T
 
 api::Fault document_of(const FaultView& fault) { return with_fields_of<api::Fault>(fault); }
 
-api::FaultRecord document_of(const FaultRecord& record, WallTime now) {
-  api::FaultRecord document{document_of(record.view), {}, {}, {}};
+api::Fault document_of(const FaultRecord& record) {
+  auto document = document_of(record.view);
   if (const auto given = parameters_of(record); !given.empty())
-    document.parameters = wire::RawJson{wire::dump(given)};
+    document.parameters = RawJson{wire::dump(given)};
+  return document;
+}
+
+api::FaultRecord document_of(const FaultRecord& record, WallTime now) {
+  api::FaultRecord document{document_of(record), {}, {}, {}};
   if (record.plan && record.plan->quorum_lost) document.forecast = *record.plan;
   if (const auto& seen = record.outcome) {
     document.outcome = api::Outcome{.ranges_unavailable = seen->ranges_unavailable,
@@ -122,7 +127,12 @@ api::FaultPlan kept_plan_of(const FaultRecord& record) {
   return {record.view.id, api::PlanNote{*plan, plan->hash, plan->verdict, plan->accepted}};
 }
 
-api::Experiment document_of(const Experiment& experiment) {
+api::Experiment document_of(const Experiment& experiment, SteadyTime now) {
+  auto definition = wire::parse_json(experiment.body);
+  // Each step has its own accepted plan, and another run would have its own client.
+  for (const char* const key : {"accept_plan", "client"}) {
+    if (definition) definition->erase(key);
+  }
   const ExperimentRun* const last = experiment.last_run();
   return {.id = experiment.id,
           .name = experiment.spec.name,
@@ -136,17 +146,14 @@ api::Experiment document_of(const Experiment& experiment) {
           .runs_missed = experiment.missed,
           .steps_total = std::ssize(experiment.steps),
           .expect = experiment.spec.expect,
-          .last_run = last != nullptr ? std::optional{run_document(*last)} : std::nullopt};
+          .last_run = last != nullptr ? std::optional{run_document(*last)} : std::nullopt,
+          .definition = definition ? RawJson{wire::dump(*definition)} : RawJson{},
+          .checks = checks_of(experiment, now)};
 }
 
-api::ExperimentRecord record_of(const Experiment& experiment) {
-  api::ExperimentRecord record{document_of(experiment)};
-  auto definition = wire::parse_json(experiment.body);
-  if (definition) {
-    definition->erase("accept_plan");  // Each step has its own.
-    record.definition = {wire::dump(*definition)};
-  }
-  record.steps = expanded_steps(experiment.steps, definition);
+api::ExperimentRecord record_of(const Experiment& experiment, SteadyTime now) {
+  api::ExperimentRecord record{document_of(experiment, now)};
+  record.steps = expanded_steps(experiment.steps, wire::parse_json(experiment.body));
   for (const auto& hash : experiment.accepted) {
     record.accepted_plans.push_back(hash.empty() ? std::nullopt : std::optional{hash});
   }

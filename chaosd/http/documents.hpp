@@ -11,10 +11,12 @@ namespace faultline::chaos {
 
 [[nodiscard]] api::Target document_of(const TargetView& target);
 [[nodiscard]] api::Fault document_of(const FaultView& fault);
+/// The same with its parameters.
+[[nodiscard]] api::Fault document_of(const FaultRecord& record);
 [[nodiscard]] api::FaultRecord document_of(const FaultRecord& record, WallTime now);
 [[nodiscard]] api::FaultPlan kept_plan_of(const FaultRecord& record);
-[[nodiscard]] api::Experiment document_of(const Experiment& experiment);
-[[nodiscard]] api::ExperimentRecord record_of(const Experiment& experiment);
+[[nodiscard]] api::Experiment document_of(const Experiment& experiment, SteadyTime now);
+[[nodiscard]] api::ExperimentRecord record_of(const Experiment& experiment, SteadyTime now);
 /// `body`: the request.
 [[nodiscard]] api::ExperimentPlan document_of(const ExperimentAdmission& planned,
                                               std::string_view body);

@@ -12,8 +12,9 @@ namespace {
 
 constexpr const char* kExperiments = "/api/chaos/v1/experiments";
 
-Reply accepted_reply(const Experiment& experiment) {
-  Reply reply = json_reply(202, api::encode(record_of(experiment)), describe(experiment));
+Reply accepted_reply(const Experiment& experiment, const ApiParts& parts) {
+  Reply reply = json_reply(202, api::encode(record_of(experiment, parts.clock.now().steady)),
+                           describe(experiment));
   reply.headers.emplace_back("Location", std::string{kExperiments} + "/" + experiment.id);
   return reply;
 }
@@ -28,14 +29,14 @@ void create(const Call& call, const Responder& respond) {
                    const auto before = parts.experiments.asked_before(*once);
                    if (!before) return error_reply(before.error());
                    if (*before) {
-                     Reply reply = accepted_reply(**before);
+                     Reply reply = accepted_reply(**before, parts);
                      say_replayed(reply);
                      return reply;
                    }
                  }
                  const auto admission = parts.experiments.create(spec, body, once, sender);
                  if (!admission) return error_reply(admission.error());
-                 if (admission->experiment) return accepted_reply(*admission->experiment);
+                 if (admission->experiment) return accepted_reply(*admission->experiment, parts);
                  return not_accepted_reply(*admission, spec.accept_plan);
                });
 }
@@ -57,18 +58,31 @@ void plan_experiment(const Call& call, const Responder& respond) {
 Reply list(const Call& call) {
   const auto open_only = call.open_only();
   if (!open_only) return error_reply(open_only.error());
-  const api::ExperimentList all{documents_of(call.parts.experiments.list(*open_only))};
+  api::ExperimentList all;
+  for (const auto& one : call.parts.experiments.list(*open_only))
+    all.experiments.push_back(document_of(one, call.parts.clock.now().steady));
   return json_reply(200, api::encode(all));
 }
 
 Reply get(const Call& call) {
   const auto found = call.parts.experiments.find(call.id);
-  return found ? json_reply(200, api::encode(record_of(*found))) : error_reply(found.error());
+  return found ? json_reply(200, api::encode(record_of(*found, call.parts.clock.now().steady)))
+               : error_reply(found.error());
+}
+
+Reply hear(const Call& call) {
+  const auto heartbeat = read_heartbeat(call.request.body);
+  const auto heard =
+      heartbeat ? call.parts.experiments.hear(call.id, *heartbeat) : heartbeat.error();
+  if (!heard) return error_reply(heard.error());
+  Reply reply = json_reply(200, api::encode(document_of(*heard, call.parts.clock.now().steady)));
+  reply.is_routine = !heartbeat->checks;
+  return reply;
 }
 
 Reply stop(const Call& call) {
   const auto stopped = call.parts.experiments.stop(call.id, "stopped on request");
-  return stopped ? accepted_reply(*stopped) : error_reply(stopped.error());
+  return stopped ? accepted_reply(*stopped, call.parts) : error_reply(stopped.error());
 }
 
 }  // namespace
@@ -79,6 +93,7 @@ std::vector<Route> experiment_routes() {
           {"POST", kExperiments, Role::fault_operator, create},
           {"POST", "/api/chaos/v1/experiment-plans", Role::viewer, plan_experiment, Effect::none},
           {"GET", one, Role::viewer, at_once<get>},
+          {"POST", one + "/heartbeat", Role::fault_operator, at_once<hear>},
           {"DELETE", one, Role::fault_operator, at_once<stop>, Effect::heals}};
 }
 

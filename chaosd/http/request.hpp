@@ -39,6 +39,7 @@ struct Reply {
   std::string content_type = "application/json";
   std::vector<std::pair<std::string, std::string>> headers = {};
   std::string outcome = {};  ///< For the audit: one sentence, never a secret.
+  bool is_routine = false;   ///< The call comes all the time and changes nothing: no audit.
 };
 
 /// Sends the one reply to a request; may be called from another thread, later.

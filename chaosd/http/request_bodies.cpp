@@ -259,7 +259,12 @@ Result<ExperimentSpec> read_experiment(std::string_view body) {
   if (auto read = read_each(order, "", "abort", spec.abort, read_condition); !read)
     return read.error();
   const json& schedule = wire::at(order, "schedule");
+  spec.client = maybe<api::Heartbeat>(order, "client");
+  if (spec.client && spec.client->checks) {
+    for (auto& one : *spec.client->checks) one = {.name = one.name, .kind = one.kind};
+  }
   if (schedule.is_null()) return spec;
+  if (spec.client) return wrong("", "client", "is for one run; leave it out, or the schedule");
   spec.schedule = {field<seconds>(schedule, "every_s"),
                    maybe<std::int64_t>(schedule, "times"),
                    maybe<WallTime>(schedule, "not_before_ms"),
@@ -270,6 +275,13 @@ Result<ExperimentSpec> read_experiment(std::string_view body) {
   if (!window) return window.error();
   spec.schedule->window = *window;
   return spec;
+}
+
+Result<api::Heartbeat> read_heartbeat(std::string_view body) {
+  const auto document = parse_body(body, "{}");
+  if (!document) return document.error();
+  if (auto valid = check_body(*document, "Heartbeat"); !valid) return valid.error();
+  return field<api::Heartbeat>(*document, "");
 }
 
 Result<api::LeverOrder> read_lever_order(std::string_view body) {

@@ -21,6 +21,7 @@ namespace faultline::chaos {
 /// misspelt "schedule" it would begin at once, and with a misspelt "abort" nothing would be
 /// watched.
 [[nodiscard]] Result<ExperimentSpec> read_experiment(std::string_view body);
+[[nodiscard]] Result<api::Heartbeat> read_heartbeat(std::string_view body);
 [[nodiscard]] Result<api::LeverOrder> read_lever_order(std::string_view body);
 [[nodiscard]] Result<LessonOrder> read_lesson_order(std::string_view body);
 

@@ -18,6 +18,7 @@ Reply get_capabilities(const Call& call) {
   document.guard = call.parts.guard.mode();
   document.has_exporter = call.parts.guard.has_exporter();
   document.lever_engaged = call.parts.service.lever().engaged;
+  document.disk_problem = call.parts.service.ledger_stats().journal_problem;
   document.role = to_string(call.role);
   return json_reply(200, api::encode(document));
 }
@@ -54,7 +55,7 @@ api::Events events_of(FeedBatch document, const ChaosService& service,
   document.targets = documents_of(service.known_targets());
   document.faults = documents_of(service.recent_faults());
   for (const auto& experiment : experiments.recent()) {
-    document.experiments.push_back(document_of(experiment));
+    document.experiments.push_back(document_of(experiment, service.steady_now()));
     const auto* run = experiment.current();
     if (run == nullptr || run->state != ExperimentState::running) continue;
     // The first step is still to come while the guard plans it.

@@ -94,12 +94,8 @@ Result<std::vector<TargetView>> ChaosService::targets() const {
   return targets;
 }
 
-std::vector<FaultView> ChaosService::recent_faults() const {
-  std::vector<FaultView> views;
-  for (auto& record : ledger_.records_since(clock_.now().wall - std::chrono::minutes{1})) {
-    views.push_back(std::move(record.view));
-  }
-  return views;
+std::vector<FaultRecord> ChaosService::recent_faults() const {
+  return ledger_.records_since(clock_.now().wall - std::chrono::minutes{1});
 }
 
 Result<FaultRecord> ChaosService::fault(const FaultId& id) const {

@@ -102,7 +102,7 @@ class ChaosService {
   // For readers of the event feed: all targets, also with an unknown state, and the faults that are
   // open or ended within the last minute.
   [[nodiscard]] std::vector<TargetView> known_targets() const { return board_.targets(); }
-  [[nodiscard]] std::vector<FaultView> recent_faults() const;
+  [[nodiscard]] std::vector<FaultRecord> recent_faults() const;
 
   /// Checks the order and finds the target of each fault. Changes nothing.
   [[nodiscard]] Result<std::vector<Draft>> resolve(const InjectOrder& order) const;

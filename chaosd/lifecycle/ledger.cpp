@@ -309,6 +309,7 @@ LedgerStats Ledger::stats() const {
   stats.targets_worked_on = static_cast<std::int64_t>(busy_targets_.size());
   stats.journal_lines = journal_.lines_written();
   stats.journal_failures = journal_.failures();
+  stats.journal_problem = journal_.problem();
   return stats;
 }
 

@@ -66,6 +66,7 @@ struct LedgerStats {
   std::int64_t targets_worked_on = 0;
   std::int64_t journal_lines = 0;     ///< Written by this run.
   std::int64_t journal_failures = 0;  ///< Lines that could not be written.
+  std::string journal_problem = {};   ///< Why the last one could not; empty if it could.
 };
 
 /// A fault of an earlier run, and how to continue with it.

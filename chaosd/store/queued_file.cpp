@@ -53,6 +53,7 @@ Status QueuedFile::write(const std::string& lines) {
   if (written)
     lines_written_ += std::ranges::count(std::exchange(refused_lines_, {}) + lines, '\n');
   is_long_ = file_.wants_compaction();
+  problem_ = std::make_shared<const std::string>(written ? "" : written.error().message);
   return written;
 }
 

@@ -26,6 +26,8 @@ class QueuedFile {
   [[nodiscard]] bool wants_compaction() const { return awaited_ == 0 && is_long_; }
   [[nodiscard]] std::int64_t lines_written() const { return lines_written_; }
   [[nodiscard]] std::int64_t failures() const { return failures_; }
+  /// Returns why the last write has failed, or an empty string if it has not.
+  [[nodiscard]] std::string problem() const { return *problem_.load(); }
 
  private:
   Status write(const std::string& lines);
@@ -37,6 +39,7 @@ class QueuedFile {
   std::atomic<bool> is_long_ = false;
   std::atomic<std::int64_t> lines_written_ = 0;
   std::atomic<std::int64_t> failures_ = 0;
+  std::atomic<std::shared_ptr<const std::string>> problem_{std::make_shared<std::string>()};
   DurableFile file_;  // Only the queue's thread changes this and the next.
   std::string refused_lines_;
   IoQueue queue_;

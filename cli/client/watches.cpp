@@ -14,15 +14,33 @@ bool is_over(const api::Experiment& experiment) {
   return experiment.ended_at && (!experiment.last_run || experiment.last_run->ended_at);
 }
 
+/// A deadline that does not count the time in which this program stood still, as in a suspend.
+/// chaosd has then probably stood still too, and needs some seconds to revert.
+class AwakeDeadline {
+ public:
+  explicit AwakeDeadline(Deadline deadline) : deadline_(deadline) {}
+
+  [[nodiscard]] bool has_passed(milliseconds grace) {
+    constexpr milliseconds kOneLookMax = 3 * client::Connection::kPatience;
+    const SteadyTime now = std::chrono::steady_clock::now();
+    const auto pause = now - std::exchange(looked_at_, now);
+    if (pause > kOneLookMax + kOftenEnough) deadline_ += pause;
+    return now > deadline_ + grace;
+  }
+
+ private:
+  Deadline deadline_;
+  SteadyTime looked_at_ = std::chrono::steady_clock::now();
+};
+
 /// While chaosd answers and waits for a node to come back, its own minute for that is added.
 template <class Faults>
-bool is_late(Deadline deadline, const Faults& faults, const std::string& trouble) {
+bool is_late(AwakeDeadline& deadline, const Faults& faults, const std::string& trouble) {
   const auto awaits_node = [](const api::Fault& fault) {
     return !has_ended(fault) && !fault.unconfirmed.empty();
   };
-  if (trouble.empty() && std::ranges::any_of(faults, awaits_node))
-    deadline += std::chrono::seconds{65};
-  return std::chrono::steady_clock::now() > deadline;
+  const bool awaits = trouble.empty() && std::ranges::any_of(faults, awaits_node);
+  return deadline.has_passed(std::chrono::seconds{awaits ? 65 : 0});
 }
 
 /// Reads every fault again; why not, if that fails.
@@ -48,7 +66,7 @@ ChaosWatch::Outcome ChaosWatch::until_over(api::ExperimentRecord& experiment, De
     }
     meanwhile();
   };
-  while (true) {
+  for (AwakeDeadline awake{deadline};;) {
     auto now = chaosd_.experiment(experiment.id);
     if (now) experiment = *now;
     const std::string trouble = now ? "" : now.error().message;
@@ -68,7 +86,7 @@ ChaosWatch::Outcome ChaosWatch::until_over(api::ExperimentRecord& experiment, De
       tell(milliseconds{0});
       return {End::late, lost->unconfirmed};
     }
-    if (is_late(deadline, faults, trouble)) return {End::late, trouble};
+    if (is_late(awake, faults, trouble)) return {End::late, trouble};
     tell(kOftenEnough);
   }
 }
@@ -97,12 +115,12 @@ std::vector<api::Event> ChaosWatch::next_events(milliseconds longest) {
 ChaosWatch::Outcome ChaosWatch::until(ReceivedFaults& faults,
                                       const std::function<bool(const api::Fault&)>& reached,
                                       Deadline deadline) {
-  while (true) {
+  for (AwakeDeadline awake{deadline};;) {
     auto trouble = read_again(chaosd_, faults);
     const bool done = trouble.empty() && std::all_of(faults.begin(), faults.end(), reached);
     if (done) return {End::done, ""};
     if (interrupt_.seen()) return {End::interrupted, std::move(trouble)};
-    if (is_late(deadline, faults, trouble)) return {End::late, std::move(trouble)};
+    if (is_late(awake, faults, trouble)) return {End::late, std::move(trouble)};
     next_events(kOftenEnough);
   }
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <ranges>
 #include <utility>
 
 #include "cli/commands/consent.hpp"
@@ -131,21 +132,15 @@ bool warn_of_rebuilding(Session& session, const Scenario& scenario) {
   return true;
 }
 
-/// Adds the checks to the exporter's report. Everybody can read that, so it gets neither their
-/// output nor their sentences, which quote it.
-void share_checks(Session& session, const report::Report& report) {
-  constexpr std::size_t kSpansMax = 500;  // More would exceed the size of a request.
-  if (!report.checks) return;
-  report::CheckList list{*report.checks};
-  for (auto& one : list.checks) {
-    one.output.clear();
-    one.sentence = "the details are in the output of faultline run";
-    if (one.spans.size() * list.checks.size() > kSpansMax) one.spans.clear();
+/// Returns the checks with what they have printed. None passes unless the run's record says so.
+std::vector<report::Check> as_recorded(std::vector<report::Check> own,
+                                       const report::Report& report) {
+  for (auto [one, recorded] : std::views::zip(own, report::checks_of(report))) {
+    if (one.state != YesNo::yes || recorded.state != YesNo::cannot_tell) continue;
+    one.state = YesNo::cannot_tell;
+    one.sentence += ", but chaosd did not learn that in time";
   }
-  const auto sent =
-      session.exporter().connection().post(client::kReportsRoute + report.id, wire::to_json(list),
-                                           {{"id", client::kString}}, kReportPatience);
-  if (!sent) session.say("The exporter's report lacks your checks: " + sent.error().message);
+  return own;
 }
 
 /// Says which alerts the scenario takes for pages, if it expects any.
@@ -269,6 +264,20 @@ Status ScenarioRunner::check_alone() {
   return kDone;
 }
 
+Status ScenarioRunner::await_last_run() {
+  if (auto alone = check_alone(); !alone) return alone;
+  const SteadyTime deadline = from_now(options_.steady_timeout);
+  for (bool waiting = false; !interrupt_.seen(); interrupt_.wait(1s)) {
+    const auto state = session_.exporter().state();
+    const auto last = state ? state->judgement.incident : std::nullopt;
+    if (!last || last->closed_at || !last->id.starts_with("e-")) return kDone;
+    const auto why = "the run " + last->id + " has not been judged yet";
+    if (is_past(deadline)) return Error{ErrorCode::conflict, why + "; see `faultline status`"};
+    if (!std::exchange(waiting, true)) session_.say("Waiting: " + why);
+  }
+  return Error{ErrorCode::conflict, "interrupted"};
+}
+
 Status ScenarioRunner::agree(const Scenario& scenario, const std::vector<api::Plan>& plans) const {
   const auto by_scenario = [&](const auto& plan) { return is_accepted(plan, scenario.accept); };
   if (options_.yes || std::ranges::all_of(plans, by_scenario)) return kDone;
@@ -294,6 +303,7 @@ Result<client::Received<api::ExperimentRecord>> ScenarioRunner::begin(
     const Scenario& scenario, const workload::WorkloadRunner& trial) {
   if (auto alone = check_alone(); !alone) return alone.error();
   auto order = scenario.order;
+  client::add_client(order, heartbeat_of(trial.declared()));
   bool has_accepted = false;
   bool has_warned = false;
   const SteadyTime deadline = from_now(options_.steady_timeout);
@@ -340,6 +350,7 @@ RunEnd ScenarioRunner::run(const Scenario& scenario) {
   auto access = options_.sql;
   const auto first = session_.exporter().state();
   Status ready = first ? check_size(scenario, *first) : Status{kDone};
+  if (ready) ready = await_last_run();
   if (ready && !scenario.application.empty()) {
     const auto state = await_steady(scenario);
     if (state) access.find_nodes(*state);
@@ -357,6 +368,8 @@ RunEnd ScenarioRunner::run(const Scenario& scenario) {
     end = failed(end, kCouldNotRun, ready.error().message + "; nothing was broken");
   }
   end.checks = trial.results();
+  if (heartbeats_) heartbeats_->report(end.checks);
+  heartbeats_.reset();
   // A check that fails before the first fault says nothing about the faults.
   const bool has_failed = std::ranges::any_of(end.checks, [&](const report::Check& one) {
     return one.state == YesNo::no && (ready || one.kind == report::CheckKind::workload);
@@ -398,6 +411,7 @@ RunEnd ScenarioRunner::run_faults(const Scenario& scenario, workload::WorkloadRu
     if (interrupt_.seen()) return failed(result, kInterrupted, "interrupted; nothing was broken");
     return failed(result, exit_code_of(error), error.message);
   }
+  heartbeats_.emplace(session_.chaosd().connection(), created->id);
   trial.watch();
   const SteadyTime began = from_now(0s);
   ChaosWatch watch{session_.chaosd(), interrupt_, std::bind_front(&ScenarioRunner::say_at, this)};
@@ -451,7 +465,12 @@ RunEnd ScenarioRunner::conclude(RunEnd result, const api::Experiment& experiment
   session_.say(std::string{"Waiting until the cluster has healed"} +
                (experiment.expect.alerts ? ", and Prometheus has evaluated its rules" : ""));
   const auto id = experiment.id + "." + std::to_string(std::max<std::int64_t>(last.number, 1));
-  auto report = await_report(id);
+  auto report = await_report(id, report::Stage::checking);
+  if (report) {
+    trial.finish(report->healed_at);
+    if (heartbeats_) heartbeats_->report(trial.results());
+    if (!report->closed_at) report = await_report(id, report::Stage::judged);
+  }
   if (!report && interrupt_.seen()) {
     trial.interrupt();
     return with_report_so_far(failed(result, kInterrupted, "interrupted; every fault is reverted"),
@@ -464,9 +483,7 @@ RunEnd ScenarioRunner::conclude(RunEnd result, const api::Experiment& experiment
     result.unseen = {{from, from + took, UnseenPart::everything, sentence}};
     return failed(result, kCouldNotRun, "cannot tell: " + sentence);
   }
-  trial.finish(report->healed_at);
-  report::add_checks(*report, trial.results());
-  share_checks(session_, *report);
+  report::add_checks(*report, as_recorded(trial.results(), *report));
   const YesNo said = report::result_of(*report);
   result.unseen = report->unseen;
   result.report = std::move(report).value();
@@ -501,7 +518,7 @@ RunEnd ScenarioRunner::with_report_so_far(RunEnd result, const std::string& id,
   return result;
 }
 
-Result<report::Report> ScenarioRunner::await_report(const std::string& id) {
+Result<report::Report> ScenarioRunner::await_report(const std::string& id, report::Stage stage) {
   const SteadyTime deadline = from_now(kReportMost);
   SteadyTime back_by = from_now(options_.exporter_timeout);
   SteadyTime known_by = from_now(kReportBegins);
@@ -524,6 +541,7 @@ Result<report::Report> ScenarioRunner::await_report(const std::string& id) {
     tell_story(id);
     auto report = report::read_report(*text);
     if (!report || report->closed_at) return report;
+    if (report->experiment && report->experiment->stage >= stage) return report;
     known_by = from_now(kReportBegins);
   }
   return Error{ErrorCode::timeout,

@@ -8,6 +8,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "cli/client/heartbeat.hpp"
 #include "cli/client/watches.hpp"
 #include "cli/program/session.hpp"
 #include "cli/scenario/scenario_file.hpp"
@@ -67,6 +68,8 @@ class ScenarioRunner {
   void await_probe(const Scenario& scenario);
   /// Fails with `conflict` while another experiment runs.
   [[nodiscard]] Status check_alone();
+  /// Waits until the run before this one is judged, for at most the steady timeout.
+  [[nodiscard]] Status await_last_run();
   /// The exporter's state, once the workload and the checks may begin.
   [[nodiscard]] Result<client::Received<ClusterSnapshot>> await_steady(const Scenario& scenario);
   [[nodiscard]] RunEnd run_faults(const Scenario& scenario, workload::WorkloadRunner& trial);
@@ -81,8 +84,8 @@ class ScenarioRunner {
   /// After Ctrl-C: adds the open report, if the exporter has one in time.
   [[nodiscard]] RunEnd with_report_so_far(RunEnd result, const std::string& id,
                                           workload::WorkloadRunner& trial);
-  /// Waits until it is closed.
-  [[nodiscard]] Result<report::Report> await_report(const std::string& id);
+  /// Waits until the run has reached `stage`.
+  [[nodiscard]] Result<report::Report> await_report(const std::string& id, report::Stage stage);
 
   Session& session_;
   Interrupt& interrupt_;
@@ -90,6 +93,7 @@ class ScenarioRunner {
   SteadyTime story_due_;
   std::map<std::string, std::size_t> lines_told_;  ///< For each run.
   WallTime said_at_;
+  std::optional<Heartbeats> heartbeats_;  ///< While there is a run.
 };
 
 }  // namespace faultline::cli

@@ -355,6 +355,11 @@ std::vector<Check> check_chaosd(const Result<api::Capabilities>& capabilities,
     checks.push_back({Finding::warning, "chaosd is in mode " + mode,
                       "no fault can be injected until it is started without --" + mode});
   }
+  if (!able.disk_problem.empty()) {
+    checks.push_back({Finding::problem,
+                      "chaosd refuses faults, because it cannot record them: " + able.disk_problem,
+                      "make room in its state folder, or mend that disk"});
+  }
   if (able.lever_engaged) {
     checks.push_back({Finding::warning, "the emergency stop is engaged: no fault is injected",
                       "release it with PUT /api/chaos/v1/lever"});

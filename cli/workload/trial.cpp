@@ -107,6 +107,13 @@ void WorkloadRunner::finish(std::optional<WallTime> healed_at) {
   is_whole_ = !interrupt_.seen();
 }
 
+std::vector<report::Check> WorkloadRunner::declared() const {
+  std::vector<report::Check> all;
+  if (definition_.workload) all.push_back({"workload", CheckKind::workload, YesNo::open});
+  for (const auto& check : definition_.checks) all.push_back({check.name, check.kind, YesNo::open});
+  return all;
+}
+
 std::vector<report::Check> WorkloadRunner::results() {
   cancel();
   std::vector<report::Check> all;

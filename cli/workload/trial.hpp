@@ -44,6 +44,8 @@ class WorkloadRunner {
   /// Stops what still runs and returns the results. The workload gets its grace period, unless a
   /// second Ctrl-C comes.
   [[nodiscard]] std::vector<report::Check> results();
+  /// Returns the same list before anything has run.
+  [[nodiscard]] std::vector<report::Check> declared() const;
   /// Tells the checks and the workload to stop, without waiting for them.
   void interrupt();
 

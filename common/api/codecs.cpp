@@ -26,8 +26,10 @@ Document decode(const nlohmann::json& document, wire::Texts texts) {
 FAULTLINE_CODEC(Acceptance);
 FAULTLINE_CODEC(Capabilities);
 FAULTLINE_CODEC(Events);
+FAULTLINE_CODEC(Experiment);
 FAULTLINE_CODEC(ExperimentList);
 FAULTLINE_CODEC(ExperimentOrder);
+FAULTLINE_CODEC(Heartbeat);
 FAULTLINE_CODEC(ExperimentPlan);
 FAULTLINE_CODEC(ExperimentRecord);
 FAULTLINE_CODEC(Fault);

@@ -33,6 +33,16 @@ struct ExperimentStep {
   FAULTLINE_FIELDS(for_each, faults, wait, until, timeout, revert_when);
 };
 
+/// Says that the client of a run is still there, and what its checks have found. In the request for
+/// the run it declares them.
+struct Heartbeat {
+  RunChecks checks = {};
+  static constexpr std::array kLeftOutIfEmpty{"checks"};
+  FAULTLINE_FIELDS(checks);
+};
+/// A run that has a client ends if chaosd has not heard from it for this long.
+inline constexpr std::chrono::seconds kClientGoneAfter{10};
+
 /// The request to create an experiment. This struct is only for reading: the request is sent as the
 /// user wrote it, so that chaosd can name a mistake.
 struct ExperimentOrder {
@@ -104,18 +114,20 @@ struct Experiment {
   std::int64_t steps_total = 0;
   Expectations expect;
   std::optional<ExperimentRun> last_run;
+  wire::RawJson definition = {};
+  RunChecks checks = {};
+  static constexpr std::array kLeftOutIfEmpty{"checks"};
   FAULTLINE_FIELDS(id, name, desired, state, reason, created_at, ended_at, next_run_at, runs_total,
-                   runs_missed, steps_total, expect, last_run);
+                   runs_missed, steps_total, expect, last_run, definition, checks);
 };
 
-/// An experiment together with its definition, its steps and its runs.
+/// An experiment together with its steps and its runs.
 struct ExperimentRecord : Experiment {
   using Extends = Experiment;
-  wire::RawJson definition = {};
   std::vector<ExpandedStep> steps = {};
   std::vector<std::optional<std::string>> accepted_plans = {};
   std::vector<RunRecord> runs = {};
-  FAULTLINE_FIELDS(definition, steps, accepted_plans, runs);
+  FAULTLINE_FIELDS(steps, accepted_plans, runs);
 };
 
 struct ExperimentList {

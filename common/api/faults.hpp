@@ -55,11 +55,10 @@ struct FaultRecord : Fault {
   std::optional<KeptForecast> forecast;  ///< Replaces the shorter forecast in Fault.
   std::optional<Outcome> outcome;
   std::optional<std::string> score;
-  std::optional<wire::RawJson> parameters = {};  ///< As a request for the same fault has them.
   static constexpr std::array kLeftOutIfEmpty{"detail",    "experiment", "degraded",    "peers",
                                               "simulated", "killed",     "unconfirmed", "hits",
                                               "delay_ms",  "parameters"};
-  FAULTLINE_FIELDS(forecast, outcome, score, parameters);
+  FAULTLINE_FIELDS(forecast, outcome, score);
 };
 
 struct FaultList {

@@ -42,7 +42,10 @@ ExperimentView experiment_view(const api::Experiment& experiment) {
           .steps_total = experiment.steps_total,
           .started_at = run.started_at,
           .ended_at = run.ended_at,
-          .expect = experiment.expect};
+          .expect = experiment.expect,
+          .checks = experiment.checks,
+          .scenario = experiment.definition == RawJson{} ? std::nullopt
+                                                         : std::optional{experiment.definition}};
 }
 
 }  // namespace
@@ -119,6 +122,13 @@ ChaosClient::Answer<api::ExperimentRecord> ChaosClient::stop_experiment(const st
       connection_.remove(chaos_path("experiments/" + id), {kHasId, kHasState}));
 }
 
+Status ChaosClient::send_heartbeat(const std::string& id, const api::Heartbeat& heartbeat,
+                                   int stop) {
+  const auto sent = connection_.post(chaos_path("experiments/" + id + "/heartbeat"),
+                                     api::encode(heartbeat), {kHasId}, Connection::kPatience, stop);
+  return sent ? Status{kDone} : sent.error();
+}
+
 std::optional<api::PlanNotAccepted> ChaosClient::plans_to_accept() const {
   const auto& problem = connection_.last_failure().problem;
   if (problem.code != api::kPlanNotAccepted) return std::nullopt;
@@ -133,6 +143,10 @@ bool ChaosClient::is_result_unknown() const {
 
 void accept_plan(json& order, const std::string& plan_hash) {
   order.update(api::encode(api::Acceptance{plan_hash}));
+}
+
+void add_client(json& order, const api::Heartbeat& declared) {
+  order["client"] = api::encode(declared);
 }
 
 void order_on_behalf(json& order, const std::string& holder) {

@@ -51,6 +51,9 @@ class ChaosClient {
   [[nodiscard]] Answer<api::ExperimentList> open_experiments();
   [[nodiscard]] Answer<api::ExperimentRecord> experiment(const std::string& id);
   [[nodiscard]] Answer<api::ExperimentRecord> stop_experiment(const std::string& id);
+  [[nodiscard]] Status send_heartbeat(const std::string& id, const api::Heartbeat& heartbeat,
+                                      int stop);
+  [[nodiscard]] const Connection& connection() const { return connection_; }
 
   /// Returns the plans that need acceptance, if that is why the last call failed.
   [[nodiscard]] std::optional<api::PlanNotAccepted> plans_to_accept() const;
@@ -65,6 +68,8 @@ class ChaosClient {
 /// Adds `plan_hash` to an order of faults or an experiment, to accept the risks of that plan.
 void accept_plan(nlohmann::json& order, const std::string& plan_hash);
 
+/// Makes the run of an experiment last only as long as it gets heartbeats.
+void add_client(nlohmann::json& order, const api::Heartbeat& declared);
 /// Lets an order of faults break the nodes that `holder` has reserved.
 void order_on_behalf(nlohmann::json& order, const std::string& holder);
 

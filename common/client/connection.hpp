@@ -62,6 +62,16 @@ class Connection {
         flag_(std::move(flag)),
         service_(std::move(service)),
         client_(book) {}
+  /// Makes a second connection to the same daemon, for another thread.
+  Connection(const Connection& other)
+      : name_(other.name_),
+        flag_(other.flag_),
+        service_(other.service_),
+        client_(other.client_.book()),
+        token_(other.token_),
+        token_is_for_changes_(other.token_is_for_changes_),
+        proxy_wants_login_(other.proxy_wants_login_) {}
+  Connection& operator=(const Connection&) = delete;
 
   /// Sets the token for all requests. A request carries the token or the login, never both. It
   /// carries the login only if a proxy asks for it; Caddy then adds its own token.

@@ -9,8 +9,10 @@
 
 #include "common/base/clock.hpp"
 #include "common/base/ids.hpp"
+#include "common/base/raw_json.hpp"
 #include "common/cluster/alerts.hpp"
 #include "common/cluster/client_hits.hpp"
+#include "common/cluster/run_check.hpp"
 #include "common/cluster/states.hpp"
 
 namespace faultline {
@@ -78,12 +80,13 @@ struct BasicFault {
   std::string unconfirmed = {};
   std::optional<ClientHits> hits = {};     ///< Empty: not counted.
   std::optional<milliseconds> delay = {};  ///< What a `net.latency` adds; empty for other kinds.
-  static constexpr std::array kLeftOutIfEmpty{"detail", "experiment", "forecast", "degraded",
-                                              "peers",  "simulated",  "killed",   "unconfirmed",
-                                              "hits",   "delay_ms"};
+  std::optional<RawJson> parameters = {};  ///< As a request for the same fault has them.
+  static constexpr std::array kLeftOutIfEmpty{"detail", "experiment", "forecast",  "degraded",
+                                              "peers",  "simulated",  "killed",    "unconfirmed",
+                                              "hits",   "delay_ms",   "parameters"};
   FAULTLINE_FIELDS(id, kind, state, target, detail, node_id, reason, created_at, active_at,
                    expires_at, ended_at, overdue, experiment, forecast, degraded, peers, simulated,
-                   killed, unconfirmed, hits, delay);
+                   killed, unconfirmed, hits, delay, parameters);
 
   /// Whether it was removed, and its node has failed to come back.
   [[nodiscard]] bool has_lost_node() const {
@@ -126,7 +129,11 @@ struct ExperimentView {
   std::optional<WallTime> started_at;
   std::optional<WallTime> ended_at;
   Expectations expect;
-  FAULTLINE_FIELDS(id, name, state, reason, run, step, steps_total, started_at, ended_at, expect);
+  RunChecks checks = {};
+  std::optional<RawJson> scenario = {};  ///< The request with which it can be run again.
+  static constexpr std::array kLeftOutIfEmpty{"checks", "scenario"};
+  FAULTLINE_FIELDS(id, name, state, reason, run, step, steps_total, started_at, ended_at, expect,
+                   checks, scenario);
   bool operator==(const ExperimentView&) const = default;
 };
 

@@ -243,7 +243,7 @@ struct RecoveryPhase {
 /// fault. The numbers are the same as in the incident's report.
 struct IncidentView {
   std::string id;
-  bool has_report = false;  ///< False if no fault or run is part of the incident.
+  bool has_report = false;  ///< False only in what earlier releases have recorded.
   WallTime started_at;
   std::optional<WallTime> healed_at;
   std::optional<WallTime> closed_at;  ///< After this time the incident no longer changes.
@@ -268,16 +268,17 @@ struct IncidentView {
   std::optional<AllClients> all_clients = {};  ///< Empty if there was no partition.
   std::optional<AlertFindings> alerts = {};    ///< Empty if the exporter reads no alerts.
   std::optional<Downtime> downtime = {};
-  std::string result_note = {};  ///< Explains a pass in spite of an outage.
+  std::string result_note = {};  ///< Says what the expectations do not explain of the result.
   std::optional<std::vector<AlertProgress>> alert_progress = {};
-  static constexpr std::array kLeftOutIfEmpty{"phases",   "all_clients", "alerts",
-                                              "downtime", "result_note", "alert_progress"};
+  std::optional<bool> unplanned = {};  ///< Set if no fault or run is part of it.
+  static constexpr std::array kLeftOutIfEmpty{
+      "phases", "all_clients", "alerts", "downtime", "result_note", "alert_progress", "unplanned"};
   static constexpr auto kYesNo = kResultWords;
   FAULTLINE_FIELDS(id, has_report, started_at, healed_at, closed_at, title, summary,
                    clients_affected, clients_back, failed_share_max, p99_before_ms, without_quorum,
                    without_quorum_max, writes_lost, at_least, result, expectations, unseen, story,
                    reads_checked, stale_reads, writes_checked, all_clients, phases, alerts,
-                   downtime, result_note, alert_progress);
+                   downtime, result_note, alert_progress, unplanned);
   bool operator==(const IncidentView&) const = default;
 };
 

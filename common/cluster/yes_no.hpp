@@ -50,7 +50,7 @@ inline constexpr YesNoWords kAdviceWords{.cannot_tell = "unknown", .no = "no", .
 inline constexpr YesNoWords kConditionWords{
     .cannot_tell = "unknown", .no = "fails", .yes = "holds", .assumed = "assumed"};
 inline constexpr YesNoWords kExpectationWords{.no = "not_met", .yes = "met", .open = "open"};
-inline constexpr YesNoWords kCheckWords{.no = "failed", .yes = "passed"};
+inline constexpr YesNoWords kCheckWords{.no = "failed", .yes = "passed", .open = "open"};
 inline constexpr YesNoWords kResultWords{
     .no = "failed", .yes = "passed", .open = "open", .nothing_checked = "nothing_checked"};
 

@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "common/base/utf8.hpp"
+#include "common/wire/json_write.hpp"
 
 namespace faultline::wire {
 
@@ -106,6 +107,11 @@ void ObjectReader::read(const json* item, const char* name, std::int64_t& to) {
 void ObjectReader::read(const json* item, const char* name, double& to) {
   const bool fits = item != nullptr && item->is_number() && std::isfinite(item->get<double>());
   if (check(item, name, fits, "a number")) to = item->get<double>();
+}
+
+void ObjectReader::read(const json* item, const char* name, RawJson& to) {
+  if (check(item, name, item != nullptr && item->is_object(), "an object"))
+    to.json_text = dump(*item);
 }
 
 void ObjectReader::read(const json* item, const char* name, bool& to) {

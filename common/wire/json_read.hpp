@@ -12,6 +12,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/clock.hpp"
+#include "common/base/raw_json.hpp"
 #include "common/base/result.hpp"
 #include "common/wire/json_fields.hpp"
 
@@ -88,6 +89,7 @@ class ObjectReader {
   void read(const json* item, const char* name, std::int64_t& to);
   void read(const json* item, const char* name, double& to);
   void read(const json* item, const char* name, bool& to);
+  void read(const json* item, const char* name, RawJson& to);
   void read(const json* item, const char* name, std::map<std::string, std::string>& to);
   template <class T>
   void read(const json* item, const char* name, T& to) {

@@ -3,6 +3,7 @@
 #include <optional>
 #include <string>
 
+#include "common/base/raw_json.hpp"
 #include "common/cluster/names.hpp"
 
 namespace faultline::wire {
@@ -22,10 +23,7 @@ struct OpenEnum {
   bool operator==(const OpenEnum&) const = default;
 };
 
-/// A part of a document that is passed on as it is, such as a user's request or a manifest.
-struct RawJson {
-  std::string json_text = "null";
-};
+using faultline::RawJson;
 
 /// Holds raw JSON whose fields can also be read as a `T`. Only the raw text is written back.
 template <class T>

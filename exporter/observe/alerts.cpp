@@ -388,7 +388,7 @@ bool are_alerts_awaited(const ClusterSnapshot& judged) {
   constexpr std::chrono::minutes kYoungFor{10};
   if (!is_in_incident(judged)) return false;
   const auto& incident = *judged.judgement.incident;
-  return incident.has_report || judged.at - incident.started_at < kYoungFor;
+  return incident.unplanned != true || judged.at - incident.started_at < kYoungFor;
 }
 
 }  // namespace faultline::observe

@@ -92,7 +92,14 @@ void add_faults(ClusterSnapshot& snapshot, const Readings& readings,
   }
   for (const auto& experiment : view.experiments) {
     const auto* const shown = previous != nullptr ? &previous->experiments : nullptr;
-    if (is_history(experiment, shown, snapshot.at)) continue;
+    // Checks may report long after the last step. Their results are shown at least once.
+    const auto awaits_checks = [&](const ExperimentView& one) {
+      return one.id == experiment.id && has_check(one.checks, YesNo::open);
+    };
+    const bool is_awaited =
+        heard && (awaits_checks(experiment) ||
+                  (shown != nullptr && std::ranges::any_of(*shown, awaits_checks)));
+    if (!is_awaited && is_history(experiment, shown, snapshot.at)) continue;
     if (experiment.run > 0) snapshot.experiments.push_back(experiment);
   }
 }

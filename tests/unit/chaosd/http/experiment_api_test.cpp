@@ -67,6 +67,37 @@ TEST_F(ExperimentApi, AnIdempotencyKeySurvivesARestart) {
   EXPECT_EQ(reply_to(other).status, 202) << "it is kept for a day";
 }
 
+constexpr const char* kWithClient =
+    R"({"name":"two","client":{"checks":[{"name":"money","kind":"sql","state":"passed"}]},"steps":[)"
+    R"({"faults":[{"kind":"kill","target":"n1","duration_s":5}]},)"
+    R"({"faults":[{"kind":"kill","target":"n1","duration_s":60}]}]})";
+
+TEST_F(ExperimentApi, NoStepBeginsOnceTheClientHasGone) {
+  const auto id = create(kWithClient);
+  pass(3s);
+  EXPECT_EQ(get(id)["checks"][0]["state"], "open");
+  EXPECT_FALSE(get(id)["definition"].contains("client"));
+  pass(9s);
+  EXPECT_EQ(get(id)["state"], "aborted");
+  EXPECT_EQ(get(id)["runs"][0]["records"].size(), 1U);
+  EXPECT_EQ(get(id)["checks"][0]["state"], "cannot_tell");
+}
+
+TEST_F(ExperimentApi, ARunLastsAsLongAsItsClientAndKeepsTheFirstResults) {
+  const auto id = create(kWithClient);
+  const auto beat = [&](const std::string& body) {
+    return call("POST", std::string{kPath} + "/" + id + "/heartbeat", body).status;
+  };
+  for (int beats = 0; beats < 40; ++beats, pass(500ms)) ASSERT_EQ(beat("{}"), 200);
+  EXPECT_EQ(get(id)["runs"][0]["records"][1]["state"], "active");
+  EXPECT_EQ(beat(R"({"checks":[{"name":"other","kind":"sql","state":"passed"}]})"), 422);
+  EXPECT_EQ(beat(R"({"checks":[{"name":"money","kind":"sql","state":"failed"}]})"), 200);
+  EXPECT_EQ(beat(R"({"checks":[{"name":"money","kind":"sql","state":"passed"}]})"), 200);
+  pass(12s);
+  EXPECT_EQ(get(id)["runs"][0]["records"][1]["state"], "reverted");
+  EXPECT_EQ(get(id)["checks"][0]["state"], "failed");
+}
+
 TEST_F(ExperimentApi, StatesAndRunsAreInTheMetrics) {
   const auto page = [this] { return call("GET", "/metrics").body; };
   EXPECT_THAT(page(), HasSubstr("faultline_chaosd_experiment_runs_total{outcome=\"missed\"} 0\n"));
