@@ -18,7 +18,7 @@ faultline_library(faultline_common
     pgwire/row_counter.cpp pgwire/session_tracker.cpp pgwire/statements.cpp pgwire/transaction.cpp pgwire/write_account.cpp
     poll/wakeup.cpp
     recording/line_reader.cpp recording/recording.cpp recording/summary.cpp
-    report/answer.cpp report/answer_html.cpp report/chart.cpp report/checks.cpp report/formats.cpp report/html.cpp report/sentences.cpp report/tables.cpp
+    report/answer.cpp report/answer_html.cpp report/chart.cpp report/checks.cpp report/formats.cpp report/html.cpp report/remedy.cpp report/sentences.cpp report/tables.cpp
     report/bounds.cpp report/first_screen.cpp report/impact_sentence.cpp report/subjects.cpp
     wire/activity_json.cpp wire/frame_json.cpp wire/json_lenient.cpp wire/json_read.cpp wire/schema_check.cpp wire/snapshot_diff.cpp
     wire/snapshot_read.cpp base/spawn.cpp

@@ -140,6 +140,8 @@ int main(int argc, char** argv) {
   if (!recorder) return complain(recorder.error());
   reports::Reports reports{**recorder, main_cluster.judge(), config.recorder.dir, clock.wall(),
                            make_logger("exporter.reports")};
+  // A short recording is read by then, so that the first snapshots continue its incident.
+  (void)reports.await_past(std::chrono::milliseconds{300});
   main_cluster.board().subscribe([&reports](const auto&, const auto&) { reports.collect(); });
   const auto gate = open_gate(config, main_cluster, book);
   if (!gate) return complain(gate.error());

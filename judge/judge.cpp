@@ -15,7 +15,7 @@
 #include "judge/headline/headline.hpp"
 #include "judge/headline/rebuild.hpp"
 #include "judge/incidents/coverage.hpp"
-#include "judge/incidents/incident_tracker.hpp"
+#include "judge/incidents/incidents.hpp"
 #include "judge/nodes/maintenance.hpp"
 #include "judge/nodes/partition.hpp"
 #include "judge/nodes/routine.hpp"
@@ -26,8 +26,6 @@ namespace faultline::judge {
 
 namespace {
 
-/// chaosd may report a fault up to this long after it began.
-constexpr std::chrono::seconds kHeardLate{30};
 /// Trouble becomes an incident only after this long: a fault's effect may show before the fault.
 constexpr milliseconds kTroubleFor{3'000};
 
@@ -44,7 +42,7 @@ class Judge::State {
 
   std::optional<std::string> cluster_id;
   bool damaged = false;
-  std::deque<IncidentTracker> trackers;  ///< Oldest first. Only the last one can be open.
+  Incidents incidents;
   std::vector<report::Report> closed;
 
  private:
@@ -53,12 +51,8 @@ class Judge::State {
   JudgeTime time_of(const Sample& sample, const ClusterSnapshot& snapshot);
   /// Returns each newly listed fault and run as an incident of its own, sorted by start time.
   std::vector<Incident> news_of(const ClusterSnapshot& snapshot, JudgeTime now);
-  void take(Incident news, const ClusterSnapshot& snapshot);
   void follow_trouble(const Sample& sample, const ClusterSnapshot& snapshot);
   void put_away();
-  [[nodiscard]] IncidentTracker* open() {
-    return !trackers.empty() && trackers.back().is_open() ? &trackers.back() : nullptr;
-  }
 
   milliseconds shift_{0};  ///< How far the clock was set back while there were trackers.
   std::optional<WallTime> began_;
@@ -84,12 +78,12 @@ class Judge::State {
 std::unique_ptr<Judge::State> Judge::State::for_new_cluster() && {
   auto next = std::make_unique<State>();
   next->damaged = damaged;
+  incidents.leave_cluster();
+  put_away();
   next->closed = std::move(closed);
   next->known_ = std::move(known_);
-  for (auto& tracker : trackers) {
-    if (tracker.incident().has_report()) next->trackers.push_back(std::move(tracker));
-  }
-  if (next->trackers.empty()) return next;
+  next->incidents = std::move(incidents);
+  if (next->incidents.trackers.empty()) return next;
   next->shift_ = shift_;
   next->began_ = began_;
   next->recent_ = std::move(recent_);
@@ -111,7 +105,7 @@ void Judge::State::follow_nodes(ClusterSnapshot& snapshot) {
 
 Sample Judge::State::take_sample(const ClusterSnapshot& snapshot, const Sides& sides) {
   const bool set_back = !recent_.empty() && snapshot.at + shift_ < recent_.back().sample.at;
-  const bool busy = !trackers.empty();
+  const bool busy = !incidents.trackers.empty();
   if (set_back && busy) {
     shift_ = recent_.back().sample.at + std::chrono::seconds{1} - snapshot.at;
   } else if (!busy && (set_back || shift_.count() > 0)) {
@@ -161,9 +155,9 @@ std::vector<Incident> Judge::State::news_of(const ClusterSnapshot& snapshot, Jud
   const auto is_new = [&](const std::string& id) {
     return known_.insert_or_assign(id, now.at).second;
   };
-  const auto* healing = open();
+  const auto* healing = incidents.open();
   const bool heals =
-      healing != nullptr && healing->incident().has_report() && healing->incident().ended_at();
+      healing != nullptr && healing->incident().is_planned() && healing->incident().ended_at();
   std::vector<Incident> news;
   for (const auto& listed : snapshot.experiments) {
     const bool has_fault = std::ranges::any_of(
@@ -187,62 +181,28 @@ std::vector<Incident> Judge::State::news_of(const ClusterSnapshot& snapshot, Jud
   return news;
 }
 
-void Judge::State::take(Incident news, const ClusterSnapshot& snapshot) {
-  auto* current = open();
-  if (current != nullptr && current->incident().has_report()) {
-    Incident& incident = current->incident();
-    const auto ended = incident.ended_at();
-    if (!ended || news.started_at <= *ended) {
-      for (auto& fault : news.faults) {
-        // No fault begins before its run, unless chaosd's clock was set back meanwhile.
-        if (!fault.experiment || incident.runs.empty()) continue;
-        if (fault.created_at >= incident.runs.front().started_at) continue;
-        news.started_at = recent_.back().sample.at;
-        fault.expires_at += news.started_at - fault.created_at;
-        fault.created_at = news.started_at;
-        if (fault.ended_at) fault.ended_at = news.started_at;
-      }
-      // The report counts from the first fault, unless that would hide earlier trouble in the run.
-      const Sample& last = recent_.back().sample;
-      const bool was_blind =
-          last.ledger && news.started_at - std::max(last.at, incident.started_at) >= kStoodStill;
-      const bool begins_anew =
-          incident.faults.empty() && !news.faults.empty() && !was_blind && !current->has_findings();
-      incident.faults.append_range(news.faults);
-      incident.runs.append_range(news.runs);
-      if (!begins_anew) return;
-      incident.started_at = news.started_at;
-      *current = IncidentTracker{incident, recent_, snapshot.nodes};
-      return;
-    }
-  }
-  if (current != nullptr)
-    current->interrupt(news.faults.empty() ? recent_.back().sample.at : news.started_at);
-  trackers.emplace_back(std::move(news), recent_, snapshot.nodes);
-}
-
 /// Opens an incident for trouble that began with a failure, and has lasted.
 void Judge::State::follow_trouble(const Sample& sample, const ClusterSnapshot& snapshot) {
   routine_.follow(snapshot);
   const bool clients_fail = clients_ && clients_->is_below();
   // An application's statements also fail for reasons of its own.
   const bool probe_fails = clients_fail && clients_->figures.source == ClientSource::probe;
-  const bool wrong = !trouble_of(sample, clients_fail).empty() &&
+  const bool wrong = !trouble_of(sample, clients_fail, false).empty() &&
                      (trouble_since_ || routine_.sees_failure(sample, snapshot, probe_fails));
-  note_since(trouble_since_, wrong && open() == nullptr, sample.at);
+  note_since(trouble_since_, wrong && incidents.open() == nullptr, sample.at);
   if (!trouble_since_ || sample.at - *trouble_since_ < kTroubleFor) return;
-  trackers.emplace_back(Incident{{}, {}, *trouble_since_}, recent_, snapshot.nodes);
+  incidents.take_failure(*trouble_since_, recent_, snapshot.nodes);
 }
 
 void Judge::State::put_away() {
   constexpr std::size_t kClosedMax = 1'000;
-  if (trackers.empty()) return;
-  incident_ = trackers.back().view();
-  // Reports stay in order: a tracker that has closed waits for the trackers before it.
-  while (!trackers.empty() && trackers.front().is_closed()) {
-    closed.append_range(trackers.front().reports() | std::views::as_rvalue);
-    while (closed.size() > kClosedMax) closed.erase(closed.begin());
-    trackers.pop_front();
+  if (incidents.trackers.empty()) return;
+  incident_ = incidents.trackers.back().view();
+  for (auto& report : incidents.take_closed()) {
+    std::erase_if(closed,
+                  [&](const auto& one) { return is_unplanned(one) && one.id == report.id; });
+    closed.push_back(std::move(report));
+    if (closed.size() > kClosedMax) closed.erase(closed.begin());
   }
 }
 
@@ -255,20 +215,24 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   sample.partition = partitions_.next(snapshot, sample, sides);
   sample.rebuild = rebuilds_.next(snapshot, !sides.empty());
   const JudgeTime now = time_of(sample, snapshot);
-  if (auto* current = open()) current->incident().update(snapshot, now);
+  if (auto* current = incidents.open()) current->incident().update(snapshot, now);
+  for (auto& tracker : incidents.trackers) {
+    if (!tracker.is_closed()) tracker.incident().update_checks(snapshot);
+  }
   // A new tracker replays `recent_`. This order makes each tracker see this sample only once.
   const bool is_first = recent_.empty();
   if (is_first) recent_.push_back({sample});
-  for (auto& news : news_of(snapshot, now)) take(std::move(news), snapshot);
+  for (auto& news : news_of(snapshot, now))
+    incidents.take(std::move(news), recent_, snapshot.nodes);
   if (!is_first) {
-    for (auto& tracker : trackers) tracker.add(sample, snapshot.nodes);
+    incidents.add(recent_.back().sample, sample, snapshot.nodes);
     recent_.push_back({sample});
   }
   while (recent_.size() > 1 && recent_[1].sample.at <= sample.at - kBefore - kHeardLate) {
     recent_.pop_front();
   }
   if (sample.load) {
-    const auto* current = open();
+    const auto* current = incidents.open();
     clients_ = compare(*sample.load, current != nullptr ? current->baseline() : Baseline{});
   }
   follow_trouble(sample, snapshot);
@@ -303,7 +267,7 @@ void Judge::State::hear(const ClusterEvent& event) {
   const report::Event heard{event.at + shift_, std::string{to_string(event.kind)}, event.node_id,
                             event.sentence, event.cause};
   recent_.back().events.push_back(heard);
-  if (auto* current = open()) current->add(heard);
+  incidents.add(heard);
 }
 
 Judge::Judge() : state_(std::make_unique<State>()) {}
@@ -311,6 +275,7 @@ Judge::~Judge() = default;
 
 void Judge::see(ClusterSnapshot& snapshot) {
   const std::lock_guard lock(mutex_);
+  if (since_start_) since_start_->emplace_back(snapshot);
   if (const auto& id = snapshot.cluster.cluster_id) {
     if (state_->cluster_id.value_or(*id) != id) state_ = std::move(*state_).for_new_cluster();
     state_->cluster_id = id;
@@ -320,6 +285,7 @@ void Judge::see(ClusterSnapshot& snapshot) {
 
 void Judge::hear(const ClusterEvent& event) {
   const std::lock_guard lock(mutex_);
+  if (since_start_) since_start_->emplace_back(event);
   state_->hear(event);
 }
 
@@ -328,37 +294,55 @@ void Judge::miss() {
   state_->damaged = true;
 }
 
+void Judge::expect_past() {
+  const std::lock_guard lock(mutex_);
+  since_start_.emplace();
+}
+
+void Judge::continue_from(Judge& past) {
+  const std::lock_guard lock(mutex_);
+  for (auto& news : std::exchange(since_start_, std::nullopt).value_or(std::vector<News>{})) {
+    if (auto* snapshot = std::get_if<ClusterSnapshot>(&news)) past.see(*snapshot);
+    if (const auto* event = std::get_if<ClusterEvent>(&news)) past.hear(*event);
+  }
+  std::swap(state_, past.state_);
+}
+
 std::vector<report::Entry> Judge::entries() const {
   const std::lock_guard lock(mutex_);
+  std::vector<report::Entry> open;
+  for (const auto& tracker : state_->incidents.trackers) open.append_range(tracker.entries());
   std::vector<report::Entry> all;
-  all.append_range(state_->closed | std::views::transform(report::entry_of));
-  for (const auto& tracker : state_->trackers) all.append_range(tracker.entries());
+  for (const auto& closed : state_->closed) {
+    if (!std::ranges::contains(open, closed.id, &report::Entry::id))
+      all.push_back(report::entry_of(closed));
+  }
+  all.append_range(open);
   return all;
 }
 
 std::optional<report::Report> Judge::report(std::string_view id) const {
   const std::lock_guard lock(mutex_);
+  const auto& trackers = state_->incidents.trackers;
+  const auto open =
+      std::ranges::find_if(trackers, [&](const auto& one) { return one.incident().has(id); });
   for (const auto& closed : state_->closed) {
-    if (report::is_about(closed, id)) return closed;
+    // An unplanned incident that has recurred is open again.
+    if (report::is_about(closed, id) && (open == trackers.end() || !is_unplanned(closed)))
+      return closed;
   }
-  for (const auto& tracker : state_->trackers) {
-    if (tracker.incident().has(id)) return tracker.report_of(id);
-  }
-  return std::nullopt;
+  return open == trackers.end() ? std::nullopt : std::optional{open->report_of(id)};
 }
 
 std::optional<WallTime> Judge::oldest_start() const {
   const std::lock_guard lock(mutex_);
   if (!state_->closed.empty()) return state_->closed.front().started_at;
-  for (const auto& tracker : state_->trackers) {
-    if (tracker.incident().has_report()) return tracker.incident().started_at;
-  }
-  return std::nullopt;
+  return state_->incidents.oldest_start();
 }
 
 std::vector<report::Report> Judge::take_closed() {
   const std::lock_guard lock(mutex_);
-  return std::exchange(state_->closed, {});
+  return since_start_ ? std::vector<report::Report>{} : std::exchange(state_->closed, {});
 }
 
 }  // namespace faultline::judge

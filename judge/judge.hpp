@@ -4,6 +4,7 @@
 #include <mutex>
 #include <optional>
 #include <string_view>
+#include <variant>
 #include <vector>
 
 #include "common/cluster/snapshot.hpp"
@@ -29,10 +30,14 @@ class Judge {
   void hear(const ClusterEvent& event);
   /// Notes that a line of the recording could not be read.
   void miss();
+  /// Keeps what is seen from now on for `continue_from`. Until then, no report is final.
+  void expect_past();
+  /// Goes on as if it had seen first what `past` has seen, which is of no use afterwards.
+  void continue_from(Judge& past);
 
   /// Lists the reports that are in progress or have not been taken yet, oldest first.
   [[nodiscard]] std::vector<report::Entry> entries() const;
-  /// Returns the report among `entries()` that has this fault ("f-17") or run ("e-3.1").
+  /// Returns the report among `entries()` of a fault ("f-17"), run ("e-3.1") or failure ("i-…").
   [[nodiscard]] std::optional<report::Report> report(std::string_view id) const;
   /// Returns when the oldest incident among `entries()` began, or nothing if there is none.
   [[nodiscard]] std::optional<WallTime> oldest_start() const;
@@ -43,6 +48,8 @@ class Judge {
   class State;
   mutable std::mutex mutex_;
   std::unique_ptr<State> state_;
+  using News = std::variant<ClusterSnapshot, ClusterEvent>;
+  std::optional<std::vector<News>> since_start_;  ///< Only while the past is expected.
 };
 
 }  // namespace faultline::judge

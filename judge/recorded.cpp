@@ -8,6 +8,7 @@
 #include "common/wire/snapshot_diff.hpp"
 #include "common/wire/snapshot_read.hpp"
 #include "judge/incidents/incident.hpp"
+#include "judge/incidents/window.hpp"
 #include "judge/recorded_index.hpp"
 
 namespace faultline::judge {
@@ -132,13 +133,16 @@ Part judge_part(const Lines& lines, const RecordingIndex& index, const Recording
   Reader reader{judge, start.listed};
   Judge judge_of_end;
   Reader end{judge_of_end};
-  bool is_final = news == nullptr;
+  bool is_final =
+      news == nullptr && !id.starts_with("i-") && (!id.empty() || index.names_failures());
   std::size_t count = 0;
   lines([&](std::string_view text) {
     const std::size_t line = count++;
-    if (!is_final && line > news->line && index.has_mark(line)) {
+    if (!is_final && news != nullptr && line > news->line && index.has_mark(line)) {
       const auto report = judge.report(news->id);
-      is_final = report && report->closed_at;
+      is_final =
+          report && report->closed_at &&
+          (!is_unplanned(*report) || reader.replay().at() - *report->closed_at > kFlapsWithin);
     }
     if (line < (is_final ? index.last_mark() : start.line)) return;
     (is_final ? end : reader).feed(text);
@@ -180,7 +184,7 @@ Result<report::Report> make_report(const Lines& lines, std::string_view id, Judg
     }
     return std::move(*part.report);
   }
-  const std::string what = id.empty() ? "any fault" : "the fault or run " + std::string{id};
+  const std::string what = id.empty() ? "any incident" : "the incident " + std::string{id};
   return Error{ErrorCode::not_found,
                "the recording does not have " + what +
                    (part.ends_damaged ? "; its end is damaged, or not UTF-8" : ""),

@@ -24,8 +24,8 @@ struct JudgedLines {
   std::size_t count = 0;
 };
 
-/// Returns the report of the fault or run `id`: "f-17", or "e-3.1" for the first run of e-3. Faults
-/// that overlap in time share a report. An empty `id` selects the last report. Fails with
+/// Returns the report `id`: "f-17", "e-3.1" for the first run of e-3, or "i-…" for a failure.
+/// Faults that overlap in time share a report. An empty `id` selects the last report. Fails with
 /// `malformed` or `not_found`. It calls `lines` more than once, and judges only those that can
 /// matter. Pure.
 [[nodiscard]] Result<report::Report> make_report(const Lines& lines, std::string_view id = {},

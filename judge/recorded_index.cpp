@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "common/base/text.hpp"
 #include "common/recording/recording.hpp"
 #include "common/wire/snapshot_diff.hpp"
 #include "common/wire/snapshot_read.hpp"
@@ -31,6 +32,20 @@ bool may_list(std::string_view line, std::string_view key) {
     if (first != line.npos && line[first] == '{') return true;
   }
   return false;
+}
+
+/// Returns the unplanned incident that the line names. Its id has the time at which it began.
+std::optional<RecordingIndex::News> failure_in(std::string_view line) {
+  constexpr std::string_view kStart = "\"i-";
+  constexpr std::size_t kDigits = 13;  // A machine's name may begin in the same way.
+  for (auto at = recording::find_word(line, kStart); at != line.npos;
+       at = recording::find_word(line, kStart)) {
+    line.remove_prefix(at + kStart.size());
+    const auto digits = line.substr(0, line.find('"'));
+    if (const auto ms = parse_integer(digits); ms && digits.size() == kDigits)
+      return RecordingIndex::News{.began = from_ms(*ms), .id = "i-" + std::string{digits}};
+  }
+  return std::nullopt;
 }
 
 /// A snapshot is calm if the cluster has healed, and every incident is over. The recorded judgement
@@ -62,6 +77,10 @@ RecordingIndex::RecordingIndex(const Lines& lines) {
     const std::size_t line = count++;
     const bool may_mark = (marks_.empty() || line >= last_mark() + kLinesBetweenMarks) &&
                           recording::may_have_snapshot(text);
+    if (const auto failure = failure_in(text); failure && !listed_at.contains(failure->id)) {
+      listed_at.emplace(failure->id, at);
+      news_.push_back({line, failure->began, failure->id});
+    }
     if (!may_mark && !may_list(text, R"("faults")") && !may_list(text, R"("experiments")")) return;
     const auto frame = wire::read_frame(text);
     if (!frame) return;
@@ -69,6 +88,8 @@ RecordingIndex::RecordingIndex(const Lines& lines) {
     auto snapshot =
         wire::read_snapshot(is_whole ? frame->content : wire::changed_fields(frame->content));
     at = frame->at.value_or(at);
+    if (is_whole && !frame->content.contains(wire::key_of<&ClusterSnapshot::judgement>()))
+      names_failures_ = false;
     const auto known = std::ssize(news_);
     std::set<std::string> listed;
     const auto note = [&](const std::string& id, WallTime began) {

@@ -11,7 +11,7 @@
 
 namespace faultline::judge {
 
-/// Says where in a recording the faults and runs begin, and where a judge that has seen nothing can
+/// Says where in a recording the incidents begin, and where a judge that has seen nothing can
 /// begin. It parses one whole snapshot in many lines, and the lines that list faults or runs.
 class RecordingIndex {
  public:
@@ -22,7 +22,7 @@ class RecordingIndex {
     bool is_calm = false;               ///< Nothing before it has an effect on later reports.
     std::set<std::string> listed = {};  ///< Its faults and runs.
   };
-  /// Holds the line that first lists a fault or a run.
+  /// Holds the line that first lists a fault, a run or an unplanned incident.
   struct News {
     std::size_t line = 0;
     WallTime began;
@@ -35,12 +35,15 @@ class RecordingIndex {
   [[nodiscard]] const News* find(std::string_view id) const;
   /// Returns the last mark from which on a judge makes the same report of `news` as from line 0.
   [[nodiscard]] Mark start_for(const News& news) const;
+  /// Returns whether unplanned incidents are among the news, which takes recorded judgements.
+  [[nodiscard]] bool names_failures() const { return names_failures_; }
   [[nodiscard]] bool has_mark(std::size_t line) const;
   [[nodiscard]] std::size_t last_mark() const { return marks_.empty() ? 0 : marks_.back().line; }
 
  private:
   std::vector<Mark> marks_;
   std::vector<News> news_;
+  bool names_failures_ = true;
 };
 
 }  // namespace faultline::judge

@@ -125,6 +125,8 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift) {
                                     (snapshot.verdict.native.valid && !computed.valid));
   sample.ranges = snapshot.ranges_total;
   sample.losses = snapshot.cluster.losses;
+  sample.replicas_min = snapshot.cluster.contents.replicas_min;
+  sample.replicas_max = snapshot.cluster.contents.replicas_max;
   if (snapshot.alerts) sample.alerts = shifted(*snapshot.alerts, shift);
   if (snapshot.table_checks) sample.checks = shifted(*snapshot.table_checks, shift);
   sample.underreplicated = snapshot.ranges_underreplicated;
@@ -137,6 +139,11 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift) {
     if (status.gone || as_wall(node.started_at) > snapshot.at - timings::kRecordExpiredAfter)
       sample.stopped.insert(node.id);
     if (is_not_live(node) && !is_live(node)) sample.out_of_service[node.id] = status.code;
+    if (node.liveness.state == Liveness::dead && !is_live(node) &&
+        (node.ranges == 0 || snapshot.ranges_underreplicated.value_or(0) == 0))
+      sample.replaced.insert(node.id);
+    if (node.process.state == ProcessState::reachable || node.up == true)
+      sample.responding.insert(node.id);
     if (status.gone) sample.gone[node.id] = status.code;
     if (const auto symptom = symptom_of(node, snapshot)) sample.symptoms[node.id] = *symptom;
     if (!status.gone && !status.unsure) sample.up.push_back(node.id);

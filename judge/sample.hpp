@@ -83,6 +83,9 @@ struct Sample {
   std::map<NodeId, Symptom> symptoms;         ///< Of the nodes that are out of service.
   std::set<NodeId> troubled;  ///< Nodes that show trouble, leaving out what only chaosd reports.
   std::set<NodeId> stopped;   ///< Nodes that are gone, or have started a moment ago.
+  std::set<NodeId> responding;
+  /// The dead nodes that no range misses. A cluster may list them for years.
+  std::set<NodeId> replaced;
   bool none_live = false;
   bool has_witness = true;  ///< Some node that answers is known by the word of a live one.
   Outage outage;
@@ -92,6 +95,8 @@ struct Sample {
   std::optional<LoadRow> load;  ///< The probe's load if the probe is on, else the nodes' own.
   report::Cluster cluster;
   std::vector<PlaceLoss> losses;
+  Count replicas_min;  ///< Of a range of the user's tables.
+  Count replicas_max;
   std::shared_ptr<const AlertsView> alerts;   ///< Null if the exporter reads no alerts.
   std::optional<Partition> partition;         ///< Set by the judge.
   std::optional<RebuildSample> rebuild;       ///< Set by the judge.

@@ -9,16 +9,9 @@ namespace faultline::judge {
 
 namespace {
 
-std::string word_of(NodeCode code) {
-  // A node that is starting does not serve yet, so it is still called down.
-  if (code == NodeCode::starting || code == NodeCode::restarting) return "down";
-  if (code == NodeCode::cut_off) return "isolated";
-  return code == NodeCode::unknown ? "not responding" : std::string{to_string(code)};
-}
-
 std::map<std::string, std::vector<NodeId>> nodes_by_word(const std::map<NodeId, NodeCode>& gone) {
   std::map<std::string, std::vector<NodeId>> all;
-  for (const auto& [id, code] : gone) all[word_of(code)].push_back(id);
+  for (const auto& [id, code] : gone) all[gone_word(code)].push_back(id);
   return all;
 }
 
@@ -49,6 +42,13 @@ std::string paragraph(std::initializer_list<std::string> sentences) {
   std::string text;
   for (const auto& one : sentences) add_item(text, one.empty() ? "" : " ", one);
   return text;
+}
+
+std::string gone_word(NodeCode code) {
+  // A node that is starting does not serve yet, so it is still called down.
+  if (code == NodeCode::starting || code == NodeCode::restarting) return "down";
+  if (code == NodeCode::cut_off) return "isolated";
+  return code == NodeCode::unknown ? "not responding" : std::string{to_string(code)};
 }
 
 std::string gone_words(const std::map<NodeId, NodeCode>& gone, const std::vector<NodeView>& all) {

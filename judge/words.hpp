@@ -33,6 +33,8 @@ using report::table_words;
 [[nodiscard]] std::string gone_words(const std::map<NodeId, NodeCode>& gone,
                                      const std::vector<NodeView>& all);
 
+/// Returns a word such as "down" for a node that is gone.
+[[nodiscard]] std::string gone_word(NodeCode code);
 /// Says what state the nodes were in, such as "n2 and n3 were down and n4 was paused".
 [[nodiscard]] std::string past_gone_words(const std::map<NodeId, NodeCode>& gone);
 

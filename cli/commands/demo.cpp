@@ -54,8 +54,10 @@ Status start_demo(launch::Supervisor& supervisor, launch::DemoCluster& cluster,
   const auto recording = wiring.folder + "/demo-recording";
   const auto log = make_logger("demo");
   log->set_level(spdlog::level::err);
-  if (auto closed = reports::Reports::close_folder(recording, SystemClock{}.wall(), log); !closed)
-    return closed;
+  if (std::filesystem::exists(recording)) supervisor.tell("keeping the reports of the last demo");
+  auto closed = reports::Reports::close_folder(recording, SystemClock{}.wall(), log,
+                                               [&] { return supervisor.interrupt().seen(); });
+  if (!closed) return closed;
   exporter.argv.push_back("--recorder.dir=" + recording);
   if (!launch::own_variable("FAULTLINE_RECORDER_RETENTION_SIZE"))
     exporter.argv.emplace_back("--recorder.retention-size=64MiB");

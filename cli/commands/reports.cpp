@@ -75,11 +75,14 @@ Result<std::string> write_as(report::Format format, const Made& made, Session& s
 
 /// Lists the reports, with the newest last.
 std::string report_list_text(const std::vector<report::Entry>& all, Paint paint) {
-  if (all.empty()) return "There are no reports yet. Every fault and every run gets one.\n";
+  if (all.empty()) return "There are no reports yet. Every failure, fault and run gets one.\n";
   std::string text;
   for (auto one = all.rbegin(); one != all.rend(); ++one) {
     std::string result{one->result == YesNo::open ? "in progress" : kResultWords.of(one->result)};
     std::ranges::replace(result, '_', ' ');
+    if (!one->experiment && one->result == YesNo::nothing_checked) result = "by hand";
+    if (one->unplanned)
+      result = one->result == YesNo::open ? "unplanned, in progress" : "unplanned";
     text += paint(Tone::strong, one->id) + "  " + report::date_and_time(one->started_at) + "  " +
             (one->experiment ? *one->experiment + ": " : "") + result + "\n  " +
             wrapped(one->headline, 2, Tone::plain, paint) + "\n";
@@ -102,11 +105,12 @@ struct Wish {
   std::string format;
 };
 
-/// Returns the report that `word` names: a file, or else a fault or a run that the exporter knows.
+/// Returns the report that `word` names: a file, or else an incident that the exporter knows.
 Result<Made> find_report(Session& session, const std::string& word, const std::string& id) {
   std::error_code ignored;
-  const bool may_be_id = (word.starts_with("f-") || word.starts_with("e-")) &&
-                         word.find_first_not_of("0123456789abcdef-.") == std::string::npos;
+  const bool may_be_id =
+      (word.starts_with("f-") || word.starts_with("e-") || word.starts_with("i-")) &&
+      word.find_first_not_of("0123456789abcdef-.", 2) == std::string::npos;
   if (!may_be_id || std::filesystem::exists(word, ignored)) return read_any(word, id);
   const bool lacks_run = word.starts_with("e-") && !word.contains(".");
   const auto text = session.exporter().report_text(lacks_run ? word + ".1" : word, 10s);
@@ -151,13 +155,14 @@ int compare(Session& session, const std::vector<std::string>& files) {
 
 void add_report(Program& program) {
   const auto wish = std::make_shared<Wish>();
-  auto& command = program.add("report", "List the reports of faults and runs, or show one",
-                              [wish](Session& session) { return show_report(session, *wish); });
-  command.add_option("FILE", wish->file,
-                     "A recording, a report as JSON, or the id of a fault or a run");
+  auto& command =
+      program.add("report", "List the reports of failures, faults and runs, or show one",
+                  [wish](Session& session) { return show_report(session, *wish); });
+  command.add_option("FILE", wish->file, "A recording, a report as JSON, or the id of a report");
   command
-      .add_option("--id", wish->id,
-                  "The fault (f-…) or run (e-….1) to report on; the default is the last one")
+      .add_option(
+          "--id", wish->id,
+          "The failure (i-…), fault (f-…) or run (e-….1) to report on; the default is the last one")
       ->type_name("ID");
   command.add_option("--format", wish->format, "json, md, junit or html, instead of a short text")
       ->type_name("FORMAT");
@@ -168,7 +173,9 @@ void add_compare(Program& program) {
   const auto files = std::make_shared<std::vector<std::string>>();
   auto& command = program.add("compare", "Show two reports side by side",
                               [files](Session& session) { return compare(session, *files); });
-  command.add_option("FILE", *files, "Two recordings, or reports as JSON")->required()->expected(2);
+  command.add_option("FILE", *files, "Two ids of reports, reports as JSON, or recordings")
+      ->required()
+      ->expected(2);
   command.footer("--output json: {reports: [REPORT, REPORT]}.");
 }
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <optional>
+#include <ranges>
+#include <set>
 #include <span>
 #include <utility>
 
@@ -86,7 +88,8 @@ std::vector<VerdictLine> verdict_lines(const report::Report& report, Paint paint
   const auto add = [&](VerdictLine::Rank rank, Tone tone, const std::string& text) {
     if (!text.empty()) lines.push_back({rank, paint(tone, text) + "\n"});
   };
-  if (!report.faults.empty()) add(always, Tone::strong, answer.headline + ".");
+  if (!report.faults.empty() || !report.experiment)
+    add(always, Tone::strong, answer.headline + ".");
   add(always, Tone::plain, report.title + ".");
   add(aside, Tone::warning, answer.warning);
   if (report.alerts) add(always, Tone::plain, report.alerts->title + " " + report.alerts->text);
@@ -137,13 +140,34 @@ std::string or_unknown(const std::optional<Value>& value, Write write, bool at_l
 
 using ComparedRows = std::vector<std::pair<std::string, std::string>>;
 
+/// Returns what was tested, and on which cluster.
+ComparedRows set_up_of(const report::Report& one) {
+  std::set<std::string> faults;
+  for (const auto& fault : one.faults) faults.insert(report::label(fault));
+  std::set<std::string> localities;
+  for (const auto& node : one.layout.value_or(report::Layout{}).nodes)
+    localities.insert(node.locality);
+  const auto replicas = report::replicas_text(one);
+  constexpr std::size_t kNamedMax = 3;
+  return {
+      {"scenario", one.experiment ? printable(report::first_words(one.experiment->name)) : "none"},
+      {"faults", faults.empty() || faults.size() > kNamedMax
+                     ? std::to_string(one.faults.size())
+                     : printable(listed(std::vector(faults.begin(), faults.end())))},
+      {"nodes", std::to_string(one.cluster.nodes)},
+      {"localities", localities.empty() ? "unknown" : std::to_string(localities.size())},
+      {"each range has", replicas.empty() ? "unknown" : replicas},
+      {"version", printable(report::short_version(one.cluster.version.value_or("unknown")))}};
+}
+
 /// `by_phases`: both reports have them.
 ComparedRows compared(const report::Report& one, bool by_phases) {
   const auto figures = report::figures_of(one);
   const auto figure = [&](std::size_t i) {
     return figures[i].value == "?" ? "unknown" : figures[i].text();
   };
-  ComparedRows rows{{"result", std::string{kResultWords.of(report::result_of(one))}}};
+  ComparedRows rows = set_up_of(one);
+  rows.emplace_back("result", kResultWords.of(report::result_of(one)));
   if (by_phases) {
     for (const auto& phase : *one.phases)
       rows.emplace_back(printable(lower(phase.name)), printable(phase.text));
@@ -175,8 +199,14 @@ std::string report_text(const report::Report& report, Paint paint) {
   std::string text = result_line(report::result_of(report), report::result_text(report), paint) +
                      paint(Tone::strong, report.title) + "\n" + printable(report.summary) + "\n";
   const auto answer = report::answer_of(report);
-  if (!report.faults.empty()) text += paint(Tone::strong, answer.headline + ".") + "\n";
-  if (!answer.warning.empty()) text += paint(Tone::warning, answer.warning) + "\n";
+  if (!report.faults.empty() || !report.experiment)
+    text += paint(Tone::strong, answer.headline + ".") + "\n";
+  if (is_unplanned(report)) {
+    for (const auto& [title, sentences] : report::first_screen_of(report, answer).sections)
+      text += title + ": " + printable(sentences) + "\n";
+  } else if (!answer.warning.empty()) {
+    text += paint(Tone::warning, answer.warning) + "\n";
+  }
   text += alert_lines(report.alerts, paint);
   if (report.phases) text += printable(report::phases_line(report.phases)) + "\n";
   if (report.downtime) text += printable(report.downtime->basis) + "\n";
@@ -254,7 +284,8 @@ std::string incident_text(const IncidentView& incident, Paint paint) {
   constexpr std::size_t kLinesMost = 10;
   const auto end = std::span{incident.story}.last(std::min(kLinesMost, incident.story.size()));
   return text + expectation_lines(incident.expectations, paint) +
-         story_lines(end, incident.started_at, paint);
+         story_lines(end, incident.started_at, paint) +
+         (incident.unplanned ? "Details: faultline report " + printable(incident.id) + "\n" : "");
 }
 
 std::string comparison_text(const report::Report& first, const report::Report& second,
@@ -266,8 +297,16 @@ std::string comparison_text(const report::Report& first, const report::Report& s
   for (const auto& [label, value] : compared(first, by_phases)) {
     rows.push_back({{label}, {value}, {others[rows.size() - 1].second}});
   }
+  std::string differences;
+  for (const auto& [one, other] : std::views::zip(set_up_of(first), set_up_of(second))) {
+    if (one != other)
+      add_item(differences, "; ", one.first + " " + one.second + ", then " + other.second);
+  }
   return printable(first.id + ": " + first.title) + "\n" +
-         printable(second.id + ": " + second.title) + "\n\n" + table(rows, paint);
+         printable(second.id + ": " + second.title) + "\n" +
+         (differences.empty() ? ""
+                              : paint(Tone::strong, "What differed: " + differences + ".") + "\n") +
+         "\n" + table(rows, paint);
 }
 
 std::string merged_junit(const std::vector<std::string>& documents) {

@@ -54,6 +54,19 @@ std::vector<NodeSet> tested_losses(const Report& report) {
   return largest;
 }
 
+NodeSet most_absent_at_once(const std::vector<Absence>& absences) {
+  NodeSet most;
+  for (const auto& last : absences) {
+    NodeSet away;
+    for (const auto& one : absences) {
+      if (one.from <= last.from && one.to.value_or(WallTime::max()) > last.from)
+        away.insert(one.node_id);
+    }
+    if (away.size() > most.size()) most = away;
+  }
+  return most;
+}
+
 /// Returns the name of the node, zone or region that has exactly these nodes, or an empty string.
 std::string name_at(SurvivalLevel level, const NodeSet& nodes, const Report& report) {
   if (level == SurvivalLevel::node) return nodes.size() == 1 ? few_names(nodes) : "";
@@ -121,7 +134,9 @@ Fate fate_of(const Report& report) {
     add_item(harm, " ", what + " unavailable" + (time.empty() ? "" : " for " + time) + ".");
   }
   if (!harm.empty()) return {false, harm};
-  if (report.state == State::running) return {std::nullopt, "The test is not over."};
+  if (report.state == State::running)
+    return {std::nullopt,
+            is_unplanned(report) ? "The incident is not over." : "The test is not over."};
   if (!ranges.without_quorum_max || is_unseen(report, UnseenPart::quorum))
     return {std::nullopt, "Some of that time was not observed."};
   if (!doubt_in(report).empty()) return {std::nullopt, "A fault had no visible effect."};
@@ -232,6 +247,42 @@ void add_losses(Answer& answer, const Report& report, const std::vector<NodeSet>
   if (!fatal.empty()) answer.warning = "The cluster would not survive the loss of " + fatal + ".";
 }
 
+/// Returns the headline of a test. It never seems to contradict the result that stands above it.
+std::string headline_of(const Report& report, std::optional<bool> survived,
+                        const std::string& trial) {
+  const YesNo result = result_of(report);
+  if (!survived) {
+    return result == YesNo::yes
+               ? "The run passed, but it does not show whether the cluster survives " + trial
+               : "Cannot tell whether the cluster survives " + trial;
+  }
+  if (!*survived) {
+    return result == YesNo::yes ? capital(trial) + " did harm that this scenario allows"
+                                : "The cluster did not survive " + trial;
+  }
+  if (result == YesNo::no) return "The run failed, although the cluster survived " + trial;
+  if (result == YesNo::cannot_tell)
+    return "The run has no result, although the cluster survived " + trial;
+  return "The cluster survived " + trial;
+}
+
+/// Returns the headline of an unplanned incident. It says what happened together, and not why.
+std::string unplanned_headline(const Report& report, std::optional<bool> survived) {
+  const auto failures = report.layout ? report.layout->other_causes : "";
+  const auto meanwhile = failures.empty() ? "" : " while " + failures;
+  if (report.writes && report.writes->lost > 0) return "Acknowledged writes were lost" + meanwhile;
+  if (has_outage(report)) {
+    const auto time = outage_time(report);
+    return "Data was unavailable" + (time.empty() ? "" : " for " + time) + meanwhile;
+  }
+  const auto away = most_absent_at_once(report.absences.value_or(std::vector<Absence>{}));
+  if (!away.empty() && std::ssize(away) >= report.cluster.nodes)
+    return "Data may have been unavailable, because no node was seen to serve";
+  if (report.state == State::running) return "No outage has been seen so far" + meanwhile;
+  return (survived ? "All data stayed available" : "Cannot tell whether data stayed available") +
+         meanwhile;
+}
+
 /// Returns the answer of a report that has only faults of its own.
 Answer own_answer(const Report& report) {
   Answer answer;
@@ -246,7 +297,8 @@ Answer own_answer(const Report& report) {
   const auto& rest = parts ? parts->second : report;
   add_losses(answer, rest, tested_losses(rest), fate);
   if (report.faults.empty()) {
-    answer.headline = "Nothing was tested, because no fault was injected";
+    answer.headline = is_unplanned(report) ? unplanned_headline(report, fate.survived)
+                                           : "Nothing was tested, because no fault was injected";
     return answer;
   }
   for (const auto& nodes : tested_losses(report)) answer.lost.insert(nodes.begin(), nodes.end());
@@ -254,12 +306,12 @@ Answer own_answer(const Report& report) {
     if (fault.node_id && !answer.lost.contains(*fault.node_id))
       answer.hindered.insert(*fault.node_id);
   }
-  const auto trial = trial_words(rest, tested_losses(rest));
-  answer.headline = (!fate.survived   ? "Cannot tell whether the cluster survives "
-                     : *fate.survived ? "The cluster survived "
-                                      : "The cluster did not survive ") +
-                    trial + (is_disturbed ? ", because the test was disturbed" : "");
-  if (parts) {
+  const auto losses = tested_losses(rest);
+  if (!losses.empty()) answer.worst_loss = std::ranges::max(losses, {}, &NodeSet::size);
+  const auto trial = trial_words(rest, losses);
+  answer.headline = headline_of(report, fate.survived, trial) +
+                    (is_disturbed ? ", because the test was disturbed" : "");
+  if (parts && result_of(report) != YesNo::yes) {
     const auto first = trial_words(parts->first, survived);
     answer.headline =
         "The cluster survived " + first + ", but not " + (first == trial ? "each time" : trial);
@@ -289,6 +341,7 @@ Answer answer_of(const Report& report) {
   for (const auto& node : report.layout->nodes) {
     if (node.failed == true) answer.failed.insert(node.node_id);
   }
+  if (report.absences) answer.worst_loss = most_absent_at_once(*report.absences);
   return answer;
 }
 

@@ -25,14 +25,19 @@ struct Answer {
   std::string warning;  ///< The losses that would not be survived; empty if none is known.
   Table losses{
       "What the cluster can survive", {"If this is lost", "The cluster", "How we know"}, {}};
-  std::set<NodeId> lost;      ///< The nodes that the test stopped or cut off.
-  std::set<NodeId> hindered;  ///< The other nodes with a fault of the test.
-  std::set<NodeId> failed;    ///< The nodes that something else has hit.
+  std::set<NodeId> lost;        ///< The nodes that the test stopped or cut off.
+  std::set<NodeId> hindered;    ///< The other nodes with a fault of the test.
+  std::set<NodeId> failed;      ///< The nodes that something else has hit.
+  std::set<NodeId> worst_loss;  ///< The most nodes that were away together, in an outage if any.
 };
 
 /// Returns the answer of a report of any release. A cluster has survived if nothing disturbed the
 /// test, every range was seen to keep its quorum, no table was silent, and no write was lost. Pure.
 [[nodiscard]] Answer answer_of(const Report& report);
+
+/// Says what would have kept data available without the nodes `lost`: more replicas, more nodes or
+/// another locality. Returns an empty string if no node was lost. Pure.
+[[nodiscard]] std::string remedy_for(const std::set<NodeId>& lost, const Report& report);
 
 /// Holds a report's first screen, which is for a reader who is no engineer.
 struct FirstScreen {

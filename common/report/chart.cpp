@@ -3,6 +3,7 @@
 #include <cmath>
 #include <cstdio>
 #include <iterator>
+#include <map>
 #include <string_view>
 #include <vector>
 
@@ -165,6 +166,22 @@ std::string span_bar(const Axis& axis, std::string_view look, TimeSpan span, int
          std::to_string(height) + "\"/>";
 }
 
+/// Draws a lane for each node that was out of service, of the first few.
+std::string absence_rows(const Report& report, const Axis& axis) {
+  constexpr std::size_t kLanesMax = 16;
+  std::map<NodeId, std::string> lanes;
+  for (const auto& one : report.absences.value_or(std::vector<Absence>{})) {
+    if (lanes.size() < kLanesMax || lanes.contains(one.node_id))
+      lanes[one.node_id] += span_bar(axis, "firing", {one.from, one.to.value_or(report.to)}, 4, 14);
+  }
+  std::string rows;
+  for (const auto& [node, bars] : lanes) {
+    const auto name = node_name(node) + " away";
+    rows += row(name, "", svg(kLaneHeight, name, bars));
+  }
+  return rows;
+}
+
 /// Draws the outages, and in a pale colour the time that they may have lasted beyond that.
 std::string outage_row(const Report& report, const Axis& axis) {
   std::string bars;
@@ -262,6 +279,7 @@ std::string highest_text(const Series& series, double highest, bool known) {
   if (!known) return "unknown";
   if (series.unit == "ms") return "up to " + latency(highest);
   if (highest <= 0) return "none";
+  if (series.name == "rate") return "up to " + short_number(highest) + " per second";
   if (series.unit == "%") return "up to " + percent(highest / 100);
   return "up to " + count(static_cast<std::int64_t>(highest), "range", "ranges");
 }
@@ -323,14 +341,18 @@ std::string axis_row(const Report& report, const Axis& axis) {
              (last ? "end" : "middle") + "\">" + (at.count() > 0 ? "+" : "") + duration(at) +
              "</text>";
   }
-  return row("", "", svg(kAxisHeight, "Time after the first fault", ticks));
+  return row(
+      "", "",
+      svg(kAxisHeight,
+          is_unplanned(report) ? "Time after the first failure" : "Time after the first fault",
+          ticks));
 }
 
 }  // namespace
 
 std::string charts(const Report& report) {
   const Axis axis{report};
-  std::string rows = fault_row(report, axis);
+  std::string rows = fault_row(report, axis) + absence_rows(report, axis);
   rows += outage_row(report, axis);
   if (report.alerts) rows += alert_rows(report, axis, *report.alerts);
   for (const auto& check : checks_of(report)) rows += check_row(report, axis, check);
@@ -343,6 +365,11 @@ std::string charts(const Report& report) {
     if (series == report.series.end()) continue;
     rows += chart_row(report, axis, kind, own_part(*series, report.started_at));
   }
+  // Where no failures were measured, the nodes' own counts still show what clients got done.
+  const auto rate = std::ranges::find(report.series, "rate", &Series::name);
+  if (is_unplanned(report) && report.clients.source == ClientSource::none &&
+      rate != report.series.end())
+    rows += chart_row(report, axis, {"rate", "Statements", "quiet"}, *rate);
   return "<table class=\"charts\">\n" + rows + axis_row(report, axis) + "</table>\n";
 }
 

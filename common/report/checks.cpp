@@ -48,7 +48,13 @@ void add_checks(Report& report, std::vector<Check> checks) {
 }
 
 void mark_interrupted(Report& report) {
-  report.title = "The run was interrupted";
+  report.title = report.experiment || !report.faults.empty() ? "The run was interrupted"
+                                                             : "The incident was not seen to end";
+  if (report.checks) {
+    for (auto& one : *report.checks) {
+      if (one.state == YesNo::open) one.state = YesNo::cannot_tell;
+    }
+  }
   for (auto& one : report.expectations) {
     if (one.state != YesNo::open) continue;
     one.state = YesNo::cannot_tell;
@@ -65,19 +71,27 @@ const std::vector<Check>& checks_of(const Report& report) {
 }
 
 std::string result_note(const Report& report) {
-  const bool is_allowed = result_of(report) == YesNo::yes && has_outage(report);
-  return is_allowed ? "Data was unavailable, which this scenario allows." : "";
+  const YesNo result = result_of(report);
+  if (result == YesNo::yes && has_outage(report))
+    return "Data was unavailable, which this scenario allows.";
+  if (result != YesNo::no && result != YesNo::cannot_tell) return "";
+  const auto counts = check_counts(checks_of(report), result);
+  return counts.empty() ? "" : capital(listed(counts)) + ".";
 }
 
 std::string result_text(const Report& report) {
   const YesNo result = result_of(report);
+  // Nobody has expected anything of these, so the headline gives their result.
+  if (is_unplanned(report) && result != YesNo::no)
+    return result == YesNo::open ? "Unplanned, and not over." : "Unplanned.";
+  if (!report.experiment && result == YesNo::nothing_checked) return "Injected by hand.";
   const YesNo deciding = result == YesNo::yes || result == YesNo::no ? result : YesNo::cannot_tell;
   std::string text = result_text(result, report.expectations);
   text.pop_back();  // The full stop.
   for (const auto& part : check_counts(checks_of(report), deciding)) {
     text += (text.contains(":") ? ", " : ": ") + part;
   }
-  const auto note = result_note(report);
+  const auto note = result == YesNo::yes ? result_note(report) : "";
   return text + "." + (note.empty() ? "" : " " + note);
 }
 

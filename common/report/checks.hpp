@@ -18,7 +18,8 @@ void mark_interrupted(Report& report);
 /// Returns the report's checks, or an empty list if it has none.
 [[nodiscard]] const std::vector<Check>& checks_of(const Report& report);
 
-/// Returns the sentence that explains a pass in spite of an outage, or an empty string.
+/// Returns what the expectations do not explain of the result: a pass in spite of an outage, or the
+/// checks that have not passed. Otherwise it returns an empty string.
 [[nodiscard]] std::string result_note(const Report& report);
 /// Returns the report's result as a sentence that covers both expectations and checks.
 [[nodiscard]] std::string result_text(const Report& report);

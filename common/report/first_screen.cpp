@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <cmath>
+#include <format>
 #include <map>
 
 #include "common/base/text.hpp"
@@ -57,9 +58,34 @@ std::string test_sentence(std::vector<Fault> faults) {
          duration(*end - faults.front().started_at) + ".";
 }
 
+/// Returns "n2 and n3 failed at 02:13:05 UTC, and the last was back at 02:13:40."
+std::string failure_sentence(const Report& report) {
+  const auto all = report.absences.value_or(std::vector<Absence>{});
+  if (all.empty()) {
+    const auto first = report.story.empty() ? "" : " " + report.story.front().sentence + ".";
+    return "Trouble was first seen at " + time_of_day(report.started_at) + " UTC." + first;
+  }
+  std::set<std::string> names;
+  std::map<NodeId, std::int64_t> times;
+  std::int64_t most = 0;
+  WallTime end;
+  for (const auto& one : all) {
+    names.insert(faultline::node_name(one.node_id));
+    most = std::max(most, ++times[one.node_id]);
+    end = std::max(end, one.to.value_or(WallTime::max()));
+  }
+  const bool is_one = names.size() == 1;
+  const auto often = most == 1 ? "" : std::format(" {}{} times,", is_one ? "" : "up to ", most);
+  return std::format("{} {} out of service{} from {} UTC{}.", every_name(names),
+                     is_one ? "was" : "were", often, time_of_day(all.front().from),
+                     end == WallTime::max() ? is_one ? ", and was not seen to return"
+                                                     : ", and not all were seen to return"
+                                            : " until " + time_of_day(end));
+}
+
 std::string disturbance_sentence(const Report& report, const Answer& answer) {
   constexpr std::size_t kCausesMax = 3;
-  if (!report.layout || report.layout->other_causes.empty()) return "";
+  if (disturbance_in(report).empty()) return "";
   std::set<std::string> names;
   for (const NodeId id : answer.failed) names.insert(faultline::node_name(id));
   return "Apart from the test, " +
@@ -90,7 +116,7 @@ std::string first_failure(const Report& report) {
 }
 
 bool hits_only_clients(const Report& report) {
-  return std::ranges::all_of(report.faults, spares_node, &Fault::kind);
+  return !is_unplanned(report) && std::ranges::all_of(report.faults, spares_node, &Fault::kind);
 }
 
 /// Returns the longest pause of a table, if that is the worst that happened to clients.
@@ -119,6 +145,8 @@ std::string clients_sentence(const Report& report) {
   if (const auto* pause = worst_pause(report))
     return "Some queries had to wait for " + pause->text + ".";
   const auto failed_for = clients.all ? clients.all->affected : clients.affected;
+  if (is_unplanned(report) && !failed_for)
+    return "Clients were not measured, which needs the probe.";
   // Test writes go to one table, so their figures would seem to contradict an outage of others.
   if (has_outage(report) || !failed_for) return "";
   const std::string what = clients.source == ClientSource::probe ? "test writes" : "statements";
@@ -141,14 +169,20 @@ std::string advice(const Report& report, const Answer& answer) {
   if (report.writes && report.writes->lost > 0)
     return "Keep the nodes' logs, and find out why writes were lost.";
   if (report.reads && report.reads->stale > 0) return "Find out why reads returned stale data.";
+  const auto remedy = answer.survived == false ? remedy_for(answer.worst_loss, report) : "";
+  if (is_unplanned(report)) {
+    std::string text = report.healed_at
+                           ? "Faultline did not see the cause. Read the nodes' logs from before " +
+                                 time_of_day(report.started_at) + " UTC."
+                           : "The cluster had not healed. `faultline status` shows the next step.";
+    if (!remedy.empty()) add_item(text, " ", remedy);
+    return text;
+  }
   if (!disturbance_in(report).empty())
     return "Find out what disturbed the test, and then repeat it.";
   if (report.state == State::running && result_of(report) == YesNo::open)
     return "Wait for the end of the test.";
-  if (answer.survived == false && !answer.lost.empty()) {
-    return "If the cluster must survive this, keep a majority of all replicas on other nodes. "
-           "Then repeat the test.";
-  }
+  if (!remedy.empty()) return remedy + " Then repeat the test.";
   if (answer.survived == false) return "Find out why this fault made data unavailable.";
   if (const auto failure = first_failure(report); !failure.empty())
     return "Find out why " + failure + ".";
@@ -162,7 +196,7 @@ std::string advice(const Report& report, const Answer& answer) {
 /// Returns the figures that this test set out to measure.
 std::vector<KeyFigure> key_figures(const Report& report) {
   std::vector<KeyFigure> all;
-  if (report.faults.empty()) return all;
+  if (report.faults.empty() && report.experiment) return all;
   if (const auto& writes = report.writes) {
     const bool is_known =
         writes->lost > 0 || (writes->read_back == true && writes->acknowledged > 0);
@@ -182,8 +216,9 @@ std::vector<KeyFigure> key_figures(const Report& report) {
                                               ? "of failed test writes"
                                               : "of failed statements"});
   }
-  const auto end = last_end_of(report.faults);
-  KeyFigure healing{"?", "from the fault's end until healthy"};
+  const auto end = is_unplanned(report) ? report.started_at : last_end_of(report.faults);
+  KeyFigure healing{"?", is_unplanned(report) ? "from the first failure until healthy"
+                                              : "from the fault's end until healthy"};
   if (report.state == State::complete && report.healed_at && end) {
     constexpr double kSecondsMax = 1e9;
     auto took = std::max(*report.healed_at, *end) - *end;
@@ -217,9 +252,10 @@ FirstScreen first_screen_of(const Report& report, const Answer& answer) {
   };
   // The most important sentences come first. Whatever does not fit is in the details.
   auto& [tested, noticed, to_do] = screen.sections;
-  add(tested, test_sentence(report.faults));
+  if (is_unplanned(report)) tested.title = "What happened";
+  add(tested, is_unplanned(report) ? failure_sentence(report) : test_sentence(report.faults));
   add(tested, disturbance_sentence(report, answer));
-  add(noticed, report.faults.empty() ? "Nothing." : answer.harm);
+  add(noticed, report.faults.empty() && report.experiment ? "Nothing." : answer.harm);
   add(to_do, advice(report, answer));
   add(tested, checks_sentence(checks_of(report)));
   add(noticed, clients_sentence(report));

@@ -107,7 +107,8 @@ std::vector<TestCase> cases_of(const Report& report) {
                      !one.met ? "error" : (*one.met ? "" : "failure"), one.sentence});
   }
   add_cases(cases, checks_of(report));
-  cases.push_back(reverted(report));
+  cases.push_back(is_unplanned(report) ? TestCase{"the incident", "skipped", report.title}
+                                       : reverted(report));
   if (const auto cut = cut_short(report); !cut.empty()) {
     cases.push_back({"every step was run", "error", cut});
   }
@@ -168,9 +169,9 @@ std::string to_json_text(const std::vector<Entry>& entries) {
 
 bool looks_like_report(std::string_view text) {
   const auto& own_key = wire::key_of<&Report::expectations>();
+  if (!text.contains(wire::dump(own_key))) return false;
   if (const auto document = wire::parse_json(text)) return document->contains(own_key);
-  return text.contains(wire::dump(own_key)) &&
-         !text.contains(wire::dump(wire::key_of<&wire::FrameHead::boot>()));
+  return !text.contains(wire::dump(wire::key_of<&wire::FrameHead::boot>()));
 }
 
 Result<Report> read_report(std::string_view text) {
@@ -189,6 +190,10 @@ Entry entry_of(const Report& report) {
   entry.result_note = result_note(report);
   entry.headline = answer_of(report).headline;
   if (report.experiment) entry.experiment = report.experiment->name;
+  if (is_unplanned(report)) {
+    entry.unplanned = true;
+    entry.ended_at = report.healed_at ? report.healed_at : report.closed_at;
+  }
   for (const auto& fault : report.faults) {
     if (!fault.ended_at) {
       entry.ended_at.reset();

@@ -71,15 +71,16 @@ struct Entry {
   std::string title;
   State state = State::running;
   WallTime started_at;
-  std::optional<WallTime> ended_at;            ///< Of the last fault.
+  std::optional<WallTime> ended_at;            ///< Of the last fault, or of an unplanned incident.
   std::optional<std::string> experiment = {};  ///< Its name, if the report is of a run.
   YesNo result = YesNo::open;
   std::string headline = {};  ///< Whether the cluster survived, and what was lost.
   std::string result_note = {};
-  static constexpr std::array kLeftOutIfEmpty{"result_note"};
+  std::optional<bool> unplanned = {};
+  static constexpr std::array kLeftOutIfEmpty{"result_note", "unplanned"};
   static constexpr auto kYesNo = kResultWords;
   FAULTLINE_FIELDS(id, title, state, started_at, ended_at, experiment, result, headline,
-                   result_note);
+                   result_note, unplanned);
 };
 [[nodiscard]] Entry entry_of(const Report& report);
 /// As ReportList in the schema.

@@ -296,7 +296,10 @@ recording::Window replay_window(const Report& report) {
   // Every change, unless it took longer than half an hour.
   constexpr int kMoments = 1'800;
   const auto span = std::chrono::duration_cast<std::chrono::seconds>(report.to - report.from);
-  return {report.from, report.closed_at.value_or(report.to), span / kMoments};
+  // What follows an incomplete report may belong to the next one.
+  const auto to =
+      report.state == State::incomplete ? report.to : report.closed_at.value_or(report.to);
+  return {report.from, to, span / kMoments};
 }
 
 }  // namespace faultline::report

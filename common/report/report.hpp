@@ -18,13 +18,15 @@
 
 namespace faultline::report {
 
-// What one fault, or several that overlap in time, did to a cluster: plain data, made from a
-// recording and nothing else. schema/report.schema.json documents each field; an empty optional is
-// null there and means unknown, or that it did not happen. formats.hpp writes it.
+// What a failure, a fault, or several that overlap in time did to a cluster: plain data, made from
+// a recording and nothing else. schema/report.schema.json documents each field; an empty optional
+// is null there and means unknown, or that it did not happen. formats.hpp writes it.
 
 /// `running`: not over where the recording ends. `incomplete`: it never healed within the limit, or
 /// the next fault began before it had.
 FAULTLINE_ENUM(State, running, complete, incomplete);
+using faultline::CheckKind;
+using faultline::CheckSpan;
 using faultline::ClientSource;
 using faultline::Expectation;
 
@@ -37,6 +39,10 @@ struct Cluster {
   FAULTLINE_FIELDS(cluster_id, version, simulated, nodes);
 };
 
+/// A run is `running` while chaosd carries out its steps, and `healing` until the cluster has
+/// healed. It is `checking` until the test writes are read back and its checks have reported.
+FAULTLINE_ENUM(Stage, running, healing, checking, judged);
+
 /// The run of an experiment that injected the faults.
 struct Run {
   std::string id;
@@ -44,7 +50,10 @@ struct Run {
   std::int64_t run = 0;
   std::string state;
   std::string reason;
-  FAULTLINE_FIELDS(id, name, run, state, reason);
+  std::optional<Stage> stage = {};
+  std::optional<RawJson> scenario = {};  ///< The request with which chaosd runs it again.
+  static constexpr std::array kLeftOutIfEmpty{"stage", "scenario"};
+  FAULTLINE_FIELDS(id, name, run, state, reason, stage, scenario);
 };
 
 /// Ranges without quorum: by the fault's plan, and until it ended or the next fault began.
@@ -71,9 +80,14 @@ struct Fault {
   std::string doubt = {};  ///< Why it says nothing about the cluster; empty: it had its effect.
   std::optional<ClientHits> hits = {};
   std::optional<bool> foreign = {};  ///< Set if the report's run did not inject it.
-  static constexpr std::array kLeftOutIfEmpty{"simulated", "doubt", "hits", "foreign"};
+  // With these it can be injected again.
+  std::optional<WallTime> active_at = {};
+  std::optional<std::vector<std::string>> peers = {};
+  std::optional<RawJson> parameters = {};
+  static constexpr std::array kLeftOutIfEmpty{"simulated",    "doubt", "hits",      "foreign",
+                                              "active_at_ms", "peers", "parameters"};
   FAULTLINE_FIELDS(id, kind, target, node_id, started_at, planned_end, ended_at, state, reason,
-                   effect, forecast, simulated, doubt, hits, foreign);
+                   effect, forecast, simulated, doubt, hits, foreign, active_at, peers, parameters);
 };
 
 /// After the start of the first fault; 0: it never was otherwise.
@@ -166,19 +180,8 @@ struct Event {
   FAULTLINE_FIELDS(at, kind, node_id, sentence, cause);
 };
 
-FAULTLINE_ENUM(CheckKind, workload, sql, http, command);
-
-/// Attempts in a row that ended alike.
-struct CheckSpan {
-  WallTime from;
-  WallTime to;
-  YesNo state = YesNo::cannot_tell;
-  static constexpr auto kYesNo = kCheckWords;
-  FAULTLINE_FIELDS(from, to, state);
-};
-
-/// The workload of a scenario, or one of its checks. No recording has them: `faultline run` adds
-/// them with `add_checks`.
+/// The workload of a scenario, or one of its checks. Only `faultline run` knows what they printed,
+/// and adds that with `add_checks`.
 struct Check {
   std::string name;
   CheckKind kind = CheckKind::command;
@@ -211,8 +214,20 @@ struct LayoutNode {
 struct Layout {
   std::vector<LayoutNode> nodes;       ///< Its members.
   std::vector<PlaceLoss> losses = {};  ///< Empty: they were not computed.
-  std::string other_causes = {};       ///< What disturbed the test, such as "n1 was down".
-  FAULTLINE_FIELDS(nodes, losses, other_causes);
+  std::string other_causes = {};       ///< What no fault explains, such as "n1 was down".
+  std::optional<std::int64_t> replicas_min = {};  ///< Of a range of the user's tables.
+  std::optional<std::int64_t> replicas_max = {};
+  static constexpr std::array kLeftOutIfEmpty{"replicas_min", "replicas_max"};
+  FAULTLINE_FIELDS(nodes, losses, other_causes, replicas_min, replicas_max);
+};
+
+/// A time in which a node was seen to be out of service, in an unplanned incident.
+struct Absence {
+  NodeId node_id;
+  std::string state;  ///< A word such as "down" or "isolated".
+  WallTime from;
+  std::optional<WallTime> to = {};  ///< Empty: it was not seen to end.
+  FAULTLINE_FIELDS(node_id, state, from, to);
 };
 
 struct Report {
@@ -225,7 +240,7 @@ struct Report {
   Cluster cluster;
   WallTime from;
   WallTime to;
-  WallTime started_at;  ///< Of the first fault.
+  WallTime started_at;  ///< Of the first fault, or when a failure was first seen.
   std::optional<WallTime> healed_at;
   std::optional<Run> experiment;
   std::vector<Fault> faults;  ///< By their start.
@@ -249,16 +264,22 @@ struct Report {
   std::optional<Layout> layout = {};
   std::optional<AlertFindings> alerts = {};  ///< Empty if the exporter read no alerts.
   std::optional<Downtime> downtime = {};
-  static constexpr std::array kLeftOutIfEmpty{"result", "checks", "closed_at_ms", "unseen",
-                                              "story",  "reads",  "partitions",   "phases",
-                                              "layout", "alerts", "downtime",     "outcome"};
+  std::optional<std::vector<Absence>> absences = {};  ///< By their start.
+  static constexpr std::array kLeftOutIfEmpty{
+      "result", "checks", "closed_at_ms", "unseen",   "story",   "reads",   "partitions",
+      "phases", "layout", "alerts",       "downtime", "outcome", "absences"};
   static constexpr int kVersion = 1;
   static constexpr auto kYesNo = kResultWords;
   FAULTLINE_FIELDS(id, title, summary, state, reason, outcome, cluster, from, to, started_at,
                    healed_at, experiment, faults, times, clients, ranges, writes, expectations,
                    series, events, notes, result, closed_at, unseen, story, reads, partitions,
-                   checks, phases, layout, alerts, downtime);
+                   checks, phases, layout, alerts, downtime, absences);
 };
+
+/// Returns whether the report is of a failure that no fault or run has caused.
+[[nodiscard]] inline bool is_unplanned(const Report& report) {
+  return report.faults.empty() && !report.experiment;
+}
 
 /// Also of a report of an earlier release, which only has `outcome`.
 [[nodiscard]] inline YesNo result_of(const Report& report) {

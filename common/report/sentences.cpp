@@ -92,6 +92,7 @@ std::string date_and_time(WallTime at) {
   return date.front() == '0' ? date.substr(1) : date;
 }
 
+std::string time_of_day(WallTime at) { return utc(at, "%H:%M:%S"); }
 std::string iso_time(WallTime at) { return utc(at, "%Y-%m-%dT%H:%M:%SZ"); }
 
 std::string node_name(const FaultView& fault) { return name_in(fault); }
@@ -134,7 +135,7 @@ std::string doubt_in(const Report& report) {
 }
 
 std::string disturbance_in(const Report& report) {
-  if (!report.layout || report.layout->other_causes.empty()) return "";
+  if (!report.layout || report.layout->other_causes.empty() || is_unplanned(report)) return "";
   return "the test was disturbed: " + report.layout->other_causes;
 }
 

@@ -34,6 +34,8 @@ namespace faultline::report {
 [[nodiscard]] std::string latency(double ms);
 /// "17 December 2026, 06:41:07 UTC".
 [[nodiscard]] std::string date_and_time(WallTime at);
+/// "06:41:07", in UTC.
+[[nodiscard]] std::string time_of_day(WallTime at);
 /// "2026-12-17T06:41:07Z".
 [[nodiscard]] std::string iso_time(WallTime at);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <type_traits>
 
 #include "common/base/text.hpp"
@@ -109,12 +110,43 @@ Table story_table(const Report& report) {
       lines.push_back({event.at, LineCode::unseen, {}, event.sentence});
     std::ranges::stable_sort(lines, {}, &StoryLine::at);
   }
-  Table table{"Timeline", {"At", "What happened", "Until the next fault"}, {}};
+  const bool by_clock = is_unplanned(report);
+  Table table{"Timeline", {"At", "What happened", by_clock ? "Time" : "Until the next fault"}, {}};
   for (const auto& line : lines) {
-    table.rows.push_back(
-        {offset_text(line.at - report.started_at), line.sentence + lateness(report, line),
-         line.code == LineCode::fault_began ? effects_text(report, line.faults) : ""});
+    const auto effects =
+        line.code == LineCode::fault_began ? effects_text(report, line.faults) : "";
+    table.rows.push_back({offset_text(line.at - report.started_at),
+                          line.sentence + lateness(report, line),
+                          by_clock ? time_of_day(line.at) : effects});
   }
+  return table;
+}
+
+Table absence_table(const Report& report) {
+  Table table{"Nodes that were out of service", {"Node", "State", "Seen from", "Until", "For"}, {}};
+  for (const auto& [node, state, from, to] : report.absences.value_or(std::vector<Absence>{})) {
+    table.rows.push_back({node_name(node), state, time_of_day(from),
+                          to ? time_of_day(*to) : "the end",
+                          (to ? "" : "at least ") + duration(to.value_or(report.to) - from)});
+  }
+  return table;
+}
+
+/// Lists the localities, so that it stays short in a large cluster.
+Table layout_table(const Report& report) {
+  Table table{"The cluster at the start", {"Locality", "Nodes", "Replicas"}, {}};
+  if (!report.layout) return table;
+  std::map<std::string, std::pair<std::vector<NodeId>, std::optional<std::int64_t>>> places;
+  for (const auto& node : report.layout->nodes) {
+    auto& [nodes, replicas] =
+        places.try_emplace(node.locality, std::vector<NodeId>{}, 0).first->second;
+    nodes.push_back(node.node_id);
+    const auto own = std::clamp<std::int64_t>(node.replicas.value_or(0), 0, 1'000'000'000);
+    replicas = replicas && node.replicas ? std::optional{*replicas + own} : std::nullopt;
+  }
+  for (const auto& [locality, place] : places)
+    table.rows.push_back(
+        {locality.empty() ? "none" : locality, node_names(place.first), whole(place.second)});
   return table;
 }
 
@@ -184,13 +216,6 @@ Table client_table(const Report& report) {
                           latency_or_unknown(node.p99_during_ms), ratio});
   }
   return table;
-}
-
-/// "v22.1.0" of "CockroachDB CCL v22.1.0 (linux amd64, …)".
-std::string short_version(const std::string& version) {
-  const auto begin = version.find(" v");
-  if (begin == std::string::npos) return version.substr(0, version.find(' '));
-  return version.substr(begin + 1, version.find(' ', begin + 1) - begin - 1);
 }
 
 }  // namespace
@@ -339,12 +364,26 @@ std::vector<Figure> figures_of(const Report& report) {
 
 std::vector<Table> tables_of(const Report& report) {
   std::vector<Table> all;
-  for (auto& table : {expectation_table(report), check_table(checks_of(report)),
-                      alert_table(report), downtime_table(report), story_table(report),
-                      partition_table(report), time_table(report), client_table(report)}) {
+  for (auto& table :
+       {expectation_table(report), check_table(checks_of(report)), absence_table(report),
+        alert_table(report), downtime_table(report), story_table(report), partition_table(report),
+        time_table(report), client_table(report), layout_table(report)}) {
     if (!table.rows.empty()) all.push_back(table);
   }
   return all;
+}
+
+std::string short_version(const std::string& version) {
+  const auto begin = version.find(" v");
+  if (begin == std::string::npos) return version.substr(0, version.find(' '));
+  return version.substr(begin + 1, version.find(' ', begin + 1) - begin - 1);
+}
+
+std::string replicas_text(const Report& report) {
+  if (!report.layout || !report.layout->replicas_min) return "";
+  const auto least = *report.layout->replicas_min;
+  const auto most = report.layout->replicas_max.value_or(least);
+  return (most > least ? with_commas(least) + " to " : "") + count(most, "replica", "replicas");
 }
 
 std::string origin_of(const Report& report) {
@@ -352,6 +391,7 @@ std::string origin_of(const Report& report) {
   if (report.experiment) text += " · " + first_words(report.experiment->name);
   text += " · " + count(report.cluster.nodes, "node", "nodes");
   if (report.cluster.simulated) text += ", simulated";
+  if (const auto replicas = replicas_text(report); !replicas.empty()) text += " · " + replicas;
   if (report.cluster.version) text += " · CockroachDB " + short_version(*report.cluster.version);
   return text;
 }

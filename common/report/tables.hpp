@@ -56,7 +56,11 @@ struct Table {
 /// about, on one time axis: rows of a table, each with an SVG that is as wide as its cell.
 [[nodiscard]] std::string charts(const Report& report);
 
-/// When, how many nodes, which version.
+/// "v22.1.0" of "CockroachDB CCL v22.1.0 (linux amd64, …)".
+[[nodiscard]] std::string short_version(const std::string& version);
+/// Returns "3 replicas" or "3 to 5 replicas" for the user's tables, or "" if that is not known.
+[[nodiscard]] std::string replicas_text(const Report& report);
+/// When, how many nodes and replicas, which version.
 [[nodiscard]] std::string origin_of(const Report& report);
 
 /// For HTML and XML, in text and in attributes. What XML does not allow becomes U+FFFD.

@@ -342,7 +342,7 @@ Reply reports_page(reports::Reports& reports, std::string_view path, Query& quer
   if (query.error()) return problem(*query.error());
   const auto report = reports.find(id);
   if (!report) {
-    const int status = report.error().code == ErrorCode::not_found ? 404 : 500;
+    const int status = report.error().code == ErrorCode::not_found ? 404 : 503;
     return problem(status, to_string(report.error().code), report.error().message);
   }
   Reply reply{.content_type = std::string{report::content_type(*format)}};

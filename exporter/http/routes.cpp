@@ -355,7 +355,7 @@ Reply Routes::landing() const {
         link_to(kNodesPath, "the nodes' own metrics endpoints, for Prometheus' http_sd_configs");
     body += link_to(kTimelinePath, "what happened, as JSON: <code>?since=ID&amp;limit=N</code>");
     body += link_to(kReportsPath,
-                    "a report for each fault: <code>/ID?format=json|md|junit|html</code>");
+                    "a report for each incident: <code>/ID?format=json|md|junit|html</code>");
   }
   if (clusters_.main.counter() != nullptr)
     body += link_to(kCounterPath, "the counter for trying both sides of a partition");

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
+#include <ranges>
 #include <utility>
 
 #include "common/report/checks.hpp"
@@ -16,6 +17,8 @@ namespace faultline::reports {
 
 using std::chrono::seconds;
 
+constexpr seconds kPastAwaitedMax{25};
+
 namespace {
 
 /// Returns the time of the first snapshot, or the latest possible time if there is none.
@@ -27,29 +30,61 @@ WallTime start_of(std::string_view lines) {
 }  // namespace
 
 Reports::Reports(recorder::Recorder& recorder, judge::Judge& judge, const std::string& dir,
-                 WallTime now, Logger log)
+                 Logger log)
     : recorder_(recorder),
       judge_(judge),
       log_(log),
-      shelf_(dir.empty() ? "" : dir + "/reports", std::move(log)) {
-  if (!dir.empty()) recall(now);
+      shelf_(dir.empty() ? "" : dir + "/reports", std::move(log)) {}
+
+Reports::Reports(recorder::Recorder& recorder, judge::Judge& judge, const std::string& dir,
+                 WallTime now, Logger log)
+    : Reports(recorder, judge, dir, std::move(log)) {
+  if (dir.empty()) return;
+  judge_.expect_past();
+  std::packaged_task<void(std::stop_token)> task{[this, now](const std::stop_token& stop) {
+    judge::Judge past;
+    recall(past, recall_from(now), now, [&] { return stop.stop_requested(); });
+    if (!stop.stop_requested()) judge_.continue_from(past);
+  }};
+  recalled_ = task.get_future().share();
+  recalling_ = std::jthread{std::move(task)};
 }
 
-void Reports::recall(WallTime now) {
+bool Reports::await_past(milliseconds longest) const {
+  return !recalled_.valid() || recalled_.wait_for(longest) == std::future_status::ready;
+}
+
+std::optional<IncidentView> Reports::incident_at(WallTime now) {
   recording::Replay last;
   if (const auto lines = recorder_.read({now, now})) {
     recording::each_line(*lines,
                          [&](std::string_view line) { static_cast<void>(last.feed(line)); });
   }
-  const auto incident = wire::read_snapshot(last.snapshot()).judgement.incident;
-  WallTime from = now - judge::kLimit;
-  if (incident && incident->has_report &&
-      (incident->closed_at > from || !shelf_.find(incident->id))) {
-    from = std::min(from, incident->started_at);
-  }
+  return wire::read_snapshot(last.snapshot()).judgement.incident;
+}
+
+bool Reports::is_shelved(const IncidentView& incident) {
+  const auto shelved = shelf_.find(incident.id);
+  return shelved && (incident.unplanned != true || shelved->closed_at == incident.closed_at);
+}
+
+WallTime Reports::recall_from(WallTime now) {
+  const WallTime from = now - judge::kLimit;
+  const auto incident = incident_at(now);
+  const bool matters =
+      incident && incident->has_report && (incident->closed_at > from || !is_shelved(*incident));
+  return matters ? std::min(from, incident->started_at) : from;
+}
+
+void Reports::recall(judge::Judge& past, WallTime from, WallTime to,
+                     const recording::IsAbandoned& is_abandoned) {
   // What is left out counts as not seen.
-  const auto lines = read_thinned({from - judge::kBefore, now});
-  judge::read_into(judge_, judge::lines_of(lines));
+  const auto lines = read_thinned({from - judge::kBefore, to}, is_abandoned);
+  judge::read_into(past, [&](const auto& on_line) {
+    recording::each_line(lines, [&](std::string_view line) {
+      if (!is_abandoned()) on_line(line);
+    });
+  });
 }
 
 std::string Reports::read_thinned(recording::Window window,
@@ -92,8 +127,7 @@ void Reports::shelve() {
     const auto deadline = std::chrono::steady_clock::now() + seconds{2};
     while (recorder_.newest() < report.closed_at && std::chrono::steady_clock::now() < deadline)
       wakeup_.wait({}, std::chrono::steady_clock::now() + milliseconds{10});
-    // One that an earlier exporter has finished is never made again from less.
-    if (const std::lock_guard shelving(shelving_); !shelf_.find(report.id)) {
+    if (const std::lock_guard shelving(shelving_); shelf_.lacks(report)) {
       shelf_.add(report, recording_of(report));
       log_->info("report finished id={} state={} title='{}'", report.id, to_string(report.state),
                  report.title);
@@ -112,17 +146,24 @@ std::vector<report::Entry> Reports::unshelved() const {
 
 std::optional<report::Report> Reports::find_unshelved(std::string_view id) const {
   const std::lock_guard lock(mutex_);
-  for (const auto& finished : finished_) {
+  if (auto judged = judge_.report(id)) return judged;
+  for (const auto& finished : finished_ | std::views::reverse) {
     if (report::is_about(finished, id)) return finished;
   }
-  return judge_.report(id);
+  return std::nullopt;
 }
 
 std::vector<report::Entry> Reports::entries() {
+  (void)await_past(kPastAwaitedMax);
   const auto others = unshelved();
   auto all = shelf_.entries();
   for (const auto& other : others) {
-    if (std::ranges::find(all, other.id, &report::Entry::id) == all.end()) all.push_back(other);
+    const auto same = std::ranges::find(all, other.id, &report::Entry::id);
+    if (same == all.end()) {
+      if (!shelf_.covers(other)) all.push_back(other);
+    } else if (other.unplanned && other.ended_at.value_or(WallTime::max()) > same->ended_at) {
+      *same = other;  // It has recurred.
+    }
   }
   std::stable_sort(all.begin(), all.end(),
                    [](const auto& a, const auto& b) { return a.started_at > b.started_at; });
@@ -130,7 +171,10 @@ std::vector<report::Entry> Reports::entries() {
 }
 
 Result<report::Report> Reports::find(std::string_view id) {
+  if (!await_past(kPastAwaitedMax))
+    return Error{ErrorCode::unavailable, "the exporter is still reading its recording; try again"};
   auto other = find_unshelved(id);  // First: it may move to the shelf meanwhile.
+  if (other && is_unplanned(*other) && shelf_.lacks(*other)) return std::move(*other);
   if (auto shelved = shelf_.find(id)) return std::move(*shelved);
   if (other) return std::move(*other);
   return Error{ErrorCode::not_found,
@@ -153,10 +197,11 @@ Result<report::Entry> Reports::add_checks(std::string_view id, std::vector<repor
 
 std::string Reports::recording_of(const report::Report& report,
                                   const recording::IsAbandoned& is_abandoned) {
-  if (auto stored = shelf_.replay(report.id); !stored.empty()) return stored;
+  auto stored = shelf_.replay(report.id);
+  if (!stored.empty() && !shelf_.lacks(report)) return stored;
   auto lines = read_thinned(report::replay_window(report), is_abandoned);
   // A replay without its beginning would show other figures than the report.
-  return start_of(lines) <= report.from + seconds{1} ? std::move(lines) : "";
+  return start_of(lines) <= report.from + seconds{1} ? std::move(lines) : std::move(stored);
 }
 
 Result<std::string> Reports::read_recording(const recording::Window& window,
@@ -182,16 +227,20 @@ Result<std::string> Reports::read_recording(const recording::Window& window,
   return lines.empty() ? std::move(recent).value() : lines + *recent;
 }
 
-Status Reports::close_folder(const std::string& dir, WallTime now, const Logger& log) {
+Status Reports::close_folder(const std::string& dir, WallTime now, const Logger& log,
+                             const recording::IsAbandoned& is_abandoned) {
   std::error_code error;
   if (!std::filesystem::exists(dir, error)) return kDone;
   const auto recorder = recorder::Recorder::create({.dir = dir}, log);
   if (!recorder) return recorder.error();
   judge::Judge judge;
-  Reports reports{**recorder, judge, dir, now, log};
+  Reports reports{**recorder, judge, dir, log};
+  if (const auto last = reports.incident_at(now); last && !reports.is_shelved(*last))
+    reports.recall(judge, last->started_at, now, is_abandoned);
+  if (is_abandoned()) return Error{ErrorCode::unavailable, "interrupted"};
   for (const auto& entry : judge.entries()) {
     auto report = judge.report(entry.id);
-    if (!report || reports.shelf_.find(entry.id)) continue;
+    if (!report || !reports.shelf_.lacks(*report)) continue;
     if (!report->closed_at) {
       report::mark_interrupted(*report);
       report->state = report::State::incomplete;

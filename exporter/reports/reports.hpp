@@ -1,5 +1,6 @@
 #pragma once
 
+#include <future>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -17,16 +18,19 @@
 
 namespace faultline::reports {
 
-/// The reports of all faults and runs: the judge has those that go on, the shelf the finished ones.
+/// The reports of all incidents: the judge has those that go on, the shelf the finished ones.
 /// A thread of its own, which starts with the first finished report, stores them.
 class Reports {
  public:
   /// `recorder` and `judge` outlive this. `dir` is that of the recording, or empty: then finished
   /// reports are in memory. The judge, which has seen nothing yet, is shown what an earlier
-  /// exporter recorded until `now`, so that an incident goes on through a restart.
+  /// exporter recorded until `now`, so that an incident goes on through a restart. A thread reads
+  /// that meanwhile.
   Reports(recorder::Recorder& recorder, judge::Judge& judge, const std::string& dir, WallTime now,
           Logger log);
 
+  /// Waits until the earlier recording has been read, and returns whether it has.
+  [[nodiscard]] bool await_past(milliseconds longest) const;
   /// Takes what the judge has finished. Hands over and never waits; the publisher's thread.
   void collect();
 
@@ -48,10 +52,19 @@ class Reports {
 
   /// Stores the reports that are still open in `dir` as interrupted, and removes its recording. The
   /// next exporter then keeps the reports, and continues nothing of the earlier cluster.
-  [[nodiscard]] static Status close_folder(const std::string& dir, WallTime now, const Logger& log);
+  [[nodiscard]] static Status close_folder(
+      const std::string& dir, WallTime now, const Logger& log,
+      const recording::IsAbandoned& is_abandoned = recording::never_abandoned);
 
  private:
-  void recall(WallTime now);
+  Reports(recorder::Recorder& recorder, judge::Judge& judge, const std::string& dir, Logger log);
+
+  /// Returns the current or last incident of the last snapshot that was recorded by `now`.
+  [[nodiscard]] std::optional<IncidentView> incident_at(WallTime now);
+  [[nodiscard]] bool is_shelved(const IncidentView& incident);
+  [[nodiscard]] WallTime recall_from(WallTime now);
+  void recall(judge::Judge& past, WallTime from, WallTime to,
+              const recording::IsAbandoned& is_abandoned);
   /// Those that are not on the shelf yet.
   [[nodiscard]] std::vector<report::Entry> unshelved() const;
   [[nodiscard]] std::optional<report::Report> find_unshelved(std::string_view id) const;
@@ -69,6 +82,8 @@ class Reports {
   mutable std::mutex mutex_;  // Guards finished_; held for copies.
   std::vector<report::Report> finished_;
   poll::Wakeup wakeup_;
+  std::shared_future<void> recalled_;
+  std::jthread recalling_;
   std::jthread thread_;  // Last: the others outlive it.
 };
 

@@ -68,8 +68,24 @@ void Shelf::add(const report::Report& report, std::string_view replay) {
     return other.entry.id == item.entry.id && other.entry.started_at == item.entry.started_at;
   });
   kept_.push_back(std::move(item));
-  remove_old();
+  remove_old(is_unplanned(report));
   store_waiting();
+}
+
+bool Shelf::lacks(const report::Report& report) {
+  if (covers(entry_of(report))) return false;
+  const auto same = find(report.id);
+  return !same || (is_unplanned(report) && report.to > same->to);
+}
+
+bool Shelf::covers(const report::Entry& entry) {
+  if (!entry.unplanned) return false;
+  const std::lock_guard lock(mutex_);
+  load();
+  return std::ranges::any_of(kept_, [&](const Kept& one) {
+    return one.entry.started_at < entry.started_at && entry.started_at < one.to &&
+           entry.ended_at.value_or(WallTime::max()) <= one.to;
+  });
 }
 
 bool Shelf::flush() {
@@ -127,7 +143,7 @@ std::string Shelf::replay(std::string_view id) {
 Shelf::Kept Shelf::kept(const report::Report& report) {
   std::vector<std::string> ids{report.id};
   for (const auto& fault : report.faults) ids.push_back(fault.id);
-  return {entry_of(report), std::move(ids), replay_window(report)};
+  return {entry_of(report), std::move(ids), replay_window(report), report.to};
 }
 
 std::string Shelf::path_of(const report::Entry& entry, std::string_view ending) const {
@@ -196,31 +212,37 @@ void Shelf::load() {
     }
   }
   std::ranges::sort(kept_, {}, [](const Kept& item) { return name_of(item.entry); });
-  remove_old();
+  for (const bool unplanned : {false, true}) remove_old(unplanned);
 }
 
-void Shelf::remove_old() {
+void Shelf::remove_old(bool unplanned) {
+  std::size_t files = 0;
   std::size_t bytes = 0;
   std::size_t replays = 0;
-  for (const auto& item : kept_) bytes += item.bytes.size() + item.replay.size();
-  // Reports that are in their files take no memory, so they stay. So does the newest.
-  for (auto item = kept_.begin(); bytes > kMemoryMax && std::next(item) != kept_.end();) {
+  // The newest of its kind always stays. Reports that are in their files take no memory.
+  for (auto item = kept_.end(); item != kept_.begin();) {
+    --item;
+    if (item->entry.unplanned.has_value() != unplanned) continue;
+    const bool is_in_memory = !item->bytes.empty();
+    files += 1;
+    bytes += item->bytes.size() + item->replay.size();
+    replays += item->replay_size;
+    const bool fits =
+        files <= kFilesMax && replays <= kDiskMax && (!is_in_memory || bytes <= kMemoryMax);
+    if (fits || files == 1) continue;
     if (item->waits) log_->warn("dropping a report that cannot be stored id={}", item->entry.id);
-    bytes -= item->bytes.size() + item->replay.size();
-    item = item->bytes.empty() ? std::next(item) : kept_.erase(item);
-  }
-  for (const auto& item : kept_) replays += item.replay_size;
-  while (kept_.size() > kFilesMax || (replays > kDiskMax && kept_.size() > 1)) {
-    const auto& oldest = kept_.front();
-    const auto remove = [path = path_of(oldest.entry, kEnding),
-                         replay = path_of(oldest.entry, kReplayEnding)] {
+    const auto remove = [path = path_of(item->entry, kEnding),
+                         replay = path_of(item->entry, kReplayEnding)] {
       ::unlink(path.c_str());
       ::unlink(replay.c_str());
       return kDone;
     };
-    if (oldest.bytes.empty()) (void)disk_.post(remove).await(kIoWaitOfAnswer);
-    replays -= oldest.replay_size;
-    kept_.pop_front();
+    if (!is_in_memory) (void)disk_.post(remove).await(kIoWaitOfAnswer);
+    if (is_in_memory) {
+      files -= 1;
+      replays -= item->replay_size;
+    }
+    item = kept_.erase(item);
   }
 }
 

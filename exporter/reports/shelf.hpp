@@ -18,7 +18,8 @@ namespace faultline::reports {
 
 /// Keeps finished reports as compressed JSON, each with the part of the recording that it replays.
 /// With a folder each has two files, and those of earlier starts are there; without one they are in
-/// memory. Those that came first go when there are too many, and a replay goes only with its
+/// memory. Those that came first go when there are too many. Tests and unplanned incidents each
+/// have the limits to themselves, and a replay goes only with its
 /// report. A file of a newer version is never overwritten or removed. Any thread.
 class Shelf {
  public:
@@ -34,6 +35,13 @@ class Shelf {
 
   /// A report that cannot be stored now waits in memory, and is found like the others.
   void add(const report::Report& report, std::string_view replay = {});
+  /// Returns whether `report` tells more than the shelf has. What an earlier exporter has finished
+  /// is never made again from less, but an unplanned incident that has recurred replaces its
+  /// report.
+  [[nodiscard]] bool lacks(const report::Report& report);
+  /// Returns whether `entry` is only the later part of an incident that has a report here. A judge
+  /// that begins in the middle of an incident takes that part for an unplanned one.
+  [[nodiscard]] bool covers(const report::Entry& entry);
   /// Tries again to store the reports that wait. True: none is left.
   bool flush();
   /// By the id of any of its faults, or of its run.
@@ -51,6 +59,7 @@ class Shelf {
     report::Entry entry;
     std::vector<std::string> ids;
     recording::Window window;
+    WallTime to;
     std::string bytes = {};  ///< Empty: it is in its file, as is the replay.
     std::string replay = {};
     std::size_t replay_size = 0;
@@ -63,7 +72,7 @@ class Shelf {
   [[nodiscard]] Status store(Kept& item);
   /// Reads what earlier starts have left; once.
   void load();
-  void remove_old();
+  void remove_old(bool unplanned);
 
   const std::string folder_;
   const Logger log_;

@@ -83,7 +83,11 @@ Finding reads_fresh(std::int64_t most, const Report& report, const Evidence& evi
 Finding within(const char* name, std::chrono::seconds limit, milliseconds time, bool happened,
                const std::string& what, const std::string& since) {
   Finding finding{{name, limit.count(), {}, {}, ""}, time > limit};
-  if (happened) finding.expectation.actual = in_seconds(time);
+  if (happened) {
+    finding.expectation.actual = in_seconds(time);
+    // Readers round `actual` for their own texts, which must agree with this one.
+    time = milliseconds{std::llround(1'000 * in_seconds(time))};
+  }
   const bool has_time = happened || finding.broken;
   finding.expectation.sentence = (happened ? "" : "not ") + what + " " +
                                  (has_time ? duration(time) + since : "yet") +

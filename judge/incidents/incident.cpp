@@ -58,7 +58,7 @@ std::string Incident::id() const {
 }
 
 bool Incident::has(std::string_view id) const {
-  return std::ranges::contains(runs, id, id_of) ||
+  return id == this->id() || std::ranges::contains(runs, id, id_of) ||
          std::ranges::contains(faults, FaultId{std::string{id}}, &FaultView::id);
 }
 
@@ -90,6 +90,22 @@ std::vector<WallTime> Incident::changes() const {
   return times;
 }
 
+void Incident::update_checks(const ClusterSnapshot& snapshot) {
+  for (auto& kept : runs) {
+    const auto listed = std::ranges::find(snapshot.experiments, id_of(kept), id_of);
+    if (listed == snapshot.experiments.end()) {
+      give_up_on(kept.checks);
+    } else if (!has_check(kept.checks, YesNo::no)) {  // chaosd forgets results when it restarts.
+      kept.checks = listed->checks;
+    }
+  }
+}
+
+bool Incident::awaits_checks() const {
+  return std::ranges::any_of(runs,
+                             [](const auto& run) { return has_check(run.checks, YesNo::open); });
+}
+
 void Incident::update(const ClusterSnapshot& snapshot, JudgeTime now) {
   for (auto& kept : faults) {
     const auto listed = std::ranges::find(snapshot.faults, kept.id, &FaultView::id);
@@ -112,6 +128,7 @@ void Incident::update(const ClusterSnapshot& snapshot, JudgeTime now) {
     }
     ExperimentView run = *listed;
     run.started_at = kept.started_at;
+    run.checks = kept.checks;
     const auto seen = is_over(kept) ? kept.ended_at : std::nullopt;
     run.ended_at = end_of(run.ended_at, seen, kept.started_at.value_or(now.at), now);
     kept = std::move(run);

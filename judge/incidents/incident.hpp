@@ -30,10 +30,10 @@ struct Incident {
   std::vector<ExperimentView> runs = {};
   WallTime started_at = {};  ///< The first fault's start, or the run's if trouble came earlier.
 
-  [[nodiscard]] bool has_report() const { return !faults.empty() || !runs.empty(); }
+  [[nodiscard]] bool is_planned() const { return !faults.empty() || !runs.empty(); }
   /// Returns the id of the first run ("e-3.1"), else of the first fault, else "i-" and the start.
   [[nodiscard]] std::string id() const;
-  /// Returns whether the incident has a fault or a run with this id.
+  /// Returns whether this is the id of the incident, or of one of its faults or runs.
   [[nodiscard]] bool has(std::string_view id) const;
   /// Returns when the last fault or run ended, or nothing while one goes on.
   [[nodiscard]] std::optional<WallTime> ended_at() const;
@@ -45,6 +45,9 @@ struct Incident {
   /// Updates the faults and runs from what chaosd lists. An open fault that is no longer listed
   /// ends at its deadline, and such a run ends now. Both keep their state.
   void update(const ClusterSnapshot& snapshot, JudgeTime now);
+  /// Takes the results of the runs' checks. Those of a run that is no longer listed cannot tell.
+  void update_checks(const ClusterSnapshot& snapshot);
+  [[nodiscard]] bool awaits_checks() const;
 };
 
 [[nodiscard]] std::string id_of(const ExperimentView& run);

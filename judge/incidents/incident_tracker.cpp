@@ -76,9 +76,21 @@ std::string doubt_about(const FaultView& fault, const Incident& incident, bool w
          "a connection nor failed a write";
 }
 
+std::vector<report::Check> checks_of(const ExperimentView& run) {
+  std::vector<report::Check> all;
+  for (const auto& one : run.checks.value_or(std::vector<RunCheck>{})) {
+    const char* const sentence = one.state == YesNo::open ? "it has not reported yet"
+                                 : one.state == YesNo::cannot_tell
+                                     ? "it has reported no result"
+                                     : "the details are in the output of faultline run";
+    all.push_back({one.name, one.kind, one.state, sentence, "", one.spans, one.longest_gap});
+  }
+  return all;
+}
+
 /// Returns the cluster as it was at `sample`. `nodes` may be from a moment later.
 report::Layout layout_of(const Sample& sample, const std::vector<NodeView>& nodes) {
-  report::Layout layout{{}, sample.losses};
+  report::Layout layout{{}, sample.losses, "", sample.replicas_min, sample.replicas_max};
   for (const auto& node : nodes) {
     if (is_member(node))
       layout.nodes.push_back({node.id, node.locality, node.ranges, !sample.gone.contains(node.id)});
@@ -92,7 +104,7 @@ IncidentTracker::IncidentTracker(Incident incident, const std::deque<SampleWithE
                                  const std::vector<NodeView>& nodes)
     : incident_(std::move(incident)),
       coverage_(incident_.started_at),
-      write_check_(incident_.has_report()) {
+      write_check_(incident_.is_planned()) {
   const WallTime started = incident_.started_at;
   window_.from = window_.to = std::max(started - kBefore, recent.front().sample.at);
   // `first` gives the state at the window's start. Its load and events are older, so are skipped.
@@ -105,7 +117,7 @@ IncidentTracker::IncidentTracker(Incident incident, const std::deque<SampleWithE
   }
   // An application's load may drop at any time, so without a fault only the probe has a baseline.
   const bool by_probe = !earlier.empty() && earlier.back()->load->source == ClientSource::probe;
-  if (incident_.has_report() || by_probe) baseline_ = baseline_of(earlier);
+  if (incident_.is_planned() || by_probe) baseline_ = baseline_of(earlier);
   Sample oldest = first->sample;
   oldest.load.reset();
   add(oldest, nodes);
@@ -124,19 +136,28 @@ void IncidentTracker::add(const Sample& sample, const std::vector<NodeView>& nod
   auto stale = consistency_.add(before(), sample, incident_.started_at, is_open());
   if (stale) story_.append(std::move(*stale));
   last_ = sample;
-  if (!is_open() && write_check_.is_done(window_.to, sample.at)) close(sample.at);
+  if (!is_open() && write_check_.is_done(window_.to, sample.at) && !incident_.awaits_checks())
+    close(sample.at);
 }
 
 void IncidentTracker::add(const report::Event& event) {
-  if (!is_open() || !incident_.has_report()) return;
+  if (!is_open()) return;
   if (++events_seen_ <= static_cast<std::int64_t>(kEventsMax)) events_.push_back(event);
 }
 
-void IncidentTracker::interrupt(WallTime at) {
-  if (is_open()) {
-    window_.end(std::max({at, incident_.started_at, window_.to}),
-                "another fault began before everything had healed");
-  }
+void IncidentTracker::interrupt(WallTime at, const std::string& why) {
+  if (is_open()) window_.end(std::max({at, incident_.started_at, window_.to}), why);
+}
+
+void IncidentTracker::abandon(const std::string& why) {
+  interrupt(window_.to, why);
+  if (!is_closed()) close(window_.to);
+}
+
+bool IncidentTracker::recurs_in(const Sample& sample) const {
+  const auto is_gone = [&](const auto& node) { return sample.gone.contains(node.first); };
+  return other_causes_.nodes().empty() ? sample.gone.empty()
+                                       : std::ranges::any_of(other_causes_.nodes(), is_gone);
 }
 
 bool IncidentTracker::has_findings() const {
@@ -150,7 +171,7 @@ bool IncidentTracker::has_findings() const {
 
 void IncidentTracker::measure(const Sample& sample, const std::vector<NodeView>& nodes) {
   const WallTime started = incident_.started_at;
-  const bool begun = sample.at > started || (sample.at == started && !incident_.has_report());
+  const bool begun = sample.at > started || (sample.at == started && !incident_.is_planned());
   const bool after_gap = begun && coverage_.add(before(), sample, incident_);
   damaged_ |= sample.damaged;
   if (sample.cluster.nodes > 0) cluster_ = sample.cluster;
@@ -161,10 +182,8 @@ void IncidentTracker::measure(const Sample& sample, const std::vector<NodeView>&
   const bool has_clients = sample.load && (sample.load->source == ClientSource::probe ||
                                            baseline_.total || clients_->is_below());
   if (has_clients) source_ = sample.load->source;
-  if (incident_.has_report()) {
-    charts_.add(sample, after_gap || (last_ && sample.at - last_->at > kGap));
-    if (sample.load) charts_.add(*clients_);
-  }
+  charts_.add(sample, after_gap || (last_ && sample.at - last_->at > kGap));
+  if (sample.load) charts_.add(*clients_);
   if (!begun) {
     at_start_ = sample;
     downtime_.add_earlier(sample);
@@ -183,7 +202,8 @@ void IncidentTracker::measure(const Sample& sample, const std::vector<NodeView>&
     dips_.add(*row);
     phases_.add(*row, incident_);
     const auto ended = incident_.ended_at();
-    node_meter_.add(*sample.load, !ended || row->at <= *ended);
+    node_meter_.add(*sample.load,
+                    incident_.is_planned() ? !ended || row->at <= *ended : !sample.gone.empty());
   }
   measure_faults(sample, row, after_gap, nodes);
   tell(sample, nodes);
@@ -210,12 +230,11 @@ void IncidentTracker::tell(const Sample& sample, const std::vector<NodeView>& no
   story_.add_faults(incident_, sample.at, nodes);
   story_.add_shutdowns(incident_, sample.at, nodes);
   story_.add_unseen(coverage_.unseen());
-  if (incident_.faults.empty() && incident_.has_report()) return;
-  if (incident_.has_report()) {
-    for (auto& line : other_causes_.add(before(), sample, incident_)) {
-      story_.append(std::move(line));
-    }
+  if (incident_.faults.empty() && incident_.is_planned()) return;
+  for (auto& line : other_causes_.add(before(), sample, incident_)) {
+    if (incident_.is_planned()) story_.append(std::move(line));
   }
+  if (!incident_.is_planned()) absences_.add(sample);
   const bool has_row = clients_ && clients_->at > incident_.started_at;
   story_.add(sample, effect_, has_row ? &*clients_ : nullptr, nodes);
   if (has_row) story_.add_slowness(*clients_, baseline_, incident_);
@@ -257,6 +276,7 @@ void IncidentTracker::close(WallTime at) {
   coverage_.finish(window_.to, window_.well_since.value_or(window_.to), source_);
   outages_ = downtime_.result(coverage_.unseen());
   write_check_.finish(incident_.started_at, window_.to, coverage_);
+  if (!incident_.is_planned()) return;  // It may go on, and no line of its story may then be gone.
   story_.add_unseen(coverage_.unseen());
   const auto& writes = write_check_.writes();
   if (writes && writes->read_back == true && writes->lost == 0 && writes->acknowledged > 0) {
@@ -299,7 +319,19 @@ report::Fault IncidentTracker::fault_of(const FaultView& view) const {
           score,
           view.simulated,
           is_open() ? "" : doubt_about(view, incident_, partly || own.was_shown),
-          view.hits};
+          view.hits,
+          {},
+          view.active_at,
+          view.peers,
+          view.parameters};
+}
+
+report::Run IncidentTracker::run_of(const ExperimentView& run) const {
+  const auto stage = is_closed()    ? report::Stage::judged
+                     : !is_open()   ? report::Stage::checking
+                     : run.ended_at ? report::Stage::healing
+                                    : report::Stage::running;
+  return {run.id, run.name, run.run, run.state, run.reason, stage};
 }
 
 report::Report IncidentTracker::figures(const ExperimentView* run) const {
@@ -307,14 +339,16 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
   report::Report all;
   all.id = run != nullptr ? id_of(*run) : incident_.id();
   all.state = is_closed() ? window_.state : report::State::running;
-  all.reason = is_open() || is_closed() ? window_.reason : "verifying the test writes";
+  all.reason = is_open() || is_closed()    ? window_.reason
+               : incident_.awaits_checks() ? "waiting for your checks"
+                                           : "verifying the test writes";
   all.cluster = cluster_;
   all.from = window_.from;
   all.to = std::max(window_.to, window_.from);
   all.started_at = started;
   if (!is_open()) all.healed_at = window_.well_since;
   all.closed_at = closed_at_;
-  if (run != nullptr) all.experiment = {run->id, run->name, run->run, run->state, run->reason};
+  if (run != nullptr) all.experiment = run_of(*run);
   auto& others = all.layout.emplace().other_causes = other_causes_.words();
   for (const auto& fault : incident_.faults) {
     all.faults.push_back(fault_of(fault));
@@ -357,7 +391,7 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
   all.story = story_.lines();
   const auto of_rules = run != nullptr ? expected_alerts_.notes_on(*run, cluster_) : "";
   all.alerts = alerts_.findings(outages_, !is_open(), of_rules);
-  if (!incident_.faults.empty()) all.phases = phases_.of(all, effect_);
+  if (!incident_.faults.empty() || !incident_.is_planned()) all.phases = phases_.of(all, effect_);
   const auto any_end = incident_.faults_ended_at();
   const auto own_end = run != nullptr ? last_end_of(*run, incident_) : std::nullopt;
   const bool overlapped = any_end && own_end && own_end < std::ranges::max(incident_.changes());
@@ -367,6 +401,7 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
       {coverage_, window_, dip, last_end, last_end != incident_.ended_at(), effect_, outages_,
        rebuild_.result_for(incident_, run),
        run != nullptr ? expected_alerts_.findings_of(*run) : std::vector<Finding>{}});
+  if (run != nullptr) report::add_checks(all, checks_of(*run));
   write_title(all, {incident_, run, other_causes_, place_}, effect_, outages_);
   all.summary += rebuild_.summary(started);
   return all;
@@ -378,7 +413,7 @@ IncidentView IncidentTracker::view() const {
   if (all.downtime) all.downtime->tables.clear();
   return {
       all.id,
-      incident_.has_report(),
+      true,
       all.started_at,
       window_.well_since,
       closed_at_,
@@ -404,7 +439,8 @@ IncidentView IncidentTracker::view() const {
       std::move(all.alerts),
       std::move(all.downtime),
       std::move(note),
-      expected_alerts_.progress()};
+      expected_alerts_.progress(),
+      incident_.is_planned() ? std::nullopt : std::optional{true}};
 }
 
 std::vector<std::string> IncidentTracker::notes() const {
@@ -435,7 +471,7 @@ std::vector<const ExperimentView*> IncidentTracker::runs() const {
   std::vector<const ExperimentView*> all;
   all.reserve(incident_.runs.size());
   for (const auto& run : incident_.runs) all.push_back(&run);
-  if (all.empty() && incident_.has_report()) all.push_back(nullptr);
+  if (all.empty()) all.push_back(nullptr);
   return all;
 }
 
@@ -463,8 +499,10 @@ report::Report IncidentTracker::report(const ExperimentView* run) const {
   all.events = events_;
   std::ranges::stable_sort(all.events, {}, &report::Event::at);
   all.notes = notes();
-  all.layout =
-      report::Layout{layout_.nodes, layout_.losses, all.layout.value_or(layout_).other_causes};
+  auto others = all.layout.value_or(layout_).other_causes;
+  all.layout.emplace(layout_).other_causes = std::move(others);
+  if (run != nullptr && all.experiment) all.experiment->scenario = run->scenario;
+  if (!incident_.is_planned()) all.absences = absences_.of(other_causes_);
   for (auto& node : all.layout->nodes) {
     if (other_causes_.includes(node.node_id)) node.failed = true;
   }

@@ -9,6 +9,7 @@
 #include "common/report/formats.hpp"
 #include "judge/alerts/alert_expectations.hpp"
 #include "judge/alerts/alert_story.hpp"
+#include "judge/incidents/absences.hpp"
 #include "judge/incidents/consistency.hpp"
 #include "judge/incidents/downtime.hpp"
 #include "judge/incidents/effect.hpp"
@@ -27,7 +28,8 @@ struct SampleWithEvents {
   std::vector<report::Event> events = {};
 };
 
-/// Follows one incident until it has healed and the probe has read back its writes.
+/// Follows one incident until it has healed, the probe has read back its writes, and the checks of
+/// its runs have reported.
 class IncidentTracker {
  public:
   /// Starts by replaying `recent`, the latest samples, which may begin long before the incident.
@@ -37,8 +39,15 @@ class IncidentTracker {
 
   void add(const Sample& sample, const std::vector<NodeView>& nodes);
   void add(const report::Event& event);
-  /// Ends the report's window early, because another incident begins at `at`.
-  void interrupt(WallTime at);
+  /// Ends the report's window early, at `at`.
+  void interrupt(WallTime at, const std::string& why);
+  /// Closes the incident at once, because no more samples will come.
+  void abandon(const std::string& why);
+  /// Makes the window go on although the cluster has healed, or end as usual again.
+  void keep_open(bool stays_open) { window_.stays_open = stays_open; }
+  [[nodiscard]] bool has_healed() const { return window_.well_since.has_value(); }
+  /// Returns whether the failure in `sample` is that of this unplanned incident again.
+  [[nodiscard]] bool recurs_in(const Sample& sample) const;
 
   [[nodiscard]] Incident& incident() { return incident_; }
   [[nodiscard]] const Incident& incident() const { return incident_; }
@@ -80,6 +89,7 @@ class IncidentTracker {
   /// Returns the report without its long lists. `run` is null if there is no run.
   [[nodiscard]] report::Report figures(const ExperimentView* run) const;
   [[nodiscard]] report::Report report(const ExperimentView* run) const;
+  [[nodiscard]] report::Run run_of(const ExperimentView& run) const;
   [[nodiscard]] report::Fault fault_of(const FaultView& view) const;
   [[nodiscard]] std::vector<std::string> notes() const;
 
@@ -106,6 +116,7 @@ class IncidentTracker {
   Phases phases_;
   RebuildStory rebuild_;
   OtherCauses other_causes_;
+  Absences absences_;
   AlertStory alerts_{incident_.started_at};
   AlertExpectations expected_alerts_;
   std::string place_;  ///< See `Causes::place`.

@@ -21,6 +21,7 @@ class OtherCauses {
   /// Describes the causes, such as "n1 was paused". Returns an empty string if there are none.
   [[nodiscard]] std::string words() const;
   [[nodiscard]] bool includes(NodeId node) const { return nodes_.contains(node); }
+  [[nodiscard]] const std::map<NodeId, NodeCode>& nodes() const { return nodes_; }
   /// Returns when the first cause began.
   [[nodiscard]] std::optional<WallTime> since() const { return since_; }
 

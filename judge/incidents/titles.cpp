@@ -85,7 +85,7 @@ FaultGroup faults_in(const Causes& causes, bool beside) {
 /// Returns the start of a title: "Killing n2 and pausing n1", "Killing n2 while n1 was paused".
 std::string cause_of(const Causes& causes) {
   const Incident& incident = causes.incident;
-  if (!incident.has_report()) return "An unplanned failure";
+  if (!incident.is_planned()) return "An unplanned failure";
   if (incident.faults.empty()) return "Scenario " + incident.runs.front().name;
   const auto beside = faults_in(causes, true);
   std::string text = faults_as_cause(faults_in(causes, false), beside.empty() ? causes.place : "");
@@ -100,6 +100,7 @@ std::string cause_of(const Causes& causes) {
 }
 
 std::string other_causes_sentence(const Causes& causes) {
+  if (!causes.incident.is_planned()) return sentence(causes.others.words());
   std::string text;
   if (const auto beside = faults_in(causes, true); !beside.empty()) {
     const auto which = beside.size() == 1 ? "the " + report::describe(*beside.front())
@@ -279,7 +280,7 @@ void write_title(Report& report, const Causes& causes, const Effect& effect,
        probe_limit_sentence(report, effect, outages), loss_sentence(report)});
   if (report.state == report::State::running) {
     report.title = cause_of(causes) + ": in progress";
-  } else if (incident.faults.empty() && incident.has_report()) {
+  } else if (incident.faults.empty() && incident.is_planned()) {
     const auto& run = incident.runs.front();
     report.title = cause_of(causes) + " injected no fault";
     report.summary = run.reason.empty() ? "Its state is " + run.state + "." : run.reason + ".";

@@ -25,7 +25,7 @@ std::string still_open(const std::vector<FaultView>& faults, WallTime at) {
 
 }  // namespace
 
-std::string trouble_of(const Sample& sample, bool clients_below) {
+std::string trouble_of(const Sample& sample, bool clients_below, bool is_planned) {
   if (sample.without_quorum > 0)
     return ranges_have(*sample.without_quorum, sample.at_least) + " no quorum";
   if (sample.tables_silent() > 0)
@@ -36,10 +36,10 @@ std::string trouble_of(const Sample& sample, bool clients_below) {
     return count(*sample.underreplicated, "range is", "ranges are") + " under-replicated";
   }
   if (sample.catch_up.state == CatchUpState::behind) return sample.catch_up.sentence;
-  if (sample.not_live > 0) {
-    return count(sample.not_live, "node is", "nodes are") + " suspect, draining or dead";
-  }
-  return "";
+  const auto not_live = sample.not_live - (is_planned ? 0 : std::ssize(sample.replaced));
+  if (not_live > 0) return count(not_live, "node is", "nodes are") + " suspect, draining or dead";
+  const bool none_responds = !sample.gone.empty() && sample.responding.empty();
+  return none_responds && !is_planned ? "no node responds" : "";
 }
 
 std::string why_not_healed(const Sample& sample, const ClusterSnapshot& snapshot) {
@@ -64,11 +64,13 @@ void Window::check_end(const Sample& sample, const Incident& incident) {
   if (!ended) return;
   const bool stays_well = well_since && !sample.set_back && sample.at - to < kWellFor / 2 &&
                           sample.is_at_its_best() && !sample.catch_up.is_awaited() &&
-                          trouble_of(sample, false).empty();
-  if (stays_well && !awaits_alerts && sample.at > *well_since + kWellFor) {
+                          trouble_of(sample, false, incident.is_planned()).empty();
+  if (stays_well && !awaits_alerts && !stays_open && sample.at > *well_since + kWellFor) {
     end(std::max(to, *well_since + kWellFor), "");
-  } else if (incident.has_report() && sample.at > *ended + kLimit) {
+  } else if (incident.is_planned() && sample.at > *ended + kLimit) {
     end(*ended + kLimit, "not healed 10 minutes after the last fault ended");
+  } else if (sample.at > *ended + kUnplannedLimit) {
+    end(to, "not healed after a day");
   }
 }
 
@@ -78,11 +80,11 @@ void Window::add(const Sample& sample, const Incident& incident, bool clients_be
   to = sample.at;
   const auto ended = incident.ended_at();
   const bool is_over = ended && sample.at >= *ended;
-  reason = trouble_of(sample, clients_below);
+  reason = trouble_of(sample, clients_below, incident.is_planned());
   if (!reason.empty() && is_over) wrong_at = sample.at;
   if (reason.empty()) reason = sample.catch_up.sentence;
   if (reason.empty() && !sample.is_at_its_best() &&
-      (incident.has_report() || !sample.without_quorum)) {
+      (incident.is_planned() || !sample.without_quorum)) {
     reason = "the exporter does not report the cluster as available";
   }
   if (!reason.empty() || after_gap) well_but_open.clear();
@@ -97,7 +99,7 @@ void Window::add(const Sample& sample, const Incident& incident, bool clients_be
   if (!well_since) well_since = *std::ranges::lower_bound(well_but_open, *ended);
   reason = awaits_alerts ? "healed; waiting for Prometheus alerts"
                          : "healed just now; waiting 10 s to be sure";
-  if (!awaits_alerts && sample.at - *well_since >= kWellFor) end(sample.at, "");
+  if (!awaits_alerts && !stays_open && sample.at - *well_since >= kWellFor) end(sample.at, "");
 }
 
 void Window::end(WallTime at, const std::string& why) {

@@ -14,8 +14,15 @@ inline constexpr std::chrono::seconds kBefore{30};  ///< A report starts this lo
 /// A report ends this long after its last fault at the latest, even if the cluster has not healed.
 inline constexpr std::chrono::minutes kLimit{10};
 
-/// Returns what is known to be wrong, or an empty string if nothing is.
-[[nodiscard]] std::string trouble_of(const Sample& sample, bool clients_below);
+/// The report of an unplanned incident ends after this time, and the next one begins.
+inline constexpr std::chrono::hours kUnplannedLimit{24};
+/// An unplanned incident goes on if one of its nodes fails again within this time of its end.
+inline constexpr std::chrono::minutes kFlapsWithin{2};
+
+/// Returns what is known to be wrong, or an empty string if nothing is. A test waits for its nodes
+/// to return, but an unplanned incident is also over when they have been replaced.
+[[nodiscard]] std::string trouble_of(const Sample& sample, bool clients_below,
+                                     bool is_planned = true);
 
 /// Returns why the cluster does not count as healed in this sample, or an empty string if it does.
 [[nodiscard]] std::string why_not_healed(const Sample& sample, const ClusterSnapshot& snapshot);
@@ -34,6 +41,7 @@ struct Window {
   /// The times of the last healthy samples, even with a fault open: a fault's end is reported late.
   std::deque<WallTime> well_but_open = {};
   bool awaits_alerts = false;  ///< The window stays open although the cluster may have healed.
+  bool stays_open = false;     ///< Only a limit ends it.
 
   [[nodiscard]] bool is_open() const { return state == report::State::running; }
   /// Ends the window if `sample` comes too long after the last fault, or after all was well.

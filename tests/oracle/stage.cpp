@@ -152,7 +152,7 @@ void Stage::start_exporter() {
                              history_.expect ? &table_ : nullptr, keep, reservations_});
   exporter_->reservations().synchronize();
   if (!history_.records_to_disk) recorded_from_ = published_.size();
-  if (history_.expect) judge::read_into(exporter_->judge(), judge::lines_of(recording()));
+  judge::read_into(exporter_->judge(), judge::lines_of(recording()));
 }
 
 void Stage::open_fault(const Happening& happening) {

@@ -41,6 +41,7 @@ class ReportsTest : public testing::Test {
   }
 
   void run(recorder::Recorder& recorder, judge::Judge& judge, Reports& reports, int until) {
+    ASSERT_TRUE(reports.await_past(std::chrono::minutes{10}));
     for (; second_ <= until; ++second_) {
       snapshot_.at = at(second_);
       ++snapshot_.seq;
@@ -167,6 +168,40 @@ TEST_F(ReportsTest, AReportKeepsItsWholeReplayWhenTheRecorderHasForgottenIt) {
     Reports reports{*recorder, judge, dir, at(second_), make_logger("test")};
     check(reports);
   }
+}
+
+TEST_F(ReportsTest, AFailureThatRecursHasOneReportThroughRestartsAndManyTests) {
+  const auto live_with_failures = [&](int failures) {
+    const auto recorder = make_recorder(folder_);
+    judge::Judge judge;
+    Reports reports{*recorder, judge, folder_, at(second_), make_logger("test")};
+    for (int left = failures; left > 0; --left) {
+      run(*recorder, judge, reports, second_ + 10);
+      snapshot_.verdict.state = VerdictState::unavailable;
+      snapshot_.ranges_unavailable = 3;
+      run(*recorder, judge, reports, second_ + 10);
+      snapshot_.verdict.state = VerdictState::available;
+      snapshot_.ranges_unavailable = 0;
+      run(*recorder, judge, reports, second_ + 20);
+    }
+    return reports.entries();
+  };
+  const auto first = live_with_failures(2);
+  ASSERT_EQ(first.size(), 1);
+  ASSERT_EQ(live_with_failures(1).size(), 1);
+  Shelf shelf{folder_ + "/reports", make_logger("test")};
+  EXPECT_EQ(shelf.find(first[0].id).value_or(report::Report{}).healed_at, at(second_ - 21));
+
+  Shelf in_memory{"", make_logger("test")};
+  in_memory.add(shelf.find(first[0].id).value_or(report::Report{}));
+  report::Report test;
+  test.faults.emplace_back();
+  for (std::size_t i = 0; i <= Shelf::kFilesMax; ++i) {
+    test.id = "f-" + std::to_string(i);
+    in_memory.add(test);
+  }
+  EXPECT_TRUE(in_memory.find(first[0].id));
+  EXPECT_FALSE(in_memory.find("f-0"));
 }
 
 TEST_F(ReportsTest, AReportOfAnEarlierReleaseGetsNoHalfReplay) {

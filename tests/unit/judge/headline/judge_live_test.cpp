@@ -275,14 +275,14 @@ TEST(Story, LinesAreOnlyAppended) {
                           "Test writes succeed again", "No acknowledged test write was lost"));
 }
 
-TEST(Story, TroubleWithoutAFaultHasOneButNoReport) {
+TEST(Story, TroubleWithoutAFaultHasOneAndAReport) {
   Script script;
   script.run(0);
   set_down(script, 2, true);
   script.verdict = "degraded";
   EXPECT_THAT(sentences_of(script.run(10)), ElementsAre("n2 is down"));
-  EXPECT_FALSE(incident_of(script).has_report);
-  EXPECT_FALSE(make_report(script.text));
+  EXPECT_EQ(incident_of(script).unplanned, true);
+  EXPECT_EQ(make_report(script.text)->id, incident_of(script).id);
 }
 
 TEST(Story, ARegionIsCalledByItsName) {

@@ -52,6 +52,31 @@ TEST_F(RunOfOnePause, PassesWhenAllWasSeenAndNotBefore) {
   EXPECT_THAT(report.summary, HasSubstr("None of 1,800 acknowledged test writes was lost"));
 }
 
+TEST_F(RunOfOnePause, HasNoResultUntilItsChecksHaveReported) {
+  script.experiments[0]["checks"] = {
+      {{"name", "money"}, {"kind", "sql"}, {"state", "open"}, {"spans", nlohmann::json::array()}}};
+  const auto stage = [&](int second) {
+    return until(second).experiment.value_or(report::Run{}).stage;
+  };
+  EXPECT_EQ(stage(20), report::Stage::running);
+  end();
+  EXPECT_EQ(stage(25), report::Stage::healing);
+  EXPECT_EQ(stage(200), report::Stage::checking);
+  const Script waiting = script;
+  for (const auto& [said, result] : {std::pair{"passed", YesNo::yes},
+                                     {"failed", YesNo::no},
+                                     {"cannot_tell", kUnsure},
+                                     {"", kUnsure}}) {
+    script = waiting;
+    script.experiments[0]["checks"][0]["state"] = said;
+    if (*said == '\0') script.experiments.clear();  // chaosd has gone.
+    EXPECT_EQ(stage(202), report::Stage::judged) << said;
+    EXPECT_EQ(until(202).result, result) << said;
+    EXPECT_EQ(judged(script.text).back().judgement.incident.value_or(IncidentView{}).result,
+              result);
+  }
+}
+
 TEST_F(RunOfOnePause, TheLiveNumbersAreThoseOfTheReport) {
   script.nodes[0].errors = 9;
   set_lost(script, 3);
