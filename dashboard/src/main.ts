@@ -23,7 +23,9 @@ async function live(): Promise<void> {
   if (!target) throw new Error('index.html has no #app');
   if (!(await isSharedCopy(target))) return;
   // The style sheet does not name the font, because a report carries it and may load no file.
-  document.fonts.add(new FontFace('Inter', `url("${font}")`, { weight: '100 900', display: 'swap' }));
+  document.fonts.add(
+    new FontFace('Inter', `url("${font}")`, { weight: '100 900', display: 'swap' }),
+  );
   const desk = new Desk(new ChaosApi(), new ExporterApi());
   takeToken();
   // A link that differs only in its fragment does not load the page again.
@@ -59,6 +61,9 @@ function inReport(packed: string, startedAt: number): void {
   const bytes = Uint8Array.from(atob(packed), (byte) => byte.charCodeAt(0));
   const opened = desk.replay.openFile(new File([bytes], 'recording.gz'));
   void opened.then(() => (desk.replay.earliest = desk.replay.playFrom(startedAt)));
+  // The link to the replay is at the end of the report's first screen.
+  history.scrollRestoration = 'manual';
+  scrollTo(0, 0);
   document.body.replaceChildren();
   mount(App, { target: document.body, props: { desk, feed: null } });
 }

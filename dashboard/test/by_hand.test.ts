@@ -1,18 +1,17 @@
 import { expect, test } from 'vitest';
-import type { FaultRecord } from '../src/api/chaos_types';
-import type { Report, ReportEntry } from '../src/api/exporter_api';
+import type { Report, ReportedFault, ReportEntry } from '../src/api/exporter_api';
 import { draftOf } from '../src/state/scenario_draft';
 import { expectationsOf, seriesOf, stepsOf } from '../src/view/by_hand';
 import { deskWith, healthySnapshot, json } from './fixtures';
 
-function fault(kind: string, id: number, fromS: number, toS: number, more = {}): FaultRecord {
+function fault(kind: string, id: number, fromS: number, toS: number, more = {}): ReportedFault {
   const times = {
-    created_at_ms: fromS * 1_000,
+    started_at_ms: fromS * 1_000,
     active_at_ms: fromS * 1_000,
     ended_at_ms: toS * 1_000,
-    expires_at_ms: (fromS + 300) * 1_000,
+    planned_end_ms: (fromS + 300) * 1_000,
   };
-  return { kind, node_id: id, target: `db${id}`, ...times, ...more } as FaultRecord;
+  return { kind, node_id: id, target: `db${id}`, ...times, ...more } as ReportedFault;
 }
 
 const seen: Report = {
@@ -22,13 +21,7 @@ const seen: Report = {
   times: { clients_back_ms: 6_000 },
   ranges: { without_quorum_max: 0 },
   writes: { acknowledged: 9, lost: 0, read_back: true },
-  faults: [
-    {
-      id: 'f-1',
-      planned_end_ms: 300_000,
-      ended_at_ms: 20_000,
-    },
-  ],
+  faults: [fault('kill', 1, 0, 20, { id: 'f-1' })],
 };
 
 test('faults keep their order, their overlap, their parameters and the time that they lasted', () => {
@@ -38,7 +31,7 @@ test('faults keep their order, their overlap, their parameters and the time that
     fault('stop', 1, 0, 20, { parameters: { grace_s: 30 } }),
     fault('net.latency', 2, 8, 40, { parameters }),
     fault('net.latency', 3, 8, 40, { parameters }),
-    fault('kill', 2, 50, 51, { active_at_ms: null }),
+    fault('kill', 2, 50, 51, { active_at_ms: undefined }),
   ];
   expect(stepsOf(faults, healthySnapshot())).toEqual([
     {
@@ -98,7 +91,6 @@ test('a fault without an effect is left out, with a note', async () => {
   };
   const answers: Record<string, unknown> = {
     'reports/r-1': { ...seen, faults: [...seen.faults, idle] },
-    'faults/f-1': fault('kill', 1, 0, 20),
     'experiment-plans': { steps: [] },
   };
   const fetcher = async (url: string) =>

@@ -9,7 +9,6 @@ import type {
   ExperimentRecord,
   ExperimentStep,
   FaultKind,
-  FaultRecord,
   FaultRequest,
   Lesson,
   LessonOrder,
@@ -25,7 +24,7 @@ export type FaultOrder = FaultRequest & Acceptance;
 export type StepOrder = ExperimentStep;
 
 /** The calls that change nothing. */
-export type ChaosReader = Pick<ChaosApi, 'capabilities' | 'fault' | 'experiment' | 'experiments' | 'lesson'>;
+export type ChaosReader = Pick<ChaosApi, 'capabilities' | 'experiment' | 'experiments' | 'lesson'>;
 
 /** What a user is asked to accept, with the hash of its plan. */
 export interface Risk {
@@ -72,15 +71,14 @@ export class ChaosApi {
 
   /** Unless it `waits`, the plan comes at once and may still be `checking`. */
   plan(order: FaultOrder, waits: boolean): Promise<Outcome<Plan>> {
-    return this.#call(planned(waits ? 'plans' : 'plans?wait=false', order), json(hasList('targets')));
+    return this.#call(
+      planned(waits ? 'plans' : 'plans?wait=false', order),
+      json(hasList('targets')),
+    );
   }
 
   inject(order: FaultOrder): Promise<Outcome<unknown>> {
     return this.#call(planned('faults', order));
-  }
-
-  fault(id: string): Promise<Outcome<FaultRecord>> {
-    return this.#call({ url: `${kRoot}/faults/${encodeURIComponent(id)}` }, json());
   }
 
   undo(faultId: string): Promise<Outcome<unknown>> {

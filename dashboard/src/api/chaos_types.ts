@@ -51,10 +51,6 @@ export type ExperimentState =
   'scheduled' | 'running' | 'stopping' | 'done' | 'stopped' | 'aborted' | 'refused';
 export type ExperimentRecord = Experiment & {
   /**
-   * The request. Null: not readable by this version of chaosd.
-   */
-  definition: ExperimentOrder | null;
-  /**
    * Of the current or last run; before the first one, as they were planned.
    */
   steps?: ExpandedStep[];
@@ -71,6 +67,10 @@ export type ExperimentRecord = Experiment & {
      */
     records: Fault[];
   })[];
+  /**
+   * The request, without accept_plan and client. Null: not readable by this version of chaosd.
+   */
+  definition: ExperimentOrder | null;
 };
 /**
  * active: its effect is proven. failed: it had no effect, or was reverted at once. reverting: also while its node is awaited.
@@ -97,12 +97,6 @@ export type FaultRecord = Fault & {
    *
    */
   score: string | null;
-  /**
-   * The parameters with which a request would repeat the fault, apart from its peers. Left out if there are none.
-   */
-  parameters?: {
-    [k: string]: string | number;
-  };
 };
 /**
  * The problem with the code `plan_not_accepted`.
@@ -132,6 +126,10 @@ export interface Acceptance {
 export interface Capabilities {
   mode: 'normal' | 'heal-only' | 'read-only';
   guard: 'off' | 'warn' | 'enforce';
+  /**
+   * Why the last line could not be written to the journal, so that faults are refused. Left out if it could.
+   */
+  disk_problem?: string;
   /**
    * Without one, chaosd knows no node id and no impact.
    */
@@ -202,6 +200,14 @@ export interface Experiment {
   steps_total: number;
   expect: Expectations;
   last_run: ExperimentRun | null;
+  /**
+   * The request, without accept_plan and client. Null: not readable by this version of chaosd.
+   */
+  definition?: ExperimentOrder | null;
+  /**
+   * Left out if its client has declared none.
+   */
+  checks?: RunCheck[];
 }
 /**
  * What every run must meet. The exporter's report of the run evaluates it. Null: not expected.
@@ -328,6 +334,10 @@ export interface ExperimentOrder {
    * plan_hash of the accepted plans.
    */
   accept_plan?: string | null;
+  /**
+   * With this, a fault begins only within 1 s of a heartbeat, and the run is aborted after 10 s without one. It cannot pass until its checks have. Not with a schedule.
+   */
+  client?: Heartbeat | null;
 }
 /**
  * Its faults, then wait_s, then until. It needs at least one of the three.
@@ -598,6 +608,32 @@ export interface SteadyState {
    */
   ranges_underreplicated?: number | null;
 }
+export interface Heartbeat {
+  /**
+   * @minItems 1
+   * @maxItems 100
+   */
+  checks?: RunCheck[];
+}
+/**
+ * The workload or a check of the client. It is open until the client reports it, and cannot tell if the client has gone.
+ */
+export interface RunCheck {
+  name: string;
+  kind: 'workload' | 'sql' | 'http' | 'command';
+  state?: 'open' | 'passed' | 'failed' | 'cannot_tell';
+  longest_gap_ms?: number | null;
+  /**
+   * Attempts in a row that ended alike.
+   *
+   * @maxItems 500
+   */
+  spans?: {
+    from_ms: number;
+    to_ms: number;
+    state: 'passed' | 'failed' | 'cannot_tell';
+  }[];
+}
 /**
  * A step as it runs. One with for_each becomes one of these for each node or zone.
  */
@@ -658,6 +694,12 @@ export interface Fault {
    * The targets that a network fault names. Omitted if it names none.
    */
   peers?: string[];
+  /**
+   * The parameters with which a request would repeat the fault, apart from its peers. Left out if there are none.
+   */
+  parameters?: {
+    [k: string]: string | number;
+  };
   /**
    * The delay that a net.latency adds between nodes. Omitted for the path sql, and for other kinds.
    */

@@ -1,6 +1,6 @@
 import { fetchBesidePage } from './beside_page';
 import { call, hasList, json, type Outcome } from './call';
-import type { Plan } from './chaos_api';
+import type { ExperimentOrder, FaultKind, Plan } from './chaos_api';
 import type { Incident } from '../stream/types';
 
 const kRecordingMsMax = 60_000;
@@ -57,7 +57,12 @@ export interface Overview {
   at_ms: number;
   evidence_age_ms: number | null;
   nodes: NodeAnswer[];
-  restart_plan: { answer: AdviceAnswer; reason: string; batches: { nodes: number[] }[]; left_out: number[] };
+  restart_plan: {
+    answer: AdviceAnswer;
+    reason: string;
+    batches: { nodes: number[] }[];
+    left_out: number[];
+  };
   survival: {
     reason: string;
     note: string;
@@ -77,6 +82,7 @@ export interface ReportEntry {
   ended_at_ms: number | null;
   experiment?: string | null;
   headline?: string;
+  unplanned?: boolean;
 }
 
 /** As in schema/report.schema.json, without what the page does not use. */
@@ -87,13 +93,24 @@ export interface Report extends Pick<Incident, 'healed_at_ms' | 'downtime'> {
   ranges: { without_quorum_max: number | null };
   writes: { acknowledged: number; lost: number; read_back?: boolean } | null;
   reads?: { stale: number };
-  faults: {
-    id: string;
-    ended_at_ms: number | null;
-    /** Why the fault says nothing about the cluster. */
-    doubt?: string;
-    planned_end_ms: number;
-  }[];
+  experiment?: { scenario?: ExperimentOrder } | null;
+  faults: ReportedFault[];
+}
+
+export interface ReportedFault {
+  id: string;
+  kind: FaultKind;
+  target: string;
+  node_id: number | null;
+  started_at_ms: number;
+  /** Absent if it never took effect. */
+  active_at_ms?: number;
+  planned_end_ms: number;
+  ended_at_ms: number | null;
+  /** Why the fault says nothing about the cluster. */
+  doubt?: string;
+  peers?: string[];
+  parameters?: Record<string, string | number>;
 }
 
 export type CounterAction = 'add' | 'read' | 'read_old';

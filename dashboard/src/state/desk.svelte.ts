@@ -12,7 +12,15 @@ import { goneNodes, membersOf } from '../view/node_state';
 import { situationOf } from '../view/operate';
 import { pageTitle, type PageTone } from '../view/page_title';
 import { isRunning, type Run } from '../view/run';
-import { isActive, isWatchOnly, sceneOf, whyNoFaults, type Scene } from '../view/scene';
+import {
+  isActive,
+  isBeingJudged,
+  isPlanned,
+  isWatchOnly,
+  sceneOf,
+  whyNoFaults,
+  type Scene,
+} from '../view/scene';
 import { isWatchLink } from '../view/watch_link';
 import { Announcer } from './announcer.svelte';
 import { ChaosdState } from './chaosd_state.svelte';
@@ -87,7 +95,9 @@ export class Desk {
     return this.watchOnly ? 'watching' : 'live';
   });
   /** The means to change the cluster. Only a live page has them. */
-  readonly controls: Controls | null = $derived.by(() => (this.mode === 'live' ? this.#controls : null));
+  readonly controls: Controls | null = $derived.by(() =>
+    this.mode === 'live' ? this.#controls : null,
+  );
   readonly switches: NodeSwitches | null = $derived.by(() => this.controls && this.#switches);
 
   /** What the page shows: live, or the moment that is replayed. null: nothing is known yet. */
@@ -134,6 +144,12 @@ export class Desk {
       : whyNoFaults(this.cluster.snapshot, this.chaosd.capabilities);
   });
 
+  /** No run can begin now. One that began before the last is judged would cut its report short. */
+  readonly cannotRun: boolean = $derived.by(() => {
+    const isTaken =
+      this.chaosd.running !== null || isBeingJudged(this.cluster.snapshot?.judgement?.incident);
+    return isTaken || this.whyNoFaults !== null || this.#controls.busy;
+  });
   /** The tab that an address without one opens. */
   readonly homeTab: Tab = $derived.by(() =>
     this.monitors && !this.offline ? 'operate' : 'cluster',
@@ -146,7 +162,9 @@ export class Desk {
 
   readonly isPast: boolean = $derived(this.scene?.past ?? false);
   /** What is shown may not be true of its moment. */
-  readonly isOld: boolean = $derived.by(() => (this.isPast ? this.replay.missing !== null : this.cluster.stale));
+  readonly isOld: boolean = $derived.by(() =>
+    this.isPast ? this.replay.missing !== null : this.cluster.stale,
+  );
   /** What an operator should do now, if the page speaks to one. */
   readonly action: NextAction | null = $derived.by(() =>
     this.#operates && !this.isPast && !this.isOld
@@ -159,7 +177,9 @@ export class Desk {
     if (!scene?.run || view.pane !== 'scenario') return null;
     const { experiment } = scene.run;
     const goesOn = isRunning(experiment) || isActive(scene);
-    return view.scenario === null || (goesOn && view.scenario === experiment.name) ? scene.run : null;
+    return view.scenario === null || (goesOn && view.scenario === experiment.name)
+      ? scene.run
+      : null;
   });
   readonly fitsMap: boolean = $derived.by(() => {
     const nodes = membersOf(this.followed.snapshot?.nodes ?? []).length;
@@ -174,14 +194,24 @@ export class Desk {
     const { view, scene, followed } = this;
     const isIllTimed = scene?.maintenance?.ended_at_ms === null || followed.unavailable !== null;
     const isFree = view.tab === 'cluster' && view.panel === 'story' && !this.chaosd.running;
-    return this.hasLesson && this.preferences.lesson && isFree && (!isIllTimed || !!this.lesson?.hasBegun);
+    return (
+      this.hasLesson &&
+      this.preferences.lesson &&
+      isFree &&
+      (!isIllTimed || !!this.lesson?.hasBegun)
+    );
   });
   /** The page shows only what the lesson needs. An incident outside of its chapters brings the rest. */
   readonly teaches: boolean = $derived.by(() => {
     if (!this.showsLesson || !this.showsMap || !this.scene) return false;
     const { incident, snapshot } = this.scene;
-    if (!incident || this.lesson?.hasBegun || incident.started_at_ms < (this.lesson?.changedAtMs ?? 0)) return true;
-    const matters = incident.has_report || goneNodes(snapshot).size > 0;
+    if (
+      !incident ||
+      this.lesson?.hasBegun ||
+      incident.started_at_ms < (this.lesson?.changedAtMs ?? 0)
+    )
+      return true;
+    const matters = isPlanned(incident) || goneNodes(snapshot).size > 0;
     return !matters || snapshot.timestamp - (incident.closed_at_ms ?? Infinity) > kStoryMs;
   });
 
@@ -242,7 +272,7 @@ export class Desk {
 
   /** Runs an experiment, and shows its scenario before the stream tells of that run. */
   async run(order: ExperimentOrder): Promise<void> {
-    if (!(await this.controls?.run(order))) return;
+    if (this.cannotRun || !(await this.controls?.run(order))) return;
     await this.tests.loadSaved();
     this.show({ pane: 'scenario', scenario: order.name });
   }
@@ -259,7 +289,8 @@ export class Desk {
 
   /** The map shows a client on each side of a cut. */
   readonly showsClients: boolean = $derived.by(
-    () => this.showsMap && !this.isPast && this.view.tab === 'cluster' && !!this.lesson?.clients.cut,
+    () =>
+      this.showsMap && !this.isPast && this.view.tab === 'cluster' && !!this.lesson?.clients.cut,
   );
 
   openLesson(): void {

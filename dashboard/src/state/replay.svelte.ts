@@ -67,7 +67,7 @@ export class Replay {
     const around = at >= (history.from ?? Infinity) ? history : null;
     const { beforeMs, afterMs } = around ? kPart : kOlder;
     const end = around ? Math.min(at + afterMs, around.to ?? at) : (until ?? at + afterMs);
-    const [from, to] = [Math.min(at - beforeMs, end), end];
+    const [from, to] = [Math.max(0, Math.min(at - beforeMs, end)), end];
     const step = Math.max(nodes * kStepMsPerNode, (to - from) / kMoments);
     const outcome = await this.#api.recording(from, to, step);
     const tape = outcome.ok ? await Tape.read(outcome.value, step) : null;
@@ -75,7 +75,10 @@ export class Replay {
     const isInGap = around && at <= to;
     if (!tape || !(isInGap || tape.covers(at))) {
       this.tape = null;
-      return this.#fail(request, outcome.ok ? null : `The recording cannot be read: ${outcome.sentence}.`);
+      return this.#fail(
+        request,
+        outcome.ok ? null : `The recording cannot be read: ${outcome.sentence}.`,
+      );
     }
     this.#part = { from, to, nodes };
     this.at = Math.min(at, to);
@@ -112,8 +115,14 @@ export class Replay {
    */
   playFrom(at: number): number {
     this.seek(at);
-    const isEarlier = () => (this.moment?.snapshot.judgement?.incident?.started_at_ms ?? 0) < at - kBeforeMs;
-    for (let last = -Infinity; isEarlier() && last < this.at && this.at < at + kPart.beforeMs; this.step(1)) last = this.at;
+    const isEarlier = () =>
+      (this.moment?.snapshot.judgement?.incident?.started_at_ms ?? 0) < at - kBeforeMs;
+    for (
+      let last = -Infinity;
+      isEarlier() && last < this.at && this.at < at + kPart.beforeMs;
+      this.step(1)
+    )
+      last = this.at;
     this.playing = this.tape !== null && !matchMedia('(prefers-reduced-motion: reduce)').matches;
     return this.at;
   }
@@ -130,7 +139,10 @@ export class Replay {
   seek(at: number): void {
     const { from = null, to = null } = this.history ?? {};
     if (from === null || to === null) return;
-    const moment = Math.min(this.#around ? to : (this.tape?.to ?? to), Math.max(from, this.earliest, at));
+    const moment = Math.min(
+      this.#around ? to : (this.tape?.to ?? to),
+      Math.max(from, this.earliest, at),
+    );
     if (this.wanted !== null) this.wanted = moment;
     else if (this.#around && (moment < this.#part.from || moment > this.#part.to))
       void this.open(moment, undefined, this.#part.nodes);

@@ -39,14 +39,13 @@ export async function draftOf(
   const reported = reports.flatMap((one) => one.faults);
   // A run cannot judge a fault without an effect. That is only known once the fault has ended.
   const idle = reported.filter((one) => one.doubt && one.ended_at_ms !== null);
-  const ids = new Set(
-    reported.map(({ id }) => id).filter((id) => !idle.some((one) => one.id === id)),
-  );
-  const faults = await valuesOf([...ids].map((id) => api.fault(id)));
   const warnings = [
     ...new Set(idle.map(({ doubt }) => stop(`A fault that had no effect is left out: ${doubt}`))),
   ];
-  if (typeof faults === 'string') return faults;
+  // Runs that overlap share their faults.
+  const faults = [...new Map(reported.map((one) => [one.id, one])).values()].filter(
+    (one) => !idle.includes(one),
+  );
   const steps = stepsOf(faults, snapshot);
   if (steps.length === 0)
     return reportIds.length > 0

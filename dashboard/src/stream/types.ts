@@ -934,6 +934,12 @@ export interface Fault {
    */
   killed?: boolean;
   /**
+   * As a request for the same fault has them.
+   */
+  parameters?: {
+    [k: string]: unknown;
+  };
+  /**
    * What a fault of clients has hit so far, renewed every 5 seconds and at its end. Omitted if nothing was counted.
    */
   hits?: {
@@ -1218,6 +1224,18 @@ export interface Experiment {
   started_at_ms: number | null;
   ended_at_ms: number | null;
   expect: Expectations;
+  /**
+   * The checks of its client, as RunCheck in chaos-api.yaml.
+   */
+  checks?: {
+    [k: string]: unknown;
+  }[];
+  /**
+   * The request with which chaosd runs it again.
+   */
+  scenario?: {
+    [k: string]: unknown;
+  };
 }
 /**
  * What the run must meet to pass. null: not asked for.
@@ -1657,16 +1675,20 @@ export interface StoryLine {
 export interface Incident {
   id: string;
   /**
-   * false: no fault or run is part of it.
+   * false only in recordings of releases before 0.9.0.
    */
   has_report: boolean;
+  /**
+   * true if no fault or run is part of it. Such an incident opens again if one of its nodes fails again within 2 minutes.
+   */
+  unplanned?: boolean;
   started_at_ms: number;
   /**
    * Since when the cluster has been healthy; it can become null again until the incident is closed.
    */
   healed_at_ms: number | null;
   /**
-   * Nothing of it changes any more.
+   * Nothing of it changes any more, unless it is unplanned and recurs.
    */
   closed_at_ms: number | null;
   title: string;

@@ -1,7 +1,6 @@
 // Turns faults that were made by hand, and their reports, into the parts of a scenario.
 import type { ExperimentOrder, FaultOrder, StepOrder } from '../api/chaos_api';
-import type { FaultRecord } from '../api/chaos_types';
-import type { Report, ReportEntry } from '../api/exporter_api';
+import type { Report, ReportedFault, ReportEntry } from '../api/exporter_api';
 import type { Snapshot } from '../stream/types';
 import { entryOf } from './catalogue';
 import { lengthOf } from './expectations';
@@ -13,7 +12,7 @@ const kReportsMax = 16;
 /** Returns the latest series of reports of faults made by hand, oldest first. */
 export function seriesOf(latestFirst: ReportEntry[]): ReportEntry[] {
   const series: ReportEntry[] = [];
-  for (const one of latestFirst) {
+  for (const one of latestFirst.filter(({ unplanned }) => !unplanned)) {
     const [next] = series;
     if (
       next &&
@@ -26,18 +25,18 @@ export function seriesOf(latestFirst: ReportEntry[]): ReportEntry[] {
 }
 
 /** Returns when a fault ended. One that is still in effect counts until now. */
-function endOf(fault: FaultRecord, { timestamp }: Snapshot): number {
-  return Math.min(fault.ended_at_ms ?? timestamp, fault.expires_at_ms);
+function endOf(fault: ReportedFault, { timestamp }: Snapshot): number {
+  return Math.min(fault.ended_at_ms ?? timestamp, fault.planned_end_ms);
 }
 
 /** Returns the order that repeats a fault in a step that begins at `zero`, without its target. */
-function repeatOf(fault: FaultRecord, zero: number, snapshot: Snapshot): FaultOrder {
+function repeatOf(fault: ReportedFault, zero: number, snapshot: Snapshot): FaultOrder {
   const second = (at: number) => Math.round((at - zero) / 1_000);
-  const after = second(fault.created_at_ms);
+  const after = second(fault.started_at_ms);
   // The duration of a restart is only its deadline.
-  const end = fault.kind === 'restart' ? fault.expires_at_ms : endOf(fault, snapshot);
+  const end = fault.kind === 'restart' ? fault.planned_end_ms : endOf(fault, snapshot);
   // A run cannot judge a fault that takes most of its duration to begin, as a drain may.
-  const least = 1 + 2 * (second(fault.active_at_ms ?? fault.created_at_ms) - after);
+  const least = 1 + 2 * (second(fault.active_at_ms ?? fault.started_at_ms) - after);
   const order: FaultOrder = {
     kind: fault.kind,
     ...(after > 0 && { after_s: after }),
@@ -50,9 +49,9 @@ function repeatOf(fault: FaultRecord, zero: number, snapshot: Snapshot): FaultOr
 }
 
 /** Returns the orders of faults that overlapped. Those that differ only in their target are one. */
-function ordersOf(faults: FaultRecord[], snapshot: Snapshot): FaultOrder[] {
-  const zero = faults[0]?.created_at_ms ?? 0;
-  const alike = new Map<string, { order: FaultOrder; own: FaultRecord[] }>();
+function ordersOf(faults: ReportedFault[], snapshot: Snapshot): FaultOrder[] {
+  const zero = faults[0]?.started_at_ms ?? 0;
+  const alike = new Map<string, { order: FaultOrder; own: ReportedFault[] }>();
   for (const fault of faults) {
     const order = repeatOf(fault, zero, snapshot);
     const key = JSON.stringify(order);
@@ -71,12 +70,12 @@ function ordersOf(faults: FaultRecord[], snapshot: Snapshot): FaultOrder[] {
  * Returns the steps that repeat the faults which took effect. Faults that overlapped share a step.
  * The cluster heals between two steps, because chaosd ends a run at a risk that it did not foresee.
  */
-export function stepsOf(faults: FaultRecord[], snapshot: Snapshot): StepOrder[] {
-  const groups: FaultRecord[][] = [];
+export function stepsOf(faults: ReportedFault[], snapshot: Snapshot): StepOrder[] {
+  const groups: ReportedFault[][] = [];
   let end = -Infinity;
-  const effective = faults.filter((one) => one.active_at_ms !== null);
-  for (const fault of effective.sort((a, b) => a.created_at_ms - b.created_at_ms)) {
-    if (fault.created_at_ms >= end) groups.push([]);
+  const effective = faults.filter((one) => one.active_at_ms !== undefined);
+  for (const fault of effective.sort((a, b) => a.started_at_ms - b.started_at_ms)) {
+    if (fault.started_at_ms >= end) groups.push([]);
     groups.at(-1)?.push(fault);
     end = Math.max(end, endOf(fault, snapshot));
   }

@@ -3,7 +3,7 @@ import type { History } from '../stream/history';
 import type { Experiment, Snapshot } from '../stream/types';
 import { entryOf } from './catalogue';
 import { lengthOf } from './expectations';
-import { duration, list } from './format';
+import { duration, list, plural } from './format';
 import { placeName } from './locality';
 import { faultNameIn, placeNames } from './places';
 import { groupsOf, isOpen, startOf } from './words';
@@ -27,6 +27,9 @@ export interface Run {
 
 /** chaosd goes on when the cluster has been healed for so long. */
 const kHealingLeastMs = 10_000;
+
+/** The faults of a step begin within this time of when they are due. */
+const kTogetherMs = 900;
 
 interface Known {
   snapshot: Snapshot;
@@ -61,9 +64,20 @@ export function runOf(known: Known, definition: ExperimentOrder | null): Run | n
     let step: Step;
     if (own.length > 0) {
       const from = Math.min(...own.map(startOf));
-      const to = Math.max(...own.map((fault) => fault.ended_at_ms ?? fault.expires_at_ms));
+      // chaosd lists a fault with `after_s` only once it has begun.
+      const isCurrent = experiment.state === 'running' && number === experiment.step;
+      const delayOf = (one: FaultOrder) => 1_000 * (one.after_s ?? 0);
+      const zero = from - Math.min(...faults.map(delayOf));
+      const begun = Math.max(...own.map(startOf)) - zero + kTogetherMs;
+      const later = isCurrent ? faults.filter((one) => delayOf(one) > begun) : [];
+      const to = Math.max(
+        ...own.map((fault) => fault.ended_at_ms ?? fault.expires_at_ms),
+        ...later.map((one) => zero + delayOf(one) + 1_000 * one.duration_s),
+      );
       const names = groupsOf(own).map((group) => faultNameIn(snapshot.nodes, group));
-      const state = from > now ? 'planned' : to > now || own.some(isOpen) ? 'open' : 'over';
+      if (later.length > 0) names.push(faultsName(later, snapshot));
+      const isDone = to <= now && !own.some(isOpen) && later.length === 0;
+      const state = from > now ? 'planned' : isDone ? 'over' : 'open';
       step = { number, name: list(names, 3), state, from, to };
     } else if (order && faults.length === 0 && experiment.state === 'running') {
       const state =
@@ -105,7 +119,13 @@ export function whom({ node_id: id, target, select }: FaultOrder, snapshot: Snap
   if (ids) return placeNames(snapshot.nodes, ids);
   if (select?.role === 'most_leases') return 'the node with the most leases';
   if (select?.role === 'quorum') return 'enough nodes to lose quorum';
-  if (select?.locality) return placeName(String(select.locality));
+  const some =
+    select?.mode === 'percent'
+      ? `${select.percent} % of the nodes`
+      : select?.mode === 'random' && plural(select.count ?? 1, 'node');
+  if (select?.locality) return `${some ? `${some} in ` : ''}${placeName(String(select.locality))}`;
+  if (some && some !== '1 node') return some;
+  if (select?.names) return list(select.names);
   if (select?.mode === 'all' && Object.values(select).filter(Boolean).length === 1)
     return 'all nodes';
   return typeof target === 'string' ? target : 'a node';

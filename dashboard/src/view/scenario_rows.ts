@@ -61,6 +61,11 @@ function choiceNow({ faults }: StepOrder, { nodes }: Snapshot): string {
   return first && !second ? `now n${first.node_id}` : '';
 }
 
+/** Describes a scenario that was moved to another locality, which its own summary does not name. */
+export function movedSummary({ steps }: ExperimentOrder, snapshot: Snapshot): string {
+  return `${steps.map((step) => stepText(step, snapshot)).join('. ')}.`;
+}
+
 export function plannedRows(order: ExperimentOrder, snapshot: Snapshot): Row[] {
   const steps = order.steps.map((step) => ({
     text: stepText(step, snapshot),

@@ -48,6 +48,16 @@ export function wholeMaintenance({ snapshot, history, past }: Scene): Maintenanc
   return (past && told && history.maintenances.get(told.started_at_ms)) || told;
 }
 
+/** Returns whether a fault or a run is part of the incident. Earlier releases reported only those. */
+export function isPlanned(incident: Incident): boolean {
+  return incident.has_report && !incident.unplanned;
+}
+
+/** Returns whether the incident is that of a run which has no result yet. */
+export function isBeingJudged(incident: Incident | null | undefined): boolean {
+  return incident?.closed_at_ms === null && incident.id.startsWith('e-');
+}
+
 export function isActive({ incident }: Scene): boolean {
   return incident?.closed_at_ms === null;
 }

@@ -20,6 +20,11 @@
   };
 
   const panel = $derived(desk.view.panel);
+  /** The report of the last manual faults, which the lesson's first screen would otherwise hide. */
+  const byHand = $derived.by(() => {
+    const id = desk.scene?.incident?.id;
+    return id?.startsWith('f-') && !desk.lesson?.hasBegun ? id : null;
+  });
   let details = $state.raw<HTMLElement>();
   // Not at first: it needs a layout.
   $effect(() => {
@@ -52,11 +57,14 @@
   {#if controls?.error}
     <p class="notice t hurt" role="alert" data-testid="error">{controls.error}</p>
   {:else if later.hasFailed}
-    <p class="notice t hurt" role="alert">Part of the web UI did not load. Reload it in your browser.</p>
+    <p class="notice t hurt" role="alert">
+      Part of the web UI did not load. Reload it in your browser.
+    </p>
   {:else if chaosd.needsToken && !isWatchLink(location.search)}
     <p class="notice t plain" data-testid="needs-token">
-      You can only watch. To inject faults, open the link with a token that <code>faultline up</code>,
-      Helm or the Debian package printed. It ends in <code>#token=…</code>
+      You can only watch. To inject faults, open the link with a token that <code>
+        faultline up
+      </code>, Helm or the Debian package printed. It ends in <code>#token=…</code>
     </p>
   {:else if controls && desk.whyNoFaults && cluster.snapshot}
     <p class="notice t plain" id="why-not" data-testid="why-not">{desk.whyNoFaults}</p>
@@ -73,14 +81,23 @@
     tabindex="0"
     bind:this={details}
   >
-    {#if panel === 'story'}{#if !desk.teaches}<Overview />{/if}
+    {#if panel === 'story'}{#if !desk.teaches}<Overview />
+      {:else if byHand && controls}
+        <section>
+          <button class="chip" type="button" onclick={() => desk.repeatAsScenario(byHand, true)}>
+            Save the last faults as a scenario
+          </button>
+        </section>
+      {/if}
     {:else}
       <section>
         <div class="cap">
           <h2>{kTitles[panel]}</h2>
           <button class="bare" type="button" onclick={() => desk.open('story')}>Close</button>
         </div>
-        {#if panel === 'break'}{#if later.parts && controls}<later.parts.BreakPanel {controls} />{/if}
+        {#if panel === 'break'}{#if later.parts && controls}<later.parts.BreakPanel
+              {controls}
+            />{/if}
         {:else if panel === 'ask'}<AskPanel />
         {:else if panel === 'node'}<NodePanel />
         {:else}<HelpPanel />{/if}

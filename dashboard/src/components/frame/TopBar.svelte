@@ -11,7 +11,15 @@
   const desk = useDesk();
   const { cluster, replay } = desk;
   const past = $derived(desk.mode === 'past');
-  const mode = $derived(past ? 'Replay' : cluster.stale || !cluster.snapshot ? 'Not live' : 'Live');
+  const mode = $derived(
+    past
+      ? desk.scene?.past === false
+        ? 'Opening the replay'
+        : 'Replay'
+      : cluster.stale || !cluster.snapshot
+        ? 'Not live'
+        : 'Live',
+  );
   const second = $derived(desk.scene ? Math.floor(desk.scene.now / 1_000) * 1_000 : null);
   const isSimulated = $derived(desk.scene?.snapshot.cluster.simulated);
   /** A report has no server that could list scenarios and reports. */

@@ -3,7 +3,7 @@
   import { useDesk } from '../../state/context';
   import { ago, stopwatch, timeOfDay } from '../../view/format';
   import { failedFor } from '../../view/lanes';
-  import { isActive, zeroOf, type Scene } from '../../view/scene';
+  import { isActive, isPlanned, zeroOf, type Scene } from '../../view/scene';
   import { briefOf, colourOf, isEstimate, latestOf, storyOf, type Line } from '../../view/story';
   import { clientsOf } from '../../view/words';
 
@@ -48,19 +48,21 @@
           class="bare"
           type="button"
           aria-expanded={isWhole}
-          onclick={() => (isWhole = !isWhole)}>{isWhole ? 'Show less' : more}</button
+          onclick={() => (isWhole = !isWhole)}
         >
+          {isWhole ? 'Show less' : more}
+        </button>
       {/if}
     </div>
     {#if lines.length > 0}
       <ol data-testid="story">
         {#each lines as line, index (index)}
           <li class={line.next ? 'next' : colourOf(line)}>
-            <time datetime={new Date(line.at_ms).toISOString()}
-              >{!scene.past && isEstimate(line) ? '~' : ''}{byClock
+            <time datetime={new Date(line.at_ms).toISOString()}>
+              {!scene.past && isEstimate(line) ? '~' : ''}{byClock
                 ? timeOfDay(line.at_ms)
-                : stopwatch(line.at_ms - zero)}</time
-            >
+                : stopwatch(line.at_ms - zero)}
+            </time>
             <i></i>
             <div>
               {#if line.open.length > 0 && desk.controls}
@@ -68,8 +70,10 @@
                   class="bare"
                   type="button"
                   aria-label="End now: {line.sentence}"
-                  onclick={() => end(line)}>End now</button
+                  onclick={() => end(line)}
                 >
+                  End now
+                </button>
               {/if}
               {#if line.next}<span class="sr-only">{scene.past ? 'Later:' : 'Expected:'}</span>{/if}
               <span class={['sentence', line.code]}>{line.sentence}</span>
@@ -88,14 +92,16 @@
             {clientsOf(scene.snapshot).name} failed{lasted}.
           </p>
         {/if}
-        {#if incident.has_report && !scene.run && !desk.offline}
-          <a class="small" href=".{reportUrl(incident.id, 'html')}" target="_blank" rel="noopener"
-            >Read the report</a
-          >
-        {/if}
       {/if}
-      {#if incident?.has_report && !scene.run && desk.controls}
-        <button class="chip" type="button" onclick={() => desk.repeatAsScenario(incident.id, true)}>Save as scenario</button>
+      {#if incident?.has_report && (isOver || incident.unplanned) && !scene.run && !desk.offline}
+        <a class="small" href=".{reportUrl(incident.id, 'html')}" target="_blank" rel="noopener">
+          Read the report
+        </a>
+      {/if}
+      {#if incident && isPlanned(incident) && !scene.run && desk.controls}
+        <button class="chip" type="button" onclick={() => desk.repeatAsScenario(incident.id, true)}>
+          Save as scenario
+        </button>
       {/if}
     {:else if all.length === 0}
       <p class="quiet small">

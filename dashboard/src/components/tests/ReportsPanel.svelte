@@ -4,7 +4,7 @@
   import { lookOf } from '../../view/expectations';
   import { dayAndTime } from '../../view/format';
 
-  /** What each fault and each run did to the cluster. */
+  /** What each failure, fault and run did to the cluster. */
   const desk = useDesk();
   const { tests } = desk;
   const { controls } = $derived(desk);
@@ -13,6 +13,7 @@
   const kFormats = ['html', 'md', 'json', 'junit'] as const;
 
   function resultOf(report: ReportEntry): string {
+    if (report.unplanned) return 'Unplanned';
     const look = lookOf(report);
     return look ? `${look.sign} ${look.word}` : '';
   }
@@ -20,17 +21,22 @@
   async function replay(report: ReportEntry): Promise<void> {
     const end = report.ended_at_ms ?? desk.cluster.serverNow;
     desk.show({ tab: 'cluster', panel: 'story', span: null });
+    scrollTo(0, 0);
     await desk.goTo(report.started_at_ms, end + 15_000);
     desk.replay.playFrom(report.started_at_ms);
   }
 
   /** A run starts again as it was. Manual faults are first shown as the scenario that repeats them. */
   async function again({ id }: ReportEntry): Promise<void> {
-    if (desk.whyNoFaults !== null || controls?.busy) return;
+    if (desk.cannotRun) return;
     if (!id.startsWith('e-')) return desk.repeatAsScenario(id, false);
-    const run = await desk.chaosd.api.experiment(id.replace(/\..*/, ''));
-    if (run.ok && run.value.definition) await desk.run(run.value.definition);
-    else tests.problem = `Cannot run it again: ${run.ok ? 'chaosd has no record of it' : run.sentence}.`;
+    const report = await desk.exporter.report(id);
+    const scenario = report.ok ? report.value.experiment?.scenario : undefined;
+    if (scenario) return desk.run(scenario);
+    const why = report.ok
+      ? 'an earlier release has made the report, without its scenario'
+      : report.sentence;
+    tests.problem = `Cannot run it again: ${why}.`;
   }
 </script>
 
@@ -38,7 +44,7 @@
 {#if tests.problem}
   <p class="quiet" role="alert">{tests.problem}</p>
 {:else if reports?.length === 0}
-  <p class="quiet small">No reports yet. Every fault and every run of a scenario gets one.</p>
+  <p class="quiet small">No reports yet. Every failure, fault and run gets one.</p>
 {/if}
 <ul data-testid="reports">
   {#each reports ?? [] as report (report.id)}
@@ -56,26 +62,35 @@
           .join(' · ')}
       </p>
       <div class="chips">
-        <a class="button chip" href=".{reportUrl(report.id, 'html')}" target="_blank" rel="noopener"
-          >Open</a
+        <a
+          class="button chip"
+          href=".{reportUrl(report.id, 'html')}"
+          target="_blank"
+          rel="noopener"
         >
+          Open
+        </a>
         <button class="chip" type="button" onclick={() => replay(report)}>Replay</button>
-        {#if controls}
+        {#if controls && !report.unplanned}
           <button
             class="chip"
             type="button"
-            aria-disabled={desk.whyNoFaults !== null || controls.busy}
-            onclick={() => again(report)}>Run again</button
+            aria-disabled={desk.cannotRun}
+            onclick={() => again(report)}
           >
+            Run again
+          </button>
         {/if}
-        <span class="save quiet small"
-          >Save
+        <span class="save quiet small">
+          Save
           {#each kFormats as format (format)}
             <a
               href=".{reportUrl(report.id, format)}"
               download="{report.id}.{format === 'junit' ? 'xml' : format}"
-              aria-label="Save {report.title} as {format}">{format}</a
+              aria-label="Save {report.title} as {format}"
             >
+              {format}
+            </a>
           {/each}
         </span>
       </div>

@@ -7,9 +7,15 @@
   import { placeName } from '../../view/locality';
   import { isRunning } from '../../view/run';
   import { download, fileNameOf, yamlOf } from '../../view/scenario_file';
-  import { checkRow, expectedRows, plannedRows, runningRows } from '../../view/scenario_rows';
+  import {
+    checkRow,
+    expectedRows,
+    movedSummary,
+    plannedRows,
+    runningRows,
+  } from '../../view/scenario_rows';
   import { isSameTest, movedTo, placesFor, type Scenario } from '../../view/scenarios';
-  import type { Scene } from '../../view/scene';
+  import { isBeingJudged, type Scene } from '../../view/scene';
   import { capital, stop } from '../../view/words';
   import Icon from '../shared/Icon.svelte';
   import Verdict from './Verdict.svelte';
@@ -34,10 +40,6 @@
   /** chaosd may have forgotten the scenario of an old run. */
   const isKnown = $derived(order.steps.length > 0);
   const why = $derived(whyNotOn(desk, scenario));
-  const busy = $derived(
-    desk.whyNoFaults !== null || controls?.busy || desk.chaosd.running !== null,
-  );
-
   const run = $derived(desk.testRun);
   const experiment = $derived(run?.experiment);
   const runId = $derived(experiment && `${experiment.id}.${experiment.run}`);
@@ -52,20 +54,22 @@
     <h2>{scenario.title}</h2>
     {#if goesOn}
       <span class="say did small num">
-        <Icon name="busy" />Running for {stopwatch(
-          scene.now - (experiment?.started_at_ms ?? scene.now),
-        )}
+        <Icon name="busy" />{experiment && isRunning(experiment)
+          ? `Running for ${stopwatch(scene.now - (experiment.started_at_ms ?? scene.now))}`
+          : 'Waiting until healed'}
       </span>
     {/if}
     <p class="quiet">
       {#if experiment?.reason}
         {#if !isRunning(experiment)}{experiment.name} was {experiment.state}.{/if}
         {stop(capital(experiment.reason))}
-      {:else if isKnown}{(!isMoved && scenario.summary) || stop(capital(sizeOf(order.steps)))}{/if}
+      {:else if isKnown}{(isMoved ? movedSummary(order, scene.snapshot) : scenario.summary) ||
+          stop(capital(sizeOf(order.steps)))}{/if}
       {#if !goesOn}
         {#if why !== null}<b>Not possible here: {why}.</b>
         {:else if desk.watchOnly}<b>This web UI is watch-only, so it cannot run scenarios.</b>
         {:else if !controls}<b>Go back to live to run it.</b>
+        {:else if isBeingJudged(scene.incident)}<b>It can run when the last run has its result.</b>
         {:else if tests.saved.includes(scenario)}This is the scenario as chaosd received it, without
           its accepted risks, workload or checks.{/if}
       {/if}
@@ -79,9 +83,9 @@
     <button
       class="go end"
       type="button"
-      aria-disabled={busy}
+      aria-disabled={desk.cannotRun}
       aria-label="Run {scenario.title}"
-      onclick={() => !busy && desk.run(order)}
+      onclick={() => desk.run(order)}
     >
       Run
     </button>

@@ -61,7 +61,7 @@
     All reports
   </button>
 </div>
-{#if desk.controls && tests.reports?.some((one) => !one.experiment)}
+{#if desk.controls && tests.reports?.some((one) => !one.experiment && !one.unplanned)}
   <button
     type="button"
     aria-pressed={desk.view.pane === 'manual'}
