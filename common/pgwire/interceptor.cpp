@@ -221,8 +221,10 @@ void Interceptor::pass(Request request, std::string_view message, const Decision
     rest_of_query_.insert(rest_of_query_.begin(), parts.begin() + 1, parts.end());
     request.statements = std::make_shared<const std::vector<Statement>>(first.begin(), first.end());
   }
+  // With standard_conforming_strings off, \' ends no string, and a question could land inside one.
   const bool asks =
       may_ask && counts_rows() &&
+      !(request.type == 'Q' && request.statements->size() > 1 && message.contains("\\'")) &&
       counter_.choose(request, tracker_, tracker_.is_in_block() && !has_injected_block_,
                       fault_->order.identifies_transactions());
   // A single statement reaches the server as it is, with a question before and after it.

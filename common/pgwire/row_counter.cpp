@@ -53,7 +53,8 @@ std::string with_questions(std::string_view query, Request& request) {
     request.questions.push_back(characters += kRowCount.size() + kAroundQuestion.size());
     all.push_back({.count = question});
   };
-  for (std::size_t begin = 0; const Statement& one : *request.statements) {
+  std::size_t begin = 0;
+  for (const Statement& one : *request.statements) {
     if (one.count == asked) add_question();
     const auto own = query.substr(kHeaderBytes + begin, one.end - begin);
     characters += static_cast<std::size_t>(std::ranges::count_if(own, is_first_byte));
@@ -62,7 +63,7 @@ std::string with_questions(std::string_view query, Request& request) {
     if (one.count == asked) add_question();
   }
   request.statements = std::make_shared<const std::vector<Statement>>(std::move(all));
-  return message('Q', text(sql));
+  return message('Q', sql.append(query.substr(kHeaderBytes + begin)));
 }
 
 std::string with_clients_position(std::string_view error, const Request& request) {

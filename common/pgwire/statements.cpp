@@ -108,7 +108,7 @@ class Tokens {
       } else if (depth > 0 || letter == ' ' || (letter >= '\t' && letter <= '\r')) {
         ++at_;
       } else if (letter == '-' && take("--")) {
-        skip_past("\n");
+        at_ = std::min(sql_.find_first_of("\r\n", at_), sql_.size());
       } else {
         return;
       }
@@ -298,6 +298,7 @@ void read_rest(const Token& verb, Tokens& tokens, const GeneratedNames* generate
   bool reads_catalog = false;
   bool reads_past = false;
   bool is_held = false;
+  bool has_body = false;
   std::string_view function;
   std::string_view table;
   int depth = verb == "(" ? 1 : 0;
@@ -306,11 +307,12 @@ void read_rest(const Token& verb, Tokens& tokens, const GeneratedNames* generate
   for (auto token = tokens.next(); !token.empty() && (token != ";" || depth > 0);
        token = tokens.next()) {
     recent = {token, recent[0], recent[1], recent[2]};
-    // The body of a function after BEGIN ATOMIC has semicolons too.
-    if (is_word(token, {"(", "CASE"}) ||
-        (is_word(token, {"ATOMIC"}) && is_word(recent[1], {"BEGIN"})))
-      ++depth;
-    if (is_word(token, {")", "END"})) --depth;
+    // The body of a function after BEGIN ATOMIC has semicolons too, and may have CASE … END.
+    // Elsewhere these words do not count, because a column may have their name.
+    const bool begins_body = is_word(token, {"ATOMIC"}) && is_word(recent[1], {"BEGIN"});
+    has_body |= begins_body && one.is_command;
+    if (token == "(" || (has_body && (begins_body || is_word(token, {"CASE"})))) ++depth;
+    if (token == ")" || (has_body && is_word(token, {"END"}))) --depth;
     // Drivers make up the names of cursors.
     if (!fetches && !is_word(recent[1], {"DECLARE"})) add_to_hashes(recent, generated, one);
     if (token.front() == '$' && is_word(verb, {"DO"})) add_code_to_hashes(token, generated, one);

@@ -186,6 +186,9 @@ def test_the_questions_do_not_show(postgres):
         [query("SELECT 1; VACUUM t"), query("SELECT 1; SAVEPOINT a")],
         [query("DECLARE c CURSOR FOR SELECT 1"), execute("CALL book_now()") + message(b"S")],
         [query("BEGIN; SELECT 1 / 0"), query("SELEC"), query("SELECT 1; ROLLBACK")],
+        [query("SELECT 1 AS case; SELECT 2"), query("SELECT 1 -- one\r; SELECT 2")],
+        [query("SELECT 1; SELECT pay(1); /* never closed")],
+        [query("SET standard_conforming_strings = off"), query(r"SELECT 'it\'s; TABLE t'")],
     ]
     with Proxy(postgres.urls["plain"]) as proxy:
         proxy.arm(transaction="00000001-00000001")

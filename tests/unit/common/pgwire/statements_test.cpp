@@ -21,6 +21,11 @@ TEST(Statements, ASemicolonInQuotesOrCommentsEndsNothing) {
   EXPECT_EQ(read_statements("BEGIN;END; SELECT 1", 0).at(1).end, 10U);
 }
 
+TEST(Statements, AColumnMayBeCalledCaseAndACommentMayEndWithACarriageReturn) {
+  EXPECT_EQ(read_statements("SELECT t.case FROM t; COMMIT", 0).size(), 2U);
+  EXPECT_EQ(read_statements("SELECT 1 -- one\r; COMMIT", 0).size(), 2U);
+}
+
 TEST(Statements, ALabelHasTheVerbAndTheTableAndNoValue) {
   EXPECT_EQ(only(R"(/* app */ insert into "Shop" . orders(id) values ('secret'))").label,
             "INSERT Shop.orders");
