@@ -39,11 +39,8 @@ bool has_any_part(std::string_view text, std::string_view list) {
 
 /// Reads the words of a statement, and not its values and comments.
 bool has_own_syntax(const pg::Statement& statement) {
-  const pg::GeneratedNames none;
   std::string words = "^ ";
-  for (const auto& one : pg::read_statements(statement.text, 0, &none)) {
-    for (const auto& name : one.names) words += name + " ";
-  }
+  for (const auto& name : pg::names_in(statement.text)) words += name + " ";
   return has_any_part(words, kOwnSyntax);
 }
 

@@ -297,7 +297,6 @@ void read_rest(const Token& verb, Tokens& tokens, const GeneratedNames* generate
   const bool fetches = is_word(verb, {"FETCH", "MOVE"});
   bool reads_catalog = false;
   bool reads_past = false;
-  bool is_held = false;
   bool has_body = false;
   std::string_view function;
   std::string_view table;
@@ -321,7 +320,7 @@ void read_rest(const Token& verb, Tokens& tokens, const GeneratedNames* generate
     if (const auto name = name_used(recent, table); function.empty() && is_name(name))
       (token == "(" ? function : table) = name;
     if (is_word(token, {"FROM"})) one.reads_table = true;
-    is_held |= is_word(token, {"HOLD"}) && is_word(recent[1], {"WITH"});
+    one.is_held |= is_word(token, {"HOLD"}) && is_word(recent[1], {"WITH"});
     reads_past |=
         is_word(token, {"TIME"}) && is_word(recent[1], {"SYSTEM"}) && is_word(recent[2], {"OF"});
     if ((is_word(Token{token.substr(0, 3)}, {"PG_"}) || is_word(token, {"INFORMATION_SCHEMA"})) &&
@@ -331,11 +330,9 @@ void read_rest(const Token& verb, Tokens& tokens, const GeneratedNames* generate
   if (reads_catalog) one.reads_table = false;
   if (const auto name = function.empty() ? table : function; !name.empty() && one.writes < by_tag)
     std::erase(one.label.append(" ").append(name.substr(0, kLabelMax)), '"');
-  // A cursor runs its query at FETCH, but one WITH HOLD runs it during the commit.
-  if (is_held && !function.empty()) one.writes = std::max(one.writes, maybe);
   // AS OF SYSTEM TIME forbids every write, and CockroachDB refuses it in a transaction block.
   if (reads_past && one.writes <= maybe) one.writes = never;
-  if (reads_past || is_word(verb, {"DECLARE"})) one.runs_code = false;
+  if (reads_past) one.runs_code = false;
 }
 
 }  // namespace
@@ -362,6 +359,13 @@ std::vector<Statement> read_statements(std::string_view sql, std::size_t text_by
     one.end = tokens.offset();
     one.text = sql.substr(begin, std::min(one.end - begin, text_bytes));
   }
+  return all;
+}
+
+std::vector<std::string> names_in(std::string_view sql) {
+  const GeneratedNames none;
+  std::vector<std::string> all;
+  for (const Statement& one : read_statements(sql, 0, &none)) all.append_range(one.names);
   return all;
 }
 

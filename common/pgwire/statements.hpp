@@ -32,6 +32,7 @@ struct Statement {
   bool reads_table = false;    ///< It is a query of the user's tables, and not only of the catalog.
   bool is_command = false;     ///< It may write, and may refuse a transaction block or commit it.
   bool needs_block = false;    ///< It is about a savepoint, and so fails outside a block.
+  bool is_held = false;        ///< It declares a cursor WITH HOLD.
   bool is_unread = false;      ///< A limit has kept a part of it, or all, from being read.
   std::uint32_t shape = 0;     ///< The hash of its words, without its values and comments.
   std::uint32_t values = 0;    ///< The hash of its values.
@@ -69,5 +70,7 @@ struct Statement {
 /// With `generated`, it keeps the names, and leaves the generated ones out of shapes and labels.
 [[nodiscard]] std::vector<Statement> read_statements(std::string_view sql, std::size_t text_bytes,
                                                      const GeneratedNames* generated = nullptr);
+/// Returns the words of SQL, in lower case and without quotes. No value is among them.
+[[nodiscard]] std::vector<std::string> names_in(std::string_view sql);
 
 }  // namespace faultline::pg

@@ -74,7 +74,10 @@ READS = [
 ]
 EMPTY = "--before=psql -c 'TRUNCATE ledger RESTART IDENTITY'"
 ONCE = "--check=test $(psql -Atc 'SELECT count(*) FROM ledger') -le 1"
-HELD = "DECLARE c CURSOR WITH HOLD FOR SELECT log('paid')"
+HELD = [
+    f"DECLARE c CURSOR WITH HOLD FOR {one}"
+    for one in ("SELECT log('paid')", "SELECT lies()", "TABLE paying")
+]
 HARMLESS = "UPDATE fixed SET a = 1"
 
 
@@ -136,7 +139,7 @@ def test_what_only_reads_causes_no_test_case_and_no_doubt(postgres, tmp_path, se
 
 
 @pytest.mark.parametrize("form", ["{}", "BEGIN; SELECT 1; {}; COMMIT"])
-@pytest.mark.parametrize("payment", [HELD, *(one for one in WRITES if "COPY" not in one)])
+@pytest.mark.parametrize("payment", [*HELD, *(one for one in WRITES if "COPY" not in one)])
 def test_an_application_that_pays_twice_fails(postgres, tmp_path, payment, form):
     sql = (f"{PREPARE};" if "EXECUTE" in payment else "") + form.format(payment)
     command = blind(tmp_path, HARMLESS, sql)
@@ -163,6 +166,41 @@ def test_a_write_that_the_server_does_not_count_may_have_happened(postgres, tmp_
         command = blind(tmp_path, "TABLE far", sql)
         code, said = sweep(postgres, EMPTY, ONCE, "--set=reply=close", *command)
         assert code == 1 and "with 1 commit." in said and "balance" not in said, said
+
+
+UNCOUNTED = """
+CREATE EXTENSION dblink;
+CREATE FUNCTION pay_there() RETURNS TEXT LANGUAGE SQL AS $$SELECT dblink_exec('', '')$$;
+CREATE VIEW paying_there AS SELECT pay_there();
+CREATE FUNCTION ring() RETURNS VOID LANGUAGE plpgsql AS $$BEGIN PERFORM pg_notify('a', ''); END$$;
+CREATE FUNCTION ring_again() RETURNS VOID LANGUAGE SQL BEGIN ATOMIC SELECT ring(); END;
+CREATE FUNCTION quiet() RETURNS INT LANGUAGE SQL AS 'SELECT 1';
+"""
+
+
+@pytest.mark.parametrize("is_made_by_command", [False, True])
+def test_dblink_and_a_notification_may_write_behind_functions_and_views(
+    postgres, is_made_by_command
+):
+    """LIMIT 0 keeps dblink from connecting. The proxy cannot know that."""
+    fresh = "psql template1 -c 'DROP DATABASE IF EXISTS linked' -c 'CREATE DATABASE linked'"
+    names = "dblink_exec('', '')", "pay_there()", "* FROM paying_there", "ring()", "ring_again()"
+    queries = [f"SELECT {one} LIMIT 0" for one in (*names, "quiet()")]
+    command = [BIN / "faultline", "proxy", "--each-commit", "--max-tries=1", "--url"]
+    command += [postgres.urls["plain"].replace("/postgres?", "/linked?"), "--before"]
+    command += [fresh + ("" if is_made_by_command else ' && psql -c "$SCHEMA"'), "--", "psql"]
+    made = [UNCOUNTED] if is_made_by_command else []
+    command += [f"-c{one}" for one in (*made, "BEGIN", *queries, "ROLLBACK")]
+    how = {"env": os.environ | {"SCHEMA": UNCOUNTED}, "timeout": 600}
+    done = subprocess.run(command, capture_output=True, text=True, check=False, **how)
+    named = "dblink_exec", "pay_there", "paying_there", "ring", "ring_again"
+    assert f"not tested: SELECT {'; SELECT '.join(named)}. Make" in done.stdout, done
+
+
+def test_a_cursor_with_hold_that_calls_none_of_our_functions_only_reads(postgres, tmp_path):
+    held = "DECLARE c CURSOR WITH HOLD FOR SELECT count(*) FROM fixed"
+    code, said = sweep(postgres, EMPTY, ONCE, "--set=reply=error", *blind(tmp_path, held, HARMLESS))
+    assert code == 0 and "with 1 commit." in said, said
 
 
 def test_a_role_that_may_not_ask_has_all_its_queries_tested(postgres, tmp_path):

@@ -54,11 +54,15 @@ TEST(Statements, TheServerSaysWhetherAQueryWrites) {
 }
 
 TEST(Statements, WhatNoCountOfRowsShowsMayWrite) {
-  for (const char* sql : {"SELECT nextval('s')", "SELECT pg_notify('a', 'b')", "TRUNCATE t",
-                          "DECLARE c CURSOR WITH HOLD FOR SELECT f()"}) {
+  for (const char* sql : {"SELECT nextval('s')", "SELECT pg_notify('a', 'b')", "TRUNCATE t"}) {
     EXPECT_FALSE(only(sql).runs_code) << sql;
     EXPECT_TRUE(only(sql).may_write()) << sql;
   }
+}
+
+TEST(Statements, ACursorWithHoldIsToldFromOthers) {
+  EXPECT_TRUE(only("DECLARE c CURSOR WITH HOLD FOR TABLE v").is_held);
+  EXPECT_FALSE(only("DECLARE c CURSOR WITHOUT HOLD FOR TABLE v").is_held);
 }
 
 TEST(Statements, AQueryOfThePastNeverWrites) {
