@@ -107,6 +107,7 @@ int run_proxy(ProxyFlags& flags) {
   const auto fault = read_proxy_flags(flags);
   if (!fault) return fail(fault.error());
   const auto& commands = flags.order.commands;
+  proxy::expand_service();
   const auto url =
       sql::parse_application_url(commands.url, launch::own_variable("PGPORT").value_or("5432"));
   if (!url) return fail(kUsage, "the URL cannot be used: " + url.error().message);

@@ -83,6 +83,22 @@ bool fill_certificate(X509* certificate, EVP_PKEY* key) {
   return ::X509_sign(certificate, key, ::EVP_sha256()) > 0;
 }
 
+template <class Object>
+std::string as_pem(int (*write)(BIO*, const Object*), const Object* object) {
+  const std::unique_ptr<BIO, int (*)(BIO*)> pem{::BIO_new(::BIO_s_mem()), ::BIO_free};
+  char* text = nullptr;
+  const auto size = write(pem.get(), object) == 1 ? BIO_get_mem_data(pem.get(), &text) : 0;
+  return {text, text + size};
+}
+
+std::string empty_revocation_list(const X509* certificate, EVP_PKEY* key) {
+  const std::unique_ptr<X509_CRL, void (*)(X509_CRL*)> list{::X509_CRL_new(), ::X509_CRL_free};
+  ::X509_CRL_set_issuer_name(list.get(), ::X509_get_subject_name(certificate));
+  ::X509_CRL_set1_lastUpdate(list.get(), ::X509_get0_notBefore(certificate));
+  ::X509_CRL_sign(list.get(), key, ::EVP_sha256());
+  return as_pem(::PEM_write_bio_X509_CRL, list.get());
+}
+
 /// A client that begins with the handshake requires that the server names its protocol.
 int choose_protocol(SSL*, const unsigned char** name, unsigned char* size, const unsigned char*,
                     unsigned, void*) {
@@ -114,10 +130,8 @@ Result<ClientTls> ClientTls::create() {
   // A client may insist that it is asked for its certificate. Any will do.
   if (option_of({}, "sslcertmode") == "require")
     ::SSL_CTX_set_verify(context, SSL_VERIFY_PEER, [](int, X509_STORE_CTX*) { return 1; });
-  const std::unique_ptr<BIO, int (*)(BIO*)> pem{::BIO_new(::BIO_s_mem()), ::BIO_free};
-  if (::PEM_write_bio_X509(pem.get(), certificate.get()) != 1) return failed;
-  made.certificate_.resize(::BIO_ctrl_pending(pem.get()));
-  ::BIO_read(pem.get(), made.certificate_.data(), static_cast<int>(made.certificate_.size()));
+  made.certificate_ = as_pem(::PEM_write_bio_X509, certificate.get());
+  made.revocation_list_ = empty_revocation_list(certificate.get(), key.get());
   return made;
 }
 

@@ -19,12 +19,14 @@ class ClientTls {
   [[nodiscard]] std::shared_ptr<relay::Session> accept(int socket, Deadline deadline,
                                                        int stop) const;
 
-  /// Returns the certificate as PEM.
+  /// Both return PEM. The list revokes nothing.
   [[nodiscard]] const std::string& certificate() const { return certificate_; }
+  [[nodiscard]] const std::string& revocation_list() const { return revocation_list_; }
 
  private:
   std::shared_ptr<SSL_CTX> context_;
   std::string certificate_;
+  std::string revocation_list_;
 };
 
 }  // namespace faultline::cli::proxy

@@ -12,8 +12,8 @@
 #include <openssl/ssl.h>
 #include <poll.h>
 
+#include "cli/launch/folders.hpp"
 #include "cli/proxy/authentication.hpp"
-#include "cli/proxy/url_options.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/net/address_book.hpp"
@@ -81,6 +81,17 @@ std::optional<std::size_t> moved(ssize_t size, SSL* tls) {
 
 }  // namespace
 
+void expand_service() {
+  if (!launch::own_variable("PGSERVICE")) return;
+  PQconninfoOption* const all = ::PQconndefaults();
+  for (const auto* one = all; one != nullptr && one->keyword != nullptr; ++one) {
+    if (one->envvar == nullptr || one->val == nullptr) continue;
+    const bool is_usual = one->compiled != nullptr && std::string_view{one->val} == one->compiled;
+    if (!is_usual || launch::own_variable(one->envvar)) ::setenv(one->envvar, one->val, 1);
+  }
+  ::PQconninfoFree(all);
+}
+
 bool await_socket(int socket, short events, Deadline deadline, int stop) {
   std::array<pollfd, 2> both{{{socket, events, 0}, {stop, POLLIN, 0}}};
   while (::poll(both.data(), both.size(), poll_ms(deadline)) < 0 && errno == EINTR) {
@@ -129,27 +140,28 @@ void Peer::write(std::string_view bytes) const {
 std::shared_ptr<Upstream> Upstream::log_in(const sql::ConnectionUrl& url, const Login& login,
                                            int stop) {
   auto parameters = libpq_parameters(url, login);
-  const auto log_in_at = [&](const std::string& address, sql::Parameters chosen) {
-    std::tie(chosen["host"], chosen["port"]) = sql::host_and_port(address);
+  const auto log_in_at = [&](const Host& host, sql::Parameters chosen) {
+    std::tie(chosen["host"], chosen["port"]) = sql::host_and_port(host.address);
+    chosen["hostaddr"] = host.number;
     auto one = std::make_shared<Upstream>(chosen, stop);
-    one->address_ = address;
+    one->host_ = host;
     if (const auto done = one->await_login(url, login.startup); !done) one->fail(done.error());
     return one;
   };
-  auto addresses = url.addresses;
+  auto hosts = hosts_of(url);
   if (option_of(url, "load_balance_hosts") == "random")
-    std::ranges::shuffle(addresses, std::random_device{});
+    std::ranges::shuffle(hosts, std::random_device{});
   const auto wanted = option_of(url, "target_session_attrs");
   std::shared_ptr<Upstream> session;
   std::shared_ptr<Upstream> second_best;
-  for (const auto& address : addresses) {
-    session = log_in_at(address, parameters);
+  for (const Host& host : hosts) {
+    session = log_in_at(host, parameters);
     // As in libpq, these two modes try the other way if the server's rules refuse the first.
     if (!session->status_ && session->status_.error().sqlstate == "28000" &&
         session->setting("sslmode") == (session->tls_ != nullptr ? "prefer" : "allow")) {
       auto other = parameters;
       other["sslmode"] = session->tls_ != nullptr ? "disable" : "require";
-      auto second = log_in_at(address, other);
+      auto second = log_in_at(host, other);
       if (second->status_ || second->status_.error().sqlstate == "28P01") session = second;
     }
     // A server that refuses the login ends the search, unless it is starting or stopping.
@@ -175,7 +187,7 @@ bool Upstream::fits(const std::string& wanted) {
 }
 
 void Upstream::fail(Error error) {
-  error.message.insert(0, "cannot log in at " + address_ + ": ");
+  error.message.insert(0, "cannot log in at " + host_.address + ": ");
   status_ = error;
 }
 
@@ -198,7 +210,7 @@ Status Upstream::connect(Deadline deadline, bool is_direct) {
   const auto mode = setting("sslmode");
   if (is_direct && mode != "require" && !mode.starts_with("verify-"))
     return Error{ErrorCode::invalid, "sslnegotiation=direct needs sslmode=require or stronger"};
-  bool may_be_plain = mode == "disable" || mode == "allow" || address_.starts_with('/');
+  bool may_be_plain = mode == "disable" || mode == "allow" || is_unix_socket();
   for (auto step = PGRES_POLLING_WRITING;; step = ::PQconnectPoll(connection_)) {
     const auto state = ::PQstatus(connection_);
     if (state == CONNECTION_MADE && (may_be_plain || ::PQsslInUse(connection_) != 0)) return kDone;
@@ -263,7 +275,7 @@ Status Upstream::await_login(const sql::ConnectionUrl& url, std::string startup)
   }
   const auto binding = setting("channel_binding");
   const bool is_local =
-      address_.starts_with('/') || net::Endpoint{::PQhostaddr(connection_), "", ""}.is_loopback();
+      is_unix_socket() || net::Endpoint{::PQhostaddr(connection_), "", ""}.is_loopback();
   const bool has_mode = url.tls.contains("sslmode") || !option_of(url, "sslmode").empty();
   const auto greeting = authenticate(
       server, startup,
@@ -314,7 +326,16 @@ void Upstream::complete(sql::ConnectionUrl& url) const {
   if (const char* const user = ::PQuser(connection_)) url.user = user;
   if (const char* const database = ::PQdb(connection_)) url.database = database;
   add_system_roots(url);
-  if (status_) std::swap(url.addresses.front(), *std::ranges::find(url.addresses, address_));
+  if (!status_) return;
+  auto hosts = hosts_of(url);
+  std::swap(hosts.front(), *std::ranges::find(hosts, host_));
+  url.addresses.clear();
+  std::string numbers;
+  for (const Host& host : hosts) {
+    url.addresses.push_back(host.address);
+    numbers += (url.addresses.size() > 1 ? "," : "") + host.number;
+  }
+  url.written["hostaddr"] = numbers;
 }
 
 std::string Upstream::role_and_database() const {

@@ -5,10 +5,10 @@
 #include <span>
 #include <string>
 
+#include "cli/proxy/url_options.hpp"
 #include "common/base/clock.hpp"
 #include "common/base/result.hpp"
 #include "common/pgwire/relay.hpp"
-#include "exporter/sql/connection_url.hpp"
 
 #include <openssl/types.h>
 
@@ -21,6 +21,10 @@ inline constexpr std::chrono::seconds kLoginLimit{10};
 
 /// PostgreSQL's protocol as TLS names it (ALPN), after the length of that name.
 inline constexpr std::array<unsigned char, 12> kAlpn{"\12postgresql"};
+
+/// Turns the settings of PGSERVICE into variables of this process, such as PGSSLMODE. Commands lose
+/// PGSERVICE, which would win over the proxy's address. No other thread may run yet.
+void expand_service();
 
 /// Waits for `events` on a socket. Returns false at the deadline, or once `stop` is readable.
 [[nodiscard]] bool await_socket(int socket, short events, Deadline deadline, int stop);
@@ -92,6 +96,9 @@ class Upstream final : public relay::Session, public std::enable_shared_from_thi
 
  private:
   [[nodiscard]] std::string setting(std::string_view name) const;
+  [[nodiscard]] bool is_unix_socket() const {
+    return host_.address.starts_with('/') && host_.number.empty();
+  }
   [[nodiscard]] Peer peer();
   [[nodiscard]] Status connect(Deadline deadline, bool is_direct);
   void begin_direct_tls();
@@ -102,7 +109,7 @@ class Upstream final : public relay::Session, public std::enable_shared_from_thi
 
   pg_conn* const connection_;
   const int stop_;
-  std::string address_;
+  Host host_;
   Status status_ = kDone;
   SSL* tls_ = nullptr;
   std::string greeting_;

@@ -9,6 +9,16 @@
 
 namespace faultline::cli::proxy {
 
+std::vector<Host> hosts_of(const sql::ConnectionUrl& url) {
+  const auto list = option_of(url, "hostaddr");
+  auto numbers = split(list, ',');
+  numbers.resize(url.addresses.size());
+  std::vector<Host> all;
+  for (const auto& address : url.addresses)
+    all.emplace_back(address, std::string{numbers[all.size()]});
+  return all;
+}
+
 std::string option_of(const sql::ConnectionUrl& url, const std::string& name) {
   if (url.written.contains(name)) return url.written.at(name);
   auto variable = "pg" + name;

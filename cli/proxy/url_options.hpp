@@ -4,6 +4,14 @@
 
 namespace faultline::cli::proxy {
 
+/// One of the servers that a URL names.
+struct Host {
+  std::string address;  ///< Its name and its port.
+  std::string number;   ///< Its hostaddr. Unless that is empty, it is dialled in place of the name.
+  bool operator==(const Host&) const = default;
+};
+
+[[nodiscard]] std::vector<Host> hosts_of(const sql::ConnectionUrl& url);
 /// Returns an option of libpq from the URL, or else from its variable, such as PGREQUIREAUTH.
 [[nodiscard]] std::string option_of(const sql::ConnectionUrl& url, const std::string& name);
 /// Checks the options that the proxy carries out in place of libpq, or cannot honour at all.

@@ -68,11 +68,15 @@ std::string with_own_defaults(std::string text, const std::string& our_database)
   if (begin == end && !has_query_host && (url->database.empty() || url->database == our_database))
     return text;
   const auto add = [&](const char* name, const std::string& value) {
-    text += std::format("{}{}={}", text.contains('?') ? '&' : '?', name, percent_encoded(value));
+    text += sql::has_keywords(text) ? " " + sql::as_keywords({{name, value}})
+                                    : std::format("{}{}={}", text.contains('?') ? '&' : '?', name,
+                                                  percent_encoded(value));
     return value;
   };
   if (!has_query_host) text.replace(begin, end - begin, hosts);
   if (has_query_host && !text.contains("port=")) add("port", sql::host_and_port(hosts).second);
+  if (const auto number = own_variable("PGHOSTADDR"); number && !text.contains("hostaddr="))
+    add("hostaddr", *number);
   const passwd* const self = ::getpwuid(::geteuid());
   auto user = url->user;
   if (user.empty())
@@ -100,9 +104,13 @@ ProxyEnvironment::ProxyEnvironment(const Proxy& proxy, const std::string& url, b
       file_with(certificate, own_variable("SSL_CERT_FILE").value_or(net::find_system_ca_file()));
   // Once libpq has such a file, it verifies every server in every sslmode.
   if (read_file(libpq_roots())) all["PGSSLROOTCERT"] = roots;
+  // Once libpq has a list of revoked certificates, it wants one from the issuer of each server's.
+  const auto home = own_variable("HOME").value_or("");
+  const auto revoked = own_variable("PGSSLCRL").value_or(home + "/.postgresql/root.crl");
+  if (read_file(revoked) || own_variable("PGSSLCRLDIR"))
+    all["PGSSLCRL"] = file_with(proxy.tls().revocation_list(), revoked);
   // PGPASSWORD would hide the user's password file. If the user has set it, the proxy accepts it.
-  const auto passwords =
-      own_variable("PGPASSFILE").value_or(own_variable("HOME").value_or("") + "/.pgpass");
+  const auto passwords = own_variable("PGPASSFILE").value_or(home + "/.pgpass");
   if (const auto& password = entrance.password.reveal(); !password.empty() && read_file(passwords))
     all["PGPASSFILE"] = file_with(std::format("{}:*:*:{}\n", address, password), passwords);
   else if (!password.empty() && !own_variable("PGPASSWORD"))
@@ -111,7 +119,10 @@ ProxyEnvironment::ProxyEnvironment(const Proxy& proxy, const std::string& url, b
   for (const auto& entry : own_environment()) {
     const auto name = entry.substr(0, entry.find('='));
     const auto value = own_variable(name.c_str()).value_or("");
-    if (!name.starts_with("COCKROACH_") && value.starts_with("postgres") && value.contains("://"))
+    const bool is_url = sql::has_keywords(value)
+                            ? value.contains("host=") && value.contains("dbname=")
+                            : value.starts_with("postgres") && value.contains("://");
+    if (is_url && !name.starts_with("COCKROACH_"))
       all.try_emplace(name, with_own_defaults(value, entrance.database));
     if (name == "PGSERVICEFILE") all[name] = value;  // It would go with PGSERVICE.
   }
@@ -129,6 +140,8 @@ Variables server_variables(const Proxy& proxy, const std::string& text) {
   const auto& url = proxy.server();
   auto all = variables_for(url, text);
   if (!url.password.empty()) all["PGPASSWORD"] = url.password.reveal();
+  if (const Host first = hosts_of(url).front(); !first.number.empty())
+    all["PGHOSTADDR"] = first.number;
   if (!url.options.empty()) all["PGOPTIONS"] = url.options;
   for (const std::string name :
        {"PASSFILE", "SSLCERT", "SSLCRL", "SSLKEY", "SSLMODE", "SSLROOTCERT"}) {

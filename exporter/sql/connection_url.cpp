@@ -165,7 +165,9 @@ std::string take_hosts(Parameters& from) {
 Result<std::vector<std::string>> take_addresses(Parameters& from, const std::string& drivers_port) {
   const auto default_port = drivers_port.empty() ? "26257" : drivers_port;
   const auto ports = take_parameter(from, "port");
-  auto hosts = take_hosts(from);
+  // The proxy gives libpq both, so an application's hostaddr stays among its written parameters.
+  auto hosts = drivers_port.empty() ? take_hosts(from) : take_parameter(from, "host");
+  if (hosts.empty() && from.contains("hostaddr")) hosts = from.at("hostaddr");
   if (!drivers_port.empty() && from.contains("service"))
     return bad_url("it names a service, whose file is not read; give the host, user and database");
   if (!drivers_port.empty() && hosts.empty())

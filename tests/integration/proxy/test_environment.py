@@ -9,6 +9,7 @@ import urllib.parse
 
 import pytest
 
+from support import certs
 from support.postgres import PASSWORD, Proxy
 from test_logins import run
 
@@ -41,19 +42,24 @@ OTHER = "by_password@localhost:{port}/template1"
         ("/template1", {"PGPORT": "{port}", "PGUSER": "root", "PGHOST": "{folder}"}),
         ("root@/template1?host={folder}", {"PGPORT": "{port}"}),
         ("?service=queue", {"PGSERVICEFILE": "{home}/services"}),
+        ("localhost/template1", {"PGSERVICE": "strict", "PGSERVICEFILE": "{home}/services"}),
+        ("root@queue.invalid:{port}/template1", {"PGHOSTADDR": "127.0.0.1"}),
+        ("host=localhost dbname=template1", {"PGPORT": "{port}", "PGUSER": "root"}),
     ],
 )
 def test_another_database_is_reached_as_without_the_proxy(postgres, tmp_path, other, variables):
     (tmp_path / "passwords").write_text(f"*:*:template1:by_password:{PASSWORD}")
     (tmp_path / "passwords").chmod(0o600)
     (tmp_path / "services").write_text(
-        f"[queue]\nhost=localhost\nport={postgres.port}\nuser=root\ndbname=template1"
+        f"[queue]\nhost=localhost\nport={postgres.port}\nuser=root\ndbname=template1\n"
+        f"[strict]\nport={postgres.port}\nuser=by_password\npassword={PASSWORD}\n"
+        f"sslmode=verify-full\nsslrootcert={postgres.folder}/ca.crt\n"
     )
     (tmp_path / ".postgresql").mkdir()
     shutil.copy(postgres.folder / "ca.crt", tmp_path / ".postgresql/root.crt")
     client = postgres.folder / "client.by_certificate"
     parts = {"port": postgres.port, "folder": postgres.folder, "home": tmp_path, "client": client}
-    variables = variables | {"QUEUE_URL": f"postgresql://{other}"}
+    variables = variables | {"QUEUE_URL": other if " " in other else f"postgresql://{other}"}
     variables = {name: value.format(**parts) for name, value in variables.items()}
     script = f'psql "$QUEUE_URL" -Atc "{DESCRIBE}"'
     expected = subprocess.check_output(["sh", "-c", script], env=os.environ | variables, text=True)
@@ -81,6 +87,20 @@ def test_a_rule_that_refuses_another_database_still_does(postgres):
     }
     done = run(postgres.urls["password"], "--", "psql", other, "-c", "", **rules)
     assert "certificate verify failed" in done.stderr, done
+
+
+def test_a_client_with_a_revocation_list_verifies_the_proxy_and_other_servers(postgres, tmp_path):
+    (tmp_path / "index").touch()
+    (tmp_path / "ca.conf").write_text("[ca]\ndefault_ca = own\n[own]\ndatabase = index\n")
+    other = certs.make_authority(tmp_path / "other")
+    sign = ["openssl", "ca", "-config", "ca.conf", "-md", "sha256", "-gencrl", "-crldays", "1"]
+    sign += ["-cert", other / "ca.crt", "-keyfile", other / "ca.key", "-out", "list"]
+    subprocess.run(sign, cwd=tmp_path, check=True, capture_output=True)
+    rules = {"PGSSLROOTCERT": f"{postgres.folder}/ca.crt", "PGSSLCRL": f"{tmp_path}/list"}
+    script = "for port in $PGPORT $0; do psql sslmode=verify-full -p$port -Atc 'SELECT 1'; done"
+    done = run(postgres.urls["plain"], "--", "sh", "-c", script, str(postgres.port), **rules)
+    # The list says nothing about the server's own CA, so the direct connection is still refused.
+    assert done.stdout == "1\n" and "certificate verify failed" in done.stderr, done
 
 
 def test_scram_lets_in_only_a_password_that_the_proxy_knows(postgres):

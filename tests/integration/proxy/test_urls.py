@@ -149,6 +149,26 @@ def test_direct_tls_reaches_a_server_that_takes_nothing_else(postgres):
         assert "needs sslmode=require" in run(url + "prefer").stderr
 
 
+def test_hostaddr_is_dialled_and_the_certificate_is_checked_against_the_name(postgres):
+    rest = f"port={postgres.port} user=root dbname=postgres sslmode=verify-full"
+    rest += f" sslrootcert={postgres.folder}/ca.crt"
+    where = "SELECT inet_server_addr()"
+    # Only the second name is in the certificate, and the server does not listen on 127.0.0.2.
+    good = f"host=other.invalid,localhost hostaddr=127.0.0.2,127.0.0.1 {rest}"
+    done = run(good, f"--before=psql -Atc '{where}'", *THROUGH, where)
+    assert done.stdout == "127.0.0.1\n" * 2, done
+    assert "refused" in run(f"host=localhost hostaddr=127.0.0.2 {rest}", "--", "true").stderr
+    wrong_name = run(f"host=other.invalid hostaddr=127.0.0.1 {rest}", "--", "true")
+    assert "does not match host name" in wrong_name.stderr, wrong_name
+
+
+def test_a_url_takes_what_it_lacks_from_the_service_in_our_variables(postgres, tmp_path):
+    (tmp_path / "services").write_text(f"[shop]\nhost=localhost\nport={postgres.port}\nuser=root\n")
+    service = {"PGSERVICE": "shop", "PGSERVICEFILE": str(tmp_path / "services")}
+    done = run("postgresql:///postgres", *THROUGH, "SELECT current_setting('port')", **service)
+    assert done.stdout == f"{postgres.port}\n", done
+
+
 def test_sslcertmode_decides_about_the_clients_certificate(postgres):
     with_one, without = (
         postgres.urls[name] + "&sslcertmode=" for name in ("certificate", "password")
