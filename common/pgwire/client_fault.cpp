@@ -15,15 +15,6 @@ std::uint64_t next_fault_id() {
   return ++last;
 }
 
-std::unique_ptr<pg::FaultPolicy> policy_of(ClientFault& fault) {
-  const auto& order = fault.order;
-  if (order.effect == ClientFault::Effect::drain)
-    return pg::broken_connection(fault, pg::Action::replace);
-  if (!order.hits_transactions()) return pg::broken_connection(fault, pg::Action::hold);
-  if (order.at_statement) return pg::refused_statement(fault);
-  return order.committed ? pg::lost_reply(fault) : pg::refused_commit(fault);
-}
-
 bool has_text(const pg::Statement& statement, const std::string& text) {
   return lower(statement.text).contains(lower(text)) ||
          lower(statement.label).contains(lower(text));
@@ -32,11 +23,7 @@ bool has_text(const pg::Statement& statement, const std::string& text) {
 }  // namespace
 
 ClientFault::ClientFault(Order asked)
-    : order(std::move(asked)),
-      id(next_fault_id()),
-      policy(policy_of(*this)),
-      left_(order.count),
-      random_(order.seed) {
+    : order(std::move(asked)), id(next_fault_id()), left_(order.count), random_(order.seed) {
   draw();
 }
 
@@ -108,6 +95,10 @@ bool ClientFault::offer(const std::string& label, bool can_be_hit) {
   left_ = order.within.count() > 0 && now - *first_hit_at_ >= order.within ? 0 : left_ - 1;
   if (order.hits_transactions()) note_commit();
   return true;
+}
+
+bool ClientFault::offer_commit(const pg::OpenTransaction& open, bool can_be_hit) {
+  return may_hit(open) && offer(open.write ? *open.write : open.seen.label(), can_be_hit);
 }
 
 std::string ClientFault::error_message() const {

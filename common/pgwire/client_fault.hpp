@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "common/cluster/hit_counter.hpp"
-#include "common/pgwire/fault_policy.hpp"
+#include "common/pgwire/open_transaction.hpp"
 #include "common/pgwire/write_account.hpp"
 
 namespace faultline {
@@ -82,6 +82,8 @@ class ClientFault : public HitCounter {
   [[nodiscard]] bool excludes(const pg::Statement& statement) const;
   /// Counts a candidate, and returns whether it is hit.
   [[nodiscard]] bool offer(const std::string& label, bool can_be_hit = true);
+  /// Does the same for a commit, if that is a candidate.
+  [[nodiscard]] bool offer_commit(const pg::OpenTransaction& open, bool can_be_hit);
   /// Keeps other sessions from taking the hit that is due, for as long as the result lives.
   /// A procedure that commits fails inside an injected block, so it must then get its hit.
   [[nodiscard]] std::shared_ptr<const void> reserve_hit() const { return reservations_; }
@@ -112,7 +114,6 @@ class ClientFault : public HitCounter {
   static constexpr std::size_t kLogMax = 200'000;
   const Order order;
   const std::uint64_t id;  ///< No other fault of this process has it, and it is not 0.
-  const std::unique_ptr<pg::FaultPolicy> policy;
 
  private:
   [[nodiscard]] bool is_selected(const pg::OpenTransaction& open) const;

@@ -200,8 +200,9 @@ Decision Interceptor::decide(const Request& request) {
   if (counts_rows() && is_one_of(request.type, "QF") && tracker_.awaits_reply())
     return {Action::hold};
   if (!is_armed()) return {};
-  auto decision = fault_->policy->on_request(
-      {tracker_, open_, prepared_, tracker_.is_in_block() && !has_injected_block_}, request);
+  auto decision = decide_by_policy(
+      {*fault_, tracker_, open_, prepared_, tracker_.is_in_block() && !has_injected_block_},
+      request);
   if (decision.hits_connection) {
     fault_->note_hit({tracker_.application()});
     connection_hit_by_ = fault_->id;
@@ -441,12 +442,14 @@ void Interceptor::release_tag() {
 }
 
 bool Interceptor::offer_commit(CommitStage stage, bool keeps_block) {
+  using enum CommitStage;
   // A fault that only loses the reply has its turn after the commit.
-  if (stage == CommitStage::preventable && is_armed() && fault_->order.committed) return false;
+  if (stage == preventable && is_armed() && fault_->order.committed) return false;
   const bool is_replaced =
-      is_armed() && !is_hit() && fault_->policy->on_commit(open_, stage) == Action::replace;
+      is_armed() && !is_hit() &&
+      fault_->offer_commit(open_, stage == (fault_->order.committed ? reply_pending : preventable));
   open_.was_offered = true;
-  if (is_replaced) begin_hit(stage != CommitStage::preventable, keeps_block);
+  if (is_replaced) begin_hit(stage != preventable, keeps_block);
   return is_replaced;
 }
 

@@ -2,7 +2,7 @@
 
 #include <functional>
 
-#include "common/pgwire/client_fault.hpp"
+#include "common/pgwire/fault_policy.hpp"
 #include "common/pgwire/message_stream.hpp"
 #include "common/pgwire/row_counter.hpp"
 
@@ -74,6 +74,8 @@ class Interceptor {
     bool has_written = false;
     Yield yield = Yield::full;
   };
+  /// Says how far a commit has come. It is `too_late` if a later statement has been sent already.
+  enum class CommitStage : std::uint8_t { preventable, reply_pending, too_late };
   enum class Drain : std::uint8_t { none, after_transaction, after_statement };
 
   [[nodiscard]] bool is_hit() const { return hit_.stage != Hit::Stage::over; }
@@ -101,7 +103,7 @@ class Interceptor {
   [[nodiscard]] bool handle_error(const Report& report);
   [[nodiscard]] bool handle_ready(const Report& report, CommitStage stage);
   void release_tag();
-  /// Asks the policy about the commit of the open transaction, and returns whether it was hit.
+  /// Offers the commit of the open transaction to the fault, and returns whether it was hit.
   bool offer_commit(CommitStage stage, bool keeps_block = false);
   void end_transaction(bool is_committed);
   [[nodiscard]] bool keeps_log() const { return fault_ != nullptr && fault_->order.keeps_log; }
