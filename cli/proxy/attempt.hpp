@@ -29,6 +29,8 @@ struct Attempt {
   std::string last = {};  ///< Whose `output` it is, such as "--check".
   bool has_hung = false;  ///< The command has run into its timeout, and nothing else went wrong.
   std::string hint = {};  ///< Says that the command failed because it needs CockroachDB, if so.
+
+  [[nodiscard]] bool has_passed() const { return code == 0 && command_code == 0; }
 };
 
 /// Runs `before`, the command with the fault, and `check`; `rival` runs before each error 40001.

@@ -88,8 +88,7 @@ std::string DialectWatch::explain_failure() const {
   if (refused.empty()) return {};
   return "this server has refused SQL that only CockroachDB knows (" + printable(refused) +
          "), so the command probably needs CockroachDB. Run it there, or replace an adapter such "
-         "as "
-         "django-cockroachdb with the one for PostgreSQL";
+         "as django-cockroachdb with the one for PostgreSQL";
 }
 
 }  // namespace faultline::cli::proxy

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <format>
 #include <span>
 #include <utility>
 
@@ -55,9 +56,8 @@ std::string writes_by_group(const pg::WriteCounts& writes) {
   for (const auto& [one, count] : writes) counts.at(static_cast<std::size_t>(one.group)) += count;
   const auto [tested, rolled_back, left_out, not_understood] = counts;
   if (rolled_back + left_out + not_understood == 0) return {};
-  return "Its writes: " + std::to_string(tested) + " to test, " + std::to_string(rolled_back) +
-         " rolled back, " + std::to_string(left_out) + " left out, " +
-         std::to_string(not_understood) + " not understood.\n";
+  return std::format("Its writes: {} to test, {} rolled back, {} left out, {} not understood.\n",
+                     tested, rolled_back, left_out, not_understood);
 }
 
 std::string untested_writes(const pg::WriteCounts& first, const pg::WriteCounts& second) {
@@ -136,8 +136,7 @@ Survey::Survey(Log first, Log second, const pg::WriteCounts& writes, SweepOrder 
   if (std::ranges::any_of(usual_, &Transaction::is_released)) {
     limits_.emplace_back(
         "RELEASE SAVEPOINT cockroach_restart counted as the commit, as on CockroachDB. On "
-        "PostgreSQL "
-        "itself, ignoring an error of the COMMIT after it loses writes.");
+        "PostgreSQL itself, ignoring an error of the COMMIT after it loses writes.");
   }
   compare_runs();
 }
@@ -259,15 +258,15 @@ void Survey::add_tries(std::size_t index, std::int64_t occurrence, bool is_count
   const auto label = printable(one.label());
   const TransactionId kind{one.id.write,
                            pg::hashed(one.id.statements, std::to_string(one.outcome()))};
-  const auto lasting = without_times(label) + " (" + kind.text() + ", occurrence " +
-                       std::to_string(occurrence) + ") ";
+  const auto lasting =
+      std::format("{} ({}, occurrence {}) ", without_times(label), kind.text(), occurrence);
   const auto add = [&](const std::string& what, std::vector<FaultWords> all, const FaultWords& more,
                        bool counts, const std::string& lasting_what = {}) {
     for (auto& words : all) {
       words.insert(chosen.begin(), chosen.end());
       for (const auto& [name, value] : more) words[name] = value;
     }
-    tries_.push_back({"commit " + std::to_string(commits_) + " (" + label + ") " + what,
+    tries_.push_back({std::format("commit {} ({}) {}", commits_, label, what),
                       more.contains("reply") ? "client.ambiguous" : "client.retry", std::move(all),
                       label, counts, lasting + (lasting_what.empty() ? what : lasting_what)});
   };
@@ -286,12 +285,11 @@ void Survey::add_tries(std::size_t index, std::int64_t occurrence, bool is_count
     if (at_place.empty()) continue;
     FaultWords more{{"at", "statement"}};
     if (place.repeat > 0) more["repeat"] = std::to_string(place.repeat);
-    add("gets error 40001 at statement " + std::to_string(place.number) + " (" +
-            printable(place.label) + ")",
+    add(std::format("gets error 40001 at statement {} ({})", place.number, printable(place.label)),
         std::move(at_place), more, is_counted && &place == &one.places.back(),
-        "gets error 40001 at " + without_times(printable(place.label)) + " (" +
-            place.id.with_any_values().text() + ", execution " + std::to_string(place.repeat + 1) +
-            ")");
+        std::format("gets error 40001 at {} ({}, execution {})",
+                    without_times(printable(place.label)), place.id.with_any_values().text(),
+                    place.repeat + 1));
   }
   // A statement outside a block is its own commit.
   add(one.is_block ? "gets error 40001 at COMMIT" : "gets error 40001", at_commit, {}, is_counted);

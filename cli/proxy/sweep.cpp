@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <format>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -17,6 +18,7 @@
 #include "cli/proxy/survey.hpp"
 #include "common/base/standard_output.hpp"
 #include "common/base/text.hpp"
+#include "common/cluster/alerts.hpp"
 #include "common/report/formats.hpp"
 
 namespace faultline::cli::proxy {
@@ -32,14 +34,11 @@ constexpr const char* kTooMany =
     "; raise --max-tries, or choose commits with --set match=TEXT or exclude=TEXT";
 
 /// One run of the commands, with the transactions that went through the proxy.
-struct Run {
+struct Run : ClientFault::Record {
   Attempt ended;
-  Log log = {};
-  pg::Names names = {};
-  pg::WriteCounts writes = {};
   bool has_connected = false;
 
-  [[nodiscard]] bool has_passed() const { return ended.code == 0 && ended.command_code == 0; }
+  [[nodiscard]] bool has_passed() const { return ended.has_passed(); }
   [[nodiscard]] std::ptrdiff_t hits() const {
     return std::ranges::count_if(log, &pg::Transaction::was_hit);
   }
@@ -58,13 +57,10 @@ void drop_late_polls(Log& log) {
   });
 }
 
-std::string in_tries(std::vector<std::string> numbers) {
+std::string in_tries(const std::vector<std::string>& numbers) {
   constexpr std::size_t kNumbersMax = 5;
-  if (const auto count = numbers.size(); count > kNumbersMax) {
-    numbers.resize(kNumbersMax);
-    numbers.push_back(std::to_string(count - kNumbersMax) + " more");
-  }
-  return (numbers.size() == 1 ? "In test case " : "In test cases ") + listed(numbers) + ", ";
+  return std::format("In test case{} {}, ", numbers.size() == 1 ? "" : "s",
+                     first_names(numbers, kNumbersMax));
 }
 
 /// Replaces the last line of a terminal.
@@ -136,15 +132,12 @@ class Sweep {
     if (!has_rival) commands.rival.clear();
     const auto earlier = proxy_.fault();
     const auto uses = proxy_.uses();
-    Run run{attempt(proxy_, commands, fault, interrupt_.descriptor())};
-    if (proxy_.fault() == earlier) return run;  // --before has failed.
-    if (!run.ended.hint.empty()) run.ended.sentence += "; " + run.ended.hint;
-    if (run.has_passed() && linger.count() > 0) interrupt_.wait(linger);
+    auto ended = attempt(proxy_, commands, fault, interrupt_.descriptor());
+    if (proxy_.fault() == earlier) return {{}, ended};  // --before has failed.
+    if (!ended.hint.empty()) ended.sentence += "; " + ended.hint;
+    if (ended.has_passed() && linger.count() > 0) interrupt_.wait(linger);
     proxy_.disarm();
-    run.log = proxy_.fault()->log();
-    run.names = proxy_.fault()->names();
-    run.writes = proxy_.fault()->writes();
-    run.has_connected = proxy_.uses() != uses;
+    Run run{proxy_.fault()->record(), ended, proxy_.uses() != uses};
     if (!proxy_.fault()->order.keeps_log) {
       run.ended = {std::nullopt, 0, "the command has armed a fault of its own"};
     } else if (run.log.size() >= ClientFault::kLogMax) {

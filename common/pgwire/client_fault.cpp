@@ -120,8 +120,8 @@ void ClientFault::note_end(const pg::OpenTransaction& open, bool is_committed) {
   const std::lock_guard lock(mutex_);
   ended.is_late = is_disarmed_;
   // Reads only help to find a statement again, so they must not use up the room for writes.
-  if (log_.size() < (ended.writes.empty() ? kLogMax / 2 : kLogMax))
-    log_.push_back(std::move(ended));
+  if (record_.log.size() < (ended.writes.empty() ? kLogMax / 2 : kLogMax))
+    record_.log.push_back(std::move(ended));
 }
 
 void ClientFault::note_writes(const pg::OpenTransaction& open, const pg::WriteCounts& writes) {
@@ -130,26 +130,16 @@ void ClientFault::note_writes(const pg::OpenTransaction& open, const pg::WriteCo
   for (const auto& [one, count] : writes) {
     // What was not read may contain the text of `match`.
     const bool is_left_out = one.shape == 0 ? open.excluded_by == id : !is_selected(open);
-    // No test case reaches a commit after the command's end, and `log` shows those.
+    // No test case reaches a commit after the command's end, and the log shows those.
     if (!is_disarmed_ || one.group != committed)
-      writes_[{is_left_out ? left_out : one.group, one.shape, one.label}] += count;
+      record_.writes[{is_left_out ? left_out : one.group, one.shape, one.label}] += count;
   }
-}
-
-pg::WriteCounts ClientFault::writes() const {
-  const std::lock_guard lock(mutex_);
-  return writes_;
 }
 
 void ClientFault::note_names(const pg::Statement& statement) {
   const std::lock_guard lock(mutex_);
-  if (statement.touches_data() && names_.size() < kLogMax)
-    names_.insert(statement.names.begin(), statement.names.end());
-}
-
-pg::Names ClientFault::names() const {
-  const std::lock_guard lock(mutex_);
-  return names_;
+  if (statement.touches_data() && record_.names.size() < kLogMax)
+    record_.names.insert(statement.names.begin(), statement.names.end());
 }
 
 std::int64_t ClientFault::note_rollback() {
@@ -164,9 +154,9 @@ bool ClientFault::await_rollback(std::int64_t number) {
   return !is_disarmed_;
 }
 
-std::vector<pg::Transaction> ClientFault::log() const {
+ClientFault::Record ClientFault::record() const {
   const std::lock_guard lock(mutex_);
-  return log_;
+  return record_;
 }
 
 std::string ClientFault::first_hit() const {

@@ -40,7 +40,7 @@ class ClientFault : public HitCounter {
     std::int64_t repeat = 0;
     std::chrono::seconds within{0};  ///< It hits for so long after its first hit; 0: for ever.
     pg::GeneratedNames generated = {};
-    bool keeps_log = false;      ///< Every transaction that ends is kept for `log`.
+    bool keeps_log = false;      ///< Every transaction that ends is kept for `record`.
     bool awaits_writer = false;  ///< Error 40001 waits until a concurrent writer has run.
 
     /// Returns whether it hits transactions, and not connections.
@@ -53,6 +53,13 @@ class ClientFault : public HitCounter {
     }
     /// Returns whether it targets one statement of a block, and therefore no commit.
     [[nodiscard]] bool targets_one_statement() const { return at_statement && transaction; }
+  };
+
+  /// Holds what a fault that `keeps_log` has seen.
+  struct Record {
+    std::vector<pg::Transaction> log = {};  ///< In the order in which they have ended.
+    pg::Names names = {};
+    pg::WriteCounts writes = {};
   };
 
   explicit ClientFault(Order asked);
@@ -94,7 +101,7 @@ class ClientFault : public HitCounter {
   void note_end(const pg::OpenTransaction& open, bool is_committed);
   /// Counts the writes of a transaction. `match` and `exclude` may change their group.
   void note_writes(const pg::OpenTransaction& open, const pg::WriteCounts& writes);
-  /// Keeps the names in a statement, for `names`.
+  /// Keeps the names in a statement, for `record`.
   void note_names(const pg::Statement& statement);
   /// Takes note that a transaction was rolled back for error 40001, and returns its number.
   [[nodiscard]] std::int64_t note_rollback();
@@ -106,10 +113,7 @@ class ClientFault : public HitCounter {
 
   /// Returns the verb and the table of the first hit, or nothing.
   [[nodiscard]] std::string first_hit() const;
-  /// Returns the transactions in the order in which they have ended.
-  [[nodiscard]] std::vector<pg::Transaction> log() const;
-  [[nodiscard]] pg::Names names() const;
-  [[nodiscard]] pg::WriteCounts writes() const;
+  [[nodiscard]] Record record() const;
 
   static constexpr std::size_t kLogMax = 200'000;
   const Order order;
@@ -128,9 +132,7 @@ class ClientFault : public HitCounter {
   mutable std::mutex mutex_;  // Guards all that follows.
   std::mt19937 random_;
   std::string first_hit_;
-  std::vector<pg::Transaction> log_;
-  pg::Names names_;
-  pg::WriteCounts writes_;
+  Record record_;
   std::optional<SteadyTime> first_hit_at_;
   std::int64_t rollbacks_ = 0;
   bool is_disarmed_ = false;

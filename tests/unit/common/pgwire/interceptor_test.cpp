@@ -267,8 +267,8 @@ TEST(Interceptor, ASessionThatCannotBeFollowedMayHaveWritten) {
   Interceptor watch{"shop"};
   (void)watch.from_server(message('2'), &fault);
   (void)watch.server_closed(&fault);
-  ASSERT_EQ(fault.writes().size(), 1U);
-  EXPECT_EQ(fault.writes().begin()->first.group, pg::WriteGroup::not_understood);
+  ASSERT_EQ(fault.record().writes.size(), 1U);
+  EXPECT_EQ(fault.record().writes.begin()->first.group, pg::WriteGroup::not_understood);
 }
 
 TEST(Interceptor, AFaultHitsATransactionThatBeganOnTheDirectPath) {
