@@ -15,26 +15,16 @@ namespace faultline::cli::proxy {
 namespace {
 
 /// An encrypted connection from a client. It does not own the socket.
-class ClientSession final : public relay::Session {
+class ClientSession final : public TlsSession {
  public:
-  ClientSession(SSL_CTX* context, int socket) : socket_(socket), tls_(::SSL_new(context)) {
+  ClientSession(SSL_CTX* context, int socket) : TlsSession(socket) {
+    tls_ = ::SSL_new(context);
     BIO* const writer = ::BIO_new(writer_method());
     ::BIO_set_data(writer, &socket_);
     ::BIO_set_init(writer, 1);
     ::SSL_set_bio(tls_, ::BIO_new_socket(socket, BIO_NOCLOSE), writer);
   }
   ~ClientSession() override { ::SSL_free(tls_); }
-  ClientSession(const ClientSession&) = delete;
-  ClientSession& operator=(const ClientSession&) = delete;
-
-  [[nodiscard]] SSL* tls() const { return tls_; }
-  [[nodiscard]] int socket() const override { return socket_; }
-  [[nodiscard]] std::optional<std::size_t> read(std::span<char> bytes) override {
-    return read_now(socket_, tls_, bytes);
-  }
-  [[nodiscard]] std::optional<std::size_t> write(std::string_view bytes) override {
-    return write_now(socket_, tls_, bytes);
-  }
 
  private:
   /// OpenSSL's own way to write raises SIGPIPE once the client has left, which ends Faultline.
@@ -44,8 +34,8 @@ class ClientSession final : public relay::Session {
       ::BIO_meth_set_ctrl(
           made, [](BIO*, int order, long, void*) { return order == BIO_CTRL_FLUSH ? 1L : 0L; });
       ::BIO_meth_set_write(made, [](BIO* writer, const char* bytes, int size) {
-        const auto sent = write_now(*static_cast<int*>(::BIO_get_data(writer)), nullptr,
-                                    {bytes, static_cast<std::size_t>(size)});
+        const auto sent = Session{*static_cast<int*>(::BIO_get_data(writer))}.write(
+            {bytes, static_cast<std::size_t>(size)});
         BIO_clear_retry_flags(writer);
         if (sent == 0U) BIO_set_retry_write(writer);
         return sent > 0U ? static_cast<int>(*sent) : -1;
@@ -54,9 +44,6 @@ class ClientSession final : public relay::Session {
     }();
     return kMethod;
   }
-
-  int socket_;
-  SSL* const tls_;
 };
 
 /// Makes a certificate that cannot sign others, so a program that trusts it trusts only the proxy.
@@ -135,14 +122,14 @@ Result<ClientTls> ClientTls::create() {
   return made;
 }
 
-std::shared_ptr<relay::Session> ClientTls::accept(int socket, Deadline deadline, int stop) const {
-  auto session = std::make_shared<ClientSession>(context_.get(), socket);
+std::shared_ptr<relay::Session> ClientTls::accept(const Peer& caller) const {
+  auto session = std::make_shared<ClientSession>(context_.get(), caller.socket.get());
   while (true) {
     ::ERR_clear_error();
     const int why = ::SSL_get_error(session->tls(), ::SSL_accept(session->tls()));
     if (why == SSL_ERROR_NONE) return session;
     if ((why != SSL_ERROR_WANT_READ && why != SSL_ERROR_WANT_WRITE) ||
-        !await_socket(socket, why == SSL_ERROR_WANT_READ ? POLLIN : POLLOUT, deadline, stop))
+        !caller.await(why == SSL_ERROR_WANT_READ ? POLLIN : POLLOUT))
       return nullptr;
   }
 }

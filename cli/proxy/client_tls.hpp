@@ -15,9 +15,8 @@ class ClientTls {
  public:
   [[nodiscard]] static Result<ClientTls> create();
 
-  /// Makes the server's handshake. Returns null if it fails, is too late, or `stop` is readable.
-  [[nodiscard]] std::shared_ptr<relay::Session> accept(int socket, Deadline deadline,
-                                                       int stop) const;
+  /// Makes the server's handshake. Returns null if it fails, is too late, or is interrupted.
+  [[nodiscard]] std::shared_ptr<relay::Session> accept(const Peer& caller) const;
 
   /// Both return PEM. The list revokes nothing.
   [[nodiscard]] const std::string& certificate() const { return certificate_; }

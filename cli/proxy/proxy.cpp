@@ -2,10 +2,10 @@
 
 #include <cstring>
 #include <filesystem>
+#include <format>
 #include <future>
 #include <list>
 
-#include <netinet/tcp.h>
 #include <openssl/crypto.h>
 #include <poll.h>
 #include <sys/eventfd.h>
@@ -78,24 +78,16 @@ Result<std::unique_ptr<Proxy>> Proxy::create(sql::ConnectionUrl url, std::uint16
   proxy->password_ = *password;
   proxy->control_token_ = *token;
   proxy->stop_ = Descriptor{::eventfd(0, EFD_CLOEXEC)};
-  proxy->listener_ = Descriptor{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
-  const int listener = proxy->listener_.get();
-  const int on = 1;
-  sockaddr_in at{AF_INET, htons(port), {htonl(INADDR_LOOPBACK)}, {}};
-  socklen_t size = sizeof at;
-  if (::setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) != 0 ||
-      ::setsockopt(listener, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on) != 0 ||
-      ::bind(listener, reinterpret_cast<sockaddr*>(&at), size) != 0 ||
-      ::listen(listener, SOMAXCONN) != 0 ||
-      ::getsockname(listener, reinterpret_cast<sockaddr*>(&at), &size) != 0) {
+  relay::tcp::endpoint at{boost::asio::ip::address_v4::loopback(), port};
+  proxy->listener_ = relay::listener_at(at);
+  if (!proxy->listener_)
     return Error{ErrorCode::unavailable,
-                 "cannot listen on port " + std::to_string(port) + ": " + std::strerror(errno)};
-  }
-  proxy->port_ = ntohs(at.sin_port);
+                 std::format("cannot listen on port {}: {}", port, std::strerror(errno))};
+  proxy->port_ = at.port();
   proxy->has_credentials_ = trial->has_credentials();
-  proxy->knows_users_ = net::listening_user(ntohs(at.sin_port)).has_value();
+  proxy->knows_users_ = net::listening_user(at.port()).has_value();
   proxy->needs_password_ = proxy->has_credentials_ || !trial->status() || !proxy->knows_users_;
-  proxy->gives_password_ = proxy->needs_password_ || trial->is_encrypted();
+  proxy->gives_password_ = proxy->needs_password_ || trial->tls() != nullptr;
   proxy->acceptor_ = std::jthread{[self = proxy.get()] { self->accept_callers(); }};
   return proxy;
 }
@@ -166,16 +158,16 @@ void Proxy::accept_callers() {
 void Proxy::serve(Peer caller, bool has_descriptors) {
   const bool is_stranger = knows_users_ && !net::is_from_owner(caller.socket.get());
   char byte = 0;
-  if (await_socket(caller.socket.get(), POLLIN, caller.deadline, stop_.get()) &&
-      ::recv(caller.socket.get(), &byte, 1, MSG_PEEK) == 1 && byte == pg::kTlsHandshake)
-    caller.tls = tls_.accept(caller.socket.get(), caller.deadline, stop_.get());
+  if (caller.await(POLLIN) && ::recv(caller.socket.get(), &byte, 1, MSG_PEEK) == 1 &&
+      byte == pg::kTlsHandshake)
+    caller.tls = tls_.accept(caller);
   auto first = caller.read(pg::kStartupHeaderBytes);
   const auto code = [&] { return first.empty() ? 0 : pg::number_at(first, pg::kLengthBytes); };
   for (int asked = 0; asked < 2 && (code() == pg::kSslRequest || code() == pg::kGssRequest);
        ++asked) {
     const bool begins_tls = code() == pg::kSslRequest && !caller.tls;
     caller.write(begins_tls ? "S" : "N");
-    if (begins_tls) caller.tls = tls_.accept(caller.socket.get(), caller.deadline, stop_.get());
+    if (begins_tls) caller.tls = tls_.accept(caller);
     if (begins_tls && !caller.tls) return;
     first = caller.read(pg::kStartupHeaderBytes);
   }
@@ -192,7 +184,7 @@ void Proxy::serve(Peer caller, bool has_descriptors) {
                         ? refusal("it has run out of file descriptors; raise ulimit -n", "53300")
                     : is_stranger      ? refusal("it serves only the user who started it", "28000")
                     : relay_.is_full() ? refusal("too many clients", "53300")
-                                       : log_in(caller, first + rest, knows_users_);
+                                       : log_in(caller, first + rest);
   if (done) return;
   const auto state = done.error().sqlstate.text();
   if (state == "42704") dialect_.observe_failed_login(done.error().message);
@@ -202,20 +194,20 @@ void Proxy::serve(Peer caller, bool has_descriptors) {
 
 /// A caller gets the URL's credentials only for the proxy's password, or for the real one.
 /// Another role logs in with what the caller gives. If the kernel has not told who the caller is
-/// (`is_known`), the server must check that password: it may trust us for who we are.
+/// (`knows_users_`), the server must check that password: it may trust us for who we are.
 Result<std::shared_ptr<Upstream>> Proxy::open_session(const Peer& caller,
-                                                      const std::string& startup, bool is_known) {
+                                                      const std::string& startup) {
   const Error wrong{ErrorCode::unauthorized, "wrong password; use the proxy's DATABASE_URL", "",
                     SqlState{"28P01"}};
   const auto with =
       [&](const std::optional<Secret>& password) -> Result<std::shared_ptr<Upstream>> {
     auto session = log_in_at_server({startup, password}, stop_.get());
     if (!session->status()) return session->status().error();
-    if (password && !is_known && !session->has_used_password()) return wrong;
+    if (password && !knows_users_ && !session->has_used_password()) return wrong;
     return session;
   };
   const bool is_urls_role = pg::parameters_of(startup)["user"] == server_.user;
-  if (is_known && !(is_urls_role && has_credentials_)) {
+  if (knows_users_ && !(is_urls_role && has_credentials_)) {
     // A client that has no password gives up when it is asked, so the server must want one first.
     auto session = with(Secret{});
     const auto state = session ? SqlState{} : session.error().sqlstate;
@@ -231,10 +223,10 @@ Result<std::shared_ptr<Upstream>> Proxy::open_session(const Peer& caller,
   return is_urls_role ? wrong : with(Secret{given});
 }
 
-Status Proxy::log_in(Peer& caller, std::string startup, bool is_known) {
+Status Proxy::log_in(Peer& caller, std::string startup) {
   uses_ += 1;
   caller.write(adapt_startup(startup, server_.options));
-  const auto session = open_session(caller, startup, is_known);
+  const auto session = open_session(caller, startup);
   if (!session) return session.error();
   auto review = catalog_.review_for(**session, false);
   if (!(*session)->status()) return (*session)->status();

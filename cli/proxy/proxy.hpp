@@ -66,10 +66,9 @@ class Proxy {
   Proxy() = default;
   void accept_callers();
   void serve(Peer caller, bool has_descriptors);
-  [[nodiscard]] Status log_in(Peer& caller, std::string startup, bool is_known);
+  [[nodiscard]] Status log_in(Peer& caller, std::string startup);
   [[nodiscard]] Result<std::shared_ptr<Upstream>> open_session(const Peer& caller,
-                                                               const std::string& startup,
-                                                               bool is_known);
+                                                               const std::string& startup);
   [[nodiscard]] std::shared_ptr<Upstream> log_in_at_server(const Login& login, int stop);
   void cancel(const std::string& key);
 

@@ -68,15 +68,12 @@ sql::Parameters libpq_parameters(sql::ConnectionUrl url, const Login& login) {
   return all;
 }
 
-/// Turns the result of a read or write into that of Session.
-std::optional<std::size_t> moved(ssize_t size, SSL* tls) {
+/// Turns the result of SSL_read or SSL_write into that of Session.
+std::optional<std::size_t> moved(int size, SSL* tls) {
   if (size > 0) return static_cast<std::size_t>(size);
-  bool may_retry = size < 0 && (errno == EAGAIN || errno == EINTR);
-  if (tls != nullptr) {
-    const int why = ::SSL_get_error(tls, static_cast<int>(size));
-    may_retry = why == SSL_ERROR_WANT_READ || why == SSL_ERROR_WANT_WRITE;
-  }
-  return may_retry ? std::optional<std::size_t>{0} : std::nullopt;
+  const int why = ::SSL_get_error(tls, size);
+  const bool may_retry = why == SSL_ERROR_WANT_READ || why == SSL_ERROR_WANT_WRITE;
+  return may_retry ? std::optional{0UL} : std::nullopt;
 }
 
 }  // namespace
@@ -100,23 +97,23 @@ bool await_socket(int socket, short events, Deadline deadline, int stop) {
 }
 
 // The relay's buffer holds a whole TLS record, so OpenSSL keeps nothing that epoll would not show.
-std::optional<std::size_t> read_now(int socket, SSL* tls, std::span<char> bytes) {
-  if (tls == nullptr) return moved(::recv(socket, bytes.data(), bytes.size(), 0), tls);
+std::optional<std::size_t> TlsSession::read(std::span<char> bytes) {
+  if (tls_ == nullptr) return Session::read(bytes);
   ::ERR_clear_error();
-  return moved(::SSL_read(tls, bytes.data(), static_cast<int>(bytes.size())), tls);
+  return moved(::SSL_read(tls_, bytes.data(), static_cast<int>(bytes.size())), tls_);
 }
 
-std::optional<std::size_t> write_now(int socket, SSL* tls, std::string_view bytes) {
-  if (tls == nullptr) return moved(::send(socket, bytes.data(), bytes.size(), MSG_NOSIGNAL), tls);
+std::optional<std::size_t> TlsSession::write(std::string_view bytes) {
+  if (tls_ == nullptr) return Session::write(bytes);
   ::ERR_clear_error();
-  return moved(::SSL_write(tls, bytes.data(), static_cast<int>(bytes.size())), tls);
+  return moved(::SSL_write(tls_, bytes.data(), static_cast<int>(bytes.size())), tls_);
 }
 
 std::string Peer::read(std::size_t size) const {
   std::string bytes(size, '\0');
   for (std::span<char> rest{bytes}; !rest.empty();) {
-    const auto got = tls ? tls->read(rest) : read_now(socket.get(), nullptr, rest);
-    if (!got || (got == 0U && !await_socket(socket.get(), POLLIN, deadline, stop))) return {};
+    const auto got = tls ? tls->read(rest) : relay::Session{socket.get()}.read(rest);
+    if (!got || (got == 0U && !await(POLLIN))) return {};
     rest = rest.subspan(*got);
   }
   return bytes;
@@ -131,8 +128,8 @@ std::optional<std::string> Peer::read_message() const {
 }
 
 void Peer::write(std::string_view bytes) const {
-  while (!bytes.empty() && await_socket(socket.get(), POLLOUT, deadline, stop)) {
-    const auto sent = tls ? tls->write(bytes) : write_now(socket.get(), nullptr, bytes);
+  while (!bytes.empty() && await(POLLOUT)) {
+    const auto sent = tls ? tls->write(bytes) : relay::Session{socket.get()}.write(bytes);
     bytes.remove_prefix(sent.value_or(bytes.size()));
   }
 }
@@ -212,6 +209,7 @@ Status Upstream::connect(Deadline deadline, bool is_direct) {
     return Error{ErrorCode::invalid, "sslnegotiation=direct needs sslmode=require or stronger"};
   bool may_be_plain = mode == "disable" || mode == "allow" || is_unix_socket();
   for (auto step = PGRES_POLLING_WRITING;; step = ::PQconnectPoll(connection_)) {
+    socket_ = ::PQsocket(connection_);
     const auto state = ::PQstatus(connection_);
     if (state == CONNECTION_MADE && (may_be_plain || ::PQsslInUse(connection_) != 0)) return kDone;
     if (state == CONNECTION_MADE && is_direct && !has_direct_tls()) begin_direct_tls();
@@ -236,7 +234,7 @@ void Upstream::begin_direct_tls() {
   const Descriptor stand_in{ends[0]};
   const Peer server = peer();
   ::dup3(Descriptor{ends[1]}.get(), socket(), O_CLOEXEC);
-  (void)write_now(stand_in.get(), nullptr, "S");
+  (void)Session{stand_in.get()}.write("S");
   while (::PQsslInUse(connection_) == 0 && ::PQconnectPoll(connection_) != PGRES_POLLING_FAILED) {
   }
   if (auto* const tls = static_cast<SSL*>(::PQsslStruct(connection_, "OpenSSL"))) {
@@ -310,16 +308,6 @@ std::optional<std::vector<std::string>> Upstream::ask(std::string_view sql) {
   }
   fail({ErrorCode::timeout, "it did not respond to a query"});
   return std::nullopt;
-}
-
-int Upstream::socket() const { return ::PQsocket(connection_); }
-
-std::optional<std::size_t> Upstream::read(std::span<char> bytes) {
-  return read_now(socket(), tls_, bytes);
-}
-
-std::optional<std::size_t> Upstream::write(std::string_view bytes) {
-  return write_now(socket(), tls_, bytes);
 }
 
 void Upstream::complete(sql::ConnectionUrl& url) const {

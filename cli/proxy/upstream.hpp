@@ -29,9 +29,20 @@ void expand_service();
 /// Waits for `events` on a socket. Returns false at the deadline, or once `stop` is readable.
 [[nodiscard]] bool await_socket(int socket, short events, Deadline deadline, int stop);
 
-/// Both work as those of relay::Session do. `tls` is null for a socket that is not encrypted.
-[[nodiscard]] std::optional<std::size_t> read_now(int socket, SSL* tls, std::span<char> bytes);
-[[nodiscard]] std::optional<std::size_t> write_now(int socket, SSL* tls, std::string_view bytes);
+/// A session that is encrypted once it has a TLS state.
+class TlsSession : public relay::Session {
+ public:
+  explicit TlsSession(int socket = -1) : Session(socket) {}
+  TlsSession(const TlsSession&) = delete;
+  TlsSession& operator=(const TlsSession&) = delete;
+
+  [[nodiscard]] std::optional<std::size_t> read(std::span<char> bytes) override;
+  [[nodiscard]] std::optional<std::size_t> write(std::string_view bytes) override;
+  [[nodiscard]] SSL* tls() const { return tls_; }
+
+ protected:
+  SSL* tls_ = nullptr;
+};
 
 /// A client or a server, while a login is under way.
 struct Peer {
@@ -40,6 +51,9 @@ struct Peer {
   Deadline deadline = std::chrono::steady_clock::now() + kLoginLimit;
   std::shared_ptr<relay::Session> tls = {};  ///< It reads and writes the socket, unless it is null.
 
+  [[nodiscard]] bool await(short events) const {
+    return await_socket(socket.get(), events, deadline, stop);
+  }
   /// Returns exactly so many bytes, or none if the peer has left or is too late.
   [[nodiscard]] std::string read(std::size_t size) const;
   [[nodiscard]] std::optional<std::string> read_message() const;
@@ -57,7 +71,7 @@ struct Login {
 /// One session with the server. libpq connects, with all that the URL says about TLS, and finds the
 /// password. It cannot send another client's startup message, so the login uses only its socket and
 /// its TLS state, as the relay does afterwards.
-class Upstream final : public relay::Session, public std::enable_shared_from_this<Upstream> {
+class Upstream final : public TlsSession, public std::enable_shared_from_this<Upstream> {
  public:
   /// Tries the addresses as libpq does. Returns the first session that has logged in and fits
   /// target_session_attrs, or else the last.
@@ -66,12 +80,6 @@ class Upstream final : public relay::Session, public std::enable_shared_from_thi
 
   Upstream(const sql::Parameters& parameters, int stop);
   ~Upstream() override;
-  Upstream(const Upstream&) = delete;
-  Upstream& operator=(const Upstream&) = delete;
-
-  [[nodiscard]] int socket() const override;
-  [[nodiscard]] std::optional<std::size_t> read(std::span<char> bytes) override;
-  [[nodiscard]] std::optional<std::size_t> write(std::string_view bytes) override;
 
   /// Returns why the login failed, if it did. An error has the server's SQLSTATE, if it gave one.
   [[nodiscard]] const Status& status() const { return status_; }
@@ -83,7 +91,6 @@ class Upstream final : public relay::Session, public std::enable_shared_from_thi
   [[nodiscard]] bool has_used_password() const { return has_used_password_; }
   /// Returns whether the login has a password or a client certificate.
   [[nodiscard]] bool has_credentials() const;
-  [[nodiscard]] bool is_encrypted() const { return tls_ != nullptr; }
   [[nodiscard]] bool is_cockroachdb() const;
   [[nodiscard]] std::string role_and_database() const;
   /// Runs a query before the relay has the session, and returns its first column.
@@ -111,7 +118,6 @@ class Upstream final : public relay::Session, public std::enable_shared_from_thi
   const int stop_;
   Host host_;
   Status status_ = kDone;
-  SSL* tls_ = nullptr;
   std::string greeting_;
   bool has_used_password_ = false;
 };

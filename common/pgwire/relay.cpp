@@ -46,6 +46,25 @@ std::optional<std::size_t> bytes_moved(ssize_t size) {
 
 }  // namespace
 
+std::optional<std::size_t> Session::read(std::span<char> bytes) {
+  return bytes_moved(::recv(socket_, bytes.data(), bytes.size(), 0));
+}
+
+std::optional<std::size_t> Session::write(std::string_view bytes) {
+  return bytes_moved(::send(socket_, bytes.data(), bytes.size(), MSG_NOSIGNAL));
+}
+
+Descriptor listener_at(tcp::endpoint& at) {
+  auto socket = socket_for(at);
+  auto size = static_cast<socklen_t>(at.size());
+  if (at.protocol() == tcp::v6()) set_option(socket, IPPROTO_IPV6, IPV6_V6ONLY, 1);
+  if (at.port() != 0) set_option(socket, SOL_SOCKET, SO_REUSEADDR, 1);
+  const bool listens = ::bind(socket.get(), at.data(), size) == 0 &&
+                       ::listen(socket.get(), SOMAXCONN) == 0 &&
+                       ::getsockname(socket.get(), at.data(), &size) == 0;
+  return listens ? std::move(socket) : Descriptor{};
+}
+
 /// One client, and the connection to the node that was opened for it. It is removed once it waits
 /// for nothing. If it did not end by itself, both ends are then reset.
 class Relay::Connection : public std::enable_shared_from_this<Connection> {
@@ -207,13 +226,12 @@ class Relay::Connection : public std::enable_shared_from_this<Connection> {
 
   void read(Flow& flow) {
     std::array<char, kPiece> buffer;  // NOLINT(cppcoreguidelines-pro-type-member-init)
-    const auto size = flow.session ? flow.session->read(buffer)
-                                   : bytes_moved(::recv(flow.from.get(), buffer.data(), kPiece, 0));
+    const auto size =
+        flow.session ? flow.session->read(buffer) : Session{flow.from.get()}.read(buffer);
     const std::string_view bytes{buffer.data(), size.value_or(0)};
     ClientFault* const fault = relay_.fault_.get();
     if (size == 0U) return;
-    // The statement of a client that has left must still commit, although we have put it in a
-    // block.
+    // The statement of a client that has left must still commit, although it is in our block.
     if (!size && &flow == &up_ && interceptor_ && interceptor_->tracker().awaits_injected())
       return drain();
     if (!size) {
@@ -240,8 +258,7 @@ class Relay::Connection : public std::enable_shared_from_this<Connection> {
 
   std::optional<std::size_t> write_some(Flow& flow, std::string_view bytes) {
     const Flow& to = other(flow);
-    if (to.session && to.from) return to.session->write(bytes);
-    return bytes_moved(::send(to.from.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL));
+    return to.session && to.from ? to.session->write(bytes) : Session{to.from.get()}.write(bytes);
   }
 
   void push(Flow& flow, std::string_view bytes) {
@@ -373,12 +390,8 @@ void Relay::hit_connections() {
 }
 
 bool Relay::listen(tcp::endpoint at) {
-  auto socket = socket_for(at);
-  auto size = static_cast<socklen_t>(at.size());
-  if (at.protocol() == tcp::v6()) set_option(socket, IPPROTO_IPV6, IPV6_V6ONLY, 1);
-  if (::bind(socket.get(), at.data(), size) != 0 || ::listen(socket.get(), SOMAXCONN) != 0 ||
-      ::getsockname(socket.get(), at.data(), &size) != 0)
-    return false;
+  auto socket = listener_at(at);
+  if (!socket) return false;
   port_ = at.port();
   Listener& listener = listeners_.emplace_back(Listener{std::move(socket)});
   listener.watch.handler = [this, &listener](std::uint32_t) { accept(listener); };

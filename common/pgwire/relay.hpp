@@ -19,15 +19,22 @@ struct Lateness {
   std::chrono::microseconds jitter{0};
 };
 
-/// A session with a server or a client that somebody else has opened, and that may be encrypted.
+/// Reads and writes a socket that it does not own. A subclass may encrypt the bytes.
 class Session {
  public:
+  explicit Session(int socket = -1) : socket_(socket) {}
   virtual ~Session() = default;
-  [[nodiscard]] virtual int socket() const = 0;
+  [[nodiscard]] int socket() const { return socket_; }
   /// Both return how many bytes they moved without blocking, or nothing if the stream has ended.
-  [[nodiscard]] virtual std::optional<std::size_t> read(std::span<char> bytes) = 0;
-  [[nodiscard]] virtual std::optional<std::size_t> write(std::string_view bytes) = 0;
+  [[nodiscard]] virtual std::optional<std::size_t> read(std::span<char> bytes);
+  [[nodiscard]] virtual std::optional<std::size_t> write(std::string_view bytes);
+
+ protected:
+  int socket_;
 };
+
+/// Returns a socket that listens at `at`, whose port 0 it replaces. If it is empty, see errno.
+[[nodiscard]] Descriptor listener_at(tcp::endpoint& at);
 
 /// Accepts connections and connects each to its destination, or adopts both ends from its caller.
 /// It forwards bytes late, in order, in both directions, with the end of the stream. It does not
