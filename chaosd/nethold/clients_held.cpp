@@ -1,6 +1,7 @@
 // The faults of SQL clients: rules for their open connections, and a relay for ambiguous commits.
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include <poll.h>
 
@@ -189,9 +190,16 @@ class ClientsHeld final : public Held {
 
   /// Counts the clients that are connected past the relay, and makes them connect again.
   [[nodiscard]] Status catch_bypasses() {
+    // Listing the sockets walks the table of the whole machine, and all clients wait for that CPU
+    // time. Without a new connection, only a client that did not answer needs another look.
+    const auto accepted = count_accepted();
+    const bool is_same = accepted.has_value() && std::exchange(accepted_, accepted) == accepted;
+    due_ = std::chrono::steady_clock::now() + kBypassLookEvery;
+    if (is_same && std::chrono::steady_clock::now() < listed_at_ + kSilentLookEvery) return kDone;
     const auto known = hit_.size();
     auto chosen = choose_clients();
-    due_ = std::chrono::steady_clock::now() + kBypassLookEvery;
+    listed_at_ = std::chrono::steady_clock::now();
+    due_ = listed_at_ + kBypassLookEvery;
     bypassed_ += hit_.size() - known;
     return chosen && hit_.size() > known ? table_.replace(chains()) : chosen;
   }
@@ -276,6 +284,8 @@ class ClientsHeld final : public Held {
   std::map<Link, SteadyTime> next_look_;  ///< With a relay: when to ask whose a connection is.
   std::size_t bypassed_ = 0;
   SteadyTime due_;
+  std::optional<std::int64_t> accepted_;  ///< From count_accepted(), at the last look for bypasses.
+  SteadyTime listed_at_;
 };
 
 }  // namespace

@@ -193,6 +193,18 @@ Sockets list_sockets() {
   return all;
 }
 
+std::optional<std::int64_t> count_accepted() {
+  constexpr std::size_t kPassiveOpens = 6;
+  std::ifstream table{"/proc/self/net/snmp"};
+  // The first line of a protocol has the names of the numbers in its second.
+  for (std::string line; std::getline(table, line);) {
+    const auto fields = split(line, ' ');
+    if (fields.front() != "Tcp:" || fields.size() <= kPassiveOpens) continue;
+    if (const auto count = parse_integer(fields[kPassiveOpens])) return count;
+  }
+  return std::nullopt;
+}
+
 Status nudge(const tcp::endpoint& from, const tcp::endpoint& to) {
   const auto start = packet_start(from, to);
   // Sequence numbers of 0, a header of 5 words, the flags, and a window.

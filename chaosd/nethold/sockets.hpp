@@ -33,6 +33,8 @@ struct Sockets {
 };
 
 [[nodiscard]] Sockets list_sockets();
+/// Returns how many TCP connections this network namespace has accepted, if the kernel says so.
+[[nodiscard]] std::optional<std::int64_t> count_accepted();
 
 /// Sends `to` a stray SYN-ACK in the name of `from`. An open connection is not affected by it, and
 /// answers with an ACK (RFC 5961), which Linux does twice a second at most. Needs NET_RAW.

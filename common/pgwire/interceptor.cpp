@@ -42,6 +42,7 @@ Interceptor::Output Interceptor::from_client(std::string_view bytes, ClientFault
 Interceptor::Output Interceptor::from_server(std::string_view bytes, ClientFault* fault) {
   fault_ = fault;
   const bool passes_all = is_passive(fault);
+  if (!is_forwarded_) out_.to_client.reserve(bytes.size());  // It grows message by message.
   replies_.add(has_ended() ? "" : bytes);
   while (!replies_.unread().empty() && !has_ended() && read_reply()) {
     if (holds_request_ && !replies_.has_tail()) read_requests({});

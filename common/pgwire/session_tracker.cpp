@@ -81,8 +81,8 @@ Request SessionTracker::describe(std::string_view message, const GeneratedNames*
       all.back().is_unread = true;
     }
     if (review_) std::ranges::for_each(all, std::cref(review_));
-    request.can_be_split =
-        request.type == 'Q' && !is_cut && read_statements(sql.substr(end), 0).empty();
+    request.can_be_split = request.type == 'Q' && !is_cut &&
+                           (end == sql.size() || read_statements(sql.substr(end), 0).empty());
     request.statements = std::make_shared<const std::vector<Statement>>(std::move(all));
   } else if (request.type == 'B') {
     const auto prepared = prepared_.find(take_text(body));

@@ -42,8 +42,12 @@ bool begins_name(char letter) {
 
 bool is_in_name(char letter) { return begins_name(letter) || (letter >= '0' && letter <= '9'); }
 
-bool is_word(const Token& token, std::initializer_list<Keyword> words) {
-  return std::ranges::count(words, token.key, &Keyword::key) > 0;
+/// Each token passes here a dozen times. Inline, the words become constants.
+[[gnu::always_inline]] inline bool is_word(const Token& token,
+                                           std::initializer_list<Keyword> words) {
+  bool is_found = false;
+  for (const Keyword word : words) is_found |= word.key == token.key;
+  return is_found;
 }
 
 /// Cuts SQL into words, quoted texts and single other characters. A copy looks ahead.
