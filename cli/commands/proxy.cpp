@@ -71,12 +71,12 @@ Result<std::optional<ProxyFault>> read_proxy_flags(ProxyFlags& flags) {
     return words.empty() ? Result{std::optional<ProxyFault>{}} : wrong("--set needs --fault");
   auto fault = proxy::read_proxy_fault(flags.kind, words);
   // No connection is open yet, so a single fault of connections waits for a statement.
-  if (fault && !fault->order.hits_transactions() && !words.contains("every_s")) {
+  if (fault && !fault->hits_transactions() && !words.contains("every_s")) {
     words.try_emplace("skip", "0");
     fault = proxy::read_proxy_fault(flags.kind, words);
   }
   if (!fault) return fault.error();
-  if (flags.as_try && !fault->order.hits_transactions())
+  if (flags.as_try && !fault->hits_transactions())
     return wrong("--as-try needs --fault client.ambiguous or client.retry");
   return std::optional{*fault};
 }

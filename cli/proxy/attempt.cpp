@@ -63,7 +63,7 @@ Attempt attempt(Proxy& proxy, const Commands& commands, const std::optional<Prox
   }
   proxy.dialect().clear();
   auto wanted = fault;
-  if (wanted) wanted->order.awaits_writer = !commands.rival.empty();
+  if (wanted) wanted->awaits_writer = !commands.rival.empty();
   const auto armed = wanted ? proxy.arm(*wanted) : nullptr;
   std::int64_t rival_runs = 0;
   Attempt rival{0, 0, ""};

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <format>
 #include <vector>
 
 #include "common/base/text.hpp"
@@ -37,9 +38,9 @@ FaultRow proxy_row(const Kind& kind) {
   row.numbers.insert(row.numbers.end(),
                      {{"count", 1, kMany}, {"skip", 0, kMany}, {"duration_s", 1, 86'400}});
   if (kind.row != FaultKind::client_ambiguous) return row;
-  row.numbers.push_back({"seed", 0, UINT32_MAX});
-  row.numbers.push_back({"outcome", 0, UINT32_MAX});
-  row.numbers.push_back({"within_s", 1, 86'400});
+  row.numbers.insert(
+      row.numbers.end(),
+      {{"seed", 0, UINT32_MAX}, {"outcome", 0, UINT32_MAX}, {"within_s", 1, 86'400}});
   if (kind.effect == Effect::retry) row.numbers.push_back({"repeat", 0, kMany});
   row.choices.push_back({"committed", {"true", "false"}});
   if (kind.effect == Effect::retry) row.choices = {{"at", {"commit", "statement"}}};
@@ -60,14 +61,12 @@ Status check_word(const Kind& kind, const std::string& name, const std::string& 
   for (const auto& one : row.numbers) {
     if (known.emplace_back(one.name) != name) continue;
     if (parse_integer(value) >= one.least && parse_integer(value) <= one.most) return kDone;
-    return refusal(name + " must be an integer from " + std::to_string(one.least) + " to " +
-                   std::to_string(one.most));
+    return refusal(std::format("{} must be an integer from {} to {}", name, one.least, one.most));
   }
   for (const auto& one : row.choices) {
     if (known.emplace_back(one.name) != name) continue;
     if (std::ranges::count(one.words, value) > 0) return kDone;
-    return refusal(name + " must be " + std::string{one.words.front()} + " or " +
-                   std::string{one.words.back()});
+    return refusal(std::format("{} must be {} or {}", name, one.words.front(), one.words.back()));
   }
   return refusal(name + " is not a parameter of " + std::string{kind.name} + ", which takes " +
                  listed(known));
@@ -111,12 +110,13 @@ Result<ProxyFault> read_proxy_fault(const std::string& kind, const FaultWords& w
   order.outcome = parse_integer(word("outcome"));
   order.repeat = number("repeat", 0);
   order.within = std::chrono::seconds{number("within_s", 0)};
+  order.duration = std::chrono::seconds{number("duration_s", 0)};
   order.generated = pg::GeneratedNames{word("generated")};
   if (words.contains("repeat") && !order.targets_one_statement())
     return refusal("repeat needs transaction and at=statement, as --each-commit prints them");
   if (order.outcome && order.at_statement)
     return refusal("outcome is known only at the commit; leave out at=statement");
-  return ProxyFault{order, std::chrono::seconds{number("duration_s", 0)}};
+  return order;
 }
 
 }  // namespace faultline::cli::proxy

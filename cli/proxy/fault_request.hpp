@@ -3,7 +3,6 @@
 #include <map>
 #include <string>
 
-#include "common/base/clock.hpp"
 #include "common/base/result.hpp"
 #include "common/pgwire/client_fault.hpp"
 
@@ -12,11 +11,7 @@ namespace faultline::cli::proxy {
 inline constexpr const char* kKindNames =
     "client.ambiguous, client.retry, client.reset, client.silence or client.drain";
 
-/// A fault that the proxy can arm.
-struct ProxyFault {
-  ClientFault::Order order = {};
-  milliseconds duration{0};  ///< 0: it lasts until it is disarmed.
-};
+using ProxyFault = ClientFault::Order;
 
 /// The parameters of a fault by name, as the user wrote them. Each line of `exclude` is a text.
 using FaultWords = std::map<std::string, std::string>;

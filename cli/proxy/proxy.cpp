@@ -254,9 +254,9 @@ void Proxy::cancel(const std::string& key) {
 }
 
 std::shared_ptr<ClientFault> Proxy::arm(const ProxyFault& wanted) {
-  auto next = std::make_shared<ClientFault>(wanted.order);
+  auto next = std::make_shared<ClientFault>(wanted);
   const std::lock_guard lock(mutex_);  // Of two at once, the same one must win in the relay.
-  relay_.arm(next, wanted.duration);
+  relay_.arm(next);
   if (fault_ && fault_->hits().connections > 0) earlier_has_hit_ = true;
   fault_ = next;
   return next;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <format>
+#include <ranges>
 #include <span>
 #include <utility>
 
@@ -90,14 +91,10 @@ std::string untested_writes(const pg::WriteCounts& first, const pg::WriteCounts&
 std::string listed_labels(const std::set<std::string>& labels) {
   constexpr std::size_t kShownMax = 5;
   std::string text;
-  std::size_t shown = 0;
-  for (const auto& label : labels) {
-    if (shown == kShownMax)
-      return text + "; and " + std::to_string(labels.size() - shown) + " more";
+  for (const auto& label : std::views::take(labels, kShownMax))
     add_item(text, "; ", printable(label));
-    ++shown;
-  }
-  return text;
+  return labels.size() > kShownMax ? std::format("{}; and {} more", text, labels.size() - kShownMax)
+                                   : text;
 }
 
 Survey::Survey(Log first, Log second, const pg::WriteCounts& writes, SweepOrder order,

@@ -127,7 +127,7 @@ class Sweep {
   Run run_with(const std::string& kind, const FaultWords& words, bool has_rival,
                milliseconds linger = {}) {
     auto fault = read_proxy_fault(kind, words).value();
-    fault.order.keeps_log = true;
+    fault.keeps_log = true;
     auto commands = order_.commands;
     if (!has_rival) commands.rival.clear();
     const auto earlier = proxy_.fault();

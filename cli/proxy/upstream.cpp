@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <format>
 #include <random>
+#include <ranges>
 
 #include <fcntl.h>
 #include <libpq-fe.h>
@@ -317,13 +318,9 @@ void Upstream::complete(sql::ConnectionUrl& url) const {
   if (!status_) return;
   auto hosts = hosts_of(url);
   std::swap(hosts.front(), *std::ranges::find(hosts, host_));
-  url.addresses.clear();
-  std::string numbers;
-  for (const Host& host : hosts) {
-    url.addresses.push_back(host.address);
-    numbers += (url.addresses.size() > 1 ? "," : "") + host.number;
-  }
-  url.written["hostaddr"] = numbers;
+  url.addresses = std::ranges::to<std::vector>(std::views::transform(hosts, &Host::address));
+  url.written["hostaddr"] = std::views::transform(hosts, &Host::number) |
+                            std::views::join_with(',') | std::ranges::to<std::string>();
 }
 
 std::string Upstream::role_and_database() const {

@@ -38,7 +38,8 @@ class ClientFault : public HitCounter {
     std::vector<std::string> exclude = {};
     std::optional<std::int64_t> outcome = {};
     std::int64_t repeat = 0;
-    std::chrono::seconds within{0};  ///< It hits for so long after its first hit; 0: for ever.
+    std::chrono::seconds within{0};    ///< It hits for so long after its first hit; 0: for ever.
+    std::chrono::seconds duration{0};  ///< A relay ends it after this time; 0: never.
     pg::GeneratedNames generated = {};
     bool keeps_log = false;      ///< Every transaction that ends is kept for `record`.
     bool awaits_writer = false;  ///< Error 40001 waits until a concurrent writer has run.

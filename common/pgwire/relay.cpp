@@ -335,12 +335,13 @@ void Relay::adopt(Descriptor client, std::shared_ptr<Session> server,
   });
 }
 
-void Relay::arm(std::shared_ptr<ClientFault> fault, std::chrono::milliseconds duration) {
+void Relay::arm(std::shared_ptr<ClientFault> fault) {
   const auto end = [this, id = fault ? fault->id : 0] {
     if (fault_ && fault_->id == id) replace_fault(nullptr);
   };
-  call([&] { replace_fault(std::move(fault)); });
-  if (duration > 0ms) loop_.schedule(end, steady_clock::now() + duration);
+  call([&] { replace_fault(fault); });
+  if (fault && fault->order.duration > 0s)
+    loop_.schedule(end, steady_clock::now() + fault->order.duration);
 }
 
 bool Relay::drain(std::chrono::milliseconds patience) {

@@ -70,9 +70,8 @@ class Relay {
   void adopt(Descriptor client, std::shared_ptr<Session> server,
              std::shared_ptr<pg::Interceptor> interceptor, std::string_view greeting,
              std::shared_ptr<Session> client_tls = nullptr);
-  /// Ends the present fault, and begins `fault` unless that is null. It ends after `duration`, if
-  /// that is not 0. Returns once it is in effect.
-  void arm(std::shared_ptr<ClientFault> fault, std::chrono::milliseconds duration = {});
+  /// Ends the present fault, and begins `fault` unless that is null. Returns once it is in effect.
+  void arm(std::shared_ptr<ClientFault> fault);
   /// Closes each connection once its client has its reply. Returns whether all were closed in time.
   bool drain(std::chrono::milliseconds patience);
   /// Waits until the server has answered all requests, and has ended the sessions of clients that
