@@ -90,9 +90,9 @@ std::optional<ZoneConfig> parse_zone_config(std::string_view statement) {
     }
   }
   if (config.voters == 0) config.voters = config.replicas;
-  if (config.voters <= 0 || config.voters > config.replicas ||
-      config.constraints.size() > ZoneConfig::kConstraintsMax)
-    return std::nullopt;
+  if (std::min(config.voters, config.replicas) <= 0) return std::nullopt;
+  if (config.constraints.size() > ZoneConfig::kConstraintsMax) return std::nullopt;
+  config.replicas = std::max(config.replicas, config.voters);  // Each is inherited by itself.
   return config;
 }
 

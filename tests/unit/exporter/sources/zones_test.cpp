@@ -46,8 +46,13 @@ TEST(ZoneConfig, IsNotGuessedFromAnUnknownForm) {
                               "'+a=b'", "e'[+a=\\x00]'", "e'[+a\\'", "COPY FROM PARENT"})
     EXPECT_EQ(constraints_of(literal), std::nullopt) << literal;
   EXPECT_EQ(sources::parse_zone_config(zone_statement({})), std::nullopt);
-  EXPECT_EQ(sources::parse_zone_config(zone_statement({"num_replicas = 3", "num_voters = 5"})),
-            std::nullopt);
+}
+
+TEST(ZoneConfig, MoreInheritedVotersThanReplicasHideNothing) {
+  const auto config =
+      sources::parse_zone_config(zone_statement({"num_replicas = 3", "num_voters = 5"}));
+  EXPECT_EQ(config.value().voters, 5);
+  EXPECT_EQ(config.value().replicas, 5);
 }
 
 TEST(ZoneConfig, TakesNoFieldFromTheNameOfItsTable) {
