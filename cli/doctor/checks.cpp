@@ -59,7 +59,6 @@ Check check_node(const ClusterSnapshot& state, const NodeView& node, const Setup
   const auto status = node.status.code;
   if (awaits_removal(node))
     return {Finding::warning, why_no_members({node}), how_to_remove({node})};
-  if (!is_member(node)) return {Finding::ok, name + " is decommissioned", ""};
   const auto& address = node.address;
   const std::string process{to_string(node.process.state)};
   const std::string word{to_string(status)};
@@ -306,7 +305,9 @@ std::vector<Check> check_exporter(const Result<ClusterSnapshot>& state, const Se
     checks.push_back({Finding::problem, lost_writes_text(lost),
                       "find out whether a store was replaced, or the probe's rows were deleted"});
   }
-  for (const auto& node : state->nodes) checks.push_back(check_node(*state, node, advice));
+  for (const auto& node : state->nodes) {
+    if (is_member(node) || awaits_removal(node)) checks.push_back(check_node(*state, node, advice));
+  }
   for (auto& check : check_setup(*state)) checks.push_back(std::move(check));
   for (auto& check : check_versions(*state)) checks.push_back(std::move(check));
   for (const auto& source : state->sources) {

@@ -138,7 +138,7 @@ std::string place_word(const NodeView& node) {
   return place_tier(zone.empty() ? node.locality : zone);
 }
 
-/// Lists the nodes. The three sources of a status follow for each node that is not well.
+/// Lists the nodes, except those that have been decommissioned.
 std::string nodes_text(const ClusterSnapshot& state, Paint paint) {
   const bool with_version = versions_differ(state);
   const bool with_name = !state.targets.empty();
@@ -146,8 +146,8 @@ std::string nodes_text(const ClusterSnapshot& state, Paint paint) {
   if (with_name) rows[0].insert(rows[0].begin() + 1, {"NAME"});
   if (with_version) rows[0].push_back({"VERSION"});
   rows[0].push_back({"ADDRESS"});
-  std::string details;
   for (const auto& node : state.nodes) {
+    if (!is_member(node) && !awaits_removal(node)) continue;
     const bool is_well =
         node.status.code == NodeCode::live && node.status.stage != NodeStage::catching_up;
     Tone other = node.status.gone ? Tone::bad : Tone::warning;
@@ -161,12 +161,8 @@ std::string nodes_text(const ClusterSnapshot& state, Paint paint) {
     if (with_name) row.insert(row.begin() + 1, {node.container.name.value_or("")});
     if (with_version) row.push_back({node.version});
     row.push_back({node.address});
-    if (!is_member(node) || node.status.code == NodeCode::live) continue;
-    details += node_name(node.id) + ": liveness " + spelled(node.liveness.state) + ", process " +
-               spelled(node.process.state) +
-               (node.container.name ? ", container " + spelled(node.container.state) : "") + "\n";
   }
-  return rows.size() > 1 ? "\n" + table(rows, paint) + details : "";
+  return rows.size() > 1 ? "\n" + table(rows, paint) : "";
 }
 
 /// Returns the judge's next action, with the same parts as the web UI shows.
@@ -237,9 +233,13 @@ std::string maintenance_line(const MaintenanceView& maintenance) {
   return maintenance.title + ". " + maintenance.text;
 }
 
+/// Only a reservation or a delayed pod shows that a maintenance goes on: its command may have
+/// exited.
 std::string maintenance_text(const ClusterSnapshot& state, Paint paint) {
   const auto& maintenance = state.judgement.maintenance;
-  if (!maintenance || maintenance->ended_at) return "";
+  if (!maintenance || maintenance->ended_at ||
+      (state.reservations.empty() && state.delayed_stops.empty()))
+    return "";
   std::string text = "\n" + paint(Tone::strong, printable(maintenance_line(*maintenance))) + "\n";
   for (const auto& node : maintenance->nodes)
     text += "  " + node_name(node.node_id) + " " + printable(node.text) + "\n";
@@ -294,9 +294,9 @@ std::string status_text(const ClusterSnapshot& state, Paint paint, const std::st
           delayed_stops_text(state, paint) + reservations_text(state, paint) +
           old_sources(state, paint);
   const auto& incident = state.judgement.incident;
-  if (!incident) return text;
-  const bool is_past = incident->closed_at || is_healthy;
-  return text + "\n" + (is_past ? last_incident_text(*incident) : incident_text(*incident, paint));
+  if (incident && incident->closed_at) return text + "\n" + last_incident_text(*incident);
+  // An incident stays open for a while after all is well, in case the trouble returns.
+  return incident && !is_healthy ? text + "\n" + incident_text(*incident, paint) : text;
 }
 
 std::vector<std::string> status_facts(const ClusterSnapshot& state) {

@@ -120,9 +120,12 @@ Error Connection::no_answer(const Error& cause) const {
                             "or set " +
                             flag_};
   }
+  // Whoever has given an address of their own is not looking for the demo.
+  const bool is_default = service_.endpoint == "localhost:8088";
   return {cause.code, name_ + " does not respond" + where +
-                          "start it with `faultline demo` or `faultline up`, forward its port from "
-                          "Kubernetes, or set " +
+                          (is_default ? "start it with `faultline demo` or `faultline up`, forward "
+                                        "its port from Kubernetes, or set "
+                                      : "check that it is running and can be reached, or set ") +
                           flag_};
 }
 

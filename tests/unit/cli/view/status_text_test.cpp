@@ -29,7 +29,7 @@ TEST(StatusText, HeadlineNodesAndFaultsOfTheFixture) {
   EXPECT_THAT(text, testing::StartsWith("n2 is down\n"));
   EXPECT_THAT(text, HasSubstr("2 of 3 nodes up; ranges: 65 in all, 0 without quorum"));
   EXPECT_THAT(text, ContainsRegex("n2 +crdb-2 +down +65 +0 +zone=eu-"));
-  EXPECT_THAT(text, HasSubstr("n2: liveness suspect, process unreachable, container exited\n"));
+  EXPECT_THAT(text, Not(HasSubstr("n2: liveness")));
   EXPECT_THAT(text, ContainsRegex("kill +n2 \\(crdb-2\\) +active +50 s +f-17"));
   EXPECT_THAT(text, Not(HasSubstr("\x1b")));
 }
@@ -86,6 +86,10 @@ TEST(StatusText, TellsTheMaintenanceWithVersionsWhileTheyDiffer) {
   EXPECT_THAT(text, HasSubstr("by ops. Waiting for n2 to catch up.\n  n2 catching up\n"));
   EXPECT_THAT(text, ContainsRegex("db-2 +20 s +why"));
   EXPECT_THAT(text, Not(HasSubstr("\x1b")));
+  const auto stops = std::exchange(state.delayed_stops, {});
+  state.reservations.clear();
+  EXPECT_THAT(status_text(state, Paint{}), Not(HasSubstr("by ops"))) << "it may have exited";
+  state.delayed_stops = stops;
   maintenance.ended_at = state.at;
   EXPECT_THAT(status_text(state, Paint{}), Not(HasSubstr("by ops")));
 }
@@ -141,9 +145,18 @@ TEST(StatusText, OfAHealthyClusterFits80ColumnsAndHasNoHistory) {
   incident.id = "f-1";
   incident.has_report = true;
   incident.title = incident.summary = words;
+  EXPECT_THAT(status_text(state, Paint{}), Not(HasSubstr("ncident"))) << "it is still in progress";
+  incident.closed_at = state.at;
   const auto text = status_text(state, Paint{});
   for (const auto& line : lines_of(text, 0)) EXPECT_LE(line.size(), 80U) << line;
   EXPECT_THAT(text, testing::EndsWith("\nDetails: faultline report f-1\n"));
+}
+
+TEST(StatusText, ADecommissionedNodeHasNoRow) {
+  auto state = killed_state();
+  EXPECT_THAT(status_text(state, Paint{}), HasSubstr("\nn3 "));
+  state.nodes[2].liveness.state = Liveness::decommissioned;
+  EXPECT_THAT(status_text(state, Paint{}), Not(HasSubstr("\nn3 ")));
 }
 
 TEST(StatusText, AFaultThatHasEndedIsNotOpen) {
