@@ -11,7 +11,7 @@ faultline_library(faultline_cli
     commands/advice.cpp commands/can_i.cpp commands/consent.cpp commands/demo.cpp commands/direct_flags.cpp commands/doctor.cpp
     commands/documentation.cpp commands/fault.cpp commands/flags.cpp commands/heal.cpp commands/launch_flags.cpp commands/plan.cpp
     commands/proxy.cpp commands/record.cpp commands/release.cpp commands/reports.cpp commands/rolling_restart.cpp commands/run.cpp commands/run_files.cpp
-    commands/scenario_run.cpp commands/scenarios.cpp commands/status.cpp commands/up.cpp
+    commands/scenario_run.cpp commands/scenarios.cpp commands/status.cpp commands/up.cpp commands/waiting.cpp
     containers/container.cpp containers/discovery.cpp containers/engine.cpp containers/helper_image.cpp containers/name_keeper.cpp
     containers/wiring.cpp
     doctor/assumptions.cpp doctor/checks.cpp doctor/from_here.cpp

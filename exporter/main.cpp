@@ -129,7 +129,8 @@ int main(int argc, char** argv) {
                                 config.reservations_dir,
                                 config.reservations_config_map,
                                 config.kubernetes,
-                                exporter::default_reservations_folder()};
+                                exporter::default_reservations_folder(),
+                                config.recorder.dir};
   exporter::WatchedCluster main_cluster{"", config.main, shared};
   exporter::Targets targets{config.targets_file, shared, make_logger("exporter.targets")};
   targets.set(config.targets);  // Prometheus would drop them all if it were sent an empty list.

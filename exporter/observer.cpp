@@ -11,6 +11,7 @@
 #include "exporter/observe/alerts.hpp"
 #include "exporter/observe/basis/ranges.hpp"
 #include "exporter/observe/events/log_events.hpp"
+#include "exporter/reservations/reservation_table.hpp"
 #include "exporter/safety/proofs.hpp"
 
 namespace faultline::observe {
@@ -153,7 +154,11 @@ void Observer::publish(ClusterSnapshot snapshot, std::vector<ClusterEvent> event
     }
   }
   link_causes(events, history_.container_events);
-  snapshot.problems = questions::problems_with_proofs(*board_.basis(), snapshot.reservations);
+  const auto& reserved = snapshot.reservations;
+  snapshot.problems = reserved.empty()
+                          ? questions::problems_with_proofs(*board_.basis())
+                          : questions::problems_with_proofs(
+                                questions::with_reservations(*board_.basis(), reserved));
   judge_.see(snapshot);
   if (wiring_.of_alerts != nullptr) wiring_.of_alerts->set_fast(are_alerts_awaited(snapshot));
   roster_.set_out_of_reach(nodes_out_of_reach(snapshot));

@@ -21,21 +21,28 @@ std::string logs_of(const std::string& name) {
 
 std::shared_ptr<questions::Reservations> load_reservations(const std::string& name,
                                                            const Shared& shared) {
-  const auto& dir = shared.reservations_dir;
-  const auto folder = name.empty() ? dir : dir + "/target-" + name;
-  std::shared_ptr<questions::ReservationStore> store;
-  if (!dir.empty()) store = std::make_shared<ReservationFiles>(folder);
+  using Store = std::shared_ptr<questions::ReservationStore>;
+  const auto files_in = [&](const std::string& dir) -> Store {
+    return std::make_shared<ReservationFiles>(name.empty() ? dir : dir + "/target-" + name);
+  };
+  // The reservations of a place move into the one that takes over from it.
+  Store store;
+  Store earlier;
+  const auto use = [&](Store better) { earlier = std::exchange(store, std::move(better)); };
+  if (!shared.reservations_dir.empty()) {
+    use(files_in(shared.reservations_dir));
+  } else if (!shared.recorder_dir.empty()) {
+    use(files_in(shared.recorder_dir + "/reservations"));
+  }
   if (!shared.reservations_config_map.empty()) {
     const ReservationConfigMap::Place place{shared.reservations_config_map,
                                             name.empty() ? "" : "target-" + name + "_"};
-    store = std::make_shared<ReservationConfigMap>(shared.kubernetes, place, shared.book, store);
-  }
-  if (!store && !shared.state_dir.empty()) {
-    store =
-        std::make_shared<ReservationFiles>(shared.state_dir, ReservationFiles::Layout::by_cluster);
+    use(std::make_shared<ReservationConfigMap>(shared.kubernetes, place, shared.book));
+  } else if (shared.reservations_dir.empty() && !shared.state_dir.empty()) {
+    use(std::make_shared<ReservationFiles>(shared.state_dir, ReservationFiles::Layout::by_cluster));
   }
   auto reservations = std::make_shared<questions::Reservations>(
-      store, shared.clock, make_logger(logs_of(name) + ".reservations"));
+      store, shared.clock, make_logger(logs_of(name) + ".reservations"), earlier);
   reservations->start_synchronizing();
   return reservations;
 }

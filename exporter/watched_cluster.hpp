@@ -25,7 +25,8 @@ struct Shared {
   std::string reservations_dir = {};         ///< The folder that the user has named, if any.
   std::string reservations_config_map = {};  ///< If there is one, it replaces the folder.
   Renewed<kube::Login> kubernetes = Renewed<kube::Login>{};
-  std::string state_dir = {};  ///< Keeps the reservations if neither of those is named.
+  std::string state_dir = {};     ///< Keeps the reservations if neither of those is named.
+  std::string recorder_dir = {};  ///< Keeps them only if there is no other place.
   sources::Transport* transport = nullptr;  ///< Null: the sources ask the nodes directly.
 };
 

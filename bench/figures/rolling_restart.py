@@ -27,6 +27,7 @@ Method = Callable[[Cluster, list[str]], None]
 
 def with_faultline(cluster: Cluster, command: list[str], flags: tuple[str, ...] = ()) -> None:
     url = f"--url=postgresql://root@{cluster.node(1).address}?sslmode=disable"
+    flags = (*flags, "--canary=0s")  # The rules that it is compared with watch no batch either.
     argv = [f"{BIN}/faultline", "rolling-restart", url, *flags, "--yes", "--", *command]
     done = subprocess.run(argv, capture_output=True, text=True, timeout=1800, check=False)
     assert done.returncode == 0, done.stdout + done.stderr

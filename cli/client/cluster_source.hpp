@@ -39,27 +39,16 @@ class ClusterSource {
   [[nodiscard]] virtual Reply<RestartPlan> ask(const api::RestartPlanRequest& request) = 0;
   [[nodiscard]] virtual Reply<Survival> ask(const api::SurvivalRequest& request) = 0;
 
-  // These fail with `unsupported` without an exporter.
   /// Asks whether the nodes can stop, and reserves them in the same step if they can.
-  [[nodiscard]] virtual Reply<api::Reserved> reserve(const api::ReserveRequest& /*request*/) {
-    return needs_exporter();
-  }
+  [[nodiscard]] virtual Reply<api::Reserved> reserve(const api::ReserveRequest& request) = 0;
   /// Extends its time, and sets its hold. `conflict`: it was released, or taken over.
-  [[nodiscard]] virtual Status renew(const api::ReserveRequest& /*request*/) {
-    return needs_exporter();
-  }
-  [[nodiscard]] virtual Reply<api::ReservationList> reservations() { return needs_exporter(); }
+  [[nodiscard]] virtual Status renew(const api::ReserveRequest& request) = 0;
+  [[nodiscard]] virtual Reply<api::ReservationList> reservations() = 0;
   /// `not_found`: it has ended already.
-  [[nodiscard]] virtual Status release(const std::string& /*id*/) { return needs_exporter(); }
+  [[nodiscard]] virtual Status release(const std::string& id) = 0;
 
   /// What is asked from now on is a new question, which waits for its evidence `at_most`.
   virtual void begin_question(milliseconds at_most) = 0;
-
- private:
-  static Error needs_exporter() {
-    return {ErrorCode::unsupported,
-            "only an exporter can keep a reservation; name the cluster's with --exporter"};
-  }
 };
 
 }  // namespace faultline::cli

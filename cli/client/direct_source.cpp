@@ -8,6 +8,7 @@
 #include "common/api/codec.hpp"
 #include "exporter/observe/nodes/standing.hpp"
 #include "exporter/questions/ask.hpp"
+#include "exporter/reservations/reservation_files.hpp"
 #include "exporter/sources/gateway_session.hpp"
 #include "exporter/sources/table_names.hpp"
 #include "exporter/sql/dialect.hpp"
@@ -55,8 +56,14 @@ DirectSource::DirectSource(exporter::ClusterConfig cluster, Patience patience, P
     : patience_(std::move(patience)),
       transport_(transport),
       collect_{.is_examination = purpose == Purpose::examination},
+      reservations_folder_(purpose == Purpose::questions ? exporter::default_reservations_folder()
+                                                         : ""),
       cluster_("", std::move(cluster),
-               {.book = book_, .clock = clock_, .collect = collect_, .transport = transport}) {
+               {.book = book_,
+                .clock = clock_,
+                .collect = collect_,
+                .state_dir = reservations_folder_,
+                .transport = transport}) {
   cluster_.board().subscribe([this](const auto&, const auto&) { published_.ring(); });
 }
 
@@ -174,14 +181,17 @@ void DirectSource::say(const std::string& line) const {
 }
 
 template <class Request>
-ClusterSource::Reply<typename Request::Answer> DirectSource::await_answer(const Request& request) {
+ClusterSource::Reply<typename Request::Answer> DirectSource::await_answer(const Request& request,
+                                                                          bool shares_nodes) {
   if (!snapshot_) {
     if (const auto read = state(); !read) return read.error();
   }
   EvidenceWait wait{patience_.awaits_due_evidence};
   for (;; published_.wait({}, clock_.steady() + kLookEvery)) {
     // Without a `wait_max`, this returns the answer as it stands.
-    auto attempt = questions::ask(cluster_, request, {.asked = asked_, .sees_reservations = false});
+    auto attempt =
+        questions::ask(cluster_, request,
+                       {.asked = asked_, .sees_reservations = false, .shares_nodes = shares_nodes});
     if (!attempt) continue;
     if (!attempt->has_value()) {
       const Error& error = attempt->error();
@@ -223,6 +233,40 @@ ClusterSource::Reply<RestartPlan> DirectSource::ask(const api::RestartPlanReques
 
 ClusterSource::Reply<Survival> DirectSource::ask(const api::SurvivalRequest& request) {
   return await_answer(request);
+}
+
+ClusterSource::Reply<api::Reserved> DirectSource::reserve(const api::ReserveRequest& request) {
+  if (reservations_folder_.empty())
+    return Error{ErrorCode::unsupported, questions::Reservations::kNoFolder};
+  // Nothing is reserved while evidence is awaited, because that may still turn a yes into a no.
+  const auto plain = await_answer(api::ImpactRequest{request.nodes, ImpactFault::stop}, true);
+  if (!plain) return plain.error();
+  const auto answer =
+      *questions::ask(cluster_, request, {.asked = asked_, .sees_reservations = false});
+  if (!answer) return answer.error();
+  return client::Received<api::Reserved>{*answer, api::encode(*answer)};
+}
+
+Status DirectSource::renew(const api::ReserveRequest& request) {
+  const auto renewed = questions::renew(cluster_, request);
+  return renewed ? Status{kDone} : renewed.error();
+}
+
+ClusterSource::Reply<api::ReservationList> DirectSource::reservations() {
+  if (const auto read = snapshot_ ? ClusterSnapshot{} : state(); !read) return read.error();
+  const auto asked = clock_.steady();
+  for (;; never_.wait({}, clock_.steady() + kLookEvery)) {
+    const auto why = cluster_.reservations().why_unknown(asked);
+    if (why.empty()) break;
+    if (clock_.steady() - asked >= kIoWaitOfAnswer) return Error{ErrorCode::unavailable, why};
+  }
+  const api::ReservationList list{cluster_.reservations().list()};
+  return client::Received<api::ReservationList>{list, api::encode(list)};
+}
+
+Status DirectSource::release(const std::string& id) {
+  const auto released = cluster_.reservations().release(id);
+  return released ? Status{kDone} : released.error();
 }
 
 bool is_read(const ClusterSnapshot& snapshot, const observe::ImpactBasis& basis) {

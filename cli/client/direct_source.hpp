@@ -14,7 +14,8 @@
 
 namespace faultline::cli {
 
-/// Watches the cluster itself for a moment, as an exporter would.
+/// Watches the cluster itself for a moment, as an exporter would. It keeps reservations in the
+/// folder that this user's exporters have by default.
 class DirectSource final : public ClusterSource {
  public:
   using Enough = std::function<bool(const ClusterSnapshot&, const observe::ImpactBasis&)>;
@@ -45,6 +46,10 @@ class DirectSource final : public ClusterSource {
   [[nodiscard]] Reply<Decommission> ask(const api::DecommissionRequest& request) override;
   [[nodiscard]] Reply<RestartPlan> ask(const api::RestartPlanRequest& request) override;
   [[nodiscard]] Reply<Survival> ask(const api::SurvivalRequest& request) override;
+  [[nodiscard]] Reply<api::Reserved> reserve(const api::ReserveRequest& request) override;
+  [[nodiscard]] Status renew(const api::ReserveRequest& request) override;
+  [[nodiscard]] Reply<api::ReservationList> reservations() override;
+  [[nodiscard]] Status release(const std::string& id) override;
   void begin_question(milliseconds at_most) override;
   /// As sql::refusals, from the first address that answers.
   [[nodiscard]] Result<std::vector<std::string>> refusals();
@@ -61,7 +66,8 @@ class DirectSource final : public ClusterSource {
 
  private:
   template <class Request>
-  [[nodiscard]] Reply<typename Request::Answer> await_answer(const Request& request);
+  [[nodiscard]] Reply<typename Request::Answer> await_answer(const Request& request,
+                                                             bool shares_nodes = false);
   /// How long the question may wait for evidence, as far as is known now.
   [[nodiscard]] milliseconds patience_now();
   void say(const std::string& line) const;
@@ -73,6 +79,7 @@ class DirectSource final : public ClusterSource {
   const SystemClock clock_;
   net::AddressBook book_;
   const exporter::CollectorConfig collect_;
+  const std::string reservations_folder_;  ///< Empty if there is none.
   poll::Wakeup published_;
   poll::Wakeup never_;
   sql::SystemCluster system_cluster_;

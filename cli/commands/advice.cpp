@@ -4,6 +4,8 @@
 
 #include "cli/commands/commands.hpp"
 #include "cli/commands/direct_flags.hpp"
+#include "cli/commands/flags.hpp"
+#include "cli/commands/waiting.hpp"
 #include "cli/program/program.hpp"
 #include "cli/view/advice_text.hpp"
 
@@ -20,6 +22,7 @@ struct AdviceFlags {
   std::string require;
   std::optional<std::int64_t> require_nodes;
   std::vector<std::string> databases;
+  milliseconds wait{0};
 };
 
 template <class Request>
@@ -35,6 +38,30 @@ int print_advice(Session& session, const AdviceFlags& flags, const Request& requ
         session.print(text(*advice, session.paint()) + origin_line(advice->origin),
                       advice->document);
         return exit_code_of_answer(*advice);
+      });
+}
+
+int wait_for_survival(Session& session, const AdviceFlags& flags,
+                      const api::SurvivalRequest& request) {
+  const auto at_once = [](const auto&, const auto&) { return true; };
+  return flags.direct.ask(
+      session, DirectFlags::Asking::repeatedly, at_once, [&](SourceChoice& sources) -> int {
+        const auto ask = [&](bool /*is_decisive*/, milliseconds patience) -> Result<CanIAnswer> {
+          if (auto* direct = sources.direct()) direct->begin_question(patience);
+          const auto cluster = flags.direct.only_source(sources);
+          if (!cluster) return cluster.error();
+          (*cluster)->begin_question(patience);
+          const auto found = (*cluster)->ask(request);
+          if (!found) return found.error();
+          return CanIAnswer{*found, "", "", found->document};
+        };
+        const auto answer = wait_for_yes(session, flags.wait, milliseconds{0}, ask);
+        if (!answer) return fail(answer.error());
+        const auto document = answer_json(*answer);
+        session.print(survival_text(api::decode<Survival>(document), session.paint()) +
+                          origin_line(answer->origin),
+                      document);
+        return exit_code_of_answer(*answer);
       });
 }
 
@@ -69,6 +96,7 @@ void add_survival(Program& program) {
                   [flags](Session& session) {
                     const api::SurvivalRequest request{parse_enum<SurvivalLevel>(flags->require),
                                                        flags->databases, flags->require_nodes};
+                    if (flags->wait.count() > 0) return wait_for_survival(session, *flags, request);
                     return print_advice(session, *flags, request, survival_text);
                   });
   command
@@ -84,6 +112,8 @@ void add_survival(Program& program) {
   command.add_option("--database", flags->databases, "Only this database; can be repeated")
       ->type_name("NAME")
       ->allow_extra_args(false);
+  add_duration(command, "--wait", flags->wait,
+               "Keep asking for at most this long, until it is yes");
   flags->direct.add_sources_to(command);
   command.footer(std::string{"It exits with 1 if a database would not survive a loss that "
                              "you require, with 3 if\n"

@@ -1,7 +1,4 @@
 #include <algorithm>
-#include <csignal>
-#include <cstdio>
-#include <cstdlib>
 #include <map>
 #include <memory>
 #include <optional>
@@ -11,15 +8,14 @@
 #include "cli/commands/commands.hpp"
 #include "cli/commands/direct_flags.hpp"
 #include "cli/commands/flags.hpp"
+#include "cli/commands/waiting.hpp"
 #include "cli/maintenance/steady_yes.hpp"
 #include "cli/maintenance/stop_answer.hpp"
 #include "cli/program/program.hpp"
 #include "cli/view/advice_text.hpp"
 #include "cli/view/words.hpp"
-#include "common/base/standard_output.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/localities.hpp"
-#include "common/poll/wakeup.hpp"
 
 namespace faultline::cli {
 
@@ -32,7 +28,7 @@ struct Question {
   std::vector<std::string> locality;
   DirectFlags direct;
   milliseconds wait{0};
-  milliseconds stable{10'000};
+  milliseconds stable{0};
   const CLI::Option* wait_flag = nullptr;
   milliseconds reserve{0};
   std::string holder;
@@ -54,13 +50,16 @@ Result<CanIAnswer> ask_about(ClusterSource& cluster, const Question& question,
     if (!found) return Error{ErrorCode::unavailable, found.error().message};
     return answer_of(*found);
   };
-  return question.is_decommission ? ask(api::DecommissionRequest{nodes})
-                                  : ask(api::ImpactRequest{nodes, ImpactFault::stop});
+  const auto holder = holder_or_default(question.holder);
+  return question.is_decommission
+             ? ask(api::DecommissionRequest{nodes, holder})
+             : ask(api::ImpactRequest{
+                   .nodes = nodes, .fault = ImpactFault::stop, .holder = holder});
 }
 
 Result<CanIAnswer> ask_and_reserve(ClusterSource& cluster, const Question& question,
                                    const std::vector<NodeId>& nodes) {
-  const auto holder = question.holder.empty() ? default_holder() : question.holder;
+  const auto holder = holder_or_default(question.holder);
   const auto& id = question.ids.try_emplace(nodes, api::new_reservation_id()).first->second;
   const auto found = cluster.reserve({nodes, question.reserve, holder, id});
   if (found) return answer_of(*found);
@@ -100,12 +99,7 @@ Result<CanIAnswer> answer_from(SourceChoice& sources, const Question& question, 
   const auto chosen = question.direct.only_source(sources);
   if (!chosen) return chosen.error();
   auto& cluster = **chosen;
-  if (&cluster != sources.direct()) {
-    cluster.begin_question(patience);
-  } else if (question.reserves()) {
-    return Error{ErrorCode::invalid,
-                 "cannot use --reserve: " + cluster.reservations().error().message};
-  }
+  if (&cluster != sources.direct()) cluster.begin_question(patience);
   const auto ask = is_final && question.reserves() ? ask_and_reserve : ask_about;
   auto nodes = nodes_in_question(cluster, question);
   for (int round = 0; round < 3 && nodes; ++round) {
@@ -113,8 +107,8 @@ Result<CanIAnswer> answer_from(SourceChoice& sources, const Question& question, 
     if (!answer) return answer;
     const auto asked = std::exchange(nodes, nodes_in_question(cluster, question));
     if (nodes && *nodes == *asked) return answer;
-    // If this fails, the reservation ends with its time.
-    if (answer->reservation) (void)cluster.release(answer->reservation->id);
+    // If this fails, the reservation ends with its time. So does one that was only extended.
+    if (answer->reservation) (void)cluster.release(question.ids.at(*asked));
     question.ids.erase(*asked);
   }
   if (!nodes) return nodes.error();
@@ -143,32 +137,6 @@ int print_answer(const Session& session, const Question& question, const CanIAns
   return exit_code_of_answer(answer);
 }
 
-bool may_pass(const Error& error) {
-  return exit_code_of(error) != kUsage && error.code != ErrorCode::unauthorized &&
-         error.code != ErrorCode::forbidden && error.code != ErrorCode::unsupported;
-}
-
-int wait_for_yes(SourceChoice& sources, const Session& session, const Question& question) {
-  const SystemClock clock;
-  poll::Wakeup never;
-  // Ctrl-C need not wait for the end of a question: at worst a reservation lasts for its time.
-  std::signal(SIGINT, [](int) { std::_Exit(kInterrupted); });
-  StableYesWait wait{question.wait, question.stable, clock.steady()};
-  for (;;) {
-    const auto asked = clock.steady();
-    const auto answer =
-        answer_from(sources, question, wait.is_decisive(asked), wait.patience(asked));
-    if (!answer && !may_pass(answer.error())) return fail(answer.error());
-    const auto news =
-        wait.hear(answer ? *answer : unknown_answer(answer.error().message), asked, clock.steady());
-    if (wait.is_over()) return print_answer(session, question, wait.answer());
-    if (!news.empty() && session.wants_json()) std::fputs((news + "\n").c_str(), stderr);
-    if (!news.empty()) session.say(news);
-    if (is_output_gone()) return kCouldNotRun;
-    never.wait({}, clock.steady() + wait.pause(clock.steady()));
-  }
-}
-
 int can_i(Session& session, const Question& question) {
   const auto is_enough = [&](const auto& snapshot, const auto& basis) {
     return is_read(snapshot, basis) ||
@@ -180,8 +148,12 @@ int can_i(Session& session, const Question& question) {
   return question.direct.ask(session, asking, is_enough, [&](SourceChoice& sources) {
     note_several_zones(sources.direct() != nullptr ? *sources.direct() : session.cluster(),
                        question.locality);
-    if (question.waits()) return wait_for_yes(sources, session, question);
-    const auto answer = answer_from(sources, question, true, milliseconds::max());
+    const auto ask = [&](bool is_final, milliseconds patience) {
+      return answer_from(sources, question, is_final, patience);
+    };
+    const auto answer = question.waits()
+                            ? wait_for_yes(session, question.wait, question.stable, ask)
+                            : ask(true, milliseconds::max());
     return answer ? print_answer(session, question, *answer) : fail(answer.error());
   });
 }
@@ -190,6 +162,7 @@ CLI::App& add_question(Program& program, CLI::App& group, const std::string& nam
                        const std::string& summary) {
   const auto question = std::make_shared<Question>();
   question->is_decommission = name == "decommission";
+  if (!question->is_decommission) question->stable = std::chrono::seconds{10};
   auto& command = program.add(
       name, summary, [question](Session& session) { return can_i(session, *question); }, &group);
   command.add_option("NODE", question->nodes, "Nodes by id (n3), container (crdb-3) or address")
@@ -198,24 +171,23 @@ CLI::App& add_question(Program& program, CLI::App& group, const std::string& nam
   add_locality(command, question->locality, "All nodes in this locality, such as zone=eu-b");
   command.add_flag("--explain", question->explains,
                    "Show each safety check, with its evidence and age");
-  auto* wait = add_duration(
-      command, "--wait", question->wait,
-      "Keep asking for at most this long, until it has been safe to stop for --stable");
-  add_duration(command, "--stable", question->stable,
-               "With --wait: how long it must stay safe to stop")
-      ->default_str("10s")
+  auto* wait =
+      add_duration(command, "--wait", question->wait,
+                   "Keep asking for at most this long, until it has been safe for --stable");
+  add_duration(command, "--stable", question->stable, "With --wait: how long it must stay safe")
+      ->default_str(question->is_decommission ? "0s" : "10s")
       ->needs(wait);
   question->wait_flag = wait;
-  if (question->is_decommission) return command;
-  auto* reserve = add_duration(command, "--reserve", question->reserve,
-                               "If it is safe to stop, reserve the nodes for at most this long; "
-                               "others treat them as unavailable until they have restarted");
   command
       .add_option("--holder", question->holder,
-                  "Who holds the reservation; the default is user@host")
-      ->type_name("NAME")
-      ->needs(reserve);
-  question->reserve_flag = reserve;
+                  "Who asks; a node that somebody else has reserved gets a no. The default is "
+                  "FAULTLINE_RESERVED_BY, or else user@host")
+      ->type_name("NAME");
+  if (question->is_decommission) return command;
+  question->reserve_flag =
+      add_duration(command, "--reserve", question->reserve,
+                   "If it is safe to stop, reserve the nodes for at most this long, or extend your "
+                   "reservation; others treat them as unavailable");
   return command;
 }
 
@@ -229,7 +201,7 @@ void add_can_i(Program& program) {
       "--output json: {answer: yes|no|unknown, reason, wait_for, note, origin, conditions, "
       "impact}.\n"
       "schema/impact.schema.json describes impact, whose own answer is cannot_tell for unknown.\n"
-      "--reserve needs an exporter, and adds reservation and kept.";
+      "--reserve adds reservation and kept.";
   auto& group = program.add_group("can-i", "Ask before you do something to the cluster");
   add_question(program, group, "stop", "Say whether nodes can be stopped without an outage")
       .footer(of_stop);

@@ -86,7 +86,7 @@ void DirectFlags::add_sources_to(CLI::App& command) {
   add_to(command);
   command
       .add_flag("--no-exporter", skips_exporter_,
-                "Do not use any exporter, and so ignore reservations and earlier crashes")
+                "Do not use any exporter, and so ignore others' reservations and earlier crashes")
       ->group(kDirectHeading);
 }
 

@@ -1,6 +1,8 @@
 #include "cli/commands/flags.hpp"
 
+#include "cli/launch/folders.hpp"
 #include "cli/view/words.hpp"
+#include "common/api/plan.hpp"
 #include "common/api/reservations.hpp"
 #include "common/config/options.hpp"
 
@@ -47,6 +49,11 @@ std::string default_holder() {
   const bool has_host = ::gethostname(host.data(), host.size() - 1) == 0;
   return (has_host ? user + "@" + host.data() : user)
       .substr(0, api::ReserveRequest::kHolderBytesMax);
+}
+
+std::string holder_or_default(const std::string& given) {
+  if (!given.empty()) return given;
+  return launch::own_variable(api::kReservedByVariable).value_or(default_holder());
 }
 
 }  // namespace faultline::cli

@@ -20,5 +20,7 @@ CLI::Option* add_duration(CLI::App& command, const std::string& flag, millisecon
 
 /// Returns user@host, the name in which nodes are reserved unless the user gives another.
 [[nodiscard]] std::string default_holder();
+/// Returns the value of --holder, or else of FAULTLINE_RESERVED_BY, or else `default_holder()`.
+[[nodiscard]] std::string holder_or_default(const std::string& given);
 
 }  // namespace faultline::cli

@@ -7,6 +7,7 @@
 
 #include "cli/client/node_choice.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/commands/direct_flags.hpp"
 #include "cli/commands/flags.hpp"
 #include "cli/program/program.hpp"
 #include "cli/view/status_text.hpp"
@@ -20,6 +21,7 @@ namespace {
 struct ReleaseFlags {
   std::string name;  ///< The id of a reservation, or the name of a node.
   std::string holder;
+  DirectFlags direct;
 };
 
 /// A node's name selects only the holder's own reservations, because others may rely on theirs.
@@ -40,7 +42,7 @@ Result<std::vector<Reservation>> reservations_named(ClusterSource& cluster,
     return Error{ErrorCode::invalid,
                  "there is no reservation " + flags.name + "; it may have ended"};
   }
-  const auto holder = printable(flags.holder.empty() ? default_holder() : flags.holder);
+  const auto holder = printable(holder_or_default(flags.holder));
   auto own = open;
   std::erase_if(own, [&](const Reservation& one) {
     return one.holder != holder || std::ranges::count(one.nodes, node->front()) == 0;
@@ -51,17 +53,25 @@ Result<std::vector<Reservation>> reservations_named(ClusterSource& cluster,
                    "; to release another holder's, give its id from `faultline status`"};
 }
 
-int release_reservations(Session& session, const ReleaseFlags& flags) {
-  const auto chosen = reservations_named(session.cluster(), flags);
+int release_at(ClusterSource& cluster, const Session& session, const ReleaseFlags& flags) {
+  const auto chosen = reservations_named(cluster, flags);
   if (!chosen) return fail(chosen.error());
   std::string text;
   for (const auto& one : *chosen) {
-    const auto released = session.cluster().release(one.id);
+    const auto released = cluster.release(one.id);
     if (!released && released.error().code != ErrorCode::not_found) return fail(released.error());
     text += "Released " + reservation_text(one) + ".\n";
   }
   session.print(text, api::encode(api::ReservationList{*chosen}));
   return kOk;
+}
+
+int release_reservations(Session& session, const ReleaseFlags& flags) {
+  const auto at_once = [](const auto&, const auto&) { return true; };
+  return flags.direct.ask(session, DirectFlags::Asking::once, at_once, [&](SourceChoice& sources) {
+    const auto cluster = flags.direct.only_source(sources);
+    return cluster ? release_at(**cluster, session, flags) : fail(cluster.error());
+  });
 }
 
 }  // namespace
@@ -77,8 +87,9 @@ void add_release(Program& program) {
       ->required();
   command
       .add_option("--holder", flags->holder,
-                  "Whose reservation of the node to end; the default is user@host")
+                  "Whose reservation of the node to end; the default is as for can-i")
       ->type_name("NAME");
+  flags->direct.add_sources_to(command);
   command.footer(
       "A reservation of several nodes ends for all of them.\n"
       "It exits with 2 if there is no such reservation, or if it has already ended.\n"

@@ -136,8 +136,6 @@ Result<RestartSummary> restart_nodes(Session& session, SourceChoice& sources,
   }
   terminal.say(choice_text(chosen, flags));
   terminal.say(origin_sentence(origin));
-  if (exporter == nullptr)
-    terminal.say("No exporter reserves the nodes, so do not stop other nodes meanwhile.");
   if (!flags.is_dry) {
     const auto listing =
         restart_commands_text(with_hidden_secrets(restart.nodes()), session.paint());
@@ -244,8 +242,9 @@ void add_rolling_restart(Program& program) {
       ->default_str("10m");
   add_duration(command, "--pause", flags->options.pause,
                "Watch the nodes for this long between batches, and stop if one goes down");
-  add_duration(command, "--canary", flags->options.canary,
-               "Watch the first batch that returns with another version for at least this long")
+  add_duration(
+      command, "--canary", flags->options.canary,
+      "Watch the first batch, and the first with another version, for this long; 0s turns that off")
       ->default_str("2m");
   command
       .add_option("--health-check", flags->options.health_check,

@@ -74,13 +74,13 @@ void StableYesWait::end_at_limit(SteadyTime asked) {
   const auto limit = "Waited " + duration_text(limit_);
   if (!yes_since_) {
     const auto& note = answer_->note;
-    answer_->note = limit + " for it to be safe to stop" + (note.empty() ? "" : "; " + note);
+    answer_->note = limit + (note.empty() ? "" : "; " + note);
     return;
   }
   const auto held = std::chrono::floor<milliseconds>(std::max(asked, *yes_since_) - *yes_since_);
   answer_->answer = YesNo::cannot_tell;
   answer_->reason =
-      "it has been safe to stop for only " + duration_text(held) + " of " + duration_text(stable_);
+      "it has been safe for only " + duration_text(held) + " of " + duration_text(stable_);
   answer_->wait_for = limit_ > stable_ ? "Ask again with a longer --wait"
                                        : "Ask again with a --wait that is longer than --stable";
   answer_->note = limit;
@@ -109,7 +109,7 @@ std::string StableYesWait::hear(CanIAnswer answer, SteadyTime asked, SteadyTime 
 
   const auto line =
       yes_since_
-          ? "Yes for now; waiting until it has been safe to stop for " + duration_text(stable_)
+          ? "Yes for now; waiting until it has been safe for " + duration_text(stable_)
           : "Waiting: " + printable(answer_->reason) + (is_useless ? ". " + answer_->wait_for : "");
   if (std::exchange(said_, line) == line && now - said_at_ < kRepeatAfter) return "";
   said_at_ = now;

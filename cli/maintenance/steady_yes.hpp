@@ -15,7 +15,7 @@ namespace faultline::cli {
 /// take that time to count its ranges with too few replicas as under-replicated.
 inline constexpr milliseconds kRefusalIsSureAfter = 3 * timings::kGaugesCountedEvery;
 
-/// Tracks the answers during `can-i --wait`. The wait is over when the answer has been yes for
+/// Tracks the answers during a command's --wait. The wait is over when the answer has been yes for
 /// `stable`, or when `limit` has passed. The class has no clock of its own.
 class StableYesWait {
  public:

@@ -1,5 +1,7 @@
 #include "cli/maintenance/stop_answer.hpp"
 
+#include <format>
+
 #include "cli/view/advice_text.hpp"
 #include "cli/view/status_text.hpp"
 #include "cli/view/words.hpp"
@@ -9,6 +11,28 @@
 #include "judge/advice/steps.hpp"
 
 namespace faultline::cli {
+
+namespace {
+
+std::string reservation_lines(const Reservation& held, const Impact& impact) {
+  constexpr milliseconds kDeadAfterByDefault = std::chrono::minutes{5};
+  // An extended reservation has begun earlier.
+  const auto left =
+      std::chrono::round<std::chrono::seconds>(held.until - std::max(held.since, impact.at));
+  // Only an exporter stays to see the restart.
+  const bool is_watched = impact.origin && !impact.origin->exporter.empty();
+  const auto* restarted = held.nodes.size() == 1 ? ", or it has" : ", or they have";
+  auto text =
+      std::format("Reserved {}, for {} or until you release it{}.\n", reservation_text(held),
+                  duration_text(left),
+                  is_watched ? std::format("{} drained, restarted and caught up", restarted) : "");
+  const auto dead_after = impact.time_until_store_dead.value_or(kDeadAfterByDefault);
+  if (held.until - held.since > dead_after && !impact.rebuild.empty())
+    text += printable(impact.rebuild) + "\n";
+  return text;
+}
+
+}  // namespace
 
 CanIAnswer answer_of(const client::Received<Impact>& impact) {
   CanIAnswer answer;
@@ -38,6 +62,8 @@ CanIAnswer answer_of(const client::Received<api::Reserved>& reserved) {
   auto answer = answer_of(client::Received<Impact>{reserved.impact, {}});
   answer.details = reserved.document;
   answer.reservation = reserved.reservation;
+  if (reserved.reservation)
+    answer.reservation_lines = reservation_lines(*reserved.reservation, reserved.impact);
   return answer;
 }
 
@@ -61,13 +87,8 @@ nlohmann::json answer_json(const CanIAnswer& answer) {
 }
 
 std::string answer_text(const CanIAnswer& answer, Paint paint) {
-  auto text = answer_line(answer, paint);
-  if (const auto& held = answer.reservation) {
-    text += "Reserved " + reservation_text(*held) + " until " +
-            (held->nodes.size() == 1 ? "it has" : "they have") + " restarted and caught up, for " +
-            duration_text(held->until - held->since) + " at most.\n";
-  }
-  return text + answer.loss_lines + closing_lines(answer) + answer.limit_lines;
+  return answer_line(answer, paint) + answer.reservation_lines + answer.loss_lines +
+         closing_lines(answer) + answer.limit_lines;
 }
 
 std::string explained_answer_text(const CanIAnswer& answer, Paint paint) {

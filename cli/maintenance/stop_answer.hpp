@@ -20,8 +20,8 @@ struct CanIAnswer : Advice {
   std::string limit_lines;  ///< For people: what the answer cannot take into account.
   nlohmann::json details = nlohmann::json::object();  ///< The other fields of `--output json`.
   std::optional<Reservation> reservation = {};
-  bool waiting_is_useless = false;  ///< The answer stays the same until somebody acts.
-  std::string range_lines = {};     ///< For --explain: the ranges that a no is about.
+  std::string range_lines = {};        ///< For --explain: the ranges that a no is about.
+  std::string reservation_lines = {};  ///< For people: how long `reservation` lasts, and more.
 };
 
 [[nodiscard]] CanIAnswer answer_of(const client::Received<Impact>& impact);

@@ -236,7 +236,7 @@ void RestartTracker::check_bystander(const Node& node) {
       all_that([](const Node& each) { return each.shown.stage == RestartStage::restarting; });
   if (node.course.state == RestartState::done && is_canary(node)) {
     fail(what + " soon after it came back with " + node.shown.version +
-         "; find out whether that version crashes before any other node gets it");
+         "; find out whether that version or a setting crashes it before any other node gets them");
   } else if (node.course.state == RestartState::done) {
     fail(what + " after it was done; see whether it crashed or was evicted");
   } else if (meant.empty()) {
@@ -276,14 +276,17 @@ void RestartTracker::finish(Node& node) {
 }
 
 bool RestartTracker::is_canary(const Node& node) const {
-  const auto& version = node.shown.version;
-  if (!node.is_chosen || node.shown.stage < RestartStage::catching_up || version.empty() ||
-      passed_versions_.contains(version))
+  if (!goal_.has_canaries || !node.is_chosen || node.has_passed ||
+      node.shown.stage < RestartStage::catching_up)
     return false;
+  const auto waiting = in_state(RestartState::waiting);
+  if (node.shown.batch.value_or(1) == 1 && !waiting.empty()) return true;
+  const auto& version = node.shown.version;
+  if (version.empty() || passed_versions_.contains(version)) return false;
   const auto is_other = [&](const std::string& one) { return !one.empty() && one != version; };
-  return is_other(node.old_version) ||
-         std::ranges::any_of(in_state(RestartState::waiting),
-                             [&](NodeId id) { return is_other(nodes_.at(id).shown.version); });
+  return is_other(node.old_version) || std::ranges::any_of(waiting, [&](NodeId id) {
+           return is_other(nodes_.at(id).shown.version);
+         });
 }
 
 std::vector<NodeId> RestartTracker::canaries() const {
@@ -291,7 +294,10 @@ std::vector<NodeId> RestartTracker::canaries() const {
 }
 
 void RestartTracker::pass_canaries() {
-  for (const auto id : canaries()) passed_versions_.insert(nodes_.at(id).shown.version);
+  for (const auto id : canaries()) {
+    nodes_.at(id).has_passed = true;
+    passed_versions_.insert(nodes_.at(id).shown.version);
+  }
 }
 
 bool RestartTracker::has_version(const Node& node) const {
@@ -321,6 +327,7 @@ void RestartTracker::begin_batch(const std::vector<NodeId>& nodes, SteadyTime no
     node.must_stay_up = false;
     node.shown.batch = batches_;
     node.old_version = node.shown.version;
+    node.has_passed = false;
     node.served_at = now;
     apply(node, CommandStarted{node.seen.is_serving}, now);
   }

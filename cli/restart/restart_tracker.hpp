@@ -33,6 +33,7 @@ class RestartTracker {
     std::optional<WallTime> done_since;  ///< In a resumed run, a later start counts as a restart.
     std::string version;  ///< The version or prefix that restarted nodes must run; empty: any.
     std::vector<NodeId> named = {};  ///< The chosen nodes that the user has named one by one.
+    bool has_canaries = true;
   };
 
   RestartTracker(Goal goal, const ClusterSnapshot& first, SteadyTime now);
@@ -44,10 +45,11 @@ class RestartTracker {
   void use_commands(const NodeCommands& commands);
   void begin_batch(const std::vector<NodeId>& nodes, SteadyTime now);
   void end_command(NodeId id, const CommandEnded& ended, std::string output, SteadyTime now);
-  /// Returns the nodes that are back with a version that is new to them, or to a node that still
-  /// waits, unless that version has passed.
+  /// Returns the nodes that are back and must be watched, because their version or a setting may be
+  /// wrong. While other nodes wait, those are the first batch and the nodes of a resumed run. So is
+  /// any node with a version that is new to it or to a waiting node, until that version has passed.
   [[nodiscard]] std::vector<NodeId> canaries() const;
-  /// Records that the versions of the canaries have been watched for long enough.
+  /// Records that the canaries and their versions have been watched for long enough.
   void pass_canaries();
   /// Records that the run has failed. Only the first reason is kept.
   void fail(std::string why);
@@ -71,6 +73,7 @@ class RestartTracker {
     bool is_replaced = false;  ///< Another node answers at its address.
     bool was_leaving = false;  ///< It was being decommissioned before its turn came.
     bool must_stay_up = false;
+    bool has_passed = false;       ///< It was watched as a canary.
     std::string old_version = {};  ///< What the node ran when its command started.
     /// Until this time, somebody else may be at work on the node if it does not serve: it has
     /// stopped serving during this run, or may have got its command from the resumed run.

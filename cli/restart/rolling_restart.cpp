@@ -1,6 +1,7 @@
 #include "cli/restart/rolling_restart.hpp"
 
 #include <algorithm>
+#include <format>
 #include <functional>
 #include <iterator>
 #include <map>
@@ -20,6 +21,8 @@ using Lasts = Obstacle::Lasts;
 
 constexpr milliseconds kRestartLookEvery{500};
 constexpr milliseconds kRenewEvery{3'000};
+/// If a run dies while it watches a canary, that reservation ends after this time.
+constexpr milliseconds kCanaryIsHeldFor = 5 * kRenewEvery;
 /// No command starts on a yes that is older than this, as it otherwise would after Ctrl-Z.
 constexpr milliseconds kYesServesFor{5'000};
 
@@ -61,10 +64,10 @@ RollingRestart::RollingRestart(ClusterSource& cluster, ClusterSource* exporter, 
           std::min(options_.started_before.value_or(WallTime::max()), after_last_start(seen_)))),
       tracker_({options_.chosen, options_.rules,
                 options_.started_before ? std::optional{started_before_} : std::nullopt,
-                options_.version, options_.named},
+                options_.version, options_.named, options_.canary.count() > 0},
                seen_, host.now()),
-      reservations_(exporter, terms_of(options_, started_before_)),
-      can_reserve_(exporter != nullptr) {}
+      reservations_(asked_, terms_of(options_, started_before_)),
+      has_exporter_(exporter != nullptr) {}
 
 Status RollingRestart::prepare() {
   const auto made = plan_commands(options_.command, members_of(seen_),
@@ -195,9 +198,11 @@ RollingRestart::Step RollingRestart::look() {
 
 /// Plans the next batch and gets a yes for it. Leaves `planned_` empty when all nodes are done.
 RollingRestart::Step RollingRestart::choose_batch() {
-  reservations_.release();  // No running command needs this reservation.
+  // No running command needs the reservation, but nobody should rely on a canary yet.
+  const auto watching = watch_canaries();
+  if (!watching) reservations_.release();
   if (auto obstacle = check_preconditions()) return obstacle;
-  if (auto obstacle = watch_canaries()) return obstacle;
+  if (watching) return watching;
   if (auto obstacle = wait_for_turn()) return obstacle;
   if (auto obstacle = see_batch_back(); obstacle && inherited().empty()) return obstacle;
   if (auto obstacle = check_health()) return obstacle;
@@ -248,7 +253,7 @@ RollingRestart::Step RollingRestart::wait_for_turn() const {
                    "; if you know that it will not, run `faultline release " +
                    reservations_.standing().back() + "`");
     }
-    if (!can_reserve_ && (options_.rules.reboots || !inherited().empty()))
+    if (!has_exporter_ && (options_.rules.reboots || !inherited().empty()))
       return watch(why + "a node");
   }
   if (idle >= options_.pause || tracker_.in_state(RestartState::done).empty() ||
@@ -257,15 +262,15 @@ RollingRestart::Step RollingRestart::wait_for_turn() const {
   return watch("the nodes are watched for " + duration_text(options_.pause) + " (--pause)");
 }
 
-/// Waits while the first nodes with a new version are watched. The tracker notices their crash.
+/// Waits while the canaries are watched. The tracker notices their crash.
 RollingRestart::Step RollingRestart::watch_canaries() {
   const auto canaries = nodes_in_both(tracker_.canaries(), tracker_.in_state(RestartState::done));
   if (canaries.empty()) return std::nullopt;
   canaries_since_ = canaries_since_.value_or(host_.now());
   if (host_.now() - *canaries_since_ < options_.canary) {
-    return watch(nodes_with_verb(canaries, "runs", "run") + " the new version " +
-                 tracker_.node(canaries.front()).shown.version + ", which is watched for " +
-                 duration_text(options_.canary) + " (--canary)");
+    return watch(
+        std::format("{} watched for {}, in case a version or a setting is wrong (--canary)",
+                    nodes_with_verb(canaries, "is", "are"), duration_text(options_.canary)));
   }
   canaries_since_.reset();
   tracker_.pass_canaries();
@@ -364,7 +369,7 @@ RollingRestart::Step RollingRestart::plan_batch() {
 RollingRestart::Step RollingRestart::get_yes() {
   const auto asked = host_.now();
   if (!steady_) steady_.emplace(milliseconds::max(), options_.stable, asked);
-  const auto impact = ask_about_batch(can_reserve_ && steady_->is_decisive(asked));
+  const auto impact = ask_about_batch(steady_->is_decisive(asked));
   if (!impact) return obstacle_from(impact.error());
   if (const auto& id = seen_.cluster.cluster_id;
       impact->origin && id && impact->origin->cluster_id.value_or(*id) != id) {
@@ -396,7 +401,10 @@ RollingRestart::Step RollingRestart::get_yes() {
 Result<Impact> RollingRestart::ask_about_batch(bool reserves) {
   asked_.begin_question(milliseconds::max());
   if (!reserves) {
-    const auto impact = asked_.ask(api::ImpactRequest{planned_.front(), ImpactFault::stop});
+    const auto impact =
+        asked_.ask(api::ImpactRequest{.nodes = planned_.front(),
+                                      .fault = ImpactFault::stop,
+                                      .holder = reservations_.holder_of(planned_.front())});
     if (!impact) return impact.error();
     return Impact{*impact};
   }
@@ -440,9 +448,9 @@ std::vector<NodeId> RollingRestart::may_still_stop() const {
 
 void RollingRestart::keep_reservation() {
   const auto at_risk = may_still_stop();
-  if (at_risk.empty()) return;
+  if (at_risk.empty() && !canaries_since_) return;
   renewed_at_ = host_.now();
-  milliseconds hold{0};
+  milliseconds hold = at_risk.empty() ? kCanaryIsHeldFor : milliseconds{0};
   for (const auto id : at_risk)
     hold = std::max(hold, hold_for(tracker_.node(id).course, options_.rules, renewed_at_));
   const auto renewed =

@@ -36,11 +36,11 @@ struct RestartOptions {
 ///     nodes exclusively.
 ///  2. Run the commands. From here on, the reservation is renewed whatever else happens.
 ///  3. Wait until the nodes have restarted and caught up, as `node_state` decides.
-///  4. Release the reservation, pause, watch a new version, and run the user's health check.
+///  4. Watch a canary, release the reservation, pause, and run the user's health check.
 /// A run that ends during step 2 or 3 leaves its reservation in place.
 class RollingRestart {
  public:
-  /// `exporter` answers the questions and keeps the reservations; it may be `cluster` or null.
+  /// `exporter` answers the questions and keeps the reservations; if it is null, `cluster` does.
   /// Both, and `host`, must outlive this object. The nodes were chosen from the snapshot `first`.
   RollingRestart(ClusterSource& cluster, ClusterSource* exporter, RestartHost& host,
                  RestartOptions options, ClusterSnapshot first);
@@ -90,7 +90,7 @@ class RollingRestart {
   RestartTracker tracker_;
   RunReservations reservations_;
   RestartProgress progress_{host_, tracker_};
-  const bool can_reserve_;
+  const bool has_exporter_;  ///< Without one, a run on another machine leaves no trace.
   bool has_reserved_ = false;
   BatchChoice choice_{options_.max_parallel};
   RestartPlan plan_;            ///< The plan that `planned_` was made from.

@@ -14,12 +14,11 @@ std::string run_holder(const std::string& user, WallTime started_before) {
   return user.substr(0, api::ReserveRequest::kHolderBytesMax - mark.size()) + mark;
 }
 
-RunReservations::RunReservations(ClusterSource* exporter, Terms terms)
-    : exporter_(exporter), terms_(std::move(terms)) {}
+RunReservations::RunReservations(ClusterSource& keeper, Terms terms)
+    : keeper_(keeper), terms_(std::move(terms)) {}
 
 Status RunReservations::refresh() {
-  if (exporter_ == nullptr) return kDone;
-  const auto list = exporter_->reservations();
+  const auto list = keeper_.reservations();
   if (!list) return list.error();
   const auto earlier = std::exchange(earlier_, std::nullopt);
   standing_.clear();
@@ -54,9 +53,9 @@ ClusterSource::Reply<api::Reserved> RunReservations::reserve(const std::vector<N
                               terms_.duration};
   request.run = terms_.run;
   if (!nodes_in_both(nodes, of_earlier_run()).empty()) request.replaces = earlier_->id;
-  auto answer = exporter_->reserve(request);
-  const bool is_refused =
-      answer ? !answer->reservation : answer.error().code == ErrorCode::forbidden;
+  auto answer = keeper_.reserve(request);
+  const bool is_refused = answer ? !answer->reservation
+                                 : obstacle_from(answer.error()).lasts == Obstacle::Lasts::for_good;
   if (is_refused) return answer;
   if (answer) {
     if (!std::exchange(request.replaces, "").empty()) release_earlier();
@@ -71,7 +70,7 @@ Status RunReservations::renew(milliseconds hold, milliseconds pause) {
   if (!own_) return kDone;
   own_->run->pause = std::clamp(pause, terms_.run.pause, api::ReserveRequest::kDurationMax);
   own_->hold = std::min(hold, terms_.duration);
-  auto renewed = exporter_->renew(*own_);
+  auto renewed = keeper_.renew(*own_);
   if (renewed) standing_.insert(own_->id);
   return renewed;
 }
@@ -91,8 +90,12 @@ void RunReservations::release_earlier() {
 
 /// Releases a reservation. If that fails, `refresh` tries again.
 void RunReservations::give_back(const std::string& id) {
-  const auto released = exporter_->release(id);
+  const auto released = keeper_.release(id);
   if (released || released.error().code == ErrorCode::not_found) standing_.erase(id);
+}
+
+const std::string& RunReservations::holder_of(const std::vector<NodeId>& nodes) const {
+  return nodes_in_both(nodes, of_earlier_run()).empty() ? terms_.holder : earlier_->holder;
 }
 
 std::vector<NodeId> RunReservations::of_earlier_run() const {

@@ -13,7 +13,7 @@ namespace faultline::cli {
 /// "ops@bastion (rolling-restart --started-before 2026-03-01T12:00:00Z)".
 [[nodiscard]] std::string run_holder(const std::string& user, WallTime started_before);
 
-/// Tracks the exporter's reservations for one run: its own, those of the run that it resumes, and
+/// Tracks the reservations for one run: its own, those of the run that it resumes, and
 /// those of others. Any request may arrive late, or lose its reply.
 class RunReservations {
  public:
@@ -24,10 +24,10 @@ class RunReservations {
     RestartRun run;
   };
 
-  /// `exporter` must outlive this. If it is null, there are no reservations; do not call reserve().
-  RunReservations(ClusterSource* exporter, Terms terms);
+  /// `keeper` keeps the reservations, and must outlive this.
+  RunReservations(ClusterSource& keeper, Terms terms);
 
-  /// Reads the exporter's reservations, and releases those of this run that no command needs.
+  /// Reads the reservations, and releases those of this run that no command needs.
   Status refresh();
   /// Reserves the nodes, and takes over the earlier run's reservation of them, if there is one.
   [[nodiscard]] ClusterSource::Reply<api::Reserved> reserve(const std::vector<NodeId>& nodes);
@@ -37,6 +37,9 @@ class RunReservations {
   void release();
   void release_earlier();
   [[nodiscard]] const std::string& holder() const { return terms_.holder; }
+
+  /// Returns in whose name to ask about `nodes`: that of the resumed run, if it has reserved them.
+  [[nodiscard]] const std::string& holder_of(const std::vector<NodeId>& nodes) const;
 
   /// Returns whether this run's reservation was missing at the last refresh().
   [[nodiscard]] bool is_lost() const { return own_ && !standing_.contains(own_->id); }
@@ -56,10 +59,10 @@ class RunReservations {
   [[nodiscard]] bool is_of_resumed_run(const Reservation& one) const;
   void give_back(const std::string& id);
 
-  ClusterSource* exporter_;
+  ClusterSource& keeper_;
   Terms terms_;
   std::optional<api::ReserveRequest> own_;
-  std::set<std::string> ids_;       ///< The ids that are this run's, if the exporter lists them.
+  std::set<std::string> ids_;       ///< The ids that are this run's, if the keeper lists them.
   std::set<std::string> standing_;  ///< The ids in `ids_` that are not known to have ended.
   std::optional<Reservation> earlier_;
   std::vector<Reservation> others_;

@@ -133,20 +133,21 @@ std::string answer_line(const Advice& answer, Paint paint) {
 }
 
 std::string closing_lines(const Advice& answer) {
-  constexpr milliseconds kWorthAWord{60'000};
+  constexpr milliseconds kWorthAWord{30'000};
   std::string text;
   for (const auto* more : {&answer.wait_for, &answer.note}) {
     if (!more->empty()) text += printable(*more) + ".\n";
   }
   const auto age = answer.placement_age.value_or(milliseconds{0});
-  if (age < kWorthAWord || answer.note.contains("range descriptors that were read")) return text;
+  if (age < kWorthAWord) return text;
   return text + "The range descriptors were read " + duration_text(age) + " ago.\n";
 }
 
 std::string origin_sentence(const AnswerOrigin& origin) {
-  const auto reader = origin.exporter.empty()
-                          ? "without an exporter, so reservations and earlier crashes are not known"
-                          : "by the exporter at " + origin.exporter;
+  const auto reader =
+      origin.exporter.empty()
+          ? "without an exporter, so others' reservations and earlier crashes are not known"
+          : "by the exporter at " + origin.exporter;
   return printable("Cluster " + origin.cluster_id.value_or("(id not known)") +
                    (origin.address.empty() ? "" : " at " + origin.address) + ", read " + reader +
                    ".");

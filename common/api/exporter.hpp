@@ -27,6 +27,7 @@ struct ImpactRequest {
   /// evidence. This is for a caller that continues a question which it has asked before.
   milliseconds renewed_within{0};
   static constexpr milliseconds kRenewedWithinMax{30'000};
+  std::string holder = {};  ///< Who asks. A node that somebody else has reserved gets a no.
 };
 
 /// Asks whether the other nodes can hold the replicas of `nodes`.
@@ -34,6 +35,7 @@ struct DecommissionRequest {
   using Answer = Decommission;
   static constexpr std::string_view kPath = "/api/v1/decommission";
   std::vector<NodeId> nodes;
+  std::string holder = {};  ///< See ImpactRequest.
 };
 
 /// Asks which batches of nodes can be down together.

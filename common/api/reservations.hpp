@@ -31,12 +31,13 @@ struct ReserveRequest {
   static constexpr milliseconds kDurationMin = std::chrono::seconds{1};
   static constexpr milliseconds kDurationMax = std::chrono::hours{24};
   static constexpr std::size_t kHolderBytesMax = 200;
+  static constexpr std::string_view kNoHolder = "unknown";  ///< Stands in for an empty `holder`.
   std::vector<NodeId> nodes;
   milliseconds duration{0};
-  std::string holder;
+  std::string holder;  ///< If it has reserved the nodes already, that reservation is extended.
   /// With an id of the caller's choice, repeating the request makes no second reservation.
   std::string id = {};
-  /// For this long, a restart of the nodes does not end the reservation.
+  /// For this long no restart ends the reservation, and then any does, even without a drain.
   std::optional<milliseconds> hold = {};
   std::string replaces = {};  ///< The id of a reservation to end atomically on a yes.
   /// Set only by the exporter's own gate, which has one reservation for each pod.

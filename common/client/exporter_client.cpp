@@ -27,6 +27,10 @@ std::string renewal_parameter(milliseconds within) {
                             : "";
 }
 
+std::string holder_parameter(const std::string& holder) {
+  return holder.empty() ? "" : text_parameter("holder", holder);
+}
+
 constexpr Member kHasAnswer{"answer", kString};
 constexpr Member kHasReservations{"reservations", kList};
 
@@ -89,9 +93,10 @@ Result<TableLeases> ExporterClient::leaseholders(const std::string& table, milli
 
 Result<Received<Impact>> ExporterClient::ask(const api::ImpactRequest& request,
                                              const AskOptions& options) {
-  const auto query =
-      nodes_parameter("nodes", request.nodes) + text_parameter("fault", to_string(request.fault)) +
-      nodes_parameter("from", request.from) + renewal_parameter(request.renewed_within);
+  const auto query = nodes_parameter("nodes", request.nodes) +
+                     text_parameter("fault", to_string(request.fault)) +
+                     nodes_parameter("from", request.from) +
+                     renewal_parameter(request.renewed_within) + holder_parameter(request.holder);
   auto document =
       get_answer(request.kPath, query, {{"valid", nlohmann::json::value_t::boolean}}, options);
   if (!document) return document.error();
@@ -100,7 +105,7 @@ Result<Received<Impact>> ExporterClient::ask(const api::ImpactRequest& request,
 
 Result<Received<Decommission>> ExporterClient::ask(const api::DecommissionRequest& request,
                                                    const AskOptions& options) {
-  const auto query = nodes_parameter("nodes", request.nodes);
+  const auto query = nodes_parameter("nodes", request.nodes) + holder_parameter(request.holder);
   return received<Decommission>(get_answer(request.kPath, query, {kHasAnswer}, options));
 }
 
@@ -124,8 +129,12 @@ Result<Received<api::Reserved>> ExporterClient::reserve(const api::ReserveReques
                                                         const AskOptions& options) {
   const auto target = std::string{request.kPath} + "?" + parameters_of(request) +
                       "wait_ms=" + std::to_string(options.wait.count());
-  auto answer = received<api::Reserved>(with_401_as_forbidden(
-      connection_.post(target, nullptr, {{"impact", kObject}}, options.limit)));
+  auto document = connection_.post(target, nullptr, {{"impact", kObject}}, options.limit);
+  // A refusal is a problem document that also has the whole answer.
+  const auto& failure = connection_.last_failure();
+  if (failure.status == 409 && failure.problem.document.contains("impact"))
+    document = failure.problem.document;
+  auto answer = received<api::Reserved>(with_401_as_forbidden(std::move(document)));
   if (answer && answer->impact.answer == YesNo::yes && !answer->reservation) {
     return connection_.another_program(" (it approves the stop but reserves nothing)");
   }

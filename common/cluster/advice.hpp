@@ -28,6 +28,7 @@ struct Advice {
   bool pending = false;  ///< Evidence is on its way that may change the answer.
   std::vector<SafetyCondition> conditions = {};
   std::optional<AnswerOrigin> origin = {};
+  bool waiting_is_useless = false;  ///< The answer stays the same until somebody acts.
   static constexpr auto kYesNo = kAdviceWords;
   static constexpr std::array kLeftOutIfEmpty{"origin"};
   static constexpr int kVersion = 1;
@@ -46,7 +47,7 @@ struct RestartPlan : Advice {
   std::vector<NodeId> blocked;   ///< Stopping any one of these would cost a range its quorum.
   std::vector<NodeId> left_out;  ///< These nodes already count as gone.
   FAULTLINE_FIELDS(answer, reason, wait_for, note, ranges_total, placement_age, pending, conditions,
-                   origin, batches, blocked, left_out);
+                   origin, waiting_is_useless, batches, blocked, left_out);
 };
 
 /// A range that would lose its quorum with a single node, zone or region.
@@ -97,7 +98,7 @@ struct Survival : Advice {
   std::optional<std::int64_t> require_nodes = {};
   std::vector<SurvivalLevel> undivided = {};  ///< All nodes are in one zone, or in one region.
   FAULTLINE_FIELDS(answer, reason, wait_for, note, ranges_total, placement_age, pending, conditions,
-                   origin, require, databases, require_nodes, undivided);
+                   origin, waiting_is_useless, require, databases, require_nodes, undivided);
 };
 
 /// Says whether the other nodes can take the replicas of `nodes`.
@@ -110,8 +111,8 @@ struct Decommission : Advice {
   std::optional<std::int64_t> bytes_free;
   std::vector<std::string> cannot_know;
   FAULTLINE_FIELDS(answer, reason, wait_for, note, ranges_total, placement_age, pending, conditions,
-                   origin, nodes, takers, replicas_to_move, ranges_without_place, bytes_to_move,
-                   bytes_free, cannot_know);
+                   origin, waiting_is_useless, nodes, takers, replicas_to_move,
+                   ranges_without_place, bytes_to_move, bytes_free, cannot_know);
 };
 
 /// Says whether one node could stop, if no other did.
@@ -120,7 +121,6 @@ struct NodeAnswer {
   YesNo answer = YesNo::cannot_tell;
   std::int64_t ranges = 0;  ///< After a no: the ranges that would lose their quorum with the node.
   std::string reason = {};  ///< Why the answer is no yes.
-
   static constexpr auto kYesNo = kAdviceWords;
   FAULTLINE_FIELDS(node_id, answer, ranges, reason);
 };

@@ -247,7 +247,8 @@ std::optional<EvictionGate::Finding> EvictionGate::look_at_node(Case& one, const
 
 std::optional<EvictionGate::Finding> EvictionGate::ask(const Case& one) const {
   if (!one.request) return std::nullopt;
-  questions::AskOptions how{one.arrived, kGateWaitsForEvidence};
+  questions::AskOptions how{
+      .asked = one.arrived, .wait_max = kGateWaitsForEvidence, .shares_nodes = true};
   for (const auto& [id, doubt] : one.doubts) {
     if (!is_surely_down(id)) how.absences.push_back({id, ReasonCode::pod_may_stop});
   }

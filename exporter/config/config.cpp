@@ -184,10 +184,9 @@ std::optional<int> parse_config(int argc, const char* const* argv, Config& to) {
   add_web_flags(options, to);
   add_collector_flags(options, to.collect);
   add_recorder_flags(options, to.recorder);
-  options.add(
-      "reservations.dir", to.reservations_dir,
-      "Directory for the cluster's reservations; default: reservations in --recorder.dir, or "
-      "else faultline/reservations in $XDG_STATE_HOME or ~/.local/state");
+  options.add("reservations.dir", to.reservations_dir,
+              "Directory for the cluster's reservations; default: faultline/reservations in "
+              "$XDG_STATE_HOME or ~/.local/state, as for `faultline`");
   add_kubernetes_flags(options, to);
   add_gate_flags(options, to.gate);
   options.add("log.level", to.log.level, "Log only messages of this severity or higher",
@@ -200,9 +199,6 @@ std::optional<int> parse_config(int argc, const char* const* argv, Config& to) {
     auto tokens = TokenBook::from_file(to.token_file);
     if (!tokens) return complain(tokens.error());
     to.web.tokens = std::move(tokens).value();
-  }
-  if (to.reservations_dir.empty() && !to.recorder.dir.empty()) {
-    to.reservations_dir = to.recorder.dir + "/reservations";
   }
 
   to.watch_main = wants_main(options, to);

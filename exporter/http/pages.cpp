@@ -68,13 +68,19 @@ Reply json_page(const json& body) {
   return {.content_type = "application/json", .body = wire::dump(body)};
 }
 
+Reply problem_with(json document, int status, std::string_view code, std::string_view detail) {
+  document.update({{"type", "about:blank"},
+                   {"title", net::reason_phrase(status)},
+                   {"status", status},
+                   {"code", code},
+                   {"detail", detail}});
+  return {status, "application/problem+json", wire::dump(document)};
+}
+
 Reply problem(int status, std::string_view code, std::string_view detail, ReplyHeaders headers) {
-  const json body{{"type", "about:blank"},
-                  {"title", net::reason_phrase(status)},
-                  {"status", status},
-                  {"code", code},
-                  {"detail", detail}};
-  return {status, "application/problem+json", wire::dump(body), std::move(headers)};
+  auto reply = problem_with(json::object(), status, code, detail);
+  reply.headers = std::move(headers);
+  return reply;
 }
 
 Reply problem(const Error& error) {

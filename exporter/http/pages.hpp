@@ -49,6 +49,9 @@ struct Reply {
 /// RFC 9457. `detail` is a sentence that says what to do.
 [[nodiscard]] Reply problem(int status, std::string_view code, std::string_view detail,
                             ReplyHeaders headers = {});
+/// The same, with the members of `document` beside those of the problem.
+[[nodiscard]] Reply problem_with(nlohmann::json document, int status, std::string_view code,
+                                 std::string_view detail);
 /// With the status that suits the error.
 [[nodiscard]] Reply problem(const Error& error);
 /// Adds the headers that every response of the exporter has.

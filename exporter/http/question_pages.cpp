@@ -58,6 +58,14 @@ milliseconds renewed_within(Query& query) {
   return milliseconds{query.number("renewed_within_ms", 0, 0, kMax.count())};
 }
 
+Reply page_of(const auto& answer) { return json_page(api::encode(answer)); }
+
+/// A refusal is an error, so that `curl --fail` does not go on to stop the node.
+Reply page_of(const api::Reserved& answer) {
+  if (answer.reservation) return json_page(api::encode(answer));
+  return problem_with(api::encode(answer), 409, "conflict", answer.impact.answer_sentence);
+}
+
 template <class Request>
 Reply reply_to(const Request& request, const Subject& subject, Query& query) {
   const milliseconds most{query.number("wait_ms", subject.waiting.most.count(), 0, 30'000)};
@@ -67,7 +75,7 @@ Reply reply_to(const Request& request, const Subject& subject, Query& query) {
   const auto attempt = questions::ask(*subject.cluster, request, options);
   if (!attempt) return {.is_pending = true};
   const auto& answer = *attempt;
-  return answer ? json_page(api::encode(*answer)) : problem(answer.error());
+  return answer ? page_of(*answer) : problem(answer.error());
 }
 
 Reply impact_page(const Subject& subject, Query& query) {
@@ -77,7 +85,9 @@ Reply impact_page(const Subject& subject, Query& query) {
 
 Reply decommission_page(const Subject& subject, Query& query) {
   const auto snapshot = subject.cluster->board().latest();
-  return reply_to(api::DecommissionRequest{asked_nodes(query, snapshot.get())}, subject, query);
+  return reply_to(api::DecommissionRequest{asked_nodes(query, snapshot.get()),
+                                           query.one("holder").value_or("")},
+                  subject, query);
 }
 
 Reply restart_plan_page(const Subject& subject, Query& query) {
@@ -123,7 +133,7 @@ api::ReserveRequest reserve_request_in(const Subject& subject, Query& query,
   if (request.holder.size() > Reserve::kHolderBytesMax) {
     query.fail("holder", "is too long; use at most " + counted(Reserve::kHolderBytesMax, "byte"));
   }
-  if (trimmed(request.holder).empty()) request.holder = "unknown";
+  if (trimmed(request.holder).empty()) request.holder = Reserve::kNoHolder;
   if (id && !api::is_reservation_id(*id)) {
     query.fail("id", "must be r- and 1 to 32 hexadecimal digits in lower case");
   }
@@ -182,6 +192,7 @@ Result<api::ImpactRequest> read_impact_question(Query& query, const ClusterSnaps
   api::ImpactRequest question{asked_nodes(query, snapshot), ImpactFault::kill,
                               nodes_in(query, "from", snapshot)};
   question.renewed_within = renewed_within(query);
+  question.holder = query.one("holder").value_or("");
   if (!question.from.empty()) question.fault = ImpactFault::partition;
   question.fault = query.choice<ImpactFault>("fault").value_or(question.fault);
   if (!question.from.empty() && question.fault != ImpactFault::partition) {

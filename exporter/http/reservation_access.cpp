@@ -55,10 +55,8 @@ std::string outcome_of_change(bool releases, std::string_view path, Query& query
         parse_integer(query.one("duration_ms").value_or("")) == (one.until - one.since).count();
     return is_new ? "reserved by a renewal" + log_pairs(one) : "";
   }
-  const auto why =
-      " status=" + std::to_string(reply.status) +
-      log_pair("reason", reply.status == 200 ? reserved.impact.answer_sentence
-                                             : api::decode<api::Problem>(document).detail);
+  const auto why = " status=" + std::to_string(reply.status) +
+                   log_pair("reason", api::decode<api::Problem>(document).detail);
   const auto below = path.substr(api::ReserveRequest::kPath.size());
   if (!below.empty())
     return (releases ? "release refused" : "renewal refused") + log_pair("id", below.substr(1)) +

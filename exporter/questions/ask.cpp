@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <functional>
 #include <utility>
 
-#include "common/base/text.hpp"
 #include "exporter/safety/decommission.hpp"
 #include "exporter/safety/overview.hpp"
 #include "exporter/safety/restart_plan.hpp"
@@ -54,19 +54,33 @@ Attempt<Answer> attempt(Cluster& cluster, const AskOptions& options, ImpactQuest
   return std::nullopt;
 }
 
-/// A holder may ask again about its own node, so a reservation of that node only adds a note.
-Result<Impact> impact_with_holders(const ImpactBasis& basis, const ImpactQuestion& question,
-                                   WallTime now) {
-  auto answer = impact(basis, question, now);
-  if (!answer || answer->answer != YesNo::yes) return answer;
-  for (const auto& one : basis.absences) {
-    if (one.code != ReasonCode::reserved || !std::ranges::contains(question.nodes, one.node))
-      continue;
-    add_item(
-        answer->note, ". ",
-        node_name(one.node) + " is reserved by " + one.holder + ", and nobody else may stop it");
+/// Answers by `rule`, or with a no if somebody other than the holder has reserved one of the nodes.
+/// chaosd's guard knows for whom a fault is ordered, and so decides that itself.
+template <class Answer>
+Attempt<Answer> attempt_for(const std::string& holder, Cluster& cluster, const AskOptions& options,
+                            const ImpactQuestion& question, const auto& rule) {
+  const auto unless_taken = [&](const ImpactBasis& basis, ImpactQuestion asked, WallTime now) {
+    const auto other = options.shares_nodes || options.ignores_chaosd
+                           ? std::nullopt
+                           : cluster.reservations().table().held_against(holder, asked.nodes);
+    asked.may_wait = asked.may_wait && !other;
+    Result<Answer> answer = rule(basis, asked, now);
+    if (answer && other) refuse_for(*other, basis, *answer);
+    return answer;
+  };
+  return attempt<Answer>(cluster, options, question, unless_taken);
+}
+
+/// Adds to the overview that a reserved node is its holder's alone.
+Result<Overview> overview_for_anybody(const ReservationTable& table, const ImpactBasis& basis,
+                                      const ImpactQuestion& question, WallTime now) {
+  auto made = overview(basis, question, now);
+  if (!made) return made;
+  for (auto& node : made->nodes) {
+    if (const auto other = table.held_against("", {node.node_id}))
+      node = {.node_id = node.node_id, .answer = YesNo::no, .reason = reserved_by(*other)};
   }
-  return answer;
+  return made;
 }
 
 }  // namespace
@@ -75,13 +89,14 @@ Attempt<Impact> ask(Cluster& cluster, const api::ImpactRequest& request,
                     const AskOptions& options) {
   ImpactQuestion question{request.nodes, request.fault, request.from};
   question.renewed_within = request.renewed_within;
-  return attempt<Impact>(cluster, options, std::move(question), impact_with_holders);
+  return attempt_for<Impact>(request.holder, cluster, options, question, impact);
 }
 
 Attempt<Decommission> ask(Cluster& cluster, const api::DecommissionRequest& request,
                           const AskOptions& options) {
-  return attempt<Decommission>(
-      cluster, options, {.nodes = request.nodes, .from = {}, .needs_zones = true}, decommission);
+  return attempt_for<Decommission>(request.holder, cluster, options,
+                                   {.nodes = request.nodes, .from = {}, .needs_zones = true},
+                                   decommission);
 }
 
 Attempt<RestartPlan> ask(Cluster& cluster, const api::RestartPlanRequest& request,
@@ -148,7 +163,9 @@ Result<Overview> RecentOverview::of(Cluster& cluster) {
   const auto serves_for = state == state_ ? std::max(kServesFor, 20 * took_) : 5 * took_;
   if (overview_.at != WallTime{} && now - made_at_ < serves_for) return overview_;
   const auto asked = std::min(now - kEvidenceLasts, basis ? basis->looks.ranges : now);
-  auto made = *attempt<Overview>(cluster, {.asked = asked}, {}, overview);
+  auto made =
+      *attempt<Overview>(cluster, {.asked = asked}, {},
+                         std::bind_front(overview_for_anybody, cluster.reservations().table()));
   if (!made) return made;
   // At rest, some evidence expires a few seconds before it is read again. A question would have it
   // read at once. Here the last answer stays instead, and its time shows how old it is.

@@ -34,7 +34,8 @@ struct AskOptions {
   milliseconds wait_max{0};     ///< After this time, even a `pending` answer is returned.
   bool ignores_chaosd = false;  ///< chaosd's faults and scenarios make no node count as gone.
   std::vector<observe::Absence> absences = {};  ///< Absences that only the caller knows of.
-  bool sees_reservations = true;  ///< False for a command that reads the cluster itself.
+  bool sees_reservations = true;  ///< False for a command, which sees only those of its user.
+  bool shares_nodes = false;      ///< Another holder's reservation of the nodes is no obstacle.
 };
 
 /// The result of `ask`. If it is empty, newer evidence has been requested: call again in a moment,

@@ -10,9 +10,6 @@ namespace faultline::exporter {
 
 namespace {
 
-/// Every write sets this key, so a ConfigMap without it has been replaced by somebody else.
-constexpr auto kReleasedKey = questions::kReleasedEntry;
-
 Deadline config_map_deadline() { return std::chrono::steady_clock::now() + milliseconds{3'000}; }
 
 std::map<std::string, std::string> entries_in(const nlohmann::json& object,
@@ -29,15 +26,11 @@ std::map<std::string, std::string> entries_in(const nlohmann::json& object,
 }  // namespace
 
 ReservationConfigMap::ReservationConfigMap(const Renewed<kube::Login>& logins, Place place,
-                                           net::AddressBook& book,
-                                           std::shared_ptr<questions::ReservationStore> earlier)
-    : server_(logins, kube::namespace_of(*logins.current()), book),
-      place_(std::move(place)),
-      earlier_(std::move(earlier)) {}
+                                           net::AddressBook& book)
+    : server_(logins, kube::namespace_of(*logins.current()), book), place_(std::move(place)) {}
 
 Result<questions::ReservationContents> ReservationConfigMap::load() {
-  auto status = read();
-  if (status && earlier_) status = take_over_earlier();
+  const auto status = read();
   is_loaded_ = status.has_value();
   if (!status) return status.error();
 
@@ -60,10 +53,7 @@ Status ReservationConfigMap::read() {
   if (!object || (text && wire::text_at(*object, "metadata/resourceVersion").empty()))
     return Error{ErrorCode::upstream, "the Kubernetes API server's response is not a ConfigMap"};
   object_ = text ? *text : "";
-  auto entries = entries_in(*object, place_.prefix);
-  const bool had_reservations = entries_.contains(kReleasedKey) && entries_.size() > 1;
-  if (had_reservations && !entries.contains(kReleasedKey)) return write(entries_);
-  entries_ = std::move(entries);
+  entries_ = entries_in(*object, place_.prefix);
   return kDone;
 }
 
@@ -86,18 +76,6 @@ Status ReservationConfigMap::write(const Entries& entries) {
   }
   object_ = std::move(written).value();
   entries_ = entries;
-  return kDone;
-}
-
-Status ReservationConfigMap::take_over_earlier() {
-  const auto found = earlier_->load();
-  if (!found) return found.error();
-  auto entries = entries_;
-  questions::ReservationChange moved;
-  for (const auto& record : found->records) moved.removed.push_back(record.reservation.id);
-  if (!moved.removed.empty()) entries.merge(questions::with_change({}, {found->records}));
-  if (auto written = entries == entries_ ? kDone : write(entries); !written) return written;
-  (void)std::exchange(earlier_, nullptr)->save(moved);  // At worst, they are moved once more.
   return kDone;
 }
 

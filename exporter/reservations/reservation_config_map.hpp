@@ -1,7 +1,6 @@
 #pragma once
 
 #include <map>
-#include <memory>
 #include <string>
 
 #include "common/kubernetes/api_server.hpp"
@@ -19,11 +18,8 @@ class ReservationConfigMap final : public questions::ReservationStore {
     std::string prefix;  ///< Clusters that share the ConfigMap leave each other's keys alone.
   };
 
-  /// Moves the reservations of `earlier`, which may be null, into the ConfigMap.
-  ReservationConfigMap(const Renewed<kube::Login>& logins, Place place, net::AddressBook& book,
-                       std::shared_ptr<questions::ReservationStore> earlier);
+  ReservationConfigMap(const Renewed<kube::Login>& logins, Place place, net::AddressBook& book);
 
-  /// Reads the ConfigMap. If somebody has deleted or emptied it, this puts back what it held.
   [[nodiscard]] Result<questions::ReservationContents> load() override;
   [[nodiscard]] Status save(const questions::ReservationChange& change) override;
 
@@ -33,11 +29,9 @@ class ReservationConfigMap final : public questions::ReservationStore {
 
   [[nodiscard]] Status read();
   [[nodiscard]] Status write(const Entries& entries);
-  [[nodiscard]] Status take_over_earlier();
 
   kube::ApiServer server_;
   const Place place_;
-  std::shared_ptr<questions::ReservationStore> earlier_;
   std::string object_;  // The ConfigMap as the API server last sent it; empty if there is none.
   Entries entries_;
   bool is_loaded_ = false;                      // `load` has returned this version's contents.

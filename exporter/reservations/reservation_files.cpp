@@ -6,6 +6,7 @@
 #include <system_error>
 
 #include <fcntl.h>
+#include <pwd.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -40,8 +41,9 @@ Result<StoredEntries> files_in(const std::filesystem::path& folder) {
 Status replace_files(const std::filesystem::path& folder, const StoredEntries& before,
                      const StoredEntries& after) {
   const auto cannot_write = [&](const std::string& why) {
-    return Error{ErrorCode::unavailable, "cannot write to " + folder.string() + ": " + why +
-                                             "; fix that, or choose another --reservations.dir"};
+    return Error{ErrorCode::unavailable,
+                 "cannot write to " + folder.string() + ": " + why +
+                     "; fix that, or choose another XDG_STATE_HOME or --reservations.dir"};
   };
   std::error_code error;
   std::filesystem::create_directories(folder, error);
@@ -51,7 +53,7 @@ Status replace_files(const std::filesystem::path& folder, const StoredEntries& b
   const auto found = files_in(folder);
   if (!found) return found.error();
   if (*found != before)
-    return Error{ErrorCode::conflict, "another exporter keeps changing " + folder.string()};
+    return Error{ErrorCode::conflict, "another program keeps changing " + folder.string()};
   for (const auto& [name, text] : after) {
     if (before.contains(name) && before.at(name) == text) continue;
     const auto file = replace_file(folder / name, text, {.is_flushed = true});
@@ -101,10 +103,17 @@ std::filesystem::path default_reservations_folder() {
   };
   // The XDG specification says to ignore a relative path.
   auto folder = path_in("XDG_STATE_HOME");
-  if (!folder.is_absolute()) folder = path_in("HOME") / ".local/state";
+  if (!folder.is_absolute()) {
+    // A service has no HOME, and must still find what its user's commands have reserved.
+    const auto* account = ::getpwuid(::geteuid());
+    const auto home = path_in("HOME");
+    folder = (home.empty() && account != nullptr ? account->pw_dir : home) / ".local/state";
+  }
   folder /= "faultline/reservations";
-  const bool is_shut_out = ::access(folder.c_str(), F_OK) != 0 && errno == EACCES;
-  return folder.is_absolute() && !is_shut_out ? folder : "";
+  if (!folder.is_absolute()) return {};
+  auto there = folder;
+  while (::access(there.c_str(), F_OK) != 0) there = there.parent_path();
+  return there == folder || ::access(there.c_str(), W_OK | X_OK) == 0 ? folder : "";
 }
 
 }  // namespace faultline::exporter

@@ -10,7 +10,7 @@
 
 namespace faultline::exporter {
 
-/// Keeps each entry in a file, in a folder that is created when it is first needed. Exporters that
+/// Keeps each entry in a file, in a folder that is created when it is first needed. Programs that
 /// share the folder take turns at writing, by a lock on a file.
 class ReservationFiles final : public questions::ReservationStore {
  public:
@@ -34,7 +34,7 @@ class ReservationFiles final : public questions::ReservationStore {
 };
 
 /// Returns faultline/reservations below $XDG_STATE_HOME, or else below ~/.local/state. Returns an
-/// empty path if this user has no such place, or may not enter it.
+/// empty path if that folder does not exist, and this user cannot create it.
 [[nodiscard]] std::filesystem::path default_reservations_folder();
 
 }  // namespace faultline::exporter

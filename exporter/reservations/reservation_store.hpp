@@ -19,7 +19,7 @@ struct ReservationRecord {
   Reservation reservation;           ///< Has no nodes if the stored record cannot be read.
   std::vector<ClusterTime> started;  ///< When each node had last started.
   std::int64_t v = 1;                ///< The version of its stored format.
-  /// Until then, a restart of its nodes does not end the reservation.
+  /// If set, any restart of its nodes ends the reservation from then on, and none before.
   std::optional<WallTime> held_until = {};
   std::optional<std::string> pod_uid = {};     ///< Only the gate's reservations have one.
   std::optional<std::string> cluster_id = {};  ///< Without one, it counts for every cluster.
@@ -39,7 +39,7 @@ using StoredEntries = std::map<std::string, std::string>;
 
 struct ReservationContents {
   std::vector<ReservationRecord> records = {};
-  std::vector<std::string> released = {};  ///< Recently released ids; no request may restore them.
+  std::vector<std::string> released = {};  ///< Recently ended ids, which nothing may restore.
 };
 
 struct ReservationChange {

@@ -1,7 +1,8 @@
 #include "exporter/reservations/reservation_table.hpp"
 
 #include <algorithm>
-#include <set>
+#include <format>
+#include <ranges>
 #include <utility>
 
 #include "common/base/printable.hpp"
@@ -30,33 +31,13 @@ ReservationRecord new_record(const ImpactBasis& basis, const api::ReserveRequest
   return record;
 }
 
-/// Returns whether the node has restarted and answers may rely on it, or has left the cluster. The
-/// end of a pause or a partition is no restart: the holder is still about to stop the node.
-bool needs_no_reservation(const ImpactBasis& basis, NodeId id, ClusterTime started) {
+/// Returns whether the node has left the cluster, or has restarted since `started` and answers may
+/// rely on it. The end of a pause or a partition is no restart.
+bool needs_no_reservation(const ImpactBasis& basis, NodeId id, std::optional<ClusterTime> started) {
   const auto node = std::ranges::find(basis.nodes, id, &observe::NodeRecord::id);
   if (!basis.liveness_known || node == basis.nodes.end()) return false;
-  return !node->is_member() || (has_restarted(started, node->started_at) && node->is_working() &&
-                                absence_of(basis, {}, id) == nullptr);
-}
-
-std::string reserved_by(const Reservation& other) {
-  return nodes_with_verb(other.nodes, "is", "are") + " already reserved by " + other.holder + " (" +
-         other.id + ")";
-}
-
-Impact refused_for(const Reservation& other, Impact impact) {
-  impact.answer = YesNo::no;
-  impact.answer_sentence = reserved_by(other);
-  impact.reasons = {{ReasonCode::reserved, impact.answer_sentence, other.nodes}};
-  impact.wait_for =
-      "Ask again when that reservation has ended. If it is yours and you are done, run `faultline "
-      "release " +
-      other.id + "`";
-  for (auto& one : impact.conditions) {
-    if (one.name == kNotReserved) one = {one.name, one.claim, YesNo::no, impact.answer_sentence};
-  }
-  impact.note.clear();
-  return impact;
+  return !node->is_member() || (started && has_restarted(*started, node->started_at) &&
+                                node->is_working() && absence_of(basis, {}, id) == nullptr);
 }
 
 bool has_stop_begun(const ReservationRecord& record, const ImpactBasis& basis) {
@@ -71,39 +52,99 @@ bool has_stop_begun(const ReservationRecord& record, const ImpactBasis& basis) {
   return false;
 }
 
-bool have_all_restarted(const ReservationRecord& record, const ImpactBasis& basis) {
+bool is_work_done(const ReservationRecord& record, const DrainedStarts& drained,
+                  const ImpactBasis& basis) {
   const auto& nodes = record.reservation.nodes;
   for (std::size_t i = 0; i < nodes.size(); ++i) {
-    if (!needs_no_reservation(basis, nodes[i], record.started.at(i))) return false;
+    auto started = drained.contains(nodes[i]) ? std::optional{drained.at(nodes[i])} : std::nullopt;
+    if (record.held_until || record.pod_uid) started = record.started.at(i);
+    if (!needs_no_reservation(basis, nodes[i], started)) return false;
   }
   return !nodes.empty();
 }
 
+bool has_one_of(const Reservation& reservation, const std::vector<NodeId>& nodes) {
+  return std::ranges::find_first_of(reservation.nodes, nodes) != reservation.nodes.end();
+}
+
+/// Requests that name no holder may come from anybody.
+bool is_held_by(const Reservation& reservation, const std::string& holder) {
+  return holder != api::ReserveRequest::kNoHolder && reservation.holder == printable(holder);
+}
+
+void set_refusal(const Reservation& other, const ImpactBasis& basis, auto& answer) {
+  answer.answer = YesNo::no;
+  answer.wait_for = std::format(
+      "Ask again when that reservation has ended. If it is yours and you are done, run `faultline "
+      "release {}`",
+      other.id);
+  for (auto& one : answer.conditions) {
+    if (one.name == kNotReserved) one = {one.name, one.claim, YesNo::no, reserved_by(other)};
+  }
+  answer.note.clear();
+  answer.pending = !basis.reservations_unknown.empty();  // Another program may have ended it.
+}
+
 }  // namespace
 
-void ReservationTable::adopt(const ReservationContents& contents) {
-  const auto known = std::exchange(held_, {});
+std::string reserved_by(const Reservation& other) {
+  return std::format("{} already reserved by {} ({})", nodes_with_verb(other.nodes, "is", "are"),
+                     other.holder, other.id);
+}
+
+void refuse_for(const Reservation& other, const ImpactBasis& basis, Impact& answer) {
+  set_refusal(other, basis, answer);
+  answer.answer_sentence = reserved_by(other);
+  answer.reasons = {{ReasonCode::reserved, answer.answer_sentence, other.nodes}};
+}
+
+void refuse_for(const Reservation& other, const ImpactBasis& basis, Advice& answer) {
+  set_refusal(other, basis, answer);
+  answer.reason = reserved_by(other);
+}
+
+ReservationTable::Held ReservationTable::held_from(const ReservationRecord& record) const {
+  const auto& stored = record.reservation;
+  // Only the wall clock survives a restart. If it was set back, the full duration starts again.
+  const auto by_steady_clock = [&](WallTime time) {
+    return clock_->steady() + std::clamp(time - std::max(stored.since, clock_->wall()),
+                                         milliseconds{0}, api::ReserveRequest::kDurationMax);
+  };
+  return {.record = record,
+          .ends = by_steady_clock(stored.until),
+          .hold_ends = by_steady_clock(record.held_until.value_or(stored.since))};
+}
+
+void ReservationTable::adopt(const ReservationContents& contents,
+                             const std::vector<ReservationRecord>& moved) {
+  auto known = std::exchange(held_, {});
   for (const auto& record : contents.records) {
-    const auto& stored = record.reservation;
-    // Only the wall clock survives a restart. If it was set back, the full duration starts again.
-    const auto by_steady_clock = [&](WallTime time) {
-      return clock_->steady() + std::clamp(time - std::max(stored.since, clock_->wall()),
-                                           milliseconds{0}, api::ReserveRequest::kDurationMax);
-    };
     const auto same = std::ranges::find(known, record, &Held::record);
-    held_.push_back(same != known.end()
-                        ? *same
-                        : Held{record, by_steady_clock(stored.until),
-                               by_steady_clock(record.held_until.value_or(stored.since))});
+    held_.push_back(same != known.end() ? *same : held_from(record));
+  }
+  mark_stored();
+  if (!contents.released.empty()) released_ = contents.released;
+  // To delete a damaged file is as good as to release it.
+  std::erase_if(known, [](const Held& one) { return one.record.reservation.nodes.empty(); });
+  for (const auto& record : moved) known.push_back(held_from(record));
+  for (auto& one : known) {
+    one.is_stored = false;
+    if (clock_->steady() < one.ends && is_ours(one.record) &&
+        !std::ranges::contains(released_, one.id()) &&
+        !std::ranges::contains(held_, one.id(), &Held::id))
+      held_.push_back(one);
   }
   std::ranges::sort(held_, {}, [](const Held& one) { return one.record.reservation.since; });
-  released_ = contents.released;
+}
+
+void ReservationTable::mark_stored() {
+  for (auto& one : held_) one.is_stored = true;
 }
 
 ReservationChange ReservationTable::changes_since(const ReservationTable& before) const {
   ReservationChange change{.released = released_};
   for (const auto& one : held_) {
-    if (std::ranges::count(before.held_, one.record, &Held::record) == 0)
+    if (!one.is_stored || !std::ranges::contains(before.held_, one.record, &Held::record))
       change.written.push_back(one.record);
   }
   for (const auto& one : before.held_) {
@@ -114,16 +155,14 @@ ReservationChange ReservationTable::changes_since(const ReservationTable& before
 
 Result<api::Reserved> ReservationTable::reserve(const ImpactBasis& basis,
                                                 const ImpactQuestion& question,
-                                                const api::ReserveRequest& request, bool is_due) {
+                                                const api::ReserveRequest& given, bool is_due) {
+  const auto request = as_extension(given);
   const auto other = in_the_way_of(request);
   auto asked = question;
   asked.may_wait = question.may_wait && !other;
   auto found = impact(applied_to(basis), asked, clock_->wall());
   if (!found) return found.error();
-  if (other) {
-    found->pending = !basis.reservations_unknown.empty();  // Another exporter may have ended it.
-    return api::Reserved{refused_for(*other, *found)};
-  }
+  if (other) refuse_for(*other, basis, *found);
   api::Reserved answer{std::move(found).value()};
   if (answer.impact.answer != YesNo::yes || (answer.impact.pending && !is_due)) return answer;
   const auto made = enter(basis, request);
@@ -134,6 +173,30 @@ Result<api::Reserved> ReservationTable::reserve(const ImpactBasis& basis,
   return answer;
 }
 
+/// Gives a request the id of its holder's reservation of the nodes, if there is one. Two rolling
+/// restarts can have the same holder, so neither they nor the gate extend or are extended this way.
+api::ReserveRequest ReservationTable::as_extension(api::ReserveRequest request) const {
+  if (request.run || request.pod_uid || !request.replaces.empty()) return request;
+  for (const auto& record : standing()) {
+    const auto& own = record.reservation;
+    if (own.run || record.pod_uid || !is_held_by(own, request.holder) ||
+        !std::ranges::includes(own.nodes, request.nodes))
+      continue;
+    request.id = own.id;
+    request.nodes = own.nodes;
+  }
+  return request;
+}
+
+std::optional<Reservation> ReservationTable::held_against(const std::string& holder,
+                                                          const std::vector<NodeId>& nodes) const {
+  for (const auto& record : standing()) {
+    const auto& other = record.reservation;
+    if (has_one_of(other, nodes) && !is_held_by(other, holder)) return other;
+  }
+  return std::nullopt;
+}
+
 /// Returns another reservation of one of the request's nodes. Only the gate may share a node,
 /// because evicting the pod may be how the holder restarts it.
 std::optional<Reservation> ReservationTable::in_the_way_of(
@@ -141,7 +204,7 @@ std::optional<Reservation> ReservationTable::in_the_way_of(
   for (const auto& record : standing()) {
     const auto& other = record.reservation;
     if (request.pod_uid || other.id == request.id || other.id == request.replaces) continue;
-    if (std::ranges::find_first_of(other.nodes, request.nodes) != other.nodes.end()) return other;
+    if (has_one_of(other, request.nodes)) return other;
   }
   return std::nullopt;
 }
@@ -192,24 +255,34 @@ Result<Reservation> ReservationTable::release(const std::string& id) {
   const auto found = std::ranges::find(held_, id, &Held::id);
   if (found == held_.end())
     return Error{ErrorCode::not_found, "there is no such reservation; it may have ended"};
-  if (released_.size() >= kCountMax) released_.erase(released_.begin());
-  released_.push_back(id);
+  bar_return_of(id);
   auto released = found->record.reservation;
   held_.erase(found);
   return released;
 }
 
 void ReservationTable::remove(const ReservationRecord& record) {
-  std::erase_if(held_, [&](const Held& one) { return one.record == record; });
+  const auto found = std::ranges::find(held_, record, &Held::record);
+  if (found == held_.end()) return;
+  // A holder that was too slow to renew its time or its hold may still restore the reservation.
+  if (clock_->steady() < found->ends && !record.held_until) bar_return_of(found->id());
+  held_.erase(found);
 }
 
-std::vector<ReservationTable::Ending> ReservationTable::endings(const ImpactBasis& basis) const {
+void ReservationTable::bar_return_of(const std::string& id) {
+  if (released_.size() >= kCountMax) released_.erase(released_.begin());
+  released_.push_back(id);
+}
+
+std::vector<ReservationTable::Ending> ReservationTable::endings(
+    const ImpactBasis& basis, const std::map<std::string, DrainedStarts>& drains) const {
   std::vector<Ending> over;
-  for (const auto& [record, ends, hold_ends] : held_) {
+  for (const auto& [record, ends, hold_ends, is_stored] : held_) {
+    const auto& id = record.reservation.id;
     if (clock_->steady() >= ends) {
       over.push_back({record, "expired"});
     } else if (clock_->steady() >= hold_ends && is_ours(record) &&
-               have_all_restarted(record, basis)) {
+               is_work_done(record, drains.contains(id) ? drains.at(id) : DrainedStarts{}, basis)) {
       over.push_back({record, "restarted"});
     }
   }
@@ -235,18 +308,7 @@ std::map<std::string, std::string> ReservationTable::objections(const ImpactBasi
   for (const auto& record : open) {
     const auto& nodes = record.reservation.nodes;
     if (nodes.empty()) continue;
-    const auto lost_with = [&](const std::set<NodeId>& up) {
-      const auto stays = [&](NodeId id) {
-        return up.contains(id) && !std::ranges::count(nodes, id);
-      };
-      return observe::count_quorum(*basis.placement, basis.stores, stays).without_quorum;
-    };
-    const auto list = check_conditions(basis, {nodes, ImpactFault::stop, {}},
-                                       {.ranges_lost = lost_with,
-                                        .without = " without " + node_names(nodes),
-                                        .batches = {nodes},
-                                        .wants_steps = false},
-                                       clock_->wall());
+    const auto list = check_stop(basis, nodes, clock_->wall());
     if (!list.obstacle) continue;
     const bool has_failed =
         std::ranges::count(list.conditions, YesNo::no, &SafetyCondition::state) > 0;
@@ -260,17 +322,20 @@ std::map<std::string, std::string> ReservationTable::objections(const ImpactBasi
 }
 
 ImpactBasis ReservationTable::applied_to(ImpactBasis basis) const {
-  for (const auto& record : standing()) {
-    const auto& one = record.reservation;
+  const auto all = standing() | std::views::transform(&ReservationRecord::reservation);
+  return with_reservations(std::move(basis), {std::from_range, all});
+}
+
+ImpactBasis with_reservations(ImpactBasis basis, const std::vector<Reservation>& reservations) {
+  for (const auto& one : reservations) {
     if (one.nodes.empty()) {
-      basis.reservations_unknown =
-          "the exporter cannot read a stored reservation, so any node may be reserved (if none is, "
-          "run `faultline release " +
-          one.id + "`)";
+      basis.reservations_unknown = std::format(
+          "a stored reservation cannot be read, so any node may be reserved (if none is, run "
+          "`faultline release {}`)",
+          one.id);
     }
-    for (const auto node : one.nodes) {
-      basis.absences.push_back({node, ReasonCode::reserved, {}, one.until, one.holder});
-    }
+    for (const auto node : one.nodes)
+      basis.absences.push_back({node, ReasonCode::reserved, one.holder});
   }
   return basis;
 }

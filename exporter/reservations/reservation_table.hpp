@@ -12,9 +12,15 @@
 
 namespace faultline::questions {
 
-/// Holds the reservations and applies their rules, as a plain value without locks or storage. A
-/// reservation ends when its hold is over and all its nodes have restarted and caught up, when it
-/// expires by the steady clock, or when it is released.
+/// Holds for some nodes when the process had started that was seen to drain.
+using DrainedStarts = std::map<NodeId, ClusterTime>;
+
+/// Holds the reservations and applies their rules, as a plain value without locks or storage.
+///
+/// A reservation ends when it is released, when it expires by the steady clock, or when its holder
+/// has restarted all its nodes and they have caught up. A restart is the holder's if it follows a
+/// drain, because any other may be a crash. Only the gate and a request with a `hold` know better:
+/// their nodes are told to stop at once, so every restart after the hold counts.
 class ReservationTable {
  public:
   static constexpr std::size_t kCountMax = 100;
@@ -24,13 +30,20 @@ class ReservationTable {
 
   /// Hides the reservations of other clusters. They stay stored, because their cluster may return.
   void set_cluster(std::string cluster_id) { cluster_id_ = std::move(cluster_id); }
-  /// Replaces all reservations with those of a store. Unchanged ones keep their deadlines.
-  void adopt(const ReservationContents& contents);
+  [[nodiscard]] bool is_ours(const ReservationRecord& record) const {
+    return cluster_id_.empty() || record.cluster_id.value_or(cluster_id_) == cluster_id_;
+  }
+  /// Takes the reservations of a store. Unchanged ones keep their deadlines. One that the store
+  /// lacks although it has not ended stays, and must be stored again. So must those of `moved`.
+  void adopt(const ReservationContents& contents, const std::vector<ReservationRecord>& moved = {});
+  /// Records that the store now has every reservation.
+  void mark_stored();
   /// Returns what a store must write and remove to get from `before` to this table.
   [[nodiscard]] ReservationChange changes_since(const ReservationTable& before) const;
 
-  /// Answers `question`, and reserves its nodes after a yes. A yes that is still `pending` reserves
-  /// nothing unless `is_due` is set. Fails as `impact` and `enter` do.
+  /// Answers `question`, and after a yes reserves its nodes or extends the holder's reservation of
+  /// them. A yes that is still `pending` does neither unless `is_due` is set. Fails as `impact` and
+  /// `enter` do.
   [[nodiscard]] Result<api::Reserved> reserve(const ImpactBasis& basis,
                                               const ImpactQuestion& question,
                                               const api::ReserveRequest& request, bool is_due);
@@ -49,8 +62,13 @@ class ReservationTable {
     ReservationRecord record;
     const char* cause;
   };
-  /// Returns the reservations that have expired, or whose nodes have restarted and caught up.
-  [[nodiscard]] std::vector<Ending> endings(const ImpactBasis& basis) const;
+  /// Returns the reservations that have expired, or whose work is done. `drains` has, by id, what
+  /// was seen during each reservation.
+  [[nodiscard]] std::vector<Ending> endings(
+      const ImpactBasis& basis, const std::map<std::string, DrainedStarts>& drains) const;
+  /// Returns a reservation of one of the nodes that is not the holder's.
+  [[nodiscard]] std::optional<Reservation> held_against(const std::string& holder,
+                                                        const std::vector<NodeId>& nodes) const;
   /// Returns the reservations that have not expired, oldest first.
   [[nodiscard]] std::vector<ReservationRecord> standing() const;
   /// Checks each reservation again. Returns, by id, why its nodes are not safe to stop any more.
@@ -64,19 +82,29 @@ class ReservationTable {
     ReservationRecord record;
     SteadyTime ends;
     SteadyTime hold_ends;
+    bool is_stored = true;
     [[nodiscard]] const std::string& id() const { return record.reservation.id; }
   };
 
+  [[nodiscard]] Held held_from(const ReservationRecord& record) const;
+  [[nodiscard]] api::ReserveRequest as_extension(api::ReserveRequest request) const;
   [[nodiscard]] std::optional<Reservation> in_the_way_of(const api::ReserveRequest& request) const;
-
-  [[nodiscard]] bool is_ours(const ReservationRecord& record) const {
-    return cluster_id_.empty() || record.cluster_id.value_or(cluster_id_) == cluster_id_;
-  }
+  void bar_return_of(const std::string& id);
 
   const Clock* clock_;
   std::string cluster_id_;
   std::vector<Held> held_;
   std::vector<std::string> released_;
 };
+
+/// Returns `basis` with the reserved nodes counted as gone.
+[[nodiscard]] ImpactBasis with_reservations(ImpactBasis basis,
+                                            const std::vector<Reservation>& reservations);
+
+/// Turns an answer into a no, because `other` has reserved one of its nodes.
+void refuse_for(const Reservation& other, const ImpactBasis& basis, Impact& answer);
+void refuse_for(const Reservation& other, const ImpactBasis& basis, Advice& answer);
+/// Returns a sentence such as "n3 is already reserved by ops (r-1)".
+[[nodiscard]] std::string reserved_by(const Reservation& other);
 
 }  // namespace faultline::questions

@@ -19,8 +19,13 @@ Error not_stored(const Error& why) {
 
 }  // namespace
 
-Reservations::Reservations(std::shared_ptr<ReservationStore> store, const Clock& clock, Logger log)
-    : store_(std::move(store)), clock_(clock), log_(std::move(log)), stored_(clock) {}
+Reservations::Reservations(std::shared_ptr<ReservationStore> store, const Clock& clock, Logger log,
+                           std::shared_ptr<ReservationStore> earlier)
+    : store_(std::move(store)),
+      clock_(clock),
+      log_(std::move(log)),
+      stored_(clock),
+      earlier_(std::move(earlier)) {}
 
 Result<api::Reserved> Reservations::reserve(const ImpactBasis& basis,
                                             const ImpactQuestion& question,
@@ -63,7 +68,10 @@ Result<Reservation> Reservations::change_latest(
 
 void Reservations::synchronize() {
   const std::scoped_lock deciding{deciding_};
-  if (store_ && load()) (void)change({});
+  if (!store_ || !load() || !change({})) return;
+  // If this fails, the next start moves them once more.
+  if (!moved_.empty()) (void)earlier_->save({.removed = std::exchange(moved_, {})});
+  earlier_.reset();
 }
 
 void Reservations::start_synchronizing() {
@@ -86,8 +94,10 @@ Status Reservations::load() {
     read_error_ = "nothing has been read from the cluster yet";
     return Error{ErrorCode::unavailable, read_error_};
   }
+  const auto cluster_id = cluster_id_;
   lock.unlock();
-  const auto contents = store_->load();
+  const auto left = earlier_ ? earlier_->load() : ReservationContents{};
+  const auto contents = left ? store_->load() : left;
   lock.lock();
   if (!contents) {
     if (std::exchange(read_error_, contents.error().message) != contents.error().message)
@@ -95,7 +105,12 @@ Status Reservations::load() {
     return contents.error();
   }
   const auto before = stored_;
-  stored_.adopt(*contents);
+  stored_.set_cluster(cluster_id);
+  stored_.adopt(*contents, left->records);
+  moved_.clear();
+  for (const auto& record : left->records) {
+    if (stored_.is_ours(record)) moved_.push_back(record.reservation.id);
+  }
   for (const auto& record : stored_.changes_since(before).written) {
     if (!record.reservation.nodes.empty()) continue;
     log_->error("a reservation cannot be read; no stop is approved until it ends id={}",
@@ -130,13 +145,13 @@ Status Reservations::try_change(const Edit& edit) {
   if (edit) edit(next);
   const auto changes = next.changes_since(stored_);
   if (!changes.written.empty() || !changes.removed.empty()) {
-    if (!store_)
-      return Error{ErrorCode::unavailable, "it has no state folder; give it --reservations.dir"};
+    if (!store_) return Error{ErrorCode::unavailable, kNoFolder};
     if (auto saved = store_->save(changes); !saved) return saved;
   }
 
   lock.lock();
   stored_ = std::move(next);
+  stored_.mark_stored();
   ended_.erase(ended_.begin(), ended_.begin() + endings_taken);
   return kDone;
 }
@@ -146,7 +161,8 @@ std::vector<Reservation> Reservations::follow(const ImpactBasis& basis) {
     const std::scoped_lock lock{mutex_};
     if (std::exchange(cluster_id_, *cluster_id) != *cluster_id) wanted_.ring();
   }
-  for (const auto& ending : table().endings(basis)) end(ending);
+  follow_drains(basis);
+  for (const auto& ending : table().endings(basis, drains_)) end(ending);
   const auto began = clock_.steady();
   std::optional<std::map<std::string, std::string>> objections;
   if (began >= check_due_) {
@@ -159,6 +175,20 @@ std::vector<Reservation> Reservations::follow(const ImpactBasis& basis) {
     objections_ = std::move(*objections);
   }
   return list();
+}
+
+/// The first sight of a drain counts, because the next process may still be shown as draining.
+void Reservations::follow_drains(const ImpactBasis& basis) {
+  auto before = std::exchange(drains_, {});
+  for (const auto& record : table().standing()) {
+    const auto& one = record.reservation;
+    auto& drained = drains_[one.id] = std::move(before[one.id]);
+    for (const auto& node : basis.nodes) {
+      if (node.liveness == Liveness::draining && node.started_at &&
+          std::ranges::contains(one.nodes, node.id))
+        drained.try_emplace(node.id, *node.started_at);
+    }
+  }
 }
 
 void Reservations::end(const ReservationTable::Ending& ending) {

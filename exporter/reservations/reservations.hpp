@@ -15,12 +15,17 @@
 namespace faultline::questions {
 
 /// Keeps the reservations of one cluster. Each change of the ReservationTable is atomic among all
-/// threads and among all exporters that share the store. Any thread may call.
+/// threads and among all exporters and commands that share the store. Any thread may call.
 class Reservations {
  public:
+  static constexpr auto kNoFolder =
+      "this user has no folder for reservations; set XDG_STATE_HOME to one that can be written, or "
+      "give an exporter --reservations.dir";
+
   /// Without a `store`, nothing can be reserved. `synchronize` first reads it. `clock` outlives
-  /// this.
-  Reservations(std::shared_ptr<ReservationStore> store, const Clock& clock, Logger log);
+  /// this. The cluster's reservations in `earlier` move into the store.
+  Reservations(std::shared_ptr<ReservationStore> store, const Clock& clock, Logger log,
+               std::shared_ptr<ReservationStore> earlier = nullptr);
 
   // The next calls wait for the store. They fail as ReservationTable does, and with `unavailable`
   // if the change cannot be stored.
@@ -33,7 +38,8 @@ class Reservations {
   [[nodiscard]] Result<Reservation> renew(const ImpactBasis& basis,
                                           const api::ReserveRequest& request);
   [[nodiscard]] Result<Reservation> release(const std::string& id);
-  /// Reads what other exporters have changed, and stores which reservations have ended.
+  /// Reads what others have changed, stores which reservations have ended, and puts back those
+  /// that the store has lost.
   void synchronize();
   /// Starts a thread that calls `synchronize` from now on, if there is a store.
   void start_synchronizing();
@@ -59,6 +65,7 @@ class Reservations {
 
   [[nodiscard]] Result<Reservation> change_latest(
       const std::function<Result<Reservation>(ReservationTable&)>& edit);
+  void follow_drains(const ImpactBasis& basis);
   // The caller of these three functions must hold `deciding_`.
   Status load();
   Status change(const Edit& edit);
@@ -75,8 +82,11 @@ class Reservations {
   std::string read_error_;
   std::string cluster_id_;
   std::map<std::string, std::string> objections_;
-  std::string write_error_;  // Guarded by `deciding_`.
-  SteadyTime check_due_;     // Only `follow` uses it.
+  std::string write_error_;  // `deciding_` guards this and the next two.
+  std::shared_ptr<ReservationStore> earlier_;
+  std::vector<std::string> moved_;  // The ids to remove from `earlier_`, once `store_` has them.
+  SteadyTime check_due_;            // Only `follow` uses this and the next.
+  std::map<std::string, DrainedStarts> drains_;
   poll::Wakeup wanted_;
   std::jthread synchronizer_;
 };

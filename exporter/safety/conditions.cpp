@@ -10,7 +10,6 @@
 #include "exporter/observe/healing/places.hpp"
 #include "exporter/observe/problems/problems.hpp"
 #include "exporter/safety/finding.hpp"
-#include "exporter/safety/remedy.hpp"
 #include "exporter/tables/table_checker.hpp"
 #include "judge/advice/steps.hpp"
 
@@ -165,7 +164,7 @@ Finding quorum_lasts(Inquiry& in) {
   const auto risk = in.risk_with(in.nodes.possible);
   if (!risk) return {in.moves->assumes_single_voters_stay() ? single_voters_stay : moves_harmless};
   if (risk->why_not_apart.empty()) return {.code = may_move_to, .nodes = risk->nodes};
-  const auto step = advice_on_moves(in.nodes.gone, risk->nodes, in.basis, in.now);
+  const auto step = when_back(in.nodes, {std::from_range, risk->nodes}, kOneByOne);
   return {.code = may_gather, .nodes = risk->nodes, .quote = risk->why_not_apart, .step = step};
 }
 
@@ -259,12 +258,6 @@ Finding no_problem_objects(Inquiry& in) {
   return by_kinds(in, observe::find_problems(in.basis));
 }
 
-Finding drained_nodes_stay(Inquiry& in) {
-  const auto nodes = in.those(
-      [&](const NodeRecord& node) { return votes_despite_drain(in.basis, in.question, node.id); });
-  return {.code = nodes.empty() ? no_part : drained_still_vote, .nodes = nodes};
-}
-
 /// An answer proves nothing about quorum, so this can only prevent a yes. It has no part while no
 /// table is measured. During a fault leases move, so chaosd's plans do not wait for a pause to end.
 Finding tables_answer(Inquiry& in) {
@@ -293,9 +286,9 @@ Finding cluster_is_settled(Inquiry& in) {
 Finding voters_are_not_reserved(Inquiry& in) {
   if (!in.basis.reservations_unknown.empty())
     return {.code = in_doubt, .quote = in.basis.reservations_unknown};
-  if (!in.question.sees_reservations) return {reservations_unseen};
   const auto reserved = in.nodes.gone.find(ReasonCode::reserved);
-  if (reserved == in.nodes.gone.end()) return {none_reserved};
+  if (reserved == in.nodes.gone.end())
+    return {in.question.sees_reservations ? none_reserved : reservations_unseen};
   auto with_them = in.nodes.possible;
   with_them.insert_range(reserved->second);
   const bool are_needed = in.counts_ranges() && in.reliance.ranges_lost(with_them) <
@@ -311,7 +304,7 @@ Finding faults_are_known(Inquiry& in) {
   if (looks.chaosd_error.empty()) return {.code = age ? faults_listed : faults_awaited, .age = age};
   // A chaosd that answers with an error runs, and may begin a fault.
   const auto code = looks.chaosd_answers ? faults_refused : faults_unread;
-  return {.code = code, .quote = chaosd_unknown(looks), .age = age};
+  return {.code = code, .quote = looks.chaosd_error, .age = age};
 }
 
 Finding readings_are_current(Inquiry& in) {
@@ -373,7 +366,6 @@ constexpr auto kRequirements = std::to_array<Requirement>({
     {"voters_healthy", "no remaining node is overloaded or about to fail",
      by_records<&NodeRecord::health, all_healthy, in_trouble, in_doubt>},
     {"no_other_problem", "no other problem of `status` speaks against it", no_problem_objects},
-    {"drained_stay", "the other drained nodes keep running", drained_nodes_stay},
     {"tables_answer", "the checked tables respond", tables_answer},
     {kNotReserved, "nobody has reserved a remaining node for maintenance", voters_are_not_reserved,
      Needed::unless_outage},
@@ -420,7 +412,8 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
     if (is_skipped) shown = {name, claim, cannot_tell, words_of(Finding{not_awaited})};
     if (is_skipped || found.code == not_awaited || found.code == needs_placement)
       shown.checked = false;
-    if (kind.state == assumed && needed == Needed::for_yes) add_sentence(list.note, words);
+    if (kind.state == assumed && (needed == Needed::for_yes || found.code == faults_unread))
+      add_sentence(list.note, words);
     if (kind.state == yes || kind.state == assumed) continue;
     // There is no yes now, and the later conditions speak of these nodes too.
     in.trusted = trusted;
@@ -439,22 +432,23 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
     list.is_no = kind.reason == ReasonCode::quorum_lost || found.code == shrinks_unsafely;
     awaits_moves = check == quorum_lasts || check == shrinking_is_safe;
     list.pending = pending;
+    list.remedy.waiting_is_useless = found.code == placement_refused;
   }
-  if (list.obstacle) list.wait_for = advice.empty() ? kAskAgain : advice;
+  auto& wait_for = list.remedy.advice;
+  if (list.obstacle) wait_for = advice.empty() ? kAskAgain : advice;
   if (is_outage && list.allows_no) list.pending = false;
   if (!reliance.wants_steps) return list;
   if (is_outage && list.allows_no) {
-    list.wait_for = with_step("Ask again when all ranges have quorum", basis, question.nodes);
+    wait_for = with_step("Ask again when all ranges have quorum", basis, question.nodes);
   } else if (basis.verdict.state == VerdictState::unavailable && list.obstacle && advice.empty()) {
     // An outage hides evidence, such as node liveness, for as long as it lasts.
-    list.wait_for = with_step("Ask again when the cluster is available", basis, question.nodes);
+    wait_for = with_step("Ask again when the cluster is available", basis, question.nodes);
   } else if (basis.verdict.state == VerdictState::unreachable && list.obstacle && advice.empty()) {
-    list.wait_for = "Check whether the nodes are running; if they are, run `faultline doctor`";
-  } else if (const auto leaving = list.nodes.gone.find(ReasonCode::decommissioning);
-             awaits_moves && leaving != list.nodes.gone.end()) {
+    wait_for = "Check whether the nodes are running; if they are, run `faultline doctor`";
+  } else if (const auto leaving = basis.absent_for(ReasonCode::decommissioning);
+             awaits_moves && list.nodes.gone.contains(ReasonCode::decommissioning)) {
     // The step says whether the decommissioning can end.
-    list.wait_for = with_step(list.wait_for, basis, question.nodes,
-                              {leaving->second.begin(), leaving->second.end()});
+    wait_for = with_step(wait_for, basis, question.nodes, leaving);
   }
   return list;
 }
@@ -474,7 +468,6 @@ std::optional<Checklist> begin_advice(Advice& advice, const ImpactBasis& basis,
   advice.conditions = list.conditions;
   for (const auto& [code, gone] : list.nodes.gone)
     add_item(advice.note, "; ", gone_sentence(code, gone, basis));
-  if (!basis.looks.chaosd_error.empty()) add_item(advice.note, "; ", chaosd_unknown(basis.looks));
   return list;
 }
 
@@ -487,7 +480,7 @@ bool confirm_advice(Advice& advice, const Checklist& list) {
   }
   advice.answer = YesNo::cannot_tell;
   advice.reason = list.obstacle->sentence;
-  advice.wait_for = list.wait_for;
+  advise(advice, list.remedy);
   return false;
 }
 

@@ -10,6 +10,7 @@
 
 #include "common/cluster/advice.hpp"
 #include "exporter/safety/evidence.hpp"
+#include "exporter/safety/remedy.hpp"
 #include "exporter/safety/replica_moves.hpp"
 
 namespace faultline::questions {
@@ -39,13 +40,17 @@ struct Checklist {
   std::optional<ImpactReason> obstacle = {};
   bool is_no = false;     ///< The obstacle is sure, and so refuses a stop.
   bool allows_no = true;  ///< Enough is known for a no, whatever prevents a yes.
-  std::string wait_for = {};
+  Remedy remedy = {};
   bool pending = false;   ///< Evidence is on its way that may change the result.
   std::string note = {};  ///< The assumptions that every yes must mention.
 };
 
 [[nodiscard]] Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& question,
                                          const Reliance& reliance, WallTime now);
+
+/// Checks a stop by the evidence at hand, without saying what to do about an obstacle.
+[[nodiscard]] Checklist check_stop(const ImpactBasis& basis, const std::vector<NodeId>& nodes,
+                                   WallTime now);
 
 /// Starts an answer that relies on all nodes. Returns nothing if no answer is possible, and
 /// `advice` says why. Otherwise each node is proven, gone or asked about.

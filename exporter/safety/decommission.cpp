@@ -38,8 +38,7 @@ struct Moves {
   std::map<NodeId, Taker> takers;
   // The integers count ranges, except `reduced_to` and `replicas_needed`.
   std::int64_t too_few_nodes = 0;  ///< They have no place, whatever their constraints are.
-  std::int64_t in_change = 0;  ///< They have no place, unless one of their voters is about to go.
-  std::int64_t reduced = 0;    ///< System ranges that go on with fewer replicas.
+  std::int64_t reduced = 0;        ///< System ranges that go on with fewer replicas.
   std::int64_t users_reduced = 0;  ///< Other ranges that go on with fewer replicas.
   std::int64_t reduced_to = 0;     ///< The most replicas that any of `users_reduced` keeps.
   std::int64_t replicas_needed = 0;
@@ -70,7 +69,6 @@ void spread(Moves& moves, double bytes, std::int64_t copies, const std::vector<N
 void count_shortfall(Moves& moves, const sources::PlacementPart& placement,
                      const observe::ZonedRanges& some, const observe::RangePlaces& range) {
   const bool is_system = some.table == sources::kSystemRanges;
-  const auto voters = std::ssize(placement.groups[some.group].voters);
   // A range that is between two sizes drops a replica, and still has all that it wants.
   if (range.dropped > 0 && range.wanted != range.config->replicas) {
     (is_system ? moves.reduced : moves.users_reduced) += some.ranges;
@@ -82,9 +80,6 @@ void count_shortfall(Moves& moves, const sources::PlacementPart& placement,
     if (moves.constrained == 0 || is_users)
       moves.one_constrained = {some.table, 0, 0, {range.config}};
     moves.constrained += some.ranges;
-  } else if (range.config->replicas == 0 && voters % 2 == 0 && voters > observe::kVotersLeast &&
-             range.dropped == 0 && range.without_place == 1) {
-    moves.in_change += some.ranges;
   } else {
     moves.too_few_nodes += some.ranges;
     moves.replicas_needed = std::max(moves.replicas_needed, range.wanted);
@@ -279,13 +274,6 @@ Conclusion conclude(const ImpactBasis& basis, const observe::NodePlaces& found, 
     return {no, left + ", too few for " + ranges + full, add};
   }
   if (moves.constrained > 0) return {no, why_constrained(moves, places) + full, add};
-  if (moves.in_change > 0) {
-    return {cannot_tell,
-            left + ", and the even number of voters of " + counted(moves.in_change, "range") +
-                " may or may not be meant to stay",
-            "If their num_replicas is even, add a node. Otherwise replicas are moving, so ask "
-            "again in a minute"};
-  }
   if (may_grow_and_shrink(basis, places)) {
     return {cannot_tell,
             "ranges may still be growing to five voters, and would then shrink with no live voter "
@@ -298,9 +286,11 @@ Conclusion conclude(const ImpactBasis& basis, const observe::NodePlaces& found, 
             step_to_add("a node with the locality of " + names) + ". " + check_zones};
   }
   if (found.in_doubt > 0) {
-    const auto or_add = ". Or add " + report::more_nodes(found.to_end_doubt) + ", and ask again";
-    return {cannot_tell, why_in_doubt(basis, found),
-            check_zones + (found.to_end_doubt.empty() ? "" : or_add)};
+    const auto* as_admin =
+        "Ask once as an admin, with --url and --no-exporter, or `GRANT admin` to Faultline's SQL "
+        "user. ";
+    const bool helps = found.doubted->zones.is_hidden && basis.zones && !basis.zones->is_complete;
+    return {cannot_tell, why_in_doubt(basis, found), (helps ? as_admin : "") + check_zones};
   }
   if (const auto& table = basis.differences.unsplit; !table.empty()) {
     return {cannot_tell,
@@ -399,7 +389,12 @@ Result<Decommission> decommission(const ImpactBasis& known, const ImpactQuestion
   }
   found.answer = conclusion.answer;
   found.reason = std::move(conclusion.reason);
-  found.wait_for = std::move(conclusion.wait_for);
+  // Waiting helps only while a node may return, or something is under way.
+  const auto& roles = places.roles();
+  const bool is_at_rest = std::ssize(roles.takers) + std::ssize(roles.full) == roles.counted &&
+                          placed.without_quorum == 0 && basis.zones &&
+                          basis.differences.unsplit.empty();
+  advise(found, {conclusion.wait_for, found.answer != YesNo::yes && is_at_rest});
   if (found.answer == YesNo::yes && confirm_advice(found, *list)) {
     add_consequences(found, basis, moves);
     if (placed.replicas > 0) found.cannot_know = what_cannot_be_known(basis, moves, places.rules());
@@ -408,8 +403,7 @@ Result<Decommission> decommission(const ImpactBasis& known, const ImpactQuestion
     for (const auto& loss : lost_goals(basis, places)) add_item(found.note, "; ", loss);
   }
   found.replicas_to_move = placed.replicas;
-  found.ranges_without_place =
-      placed.without_place - std::min(moves.in_change, placed.without_place);
+  found.ranges_without_place = placed.without_place;
   if (moves.space_known) {
     constexpr double kBytesMax = 1e18;  // A database may report any number.
     found.bytes_to_move = static_cast<std::int64_t>(std::min(moves.bytes, kBytesMax));

@@ -3,23 +3,19 @@
 #include <algorithm>
 
 #include "common/base/text.hpp"
+#include "exporter/observe/healing/intent.hpp"
 
 namespace faultline::questions {
 
 namespace {
 
 std::string holders_of(const std::vector<NodeId>& nodes, const ImpactBasis& basis) {
-  constexpr std::size_t kHoldersNamed = 3;
-  std::vector<std::string> holders;
+  std::set<std::string> holders;
   for (const auto& one : basis.absences) {
-    if (one.code != ReasonCode::reserved || !std::ranges::contains(nodes, one.node)) continue;
-    if (!std::ranges::contains(holders, one.holder)) holders.push_back(one.holder);
+    if (one.code == ReasonCode::reserved && std::ranges::contains(nodes, one.node))
+      holders.insert(one.holder);
   }
-  if (holders.size() > kHoldersNamed) {
-    holders.resize(kHoldersNamed);
-    holders.back() = "others";
-  }
-  return listed(holders);
+  return observe::few_names(holders);
 }
 
 /// A node that has just been cut off still answers us, and is live until its record expires. But it
@@ -54,9 +50,7 @@ NodesByEvidence witness_nodes(const ImpactBasis& basis, const ImpactQuestion& qu
     }
     nodes.possible.insert(node.id);
     if (!hangs) nodes.awaited.insert(node.id);
-    const bool is_sound =
-        votes_despite_drain(basis, question, node.id) ? node.stores.allows_yes() : node.is_sound();
-    if (is_sound && has_shown_life(node, question, must_renew)) {
+    if (node.is_sound() && has_shown_life(node, question, must_renew)) {
       nodes.proven.insert(node.id);
     } else if (!is_asked || question.fault == ImpactFault::partition) {
       nodes.unheard.push_back(node.id);
@@ -77,10 +71,6 @@ std::string gone_sentence(ReasonCode code, const std::vector<NodeId>& nodes,
   if (code == ReasonCode::pod_may_stop) return node_names(nodes) + " may still be stopped";
   if (code == ReasonCode::reserved) return are + " reserved by " + holders_of(nodes, basis) + gone;
   return nodes_with_verb(nodes, "has an active fault", "have active faults") + gone;
-}
-
-std::string chaosd_unknown(const observe::ReadingTimes& looks) {
-  return "chaosd's faults and scenarios are not known (" + looks.chaosd_error + ")";
 }
 
 }  // namespace faultline::questions

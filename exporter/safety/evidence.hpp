@@ -29,7 +29,4 @@ struct NodesByEvidence {
 [[nodiscard]] std::string gone_sentence(ReasonCode code, const std::vector<NodeId>& nodes,
                                         const ImpactBasis& basis);
 
-/// Returns a sentence that says why chaosd's faults are unknown. Needs `looks.chaosd_error`.
-[[nodiscard]] std::string chaosd_unknown(const observe::ReadingTimes& looks);
-
 }  // namespace faultline::questions

@@ -29,7 +29,7 @@ const FindingKind& kind_of(FindingCode code) {
 
       {ranges_listed, yes, "the range descriptors list {ranges}"},
       {placement_refused, cannot_tell, "{quote}", not_known, kLasts,
-       "`faultline doctor` says what to change"},
+       "`faultline doctor` prints the GRANT or the flag that is missing"},
       {placement_hangs, cannot_tell, "{nodes} {does|do} not respond, and {quote}", not_heard,
        kLasts},
       {none_lost, yes, "no range would lose quorum{quote}"},
@@ -69,8 +69,6 @@ const FindingKind& kind_of(FindingCode code) {
       {all_connected, yes, "no connection that a quorum could need has failed on {few}"},
       {all_healthy, yes,
        "no overload, full disk, clock offset or repeated failure was found on {few}"},
-      {drained_still_vote, assumed,
-       "Drained nodes still vote, so make sure that nobody stops {few} meanwhile"},
 
       {tables_paused, cannot_tell, "{quote}", unsettled},
       {tables_awaited, cannot_tell, "not all tables could be checked again in time"},
@@ -78,16 +76,14 @@ const FindingKind& kind_of(FindingCode code) {
       {state_known, yes, "the cluster is {quote}"},
       {state_in_doubt, cannot_tell, "the cluster's state is not certain ({quote})", unsettled},
       {state_is_outage, no, "the cluster's state is not certain ({quote})", unsettled},
-      {reservations_unseen, assumed,
-       "not checked, because an exporter keeps the reservations that `can-i --reserve` makes, and "
-       "this command asked the cluster itself"},
+      {reservations_unseen, assumed, "without an exporter, only your own reservations are known"},
       {none_reserved, yes, "no remaining node has a reservation"},
       {reserved_are_needed, no, "{quote}"},
       {faults_listed, yes, "chaosd has listed its faults and scenarios"},
       {faults_awaited, cannot_tell, "chaosd has not responded yet"},
-      {faults_refused, cannot_tell, "{quote}", not_known, false,
-       "Check the exporter's address and token for chaosd"},
-      {faults_unread, assumed, "{quote}"},
+      {faults_refused, cannot_tell, "chaosd's faults and scenarios are not known ({quote})",
+       not_known, false, "Check the exporter's address and token for chaosd"},
+      {faults_unread, assumed, "chaosd's faults and scenarios are not known ({quote})"},
 
       {ranges_late, cannot_tell, "the range descriptors could not be read in time"},
       {liveness_late, cannot_tell, "the liveness records could not be read in time"},

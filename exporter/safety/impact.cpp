@@ -6,7 +6,6 @@
 #include <set>
 #include <tuple>
 
-#include "common/base/duration_text.hpp"
 #include "common/base/result.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/system_ranges.hpp"
@@ -184,17 +183,6 @@ std::string system_part(const RangeImpact& range) {
   return range.table.empty() ? observe::system_range(range.name) : "";
 }
 
-/// Adds a note to a yes that rests on old descriptors. Descriptors that take long to read are not
-/// read again for each question.
-Impact with_age_of_descriptors(Impact answer) {
-  constexpr std::chrono::seconds kWorthSaying{30};
-  if (answer.answer != YesNo::yes || answer.placement_age < kWorthSaying) return answer;
-  add_item(answer.note, ". ",
-           "This is based on range descriptors that were read " +
-               duration_text(*answer.placement_age, DurationForm::seconds) + " ago");
-  return answer;
-}
-
 /// Sorts the ranges, the worst first and system ranges before others, and limits their number.
 void tidy(Impact& answer) {
   std::set<std::string> system;
@@ -249,20 +237,10 @@ Status check(const ImpactBasis& basis, const ImpactQuestion& question) {
 /// How long any answer waits for readings that are newer than the question.
 constexpr milliseconds kFirstLook{300};
 
-Remedy advice_after_no(const NodesByEvidence& nodes, const ImpactBasis& basis,
-                       const ImpactQuestion& question, WallTime now) {
-  const auto test_with = [&](const NodeSet& up) -> GroupTest {
-    return [after = Aftermath{basis, question, up, up}](const sources::VoterGroup& group) {
-      return !after.keeps_quorum(group);
-    };
-  };
-  return remedy_for({question.nodes, nodes.possible, nodes.gone, test_with}, basis, now);
-}
-
-std::string without_asked(const Impact& impact) {
-  const auto names = node_names(impact.nodes);
-  return impact.fault == ImpactFault::partition ? " with " + names + " partitioned"
-                                                : " without " + names;
+std::string without_asked(const auto& asked) {
+  const auto names = node_names(asked.nodes);
+  return asked.fault == ImpactFault::partition ? " with " + names + " partitioned"
+                                               : " without " + names;
 }
 
 ImpactReason reason_for_no(const Impact& impact) {
@@ -280,16 +258,13 @@ ImpactReason reason_for_no(const Impact& impact) {
   return {ReasonCode::quorum_lost, sentence, impact.nodes, impact.quorum_lost};
 }
 
-/// Sets the conditions of the answer, and `pending` if waiting could still make it a yes.
-Checklist check_impact(Impact& impact, const ImpactBasis& basis, const ImpactQuestion& question) {
-  const auto lost_with = [&](const NodeSet& up) { return ranges_lost(basis, question, up); };
-  auto list = check_conditions(basis, question,
-                               {lost_with, without_asked(impact), {question.nodes}}, impact.at);
-  const auto& looks = basis.looks;
-  const bool is_old = std::min({looks.processes, looks.gossip, looks.ranges}) < question.asked;
-  impact.conditions = list.conditions;
-  impact.pending = list.pending || (is_old && list.obstacle && question.waited < kFirstLook);
-  return list;
+Checklist check_fault(const ImpactBasis& basis, const ImpactQuestion& question, WallTime now,
+                      bool wants_steps) {
+  const Reliance reliance{.ranges_lost = [&](auto& up) { return ranges_lost(basis, question, up); },
+                          .without = without_asked(question),
+                          .batches = {question.nodes},
+                          .wants_steps = wants_steps};
+  return check_conditions(basis, question, reliance, now);
 }
 
 /// Adds the answer to whether the fault is safe. It is no if some range has no quorum even with all
@@ -297,6 +272,7 @@ Checklist check_impact(Impact& impact, const ImpactBasis& basis, const ImpactQue
 Impact with_answer(Impact impact, const Checklist& list, const ImpactBasis& basis,
                    const ImpactQuestion& question) {
   const auto& nodes = list.nodes;
+  Remedy remedy = list.remedy;
   if (!list.obstacle) {
     impact.answer = YesNo::yes;
     const auto all = "all " + counted(*impact.ranges_total, "range") + " keep quorum";
@@ -314,22 +290,19 @@ Impact with_answer(Impact impact, const Checklist& list, const ImpactBasis& basi
              *impact.quorum_lost + *impact.quorum_lost_already > 0) {
     impact.answer = YesNo::no;
     impact.reasons = {reason_for_no(impact)};
-    auto remedy = advice_after_no(nodes, basis, question, impact.at);
-    impact.wait_for = std::move(remedy.advice);
-    impact.waiting_is_useless = remedy.waiting_is_useless;
+    remedy = remedy_for(basis, question, nodes);
   } else {
     if (list.is_no && list.obstacle->code != ReasonCode::quorum_lost) impact.answer = YesNo::no;
     impact.reasons = {*list.obstacle};
-    impact.wait_for = list.wait_for;
   }
-  const auto& looks = basis.looks;
+  if (list.obstacle && impact.valid && !remedy.waiting_is_useless)
+    remedy = remedy_for_batch(basis, question).value_or(remedy);
+  impact.wait_for = std::move(remedy.advice);
+  impact.waiting_is_useless = remedy.waiting_is_useless;
   impact.answer_sentence = impact.reasons.front().sentence;
   for (const auto& [code, gone] : nodes.gone) {
     impact.reasons.push_back({code, gone_sentence(code, gone, basis), gone});
     impact.answer_sentence += "; " + impact.reasons.back().sentence;
-  }
-  if (impact.answer == YesNo::yes && !looks.chaosd_error.empty() && !question.ignores_chaosd) {
-    impact.answer_sentence += "; " + chaosd_unknown(looks);
   }
   return impact;
 }
@@ -337,7 +310,6 @@ Impact with_answer(Impact impact, const Checklist& list, const ImpactBasis& basi
 }  // namespace
 
 Status check_nodes(const ImpactBasis& basis, const ImpactQuestion& question) {
-  constexpr std::size_t kListed = 20;
   if (!basis.anything_read || basis.nodes.empty()) {
     return Error{ErrorCode::unavailable, "no node of the cluster is known yet"};
   }
@@ -345,10 +317,9 @@ Status check_nodes(const ImpactBasis& basis, const ImpactQuestion& question) {
   for (const auto* list : {&question.nodes, &question.from}) {
     for (const auto id : *list) {
       if (std::ranges::contains(known, id)) continue;
-      const auto names = node_names({std::from_range, known | std::views::take(kListed)});
       return Error{ErrorCode::invalid,
-                   "names " + node_name(id) + ", which the cluster does not have; it has " + names +
-                       (known.size() > kListed ? " and more" : ""),
+                   "names " + node_name(id) + ", which the cluster does not have; it has " +
+                       observe::few_node_names({std::from_range, known}),
                    list == &question.nodes ? "nodes" : "from"};
     }
   }
@@ -363,20 +334,24 @@ Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, 
   answer.nodes = question.nodes;
   answer.fault = question.fault;
   answer.from = question.from;
-  const auto list = check_impact(answer, basis, question);
+  const auto list = check_fault(basis, question, now, true);
+  const auto& looks = basis.looks;
+  const bool is_old = std::min({looks.processes, looks.gossip, looks.ranges}) < question.asked;
+  answer.conditions = list.conditions;
+  answer.pending = list.pending || (is_old && list.obstacle && question.waited < kFirstLook);
   if (answer.pending && question.may_wait) return answer;
   const auto up = observe::possible_nodes(basis.nodes);
+  answer.reason = doubt_of_all(basis, now);
   if (basis.placement == nullptr) {
-    answer.reason = doubt_of_all(basis, now);
     answer.sentence = report::impact_sentence(answer, up);
     return with_answer(with_rebuild_forecast(std::move(answer), basis), list, basis, question);
   }
+  answer.valid = answer.reason.empty();
   answer.placement_age = basis.age_of(basis.placement_read_at, now);
   answer.ranges_total = basis.placement->groups.ranges();
   auto present = up;
   std::erase_if(present, [&](NodeId id) { return absence_of(basis, question, id) != nullptr; });
   const Aftermath after{basis, question, up, present};
-  const bool stores_known = after.stores_known();
   const bool leases_stay = count_losses(answer, basis.placement->groups, after);
   if (question.fault != ImpactFault::partition) present.insert_range(question.nodes);
   if (!std::ranges::includes(present, up)) {
@@ -385,10 +360,8 @@ Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, 
   }
   name_losses(answer, *basis.placement, after);
   tidy(answer);
-  answer.reason = doubt_of_all(basis, now);
-  answer.valid = answer.reason.empty();
   if (leases_stay) answer.lease_lost = leases_of_lost(basis, after);
-  if (basis.liveness_known && stores_known && !after.is_partial()) {
+  if (basis.liveness_known && after.stores_known() && !after.is_partial()) {
     answer.can_lose_nodes_after =
         observe::count_quorum(*basis.placement, basis.stores, [&](NodeId id) {
           return after.left().contains(id);
@@ -401,31 +374,20 @@ Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, 
     answer.note = "Only Faultline's own tables would lose quorum";
     answer.sentence += ". " + answer.note;
   }
-  answer = with_rebuild_forecast(std::move(answer), basis);
-  return with_age_of_descriptors(with_answer(std::move(answer), list, basis, question));
+  return with_answer(with_rebuild_forecast(std::move(answer), basis), list, basis, question);
+}
+
+GroupTest loses_quorum(const ImpactBasis& basis, const ImpactQuestion& question,
+                       const NodeSet& up) {
+  return std::not_fn(std::bind_front(&Aftermath::keeps_quorum, Aftermath{basis, question, up, up}));
+}
+
+Checklist check_stop(const ImpactBasis& basis, const std::vector<NodeId>& nodes, WallTime now) {
+  return check_fault(basis, {nodes, ImpactFault::stop, {}}, now, false);
 }
 
 bool needs_renewal(const ImpactBasis& basis, const ImpactQuestion& question) {
   return !question.ignores_chaosd || basis.absent_for(ReasonCode::fault_open).empty();
-}
-
-// Drained nodes count only on higher ids, so no two of them count on each other. A node that shuts
-// down exits once its leases are gone, or is soon killed, so one that runs on was only drained.
-bool votes_despite_drain(const ImpactBasis& basis, const ImpactQuestion& question, NodeId id) {
-  const auto drain_of = [&](NodeId node) {
-    return std::ranges::find_if(basis.absences, [&](const observe::Absence& one) {
-      return one.node == node && one.code == ReasonCode::draining;
-    });
-  };
-  const auto none = basis.absences.end();
-  if (question.nodes.size() != 1 || question.ignores_chaosd || drain_of(id) == none) return false;
-  const auto node = std::ranges::find(basis.nodes, id, &observe::NodeRecord::id);
-  const auto asked = std::ranges::find(basis.nodes, question.nodes[0], &observe::NodeRecord::id);
-  const auto serves = [&](const auto& one) { return one.runs() && drain_of(one.id) == none; };
-  const bool runs_on = node->leases == 0 || drain_of(id)->until < basis.made_at ||
-                       std::ranges::none_of(basis.nodes, serves);
-  return asked != basis.nodes.end() && asked != node && node->runs() && runs_on &&
-         (asked->lacks_a_store || (drain_of(asked->id) != none && asked->id < id));
 }
 
 const observe::Absence* absence_of(const ImpactBasis& basis, const ImpactQuestion& question,
@@ -433,8 +395,7 @@ const observe::Absence* absence_of(const ImpactBasis& basis, const ImpactQuestio
   const auto found = std::ranges::find_if(basis.absences, [&](const observe::Absence& one) {
     const bool of_chaosd =
         one.code == ReasonCode::fault_open || one.code == ReasonCode::next_in_scenario;
-    return one.node == id && !(of_chaosd && question.ignores_chaosd) &&
-           (one.code != ReasonCode::draining || !votes_despite_drain(basis, question, id));
+    return one.node == id && !(of_chaosd && question.ignores_chaosd);
   });
   return found == basis.absences.end() ? nullptr : &*found;
 }

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <functional>
+#include <set>
 #include <vector>
 
 #include "common/base/result.hpp"
@@ -19,7 +21,7 @@ struct ImpactQuestion {
   milliseconds waited = {};     ///< The time since `asked`.
   bool ignores_chaosd = false;  ///< chaosd's faults and scenarios make no node count as gone.
   milliseconds renewed_within = {};  ///< A liveness renewal this long before `asked` counts too.
-  bool sees_reservations = true;     ///< False for a command that reads the cluster itself.
+  bool sees_reservations = true;     ///< False for a command, which sees only those of its user.
   /// Nothing stops on this answer without another question, so it is not worth a scan.
   bool only_proposes = false;
   bool needs_zones = false;  ///< Its answer depends on the zone configurations.
@@ -47,14 +49,15 @@ inline constexpr std::size_t kImpactRangesMax = 200;
 [[nodiscard]] Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question,
                                     WallTime now);
 
+/// Returns a test for ranges that have no quorum after the fault, if only `up` are up before it.
+using GroupTest = std::function<bool(const sources::VoterGroup&)>;
+[[nodiscard]] GroupTest loses_quorum(const ImpactBasis& basis, const ImpactQuestion& question,
+                                     const std::set<NodeId>& up);
+
 /// Returns whether only a renewed liveness record counts as a sign of life. The exception is a
 /// question with `ignores_chaosd` while chaosd has open faults. These may keep all nodes from the
 /// liveness range for some seconds, and the next fault of a scenario cannot wait for that.
 [[nodiscard]] bool needs_renewal(const ImpactBasis& basis, const ImpactQuestion& question);
-/// Only a restart ends a drain or brings a store back, so one of several such nodes must be able to
-/// go first. Returns whether the question is about one that may count on the drained node `id`.
-[[nodiscard]] bool votes_despite_drain(const ImpactBasis& basis, const ImpactQuestion& question,
-                                       NodeId id);
 /// Returns why the node counts as gone for this question, or null if it has no such absence.
 [[nodiscard]] const observe::Absence* absence_of(const ImpactBasis& basis,
                                                  const ImpactQuestion& question, NodeId id);

@@ -1,6 +1,7 @@
 #include "exporter/safety/proofs.hpp"
 
 #include <algorithm>
+#include <format>
 #include <optional>
 #include <set>
 #include <string>
@@ -57,19 +58,26 @@ class Prover {
       if (is_free) return std::nullopt;
       return "more ranges may lose quorum without " + node_name(id);
     }
-    const auto lost_with = [&](const std::set<NodeId>& up) {
-      const auto stays = [&](NodeId one) { return one != id && up.contains(one); };
-      return observe::count_quorum(*seen_.placement, seen_.stores, stays).without_quorum;
-    };
-    const ImpactQuestion question{{id}, ImpactFault::stop, {}};
-    const auto list = check_conditions(seen_, question,
-                                       {.ranges_lost = lost_with,
-                                        .without = " without " + node_name(id),
-                                        .batches = {{id}},
-                                        .wants_steps = false},
-                                       seen_.made_at);
-    if (!list.obstacle) return std::nullopt;
-    return list.obstacle->sentence;
+    return check_stop(seen_, {id}, seen_.made_at).obstacle.transform([](const auto& obstacle) {
+      return obstacle.sentence;
+    });
+  }
+
+  /// A drained node still votes, but nothing shows whether somebody is about to stop it. So no
+  /// answer counts on it. Says what a person can do if only such nodes are in the way.
+  std::optional<std::string> way_past_drains(NodeId id) {
+    auto drained = seen_.absent_for(ReasonCode::draining);
+    drained.erase(id);
+    if (drained.empty() || has_way_) return std::nullopt;
+    auto supposed = seen_;
+    std::erase_if(supposed.absences, [](auto& one) { return one.code == ReasonCode::draining; });
+    for (auto& node : supposed.nodes) {
+      if (drained.contains(node.id)) node.ready.state = YesNo::yes;
+    }
+    has_way_ = !check_stop(supposed, {id}, seen_.made_at).obstacle;
+    if (!has_way_) return std::nullopt;
+    return std::format("somebody may be about to stop {}. If you know that nobody will, restart {}",
+                       node_names({std::from_range, drained}), node_name(id));
   }
 
   /// Moves the first of the problem's nodes that can stop into a problem with a proof.
@@ -80,7 +88,7 @@ class Prover {
       if (has_step_ || is_outage_) break;
       const auto id = problem.nodes[i];
       if (auto found = obstacle_to_stop(id)) {
-        if (obstacle.empty()) obstacle = std::move(*found);
+        obstacle = way_past_drains(id).value_or(obstacle.empty() ? *found : obstacle);
         continue;
       }
       added_.push_back({problem.code, {id}, "", 0, problem.seen_at});
@@ -199,18 +207,12 @@ class Prover {
     return kind_of(one.code).stop == ProblemKind::Stop::forbidden;
   });
   bool has_step_ = false;
+  bool has_way_ = false;
   std::vector<Problem> added_;
 };
 
-std::vector<Problem> problems_with_proofs(const ImpactBasis& basis,
-                                          const std::vector<Reservation>& reservations) {
-  if (reservations.empty()) return Prover{basis}.prove(observe::find_problems(basis));
-  auto reserved = basis;
-  for (const auto& one : reservations) {
-    for (const auto id : one.nodes)
-      reserved.absences.push_back({id, ReasonCode::reserved, {}, one.until, one.holder});
-  }
-  return Prover{reserved}.prove(observe::find_problems(reserved));
+std::vector<Problem> problems_with_proofs(const ImpactBasis& basis) {
+  return Prover{basis}.prove(observe::find_problems(basis));
 }
 
 }  // namespace faultline::questions

@@ -12,7 +12,6 @@ namespace faultline::questions {
 ///
 /// A restart needs the yes of `can-i stop`, by the evidence at hand. In an outage it must bring
 /// back a store that ranges need, and cost no quorum once the absent nodes are back.
-[[nodiscard]] std::vector<Problem> problems_with_proofs(
-    const observe::ImpactBasis& basis, const std::vector<Reservation>& reservations = {});
+[[nodiscard]] std::vector<Problem> problems_with_proofs(const observe::ImpactBasis& basis);
 
 }  // namespace faultline::questions

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <format>
 #include <optional>
 #include <utility>
 
@@ -10,16 +11,14 @@
 #include "exporter/observe/healing/places.hpp"
 #include "exporter/observe/problems/problems.hpp"
 #include "exporter/safety/proofs.hpp"
+#include "exporter/safety/replica_moves.hpp"
 #include "judge/advice/steps.hpp"
 
 namespace faultline::questions {
 
 namespace {
 
-using observe::ImpactBasis;
 using sources::VoterGroup;
-
-constexpr auto kOneByOne = "Stop them one after another, and ask before each one";
 
 /// Says why ranges stand in the way even when all nodes are back. The worst comes first,
 /// and waiting mends none of the first three.
@@ -44,7 +43,7 @@ struct Causes {
 /// Says why a group stands in the way. `lasts` has the stores that are there or can return, and
 /// `free` counts the nodes that could take a voter.
 Shortage shortage_of(const VoterGroup& group, const observe::Attendance& lasts, std::int64_t free,
-                     const QuorumRefusal& refusal, const ImpactBasis& basis) {
+                     const ImpactQuestion& question, const ImpactBasis& basis) {
   using enum Shortage;
   const auto voters = observe::voters_up(group, lasts);
   if (!observe::has_quorum(group, lasts)) return quorum_gone;
@@ -53,20 +52,21 @@ Shortage shortage_of(const VoterGroup& group, const observe::Attendance& lasts, 
   // CockroachDB keeps one voter or an odd number of them, except while it copies a range.
   if (voters < observe::kVotersLeast && (voters > 1 || group.moving)) return being_copied;
   if (voters == 1 && basis.underreplicated > 0) return single_voter;
-  return voters > 1 && refusal.stopping.size() > 1 ? too_many_stop : too_few_asked;
+  return voters > 1 && question.nodes.size() > 1 ? too_many_stop : too_few_asked;
 }
 
 /// Goes through the ranges that stand in the way, and collects their `Causes`.
-Causes find_causes(const QuorumRefusal& refusal, const ImpactBasis& basis) {
+Causes find_causes(const ImpactBasis& basis, const ImpactQuestion& question,
+                   const std::set<NodeId>& present) {
   const auto& groups = basis.placement->groups;
   const observe::ReplicaPlaces places{basis};
   // The nodes that are there or can return. One whose address another node has taken cannot.
   const auto lasting = basis.nodes_where([&](const observe::NodeRecord& node) {
-    return refusal.present.contains(node.id) || !observe::cannot_return(node, basis);
+    return present.contains(node.id) || !observe::cannot_return(node, basis);
   });
   const auto lasts = places.seating().attendance(lasting);
-  const auto objects_now = refusal.test_with(refusal.present);
-  const auto objects_with_all = refusal.test_with(lasting);
+  const auto objects_now = loses_quorum(basis, question, present);
+  const auto objects_with_all = loses_quorum(basis, question, lasting);
   Causes causes;
   std::vector<bool> is_short(groups.size());
   for (std::size_t i = 0; i < groups.size(); ++i) {
@@ -75,7 +75,7 @@ Causes find_causes(const QuorumRefusal& refusal, const ImpactBasis& basis) {
     is_short[i] = objects_with_all(group);
     for (const auto slot : group.voters) {
       const auto& node = places.seating().node(slot);
-      if (node && !refusal.present.contains(*node))
+      if (node && !present.contains(*node))
         (lasts[slot] == 0 ? causes.lost : causes.needed).insert(*node);
     }
   }
@@ -84,7 +84,7 @@ Causes find_causes(const QuorumRefusal& refusal, const ImpactBasis& basis) {
     const bool is_known = !some.zones.is_hidden && some.zones.subzones.empty();
     const auto room = places.allocator().room_for_voters(
         group, is_known ? *some.zones.config : observe::kUnconstrained);
-    const auto shortage = shortage_of(group, lasts, room.nodes, refusal, basis);
+    const auto shortage = shortage_of(group, lasts, room.nodes, question, basis);
     if (causes.shortage && *causes.shortage <= shortage) return;
     causes.shortage = shortage;
     const auto lacking = observe::kVotersLeast - observe::voters_up(group, lasts) - room.nodes;
@@ -131,39 +131,14 @@ std::vector<NodeId> those_in(std::vector<NodeId> nodes, const std::set<NodeId>& 
   return nodes;
 }
 
-std::string ends_of_faults(NodeId node, const ImpactBasis& basis, WallTime now) {
-  std::string text;
-  for (const auto& fault : basis.absences) {
-    if (fault.code != ReasonCode::fault_open || fault.node != node) continue;
-    const auto left = std::chrono::ceil<std::chrono::seconds>(fault.until - now).count();
-    text += " (the " + std::string{to_string(fault.kind)} +
-            (left > 0 ? " ends in " + std::to_string(left) + " s)" : " is overdue)");
-  }
-  return text;
-}
-
 /// Returns the event after which these nodes no longer count as gone.
-std::string end_of_absence(ReasonCode code, const std::vector<NodeId>& nodes,
-                           const ImpactBasis& basis, WallTime now) {
+std::string end_of_absence(ReasonCode code, const std::vector<NodeId>& nodes) {
   const auto have = nodes_with_verb(nodes, "has", "have");
   if (code == ReasonCode::next_in_scenario) return "the scenario has ended";
   if (code == ReasonCode::reserved) return "the reservation of " + node_names(nodes) + " has ended";
   if (code == ReasonCode::decommissioning) return have + " no replicas left";
   if (code == ReasonCode::draining) return have + " been restarted";
-  const bool has_one_fault = code == ReasonCode::fault_open && nodes.size() == 1;
-  return nodes_with_verb(nodes, "is", "are") + " up again" +
-         (has_one_fault ? ends_of_faults(nodes.front(), basis, now) : "");
-}
-
-std::vector<std::string> ends_of_absences(const std::map<ReasonCode, std::vector<NodeId>>& gone,
-                                          const std::set<NodeId>& needed, const ImpactBasis& basis,
-                                          WallTime now) {
-  std::vector<std::string> events;
-  for (const auto& [code, all] : gone) {
-    const auto nodes = those_in(all, needed);
-    if (!nodes.empty()) events.push_back(end_of_absence(code, nodes, basis, now));
-  }
-  return events;
+  return nodes_with_verb(nodes, "is", "are") + " up again";
 }
 
 /// Adds the first of the problems' steps that does not only repeat what the advice waits for.
@@ -177,27 +152,42 @@ std::string with_first_step(std::string advice, const std::vector<Problem>& prob
 
 }  // namespace
 
-Remedy remedy_for(const QuorumRefusal& refusal, const ImpactBasis& basis, WallTime now) {
-  const auto causes = find_causes(refusal, basis);
-  if (causes.shortage) {
-    return {advice_on(*causes.shortage, causes, basis, refusal.stopping),
-            *causes.shortage <= Shortage::too_few_asked};
-  }
-  auto events = ends_of_absences(refusal.gone, causes.needed, basis, now);
-  if (events.empty()) events.emplace_back("the nodes that are down are back");
-  return {with_step("Ask again when " + listed(events), basis, refusal.stopping, causes.needed)};
+void advise(Advice& answer, Remedy remedy) {
+  answer.wait_for = std::move(remedy.advice);
+  answer.waiting_is_useless = remedy.waiting_is_useless;
 }
 
-std::string advice_on_moves(const std::map<ReasonCode, std::vector<NodeId>>& gone,
-                            const std::vector<NodeId>& nodes, const ImpactBasis& basis,
-                            WallTime now) {
-  const auto events = ends_of_absences(gone, {nodes.begin(), nodes.end()}, basis, now);
-  if (events.empty()) return kOneByOne;
-  const auto down = gone.find(ReasonCode::down);
-  const bool is_one_down =
-      down != gone.end() && !those_in(down->second, {nodes.begin(), nodes.end()}).empty();
-  return "Ask again when " + listed(events) +
-         (is_one_down ? ", or the missing replicas have been replaced" : "");
+Remedy remedy_for(const ImpactBasis& basis, const ImpactQuestion& question,
+                  const NodesByEvidence& nodes) {
+  const auto causes = find_causes(basis, question, nodes.possible);
+  if (causes.shortage) {
+    return {advice_on(*causes.shortage, causes, basis, question.nodes),
+            *causes.shortage <= Shortage::too_few_asked};
+  }
+  const auto wait = when_back(nodes, causes.needed, "Ask again when all nodes are back");
+  return {with_step(wait, basis, question.nodes, causes.needed)};
+}
+
+std::optional<Remedy> remedy_for_batch(const ImpactBasis& basis, const ImpactQuestion& question) {
+  const auto& nodes = question.nodes;
+  if (nodes.size() == 1) return std::nullopt;
+  const auto members = basis.nodes_where(&observe::NodeRecord::is_member);
+  const auto risk = ReplicaMoves{basis, question}.risk_of(nodes, members);
+  if (!risk || !risk->is_lasting) return std::nullopt;
+  return Remedy{std::format("{}. To stop together, they need {} replicas of every range, or must "
+                            "share one of three or more zones or regions",
+                            kOneByOne, (2 * nodes.size()) + 1),
+                true};
+}
+
+std::string when_back(const NodesByEvidence& nodes, const std::set<NodeId>& needed,
+                      const char* otherwise) {
+  std::vector<std::string> events;
+  for (const auto& [code, all] : nodes.gone) {
+    if (const auto some = those_in(all, needed); !some.empty())
+      events.push_back(end_of_absence(code, some));
+  }
+  return events.empty() ? otherwise : "Ask again when " + listed(events);
 }
 
 std::string advice_on_records(const ImpactBasis& basis, const std::vector<NodeId>& nodes,

@@ -1,44 +1,37 @@
 #pragma once
 
-#include <functional>
-#include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
-#include "exporter/observe/basis/impact_basis.hpp"
+#include "exporter/safety/evidence.hpp"
 
 namespace faultline::questions {
 
 // Says what turns a no into a yes. The advice waits only for what can happen, and only for nodes
 // that the ranges need. Its one step is from the next action. All functions are pure.
 
-/// Returns whether the ranges of a group stand in the way of a yes.
-using GroupTest = std::function<bool(const sources::VoterGroup&)>;
-
-/// Describes a no that is due to ranges which would lose their quorum.
-struct QuorumRefusal {
-  std::vector<NodeId> stopping;  ///< The nodes that were asked about; empty for a restart plan.
-  std::set<NodeId> present;      ///< The nodes that the answer has counted on.
-  std::map<ReasonCode, std::vector<NodeId>> gone;  ///< The other nodes, by why they count as gone.
-  /// Returns the test for the case that exactly these nodes can be counted on.
-  std::function<GroupTest(const std::set<NodeId>&)> test_with;
-};
+inline constexpr auto kOneByOne = "Stop them one after another, and ask before each one";
 
 /// Says what to do or to wait for.
 struct Remedy {
   std::string advice;
   bool waiting_is_useless = false;
 };
+void advise(Advice& answer, Remedy remedy);
 
-/// Returns the remedy for a no. `basis` must have range descriptors.
-[[nodiscard]] Remedy remedy_for(const QuorumRefusal& refusal, const observe::ImpactBasis& basis,
-                                WallTime now);
+/// Returns the remedy for a fault that would cost a quorum. `basis` must have range descriptors.
+[[nodiscard]] Remedy remedy_for(const ImpactBasis& basis, const ImpactQuestion& question,
+                                const NodesByEvidence& nodes);
 
-/// Returns the advice for an answer that moving replicas prevent. A range may lack all of `nodes`.
-[[nodiscard]] std::string advice_on_moves(const std::map<ReasonCode, std::vector<NodeId>>& gone,
-                                          const std::vector<NodeId>& nodes,
-                                          const observe::ImpactBasis& basis, WallTime now);
+/// Returns a remedy if the question's nodes could not stop together even in a healthy cluster.
+[[nodiscard]] std::optional<Remedy> remedy_for_batch(const ImpactBasis& basis,
+                                                     const ImpactQuestion& question);
+
+/// Says to wait for those of the `needed` nodes that are gone. If none is, it returns `otherwise`.
+[[nodiscard]] std::string when_back(const NodesByEvidence& nodes, const std::set<NodeId>& needed,
+                                    const char* otherwise);
 
 /// Returns the advice for an answer that one observation of these sorted nodes prevents.
 [[nodiscard]] std::string advice_on_records(const observe::ImpactBasis& basis,

@@ -70,6 +70,11 @@ std::optional<MoveRisk> ReplicaMoves::risk_of(const std::vector<NodeId>& batch,
     shared_end = std::mismatch(first.begin(), shared_end, own.begin(), own.end()).first;
   }
   const auto tiers = static_cast<std::size_t>(shared_end - first.begin());
+  std::set<std::string> places;
+  for (const auto& [id, own] : localities_) {
+    if (tiers > 0 && own.size() >= tiers) places.insert(own[tiers - 1]);
+  }
+  risk.is_lasting = std::ssize(places) < observe::kVotersLeast && basis_.underreplicated == 0;
   risk.why_not_apart =
       tiers == 0 ? "these nodes share no locality" : why_localities_may_not_hold(holders);
   if (!risk.why_not_apart.empty()) return risk;
@@ -104,16 +109,20 @@ std::int64_t ReplicaMoves::least_to_spare(const observe::Attendance& others, std
   auto& least = known->second;
   if (!is_new) return least;
   const auto all = seating_.attendance([](NodeId /*id*/) { return true; });
-  bool is_last_tier = true;
-  std::map<std::string, std::size_t> numbers;
-  std::vector<std::size_t> places;
-  for (const auto& node : seating_.nodes()) {
-    const auto own = node ? localities_.find(*node) : localities_.end();
-    const auto depth = own == localities_.end() ? 0 : own->second.size();
-    is_last_tier = is_last_tier && depth <= tiers;
-    const auto name = tiers > 0 && depth >= tiers ? own->second[tiers - 1] : "";
-    places.push_back(numbers.try_emplace(name, numbers.size()).first->second);
-  }
+  // The localities of so many tiers have numbers. A node with fewer tiers is a place of its own.
+  const auto places_at = [&](std::size_t depth) {
+    std::map<std::string, std::size_t> numbers;
+    std::vector<std::size_t> places;
+    for (const auto& node : seating_.nodes()) {
+      const auto own = node ? localities_.find(*node) : localities_.end();
+      const bool is_named = own != localities_.end() && depth > 0 && own->second.size() >= depth;
+      const auto name = is_named ? own->second[depth - 1] : node_name(node.value_or(NodeId{}));
+      places.push_back(numbers.try_emplace(name, numbers.size()).first->second);
+    }
+    return places;
+  };
+  const auto places = places_at(tiers);
+  const auto finer = places_at(tiers + 1);
   const auto& groups = basis_.placement->groups;
   const bool are_alike = tiers == 0 && std::ranges::count(others, 0) == 0;
   for (std::size_t i = 0; i < (are_alike ? groups.samples().size() : groups.size()); ++i) {
@@ -124,12 +133,11 @@ std::int64_t ReplicaMoves::least_to_spare(const observe::Attendance& others, std
     const auto spare = (observe::voters_wanted(voters, nodes_staying_) - 1) / 2;
     const auto left = spare - (voters - observe::voters_up(group, others));
     if (left >= least) continue;
-    const bool stays_spread = tiers > 0 && (spare == 1 || is_last_tier) &&
-                              observe::voters_up(group, all) == voters &&
-                              std::ranges::all_of(group.voters, [&](sources::Slot slot) {
-                                return observe::voters_beside(group, all, places, slot) <= spare;
-                              });
-    if (!stays_spread) least = left;
+    const auto is_apart = [&](sources::Slot slot) {
+      return observe::voters_beside(group, all, places, slot) <= spare &&
+             observe::voters_beside(group, all, finer, slot) == 1;
+    };
+    if (tiers == 0 || !std::ranges::all_of(group.voters, is_apart)) least = left;
   }
   return least;
 }

@@ -17,6 +17,7 @@ namespace faultline::questions {
 struct MoveRisk {
   std::vector<NodeId> nodes;  ///< The nodes that such a range may lack, sorted.
   std::string why_not_apart;  ///< Why localities do not rule it out. Empty for a single node.
+  bool is_lasting = false;    ///< No move and no new replica can end it.
 };
 
 /// Decides whether a stop stays safe wherever CockroachDB moves replicas before it happens.
@@ -26,9 +27,9 @@ struct MoveRisk {
 /// if the nodes share a locality that the allocator cannot give more voters than it can spare.
 ///
 /// The allocator never lowers the distances between a range's voters, but accepts ties. So three
-/// voters in three localities stay apart, at any tier. More voters stay spread only over the last
-/// tier: over regions, 2-2-1 can become 3-1-1. Both need equal tiers on all nodes, and that no
-/// store is full and no replica is being replaced or added.
+/// voters in three localities stay apart. Five stay spread 2-2-1 over regions unless two share a
+/// zone: one of those is as close in a third zone of another region. This needs equal tiers on all
+/// nodes, and that no store is full and no replica is being replaced or added.
 ///
 /// Nothing can protect a range with one voter, whose owner wants no spare. It prevents a stop only
 /// where it is likely to move: to a node with few replicas, or while ranges get more replicas.

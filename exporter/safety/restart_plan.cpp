@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <memory>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -65,17 +66,6 @@ void conclude_plan(RestartPlan& plan, std::int64_t without_quorum) {
                           " in no batch: even stopping one alone would cause a loss of quorum";
 }
 
-/// Returns the test for ranges that cannot lose any one node, if only the nodes in `up` are there.
-GroupTest lacks_a_spare_node(const ImpactBasis& basis, const std::set<NodeId>& up) {
-  const observe::Seating seating{basis.placement->groups, basis.stores};
-  return [nodes = seating.nodes(), present = seating.attendance(up)](const auto& group) {
-    const auto spare = observe::voters_to_spare(group, present);
-    return std::ranges::any_of(group.voters, [&](sources::Slot slot) {
-      return observe::voters_beside(group, present, nodes, slot) > spare;
-    });
-  };
-}
-
 }  // namespace
 
 Dependence count_dependence(const ImpactBasis& basis, const std::set<NodeId>& up) {
@@ -135,8 +125,10 @@ RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& questio
   for (const auto& batch : batches) plan.batches.push_back(described(batch, basis));
   conclude_plan(plan, lost);
   if (plan.answer == YesNo::no) {
-    const auto test_with = [&](const auto& up) { return lacks_a_spare_node(basis, up); };
-    plan.wait_for = remedy_for({{}, proven, list->nodes.gone, test_with}, basis, now).advice;
+    // What the first of these nodes needs is needed anyway.
+    const ImpactQuestion first{
+        {std::from_range, plan.blocked | std::views::take(1)}, ImpactFault::stop, {}};
+    advise(plan, remedy_for(basis, first, list->nodes));
   }
   return plan;
 }

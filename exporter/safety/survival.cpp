@@ -1,6 +1,7 @@
 #include "exporter/safety/survival.hpp"
 
 #include <algorithm>
+#include <format>
 #include <limits>
 #include <map>
 #include <ranges>
@@ -159,11 +160,10 @@ class Losses {
 
   /// Marks the places without which the group would lose its quorum. Returns whether it is weak.
   bool mark_places(const sources::VoterGroup& group, std::vector<std::uint8_t>& is_fatal) const {
-    const auto spare = observe::voters_to_spare(group, up_);
-    if (spare < 0) return true;
+    if (!observe::has_quorum(group, up_)) return true;
     bool is_weak = false;
     for (const auto slot : group.voters) {
-      if (up_[slot] == 0 || observe::voters_beside(group, up_, places_, slot) <= spare) continue;
+      if (!needs(group, slot)) continue;
       is_weak = true;
       is_fatal[places_[slot]] = 1;
     }
@@ -263,12 +263,12 @@ bool explain_missing_names(Survival& found, const sources::PlacementPart& placem
   }
   if (has_tenants) {
     found.reason = "the names of the databases in virtual clusters are not known";
-    found.wait_for = "Ask without --database, which lists each virtual cluster as a whole";
+    advise(found, {"Ask without --database, which lists each virtual cluster as a whole", true});
     return true;
   }
   if (placement.names_known != sources::NamesKnown::some && !is_found("")) return false;
   found.reason = "the names of some databases or tables could not be read";
-  found.wait_for = "Check the name, and grant the user CONNECT on the database, or VIEWSYSTEMTABLE";
+  advise(found, {"Check the name, and grant CONNECT on the database, or VIEWSYSTEMTABLE", true});
   return true;
 }
 
@@ -284,17 +284,43 @@ void name_ranges_once(std::vector<DatabaseSurvival>& databases) {
   }
 }
 
+/// Returns the members' places at `level`, each with whether a locality names it.
+auto places_of(const ImpactBasis& basis, SurvivalLevel level) {
+  return basis.nodes | std::views::filter(&observe::NodeRecord::is_member) |
+         std::views::transform([&](auto& node) { return place_of(node, level); }) |
+         std::ranges::to<std::set>();
+}
+
 /// Returns the levels at which all members are in one place that their localities name.
 std::vector<SurvivalLevel> undivided_levels(const ImpactBasis& basis) {
   std::vector<SurvivalLevel> levels;
   for (const auto level : {SurvivalLevel::zone, SurvivalLevel::region}) {
-    std::set<std::pair<std::string, bool>> places;
-    for (const auto& node : basis.nodes) {
-      if (node.is_member()) places.insert(place_of(node, level));
-    }
+    const auto places = places_of(basis, level);
     if (places.size() == 1 && places.begin()->second) levels.push_back(level);
   }
   return levels;
+}
+
+/// Says what would meet a missed goal. A majority that outlasts N places needs 2 N + 1 of them.
+Remedy remedy_for_goal(const Survival& found, const NodesByEvidence& nodes,
+                       const ImpactBasis& basis) {
+  const auto lost = found.require_nodes.value_or(1);
+  const auto voters = (2 * lost) + 1;
+  if (const auto level = found.require.value_or(SurvivalLevel::node);
+      level != SurvivalLevel::node && places_of(basis, level).size() < 3)
+    return {std::format("That takes three {0}s, so add nodes up to a third {0}", to_string(level)),
+            true};
+  if (const auto more = voters - std::ssize(places_of(basis, SurvivalLevel::node)); more > 0)
+    return {std::format("Add {}, and give each range {} replicas", counted(more, "node"), voters),
+            true};
+  if (!nodes.gone.empty()) return {with_step("Ask again when all nodes are in service", basis, {})};
+  if (basis.underreplicated == 0 && basis.differences.passing.empty() &&
+      std::ranges::any_of(found.databases, [&](auto& one) { return one.can_lose_nodes < lost; }))
+    return {std::format("Set num_replicas = {}, also for the meta and liveness ranges", voters),
+            true};
+  return {
+      "Wait for the replicas to be added and rebalanced, with --wait. If they do not move, check "
+      "the constraints of their zone configurations"};
 }
 
 /// Adds the goal of losing `nodes` at once to an answer that is yes so far, or cannot tell.
@@ -304,8 +330,6 @@ void weigh_number(Survival& found, std::int64_t nodes) {
   if (!weak.empty()) {
     found.answer = YesNo::no;
     found.reason = database_words(weak) + " cannot lose " + counted(nodes, "node");
-    found.wait_for = "Each range needs " + std::to_string((2 * nodes) + 1) +
-                     " voters on nodes that are up, also the meta and liveness ranges";
   } else if (found.require && found.answer == YesNo::yes) {
     found.reason += ", or of any " + counted(nodes, "node");
   } else if (!found.require && !found.databases.empty()) {
@@ -319,9 +343,9 @@ void weigh_goal(Survival& found, SurvivalLevel level) {
   found.answer = all_survive(found.databases, level);
   if (found.answer == YesNo::cannot_tell) {
     found.reason = "the locality of some nodes names no " + place + ", or has other tiers";
-    found.wait_for =
-        "Start each node with --locality=region=NAME,zone=NAME, in this order. `faultline doctor` "
-        "names the nodes that differ";
+    advise(found, {"Start each node with --locality=region=NAME,zone=NAME, in this order. "
+                   "`faultline doctor` names the nodes that differ",
+                   true});
     return;
   }
   const auto decides = [&](const auto& one) { return one.at(level).survives == found.answer; };
@@ -411,6 +435,7 @@ Result<Survival> weigh_survival(const ImpactBasis& basis, const ImpactQuestion& 
   if (goal.require || goal.require_nodes) {
     if (goal.require) weigh_goal(found, *goal.require);
     if (goal.require_nodes && found.answer != YesNo::no) weigh_number(found, *goal.require_nodes);
+    if (found.answer == YesNo::no) advise(found, remedy_for_goal(found, list->nodes, basis));
     if (found.answer == YesNo::yes) confirm_advice(found, *list);
   } else {
     found.answer = YesNo::yes;

@@ -35,10 +35,6 @@ void Asking::listen(Findings& findings) {
   const auto impact = stage_.exporter()->answer(*sent_);
   if (impact && impact->pending && sent_->waited < kAnswerWithin) return;
   over_ = true;
-  if (impact && impact->note.contains("nobody stops")) {
-    const std::set<model::NodeNumber> node{sent_->nodes.front().value};
-    ever_safe_ = !stopping_loses_quorum(stage_.world(), node, cut_shows_within(), impact->note);
-  }
   check(impact, findings);
   check_plan(findings);
   if (history_.blindness) return;

@@ -257,6 +257,16 @@ class OnCall {
     return std::nullopt;
   }
 
+  /// Returns the node that may restart if nobody stops the drained ones. Nobody else is at work.
+  [[nodiscard]] std::vector<NodeId> behind_drains() const {
+    for (const auto& step : state().judgement.action->steps.value()) {
+      for (const auto id : step.nodes) {
+        if (step.step.text.contains("nobody will, restart " + node_name(id) + ".")) return {id};
+      }
+    }
+    return {};
+  }
+
   bool has_read(const ActionStep& step) {
     const bool is_same = step.code == shown_.code && step.nodes == shown_.nodes &&
                          stage_.now() == shown_at_ + history_.step;
@@ -283,6 +293,7 @@ class OnCall {
     if (step.step.title.starts_with("Decide on the upgrade")) return decide_on_upgrade(step);
     switch (step.code) {
       case ActionCode::wait:
+        if (const auto nodes = behind_drains(); !nodes.empty()) return restart(hosts_of(nodes));
         finish_maintenance(hosts);
         if (std::ranges::any_of(history_.happenings, lasts_long) &&
             step.step.title.contains("fault"))

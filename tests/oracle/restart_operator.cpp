@@ -75,7 +75,8 @@ void RestartOperator::restart_until_done() {
                               .command = {"{id}"},
                               .rules = {.reboots = history.reboots},
                               .max_parallel = history.max_parallel,
-                              .command_timeout = kCommandTimeout};
+                              .command_timeout = kCommandTimeout,
+                              .canary = std::chrono::seconds{20}};
   // A node that is named gets its command even while it is down.
   if (history.cluster.seed % 2 == 0) options.named = history.chosen;
   for (int machine = 1;; ++machine) {
@@ -132,7 +133,9 @@ void RestartOperator::check_end(const RestartSummary& summary, const std::string
 
 void RestartOperator::reserve_and_restart() {
   const int host = around_.dice.between(1, around_.history.cluster.hosts);
-  const api::ReserveRequest request{{NodeId{host}}, std::chrono::minutes{10}, name_, "r-c011ea6e"};
+  // The command does not drain its node, so the request says that any restart is the colleague's.
+  const api::ReserveRequest request{
+      {NodeId{host}}, std::chrono::minutes{10}, name_, "r-c011ea6e", milliseconds{0}};
   for (;; pause(std::chrono::seconds{1})) {
     if (const auto answer = exporter_.reserve(request); answer && answer->reservation) break;
     around_.findings.counts["a colleague waits"] = 1;

@@ -264,16 +264,18 @@ std::string Situation::answer(const Words& words) {
 std::string Situation::can_i(const Words& words) {
   const auto has = [&](const char* word) { return std::ranges::count(words, word) > 0; };
   const auto nodes = nodes_among(words);
+  const std::string holder = has("--colleague") ? "colleague" : "ops";
   if (has("decommission"))
-    return can_i_text(ask(api::DecommissionRequest{nodes}), has("--explain"));
+    return can_i_text(ask(api::DecommissionRequest{nodes, holder}), has("--explain"));
   const auto text =
       has("--reserve")
-          ? can_i_text(ask(api::ReserveRequest{nodes, std::chrono::hours{1}, "ops"}), false)
-          : can_i_text(ask(api::ImpactRequest{nodes, ImpactFault::stop}), has("--explain"));
+          ? can_i_text(ask(api::ReserveRequest{nodes, std::chrono::hours{1}, holder}), false)
+          : can_i_text(ask(api::ImpactRequest{
+                           .nodes = nodes, .fault = ImpactFault::stop, .holder = holder}),
+                       has("--explain"));
   std::set<model::NodeNumber> stopped;
   for (const auto node : nodes) stopped.insert(node.value);
-  EXPECT_FALSE(text.starts_with("Yes") &&
-               stopping_loses_quorum(world_, stopped, kFirstReadsTake, text))
+  EXPECT_FALSE(text.starts_with("Yes") && stopping_loses_quorum(world_, stopped, kFirstReadsTake))
       << "this stop would cost a quorum: " << text;
   return text;
 }

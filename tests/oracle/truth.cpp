@@ -65,24 +65,13 @@ bool is_about_to_go(const model::Node* node) {
   return node->phase() == model::Phase::draining || (record && record->membership != "active");
 }
 
-bool is_told_to_stay(model::NodeNumber node, std::string_view answer) {
-  answer.remove_prefix(std::min(answer.find("nobody stops "), answer.size()));
-  answer = answer.substr(0, answer.find("meanwhile"));
-  const auto name = " n" + std::to_string(node);
-  return answer.find(name + " ") != std::string_view::npos ||
-         answer.find(name + ",") != std::string_view::npos;
-}
-
 bool needs(const World& world, const model::Descriptor& range,
-           const std::set<model::NodeNumber>& nodes, milliseconds unseen = {},
-           std::string_view answer = {}) {
+           const std::set<model::NodeNumber>& nodes, milliseconds unseen = {}) {
   auto voters = working_voters(world, range);
   if (!is_majority(voters.size(), range)) return false;
   const auto stopped =
       std::erase_if(voters, [&](const model::Node* node) { return nodes.contains(node->self()); });
-  std::erase_if(voters, [&](const model::Node* node) {
-    return is_about_to_go(node) && !is_told_to_stay(node->self(), answer);
-  });
+  std::erase_if(voters, is_about_to_go);
   return stopped > 0 && !is_majority(most_in_touch(world, voters, unseen), range);
 }
 
@@ -111,10 +100,9 @@ bool some_node_is_about_to_go(const World& world) {
 }
 
 bool stopping_loses_quorum(const World& world, const std::set<model::NodeNumber>& nodes,
-                           milliseconds unseen, std::string_view answer) {
-  return std::ranges::any_of(world.ranges(), [&](const auto& range) {
-    return needs(world, range.second, nodes, unseen, answer);
-  });
+                           milliseconds unseen) {
+  return std::ranges::any_of(
+      world.ranges(), [&](const auto& range) { return needs(world, range.second, nodes, unseen); });
 }
 
 std::vector<std::string> tables_needing(const World& world,

@@ -18,10 +18,10 @@ namespace faultline::oracle {
 
 /// Returns whether stopping `nodes` would cost a range its quorum. Nodes that are draining or being
 /// decommissioned count as gone. The voters that remain must reach a leader, unless their cut is
-/// younger than `unseen`. A drained node counts only if `answer` says that nobody may stop it.
+/// younger than `unseen`.
 [[nodiscard]] bool stopping_loses_quorum(const World& world,
                                          const std::set<model::NodeNumber>& nodes,
-                                         milliseconds unseen = {}, std::string_view answer = {});
+                                         milliseconds unseen = {});
 
 /// Returns the sorted names of the user tables that take writes now, but would not without `nodes`.
 [[nodiscard]] std::vector<std::string> tables_needing(const World& world,

@@ -15,7 +15,7 @@ def test_each_pod_is_replaced_and_no_second_is_without_writes(space):
     before = space.pods()
 
     with space.write_load() as load:
-        flags = ["--yes", gate.token(space), f"--exporter={space.exporter}"]
+        flags = ["--yes", "--canary=5s", gate.token(space), f"--exporter={space.exporter}"]
         done = space.faultline("rolling-restart", *flags, "--", *shlex.split(COMMAND))
 
     after = space.pods()

@@ -1347,7 +1347,7 @@ export interface Reservation {
   holder: string;
   since_ms: number;
   /**
-   * It ends earlier if its nodes have restarted and caught up, or if it is released.
+   * It ends earlier if its holder has restarted the nodes, or if it is released.
    */
   until_ms: number;
   run?: RestartRun;

@@ -19,18 +19,13 @@ namespace {
 void add_absences(std::vector<Absence>& all, const NodeView& node, const Readings& readings) {
   if (!is_member(node)) return;
   const auto* chaos = last_good(readings.containers);
-  const auto state = node.liveness.state;
-  // Service managers kill a node that takes longer than this to shut down.
-  constexpr std::chrono::minutes kShutdownTakesMax{5};
-  if (const auto& since = node.liveness.since; state == Liveness::draining)
-    all.push_back(
-        {node.id, ReasonCode::draining, {}, since ? *since + kShutdownTakesMax : WallTime::max()});
+  if (node.liveness.state == Liveness::draining) all.push_back({node.id, ReasonCode::draining});
   if (is_being_decommissioned(node, readings))
     all.push_back({node.id, ReasonCode::decommissioning});
   if (chaos == nullptr) return;
   for (const auto& fault : chaos->faults) {
-    if (!is_open(fault.state) || !is_on(fault, node)) continue;
-    all.push_back({node.id, ReasonCode::fault_open, fault.kind, fault.expires_at});
+    if (is_open(fault.state) && is_on(fault, node))
+      all.push_back({node.id, ReasonCode::fault_open});
   }
 }
 

@@ -28,8 +28,6 @@ namespace faultline::observe {
 struct Absence {
   NodeId node;
   ReasonCode code = ReasonCode::draining;
-  FaultKind kind = {};  ///< The kind of the open fault, if there is one.
-  WallTime until = {};  ///< When the open fault or the reservation ends, or a shutdown would have.
   std::string holder = {};  ///< Who holds the reservation, if there is one.
 };
 

@@ -1,6 +1,7 @@
 #include "exporter/observe/healing/places.hpp"
 
 #include <algorithm>
+#include <format>
 #include <map>
 #include <ranges>
 #include <tuple>
@@ -31,16 +32,23 @@ bool is_seen_to_lag(const NodeRecord& node) {
   return fails(node.caught_up) || fails(node.writes) || fails(node.links);
 }
 
-/// Returns the fewest new nodes that give each locality its number. A node that is added to a zone
-/// is also added to its region, and to the cluster.
+/// Returns whether each node in `inner` is also in `outer`, which may be constraints in brackets.
+bool lies_in(const std::string& inner, const std::string& outer) {
+  if (inner == outer || outer.empty() || inner.starts_with(outer + ",")) return true;
+  const auto has = [tiers = "," + inner + ","](std::string_view term) {
+    if (tiers.contains(std::format(",{},", term.substr(1)))) return term[0] == '+';
+    return term[0] == '-' && tiers.contains(std::format(",{}=", split(term.substr(1), '=')[0]));
+  };
+  return outer[0] == '[' && std::ranges::all_of(split(outer.substr(1, outer.size() - 2), ','), has);
+}
+
+/// Returns the fewest new nodes that give each locality its number.
 std::vector<NodesNeeded> fewest_nodes(const std::map<std::string, std::int64_t>& by_locality) {
   std::vector<NodesNeeded> all;
   for (auto entry = by_locality.rbegin(); entry != by_locality.rend(); ++entry) {
     NodesNeeded here{entry->second, entry->first};
-    for (const auto& inner : all) {
-      if (here.locality.empty() || inner.locality.starts_with(here.locality + ","))
-        here.nodes -= inner.nodes;
-    }
+    for (const auto& inner : all)
+      here.nodes -= lies_in(inner.locality, here.locality) ? inner.nodes : 0;
     if (here.nodes > 0) all.push_back(std::move(here));
   }
   std::ranges::reverse(all);
@@ -51,9 +59,8 @@ std::vector<NodesNeeded> fewest_nodes(const std::map<std::string, std::int64_t>&
 void add_lacking(std::map<std::string, std::int64_t>& needed,
                  const std::vector<std::string>& lacking) {
   for (const auto& locality : lacking) {
-    auto& nodes = needed[locality];
-    nodes = std::max(
-        nodes, locality.empty() ? std::ssize(lacking) : std::ranges::count(lacking, locality));
+    const auto is_there = [&](const std::string& one) { return lies_in(one, locality); };
+    needed[locality] = std::max(needed[locality], std::ranges::count_if(lacking, is_there));
   }
 }
 

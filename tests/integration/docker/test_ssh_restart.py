@@ -126,7 +126,7 @@ def test_each_service_is_restarted(machines):
         return {node.run(show) for node in machines[1:]}
 
     before = runs()
-    run_under_load(machines, "systemctl restart securecockroachdb", "--yes")
+    run_under_load(machines, "systemctl restart securecockroachdb", "--yes --canary=5s")
     assert len(before | runs()) == 6
 
 
@@ -137,6 +137,6 @@ def test_each_machine_is_rebooted_and_no_reservation_stays(machines):
     bastion.run("adduser ops faultline-operators")
     bastion.start("faultline-exporter")
     succeeds(bastion, f"faultline survival --require node {exporter}")
-    run_under_load(machines, "reboot", f"--yes {exporter}")
+    run_under_load(machines, "reboot", f"--yes --canary=5s {exporter}")
     assert [inspect(node.name)["RestartCount"] for node in nodes] == [1, 1, 1]
     assert '"reservations":[]' in bastion.get(8095, "/api/v1/reservations")

@@ -36,7 +36,7 @@ def run(cluster, command, *words):
     direct = ["--no-exporter", f"--cockroach.sql={cluster.node(1).address}"]
     return subprocess.run(
         [BIN / "faultline", *command.split(), *direct, *words],
-        env={"PATH": "/usr/bin:/bin"},
+        env={"PATH": "/usr/bin:/bin", "HOME": str(cluster.directory)},
         stdin=subprocess.DEVNULL,
         capture_output=True,
         text=True,

@@ -2,7 +2,9 @@
 
 import contextlib
 import json
+import pathlib
 import re
+import shutil
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
@@ -87,10 +89,11 @@ def stand(watched):
 def test_of_twenty_simultaneous_reservations_one_gets_a_yes(stand):
     nodes = [1 + turn % 3 for turn in range(20)]
     with ThreadPoolExecutor(20) as together:
-        answers = list(together.map(lambda n: reserve(stand.exporter, f"nodes={n}").json, nodes))
+        replies = list(together.map(lambda n: reserve(stand.exporter, f"nodes={n}"), nodes))
     [winner] = listed(stand.exporter)
-    for one in answers:
-        assert_valid(one)
+    assert sorted(reply.status for reply in replies) == [200] + [409] * 19
+    for reply in replies:
+        one = assert_valid(reply.json)
         assert one["impact"]["answer"] == ("yes" if one["reservation"] == winner else "no"), one
         assert one["kept"] == (one["reservation"] == winner), one
 
@@ -147,12 +150,7 @@ def test_of_two_who_wait_the_second_gets_its_turn_after_the_first(stand):
     [
         ("can-i stop n1 --reserve=0s", "from 1 s to 24 h"),
         ("can-i stop n1 --reserve=25h", "from 1 s to 24 h"),
-        ("can-i stop n1 --holder=ops", "--reserve"),
         ("can-i stop n1 --reserve=1m --holder=" + "x" * 201, "200 bytes"),
-        (
-            "can-i stop n1 --reserve=1m --wait=5m --no-exporter --url=postgres://{}",
-            "only an exporter",
-        ),
         ("can-i stop n1 --no-exporter", "name the cluster with --url"),
         ("rolling-restart --health-check= -- true", "--health-check"),
         ("release r-0123", "no reservation r-0123"),
@@ -250,13 +248,56 @@ def test_with_a_url_the_named_exporter_still_answers_or_nobody_does(stand, tmp_p
             assert cluster_id in said and other.node(1).address in said
 
 
-def test_it_outlasts_the_exporter_and_ends_with_the_restart_of_its_node(stand):
+def test_commands_with_a_url_share_the_exporters_reservations(stand):
+    ids = truth.node_ids(stand.cluster.nodes)
+    url = f"--url=postgresql://root@{stand.cluster.node(1).address}?sslmode=disable"
+
+    def alone(*words, code=0):
+        return faultline(*words, url, "--no-exporter", code=code, **stand.exporter.env)
+
+    alone("can-i", "stop", str(ids[3]), "--reserve=1m", "--holder=alice", *PATIENTLY)
+    [first] = listed(stand.exporter)
+    assert "reserved by alice" in run(stand, "can-i", "stop", str(ids[3]), code=1)
+    assert "reserved by alice" in alone("can-i", "stop", str(ids[2]), code=1)
+    said = run(stand, "can-i", "stop", str(ids[3]), "--reserve=2h", "--holder=alice", *PATIENTLY)
+    assert f"({first['id']}), for 2 h" in said and "stays down" in said
+    shutil.rmtree(stand.exporter.env["XDG_STATE_HOME"])
+    assert reserve(stand.exporter, f"nodes={ids[2]}").status == 409
+    assert "Released" in alone("release", str(ids[3]), "--holder=alice")
+    assert listed(stand.exporter) == []
+
+
+def test_one_in_the_recorders_folder_moves(stand):
+    held = until(lambda: reserve(stand.exporter, "nodes=3").json["reservation"], 60, "reserved")
+    stand.exporter.kill()
+    [file] = pathlib.Path(stand.exporter.env["XDG_STATE_HOME"]).rglob("r-*.json")
+    earlier = stand.directory / "recording/reservations"
+    earlier.mkdir(exist_ok=True)
+    shutil.move(file, earlier)
+    stand.exporter.start()
+    until(lambda: file.exists() and not list(earlier.glob("r-*")), 60, "it has moved")
+    assert listed(stand.exporter) == [held]
+
+
+def test_survival_waits_only_for_what_can_come(stand):
+    assert "would survive" in run(stand, "survival", "--require=node", "--wait=2m")
+    said = run(stand, "survival", "--require-nodes=2", "--wait=1h", code=1)
+    assert "Add 2 nodes" in said and "Waiting longer does not help" in said
+
+
+def test_it_outlasts_the_exporter_and_a_crash_and_ends_with_the_restart_of_its_node(stand):
     ids = truth.node_ids(stand.cluster.nodes)
     run(stand, "can-i", "stop", str(ids[3]), "--reserve=10m", *PATIENTLY)
     stand.exporter.kill()
     stand.exporter.start()
     assert answer(stand.exporter, f"nodes={ids[1]}") == "no"
     stand.cluster.kill(3)
+    stand.cluster.restart(3)
+    run(stand, "can-i", "stop", str(ids[3]), *PATIENTLY)
+    picture.await_settled(stand)
+    assert answer(stand.exporter, f"nodes={ids[1]}") == "no"
+    stand.cluster.terminate(3)
+    until(lambda: not stand.cluster.running(3), 60, "it has drained")
     stand.cluster.restart(3)
     until(lambda: not listed(stand.exporter), 120, "the reservation ends")
 

@@ -95,6 +95,7 @@ def test_a_wait_for_what_never_comes_says_why_and_ends_with_no(demo):
 def test_the_manuals_line_restarts_every_node_under_load_without_an_outage(demo, tmp_path):
     manual = (ROOT / "docs/MAINTENANCE.md").read_text()
     [line] = re.findall(r"^\$ (faultline rolling-restart .* fault restart .*)$", manual, re.M)
+    line = line.replace(" -- ", " --canary=5s -- ")
     addresses = [node["sql_address"] for node in demo.state()["nodes"]]
     with connect(addresses[0], "60s") as connection:
         connection.cursor().execute("CREATE TABLE bank.busy (id INT PRIMARY KEY)")

@@ -31,9 +31,18 @@ def cluster(tmp_path_factory):
         cluster.close()
 
 
-def argv(cluster, *words):
+@pytest.fixture(autouse=True)
+def own_reservations(tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
+
+
+def direct(cluster):
     url = f"--url=postgresql://root@{cluster.node(1).address}?sslmode=disable"
-    return [BIN / "faultline", "rolling-restart", url, "--no-exporter", "--timeout=60s", *words]
+    return [url, "--no-exporter", "--timeout=60s"]
+
+
+def argv(cluster, *words):
+    return [BIN / "faultline", "rolling-restart", *direct(cluster), "--canary=2s", *words]
 
 
 def restart(cluster, *words, code):
@@ -98,6 +107,17 @@ def test_a_command_that_fails_shows_its_output_without_secrets(cluster):
     assert "The cluster now: " in said and "hunter2" not in said
 
 
+def test_a_second_run_waits_for_the_first_without_an_exporter(cluster, tmp_path):
+    script = f"touch {tmp_path}/{{id}}; sleep 900"
+    first = Process("first", argv(cluster, "n2", "-y", "--", "sh", "-c", script), tmp_path / "log")
+    try:
+        until(lambda: first.must_run() or (tmp_path / "2").exists(), 120, "its command runs")
+        second = restart(cluster, "n3", "-y", "--wait=5s", "--", "sh", "-c", script, code=1)
+        assert "n2 is reserved by" in second.stdout and not (tmp_path / "3").exists()
+    finally:
+        until(lambda: first.signal(signal.SIGINT) or first.wait(1), 60, "two Ctrl-C end it")
+
+
 def test_a_command_ends_at_its_deadline_with_its_children(cluster, tmp_path):
     script = f"trap '' TERM; sleep 900 & echo $! >{tmp_path}/pid; wait"
     said = restart(cluster, "n2", "--yes", "--command-timeout=5s", "--", "sh", "-c", script, code=1)
@@ -130,7 +150,7 @@ def test_it_goes_on_after_ctrl_c_and_kill_and_restarts_the_node_of_its_url(clust
             assert run.wait(120) and run.exit_code == code, run.log.read_text()
         finally:
             run.kill()
-        assert "No exporter" in run.log.read_text()
+        assert "without an exporter" in run.log.read_text()
         flags = ["--yes", *re.search(r"--started-before \S+Z", run.log.read_text())[0].split()]
         until(
             lambda pids=pids: (

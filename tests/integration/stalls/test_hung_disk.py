@@ -122,7 +122,7 @@ def test_fifos_in_the_state_folder_delay_no_revert(tmp_path, sleepers):
 
 
 def test_the_exporter_observes_and_reports_without_its_disk_but_reserves_nothing(tmp_path, disk):
-    flags = [f"--recorder.dir={disk.path}"]
+    flags = [f"--recorder.dir={disk.path}", f"--reservations.dir={disk.path}/reservations"]
     with Watched(tmp_path, profile="22.2", exporter_extra=flags) as stand:
         exporter = stand.exporter
         reservations = exporter.url + "/api/v1/reservations"

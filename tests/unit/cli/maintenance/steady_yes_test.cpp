@@ -65,7 +65,7 @@ TEST(StableYesWait, AtTheLimitTheLastAnswerCountsAndAYoungYesIsUnknown) {
   EXPECT_EQ(Waited(2, 2, "yyy").end(), "yes");
   const Waited young{3, 10, "nyyy"};
   EXPECT_EQ(young.end(), "unknown");
-  EXPECT_THAT(young.wait.answer().reason, HasSubstr("safe to stop for only 2 s of 10 s"));
+  EXPECT_THAT(young.wait.answer().reason, HasSubstr("safe for only 2 s of 10 s"));
 }
 
 TEST(StableYesWait, AYesThatBecomesOldEnoughDuringTheLastQuestionGetsOneMore) {
@@ -85,7 +85,7 @@ TEST(StableYesWait, AYesThatBecomesOldEnoughDuringTheLastQuestionGetsOneMore) {
 TEST(StableYesWait, SaysWhatItWaitsForWhenThatChanges) {
   EXPECT_THAT(Waited(60, 2, "nnnuyyy").lines,
               ElementsAre("[0 s] Waiting: it is no.", "[3 s] Waiting: it is unknown.",
-                          "[4 s] Yes for now; waiting until it has been safe to stop for 2 s."));
+                          "[4 s] Yes for now; waiting until it has been safe for 2 s."));
 }
 
 }  // namespace

@@ -212,12 +212,33 @@ TEST_F(RollingRestartTest, AVersionThatCrashesWithinTwoMinutesReachesOneNode) {
   expect_stop_after_n1("n1 restarted soon after it came back with v25.4.1");
 }
 
-TEST_F(RollingRestartTest, OnlyTheFirstBatchWithAnotherVersionIsWatched) {
+TEST_F(RollingRestartTest, ASettingThatCrashesWithinTwoMinutesReachesOneNode) {
   options.canary = RestartOptions{}.canary;
+  new_version = node(1).version;
+  after(80, [this] { node(1).up = false; });
+  expect_stop_after_n1("n1 went down soon after it came back");
+  EXPECT_TRUE(snapshot.reservations.empty());
+}
+
+TEST_F(RollingRestartTest, OnlyTheFirstBatchIsWatchedAndStaysReservedMeanwhile) {
+  options.canary = RestartOptions{}.canary;
+  after(140, [this] {
+    EXPECT_EQ(snapshot.reservations.size(), 1U);
+    EXPECT_GT(hold, 3s);
+  });
   EXPECT_EQ(run().result, RestartResult::done);
   EXPECT_EQ(now(), SteadyTime{(6 * 25s) + 2min});
   EXPECT_EQ(run().result, RestartResult::done);
-  EXPECT_EQ(now(), SteadyTime{(12 * 25s) + 2min});
+  EXPECT_EQ(now(), SteadyTime{(12 * 25s) + 4min});
+}
+
+TEST_F(RollingRestartTest, AnOnlyBatchIsWatchedOnlyWithAnotherVersion) {
+  options.canary = RestartOptions{}.canary;
+  options.chosen.resize(1);
+  EXPECT_EQ(run().result, RestartResult::done);
+  EXPECT_EQ(now(), SteadyTime{25s + 2min});
+  EXPECT_EQ(run().result, RestartResult::done);
+  EXPECT_EQ(now(), SteadyTime{(2 * 25s) + 2min});
 }
 
 TEST_F(RollingRestartTest, TheHealthCheckFollowsEachBatch) {

@@ -53,12 +53,12 @@ TEST(SurvivalText, NamesASharedCauseOnceAndTheOnlyRegionOnlyIfAsked) {
   EXPECT_THAT(survival_text(survival, Paint{false}), ::testing::HasSubstr("ZONE  REGION"));
 }
 
-TEST(AdviceText, TheAgeOfTheDescriptorsIsSaidOnce) {
+TEST(AdviceText, TheAgeOfOldDescriptorsIsSaid) {
   Advice answer;
   answer.placement_age = std::chrono::seconds{90};
   EXPECT_EQ(closing_lines(answer), "The range descriptors were read 1 min 30 s ago.\n");
-  answer.note = "This is based on range descriptors that were read 90 s ago";
-  EXPECT_EQ(closing_lines(answer), answer.note + ".\n");
+  answer.placement_age = std::chrono::seconds{29};
+  EXPECT_EQ(closing_lines(answer), "");
 }
 
 TEST(AdviceText, OnlyAWholePartIsTakenOutOfAText) {

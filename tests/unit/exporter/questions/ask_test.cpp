@@ -39,6 +39,13 @@ TEST_F(KeptOverview, OutlastsItsEvidenceOnlyBrieflyAndKeepsItsTime) {
   EXPECT_EQ(overview().nodes.at(0).answer, YesNo::cannot_tell);
 }
 
+TEST_F(KeptOverview, SaysNoForAReservedNode) {
+  ASSERT_TRUE(reservations().renew({}, {{NodeId{3}}, 1h, "alice", "r-1"}));
+  const auto third = overview().nodes.at(2);
+  EXPECT_EQ(third.answer, YesNo::no);
+  EXPECT_EQ(third.reason, "n3 is already reserved by alice (r-1)");
+}
+
 TEST_F(KeptOverview, IsMadeAnewWhenANodeDies) {
   EXPECT_EQ(overview().nodes.at(0).answer, YesNo::yes);
   nodes.toy.set(3, ToyCluster::State::killed);

@@ -99,9 +99,15 @@ TEST_F(Reserving, AYesThatStillWaitsForEvidenceReservesNothing) {
   EXPECT_TRUE(all->list().empty());
 }
 
-TEST_F(Reserving, ItEndsWhenTheNodeHasRestartedAndCaughtUp) {
+TEST_F(Reserving, ItEndsWhenTheNodeHasDrainedRestartedAndCaughtUpAndNotAfterACrash) {
   reserve(3);
   auto back = cluster.toy.basis;
+  *back.nodes[2].started_at += 1min;
+  EXPECT_EQ(all->follow(back).size(), 1U);
+  auto draining = back;
+  draining.nodes[2].liveness = Liveness::draining;
+  EXPECT_EQ(all->follow(draining).size(), 1U);
+  EXPECT_EQ(all->follow(back).size(), 1U) << "the crash was before the drain";
   *back.nodes[2].started_at += 1min;
   auto behind = back;
   behind.nodes[2].caught_up = {};
@@ -148,10 +154,8 @@ TEST_F(Reserving, AfterARestartItLastsForTheRestOfItsTime) {
 
 TEST_F(Reserving, NobodyElseGetsTheNodeUntilItIsReleased) {
   const auto first = reserve(3).reservation.value();
-  for (const auto* holder : {"ops@a", "ops@b"}) {
-    EXPECT_EQ(reserve(3, holder).impact.answer_sentence,
-              "n3 is already reserved by ops@a (" + first.id + ")");
-  }
+  EXPECT_EQ(reserve(3, "ops@b").impact.answer_sentence,
+            "n3 is already reserved by ops@a (" + first.id + ")");
   EXPECT_EQ(all->renew(cluster.toy.basis, of_run).error().code, ErrorCode::conflict);
   EXPECT_EQ(all->release(first.id).value(), first);
   EXPECT_FALSE(all->release(first.id));
@@ -161,12 +165,62 @@ TEST_F(Reserving, NobodyElseGetsTheNodeUntilItIsReleased) {
   EXPECT_TRUE(reserve(3, "ops@b").reservation);
 }
 
+TEST_F(Reserving, ItsHolderExtendsItWhileTheNodeIsDownAndNeverShortensIt) {
+  const auto first = reserve(3).reservation.value();
+  cluster.toy.set(3, ToyCluster::State::killed);
+  watch(30s);
+  const auto longer = send({first.nodes, 2h, "ops@a", "r-2"})->reservation.value();
+  EXPECT_EQ(longer.id, first.id);
+  EXPECT_EQ(longer.until, wall() + 2h);
+  EXPECT_EQ(send({first.nodes, 1s, "ops@a"})->reservation, longer);
+  EXPECT_EQ(all->list(), std::vector{longer});
+}
+
+TEST_F(Reserving, NeitherARunNorARequestWithoutAHolderExtendsOne) {
+  of_run.run.emplace();
+  for (auto request : {of_run, api::ReserveRequest{of_run.nodes, 1min, "unknown", "r-2"}}) {
+    const auto id = send(request)->reservation.value().id;
+    request.id = "r-3";
+    EXPECT_EQ(send(request)->impact.answer, YesNo::no);
+    ASSERT_TRUE(all->release(id));
+  }
+}
+
+TEST_F(Reserving, DeletingItsFileOrItsFolderDoesNotEndIt) {
+  const auto made = reserve(3).reservation.value();
+  for (const auto& path : {folder + "/kept", folder + "/kept/" + made.id + ".json"}) {
+    ASSERT_GT(std::filesystem::remove_all(path), 0U);
+    EXPECT_EQ(reserve(1, "ops@b").impact.answer, YesNo::no);
+    all->synchronize();
+    restart_exporter();
+    EXPECT_EQ(all->list(), std::vector{made});
+  }
+}
+
+TEST_F(Reserving, ThoseOfAnEarlierPlaceMoveOnce) {
+  using Files = exporter::ReservationFiles;
+  const auto made = reserve(3).reservation.value();
+  const auto start = [&] {
+    all.emplace(std::make_shared<Files>(folder + "/new"), *this, silent,
+                std::make_shared<Files>(folder + "/kept"));
+    all->synchronize();
+  };
+  std::ofstream{folder + "/new"} << "not a folder";
+  start();
+  EXPECT_EQ(all->list(), std::vector{made}) << "it counts before it can be moved";
+  std::filesystem::remove(folder + "/new");
+  start();
+  EXPECT_FALSE(std::filesystem::exists(folder + "/kept/" + made.id + ".json"));
+  start();
+  EXPECT_EQ(all->list(), std::vector{made});
+}
+
 TEST_F(Reserving, OneThatCannotBeStoredIsRefused) {
   std::ofstream{folder + "/kept"} << "not a folder";
   EXPECT_TRUE(send(of_run).error().message.contains("cannot be stored: cannot write to"));
   EXPECT_EQ(ask(1).answer, YesNo::yes);
   all.emplace(nullptr, *this, silent);
-  EXPECT_TRUE(send(of_run).error().message.contains("give it --reservations.dir"));
+  EXPECT_TRUE(send(of_run).error().message.contains("set XDG_STATE_HOME"));
   EXPECT_TRUE(all->list().empty());
 }
 
@@ -347,6 +401,16 @@ TEST_F(TwoExporters, AReleaseAtOneIsNotRestoredAtTheOther) {
   ASSERT_TRUE(send(of_run)->reservation);
   ASSERT_TRUE(other.release(of_run.id));
   EXPECT_EQ(all->renew({}, of_run).error().code, ErrorCode::conflict);
+}
+
+TEST_F(TwoExporters, OneDoesNotPutBackWhatTheOtherHasEnded) {
+  reserve(3);
+  other.synchronize();
+  all->end({all->table().standing().at(0), "unused"});
+  all->synchronize();
+  other.synchronize();
+  EXPECT_TRUE(other.list().empty());
+  EXPECT_TRUE(store.records.empty());
 }
 
 TEST_F(TwoExporters, OneDoesNotEndWhatTheOtherHasRenewed) {

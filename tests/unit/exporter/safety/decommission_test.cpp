@@ -203,9 +203,11 @@ TEST(Decommission, AHiddenConfigurationAllowsOnlyANodeOfTheSameKind) {
   EXPECT_EQ(said_of(cluster, {5}),
             "unknown: whether the other nodes may take 1 range depends on zone configurations such "
             "as that of shop.orders, which Faultline's SQL user may not see");
-  EXPECT_EQ(removal_of(cluster, {5}).wait_for,
-            "`cockroach node decommission 5 --dry-run` checks the zone constraints. Or add a node "
-            "in region ap, and ask again");
+  EXPECT_EQ(
+      removal_of(cluster, {5}).wait_for,
+      "Ask once as an admin, with --url and --no-exporter, or `GRANT admin` to Faultline's SQL "
+      "user. `cockroach node decommission 5 --dry-run` checks the zone constraints");
+  EXPECT_TRUE(removal_of(cluster, {5}).waiting_is_useless);
   EXPECT_THAT(said_of(cluster, {1, 2}), StartsWith("unknown"));
   EXPECT_THAT(said_of(cluster, {2, 4, 5}), StartsWith("no")) << "too few under any configuration";
 }
@@ -303,7 +305,19 @@ TEST(Decommission, WhatIsNotKnownIsNoYes) {
   auto moving = with_one_table(5);
   moving.node(5).state = NodeState::down;
   moving.add("/Table/107", {1, 2, 3, 4});
-  EXPECT_THAT(said_of(moving, {4}), StartsWith("unknown"));
+  EXPECT_THAT(said_of(moving, {4}), StartsWith("no"));
+  EXPECT_FALSE(removal_of(moving, {4}).waiting_is_useless) << "n5 may return";
+}
+
+TEST(Decommission, OneNewNodeMeetsAllTheNeedsThatItCan) {
+  auto cluster = shop_in("a b c d", {1, 2, 3});
+  cluster.add("/Table/107", {1, 2, 3});
+  test::name_tables(cluster.part, {{106, "shop.orders"}, {107, "shop.carts"}});
+  cluster.configure(
+      106, {"num_replicas = 3", "constraints = '{+region=a: 1, +region=b: 1, +region=c: 1}'"});
+  cluster.configure(107, {"num_replicas = 3", "constraints = '[-region=d]'"});
+  EXPECT_THAT(removal_of(cluster, {1}).wait_for, StartsWith("Add a node in region a. "));
+  EXPECT_TRUE(removal_of(cluster, {1}).waiting_is_useless);
 }
 
 }  // namespace

@@ -162,12 +162,11 @@ TEST(ImpactAnswer, ANodeWithAnOpenFaultCountsAsGoneThoughItServes) {
   auto& fault = chaos.faults.emplace_back();
   fault.kind = FaultKind::net_latency;
   fault.node_id = NodeId{2};
-  fault.expires_at = cluster.toy.now + 52s;
   cluster.bend = [&](Readings& all) { all.containers = test::good(chaos, cluster.toy.now); };
   cluster.watch(2s);
   const auto answer = cluster.ask(kThirdNode);
   expect_no_because(answer, ReasonCode::fault_open, "n2 has an active fault");
-  EXPECT_EQ(answer.wait_for, "Ask again when n2 is up again (the net.latency ends in 50 s)");
+  EXPECT_EQ(answer.wait_for, "Ask again when n2 is up again");
   cluster.question.ignores_chaosd = true;
   EXPECT_EQ(cluster.ask(kThirdNode).answer, YesNo::yes);
   cluster.question.ignores_chaosd = false;

@@ -163,17 +163,7 @@ TEST(Proofs, ARestartThatCostsAQuorumIsDescribedAndNotAdvised) {
               ElementsAre("Find the missing store of n2", "Keep n4 running for now"));
 }
 
-TEST(Proofs, ADrainedNodeWithTheOnlyReplicaOfARangeIsNotRestarted) {
-  auto cluster = LaidOut::in_zones(3, 3);
-  cluster.add("/Table/106", {1, 2, 3});
-  cluster.known.absences = {{NodeId{2}, ReasonCode::draining}, {NodeId{3}, ReasonCode::draining}};
-  EXPECT_THAT(steps_of(cluster),
-              ElementsAre("Restart n2 once it has drained", "Keep n3 running for now"));
-  cluster.add("/Table/107", {2});
-  EXPECT_THAT(steps_of(cluster), ElementsAre("Keep n2 and n3 running for now"));
-}
-
-TEST(Proofs, OfTwoDrainedNodesTheOneThatIsToBeRestartedGetsTheYes) {
+TEST(Proofs, NoApprovalCountsOnADrainedNodeAndTheStepSaysWhatAPersonCanDo) {
   auto cluster = LaidOut::in_zones(3, 3);
   cluster.add("/Table/106", {1, 2, 3});
   cluster.known.absences = {{NodeId{2}, ReasonCode::draining}, {NodeId{3}, ReasonCode::draining}};
@@ -182,18 +172,14 @@ TEST(Proofs, OfTwoDrainedNodesTheOneThatIsToBeRestartedGetsTheYes) {
                              LaidOut::kNow)
         .value();
   };
-  EXPECT_EQ(stop(2).answer, YesNo::yes);
-  EXPECT_THAT(stop(2).note, HasSubstr("make sure that nobody stops n3"));
-  for (const int node : {1, 3}) {
-    EXPECT_EQ(stop(node).answer, YesNo::no);
-    EXPECT_THAT(stop(node).wait_for, HasSubstr("Restart n2"));
-  }
-  cluster.node(3).leases = 4;
-  cluster.known.absences.back().until = LaidOut::kNow + 1s;
-  EXPECT_EQ(stop(2).answer, YesNo::no) << "n3 may be shutting down";
   EXPECT_THAT(steps_of(cluster), ElementsAre("Keep n2 and n3 running for now"));
-  cluster.known.made_at += 2s;
-  EXPECT_EQ(stop(2).answer, YesNo::yes) << "a shutdown would have ended by now";
+  for (const int node : {1, 2, 3}) {
+    EXPECT_EQ(stop(node).answer, YesNo::no);
+    EXPECT_THAT(stop(node).wait_for,
+                HasSubstr("stop n3. If you know that nobody will, restart n2."));
+  }
+  cluster.add("/Table/107", {2});
+  EXPECT_THAT(stop(1).wait_for, testing::Not(HasSubstr("restart n2"))) << "it has the only replica";
 }
 
 TEST(Proofs, NoNodeIsRestartedWhileACertificateHasExpired) {

@@ -40,7 +40,8 @@ TEST(Remedy, ANodeThatTheRangesDoNotNeedIsNotWaitedFor) {
   auto cluster = with_range(5, {1, 2, 3});
   cluster.node(5).state = observe::NodeState::down;
   cluster.known.absences = {{NodeId{4}, ReasonCode::reserved}};
-  EXPECT_EQ(advice(cluster, {1, 2}), "Stop them one after another, and ask before each one");
+  EXPECT_THAT(advice(cluster, {1, 2}),
+              StartsWith("Stop them one after another, and ask before each"));
   cluster.node(3).state = observe::NodeState::down;
   EXPECT_THAT(advice(cluster, {1}), StartsWith("Ask again when n3 is up again. "));
   EXPECT_THAT(advice_of_plan(cluster), StartsWith("Ask again when n3 is up again. "));
@@ -53,6 +54,19 @@ TEST(Remedy, ANodeIsNotWaitedForIfItsReturnWouldNotBeEnough) {
   cluster.add("/Table/107", {1});
   EXPECT_TRUE(stop(cluster, {1}).waiting_is_useless);
   EXPECT_THAT(advice_of_plan(cluster), HasSubstr("Raise num_replicas"));
+}
+
+TEST(Remedy, NodesThatCanNeverStopTogetherAreNotWaitedFor) {
+  auto apart = with_range(5, {1, 2, 3});
+  for (const int other : {2, 4}) {
+    EXPECT_TRUE(stop(apart, {1, other}).waiting_is_useless);
+    EXPECT_THAT(stop(apart, {1, other}).wait_for, HasSubstr("they need 5 replicas"));
+  }
+  apart.known.underreplicated = 1;
+  EXPECT_FALSE(stop(apart, {1, 2}).waiting_is_useless) << "the range may be growing to five";
+  auto zone = LaidOut::in_zones(6, 3);
+  zone.add("/Table/106", {1, 4, 2});
+  EXPECT_FALSE(stop(zone, {1, 4}).waiting_is_useless) << "rebalancing takes a replica out";
 }
 
 TEST(Remedy, ARefusalHasOneStep) {
@@ -156,7 +170,8 @@ TEST(Remedy, WhatOnlyTheUserCanChangeIsNotWaitedFor) {
   auto refused = with_range(3, {1, 2, 3});
   refused.known.placement_on = false;
   refused.known.looks.ranges_refused = true;
-  EXPECT_THAT(stop(refused, {1}).wait_for, StartsWith("`faultline doctor`"));
+  EXPECT_THAT(stop(refused, {1}).wait_for, StartsWith("`faultline doctor` prints the GRANT"));
+  EXPECT_TRUE(stop(refused, {1}).waiting_is_useless);
   auto locked_out = with_range(3, {1, 2, 3});
   auto& looks = locked_out.known.looks;
   looks.has_chaosd = looks.chaosd_answers = true;

@@ -119,12 +119,14 @@ TEST(ReplicaMoves, AZoneMayStopOnlyWhileTheAllocatorKeepsTheVotersSpread) {
               HasSubstr("replaced"));
 }
 
-TEST(ReplicaMoves, RegionsKeepThreeVotersApartButNotFive) {
+TEST(ReplicaMoves, RegionsKeepFiveVotersSpreadUnlessTwoShareAZone) {
   std::vector<std::string> localities(9);
   for (std::size_t i = 0; i < localities.size(); ++i)
     localities[i] = "region=r" + std::to_string(i % 3) + ",zone=z" + std::to_string(i / 6);
   LaidOut cluster{localities};
   cluster.add("/Table/106", {7, 8, 9});
+  EXPECT_EQ(stop(cluster, {1, 4, 7}).answer, yes);
+  cluster.add("/Table/107", {1, 7, 2, 8, 3});
   EXPECT_EQ(stop(cluster, {1, 4, 7}).answer, yes);
   cluster.add("/Min", {1, 7, 2, 5, 3});
   EXPECT_EQ(stop(cluster, {1, 4, 7}).answer, cannot_tell);

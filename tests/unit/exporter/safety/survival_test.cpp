@@ -103,6 +103,26 @@ TEST(Survival, FaultlinesOwnTablesAreNoLossUnlessTheyShareARangeWithTheUsers) {
   EXPECT_FALSE(only_own("bank.accounts"));
 }
 
+TEST(Survival, AMissedGoalSaysWhatWouldMeetItAndWhetherToWait) {
+  const auto expect = [](LaidOut& cluster, const api::SurvivalRequest& goal, const char* advice,
+                         bool is_useless) {
+    const auto found = survival_in(cluster, goal);
+    EXPECT_EQ(found.answer, YesNo::no);
+    EXPECT_THAT(found.wait_for, HasSubstr(advice));
+    EXPECT_EQ(found.waiting_is_useless, is_useless) << found.wait_for;
+  };
+  auto cluster = LaidOut::in_zones(6, 3);
+  cluster.add("/Min", {1, 4, 2});
+  expect(cluster, {SurvivalLevel::region, {}}, "a third region", true);
+  expect(cluster, {SurvivalLevel::zone, {}}, "rebalanced", false);
+  expect(cluster, {{}, {}, 3}, "Add 1 node, and give each range 7 replicas", true);
+  expect(cluster, {{}, {}, 2}, "num_replicas = 5", true);
+  cluster.known.underreplicated = 1;
+  expect(cluster, {{}, {}, 2}, "to be added", false);
+  cluster.node(2).state = NodeState::down;
+  expect(cluster, {SurvivalLevel::node, {}}, "Start n2", false);
+}
+
 TEST(Survival, ARangeThatAllDatabasesNeedIsListedOnce) {
   auto cluster = three_regions();
   cluster.node(3).state = NodeState::down;

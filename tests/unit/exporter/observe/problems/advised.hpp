@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "exporter/reservations/reservation_table.hpp"
 #include "exporter/safety/proofs.hpp"
 #include "judge/advice/steps.hpp"
 #include "judge/judge.hpp"
@@ -24,7 +25,8 @@ struct Advised : LoadedCluster {
       read();
       state = snapshot();
       if (!reserved.empty()) state.reservations.emplace_back().nodes = reserved;
-      state.problems = questions::problems_with_proofs(toy.basis, state.reservations);
+      state.problems = questions::problems_with_proofs(
+          questions::with_reservations(toy.basis, state.reservations));
       judge.see(state);
     }
     std::vector<std::string> titles;
