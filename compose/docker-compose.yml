@@ -13,8 +13,8 @@ x-node: &node
   restart: "no"
   stop_grace_period: 60s  # Enough time to drain.
   networks: [cluster]
-  labels:
-    io.faultline.target: "true"  # chaosd only injects faults into containers with this label.
+  # chaosd only breaks containers with this label. It is not the default one, which users put on their own nodes.
+  labels: ["io.faultline.${FAULTLINE_NAME_PREFIX:-}compose-target=true"]
   security_opt: ["no-new-privileges:true"]
   mem_limit: 2g  # CockroachDB derives its limits for SQL and for Go from it.
   pids_limit: 1024
@@ -265,6 +265,7 @@ services:
       FAULTLINE_WEB_ALLOW_ORIGIN: "http://localhost:${FAULTLINE_PORT:-8088},http://127.0.0.1:${FAULTLINE_PORT:-8088},${FAULTLINE_ORIGIN:-http://localhost:8088}"
       FAULTLINE_RUNTIME: docker
       FAULTLINE_DOCKER_HOST: unix:///var/run/docker.sock
+      FAULTLINE_DOCKER_LABEL: &label io.faultline.${FAULTLINE_NAME_PREFIX:-}compose-target
       FAULTLINE_DOCKER_HELPER_IMAGE: "${FAULTLINE_NETHOLD_IMAGE:-faultline-nethold:0.9.0}"
       FAULTLINE_EXPORTER_ADDRESS: "exporter:8095"
       FAULTLINE_STATE_DIR: /var/lib/faultline
@@ -286,6 +287,7 @@ services:
     security_opt: ["no-new-privileges:true", "label=disable"]
     stop_grace_period: 45s
     network_mode: none
+    environment: {FAULTLINE_DOCKER_LABEL: *label}
     command: [--watchdog, --state-dir=/var/lib/faultline, "--docker.helper-image=${FAULTLINE_NETHOLD_IMAGE:-faultline-nethold:0.9.0}"]
     volumes: ["${DOCKER_SOCKET:-/var/run/docker.sock}:/var/run/docker.sock", "chaosd-state:/var/lib/faultline"]
     labels: {io.faultline.role: watchdog}
@@ -367,8 +369,7 @@ services:
     hostname: secure-1
     command: [start, --certs-dir=/certs, --store=/cockroach/cockroach-data, "--listen-addr=0.0.0.0:26257", "--http-addr=0.0.0.0:8080",
               "--advertise-addr=secure-1:26257", "--join=secure-1:26257,secure-2:26257,secure-3:26257"]
-    labels:
-      io.faultline.secure-target: "true"
+    labels: ["io.faultline.${FAULTLINE_NAME_PREFIX:-}secure-target=true"]
     volumes: ["secure-1-v25.4:/cockroach/cockroach-data", "secure-certs:/certs:ro"]
     healthcheck: {test: [CMD, bash, -c, "exec 3<>/dev/tcp/127.0.0.1/26257"], interval: 2s, timeout: 3s, retries: 30}
     depends_on:
@@ -448,7 +449,7 @@ services:
       <<: *chaosd-flags
       FAULTLINE_WEB_ALLOW_HOST: "secure-chaosd:8096,localhost:${FAULTLINE_SECURE_PORT:-8089},127.0.0.1:${FAULTLINE_SECURE_PORT:-8089}"
       FAULTLINE_WEB_ALLOW_ORIGIN: "http://localhost:${FAULTLINE_SECURE_PORT:-8089},http://127.0.0.1:${FAULTLINE_SECURE_PORT:-8089}"
-      FAULTLINE_DOCKER_LABEL: io.faultline.secure-target
+      FAULTLINE_DOCKER_LABEL: &secure-label io.faultline.${FAULTLINE_NAME_PREFIX:-}secure-target
       FAULTLINE_EXPORTER_ADDRESS: "secure-exporter:8095"
     volumes:
       - ${DOCKER_SOCKET:-/var/run/docker.sock}:/var/run/docker.sock
@@ -462,7 +463,7 @@ services:
   secure-watchdog:
     <<: *watchdog
     profiles: [secure]
-    environment: {FAULTLINE_DOCKER_LABEL: io.faultline.secure-target}
+    environment: {FAULTLINE_DOCKER_LABEL: *secure-label}
     volumes: ["${DOCKER_SOCKET:-/var/run/docker.sock}:/var/run/docker.sock", "secure-chaosd-state:/var/lib/faultline"]
 
   secure-page:

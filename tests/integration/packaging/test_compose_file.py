@@ -47,6 +47,17 @@ def test_exactly_the_services_with_the_engines_socket_have_no_selinux_label():
         assert ("label=disable" in service.get("security_opt", ())) == has_socket, name
 
 
+def test_each_chaosd_breaks_only_the_nodes_of_its_own_cluster():
+    for prefix in ("", "secure-"):
+        [label] = {
+            SERVICES[prefix + name]["environment"]["FAULTLINE_DOCKER_LABEL"]
+            for name in ("chaosd", "watchdog")
+        }
+        assert "${FAULTLINE_NAME_PREFIX" in label, "a second stack on the Engine has another label"
+        targets = {name for name, one in NODES.items() if f"{label}=true" in one["labels"]}
+        assert targets == {name for name in NODES if name.startswith(prefix or "crdb-")}
+
+
 def test_no_tag_is_built_twice():
     built = [one["image"] for one in SERVICES.values() if "build" in one]
     assert sorted(built) == sorted(set(built))
