@@ -101,3 +101,17 @@ test('a fault without an effect is left out, with a note', async () => {
     warnings: ['A fault that had no effect is left out: no client was connected.'],
   });
 });
+
+test('a saved scenario gives no consent, whatever the plan needs', async () => {
+  const risks = [{ kind: 'quorum_loss', needs_acceptance: true }];
+  const answers: Record<string, unknown> = {
+    'reports/r-1': { ...seen, closed_at_ms: 1 },
+    'experiment-plans': { steps: [{ plan: { risks } }] },
+  };
+  const fetcher = async (url: string) =>
+    json(200, answers[/v1\/([^?]*)/.exec(url)?.[1] ?? ''] ?? fault('kill', 1, 0, 20));
+  const { desk, controls } = deskWith(null, fetcher as typeof fetch);
+  const draft = await draftOf(desk, controls.api, ['r-1'], healthySnapshot());
+  expect(draft).toMatchObject({ isComplete: true });
+  expect(draft).not.toHaveProperty('scenario.accept');
+});

@@ -74,11 +74,11 @@ export async function draftOf(
 
   const plan = await api.planExperiment(order);
   const risks = plan.ok ? plan.value.steps.flatMap((step) => step.plan?.risks ?? []) : [];
-  const accept = new Set(risks.filter((one) => one.needs_acceptance).map((one) => one.kind));
-  accept.delete('unknown_impact');
-  if (reports.some(({ ranges }) => ranges.without_quorum_max)) accept.add('quorum_loss');
-  scenario.accept = [...accept];
-  order.expect = expectationsOf(reports, steps, accept.has('quorum_loss'));
+  const losesQuorum =
+    risks.some((one) => one.kind === 'quorum_loss') ||
+    reports.some(({ ranges }) => ranges.without_quorum_max);
+  // The file gets no `accept`, because it may be run on another cluster than the one consented for.
+  order.expect = expectationsOf(reports, steps, losesQuorum);
   scenario.summary += ' The cluster met these expectations, and the time limits include a margin.';
   if (!plan.ok) warnings.push(stop(`chaosd cannot plan it now: ${plan.sentence}`));
   return { scenario, isComplete: true, warnings };
