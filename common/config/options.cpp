@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <fstream>
 #include <limits>
+#include <ranges>
 #include <set>
 
 #include <CLI/CLI.hpp>
@@ -123,6 +124,25 @@ struct Options::Impl {
     });
   }
 
+  /// Returns whether the variable of `flag` has a secret for an address that a flag overrules. The
+  /// secret was given with the address in the variable beside it, and must go to no other.
+  [[nodiscard]] bool is_overruled_secret(const std::string& flag,
+                                         const Environment& environment) const {
+    if (!is_secret_file(flag)) return false;
+    const auto server = flag.substr(0, flag.find('.'));
+    const auto addresses = server == "cockroach" ? std::vector<std::string>{"cockroach.sql", "url"}
+                                                 : std::vector{server + ".address"};
+    std::string in_flags;
+    std::string in_variable;
+    for (const auto& address : addresses) {
+      const auto* option = app.get_option_no_throw("--" + address);
+      if (option == nullptr) continue;
+      for (const auto& text : option->results()) add_item(in_flags, ",", text);
+      if (in_variable.empty()) in_variable = environment(environment_name(address)).value_or("");
+    }
+    return !in_flags.empty() && !in_variable.empty() && in_flags != in_variable;
+  }
+
   std::string program;
   CLI::App app;
   CLI::Option* version = nullptr;
@@ -140,6 +160,15 @@ void Options::add(const std::string& flag, std::string& value, const std::string
   impl_->add_value(flag, help, value, [&value, check](const std::string& text) {
     auto wrong = check ? check(text) : std::string{};
     if (wrong.empty()) value = text;
+    return wrong;
+  });
+}
+
+void Options::add_choice(const std::string& flag, std::string& value, const std::string& help,
+                         std::vector<std::string> words) {
+  impl_->add_value(flag, help, value, [&value, check = is_one_of(std::move(words))](auto text) {
+    auto wrong = check(lower(text));
+    if (wrong.empty()) value = lower(text);
     return wrong;
   });
 }
@@ -230,9 +259,7 @@ Outcome Options::read(const std::vector<std::string>& arguments, const Environme
     return Outcome{2, impl_->program + ": " + sentence + "\n", sentence};
   };
   try {
-    // CLI11 takes the arguments last first.
-    std::vector<std::string> reversed{arguments.rbegin(), arguments.rend()};
-    impl_->app.parse(reversed);
+    impl_->app.parse(words_for_parser(arguments));
   } catch (const CLI::CallForHelp&) {
     return {0, impl_->app.help()};
   } catch (const CLI::ExtrasError&) {
@@ -255,7 +282,7 @@ Outcome Options::read(const std::vector<std::string>& arguments, const Environme
     if (texts.empty()) {
       const auto name = environment_name(entry.flag);
       const auto text = environment(name);
-      if (!text || text->empty()) continue;
+      if (!text || text->empty() || impl_->is_overruled_secret(entry.flag, environment)) continue;
       texts = {*text};
       given_by = name + " (for --" + entry.flag + ")";
     }
@@ -301,6 +328,21 @@ std::string Options::environment_name(std::string_view flag) {
   return name;
 }
 
+std::vector<std::string> words_for_parser(const std::vector<std::string>& arguments) {
+  std::vector<std::string> words;
+  for (const auto& word : arguments | std::views::reverse) {
+    const bool has_empty_value = word.starts_with("--") && word.find('=') == word.size() - 1;
+    if (has_empty_value) words.emplace_back();
+    words.push_back(word.substr(0, word.size() - (has_empty_value ? 1 : 0)));
+  }
+  return words;
+}
+
+bool is_secret_file(std::string_view flag) {
+  return flag.ends_with("password-file") || flag.ends_with("token-file") ||
+         flag.ends_with("headers-file");
+}
+
 Check is_endpoint(std::string example) {
   return [example = std::move(example)](const std::string& text) -> std::string {
     return net::parse_endpoint(text) ? "" : "use host:port, such as " + example;
@@ -342,6 +384,7 @@ Check is_http_path() {
 Check is_readable_file() {
   return [](const std::string& text) -> std::string {
     std::error_code ignored;
+    if (std::filesystem::is_fifo(text, ignored)) return "use a file, because a pipe is read once";
     const bool file = std::filesystem::is_regular_file(text, ignored);
     return file && std::ifstream{text}.good() ? "" : "use a file that exists and can be read";
   };

@@ -28,13 +28,20 @@ using Check = std::function<std::string(const std::string&)>;
 [[nodiscard]] Check is_one_of(std::vector<std::string> words);
 /// Begins with a slash.
 [[nodiscard]] Check is_http_path();
-/// A file that can be read now.
+/// A regular file that can be read now. A secret's file needs no check, and may be a pipe.
 [[nodiscard]] Check is_readable_file();
 /// A directory that exists.
 [[nodiscard]] Check is_directory();
 
 /// "30s", "1.5s", "1h30m", "250ms"; a number without a unit is an error.
 [[nodiscard]] Result<milliseconds> parse_duration(std::string_view text);
+
+/// Returns the arguments last first, as CLI11 takes them. "--flag=" becomes "--flag" and "",
+/// because CLI11 would take the next argument for its value.
+[[nodiscard]] std::vector<std::string> words_for_parser(const std::vector<std::string>& arguments);
+
+/// Returns whether the flag names a file whose content is sent to a server as a secret.
+[[nodiscard]] bool is_secret_file(std::string_view flag);
 
 /// What main does after reading its flags.
 struct Outcome {
@@ -61,6 +68,9 @@ class Options {
   // Names are without dashes, as "web.listen-address". An empty value is checked
   // only if it was given.
   void add(const std::string& flag, std::string& value, const std::string& help, Check check = {});
+  /// One of `words`, in any letter case.
+  void add_choice(const std::string& flag, std::string& value, const std::string& help,
+                  std::vector<std::string> words);
   /// host:port of an HTTP service, which may be given as http://host:port/.
   void add_address(const std::string& flag, std::string& value, const std::string& help,
                    const std::string& example);

@@ -119,15 +119,13 @@ void take_login(ClusterConfig& config, sql::ConnectionUrl url, const Wins& wins)
 /// specific setting, such as --cockroach.user, wins over the URL. A URL that loses to another
 /// address is ignored as a whole, so that its password goes to no other host.
 Status apply_url(ClusterConfig& config, const config::Options& options) {
-  const bool is_url_flag = options.given_as_flag("url");
-  if (is_url_flag && options.given_as_flag("cockroach.sql")) {
+  if (options.given_as_flag("url") && options.given_as_flag("cockroach.sql")) {
     return Error{ErrorCode::invalid,
                  "--url and --cockroach.sql both name the cluster; use one of them", "--url"};
   }
-  const bool by_url = is_url_flag || (options.given("url") && !options.given("cockroach.sql"));
-  const std::string flag = by_url ? "url" : "cockroach.sql";
+  const std::string flag = address_flag(options);
   const bool is_flag = options.given_as_flag(flag);
-  const auto texts = by_url ? std::vector{config.given.url} : config.sql;
+  const auto texts = flag == "url" ? std::vector{config.given.url} : config.sql;
   auto url = join_urls(texts, config.given.folder);
   if (!url) {
     const auto given_by = is_flag ? "--" + flag : config::Options::environment_name(flag);
@@ -208,7 +206,7 @@ void add_cluster_flags(config::Options& options, ClusterConfig& to) {
                    is_endpoint("127.0.0.1:8080"));
   options.add("cockroach.user", to.login.user, "SQL user", user_complaint);
   options.add("cockroach.password-file", to.given.password_file,
-              "File with the SQL user's password", is_readable_file());
+              "File with the SQL user's password");
   options.add("cockroach.certs-dir", to.login.certs_dir,
               "Directory with ca.crt and the client's certificate (client.USER.crt or tls.crt); "
               "turns TLS on",
@@ -221,8 +219,7 @@ void add_cluster_flags(config::Options& options, ClusterConfig& to) {
                    sql::check_session_setting);
   options.add_address("chaosd.address", to.chaosd_address,
                       "Where chaosd listens; empty: monitor only", "127.0.0.1:8096");
-  options.add("chaosd.token-file", to.given.token_file, "File with the bearer token for chaosd",
-              is_readable_file());
+  options.add("chaosd.token-file", to.given.token_file, "File with the bearer token for chaosd");
   to.given.prometheus.add_to(options,
                              "URL of the Prometheus whose alerts are compared with outages");
   to.given.prometheus.add_header_flags_to(options);
@@ -285,6 +282,12 @@ const std::vector<ClusterFlag>& cluster_flags() {
                                                {"prometheus.headers-file", true},
                                                {"prometheus.evaluation-delay"}};
   return kFlags;
+}
+
+const char* address_flag(const config::Options& options) {
+  const bool by_url =
+      options.given_as_flag("url") || (options.given("url") && !options.given("cockroach.sql"));
+  return by_url ? "url" : "cockroach.sql";
 }
 
 Status complete(ClusterConfig& config, const config::Options& options) {

@@ -55,6 +55,9 @@ struct ClusterFlag {
 };
 [[nodiscard]] const std::vector<ClusterFlag>& cluster_flags();
 
+/// Returns the flag whose addresses count, after `options` were read: "url" or "cockroach.sql".
+[[nodiscard]] const char* address_flag(const config::Options& options);
+
 /// After `options` were read: applies the URL, reads the secrets, and checks what one flag alone
 /// cannot tell. Fails with `invalid`.
 [[nodiscard]] Status complete(ClusterConfig& config, const config::Options& options);

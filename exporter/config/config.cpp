@@ -50,8 +50,7 @@ void add_web_flags(config::Options& options, Config& to) {
               is_readable_file());
   options.add("web.token-file", to.token_file,
               "File with lines \"operator TOKEN\", for changes such as reserving a node; without "
-              "it, only the exporter's own user and root can make them, on loopback",
-              is_readable_file());
+              "it, only the exporter's own user and root can make them, on loopback");
   options.add_switch("web.allow-owner", to.web.allows_owner, kAllowOwnerHelp);
   options.add_switch("web.enable-lifecycle", to.web.enable_lifecycle,
                      "Enable POST /-/reload; SIGHUP always reloads");
@@ -96,9 +95,10 @@ void add_kubernetes_flags(config::Options& options, Config& to) {
 
 void add_gate_flags(config::Options& options, GateOptions& to) {
   using namespace config;
-  options.add("gate.mode", to.mode,
-              "Block evictions and rollouts until the node is safe to stop: off, warn or enforce",
-              is_one_of({"off", "warn", "enforce"}));
+  options.add_choice(
+      "gate.mode", to.mode,
+      "Block evictions and rollouts until the node is safe to stop: off, warn or enforce",
+      {"off", "warn", "enforce"});
   options.add("gate.listen-address", to.listen_address, "Where the gate listens", listen_complaint);
   options.add("gate.cert-file", to.cert_file, "The gate's certificate", is_readable_file());
   options.add("gate.key-file", to.key_file, "The key of the gate's certificate",
@@ -106,7 +106,7 @@ void add_gate_flags(config::Options& options, GateOptions& to) {
   options.add("gate.client-ca-file", to.client_ca_file,
               "Accept only callers with a certificate from this CA", is_readable_file());
   options.add("gate.token-file", to.token_file,
-              "File with a token; only reviews at /review/TOKEN reserve nodes", is_readable_file());
+              "File with a token; only reviews at /review/TOKEN reserve nodes");
   options.add("gate.namespace", to.space,
               "Namespace of the nodes; default: that of the service account or the kubeconfig",
               object_name_complaint);
@@ -189,9 +189,9 @@ std::optional<int> parse_config(int argc, const char* const* argv, Config& to) {
               "$XDG_STATE_HOME or ~/.local/state, as for `faultline`");
   add_kubernetes_flags(options, to);
   add_gate_flags(options, to.gate);
-  options.add("log.level", to.log.level, "Log only messages of this severity or higher",
-              is_one_of({"debug", "info", "warn", "error"}));
-  options.add("log.format", to.log.format, "Format of the log", is_one_of({"logfmt", "json"}));
+  options.add_choice("log.level", to.log.level, "Log only messages of this severity or higher",
+                     {"debug", "info", "warn", "error"});
+  options.add_choice("log.format", to.log.format, "Format of the log", {"logfmt", "json"});
   if (const auto code = options.parse(argc, argv)) return *code;
   if (to.web.listen_addresses.empty())
     return complain({ErrorCode::invalid, "--web.listen-address is empty; " + listen_complaint("")});

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/base/result.hpp"
+#include "common/base/text.hpp"
 #include "common/base/url.hpp"
 #include "common/cluster/names.hpp"
 
@@ -27,7 +28,7 @@ class Query {
   template <class Enum>
   [[nodiscard]] std::optional<Enum> choice(const std::string& name) {
     const auto text = one(name);
-    const auto chosen = text ? parse_enum<Enum>(*text) : std::nullopt;
+    const auto chosen = text ? parse_enum<Enum>(lower(*text)) : std::nullopt;
     if (text && !chosen) fail(name, "is \"" + *text + "\"; use " + names_in_words<Enum>());
     return chosen;
   }

@@ -42,6 +42,18 @@ struct OptionsTest : testing::Test {
   Options options{"faultline-test", "Tests."};
 };
 
+TEST_F(OptionsTest, ASecretInAVariableDoesNotFollowAFlagToAnotherAddress) {
+  std::string address;
+  std::string token_file;
+  options.add("prometheus.address", address, "Where");
+  options.add("prometheus.token-file", token_file, "Its token");
+  environment = {{"FAULTLINE_PROMETHEUS_ADDRESS", "a:1"}, {"FAULTLINE_PROMETHEUS_TOKEN_FILE", "t"}};
+  EXPECT_EQ(read({"--prometheus.address=b:1"}).exit_code, std::nullopt);
+  EXPECT_EQ(token_file, "");
+  EXPECT_EQ(read({"--prometheus.address=a:1"}).exit_code, std::nullopt);
+  EXPECT_EQ(token_file, "t");
+}
+
 TEST_F(OptionsTest, NothingGivenKeepsTheDefaults) {
   EXPECT_EQ(read({}).exit_code, std::nullopt);
   EXPECT_EQ(listen, "127.0.0.1:8095");
