@@ -37,8 +37,7 @@ void add_access_flags(check::Options& options, ChaosdConfig& config, RawFlags& r
               "Address to listen on; other than loopback only with --web.token-file",
               check::is_endpoint("127.0.0.1:8096"));
   options.add("web.token-file", raw.token_file,
-              "File with lines \"viewer|operator|admin TOKEN\"; read again when it changes",
-              check::is_readable_file());
+              "File with lines \"viewer|operator|admin TOKEN\"; read again when it changes");
   options.add_switch("web.allow-owner", config.access.allows_owner, kAllowOwnerHelp);
   options.add_list("web.allow-origin", config.access.origins,
                    "Origin of a web UI that may call chaosd, for example http://localhost:5173",
@@ -49,8 +48,8 @@ void add_access_flags(check::Options& options, ChaosdConfig& config, RawFlags& r
 }
 
 void add_runtime_flags(check::Options& options, ChaosdConfig& config, RawFlags& raw) {
-  options.add("runtime", raw.runtime, "What runs the nodes: docker, process or kubernetes",
-              check::is_one_of({"docker", "process", "kubernetes"}));
+  options.add_choice("runtime", raw.runtime, "What runs the nodes: docker, process or kubernetes",
+                     {"docker", "process", "kubernetes"});
   options.add_list("docker.host", config.docker.hosts,
                    "Address of a Docker Engine, unix:///path or tcp://host:port; with NAME= before "
                    "it its targets are called container@NAME");
@@ -93,14 +92,17 @@ void add_fault_flags(check::Options& options, RawFlags& raw) {
                        24h);
   options.add_duration("fault.default-duration", raw.default_duration,
                        "Duration of /api/chaos/node/stop without duration_s", 1s, 24h);
-  raw.exporter.add_to(options, "host:port or URL of faultline-exporter, for node ids and plans");
+  raw.exporter.add_to(options,
+                      "host:port or URL of faultline-exporter, for node ids and plans; default: "
+                      "127.0.0.1:8095 if that watches the targets");
   raw.prometheus.add_to(options,
                         "URL of Prometheus, for abort conditions of experiments in PromQL");
   raw.prometheus.add_header_flags_to(options);
-  options.add("guard", raw.guard,
-              "For faults that would lose quorum or have an unknown impact: off, warn or enforce "
-              "(refused until the plan is accepted)",
-              check::is_one_of({"off", "warn", "enforce"}));
+  options.add_choice(
+      "guard", raw.guard,
+      "For faults that would lose quorum or have an unknown impact: off, warn or enforce "
+      "(refused until the plan is accepted)",
+      {"off", "warn", "enforce"});
   options.add_switch("read-only", raw.read_only,
                      "Refuse all changes; faults of an earlier run are still reverted");
   options.add_switch("heal-only", raw.heal_only,
@@ -148,6 +150,15 @@ std::string read_closed_list(ChaosdConfig& config, const RawFlags& raw,
   return "";
 }
 
+/// Reads the addresses and logins of the exporter and Prometheus. Returns what is wrong.
+std::string read_services(ChaosdConfig& config, const RawFlags& raw,
+                          const check::Options& options) {
+  config.is_exporter_guessed = !options.given("exporter.address");
+  if (config.is_exporter_guessed) config.exporter = net::HttpService{"127.0.0.1:8095"};
+  const auto wrong = raw.exporter.read_into(config.exporter);
+  return wrong.empty() ? raw.prometheus.read_into(config.prometheus) : wrong;
+}
+
 /// Reads the token file, which is required where other machines can connect. Returns what is wrong.
 std::string read_access(ChaosdConfig& config, const std::string& token_file) {
   const auto listen = net::parse_endpoint(config.listen_address);
@@ -181,16 +192,15 @@ std::variant<ChaosdConfig, int> read_config(int argc, const char* const* argv) {
   add_access_flags(options, config, raw);
   add_runtime_flags(options, config, raw);
   add_fault_flags(options, raw);
-  options.add("log.level", config.log.level, "debug, info, warn or error",
-              check::is_one_of({"debug", "info", "warn", "error"}));
-  options.add("log.format", config.log.format, "logfmt or json",
-              check::is_one_of({"logfmt", "json"}));
+  options.add_choice("log.level", config.log.level, "debug, info, warn or error",
+                     {"debug", "info", "warn", "error"});
+  options.add_choice("log.format", config.log.format, "logfmt or json", {"logfmt", "json"});
   if (const auto code = options.parse(argc, argv)) return *code;
 
-  std::string wrong = raw.exporter.read_into(config.exporter);
-  if (wrong.empty()) wrong = raw.prometheus.read_into(config.prometheus);
-  if (wrong.empty()) wrong = convert(config, raw);
+  std::string wrong = convert(config, raw);
   if (wrong.empty()) wrong = read_closed_list(config, raw, options);
+  // The watchdog needs no secret, and would find a pipe empty after chaosd has read it.
+  if (wrong.empty() && !config.is_watchdog) wrong = read_services(config, raw, options);
   if (wrong.empty() && !config.is_watchdog) wrong = read_access(config, raw.token_file);
   if (wrong.empty()) return config;
   std::fprintf(stderr, "faultline-chaosd: %s\n", printable(without_secrets(wrong)).c_str());

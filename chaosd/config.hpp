@@ -30,10 +30,11 @@ struct ChaosdConfig {
   std::string process_file;
   KubernetesOptions kubernetes;
   std::string state_dir = "faultline-chaosd-state";
-  bool is_watchdog = false;  ///< Serves nothing, so `access` is not complete.
+  bool is_watchdog = false;  ///< Serves nothing, so it has neither tokens nor an exporter.
   ServiceLimits limits;
   GuardMode guard = GuardMode::enforce;
   std::optional<net::HttpService> exporter;    ///< Empty: node ids stay unknown.
+  bool is_exporter_guessed = false;            ///< It may watch another cluster.
   std::optional<net::HttpService> prometheus;  ///< Empty: no PromQL in abort conditions.
   LogOptions log;
 };

@@ -144,7 +144,8 @@ int serve(const ChaosdConfig& config, const std::vector<std::string>& arguments,
   TargetBoard board{config.runtime, feed, made->hosts()};
   auto watches = make_watches(*made, board, ledger, clock);
   net::HttpClient client{book};
-  HttpExporter exporter_client{config.exporter.value_or(net::HttpService{}), book, clock};
+  HttpExporter exporter_client{config.exporter.value_or(net::HttpService{}), book, clock,
+                               config.is_exporter_guessed ? &board : nullptr};
   Exporter* const exporter = config.exporter ? &exporter_client : nullptr;
   PrometheusQueries prometheus{config.prometheus.value_or(net::HttpService{}), client, clock};
   Lever lever{config.state_dir, clock};

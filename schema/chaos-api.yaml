@@ -1092,6 +1092,7 @@ components:
           description: Only for stop and restart. The time from SIGTERM to SIGKILL, less than duration_s. The default is 30 or half of duration_s, whichever is less.
         peers:
           type: [array, "null"]
+          minItems: 1
           items: {type: [string, integer]}
           description: |
             Names of targets, or node ids. net.partition requires them, except with `select`, where the default is all targets that
@@ -1673,6 +1674,7 @@ components:
         guard: {type: string, enum: ["off", warn, enforce]}
         disk_problem: {type: string, description: "Why the last line could not be written to the journal, so that faults are refused. Left out if it could."}
         has_exporter: {type: boolean, description: "Without one, chaosd knows no node id and no impact."}
+        cluster_id: {type: string, description: The cluster whose nodes the targets are. Left out while no target has a node id.}
         lever_engaged: {type: boolean, description: New faults are refused.}
         role: {type: string, enum: [viewer, operator, admin], description: The caller's role.}
         runtime: {type: string, enum: [docker, process, kubernetes]}

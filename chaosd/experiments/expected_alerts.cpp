@@ -74,7 +74,7 @@ Status check_expected_alerts(const Expectations& expect, Exporter* exporter) {
     const auto refusal = [&](ErrorCode code, const std::string& why) {
       return Error{code, "alerts cannot be checked: " + why, field_of(i)};
     };
-    if (exporter == nullptr)
+    if (!is_present(exporter))
       return refusal(ErrorCode::unsupported, "start chaosd with --exporter.address");
     const auto view = exporter->alerts(one.selected());
     if (!view && view.error().code == ErrorCode::unsupported) {

@@ -519,9 +519,10 @@ std::vector<Result<QueryAnswer>> ExperimentRunner::ask_prometheus(
 
 const Result<ClusterState>& ExperimentRunner::cluster() {
   if (!state_) {
-    state_ = sources_.exporter != nullptr
-                 ? sources_.exporter->state()
-                 : Error{ErrorCode::unavailable, "no exporter is configured (--exporter.address)"};
+    state_ =
+        is_present(sources_.exporter)
+            ? sources_.exporter->state()
+            : Error{ErrorCode::unavailable, "no exporter watches the targets (--exporter.address)"};
   }
   return *state_;
 }

@@ -65,7 +65,7 @@ Status ExperimentService::check_conditions(const ExperimentSpec& spec) const {
     if (const auto* const query = std::get_if<QueryCondition>(&spec.abort[i].of)) {
       queries.push_back(query->query);
       fields.push_back(at + "/promql");
-    } else if (sources_.exporter == nullptr) {
+    } else if (!is_present(sources_.exporter)) {
       const bool is_verdict = std::holds_alternative<VerdictCondition>(spec.abort[i].of);
       const std::string name = is_verdict ? "verdict" : "ranges_unavailable";
       return Error{ErrorCode::invalid,
@@ -92,7 +92,7 @@ Status ExperimentService::check_conditions(const ExperimentSpec& spec) const {
 /// scheduled run is checked when it begins.
 Status ExperimentService::check_cluster(const ExperimentSpec& spec) const {
   if (!spec.steady_state && unmet_need(spec.expect, Measured{}) == nullptr) return kDone;
-  if (sources_.exporter == nullptr) {
+  if (!is_present(sources_.exporter)) {
     if (!spec.steady_state) return kDone;  // An exporter may watch chaosd all the same.
     return Error{ErrorCode::invalid,
                  "steady_state needs an exporter; start chaosd with --exporter.address",
@@ -143,7 +143,7 @@ Status ExperimentService::check_times(const std::optional<Schedule>& schedule,
 
 Result<ForEachTargets> ExperimentService::turns_now(const ExperimentSpec& spec) const {
   if (!needs_cluster(spec.steps)) return ForEachTargets{};
-  if (sources_.exporter != nullptr) return turns_of(spec.steps, sources_.exporter->state());
+  if (is_present(sources_.exporter)) return turns_of(spec.steps, sources_.exporter->state());
   return turns_of(spec.steps,
                   Error{ErrorCode::unsupported, "start chaosd with --exporter.address"});
 }

@@ -149,7 +149,7 @@ Status check_rebuilding(const Expectations& expect, const std::vector<Experiment
     return Error{ErrorCode::invalid, "rebuilt_within_s " + std::string{kNeedsNodeDown},
                  kExpectationField};
   }
-  if (exporter == nullptr) {
+  if (!is_present(exporter)) {
     return Error{ErrorCode::unsupported,
                  "only an exporter can tell whether re-replication is possible; start chaosd with "
                  "--exporter.address",

@@ -17,6 +17,7 @@ Reply get_capabilities(const Call& call) {
   auto document = call.parts.service.capabilities();
   document.guard = call.parts.guard.mode();
   document.has_exporter = call.parts.guard.has_exporter();
+  document.cluster_id = call.parts.guard.cluster_id();
   document.lever_engaged = call.parts.service.lever().engaged;
   document.disk_problem = call.parts.service.ledger_stats().journal_problem;
   document.role = to_string(call.role);

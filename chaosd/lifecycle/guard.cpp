@@ -81,19 +81,12 @@ PlanInput Guard::input_of(const std::vector<Draft>& drafts,
   input.mode = mode_;
   input.nodes_known = board_.nodes_known();
   input.non_members = board_.non_members();
-  std::set<std::string> broken;
-  for (const auto& target : board_.targets()) {
-    if (target.state != ContainerState::running) broken.insert(target.name);
-  }
   for (const auto& fault : ledger_.faults(true)) {
-    if (fault.id == itself || spares_node(fault.kind)) continue;
-    broken.insert(fault.target);
-    if (!fault.node_id) continue;
+    if (fault.id == itself || spares_node(fault.kind) || !fault.node_id) continue;
     input.broken_already.insert(*fault.node_id);
     if (row_of(fault.kind).effect == NodeEffect::stops)
       input.stopped_already.insert(*fault.node_id);
   }
-  if (exporter_ == nullptr) input.broken_without_exporter = std::move(broken);
   if (const auto begin = service_.may_begin(); !begin) input.refusal = begin.error().message;
   for (const auto& draft : drafts) {
     const auto& view = draft.record.view;
@@ -113,7 +106,8 @@ Guard::Evidence Guard::evidence_for(const PlanInput& input, Forecast forecast) c
   };
   if (forecast == Forecast::none || spares_nodes(input))
     return unknown("no forecast was asked for");
-  if (exporter_ == nullptr) return unknown("no exporter is configured (--exporter.address)");
+  if (!is_present(exporter_))
+    return unknown("no exporter watches the targets (--exporter.address)");
   if (nodes_of(input).empty()) return unknown(board_.nodes_failure());
   if (forecast == Forecast::for_later) return {later_impact(question_of(input))};
   return checked_evidence(question_of(input), forecast);
@@ -126,7 +120,7 @@ Plan Guard::plan_of(const std::vector<Draft>& drafts, const std::optional<FaultI
   if (evidence.impact && evidence.impact->quorum_lost > 0)
     input.quorum_lost_min = certain_quorum_loss(*exporter_, input);
   // Reservations are read last, because a node may be reserved while the evidence is awaited.
-  if (exporter_ != nullptr && forecast != Forecast::none) {
+  if (is_present(exporter_) && forecast != Forecast::none) {
     auto reservations = exporter_->reservations();
     if (reservations) input.reservations = std::move(reservations).value();
     std::erase_if(input.reservations, [&](const auto& one) { return one.holder == reserved_by; });
@@ -166,8 +160,8 @@ Guard::Evidence Guard::checked_evidence(ImpactQuestion question, Forecast foreca
 Status Guard::confirm_back(const FaultView& fault, std::optional<WallTime> since,
                            bool connected) const {
   if (service_.closed()) return Error{ErrorCode::unsupported, "chaosd was ending, or had ended"};
-  if (exporter_ == nullptr) {
-    return Error{ErrorCode::unsupported, "no exporter is configured (--exporter.address)"};
+  if (!is_present(exporter_)) {
+    return Error{ErrorCode::unsupported, "no exporter watches the targets (--exporter.address)"};
   }
   if (!fault.node_id) return Error{ErrorCode::unsupported, "its node id is not known"};
   const auto state = exporter_->state();
@@ -230,12 +224,12 @@ Result<std::vector<Draft>> Guard::drafts_of(const InjectOrder& order) const {
 Result<InjectOrder> Guard::with_roles(InjectOrder order) const {
   for (std::size_t i = 0; i < order.faults.size(); ++i) {
     auto& select = order.faults[i].select;
-    if (select && select->role == NodeRole::quorum && exporter_ != nullptr)
+    if (select && select->role == NodeRole::quorum && is_present(exporter_))
       select->costs_quorum = [this](const auto& nodes) { return costs_quorum(*exporter_, nodes); };
     if (!select || select->role != NodeRole::leaseholder || select->table.empty()) continue;
     const std::string field =
         (order.as_list ? "/faults/" + std::to_string(i) : std::string{}) + "/select/table";
-    if (exporter_ == nullptr) {
+    if (!is_present(exporter_)) {
       return Error{ErrorCode::unsupported,
                    "role leaseholder needs an exporter; start chaosd with --exporter.address",
                    field};

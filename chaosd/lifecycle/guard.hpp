@@ -38,7 +38,8 @@ class Guard {
         clock_(clock) {}
 
   [[nodiscard]] GuardMode mode() const { return mode_; }
-  [[nodiscard]] bool has_exporter() const { return exporter_ != nullptr; }
+  [[nodiscard]] bool has_exporter() const { return is_present(exporter_); }
+  [[nodiscard]] std::optional<std::string> cluster_id() const { return board_.cluster_id(); }
   /// How many injections were answered with a plan to accept.
   [[nodiscard]] std::int64_t asked_to_accept() const { return asked_to_accept_; }
 

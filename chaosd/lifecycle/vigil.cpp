@@ -71,6 +71,7 @@ std::int64_t forecast_of(const std::vector<FaultRecord>& records) {
 }  // namespace
 
 void Vigil::step() {
+  if (!exporter_.is_found()) return;
   const auto since = clock_.now().wall - kComingBack;
   const auto records = ledger_.records_since(since);
   if (std::ranges::none_of(records, needs_a_look)) {

@@ -79,6 +79,11 @@ Error unusable(const std::string& why) {
   return {ErrorCode::upstream, "the exporter's response cannot be used: " + why};
 }
 
+Error not_ours(const std::string& why) {
+  return {ErrorCode::unavailable,
+          "the exporter on this machine cannot be used (" + why + "); set --exporter.address"};
+}
+
 Error was_silent() { return {ErrorCode::timeout, "the exporter did not respond a moment ago"}; }
 
 milliseconds time_left_until(Deadline deadline) {
@@ -93,6 +98,7 @@ Result<ClusterState> state_of(const client::Received<ClusterSnapshot>& snapshot)
                                           required.error().message};
   }
   ClusterState state;
+  state.cluster_id = snapshot.cluster.cluster_id;
   state.verdict = snapshot.verdict.state;
   state.sentence = snapshot.verdict.sentence;
   state.can_lose_nodes = snapshot.verdict.can_lose_nodes;
@@ -189,7 +195,12 @@ Error HttpExporter::failure_of(client::ExporterClient& exporter, std::string_vie
 Result<ClusterState> HttpExporter::state() {
   client::ExporterClient exporter{service_, book_};
   const auto snapshot = exporter.state(kStateLimit);
-  return snapshot ? state_of(*snapshot) : failure_of(exporter, client::kStateRoute);
+  auto state = snapshot ? state_of(*snapshot) : failure_of(exporter, client::kStateRoute);
+  if (targets_ == nullptr) return state;
+  // An exporter without nodes has only just started. One that is away may only be restarting.
+  if (state) is_found_ = state->nodes.empty() || targets_->has_any_of(state->nodes);
+  if (is_found_) return state;
+  return not_ours(state ? "it watches other nodes" : state.error().message);
 }
 
 Result<FaultFigures> HttpExporter::figures(const FaultId& fault) {
@@ -213,7 +224,12 @@ Result<Impact> HttpExporter::ask(const ImpactQuestion& question, milliseconds wa
   // Our faults are among the nodes, and a scenario's next step gets a plan of its own.
   const auto impact = exporter.ask(
       request, {.wait = wait, .limit = time_left_until(deadline), .ignores_chaosd = true});
-  return impact ? usable_impact(*impact) : failure_of(exporter, request.kPath);
+  if (!impact) return failure_of(exporter, request.kPath);
+  // Another exporter may have taken the port since the nodes were read.
+  if (targets_ != nullptr &&
+      impact->origin.value_or(AnswerOrigin{}).cluster_id != targets_->cluster_id())
+    return not_ours("it watches another cluster");
+  return usable_impact(*impact);
 }
 
 Result<Impact> HttpExporter::impact(const ImpactQuestion& question, bool patient) {
@@ -284,7 +300,8 @@ void keep_nodes_known(const std::stop_token& stop, Exporter& exporter, TargetBoa
   while (!stop.stop_requested()) {
     const auto state = exporter.state();
     const std::string failed_before = board.nodes_failure();
-    board.put_nodes(state ? Result{state->nodes} : state.error(), clock.now().wall);
+    board.put_nodes(state ? Result{state->nodes} : state.error(), clock.now().wall,
+                    state ? state->cluster_id : std::nullopt);
     if (!state && state.error().message != failed_before) {
       log->warn("cannot read the nodes from the exporter error={}", state.error().message);
     }

@@ -41,6 +41,7 @@ struct ClusterState {
   std::string not_healed = {};      ///< What is missing for that.
   std::set<NodeId> rebuilt = {};    ///< Dead nodes whose replicas are all rebuilt on other nodes.
   std::vector<AlertProgress> alert_progress = {};
+  std::optional<std::string> cluster_id = {};
 };
 
 /// "What would happen if these nodes failed, or were cut off from those?"
@@ -76,6 +77,8 @@ struct FaultFigures {
 class Exporter {
  public:
   virtual ~Exporter() = default;
+  /// Returns false while an exporter that nobody has named is missing, or watches another cluster.
+  [[nodiscard]] virtual bool is_found() const { return true; }
   [[nodiscard]] virtual Result<ClusterState> state() = 0;
   /// `patient`: the answer is needed and not just the counts, so evidence is worth seconds.
   [[nodiscard]] virtual Result<Impact> impact(const ImpactQuestion& question, bool patient) = 0;
@@ -87,6 +90,11 @@ class Exporter {
   [[nodiscard]] virtual Result<AlertsView> alerts(const AlertLabels& match) = 0;
 };
 
+/// Returns whether chaosd has an exporter now. `exporter` is null if it is to use none.
+[[nodiscard]] inline bool is_present(const Exporter* exporter) {
+  return exporter != nullptr && exporter->is_found();
+}
+
 /// Keeps `board` up to date with the nodes and their addresses until `stop`, so that a fault can
 /// name a node id.
 void keep_nodes_known(const std::stop_token& stop, Exporter& exporter, TargetBoard& board,
@@ -95,10 +103,13 @@ void keep_nodes_known(const std::stop_token& stop, Exporter& exporter, TargetBoa
 /// Asks faultline-exporter over HTTP. Any thread.
 class HttpExporter final : public Exporter {
  public:
-  /// `book` and `clock` outlive this.
-  HttpExporter(net::HttpService service, net::AddressBook& book, const ChaosClock& clock)
-      : service_(std::move(service)), book_(book), clock_(clock) {}
+  /// `targets` is set if the address is only a guess: the exporter is then used while it watches
+  /// one of them. It outlives this, as do `book` and `clock`.
+  HttpExporter(net::HttpService service, net::AddressBook& book, const ChaosClock& clock,
+               const TargetBoard* targets = nullptr)
+      : service_(std::move(service)), book_(book), clock_(clock), targets_(targets) {}
 
+  [[nodiscard]] bool is_found() const override { return is_found_; }
   [[nodiscard]] Result<ClusterState> state() override;
   /// After a timeout the exporter is not asked again for `kRestAfterTimeout`, so that a plan does
   /// not wait for it each time.
@@ -126,6 +137,8 @@ class HttpExporter final : public Exporter {
   const net::HttpService service_;
   net::AddressBook& book_;
   const ChaosClock& clock_;
+  const TargetBoard* const targets_;
+  std::atomic<bool> is_found_ = targets_ == nullptr;
   std::atomic<SteadyTime> no_impact_before_ = SteadyTime{};
 };
 

@@ -148,19 +148,6 @@ std::string forecast_sentence(const PlanInput& input, const Impact& impact, repo
                         : "It is not certain that every range keeps quorum.");
 }
 
-/// Without an exporter no impact is ever known. A cluster is built to lose one node, so the guard
-/// allows that, and asks before a second one breaks.
-void count_broken_targets(const PlanInput& input, PlannedRisk& risk) {
-  std::set<std::string> broken = *input.broken_without_exporter;
-  for (const auto& target : input.targets) {
-    if (!spares_node(target.kind)) broken.insert(target.name);
-  }
-  risk.needs_acceptance = broken.size() > 1;
-  if (!risk.needs_acceptance) return;
-  risk.sentence = listed(std::vector<std::string>{broken.begin(), broken.end()}) +
-                  " would be broken at the same time, and " + risk.sentence;
-}
-
 /// What must stay the same for an acceptance to hold, in a fixed order.
 std::string fingerprint(const PlanInput& input, const Plan& plan) {
   std::set<std::string> lines;
@@ -172,9 +159,6 @@ std::string fingerprint(const PlanInput& input, const Plan& plan) {
   }
   for (const NodeId node : input.broken_already) {
     lines.insert("broken " + std::to_string(node.value));
-  }
-  for (const auto& name : input.broken_without_exporter.value_or(std::set<std::string>{})) {
-    lines.insert("broken " + name);
   }
   // The metrics of DB Console move like any table, so any choice of the role quorum may hit them.
   const auto is_own_risk = [&](const std::string& system_range) {
@@ -292,7 +276,6 @@ Plan make_plan(const PlanInput& input, const Result<Impact>& impact) {
                           std::to_string(broken) + " of " + std::to_string(input.nodes_known) +
                               " nodes, a majority, would be broken at the same time"});
   }
-  const std::size_t missing_forecast = plan.risks.size();  // The index of that risk.
   if (!plan.forecast) {
     plan.risks.push_back({Risk::unknown_impact, std::nullopt,
                           "the impact is not known: " + unknown_reason(input, impact)});
@@ -308,9 +291,6 @@ Plan make_plan(const PlanInput& input, const Result<Impact>& impact) {
     }
   }
   plan.answer = api::assess_risks(plan.risks, plan.forecast.has_value());
-  if (input.broken_without_exporter && !plan.forecast) {
-    count_broken_targets(input, plan.risks[missing_forecast]);
-  }
   plan.guard = decide(input, plan.risks);
   plan.plan_hash = short_hash(fingerprint(input, plan));
   return plan;

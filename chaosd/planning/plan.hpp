@@ -46,8 +46,6 @@ struct PlanInput {
   /// begins, so the plan's hash covers how many they are, and not which.
   std::set<std::string> of_quorum = {};
   std::vector<Reservation> reservations = {};
-  /// Set only if chaosd has no exporter: the targets that do not run, or have an open fault.
-  std::optional<std::set<std::string>> broken_without_exporter = {};
   std::set<NodeId> stopped_already = {};  ///< Those of `broken_already` that a fault has stopped.
   std::set<NodeId> non_members = {};      ///< The listed nodes that `nodes_known` leaves out.
   /// The ranges that lose quorum by the answer to `question_without_precautions`.

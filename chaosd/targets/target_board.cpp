@@ -110,7 +110,7 @@ std::vector<std::string> TargetBoard::put_targets(const Result<std::vector<Targe
                                                   WallTime now, const std::string& host) {
   const std::lock_guard lock(mutex_);
   std::vector<TargetInfo> before = std::exchange(targets_, merged(listed, now, host));
-  resolve();
+  node_ids_ = ids_among(known_nodes_);
   std::vector<std::string> changed;
   for (const auto& target : targets_) {
     const auto old = std::ranges::find(before, target.id, &TargetInfo::id);
@@ -164,13 +164,14 @@ FaultSupport TargetBoard::support_of(FaultKind kind, const std::string& host) co
   return of_kind(*found->second.support, kind);
 }
 
-void TargetBoard::put_nodes(const Result<std::vector<NodeAddress>>& nodes, WallTime now) {
+void TargetBoard::put_nodes(const Result<std::vector<NodeAddress>>& nodes, WallTime now,
+                            std::optional<std::string> cluster_id) {
   const std::lock_guard lock(mutex_);
   nodes_ = nodes;
   if (!nodes) return;  // A node keeps its id while the exporter is away.
   known_nodes_ = *nodes;
-  const auto before = node_ids_;
-  resolve();
+  cluster_id_ = std::move(cluster_id);
+  const auto before = std::exchange(node_ids_, ids_among(known_nodes_));
   // Published, or clients that wait for events would learn it with the next event only.
   for (const auto& target : targets_) {
     const auto view = view_of(target);
@@ -180,14 +181,25 @@ void TargetBoard::put_nodes(const Result<std::vector<NodeAddress>>& nodes, WallT
   }
 }
 
-void TargetBoard::resolve() {
-  node_ids_.clear();
+std::map<std::string, NodeId> TargetBoard::ids_among(const std::vector<NodeAddress>& nodes) const {
   std::vector<NamedNode> named;
   for (const auto& target : targets_) named.push_back(named_target(target, std::nullopt));
-  const auto ids = match_targets(named, claims_of_members(known_nodes_));
+  const auto ids = match_targets(named, claims_of_members(nodes));
+  std::map<std::string, NodeId> found;
   for (std::size_t i = 0; i < ids.size(); ++i) {
-    if (ids[i]) node_ids_[targets_[i].id] = *ids[i];
+    if (ids[i]) found[targets_[i].id] = *ids[i];
   }
+  return found;
+}
+
+bool TargetBoard::has_any_of(const std::vector<NodeAddress>& nodes) const {
+  const std::lock_guard lock(mutex_);
+  return !ids_among(nodes).empty();
+}
+
+std::optional<std::string> TargetBoard::cluster_id() const {
+  const std::lock_guard lock(mutex_);
+  return node_ids_.empty() ? std::nullopt : cluster_id_;
 }
 
 std::vector<TargetView> TargetBoard::targets() const {
@@ -258,7 +270,7 @@ std::string TargetBoard::nodes_failure() const {
 Result<TargetInfo> TargetBoard::find_node(NodeId id) const {
   const std::lock_guard lock(mutex_);
   if (node_ids_.empty()) {
-    std::string why = "no exporter is configured (--exporter.address)";
+    std::string why = "no exporter watches the targets (--exporter.address)";
     if (nodes_) {
       why = *nodes_ ? "no target has an address that a node advertises"
                     : "the exporter does not report them: " + nodes_->error().message;

@@ -54,7 +54,8 @@ class TargetBoard {
                                        const std::string& host = {});
   void put_runtime(const Result<std::string>& described, const std::string& host = {});
   void put_support(std::vector<FaultSupport> support, const std::string& host = {});
-  void put_nodes(const Result<std::vector<NodeAddress>>& nodes, WallTime now);
+  void put_nodes(const Result<std::vector<NodeAddress>>& nodes, WallTime now,
+                 std::optional<std::string> cluster_id = {});
 
   [[nodiscard]] std::vector<TargetView> targets() const;
   /// The same as the runtime gave them.
@@ -68,6 +69,10 @@ class TargetBoard {
   [[nodiscard]] std::set<NodeId> nodes_of(const std::vector<Peer>& peers) const;
   /// The target that is that node; the error says what is known instead.
   [[nodiscard]] Result<TargetInfo> find_node(NodeId id) const;
+  /// Returns whether one of the nodes runs in a target.
+  [[nodiscard]] bool has_any_of(const std::vector<NodeAddress>& nodes) const;
+  /// Returns the id of the exporter's cluster, if one of its nodes runs in a target.
+  [[nodiscard]] std::optional<std::string> cluster_id() const;
   /// Why the exporter did not report the nodes when it was last asked; empty if it did.
   [[nodiscard]] std::string nodes_failure() const;
   /// Every target with what is known of its node, to select among.
@@ -107,7 +112,9 @@ class TargetBoard {
                                   const std::string& host) const;
   [[nodiscard]] std::vector<TargetInfo> merged(const Result<std::vector<TargetInfo>>& listed,
                                                WallTime now, const std::string& host);
-  void resolve();
+  /// Returns the ids of the nodes that run in targets, by the id of the target.
+  [[nodiscard]] std::map<std::string, NodeId> ids_among(
+      const std::vector<NodeAddress>& nodes) const;
   [[nodiscard]] TargetView view_of(const TargetInfo& target) const;
   void tell(const TargetView& target, const std::string& sentence, WallTime now);
 
@@ -118,6 +125,7 @@ class TargetBoard {
   std::map<std::string, NodeId> node_ids_;                 ///< By target id.
   std::optional<Result<std::vector<NodeAddress>>> nodes_;  ///< The last answer of the exporter.
   std::vector<NodeAddress> known_nodes_;
+  std::optional<std::string> cluster_id_;   ///< Of `known_nodes_`.
   std::map<std::string, HostSight> hosts_;  ///< By name; one without a name where that is all.
 };
 

@@ -63,9 +63,6 @@ std::string caveat_text(const std::string& caveat) { return "Note: " + caveat + 
 std::string caution_text(const api::Plan& plan) {
   const std::string answer =
       plan.answer == YesNo::no ? "This is not safe" : "Cannot tell whether this is safe";
-  if (plan.guard.mode == api::GuardMode::enforce) {
-    return answer + ", because chaosd has no exporter. Start it with --exporter.address.";
-  }
   return answer + ", and chaosd does not ask: its guard is " + plan.guard.mode.spelling +
          ". Start chaosd with --exporter.address and --guard=enforce, as `faultline up "
          "--containers` does.";

@@ -3,6 +3,7 @@
 import os
 import pathlib
 import random
+import re
 import signal
 import sys
 import threading
@@ -209,7 +210,7 @@ class Daemon:
 
     def start(self, ready="/-/healthy", seconds=15):
         # Without an exporter the guard is off, so that a test can break several nodes. `env` can undo that.
-        is_alone = not any(str(word).startswith("--exporter.address") for word in self.argv)
+        is_alone = not any(re.match("--exporter.address=.", str(word)) for word in self.argv)
         env = {"FAULTLINE_GUARD": "off" if is_alone else None, **(self.env or {})}
         self.process = Process(self.name, self.argv, self.log, env)
 

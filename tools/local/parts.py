@@ -172,8 +172,8 @@ def chaosd_argv(binary, listen, process_file, state_dir, token_file=None, export
             f"--process.file={process_file}", f"--state-dir={state_dir}"]
     if token_file:
         argv.append(f"--web.token-file={token_file}")
-    if exporter:
-        argv.append(f"--exporter.address={exporter}")
+    # An empty address keeps chaosd from looking for an exporter on the default port.
+    argv.append(f"--exporter.address={exporter or ''}")
     argv += [f"--web.allow-origin={origin}" for origin in origins]
     argv += [f"--web.allow-host={host}" for host in hosts]
     return argv + list(extra)

@@ -135,6 +135,10 @@ export interface Capabilities {
    */
   has_exporter?: boolean;
   /**
+   * The cluster whose nodes the targets are. Left out while no target has a node id.
+   */
+  cluster_id?: string;
+  /**
    * New faults are refused.
    */
   lever_engaged: boolean;
@@ -403,6 +407,8 @@ export interface FaultRequest {
    * Names of targets, or node ids. net.partition requires them, except with `select`, where the default is all targets that
    * are not selected. net.loss, net.latency and net.bandwidth affect all peers by default. Not for other kinds.
    *
+   *
+   * @minItems 1
    */
   peers?: (string | number)[] | null;
   /**

@@ -275,21 +275,13 @@ TEST_F(Guarded, TheOriginalCallStopsASafeNodeAndNamesTheParameterThatAcceptsARis
   EXPECT_EQ(stop("n2", hash).status, 202);
 }
 
-TEST_F(Guarded, WithoutAnExporterItAsksBeforeASecondNodeBreaks) {
+TEST_F(Guarded, WithoutAnExporterEveryFaultNeedsConsent) {
   use(GuardMode::enforce, false);
   EXPECT_EQ(json_of(planned(kPlans, kKill))["answer"], "cannot_tell");
-  EXPECT_EQ(stop("n1").status, 202);
-  const auto refused = stop("n2");
+  const auto refused = stop("n1");
   ASSERT_EQ(refused.status, 409);
-  EXPECT_THAT(refused.body, HasSubstr("n1 and n2 would be broken at the same time"));
-  EXPECT_EQ(stop("n2", json_of(refused)["plan"]["plan_hash"]).status, 202);
-}
-
-TEST_F(Guarded, WithoutAnExporterATargetThatIsDownByItselfCountsAsBroken) {
-  use(GuardMode::enforce, false);
-  world.at("n3").state = ContainerState::exited;
-  life->watch.step();
-  EXPECT_EQ(stop("n1").status, 409);
+  EXPECT_THAT(refused.body, HasSubstr("the impact is not known"));
+  EXPECT_EQ(stop("n1", json_of(refused)["plan"]["plan_hash"]).status, 202);
 }
 
 TEST_F(Guarded, NoConsentAllowsAFaultOnAReservedNode) {
