@@ -7,8 +7,8 @@ faultline_library(faultline_cli
   SOURCES
     capture/capture.cpp capture/redactor.cpp
     client/direct_source.cpp client/evidence_wait.cpp client/exporter_source.cpp client/interrupt.cpp client/node_choice.cpp
-    client/source_choice.cpp client/heartbeat.cpp client/watches.cpp
-    commands/advice.cpp commands/can_i.cpp commands/consent.cpp commands/demo.cpp commands/direct_flags.cpp commands/doctor.cpp
+    client/cluster_identity.cpp client/source_choice.cpp client/heartbeat.cpp client/watches.cpp
+    commands/advice.cpp commands/can_i.cpp commands/consent.cpp commands/demo.cpp commands/doctor.cpp
     commands/documentation.cpp commands/fault.cpp commands/flags.cpp commands/heal.cpp commands/launch_flags.cpp commands/plan.cpp
     commands/proxy.cpp commands/record.cpp commands/release.cpp commands/reports.cpp commands/rolling_restart.cpp commands/run.cpp commands/run_files.cpp
     commands/scenario_run.cpp commands/scenarios.cpp commands/status.cpp commands/up.cpp commands/waiting.cpp
@@ -20,7 +20,8 @@ faultline_library(faultline_cli
     launch/child.cpp launch/cluster_access.cpp launch/demo_cluster.cpp launch/demo_prometheus.cpp launch/folders.cpp
     launch/left_faults.cpp launch/ports.cpp launch/readiness.cpp launch/run_record.cpp launch/state_folder.cpp launch/supervisor.cpp launch/wiring.cpp
     maintenance/steady_yes.cpp maintenance/stop_answer.cpp
-    program/guide.cpp program/help.cpp program/known_names.cpp program/installation.cpp program/local_token.cpp program/output_file.cpp program/program.cpp program/session.cpp program/settings.cpp
+    program/cluster_flags.cpp program/context.cpp program/daemons.cpp
+    program/guide.cpp program/help.cpp program/known_names.cpp program/installation.cpp program/output_file.cpp program/program.cpp program/session.cpp program/settings.cpp
     proxy/attempt.cpp proxy/control.cpp proxy/dialect_watch.cpp proxy/fault_request.cpp proxy/name_patterns.cpp proxy/proxy.cpp proxy/sweep.cpp proxy/upstream.cpp
     proxy/authentication.cpp proxy/client_tls.cpp proxy/reaction.cpp proxy/repeat_line.cpp proxy/summary.cpp proxy/survey.cpp proxy/url_options.cpp proxy/variables.cpp proxy/write_catalog.cpp
     restart/node_state.cpp restart/obstacles.cpp restart/placeholders.cpp restart/restart_process.cpp restart/restart_progress.cpp

@@ -1,7 +1,5 @@
 #include "cli/client/source_choice.hpp"
 
-#include "common/base/printable.hpp"
-
 namespace faultline::cli {
 
 Result<ClusterSource*> SourceChoice::answering() {
@@ -10,7 +8,7 @@ Result<ClusterSource*> SourceChoice::answering() {
     const auto same = check_same_cluster();
     was_same_ = was_same_ || same.has_value();
     if (same) return exporter_;
-    if (is_exporter_named_ || was_same_ || !cluster_id_) return same.error();
+    if (given_.names_exporter || was_same_ || !at_url_) return same.error();
     exporter_ = nullptr;
   }
   return static_cast<ClusterSource*>(direct_);
@@ -22,10 +20,11 @@ Status SourceChoice::check_same_cluster() {
                                              exporter_->exporter_url() +
                                              " watches the cluster of the URL, because " + why};
   };
-  if (!cluster_id_) {
+  if (!at_url_) {
     const auto read = direct_->state();
-    if (!read) return is_exporter_named_ ? unsure(read.error().message) : read.error();
-    cluster_id_ = read->cluster.cluster_id.value_or("");
+    if (!read) return given_.names_exporter ? unsure(read.error().message) : read.error();
+    at_url_ = {.id = read->cluster.cluster_id.value_or(""),
+               .shown_address = direct_->cluster().config().sql.front()};
   }
   const auto watched = exporter_->state();
   if (!watched) {
@@ -35,19 +34,23 @@ Status SourceChoice::check_same_cluster() {
                      ". Only the exporter knows the reservations; to ask the cluster "
                      "without them, add --no-exporter"};
   }
-  const auto theirs = exporter_->origin_of(*watched);
-  if (!theirs.cluster_id) return unsure("the exporter has not read its cluster yet");
-  if (theirs.cluster_id == cluster_id_) return kDone;
-  return Error{
-      ErrorCode::invalid,
-      printable("the exporter at " + theirs.exporter + " watches the cluster " +
-                *theirs.cluster_id + " at " + theirs.address + ", but the URL names the cluster " +
-                *cluster_id_ + " at " + direct_->cluster().config().sql.front() +
-                "; correct --exporter or FAULTLINE_EXPORTER, or --url or COCKROACH_URL")};
+  if (!watched->cluster.cluster_id) return unsure("the exporter has not read its cluster yet");
+  return check_not_different({given_.exporter, identity_of(*watched)}, {given_.url, *at_url_});
 }
 
-void SourceChoice::stop_second_reader() {
+Result<ClusterSource*> SourceChoice::only() {
+  auto source = answering();
+  if (!source || *source == direct_) return source;
+  if (given_.has_catch_up_limit) return limit_is_refused();
   if (was_same_) direct_->cluster().stop();
+  return source;
+}
+
+Error SourceChoice::limit_is_refused() {
+  return {ErrorCode::invalid,
+          "the exporter decides when a node has caught up; give --catch-up.limit and "
+          "--catch-up.backlog to faultline-exporter, or ask the cluster itself with --url and "
+          "--no-exporter"};
 }
 
 }  // namespace faultline::cli

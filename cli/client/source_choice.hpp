@@ -2,7 +2,9 @@
 
 #include <optional>
 #include <string>
+#include <utility>
 
+#include "cli/client/cluster_identity.hpp"
 #include "cli/client/direct_source.hpp"
 
 namespace faultline::cli {
@@ -12,25 +14,36 @@ namespace faultline::cli {
 /// happened before. If the user has named the exporter, nothing else may answer.
 class SourceChoice {
  public:
+  /// Holds what the user has said about the two sources.
+  struct Given {
+    std::string exporter;  ///< How an error names it.
+    std::string url;       ///< The same.
+    bool names_exporter = false;
+    bool has_catch_up_limit = false;  ///< Only the cluster itself can be asked with that.
+  };
+
   /// One of `exporter` and `direct` may be null. Both outlive this.
-  SourceChoice(ClusterSource* exporter, bool is_exporter_named, DirectSource* direct)
-      : exporter_(exporter), is_exporter_named_(is_exporter_named), direct_(direct) {}
+  SourceChoice(ClusterSource* exporter, DirectSource* direct, Given given)
+      : exporter_(exporter), direct_(direct), given_(std::move(given)) {}
 
   /// Returns the source that answers now. Fails with `invalid` if the named exporter watches
   /// another cluster than the URL, and with another code if that cannot be told.
   [[nodiscard]] Result<ClusterSource*> answering();
   /// Returns the source that reads the cluster at its URL, or null if there is no URL.
   [[nodiscard]] DirectSource* direct() const { return direct_; }
-  /// Stops reading the cluster at its URL, if `answering` has chosen the exporter.
-  void stop_second_reader();
+  /// Returns `answering` for a command that needs no other source, and stops reading the other.
+  [[nodiscard]] Result<ClusterSource*> only();
+
+  /// Returns the error for a --catch-up flag if an exporter answers.
+  [[nodiscard]] static Error limit_is_refused();
 
  private:
   [[nodiscard]] Status check_same_cluster();
 
   ClusterSource* exporter_;
-  const bool is_exporter_named_;
   DirectSource* const direct_;
-  std::optional<std::string> cluster_id_;  ///< Of the cluster at the URL.
+  const Given given_;
+  std::optional<ClusterIdentity> at_url_;
   bool was_same_ = false;
 };
 

@@ -3,7 +3,6 @@
 #include <memory>
 
 #include "cli/commands/commands.hpp"
-#include "cli/commands/direct_flags.hpp"
 #include "cli/commands/flags.hpp"
 #include "cli/commands/waiting.hpp"
 #include "cli/program/program.hpp"
@@ -17,7 +16,6 @@ constexpr auto kAdviceSource =
     "The answer comes from faultline-exporter or, without one, from the cluster at --url.\n";
 
 struct AdviceFlags {
-  DirectFlags direct;
   int max_parallel = api::RestartPlanRequest::kNoLimit;
   std::string require;
   std::optional<std::int64_t> require_nodes;
@@ -26,29 +24,26 @@ struct AdviceFlags {
 };
 
 template <class Request>
-int print_advice(Session& session, const AdviceFlags& flags, const Request& request,
+int print_advice(Session& session, const Request& request,
                  std::string (*text)(const typename Request::Answer&, Paint)) {
   const auto at_once = [](const auto&, const auto&) { return true; };
-  return flags.direct.ask(
-      session, DirectFlags::Asking::once, at_once, [&](SourceChoice& sources) -> int {
-        const auto cluster = flags.direct.only_source(sources);
-        if (!cluster) return fail(cluster.error());
-        const auto advice = (*cluster)->ask(request);
-        if (!advice) return fail(advice.error());
-        session.print(text(*advice, session.paint()) + origin_line(advice->origin),
-                      advice->document);
-        return exit_code_of_answer(*advice);
-      });
+  return session.context().ask(Asking::once, at_once, [&](SourceChoice& sources) -> int {
+    const auto cluster = sources.only();
+    if (!cluster) return fail(cluster.error());
+    const auto advice = (*cluster)->ask(request);
+    if (!advice) return fail(advice.error());
+    session.print(text(*advice, session.paint()) + origin_line(advice->origin), advice->document);
+    return exit_code_of_answer(*advice);
+  });
 }
 
 int wait_for_survival(Session& session, const AdviceFlags& flags,
                       const api::SurvivalRequest& request) {
   const auto at_once = [](const auto&, const auto&) { return true; };
-  return flags.direct.ask(
-      session, DirectFlags::Asking::repeatedly, at_once, [&](SourceChoice& sources) -> int {
+  return session.context().ask(Asking::repeatedly, at_once, [&](SourceChoice& sources) -> int {
         const auto ask = [&](bool /*is_decisive*/, milliseconds patience) -> Result<CanIAnswer> {
           if (auto* direct = sources.direct()) direct->begin_question(patience);
-          const auto cluster = flags.direct.only_source(sources);
+          const auto cluster = sources.only();
           if (!cluster) return cluster.error();
           (*cluster)->begin_question(patience);
           const auto found = (*cluster)->ask(request);
@@ -71,14 +66,14 @@ void add_restart_plan(Program& program) {
   const auto flags = std::make_shared<AdviceFlags>();
   auto& command = program.add(
       "restart-plan", "List batches of nodes that can be down together", [flags](Session& session) {
-        return print_advice(session, *flags, api::RestartPlanRequest{flags->max_parallel},
+        return print_advice(session, api::RestartPlanRequest{flags->max_parallel},
                             restart_plan_text);
       });
   command
       .add_option("--max-parallel", flags->max_parallel, "The maximum number of nodes in a batch")
       ->type_name("N")
       ->check(CLI::Range(1, 1'000'000).description(""));
-  flags->direct.add_sources_to(command);
+  program.add_source_flags(command);
   command.footer(
       std::string{
           "It exits with 0 if every node that is up is in a batch, with 1 if a node cannot be\n"
@@ -97,13 +92,13 @@ void add_survival(Program& program) {
                     const api::SurvivalRequest request{parse_enum<SurvivalLevel>(flags->require),
                                                        flags->databases, flags->require_nodes};
                     if (flags->wait.count() > 0) return wait_for_survival(session, *flags, request);
-                    return print_advice(session, *flags, request, survival_text);
+                    return print_advice(session, request, survival_text);
                   });
   command
       .add_option("--require", flags->require,
                   "Exit with 1 unless every database survives this loss")
       ->type_name("{node,zone,region}")
-      ->check(CLI::IsMember({"node", "zone", "region"}).description(""));
+      ->transform(CLI::IsMember({"node", "zone", "region"}, CLI::ignore_case).description(""));
   command
       .add_option("--require-nodes", flags->require_nodes,
                   "Exit with 1 unless every database can lose N nodes at once")
@@ -114,7 +109,7 @@ void add_survival(Program& program) {
       ->allow_extra_args(false);
   add_duration(command, "--wait", flags->wait,
                "Keep asking for at most this long, until it is yes");
-  flags->direct.add_sources_to(command);
+  program.add_source_flags(command);
   command.footer(std::string{"It exits with 1 if a database would not survive a loss that "
                              "you require, with 3 if\n"
                              "it cannot tell, and otherwise with 0.\n"} +

@@ -6,7 +6,6 @@
 
 #include "cli/client/node_choice.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/commands/direct_flags.hpp"
 #include "cli/commands/flags.hpp"
 #include "cli/commands/waiting.hpp"
 #include "cli/maintenance/steady_yes.hpp"
@@ -26,7 +25,6 @@ struct Question {
   bool explains = false;
   std::vector<std::string> nodes;
   std::vector<std::string> locality;
-  DirectFlags direct;
   milliseconds wait{0};
   milliseconds stable{0};
   const CLI::Option* wait_flag = nullptr;
@@ -96,7 +94,7 @@ Result<CanIAnswer> answer_from(SourceChoice& sources, const Question& question, 
                                milliseconds patience) {
   if (auto* direct = sources.direct(); direct != nullptr && question.waits())
     direct->begin_question(patience);
-  const auto chosen = question.direct.only_source(sources);
+  const auto chosen = sources.only();
   if (!chosen) return chosen.error();
   auto& cluster = **chosen;
   if (&cluster != sources.direct()) cluster.begin_question(patience);
@@ -142,10 +140,10 @@ int can_i(Session& session, const Question& question) {
     return is_read(snapshot, basis) ||
            choose_nodes(snapshot, question.nodes, question.locality).has_value();
   };
-  using enum DirectFlags::Asking;
+  using enum Asking;
   const auto asking = question.waits() ? repeatedly : once;
   if (const auto can = check_reserving(question); !can) return fail(can.error());
-  return question.direct.ask(session, asking, is_enough, [&](SourceChoice& sources) {
+  return session.context().ask(asking, is_enough, [&](SourceChoice& sources) {
     note_several_zones(sources.direct() != nullptr ? *sources.direct() : session.cluster(),
                        question.locality);
     const auto ask = [&](bool is_final, milliseconds patience) {
@@ -167,7 +165,7 @@ CLI::App& add_question(Program& program, CLI::App& group, const std::string& nam
       name, summary, [question](Session& session) { return can_i(session, *question); }, &group);
   command.add_option("NODE", question->nodes, "Nodes by id (n3), container (crdb-3) or address")
       ->delimiter(',');
-  question->direct.add_sources_to(command);
+  program.add_source_flags(command);
   add_locality(command, question->locality, "All nodes in this locality, such as zone=eu-b");
   command.add_flag("--explain", question->explains,
                    "Show each safety check, with its evidence and age");

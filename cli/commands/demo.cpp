@@ -275,7 +275,7 @@ void add_demo(Program& program) {
   command
       .add_option("action", flags->action,
                   "stop: stop the running demo, or what remains of one that was killed")
-      ->check(CLI::IsMember({"start", "stop"}));
+      ->transform(CLI::IsMember({"start", "stop"}, CLI::ignore_case));
   add_number_flag(command, "nodes", "How many nodes to simulate", {kDemoNodesLeast, kDemoNodesMost},
                   [flags](int count) { flags->nodes_count = count; })
       .default_str(std::to_string(flags->nodes_count));

@@ -11,11 +11,9 @@
 #include "cli/capture/capture.hpp"
 #include "cli/client/interrupt.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/commands/direct_flags.hpp"
 #include "cli/doctor/assumptions.hpp"
 #include "cli/doctor/checks.hpp"
 #include "cli/doctor/from_here.hpp"
-#include "cli/launch/run_record.hpp"
 #include "cli/program/output_file.hpp"
 #include "cli/program/program.hpp"
 #include "cli/view/words.hpp"
@@ -185,7 +183,7 @@ Status check_path(const std::string& path) {
   const auto wrong = [&](const std::string& why) {
     return Error{ErrorCode::invalid, "cannot write " + path + ": " + why};
   };
-  if (path.empty() || path == "-")
+  if (path == "-")
     return Error{ErrorCode::invalid, "--capture needs the name of a file, such as capture.gz"};
   if (auto writable = check_writable(path); !writable) return writable;
   // The capture is renamed to that name, which would replace a device, a pipe or a link.
@@ -263,15 +261,13 @@ struct CaptureFlags {
 };
 
 /// The checks go on with the capture's sources, so that nothing is read a second time for them.
-int capture_and_examine(Session& session, const DirectFlags& flags, const CaptureFlags& given) {
+int capture_and_examine(Session& session, const CaptureFlags& given) {
   const auto order = order_of(given.path.value_or(""), given.duration);
   if (!order) return fail(order.error());
   const SystemClock clock;
   capture::Capture capture{clock};
-  const auto direct = flags.source(session, is_read, DirectSource::Purpose::examination, &capture);
+  const auto direct = session.context().examined(&capture);
   if (!direct) return fail(direct.error());
-  if (!*direct)
-    return fail(kUsage, "--capture reads the nodes themselves; name the cluster with --url");
   std::optional<Interrupt> interrupt{std::in_place};
   const auto took = watch_for_capture(**direct, capture, *order, *interrupt, session);
   if (!took) return fail(took.error());
@@ -297,21 +293,18 @@ int capture_and_examine(Session& session, const DirectFlags& flags, const Captur
   return examine(session, direct->get(), checks, std::move(assumptions));
 }
 
-int run_doctor(Session& session, const DirectFlags& flags, const CaptureFlags& given) {
-  if (given.path) return capture_and_examine(session, flags, given);
-  const auto direct = flags.source(session, is_read, DirectSource::Purpose::examination);
-  if (direct && !*direct) (void)launch::use_names_of_running_faultline();
+int run_doctor(Session& session, const CaptureFlags& given) {
+  if (given.path) return capture_and_examine(session, given);
+  const auto direct = session.context().examined();
   return direct ? examine(session, direct->get()) : fail(direct.error());
 }
 
 }  // namespace
 
 void add_doctor(Program& program) {
-  const auto flags = std::make_shared<DirectFlags>();
   const auto given = std::make_shared<CaptureFlags>();
-  auto& command =
-      program.add("doctor", "Check the nodes, their licence, grants, and the daemons",
-                  [flags, given](Session& session) { return run_doctor(session, *flags, *given); });
+  auto& command = program.add("doctor", "Check the nodes, their licence, grants, and the daemons",
+                              [given](Session& session) { return run_doctor(session, *given); });
   auto* const path = command.add_option_function<std::string>(
       "--capture", [given](const std::string& text) { given->path = text; },
       "First save the nodes' responses, with names replaced, for a bug report; needs --url");
@@ -319,7 +312,7 @@ void add_doctor(Program& program) {
       "--for", [given](const std::string& text) { given->duration = text; },
       "How long to capture, such as 10m for a restart; otherwise about 15 s");
   duration->type_name("DURATION")->needs(path->type_name("FILE"));
-  flags->add_to(command);
+  program.add_source_flags(command, Needs::daemons_or_url);
   command.footer(
       "It checks that the daemons reach each other, whether the guard and the probe are on,\n"
       "which kinds of fault work, and that no fault is overdue.\n"

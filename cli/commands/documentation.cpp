@@ -51,7 +51,7 @@ void add_completion(Program& program) {
       });
   command.add_option("SHELL", *shell, "bash, zsh or fish")
       ->required()
-      ->check(CLI::IsMember({"bash", "zsh", "fish"}));
+      ->transform(CLI::IsMember({"bash", "zsh", "fish"}, CLI::ignore_case));
   command.footer("For bash: source <(faultline completion bash)");
 }
 

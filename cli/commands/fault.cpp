@@ -75,6 +75,7 @@ int inject(Session& session, const Request& request) {
   if (!planned) return fail(planned.error());
   api::Plan plan = planned->plan;
   if (is_refused(plan)) return fail(kCouldNotRun, "chaosd refuses this: " + refusal_text(plan));
+  session.name_cluster();
   Interrupt interrupt;
   for (int plans = 1;; ++plans) {
     if (needs_consent(plan)) {
@@ -112,6 +113,7 @@ void add_fault(Program& program) {
   const auto request = std::make_shared<Request>();
   auto& command = program.add("fault", "Inject a fault, which ends automatically",
                               [request](Session& session) { return inject(session, *request); });
+  program.set_needs(command, Needs::chaosd);
   add_fault_flags(command, request->wish);
   command.add_flag("--yes", request->yes, "Do not ask, even if ranges lose quorum");
   command.add_flag("--wait", request->wait, "Wait until the fault is reverted");

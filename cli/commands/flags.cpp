@@ -16,11 +16,7 @@ namespace faultline::cli {
 void add_locality(CLI::App& command, std::vector<std::string>& values, const std::string& help) {
   // With CLI11's own delimiter, a list of only commas takes the next flag for its value.
   const auto take = [&values](const std::vector<std::string>& lists) {
-    for (const auto& list : lists) {
-      const auto items = list.empty() ? std::vector{list} : split_commas(list);
-      if (items.empty()) throw CLI::ValidationError("--locality", "the list is given but empty");
-      values.insert(values.end(), items.begin(), items.end());
-    }
+    for (const auto& list : lists) values.append_range(split_commas(list));
   };
   command.add_option_function<std::vector<std::string>>("--locality", take, help)
       ->type_name("TIER")

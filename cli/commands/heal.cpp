@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <memory>
-#include <optional>
 
 #include "cli/client/node_choice.hpp"
 #include "cli/commands/commands.hpp"
@@ -22,6 +21,7 @@ int heal(Session& session) {
   const Interrupt interrupt;
   const auto faults = session.chaosd().heal();
   if (!faults) return fail_to_revert(session, faults.error());
+  session.name_cluster();  // Only now, so that nothing delays the order.
   if (faults->empty()) session.say("No fault is active.");
   return await_reverted(session, interrupt, *faults);
 }
@@ -58,6 +58,7 @@ int heal_target(Session& session, const std::string& name) {
     faults.push_back(*reverting);
   }
   if (faults.empty()) return fail(kUsage, "no fault is active on " + name);
+  session.name_cluster();
   return await_reverted(session, interrupt, faults);
 }
 
@@ -69,6 +70,7 @@ int heal_one(Session& session, const std::string& id) {
   const auto fault = session.chaosd().revert(FaultId{id});
   if (!fault && fault.error().code == ErrorCode::not_found) return no_such_fault(session, id);
   if (!fault) return fail_to_revert(session, fault.error());
+  session.name_cluster();
   if (fault->experiment && !has_ended(*fault)) {
     session.say("It is part of scenario " + fault->experiment->id +
                 ", whose run is aborted, with its other faults.");
@@ -105,14 +107,13 @@ int await_reverted(Session& session, const Interrupt& interrupt, ReceivedFaults 
 }
 
 void add_heal(Program& program) {
-  // An ID that is given and empty, as from an unset variable, must not mean "all".
-  const auto id = std::make_shared<std::optional<std::string>>();
-  auto& command =
-      program.add("heal", "Revert every fault now, or one, and wait until it is done",
-                  [id](Session& session) { return *id ? heal_one(session, **id) : heal(session); });
-  command.add_option_function<std::string>(
-      "ID", [id](const std::string& given) { *id = given; },
-      "Only this fault, or the faults of this node; `faultline status` shows both");
+  const auto id = std::make_shared<std::string>();
+  auto& command = program.add(
+      "heal", "Revert every fault now, or one, and wait until it is done",
+      [id](Session& session) { return id->empty() ? heal(session) : heal_one(session, *id); });
+  program.set_needs(command, Needs::chaosd);
+  command.add_option("ID", *id,
+                     "Only this fault, or the faults of this node; `faultline status` shows both");
   command.footer(
       "Without an ID, this also stops running scenarios and their schedules. If the fault that\n"
       "you name belongs to a scenario, that run is aborted.\n"

@@ -12,6 +12,7 @@
 #include "cli/program/program.hpp"
 #include "cli/view/plan_text.hpp"
 #include "common/base/standard_output.hpp"
+#include "common/base/text.hpp"
 
 namespace faultline::cli {
 
@@ -31,6 +32,7 @@ int print_manifests(const api::Plan& plan) {
 
 void add_fault_flags(CLI::App& command, FaultWish& wish) {
   command.add_option("KIND", wish.kind, "What to do, such as kill, pause or net.latency")
+      ->transform(lower)
       ->required();
   command
       .add_option("TARGET", wish.targets,
@@ -39,6 +41,7 @@ void add_fault_flags(CLI::App& command, FaultWish& wish) {
       ->delimiter(',');
   add_locality(command, wish.locality, "Every target in this locality, such as zone=eu-b");
   command.add_option("--role", wish.role, "The target with this role, such as most_leases")
+      ->transform(lower)
       ->type_name("ROLE");
   command.add_option("--table", wish.table, "Table of --role leaseholder, as bank.public.accounts")
       ->type_name("TABLE");
@@ -64,7 +67,7 @@ Result<PlannedFault> plan_fault(Session& session, const FaultWish& wish) {
     client::order_on_behalf(*order, *holder);
   }
   if (auto ids = await_node_ids(session, *order); !ids) return ids.error();
-  note_several_zones(session.cluster(), wish.locality);
+  if (session.context().has_exporter()) note_several_zones(session.cluster(), wish.locality);
   auto plan = session.chaosd().plan(*order);
   for (std::size_t i = 0; !plan && i < wish.targets.size(); ++i) {
     const bool is_it = plan.error().field == "/faults/" + std::to_string(i) + "/target";
@@ -88,12 +91,13 @@ void add_plan(Program& program) {
         session.print(plan_text(plan, needs_consent(plan), session.paint()), plan.document);
         return static_cast<int>(is_refused(plan) || needs_consent(plan) ? kNo : kOk);
       });
+  program.set_needs(command, Needs::chaosd);
   add_fault_flags(command, *wish);
   command
       .add_option("--export", *format,
                   "Print the fault as manifests, to apply them yourself: chaos-mesh")
       ->type_name("FORMAT")
-      ->check(CLI::IsMember({"chaos-mesh"}));
+      ->transform(CLI::IsMember({"chaos-mesh"}, CLI::ignore_case));
   command.footer(
       fault_kinds_text() +
       "It exits with 0 if `faultline fault` would inject the fault at once, and with 1 if that\n"

@@ -176,6 +176,7 @@ void add_record(Program& program) {
   const auto wish = std::make_shared<RecordWish>();
   auto& command = program.add("record", "Save what the exporter has recorded",
                               [wish](Session& session) { return save_recording(session, *wish); });
+  program.set_needs(command, Needs::exporter);
   command.add_option("FILE", wish->path, "Where to write it, as NDJSON; - for standard output")
       ->required();
   auto* last = add_duration(command, "--last", wish->last, "How far to go back (15m)");

@@ -56,6 +56,7 @@ Result<std::vector<Reservation>> reservations_named(ClusterSource& cluster,
 int release_at(ClusterSource& cluster, const Session& session, const ReleaseFlags& flags) {
   const auto chosen = reservations_named(cluster, flags);
   if (!chosen) return fail(chosen.error());
+  session.name_cluster();
   std::string text;
   for (const auto& one : *chosen) {
     const auto released = cluster.release(one.id);
@@ -81,6 +82,7 @@ void add_release(Program& program) {
   auto& command =
       program.add("release", "End a reservation of can-i --reserve or rolling-restart",
                   [flags](Session& session) { return release_reservations(session, *flags); });
+  program.set_needs(command, Needs::exporter);
   command
       .add_option("RESERVATION", flags->name,
                   "Its id, which `faultline status` shows, or a node that you have reserved")

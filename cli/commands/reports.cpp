@@ -7,6 +7,7 @@
 #include "cli/program/program.hpp"
 #include "cli/view/report_text.hpp"
 #include "common/base/printable.hpp"
+#include "common/base/text.hpp"
 #include "common/recording/line_reader.hpp"
 #include "common/recording/recording.hpp"
 #include "common/report/formats.hpp"
@@ -105,13 +106,17 @@ struct Wish {
   std::string format;
 };
 
+/// Returns whether `word` is the id of a report, and not the name of a file.
+bool is_report_id(const std::string& word) {
+  std::error_code ignored;
+  return (word.starts_with("f-") || word.starts_with("e-") || word.starts_with("i-")) &&
+         word.find_first_not_of("0123456789abcdef-.", 2) == std::string::npos &&
+         !std::filesystem::exists(word, ignored);
+}
+
 /// Returns the report that `word` names: a file, or else an incident that the exporter knows.
 Result<Made> find_report(Session& session, const std::string& word, const std::string& id) {
-  std::error_code ignored;
-  const bool may_be_id =
-      (word.starts_with("f-") || word.starts_with("e-") || word.starts_with("i-")) &&
-      word.find_first_not_of("0123456789abcdef-.", 2) == std::string::npos;
-  if (!may_be_id || std::filesystem::exists(word, ignored)) return read_any(word, id);
+  if (!is_report_id(word)) return read_any(word, id);
   const bool lacks_run = word.starts_with("e-") && !word.contains(".");
   const auto text = session.exporter().report_text(lacks_run ? word + ".1" : word, 10s);
   if (!text) return text.error();
@@ -121,7 +126,7 @@ Result<Made> find_report(Session& session, const std::string& word, const std::s
 }
 
 int show_report(Session& session, const Wish& wish) {
-  const auto format = parse_enum<report::Format>(wish.format);
+  const auto format = parse_enum<report::Format>(lower(wish.format));
   if (!wish.format.empty() && !format) {
     return fail(kUsage, "--format is " + wish.format + "; use " + names_in_words<report::Format>());
   }
@@ -155,10 +160,13 @@ int compare(Session& session, const std::vector<std::string>& files) {
 
 void add_report(Program& program) {
   const auto wish = std::make_shared<Wish>();
-  auto& command =
-      program.add("report", "List the reports of failures, faults and runs, or show one",
-                  [wish](Session& session) { return show_report(session, *wish); });
-  command.add_option("FILE", wish->file, "A recording, a report as JSON, or the id of a report");
+  auto& command = program.add("report", "List the reports of failures, faults and runs, or show one",
+                              [wish](Session& session) { return show_report(session, *wish); });
+  program.set_needs(command, [wish] {
+    return wish->file.empty() || is_report_id(wish->file) ? Needs::exporter : Needs::nothing;
+  });
+  command.add_option("FILE", wish->file,
+                     "A recording, a report as JSON, or the id of a report");
   command
       .add_option(
           "--id", wish->id,
@@ -173,9 +181,10 @@ void add_compare(Program& program) {
   const auto files = std::make_shared<std::vector<std::string>>();
   auto& command = program.add("compare", "Show two reports side by side",
                               [files](Session& session) { return compare(session, *files); });
-  command.add_option("FILE", *files, "Two ids of reports, reports as JSON, or recordings")
-      ->required()
-      ->expected(2);
+  program.set_needs(command, [files] {
+    return std::ranges::any_of(*files, is_report_id) ? Needs::exporter : Needs::nothing;
+  });
+  command.add_option("FILE", *files, "Two ids of reports, reports as JSON, or recordings")->required()->expected(2);
   command.footer("--output json: {reports: [REPORT, REPORT]}.");
 }
 

@@ -9,7 +9,6 @@
 #include "cli/client/node_choice.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/consent.hpp"
-#include "cli/commands/direct_flags.hpp"
 #include "cli/commands/flags.hpp"
 #include "cli/maintenance/stop_answer.hpp"
 #include "cli/program/program.hpp"
@@ -29,9 +28,7 @@ namespace {
 struct RestartFlags {
   std::vector<std::string> nodes;
   std::vector<std::string> locality;
-  DirectFlags direct;
   RestartOptions options;
-  const CLI::App* parsed = nullptr;
   bool is_dry = false;
   bool is_agreed = false;
 };
@@ -162,18 +159,6 @@ std::string mistake_in(const RestartFlags& flags) {
     return "give the command that restarts a node after --, as in: -- ssh {host} sudo "
            "systemctl restart securecockroachdb";
   }
-  // "$A,$B" with unset variables must not choose every node.
-  for (const auto* given : flags.parsed->parse_order()) {
-    const bool is_nodes = given->get_name() == "NODE";
-    if (!is_nodes && given->get_name() != "--locality") continue;
-    if (std::ranges::all_of(is_nodes ? flags.nodes : flags.locality,
-                            [](const auto& item) { return trimmed(item).empty(); })) {
-      return std::string{is_nodes ? "the list of nodes" : "--locality"} +
-             " is given but empty; leave it out to restart all nodes";
-    }
-  }
-  if (flags.parsed->count("--health-check") > 0 && trimmed(options.health_check).empty())
-    return "--health-check is given but empty; give a shell command, or leave it out";
   if (std::min(options.rules.wait, options.command_timeout) < std::chrono::seconds{1})
     return "--wait and --command-timeout must be at least 1s";
   return options.stable < options.rules.wait ? "" : "--wait must be longer than --stable";
@@ -186,9 +171,9 @@ int rolling_restart(Session& session, const RestartFlags& flags) {
     was_read = was_read || is_read(snapshot, basis);
     return was_read;
   };
-  using enum DirectFlags::Asking;
+  using enum Asking;
   const auto asking = flags.is_dry ? once : repeatedly;
-  return flags.direct.ask(session, asking, is_enough, [&](SourceChoice& sources) -> int {
+  return session.context().ask(asking, is_enough, [&](SourceChoice& sources) -> int {
     const auto summary = restart_nodes(session, sources, flags);
     if (!summary) return fail(summary.error());
     const auto text = flags.is_dry ? restart_preview_text : restart_summary_text;
@@ -205,7 +190,6 @@ void add_rolling_restart(Program& program) {
       program.add("rolling-restart", "Restart the nodes with your command, each when it is safe",
                   [flags](Session& session) { return rolling_restart(session, *flags); });
   program.pass_rest_to(command, flags->options.command);
-  flags->parsed = &command;
   command
       .add_option("NODE", flags->nodes,
                   "Nodes by id (n3), container or address; all if there is no --locality either")
@@ -255,7 +239,7 @@ void add_rolling_restart(Program& program) {
   command.add_flag(
       "--reboot", flags->options.rules.reboots,
       "Your command reboots the machine: it may exit with 255, and the reboot may begin later");
-  flags->direct.add_sources_to(command);
+  program.add_source_flags(command);
   command.footer(
       "Your command follows --, and runs without a shell.\n"
       "It may contain {id}, {host}, {pod}, {namespace} and {locality.KEY}.\n"

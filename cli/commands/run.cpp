@@ -5,11 +5,9 @@
 #include <vector>
 
 #include "cli/commands/commands.hpp"
-#include "cli/commands/direct_flags.hpp"
 #include "cli/commands/flags.hpp"
 #include "cli/commands/run_files.hpp"
 #include "cli/commands/scenario_run.hpp"
-#include "cli/launch/run_record.hpp"
 #include "cli/program/output_file.hpp"
 #include "cli/program/program.hpp"
 #include "cli/scenario/scenario_file.hpp"
@@ -34,7 +32,6 @@ struct RunRequest {
   bool allow_commands = false;
   bool dry_run = false;
   bool skip_unsupported = false;
-  DirectFlags cluster;
   ScenarioRunner::Options options;
 };
 
@@ -171,16 +168,6 @@ Result<std::vector<std::string>> check_all(Session& session, ScenarioRunner& run
   return reasons;
 }
 
-/// Finds where the user's SQL goes, from the `arguments` of DirectFlags. Call it before any thread.
-Result<workload::SqlAccess> find_sql_access(const std::vector<std::string>& arguments) {
-  const auto running = launch::use_names_of_running_faultline();
-  if (!running) return running.error();
-  const auto& run = *running;
-  // A workload that is meant for the demo must not reach the cluster of COCKROACH_URL.
-  const bool is_demo = run && run->command == "demo";
-  return workload::SqlAccess::create(arguments, !is_demo || !arguments.empty());
-}
-
 int finish_runs(Session& session, const RunRequest& request, const std::vector<RunEnd>& runs) {
   const RunEnd& worst = worst_of(runs);
   const auto written = write_outputs(request, runs, &session);
@@ -216,16 +203,11 @@ int run_all(Session& session, const RunRequest& request) {
   };
   const auto scenarios = read_all(session, request);
   if (!scenarios) return give_up(scenarios.error());
-  auto options = request.options;
-  if (std::ranges::any_of(*scenarios, [](const auto& one) { return !one.application.empty(); })) {
-    const auto access = find_sql_access(request.cluster.given());
-    if (!access) return give_up(access.error());
-    options.sql = *access;
-  }
   note_several_zones(session.cluster(), request.locality);
-  ScenarioRunner runner{session, interrupt, options};
+  ScenarioRunner runner{session, interrupt, request.options};
   const auto skipped = check_all(session, runner, request, *scenarios);
   if (!skipped) return give_up(skipped.error());
+  session.name_cluster();
   std::vector<RunEnd> runs;
   std::vector<RunEnd> left_out;
   const auto goes_on = [&] {
@@ -296,7 +278,7 @@ void add_run(Program& program) {
                "How long to wait for the probe, and for the steady state (60s)");
   add_duration(command, "--exporter-timeout", request->options.exporter_timeout,
                "How long to wait for an unreachable exporter after a run (60s)");
-  request->cluster.add_cluster_to(command, "For the SQL of the workload and the checks");
+  program.cluster_flags().add_cluster_to(command, "For the SQL of the workload and the checks");
   command.footer(
       "Ctrl-C reverts every fault and waits for that. The files are written however the run\n"
       "ends.\n"

@@ -289,7 +289,9 @@ Result<client::Received<ClusterSnapshot>> ScenarioRunner::await_steady(const Sce
   const SteadyTime deadline = from_now(options_.steady_timeout);
   for (bool waiting = false; !interrupt_.seen(); interrupt_.wait(1s)) {
     auto state = session_.exporter().state();
-    const auto why = state ? why_not_steady(scenario, *state) : state.error().message;
+    auto why = state ? why_not_steady(scenario, *state) : state.error().message;
+    if (why.empty() && !state->cluster.cluster_id)
+      why = "the exporter has not read its cluster yet";
     if (why.empty()) return state;
     if (is_past(deadline)) {
       return in_terms_of_file(scenario, {ErrorCode::conflict, why, state ? "/steady_state" : ""});
@@ -344,28 +346,36 @@ Result<client::Received<api::ExperimentRecord>> ScenarioRunner::begin(
   }
 }
 
+Result<workload::SqlAccess> ScenarioRunner::prepare(const Scenario& scenario) {
+  const auto first = session_.exporter().state();
+  if (auto fits = first ? check_size(scenario, *first) : Status{kDone}; !fits) return fits.error();
+  if (auto judged = await_last_run(); !judged) return judged.error();
+  Result<workload::SqlAccess> access = workload::SqlAccess{};
+  if (!scenario.application.empty()) {
+    const auto state = await_steady(scenario);
+    access = state ? session_.context().sql_access(*state) : state.error();
+  }
+  if (!access) return access;
+  const auto is_one_cluster = session_.context().check();
+  return is_one_cluster ? access : is_one_cluster.error();
+}
+
 RunEnd ScenarioRunner::run(const Scenario& scenario) {
   session_.say("Running " + scenario.path + ": " + scenario.experiment.name);
   tell_pages(session_, scenario);
-  auto access = options_.sql;
-  const auto first = session_.exporter().state();
-  Status ready = first ? check_size(scenario, *first) : Status{kDone};
-  if (ready) ready = await_last_run();
-  if (ready && !scenario.application.empty()) {
-    const auto state = await_steady(scenario);
-    if (state) access.find_nodes(*state);
-    if (!state) ready = state.error();
-  }
+  const auto access = prepare(scenario);
   const auto say = [this](const std::string& line) {
     session_.say(clock_text(SystemClock{}.wall()) + "  " + line);
   };
-  workload::WorkloadRunner trial{scenario.application, access, session_.book(), interrupt_, say};
-  if (ready) ready = trial.prepare();
+  workload::WorkloadRunner trial{scenario.application, access ? *access : workload::SqlAccess{},
+                                 session_.book(), interrupt_, say};
+  const Status ready = access ? trial.prepare() : access.error();
   RunEnd end{kInterrupted, scenario.path, "interrupted; nothing was broken"};
   if (ready) {
     end = run_faults(scenario, trial);
   } else if (!interrupt_.seen()) {
-    end = failed(end, kCouldNotRun, ready.error().message + "; nothing was broken");
+    const auto code = access ? kCouldNotRun : exit_code_of(access.error());
+    end = failed(end, code, ready.error().message + "; nothing was broken");
   }
   end.checks = trial.results();
   if (heartbeats_) heartbeats_->report(end.checks);

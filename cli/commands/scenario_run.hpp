@@ -44,7 +44,6 @@ class ScenarioRunner {
     bool yes = false;                       ///< Accept every plan.
     milliseconds steady_timeout{60'000};    ///< How long to wait for the steady state.
     milliseconds exporter_timeout{60'000};  ///< And for an exporter that is away after a run.
-    workload::SqlAccess sql = {};           ///< For the workload and the checks.
   };
 
   /// Both outlive this.
@@ -72,6 +71,8 @@ class ScenarioRunner {
   [[nodiscard]] Status await_last_run();
   /// The exporter's state, once the workload and the checks may begin.
   [[nodiscard]] Result<client::Received<ClusterSnapshot>> await_steady(const Scenario& scenario);
+  /// Waits until the scenario may begin, and returns where its workload and checks connect to.
+  [[nodiscard]] Result<workload::SqlAccess> prepare(const Scenario& scenario);
   [[nodiscard]] RunEnd run_faults(const Scenario& scenario, workload::WorkloadRunner& trial);
   [[nodiscard]] Result<client::Received<api::ExperimentRecord>> begin(
       const Scenario& scenario, const workload::WorkloadRunner& trial);

@@ -97,6 +97,7 @@ void add_scenarios(Program& program) {
   auto& show = program.add(
       "show", "Print a shipped scenario, as a file to start from",
       [name](Session& session) { return show_scenario(session, *name); }, &command);
+  program.set_needs(show, Needs::nothing);
   show.add_option("NAME", *name, "A name from `faultline scenarios`, as lose-one-node")->required();
   show.footer("--output json: {file, text}.");
   command.footer(

@@ -8,7 +8,6 @@
 #include "cli/client/exporter_source.hpp"
 #include "cli/client/interrupt.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/commands/direct_flags.hpp"
 #include "cli/program/program.hpp"
 #include "cli/view/advice_text.hpp"
 #include "cli/view/status_text.hpp"
@@ -112,9 +111,8 @@ void add_status(Program& program) {
   const auto watch = std::make_shared<bool>(false);
   auto& command =
       program.add("status", "Show the cluster's health, nodes, faults and last incident",
-                  [watch](Session& session) {
-                    return DirectFlags::show(session, [&] { return show(session, *watch); });
-                  });
+                  [watch](Session& session) { return show(session, *watch); });
+  program.set_needs(command, Needs::exporter);
   command.add_flag("--watch", *watch,
                    "Keep it up to date until Ctrl-C; in a pipe, a line per change");
   command.footer(

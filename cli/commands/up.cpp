@@ -6,7 +6,6 @@
 
 #include "cli/commands/commands.hpp"
 #include "cli/commands/consent.hpp"
-#include "cli/commands/direct_flags.hpp"
 #include "cli/commands/flags.hpp"
 #include "cli/commands/launch_flags.hpp"
 #include "cli/containers/engine.hpp"
@@ -32,7 +31,7 @@ constexpr std::chrono::seconds kExporterGrace{10};
 
 struct UpFlags {
   LaunchFlags shared;
-  DirectFlags cluster;
+  std::vector<std::string> cluster;  ///< The exporter's flags for the cluster.
   ContainerChoice containers;
   bool yes = false;
   milliseconds wait{60'000};  ///< How long to wait for nodes that start late.
@@ -98,7 +97,7 @@ Result<Attachment> attach_containers(const UpFlags& flags, const std::string& fo
   const auto address = find_engine(book);
   if (!address) return address.error();
   auto engine = address->client(book);
-  const auto& given = flags.cluster.given();
+  const auto& given = flags.cluster;
   const auto has_argument = [&](std::string_view flag) {
     return std::ranges::any_of(given, [&](const auto& one) { return one.starts_with(flag); });
   };
@@ -217,10 +216,12 @@ int shut_down(launch::Supervisor& supervisor, const Installation& installation,
                                 "); the next `faultline up` reverts it");
 }
 
-int run_up(UpFlags& flags) {
+int run_up(UpFlags& flags, const ClusterFlags& given) {
+  flags.cluster = given.given();
+  if (auto kept = launch::keep_secret_files(flags.cluster); !kept) return fail(kept.error());
   if (flags.has_containers()) {
     flags.probe = !flags.no_probe;  // Scenarios count lost writes.
-  } else if (auto named = launch::check_cluster(flags.cluster.given()); !named) {
+  } else if (auto named = launch::check_cluster(flags.cluster); !named) {
     return fail(named.error());
   }
   const auto cannot = [](const Error& error) { return fail(kCouldNotRun, error.message); };
@@ -250,7 +251,7 @@ int run_up(UpFlags& flags) {
   const auto chaosd =
       !flags.has_containers() ? Result<std::string>{""} : installation.program("faultline-chaosd");
   if (!chaosd) return cannot(chaosd.error());
-  Result<Attachment> attachment = Attachment{flags.cluster.given(), {}, {}};
+  Result<Attachment> attachment = Attachment{flags.cluster, {}, {}};
   if (flags.has_containers()) {
     attachment = attach_containers(flags, run.folder, installation, supervisor.interrupt());
   }
@@ -290,9 +291,6 @@ int build_helper_image() {
 
 void add_container_flags(CLI::App& command, UpFlags& flags) {
   const std::string heading = "To break the cluster's containers as well";
-  const auto not_empty = [](const std::string& text) {
-    return std::string{split_commas(text).empty() ? "it is empty" : ""};
-  };
   command
       .add_option_function<std::vector<std::string>>(
           "--containers",
@@ -304,13 +302,11 @@ void add_container_flags(CLI::App& command, UpFlags& flags) {
           },
           "Names of the nodes' containers, or patterns such as 'roach*'")
       ->type_name("PATTERN")
-      ->check(not_empty)
       ->group(heading);
   command
       .add_option("--compose-project", flags.containers.compose_project,
                   "The nodes of a Compose project")
       ->type_name("NAME")
-      ->check(not_empty)
       ->group(heading);
   command.add_flag("--yes", flags.yes, "Do not ask whether these containers may be broken")
       ->group(heading);
@@ -322,9 +318,10 @@ void add_container_flags(CLI::App& command, UpFlags& flags) {
 
 void add_up(Program& program) {
   const auto flags = std::make_shared<UpFlags>();
+  auto& cluster = program.cluster_flags();
   auto& command = program.add_offline("up", "Run Faultline for your own cluster, until Ctrl-C",
-                                      [flags] { return run_up(*flags); });
-  flags->cluster.add_cluster_to(command, "The cluster");
+                                      [flags, &cluster] { return run_up(*flags, cluster); });
+  cluster.add_cluster_to(command, "The cluster");
   command.add_flag(
       "--probe", flags->probe,
       "Measure what clients see: write and read through every node, in a separate database");
@@ -332,7 +329,7 @@ void add_up(Program& program) {
       .add_flag("--no-probe", flags->no_probe,
                 "Turn off the test writes, which are on by default with containers")
       ->excludes("--probe");
-  flags->cluster.add_prometheus_to(command, "To compare your alerts with each outage");
+  cluster.add_prometheus_to(command, "To compare your alerts with each outage");
   add_container_flags(command, *flags);
   flags->shared.add_to(
       command, "Keep reports, logs and active faults there; default ~/.local/state/faultline/up");

@@ -97,7 +97,7 @@ Result<json> common_fields(const FaultWish& wish, const std::vector<api::Target>
     }
     const auto text = parameter.substr(equals + 1);
     auto value = name == "peers" ? targets_named(split_commas(text), targets)
-                                 : Result<json>{parameter_value(text)};
+                                 : Result<json>{parameter_value(lower(text))};
     if (!value) return value;
     fault[name] = std::move(value).value();
   }

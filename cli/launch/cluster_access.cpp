@@ -1,10 +1,20 @@
 #include "cli/launch/cluster_access.hpp"
 
+#include <sys/mman.h>
+#include <unistd.h>
+
 #include <algorithm>
+#include <cerrno>
+#include <cstdlib>
+#include <cstring>
+#include <filesystem>
+#include <format>
 
 #include "cli/launch/folders.hpp"
+#include "common/base/files.hpp"
 #include "common/base/text.hpp"
 #include "common/base/url_secrets.hpp"
+#include "common/input/text.hpp"
 #include "exporter/config/cluster_config.hpp"
 #include "exporter/sql/connection_url.hpp"
 
@@ -18,17 +28,60 @@ bool is_for_both_daemons(std::string_view argument) {
          !argument.starts_with("--prometheus.evaluation-delay=");
 }
 
+/// Reads the flags and variables as the exporter would.
+Status read_as_exporter(config::Options& options, const std::vector<std::string>& arguments) {
+  const auto read = options.read(arguments, [&](const std::string& name) {
+    const bool is_ours = name.starts_with("FAULTLINE_CHAOSD_");
+    return is_ours ? std::nullopt : own_variable(name.c_str());
+  });
+  return read.exit_code ? Error{ErrorCode::invalid, read.error} : Status{kDone};
+}
+
+/// Copies a pipe to a file in this program's memory, and returns the path by which its children
+/// can read that as often as they like. The file lasts as long as the program.
+Result<std::string> copy_of_pipe(const std::string& flag, const std::string& path) {
+  const auto text = input::read_text_file(path);
+  if (!text) return Error{ErrorCode::invalid, flag + ": " + path + " " + text.error().message};
+  Descriptor copy{::memfd_create("secret", MFD_CLOEXEC)};
+  if (!copy || !write_all(copy, *text))
+    return Error{ErrorCode::unavailable, flag + ": cannot keep it: " + std::strerror(errno)};
+  return std::format("/proc/{}/fd/{}", ::getpid(), copy.release());
+}
+
 }  // namespace
+
+Status keep_secret_files(std::vector<std::string>& arguments) {
+  exporter::ClusterConfig cluster;
+  config::Options options{"faultline", ""};
+  exporter::add_cluster_flags(options, cluster);
+  if (auto read = read_as_exporter(options, arguments); !read) return read;
+  for (const auto& flag : exporter::cluster_flags()) {
+    if (!config::is_secret_file(flag.name)) continue;
+    const auto variable = config::Options::environment_name(flag.name);
+    if (!options.given(flag.name)) ::unsetenv(variable.c_str());
+    const auto name = std::format("--{}", flag.name);
+    auto path = own_variable(variable.c_str()).value_or("");
+    for (const auto& one : arguments) {
+      if (one.starts_with(name + "=")) path = one.substr(name.size() + 1);
+    }
+    std::error_code ignored;
+    if (!std::filesystem::is_fifo(path, ignored)) continue;
+    const auto copy = copy_of_pipe(name, path);
+    if (!copy) return copy.error();
+    if (options.given_as_flag(flag.name)) {
+      arguments.push_back(name + "=" + *copy);  // The last one counts.
+    } else {
+      ::setenv(variable.c_str(), copy->c_str(), 1);
+    }
+  }
+  return kDone;
+}
 
 Status check_cluster(const std::vector<std::string>& arguments) {
   exporter::ClusterConfig cluster;
   config::Options options{"faultline", ""};
   exporter::add_cluster_flags(options, cluster);
-  const auto read = options.read(arguments, [&](const std::string& name) {
-    const bool is_ours = name.starts_with("FAULTLINE_CHAOSD_");
-    return is_ours ? std::nullopt : own_variable(name.c_str());
-  });
-  if (read.exit_code) return Error{ErrorCode::invalid, read.error};
+  if (auto read = read_as_exporter(options, arguments); !read) return read;
   if (!options.given("url") && !options.given("cockroach.sql")) {
     return Error{ErrorCode::invalid,
                  "name the cluster with --url postgresql://USER@HOST:26257, --containers or "

@@ -11,6 +11,11 @@ namespace faultline::cli::launch {
 // These functions pass the cluster flags of `faultline up` on to the exporter. `arguments` are
 // flags of the exporter, such as --url=postgresql://root@n1:26257.
 
+/// Prepares the secrets' files for the daemons, which read them at each start. A pipe is replaced
+/// with a copy in memory, and a variable whose address a flag has overruled is unset. Call it
+/// before any thread starts. Fails with `invalid` for wrong flags.
+[[nodiscard]] Status keep_secret_files(std::vector<std::string>& arguments);
+
 /// Checks the flags. Fails with `invalid` if the exporter would refuse them or no cluster is named.
 [[nodiscard]] Status check_cluster(const std::vector<std::string>& arguments);
 

@@ -99,11 +99,10 @@ double seconds_since(SteadyTime began) {
 
 std::string command_for(const RunRecord& run, const Installation& installation) {
   Settings settings;
-  const bool is_read = read_settings(settings_path(own_variable), settings).has_value();
+  const bool is_read = read_settings(own_variable, settings).has_value();
   const auto meant = meant_run(announced_runs());
-  const bool is_found = is_read && !settings.file_names_daemon &&
-                        !own_variable("FAULTLINE_EXPORTER") && !own_variable("FAULTLINE_CHAOSD") &&
-                        meant && *meant && (*meant)->port == run.port;
+  const bool is_found =
+      is_read && !settings.names_daemon() && meant && *meant && (*meant)->port == run.port;
   auto program = program_as_typed(installation.prefix() / "bin/faultline");
   if (is_found) return program;
   return "FAULTLINE_EXPORTER=" + run.url() + " FAULTLINE_CHAOSD=" + run.url() + " " + program;

@@ -107,13 +107,11 @@ Result<std::optional<RunRecord>> meant_run(const std::vector<RunRecord>& runs) {
                listed(names) + " are running; say which one with --exporter and --chaosd"};
 }
 
-Result<std::optional<RunRecord>> use_names_of_running_faultline() {
+Status use_names_of_running_faultline() {
   const auto meant = meant_run(announced_runs());
-  const auto run = meant ? *meant : std::nullopt;
+  const auto file = meant && *meant ? (*meant)->folder + "/container-names" : "";
   std::error_code ignored;
-  if (!run || !std::filesystem::exists(run->folder + "/container-names", ignored)) return run;
-  const auto names = net::use_names_file(run->folder + "/container-names");
-  return names ? Result{run} : names.error();
+  return std::filesystem::exists(file, ignored) ? net::use_names_file(file) : Status{kDone};
 }
 
 }  // namespace faultline::cli::launch

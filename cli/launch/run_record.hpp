@@ -46,8 +46,7 @@ struct RunRecord {
 /// nothing if `runs` is empty. Pure.
 [[nodiscard]] Result<std::optional<RunRecord>> meant_run(const std::vector<RunRecord>& runs);
 
-/// Makes this program resolve the names of containers as a running `faultline up` does. Returns the
-/// `up` or `demo` that runs, if there is one.
-[[nodiscard]] Result<std::optional<RunRecord>> use_names_of_running_faultline();
+/// Makes this program resolve the names of containers as a running `faultline up` does.
+[[nodiscard]] Status use_names_of_running_faultline();
 
 }  // namespace faultline::cli::launch

@@ -7,13 +7,13 @@
 #include <utility>
 
 #include "cli/launch/folders.hpp"
-#include "cli/launch/run_record.hpp"
 #include "cli/program/guide.hpp"
 #include "cli/program/help.hpp"
 #include "cli/program/known_names.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/log.hpp"
 #include "common/base/standard_output.hpp"
+#include "common/base/text.hpp"
 #include "common/cluster/fault_kinds.hpp"
 #include "common/config/options.hpp"
 #include "common/wire/json_write.hpp"
@@ -35,7 +35,7 @@ Settings come from flags, then the environment, then ~/.config/faultline.yaml wi
 as "exporter: http://localhost:8095". If none of them names a daemon, a running `faultline demo` or
 `faultline up` is used. Answers come from faultline-exporter. Without one, give --url or a --cockroach
 flag to can-i, restart-plan, rolling-restart, survival or doctor. run uses these flags for its SQL
-checks. faultline-chaosd injects the faults.)";
+checks. faultline-chaosd injects the faults. If these name different clusters, a command does nothing.)";
 
 /// The command that was reached, for its flags and the commands below it.
 const CLI::App& deepest(const CLI::App& app) {
@@ -89,31 +89,23 @@ std::string usage_error(const CLI::App& app, const CLI::ParseError& error,
   return std::string{error.what()} + "; " + help;
 }
 
-void note_who_gave(const CLI::App& app, Settings& settings) {
-  for (const auto* option : app.get_options()) {
-    if (option->count() == 0) continue;
-    const bool is_flag = std::ranges::count(app.parse_order(), option) > 0;
-    settings.given[option->get_name()] = is_flag ? GivenBy::flag : GivenBy::variable;
+/// Returns an error if a flag or an argument is given without a value. That is what an unset shell
+/// variable leaves, and it must not stand for the default, which may be all nodes or another
+/// cluster.
+Status check_none_is_empty(const CLI::App& app) {
+  const auto is_blank = [](const std::string& text) {
+    return text.find_first_not_of(", \t\r\n") == std::string::npos;
+  };
+  for (const auto* command = &deepest(app); command != nullptr; command = command->get_parent()) {
+    for (const auto* option : command->parse_order()) {
+      const auto& values = option->results();
+      if (!values.empty() && std::ranges::none_of(values, is_blank)) continue;
+      const auto name = option->get_name();
+      return Error{ErrorCode::invalid, (name == "NODE" ? "the list of nodes" : name) +
+                                           " is given but empty; give a value, or leave it out"};
+    }
   }
-}
-
-/// Only if neither daemon is named: the two addresses must not be of different clusters.
-Status use_running_faultline(Settings& settings) {
-  if (settings.file_names_daemon || settings.given.contains("--exporter") ||
-      settings.given.contains("--chaosd")) {
-    return kDone;
-  }
-  const auto run = launch::meant_run(launch::announced_runs());
-  if (!run) return run.error();
-  if (*run) settings.exporter = settings.chaosd = (*run)->url();
   return kDone;
-}
-
-/// Then it does not matter which Faultline runs.
-bool names_cluster_itself(const CLI::App& command) {
-  return std::ranges::any_of(command.parse_order(), [](const CLI::Option* option) {
-    return option->get_name() == "--url" || option->get_name().starts_with("--cockroach.");
-  });
 }
 
 }  // namespace
@@ -123,41 +115,56 @@ Program::Program()
   app_.set_help_flag("-h,--help", "Print help and exit");
   app_.set_version_flag("--version", "faultline " + std::string{config::program_version()},
                         "Print the version and exit");
-  const auto add_setting = [&](const std::string& flag, std::string& value, const std::string& type,
-                               const std::string& help) {
-    const auto variable = config::Options::environment_name(flag.substr(2));
-    app_.add_option(flag, value, help)->envname(variable)->type_name(type)->capture_default_str();
+  const auto add_setting = [&](const std::string& flag, const std::string& type,
+                               const std::string& help, const std::string& fallback = {}) {
+    const auto variable = config::Options::environment_name(flag.substr(flag.find("--") + 2));
+    app_.add_option(flag, help)->envname(variable)->type_name(type)->default_str(fallback);
   };
-  add_setting("--exporter", settings_.exporter, "URL",
-              "Address of faultline-exporter: its own port, or the web UI's");
-  add_setting("--chaosd", settings_.chaosd, "URL",
-              "Address of faultline-chaosd: its own port, or the web UI's");
-  const auto add_login = [&](const std::string& flag, LoginSettings& login) {
+  add_setting("--exporter", "URL", "Address of faultline-exporter: its own port, or the web UI's",
+              kDefaultDaemonUrl);
+  add_setting("--chaosd", "URL", "Address of faultline-chaosd: its own port, or the web UI's",
+              kDefaultDaemonUrl);
+  for (const std::string flag : {"--exporter", "--chaosd"}) {
     const auto variable = config::Options::environment_name(flag.substr(2));
-    add_setting(flag + "-user", login.user, "NAME",
+    add_setting(flag + "-user", "NAME",
                 "User for the login at " + flag + ", unless it is in the URL");
-    add_setting(flag + "-password-file", login.password_file, "FILE",
+    add_setting(flag + "-password-file", "FILE",
                 "File with that user's password; or set " + variable + "_PASSWORD");
-    login.password = launch::own_variable((variable + "_PASSWORD").c_str()).value_or("");
-  };
-  add_login("--exporter", settings_.exporter_login);
-  add_login("--chaosd", settings_.chaosd_login);
-  add_setting("--token-file", settings_.token_file, "FILE",
-              "File with a token for chaosd in its first line");
-  add_setting("--exporter-token-file", settings_.exporter_token_file, "FILE",
+  }
+  add_setting("--token-file", "FILE", "File with a token for chaosd in its first line");
+  add_setting("--exporter-token-file", "FILE",
               "File with a token for the exporter, to reserve and release nodes");
-  add_setting("--ca-file", settings_.ca_file, "FILE", "CA certificates for verifying https URLs");
-  add_setting("--cert-file", settings_.cert_file, "FILE", "Client certificate for https URLs");
-  add_setting("--key-file", settings_.key_file, "FILE", "Key of that certificate");
-  app_.add_option("-o,--output", settings_.output, "Text for people, or JSON for programs")
-      ->envname(config::Options::environment_name("output"))
-      ->type_name("{text,json}")
-      ->capture_default_str();
-  app_.add_flag_callback(
-      "--json", [this] { settings_.output = "json"; }, "The same as --output json");
+  add_setting("--ca-file", "FILE", "CA certificates for verifying https URLs", net::kSystemCaFile);
+  add_setting("--cert-file", "FILE", "Client certificate for https URLs");
+  add_setting("--key-file", "FILE", "Key of that certificate");
+  add_setting("-o,--output", "{text,json}", "Text for people, or JSON for programs", "text");
+  app_.add_flag("--json")->description("The same as --output json");
   app_.require_subcommand(1);
   app_.fallthrough();  // So that these flags may stand behind the command, too.
-  settings_read_ = read_settings(settings_path(launch::own_variable), settings_);
+}
+
+Status Program::read_all_settings() {
+  for (const auto* option : app_.parse_order()) {
+    const auto key = option->get_single_name();
+    if (key == "json") {
+      settings_.set(GivenBy::flag, "output", key);
+    } else if (!option->results().empty()) {
+      settings_.set(GivenBy::flag, key, option->results().back());
+    }
+  }
+  if (auto read = read_settings(launch::own_variable, settings_); !read) return read;
+  const auto output = settings_.text("output", "text");
+  if (settings_.wants_json() || lower(output) == "text") return kDone;
+  return Error{ErrorCode::invalid, "--output is \"" + output + "\"; use text or json"};
+}
+
+int Program::run_on_cluster(const CLI::App& command, const Run& run) {
+  const auto needs = needs_.contains(&command) ? needs_.at(&command)() : Needs::daemons;
+  const auto context =
+      settings_read_ ? Context::find(settings_, cluster_flags_, needs) : settings_read_.error();
+  if (!context) return give_up(exit_code_of(context.error()), context.error().message);
+  Session session{**context, settings_.wants_json()};
+  return run(session);
 }
 
 CLI::App& Program::add_group(const std::string& name, const std::string& summary) {
@@ -169,18 +176,7 @@ CLI::App& Program::add(const std::string& name, const std::string& summary, Run 
   auto* command = (parent == nullptr ? &app_ : parent)->add_subcommand(name, summary);
   command->callback([this, command, run = std::move(run)] {
     if (!command->get_subcommands().empty()) return;  // The command below it was chosen.
-    chosen_ = [this, run] {
-      if (!settings_read_)
-        return give_up(exit_code_of(settings_read_.error()), settings_read_.error().message);
-      note_who_gave(app_, settings_);
-      const auto found = use_running_faultline(settings_);
-      if (!found && !names_cluster_itself(deepest(app_))) {
-        return give_up(kUsage, found.error().message);
-      }
-      const auto session = Session::create(settings_);
-      return session ? run(**session)
-                     : give_up(exit_code_of(session.error()), session.error().message);
-    };
+    chosen_ = [this, command, run] { return run_on_cluster(*command, run); };
   });
   return *command;
 }
@@ -207,15 +203,19 @@ int Program::run(int argc, const char* const* argv) {
     return kUsage;
   }
   try {
-    app_.parse(take_rest(argc, argv), argv);
+    app_.parse(config::words_for_parser({argv + 1, argv + take_rest(argc, argv)}));
   } catch (const CLI::Success& asked) {  // Help or version.
     std::ostringstream text;
     const int code = app_.exit(asked, text);
     print_out(text.str());
     return code;
   } catch (const CLI::ParseError& error) {
+    settings_read_ = read_all_settings();
     return give_up(kUsage, usage_error(app_, error, app_.remaining(true)));
   }
+  settings_read_ = read_all_settings();
+  if (const auto given = check_none_is_empty(app_); !given)
+    return give_up(kUsage, given.error().message);
   try {
     return chosen_();
   } catch (const std::exception& error) {
@@ -241,8 +241,8 @@ void Program::add_own_commands() {
   }).add_option("COMMAND", *words, "Such as can-i stop");
   add_offline("version", "Print the version", [this]() -> int {
     const std::string version{config::program_version()};
-    print_out((settings_.output == "json" ? wire::dump(nlohmann::json{{"version", version}})
-                                          : "faultline " + version) +
+    print_out((settings_.wants_json() ? wire::dump(nlohmann::json{{"version", version}})
+                                      : "faultline " + version) +
               "\n");
     return kOk;
   });
@@ -252,13 +252,11 @@ void Program::print_completions(const std::vector<std::string>& words) {
   const auto read_state = [&]() -> std::optional<ClusterSnapshot> {
     // The words are not parsed, because they are unfinished.
     const auto flag = std::ranges::find(words, "--exporter");
-    const auto named = words.end() - flag > 2 ? std::optional{flag[1]}
-                                              : launch::own_variable("FAULTLINE_EXPORTER");
-    if (named) settings_.exporter = *named;
-    if (!settings_read_ || (!named && !use_running_faultline(settings_))) return std::nullopt;
-    const auto session = Session::create(settings_);
-    if (!session) return std::nullopt;
-    const auto state = (*session)->cluster().state();
+    if (words.end() - flag > 2) settings_.set(GivenBy::flag, "exporter", flag[1]);
+    if (!read_all_settings()) return std::nullopt;
+    const auto context = Context::find(settings_, cluster_flags_, Needs::exporter);
+    if (!context) return std::nullopt;
+    const auto state = (*context)->cluster().state();
     return state ? std::optional{*state} : std::nullopt;
   };
   const auto known = [&](const CLI::App& command, const CLI::Option& option) {
@@ -285,7 +283,7 @@ int Program::take_rest(int argc, const char* const* argv) const {
 int Program::give_up(ExitCode code, const std::string& why) const {
   if (const auto failure = failures_.find(&deepest(app_)); failure != failures_.end()) {
     const auto document = wire::dump(failure->second(code, why));
-    if (settings_.output == "json") print_out(document + "\n");
+    if (settings_.wants_json()) print_out(document + "\n");
   }
   return fail(code, why);
 }

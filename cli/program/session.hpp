@@ -1,15 +1,12 @@
 #pragma once
 
-#include <memory>
+#include <optional>
 #include <string>
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "cli/client/exporter_source.hpp"
-#include "cli/program/settings.hpp"
+#include "cli/program/context.hpp"
 #include "cli/view/table.hpp"
-#include "common/client/chaos_client.hpp"
-#include "common/client/exporter_client.hpp"
 
 namespace faultline::cli {
 
@@ -23,40 +20,32 @@ enum ExitCode : int {
   kInterrupted = 130  ///< By Ctrl-C, as shells have it.
 };
 
-/// What a command works with: the daemons, and how to print.
+/// What a command works with: its cluster, and how to print.
 class Session {
  public:
-  /// Fails with `invalid` for settings that cannot be used. Their files are read here.
-  [[nodiscard]] static Result<std::unique_ptr<Session>> create(const Settings& settings);
+  /// `context` outlives this.
+  Session(Context& context, bool wants_json);
 
-  [[nodiscard]] ClusterSource& cluster() { return cluster_; }
-  [[nodiscard]] client::ExporterClient& exporter() { return exporter_; }
-  [[nodiscard]] client::ChaosClient& chaosd() { return chaosd_; }
-  [[nodiscard]] net::AddressBook& book() { return book_; }
+  [[nodiscard]] Context& context() { return context_; }
+  [[nodiscard]] ClusterSource& cluster() { return context_.cluster(); }
+  [[nodiscard]] client::ExporterClient& exporter() { return context_.exporter(); }
+  [[nodiscard]] client::ChaosClient& chaosd() { return context_.chaosd(); }
+  [[nodiscard]] net::AddressBook& book() { return context_.book(); }
   [[nodiscard]] Paint paint() const { return paint_; }
   [[nodiscard]] bool wants_json() const { return wants_json_; }
-  /// Whether --exporter stands on the command line, and not only in a variable or the settings.
-  [[nodiscard]] bool exporter_is_flag() const { return exporter_is_flag_; }
-  /// Whether the user has named an exporter in any of these ways.
-  [[nodiscard]] bool exporter_is_named() const { return exporter_is_named_; }
 
+  /// Says on which cluster the command acts: as a line, or as `cluster_id` in the JSON to come.
+  void name_cluster();
   /// To stdout: the document with --output json, else the text.
   void print(const std::string& text, const nlohmann::json& document) const;
   /// Progress, to stdout; nothing with --output json.
   void say(const std::string& line) const;
 
  private:
-  Session(const Settings& settings, net::HttpService exporter, net::HttpService chaosd);
-
-  net::AddressBook book_;
-  client::ExporterClient exporter_;
-  client::Connection to_chaosd_;
-  client::ChaosClient chaosd_{to_chaosd_};
-  ExporterSource cluster_;
+  Context& context_;
   Paint paint_;
   bool wants_json_ = false;
-  bool exporter_is_flag_ = false;
-  bool exporter_is_named_ = false;
+  std::optional<std::string> cluster_id_;
 };
 
 /// kUsage for invalid input, else kCouldNotRun.

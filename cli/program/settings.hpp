@@ -7,49 +7,44 @@
 #include <string>
 
 #include "common/base/result.hpp"
-#include "common/net/http_service.hpp"
 
 namespace faultline::cli {
 
 /// Who gave a setting. A later one wins over an earlier one.
 enum class GivenBy : std::uint8_t { settings_file, variable, flag };
 
-/// For basic authentication, at a daemon or at the proxy before it.
-struct LoginSettings {
-  std::string user;
-  std::string password_file;
-  std::string password;  ///< From a variable.
+/// Holds what the settings file, the variables and the flags of `faultline` itself say. An
+/// overruled value is kept, because a secret belongs to the address that it was given with. A key
+/// is the name of a flag without its dashes, such as "exporter".
+class Settings {
+ public:
+  struct Value {
+    std::string text;
+    GivenBy by = GivenBy::settings_file;
+  };
+
+  /// An empty text says nothing.
+  void set(GivenBy by, const std::string& key, const std::string& text);
+  /// Returns the value that wins among the sources up to `strongest`.
+  [[nodiscard]] std::optional<Value> find(const std::string& key,
+                                          GivenBy strongest = GivenBy::flag) const;
+  /// Returns the text that wins, or else `fallback`.
+  [[nodiscard]] std::string text(const std::string& key, const std::string& fallback = {}) const;
+
+  [[nodiscard]] bool names_daemon() const { return find("exporter") || find("chaosd"); }
+  [[nodiscard]] bool wants_json() const;
+
+ private:
+  std::map<std::string, std::map<GivenBy, std::string>> values_;
 };
 
-/// What every command needs to know. Flags win over the environment, both over the settings file.
-struct Settings {
-  std::string exporter = "http://localhost:8088";
-  std::string chaosd = "http://localhost:8088";
-  LoginSettings exporter_login;
-  LoginSettings chaosd_login;
-  std::string token_file;  ///< chaosd's.
-  std::string exporter_token_file;
-  std::string ca_file = net::kSystemCaFile;
-  std::string cert_file;
-  std::string key_file;
-  std::string output = "text";
-  bool file_names_daemon = false;  ///< The settings file has `exporter` or `chaosd`.
-  bool file_names_exporter = false;
-  std::map<std::string, GivenBy>
-      given;  ///< By flag, as "--exporter"; those that are not the file's.
-
-  [[nodiscard]] GivenBy given_by(const std::string& flag) const {
-    const auto found = given.find(flag);
-    return found == given.end() ? GivenBy::settings_file : found->second;
-  }
-};
+using Environment = std::function<std::optional<std::string>(const char*)>;
 
 /// $XDG_CONFIG_HOME/faultline.yaml, else ~/.config/faultline.yaml; empty without a home.
-[[nodiscard]] std::string settings_path(
-    const std::function<std::optional<std::string>(const char*)>& environment);
+[[nodiscard]] std::string settings_path(const Environment& environment);
 
-/// Puts what the file says over `settings`; a file that does not exist says nothing. Fails with
-/// `invalid`, the file and the line.
-[[nodiscard]] Status read_settings(const std::string& path, Settings& settings);
+/// Adds the variables and the settings file to `settings`; a file that does not exist says nothing.
+/// Fails with `invalid`, the file and the line.
+[[nodiscard]] Status read_settings(const Environment& environment, Settings& settings);
 
 }  // namespace faultline::cli

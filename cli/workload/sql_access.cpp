@@ -3,13 +3,10 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "cli/launch/folders.hpp"
 #include "common/base/text.hpp"
 #include "common/base/url.hpp"
 #include "common/cluster/membership.hpp"
 #include "common/net/names_file.hpp"
-#include "exporter/config/cluster_config.hpp"
-#include "exporter/sql/connection_url.hpp"
 
 namespace faultline::cli::workload {
 
@@ -48,31 +45,6 @@ std::string query_for_commands(const sql::Login& login) {
 
 }  // namespace
 
-Result<SqlAccess> SqlAccess::create(const std::vector<std::string>& arguments,
-                                    bool reads_variables) {
-  exporter::ClusterConfig cluster;
-  config::Options options{"faultline", ""};
-  exporter::add_cluster_flags(options, cluster);
-  const auto read = options.read(arguments, [&](const std::string& name) {
-    const bool counts = reads_variables && !name.starts_with("FAULTLINE_CHAOSD_");
-    return counts ? launch::own_variable(name.c_str()) : std::nullopt;
-  });
-  if (read.exit_code) return Error{ErrorCode::invalid, read.error};
-  const bool by_url =
-      options.given_as_flag("url") || (options.given("url") && !options.given("cockroach.sql"));
-  const auto texts = by_url ? std::vector{cluster.given.url} : cluster.sql;
-  if (auto complete = exporter::complete(cluster, options); !complete) return complete.error();
-  SqlAccess access;
-  access.login = cluster.login;
-  access.settings = cluster.session_settings;
-  if (by_url || options.given("cockroach.sql")) access.given = cluster.sql;
-  for (const auto& text : texts) {
-    const auto url = sql::parse_connection_url(text);
-    if (url && !url->database.empty()) access.database = url->database;
-  }
-  return access;
-}
-
 void SqlAccess::find_nodes(const ClusterSnapshot& state) {
   found.clear();
   for (const bool up : {true, false}) {
@@ -105,10 +77,13 @@ std::map<std::string, std::string> SqlAccess::variables() const {
     add_item(hosts, ",", address);
     urls.append(urls.empty() ? "" : " ").append(front).append(address).append(back);
   }
-  return {{"FAULTLINE_SQL_ADDRESSES", hosts},
-          {"FAULTLINE_DATABASE_URL", urls.substr(0, urls.find(' '))},
-          {"FAULTLINE_SQL_URL", front + hosts + back},
-          {"FAULTLINE_SQL_URLS", urls}};
+  const auto first = urls.substr(0, urls.find(' '));
+  std::map<std::string, std::string> all{{"FAULTLINE_SQL_ADDRESSES", hosts},
+                                         {"FAULTLINE_DATABASE_URL", first},
+                                         {"FAULTLINE_SQL_URL", front + hosts + back},
+                                         {"FAULTLINE_SQL_URLS", urls}};
+  if (overrules_url) all["COCKROACH_URL"] = first;
+  return all;
 }
 
 std::vector<std::string> SqlAccess::secrets() const {

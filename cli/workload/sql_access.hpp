@@ -4,7 +4,6 @@
 #include <string>
 #include <vector>
 
-#include "common/base/result.hpp"
 #include "common/cluster/snapshot.hpp"
 #include "exporter/sql/login.hpp"
 
@@ -17,10 +16,8 @@ struct SqlAccess {
   sql::Login login = {};
   std::vector<std::string> settings = {};  ///< Session settings for the checks, as name=value.
   std::string database = "defaultdb";
-
-  /// Reads the exporter's flags, such as --url=postgresql://root@n1:26257. Fails with `invalid`.
-  [[nodiscard]] static Result<SqlAccess> create(const std::vector<std::string>& arguments,
-                                                bool reads_variables);
+  /// COCKROACH_URL is set, and may name another cluster. `cockroach sql` would connect to that.
+  bool overrules_url = false;
 
   /// Fills `found` from the exporter's state, with the nodes that are up first.
   void find_nodes(const ClusterSnapshot& state);

@@ -245,7 +245,7 @@ def test_a_command_that_waits_follows_its_renewed_token(cleanup, tmp_path):
         "fault", [*argv, f"--chaosd={daemon.url}", f"--token-file={token}"], tmp_path / "fault.log"
     )
     cleanup.callback(waiting.kill)
-    until(lambda: (tmp_path / "fault.log").read_text(), 30, "the fault is in effect")
+    until(lambda: "is active" in (tmp_path / "fault.log").read_text(), 30, "the fault is in effect")
     (tmp_path / "chaosd.tokens").write_text(f"operator {NEW_TOKEN}\n")
     token.write_text(NEW_TOKEN)
     until(

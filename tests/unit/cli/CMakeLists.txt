@@ -7,7 +7,7 @@ faultline_test(unit_cli LABEL unit
     restart/restart_commands_test.cpp restart/rolling_restart_test.cpp scenario/scenario_file_test.cpp scenario/scenario_library_test.cpp
     scenario/stored_scenario_test.cpp view/live_text_test.cpp view/plan_text_test.cpp view/report_text_test.cpp view/status_text_test.cpp
     view/words_test.cpp workload/application_test.cpp workload/secret_forms_test.cpp workload/sql_check_test.cpp
-    client/evidence_wait_test.cpp restart/batch_choice_test.cpp view/advice_text_test.cpp
+    client/cluster_identity_test.cpp client/evidence_wait_test.cpp restart/batch_choice_test.cpp view/advice_text_test.cpp
   LINKS faultline_cli)
 
 add_test(NAME scenario_schema COMMAND ${PROJECT_SOURCE_DIR}/tools/python ${PROJECT_SOURCE_DIR}/tools/scenario_schema --check)

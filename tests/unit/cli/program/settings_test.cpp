@@ -14,30 +14,44 @@ using testing::EndsWith;
 
 class SettingsFile : public testing::Test {
  protected:
-  ~SettingsFile() override { std::filesystem::remove(path_); }
+  ~SettingsFile() override { std::filesystem::remove_all(folder_); }
 
   Status read(const std::string& text) {
-    std::ofstream{path_} << text;
-    return read_settings(path_, settings_);
+    std::filesystem::create_directories(folder_);
+    std::ofstream{folder_ + "/faultline.yaml"} << text;
+    return read_from(folder_);
+  }
+  Status read_from(const std::string& folder) {
+    variables_["XDG_CONFIG_HOME"] = folder;
+    return read_settings([&](const char* name) { return variables_[name]; }, settings_);
   }
   std::string complaint(const std::string& text) { return read(text).error().message; }
 
-  std::string path_ =
-      testing::TempDir() + testing::UnitTest::GetInstance()->current_test_info()->name() + ".yaml";
+  std::map<std::string, std::string> variables_;
+  std::string folder_ =
+      testing::TempDir() + testing::UnitTest::GetInstance()->current_test_info()->name();
   Settings settings_;
 };
 
 TEST_F(SettingsFile, OnlyChangesWhatItNames) {
   ASSERT_TRUE(read("# mine\nexporter: http://a:1\ntoken-file: /t\n"));
-  EXPECT_EQ(settings_.exporter, "http://a:1");
-  EXPECT_EQ(settings_.token_file, "/t");
-  EXPECT_EQ(settings_.chaosd, Settings{}.chaosd);
+  EXPECT_EQ(settings_.text("exporter"), "http://a:1");
+  EXPECT_EQ(settings_.text("token-file"), "/t");
+  EXPECT_FALSE(settings_.find("chaosd"));
+}
+
+TEST_F(SettingsFile, LosesToAVariableAndIsRemembered) {
+  variables_["FAULTLINE_EXPORTER"] = "http://b:1";
+  ASSERT_TRUE(read("exporter: http://a:1\n"));
+  EXPECT_EQ(settings_.text("exporter"), "http://b:1");
+  EXPECT_EQ(settings_.find("exporter", GivenBy::settings_file).value_or(Settings::Value{}).text,
+            "http://a:1");
 }
 
 TEST_F(SettingsFile, MayBeEmptyOrMissing) {
   EXPECT_TRUE(read("\n"));
-  EXPECT_TRUE(read_settings("/nonexistent/faultline.yaml", settings_));
-  EXPECT_TRUE(read_settings("", settings_));
+  EXPECT_TRUE(read_from("/nonexistent"));
+  EXPECT_TRUE(read_from(""));
 }
 
 TEST_F(SettingsFile, AnUnknownKeyHasItsLineAndASuggestion) {

@@ -119,12 +119,13 @@ TEST(Application, AUrlKeepsItsQueryAndItsLastSlash) {
 }
 
 TEST(Application, CommandsGetTheLoginAsAUrl) {
-  const auto access =
-      SqlAccess::create({"--url=postgresql://me:p%40ss@a:1,b:2/shop?sslmode=prefer"}, false);
-  ASSERT_TRUE(access) << access.error().message;
-  EXPECT_EQ(access->variables()["FAULTLINE_SQL_URL"],
+  const SqlAccess access{
+      .given = {"a:1", "b:2"},
+      .login = {.user = "me", .password = Secret{"p@ss"}, .tls = {{"sslmode", "prefer"}}},
+      .database = "shop"};
+  EXPECT_EQ(access.variables()["FAULTLINE_SQL_URL"],
             "postgresql://me:p%40ss@a:1,b:2/shop?sslmode=prefer");
-  EXPECT_EQ(shown_output("p@ss p%40ss", access->secrets()), "[secret] [secret]");
+  EXPECT_EQ(shown_output("p@ss p%40ss", access.secrets()), "[secret] [secret]");
 }
 
 TEST(Application, OutputBecomesShortPlainText) {
