@@ -104,7 +104,8 @@ def test_a_restart_is_completed_after_a_kill_of_chaosd_during_the_drain(tmp_path
         with running_chaosd(tmp_path, cluster.start().nodes) as daemon:
             node, api = cluster.node(1), wire.Chaos(daemon.url)
             first = node.pid
-            api.inject("restart", node.name, 600)
+            order = {"kind": "restart", "target": node.name, "duration_s": 600}
+            assert api.post_accepting(order).status == 202
             until(lambda: not node.ready() or node.pid != first, 60, "it drains", every=0.01)
             daemon.process.kill()
             until(lambda: node.pid not in (None, first) and node.ready(), 90, "it runs again")
@@ -156,7 +157,7 @@ def test_orders_that_were_given_up_while_chaosd_was_frozen_do_not_act(daemon, sl
     assert api.get("experiments?state=all").json["experiments"] == []
 
 
-def test_by_default_and_without_an_exporter_a_second_node_needs_consent(daemon, sleepers):
+def test_by_default_and_without_an_exporter_every_fault_needs_consent(daemon, sleepers):
     def kill(*words):
         command = [
             BIN / "faultline",
@@ -171,7 +172,7 @@ def test_by_default_and_without_an_exporter_a_second_node_needs_consent(daemon, 
         )
 
     assert "add --yes" in kill(*(one.name for one in sleepers)).stderr
-    assert kill(sleepers[0].name).returncode == 0
+    assert kill(sleepers[0].name).returncode == 3 and sleepers[0].state() == "running"
     url = f"{daemon.url}/api/chaos/node/stop?name={sleepers[1].name}"
     refusal = wire.problem(wire.call(url, "POST"), 409)
     consent = f"&accept_plan={refusal['plan']['plan_hash']}"

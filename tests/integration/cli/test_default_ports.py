@@ -57,7 +57,7 @@ def test_chaosd_uses_the_local_exporter_only_if_that_watches_its_targets(cleanup
 def test_a_command_that_does_not_see_the_record_of_up_may_still_make_changes(cleanup, tmp_path):
     cluster = start_cluster(cleanup, tmp_path / "cluster")
     up = Launched(tmp_path, "up", f"--cockroach.sql={cluster.node(1).address}", HOME=tmp_path)
-    up.argv = [word for word in up.argv if "port=" not in word]
+    up.argv = [word for word in up.argv if "port=" not in str(word)]
     cleanup.callback(up.close)
     up.start().await_line("It sees 1 node")
     # The only node cannot stop. That answer shows that the request to reserve it was let in.
