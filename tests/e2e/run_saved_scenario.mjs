@@ -66,7 +66,10 @@ try {
   await page.tab.goBack();
   const file = await saveTwoFaults(page);
   await look(page, 'saved');
-  const [output] = await Promise.all([stage.faultline('run', file, '--yes', '--json'), watchRun(page)]);
+  const [output] = await Promise.all([
+    stage.faultline('run', file, '--yes', '--json'),
+    watchRun(page),
+  ]);
   const [{ result, report }] = JSON.parse(output).runs;
   assert.equal(result, 'passed');
   assert.deepEqual(

@@ -62,7 +62,9 @@ def test_a_command_that_does_not_see_the_record_of_up_may_still_make_changes(cle
     up.start().await_line("It sees 1 node")
     # The only node cannot stop. That answer shows that the request to reserve it was let in.
     until(
-        lambda: "No: " in faultline("can-i", "stop", "n1", "--reserve=1m", code=None, TMPDIR=tmp_path),
+        lambda: (
+            "No: " in faultline("can-i", "stop", "n1", "--reserve=1m", code=None, TMPDIR=tmp_path)
+        ),
         60,
         "the exporter refuses the stop, and not the caller",
     )

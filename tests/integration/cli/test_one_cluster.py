@@ -11,6 +11,7 @@ import shlex
 import socket
 import threading
 
+import psycopg2
 import pytest
 
 import wire
@@ -152,6 +153,16 @@ def test_a_workload_runs_only_if_its_url_is_seen_to_have_the_exporters_cluster(s
     given.give("variable", "url", address(other, "url")).give("flag", "url", shop)
     assert f"Cluster {cluster_id(one)} " in given.run(*words, code=None)
     assert ran.read_text().strip() == shop
+
+
+def test_the_cluster_of_a_user_without_privileges_is_known_too(stands, setup):
+    one, other = stands
+    with contextlib.closing(psycopg2.connect(address(other, "url"), dbname="system")) as root:
+        root.autocommit = True
+        root.cursor().execute("CREATE USER shop")
+    given = setup().give("flag", "exporter", one.exporter.url)
+    given.give("variable", "url", address(other, "url").replace("root@", "shop@"))
+    assert_names_both(given.run("status", code=2), stands)
 
 
 def test_heal_names_its_cluster_and_needs_no_other_connection(stands, setup):
