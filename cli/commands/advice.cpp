@@ -41,23 +41,23 @@ int wait_for_survival(Session& session, const AdviceFlags& flags,
                       const api::SurvivalRequest& request) {
   const auto at_once = [](const auto&, const auto&) { return true; };
   return session.context().ask(Asking::repeatedly, at_once, [&](SourceChoice& sources) -> int {
-        const auto ask = [&](bool /*is_decisive*/, milliseconds patience) -> Result<CanIAnswer> {
-          if (auto* direct = sources.direct()) direct->begin_question(patience);
-          const auto cluster = sources.only();
-          if (!cluster) return cluster.error();
-          (*cluster)->begin_question(patience);
-          const auto found = (*cluster)->ask(request);
-          if (!found) return found.error();
-          return CanIAnswer{*found, "", "", found->document};
-        };
-        const auto answer = wait_for_yes(session, flags.wait, milliseconds{0}, ask);
-        if (!answer) return fail(answer.error());
-        const auto document = answer_json(*answer);
-        session.print(survival_text(api::decode<Survival>(document), session.paint()) +
-                          origin_line(answer->origin),
-                      document);
-        return exit_code_of_answer(*answer);
-      });
+    const auto ask = [&](bool /*is_decisive*/, milliseconds patience) -> Result<CanIAnswer> {
+      if (auto* direct = sources.direct()) direct->begin_question(patience);
+      const auto cluster = sources.only();
+      if (!cluster) return cluster.error();
+      (*cluster)->begin_question(patience);
+      const auto found = (*cluster)->ask(request);
+      if (!found) return found.error();
+      return CanIAnswer{*found, "", "", found->document};
+    };
+    const auto answer = wait_for_yes(session, flags.wait, milliseconds{0}, ask);
+    if (!answer) return fail(answer.error());
+    const auto document = answer_json(*answer);
+    session.print(survival_text(api::decode<Survival>(document), session.paint()) +
+                      origin_line(answer->origin),
+                  document);
+    return exit_code_of_answer(*answer);
+  });
 }
 
 }  // namespace

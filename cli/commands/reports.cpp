@@ -160,13 +160,13 @@ int compare(Session& session, const std::vector<std::string>& files) {
 
 void add_report(Program& program) {
   const auto wish = std::make_shared<Wish>();
-  auto& command = program.add("report", "List the reports of failures, faults and runs, or show one",
-                              [wish](Session& session) { return show_report(session, *wish); });
+  auto& command =
+      program.add("report", "List the reports of failures, faults and runs, or show one",
+                  [wish](Session& session) { return show_report(session, *wish); });
   program.set_needs(command, [wish] {
     return wish->file.empty() || is_report_id(wish->file) ? Needs::exporter : Needs::nothing;
   });
-  command.add_option("FILE", wish->file,
-                     "A recording, a report as JSON, or the id of a report");
+  command.add_option("FILE", wish->file, "A recording, a report as JSON, or the id of a report");
   command
       .add_option(
           "--id", wish->id,
@@ -184,7 +184,9 @@ void add_compare(Program& program) {
   program.set_needs(command, [files] {
     return std::ranges::any_of(*files, is_report_id) ? Needs::exporter : Needs::nothing;
   });
-  command.add_option("FILE", *files, "Two ids of reports, reports as JSON, or recordings")->required()->expected(2);
+  command.add_option("FILE", *files, "Two ids of reports, reports as JSON, or recordings")
+      ->required()
+      ->expected(2);
   command.footer("--output json: {reports: [REPORT, REPORT]}.");
 }
 
