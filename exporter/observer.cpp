@@ -84,11 +84,13 @@ SteadyTime Observer::step() {
   const auto log = read_log(readings, snapshot);
   events.insert(events.end(), log.begin(), log.end());
   const bool fast = unsettled(snapshot);
-  if (wiring_.set_calm) wiring_.set_calm(is_calm(snapshot, fast));
+  // Only a drain that is seen ends a reservation early, so the nodes are watched while one lasts.
+  const bool is_reserved = previous && !previous->reservations.empty();
+  if (wiring_.set_calm) wiring_.set_calm(!is_reserved && is_calm(snapshot, fast));
   const auto& of_replicas = wiring_.of_replicas;
   const bool copying = is_copying(history_.memory.pace);
   // A reservation is checked again with each read of the descriptors.
-  const bool replicas_matter = copying || (previous && !previous->reservations.empty());
+  const bool replicas_matter = copying || is_reserved;
   for (auto* poller : wiring_.pollers) {
     const bool follows = std::count(of_replicas.begin(), of_replicas.end(), poller) > 0;
     const bool is_awaited = poller == wiring_.of_status && basis.gauges.status_due;

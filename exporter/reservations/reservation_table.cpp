@@ -174,12 +174,12 @@ Result<api::Reserved> ReservationTable::reserve(const ImpactBasis& basis,
 }
 
 /// Gives a request the id of its holder's reservation of the nodes, if there is one. Two rolling
-/// restarts can have the same holder, so neither they nor the gate extend or are extended this way.
+/// restarts can have the same holder, so this is not for one with a hold, nor for the gate's.
 api::ReserveRequest ReservationTable::as_extension(api::ReserveRequest request) const {
-  if (request.run || request.pod_uid || !request.replaces.empty()) return request;
+  if (request.hold || request.pod_uid || !request.replaces.empty()) return request;
   for (const auto& record : standing()) {
     const auto& own = record.reservation;
-    if (own.run || record.pod_uid || !is_held_by(own, request.holder) ||
+    if (record.held_until || record.pod_uid || !is_held_by(own, request.holder) ||
         !std::ranges::includes(own.nodes, request.nodes))
       continue;
     request.id = own.id;

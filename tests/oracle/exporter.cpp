@@ -255,9 +255,8 @@ void Exporter::read_again(const questions::ImpactQuestion& question) {
 Result<api::Reserved> Exporter::reserve(const questions::ImpactQuestion& question, bool is_due) {
   const auto basis = parts_->board.basis();
   if (!basis) return Error{ErrorCode::unavailable, "nothing has been read"};
-  // Each operator is somebody else, and kills the nodes without a drain.
-  const api::ReserveRequest request{question.nodes, std::chrono::minutes{10},
-                                    std::string{api::ReserveRequest::kNoHolder}, "",
+  // The operators kill their nodes without a drain, so any restart is theirs.
+  const api::ReserveRequest request{question.nodes, std::chrono::minutes{10}, "oracle", "",
                                     milliseconds{0}};
   return parts_->reservations.reserve(*basis, question, request, is_due);
 }

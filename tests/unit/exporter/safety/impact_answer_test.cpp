@@ -162,6 +162,7 @@ TEST(ImpactAnswer, ANodeWithAnOpenFaultCountsAsGoneThoughItServes) {
   auto& fault = chaos.faults.emplace_back();
   fault.kind = FaultKind::net_latency;
   fault.node_id = NodeId{2};
+  fault.expires_at = cluster.toy.now + 52s;
   cluster.bend = [&](Readings& all) { all.containers = test::good(chaos, cluster.toy.now); };
   cluster.watch(2s);
   const auto answer = cluster.ask(kThirdNode);
@@ -191,7 +192,7 @@ TEST(ImpactAnswer, IsNoYesWhileChaosdRunsAndDoesNotTellItsFaults) {
   cluster.watch(200ms);
   const auto away = cluster.ask(kThirdNode);
   EXPECT_EQ(away.answer, YesNo::yes);
-  EXPECT_THAT(away.answer_sentence, HasSubstr("not known (connection refused)"));
+  EXPECT_THAT(away.note, HasSubstr("not known (connection refused)"));
 }
 
 TEST(ImpactAnswer, NothingReliesOnNodesThatCannotConnectOrMayMissAStore) {
