@@ -79,7 +79,7 @@ def test_without_tokens_only_the_owner_breaks_a_node_and_no_proxy_does(cleanup, 
     node = Sleeper(tmp_path, 1)
     node.start()
     cleanup.callback(node.close)
-    daemon = start(cleanup, chaosd(tmp_path, [node], tokens=False))
+    daemon = start(cleanup, chaosd(tmp_path, [node], tokens=False, extra=["--guard=off"]))
     watcher = start(cleanup, lone_exporter(tmp_path))
     [port] = free_ports(1)
     env = {"FAULTLINE_SITE_ADDRESS": f"http://:{port}", "FAULTLINE_CHAOSD": daemon.address}

@@ -86,7 +86,8 @@ def test_heal_with_an_id_or_a_name_reverts_only_that_fault(stand):
         stand.api.post_accepting({"kind": "pause", "target": name, "duration_s": 600}).json["id"]
         for name in ("crdb-1", "crdb-2")
     )
-    for wrong in ("", "f-0", "crdb-9", "../heal"):
+    assert "is given but empty" in faultline(stand, "heal", "", code=(2,)).stderr
+    for wrong in ("f-0", "crdb-9", "../heal"):
         assert first in faultline(stand, "heal", wrong, code=(2,)).stderr
     assert "is reverted" in faultline(stand, "heal", first, code=(0,)).stdout
     assert [fault["id"] for fault in stand.api.faults()] == [second]

@@ -52,7 +52,7 @@ def await_safe(stand):
 
 @pytest.mark.parametrize("kind", KINDS)
 def test_chaosd_reverts_at_the_deadline_and_its_lines_follow(tmp_path, sleeper, kind):
-    daemon, output = chaosd(tmp_path, [sleeper]), StalledOutput(kind)
+    daemon, output = chaosd(tmp_path, [sleeper], extra=["--guard=off"]), StalledOutput(kind)
     api = wire.Chaos(daemon.url, OPERATOR)
     with output.run(daemon.argv) as process:
         await_ready(daemon)
@@ -68,7 +68,7 @@ def test_chaosd_reverts_at_the_deadline_and_its_lines_follow(tmp_path, sleeper, 
 
 
 def test_chaosd_counts_dropped_lines_heals_and_exits(tmp_path, sleeper):
-    daemon = chaosd(tmp_path, [sleeper], extra=["--log.level=debug"])
+    daemon = chaosd(tmp_path, [sleeper], extra=["--log.level=debug", "--guard=off"])
     api = wire.Chaos(daemon.url, OPERATOR)
     with StalledOutput().run(daemon.argv) as process:
         await_ready(daemon)
