@@ -24,6 +24,9 @@ using namespace faultline;
 
 namespace {
 
+/// A short recording is read in this time, so that the first snapshots continue its incident.
+constexpr std::chrono::milliseconds kShortPastTakes{300};
+
 /// Blocked before any thread exists, so that all inherit it and main awaits them.
 sigset_t block_termination_signals() {
   sigset_t signals;
@@ -141,8 +144,7 @@ int main(int argc, char** argv) {
   if (!recorder) return complain(recorder.error());
   reports::Reports reports{**recorder, main_cluster.judge(), config.recorder.dir, clock.wall(),
                            make_logger("exporter.reports")};
-  // A short recording is read by then, so that the first snapshots continue its incident.
-  (void)reports.await_past(std::chrono::milliseconds{300});
+  (void)reports.await_past(kShortPastTakes);
   main_cluster.board().subscribe([&reports](const auto&, const auto&) { reports.collect(); });
   const auto gate = open_gate(config, main_cluster, book);
   if (!gate) return complain(gate.error());

@@ -7,7 +7,6 @@
 
 #include "cli/client/node_choice.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/commands/direct_flags.hpp"
 #include "cli/commands/flags.hpp"
 #include "cli/program/program.hpp"
 #include "cli/view/status_text.hpp"
@@ -21,7 +20,6 @@ namespace {
 struct ReleaseFlags {
   std::string name;  ///< The id of a reservation, or the name of a node.
   std::string holder;
-  DirectFlags direct;
 };
 
 /// A node's name selects only the holder's own reservations, because others may rely on theirs.
@@ -53,10 +51,10 @@ Result<std::vector<Reservation>> reservations_named(ClusterSource& cluster,
                    "; to release another holder's, give its id from `faultline status`"};
 }
 
-int release_at(ClusterSource& cluster, const Session& session, const ReleaseFlags& flags) {
+int release_at(ClusterSource& cluster, Session& session, const ReleaseFlags& flags) {
   const auto chosen = reservations_named(cluster, flags);
   if (!chosen) return fail(chosen.error());
-  session.name_cluster();
+  session.name_cluster(&cluster);
   std::string text;
   for (const auto& one : *chosen) {
     const auto released = cluster.release(one.id);
@@ -69,8 +67,8 @@ int release_at(ClusterSource& cluster, const Session& session, const ReleaseFlag
 
 int release_reservations(Session& session, const ReleaseFlags& flags) {
   const auto at_once = [](const auto&, const auto&) { return true; };
-  return flags.direct.ask(session, DirectFlags::Asking::once, at_once, [&](SourceChoice& sources) {
-    const auto cluster = flags.direct.only_source(sources);
+  return session.context().ask(Asking::once, at_once, [&](SourceChoice& sources) {
+    const auto cluster = sources.only();
     return cluster ? release_at(**cluster, session, flags) : fail(cluster.error());
   });
 }
@@ -82,7 +80,6 @@ void add_release(Program& program) {
   auto& command =
       program.add("release", "End a reservation of can-i --reserve or rolling-restart",
                   [flags](Session& session) { return release_reservations(session, *flags); });
-  program.set_needs(command, Needs::exporter);
   command
       .add_option("RESERVATION", flags->name,
                   "Its id, which `faultline status` shows, or a node that you have reserved")
@@ -91,7 +88,7 @@ void add_release(Program& program) {
       .add_option("--holder", flags->holder,
                   "Whose reservation of the node to end; the default is as for can-i")
       ->type_name("NAME");
-  flags->direct.add_sources_to(command);
+  program.add_source_flags(command);
   command.footer(
       "A reservation of several nodes ends for all of them.\n"
       "It exits with 2 if there is no such reservation, or if it has already ended.\n"

@@ -34,8 +34,13 @@ Session::Session(Context& context, bool wants_json)
       paint_{terminal_has_colours(), isatty(STDOUT_FILENO) == 1},
       wants_json_(wants_json) {}
 
-void Session::name_cluster() {
-  const auto [connection, cluster] = context_.acted_on();
+void Session::name_cluster(ClusterSource* source) {
+  const auto read_directly = [&]() -> ConnectionIdentity {
+    const auto state = source->state();
+    return {"its URL", state ? identity_of(*state) : ClusterIdentity{}};
+  };
+  const bool is_direct = source != nullptr && source->exporter_url().empty();
+  const auto [connection, cluster] = is_direct ? read_directly() : context_.acted_on();
   cluster_id_ = cluster.id;
   say("Cluster " + cluster.text() + ", through " + printable(connection) + ".");
 }

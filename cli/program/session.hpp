@@ -35,7 +35,7 @@ class Session {
   [[nodiscard]] bool wants_json() const { return wants_json_; }
 
   /// Says on which cluster the command acts: as a line, or as `cluster_id` in the JSON to come.
-  void name_cluster();
+  void name_cluster(ClusterSource* source = nullptr);
   /// To stdout: the document with --output json, else the text.
   void print(const std::string& text, const nlohmann::json& document) const;
   /// Progress, to stdout; nothing with --output json.

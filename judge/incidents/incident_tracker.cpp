@@ -88,6 +88,11 @@ std::vector<report::Check> checks_of(const ExperimentView& run) {
   return all;
 }
 
+/// Says what an incident waits for after its window has ended.
+const char* awaited_in(const Incident& incident) {
+  return incident.awaits_checks() ? "waiting for your checks" : "verifying the test writes";
+}
+
 /// Returns the cluster as it was at `sample`. `nodes` may be from a moment later.
 report::Layout layout_of(const Sample& sample, const std::vector<NodeView>& nodes) {
   report::Layout layout{{}, sample.losses, "", sample.replicas_min, sample.replicas_max};
@@ -339,9 +344,7 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
   report::Report all;
   all.id = run != nullptr ? id_of(*run) : incident_.id();
   all.state = is_closed() ? window_.state : report::State::running;
-  all.reason = is_open() || is_closed()    ? window_.reason
-               : incident_.awaits_checks() ? "waiting for your checks"
-                                           : "verifying the test writes";
+  all.reason = is_open() || is_closed() ? window_.reason : awaited_in(incident_);
   all.cluster = cluster_;
   all.from = window_.from;
   all.to = std::max(window_.to, window_.from);

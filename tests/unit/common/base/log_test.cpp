@@ -19,11 +19,10 @@ std::string line_of(const std::string& format, const std::string& message) {
 const std::string kAwkward = "read failed error=\"no \\ such\nfile\"\t\x01";
 
 TEST(Log, WhatAMessageHoldsDoesNotEndItsQuotesNorItsLine) {
-  EXPECT_THAT(
-      line_of("logfmt", kAwkward),
-      testing::EndsWith(
-          R"(level=info logger=test msg="read failed error=\"no \\ such\nfile\"\u0009\u0001")"
-          "\n"));
+  EXPECT_THAT(line_of("logfmt", kAwkward),
+              testing::EndsWith(
+                  R"(level=info logger=test msg="read failed error=\"no \\ such\nfile\"\t\u0001")"
+                  "\n"));
 }
 
 TEST(Log, AJsonLineIsJsonWhateverTheMessageHolds) {
