@@ -159,12 +159,6 @@ void IncidentTracker::abandon(const std::string& why) {
   if (!is_closed()) close(window_.to);
 }
 
-bool IncidentTracker::recurs_in(const Sample& sample) const {
-  const auto is_gone = [&](const auto& node) { return sample.gone.contains(node.first); };
-  return other_causes_.nodes().empty() ? sample.gone.empty()
-                                       : std::ranges::any_of(other_causes_.nodes(), is_gone);
-}
-
 bool IncidentTracker::has_findings() const {
   const auto all = figures(nullptr);
   const auto is_of_clients = [](const UnseenPeriod& one) {

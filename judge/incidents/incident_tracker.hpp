@@ -46,8 +46,8 @@ class IncidentTracker {
   /// Makes the window go on although the cluster has healed, or end as usual again.
   void keep_open(bool stays_open) { window_.stays_open = stays_open; }
   [[nodiscard]] bool has_healed() const { return window_.well_since.has_value(); }
-  /// Returns whether the failure in `sample` is that of this unplanned incident again.
-  [[nodiscard]] bool recurs_in(const Sample& sample) const;
+  /// Returns the nodes that have failed without a fault.
+  [[nodiscard]] const auto& failed_nodes() const { return other_causes_.nodes(); }
 
   [[nodiscard]] Incident& incident() { return incident_; }
   [[nodiscard]] const Incident& incident() const { return incident_; }

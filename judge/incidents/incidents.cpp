@@ -78,7 +78,10 @@ void Incidents::take(Incident news, const Recent& recent, const std::vector<Node
 
 void Incidents::take_failure(WallTime since, const Recent& recent,
                              const std::vector<NodeView>& nodes) {
-  if (!may_recur_ || !may_recur_->tracker.recurs_in(recent.back().sample)) {
+  const auto& gone = recent.back().sample.gone;
+  const auto is_gone = [&](const auto& node) { return gone.contains(node.first); };
+  const bool is_same = failed_.empty() ? gone.empty() : std::ranges::any_of(failed_, is_gone);
+  if (!may_recur_ || !is_same) {
     may_recur_.reset();
     trackers.emplace_back(Incident{{}, {}, since}, recent, nodes);
     return;
@@ -101,6 +104,7 @@ void Incidents::add(const Sample& before, const Sample& sample,
     if (!may_recur_ && current->has_healed())
       may_recur_.emplace(*current, sample.at).tracker.keep_open(true);
     if (may_recur_) may_recur_->at = sample.at;
+    failed_ = current->failed_nodes();
   }
   for (auto& tracker : trackers) tracker.add(sample, nodes);
   if (!may_recur_) return;

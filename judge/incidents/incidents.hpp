@@ -1,6 +1,7 @@
 #pragma once
 
 #include <deque>
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -52,6 +53,7 @@ class Incidents {
   std::deque<Copy> before_trouble_;
   /// The last unplanned incident, kept open in case it recurs. Its own tracker was last open `at`.
   std::optional<Copy> may_recur_;
+  std::map<NodeId, NodeCode> failed_;  ///< The nodes that had failed in it until then.
 };
 
 }  // namespace faultline::judge

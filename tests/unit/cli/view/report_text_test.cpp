@@ -16,6 +16,7 @@ report::Report run_report(const char* id, int back_ms) {
   made.id = id;
   made.title = "Losing n3 stopped 7 % of writes for 4 s";
   made.summary = "All writes work again.";
+  made.experiment.emplace().state = "done";
   made.result = YesNo::no;
   made.times.clients_back = milliseconds{back_ms};
   made.expectations = {{"writes_lost", 0, 0, true, "0 lost"},
