@@ -1439,7 +1439,7 @@ components:
             properties:
               from_ms: {type: integer, minimum: 0, maximum: 9000000000000}
               to_ms: {type: integer, minimum: 0, maximum: 9000000000000}
-              state: {type: string, enum: [passed, failed, cannot_tell]}
+              state: {type: string, enum: [open, passed, failed, cannot_tell]}
     SteadyState:
       type: object
       additionalProperties: false

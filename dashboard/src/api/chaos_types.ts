@@ -637,7 +637,7 @@ export interface RunCheck {
   spans?: {
     from_ms: number;
     to_ms: number;
-    state: 'passed' | 'failed' | 'cannot_tell';
+    state: 'open' | 'passed' | 'failed' | 'cannot_tell';
   }[];
 }
 /**

@@ -48,7 +48,9 @@ def test_two_nodes_killed_by_hand_get_one_report_that_agrees_with_a_client(
         cluster.kill(number)
     written = []
     writer = threading.Thread(
-        target=lambda: written.append((client.execute("INSERT INTO orders VALUES (1)"), time.time()))
+        target=lambda: written.append(
+            (client.execute("INSERT INTO orders VALUES (1)"), time.time())
+        )
     )
     writer.start()
     until(lambda: reports() and up.state()["ranges_unavailable"], 120, "the outage has a report")

@@ -142,8 +142,15 @@ TEST_F(DocumentSchema, DescribesTheStructOfEveryAnswer) {
   compare_named<PlanNotAccepted>("PlanNotAccepted");
 }
 
+/// `faultline run` adds the client to what the user has written.
+struct OrderWithClient : ExperimentOrder {
+  using Extends = ExperimentOrder;
+  std::optional<Heartbeat> client;
+  FAULTLINE_FIELDS(client);
+};
+
 TEST_F(DocumentSchema, DescribesTheStructOfEveryOrder) {
-  compare_named<ExperimentOrder>("ExperimentOrder");
+  compare_named<OrderWithClient>("ExperimentOrder");
   compare_named<Acceptance>("Acceptance");
   const Yaml lever = document["paths"]["/api/chaos/v1/lever"]["put"]["requestBody"];
   compare<LeverOrder>(lever["content"]["application/json"]["schema"], "lever");
