@@ -80,7 +80,10 @@ class LineSplitter {
   /// Returns whether the last line is incomplete. It may lack its line end, which editors drop.
   [[nodiscard]] bool is_cut_off() const {
     const auto line = trimmed_line();
-    return !line.empty() && !nlohmann::json::accept(line);
+    // A long line without a frame's keys is of another kind of file, and not worth parsing.
+    constexpr std::size_t kParsedAnywayMax = 1U << 20U;
+    const bool is_foreign = line.size() > kParsedAnywayMax && !line.contains("\"boot\"");
+    return !line.empty() && !is_foreign && !nlohmann::json::accept(line);
   }
   [[nodiscard]] bool is_too_long() const { return is_too_long_; }
   [[nodiscard]] std::size_t number() const { return number_; }
