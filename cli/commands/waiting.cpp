@@ -29,7 +29,7 @@ Result<CanIAnswer> wait_for_yes(const Session& session, milliseconds limit, mill
   for (;;) {
     const auto asked = clock.steady();
     const auto answer = ask(wait.is_decisive(asked), wait.patience(asked));
-    if (!answer && !may_pass(answer.error())) return answer;
+    if (!answer && !may_pass(answer.error())) return answer.error();
     const auto news =
         wait.hear(answer ? *answer : unknown_answer(answer.error().message), asked, clock.steady());
     if (wait.is_over()) return wait.answer();

@@ -28,7 +28,7 @@ void ClusterFlags::add_flag_to(CLI::App& command, const std::string& heading,
       .add_option_function<std::vector<std::string>>(
           name,
           [this, name](const std::vector<std::string>& values) {
-            for (const auto& value : values) given_.push_back(name + "=" + value);
+            for (const auto& value : values) given_.emplace_back(name).append("=").append(value);
           },
           options.help_of(flag.name))
       ->group(heading)

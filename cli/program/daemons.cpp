@@ -42,7 +42,7 @@ std::string boot_at(int port, const DaemonKind& daemon) {
 std::string default_url(const DaemonKind& daemon) {
   const auto owner = net::listening_user(daemon.own_port);
   if (!owner) return kDefaultDaemonUrl;
-  const auto own_url = "http://" + launch::on_loopback(daemon.own_port);
+  auto own_url = "http://" + launch::on_loopback(daemon.own_port);
   const auto of_web_ui = net::listening_user(launch::kDefaultPagePort);
   if (!of_web_ui) return own_url;
   const bool is_let_in = of_web_ui == owner && (owner == ::geteuid() || ::geteuid() == 0);

@@ -14,6 +14,7 @@ std::vector<Host> hosts_of(const sql::ConnectionUrl& url) {
   auto numbers = split(list, ',');
   numbers.resize(url.addresses.size());
   std::vector<Host> all;
+  all.reserve(url.addresses.size());
   for (const auto& address : url.addresses)
     all.emplace_back(address, std::string{numbers[all.size()]});
   return all;

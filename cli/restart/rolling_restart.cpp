@@ -199,7 +199,7 @@ RollingRestart::Step RollingRestart::look() {
 /// Plans the next batch and gets a yes for it. Leaves `planned_` empty when all nodes are done.
 RollingRestart::Step RollingRestart::choose_batch() {
   // No running command needs the reservation, but nobody should rely on a canary yet.
-  const auto watching = watch_canaries();
+  auto watching = watch_canaries();
   if (!watching) reservations_.release();
   if (auto obstacle = check_preconditions()) return obstacle;
   if (watching) return watching;

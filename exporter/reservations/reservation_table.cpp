@@ -36,8 +36,8 @@ ReservationRecord new_record(const ImpactBasis& basis, const api::ReserveRequest
 bool needs_no_reservation(const ImpactBasis& basis, NodeId id, std::optional<ClusterTime> started) {
   const auto node = std::ranges::find(basis.nodes, id, &observe::NodeRecord::id);
   if (!basis.liveness_known || node == basis.nodes.end()) return false;
-  return !node->is_member() || (started && has_restarted(*started, node->started_at) &&
-                                node->is_working() && absence_of(basis, {}, id) == nullptr);
+  return !node->is_member() || (has_restarted(started, node->started_at) && node->is_working() &&
+                                absence_of(basis, {}, id) == nullptr);
 }
 
 bool has_stop_begun(const ReservationRecord& record, const ImpactBasis& basis) {
