@@ -207,7 +207,7 @@ class YamlBuilder {
     read.has_anchor = !anchor.empty();
     MeasuredYaml value{Yaml{std::move(read)}, bytes_ - before, levels};
     if (!anchor.empty()) anchors_.insert_or_assign(anchor, value);
-    anchors_read_ += anchor.empty() ? 0 : 1;
+    if (!anchor.empty()) ++anchors_read_;
     return value;
   }
 

@@ -140,9 +140,10 @@ def test_a_workload_runs_only_if_its_url_is_seen_to_have_the_exporters_cluster(s
     one, other = stands
     given = setup().give("flag", "exporter", one.exporter.url)
     given.give("flag", "chaosd", one.chaosd.url)
+    # The check fails on purpose: only its URL matters here, and not the report of a run.
+    check = "[/bin/sh, -c, 'echo $COCKROACH_URL > ran; exit 1']"
     (given.folder / "s.yaml").write_text(
-        "title: x\nmethod: [{wait_s: 1}]\n"
-        "checks: [{name: url, when: before, command: [/bin/sh, -c, 'echo $COCKROACH_URL > ran']}]\n"
+        f"title: x\nmethod: [{{wait_s: 1}}]\nchecks: [{{name: url, when: before, command: {check}}}]"
     )
     words, ran = ("run", "s.yaml", "--allow-commands"), given.folder / "ran"
     given.give("variable", "url", f"postgresql://root@{HOST}:1?sslmode=disable")
@@ -151,7 +152,7 @@ def test_a_workload_runs_only_if_its_url_is_seen_to_have_the_exporters_cluster(s
 
     shop = address(one, "url").replace("?", "/shop?")
     given.give("variable", "url", address(other, "url")).give("flag", "url", shop)
-    assert f"Cluster {cluster_id(one)} " in given.run(*words, code=None)
+    assert f"Cluster {cluster_id(one)} " in given.run(*words, code=3)
     assert ran.read_text().strip() == shop
 
 
