@@ -6,6 +6,7 @@ faultline_library(faultline_common
   SOURCES
     api/codecs.cpp api/plan.cpp api/reservations.cpp
     base/clock.cpp base/descriptor.cpp base/duration_text.cpp base/files.cpp base/gzip.cpp base/io_queue.cpp base/log.cpp base/printable.cpp base/process_id.cpp base/renewed.cpp
+    base/lock_file.cpp base/state_home.cpp
     base/result.cpp base/scram.cpp base/standard_output.cpp base/startup_pages.cpp base/text.cpp base/url.cpp base/url_secrets.cpp base/utf8.cpp
     cluster/alerts.cpp cluster/fault_kinds.cpp cluster/hit_counter.cpp cluster/identity.cpp cluster/measured.cpp cluster/node_history.cpp cluster/node_names.cpp
     cluster/membership.cpp cluster/steady_state.cpp cluster/explanations.cpp cluster/links.cpp cluster/node_status.cpp

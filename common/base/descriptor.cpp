@@ -8,11 +8,13 @@
 #include <sys/file.h>
 #include <sys/resource.h>
 
+#include "common/base/lock_file.hpp"
+
 namespace faultline {
 
 Result<Descriptor> lock_directory(const std::string& directory, const std::string& user) {
   const std::string path = directory + "/lock";
-  Descriptor lock{::open(path.c_str(), O_CREAT | O_RDWR | O_CLOEXEC, 0600)};
+  Descriptor lock = open_lock_file(path);
   if (!lock && errno == EROFS) lock = Descriptor{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
   if (!lock) {
     return Error{ErrorCode::unavailable, "cannot open " + path + ": " + std::strerror(errno)};

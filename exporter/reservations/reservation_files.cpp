@@ -1,17 +1,17 @@
 #include "exporter/reservations/reservation_files.hpp"
 
 #include <cerrno>
-#include <cstdlib>
 #include <cstring>
 #include <system_error>
 
 #include <fcntl.h>
-#include <pwd.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "common/base/files.hpp"
+#include "common/base/lock_file.hpp"
+#include "common/base/state_home.hpp"
 #include "common/base/url.hpp"
 
 namespace faultline::exporter {
@@ -48,7 +48,7 @@ Status replace_files(const std::filesystem::path& folder, const StoredEntries& b
   std::error_code error;
   std::filesystem::create_directories(folder, error);
   if (error) return cannot_write(error.message());
-  const Descriptor lock{::open((folder / "lock").c_str(), O_CREAT | O_RDWR | O_CLOEXEC, 0600)};
+  const Descriptor lock = open_lock_file(folder / "lock");
   if (!lock || ::flock(lock.get(), LOCK_EX) != 0) return cannot_write(std::strerror(errno));
   const auto found = files_in(folder);
   if (!found) return found.error();
@@ -97,19 +97,7 @@ Status ReservationFiles::save(const questions::ReservationChange& change) {
 }
 
 std::filesystem::path default_reservations_folder() {
-  const auto path_in = [](const char* variable) {
-    const char* value = std::getenv(variable);
-    return std::filesystem::path{value == nullptr ? "" : value};
-  };
-  // The XDG specification says to ignore a relative path.
-  auto folder = path_in("XDG_STATE_HOME");
-  if (!folder.is_absolute()) {
-    // A service has no HOME, and must still find what its user's commands have reserved.
-    const auto* account = ::getpwuid(::geteuid());
-    const auto home = path_in("HOME");
-    folder = (home.empty() && account != nullptr ? account->pw_dir : home) / ".local/state";
-  }
-  folder /= "faultline/reservations";
+  const auto folder = state_home() / "reservations";
   if (!folder.is_absolute()) return {};
   auto there = folder;
   while (::access(there.c_str(), F_OK) != 0) there = there.parent_path();

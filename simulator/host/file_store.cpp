@@ -9,6 +9,7 @@
 #include <fstream>
 
 #include "common/base/files.hpp"
+#include "common/base/lock_file.hpp"
 #include "common/base/log.hpp"
 #include "simulator/cluster/codec.hpp"
 
@@ -63,8 +64,7 @@ Result<std::unique_ptr<FileStore>> FileStore::open(const std::string& directory)
     return Error{ErrorCode::invalid, "cannot make " + directory + ": " + failed.message(),
                  "--store"};
   }
-  const std::string lock_path = directory + "/LOCK";
-  Descriptor lock(::open(lock_path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+  Descriptor lock = open_lock_file(directory + "/LOCK");
   if (!lock || ::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) {
     return Error{ErrorCode::conflict, directory + " is in use by another process or not writable",
                  "--store"};
