@@ -34,7 +34,7 @@ faultline_library(chaosd_core
     kubernetes/chaos_mesh.cpp kubernetes/pod_faults.cpp
     lifecycle/chaos_service.cpp lifecycle/container_watch.cpp lifecycle/fault_record.cpp lifecycle/fault_worker.cpp lifecycle/guard.cpp
     lifecycle/journal.cpp lifecycle/ledger.cpp lifecycle/lever.cpp lifecycle/mark_folder.cpp lifecycle/outcome.cpp lifecycle/reconcile.cpp
-    lifecycle/vigil.cpp
+    lifecycle/journal_follower.cpp lifecycle/old_state.cpp lifecycle/vigil.cpp
     planning/exporter_client.cpp planning/fault_check.cpp planning/plan.cpp planning/plan_desk.cpp planning/rehearsal.cpp
     store/audit.cpp store/durable_file.cpp store/event_feed.cpp store/queued_file.cpp store/saved_lines.cpp
     targets/selection.cpp targets/target_board.cpp
@@ -52,7 +52,7 @@ faultline_library(faultline_chaosd
     kubernetes/pod_json.cpp
     metrics/page.cpp
     process/launch.cpp process/pid_file.cpp process/pidfd.cpp process/proc_entry.cpp process/process_file.cpp process/process_runtime.cpp
-    process/simulator_holds.cpp
+    process/simulator_holds.cpp process/supervisor.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp
   LINKS chaosd_core PkgConfig::PISTACHE prometheus-cpp::core faultline_kubernetes)
 

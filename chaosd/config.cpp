@@ -6,6 +6,7 @@
 
 #include "chaosd/store/digest.hpp"
 #include "common/base/printable.hpp"
+#include "common/base/state_home.hpp"
 #include "common/base/url_secrets.hpp"
 #include "common/config/options.hpp"
 #include "common/config/service_flags.hpp"
@@ -81,7 +82,9 @@ void add_runtime_flags(check::Options& options, ChaosdConfig& config, RawFlags& 
               "\"true\"");
   options.add("kubernetes.owner-role", config.kubernetes.owner_role,
               "Role in the nodes' namespace whose deletion ends all faults");
-  options.add("state-dir", config.state_dir, "Folder of the journal and the audit log");
+  options.add("state-dir", config.state_dir,
+              "Folder of the journal and the audit log; default: faultline/chaosd/PORT in "
+              "$XDG_STATE_HOME or ~/.local/state");
   options.add_switch("watchdog", config.is_watchdog,
                      "Only revert the faults in --state-dir when their chaosd has ended or is "
                      "frozen; for a second container beside chaosd's");
@@ -132,6 +135,16 @@ std::string convert(ChaosdConfig& config, RawFlags& raw) {
     return "--runtime process needs --process.file";
   }
   return "";
+}
+
+/// Returns what is wrong. The port tells the chaosds of one user apart, wherever they are started.
+std::string choose_state_dir(ChaosdConfig& config) {
+  config.is_state_dir_default = config.state_dir.empty();
+  if (!config.is_state_dir_default) return "";
+  const auto home = state_home();
+  config.state_dir =
+      home / "chaosd" / config.listen_address.substr(config.listen_address.rfind(':') + 1);
+  return home.empty() ? "this user has no home for chaosd's journal; set --state-dir" : "";
 }
 
 /// Returns what is wrong. Two chaosds with one label remove each other's helpers, so one with a
@@ -198,6 +211,7 @@ std::variant<ChaosdConfig, int> read_config(int argc, const char* const* argv) {
   if (const auto code = options.parse(argc, argv)) return *code;
 
   std::string wrong = convert(config, raw);
+  if (wrong.empty()) wrong = choose_state_dir(config);
   if (wrong.empty()) wrong = read_closed_list(config, raw, options);
   // The watchdog needs no secret, and would find a pipe empty after chaosd has read it.
   if (wrong.empty() && !config.is_watchdog) wrong = read_services(config, raw, options);

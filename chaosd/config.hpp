@@ -29,7 +29,8 @@ struct ChaosdConfig {
   std::string docker_helper_image;  ///< Default: faultline-nethold of this version.
   std::string process_file;
   KubernetesOptions kubernetes;
-  std::string state_dir = "faultline-chaosd-state";
+  std::string state_dir;
+  bool is_state_dir_default = false;
   bool is_watchdog = false;  ///< Serves nothing, so it has neither tokens nor an exporter.
   ServiceLimits limits;
   GuardMode guard = GuardMode::enforce;

@@ -16,6 +16,7 @@
 #include "chaosd/http/server.hpp"
 #include "chaosd/lifecycle/fault_worker.hpp"
 #include "chaosd/lifecycle/guard.hpp"
+#include "chaosd/lifecycle/old_state.hpp"
 #include "chaosd/lifecycle/vigil.hpp"
 #include "chaosd/planning/plan_desk.hpp"
 #include "chaosd/runtimes.hpp"
@@ -69,12 +70,14 @@ std::size_t connections_max() {
 
 /// Undoes every fault before chaosd ends. After a second signal it ends at once, and the watchdog
 /// undoes what is open in the journal.
-void heal_before_exit(ChaosService& service, const Signals& signals, const Logger& log) {
+void heal_before_exit(ChaosService& service, const WatchdogLink& watchdog, const Signals& signals,
+                      const Logger& log) {
   log->info("shutting down, all faults are reverted first");
   service.close();
   service.heal("chaosd is shutting down");
   const auto until = std::chrono::steady_clock::now() + kHealOnExit;
   while (!service.faults(true).empty() && std::chrono::steady_clock::now() < until) {
+    watchdog.show_life();
     if (signals.came_within(50ms)) break;
   }
   const auto left = service.faults(true).size();
@@ -130,6 +133,10 @@ int serve(const ChaosdConfig& config, const std::vector<std::string>& arguments,
   net::AddressBook book;
   auto made = Runtimes::create(config, book);
   if (!made) return complain(made.error());
+  if (config.is_state_dir_default) {
+    const auto moved = take_over_state(kOldStateFolder, config.state_dir, log);
+    if (!moved) return complain(moved.error(), "--state-dir");
+  }
   WatchdogLink watchdog{config.state_dir, arguments, log};
   auto opened = Journal::open(config.state_dir, Ledger::kEndedKept);
   if (!opened) return complain(opened.error(), "--state-dir");
@@ -191,7 +198,7 @@ int serve(const ChaosdConfig& config, const std::vector<std::string>& arguments,
   log_listening(config, (*server)->port(), run, log);
 
   while (!signals.came_within(1s)) watchdog.keep_running();
-  heal_before_exit(service, signals, log);
+  heal_before_exit(service, watchdog, signals, log);
   shutdown_limit.begin(log);
   feed.close();
   (*server)->stop(2s);

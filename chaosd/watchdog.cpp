@@ -8,7 +8,6 @@
 #include <filesystem>
 #include <set>
 #include <thread>
-#include <tuple>
 #include <utility>
 
 #include <fcntl.h>
@@ -16,7 +15,8 @@
 #include <sys/prctl.h>
 
 #include "chaosd/lifecycle/fault_worker.hpp"
-#include "common/base/files.hpp"
+#include "chaosd/lifecycle/journal_follower.hpp"
+#include "common/base/lock_file.hpp"
 #include "common/base/spawn.hpp"
 
 namespace faultline::chaos {
@@ -27,6 +27,8 @@ using FolderRole = FolderRoles::Role;
 
 constexpr int kLookEveryMs = 250;
 constexpr int kLookWhileRevertingMs = 50;
+/// Looks are counted, and not time, because the watchdog may have been frozen together with chaosd.
+constexpr int kLooksWithoutPulse = 8;
 
 /// Returns whether the other end of a pipe is closed, or is closed within the time.
 bool is_hung_up(int pipe, int wait_ms) {
@@ -54,34 +56,36 @@ class Watchdog {
  private:
   /// Looks at the signals, at chaosd and at the journal, and returns the faults that are due.
   std::vector<FaultRecord> look();
-  void read_open_faults();
+  [[nodiscard]] ChaosdIs look_at_chaosd();
+  [[nodiscard]] bool may_end(bool has_successor) const;
   void revert(const std::vector<FaultRecord>& due);
   void work_on(Ledger& ledger, EventFeed& feed, const std::function<bool()>& goes_on);
 
   const ChaosdConfig& config_;
   Runtimes& runtimes_;
   const std::function<bool()>& take_signal_;
-  const FolderRoles roles_;
+  FolderRoles roles_;
+  JournalFollower journal_{config_.state_dir};
   const SystemChaosClock clock_{};
   const Logger log_ = make_logger("chaosd.watchdog");
   WatchdogRule rule_;
-  int signals_ = 0;
+  WatchdogRule lost_rule_;  ///< For lost faults, which only our own chaosd knows.
+  bool is_told_to_stop_ = false;
+  bool is_orphan_ = false;
   bool has_chaosd_ = true;
-  std::string journal_;  ///< The text that `open_` was read from.
-  std::vector<FaultRecord> open_;
+  bool pulse_ = false;
+  int looks_without_pulse_ = 0;
   std::set<FaultId> reverted_;  ///< The journal may not say so, if it could not be written.
 };
 
 void Watchdog::run() {
   // The lock of a chaosd that has just ended may still be there, but not for this long.
   constexpr int kLooksAtSuccessor = 4;
-  bool is_orphan = false;
-  for (int successor_seen = 0; signals_ < 2 && successor_seen < kLooksAtSuccessor;) {
-    is_orphan = is_hung_up(is_orphan ? -1 : STDOUT_FILENO, kLookEveryMs) || is_orphan;
+  for (int successor_seen = 0;;) {
+    is_orphan_ = is_hung_up(is_orphan_ ? -1 : STDOUT_FILENO, kLookEveryMs) || is_orphan_;
     const auto due = look();
-    const auto is_over = [&](const FaultRecord& one) { return reverted_.contains(one.view.id); };
-    if ((is_orphan || signals_ > 0) && std::ranges::all_of(open_, is_over)) return;
-    successor_seen = is_orphan && has_chaosd_ ? successor_seen + 1 : 0;
+    successor_seen = is_orphan_ && has_chaosd_ ? successor_seen + 1 : 0;
+    if (may_end(successor_seen >= kLooksAtSuccessor)) return;
     // Each side takes its role before it looks for the other's, so they never both go ahead.
     if (due.empty() || !roles_.take(FolderRole::reverting_watchdog)) continue;
     if (const auto still = look(); !still.empty()) revert(still);
@@ -89,56 +93,71 @@ void Watchdog::run() {
   }
 }
 
+bool Watchdog::may_end(bool has_successor) const {
+  return (is_orphan_ || is_told_to_stop_) &&
+         std::ranges::all_of(journal_.open(), [&](const FaultRecord& one) {
+           return reverted_.contains(one.view.id) || (has_successor && !journal_.is_lost(one));
+         });
+}
+
+ChaosdIs Watchdog::look_at_chaosd() {
+  roles_.follow();
+  const bool pulse = roles_.is_taken_by_other(FolderRole::pulse);
+  const bool has_beaten = std::exchange(pulse_, pulse) != pulse;
+  looks_without_pulse_ = has_beaten ? 0 : std::min(looks_without_pulse_ + 1, kLooksWithoutPulse);
+  if (!roles_.is_taken_by_other(FolderRole::chaosd)) return ChaosdIs::gone;
+  return looks_without_pulse_ < kLooksWithoutPulse ? ChaosdIs::alive : ChaosdIs::frozen;
+}
+
 std::vector<FaultRecord> Watchdog::look() {
-  if (take_signal_()) signals_ += 1;
-  const bool had_chaosd = std::exchange(has_chaosd_, roles_.is_taken_by_other(FolderRole::chaosd));
+  if (take_signal_()) is_told_to_stop_ = true;
+  const ChaosdIs chaosd = look_at_chaosd();
+  const bool had_chaosd = std::exchange(has_chaosd_, chaosd != ChaosdIs::gone);
   if (had_chaosd && !has_chaosd_) reverted_.clear();  // The journal can be told now.
-  read_open_faults();
-  auto due = rule_.due(open_, has_chaosd_, signals_ > 0, clock_.now());
-  std::erase_if(due, [&](const FaultRecord& one) { return reverted_.contains(one.view.id); });
+  journal_.read();
+  std::vector<FaultRecord> kept;
+  std::vector<FaultRecord> lost;
+  for (const auto& one : journal_.open()) {
+    if (!reverted_.contains(one.view.id)) (journal_.is_lost(one) ? lost : kept).push_back(one);
+  }
+  const Now now = clock_.now();
+  auto due = rule_.due(std::move(kept), chaosd, is_told_to_stop_, now);
+  due.append_range(
+      lost_rule_.due(std::move(lost), is_orphan_ ? ChaosdIs::gone : chaosd, is_told_to_stop_, now));
   return due;
 }
 
-/// Parses only what was appended, because a journal of a megabyte changes several times a second.
-void Watchdog::read_open_faults() {
-  const auto text = read_file(config_.state_dir + "/journal.jsonl");
-  if (!text && text.error().code != ErrorCode::not_found) return;
-  std::string whole = text ? *text : "";
-  whole.resize(whole.rfind('\n') + 1);
-  if (!whole.starts_with(journal_)) {
-    journal_.clear();
-    open_.clear();
-  }
-  for (auto& record : read_journal(std::string_view{whole}.substr(journal_.size())).records) {
-    std::erase_if(open_, [&](const FaultRecord& one) { return one.view.id == record.view.id; });
-    if (is_open(record.view.state)) open_.push_back(std::move(record));
-  }
-  journal_ = std::move(whole);
-}
-
-/// Without a chaosd, this takes over the journal. A frozen chaosd still owns it, so the steps then
-/// go to a scratch file, and that chaosd later finds nothing left to do.
+/// Without a chaosd, this takes over the journal. If a chaosd owns it, or it cannot be opened, the
+/// steps go to a scratch file, and the next chaosd that looks finds nothing left to do.
 void Watchdog::revert(const std::vector<FaultRecord>& due) {
-  const bool is_frozen = has_chaosd_;
+  const bool has_chaosd = has_chaosd_;
   const std::string scratch = config_.state_dir + "/watchdog.jsonl";
-  auto opened = is_frozen ? Journal::Opened{{DurableFile{scratch}, {}}, {{}, due}}
-                          : Journal::open(config_.state_dir, Ledger::kEndedKept);
-  if (!opened) return log_->debug("cannot take over the journal error={}", opened.error().message);
+  Journal::Opened opened{{DurableFile{scratch}, {}}, {}};
+  if (!has_chaosd) {
+    auto taken = Journal::open(config_.state_dir, Ledger::kEndedKept);
+    if (!taken && taken.error().code == ErrorCode::conflict)
+      return log_->debug("cannot take over the journal error={}", taken.error().message);
+    if (taken) opened = std::move(taken).value();
+  }
+  auto& records = opened.contents.records;
+  for (const auto& one : has_chaosd ? due : journal_.open()) {
+    const auto is_it = [&](const FaultRecord& other) { return other.view.id == one.view.id; };
+    if (std::ranges::none_of(records, is_it)) records.push_back(one);
+  }
   const std::string reason = std::string{"reverted by the watchdog, because chaosd "} +
-                             (is_frozen ? "does not respond" : "had ended");
+                             (has_chaosd && !is_orphan_ ? "does not respond" : "had ended");
   log_->warn("{} count={}", reason, due.size());
   {
     EventFeed feed{"watchdog"};
-    Ledger ledger{std::move(opened->journal), clock_, feed, log_};
-    ledger.adopt(runtimes_.recover(std::move(opened->contents.records), clock_.now()));
+    Ledger ledger{std::move(opened.journal), clock_, feed, log_};
+    ledger.adopt(runtimes_.recover(std::move(records), clock_.now()));
     ledger.request_undo_if([](const FaultRecord&) { return true; }, reason);
     work_on(ledger, feed, [&] {
       const auto now_due = look();
-      const bool is_same = is_frozen ? now_due.size() == due.size() : !open_.empty();
-      return signals_ < 2 && has_chaosd_ == is_frozen && is_same;
+      return has_chaosd_ == has_chaosd && (!has_chaosd || now_due.size() == due.size());
     });
     for (const auto& fault : ledger.faults(false)) {
-      if (!is_open(fault.state) && has_chaosd_ == is_frozen) reverted_.insert(fault.id);
+      if (!is_open(fault.state) && (has_chaosd_ || !has_chaosd)) reverted_.insert(fault.id);
     }
   }
   ::unlink(scratch.c_str());
@@ -173,11 +192,11 @@ void run_watchdog(const ChaosdConfig& config, Runtimes& runtimes,
   Watchdog{config, runtimes, take_signal}.run();
 }
 
-std::vector<FaultRecord> WatchdogRule::due(std::vector<FaultRecord> open, bool has_chaosd,
+std::vector<FaultRecord> WatchdogRule::due(std::vector<FaultRecord> open, ChaosdIs chaosd,
                                            bool is_told_to_stop, const Now& now) {
   const auto is_late = [&](const FaultRecord& one) { return deadline_passed(one, now); };
   const auto late_before = std::exchange(late_since_, {});
-  if (!has_chaosd) {
+  if (chaosd == ChaosdIs::gone) {
     const SteadyTime since = alone_since_.value_or(now.steady);
     alone_since_ = since;
     const bool waits = now.steady - since < kPatience && std::ranges::none_of(open, is_late);
@@ -186,19 +205,26 @@ std::vector<FaultRecord> WatchdogRule::due(std::vector<FaultRecord> open, bool h
   alone_since_.reset();
   // The time counts from our own first look, because chaosd may just have started or woken.
   std::erase_if(open, [&](const FaultRecord& one) {
-    const auto& [id, state] = std::tie(one.view.id.value, one.view.state);
-    if (!is_late(one) || (state != FaultState::active && state != FaultState::injecting))
-      return true;
+    const auto& id = one.view.id.value;
+    const bool has_begun =
+        one.view.state == FaultState::reverting || one.view.state == FaultState::revert_failed;
+    if (has_begun ? chaosd == ChaosdIs::alive : !is_late(one)) return true;
     late_since_[id] = late_before.contains(id) ? late_before.at(id) : now.steady;
     return now.steady - late_since_[id] < kPatience;
   });
   return open;
 }
 
-FolderRoles::FolderRoles(const std::string& state_dir) {
+FolderRoles::FolderRoles(const std::string& state_dir) : path_(state_dir + "/roles") {
   std::error_code ignored;
   std::filesystem::create_directories(state_dir, ignored);
-  file_ = Descriptor{::open((state_dir + "/roles").c_str(), O_CREAT | O_RDWR | O_CLOEXEC, 0600)};
+  file_ = open_lock_file(path_);
+}
+
+void FolderRoles::follow() {
+  if (is_taken_by_other(Role::chaosd)) return;
+  Descriptor present{::open(path_.c_str(), O_RDWR | O_CLOEXEC)};
+  if (present && !is_same_file(file_, present)) file_ = std::move(present);
 }
 
 bool FolderRoles::take(Role role) const {
@@ -228,7 +254,15 @@ WatchdogLink::WatchdogLink(const std::string& state_dir, std::vector<std::string
   }
 }
 
+void WatchdogLink::show_life() const {
+  if (!has_folder_) return;
+  const auto second = std::chrono::steady_clock::now().time_since_epoch() / std::chrono::seconds{1};
+  if (second % 2 == 0) return roles_.leave(FolderRole::pulse);
+  (void)roles_.take(FolderRole::pulse);  // Without a pulse, the watchdog only helps sooner.
+}
+
 void WatchdogLink::keep_running() {
+  show_life();
   if (!has_folder_ || (lifeline_ && !is_hung_up(lifeline_.get(), 0))) return;
   if (lifeline_) log_->warn("the watchdog has ended, starting it again");
   std::array<int, 2> ends{-1, -1};

@@ -20,7 +20,8 @@ namespace faultline::chaos {
 /// it.
 class FolderRoles {
  public:
-  enum class Role : std::uint8_t { chaosd, reverting_watchdog };
+  /// chaosd takes and leaves `pulse` in turn, which shows without a disk that it is not frozen.
+  enum class Role : std::uint8_t { chaosd, reverting_watchdog, pulse };
 
   /// If the folder cannot be written, no role can be taken.
   explicit FolderRoles(const std::string& state_dir);
@@ -28,8 +29,11 @@ class FolderRoles {
   [[nodiscard]] bool take(Role role) const;
   void leave(Role role) const;
   [[nodiscard]] bool is_taken_by_other(Role role) const;
+  /// If the file was deleted, turns to that of a newer chaosd, once none has the old one.
+  void follow();
 
  private:
+  std::string path_;
   Descriptor file_;
 };
 
@@ -40,8 +44,10 @@ class WatchdogLink {
   /// way.
   WatchdogLink(const std::string& state_dir, std::vector<std::string> arguments, Logger log);
 
-  /// Starts the watchdog again if it has ended.
+  /// Starts the watchdog again if it has ended, and shows life.
   void keep_running();
+  /// Tells the watchdog that chaosd is not frozen. It must be called once a second or more often.
+  void show_life() const;
 
  private:
   const FolderRoles roles_;
@@ -51,6 +57,9 @@ class WatchdogLink {
   Descriptor lifeline_;  ///< The reading end of the watchdog's stdout. Each sees the other's end.
 };
 
+/// What the watchdog sees of chaosd.
+enum class ChaosdIs : std::uint8_t { gone, frozen, alive };
+
 /// Decides which faults the watchdog reverts. One thread.
 class WatchdogRule {
  public:
@@ -59,8 +68,9 @@ class WatchdogRule {
 
   /// Returns which of the journal's open faults are due. Without a chaosd nobody could end a fault
   /// early, so all are due after `kPatience`, at the first deadline, or if `is_told_to_stop`.
-  /// Beside a chaosd, a fault is due once that chaosd has ignored its deadline for `kPatience`.
-  [[nodiscard]] std::vector<FaultRecord> due(std::vector<FaultRecord> open, bool has_chaosd,
+  /// Beside a chaosd, a fault is due once that chaosd has ignored its deadline for `kPatience`. A
+  /// revert may take long, so one that has begun is due only if chaosd is frozen for that time.
+  [[nodiscard]] std::vector<FaultRecord> due(std::vector<FaultRecord> open, ChaosdIs chaosd,
                                              bool is_told_to_stop, const Now& now);
 
  private:
@@ -69,7 +79,8 @@ class WatchdogRule {
 };
 
 /// Runs the watchdog. It ends when its stdout is closed or a signal has come, but only after the
-/// faults have ended or another chaosd has taken them over. A second signal ends it at once.
+/// faults have ended or another chaosd has taken them over. Further signals change nothing,
+/// because systemd sends one just when chaosd has left its faults to the watchdog.
 /// `take_signal` returns whether a signal has come since its last call.
 void run_watchdog(const ChaosdConfig& config, Runtimes& runtimes,
                   const std::function<bool()>& take_signal);

@@ -73,6 +73,24 @@ void note_how_it_stopped(FaultRecord& record, const TargetInfo& target) {
   }
 }
 
+/// Whether a paused target was seen to run or to have exited, after chaosd began to wake it.
+bool has_woken(const FaultRecord& record, const TargetInfo& target) {
+  return record.watched_until && target.state != ContainerState::paused &&
+         target.state != ContainerState::unknown;
+}
+
+/// Returns the cause if a target that this fault took down runs again, or else an empty text.
+std::string started_by_others(const Fault& fault, const FaultRecord& record,
+                              const TargetInfo& target) {
+  if (fault.row.share != Share::run || fault.traits.is_undone_by_others ||
+      target.state != ContainerState::running || target.instance == record.instance) {
+    return "";
+  }
+  const bool is_local_process = target.simulated.has_value();
+  return "something else started " + target.name + " again" +
+         (is_local_process ? " (for a service, use the runtime systemd)" : "");
+}
+
 }  // namespace
 
 bool FaultWorker::step() {
@@ -107,7 +125,11 @@ void FaultWorker::run(const std::stop_token& stop) {
 Status FaultWorker::route(const Job& job) {
   const auto found = hosts_.of(job.record.target_id, clock_.now().steady + kInspectLimit);
   runtime_ = found ? *found : nullptr;
-  return found ? Status{kDone} : found.error();
+  if (!found) return found.error();
+  const auto& record = job.record;
+  runtime_->recall(record.target_id,
+                   record.touched_instance.empty() ? record.instance : record.touched_instance);
+  return kDone;
 }
 
 Result<TargetInfo> FaultWorker::inspect(const Job& job) {
@@ -228,6 +250,9 @@ void FaultWorker::verify(Job& job) {
     job.progress.not_before = now.steady + kProofEvery;
     return;
   }
+  if (const auto cause = target ? started_by_others(fault, job.record, *target) : "";
+      !cause.empty())
+    return give_up_injection(job, cause, late_effect_limit(job.record));
   const std::string seen = proof
                                ? (proof->partly ? "partly injected: " : "no effect: ") + proof->note
                                : "its effect could not be proven: " + proof.error().message;
@@ -267,7 +292,7 @@ void FaultWorker::undo(Job& job) {
   }
   note_answer(job);
   // chaosd was restarted, or got no answer, after it had woken the target.
-  if (job.record.watched_until && target->state != ContainerState::paused) return conclude(job, "");
+  if (has_woken(job.record, *target)) return conclude(job, "");
   const std::string ours = run_of_ours(job.record, *target);
   const UndoPlan plan = fault.plan_undo(*target, ours);
   switch (plan.action) {
@@ -332,8 +357,8 @@ void FaultWorker::finish_undo(Job& job, const Status& done) {
     if (target.error().code != ErrorCode::not_found) return retry_unseen(job, target.error());
     return end(job, FaultState::reverted, target.error().message);
   }
-  const bool has_woken = job.record.watched_until && target->state != ContainerState::paused;
-  if (target->state == ContainerState::running || has_woken) return conclude(job, "");
+  if (target->state == ContainerState::running || has_woken(job.record, *target))
+    return conclude(job, "");
   // It came up and went down at once; that run is one of ours, so we try again.
   if (target->instance != job.record.touched_instance) {
     job.record.touched_instance = target->instance;
@@ -431,6 +456,9 @@ void FaultWorker::check(Job& job) {
     }
   }
   job.progress.undo_reason = target ? "it ended early" : "the target no longer exists";
+  if (const auto cause = target ? started_by_others(fault, job.record, *target) : "";
+      !cause.empty())
+    job.progress.undo_reason += ", because " + cause;
   job.progress.undo_requested = true;
   undo(job);
 }

@@ -116,6 +116,9 @@ Result<Rehearsal> rehearse_on(Runtime& runtime, FaultKind kind, const FaultOrder
                               const std::string& target_name, Deadline deadline) {
   const FaultRow& row = row_of(kind);
   const bool in_network = row.family == FaultFamily::network || row.family == FaultFamily::clients;
+  if (row.may_end_process || row.family == FaultFamily::process) {
+    if (const auto free = runtime.check_unsupervised(order.target_id); !free) return free.error();
+  }
   Rehearsal found;
   if (row.may_end_process || in_network) {
     const auto target = runtime.examine(order.target_id, deadline);

@@ -17,24 +17,36 @@ namespace faultline::chaos {
 
 Result<std::optional<Pidfd>> Pidfd::of(const ProcessSpec& spec) {
   const auto pid = settled_pid(spec.pid_file);
-  if (!pid && pid.error().code == ErrorCode::not_found) return std::optional<Pidfd>{};
-  if (!pid) return pid.error();
+  if (!pid && pid.error().code != ErrorCode::not_found) return pid.error();
+  if (pid) {
+    auto named = hold(spec, *pid, std::nullopt);
+    if (named) spec.last_run->note(*named ? (*named)->id() : ProcessId{.pid = *pid});
+    if (!named || *named) return named;
+  }
+  const auto last = spec.last_run->get();
+  if (!last || last->started == 0) return std::optional<Pidfd>{};
+  return hold(spec, last->pid, last->started);
+}
+
+Result<std::optional<Pidfd>> Pidfd::hold(const ProcessSpec& spec, pid_t pid,
+                                         std::optional<std::int64_t> started) {
   // Debian 12's libc has no wrappers for these two.
-  const auto number = static_cast<int>(::syscall(SYS_pidfd_open, *pid, 0));
+  const auto number = static_cast<int>(::syscall(SYS_pidfd_open, pid, 0));
   if (number < 0 && errno == ESRCH) return std::optional<Pidfd>{};
   if (number < 0 && errno != ENOSYS && errno != EPERM && errno != EACCES) {
     return Error{ErrorCode::unavailable,
-                 "cannot open process " + std::to_string(*pid) + ": " + std::strerror(errno)};
+                 "cannot open process " + std::to_string(pid) + ": " + std::strerror(errno)};
   }
-  Pidfd held{number, *pid};
+  Pidfd held{number, pid};
   // Only now, with the process held, is what /proc says about this pid about it.
-  const auto stat = read_stat(*pid);
-  const auto command = read_command(*pid);
+  const auto stat = read_stat(pid);
+  const auto command = read_command(pid);
   if (stat) held.stat_ = *stat;
   const bool has_ended = held.file_ || stat ? held.wait_end(std::chrono::steady_clock::now())
-                                            : ::kill(*pid, 0) != 0 && errno == ESRCH;
+                                            : ::kill(pid, 0) != 0 && errno == ESRCH;
   if (has_ended) return std::optional<Pidfd>{};
   if (!stat) return stat.error();  // Also `not_found`: it runs, and /proc hides it from us.
+  if (started && held.id().started != *started) return std::optional<Pidfd>{};
   if (!command) return command.error();
   if (is_command_of(*command, spec.argv)) return std::optional<Pidfd>{std::move(held)};
   // A program that we are starting is a copy of ours for a moment.
@@ -43,7 +55,7 @@ Result<std::optional<Pidfd>> Pidfd::of(const ProcessSpec& spec) {
   if (is_command_of(*command, *ours) || command->empty() || is_younger_than(*stat, spec.pid_file)) {
     return std::optional<Pidfd>{};
   }
-  return Error{ErrorCode::conflict, "process " + std::to_string(*pid) + " of " + spec.pid_file +
+  return Error{ErrorCode::conflict, "process " + std::to_string(pid) + " of " + spec.pid_file +
                                         " has another command line than the process file: " +
                                         difference(*command, spec.argv)};
 }

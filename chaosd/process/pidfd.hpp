@@ -16,9 +16,9 @@ namespace faultline::chaos {
 /// ProcessId, which checks the start time right before each signal.
 class Pidfd {
  public:
-  /// The process that the pid file of `spec` names. Empty: it has ended, or never ran. `conflict`:
-  /// that process runs, but with another command line than `spec` has; the message says how they
-  /// differ. Any other error: it could not be checked, so it may be running.
+  /// The process that the pid file of `spec` names, or else its last run. Empty: it has ended, or
+  /// never ran. `conflict`: that process runs, but with another command line than `spec` has; the
+  /// message says how they differ. Any other error: it could not be checked, so it may be running.
   [[nodiscard]] static Result<std::optional<Pidfd>> of(const ProcessSpec& spec);
 
   /// Readable when the process has ended; negative without a pidfd.
@@ -32,6 +32,9 @@ class Pidfd {
   [[nodiscard]] bool wait_end(Deadline deadline) const;
 
  private:
+  /// `started` is the start time that the process must have, if that is known.
+  [[nodiscard]] static Result<std::optional<Pidfd>> hold(const ProcessSpec& spec, pid_t pid,
+                                                         std::optional<std::int64_t> started);
   Pidfd(int number, pid_t pid) : file_(number), pid_(pid) {}
   [[nodiscard]] ProcessId id() const {
     return {pid_, static_cast<std::int64_t>(stat_.start_ticks)};

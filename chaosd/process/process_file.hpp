@@ -1,9 +1,11 @@
 #pragma once
 
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "chaosd/process/last_run.hpp"
 #include "common/base/result.hpp"
 
 namespace faultline::chaos {
@@ -17,6 +19,7 @@ struct ProcessSpec {
   std::string cwd;                                       ///< The file's own folder when not given.
   std::vector<std::string> addresses;                    ///< What the node advertises itself as.
   std::vector<std::pair<std::string, std::string>> env;  ///< On top of chaosd's own.
+  std::shared_ptr<LastRun> last_run = std::make_shared<LastRun>();  ///< All copies share it.
 };
 
 /// Reads the file of --process.file. Relative paths in it start at its folder.

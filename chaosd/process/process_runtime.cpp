@@ -15,10 +15,12 @@
 #include "chaosd/process/launch.hpp"
 #include "chaosd/process/pid_file.hpp"
 #include "chaosd/process/proc_entry.hpp"
+#include "chaosd/process/supervisor.hpp"
 #include "chaosd/runtime/node_command.hpp"
 #include "chaosd/runtime/text.hpp"
 #include "common/base/descriptor.hpp"
 #include "common/base/files.hpp"
+#include "common/base/text.hpp"
 
 namespace faultline::chaos {
 
@@ -34,7 +36,7 @@ constexpr auto kFirstBreath = milliseconds{40};      // A program that dies in i
 
 SteadyTime now() { return std::chrono::steady_clock::now(); }
 
-/// Whether something on this machine accepts connections at "127.0.0.1:26257" or "localhost:26257".
+/// Whether something on this machine listens at "127.0.0.1:26257" or "localhost:26257".
 bool answers(const std::string& address) {
   const auto colon = address.rfind(':');
   if (colon == std::string::npos) return false;
@@ -49,8 +51,14 @@ bool answers(const std::string& address) {
   const bool connected = ::connect(socket.get(), reinterpret_cast<sockaddr*>(&to), sizeof to) == 0;
   pollfd wait{socket.get(), POLLOUT, 0};
   constexpr int kPatienceMs = 50;  // Within one machine.
-  return connected || (errno == EINPROGRESS && ::poll(&wait, 1, kPatienceMs) == 1 &&
-                       (wait.revents & (POLLERR | POLLHUP)) == 0);
+  if (connected || errno != EINPROGRESS) return connected;
+  if (::poll(&wait, 1, kPatienceMs) == 1) return (wait.revents & (POLLERR | POLLHUP)) == 0;
+  // This machine refuses at once if nothing listens. It is silent if a paused node's queue is full.
+  sockaddr_in from{};
+  socklen_t size = sizeof from;
+  return ::getsockname(socket.get(), reinterpret_cast<sockaddr*>(&from), &size) == 0 &&
+         (from.sin_addr.s_addr == to.sin_addr.s_addr ||
+          from.sin_addr.s_addr == htonl(INADDR_LOOPBACK));
 }
 
 Error too_late(const ProcessSpec& spec, const std::string& what) {
@@ -150,10 +158,9 @@ Result<ProcessRuntime::Seen> ProcessRuntime::see(
         {},
         stat.start_ticks};
   }
-  const auto last = read_pid_file(spec.pid_file);
-  if (!last && last.error().code != ErrorCode::not_found) return named(spec, last.error());
+  const auto last = spec.last_run->get();
   // The pid distinguishes a second run that has ended from the first.
-  return Seen{last ? std::string{kEnded} + std::to_string(*last) : "", ContainerState::exited};
+  return Seen{last ? std::string{kEnded} + std::to_string(last->pid) : "", ContainerState::exited};
 }
 
 TargetInfo ProcessRuntime::target_of(const ProcessSpec& spec, const Seen& seen) const {
@@ -172,7 +179,7 @@ TargetInfo ProcessRuntime::target_of(const ProcessSpec& spec, const Seen& seen) 
     target.exit_code = 128 + SIGKILL;
   // The instant of a pause is not recorded anywhere.
   if (seen.state == ContainerState::running) target.state_since = started_at(seen.start_ticks);
-  if (seen.state != ContainerState::exited || !seen.instance.empty()) return target;
+  if (seen.state != ContainerState::exited || read_pid_file(spec.pid_file)) return target;
   const auto open = std::find_if(spec.addresses.begin(), spec.addresses.end(), answers);
   if (open == spec.addresses.end()) return target;
   target.state = ContainerState::unknown;
@@ -230,6 +237,22 @@ bool ProcessRuntime::is_same_run(const std::string& earlier, const std::string& 
   if (!later.starts_with(kEnded)) return false;
   const auto pid = earlier.rfind('/');
   return pid != std::string::npos && later == std::string{kEnded} + earlier.substr(pid + 1);
+}
+
+void ProcessRuntime::recall(const std::string& id, const std::string& instance) {
+  const auto spec = find(id);
+  const auto parts = split(instance, '/');
+  const auto pid = parse_integer<pid_t>(parts.back());
+  if (!spec || !pid) return;
+  const bool is_of_this_boot = parts.size() == 3 && parts[0] == boot_;
+  (*spec)->last_run->recall({*pid, is_of_this_boot ? parse_integer(parts[1]).value_or(0) : 0});
+}
+
+Status ProcessRuntime::check_unsupervised(const std::string& id) {
+  const auto found = open(id);
+  if (!found) return found.error();
+  const auto why = found->process ? supervision_of(found->process->pid()) : "";
+  return why.empty() ? Status{kDone} : Error{ErrorCode::unsupported, why};
 }
 
 Status ProcessRuntime::stop(const std::string& id, std::chrono::seconds grace, Deadline deadline) {

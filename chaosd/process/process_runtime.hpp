@@ -14,7 +14,7 @@
 namespace faultline::chaos {
 
 /// Local processes, for the demo: what the file of --process.file lists and nothing
-/// else. A process is found by its pid file, and is touched only when its command
+/// else. A process is found by its pid file or its last run, and is touched only when its command
 /// line is the one in the file: a pid that was used again by another program, or by
 /// another node, is left alone. Signals go through a pidfd that was opened before
 /// that check, so there is no instant in between. A process that could not be checked, or that
@@ -32,6 +32,8 @@ class ProcessRuntime final : public Runtime {
   [[nodiscard]] Result<TargetInfo> examine(const std::string& id, Deadline deadline) override;
   [[nodiscard]] bool is_same_run(const std::string& earlier,
                                  const std::string& later) const override;
+  void recall(const std::string& id, const std::string& instance) override;
+  [[nodiscard]] Status check_unsupervised(const std::string& id) override;
   Status stop(const std::string& id, std::chrono::seconds grace, Deadline deadline) override;
   Status kill(const std::string& id, Deadline deadline) override;
   Status pause(const std::string& id, Deadline deadline) override;

@@ -11,7 +11,6 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <nlohmann/json.hpp>
 
-#include "chaosd/process/pid_file.hpp"
 #include "chaosd/process/pidfd.hpp"
 #include "common/wire/json_lenient.hpp"
 #include "common/wire/json_write.hpp"
@@ -119,11 +118,11 @@ bool is_simulator(const ProcessSpec& spec) {
 
 std::optional<std::int64_t> own_exit_code(const ProcessSpec& spec) {
   constexpr std::streamoff kTailBytes = 4096;
-  const auto pid = read_pid_file(spec.pid_file);
+  const auto run = spec.last_run->get();
   std::ifstream log{spec.log_file, std::ios::ate};
-  if (!pid || !log) return std::nullopt;
+  if (!run || !log) return std::nullopt;
   log.seekg(std::max<std::streamoff>(log.tellg() - kTailBytes, 0));
-  const std::string words = "; process " + std::to_string(*pid) + " exits with code ";
+  const std::string words = "; process " + std::to_string(run->pid) + " exits with code ";
   const std::string tail{std::istreambuf_iterator<char>{log}, {}};
   const auto found = tail.rfind(words);
   if (found == std::string::npos) return std::nullopt;

@@ -129,6 +129,10 @@ class Runtime {
                                          const std::string& later) const {
     return earlier == later;
   }
+  /// Tells the runtime of a run that the journal names, in case nothing else leads to it any more.
+  virtual void recall(const std::string& /*id*/, const std::string& /*instance*/) {}
+  /// Fails if something else keeps the target running, so that it must not be stopped or paused.
+  [[nodiscard]] virtual Status check_unsupervised(const std::string& /*id*/) { return kDone; }
 
   /// SIGTERM, then SIGKILL after `grace` (CockroachDB drains on SIGTERM).
   virtual Status stop(const std::string& id, std::chrono::seconds grace, Deadline deadline) = 0;

@@ -3,6 +3,8 @@
 import contextlib
 import json
 import os
+import pathlib
+import shutil
 import signal
 import socket
 import subprocess
@@ -132,6 +134,139 @@ def test_a_frozen_chaosd_loses_only_the_fault_whose_deadline_has_passed(daemon, 
     daemon.process.signal(signal.SIGCONT)
     await_fault(wire.Chaos(daemon.url).fault, fault, "reverted", 30)
     assert (sleepers[0].pid, sleepers[1].state()) == (started, "paused")
+
+
+@contextlib.contextmanager
+def unable_to_start(sleeper):
+    sleeper.log.unlink()
+    sleeper.log.mkdir()
+    yield
+    sleeper.log.rmdir()
+
+
+def await_journal_followed(daemon):
+    """Returns the watchdog, once it has the present journal open."""
+    [watchdog] = daemon.watchdogs()
+    path = str(daemon.directory / "chaosd-state/journal.jsonl")
+
+    def is_open():
+        with contextlib.suppress(OSError):
+            return path in map(os.readlink, pathlib.Path(f"/proc/{watchdog}/fd").iterdir())
+
+    until(is_open, 30, "the watchdog has found the journal")
+    return watchdog
+
+
+def test_a_revert_is_finished_for_a_frozen_chaosd(daemon, sleepers):
+    api = wire.Chaos(daemon.url)
+    with unable_to_start(sleepers[0]):
+        fault = inject(daemon, "kill", sleepers[0].name, duration_s=2)
+        await_fault(api.fault, fault, "revert_failed", 30)
+        daemon.process.signal(signal.SIGSTOP)
+    await_running(sleepers)
+    started = sleepers[0].pid
+    daemon.process.signal(signal.SIGCONT)
+    await_fault(api.fault, fault, "reverted", 30)
+    assert sleepers[0].pid == started
+
+
+def test_the_watchdog_survives_the_signals_of_systemd_until_the_fault_has_ended(daemon, sleepers):
+    watchdog = await_journal_followed(daemon)
+    with unable_to_start(sleepers[0]):
+        fault = inject(daemon, "kill", sleepers[0].name)
+        os.kill(watchdog, signal.SIGTERM)
+        status = pathlib.Path(f"/proc/{watchdog}/status")
+        until(lambda: f"ShdPnd:\t{0:016}" in status.read_text(), 30, "it has taken the signal")
+        daemon.process.kill()
+        os.kill(watchdog, signal.SIGTERM)
+        until(lambda: journal(daemon)[fault]["state"] == "revert_failed", 30, "it has tried")
+    await_running(sleepers)
+    until(lambda: not daemon.watchdogs(), 30, "the watchdog ends")
+
+
+@pytest.mark.parametrize("then", ["killed", "frozen", "restarted", "killed, and a file is there"])
+def test_the_watchdog_forgets_no_fault_when_the_state_folder_is_deleted(daemon, sleepers, then):
+    watchdog = await_journal_followed(daemon)
+    inject(daemon, "pause", sleepers[0].name, duration_s=5 if then == "frozen" else 600)
+    daemon.process.signal(signal.SIGSTOP)
+    shutil.rmtree(daemon.directory / "chaosd-state")
+    if then.endswith("a file is there"):
+        (daemon.directory / "chaosd-state").touch()
+    if then != "frozen":
+        daemon.process.kill()
+    if then == "restarted":
+        daemon.start(ready="/-/ready")
+        inject(daemon, "pause", sleepers[1].name)
+    await_running(sleepers[:1])
+    if then != "frozen":
+        until(lambda: watchdog not in daemon.watchdogs(), 30, "the watchdog ends")
+    assert sleepers[1].state() == ("paused" if then == "restarted" else "running")
+
+
+def test_the_watchdog_reverts_a_fault_that_began_after_the_journal_was_deleted(daemon, sleepers):
+    await_journal_followed(daemon)
+    shutil.rmtree(daemon.directory / "chaosd-state")
+    inject(daemon, "kill", sleepers[0].name)
+    shutil.rmtree(daemon.directory / "chaosd-state")  # It has the fault's mark.
+    daemon.process.kill()
+    await_running(sleepers)
+
+
+@pytest.mark.parametrize("by", ["chaosd", "the watchdog", "the next chaosd"])
+def test_a_deleted_pid_file_changes_nothing(daemon, sleepers, by):
+    paused, killed, _ = sleepers
+    faults = [inject(daemon, "pause", paused.name), inject(daemon, "kill", killed.name)]
+    moved = paused.pid_file.rename(paused.pid_file.with_name("only-for-the-test"))
+    paused.pid_file = moved
+    killed.pid_file.unlink()
+    if by == "the watchdog":
+        daemon.process.kill()
+    else:
+        if by == "the next chaosd":
+            daemon.kill()
+            daemon.start(ready="/-/ready")
+        assert wire.Chaos(daemon.url).post("heal").status == 202
+    await_running(sleepers)
+    until(lambda: {journal(daemon)[one]["state"] for one in faults} == {"reverted"}, 30, "both end")
+    assert not any("someone else" in journal(daemon)[one]["reason"] for one in faults)
+
+
+def test_the_default_state_folder_is_the_same_everywhere_and_takes_over_the_old_one(
+    tmp_path, sleepers
+):
+    daemon = chaosd(tmp_path, sleepers, tokens=False)
+    api, given = wire.Chaos(daemon.url), daemon.argv
+    default = [word for word in given if not str(word).startswith("--state-dir=")]
+    daemon.env = {"XDG_STATE_HOME": str(tmp_path / "home")}
+
+    def start_in(name, argv):
+        (tmp_path / name).mkdir(exist_ok=True)
+        daemon.argv = argv
+        with contextlib.chdir(tmp_path / name):
+            daemon.start(ready="/-/ready")
+
+    try:
+        start_in("first", given)
+        old_fault = inject(daemon, "pause", sleepers[0].name)
+        daemon.kill()
+        old = (tmp_path / "chaosd-state").rename(tmp_path / "first/faultline-chaosd-state")
+        (old / "lever.json").write_text("unreadable, and so engaged")
+
+        start_in("second", default)
+        new_fault = inject(daemon, "pause", sleepers[1].name)
+        daemon.process.stop(grace=30)
+        assert (tmp_path / f"home/faultline/chaosd/{daemon.port}/journal.jsonl").exists()
+
+        start_in("first", default)
+        await_running(sleepers)
+        daemon.process.stop(grace=30)
+        assert not old.exists()
+
+        start_in("third", default)
+        assert [api.fault(one)["state"] for one in (old_fault, new_fault)] == ["reverted"] * 2
+        assert api.get("lever").json["engaged"]
+    finally:
+        daemon.stop()
 
 
 def test_orders_that_were_given_up_while_chaosd_was_frozen_do_not_act(daemon, sleepers):

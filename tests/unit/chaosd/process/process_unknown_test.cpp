@@ -49,8 +49,44 @@ TEST_F(ProcessRuntimeTest, WithoutAPidFileATargetWhosePortAnswersIsUnknown) {
   ASSERT_TRUE(target);
   EXPECT_EQ(target->state, ContainerState::unknown);
   EXPECT_THAT(target->reason, HasSubstr("something responds at localhost:"));
+  for (int look = 0; look < 10; ++look) {
+    EXPECT_EQ(state(runtime, "n1"), ContainerState::unknown) << "its queue of connections fills";
+  }
   ::close(listener);
   EXPECT_EQ(state(runtime, "n1"), ContainerState::exited);
+}
+
+TEST_F(ProcessRuntimeTest, ADeletedPidFileChangesNothing) {
+  const auto& spec = add_sleeper("n1");
+  ProcessRuntime runtime{specs_};
+  ASSERT_TRUE(runtime.start("process:n1", in(5s)));
+  ASSERT_TRUE(runtime.pause("process:n1", in(5s)));
+  const auto run = runtime.inspect("process:n1", in(1s))->instance;
+  std::filesystem::remove(spec.pid_file);
+  EXPECT_EQ(state(runtime, "n1"), ContainerState::paused);
+  ASSERT_TRUE(runtime.unpause("process:n1", in(5s)));
+  EXPECT_EQ(state(runtime, "n1"), ContainerState::running);
+  ASSERT_TRUE(runtime.kill("process:n1", in(5s)));
+  const auto ended = runtime.inspect("process:n1", in(1s));
+  EXPECT_EQ(ended->state, ContainerState::exited);
+  EXPECT_TRUE(runtime.is_same_run(run, ended->instance));
+}
+
+TEST_F(ProcessRuntimeTest, OnlyTheVeryRunThatTheJournalNamesIsFoundWithoutAPidFile) {
+  auto spec = add_sleeper("n1");
+  ProcessRuntime before{specs_};
+  ASSERT_TRUE(before.start("process:n1", in(5s)));
+  const auto run = before.inspect("process:n1", in(1s))->instance;
+  std::filesystem::remove(spec.pid_file);
+  const auto state_after = [&](const std::string& instance) {
+    spec.last_run = std::make_shared<LastRun>();
+    ProcessRuntime restarted{{spec}};
+    restarted.recall("process:n1", instance);
+    return state(restarted, "n1");
+  };
+  EXPECT_EQ(state_after(run), ContainerState::running);
+  EXPECT_EQ(state_after("other-boot" + run.substr(run.find('/'))), ContainerState::exited);
+  EXPECT_EQ(state_after(std::string{run}.insert(run.find('/') + 1, "1")), ContainerState::exited);
 }
 
 /// How many files can still be opened: at each number another one of the checks fails.
