@@ -8,6 +8,7 @@ import yaml
 import api_server
 import kube
 from chart import CHART, HELM, helm, rendered
+from manual_pages import assert_printed_as_shown, examples
 from server import ROOT
 
 pytestmark = pytest.mark.skipif(
@@ -306,3 +307,11 @@ def test_the_nodes_are_scraped_for_their_alerts():
         "podMetricsEndpoints"
     ]
     assert secure["tlsConfig"]["ca"] == {"configMap": {"name": "ca", "key": "ca.crt"}}
+
+
+def test_the_installation_prints_what_the_guide_shows():
+    page = ROOT / "docs/KUBERNETES.md"
+    shown = dict(examples(page))['helm install faultline "$CHART" --namespace crdb']
+    done = helm("install", "faultline", "--namespace=crdb", "--dry-run=client")
+    assert done.returncode == 0, done.stderr
+    assert_printed_as_shown(shown, done.stdout, page)

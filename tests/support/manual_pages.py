@@ -1,12 +1,21 @@
 """Reads the repository's Markdown: its links, headings, tables, commands and their output."""
 
 import difflib
+import os
 import pathlib
 import re
 import subprocess
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 FENCED = re.compile(r"^ *```(\w*)\n(.*?)^ *```$", re.M | re.S)
+MASKS = [
+    (r"bank\.\w+(?:(?:, | and )bank\.\w+)*", "TABLES"),
+    (r", including system ranges( that every table needs)?", ""),
+    (r"\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b|(?<=\b[efir]-)[0-9a-f]{6,}", "ID"),
+    (r"\b(?:eu|us|ap)-[ab]\b", "ZONE"),
+    (r"\d+(?:\.\d+)?", "#"),
+    (r"(?:up to |# to |(?:# min )?# (?:s|min) to )?(?:# min )?# (?:s|min)\b", "TIME"),
+]
 
 
 def tracked(*patterns):
@@ -49,15 +58,17 @@ def rows(page):
     return [[cell.strip() for cell in line.split("|")] for line in lines]
 
 
-def examples(page):
+def examples(page, languages=("sh", "console")):
     """Returns the page's commands in order, each with the output that is shown below it."""
     found = []
     for language, text in FENCED.findall(page.read_text()):
         text = re.sub(r"\s*\\\n\s*", " ", text)
+        if language not in languages:
+            continue
         if language == "sh":
             lines = (re.sub(r"(^|\s)#.*", "", line).strip() for line in text.splitlines())
             found += [(line, "") for line in lines if line]
-        elif language == "console":
+        else:
             found += re.findall(r"^\$ (.*)\n((?:(?!\$ ).*\n)*)", text, re.M)
     return found
 
@@ -65,17 +76,41 @@ def examples(page):
 def wording(text):
     """Returns the text on one line, without what differs between runs of the demo."""
     text = " ".join(text.split())
-    text = re.sub(r"bank\.\w+(?:(?:, | and )bank\.\w+)*", "TABLES", text)
-    text = re.sub(r"\d+(?:\.\d+)?", "#", text)
-    return re.sub(
-        r"(?:up to |# to |(?:# min )?# (?:s|min) to )?(?:# min )?# (?:s|min)\b", "TIME", text
-    )
+    for pattern, mask in MASKS:
+        text = re.sub(pattern, mask, text)
+    return text
 
 
-def assert_printed_as_shown(shown, printed):
+def is_printed_as_shown(shown, printed):
     """Compares a page's sample with all that a command printed. In the sample, … is any text."""
     pattern = ".*".join(re.escape(wording(part)) for part in shown.split("…"))
-    lines = difflib.ndiff(shown.splitlines(), printed.splitlines())
-    assert re.fullmatch(pattern, wording(printed)), (
-        "the page (-) and the program (+) differ:\n" + "\n".join(lines)
+    return bool(re.fullmatch(pattern, wording(printed)))
+
+
+def updated(shown, printed):
+    """Returns the sample with the nearest printed line in place of each that is gone, and with … in
+    place of new lines."""
+    sample = ""
+    for line in shown.splitlines():
+        nearest = difflib.get_close_matches(line, printed.splitlines(), 1, cutoff=0)
+        choices = [f"{gap}{one}\n" for one in (line, *nearest) for gap in ("", "…\n")]
+        sample += next(
+            (one for one in choices if is_printed_as_shown(f"{sample}{one}…", printed)), ""
+        )
+    return sample if is_printed_as_shown(sample, printed) else sample + "…\n"
+
+
+def assert_printed_as_shown(shown, printed, page=None):
+    """With FAULTLINE_REWRITE, it updates the sample in the page instead of failing."""
+    if is_printed_as_shown(shown, printed):
+        return
+    if page and os.environ.get("FAULTLINE_REWRITE"):
+        sample = re.compile(rf"(^\$ (?:.*\\\n)*.*\n){re.escape(shown)}(?=\$ |```)", re.M)
+        text, count = sample.subn(lambda at: at[1] + updated(shown, printed), page.read_text(), 1)
+        if count:
+            page.write_text(text)
+            return
+    difference = "\n".join(difflib.ndiff(shown.splitlines(), printed.splitlines()))
+    raise AssertionError(
+        f"the page (-) and the program (+) differ; FAULTLINE_REWRITE=1 updates it:\n{difference}"
     )

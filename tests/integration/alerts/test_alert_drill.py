@@ -157,9 +157,10 @@ def test_a_starter_rule_misses_a_lost_quorum(launch: Any, tmp_path: pathlib.Path
     ), done.stdout
     assert re.search(r"not met +UnavailableRanges fires within 20 s.*did not fire", done.stdout)
     assert re.search(r"not met .*InstanceDown was pending for \d+ s of its 15 min", done.stdout)
-    # The README shows the whole drill with such rules. This scenario is its second step, shortened.
-    shown = dict(examples(ROOT / "README.md"))["faultline run alert-drill"]
-    assert_printed_as_shown(shown, done.stdout)
+    # The manual shows the whole drill with such rules. This scenario is its second step, shortened.
+    for page in (ROOT / "docs/ALERT_DRILLS.md", ROOT / "docs/reference/alert-drills.md"):
+        shown = dict(examples(page))["faultline run alert-drill"]
+        assert_printed_as_shown(shown, done.stdout, page)
 
 
 def test_a_group_gives_its_labels_to_its_rules_on_any_prometheus(

@@ -8,10 +8,20 @@ import subprocess
 import pytest
 
 from cluster import BUILD, ROOT
-from manual_pages import broken_links, indexed_pages, leads_somewhere, links, rows, tracked
+from manual_pages import (
+    broken_links,
+    examples,
+    indexed_pages,
+    leads_somewhere,
+    links,
+    rows,
+    tracked,
+)
 
 DOCS = ROOT / "docs"
 PAGE = re.compile(r"\bdocs/[\w/-]+\.md(?:#[\w-]+)?")
+NO_GUIDES = ("README", "CONCEPTS", "CONFIGURATION", "LIMITS")
+OF_COMMANDS = "alert-drills can-i faults maintenance proxy reports scenarios status up".split()
 
 
 def manual(*arguments):
@@ -57,6 +67,15 @@ def test_a_missing_file_and_a_missing_heading_are_broken_links(tmp_path):
 
 def test_the_index_links_to_every_page():
     assert indexed_pages() - {target for target, _ in links(DOCS / "README.md")} == set()
+
+
+def test_guides_and_the_pages_of_commands_begin_with_an_example_and_its_output():
+    """test_manual_commands.py runs them."""
+    guides = set(tracked(":(glob)docs/*.md")) - {DOCS / f"{name}.md" for name in NO_GUIDES}
+    for page in guides | {DOCS / f"reference/{name}.md" for name in OF_COMMANDS}:
+        before, found, _ = page.read_text().partition("```console")
+        assert found and before.count("\n") < 25, page
+        assert any(shown.strip("…\n") for _, shown in examples(page, ["console"])), page
 
 
 def test_the_contributors_index_links_to_every_page_beside_it():
