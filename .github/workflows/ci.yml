@@ -138,16 +138,17 @@ jobs:
       - run: make current-linux
         if: github.event_name != 'pull_request'
 
-  # The official image: the oldest release that we claim, compose's default, the last one that we checked by reading,
-  # and the newest. The part `compose` includes the scenario lose-node-for-good on six nodes. The job takes hours, so
+  # The official image: an old release, compose's default, the last one that we checked by reading, and the newest.
+  # Images are withdrawn four years after their line began, which for v23.2 is February 2028.
+  # The part `compose` includes the scenario lose-node-for-good on six nodes. The job takes hours, so
   # it does not run for pull requests.
   cockroachdb:
     if: github.event_name != 'pull_request'
     strategy:
       fail-fast: false
       matrix:
-        version: [v22.2.19, v25.4.11, v26.2.1, v26.4.1]
-        part: [compose, states, scenarios]
+        version: [v23.2.15, v25.4.11, v26.2.1, v26.4.1]
+        part: [capture, compose, states, scenarios]
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     container:
@@ -164,7 +165,16 @@ jobs:
       - uses: ./.github/actions/prepare
         with:
           cache: cockroachdb
-      - run: tools/real_server cockroachdb/cockroach:${{ matrix.version }} ${{ matrix.part }}
+      # It ends before the job's limit, so that it can still pack its logs.
+      - run: timeout --signal=INT --kill-after=5m 220m tools/real_server cockroachdb/cockroach:${{ matrix.version }} ${{ matrix.part }}
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        if: always()
+        with:
+          name: cockroachdb-${{ matrix.version }}-${{ matrix.part }}
+          path: |
+            build/test-logs
+            build/logs
+            build/docker/dockerd.log
 
   # Also without a tag, so that a release is not the first to try it.
   artefacts:
@@ -212,6 +222,8 @@ jobs:
   # The chart and its images with a kubelet, Chaos Mesh's controllers and CockroachDB. The runner has kind, kubectl and Helm.
   kind:
     needs: artefacts
+    # It needs only the artefacts for amd64, so a failure on arm64 does not hold it back.
+    if: ${{ !cancelled() && needs.artefacts.result != 'skipped' }}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -225,7 +237,7 @@ jobs:
           path: build/release-artifacts
       - run: tools/real_kubernetes build/release-artifacts
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
-        if: failure()
+        if: always()
         with:
           name: kind-logs
           path: build/test-logs

@@ -5,6 +5,7 @@ import pathlib
 import shutil
 import subprocess
 import sys
+import tarfile
 
 import pytest
 
@@ -36,6 +37,7 @@ def test_a_test_that_is_left_out_by_accident_fails_the_job(tmp_path, mark, code)
         shutil.copy(ROOT / name, tmp_path / name)
     (tmp_path / "tests/states").mkdir()
     test = f"import pytest\n@pytest.mark.{mark}\ndef test_one():\n    pass\n"
+    test += "def test_two(tmp_path):\n    (tmp_path / 'n1.log').touch()\n"
     (tmp_path / "tests/states/test_one.py").write_text(test)
     # Docker only has to hand over the image's program, which only has to say its version.
     programs = {"docker": r"printf '#!/bin/sh\necho Build Tag: v25.4.11\n'", "dockerd": "echo none"}
@@ -50,3 +52,5 @@ def test_a_test_that_is_left_out_by_accident_fails_the_job(tmp_path, mark, code)
 
     assert done.returncode == code, done.stdout + done.stderr
     assert ("test_one.py::test_one" in done.stderr) == bool(code)
+    with tarfile.open(tmp_path / "build/test-logs/real-server/logs.tar.gz") as logs:
+        assert logs.getnames() == ["./states/test_two0/n1.log"]

@@ -59,6 +59,13 @@ def test_no_step_in_a_container_names_another_engine(file):
     assert not stuck, "set DOCKER_HOST in `container.env`, or inside the `run` that needs it"
 
 
+def test_the_job_for_real_servers_waits_for_no_other_and_always_keeps_its_logs():
+    job = yaml.safe_load((ROOT / ".github/workflows/ci.yml").read_text())["jobs"]["cockroachdb"]
+    upload = job["steps"][-1]
+    assert "needs" not in job and "capture" in job["strategy"]["matrix"]["part"]
+    assert upload["if"] == "always()" and "build/test-logs" in upload["with"]["path"].split()
+
+
 @pytest.mark.parametrize(
     ("text", "starts"),
     [

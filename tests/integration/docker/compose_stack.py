@@ -100,6 +100,9 @@ class Stack:
             print(self.compose("--profile", "six", "logs", "--no-color", "--tail=25", check=False))
             raise
         finally:
+            if log := os.environ.get("FAULTLINE_COMPOSE_LOG"):  # tools/real_server keeps it.
+                with open(log, "a") as file:
+                    file.write(self.compose("--profile", "six", "logs", "--no-color", check=False))
             self.down()
 
     def run_scenario(self, name, home, *flags):
