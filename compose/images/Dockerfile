@@ -2,7 +2,7 @@
 # For the classic builder and BuildKit alike.
 ARG BASE=debian:bookworm-slim
 # With PREBUILT, this may be BASE.
-ARG MICROMAMBA_IMAGE=mambaorg/micromamba:2.9.0
+ARG MICROMAMBA_IMAGE=docker.io/mambaorg/micromamba:2.9.0
 FROM ${MICROMAMBA_IMAGE} AS micromamba
 
 FROM ${BASE} AS programs
@@ -10,8 +10,8 @@ WORKDIR /src
 # A folder of the context with bin/ and packages, made by compose/images/collect on the same Debian; then
 # nothing is compiled here.
 ARG PREBUILT=
-# The patterns may match nothing, as long as one file is copied.
-COPY --from=micromamba /etc/passwd /bin/micromamba* /etc/ssl/certs/ca-certificates.cr[t] /opt/micromamba/
+# The patterns may match nothing, as long as one file is copied. The classic builder follows no link in them, such as /bin.
+COPY --from=micromamba /etc/passwd /usr/bin/micromamba* /etc/ssl/certs/ca-certificates.cr[t] /opt/micromamba/
 COPY tools/toolchain tools/
 RUN [ -n "$PREBUILT" ] || PATH=/opt/micromamba:$PATH MAMBA_SSL_VERIFY=/opt/micromamba/ca-certificates.crt tools/toolchain install
 COPY tools/install_deps tools/

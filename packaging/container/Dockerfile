@@ -1,9 +1,10 @@
 # The Debian in which tools/container builds and runs a checkout. Each stage has the packages of one make target.
 ARG BASE_IMAGE=debian:bookworm-slim
-FROM mambaorg/micromamba:2.9.0 AS micromamba
+# With its registry, because Podman has no alias for this name.
+FROM docker.io/mambaorg/micromamba:2.9.0 AS micromamba
 
 FROM $BASE_IMAGE AS demo
-COPY --from=micromamba /bin/micromamba /etc/ssl/certs/ca-certificates.crt /opt/micromamba/
+COPY --from=micromamba /usr/bin/micromamba /etc/ssl/certs/ca-certificates.crt /opt/micromamba/
 COPY own_cas /opt/micromamba/
 COPY toolchain /usr/local/bin/
 RUN cd /opt/micromamba && cat own_cas >>ca-certificates.crt && PATH=$PWD:$PATH MAMBA_SSL_VERIFY=$PWD/ca-certificates.crt toolchain install

@@ -7,5 +7,5 @@ runs:
       with:
         init-shell: none
         generate-run-shell: false
-    - run: $(command -v sudo) env "PATH=$PATH" tools/toolchain install
+    - run: tools/toolchain install
       shell: bash

@@ -69,6 +69,7 @@ def test_the_demo_is_served_on_loopback_stops_and_starts_again(engine, checkout,
         command = ["tools/container", "faultline", "can-i", "stop", "n1", "n2", "n3"]
         asked = subprocess.run(command, capture_output=True, text=True, **how)
         assert asked.returncode == 1 and asked.stdout.startswith("No"), asked
+        assert not (checkout / ".demo").exists(), "locks are not safe in a shared folder"
     until(lambda: not published() and port_is_free(port), 60, "the container is gone")
     assert {path.lstat().st_uid for path in checkout.rglob("*")} == {USER}
 
