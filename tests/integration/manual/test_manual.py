@@ -70,11 +70,11 @@ def test_the_index_links_to_every_page():
 
 
 def test_guides_and_the_pages_of_commands_begin_with_an_example_and_its_output():
-    """test_manual_commands.py runs them."""
+    """test_manual_commands.py runs them, or names the test that does in OTHER_TESTS."""
     guides = set(tracked(":(glob)docs/*.md")) - {DOCS / f"{name}.md" for name in NO_GUIDES}
     for page in guides | {DOCS / f"reference/{name}.md" for name in OF_COMMANDS}:
         before, found, _ = page.read_text().partition("```console")
-        assert found and before.count("\n") < 25, page
+        assert found and before.count("\n") < 25, f"{page} does not begin with a console block"
         assert any(shown.strip("…\n") for _, shown in examples(page, ["console"])), page
 
 
