@@ -1,7 +1,10 @@
 #include "common/base/files.hpp"
 
-#include <gtest/gtest.h>
+#include <array>
+#include <filesystem>
 
+#include <gtest/gtest.h>
+#include <sys/inotify.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -36,6 +39,19 @@ TEST(ReadFile, TheEntryOfAProcessThatHasEndedNeverThrows) {
   }
   ASSERT_EQ(::waitpid(child, nullptr, 0), child);
   EXPECT_FALSE(read_file("/proc/" + std::to_string(child) + "/stat"));
+}
+
+TEST(LockFile, IsNotTheDescriptorThatCreatedIt) {
+  std::string folder = ::testing::TempDir() + "faultline-lock-XXXXXX";
+  ASSERT_NE(::mkdtemp(folder.data()), nullptr);
+  const Descriptor closings{::inotify_init1(IN_NONBLOCK)};
+  ASSERT_GE(::inotify_add_watch(closings.get(), folder.c_str(), IN_CLOSE_WRITE), 0);
+  const auto lock = lock_directory(folder, "test");
+  ASSERT_TRUE(lock);
+  std::array<char, 256> event{};
+  EXPECT_GT(::read(closings.get(), event.data(), event.size()), 0) << "the first was closed";
+  EXPECT_EQ(lock_directory(folder, "test").error().code, ErrorCode::conflict);
+  std::filesystem::remove_all(folder);
 }
 
 }  // namespace
