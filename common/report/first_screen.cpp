@@ -186,6 +186,13 @@ std::string advice(const Report& report, const Answer& answer) {
   if (answer.survived == false) return "Find out why this fault made data unavailable.";
   if (const auto failure = first_failure(report); !failure.empty())
     return "Find out why " + failure + ".";
+  // The same run would be aborted again.
+  if (const auto& run = report.experiment; run && run->state == "aborted") {
+    constexpr std::int64_t kReasonWordsMax = 40;
+    if (run->reason.empty() || std::ranges::count(run->reason, ' ') > kReasonWordsMax)
+      return "Remove what stopped the test. The details name it.";
+    return "Remove what stopped the test: " + run->reason + ".";
+  }
   if (!answer.survived || result_of(report) == YesNo::cannot_tell)
     return "Repeat the test. The details say why it has no result.";
   if (!report.healed_at) return "Check that the cluster has healed.";

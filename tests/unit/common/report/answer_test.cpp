@@ -188,6 +188,16 @@ TEST(ReportAnswer, TheFirstScreenHasItsThreeAnswersInAtMost150Words) {
   }
 }
 
+TEST(ReportAnswer, AnAbortedRunIsNotSimplyToBeRepeated) {
+  Report report;
+  report.state = State::complete;
+  auto& run = report.experiment.emplace();
+  run.state = "aborted";
+  run.reason = "something else started n2 again";
+  EXPECT_EQ(first_screen_of(report, answer_of(report)).sections.back().text,
+            "Remove what stopped the test: something else started n2 again.");
+}
+
 TEST(ReportAnswer, NothingSpeaksOfWhatWasNotUsed) {
   for (const auto format : {Format::md, Format::junit}) {
     const auto text = lower(write(lost_region(), format));
