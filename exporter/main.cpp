@@ -15,6 +15,7 @@
 #include "common/net/names_file.hpp"
 #include "exporter/admission/gate_server.hpp"
 #include "exporter/config/config.hpp"
+#include "exporter/http/pages.hpp"
 #include "exporter/http/stream_server.hpp"
 #include "exporter/metrics/page.hpp"
 #include "exporter/reservations/reservation_files.hpp"
@@ -112,8 +113,9 @@ void set_up_process() {
 }  // namespace
 
 int main(int argc, char** argv) {
-  reserve_standard_streams();
   set_up_process();
+  stream::judge_upload_if_asked({argv, argv + argc});
+  reserve_standard_streams();
   const auto signals = block_termination_signals();
   exporter::Config config;
   if (const auto code = exporter::parse_config(argc, argv, config)) return *code;

@@ -45,6 +45,7 @@ class BeastRequest final : public ServerRequest, public std::enable_shared_from_
   std::string_view header(std::string_view name) const override { return parser_.get()[name]; }
   std::optional<std::uint64_t> body_size() const override { return body_size_; }
   const std::string& body() const override { return parser_.get().body(); }
+  void free_body() override { std::string{}.swap(parser_.get().body()); }
   bool wants_websocket() const override { return beast::websocket::is_upgrade(parser_.get()); }
   void expect_upload() override { drain_bytes_ = SIZE_MAX; }
 

@@ -62,6 +62,8 @@ class ServerRequest {
   [[nodiscard]] virtual std::optional<std::uint64_t> body_size() const = 0;
   /// Returns what `read_body` has read.
   [[nodiscard]] virtual const std::string& body() const = 0;
+  /// Gives the memory of the body back.
+  virtual void free_body() = 0;
   [[nodiscard]] virtual bool wants_websocket() const = 0;
   /// Returns whether the client has closed the connection, or its own direction of it. TCP cannot
   /// tell these apart.

@@ -8,13 +8,13 @@
 
 #include <fcntl.h>
 #include <poll.h>
-#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "common/base/clock.hpp"
 #include "common/base/files.hpp"
+#include "common/base/spawn.hpp"
 #include "common/base/text.hpp"
 
 namespace faultline::stream {
@@ -34,21 +34,6 @@ bool limit_memory(std::size_t more) {
   const rlim_t most = static_cast<rlim_t>(pages.value_or(0) * ::getpagesize()) + more;
   const rlimit limit{most, most};
   return pages && ::setrlimit(RLIMIT_AS, &limit) == 0;
-}
-
-[[noreturn]] void run_child(int pipe, std::size_t memory_max, const ConfinedWork& work) noexcept {
-  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  // The child must not keep the server's connections and locks.
-  const Descriptor output{::dup2(pipe, STDOUT_FILENO)};
-  ::closefrom(STDERR_FILENO + 1);
-  std::set_new_handler([] { std::_Exit(kNoMemory); });
-  if (!limit_memory(memory_max)) std::_Exit(kCannotRun);
-  const auto write = [&](std::string_view bytes) {
-    if (!write_all(output, bytes)) std::_Exit(kCannotRun);
-  };
-  const auto done = work(write);
-  if (!done) write('\0' + done.error().message);
-  std::_Exit(done ? 0 : kFirstError + static_cast<int>(done.error().code));
 }
 
 Result<std::string> read_output(const Descriptor& pipe, std::size_t bytes_max,
@@ -72,17 +57,38 @@ Result<std::string> read_output(const Descriptor& pipe, std::size_t bytes_max,
 
 }  // namespace
 
-Result<std::string> run_confined(const Confinement& limits, const ConfinedWork& work,
+void work_confined(std::size_t memory_max, const ConfinedWork& work) noexcept {
+  std::set_new_handler([] { std::_Exit(kNoMemory); });
+  if (!limit_memory(memory_max)) std::_Exit(kCannotRun);
+  const Descriptor output{STDOUT_FILENO};
+  const auto write = [&](std::string_view bytes) {
+    if (!write_all(output, bytes)) std::_Exit(kCannotRun);
+  };
+  const auto done = work(write);
+  if (!done) write('\0' + done.error().message);
+  std::_Exit(done ? 0 : kFirstError + static_cast<int>(done.error().code));
+}
+
+Result<std::string> run_confined(std::vector<std::string> arguments, const Descriptor& input,
+                                 std::size_t output_max,
                                  const std::function<bool()>& is_abandoned) {
   const Error cannot_run{ErrorCode::unavailable, "cannot run a process for the evaluation"};
   std::array<int, 2> ends{};
   if (::pipe2(ends.data(), O_CLOEXEC) != 0) return cannot_run;
   const Descriptor pipe{ends[0]};
-  const pid_t child = ::fork();
-  if (child == 0) run_child(ends[1], limits.memory_max, work);
+  const auto take_input = [&] {
+    return ::dup2(input.get(), STDIN_FILENO) < 0 ? "cannot set up its input" : nullptr;
+  };
+  const pid_t child = spawn_program({.argv = ExecList{std::move(arguments)},
+                                     .file = "/proc/self/exe",
+                                     .signal_when_orphaned = SIGKILL,
+                                     .output = ends[1],
+                                     .closes_other_files = true,
+                                     .before_exec = take_input})
+                          .pid;
   ::close(ends[1]);
-  if (child < 0) return cannot_run;
-  auto output = read_output(pipe, limits.output_max, is_abandoned);
+  if (child == 0) return cannot_run;
+  auto output = read_output(pipe, output_max, is_abandoned);
   if (!output) ::kill(child, SIGKILL);
   int status = -1;
   while (::waitpid(child, &status, 0) < 0 && errno == EINTR) continue;

@@ -4,23 +4,24 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "common/base/descriptor.hpp"
 #include "common/base/result.hpp"
 
 namespace faultline::stream {
 
-struct Confinement {
-  std::size_t memory_max = 0;  ///< Beyond what this process has.
-  std::size_t output_max = 0;
-};
+/// Starts this program again with `arguments`, which must lead it to `work_confined`, and returns
+/// its output or its error. Fails with `too_large` and no message at a limit, and with
+/// `unavailable` if it cannot run or is abandoned. Any thread.
+[[nodiscard]] Result<std::string> run_confined(std::vector<std::string> arguments,
+                                               const Descriptor& input, std::size_t output_max,
+                                               const std::function<bool()>& is_abandoned);
 
-/// Is given a function that adds to its output. It must take no lock of another thread.
+/// Is given a function that adds to its output.
 using ConfinedWork = std::function<Status(const std::function<void(std::string_view)>&)>;
 
-/// Runs `work` in a copy of this process, and returns its output or its error. Fails with
-/// `too_large` and no message at a limit, and with `unavailable` if it cannot run or is abandoned.
-/// Any thread.
-[[nodiscard]] Result<std::string> run_confined(const Confinement& limits, const ConfinedWork& work,
-                                               const std::function<bool()>& is_abandoned);
+/// Does the work in the started program, with `memory_max` bytes more than that has now, and exits.
+[[noreturn]] void work_confined(std::size_t memory_max, const ConfinedWork& work) noexcept;
 
 }  // namespace faultline::stream

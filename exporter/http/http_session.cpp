@@ -193,6 +193,7 @@ class HttpSession final : public std::enable_shared_from_this<HttpSession> {
     request_->read_body({bytes_max, kUploadTime, with_web_headers(too_large, context_), slots},
                         [this, self = shared_from_this(), page]() mutable {
                           page.body = request_->body();
+                          page.free_body = [this] { request_->free_body(); };
                           serve_aside(page);
                         });
   }

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include <sys/mman.h>
 #include <nlohmann/json.hpp>
 
+#include "common/base/files.hpp"
 #include "common/base/gzip.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/node_names.hpp"
@@ -22,6 +24,10 @@ using nlohmann::json;
 namespace {
 
 constexpr std::size_t kPieceBytes = 16U << 10U;
+constexpr std::string_view kJudgeArgument = "--judge-upload-on-stdin";
+// With a body of 64 MiB and the exporter itself, these are below the 256 MiB of the Helm chart.
+constexpr std::size_t kJudgeMemoryMax = 64U << 20U;
+constexpr std::size_t kJudgedMax = 80U << 20U;
 
 int status_of(ErrorCode code) {
   switch (code) {
@@ -35,9 +41,10 @@ int status_of(ErrorCode code) {
 }
 
 /// Writes an uploaded recording with its judgement, or fails before it has written anything.
-Status write_judged(std::string_view body, bool compresses,
-                    const std::function<void(std::string_view)>& write) {
-  const auto reader = recording::LineReader::of(body);
+Status write_judged(bool compresses, const std::function<void(std::string_view)>& write) {
+  const auto opened = recording::LineReader::open("/proc/self/fd/0");
+  if (!opened) return Error{ErrorCode::unavailable, "the evaluation cannot read the upload"};
+  const auto& reader = *opened;
   bool has_snapshot = false;
   const auto ending = reader.each([&](std::string_view line) {
     if (has_snapshot || !recording::may_have_snapshot(line)) return;
@@ -296,12 +303,15 @@ Reply upload_too_large() {
                  "the recording is over 64 MiB; use `faultline report FILE --format html`");
 }
 
-Reply judgement_page(std::string_view body, bool compresses,
+void judge_upload_if_asked(std::span<char* const> arguments) {
+  if (arguments.size() != 3 || arguments[1] != kJudgeArgument) return;
+  const bool compresses = std::string_view{arguments[2]} == "gzip";
+  work_confined(kJudgeMemoryMax, std::bind_front(write_judged, compresses));
+}
+
+Reply judgement_page(std::string_view body, const std::function<void()>& free_body, bool compresses,
                      const recording::IsAbandoned& is_abandoned) {
   constexpr std::string_view kGzip = "\x1f\x8b";
-  // With a body of 64 MiB and the exporter itself, this is below the 256 MiB of the Helm chart.
-  constexpr Confinement kLimits{.memory_max = 64U << 20U, .output_max = 80U << 20U};
-  const auto work = [&](const auto& write) { return write_judged(body, compresses, write); };
   if (body.starts_with(kGzip)) {  // The reader has no limit for the whole.
     if (gunzip(body.substr(0, kPieceBytes), kGzip.size()).text == kGzip)
       return problem(400, "malformed", "this file is compressed twice");
@@ -312,7 +322,12 @@ Reply judgement_page(std::string_view body, bool compresses,
       if (!reader.add(body.substr(at, kPieceBytes), count)) return upload_too_large();
     }
   }
-  auto judged = run_confined(kLimits, work, is_abandoned);
+  const Descriptor input{::memfd_create("upload", MFD_CLOEXEC)};
+  if (!write_all(input, body)) return problem({ErrorCode::unavailable, "cannot keep the upload"});
+  free_body();
+  auto judged = run_confined(
+      {"faultline-exporter", std::string{kJudgeArgument}, compresses ? "gzip" : "plain"}, input,
+      kJudgedMax, is_abandoned);
   if (!judged && judged.error().message.empty()) {
     return problem(400, "too_large",
                    "this is not a Faultline recording, or needs more memory than the exporter has "

@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -119,9 +120,12 @@ using ClusterPage = Reply (*)(const Subject& subject, Query& query);
 inline constexpr std::size_t kUploadMax = 64U << 20U;
 [[nodiscard]] Reply upload_too_large();
 /// The recording `body`, plain or gzip, with its judgement; as gzip if it `compresses`. It takes at
-/// most 144 MiB besides the body. Any thread; may take seconds.
-[[nodiscard]] Reply judgement_page(std::string_view body, bool compresses,
-                                   const recording::IsAbandoned& is_abandoned);
+/// most 144 MiB besides the body, whose copy it has freed by `free_body`. Any thread; may take
+/// seconds.
+[[nodiscard]] Reply judgement_page(std::string_view body, const std::function<void()>& free_body,
+                                   bool compresses, const recording::IsAbandoned& is_abandoned);
+/// Judges an upload and exits, if `judgement_page` has started this program. Call it first in main.
+void judge_upload_if_asked(std::span<char* const> arguments);
 
 /// The list, or at /api/v1/reports/{id}?format= one as JSON, Markdown, JUnit XML or HTML. Any
 /// thread; may take seconds.

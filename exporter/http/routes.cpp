@@ -153,7 +153,7 @@ Reply Routes::page(const Request& request) {
   if (path == kCounterPath) return counter(request);
   if (path == kJudgementPath) {
     if (request.method != "POST") return use_methods("POST");
-    return judgement_page(request.body, accepts_gzip(request.accept_encoding),
+    return judgement_page(request.body, request.free_body, accepts_gzip(request.accept_encoding),
                           request.is_abandoned);
   }
   if (is_report(path) && request.method == "POST" && history_.reports != nullptr)

@@ -22,6 +22,7 @@ struct Request {
   std::string_view host = {};   ///< By which name we were asked.
   Waiting waiting = {};
   std::string_view body = {};  ///< Only a recording to judge and the checks of a run are read.
+  std::function<void()> free_body = [] {};
   /// Returns whether nobody waits for the reply any more, so that long work can stop.
   std::function<bool()> is_abandoned = [] { return false; };
 };

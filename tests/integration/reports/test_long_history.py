@@ -17,7 +17,7 @@ import pytest
 
 import long_history
 import wire
-from cluster import BIN, HOST, Daemon, free_ports, until
+from cluster import BIN, HOST, Daemon, command_line, free_ports, until
 from long_history import MINUTE, UPLOADS
 
 # 23:50 UTC, on one of the last two days.
@@ -157,6 +157,20 @@ def test_two_uploads_stay_below_the_memory_of_the_chart(exporter: Daemon, kind: 
 
     assert long_history.peak_mib(pid, post_both) < 256
     until(lambda: long_history.memory_mib(pid, "VmRSS") < before + 16, 60, "memory is given back")
+
+
+def test_an_upload_is_judged_by_a_new_program_and_not_in_a_fork(exporter: Daemon) -> None:
+    url, tasks = exporter.url + "/api/v1/judgement", f"/proc/{exporter.process.pid}/task"
+
+    def is_judging() -> bool:
+        lists = pathlib.Path(tasks).glob("*/children")
+        children = [int(pid) for one in lists for pid in one.read_text().split()]
+        return any("--judge-upload-on-stdin" in command_line(pid) for pid in children)
+
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        answer = pool.submit(wire.call, url, "POST", body=UPLOADS["a recording"](), timeout=300)
+        until(is_judging, 120, "a program judges it")
+        assert answer.result().status == 200
 
 
 def test_a_judged_recording_is_compressed_for_a_client_that_accepts_it(exporter: Daemon) -> None:
