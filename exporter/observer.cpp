@@ -166,7 +166,7 @@ void Observer::publish(ClusterSnapshot snapshot, std::vector<ClusterEvent> event
   roster_.set_out_of_reach(nodes_out_of_reach(snapshot));
   for (const auto& event : events) {
     judge_.hear(event);
-    log_->info("event id={} seq={} kind={} fault={} sentence='{}'", event.id, snapshot.seq,
+    log_->info("event id={} seq={} kind={} fault={} sentence={}", event.id, snapshot.seq,
                to_string(event.kind), event.fault_id ? event.fault_id->value : "", event.sentence);
   }
   auto shared = std::make_shared<const ClusterSnapshot>(std::move(snapshot));

@@ -5,6 +5,7 @@
 
 #include "chaosd/runtime/fault_point.hpp"
 #include "chaosd/store/drop_ended.hpp"
+#include "common/base/log_field.hpp"
 
 namespace faultline::chaos {
 
@@ -213,8 +214,9 @@ void ExperimentBook::wait(const std::stop_token& stop, milliseconds patience) {
 }
 
 void ExperimentBook::publish(const Experiment& experiment) {
-  log_->info("experiment experiment={} name={} state={} reason={}", experiment.id,
-             experiment.spec.name, to_string(experiment.state), experiment.reason);
+  log_->info("experiment experiment={}{} state={} reason={}", experiment.id,
+             log_field("name", experiment.spec.name), to_string(experiment.state),
+             experiment.reason);
   ChaosEvent event;
   event.at = clock_.now().wall;
   event.kind = ChaosEvent::Kind::experiment_state;

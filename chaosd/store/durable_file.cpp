@@ -136,20 +136,22 @@ Status DurableFile::replace(std::string_view lines) {
 }
 
 void log_damage(const FileDamage& damage, const std::string& name, const Logger& log) {
-  if (damage.unreadable) log->error("cannot read {0}, it was renamed to {0}.unreadable", name);
+  if (damage.unreadable)
+    log->error("cannot read a file, it was renamed file={0} to={0}.unreadable", name);
   if (damage.corrupt_lines > 0) {
-    log->error("{0} has unreadable lines, a copy is kept in {0}.corrupt count={1}", name,
+    log->error("a file has unreadable lines file={0} copy={0}.corrupt count={1}", name,
                damage.corrupt_lines);
   }
   if (!damage.newer_lines.empty()) {
     log->error(
-        "{} has lines of a newer version, which are kept and not acted on; run that version to "
-        "end its faults and experiments count={}",
+        "a file has lines of a newer version, which are kept and not acted on; run that version to "
+        "end its faults and experiments file={} count={}",
         name, std::ranges::count(damage.newer_lines, '\n'));
   }
   if (!damage.unwritten.empty()) {
-    log->error("cannot rewrite {}, nothing new is started until it can be written error={}", name,
-               damage.unwritten);
+    log->error(
+        "cannot rewrite a file, nothing new is started until it can be written file={} error={}",
+        name, damage.unwritten);
   }
 }
 

@@ -1,4 +1,5 @@
 #include "exporter/admission/gate_history.hpp"
+#include "common/base/log_field.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -44,8 +45,9 @@ void GateHistory::add(const Review& review, GateResult result, WaitingPod pod) {
   const auto earlier = own_.extract(review.pod);
   const bool has_waited = earlier && now < earlier.mapped().forget_at;
   if (has_waited ? result != GateResult::denied : result != GateResult::passed) {
-    log_->info("pod reviewed pod={}/{} result={} address={} holder='{}' reason='{}'", review.space,
-               review.pod, to_string(result), review.address, pod.stop.holder, pod.stop.reason);
+    log_->info("pod reviewed pod={}/{} result={} address={}{} reason={}", review.space, review.pod,
+               to_string(result), review.address, log_field("holder", pod.stop.holder),
+               pod.stop.reason);
   }
   const bool waits = result == GateResult::denied || result == GateResult::would_deny;
   if (waits && own_.size() < kWaitingPodsMax) {
@@ -92,7 +94,7 @@ void GateHistory::set_problems(std::vector<api::GateProblem> problems) {
   const auto before = std::exchange(logged_, stats_.problems);
   for (const auto& [kind, sentence] : logged_) {
     if (std::ranges::count(before, kind, &api::GateProblem::kind) == 0)
-      log_->error("gate does not protect kind={} reason='{}'", kind, sentence);
+      log_->error("gate does not protect kind={} reason={}", kind, sentence);
   }
   if (logged_.empty() && !before.empty()) log_->info("gate is protecting again");
 }

@@ -8,7 +8,7 @@
 #include "common/api/exporter.hpp"
 #include "common/api/problem.hpp"
 #include "common/api/reservations.hpp"
-#include "common/base/printable.hpp"
+#include "common/base/log_field.hpp"
 #include "common/base/text.hpp"
 #include "common/base/url.hpp"
 #include "common/cluster/node_names.hpp"
@@ -17,12 +17,9 @@ namespace faultline::stream {
 
 namespace {
 
-/// Formats name='value', or nothing if empty. The value cannot close its quotes or fill the log.
-std::string log_pair(const std::string& name, std::string_view value) {
-  constexpr std::size_t kBytesMax = 300;
-  auto shown = printable(value.substr(0, kBytesMax));
-  std::ranges::replace(shown, '\'', '`');
-  return shown.empty() ? "" : " " + name + "='" + shown + "'";
+/// Leaves out an empty value.
+std::string log_pair(std::string_view name, std::string_view value) {
+  return value.empty() ? "" : log_field(name, value);
 }
 
 std::string log_pairs(const Reservation& reservation) {

@@ -60,7 +60,7 @@ class StreamServer::Impl {
       hub_.stats().loaded_at = SystemClock{}.wall();
       log_->info("reloaded");
     } else {
-      log_->error("reload failed error='{}'", status.error().message);
+      log_->error("reload failed error={}", status.error().message);
     }
     return status;
   }

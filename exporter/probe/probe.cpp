@@ -339,7 +339,7 @@ void Probe::note(Lane& lane, ProbeOperation operation, const sql::Answer& answer
   ++stats.failed;
   const auto& error = answer.rows.error();
   lane.probe.reason = std::string{to_string(operation)} + ": " + error.message;
-  log_->debug("a statement failed node={} error='{}'", lane.id.value, lane.probe.reason);
+  log_->debug("a statement failed node={} error={}", lane.id.value, lane.probe.reason);
   if (operation == ProbeOperation::read) return;  // The opinion is about writes.
   lane.probe.hindrance = hindrance_of(error);
   if (lane.probe.hindrance.empty()) return;

@@ -129,7 +129,7 @@ void Reports::shelve() {
       wakeup_.wait({}, std::chrono::steady_clock::now() + milliseconds{10});
     if (const std::lock_guard shelving(shelving_); shelf_.lacks(report)) {
       shelf_.add(report, recording_of(report));
-      log_->info("report finished id={} state={} title='{}'", report.id, to_string(report.state),
+      log_->info("report finished id={} state={} title={}", report.id, to_string(report.state),
                  report.title);
     }
     lock.lock();

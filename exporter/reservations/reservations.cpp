@@ -101,7 +101,7 @@ Status Reservations::load() {
   lock.lock();
   if (!contents) {
     if (std::exchange(read_error_, contents.error().message) != contents.error().message)
-      log_->error("reservations cannot be read; no stop is approved error='{}'", read_error_);
+      log_->error("reservations cannot be read; no stop is approved error={}", read_error_);
     return contents.error();
   }
   const auto before = stored_;
@@ -130,7 +130,7 @@ Status Reservations::change(const Edit& edit) {
   }
   const auto error = saved ? "" : saved.error().message;
   if (std::exchange(write_error_, error) != error && !saved)
-    log_->warn("reservations not stored error='{}'", error);
+    log_->warn("reservations not stored error={}", error);
   return saved;
 }
 

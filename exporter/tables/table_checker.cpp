@@ -246,7 +246,7 @@ void TableChecker::note_obstacle(Gateway& gateway, const std::string& key,
   has_news_ = true;
   health_.ok = false;
   if (gateway.is_broken || !answer.was_sent) return;
-  if (health_.off.empty()) log_->warn("source is refused source=tables error='{}'", error.message);
+  if (health_.off.empty()) log_->warn("source is refused source=tables error={}", error.message);
   health_.off = "the server refuses crdb_internal.lease_holder (" + error.message + ")";
 }
 

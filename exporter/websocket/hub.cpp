@@ -118,7 +118,7 @@ void Hub::count_sent(std::size_t bytes) {
 
 void Hub::count_dropped(std::string_view why) {
   ++stats_.dropped_total;
-  log_->warn("client dropped reason={} clients={}", why, stats_.clients.load() - 1);
+  log_->warn("client dropped clients={} reason={}", stats_.clients.load() - 1, why);
 }
 
 void Hub::left() {

@@ -151,7 +151,11 @@ def test_chaosd_keeps_what_a_newer_version_wrote(stored, start_chaosd):
         chaosd.kill()
         for path, newer in ((journal, faults), (experiments, orders)):
             assert [line for line in path.read_text().splitlines(True) if "-new-" in line] == newer
-            assert f"{path.name} has lines of a newer version" in chaosd.log.read_text()
+            lines = chaosd.log.read_text().splitlines()
+            assert any(
+                "has lines of a newer version" in line and f"file={path.name} " in line
+                for line in lines
+            )
     assert not list(stored.glob("chaosd-state/*.corrupt"))
 
 

@@ -61,12 +61,12 @@ def reserve_and_release(daemon, folder, *flags):
         faultline(*words, *flags, f"--exporter-token-file={folder}/admin")
     log = daemon.log.read_text()
     assert not any(secret in log for secret in (OPERATOR, VIEWER, "signs-0123", "hunter2"))
-    lines = [line for line in log.splitlines() if f" address={HOST} " in line.replace('"', " ")]
+    lines = [line for line in log.splitlines() if f" address={HOST} " in f"{line} "]
     for parts in (
-        ("reservation refused nodes='1'", "status=401"),
-        ("release refused id='r-", "status=403", "token='viewer of line 1'"),
-        ("reserved id=r-", "nodes='n1'", "holder='o`x'", "token='admin of line 3'"),
-        ("released id=r-", "nodes='n1'", "token='admin of line 3'"),
+        ('msg="reservation refused" nodes=1 ', "status=401"),
+        ('msg="release refused" id=r-', "status=403", 'token="viewer of line 1"'),
+        ('msg="reserved" id=r-', "nodes=n1 ", "holder=o'x ", 'token="admin of line 3"'),
+        ('msg="released" id=r-', "nodes=n1 ", 'token="admin of line 3"'),
     ):
         assert sum(all(part in line for part in parts) for line in lines) == 1, (parts, log)
     return lines
@@ -109,7 +109,7 @@ def test_tokens_work_beside_tls_and_a_login(cleanup, tmp_path, nodes, tokens):
     config = f"--web.config.file={web.folder}/web.yml"
     daemon = start(cleanup, exporter(tmp_path, nodes, extra=[tokens, config]))
     flags = [f"--exporter=https://{IN_URL}@{daemon.address}", *web.tls_flags()]
-    assert all("login='alice'" in line for line in reserve_and_release(daemon, tmp_path, *flags))
+    assert all("login=alice" in line for line in reserve_and_release(daemon, tmp_path, *flags))
 
 
 def test_a_token_does_not_replace_the_login(cleanup, tmp_path, nodes, tokens):
@@ -117,7 +117,7 @@ def test_a_token_does_not_replace_the_login(cleanup, tmp_path, nodes, tokens):
     config = f"--web.config.file={tmp_path}/web.yml"
     daemon = start(cleanup, exporter(tmp_path, nodes, extra=[tokens, config]))
     assert wire.call(f"{daemon.url}{ROUTE}?nodes=1", "POST", token=OPERATOR).status == 401
-    assert "refused nodes='1' status=401 reason='basic auth" in daemon.log.read_text()
+    assert 'refused" nodes=1 status=401 reason="basic auth' in daemon.log.read_text()
 
 
 @pytest.mark.skipif(shutil.which("caddy") is None, reason="needs caddy")
@@ -136,4 +136,4 @@ def test_tokens_pass_through_caddy_which_adds_none(cleanup, tmp_path, nodes, tok
     argv = ["caddy", "run", "--config", ROOT / "Caddyfile", "--adapter", "caddyfile"]
     run_until_listening(cleanup, "caddy", argv, tmp_path / "caddy.log", port, env)
     lines = reserve_and_release(daemon, tmp_path, f"--exporter=http://{IN_URL}@{HOST}:{port}")
-    assert all(f"forwarded_for='{HOST}' login='not checked: alice'" in line for line in lines)
+    assert all(f'forwarded_for={HOST} login="not checked: alice"' in line for line in lines)

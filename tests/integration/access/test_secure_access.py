@@ -112,8 +112,8 @@ def test_a_planted_secret_is_nowhere_in_what_the_exporter_says(secure, run, tmp_
             for path in ("/", "/metrics", "/api/v1/state", "/api/v1/timeline", "/-/ready", "/-/healthy")}
     daemon.stop()
     said["the log"] = daemon.log.read_text()
-    assert "source failed source=gossip" in said["the log"], "the log must have had a reason to speak"
-    reported = [line.split("error=")[1] for line in said["the log"].splitlines() if "source failed source=gossip" in line]
+    assert 'source failed" source=gossip' in said["the log"], "the log must have had a reason to speak"
+    reported = [line.split("error=")[1] for line in said["the log"].splitlines() if 'source failed" source=gossip' in line]
     assert len(reported) == len(set(reported)), "each reason once, not with each try"
     for where, text in said.items():
         assert "planted" not in text, f"a secret is in {where}"

@@ -81,7 +81,7 @@ def test_nothing_acknowledged_is_lost_through_a_kill_and_a_loss_of_quorum(probed
     assert m.value("faultline_probe_writes_lost_total") == 0
     assert m.value("faultline_probe_duration_seconds_count", node_id=str(node_id), operation="write") > 0
     log = probed.exporter.log.read_text()
-    assert "the probe writes to the cluster table=faultline_probe.public.ledger" in log
+    assert 'the probe writes to the cluster" table=faultline_probe.public.ledger' in log
 
 
 def pair_that_costs_some_ranges(nodes):
