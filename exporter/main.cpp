@@ -155,8 +155,7 @@ int main(int argc, char** argv) {
   const auto render = [&](const stream::StreamStats& stats, const stream::Collect& collect) {
     const auto page =
         metrics::render_exporter(self_stats(stats, **recorder, gate_stats()), &last_scrape);
-    if (!config.watch_main) return page;
-    return main_cluster.render_metrics(collect) + page;
+    return config.watch_main ? main_cluster.render_metrics(collect) + page : page;
   };
   const auto gate_status = [&] { return api::GateStatus{config.gate.mode, gate_stats().problems}; };
   const stream::Clusters clusters{.main = main_cluster,
