@@ -21,6 +21,14 @@ faultline_library(chaosd_engine
   SOURCES docker/docker_engine.cpp docker/docker_host.cpp docker/docker_json.cpp docker/host_gate.cpp docker/node_json.cpp store/digest.cpp
   LINKS chaosd_runtime faultline_http)
 
+# Requests to the units of machines, which `faultline up` makes as well.
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS systemd/machine.sh)
+file(READ systemd/machine.sh FAULTLINE_MACHINE_SCRIPT)
+configure_file(systemd/machine_script.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/machine_script.cpp @ONLY)
+faultline_library(chaosd_units
+  SOURCES systemd/shell.cpp systemd/unit.cpp systemd/unit_address.cpp systemd/unit_state.cpp ${CMAKE_CURRENT_BINARY_DIR}/machine_script.cpp
+  LINKS chaosd_runtime)
+
 # For tests that do not bring their own fault points.
 faultline_library(chaosd_fault_points_none SOURCES runtime/fault_point_none.cpp)
 
@@ -53,8 +61,9 @@ faultline_library(faultline_chaosd
     metrics/page.cpp
     process/launch.cpp process/pid_file.cpp process/pidfd.cpp process/proc_entry.cpp process/process_file.cpp process/process_runtime.cpp
     process/simulator_holds.cpp process/supervisor.cpp
+    systemd/systemd_runtime.cpp systemd/unit_change.cpp systemd/unit_faults.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp
-  LINKS chaosd_core PkgConfig::PISTACHE prometheus-cpp::core faultline_kubernetes)
+  LINKS chaosd_core chaosd_units PkgConfig::PISTACHE prometheus-cpp::core faultline_kubernetes)
 
 add_subdirectory(nethold)
 

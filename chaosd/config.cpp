@@ -25,6 +25,7 @@ struct RawFlags {
   std::string token_file;
   std::string guard = "enforce";
   std::vector<std::string> containers;
+  std::vector<std::string> units;
   bool read_only = false;
   bool heal_only = false;
   milliseconds max_duration{};
@@ -49,8 +50,9 @@ void add_access_flags(check::Options& options, ChaosdConfig& config, RawFlags& r
 }
 
 void add_runtime_flags(check::Options& options, ChaosdConfig& config, RawFlags& raw) {
-  options.add_choice("runtime", raw.runtime, "What runs the nodes: docker, process or kubernetes",
-                     {"docker", "process", "kubernetes"});
+  options.add_choice("runtime", raw.runtime,
+                     "What runs the nodes: docker, process, kubernetes or systemd",
+                     {"docker", "process", "kubernetes", "systemd"});
   options.add_list("docker.host", config.docker.hosts,
                    "Address of a Docker Engine, unix:///path or tcp://host:port; with NAME= before "
                    "it its targets are called container@NAME");
@@ -72,6 +74,9 @@ void add_runtime_flags(check::Options& options, ChaosdConfig& config, RawFlags& 
   options.add("process.file", config.process_file,
               "YAML file with the local processes, for --runtime process",
               check::is_readable_file());
+  options.add_list("systemd.target", raw.units,
+                   "A node's service as ops@db1:cockroach, or without the machine if it is this "
+                   "one; NAME= before it names the target");
   options.add("kubernetes.config", config.kubernetes.config,
               "Kubeconfig with a token or a client certificate; default: the service account of "
               "chaosd's own pod");
@@ -134,6 +139,11 @@ std::string convert(ChaosdConfig& config, RawFlags& raw) {
   if (config.runtime == RuntimeKind::process && config.process_file.empty()) {
     return "--runtime process needs --process.file";
   }
+  if ((config.runtime == RuntimeKind::systemd) == raw.units.empty())
+    return "--runtime systemd and --systemd.target need each other";
+  const auto units = systemd::read_unit_addresses(raw.units);
+  if (!units) return "--systemd.target: " + units.error().message;
+  config.units = *units;
   return "";
 }
 

@@ -11,6 +11,7 @@
 #include "chaosd/kubernetes/kubernetes_runtime.hpp"
 #include "chaosd/lifecycle/chaos_service.hpp"
 #include "chaosd/planning/plan.hpp"
+#include "chaosd/systemd/unit_address.hpp"
 #include "common/base/log.hpp"
 #include "common/cluster/states.hpp"
 #include "common/net/http_service.hpp"
@@ -29,6 +30,7 @@ struct ChaosdConfig {
   std::string docker_helper_image;  ///< Default: faultline-nethold of this version.
   std::string process_file;
   KubernetesOptions kubernetes;
+  std::vector<systemd::UnitAddress> units;
   std::string state_dir;
   bool is_state_dir_default = false;
   bool is_watchdog = false;  ///< Serves nothing, so it has neither tokens nor an exporter.

@@ -1,11 +1,31 @@
 #include "chaosd/runtimes.hpp"
 
+#include <unistd.h>
+
+#include <array>
+#include <filesystem>
+
 #include "chaosd/kubernetes/kubernetes_runtime.hpp"
 #include "chaosd/lifecycle/mark_folder.hpp"
 #include "chaosd/lifecycle/reconcile.hpp"
 #include "chaosd/process/process_runtime.hpp"
+#include "chaosd/store/digest.hpp"
+#include "chaosd/systemd/systemd_runtime.hpp"
 
 namespace faultline::chaos {
+
+namespace {
+
+/// Returns a word for this chaosd that is the same at its next start, even if its journal is lost.
+std::string owner_of(const std::string& state_dir) {
+  std::array<char, 256> machine{};
+  ::gethostname(machine.data(), machine.size() - 1);
+  std::error_code ignored;
+  const auto journal = std::filesystem::absolute(state_dir, ignored) / "journal";
+  return sha256_hex(machine.data() + journal.lexically_normal().string()).substr(0, 12);
+}
+
+}  // namespace
 
 Result<Runtimes> Runtimes::create(const ChaosdConfig& config, net::AddressBook& book) {
   Runtimes made;
@@ -17,6 +37,14 @@ Result<Runtimes> Runtimes::create(const ChaosdConfig& config, net::AddressBook& 
                              return std::make_unique<ProcessRuntime>(processes, config.process_file,
                                                                      marks);
                            }});
+    return made;
+  }
+  if (config.runtime == RuntimeKind::systemd) {
+    for (const auto& unit : systemd::make_units(config.units)) {
+      made.hosts_.push_back({unit->address.name, [unit, owner = owner_of(config.state_dir)](bool) {
+                               return std::make_unique<systemd::SystemdRuntime>(unit, owner);
+                             }});
+    }
     return made;
   }
   // Each is tried here. What becomes unusable since is reported by the next request.

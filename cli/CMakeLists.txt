@@ -19,6 +19,7 @@ faultline_library(faultline_cli
     launch/rule_files.cpp
     launch/child.cpp launch/cluster_access.cpp launch/demo_cluster.cpp launch/demo_prometheus.cpp launch/folders.cpp
     launch/left_faults.cpp launch/ports.cpp launch/readiness.cpp launch/run_record.cpp launch/state_folder.cpp launch/supervisor.cpp launch/wiring.cpp
+    machines/node_units.cpp
     maintenance/steady_yes.cpp maintenance/stop_answer.cpp
     program/cluster_flags.cpp program/context.cpp program/daemons.cpp
     program/guide.cpp program/help.cpp program/known_names.cpp program/installation.cpp program/output_file.cpp program/program.cpp program/session.cpp program/settings.cpp
@@ -31,7 +32,7 @@ faultline_library(faultline_cli
     workload/check_attempts.cpp workload/command.cpp workload/definition.cpp workload/history.cpp workload/keeper.cpp
     workload/secret_forms.cpp workload/sql_access.cpp workload/trial.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/scenario_schema.cpp
-  LINKS faultline_common faultline_exporter faultline_relay chaosd_engine PkgConfig::LIBIDN)
+  LINKS faultline_common faultline_exporter faultline_relay chaosd_engine chaosd_units PkgConfig::LIBIDN)
 
 faultline_program(cli OUTPUT faultline SOURCES main.cpp LINKS faultline_cli)
 

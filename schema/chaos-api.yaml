@@ -1660,7 +1660,7 @@ components:
       properties:
         name: {type: string, description: "With several Docker hosts: container@host."}
         container_id: {type: string, description: "process:<name> for a local process. With several Docker hosts it ends in @host."}
-        runtime: {type: string, enum: [docker, process, kubernetes]}
+        runtime: {type: string, enum: [docker, process, kubernetes, systemd]}
         state: {type: string, enum: [created, running, paused, restarting, exited, removed, unknown]}
         state_since_ms: {type: [integer, "null"]}
         addresses: {type: array, items: {type: string}, description: host or host:port that the node may advertise.}
@@ -1677,7 +1677,7 @@ components:
         cluster_id: {type: string, description: The cluster whose nodes the targets are. Left out while no target has a node id.}
         lever_engaged: {type: boolean, description: New faults are refused.}
         role: {type: string, enum: [viewer, operator, admin], description: The caller's role.}
-        runtime: {type: string, enum: [docker, process, kubernetes]}
+        runtime: {type: string, enum: [docker, process, kubernetes, systemd]}
         runtime_ok: {type: boolean}
         runtime_detail: {type: string, description: "Its version, or why it does not respond."}
         hosts:

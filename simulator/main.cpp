@@ -9,6 +9,7 @@
 #include <thread>
 
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/local/datagram_protocol.hpp>
 #include <boost/asio/signal_set.hpp>
 
 #include <sys/socket.h>
@@ -105,6 +106,16 @@ pgwire::ServerHooks hooks_of(cluster::Engine& engine, host::PeerNet& peers,
   return hooks;
 }
 
+/// Tells systemd that the node is ready, as CockroachDB does for a unit with Type=notify.
+void notify_systemd() {
+  const char* const path = std::getenv("NOTIFY_SOCKET");
+  if (path == nullptr) return;
+  asio::io_context io;
+  asio::local::datagram_protocol::socket socket{io, asio::local::datagram_protocol{}};
+  boost::system::error_code ignored;
+  socket.send_to(asio::buffer(std::string_view{"READY=1"}), {path}, 0, ignored);
+}
+
 void announce(const host::StartOptions& options) {
   const std::string url =
       "postgresql://root@" + options.advertise_sql_address +
@@ -125,6 +136,7 @@ void announce(const host::StartOptions& options) {
   }
   if (!options.url_file.empty()) std::ofstream(options.url_file) << url << '\n';
   if (!options.pid_file.empty()) std::ofstream(options.pid_file) << ::getpid() << '\n';
+  notify_systemd();
 }
 
 int start(const host::StartOptions& options) {

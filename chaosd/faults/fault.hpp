@@ -69,6 +69,10 @@ class Fault {
 
   /// Whether it is possible on a machine that lacks these abilities.
   [[nodiscard]] virtual FaultSupport support(const MissingAbilities& missing) const;
+  /// Returns where it does less, or more, than its name says, whatever the target is.
+  [[nodiscard]] virtual std::vector<std::string> caveats(const FaultParams& /*params*/) const {
+    return {};
+  }
   /// For a plan: does all that save() and apply() do before they change anything, and so fails as
   /// they would. Returns what a helper or another engine would be asked to hold, if anything.
   virtual Result<std::optional<HoldWhat>> rehearse(Runtime& runtime, const FaultOrder& order,

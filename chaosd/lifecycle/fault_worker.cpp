@@ -507,7 +507,7 @@ void FaultWorker::undo_marks(Job& job) {
     job.progress.not_before = job.progress.settle_until;
     return;
   }
-  if (fault.row.may_end_process) (void)inspect(job);
+  if (fault.row.may_end_process || fault.row.effect == NodeEffect::stops) (void)inspect(job);
   conclude(job, "");
 }
 

@@ -128,6 +128,7 @@ Result<Rehearsal> rehearse_on(Runtime& runtime, FaultKind kind, const FaultOrder
     if (!possible) return possible.error();
     if (in_network) found.caveats = network_caveats(*target, kind, order.params);
   }
+  found.caveats.append_range(runtime.fault(kind).caveats(order.params));
   const auto held = runtime.fault(kind).rehearse(runtime, order, deadline);
   if (!held) return held.error();
   if (const auto& what = *held) weigh_held(*what, target_name, found);

@@ -30,6 +30,7 @@ enum class Ability : std::uint8_t {
   io_chaos,
   stress_chaos,
   memory_use,  ///< Asking how much memory a target uses.
+  firewall,    ///< systemd's filter of a unit's packets.
 };
 /// What a machine cannot do, and why: tried, not guessed.
 using MissingAbilities = std::map<Ability, std::string>;

@@ -66,6 +66,11 @@ Status check_undo_is_possible(const DiskThrottle& throttle) {
   return stalls ? stall_could_block_undo(what) : could_block_undo(what, allowed);
 }
 
+Status check_shared_disk(const IoLimits& limits, const std::string& what) {
+  const auto allowed = limits_within(kUndoWaitMaxS, {"", {}, limits, DiskUser::engine});
+  return allowed.empty() ? Status{kDone} : could_block_undo(what, allowed);
+}
+
 Error stall_could_block_undo(const std::string& what) {
   const DiskThrottle stall{"", {}, {{0, kLeastIo, 0, 0}}, DiskUser::engine};
   return could_block_undo(what, "disk.slow with " + limits_within(kUndoWaitMaxS, stall));

@@ -20,6 +20,9 @@ namespace faultline::chaos {
 /// resort of an undo is a new helper. The error names the limits that would be allowed.
 [[nodiscard]] Status check_undo_is_possible(const DiskThrottle& throttle);
 
+/// Refuses the same limits on any disk that also holds `what`.
+[[nodiscard]] Status check_shared_disk(const IoLimits& limits, const std::string& what);
+
 /// Returns the refusal to stall a disk that also holds `what`.
 [[nodiscard]] Error stall_could_block_undo(const std::string& what);
 

@@ -15,7 +15,8 @@ std::pair<std::string, std::string> split_host(const std::string& text) {
 
 FaultSupport common_support(const std::map<std::string, FaultSupport>& by_host) {
   FaultSupport all = by_host.begin()->second;
-  if (by_host.size() == 1) return all;
+  const auto is_alike = [&](const auto& one) { return one.second == all; };
+  if (std::ranges::all_of(by_host, is_alike)) return all;
   all.support = Support::supported;
   all.reason.clear();
   bool possible = false;
@@ -38,14 +39,15 @@ FaultSupport common_support(const std::map<std::string, FaultSupport>& by_host) 
 }
 
 Result<Runtime*> Hosts::of(const std::string& id, Deadline deadline) const {
-  const auto [plain, name] = split_host(id);
+  const auto name = split_host(id).second;
   if (name.empty() && hosts_.size() == 1) return hosts_.front().runtime.get();
   if (!name.empty()) {
     for (const auto& host : hosts_) {
       if (host.name == name) return host.runtime.get();
     }
-    return Error{ErrorCode::unavailable, "container " + plain.substr(0, 12) + " is on host " +
-                                             name + ", which no --docker.host names; add it again"};
+    return Error{ErrorCode::unavailable,
+                 "its target is on host " + name +
+                     ", which no --docker.host or --systemd.target names; add it again"};
   }
   std::optional<Error> error;
   for (const auto& [runtime, found] :

@@ -22,8 +22,8 @@ namespace faultline::chaos {
 /// unsupported when none does, else degraded; the reason names the hosts that differ. Pure.
 [[nodiscard]] FaultSupport common_support(const std::map<std::string, FaultSupport>& by_host);
 
-/// One runtime for each Docker host, or a single one without a name. Each target is acted on by the
-/// runtime of its own host. One caller at a time: each worker has its own Hosts.
+/// One runtime for each Docker host or systemd unit, or a single one without a name. Each target is
+/// acted on by the runtime of its own host. One caller at a time: each worker has its own Hosts.
 class Hosts {
  public:
   struct Host {

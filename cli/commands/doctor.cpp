@@ -14,6 +14,7 @@
 #include "cli/doctor/assumptions.hpp"
 #include "cli/doctor/checks.hpp"
 #include "cli/doctor/from_here.hpp"
+#include "cli/machines/node_units.hpp"
 #include "cli/program/output_file.hpp"
 #include "cli/program/program.hpp"
 #include "cli/view/words.hpp"
@@ -36,6 +37,22 @@ Check login_advice(const std::string& user) {
   std::replace(statements.begin(), statements.end(), '\n', ' ');
   return {Finding::problem, "the user " + user + " cannot log in",
           "if there is no such user, run as an admin " + statements};
+}
+
+/// Tries what `faultline up` would with the same --ssh and --unit.
+std::vector<Check> check_units(const UnitChoice& choice, const ClusterSnapshot& state) {
+  if (choice.unit.empty()) return {};
+  const auto units = find_units(choice, state);
+  if (!units) return {{Finding::problem, units.error().message, ""}};
+  std::vector<Check> checks;
+  for (const auto& one : *units) {
+    const bool works = one.problem.empty();
+    checks.push_back({works ? Finding::ok : Finding::problem,
+                      node_name(one.node) + (works ? " can be broken through " + one.place
+                                                   : " cannot be broken: " + one.problem),
+                      ""});
+  }
+  return checks;
 }
 
 /// `asked` is null with an exporter.
@@ -113,8 +130,8 @@ std::vector<Check> check_open_faults(client::ChaosClient& chaosd) {
 
 /// `asked` is null with an exporter. `last` are further lines to show. The assumptions are tested
 /// unless they are given.
-int examine(Session& session, DirectSource* asked, const std::vector<Check>& last = {},
-            std::vector<Assumption> assumptions = {}) {
+int examine(Session& session, DirectSource* asked, const UnitChoice& units,
+            const std::vector<Check>& last = {}, std::vector<Assumption> assumptions = {}) {
   const auto state = asked != nullptr ? asked->state() : session.cluster().state();
   if (assumptions.empty())
     assumptions = test_assumptions(asked != nullptr ? *asked : session.cluster(), asked, state);
@@ -141,6 +158,7 @@ int examine(Session& session, DirectSource* asked, const std::vector<Check>& las
         *state, session.book(), asked != nullptr ? asked->login().http_trust() : net::TlsFiles{});
     add(check_reach(*state, seen));
     add({check_licence(*state, seen.licence_seconds)});
+    add(check_units(units, *state));
   }
   if (asked == nullptr) {
     if (state) add(check_gate(session.exporter()));
@@ -254,10 +272,11 @@ Result<std::string> save_capture(capture::Capture& capture, const CaptureOrder& 
          "; you can read it with zless before you send it";
 }
 
-/// The texts of --capture and --for.
+/// The texts of --capture and --for, and the units to check.
 struct CaptureFlags {
   std::optional<std::string> path;
   std::optional<std::string> duration;
+  UnitChoice units;
 };
 
 /// The checks go on with the capture's sources, so that nothing is read a second time for them.
@@ -290,13 +309,13 @@ int capture_and_examine(Session& session, const CaptureFlags& given) {
   interrupt.reset();
   session.say("The capture is saved. Checking the cluster.");
   (*direct)->begin_question(milliseconds::max());
-  return examine(session, direct->get(), checks, std::move(assumptions));
+  return examine(session, direct->get(), given.units, checks, std::move(assumptions));
 }
 
 int run_doctor(Session& session, const CaptureFlags& given) {
   if (given.path) return capture_and_examine(session, given);
   const auto direct = session.context().examined();
-  return direct ? examine(session, direct->get()) : fail(direct.error());
+  return direct ? examine(session, direct->get(), given.units) : fail(direct.error());
 }
 
 }  // namespace
@@ -312,6 +331,7 @@ void add_doctor(Program& program) {
       "--for", [given](const std::string& text) { given->duration = text; },
       "How long to capture, such as 10m for a restart; otherwise about 15 s");
   duration->type_name("DURATION")->needs(path->type_name("FILE"));
+  given->units.add_to(command, "To check that `faultline up` could break the nodes' units");
   program.add_source_flags(command, Needs::daemons_or_url);
   command.footer(
       "It checks that the daemons reach each other, whether the guard and the probe are on,\n"

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "cli/client/direct_source.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/consent.hpp"
 #include "cli/commands/flags.hpp"
@@ -16,6 +17,7 @@
 #include "cli/launch/folders.hpp"
 #include "cli/launch/left_faults.hpp"
 #include "cli/launch/readiness.hpp"
+#include "cli/machines/node_units.hpp"
 #include "cli/program/program.hpp"
 #include "cli/view/words.hpp"
 #include "common/base/printable.hpp"
@@ -33,14 +35,16 @@ struct UpFlags {
   LaunchFlags shared;
   std::vector<std::string> cluster;  ///< The exporter's flags for the cluster.
   ContainerChoice containers;
+  UnitChoice units;
   bool yes = false;
-  milliseconds wait{60'000};  ///< How long to wait for nodes that start late.
+  milliseconds wait{60'000};  ///< How long to wait for containers that start late.
   bool probe = false;
   bool no_probe = false;
 
   [[nodiscard]] bool has_containers() const {
     return !containers.patterns.empty() || !containers.compose_project.empty();
   }
+  [[nodiscard]] bool has_targets() const { return has_containers() || !units.unit.empty(); }
 };
 
 /// Holds the flags and names that the daemons need to reach the user's cluster.
@@ -48,14 +52,19 @@ struct Attachment {
   std::vector<std::string> exporter_arguments;
   std::vector<std::string> chaosd_arguments;  ///< Empty if the run only watches.
   std::unique_ptr<NameKeeper> names;          ///< Null without containers.
-  bool has_helper = false;                    ///< Network and disk faults are possible.
+  bool can_isolate = false;
 };
 
-Status agree_to_list(const Interrupt& interrupt) {
+Status agree_to_list(const UpFlags& flags, const Interrupt& interrupt) {
+  if (flags.probe) {
+    print_out("Test writes will go to a separate database; --no-probe turns them off.\n");
+  }
+  if (flags.yes) return kDone;
   if (!can_ask()) {
     return Error{
         ErrorCode::invalid,
-        "there is no terminal to ask on; add --yes to let Faultline break these containers"};
+        std::string{"there is no terminal to ask on; add --yes to let Faultline break these "} +
+            (flags.has_containers() ? "containers" : "units")};
   }
   if (is_agreed("Continue?", interrupt)) return kDone;
   return Error{ErrorCode::conflict, "nothing was started"};
@@ -113,12 +122,7 @@ Result<Attachment> attach_containers(const UpFlags& flags, const std::string& fo
     return usable.error();
   }
   print_out(discovery_text(*found));
-  if (flags.probe) {
-    print_out("Test writes will go to a separate database; --no-probe turns them off.\n");
-  }
-  if (auto agreed = flags.yes ? Status{kDone} : agree_to_list(interrupt); !agreed) {
-    return agreed.error();
-  }
+  if (auto agreed = agree_to_list(flags, interrupt); !agreed) return agreed.error();
 
   const std::string names_file = folder + "/container-names";
   Attachment attached{std::move(arguments), address->chaosd_arguments(),
@@ -127,7 +131,7 @@ Result<Attachment> attach_containers(const UpFlags& flags, const std::string& fo
   attached.chaosd_arguments.push_back(closed_list_argument(*found));
   if (const auto image = provide_helper_image(installation, engine)) {
     attached.chaosd_arguments.push_back("--docker.helper-image=" + *image);
-    attached.has_helper = true;
+    attached.can_isolate = true;
   } else {
     print_out(printable("There is no image for network, disk and client faults: " +
                         image.error().message) +
@@ -135,6 +139,24 @@ Result<Attachment> attach_containers(const UpFlags& flags, const std::string& fo
   }
   if (auto written = attached.names->step(); !written) return written.error();
   attached.names->follow();
+  return attached;
+}
+
+/// Reads the nodes from the cluster, finds their units, lists them on stdout, and asks for consent.
+Result<Attachment> attach_units(const UpFlags& flags, const Interrupt& interrupt) {
+  auto cluster = launch::check_cluster(flags.cluster);
+  if (!cluster) return cluster.error();
+  const auto state =
+      DirectSource{std::move(cluster).value(), {ClusterFlags::kUsualTimeout, is_read}}.state();
+  const auto units = state ? find_units(flags.units, *state) : state.error();
+  const auto text = units ? units_text(*units) : units.error();
+  if (!text) return text.error();
+  print_out(*text);
+  if (auto agreed = agree_to_list(flags, interrupt); !agreed) return agreed.error();
+  Attachment attached{flags.cluster, {"--runtime=systemd"}, {}, true};
+  for (const auto& one : *units) {
+    if (one.problem.empty()) attached.chaosd_arguments.push_back("--systemd.target=" + one.target);
+  }
   return attached;
 }
 
@@ -159,21 +181,22 @@ Status start_daemons(launch::Supervisor& supervisor, const launch::Wiring& wirin
 }
 
 void print_addresses(const launch::RunRecord& run, const launch::Wiring& wiring,
-                     const UpFlags& flags, const std::string& command, bool has_helper) {
+                     const UpFlags& flags, const std::string& command, bool can_isolate) {
   // A browser sends a fragment to no server. Under "localhost", another user could listen on ::1.
   std::string text = "\nFaultline is up:   " + run.url() + "/#token=" + wiring.tokens.of_operator +
                      "\n\n  Keep this link to yourself. Others can watch at " + run.page_url() +
                      "\n";
   if (wiring.chaosd_program.empty()) {
     text +=
-        "  It only watches. To inject faults, start it with --containers or --compose-project.\n";
+        "  It only watches. To inject faults, start it with --containers, or with --ssh and "
+        "--unit.\n";
   }
   if (!flags.probe) {
     text += "  --probe would measure what clients see; it writes to a separate database.\n";
   }
   text += "  Ask:      " + command + " status\n";
   if (!wiring.chaosd_program.empty()) {
-    text += "  Break:    " + command + " run " + (has_helper ? "isolate" : "lose") +
+    text += "  Break:    " + command + " run " + (can_isolate ? "isolate" : "lose") +
             "-one-node --report report.html\n";
     text += "  More:     " + command + " scenarios\n";
   }
@@ -219,10 +242,9 @@ int shut_down(launch::Supervisor& supervisor, const Installation& installation,
 int run_up(UpFlags& flags, const ClusterFlags& given) {
   flags.cluster = given.given();
   if (auto kept = launch::keep_secret_files(flags.cluster); !kept) return fail(kept.error());
-  if (flags.has_containers()) {
-    flags.probe = !flags.no_probe;  // Scenarios count lost writes.
-  } else if (auto named = launch::check_cluster(flags.cluster); !named) {
-    return fail(named.error());
+  if (flags.has_targets()) flags.probe = !flags.no_probe;  // Scenarios count lost writes.
+  if (!flags.has_containers()) {
+    if (auto named = launch::check_cluster(flags.cluster); !named) return fail(named.error());
   }
   const auto cannot = [](const Error& error) { return fail(kCouldNotRun, error.message); };
   const auto installation = Installation::of_this_program();
@@ -249,11 +271,13 @@ int run_up(UpFlags& flags, const ClusterFlags& given) {
   }
 
   const auto chaosd =
-      !flags.has_containers() ? Result<std::string>{""} : installation.program("faultline-chaosd");
+      !flags.has_targets() ? Result<std::string>{""} : installation.program("faultline-chaosd");
   if (!chaosd) return cannot(chaosd.error());
   Result<Attachment> attachment = Attachment{flags.cluster, {}, {}};
   if (flags.has_containers()) {
     attachment = attach_containers(flags, run.folder, installation, supervisor.interrupt());
+  } else if (flags.has_targets()) {
+    attachment = attach_units(flags, supervisor.interrupt());
   }
   if (supervisor.interrupt().seen()) return fail(kInterrupted, "interrupted; nothing was started");
   if (!attachment) return fail(attachment.error());
@@ -266,7 +290,7 @@ int run_up(UpFlags& flags, const ClusterFlags& given) {
     supervisor.announce();
     const auto began = std::chrono::steady_clock::now();
     print_addresses(run, *wiring, flags, launch::command_for(run, installation),
-                    attachment->has_helper);
+                    attachment->can_isolate);
     say_what_is_seen(supervisor, wiring->exporter_port);
     launch::say_when_well(supervisor, wiring->exporter_port, began);
     supervisor.supervise([] { return false; });
@@ -289,8 +313,8 @@ int build_helper_image() {
   return kOk;
 }
 
-void add_container_flags(CLI::App& command, UpFlags& flags) {
-  const std::string heading = "To break the cluster's containers as well";
+void add_target_flags(CLI::App& command, UpFlags& flags) {
+  const std::string heading = "To break the cluster's containers or systemd units as well";
   command
       .add_option_function<std::vector<std::string>>(
           "--containers",
@@ -308,8 +332,9 @@ void add_container_flags(CLI::App& command, UpFlags& flags) {
                   "The nodes of a Compose project")
       ->type_name("NAME")
       ->group(heading);
-  command.add_flag("--yes", flags.yes, "Do not ask whether these containers may be broken")
-      ->group(heading);
+  flags.units.add_to(command, heading);
+  command.get_option("--unit")->excludes("--containers", "--compose-project");
+  command.add_flag("--yes", flags.yes, "Do not ask whether they may be broken")->group(heading);
   add_duration(command, "--wait", flags.wait, "How long to wait for nodes that start late (60s)")
       ->group(heading);
 }
@@ -327,16 +352,16 @@ void add_up(Program& program) {
       "Measure what clients see: write and read through every node, in a separate database");
   command
       .add_flag("--no-probe", flags->no_probe,
-                "Turn off the test writes, which are on by default with containers")
+                "Turn off the test writes, which are on by default with containers or units")
       ->excludes("--probe");
   cluster.add_prometheus_to(command, "To compare your alerts with each outage");
-  add_container_flags(command, *flags);
+  add_target_flags(command, *flags);
   flags->shared.add_to(
       command, "Keep reports, logs and active faults there; default ~/.local/state/faultline/up");
   command.footer(
       "This starts the exporter and the web UI on this machine, where other commands find them\n"
-      "without flags. With --containers or --compose-project it also starts chaosd, for those\n"
-      "containers only. A daemon that dies is restarted, and reports are kept for the next\n"
+      "without flags. With --containers, --compose-project or --unit it also starts chaosd,\n"
+      "for those nodes only. A daemon that dies is restarted, and reports are kept for the next\n"
       "start.\n"
       "It exits with 0 when you stop it, with 3 if it could not start, and with 4 if a fault\n"
       "may still be active.");

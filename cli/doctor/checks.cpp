@@ -328,17 +328,23 @@ std::vector<Check> check_chaosd(const Result<api::Capabilities>& capabilities,
   std::vector<Check> checks{{Finding::ok, "chaosd responds", ""}};
   const auto runtime = "its runtime " + able.runtime.spelling;
   const auto& detail = able.runtime_detail;
+  const bool has_machines = able.runtime == RuntimeKind::systemd;
   if (able.runtime_ok) {
     checks.push_back({Finding::ok, runtime + " responds: " + detail, ""});
   } else {
-    checks.push_back({Finding::problem, runtime + " does not respond: " + detail,
-                      "start it, or check chaosd's --docker.host or --kubernetes.config, and its "
-                      "permission to use it"});
+    // The error of a machine has its own remedy.
+    checks.push_back(
+        {Finding::problem, runtime + " does not respond: " + detail,
+         has_machines ? ""
+                      : "start it, or check chaosd's --docker.host or --kubernetes.config, and its "
+                        "permission to use it"});
   }
   for (const auto& host : able.hosts) {
     if (host.ok) continue;
     checks.push_back({Finding::warning,
-                      "Docker host " + host.name + " does not respond: " + host.detail,
+                      has_machines
+                          ? host.detail
+                          : "Docker host " + host.name + " does not respond: " + host.detail,
                       "its targets cannot be broken or reverted until it does"});
   }
   for (auto& check : check_fault_kinds(able)) checks.push_back(std::move(check));

@@ -24,10 +24,12 @@ struct SetupAdvice {
 };
 
 inline constexpr SetupAdvice kOnMachines{
-    .chaosd = "`faultline up --containers 'NAME*'` starts one",
+    .chaosd = "`faultline up` starts one with --containers, or with --ssh and --unit",
     .targets =
-        "restart `faultline up --containers 'NAME*'`, or give each node's container the label "
-        "io.faultline.target=true (chaosd's --docker.label; for processes --process.file, for pods "
+        "restart `faultline up` with --containers or --unit, or give each node's container the "
+        "label "
+        "io.faultline.target=true (chaosd's --docker.label; for processes --process.file, for "
+        "units --systemd.target, for pods "
         "--kubernetes.label)",
     .probe = "add --probe to `faultline up`, or --collector.probe to the exporter",
     .reports = "start the exporter with --chaosd.address, or both with `faultline up --containers`",

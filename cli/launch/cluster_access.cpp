@@ -77,17 +77,18 @@ Status keep_secret_files(std::vector<std::string>& arguments) {
   return kDone;
 }
 
-Status check_cluster(const std::vector<std::string>& arguments) {
+Result<exporter::ClusterConfig> check_cluster(const std::vector<std::string>& arguments) {
   exporter::ClusterConfig cluster;
   config::Options options{"faultline", ""};
   exporter::add_cluster_flags(options, cluster);
-  if (auto read = read_as_exporter(options, arguments); !read) return read;
+  if (auto read = read_as_exporter(options, arguments); !read) return read.error();
   if (!options.given("url") && !options.given("cockroach.sql")) {
     return Error{ErrorCode::invalid,
                  "name the cluster with --url postgresql://USER@HOST:26257, --containers or "
                  "--compose-project; without a cluster, try `faultline demo`"};
   }
-  return exporter::complete(cluster, options);
+  if (auto completed = exporter::complete(cluster, options); !completed) return completed.error();
+  return cluster;
 }
 
 void give_prometheus(Child& daemon, const std::vector<std::string>& arguments) {

@@ -5,6 +5,7 @@
 
 #include "cli/launch/child.hpp"
 #include "common/cluster/snapshot.hpp"
+#include "exporter/config/cluster_config.hpp"
 
 namespace faultline::cli::launch {
 
@@ -16,8 +17,9 @@ namespace faultline::cli::launch {
 /// before any thread starts. Fails with `invalid` for wrong flags.
 [[nodiscard]] Status keep_secret_files(std::vector<std::string>& arguments);
 
-/// Checks the flags. Fails with `invalid` if the exporter would refuse them or no cluster is named.
-[[nodiscard]] Status check_cluster(const std::vector<std::string>& arguments);
+/// Reads the flags. Fails with `invalid` if the exporter would refuse them or no cluster is named.
+[[nodiscard]] Result<exporter::ClusterConfig> check_cluster(
+    const std::vector<std::string>& arguments);
 
 /// Adds the flags to the exporter's command. An address with a password goes into an environment
 /// variable instead, which other users cannot read. Pure.

@@ -61,7 +61,7 @@ Status revert_left_faults(Supervisor& supervisor, const Installation& installati
   if (!noted || noted->arguments.empty()) {
     return Error{ErrorCode::malformed, file +
                                            " is damaged; remove it, and run `faultline heal` "
-                                           "when the same containers are watched again"};
+                                           "when the same nodes are attached again"};
   }
   const auto program = installation.program("faultline-chaosd");
   if (!program) return program.error();

@@ -58,26 +58,6 @@ Result<std::string> plain_value(const std::string& name, const NodeView& node) {
                          "\", which is not a plain name, so a remote shell could misread it"};
 }
 
-/// Replaces placeholders. Other braces stay: ${HOME}, {{end}}, {.metadata.name} and {print $1}.
-Result<std::string> with_values(const std::string& word, const NodeView& node) {
-  std::string text;
-  for (std::size_t at = 0; at < word.size(); ++at) {
-    const bool opens = word[at] == '{' && !text.ends_with('$') && !text.ends_with('{');
-    const auto end = opens ? word.find('}', at) : std::string::npos;
-    const auto name = end == std::string::npos ? "" : word.substr(at + 1, end - at - 1);
-    if (!is_alphanumeric_or(name, "._-/") ||
-        std::isalpha(static_cast<unsigned char>(name[0])) == 0) {
-      text += word[at];
-      continue;
-    }
-    const auto value = plain_value(name, node);
-    if (!value) return value.error();
-    text += *value;
-    at = end;
-  }
-  return text;
-}
-
 bool mentions(const std::vector<std::string>& pattern, std::string_view text) {
   return std::ranges::any_of(pattern, [&](const auto& word) { return word.contains(text); });
 }
@@ -108,6 +88,25 @@ Result<std::string> check_shared_host(const std::vector<std::string>& pattern,
 }
 
 }  // namespace
+
+Result<std::string> with_values(const std::string& word, const NodeView& node) {
+  std::string text;
+  for (std::size_t at = 0; at < word.size(); ++at) {
+    const bool opens = word[at] == '{' && !text.ends_with('$') && !text.ends_with('{');
+    const auto end = opens ? word.find('}', at) : std::string::npos;
+    const auto name = end == std::string::npos ? "" : word.substr(at + 1, end - at - 1);
+    if (!is_alphanumeric_or(name, "._-/") ||
+        std::isalpha(static_cast<unsigned char>(name[0])) == 0) {
+      text += word[at];
+      continue;
+    }
+    const auto value = plain_value(name, node);
+    if (!value) return value.error();
+    text += *value;
+    at = end;
+  }
+  return text;
+}
 
 Result<NodeCommands> commands_for(const std::vector<std::string>& pattern,
                                   const std::vector<NodeView>& nodes) {

@@ -11,6 +11,9 @@ namespace faultline::cli {
 
 using NodeCommands = std::map<NodeId, std::vector<std::string>>;
 
+/// Replaces placeholders. Other braces stay: ${HOME}, {{end}}, {.metadata.name} and {print $1}.
+[[nodiscard]] Result<std::string> with_values(const std::string& word, const NodeView& node);
+
 /// Returns the user's command for each node, with {id}, {host}, {pod}, {namespace} and
 /// {locality.KEY} replaced. A node that is down and has no known address gets an empty command.
 /// Fails with `invalid` for an unknown placeholder, a value that is missing or is not a plain name,

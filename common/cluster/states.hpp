@@ -68,7 +68,7 @@ static_assert(static_cast<std::size_t>(FaultKind::client_ambiguous) + 1 ==
 /// or was undone at once; `revert_failed` is retried for ever and alarms.
 FAULTLINE_ENUM(FaultState, queued, injecting, active, reverting, reverted, failed, revert_failed);
 
-FAULTLINE_ENUM(RuntimeKind, docker, process, kubernetes);
+FAULTLINE_ENUM(RuntimeKind, docker, process, kubernetes, systemd);
 
 FAULTLINE_ENUM(EventKind, container_state, process_state, liveness_state, leases_moved, verdict,
                fault, source, node_joined, node_removed, replica_change, range_change, node_log,

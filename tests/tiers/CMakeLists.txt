@@ -60,6 +60,7 @@ area_step(rolling-restart integration/maintenance/test_rolling_restart.py OPTION
 area_step(scenarios integration/scenarios/test_steps.py OPTIONS ${area})
 area_step(reports integration/reports/test_reports.py OPTIONS ${area})
 area_step(docker-runtime integration/docker/test_docker_runtime.py OPTIONS ${in_docker})
+area_step(machines integration/docker/test_machines.py OPTIONS ${in_docker} AFTER oracle-build ONLY "cut_off and (kill or isolate)")
 area_step(access integration/access/test_second_user.py integration/access/test_password_without_tls.py OPTIONS ${area})
 area_step(one-cluster integration/cli/test_one_cluster.py OPTIONS ${area})
 area_step(exporter integration/exporter/test_healthy.py integration/exporter/test_stream.py OPTIONS ${area})
@@ -116,7 +117,7 @@ step(tools COMPUTES IDLE NEEDS packages npm AFTER release-build COMMAND ${pytest
 pytest_steps(OPTIONS ${docker} AFTER tests/integration/docker/test_compose.py FILES integration/docker/test_compose_rebuilding.py)
 # The longest files are named, so that they begin first.
 pytest_steps(OPTIONS ${docker} FILES
-  integration/docker/test_node_containers.py integration/docker/test_disk_throttle.py integration/docker/test_compose.py
+  integration/docker/test_machines.py integration/docker/test_node_containers.py integration/docker/test_disk_throttle.py integration/docker/test_compose.py
   integration/docker/test_network_faults.py integration/docker/test_several_hosts.py integration/docker/test_*.py)
 # These may call Ninja in the folder in which the oracle compiles.
 pytest_steps(OPTIONS ${on_release} AFTER fresh-oracle-build FILES integration/packaging/test_*.py)

@@ -146,7 +146,7 @@ export interface Capabilities {
    * The caller's role.
    */
   role?: 'viewer' | 'operator' | 'admin';
-  runtime: 'docker' | 'process' | 'kubernetes';
+  runtime: 'docker' | 'process' | 'kubernetes' | 'systemd';
   runtime_ok: boolean;
   /**
    * Its version, or why it does not respond.

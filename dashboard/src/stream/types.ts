@@ -986,7 +986,7 @@ export interface Fault {
 export interface Target {
   name: string;
   container_id: string;
-  runtime: 'docker' | 'process' | 'kubernetes';
+  runtime: 'docker' | 'process' | 'kubernetes' | 'systemd';
   state: 'created' | 'running' | 'paused' | 'restarting' | 'exited' | 'removed' | 'unknown';
   state_since_ms: number | null;
   /**

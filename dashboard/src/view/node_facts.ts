@@ -18,6 +18,8 @@ export interface Disagreement {
   text: string;
 }
 
+const TARGET_NAMES = { docker: 'Container', process: 'Target', kubernetes: 'Pod', systemd: 'Unit' };
+
 export function factsOf(node: Node, snapshot: Snapshot, now: number): Fact[] {
   const { liveness, process, container, replication } = node;
   const age = (at: number | null) => (at === null ? 'never read' : ago(now - at));
@@ -42,7 +44,7 @@ export function factsOf(node: Node, snapshot: Snapshot, now: number): Fact[] {
       odd: odd && process.state === 'reachable',
     },
     {
-      name: runtime === 'kubernetes' ? 'Pod' : runtime === 'process' ? 'Target' : 'Container',
+      name: TARGET_NAMES[runtime ?? 'docker'],
       value:
         container.name === null
           ? 'None'

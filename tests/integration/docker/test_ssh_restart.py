@@ -1,102 +1,36 @@
 """The manual's lines for systemd, from the packages, on three machines with a real sshd, sudo and
 systemd. Clients write all the time, and a node that was away needs a slow snapshot."""
 
-import contextlib
 import re
 
 import pytest
 
 import netns
-from bench import Bench, docker, inspect
+from bench import docker, inspect
 from support.cluster import ROOT
 from support.write_load import WriteLoad, connect
-from test_packages import Machine
+from systemd_machines import HOSTS, URL, running_machines, succeeds
 
-HOSTS = ["db1", "db2", "db3"]
-URL = "postgresql://root@db1:26257?sslmode=disable"
 # Longer than any node is waited for, so that a run that overlooks the lag stops the writes.
 SNAPSHOT = "25s"
-INSTALL = f"""set -e
-apt-get update -qq
-cd /packages
-apt-get install -y -qq --no-install-recommends -o Dpkg::Options::=--force-unsafe-io \\
-  systemd-sysv openssh-server openssh-client sudo ./faultline-{{[0-9],simulator,exporter}}*.deb
-rm -r /packages /var/lib/apt/lists/* /var/cache/apt/*
-useradd --create-home ops
-echo 'ops ALL=NOPASSWD: /usr/bin/systemctl restart securecockroachdb, /usr/sbin/reboot' \\
-  >/etc/sudoers.d/ops
-su - ops -c 'ssh-keygen -q -t ed25519 -N "" -f ~/.ssh/id_ed25519'
-cp -p ~ops/.ssh/id_ed25519.pub ~ops/.ssh/authorized_keys
-echo "db? $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >/etc/ssh/ssh_known_hosts
-cat >/etc/systemd/system/securecockroachdb.service <<END
-[Service]
-# The simulator starts at once, and would miss too few writes to need a snapshot.
+SUDO = "/usr/bin/systemctl restart securecockroachdb, /usr/sbin/reboot"
+SERVICE = f"""# The simulator starts at once, and would miss too few writes to need a snapshot.
 ExecStartPre=/bin/sleep 4
 ExecStart=/usr/bin/crdbsim start --insecure --store=/stores/%H --advertise-addr=%H:26257 \\
   --listen-addr=0.0.0.0:26257 --http-addr=0.0.0.0:8080 --join={",".join(HOSTS)} --profile=25.4
-Restart=always
-[Install]
-WantedBy=multi-user.target
-END
-rm -r /{{etc,lib}}/systemd/system/*.wants
-systemctl enable ssh securecockroachdb
-"""
-# systemd gets the container's own cgroups. It starts only the two services above, and without the
-# capabilities to mount, to reboot or to change the kernel: at a reboot it just ends, and the Engine
-# starts the container again.
-BOOT = """set -e
-for point in $(awk '$3 ~ /^cgroup/ { print $2 }' /proc/mounts); do
-  mount -o remount,bind,rw $point
-done
-exec setpriv --bounding-set=-sys_admin --inh-caps=-all env container=docker /lib/systemd/systemd
-"""
-
-
-def succeeds(machine, script):
-    machine.run(f"until {script}; do ((SECONDS < 180)) || exit 1; sleep 1; done")
-
-
-def start_machines(bench, own):
-    """`own` names the image, the network and the volume."""
-    for host in ["bastion", *HOSTS]:
-        flags = [f"--name={own}-{host}", f"--hostname={host}", f"--network-alias={host}"]
-        # Other tests must not take the processor or the disk away for a second.
-        flags += [f"--network={own}", "--cpu-shares=16384", f"--volume={own}:/stores"]
-        if host in HOSTS:
-            flags += ["--restart=always", "--cgroupns=private", "--tmpfs=/run", "--tmpfs=/run/lock"]
-            flags += ["--tty", "--cap-add=SYS_ADMIN", "--security-opt=apparmor=unconfined"]
-        docker("run", "-d", *flags, own, "bash", "-c", BOOT if host in HOSTS else "sleep 3600")
-        bench.names.append(f"{own}-{host}")
-    return [Machine(f"{own}-{host}") for host in ["bastion", *HOSTS]]
+Restart=always"""
 
 
 @pytest.fixture(scope="module")
 def machines(tmp_path_factory, engine, packages):
     """The operator's machine, and then those of the nodes."""
-    bench = Bench(tmp_path_factory.mktemp("machines"), engine)
-    own = f"ssh-{bench.label[-8:]}"
-    with contextlib.ExitStack() as undo:
-        docker("network", "create", "--internal", own)
-        undo.callback(docker, "network", "rm", own)
-        docker("volume", "create", "--opt=type=tmpfs", "--opt=device=tmpfs", own)
-        undo.callback(docker, "volume", "rm", own)
-        undo.callback(lambda: docker("images", "-q", own) and docker("rmi", own))
-        undo.callback(bench.close)
-        model = bench.container("model", "--network", "bridge", opted_in=False)
-        docker("cp", packages, f"{model}:/packages")
-        Machine(model).run(INSTALL)
-        docker("commit", model, own)
-        bastion, *nodes = start_machines(bench, own)
-        for host in HOSTS:
-            succeeds(bastion, f"su ops -c 'ssh {host} true'")
-        succeeds(bastion, "crdbsim init --insecure --host=db1:26257")
-        survives = f"faultline survival --require node --url '{URL}'"
-        succeeds(bastion, survives)
+    folder = tmp_path_factory.mktemp("machines")
+    with running_machines(folder, engine, packages, SERVICE, SUDO) as (bastion, *nodes):
         with netns.inside(bastion.name), connect(sql_address(nodes[0]), "60s") as connection:
             sql = connection.cursor()
             sql.execute("CREATE DATABASE shop")
             sql.execute("CREATE TABLE shop.orders (id INT PRIMARY KEY)")
-            succeeds(bastion, survives)
+            succeeds(bastion, f"faultline survival --require node --url '{URL}'")
             sql.execute(f"SET CLUSTER SETTING crdbsim.snapshot.duration = '{SNAPSHOT}'")
         yield [bastion, *nodes]
 

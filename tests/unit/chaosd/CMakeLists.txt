@@ -32,4 +32,5 @@ faultline_test(unit_chaosd_runtime LABEL unit
     kubernetes/kubernetes_pods_test.cpp nethold/disk_held_test.cpp nethold/io_trial_test.cpp nethold/nethold_test.cpp
     nethold/sockets_test.cpp nethold/standby_test.cpp nethold/throttle_held_test.cpp process/process_entry_test.cpp process/process_file_test.cpp process/process_runtime_test.cpp
     process/process_unknown_test.cpp runtime/disk_throttle_test.cpp
+    systemd/shell_test.cpp systemd/unit_address_test.cpp systemd/unit_change_test.cpp systemd/unit_state_test.cpp
   LINKS faultline_chaosd chaosd_nethold chaosd_fault_points_none)

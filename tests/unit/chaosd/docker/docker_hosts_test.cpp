@@ -175,7 +175,7 @@ TEST_F(SeveralEngines, ATargetOfAHostThatNoFlagNamesIsNotGone) {
         (several ? both() : given({{"", eu_.engine.host()}})).of(kEu + "@asia", in(2s));
     ASSERT_FALSE(lost);
     EXPECT_EQ(lost.error().code, ErrorCode::unavailable);
-    EXPECT_THAT(lost.error().message, HasSubstr("host asia, which no --docker.host names"));
+    EXPECT_THAT(lost.error().message, HasSubstr("host asia, which no --docker.host or"));
   }
 }
 

@@ -223,7 +223,7 @@ TEST(CommonSupport, IsTheLeastOfAllHostsAndNamesTheOthers) {
     return common_support({{"eu", a}, {"us", b}});
   };
   EXPECT_EQ(of(no, no).support, Support::unsupported);
-  EXPECT_EQ(of(no, no).reason, "not on host eu: no nft; not on host us: no nft");
+  EXPECT_EQ(of(no, no).reason, "no nft");
   EXPECT_EQ(of(half, yes).support, Support::degraded);
   EXPECT_EQ(of(half, yes).reason, "on host eu: no owner");
   EXPECT_EQ(of(yes, yes).support, Support::supported);
