@@ -22,6 +22,7 @@
 #include "chaosd/runtimes.hpp"
 #include "chaosd/watchdog.hpp"
 #include "common/base/descriptor.hpp"
+#include "common/base/files.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/shutdown_limit.hpp"
 #include "common/base/standard_output.hpp"
@@ -188,9 +189,13 @@ int serve(const ChaosdConfig& config, const std::vector<std::string>& arguments,
   }
   // The workers already run, so overdue faults do not wait for this file.
   audit.emplace(config.state_dir, make_logger("chaosd.audit"));
+  IoQueue disk;  // Even a look at a disk can hang.
+  const auto check_disk = [&] {
+    return disk.run([&config] { return check_room(config.state_dir); }, kIoWaitOfAnswer);
+  };
   const Api api{
       {service, feed, *audit, clock, make_logger("chaosd.http"), guard, desk, experiment_service,
-       opened->contents.corrupt_lines + (opened->contents.unreadable ? 1 : 0)},
+       opened->contents.corrupt_lines + (opened->contents.unreadable ? 1 : 0), check_disk},
       config.access};
   const auto server = HttpServer::start({config.listen_address, 2, connections_max()}, api,
                                         make_logger("chaosd.http"));

@@ -1672,7 +1672,7 @@ components:
       properties:
         mode: {type: string, enum: [normal, heal-only, read-only]}
         guard: {type: string, enum: ["off", warn, enforce]}
-        disk_problem: {type: string, description: "Why the last line could not be written to the journal, so that faults are refused. Left out if it could."}
+        disk_problem: {type: string, description: "Says that the disk of the journal is full, or that the last write has failed. Faults that cannot be recorded are refused. Left out if all is well."}
         has_exporter: {type: boolean, description: "Without one, chaosd knows no node id and no impact."}
         cluster_id: {type: string, description: The cluster whose nodes the targets are. Left out while no target has a node id.}
         lever_engaged: {type: boolean, description: New faults are refused.}

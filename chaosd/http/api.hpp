@@ -61,6 +61,8 @@ struct ApiParts {
   PlanDesk& desk;
   ExperimentService& experiments;
   std::int64_t journal_corrupt_lines = 0;  ///< Found when chaosd began.
+  /// Fails if the state folder has no room.
+  std::function<Status()> check_disk = [] { return Status{kDone}; };
 };
 
 /// What a handler is given: everything decoded, the caller let through.

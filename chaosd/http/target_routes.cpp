@@ -19,7 +19,10 @@ Reply get_capabilities(const Call& call) {
   document.has_exporter = call.parts.guard.has_exporter();
   document.cluster_id = call.parts.guard.cluster_id();
   document.lever_engaged = call.parts.service.lever().engaged;
-  document.disk_problem = call.parts.service.ledger_stats().journal_problem;
+  const auto room = call.parts.check_disk();
+  const auto refusal = call.parts.service.ledger_stats().journal_problem;
+  if (!refusal.empty()) document.disk_problem = "its last write has failed: " + refusal;
+  if (!room) document.disk_problem = room.error().message;
   document.role = to_string(call.role);
   return json_reply(200, api::encode(document));
 }

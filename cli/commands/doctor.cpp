@@ -1,10 +1,4 @@
-#include <unistd.h>
-
 #include <algorithm>
-#include <cerrno>
-#include <cstdlib>
-#include <cstring>
-#include <filesystem>
 #include <memory>
 #include <utility>
 
@@ -24,6 +18,7 @@
 #include "common/cluster/fault_kinds.hpp"
 #include "common/config/options.hpp"
 #include "exporter/cadences.hpp"
+#include "exporter/reservations/reservation_files.hpp"
 #include "exporter/sql/dialect.hpp"
 #include "exporter/sql/login.hpp"
 
@@ -84,6 +79,19 @@ std::vector<Check> check_gate(client::ExporterClient& exporter) {
   return {{Finding::ok,
            "the gate is in the mode " + gate->mode + ", can decide, and finds the nodes' pods",
            ""}};
+}
+
+/// Without an exporter, commands keep their reservations in the user's own folder.
+std::vector<Check> check_reservations(Session& session, bool has_exporter) {
+  std::string problem;
+  if (has_exporter) {
+    if (const auto list = session.exporter().reservations()) problem = list->disk_problem;
+  } else if (const auto folder = exporter::default_reservations_folder(); !folder.empty()) {
+    if (const auto room = check_room(folder); !room) problem = room.error().message;
+  }
+  if (problem.empty()) return {};
+  return {{Finding::problem, "a reservation that cannot be stored is refused, and " + problem,
+           "make room there, or mend that disk"}};
 }
 
 /// A kind that the machine supports also counts as unsupported if its plan refuses some target. A
@@ -159,6 +167,7 @@ int examine(Session& session, DirectSource* asked, const UnitChoice& units,
     add(check_reach(*state, seen));
     add({check_licence(*state, seen.licence_seconds)});
     add(check_units(units, *state));
+    add(check_reservations(session, asked == nullptr));
   }
   if (asked == nullptr) {
     if (state) add(check_gate(session.exporter()));
@@ -197,27 +206,10 @@ bool is_each_source_read(const ClusterSnapshot& state) {
                              [](const auto& one) { return one.took_ms.has_value(); });
 }
 
-Status check_path(const std::string& path) {
-  const auto wrong = [&](const std::string& why) {
-    return Error{ErrorCode::invalid, "cannot write " + path + ": " + why};
-  };
+/// Reads the two flags. Fails with `invalid`.
+Result<CaptureOrder> order_of(const std::string& path, const std::optional<std::string>& duration) {
   if (path == "-")
     return Error{ErrorCode::invalid, "--capture needs the name of a file, such as capture.gz"};
-  if (auto writable = check_writable(path); !writable) return writable;
-  // The capture is renamed to that name, which would replace a device, a pipe or a link.
-  std::error_code ignored;
-  const auto status = std::filesystem::symlink_status(path, ignored);
-  if (exists(status) && !is_regular_file(status)) return wrong("it is not a regular file");
-  auto draft = path + ".new-XXXXXX";
-  if (!Descriptor{::mkstemp(draft.data())}) return wrong(std::strerror(errno));
-  ::unlink(draft.c_str());
-  return kDone;
-}
-
-/// Reads the two flags, and checks that the capture can be saved, without touching a file of that
-/// name. Fails with `invalid`.
-Result<CaptureOrder> order_of(const std::string& path, const std::optional<std::string>& duration) {
-  if (const auto usable = check_path(path); !usable) return usable.error();
   if (!duration) return CaptureOrder{path, {}};
   const auto read = config::parse_duration(*duration);
   if (read && read->count() > 0 && *read <= std::chrono::hours{24})
@@ -260,10 +252,9 @@ Result<milliseconds> watch_for_capture(DirectSource& source, capture::Capture& c
 
 /// Saves the capture, and returns a sentence that says so.
 Result<std::string> save_capture(capture::Capture& capture, const CaptureOrder& order,
-                                 milliseconds took) {
-  const auto saved =
-      replace_file(order.path, capture.finish(),
-                   {.is_private = true, .is_flushed = true, .has_other_writers = true});
+                                 OutputFile& file, milliseconds took) {
+  auto saved = file.write(capture.finish());
+  if (saved) saved = file.finish();
   if (!saved) return saved.error();
   return "a capture of " + duration_text(took) + " is in " + order.path +
          (capture.is_full() ? " (it ended at its limit of " +
@@ -283,6 +274,8 @@ struct CaptureFlags {
 int capture_and_examine(Session& session, const CaptureFlags& given) {
   const auto order = order_of(given.path.value_or(""), given.duration);
   if (!order) return fail(order.error());
+  OutputFile file{order->path, OutputFile::Readers::only_owner};
+  if (const auto opened = file.open(); !opened) return fail(opened.error());
   const SystemClock clock;
   capture::Capture capture{clock};
   const auto direct = session.context().examined(&capture);
@@ -297,7 +290,7 @@ int capture_and_examine(Session& session, const CaptureFlags& given) {
     assumptions = test_assumptions(**direct, direct->get(), (*direct)->state(), &*interrupt);
     if (!interrupt->seen()) capture.note_assumptions(assumptions_json(assumptions));
   }
-  const auto saved = save_capture(capture, *order, *took);
+  const auto saved = save_capture(capture, *order, file, *took);
   if (!saved) return fail(saved.error());
   const std::vector<Check> checks{{Finding::ok, *saved, ""}};
   if (interrupt->seen()) {

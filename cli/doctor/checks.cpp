@@ -364,7 +364,7 @@ std::vector<Check> check_chaosd(const Result<api::Capabilities>& capabilities,
   }
   if (!able.disk_problem.empty()) {
     checks.push_back({Finding::problem,
-                      "chaosd refuses faults, because it cannot record them: " + able.disk_problem,
+                      "chaosd refuses faults that it cannot record, and " + able.disk_problem,
                       "make room in its state folder, or mend that disk"});
   }
   if (able.lever_engaged) {

@@ -44,8 +44,9 @@ Status OutputFile::open() {
   target_ = exists ? std::filesystem::canonical(path_, ignored).string() : path_;
   draft_ = target_ + ".partial";
   ::unlink(draft_.c_str());
+  const mode_t usual = exists ? old.st_mode & 0777U : 0666U;
   file_ = Descriptor{::open(draft_.c_str(), O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC,
-                            exists ? old.st_mode & 0777U : 0666U)};
+                            readers_ == Readers::only_owner ? 0600U : usual)};
   return checked(static_cast<bool>(file_));
 }
 

@@ -16,7 +16,10 @@ namespace faultline::cli {
 /// leaves the earlier file whole. A device or a pipe is written directly. Fails with `invalid`.
 class OutputFile {
  public:
-  explicit OutputFile(std::string path) : path_(std::move(path)) {}
+  enum class Readers : bool { as_before, only_owner };
+
+  explicit OutputFile(std::string path, Readers readers = Readers::as_before)
+      : path_(std::move(path)), readers_(readers) {}
   ~OutputFile();
   OutputFile(const OutputFile&) = delete;
   OutputFile& operator=(const OutputFile&) = delete;
@@ -31,6 +34,7 @@ class OutputFile {
   [[nodiscard]] Status checked(bool is_done) const;
 
   const std::string path_;
+  const Readers readers_;
   std::string target_;  ///< The file behind links.
   std::string draft_;   ///< Empty for a device or a pipe.
   Descriptor file_;

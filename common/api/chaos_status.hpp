@@ -63,7 +63,7 @@ struct Capabilities {
   std::string role = {};  ///< The caller's: "viewer", "operator" or "admin".
   std::optional<bool> has_exporter = {};
   std::optional<std::string> cluster_id = {};
-  std::string disk_problem = {};  ///< Why the last line could not be written to the journal.
+  std::string disk_problem = {};  ///< Why the journal may take no further line.
   static constexpr std::array kLeftOutIfEmpty{"has_exporter", "cluster_id", "disk_problem"};
   FAULTLINE_FIELDS(runtime, runtime_ok, runtime_detail, max_duration, mode, guard, lever_engaged,
                    hosts, faults, role, has_exporter, cluster_id, disk_problem);

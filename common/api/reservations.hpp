@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <cstddef>
 #include <optional>
@@ -52,8 +53,10 @@ struct ReserveRequest {
 
 struct ReservationList {
   std::vector<Reservation> reservations;
+  std::string disk_problem = {};  ///< Why no further one may be stored.
   static constexpr int kVersion = 1;
-  FAULTLINE_FIELDS(reservations);
+  static constexpr std::array kLeftOutIfEmpty{"disk_problem"};
+  FAULTLINE_FIELDS(reservations, disk_problem);
 };
 
 }  // namespace faultline::api

@@ -4,9 +4,11 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
+#include <filesystem>
 #include <system_error>
 
 #include <fcntl.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 namespace faultline {
@@ -52,6 +54,24 @@ Result<Descriptor> replace_file(const std::string& path, std::string_view bytes,
   if (!file) return Error{ErrorCode::unavailable, "cannot create " + draft + ": " + reason};
   ::unlink(draft.c_str());  // The draft may be what fills the disk.
   return Error{ErrorCode::unavailable, "cannot write " + path + ": " + reason};
+}
+
+Status check_room(const std::string& folder) {
+  constexpr std::size_t kBytesNeeded = 64U << 10U;
+  std::error_code ignored;
+  struct statvfs disk {};
+  for (auto there = std::filesystem::absolute(folder, ignored);
+       ::statvfs(there.c_str(), &disk) != 0; there = there.parent_path()) {
+    if (errno != ENOENT || there == there.parent_path()) return cannot_read(errno, folder);
+  }
+  const bool is_read_only = (disk.f_flag & ST_RDONLY) != 0;
+  // Root may use the reserved blocks. Some file systems count no blocks or no inodes.
+  const auto blocks = ::geteuid() == 0 ? disk.f_bfree : disk.f_bavail;
+  const bool is_full = (disk.f_blocks > 0 && blocks * disk.f_frsize < kBytesNeeded) ||
+                       (disk.f_files > 0 && disk.f_favail == 0);
+  if (!is_read_only && !is_full) return kDone;
+  return Error{ErrorCode::unavailable,
+               "the disk of " + folder + (is_read_only ? " is read-only" : " is full")};
 }
 
 bool write_all(const Descriptor& file, std::string_view bytes) {

@@ -25,6 +25,10 @@ struct ReplaceOptions {
 [[nodiscard]] Result<Descriptor> replace_file(const std::string& path, std::string_view bytes,
                                               ReplaceOptions options = {});
 
+/// Fails with `unavailable` if the disk of `folder` is full or read-only. It writes nothing, and
+/// the folder need not exist yet.
+[[nodiscard]] Status check_room(const std::string& folder);
+
 /// Writes all of `bytes`. On failure it returns false and sets errno; a part may have been written.
 [[nodiscard]] bool write_all(const Descriptor& file, std::string_view bytes);
 

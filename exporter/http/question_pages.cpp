@@ -185,7 +185,8 @@ Reply reservations_page(const Subject& subject) {
     if (subject.cluster->clock().steady() - asked < kReadTakesMax) return {.is_pending = true};
     return problem({ErrorCode::unavailable, why});
   }
-  return json_page(api::encode(api::ReservationList{subject.cluster->reservations().list()}));
+  const auto& kept = subject.cluster->reservations();
+  return json_page(api::encode(api::ReservationList{kept.list(), kept.disk_problem()}));
 }
 
 Result<api::ImpactRequest> read_impact_question(Query& query, const ClusterSnapshot* snapshot) {

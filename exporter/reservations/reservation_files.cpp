@@ -87,6 +87,8 @@ Result<questions::ReservationContents> ReservationFiles::load() {
   });
 }
 
+Status ReservationFiles::check_room() const { return faultline::check_room(folder_); }
+
 Status ReservationFiles::save(const questions::ReservationChange& change) {
   const auto after = questions::with_change(entries_, change);
   const auto saved = disk_.run(

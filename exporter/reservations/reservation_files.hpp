@@ -22,6 +22,7 @@ class ReservationFiles final : public questions::ReservationStore {
 
   [[nodiscard]] bool select(const std::string& cluster_id) override;
   [[nodiscard]] Result<questions::ReservationContents> load() override;
+  [[nodiscard]] Status check_room() const override;
   /// Writes and removes files. A written reservation is on the disk when this succeeds.
   [[nodiscard]] Status save(const questions::ReservationChange& change) override;
 

@@ -65,6 +65,8 @@ class ReservationStore {
   [[nodiscard]] virtual bool select(const std::string& /*cluster_id*/) { return true; }
   /// Returns all that is stored.
   [[nodiscard]] virtual Result<ReservationContents> load() = 0;
+  /// Fails if it is known that the next change cannot be stored.
+  [[nodiscard]] virtual Status check_room() const { return kDone; }
   /// Stores a change. Fails with `conflict` if another exporter wrote since our last load or save.
   [[nodiscard]] virtual Status save(const ReservationChange& change) = 0;
 };

@@ -98,7 +98,9 @@ Status Reservations::load() {
   lock.unlock();
   const auto left = earlier_ ? earlier_->load() : ReservationContents{};
   const auto contents = left ? store_->load() : left;
+  const auto room = store_->check_room();
   lock.lock();
+  disk_problem_ = room ? "" : room.error().message;
   if (!contents) {
     if (std::exchange(read_error_, contents.error().message) != contents.error().message)
       log_->error("reservations cannot be read; no stop is approved error={}", read_error_);
@@ -119,6 +121,11 @@ Status Reservations::load() {
   read_at_ = began;
   read_error_.clear();
   return kDone;
+}
+
+std::string Reservations::disk_problem() const {
+  const std::scoped_lock lock{mutex_};
+  return disk_problem_;
 }
 
 /// Applies and stores an edit. If another exporter wrote first, it reloads and edits again.

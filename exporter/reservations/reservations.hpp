@@ -55,6 +55,8 @@ class Reservations {
   /// returns why they are not, and requests a read of the store.
   [[nodiscard]] std::string why_unknown(SteadyTime asked);
 
+  /// Returns why the store could take no change when it was last read, or an empty string.
+  [[nodiscard]] std::string disk_problem() const;
   /// Returns a copy of the table, without the reservations that have been ended.
   [[nodiscard]] ReservationTable table() const;
   /// Returns the reservations that have not ended, oldest first.
@@ -75,11 +77,12 @@ class Reservations {
   const Clock& clock_;
   const Logger log_;
   std::mutex deciding_;       // Held from reading the table until its change is stored.
-  mutable std::mutex mutex_;  // Guards the next six, so that readers need not take `deciding_`.
+  mutable std::mutex mutex_;  // Guards the next seven, so that readers need not take `deciding_`.
   ReservationTable stored_;
   std::vector<ReservationRecord> ended_;  // The next change removes them from the store.
   SteadyTime read_at_ = SteadyTime::min();
   std::string read_error_;
+  std::string disk_problem_;
   std::string cluster_id_;
   std::map<std::string, std::string> objections_;
   std::string write_error_;  // `deciding_` guards this and the next two.

@@ -127,7 +127,7 @@ export interface Capabilities {
   mode: 'normal' | 'heal-only' | 'read-only';
   guard: 'off' | 'warn' | 'enforce';
   /**
-   * Why the last line could not be written to the journal, so that faults are refused. Left out if it could.
+   * Says that the disk of the journal is full, or that the last write has failed. Faults that cannot be recorded are refused. Left out if all is well.
    */
   disk_problem?: string;
   /**

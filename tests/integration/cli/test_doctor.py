@@ -1,13 +1,18 @@
 """What `doctor` says about scans, table names and stores, with and without an exporter."""
 
+import errno
+import pathlib
 import re
 
 import psycopg2
+import pytest
 
 import picture
 import truth
-from cluster import Stand, until
+from cluster import VIEWER, Stand, until
 from faultline_cli import faultline
+from local.parts import secret_file
+from other_machine import needs_root
 from recorded_cluster import HEALTHY, RecordedCluster
 from user import exporter_of
 
@@ -84,3 +89,24 @@ def test_it_names_a_store_that_was_lost_before_anybody_looked(tmp_path):
         until(lambda: wanted in doctor(f"--url={first.address}"), 90, "it is named", every=2)
         with exporter_of(first.address, tmp_path) as exporter:
             until(lambda: wanted in doctor_of(exporter), 60, "it is named", every=1)
+
+
+@needs_root
+def test_it_names_a_full_disk_before_a_write_has_failed(tmp_path):
+    stand = Stand(tmp_path, nodes=1)
+    disks = {stand.chaosd: tmp_path / "chaosd-state", stand.exporter: tmp_path / "state"}
+    for daemon, folder in disks.items():
+        folder.mkdir(exist_ok=True)
+        mount = 'mount -t tmpfs -o size=1m small "$0" && exec "$@"'
+        daemon.argv[:0] = ["unshare", "--mount", "sh", "-c", mount, str(folder)]
+    flags = [f"--exporter={stand.exporter.url}", f"--chaosd={stand.chaosd.url}"]
+    flags.append(f"--token-file={secret_file(tmp_path / 'token', VIEWER)}")
+    with stand:
+        for daemon, folder in disks.items():
+            filler = pathlib.Path(f"/proc/{daemon.process.pid}/root{folder}/filler")
+            with pytest.raises(OSError, check=lambda error: error.errno == errno.ENOSPC):
+                filler.write_bytes(bytes(2 << 20))
+            said = " ".join(faultline("doctor", *flags, code=1).split())
+            assert re.search(rf"the disk of {re.escape(str(folder))}\S* is full", said), said
+            filler.unlink()
+            assert "is full" not in " ".join(doctor(*flags).split())
