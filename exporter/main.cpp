@@ -11,6 +11,7 @@
 #include "common/base/standard_output.hpp"
 #include "common/base/startup_pages.hpp"
 #include "common/base/url_secrets.hpp"
+#include "common/cluster/node_status.hpp"
 #include "common/config/options.hpp"
 #include "common/net/names_file.hpp"
 #include "exporter/admission/gate_server.hpp"
@@ -110,6 +111,17 @@ void set_up_process() {
   ::mallopt(M_MMAP_THRESHOLD, 64 << 10);
 }
 
+/// Returns what is done with each snapshot: finished reports are stored, and old files removed.
+auto keep_history(reports::Reports& reports, recorder::Recorder& recorder) {
+  return [&](const auto& snapshot, const auto&) {
+    reports.collect();
+    // A live node's record expires some seconds from now, by the cluster's clock.
+    const auto live = std::ranges::find_if(snapshot->nodes, is_live);
+    if (live != snapshot->nodes.end() && live->liveness.expires_at)
+      recorder.expire_files(as_wall(*live->liveness.expires_at));
+  };
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -147,7 +159,7 @@ int main(int argc, char** argv) {
   reports::Reports reports{**recorder, main_cluster.judge(), config.recorder.dir, clock.wall(),
                            make_logger("exporter.reports")};
   (void)reports.await_past(kShortPastTakes);
-  main_cluster.board().subscribe([&reports](const auto&, const auto&) { reports.collect(); });
+  main_cluster.board().subscribe(keep_history(reports, **recorder));
   const auto gate = open_gate(config, main_cluster, book);
   if (!gate) return complain(gate.error());
   const auto gate_stats = [&] { return *gate ? (*gate)->stats() : metrics::GateStats{}; };

@@ -76,7 +76,7 @@ void add_recorder_flags(config::Options& options, recorder::RecorderOptions& to)
                     256U << 10U, 1U << 30U);
   options.add_bytes("recorder.retention-size", to.disk.bytes, "Size of the files to keep",
                     std::size_t{1} << 20U, std::size_t{1} << 40U);
-  options.add_duration("recorder.retention-time", to.disk.age, "How much recorded time to keep",
+  options.add_duration("recorder.retention-time", to.disk.age, "How long to keep the files",
                        milliseconds{60'000}, std::chrono::hours{24 * 366});
 }
 

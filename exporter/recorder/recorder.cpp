@@ -58,6 +58,7 @@ bool Recorder::wants_snapshot(WallTime at) const {
 void Recorder::add(WallTime at, std::string_view frame, const std::vector<std::string_view>& more,
                    bool begins) {
   const std::lock_guard lock(mutex_);
+  if (segments_.empty()) began_at_ = at;
   if (!segments_.empty()) elapsed_ += recorded_time(segments_.back().last, at);
   if (begins) begin_segment(at);
   std::string bytes = writer_->add(frame);
@@ -82,6 +83,7 @@ void Recorder::begin_segment(WallTime at) {
   const bool same_name = at == newest_.first;
   newest_ = {newest_.jumps + (jumped || same_name ? 1 : 0), at};
   forget_old();
+  has_expired_ = false;
   writer_.emplace();
   segments_.push_back({newest_, at});
   write_file("", newest_);
@@ -103,12 +105,27 @@ void Recorder::write_file(std::string bytes, std::optional<SegmentId> begun) {
   disk_.post([this, &files = *files_, bytes = std::move(bytes), begun] {
     if (begun) files.begin(*begun);
     files.append(bytes);
-    const std::lock_guard lock(mutex_);
-    if (begun) stored_ = files.ids();
-    disk_bytes_ = files.bytes();
-    disk_errors_ = files.errors();
-    return kDone;
+    return copy_from(files, begun.has_value());
   });
+}
+
+void Recorder::expire_files(WallTime cluster_time) {
+  const std::lock_guard lock(mutex_);
+  if (!files_ || segments_.empty() || is_cut_ || std::exchange(has_expired_, true)) return;
+  const WallTime now = segments_.back().last;
+  const WallTime confirmed = std::min({now, cluster_time, began_at_ + elapsed_});
+  disk_.post([this, &files = *files_, now, confirmed] {
+    files.remove_old(now, confirmed);
+    return copy_from(files, true);
+  });
+}
+
+Status Recorder::copy_from(const SegmentFiles& files, bool with_ids) {
+  const std::lock_guard lock(mutex_);
+  if (with_ids) stored_ = files.ids();
+  disk_bytes_ = files.bytes();
+  disk_errors_ = files.errors();
+  return kDone;
 }
 
 void Recorder::flush(WallTime at) {

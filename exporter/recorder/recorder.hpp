@@ -58,6 +58,10 @@ class Recorder {
   void add(WallTime at, std::string_view frame, const std::vector<std::string_view>& more,
            bool begins);
 
+  /// Removes the files that are too old by the machine's clock, by `cluster_time`, and also if the
+  /// clock's jumps since the first frame are left out. It looks once in each segment.
+  void expire_files(WallTime cluster_time);
+
   /// A part of the recording as NDJSON; empty when there is none. `too_large` above `kAnswerMax`.
   /// Times that came twice, because the clock jumped back, are there twice, as they were recorded.
   /// Fails with `unavailable` as soon as it `is_abandoned`.
@@ -103,6 +107,8 @@ class Recorder {
   void store(const std::string& bytes);
   /// Appends to the current file, or begins the file of the segment `begun`.
   void write_file(std::string bytes, std::optional<SegmentId> begun = {});
+  /// Only for the queue's thread. It always succeeds.
+  Status copy_from(const SegmentFiles& files, bool with_ids);
   void flush(WallTime at);
   void forget_old();
   void summarize_files(WallTime before);
@@ -130,6 +136,8 @@ class Recorder {
   std::optional<GzipWriter> writer_;  ///< Of the last segment.
   WallTime flushed_at_;
   std::optional<WallTime> held_from_;
+  WallTime began_at_;              ///< The time of the first frame.
+  bool has_expired_ = false;       ///< `expire_files` has looked in this segment.
   milliseconds elapsed_{0};        ///< Since the first frame; a jump back takes nothing away.
   SegmentId newest_;               ///< Also of an earlier start.
   std::set<std::string> damaged_;  ///< Paths.

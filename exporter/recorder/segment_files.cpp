@@ -107,7 +107,7 @@ std::string SegmentFiles::path_of(const SegmentId& id) const {
   return folder_ + "/" + std::to_string(to_ms(id.first)) + jumps + std::string{kEnding};
 }
 
-void SegmentFiles::remove_old(WallTime now) {
+void SegmentFiles::remove_old(WallTime now, WallTime confirmed) {
   const auto length_of = [&](auto file) {
     const auto next = std::next(file);
     return recorded_time(file->first.first,
@@ -118,7 +118,8 @@ void SegmentFiles::remove_old(WallTime now) {
   for (auto file = sizes_.begin(); file != sizes_.end();) {
     const SegmentId id = file->first;
     age -= length_of(file);
-    if (bytes_ <= limits_.bytes && age <= limits_.age) return;
+    const bool is_old = age > limits_.age || id.first + length_of(file) + limits_.age < confirmed;
+    if ((bytes_ <= limits_.bytes && !is_old) || (file_ && id == current_)) return;
     const auto path = path_of(id);
     if (const auto bytes = read_file(path); bytes && is_newer_segment(*bytes)) {
       log_->warn("a file of the recording is of a newer version, and is not removed path={}", path);

@@ -59,6 +59,9 @@ class SegmentFiles {
   /// Ends the file before and begins one.
   void begin(const SegmentId& id);
   void append(std::string_view bytes);
+  /// Removes the oldest files while there are too many, or they are too old. Their age is the time
+  /// recorded since then, or the time until `confirmed`, which is known to be not in the future.
+  void remove_old(WallTime now, WallTime confirmed = WallTime::min());
 
   /// In the order of recording.
   [[nodiscard]] std::vector<SegmentId> ids() const;
@@ -68,7 +71,6 @@ class SegmentFiles {
 
  private:
   SegmentFiles(std::string folder, Descriptor lock, Limits limits, Logger log);
-  void remove_old(WallTime now);
   void failed(const char* what);
 
   std::string folder_;

@@ -154,6 +154,39 @@ TEST_F(RecorderTest, TheOldestFilesGoFirst) {
   EXPECT_FALSE(fs::exists(folder_ + "/1000.ndjson.gz"));
 }
 
+class OldFiles : public RecorderTest {
+ protected:
+  static constexpr std::int64_t kDay = 86'400;
+  static constexpr std::int64_t kLater = 30 * kDay;
+
+  OldFiles() { record(*start(), 1, 130); }
+  std::unique_ptr<Recorder> start() { return make({.dir = folder_}); }
+  /// Records at `second`, and returns whether the first file is kept.
+  bool is_kept_at(Recorder& recorder, std::int64_t second, std::int64_t cluster_second) {
+    record(recorder, second, second);
+    recorder.expire_files(from_ms(cluster_second * 1000));
+    EXPECT_TRUE(recorder.await_files());
+    return fs::exists(folder_ + "/1000.ndjson.gz");
+  }
+};
+
+TEST_F(OldFiles, GoAfterAPauseOfTheExporter) {
+  EXPECT_TRUE(is_kept_at(*start(), 6 * kDay, 6 * kDay));
+  EXPECT_FALSE(is_kept_at(*start(), 8 * kDay, 8 * kDay));
+  EXPECT_EQ(span_of(*start()->read({from_ms(0), from_ms(kLater * 1000)})),
+            (Span{6 * kDay, 8 * kDay, 2}));
+}
+
+TEST_F(OldFiles, StayIfOnlyOneClockIsAheadOrBothHaveJumped) {
+  EXPECT_TRUE(is_kept_at(*start(), 200, kLater));
+  {
+    const auto running = start();
+    record(*running, 300, 310);
+    EXPECT_TRUE(is_kept_at(*running, kLater, kLater));
+  }
+  EXPECT_TRUE(is_kept_at(*start(), kLater + 100, 400));
+}
+
 TEST_F(RecorderTest, AnswersWithWhatCameAfterTheClockJumpedBack) {
   const auto recorder = make();
   record(*recorder, 4001, 4100);
