@@ -40,7 +40,8 @@ Result<Made> read_any(const std::string& path, const std::string& id) {
   };
   const auto reader = recording::LineReader::open(path);
   if (!reader) return wrong(reader.error());
-  const auto text = reader->document().value_or("");
+  const bool may_be_report = reader->may_contain(wire::key_of<&report::Report::expectations>());
+  const auto text = may_be_report ? reader->document().value_or("") : "";
   // A report that is no valid JSON gets the error of a report, which names the place.
   if (report::looks_like_report(text)) {
     auto saved = report::read_report(text);

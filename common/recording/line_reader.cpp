@@ -1,5 +1,6 @@
 #include "common/recording/line_reader.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <utility>
@@ -18,6 +19,8 @@
 namespace faultline::recording {
 
 namespace {
+
+constexpr std::string_view kGzipStart = "\x1f\x8b";
 
 /// Returns whether any "v" in the line is not 1. Parsing every line twice would double the work.
 bool may_be_newer(std::string_view line) {
@@ -80,10 +83,7 @@ class LineSplitter {
   /// Returns whether the last line is incomplete. It may lack its line end, which editors drop.
   [[nodiscard]] bool is_cut_off() const {
     const auto line = trimmed_line();
-    // A long line without a frame's keys is of another kind of file, and not worth parsing.
-    constexpr std::size_t kParsedAnywayMax = 1U << 20U;
-    const bool is_foreign = line.size() > kParsedAnywayMax && !line.contains("\"boot\"");
-    return !line.empty() && !is_foreign && !nlohmann::json::accept(line);
+    return !line.empty() && wire::is_worth_parsing(line) && !nlohmann::json::accept(line);
   }
   [[nodiscard]] bool is_too_long() const { return is_too_long_; }
   [[nodiscard]] std::size_t number() const { return number_; }
@@ -140,7 +140,7 @@ Result<Ending> LineReader::each_while(const OnPiece& on_line) const {
   bool is_first = true;
   bool goes_on = true;
   const auto read = each_piece([&](std::string_view piece) {
-    if (std::exchange(is_first, false) && piece.starts_with("\x1f\x8b")) gzip.emplace();
+    if (std::exchange(is_first, false) && piece.starts_with(kGzipStart)) gzip.emplace();
     goes_on = gzip ? gzip->add(piece, on_text) : on_text(piece);
     return goes_on;
   });
@@ -159,9 +159,17 @@ Result<Ending> LineReader::each_while(const OnPiece& on_line) const {
 Result<Ending> LineReader::each(const std::function<void(std::string_view)>& on_line) const {
   Status readable = kDone;
   bool is_first = true;
+  bool has_frame = false;
+  std::size_t bytes = 0;
   auto ending = each_while([&](std::string_view line) {
-    // A later line that is no text is damage, which the readers pass over.
-    if (std::exchange(is_first, false) && valid_utf8_bytes(line) < line.size()) {
+    has_frame = has_frame || wire::has_frame_keys(line);
+    bytes += line.size();
+    if (!has_frame && bytes > wire::kForeignBytesMax) {
+      readable =
+          Error{ErrorCode::malformed,
+                "is not a Faultline recording in UTF-8, because it does not begin with frames"};
+    } else if (std::exchange(is_first, false) && valid_utf8_bytes(line) < line.size()) {
+      // A later line that is no text is damage, which the readers pass over.
       readable = input::not_utf8(1);
     } else if (may_be_newer(line)) {
       const auto frame = wire::read_frame(line);
@@ -172,6 +180,17 @@ Result<Ending> LineReader::each(const std::function<void(std::string_view)>& on_
   });
   if (!readable) return readable.error();
   return ending;
+}
+
+bool LineReader::may_contain(std::string_view word) const {
+  std::string text;  // The word may begin in the piece before.
+  bool is_found = false;
+  const auto read = each_piece([&](std::string_view piece) {
+    text.erase(0, text.size() - std::min(text.size(), word.size())).append(piece);
+    is_found = text.starts_with(kGzipStart) || find_word(text, word) != text.npos;
+    return !is_found;
+  });
+  return is_found || !read;
 }
 
 std::optional<std::string> LineReader::document() const {

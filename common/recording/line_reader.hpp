@@ -30,10 +30,12 @@ class LineReader {
   [[nodiscard]] static LineReader of(std::string_view bytes);
 
   /// Calls `on_line` for each line that is not blank, always from the start of the recording. Fails
-  /// with `too_large` at a line above the limit, and with `invalid` at a frame of another version
-  /// or a first line that is not UTF-8.
+  /// with `too_large` at a line above the limit, with `malformed` if the first MiB has no frame,
+  /// and with `invalid` at a frame of another version or a first line that is not UTF-8.
   [[nodiscard]] Result<Ending> each(const std::function<void(std::string_view)>& on_line) const;
 
+  /// Returns false only if the text lacks `word`. It is much faster than reading the lines.
+  [[nodiscard]] bool may_contain(std::string_view word) const;
   /// Returns the whole text if it may be one JSON document, such as a saved report. For a recording
   /// it returns nullopt after reading two lines.
   [[nodiscard]] std::optional<std::string> document() const;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstring>
 #include <optional>
 #include <utility>
 
@@ -100,11 +101,17 @@ std::string heartbeat_frame(const FrameHead& head, WallTime at) {
   return dump(heartbeat);
 }
 
+bool has_frame_keys(std::string_view line) {
+  // memmem is several times as fast as `contains` in a text that is full of quotes.
+  const auto has = [&](std::string_view key) {
+    return ::memmem(line.data(), line.size(), key.data(), key.size()) != nullptr;
+  };
+  static const std::array kKeys{dump(key_of<&FrameHead::boot>()), dump(key_of<&FrameHead::seq>())};
+  return line.starts_with('{') && std::ranges::all_of(kKeys, has);
+}
+
 Result<ParsedFrame> read_frame(std::string_view line) {
-  // Parsing takes many times the memory of the text, so a long line must look like a frame first.
-  constexpr std::size_t kParsedAnywayMax = 1U << 20U;
-  if (line.size() > kParsedAnywayMax && !line.contains(dump(key_of<&FrameHead::boot>())))
-    return Error{ErrorCode::malformed, "the line is not a frame"};
+  if (!is_worth_parsing(line)) return Error{ErrorCode::malformed, "the line is not a frame"};
   auto document = parse_json(line);
   if (!document) return document.error();
   if (!document->is_object()) return Error{ErrorCode::malformed, "a line must be an object"};

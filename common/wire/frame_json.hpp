@@ -56,6 +56,15 @@ struct ParsedFrame {
   }
 };
 
+/// Only so much text is parsed or searched without a sign that it is ours. Parsing takes many times
+/// the memory of the text.
+inline constexpr std::size_t kForeignBytesMax = 1U << 20U;
+/// Returns whether the line has the keys that every frame has. It does not parse the line.
+[[nodiscard]] bool has_frame_keys(std::string_view line);
+[[nodiscard]] inline bool is_worth_parsing(std::string_view line) {
+  return line.size() <= kForeignBytesMax || has_frame_keys(line);
+}
+
 /// Fails with `malformed` for what is no JSON object, and with `invalid` for another version.
 [[nodiscard]] Result<ParsedFrame> read_frame(std::string_view line);
 /// An event of an unknown kind is read as a line of a node's log; one without a time gets `at`.

@@ -73,12 +73,32 @@ TEST(LineReader, StopsAtALineAboveTheLimit) {
               ElementsAre("[1]", "line 2 is longer than the limit on a recording's line, 64 MiB"));
 }
 
+TEST(LineReader, GivesUpOnAForeignFileAfterItsFirstMebibyte) {
+  const std::string item = R"({"boot":")" + std::string(1013, 'x') + "\"}";  // Of 1 KiB.
+  for (const char* between : {"\n", ","}) {
+    std::string text;
+    for (int i = 0; i < 3000; ++i) text += item + between;
+    const auto read = everything_in(LineReader::of(text));
+    EXPECT_LE(read.size(), 1025U);
+    EXPECT_THAT(read.back(), testing::StartsWith("is not a Faultline recording"));
+    text.insert(0, "{\"boot\":\"b\",\"seq\":1}\n");
+    EXPECT_EQ(everything_in(LineReader::of(text)).back(), "whole") << "later lines are damage";
+  }
+}
+
 TEST(LineReader, StopsAtANewerVersion) {
   const auto newer =
       "this recording has version 12, and this program reads version 1; update faultline";
   EXPECT_THAT(everything_in(LineReader::of("{\"v\":1}\n{\"a\":{\"v\":2}}\n{\"v\" : 12}\n{}\n")),
               ElementsAre("{\"v\":1}", "{\"a\":{\"v\":2}}", newer));
   EXPECT_EQ(Replay{}.feed(R"({"v":12,"type":"event","event":{}})").error().message, newer);
+}
+
+TEST(LineReader, FindsAWordThatSpansTwoPieces) {
+  const auto text = std::string((16U << 10U) - 2, ' ') + "word";
+  EXPECT_TRUE(LineReader::of(text).may_contain("word"));
+  EXPECT_TRUE(LineReader::of(packed_whole(text)).may_contain("word"));
+  EXPECT_FALSE(LineReader::of(text).may_contain("words"));
 }
 
 TEST(LineReader, TellsADocumentFromARecording) {
