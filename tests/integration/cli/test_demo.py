@@ -1,5 +1,6 @@
 """`faultline demo` on free ports: it starts, works, and removes everything at the end."""
 
+import contextlib
 import json
 import os
 import pathlib
@@ -113,6 +114,27 @@ def test_make_demo_has_six_nodes_and_says_when_one_is_dead(
     statement = "SHOW CLUSTER SETTING server.time_until_store_dead"
     show = [BIN / "crdbsim", "sql", "--insecure", host, "-e", statement]
     until(lambda: shown in demo.run(*show).stdout, 30, "n3 shows the setting")
+
+
+@pytest.mark.parametrize("child", ["crdb-1", "exporter"])
+def test_sigterm_ends_a_demo_that_still_waits_for_its_start(launch, tmp_path, child):
+    folder = tmp_path / "the demo"
+    demo = launch(f"--dir={folder}", nodes=3)
+    assert demo.start().stop() == 0
+    demo.process = Process("faultline", demo.with_variables(*demo.argv), tmp_path / "again")
+
+    def pid_of_child():
+        with contextlib.suppress(FileNotFoundError):
+            started = json.loads((folder / "run.json").read_text())["processes"]
+            return next((one["pid"] for one in started if one["name"] == child), None)
+
+    # A frozen child never becomes ready, so the start cannot end by itself.
+    os.kill(until(pid_of_child, 120, f"{child} is started", every=0.001), signal.SIGSTOP)
+    family = demo.family()
+    assert "keeping the reports of the last demo" in demo.said()
+    assert demo.stop(signal.SIGTERM) == 0
+    assert "Faultline is up" not in demo.said() and "not ready" not in demo.said()
+    until(lambda: not still_running(family), 60, "all its processes end")
 
 
 def test_daemons_are_started_again_and_nothing_outlives_kill_9(launch):
