@@ -192,18 +192,17 @@ void Judge::State::follow_trouble(const Sample& sample, const ClusterSnapshot& s
   note_since(trouble_since_, wrong && incidents.open() == nullptr, sample.at);
   if (!trouble_since_ || sample.at - *trouble_since_ < kTroubleFor) return;
   incidents.take_failure(*trouble_since_, recent_, snapshot.nodes);
+  // An incident that has recurred is open again.
+  const auto id = incidents.trackers.back().incident().id();
+  std::erase_if(closed, [&](const report::Report& one) { return one.id == id; });
 }
 
 void Judge::State::put_away() {
   constexpr std::size_t kClosedMax = 1'000;
   if (incidents.trackers.empty()) return;
   incident_ = incidents.trackers.back().view();
-  for (auto& report : incidents.take_closed()) {
-    std::erase_if(closed,
-                  [&](const auto& one) { return is_unplanned(one) && one.id == report.id; });
-    closed.push_back(std::move(report));
-    if (closed.size() > kClosedMax) closed.erase(closed.begin());
-  }
+  closed.append_range(incidents.take_closed() | std::views::as_rvalue);
+  while (closed.size() > kClosedMax) closed.erase(closed.begin());
 }
 
 void Judge::State::see(ClusterSnapshot& snapshot) {
@@ -310,28 +309,20 @@ void Judge::continue_from(Judge& past) {
 
 std::vector<report::Entry> Judge::entries() const {
   const std::lock_guard lock(mutex_);
-  std::vector<report::Entry> open;
-  for (const auto& tracker : state_->incidents.trackers) open.append_range(tracker.entries());
-  std::vector<report::Entry> all;
-  for (const auto& closed : state_->closed) {
-    if (!std::ranges::contains(open, closed.id, &report::Entry::id))
-      all.push_back(report::entry_of(closed));
-  }
-  all.append_range(open);
+  std::vector all{std::from_range, state_->closed | std::views::transform(report::entry_of)};
+  for (const auto& tracker : state_->incidents.trackers) all.append_range(tracker.entries());
   return all;
 }
 
 std::optional<report::Report> Judge::report(std::string_view id) const {
   const std::lock_guard lock(mutex_);
-  const auto& trackers = state_->incidents.trackers;
-  const auto open =
-      std::ranges::find_if(trackers, [&](const auto& one) { return one.incident().has(id); });
   for (const auto& closed : state_->closed) {
-    // An unplanned incident that has recurred is open again.
-    if (report::is_about(closed, id) && (open == trackers.end() || !is_unplanned(closed)))
-      return closed;
+    if (report::is_about(closed, id)) return closed;
   }
-  return open == trackers.end() ? std::nullopt : std::optional{open->report_of(id)};
+  for (const auto& tracker : state_->incidents.trackers) {
+    if (tracker.incident().has(id)) return tracker.report_of(id);
+  }
+  return std::nullopt;
 }
 
 std::optional<WallTime> Judge::oldest_start() const {

@@ -133,8 +133,7 @@ Part judge_part(const Lines& lines, const RecordingIndex& index, const Recording
   Reader reader{judge, start.listed};
   Judge judge_of_end;
   Reader end{judge_of_end};
-  bool is_final =
-      news == nullptr && !id.starts_with("i-") && (!id.empty() || index.names_failures());
+  bool is_final = news == nullptr && !index.may_miss(id);
   std::size_t count = 0;
   lines([&](std::string_view text) {
     const std::size_t line = count++;
@@ -157,8 +156,12 @@ Part judge_part(const Lines& lines, const RecordingIndex& index, const Recording
 
 }  // namespace
 
-Lines lines_of(std::string_view recording) {
-  return [recording](const auto& on_line) { recording::each_line(recording, on_line); };
+Lines lines_of(std::string_view recording, const recording::IsAbandoned& is_abandoned) {
+  return [=](const auto& on_line) {
+    recording::each_line(recording, [&](std::string_view line) {
+      if (!is_abandoned()) on_line(line);
+    });
+  };
 }
 
 void read_into(Judge& judge, const Lines& lines) {
@@ -197,13 +200,9 @@ Result<report::Report> make_report(std::string_view recording, std::string_view 
 
 std::string with_judgement(std::string recording, const recording::IsAbandoned& is_abandoned) {
   if (!lacks_judgement(lines_of(recording))) return recording;
-  const Lines awaited = [&](const auto& on_line) {
-    recording::each_line(recording, [&](std::string_view line) {
-      if (!is_abandoned()) on_line(line);
-    });
-  };
   std::string out;
-  add_judgement(awaited, [&](std::string_view line) { out.append(line).push_back('\n'); });
+  add_judgement(lines_of(recording, is_abandoned),
+                [&](std::string_view line) { out.append(line).push_back('\n'); });
   return out;
 }
 

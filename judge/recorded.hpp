@@ -16,7 +16,10 @@ using Lines = std::function<void(const std::function<void(std::string_view)>&)>;
 
 /// Passes the recorded snapshots and events to `judge`.
 void read_into(Judge& judge, const Lines& lines);
-[[nodiscard]] Lines lines_of(std::string_view recording);
+/// Returns the lines of a text that outlives them. They end early once it `is_abandoned`.
+[[nodiscard]] Lines lines_of(
+    std::string_view recording,
+    const recording::IsAbandoned& is_abandoned = recording::never_abandoned);
 
 /// Says which lines were judged for a report. They count from 0.
 struct JudgedLines {

@@ -7,7 +7,6 @@
 #include "common/recording/recording.hpp"
 #include "common/wire/snapshot_diff.hpp"
 #include "common/wire/snapshot_read.hpp"
-#include "judge/incidents/incident.hpp"
 #include "judge/incidents/window.hpp"
 
 namespace faultline::judge {
@@ -36,14 +35,14 @@ bool may_list(std::string_view line, std::string_view key) {
 
 /// Returns the unplanned incident that the line names. Its id has the time at which it began.
 std::optional<RecordingIndex::News> failure_in(std::string_view line) {
-  constexpr std::string_view kStart = "\"i-";
+  static const auto kStart = '"' + std::string{kFailurePrefix};
   constexpr std::size_t kDigits = 13;  // A machine's name may begin in the same way.
   for (auto at = recording::find_word(line, kStart); at != line.npos;
        at = recording::find_word(line, kStart)) {
     line.remove_prefix(at + kStart.size());
     const auto digits = line.substr(0, line.find('"'));
     if (const auto ms = parse_integer(digits); ms && digits.size() == kDigits)
-      return RecordingIndex::News{.began = from_ms(*ms), .id = "i-" + std::string{digits}};
+      return RecordingIndex::News{0, from_ms(*ms), Incident{.started_at = from_ms(*ms)}.id()};
   }
   return std::nullopt;
 }

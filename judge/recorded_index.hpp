@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/cluster/snapshot.hpp"
+#include "judge/incidents/incident.hpp"
 #include "judge/recorded.hpp"
 
 namespace faultline::judge {
@@ -35,8 +36,11 @@ class RecordingIndex {
   [[nodiscard]] const News* find(std::string_view id) const;
   /// Returns the last mark from which on a judge makes the same report of `news` as from line 0.
   [[nodiscard]] Mark start_for(const News& news) const;
-  /// Returns whether unplanned incidents are among the news, which takes recorded judgements.
-  [[nodiscard]] bool names_failures() const { return names_failures_; }
+  /// Returns whether the judge may find the report `id` although it is no news. An earlier release
+  /// has recorded no failures, or has dated them differently.
+  [[nodiscard]] bool may_miss(std::string_view id) const {
+    return id.empty() ? !names_failures_ : id.starts_with(kFailurePrefix);
+  }
   [[nodiscard]] bool has_mark(std::size_t line) const;
   [[nodiscard]] std::size_t last_mark() const { return marks_.empty() ? 0 : marks_.back().line; }
 

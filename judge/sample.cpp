@@ -149,6 +149,8 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift) {
     if (!status.gone && !status.unsure) sample.up.push_back(node.id);
   }
   sample.none_live = std::ranges::none_of(snapshot.nodes, is_live);
+  sample.none_responds =
+      snapshot.verdict.state == VerdictState::unreachable && !snapshot.nodes.empty();
   sample.has_witness = std::ranges::any_of(snapshot.nodes, [](const NodeView& node) {
     return node.liveness.witness && node.process.state == ProcessState::reachable;
   });

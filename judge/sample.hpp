@@ -87,7 +87,8 @@ struct Sample {
   /// The dead nodes that no range misses. A cluster may list them for years.
   std::set<NodeId> replaced;
   bool none_live = false;
-  bool has_witness = true;  ///< Some node that answers is known by the word of a live one.
+  bool none_responds = false;  ///< Either the nodes are away, or we are cut off from them.
+  bool has_witness = true;     ///< Some node that answers is known by the word of a live one.
   Outage outage;
   CatchUp catch_up;
   std::optional<std::string> cuts;  ///< Says who cannot connect to whom; nullopt if unknown.

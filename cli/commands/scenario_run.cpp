@@ -59,8 +59,8 @@ Status check_size(const Scenario& scenario, const ClusterSnapshot& state) {
   };
   if (!state.cluster.nodes_known) return kDone;
   if (steady.nodes_up > size) return refuse("nodes_up", counted(*steady.nodes_up, "node"));
-  if (const auto spare = steady.can_lose_nodes.value_or(0); spare > (size - 1) / 2)
-    return refuse("can_lose_nodes", counted((2 * spare) + 1, "node"));
+  if (const auto spare = steady.can_lose_nodes.value_or(0); needed_to_survive(spare) > size)
+    return refuse("can_lose_nodes", counted(needed_to_survive(spare), "node"));
   if (const auto most = steady.ranges_underreplicated;
       most && state.ranges_underreplicated > most && size < kNodesForQuorum &&
       !state.verdict.lacks.empty())
@@ -270,7 +270,7 @@ Status ScenarioRunner::await_last_run() {
   for (bool waiting = false; !interrupt_.seen(); interrupt_.wait(1s)) {
     const auto state = session_.exporter().state();
     const auto last = state ? state->judgement.incident : std::nullopt;
-    if (!last || last->closed_at || !last->id.starts_with("e-")) return kDone;
+    if (!last || last->closed_at || last->of_run != true) return kDone;
     const auto why = "the run " + last->id + " has not been judged yet";
     if (is_past(deadline)) return Error{ErrorCode::conflict, why + "; see `faultline status`"};
     if (!std::exchange(waiting, true)) session_.say("Waiting: " + why);

@@ -267,7 +267,11 @@ std::string incident_text(const IncidentView& incident, Paint paint) {
                                                  : "0 found; not all are verified";
   };
   const auto outage = incident.downtime ? incident.downtime->unavailable : std::nullopt;
-  if (outage) text += "  " + padded("data unavailable for", 32) + printable(outage->text) + "\n";
+  if (outage) {
+    const bool is_seen = !incident.downtime->periods.empty();
+    text += "  " + padded(is_seen ? "data unavailable for" : "data perhaps unavailable for", 32) +
+            printable(outage->text) + "\n";
+  }
   // The clients of an unavailable table wait, and the figures of clients need not show them.
   const bool has_probe = incident.writes_lost.has_value();
   const char* const clients = has_probe ? "test writes failed for" : "statements failed for";

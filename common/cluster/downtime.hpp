@@ -46,11 +46,12 @@ struct TableDowntime {
 
 /// Sums up the outages and pauses of an incident.
 struct Downtime {
-  std::optional<DurationSpan> unavailable = {};  ///< Of any data; empty if no outage was seen.
-  std::optional<DurationSpan> paused = {};       ///< The longest pause of a table.
-  std::string sentence = {};                     ///< States both; empty if there is neither.
-  std::string basis = {};                        ///< Says what was measured, and what computed.
-  std::string disagreement = {};                 ///< Says where the two have long differed.
+  /// Of any data. Without `periods`, no node responded, and the outage is only possible.
+  std::optional<DurationSpan> unavailable = {};
+  std::optional<DurationSpan> paused = {};  ///< The longest pause of a table.
+  std::string sentence = {};                ///< States both; empty if there is neither.
+  std::string basis = {};                   ///< Says what was measured, and what computed.
+  std::string disagreement = {};            ///< Says where the two have long differed.
   std::vector<OutagePeriod> periods = {};
   std::vector<TableDowntime> tables = {};  ///< By name. Only a report has them.
   static constexpr bool kLeavesOutEmptyLists = true;

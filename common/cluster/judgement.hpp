@@ -271,14 +271,16 @@ struct IncidentView {
   std::string result_note = {};  ///< Says what the expectations do not explain of the result.
   std::optional<std::vector<AlertProgress>> alert_progress = {};
   std::optional<bool> unplanned = {};  ///< Set if no fault or run is part of it.
-  static constexpr std::array kLeftOutIfEmpty{
-      "phases", "all_clients", "alerts", "downtime", "result_note", "alert_progress", "unplanned"};
+  std::optional<bool> of_run = {};     ///< Set if a run is part of it.
+  static constexpr std::array kLeftOutIfEmpty{"phases",    "all_clients", "alerts",
+                                              "downtime",  "result_note", "alert_progress",
+                                              "unplanned", "of_run"};
   static constexpr auto kYesNo = kResultWords;
   FAULTLINE_FIELDS(id, has_report, started_at, healed_at, closed_at, title, summary,
                    clients_affected, clients_back, failed_share_max, p99_before_ms, without_quorum,
                    without_quorum_max, writes_lost, at_least, result, expectations, unseen, story,
                    reads_checked, stale_reads, writes_checked, all_clients, phases, alerts,
-                   downtime, result_note, alert_progress, unplanned);
+                   downtime, result_note, alert_progress, unplanned, of_run);
   bool operator==(const IncidentView&) const = default;
 };
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include "common/cluster/names.hpp"
@@ -8,6 +9,9 @@ namespace faultline {
 
 /// The unit of failure that a database may survive. Each level is contained in the next.
 FAULTLINE_ENUM(SurvivalLevel, node, zone, region);
+
+/// Returns how many replicas, nodes, zones or regions it takes to keep a majority without `lost`.
+[[nodiscard]] constexpr std::int64_t needed_to_survive(std::int64_t lost) { return (2 * lost) + 1; }
 
 /// Says, by the range descriptors, whether every range keeps its quorum if one place is lost.
 struct PlaceLoss {

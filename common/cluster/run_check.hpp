@@ -43,8 +43,9 @@ using RunChecks = std::optional<std::vector<RunCheck>>;
   return checks && std::ranges::contains(*checks, state, &RunCheck::state);
 }
 
-/// Stops waiting for the checks that have not reported.
-inline void give_up_on(RunChecks& checks) {
+/// Stops waiting for the checks that have not reported, be they those of a run or of its report.
+template <class AnyCheck>
+void give_up_on(std::optional<std::vector<AnyCheck>>& checks) {
   if (!checks) return;
   for (auto& one : *checks) {
     if (one.state == YesNo::open) one.state = YesNo::cannot_tell;

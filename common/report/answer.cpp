@@ -71,13 +71,7 @@ NodeSet most_absent_at_once(const std::vector<Absence>& absences) {
 std::string name_at(SurvivalLevel level, const NodeSet& nodes, const Report& report) {
   if (level == SurvivalLevel::node) return nodes.size() == 1 ? few_names(nodes) : "";
   if (!report.layout) return "";
-  std::map<std::string, NodeSet> places;
-  for (const auto& node : report.layout->nodes) {
-    const auto tiers =
-        level == SurvivalLevel::zone ? zone_of(node.locality) : region_of(node.locality);
-    places[place_name(tiers)].insert(node.node_id);
-  }
-  for (const auto& [name, own] : places) {
+  for (const auto& [name, own] : nodes_by_place(*report.layout, level)) {
     if (own == nodes) return name;
   }
   return "";
@@ -134,6 +128,7 @@ Fate fate_of(const Report& report) {
     add_item(harm, " ", what + " unavailable" + (time.empty() ? "" : " for " + time) + ".");
   }
   if (!harm.empty()) return {false, harm};
+  if (const auto* span = outage_span(report)) return {std::nullopt, silence_words(*span) + "."};
   if (report.state == State::running)
     return {std::nullopt,
             is_unplanned(report) ? "The incident is not over." : "The test is not over."};
@@ -275,12 +270,18 @@ std::string unplanned_headline(const Report& report, std::optional<bool> survive
     const auto time = outage_time(report);
     return "Data was unavailable" + (time.empty() ? "" : " for " + time) + meanwhile;
   }
-  const auto away = most_absent_at_once(report.absences.value_or(std::vector<Absence>{}));
-  if (!away.empty() && std::ssize(away) >= report.cluster.nodes)
-    return "Data may have been unavailable, because no node was seen to serve";
+  if (const auto* span = outage_span(report)) return silence_words(*span);
   if (report.state == State::running) return "No outage has been seen so far" + meanwhile;
   return (survived ? "All data stayed available" : "Cannot tell whether data stayed available") +
          meanwhile;
+}
+
+/// Returns the headline of a run that has injected nothing. Only its checks can give it a result.
+std::string headline_without_faults(const Report& report) {
+  const YesNo result = result_of(report);
+  if (result == YesNo::yes) return "Your checks passed, but no fault was injected";
+  if (result == YesNo::no) return "The run failed, although no fault was injected";
+  return "Nothing was tested, because no fault was injected";
 }
 
 /// Returns the answer of a report that has only faults of its own.
@@ -298,7 +299,7 @@ Answer own_answer(const Report& report) {
   add_losses(answer, rest, tested_losses(rest), fate);
   if (report.faults.empty()) {
     answer.headline = is_unplanned(report) ? unplanned_headline(report, fate.survived)
-                                           : "Nothing was tested, because no fault was injected";
+                                           : headline_without_faults(report);
     return answer;
   }
   for (const auto& nodes : tested_losses(report)) answer.lost.insert(nodes.begin(), nodes.end());
@@ -328,6 +329,16 @@ Answer own_answer(const Report& report) {
 }
 
 }  // namespace
+
+std::map<std::string, NodeSet> nodes_by_place(const Layout& layout, SurvivalLevel level) {
+  std::map<std::string, NodeSet> places;
+  for (const auto& node : layout.nodes) {
+    const auto tiers =
+        level == SurvivalLevel::zone ? zone_of(node.locality) : region_of(node.locality);
+    places[place_name(tiers)].insert(node.node_id);
+  }
+  return places;
+}
 
 Answer answer_of(const Report& report) {
   Report own = report;

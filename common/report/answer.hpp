@@ -1,6 +1,7 @@
 #pragma once
 
 #include <array>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -34,6 +35,10 @@ struct Answer {
 /// Returns the answer of a report of any release. A cluster has survived if nothing disturbed the
 /// test, every range was seen to keep its quorum, no table was silent, and no write was lost. Pure.
 [[nodiscard]] Answer answer_of(const Report& report);
+
+/// Returns the nodes of each zone, or of each region, by its name.
+[[nodiscard]] std::map<std::string, std::set<NodeId>> nodes_by_place(const Layout& layout,
+                                                                     SurvivalLevel level);
 
 /// Says what would have kept data available without the nodes `lost`: more replicas, more nodes or
 /// another locality. Returns an empty string if no node was lost. Pure.

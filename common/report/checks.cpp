@@ -50,11 +50,7 @@ void add_checks(Report& report, std::vector<Check> checks) {
 void mark_interrupted(Report& report) {
   report.title = report.experiment || !report.faults.empty() ? "The run was interrupted"
                                                              : "The incident was not seen to end";
-  if (report.checks) {
-    for (auto& one : *report.checks) {
-      if (one.state == YesNo::open) one.state = YesNo::cannot_tell;
-    }
-  }
+  give_up_on(report.checks);
   for (auto& one : report.expectations) {
     if (one.state != YesNo::open) continue;
     one.state = YesNo::cannot_tell;
@@ -74,6 +70,7 @@ std::string result_note(const Report& report) {
   const YesNo result = result_of(report);
   if (result == YesNo::yes && has_outage(report))
     return "Data was unavailable, which this scenario allows.";
+  if (result == YesNo::yes && report.faults.empty()) return "No fault was injected.";
   if (result != YesNo::no && result != YesNo::cannot_tell) return "";
   const auto counts = check_counts(checks_of(report), result);
   return counts.empty() ? "" : capital(listed(counts)) + ".";

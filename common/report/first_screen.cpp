@@ -182,6 +182,8 @@ std::string advice(const Report& report, const Answer& answer) {
     return "Find out what disturbed the test, and then repeat it.";
   if (report.state == State::running && result_of(report) == YesNo::open)
     return "Wait for the end of the test.";
+  if (report.faults.empty() && answer.survived == false)
+    return "Find out what harmed the cluster, which was no fault of this run.";
   if (!remedy.empty()) return remedy + " Then repeat the test.";
   if (answer.survived == false) return "Find out why this fault made data unavailable.";
   if (const auto failure = first_failure(report); !failure.empty())
@@ -195,6 +197,7 @@ std::string advice(const Report& report, const Answer& answer) {
   }
   if (!answer.survived || result_of(report) == YesNo::cannot_tell)
     return "Repeat the test. The details say why it has no result.";
+  if (report.faults.empty()) return "Add a fault to learn what the cluster survives.";
   if (!report.healed_at) return "Check that the cluster has healed.";
   if (!shutdowns_in(report).empty()) return "Make sure that a node which shuts down is restarted.";
   return answer.warning.empty() ? "Nothing." : "Nothing about this fault.";
@@ -213,9 +216,9 @@ std::vector<KeyFigure> key_figures(const Report& report) {
   }
   const auto& clients = report.clients;
   const auto failed_for = clients.all ? clients.all->affected : clients.affected;
-  if (has_outage(report)) {
+  if (has_outage(report) || outage_span(report) != nullptr) {
     const auto time = outage_time(report);
-    all.push_back({time.empty() ? "?" : time, "with data unavailable", false});
+    all.push_back({time.empty() ? "?" : time, outage_label(report), false});
   } else if (const auto* pause = worst_pause(report)) {
     all.push_back({pause->text, "of waiting, at worst"});
   } else if (failed_for && !is_unseen(report, UnseenPart::clients) && !hits_only_clients(report)) {
@@ -262,7 +265,7 @@ FirstScreen first_screen_of(const Report& report, const Answer& answer) {
   if (is_unplanned(report)) tested.title = "What happened";
   add(tested, is_unplanned(report) ? failure_sentence(report) : test_sentence(report.faults));
   add(tested, disturbance_sentence(report, answer));
-  add(noticed, report.faults.empty() && report.experiment ? "Nothing." : answer.harm);
+  add(noticed, answer.harm);
   add(to_do, advice(report, answer));
   add(tested, checks_sentence(checks_of(report)));
   add(noticed, clients_sentence(report));

@@ -292,14 +292,16 @@ struct Report {
   return report.expectations.empty() ? YesNo::nothing_checked : YesNo::cannot_tell;
 }
 
-/// Returns how long data was unavailable, or null if it was not or the report has no such span.
+/// Returns how long data was unavailable, or may have been while no node responded. Returns null if
+/// neither happened, or the report has no such span.
 [[nodiscard]] inline const DurationSpan* outage_span(const Report& report) {
   return report.downtime && report.downtime->unavailable ? &*report.downtime->unavailable : nullptr;
 }
 
 /// Returns whether data was seen to be unavailable, in a report of any release.
 [[nodiscard]] inline bool has_outage(const Report& report) {
-  return report.ranges.without_quorum_max > 0 || outage_span(report) != nullptr;
+  return report.ranges.without_quorum_max > 0 ||
+         (report.downtime && !report.downtime->periods.empty());
 }
 
 /// Whether `id` is that of the report, or of one of its faults.

@@ -127,6 +127,10 @@ std::string_view statements(ClientSource source) {
   return source == ClientSource::probe ? "writes" : "statements";
 }
 
+std::string silence_words(const DurationSpan& outage) {
+  return "No node responded, so data may have been unavailable for " + outage.text;
+}
+
 std::string doubt_in(const Report& report) {
   for (const auto& fault : report.faults) {
     if (!fault.doubt.empty()) return fault.doubt;

@@ -54,6 +54,9 @@ namespace faultline::report {
 /// Statements, as the source counts them: "writes" of the probe.
 [[nodiscard]] std::string_view statements(ClientSource source);
 
+/// Says what is known of an outage during which the exporter heard from no node.
+[[nodiscard]] std::string silence_words(const DurationSpan& outage);
+
 /// Why one of its faults says nothing about the cluster; empty if all had their effect.
 [[nodiscard]] std::string doubt_in(const Report& report);
 

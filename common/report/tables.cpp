@@ -220,10 +220,18 @@ Table client_table(const Report& report) {
 
 }  // namespace
 
-bool is_unseen(const Report& report, UnseenPart part) {
-  return std::ranges::any_of(report.unseen, [&](const UnseenPeriod& one) {
-    return one.what == part || one.what == UnseenPart::everything;
-  });
+std::string why_unseen(const Report& report, UnseenPart part) {
+  for (const auto& one : report.unseen) {
+    if (one.what == part || one.what == UnseenPart::everything)
+      return one.sentence.empty() ? "some of that time was not observed" : one.sentence;
+  }
+  return "";
+}
+
+bool is_unseen(const Report& report, UnseenPart part) { return !why_unseen(report, part).empty(); }
+
+std::string outage_label(const Report& report) {
+  return has_outage(report) ? "with data unavailable" : "in which data may have been unavailable";
 }
 
 std::string outage_time(const Report& report) {
@@ -342,7 +350,7 @@ std::vector<Figure> figures_of(const Report& report) {
              is_probe ? "of failed test writes" : "clients affected", clients_unseen),
       figure(ranges.without_quorum_max, with_commas, of_all + "ranges without quorum, at worst",
              quorum_unseen),
-      outage != nullptr ? Figure{outage->text, "with data unavailable"}
+      outage != nullptr ? Figure{outage->text, outage_label(report)}
                         : figure(ranges.without_quorum, duration, "of lost quorum", quorum_unseen)};
   if (const auto& writes = report.writes) {
     all.push_back(figure(std::optional{writes->lost}, with_commas, "test writes lost",

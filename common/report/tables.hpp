@@ -16,6 +16,10 @@ inline constexpr std::int64_t kTablesListedMax = 20;
 
 /// Returns whether that part of the cluster's state was not seen for some time.
 [[nodiscard]] bool is_unseen(const Report& report, UnseenPart part);
+/// Returns the sentence of the first such period, or an empty string.
+[[nodiscard]] std::string why_unseen(const Report& report, UnseenPart part);
+/// Returns the words that follow `outage_time` in a figure.
+[[nodiscard]] std::string outage_label(const Report& report);
 /// Says how long data was unavailable. Earlier releases stored only the time that they had seen.
 [[nodiscard]] std::string outage_time(const Report& report);
 /// "Passed: …", "Failed: …", "Cannot tell: …": what every form of a report begins with.

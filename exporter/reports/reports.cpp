@@ -64,8 +64,11 @@ std::optional<IncidentView> Reports::incident_at(WallTime now) {
 }
 
 bool Reports::is_shelved(const IncidentView& incident) {
-  const auto shelved = shelf_.find(incident.id);
-  return shelved && (incident.unplanned != true || shelved->closed_at == incident.closed_at);
+  return !shelf_.lacks({.id = incident.id,
+                        .title = incident.title,
+                        .started_at = incident.started_at,
+                        .ended_at = incident.healed_at ? incident.healed_at : incident.closed_at,
+                        .unplanned = incident.unplanned});
 }
 
 WallTime Reports::recall_from(WallTime now) {
@@ -80,11 +83,7 @@ void Reports::recall(judge::Judge& past, WallTime from, WallTime to,
                      const recording::IsAbandoned& is_abandoned) {
   // What is left out counts as not seen.
   const auto lines = read_thinned({from - judge::kBefore, to}, is_abandoned);
-  judge::read_into(past, [&](const auto& on_line) {
-    recording::each_line(lines, [&](std::string_view line) {
-      if (!is_abandoned()) on_line(line);
-    });
-  });
+  judge::read_into(past, judge::lines_of(lines, is_abandoned));
 }
 
 std::string Reports::read_thinned(recording::Window window,
@@ -127,7 +126,7 @@ void Reports::shelve() {
     const auto deadline = std::chrono::steady_clock::now() + seconds{2};
     while (recorder_.newest() < report.closed_at && std::chrono::steady_clock::now() < deadline)
       wakeup_.wait({}, std::chrono::steady_clock::now() + milliseconds{10});
-    if (const std::lock_guard shelving(shelving_); shelf_.lacks(report)) {
+    if (const std::lock_guard shelving(shelving_); shelf_.lacks(entry_of(report))) {
       shelf_.add(report, recording_of(report));
       log_->info("report finished id={} state={} title={}", report.id, to_string(report.state),
                  report.title);
@@ -139,8 +138,8 @@ void Reports::shelve() {
 
 std::vector<report::Entry> Reports::unshelved() const {
   const std::lock_guard lock(mutex_);
-  auto all = judge_.entries();
-  for (const auto& finished : finished_) all.push_back(report::entry_of(finished));
+  std::vector all{std::from_range, finished_ | std::views::transform(report::entry_of)};
+  all.append_range(judge_.entries());
   return all;
 }
 
@@ -155,15 +154,12 @@ std::optional<report::Report> Reports::find_unshelved(std::string_view id) const
 
 std::vector<report::Entry> Reports::entries() {
   (void)await_past(kPastAwaitedMax);
-  const auto others = unshelved();
+  auto newer = unshelved();  // First: they may move to the shelf meanwhile.
+  std::erase_if(newer, [&](const report::Entry& one) { return !shelf_.lacks(one); });
   auto all = shelf_.entries();
-  for (const auto& other : others) {
-    const auto same = std::ranges::find(all, other.id, &report::Entry::id);
-    if (same == all.end()) {
-      if (!shelf_.covers(other)) all.push_back(other);
-    } else if (other.unplanned && other.ended_at.value_or(WallTime::max()) > same->ended_at) {
-      *same = other;  // It has recurred.
-    }
+  for (const auto& one : newer) {
+    std::erase_if(all, [&](const report::Entry& older) { return older.id == one.id; });
+    all.push_back(one);
   }
   std::stable_sort(all.begin(), all.end(),
                    [](const auto& a, const auto& b) { return a.started_at > b.started_at; });
@@ -174,7 +170,7 @@ Result<report::Report> Reports::find(std::string_view id) {
   if (!await_past(kPastAwaitedMax))
     return Error{ErrorCode::unavailable, "the exporter is still reading its recording; try again"};
   auto other = find_unshelved(id);  // First: it may move to the shelf meanwhile.
-  if (other && is_unplanned(*other) && shelf_.lacks(*other)) return std::move(*other);
+  if (other && shelf_.lacks(entry_of(*other))) return std::move(*other);
   if (auto shelved = shelf_.find(id)) return std::move(*shelved);
   if (other) return std::move(*other);
   return Error{ErrorCode::not_found,
@@ -198,7 +194,7 @@ Result<report::Entry> Reports::add_checks(std::string_view id, std::vector<repor
 std::string Reports::recording_of(const report::Report& report,
                                   const recording::IsAbandoned& is_abandoned) {
   auto stored = shelf_.replay(report.id);
-  if (!stored.empty() && !shelf_.lacks(report)) return stored;
+  if (!stored.empty() && !shelf_.lacks(entry_of(report))) return stored;
   auto lines = read_thinned(report::replay_window(report), is_abandoned);
   // A replay without its beginning would show other figures than the report.
   return start_of(lines) <= report.from + seconds{1} ? std::move(lines) : std::move(stored);
@@ -240,7 +236,7 @@ Status Reports::close_folder(const std::string& dir, WallTime now, const Logger&
   if (is_abandoned()) return Error{ErrorCode::unavailable, "interrupted"};
   for (const auto& entry : judge.entries()) {
     auto report = judge.report(entry.id);
-    if (!report || !reports.shelf_.lacks(*report)) continue;
+    if (!report || !reports.shelf_.lacks(entry)) continue;
     if (!report->closed_at) {
       report::mark_interrupted(*report);
       report->state = report::State::incomplete;

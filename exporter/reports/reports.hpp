@@ -65,7 +65,7 @@ class Reports {
   [[nodiscard]] WallTime recall_from(WallTime now);
   void recall(judge::Judge& past, WallTime from, WallTime to,
               const recording::IsAbandoned& is_abandoned);
-  /// Those that are not on the shelf yet.
+  /// Those that may not be on the shelf yet, oldest first.
   [[nodiscard]] std::vector<report::Entry> unshelved() const;
   [[nodiscard]] std::optional<report::Report> find_unshelved(std::string_view id) const;
   void shelve();

@@ -72,19 +72,15 @@ void Shelf::add(const report::Report& report, std::string_view replay) {
   store_waiting();
 }
 
-bool Shelf::lacks(const report::Report& report) {
-  if (covers(entry_of(report))) return false;
-  const auto same = find(report.id);
-  return !same || (is_unplanned(report) && report.to > same->to);
-}
-
-bool Shelf::covers(const report::Entry& entry) {
-  if (!entry.unplanned) return false;
+bool Shelf::lacks(const report::Entry& entry) {
+  const WallTime end = entry.ended_at.value_or(WallTime::max());
   const std::lock_guard lock(mutex_);
   load();
-  return std::ranges::any_of(kept_, [&](const Kept& one) {
-    return one.entry.started_at < entry.started_at && entry.started_at < one.to &&
-           entry.ended_at.value_or(WallTime::max()) <= one.to;
+  return std::ranges::none_of(kept_, [&](const Kept& one) {
+    if (std::ranges::contains(one.ids, entry.id))
+      return !entry.unplanned || end <= one.entry.ended_at;
+    return entry.unplanned && one.entry.started_at < entry.started_at &&
+           entry.started_at < one.to && end <= one.to;
   });
 }
 

@@ -35,13 +35,11 @@ class Shelf {
 
   /// A report that cannot be stored now waits in memory, and is found like the others.
   void add(const report::Report& report, std::string_view replay = {});
-  /// Returns whether `report` tells more than the shelf has. What an earlier exporter has finished
-  /// is never made again from less, but an unplanned incident that has recurred replaces its
-  /// report.
-  [[nodiscard]] bool lacks(const report::Report& report);
-  /// Returns whether `entry` is only the later part of an incident that has a report here. A judge
-  /// that begins in the middle of an incident takes that part for an unplanned one.
-  [[nodiscard]] bool covers(const report::Entry& entry);
+  /// Returns whether the report of `entry` tells more than the shelf has. What an earlier exporter
+  /// has finished is never made again from less, but an unplanned incident that has recurred
+  /// replaces its report. A judge that begins in the middle of an incident takes the rest for an
+  /// unplanned one, which tells nothing new.
+  [[nodiscard]] bool lacks(const report::Entry& entry);
   /// Tries again to store the reports that wait. True: none is left.
   bool flush();
   /// By the id of any of its faults, or of its run.

@@ -176,7 +176,7 @@ std::optional<Remedy> remedy_for_batch(const ImpactBasis& basis, const ImpactQue
   if (!risk || !risk->is_lasting) return std::nullopt;
   return Remedy{std::format("{}. To stop together, they need {} replicas of every range, or must "
                             "share one of three or more zones or regions",
-                            kOneByOne, (2 * nodes.size()) + 1),
+                            kOneByOne, needed_to_survive(std::ssize(nodes))),
                 true};
 }
 

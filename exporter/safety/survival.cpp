@@ -305,9 +305,9 @@ std::vector<SurvivalLevel> undivided_levels(const ImpactBasis& basis) {
 Remedy remedy_for_goal(const Survival& found, const NodesByEvidence& nodes,
                        const ImpactBasis& basis) {
   const auto lost = found.require_nodes.value_or(1);
-  const auto voters = (2 * lost) + 1;
+  const auto voters = needed_to_survive(lost);
   if (const auto level = found.require.value_or(SurvivalLevel::node);
-      level != SurvivalLevel::node && places_of(basis, level).size() < 3)
+      level != SurvivalLevel::node && std::ssize(places_of(basis, level)) < needed_to_survive(1))
     return {std::format("That takes three {0}s, so add nodes up to a third {0}", to_string(level)),
             true};
   if (const auto more = voters - std::ssize(places_of(basis, SurvivalLevel::node)); more > 0)

@@ -73,12 +73,12 @@ std::optional<StoryLine> Consistency::add(const Sample* before, const Sample& sa
   if (before == nullptr || !sample.ledger || sample.at == started) return std::nullopt;
   const LedgerCounts base = counted_before(before, sample);
   const auto stale = std::max<std::int64_t>(0, sample.ledger->stale_reads - base.stale_reads);
-  const bool is_first = reads_.stale == 0 && stale > 0;
-  reads_.stale += stale;
+  const bool is_first = reads.stale == 0 && stale > 0;
+  reads.stale += stale;
   if (in_window && before->at >= started) {
-    reads_.checked += std::max<std::int64_t>(0, sample.ledger->reads_checked - base.reads_checked);
+    reads.checked += std::max<std::int64_t>(0, sample.ledger->reads_checked - base.reads_checked);
   }
-  reads_.checked = std::max(reads_.checked, reads_.stale);
+  reads.checked = std::max(reads.checked, reads.stale);
   if (!is_first) return std::nullopt;
   return line_with_count(
       sample.at, LineCode::stale_reads, Tone::hurt, stale,
@@ -90,21 +90,16 @@ void Consistency::add_partition(const Sample& sample) {
   // A shorter partition is dropped, because the faults of one request take effect one at a time.
   constexpr milliseconds kInPassing{1'000};
   const auto& now = sample.partition;
-  if (!partitions_.empty() && !partitions_.back().until) {
-    Partition& last = partitions_.back();
+  if (!partitions.empty() && !partitions.back().until) {
+    Partition& last = partitions.back();
     if (now && now->since == last.since) {
       last = *now;
       return;
     }
     last.until = sample.at;
-    if (sample.at - last.since < kInPassing) partitions_.pop_back();
+    if (sample.at - last.since < kInPassing) partitions.pop_back();
   }
-  if (now && partitions_.size() < kPartitionsMax) partitions_.push_back(*now);
-}
-
-void Consistency::write_to(report::Report& report) const {
-  if (reads_.checked > 0) report.reads = reads_;
-  report.partitions = partitions_;
+  if (now && partitions.size() < kPartitionsMax) partitions.push_back(*now);
 }
 
 }  // namespace faultline::judge

@@ -46,13 +46,12 @@ class Consistency {
   /// it takes a second read to show that the first was stale.
   std::optional<StoryLine> add(const Sample* before, const Sample& sample, WallTime started,
                                bool in_window);
-  void write_to(report::Report& report) const;
+
+  report::Reads reads;
+  std::vector<Partition> partitions;
 
  private:
   void add_partition(const Sample& sample);
-
-  report::Reads reads_;
-  std::vector<Partition> partitions_;
 };
 
 }  // namespace faultline::judge

@@ -48,8 +48,7 @@ bool is_gap(const Sample& before, const Sample& sample) {
 }
 
 bool is_partly_seen(const std::vector<UnseenPeriod>& unseen) {
-  return std::any_of(unseen.begin(), unseen.end(),
-                     [](const UnseenPeriod& one) { return one.what != UnseenPart::writes; });
+  return std::ranges::count(unseen, UnseenPart::writes, &UnseenPeriod::what) < std::ssize(unseen);
 }
 
 bool Coverage::add(const Sample* before, const Sample& sample, const Incident& incident) {
@@ -66,7 +65,7 @@ bool Coverage::add(const Sample* before, const Sample& sample, const Incident& i
   // If the doubt ends in a count of ranges without quorum, it was the start of that outage.
   if (sample.without_quorum > 0) doubt_since_.reset();
   const bool lapses = sample.quorum == Quorum::settling && sample.none_live;
-  lapse_since_ = lapses ? std::optional{lapse_since_.value_or(sample.at)} : std::nullopt;
+  note_since(lapse_since_, lapses, sample.at);
   const bool is_long_lapse = lapses && sample.at - *lapse_since_ >= kLapseMax;
   // Tables answer some seconds after their quorum is back, which casts no doubt on that quorum.
   is_in_outage_ = sample.without_quorum > 0 || (is_in_outage_ && sample.has_outage());
@@ -153,13 +152,6 @@ void Coverage::add(WallTime from, WallTime to, UnseenPart what, const std::strin
       after(from) == after(to) ? " at " + after(to) : " from " + after(from) + " to " + after(to);
   unseen_.push_back(
       {from, to, what, kSubjects.at(static_cast<std::size_t>(what)) + when + ": " + why});
-}
-
-const UnseenPeriod* Coverage::first(UnseenPart what) const {
-  const auto found = std::find_if(unseen_.begin(), unseen_.end(), [&](const UnseenPeriod& one) {
-    return one.what == what || one.what == UnseenPart::everything;
-  });
-  return found == unseen_.end() ? nullptr : &*found;
 }
 
 }  // namespace faultline::judge

@@ -35,8 +35,6 @@ class Coverage {
   void add(WallTime from, WallTime to, UnseenPart what, const std::string& why);
 
   [[nodiscard]] const std::vector<UnseenPeriod>& unseen() const { return unseen_; }
-  /// Returns the first period in which `what`, or everything, was not seen, or else null.
-  [[nodiscard]] const UnseenPeriod* first(UnseenPart what) const;
 
  private:
   /// Tracks a node that may run but is not live, although no fault explains that.

@@ -62,7 +62,9 @@ bool names_all_tables(const Sample& sample) {
 
 std::string downtime_sentence(const Downtime& downtime) {
   std::string text;
-  if (const auto& time = downtime.unavailable) {
+  if (const auto& time = downtime.unavailable; time && downtime.periods.empty()) {
+    text = report::silence_words(*time) + ".";
+  } else if (time) {
     text = (downtime.periods.back().ended_by ? "Data was" : "Data has been") +
            (" unavailable for " + time->text) + (downtime.periods.size() > 1 ? " in all." : ".");
   }
@@ -170,7 +172,7 @@ void DowntimeMeter::follow_quorum(const Sample& sample, bool after_gap) {
     if (!periods.is_open()) {
       if (quorum_at) quorum_at = earliest_start(*quorum_at, sample.at);
       periods.begin({quorum_at, sample.at, sample.at});
-    } else if (is_interrupted_) {
+    } else if (is_interrupted_ && sample.without_quorum) {
       periods.begin({sample.at, sample.at, sample.at});
     }
     periods.latest->to = std::max(periods.latest->to, sure_until);
@@ -181,7 +183,10 @@ void DowntimeMeter::follow_quorum(const Sample& sample, bool after_gap) {
   };
   is_interrupted_ |= after_gap;
   if (sample.without_quorum > 0) note_loss(ranges_, quorum_at_);
-  if (sample.seems_to_have_quorum()) note_return(ranges_, measures_everything(sample));
+  if (sample.none_responds && !sample.without_quorum) note_loss(silences_, quorum_at_);
+  if (sample.seems_to_have_quorum()) {
+    for (auto* periods : {&ranges_, &silences_}) note_return(*periods, measures_everything(sample));
+  }
   const auto lost = tables_without_quorum(sample);
   for (const auto& name : lost) {
     if (tables_.size() < kTablesFollowedMax) tables_.try_emplace(name);
@@ -263,6 +268,10 @@ Outages DowntimeMeter::result(const std::vector<UnseenPeriod>& unseen) const {
     unknown.add_unseen(
         {earliest_start(from, from), all.all_measured ? to : to + kServesAgainWithin});
   }
+  for (const auto& one : silences_.all().periods()) {
+    unknown.add_unseen(
+        {one.began_after.value_or(WallTime::min()), one.ended_by.value_or(WallTime::max())});
+  }
   all.of_data.add(unknown);
   // A lease can move unnoticed between two checks, and in a range that is not measured. Such a
   // range may also have waited for any other that had no quorum.
@@ -288,7 +297,7 @@ Outages DowntimeMeter::result(const std::vector<UnseenPeriod>& unseen) const {
     downtime.tables.push_back(std::move(row));
   }
   all.of_data.add(all.of_tables);
-  if (all.of_data.any()) downtime.unavailable = all.of_data.total();
+  if (all.of_data.any() || silences_.latest) downtime.unavailable = all.of_data.total();
   downtime.periods = all.of_data.periods();
   downtime.sentence = downtime_sentence(downtime);
   return all;

@@ -70,7 +70,8 @@ class DowntimeMeter {
   [[nodiscard]] WallTime surely_lost_until(const Sample& sample) const;
   [[nodiscard]] std::string basis() const;
 
-  Periods ranges_;  ///< In which any range had no quorum.
+  Periods ranges_;    ///< In which any range had no quorum.
+  Periods silences_;  ///< In which no node responded, which proves no outage.
   std::map<std::string, Table> tables_;
   std::map<std::string, Cause> causes_;  ///< By the fault's id.
   bool has_other_cause_ = false;

@@ -18,13 +18,9 @@ namespace faultline::judge {
 using report::count;
 using report::duration;
 using report::Report;
+using report::why_unseen;
 
 namespace {
-
-std::string unseen(const Evidence& evidence, UnseenPart what) {
-  const auto* first = evidence.coverage.first(what);
-  return first == nullptr ? "" : first->sentence;
-}
 
 /// Returns why the run did not measure what the expectation needs, or an empty string if it did.
 std::string unmeasured(std::string_view name, const Report& report) {
@@ -48,7 +44,7 @@ Finding quorum_kept(std::int64_t most, const Report& report, const Evidence& evi
   auto finding = at_most("ranges_without_quorum", most, actual,
                          count(actual.value_or(0), "range", "ranges") + " without quorum");
   finding.is_seen = evidence.last_end.has_value();
-  finding.lacks = actual ? unseen(evidence, UnseenPart::quorum)
+  finding.lacks = actual ? why_unseen(report, UnseenPart::quorum)
                          : "the number of ranges without quorum is unknown";
   if (finding.lacks.empty() && evidence.effect.uncounted) {
     finding.lacks = "for a time, more ranges may have had no quorum than could be counted";
@@ -64,18 +60,18 @@ Finding writes_kept(std::int64_t most, const Report& report, const Evidence& evi
               count(actual.value_or(0), "acknowledged write", "acknowledged writes") + " lost");
   finding.is_seen = evidence.last_end && writes && writes->read_back == true;
   finding.lacks = writes && writes->acknowledged == 0 ? "no write was acknowledged"
-                                                      : unseen(evidence, UnseenPart::writes);
+                                                      : why_unseen(report, UnseenPart::writes);
   return finding;
 }
 
 /// Checks `stale_reads`. A read that misses a write is known to be stale only once a later read
 /// finds that write, so all writes must have been read back.
-Finding reads_fresh(std::int64_t most, const Report& report, const Evidence& evidence) {
+Finding reads_fresh(std::int64_t most, const Report& report) {
   const auto& reads = report.reads;
   auto finding = at_most("stale_reads", most, reads ? Count{reads->stale} : std::nullopt,
                          reads ? stale_words(reads->stale, reads->checked) : "");
   finding.lacks = !reads ? "no acknowledged write was read through another node"
-                         : unseen(evidence, UnseenPart::writes);
+                         : why_unseen(report, UnseenPart::writes);
   return finding;
 }
 
@@ -116,7 +112,7 @@ Finding clients_back(std::chrono::seconds limit, const Report& report, const Evi
   // A dip may not have begun yet.
   finding.is_seen = !open_since && (time.count() > 0 || report.to - report.started_at > limit);
   if (open_since) finding.expectation.due = *open_since + limit;
-  if (finding.lacks.empty()) finding.lacks = unseen(evidence, UnseenPart::clients);
+  if (finding.lacks.empty()) finding.lacks = why_unseen(report, UnseenPart::clients);
   if (report.clients.source != ClientSource::probe) return finding;
   finding.expectation.sentence.insert(0, "test writes are ");
   if (time.count() == 0 && !open_since && report.clients.failed_share_max <= 1 - kBackAt) {
@@ -146,7 +142,7 @@ Finding tables_back(std::chrono::seconds limit, const Report& report, const Evid
   finding.is_seen = evidence.last_end.has_value();
   const bool is_counted = report.ranges.without_quorum_max && report.unseen.size() < kUnseenMax;
   finding.lacks = first_of(
-      {unseen(evidence, UnseenPart::everything),
+      {why_unseen(report, UnseenPart::everything),
        is_counted ? "" : "too little is known about the ranges' quorum",
        wait.at_most ? "" : "the start or the end of an outage was not seen",
        wait.at_most > limit ? "the wait may have been shorter or longer than the limit" : ""});
@@ -172,7 +168,7 @@ Finding healed(std::chrono::seconds limit, const Report& report, const Evidence&
                         " after the last fault ended" + last_phase_words(report, since));
   finding.is_seen = finding.is_seen && evidence.last_end;
   if (evidence.last_end) finding.expectation.due = end + limit;
-  if (const auto gap = unseen(evidence, UnseenPart::everything); !gap.empty()) {
+  if (const auto gap = why_unseen(report, UnseenPart::everything); !gap.empty()) {
     finding.broken = finding.broken && window.wrong_at > end + limit;
     finding.lacks = gap;
   }
@@ -191,7 +187,7 @@ Finding rebuilt(std::chrono::seconds limit, const Report& report, const Evidence
   finding.expectation.due = start + limit;
   const auto* why_not = unfinished_at ? "the node returned before its data was re-replicated"
                                       : "no node with replicas was seen to be down";
-  finding.lacks = first_of({unseen(evidence, UnseenPart::everything), done_at ? "" : why_not});
+  finding.lacks = first_of({why_unseen(report, UnseenPart::everything), done_at ? "" : why_not});
   // A rebuilding that was first seen after the limit may have ended before it.
   if (finding.broken && unfinished_at <= start + limit) {
     finding.broken = false;
@@ -208,7 +204,7 @@ Finding fast_enough(milliseconds limit, const Report& report, const Evidence& ev
   finding.lacks = effect.without_p99.count() > 0
                       ? "no write succeeded for " + duration(effect.without_p99)
                   : !effect.p99_max_ms ? "no write was measured after the first fault"
-                                       : unseen(evidence, UnseenPart::clients);
+                                       : why_unseen(report, UnseenPart::clients);
   if (!effect.p99_max_ms) return finding;
   finding.broken = *effect.p99_max_ms > static_cast<double>(limit.count());
   finding.is_seen = evidence.last_end.has_value();
@@ -228,7 +224,7 @@ Finding few_failed(double most, const Report& report, const Evidence& evidence) 
   if (!unmeasured(finding.expectation.name, report).empty()) return finding;
   const Effect& effect = evidence.effect;
   finding.lacks = effect.tried <= 0 ? "no write was measured after the first fault"
-                                    : unseen(evidence, UnseenPart::clients);
+                                    : why_unseen(report, UnseenPart::clients);
   if (effect.tried <= 0) return finding;
   const double percent =
       100 * static_cast<double>(effect.failed) / static_cast<double>(effect.tried);
@@ -315,7 +311,7 @@ void check_expectations(Report& report, const Expectations& expect, const Eviden
   };
   if (const auto most = expect.ranges_without_quorum) add(quorum_kept(*most, report, evidence));
   if (const auto most = expect.writes_lost) add(writes_kept(*most, report, evidence));
-  if (const auto most = expect.stale_reads) add(reads_fresh(*most, report, evidence));
+  if (const auto most = expect.stale_reads) add(reads_fresh(*most, report));
   if (const auto time = expect.clients_back_within)
     of_clients(clients_back(*time, report, evidence));
   if (const auto time = expect.tables_back_within) add(tables_back(*time, report, evidence));

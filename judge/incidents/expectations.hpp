@@ -22,7 +22,6 @@ struct Finding {
 
 /// Holds the facts that expectations need and that the report does not contain.
 struct Evidence {
-  const Coverage& coverage;
   const Window& window;
   std::optional<Dips::Longest> dip;
   std::optional<WallTime> last_end;  ///< When the last fault ended; empty if it has not.

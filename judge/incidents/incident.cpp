@@ -15,19 +15,14 @@ std::optional<WallTime> end_of(const std::optional<WallTime>& listed,
   return *listed < began ? now.at : now.local(*listed);
 }
 
-bool is_over(const ExperimentView& run) {
-  return run.state != "running" && run.state != "stopping";
-}
+}  // namespace
 
-/// Returns the fault with its start moved to `began`. It takes effect and expires as much later.
 FaultView starting_at(FaultView fault, WallTime began) {
   fault.expires_at += began - fault.created_at;
   if (fault.active_at) *fault.active_at += began - fault.created_at;
   fault.created_at = began;
   return fault;
 }
-
-}  // namespace
 
 bool belongs_to(const FaultView& fault, const ExperimentView& run) {
   return fault.experiment && fault.experiment->id == run.id && fault.experiment->run == run.run;
@@ -54,7 +49,8 @@ ExperimentView as_of(ExperimentView run, JudgeTime now) {
 
 std::string Incident::id() const {
   if (!runs.empty()) return id_of(runs.front());
-  return faults.empty() ? "i-" + std::to_string(to_ms(started_at)) : faults.front().id.value;
+  if (!faults.empty()) return faults.front().id.value;
+  return std::string{kFailurePrefix} + std::to_string(to_ms(started_at));
 }
 
 bool Incident::has(std::string_view id) const {
@@ -63,13 +59,10 @@ bool Incident::has(std::string_view id) const {
 }
 
 std::optional<WallTime> Incident::ended_at() const {
-  std::optional<WallTime> last = started_at;
-  const auto add = [&](const std::optional<WallTime>& end) {
-    last = last && end ? std::max(last, end) : std::nullopt;
-  };
-  for (const auto& fault : faults) add(fault.ended_at);
-  for (const auto& run : runs) add(run.ended_at);
-  return last;
+  WallTime last = started_at;
+  for (const auto& fault : faults) last = std::max(last, fault.ended_at.value_or(WallTime::max()));
+  for (const auto& run : runs) last = std::max(last, run.ended_at.value_or(WallTime::max()));
+  return last == WallTime::max() ? std::nullopt : std::optional{last};
 }
 
 std::optional<WallTime> Incident::faults_ended_at() const {
@@ -129,7 +122,8 @@ void Incident::update(const ClusterSnapshot& snapshot, JudgeTime now) {
     ExperimentView run = *listed;
     run.started_at = kept.started_at;
     run.checks = kept.checks;
-    const auto seen = is_over(kept) ? kept.ended_at : std::nullopt;
+    const bool goes_on = kept.state == "running" || kept.state == "stopping";
+    const auto seen = goes_on ? std::nullopt : kept.ended_at;
     run.ended_at = end_of(run.ended_at, seen, kept.started_at.value_or(now.at), now);
     kept = std::move(run);
   }

@@ -24,6 +24,9 @@ struct JudgeTime {
   }
 };
 
+/// The id of an unplanned incident is this prefix and the time of its start.
+inline constexpr std::string_view kFailurePrefix = "i-";
+
 /// Holds the faults and experiment runs that overlap in time. Trouble without a fault has neither.
 struct Incident {
   std::vector<FaultView> faults = {};  ///< Sorted by start time.
@@ -31,6 +34,8 @@ struct Incident {
   WallTime started_at = {};  ///< The first fault's start, or the run's if trouble came earlier.
 
   [[nodiscard]] bool is_planned() const { return !faults.empty() || !runs.empty(); }
+  /// Returns whether it has only runs, which have injected nothing so far.
+  [[nodiscard]] bool lacks_faults() const { return faults.empty() && !runs.empty(); }
   /// Returns the id of the first run ("e-3.1"), else of the first fault, else "i-" and the start.
   [[nodiscard]] std::string id() const;
   /// Returns whether this is the id of the incident, or of one of its faults or runs.
@@ -55,6 +60,8 @@ struct Incident {
 /// Returns whether `fault` is not part of `run`, although the run has faults in the incident.
 [[nodiscard]] bool is_beside(const FaultView& fault, const ExperimentView& run,
                              const Incident& incident);
+/// Returns the fault with its start moved to `began`. It takes effect and expires as much later.
+[[nodiscard]] FaultView starting_at(FaultView fault, WallTime began);
 /// Returns the fault or run with its times moved onto the judge's time axis.
 [[nodiscard]] FaultView as_of(const FaultView& listed, JudgeTime now);
 [[nodiscard]] ExperimentView as_of(ExperimentView run, JudgeTime now);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <format>
+#include <ranges>
 #include <utility>
 
 #include "common/base/text.hpp"
@@ -17,7 +18,7 @@ namespace faultline::judge {
 
 namespace {
 
-constexpr std::size_t kEventsMax = 300;
+constexpr std::int64_t kEventsMax = 300;
 
 /// Returns the start of the next fault that did not begin together with `fault`.
 WallTime next_after(const FaultView& fault, const Incident& incident) {
@@ -27,13 +28,14 @@ WallTime next_after(const FaultView& fault, const Incident& incident) {
   return WallTime::max();
 }
 
-/// Returns the latest end of the run's faults, or nothing if none has ended.
-std::optional<WallTime> last_end_of(const ExperimentView& run, const Incident& incident) {
-  std::optional<WallTime> last;
+/// Returns when the faults ended, or only those of `run` if another outlasted them.
+std::optional<WallTime> last_end_of(const ExperimentView* run, const Incident& incident) {
+  const auto any_end = incident.faults_ended_at();
+  std::optional<WallTime> own_end;
   for (const auto& fault : incident.faults) {
-    if (belongs_to(fault, run)) last = std::max(last, fault.ended_at);
+    if (run != nullptr && belongs_to(fault, *run)) own_end = std::max(own_end, fault.ended_at);
   }
-  return last;
+  return any_end && own_end && own_end < std::ranges::max(incident.changes()) ? own_end : any_end;
 }
 
 /// Grades a forecast, which counts only the additional ranges that lose quorum. Faults that begin
@@ -88,9 +90,13 @@ std::vector<report::Check> checks_of(const ExperimentView& run) {
   return all;
 }
 
-/// Says what an incident waits for after its window has ended.
-const char* awaited_in(const Incident& incident) {
-  return incident.awaits_checks() ? "waiting for your checks" : "verifying the test writes";
+/// Returns whether to wait on for an application whose rate has stayed low. That is no sign of an
+/// unhealed cluster, because it may just have less to do.
+bool awaits_application(const Incident& incident, WallTime now) {
+  std::chrono::seconds longest{60};
+  for (const auto& run : incident.runs)
+    longest = std::max(longest, run.expect.clients_back_within.value_or(longest) + kWellFor);
+  return !incident.faults.empty() && now < incident.ended_at().value_or(now) + longest;
 }
 
 /// Returns the cluster as it was at `sample`. `nodes` may be from a moment later.
@@ -146,8 +152,7 @@ void IncidentTracker::add(const Sample& sample, const std::vector<NodeView>& nod
 }
 
 void IncidentTracker::add(const report::Event& event) {
-  if (!is_open()) return;
-  if (++events_seen_ <= static_cast<std::int64_t>(kEventsMax)) events_.push_back(event);
+  if (is_open() && ++events_seen_ <= kEventsMax) events_.push_back(event);
 }
 
 void IncidentTracker::interrupt(WallTime at, const std::string& why) {
@@ -214,9 +219,11 @@ void IncidentTracker::measure(const Sample& sample, const std::vector<NodeView>&
   const bool is_cut_short = std::ranges::any_of(incident_.runs, [](const ExperimentView& run) {
     return run.ended_at && run.state != "done";
   });
-  window_.awaits_alerts =
-      alerts_.is_awaited(sample.at) || (!is_cut_short && expected_alerts_.is_awaited(sample.at));
-  window_.add(sample, incident_, clients_ && clients_->is_below(), after_gap);
+  const bool is_below = clients_ && clients_->is_below();
+  window_.awaited = is_below && awaits_application(incident_, sample.at) ? "clients" : "";
+  if (alerts_.is_awaited(sample.at) || (!is_cut_short && expected_alerts_.is_awaited(sample.at)))
+    window_.awaited = "Prometheus alerts";
+  window_.add(sample, incident_, is_below && source_ == ClientSource::probe, after_gap);
 }
 
 void IncidentTracker::tell(const Sample& sample, const std::vector<NodeView>& nodes) {
@@ -229,7 +236,7 @@ void IncidentTracker::tell(const Sample& sample, const std::vector<NodeView>& no
   story_.add_faults(incident_, sample.at, nodes);
   story_.add_shutdowns(incident_, sample.at, nodes);
   story_.add_unseen(coverage_.unseen());
-  if (incident_.faults.empty() && incident_.is_planned()) return;
+  if (incident_.lacks_faults()) return;
   for (auto& line : other_causes_.add(before(), sample, incident_)) {
     if (incident_.is_planned()) story_.append(std::move(line));
   }
@@ -338,7 +345,9 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
   report::Report all;
   all.id = run != nullptr ? id_of(*run) : incident_.id();
   all.state = is_closed() ? window_.state : report::State::running;
-  all.reason = is_open() || is_closed() ? window_.reason : awaited_in(incident_);
+  all.reason = is_open() || is_closed()    ? window_.reason
+               : incident_.awaits_checks() ? "waiting for your checks"
+                                           : "verifying the test writes";
   all.cluster = cluster_;
   all.from = window_.from;
   all.to = std::max(window_.to, window_.from);
@@ -346,7 +355,7 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
   if (!is_open()) all.healed_at = window_.well_since;
   all.closed_at = closed_at_;
   if (run != nullptr) all.experiment = run_of(*run);
-  auto& others = all.layout.emplace().other_causes = other_causes_.words();
+  auto& others = all.layout.emplace(layout_).other_causes = other_causes_.words();
   for (const auto& fault : incident_.faults) {
     all.faults.push_back(fault_of(fault));
     if (run == nullptr || !is_beside(fault, *run, incident_)) continue;
@@ -384,18 +393,16 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
   if (effect_.without_quorum_max) all.ranges.without_quorum = effect_.without_quorum();
   all.downtime = outages_.downtime;
   all.writes = write_check_.writes();
-  consistency_.write_to(all);
+  if (consistency_.reads.checked > 0) all.reads = consistency_.reads;
+  all.partitions = consistency_.partitions;
   all.story = story_.lines();
   const auto of_rules = run != nullptr ? expected_alerts_.notes_on(*run, cluster_) : "";
   all.alerts = alerts_.findings(outages_, !is_open(), of_rules);
-  if (!incident_.faults.empty() || !incident_.is_planned()) all.phases = phases_.of(all, effect_);
-  const auto any_end = incident_.faults_ended_at();
-  const auto own_end = run != nullptr ? last_end_of(*run, incident_) : std::nullopt;
-  const bool overlapped = any_end && own_end && own_end < std::ranges::max(incident_.changes());
-  const auto last_end = overlapped ? own_end : any_end;
+  if (!incident_.lacks_faults()) all.phases = phases_.of(all, effect_);
+  const auto last_end = last_end_of(run, incident_);
   check_expectations(
       all, run != nullptr ? run->expect : Expectations{},
-      {coverage_, window_, dip, last_end, last_end != incident_.ended_at(), effect_, outages_,
+      {window_, dip, last_end, last_end != incident_.ended_at(), effect_, outages_,
        rebuild_.result_for(incident_, run),
        run != nullptr ? expected_alerts_.findings_of(*run) : std::vector<Finding>{}});
   if (run != nullptr) report::add_checks(all, checks_of(*run));
@@ -405,7 +412,7 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
 }
 
 IncidentView IncidentTracker::view() const {
-  auto all = figures(incident_.runs.empty() ? nullptr : &incident_.runs.front());
+  auto all = figures(runs().front());
   auto note = report::result_note(all);
   if (all.downtime) all.downtime->tables.clear();
   return {
@@ -437,7 +444,8 @@ IncidentView IncidentTracker::view() const {
       std::move(all.downtime),
       std::move(note),
       expected_alerts_.progress(),
-      incident_.is_planned() ? std::nullopt : std::optional{true}};
+      incident_.is_planned() ? std::nullopt : std::optional{true},
+      incident_.runs.empty() ? std::nullopt : std::optional{true}};
 }
 
 std::vector<std::string> IncidentTracker::notes() const {
@@ -465,11 +473,8 @@ std::vector<std::string> IncidentTracker::notes() const {
 }
 
 std::vector<const ExperimentView*> IncidentTracker::runs() const {
-  std::vector<const ExperimentView*> all;
-  all.reserve(incident_.runs.size());
-  for (const auto& run : incident_.runs) all.push_back(&run);
-  if (all.empty()) all.push_back(nullptr);
-  return all;
+  if (incident_.runs.empty()) return {nullptr};
+  return {std::from_range, incident_.runs | std::views::transform([](auto& run) { return &run; })};
 }
 
 std::vector<report::Report> IncidentTracker::reports() const {
@@ -496,8 +501,6 @@ report::Report IncidentTracker::report(const ExperimentView* run) const {
   all.events = events_;
   std::ranges::stable_sort(all.events, {}, &report::Event::at);
   all.notes = notes();
-  auto others = all.layout.value_or(layout_).other_causes;
-  all.layout.emplace(layout_).other_causes = std::move(others);
   if (run != nullptr && all.experiment) all.experiment->scenario = run->scenario;
   if (!incident_.is_planned()) all.absences = absences_.of(other_causes_);
   for (auto& node : all.layout->nodes) {

@@ -28,8 +28,7 @@ void Incidents::join(IncidentTracker& current, Incident news, const Recent& rece
     if (!fault.experiment || incident.runs.empty()) continue;
     if (fault.created_at >= incident.runs.front().started_at) continue;
     news.started_at = last.at;
-    fault.expires_at += news.started_at - fault.created_at;
-    fault.created_at = news.started_at;
+    fault = starting_at(fault, last.at);
     if (fault.ended_at) fault.ended_at = news.started_at;
   }
   // The report counts from the first fault, unless that would hide earlier trouble in the run.

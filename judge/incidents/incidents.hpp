@@ -9,9 +9,6 @@
 
 namespace faultline::judge {
 
-/// chaosd may report a fault up to this long after it began.
-inline constexpr std::chrono::seconds kHeardLate{30};
-
 /// Decides where one incident ends and the next begins, and holds the trackers of those that are
 /// not closed. `recent` are the latest samples, and `nodes` all nodes of the cluster.
 class Incidents {

@@ -22,7 +22,7 @@ WallTime not_before_quorum(WallTime at, const Effect& effect) {
 }  // namespace
 
 std::optional<WallTime> Story::Topic::has_mended(bool fine, WallTime now) {
-  fine_since = fine && severity > 0 ? std::optional{fine_since.value_or(now)} : std::nullopt;
+  note_since(fine_since, fine && severity > 0, now);
   if (!fine_since || now - *fine_since < kGoodNewsAfter) return std::nullopt;
   severity = 0;
   return std::exchange(fine_since, std::nullopt);

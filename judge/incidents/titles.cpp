@@ -86,7 +86,7 @@ FaultGroup faults_in(const Causes& causes, bool beside) {
 std::string cause_of(const Causes& causes) {
   const Incident& incident = causes.incident;
   if (!incident.is_planned()) return "An unplanned failure";
-  if (incident.faults.empty()) return "Scenario " + incident.runs.front().name;
+  if (incident.lacks_faults()) return "Scenario " + incident.runs.front().name;
   const auto beside = faults_in(causes, true);
   std::string text = faults_as_cause(faults_in(causes, false), beside.empty() ? causes.place : "");
   if (!beside.empty()) text = both_causes(text, faults_as_cause(beside, ""));
@@ -163,7 +163,8 @@ std::string did(const Report& report, const Effect& effect, bool partly) {
            (effect.without_quorum_max > 0 ? ", with " + quorum_words(effect, "") : "");
   }
   if (effect.without_quorum_max > 0) return "left " + quorum_words(effect, outage);
-  if (span != nullptr) return "made data unavailable" + outage;
+  if (span != nullptr)
+    return (has_outage(report) ? "made" : "may have made") + (" data unavailable" + outage);
   if (effect.own_tables_lost && !partly) return "made only Faultline's own tables unavailable";
   if (const auto time = failed_for(effect); time.count() > 0) {
     return "stopped " + share_words(effect, clients.source) + lasted(time, partly) +
@@ -280,10 +281,12 @@ void write_title(Report& report, const Causes& causes, const Effect& effect,
        probe_limit_sentence(report, effect, outages), loss_sentence(report)});
   if (report.state == report::State::running) {
     report.title = cause_of(causes) + ": in progress";
-  } else if (incident.faults.empty() && incident.is_planned()) {
+  } else if (incident.lacks_faults()) {
     const auto& run = incident.runs.front();
     report.title = cause_of(causes) + " injected no fault";
-    report.summary = run.reason.empty() ? "Its state is " + run.state + "." : run.reason + ".";
+    report.summary =
+        paragraph({first_of({run.reason, "It shows nothing of what the cluster survives"}) + ".",
+                   outages.downtime.sentence});
   } else {
     report.title = cause_of(causes) + " " + did(report, effect, is_partly_seen(report.unseen));
     if (const auto exits = report::shutdowns_in(report); !exits.empty())

@@ -15,12 +15,10 @@ namespace {
 
 /// Names the first fault that has not ended by `at`, or returns an empty string.
 std::string still_open(const std::vector<FaultView>& faults, WallTime at) {
-  for (const auto& fault : faults) {
-    if (!fault.ended_at || *fault.ended_at > at) {
-      return report::describe(fault) + " is " + std::string{to_string(fault.state)};
-    }
-  }
-  return "";
+  const auto open = std::ranges::find_if(
+      faults, [&](const FaultView& one) { return !one.ended_at || one.ended_at > at; });
+  if (open == faults.end()) return "";
+  return report::describe(*open) + " is " + std::string{to_string(open->state)};
 }
 
 }  // namespace
@@ -38,8 +36,7 @@ std::string trouble_of(const Sample& sample, bool clients_below, bool is_planned
   if (sample.catch_up.state == CatchUpState::behind) return sample.catch_up.sentence;
   const auto not_live = sample.not_live - (is_planned ? 0 : std::ssize(sample.replaced));
   if (not_live > 0) return count(not_live, "node is", "nodes are") + " suspect, draining or dead";
-  const bool none_responds = !sample.gone.empty() && sample.responding.empty();
-  return none_responds && !is_planned ? "no node responds" : "";
+  return sample.none_responds && !is_planned ? "no node responds" : "";
 }
 
 std::string why_not_healed(const Sample& sample, const ClusterSnapshot& snapshot) {
@@ -65,11 +62,13 @@ void Window::check_end(const Sample& sample, const Incident& incident) {
   const bool stays_well = well_since && !sample.set_back && sample.at - to < kWellFor / 2 &&
                           sample.is_at_its_best() && !sample.catch_up.is_awaited() &&
                           trouble_of(sample, false, incident.is_planned()).empty();
-  if (stays_well && !awaits_alerts && !stays_open && sample.at > *well_since + kWellFor) {
+  if (stays_well && awaited.empty() && !stays_open && sample.at > *well_since + kWellFor) {
     end(std::max(to, *well_since + kWellFor), "");
-  } else if (incident.is_planned() && sample.at > *ended + kLimit) {
+  } else if (incident.lacks_faults() && sample.at > std::max(*ended, from) + kHeardLate) {
+    end(to, "the run has ended without a fault");  // What is still wrong gets its own report.
+  } else if (!incident.faults.empty() && sample.at > *ended + kLimit) {
     end(*ended + kLimit, "not healed 10 minutes after the last fault ended");
-  } else if (sample.at > *ended + kUnplannedLimit) {
+  } else if (!incident.is_planned() && sample.at > *ended + kUnplannedLimit) {
     end(to, "not healed after a day");
   }
 }
@@ -88,18 +87,17 @@ void Window::add(const Sample& sample, const Incident& incident, bool clients_be
     reason = "the exporter does not report the cluster as available";
   }
   if (!reason.empty() || after_gap) well_but_open.clear();
-  if (!reason.empty() || after_gap || !is_over) well_since.reset();
-  if (reason.empty() && well_but_open.empty()) fine_since = sample.at;
-  if (!reason.empty()) fine_since.reset();
+  if (well_but_open.empty() || !is_over) well_since.reset();
+  if (well_but_open.empty()) fine_since = reason.empty() ? std::optional{sample.at} : std::nullopt;
   if (reason.empty()) well_but_open.push_back(sample.at);
   if (well_but_open.size() > kKept) well_but_open.pop_front();
   if (!is_over)
     reason = first_of({still_open(incident.faults, sample.at), "the scenario is running"});
   if (!reason.empty()) return;
   if (!well_since) well_since = *std::ranges::lower_bound(well_but_open, *ended);
-  reason = awaits_alerts ? "healed; waiting for Prometheus alerts"
-                         : "healed just now; waiting 10 s to be sure";
-  if (!awaits_alerts && !stays_open && sample.at - *well_since >= kWellFor) end(sample.at, "");
+  reason = awaited.empty() ? "healed just now; waiting 10 s to be sure"
+                           : "healed; waiting for " + awaited;
+  if (awaited.empty() && !stays_open && sample.at - *well_since >= kWellFor) end(sample.at, "");
 }
 
 void Window::end(WallTime at, const std::string& why) {

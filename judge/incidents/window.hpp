@@ -13,7 +13,8 @@ namespace faultline::judge {
 inline constexpr std::chrono::seconds kBefore{30};  ///< A report starts this long before its fault.
 /// A report ends this long after its last fault at the latest, even if the cluster has not healed.
 inline constexpr std::chrono::minutes kLimit{10};
-
+/// chaosd may report a fault up to this long after it began.
+inline constexpr std::chrono::seconds kHeardLate{30};
 /// The report of an unplanned incident ends after this time, and the next one begins.
 inline constexpr std::chrono::hours kUnplannedLimit{24};
 /// An unplanned incident goes on if one of its nodes fails again within this time of its end.
@@ -40,8 +41,8 @@ struct Window {
   std::optional<WallTime> wrong_at = {};  ///< When something was last seen to be wrong.
   /// The times of the last healthy samples, even with a fault open: a fault's end is reported late.
   std::deque<WallTime> well_but_open = {};
-  bool awaits_alerts = false;  ///< The window stays open although the cluster may have healed.
-  bool stays_open = false;     ///< Only a limit ends it.
+  std::string awaited = {};  ///< What keeps the window open although the cluster may have healed.
+  bool stays_open = false;   ///< Only a limit ends it.
 
   [[nodiscard]] bool is_open() const { return state == report::State::running; }
   /// Ends the window if `sample` comes too long after the last fault, or after all was well.

@@ -54,9 +54,14 @@ void check_outage(const History& history, const Stage& stage, const report::Repo
   const auto lost = history.step * std::ranges::count_if(stage.moments(), [](const Moment& one) {
                       return one.without_quorum > 0 && !one.only_probe_lost;
                     });
+  const bool is_total =
+      std::ranges::count(history.happenings, Mishap::kill, &Happening::what) >= history.hosts &&
+      history.happenings[0].host != history.happenings[1].host;
+  if (is_total) ++counts["every node away"];
   const auto* said = report::outage_span(made);
   if (said == nullptr) {
     EXPECT_TRUE(lost.count() == 0 || report::answer_of(made).survived != true) << made.title;
+    EXPECT_FALSE(is_total) << made.title;
     ++counts[lost.count() > 0 ? "outage, cannot tell" : "no outage"];
     return;
   }
@@ -105,7 +110,8 @@ TEST(Oracle, AnUnplannedFailureGetsOneReportThatContainsItsOutage) {
     play_unplanned(make_unplanned_history(seed), counts);
   print_counts(counts);
   if (histories < kUsual) return;
-  for (const auto* what : {"outage compared", "no outage", "only a restart", "flapping", "absence"})
+  for (const auto* what :
+       {"outage compared", "no outage", "only a restart", "flapping", "absence", "every node away"})
     EXPECT_GT(counts[what], 0) << what;
 }
 

@@ -1682,6 +1682,10 @@ export interface Incident {
    * true if no fault or run is part of it. Such an incident opens again if one of its nodes fails again within 2 minutes.
    */
   unplanned?: boolean;
+  /**
+   * true if a run is part of it.
+   */
+  of_run?: boolean;
   started_at_ms: number;
   /**
    * Since when the cluster has been healthy; it can become null again until the incident is closed.
@@ -1867,7 +1871,7 @@ export interface Downtime {
    */
   disagreement: string;
   /**
-   * The outages in order. Omitted if there is none.
+   * The outages that were seen, in order. Omitted if there is none: unavailable is then only the time for which data may have been unavailable while no node responded.
    */
   periods?: OutagePeriod[];
   /**

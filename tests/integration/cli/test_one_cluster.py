@@ -140,8 +140,7 @@ def test_a_workload_runs_only_if_its_url_is_seen_to_have_the_exporters_cluster(s
     one, other = stands
     given = setup().give("flag", "exporter", one.exporter.url)
     given.give("flag", "chaosd", one.chaosd.url)
-    # The check fails on purpose: only its URL matters here, and not the report of a run.
-    check = "[/bin/sh, -c, 'echo $COCKROACH_URL > ran; exit 1']"
+    check = "[/bin/sh, -c, 'echo $COCKROACH_URL > ran']"
     (given.folder / "s.yaml").write_text(
         f"title: x\nmethod: [{{wait_s: 1}}]\nchecks: [{{name: url, when: before, command: {check}}}]"
     )
@@ -152,7 +151,19 @@ def test_a_workload_runs_only_if_its_url_is_seen_to_have_the_exporters_cluster(s
 
     shop = address(one, "url").replace("?", "/shop?")
     given.give("variable", "url", address(other, "url")).give("flag", "url", shop)
-    assert f"Cluster {cluster_id(one)} " in given.run(*words, code=3)
+    # The run must not wait for this load to return.
+    with contextlib.closing(psycopg2.connect(address(one, "url"), dbname="system")) as client:
+        client.autocommit = True
+
+        def is_load_seen():
+            for _ in range(2000):
+                client.cursor().execute("SELECT 1")
+            return (wire.state(one.exporter)["traffic"]["rate"] or 0) > 200
+
+        until(is_load_seen, 120, "the exporter counts the statements", every=0)
+    said = given.run(*words, code=0)
+    assert f"Cluster {cluster_id(one)} " in said
+    assert "Passed: 1 of 1 check passed. No fault was injected." in said
     assert ran.read_text().strip() == shop
 
 

@@ -77,3 +77,34 @@ def test_two_nodes_killed_by_hand_get_one_report_that_agrees_with_a_client(
     assert up.stop() == 0
     up.start().await_line("It sees 3 nodes.")
     assert reports() == [entry]
+
+
+def test_while_every_node_is_away_the_report_has_an_outage_that_contains_the_true_one(
+    cluster, launch, tmp_path
+):
+    url = f"postgresql://root@{cluster.node(1).address}/defaultdb?sslmode=disable"
+    up = launch(f"--url={url}", HOME=tmp_path).start().await_line("It sees 3 nodes.")
+    until(lambda: up.state()["verdict"]["can_lose_nodes"] == 1, 300, "the cluster has settled")
+
+    def reports():
+        return wire.call(up.url + "/api/v1/reports").json["reports"]
+
+    for number in (1, 2, 3):
+        cluster.kill(number)
+    began = time.time()
+    (entry,) = until(reports, 120, "the outage has a report")
+    assert "unavailable for" in entry["headline"]
+    away = time.time() - began
+    for number in (1, 2, 3):
+        cluster.restart(number)
+    until(lambda: reports()[0]["state"] == "complete", 300, "the report is complete")
+
+    (entry,) = reports()
+    report = json.loads(up.run(FAULTLINE, "report", entry["id"], "--format=json").stdout)
+    jsonschema.validate(report, json.loads((ROOT / "schema/report.schema.json").read_text()))
+    outage = report["downtime"]["unavailable"]
+    assert outage["at_least_ms"] <= report["healed_at_ms"] - 1000 * began
+    assert outage["at_most_ms"] >= 1000 * away
+    # The exporter may have seen a loss of quorum while the nodes went or came.
+    verb = "was" if "periods" in report["downtime"] else "may have been"
+    assert f"ata {verb} unavailable for {outage['text']}" in entry["headline"]

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "common/report/answer.hpp"
+#include "common/report/checks.hpp"
 #include "common/report/formats.hpp"
 #include "tests/unit/judge/judged.hpp"
 
@@ -100,6 +101,71 @@ TEST_F(IncidentsTest, ARefusedRunDoesNotEndTheReportOfAFailure) {
   ASSERT_EQ(all.size(), 2U);
   EXPECT_TRUE(is_unplanned(all[1]));
   EXPECT_EQ(all[1].healed_at, from_ms(Script::at(31)));
+}
+
+TEST_F(IncidentsTest, WhileNoNodeRespondsAnOutageIsOnlyPossibleAndHasAnUpperBound) {
+  script.probe = false;
+  script.run(0).verdict = "unreachable";
+  script.more["ranges_unavailable"] = nullptr;
+  for (auto& node : script.nodes) node.live = false;
+  const auto meanwhile = make_report(script.run(20).text).value();
+  EXPECT_EQ(report::answer_of(meanwhile).headline,
+            "No node responded, so data may have been unavailable for an unknown time");
+  script.run(40).verdict = "available";
+  script.more.clear();
+  for (auto& node : script.nodes) node.live = true;
+  const auto made = reports_until(80).at(0);
+  ASSERT_NE(outage_span(made), nullptr);
+  EXPECT_EQ(outage_span(made)->at_least, milliseconds{0});
+  EXPECT_GE(outage_span(made)->at_most, milliseconds{41'000});
+  const auto answer = report::answer_of(made);
+  EXPECT_EQ(answer.survived, std::nullopt);
+  EXPECT_THAT(answer.headline, HasSubstr("data may have been unavailable for up to "));
+  EXPECT_THAT(made.title, HasSubstr("may have made data unavailable for up to "));
+}
+
+class RunThatEnds : public IncidentsTest {
+ protected:
+  /// The nodes' own counts fall to a tenth for good when the run begins. It ends at second 5.
+  RunThatEnds() {
+    script.probe = false;
+    script.traffic = true;
+    for (auto& node : script.nodes) node.rate = 100;
+    script.run(0).experiment(nlohmann::json::object());
+    for (auto& node : script.nodes) node.rate = 10;
+  }
+  void end_run() {
+    script.run(5).experiments[0].update({{"state", "done"}, {"ended_at_ms", Script::at(5)}});
+  }
+};
+
+TEST_F(RunThatEnds, WithoutAFaultWaitsForNoApplicationAndPassesOnlyForItsChecks) {
+  script.experiments[0]["checks"] = {
+      {{"name", "sum"}, {"kind", "sql"}, {"state", "passed"}, {"spans", nlohmann::json::array()}}};
+  end_run();
+  const auto made = reports_until(20).at(0);
+  EXPECT_EQ(made.state, report::State::complete);
+  EXPECT_EQ(result_text(made), "Passed: 1 of 1 check passed. No fault was injected.");
+  EXPECT_EQ(report::answer_of(made).headline, "Your checks passed, but no fault was injected");
+}
+
+TEST_F(RunThatEnds, WithoutAFaultLeavesAFailureToAReportOfItsOwn) {
+  end_run();
+  lose(2, 5, 100);
+  const auto all = reports_until(120);
+  ASSERT_EQ(all.size(), 2U);
+  EXPECT_LE(all[0].closed_at, from_ms(Script::at(37)));
+  EXPECT_TRUE(is_unplanned(all[1]));
+}
+
+TEST_F(RunThatEnds, HasHealedAlthoughTheApplicationHasLessToDo) {
+  script.fault("f-1", "kill", 2, 0, 5);
+  lose(2, 0, 5);
+  script.end_fault(0, 5);
+  end_run();
+  const auto made = reports_until(80).at(0);
+  EXPECT_EQ(made.healed_at, from_ms(Script::at(6)));
+  EXPECT_GE(made.to, from_ms(Script::at(65))) << "clients get a minute to return";
 }
 
 TEST_F(IncidentsTest, AJudgeThatLearnsOfThePastLaterGivesTheSameReport) {
