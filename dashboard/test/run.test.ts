@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { ExperimentOrder } from '../src/api/chaos_api';
 import type { Experiment } from '../src/stream/types';
 import { barsOf } from '../src/view/bars';
+import { plannedRows } from '../src/view/scenario_rows';
 import { spanOf } from '../src/view/span';
 import { at, incident, kill, kZero, sceneOf } from './scenes';
 
@@ -72,4 +73,33 @@ test('a step that only waits is listed, and has no bar', () => {
     ['Wait 30 s, then until healed', 'planned'],
   ]);
   expect(barsOf(scene, spanOf(scene), () => 0)).toHaveLength(1);
+});
+
+const kStaggered: ExperimentOrder = {
+  name: 'Three in a row',
+  steps: [
+    {
+      faults: [
+        { kind: 'kill', node_id: 1, duration_s: 20 },
+        { kind: 'pause', node_id: 2, duration_s: 20, after_s: 10 },
+        { kind: 'kill', select: { mode: 'random', count: 2 }, duration_s: 5, after_s: 30 },
+      ],
+    },
+  ],
+};
+
+test('a step names its staggered faults before it begins, and until the last has begun', () => {
+  expect(plannedRows(kStaggered, runAt(0).snapshot)[0]?.text).toBe(
+    'Kill n1 for 20 s. Pause n2 for 20 s, starting 10 s into the step. ' +
+      'Kill 2 nodes for 5 s, starting 30 s into the step',
+  );
+  // At 25 s the only fault that has begun is over, and the step is not.
+  for (const second of [3, 25]) {
+    const step = runAt(second, kStaggered).run?.steps[0];
+    expect([step?.name, step?.state, seconds(step?.to ?? null)]).toEqual([
+      'Kill n1, Pause n2 and Kill 2 nodes',
+      'open',
+      35,
+    ]);
+  }
 });

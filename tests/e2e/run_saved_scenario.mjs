@@ -28,8 +28,18 @@ async function look(page, name) {
   }
 }
 
-async function saveTwoFaults(page) {
+/** The lesson hides the story, and must not hide this button with it. */
+async function stopDuringLesson(page) {
+  await page.tab.locator('#lesson-next[aria-disabled=false]').click({ timeout: kSettleMs });
+  await page.button('Add 1').first().waitFor();
   await stop(page, 2);
+  await page.button('Save as scenario').click({ trial: true, timeout: kSettleMs });
+  await page.picture('lesson');
+  await page.tab.getByRole('button', { name: /^Close the lesson/ }).click();
+}
+
+async function saveTwoFaults(page) {
+  await stopDuringLesson(page);
   await page.untilWord(2, 'Down', kSettleMs);
   await page.act('Pause', 3);
   await pause(kOverlapMs);
@@ -59,7 +69,7 @@ const stage = await Stage.start(
 );
 let page;
 try {
-  page = await Page.open(stage.url, pictures);
+  page = await Page.open(stage.url, pictures, { lesson: true });
   await page.untilHeadline(/^All is well/, kSettleMs);
   await page.openTab('Tests');
   await look(page, 'tests');

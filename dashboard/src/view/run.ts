@@ -75,7 +75,7 @@ export function runOf(known: Known, definition: ExperimentOrder | null): Run | n
         ...later.map((one) => zero + delayOf(one) + 1_000 * one.duration_s),
       );
       const names = groupsOf(own).map((group) => faultNameIn(snapshot.nodes, group));
-      if (later.length > 0) names.push(faultsName(later, snapshot));
+      names.push(...namesOf(later, snapshot));
       const isDone = to <= now && !own.some(isOpen) && later.length === 0;
       const state = from > now ? 'planned' : isDone ? 'over' : 'open';
       step = { number, name: list(names, 3), state, from, to };
@@ -87,7 +87,7 @@ export function runOf(known: Known, definition: ExperimentOrder | null): Run | n
     } else if (order && experiment.state === 'running' && number >= experiment.step) {
       const from = Math.max(now, next);
       const to = from + 1_000 * lengthOf([{ faults }]);
-      step = { number, name: faultsName(faults, snapshot), state: 'planned', from, to };
+      step = { number, name: list(namesOf(faults, snapshot), 3), state: 'planned', from, to };
     } else continue;
     steps.push(step);
     next = step.to + 1_000 * (order?.wait_s ?? 0) + (order?.until ? kHealingLeastMs : 0);
@@ -95,11 +95,8 @@ export function runOf(known: Known, definition: ExperimentOrder | null): Run | n
   return { experiment, steps };
 }
 
-function faultsName(faults: FaultOrder[], snapshot: Snapshot): string {
-  return list(
-    faults.map((one) => `${entryOf(one.kind).word} ${whom(one, snapshot)}`),
-    3,
-  );
+function namesOf(faults: FaultOrder[], snapshot: Snapshot): string[] {
+  return faults.map((one) => `${entryOf(one.kind).word} ${whom(one, snapshot)}`);
 }
 
 export function waitName({ wait_s: wait, until }: StepOrder): string {

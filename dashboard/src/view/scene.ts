@@ -53,9 +53,14 @@ export function isPlanned(incident: Incident): boolean {
   return incident.has_report && !incident.unplanned;
 }
 
+/** Returns the id of the incident if its faults were injected by hand, so that they can be saved. */
+export function idByHand({ incident, run }: Scene): string | null {
+  return incident && isPlanned(incident) && !incident.of_run && !run ? incident.id : null;
+}
+
 /** Returns whether the incident is that of a run which has no result yet. */
 export function isBeingJudged(incident: Incident | null | undefined): boolean {
-  return incident?.closed_at_ms === null && incident.id.startsWith('e-');
+  return incident?.closed_at_ms === null && incident.of_run === true;
 }
 
 export function isActive({ incident }: Scene): boolean {

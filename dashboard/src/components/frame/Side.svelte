@@ -1,6 +1,7 @@
 <script lang="ts">
   import { tick } from 'svelte';
   import { useDesk } from '../../state/context';
+  import { idByHand } from '../../view/scene';
   import { isWatchLink } from '../../view/watch_link';
   import AskPanel from '../panels/AskPanel.svelte';
   import HelpPanel from '../panels/HelpPanel.svelte';
@@ -20,11 +21,8 @@
   };
 
   const panel = $derived(desk.view.panel);
-  /** The report of the last manual faults, which the lesson's first screen would otherwise hide. */
-  const byHand = $derived.by(() => {
-    const id = desk.scene?.incident?.id;
-    return id?.startsWith('f-') && !desk.lesson?.hasBegun ? id : null;
-  });
+  /** The lesson hides the story, which has the same button. */
+  const byHand = $derived(desk.scene && idByHand(desk.scene));
   let details = $state.raw<HTMLElement>();
   // Not at first: it needs a layout.
   $effect(() => {
@@ -85,7 +83,7 @@
       {:else if byHand && controls}
         <section>
           <button class="chip" type="button" onclick={() => desk.repeatAsScenario(byHand, true)}>
-            Save the last faults as a scenario
+            Save as scenario
           </button>
         </section>
       {/if}

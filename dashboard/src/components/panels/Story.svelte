@@ -3,7 +3,7 @@
   import { useDesk } from '../../state/context';
   import { ago, stopwatch, timeOfDay } from '../../view/format';
   import { failedFor } from '../../view/lanes';
-  import { isActive, isPlanned, zeroOf, type Scene } from '../../view/scene';
+  import { idByHand, isActive, zeroOf, type Scene } from '../../view/scene';
   import { briefOf, colourOf, isEstimate, latestOf, storyOf, type Line } from '../../view/story';
   import { clientsOf } from '../../view/words';
 
@@ -98,7 +98,7 @@
           Read the report
         </a>
       {/if}
-      {#if incident && isPlanned(incident) && !scene.run && desk.controls}
+      {#if incident && idByHand(scene) && desk.controls}
         <button class="chip" type="button" onclick={() => desk.repeatAsScenario(incident.id, true)}>
           Save as scenario
         </button>

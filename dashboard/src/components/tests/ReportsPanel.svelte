@@ -27,9 +27,9 @@
   }
 
   /** A run starts again as it was. Manual faults are first shown as the scenario that repeats them. */
-  async function again({ id }: ReportEntry): Promise<void> {
+  async function again({ id, experiment }: ReportEntry): Promise<void> {
     if (desk.cannotRun) return;
-    if (!id.startsWith('e-')) return desk.repeatAsScenario(id, false);
+    if (!experiment) return desk.repeatAsScenario(id, false);
     const report = await desk.exporter.report(id);
     const scenario = report.ok ? report.value.experiment?.scenario : undefined;
     if (scenario) return desk.run(scenario);
