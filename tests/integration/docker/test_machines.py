@@ -280,7 +280,7 @@ def test_up_and_doctor_say_what_is_missing(lab):
 @pytest.mark.parametrize("scenario", ["lose-one-node", "isolate-one-node"])
 def test_the_guide_leads_to_a_report(lab, scenario):
     guide = (ROOT / "docs/MACHINES.md").read_text()
-    [up] = re.findall(r"^faultline up .*$", guide, re.MULTILINE)
+    [(up, shown)] = re.findall(r"^\$ (faultline up .*)\n((?s:.*?))Continue\?", guide, re.MULTILINE)
     [run] = re.findall(rf"^faultline run {scenario} .*$", guide, re.MULTILINE)
     lab.bastion.run(
         f"cd; URL='{URL}'; exec {up} --yes --dir up-{scenario} >up.log 2>&1",
@@ -289,7 +289,6 @@ def test_the_guide_leads_to_a_report(lab, scenario):
     )
     succeeds(lab.bastion, "faultline can-i stop n1", user="ops")
     # The nodes get their ids in any order, and --yes leaves out the question.
-    shown = guide.partition("```text\n")[2].partition("Continue?")[0]
     printed = re.sub(r" n\d ", "", lab.say("cat up.log")).splitlines()
     assert set(re.sub(r" n\d ", "", shown).splitlines()) <= set(printed), printed
     assert "Passed" in lab.faultline(run.removeprefix("faultline "))

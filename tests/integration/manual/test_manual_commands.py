@@ -23,7 +23,10 @@ FOLLOWED = {ROOT / "README.md", ROOT / "docs/TUTORIAL.md"}
 PAGES = sorted(page for page in FOLLOWED | indexed_pages() if examples(page, ["console"]))
 CONTAINERS = "tests/integration/docker/test_up_containers.py"
 DRILL = "tests/integration/alerts/test_alert_drill.py"
+MACHINES = "tests/integration/docker/test_machines.py"
 OTHER_TESTS = {
+    "faultline up --url \"$URL\" --ssh 'ops@{host}' --unit cockroach": MACHINES,
+    "faultline up --url \"$URL\" --ssh 'ops@{host}' --unit securecockroachdb": MACHINES,
     "faultline demo --nodes 3 --alert-rules my.rules.yml": DRILL,
     "faultline run alert-drill": DRILL,
     "docker compose -f compose/tutorial.yml up -d": CONTAINERS,
