@@ -18,7 +18,8 @@ function(_faultline_rules target)
   if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     target_compile_options(${target} PRIVATE -Wno-subobject-linkage)
   endif()
-  target_include_directories(${target} PUBLIC ${PROJECT_SOURCE_DIR})
+  # Not -I, with which <CLI/CLI.hpp> would look into our folder cli on a file system that ignores case, as a Mac's does.
+  target_compile_options(${target} PUBLIC -iquote${PROJECT_SOURCE_DIR})
   if(FAULTLINE_SANITIZE)
     # By default, undefined behaviour is only printed, and the test passes.
     target_compile_options(${target} PRIVATE -fsanitize=${FAULTLINE_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)
