@@ -19,7 +19,8 @@ constexpr milliseconds kOldDataAge{6'000};
 constexpr std::size_t kCounterResultsMax = 200;
 
 std::string counter_statement(CounterAction action, WallTime old) {
-  const std::string table{sql::kCounterTable};
+  // With its database, so that a reader can send the same statement from any session.
+  const auto table = ProbeTable::kDatabase + "." + std::string{sql::kCounterTable};
   if (action == CounterAction::add) return "UPDATE " + table + " SET n = n + 1 RETURNING n";
   if (action == CounterAction::read) return "SELECT n FROM " + table;
   const std::time_t since_epoch = to_ms(old) / 1'000;
