@@ -45,7 +45,8 @@ void add_access_flags(check::Options& options, ChaosdConfig& config, RawFlags& r
                    "Origin of a web UI that may call chaosd, for example http://localhost:5173",
                    check::is_origin());
   options.add_list("web.allow-host", config.access.hosts,
-                   "Host name of chaosd, with or without port, that callers may use",
+                   "Host name of chaosd, with or without port, that callers may use, besides "
+                   "those of --web.allow-origin",
                    check::is_host("chaosd:8096"));
 }
 

@@ -13,7 +13,7 @@ faultline_library(faultline_common
     cluster/advice.cpp cluster/localities.cpp cluster/problem_kinds.cpp cluster/system_ranges.cpp cluster/upgrade.cpp
     config/man_page.cpp config/options.cpp
     input/secret.cpp input/text.cpp input/token_book.cpp
-    net/address_book.cpp net/allowed_host.cpp net/event_loop.cpp net/names_file.cpp net/tcp_socket.cpp
+    net/address_book.cpp net/allowed_host.cpp net/event_loop.cpp net/names_file.cpp net/source_refusal.cpp net/tcp_socket.cpp
     pgwire/broken_connection.cpp pgwire/client_fault.cpp pgwire/fault_policy.cpp pgwire/generated_names.cpp pgwire/interceptor.cpp
     pgwire/lost_reply.cpp pgwire/open_transaction.cpp pgwire/refused_commit.cpp pgwire/refused_statement.cpp
     pgwire/row_counter.cpp pgwire/session_tracker.cpp pgwire/statements.cpp pgwire/transaction.cpp pgwire/write_account.cpp

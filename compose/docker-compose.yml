@@ -317,7 +317,7 @@ services:
         FAULTLINE_CHAOS_TOKEN=$$(cat /run/faultline/token) FAULTLINE_VIEWER_TOKEN=$$(cat /run/faultline/viewer)
         FAULTLINE_EXPORTER_TOKEN=$$(cat /run/faultline/exporter) exec caddy run --config /etc/caddy/Caddyfile --adapter caddyfile
     environment: &page-settings
-      FAULTLINE_SITE_ADDRESS: "${FAULTLINE_SITE_ADDRESS:-http://localhost:8088, http://127.0.0.1:8088}"
+      FAULTLINE_SITE_ADDRESS: "${FAULTLINE_SITE_ADDRESS:-http://:8088}"
       FAULTLINE_OPEN: "${FAULTLINE_SITE_ADDRESS:-true}"  # Only "true" opens it, so another address needs a login.
       FAULTLINE_BIND: "0.0.0.0"
       FAULTLINE_PAGE: /srv/page
@@ -473,7 +473,7 @@ services:
     ports: ["127.0.0.1:${FAULTLINE_SECURE_PORT:-8089}:8088"]
     environment:
       <<: *page-settings
-      FAULTLINE_SITE_ADDRESS: "http://localhost:8088, http://127.0.0.1:8088"
+      FAULTLINE_SITE_ADDRESS: "http://:8088"
       FAULTLINE_OPEN: "true"
       FAULTLINE_EXPORTER: "secure-exporter:8095"
       FAULTLINE_CHAOSD: "secure-chaosd:8096"

@@ -142,6 +142,8 @@ std::optional<Reply> Api::known_reply(Handling& handling, const HttpRequestIn& r
 std::optional<Reply> Api::dispatch(const HttpRequestIn& request, const Responder& respond,
                                    Handling& handling) const {
   if (const auto source = access_.check_source(request); !source) {
+    const auto& why = source.error().message;
+    if (refusals_.is_due(why, parts_.clock.now().steady)) parts_.log->warn("{}", why);
     return error_reply(source.error());
   }
   // The server leaves the body out of the reply to HEAD.

@@ -21,6 +21,7 @@
 #include "chaosd/store/audit.hpp"
 #include "chaosd/store/event_feed.hpp"
 #include "common/base/log.hpp"
+#include "common/net/source_refusal.hpp"
 
 namespace faultline::chaos {
 
@@ -143,6 +144,7 @@ class Api {
   mutable IdempotencyBook book_;
   mutable RequestCounts counts_;
   mutable LessonStore lesson_;
+  mutable net::LoggedRefusals refusals_;
   mutable std::atomic<std::int64_t> next_request_ = 1;
   std::vector<Route> routes_;
   Router router_;

@@ -1,6 +1,7 @@
 #include "chaosd/http/request.hpp"
 
 #include "common/net/allowed_host.hpp"
+#include "common/net/source_refusal.hpp"
 
 namespace faultline::chaos {
 
@@ -8,12 +9,14 @@ Status AccessRules::check_source(const HttpRequestIn& request) const {
   if (!request.host || request.host->empty()) {
     return Error{ErrorCode::malformed, "the request has no Host"};
   }
-  if (!net::host_is_allowed(*request.host, hosts)) {
-    return Error{ErrorCode::forbidden, "this Host is not allowed; add it with --web.allow-host"};
+  constexpr std::string_view kProgram = "faultline-chaosd";
+  auto names = hosts;
+  for (const auto& origin : origins) names.emplace_back(net::host_of_origin(origin));
+  if (!net::host_is_allowed(*request.host, names)) {
+    return Error{ErrorCode::forbidden, net::host_refusal(kProgram, *request.host, request.origin)};
   }
   if (net::origin_allowed(request.origin, *request.host, origins)) return kDone;
-  return Error{ErrorCode::forbidden,
-               "requests from this Origin are not allowed; add it with --web.allow-origin"};
+  return Error{ErrorCode::forbidden, net::origin_refusal(kProgram, request.origin.value_or(""))};
 }
 
 Result<Role> AccessRules::identify(const HttpRequestIn& request) const {

@@ -1,5 +1,7 @@
 #include "cli/commands/launch_flags.hpp"
 
+#include <format>
+
 #include "common/base/text.hpp"
 #include "common/config/options.hpp"
 
@@ -28,6 +30,24 @@ CLI::Option& add_checked_flag(CLI::App& command, const std::string& flag, const 
               ->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
 }
 
+/// Adds a flag of both daemons under its own name, which is the one that their refusals advise.
+void add_access_flag(CLI::App& command, const std::string& flag, const std::string& help,
+                     config::Check check, std::vector<std::string>& given) {
+  const auto read = [flag, check = std::move(check), &given](const std::vector<std::string>& all) {
+    for (const auto& value : all) {
+      if (const auto complaint = check(value); !complaint.empty()) {
+        throw CLI::ValidationError{"--" + flag + " is not valid; " + complaint};
+      }
+      given.push_back(std::format("--{}={}", flag, value));
+    }
+  };
+  command.add_option_function<std::vector<std::string>>("--" + flag, read, help)
+      ->envname(variable_of_flag(command, flag))
+      ->type_name("LIST")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+}
+
 }  // namespace
 
 void LaunchFlags::add_to(CLI::App& command, const std::string& dir_help) {
@@ -43,6 +63,11 @@ void LaunchFlags::add_to(CLI::App& command, const std::string& dir_help) {
                    })
       .type_name("ADDRESS")
       ->default_str(launch::kLoopback);
+  add_access_flag(command, "web.allow-origin",
+                  "Another address of the web UI, such as https://ops.example:8443",
+                  config::is_origin(), access_flags);
+  add_access_flag(command, "web.allow-host", "Another host name that clients may use",
+                  config::is_host("ops.example"), access_flags);
   command.add_option("--dir", dir, dir_help)->type_name("FOLDER");
   command
       .add_option("--page", page, "Folder with a build of the web UI, instead of the installed one")
@@ -53,9 +78,15 @@ Result<launch::Wiring> LaunchFlags::wiring(launch::Parts parts, std::string chao
                                            const std::string& folder) const {
   const auto tokens = launch::write_tokens(folder);
   if (!tokens) return tokens.error();
-  return launch::Wiring{
-      std::move(parts),    std::move(chaosd_program), folder, page_port.host, page_port.first,
-      exporter_port.first, chaosd_port.first,         *tokens};
+  return launch::Wiring{.parts = std::move(parts),
+                        .chaosd_program = std::move(chaosd_program),
+                        .folder = folder,
+                        .page_host = page_port.host,
+                        .page_port = page_port.first,
+                        .exporter_port = exporter_port.first,
+                        .chaosd_port = chaosd_port.first,
+                        .tokens = *tokens,
+                        .access_flags = access_flags};
 }
 
 void add_port_flag(CLI::App& command, const std::string& flag, launch::PortRequest& wish) {

@@ -3,6 +3,7 @@
 #include <functional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include <CLI/CLI.hpp>
 
@@ -19,6 +20,7 @@ struct LaunchFlags {
   launch::PortRequest chaosd_port{8096, "chaosd", ""};
   std::string dir;
   std::string page;
+  std::vector<std::string> access_flags;
 
   /// Adds the flags to `command`. Their environment variables are named FAULTLINE_COMMAND_FLAG.
   void add_to(CLI::App& command, const std::string& dir_help);

@@ -20,27 +20,21 @@ std::vector<std::string> variables_of_wiring() {
   return {"FAULTLINE_WEB_", "FAULTLINE_EXPORTER", "FAULTLINE_CHAOS", "FAULTLINE_TARGETS_FILE"};
 }
 
-std::vector<std::string> hosts_of_page(int port) {
-  return {"localhost:" + std::to_string(port), on_loopback(port)};
-}
-
 Child daemon_on(const Wiring& wiring, const std::string& name, const std::string& program,
                 int port) {
   Child child{name,
               {program, "--web.listen-address=" + on_loopback(port), "--web.allow-owner",
                "--web.token-file=" + wiring.folder + kTokensFile}};
   child.not_inherited = variables_of_wiring();
-  for (const auto& host : hosts_of_page(wiring.page_port)) {
-    child.argv.push_back("--web.allow-origin=http://" + host);
+  for (const char* host : {"localhost", kLoopback}) {
+    child.argv.push_back(fmt::format("--web.allow-origin=http://{}:{}", host, wiring.page_port));
   }
+  child.argv.insert(child.argv.end(), wiring.access_flags.begin(), wiring.access_flags.end());
   return child;
 }
 
 Child chaosd_with(const Wiring& wiring, const std::string& flag) {
   auto child = daemon_on(wiring, "chaosd", wiring.chaosd_program, wiring.chaosd_port);
-  for (const auto& host : hosts_of_page(wiring.page_port)) {
-    child.argv.push_back("--web.allow-host=" + host);
-  }
   child.argv.insert(child.argv.end(), {"--state-dir=" + wiring.folder + "/chaosd", flag});
   return child;
 }
@@ -86,10 +80,9 @@ Child Wiring::healing_chaosd() const {
 }
 
 Child Wiring::caddy() const {
-  const auto hosts = hosts_of_page(page_port);
   Child child{"caddy", {parts.caddy, "run", "--config", parts.caddyfile, "--adapter", "caddyfile"}};
   child.not_inherited = {"FAULTLINE_"};
-  child.variables = {{"FAULTLINE_SITE_ADDRESS", "http://" + hosts[0] + ", http://" + hosts[1]},
+  child.variables = {{"FAULTLINE_SITE_ADDRESS", "http://:" + std::to_string(page_port)},
                      {"FAULTLINE_BIND", page_host},
                      {"FAULTLINE_PAGE", parts.page},
                      {"FAULTLINE_RUNBOOKS", parts.runbooks},

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "cli/launch/child.hpp"
 #include "cli/launch/ports.hpp"
@@ -41,6 +42,7 @@ struct Wiring {
   int chaosd_port = 0;
   Tokens tokens = {};
   bool is_open = false;  ///< Whoever reaches the web UI is an operator.
+  std::vector<std::string> access_flags = {};  ///< Further origins and hosts, for both daemons.
 
   [[nodiscard]] Child exporter() const;
   /// Returns a chaosd whose guard asks the exporter whether a fault is safe.

@@ -13,6 +13,11 @@ std::string_view without_port(std::string_view host) {
   return host.substr(0, std::min(host.find(':'), host.size()));
 }
 
+std::string_view host_of_origin(std::string_view origin) {
+  const auto slashes = origin.find("://");
+  return slashes == std::string_view::npos ? "" : without_port(origin.substr(slashes + 3));
+}
+
 bool host_is_allowed(std::string_view host, const std::vector<std::string>& allowed) {
   const auto name = without_port(host);
   const auto port = host.substr(name.size());

@@ -18,6 +18,10 @@ namespace faultline::net {
 [[nodiscard]] bool origin_allowed(std::optional<std::string_view> origin, std::string_view host,
                                   const std::vector<std::string>& allowed);
 
+/// "host" of "scheme://host:port". Allowing an origin allows that name with any port, because many
+/// proxies pass the Host on without one.
+[[nodiscard]] std::string_view host_of_origin(std::string_view origin);
+
 /// "host" of "host:port", and "[v6]" of "[v6]:port".
 [[nodiscard]] std::string_view without_port(std::string_view host);
 

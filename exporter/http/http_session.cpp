@@ -13,6 +13,7 @@
 #include "common/base/text.hpp"
 #include "common/net/allowed_host.hpp"
 #include "common/net/tcp_socket.hpp"
+#include "exporter/http/pages.hpp"
 #include "exporter/http/question_pages.hpp"
 #include "exporter/http/reservation_access.hpp"
 
@@ -29,10 +30,10 @@ constexpr long kUploadsMax = 2;
 constexpr std::chrono::seconds kTurnMost{30};
 /// Some clients close their direction right after the request, and still read a prompt answer.
 constexpr std::chrono::seconds kAbandonedAfter{1};
-
-Reply foreign_origin() {
-  return problem(403, "forbidden", "this Origin is not allowed; add it with --web.allow-origin");
-}
+constexpr std::string_view kProgram = "faultline-exporter";
+/// A browser does not tell a page why its WebSocket failed, and sends no Origin with a plain GET.
+/// With its origin in this header, a page asks whether it would get the stream.
+constexpr std::string_view kAskingOrigin = "X-Faultline-Origin";
 
 Reply too_many_waiting() {
   return problem(503, "busy", "too many requests are waiting; try again later");
@@ -98,13 +99,11 @@ class HttpSession final : public std::enable_shared_from_this<HttpSession> {
                        .is_abandoned = [this, path] { return is_abandoned(path); }};
     if (page.is_abandoned()) return refuse(abandoned());
     if (!context_.routes.is_host_allowed(path, page.host)) {
-      return refuse(problem(403, "forbidden",
-                            "this Host is not allowed here; add it with "
-                            "--web.allow-host of faultline-exporter"));
+      return refuse(foreign(net::host_refusal(kProgram, page.host, origin())));
     }
-    if (path == kStreamPath && request_->wants_websocket() && context_.routes.has_main()) {
-      return upgrade();
-    }
+    const bool wants_stream =
+        request_->wants_websocket() || !request_->header(kAskingOrigin).empty();
+    if (path == kStreamPath && wants_stream && context_.routes.has_main()) return open_stream(page);
     if (path == kJudgementPath && page.method == "POST") return receive(page);
     if (!only_reads() && !resume_ && Routes::can_change(path)) {
       if (const auto refusal = refusal_of_change(page)) return refuse(*refusal);
@@ -117,6 +116,17 @@ class HttpSession final : public std::enable_shared_from_this<HttpSession> {
     Reply reply = resume_ ? resume_() : context_.routes.answer(page);
     if (reply.resume) resume_ = reply.resume;
     reply.is_pending ? serve_soon() : answer(std::move(reply));
+  }
+
+  /// Returns the refusal of a Host or an Origin, and logs it.
+  [[nodiscard]] Reply foreign(const std::string& why) const {
+    if (context_.refusals.is_due(why, std::chrono::steady_clock::now()))
+      context_.log->warn("{}", why);
+    return problem(403, "forbidden", why);
+  }
+
+  [[nodiscard]] Reply foreign_origin() const {
+    return foreign(net::origin_refusal(kProgram, origin().value_or("")));
   }
 
   [[nodiscard]] std::optional<Reply> refusal_of_change(const Request& page) const {
@@ -199,7 +209,8 @@ class HttpSession final : public std::enable_shared_from_this<HttpSession> {
   }
 
   [[nodiscard]] std::optional<std::string_view> origin() const {
-    const auto all = request_->headers("Origin");
+    auto all = request_->headers("Origin");
+    if (all.empty()) all = request_->headers(kAskingOrigin);
     return all.empty() ? std::nullopt : std::optional{all.front()};
   }
 
@@ -222,25 +233,24 @@ class HttpSession final : public std::enable_shared_from_this<HttpSession> {
         });
   }
 
-  void upgrade() {
+  void open_stream(const Request& page) {
+    if (!is_origin_allowed(page)) return refuse(foreign_origin());
+    if (context_.hub.stats().clients >= context_.options.clients_max) {
+      return refuse(problem(503, "too_many_clients", "too many clients are connected",
+                            {{"Retry-After", "10"}}));
+    }
+    if (!request_->wants_websocket()) return answer(json_page(nlohmann::json::object()));
     std::string subprotocols;
     for (const auto offered : request_->headers("Sec-WebSocket-Protocol"))
       add_item(subprotocols, ",", offered);
-    const auto protocol = judge_upgrade({.host = request_->header("Host"),
-                                         .origin = origin(),
-                                         .key = request_->header("Sec-WebSocket-Key"),
+    const auto protocol = judge_upgrade({.key = request_->header("Sec-WebSocket-Key"),
                                          .version = request_->header("Sec-WebSocket-Version"),
-                                         .subprotocols = subprotocols},
-                                        context_.options.allowed_origins);
+                                         .subprotocols = subprotocols});
     if (!protocol) {
       const auto& error = protocol.error();
       Reply reply = problem({error.code, error.field + ": " + error.message});
       reply.headers.emplace_back("Sec-WebSocket-Version", "13");
       return refuse(reply);
-    }
-    if (context_.hub.stats().clients >= context_.options.clients_max) {
-      return refuse(problem(503, "too_many_clients", "too many clients are connected",
-                            {{"Retry-After", "10"}}));
     }
     context_.hub.join(*request_, *protocol);
   }

@@ -5,6 +5,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "common/net/http_server.hpp"
+#include "common/net/source_refusal.hpp"
 #include "exporter/http/aside.hpp"
 #include "exporter/http/question_queue.hpp"
 #include "exporter/http/routes.hpp"
@@ -33,6 +34,7 @@ struct HttpContext {
   /// The one recording that may be in memory holds a copy, until its reply has been sent.
   std::shared_ptr<const int> judged = std::make_shared<const int>();
   Aside reports{io};  ///< They do not wait for a day of recording.
+  net::LoggedRefusals refusals = {};
 };
 
 /// Returns the limits and the handler of the exporter's main port.

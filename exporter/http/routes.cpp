@@ -104,9 +104,8 @@ Routes::Routes(const StreamOptions& options, Clusters clusters, RenderMetrics re
       history_(history) {
   for (const auto& address : options_.listen_addresses)
     hosts_.emplace_back(net::without_port(address));
-  for (const auto& origin : options_.allowed_origins) {
-    hosts_.push_back(origin.substr(origin.find("://") + 3));
-  }
+  for (const auto& origin : options_.allowed_origins)
+    hosts_.emplace_back(net::host_of_origin(origin));
 }
 
 bool Routes::is_host_allowed(std::string_view path, std::string_view host) const {

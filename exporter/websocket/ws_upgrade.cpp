@@ -1,7 +1,6 @@
 #include "exporter/websocket/ws_upgrade.hpp"
 
 #include "common/base/text.hpp"
-#include "common/net/allowed_host.hpp"
 
 namespace faultline::stream {
 
@@ -11,12 +10,7 @@ constexpr std::size_t kKeySize = 24;  // 16 random bytes in base64.
 
 }  // namespace
 
-Result<Protocol> judge_upgrade(const UpgradeRequest& request,
-                               const std::vector<std::string>& allowed_origins) {
-  if (!net::origin_allowed(request.origin, request.host, allowed_origins)) {
-    return Error{ErrorCode::forbidden, "this Origin is not allowed; add it with --web.allow-origin",
-                 "Origin"};
-  }
+Result<Protocol> judge_upgrade(const UpgradeRequest& request) {
   if (request.version != "13") {
     return Error{ErrorCode::unsupported, "only version 13 is supported", "Sec-WebSocket-Version"};
   }

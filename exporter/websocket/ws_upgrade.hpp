@@ -1,10 +1,7 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
-#include <string>
 #include <string_view>
-#include <vector>
 
 #include "common/base/result.hpp"
 
@@ -20,16 +17,13 @@ enum class Protocol : std::uint8_t {
 
 /// The headers of an upgrade that decide; empty when absent.
 struct UpgradeRequest {
-  std::string_view host;
-  std::optional<std::string_view> origin;
   std::string_view key;
   std::string_view version;
   std::string_view subprotocols;  ///< Comma-separated, all headers joined.
 };
 
-/// Fails with `malformed` (key), `unsupported` (version), `forbidden` (origin) or
+/// Fails with `malformed` (key), `unsupported` (version) or
 /// `invalid` (only subprotocols that we do not speak).
-[[nodiscard]] Result<Protocol> judge_upgrade(const UpgradeRequest& request,
-                                             const std::vector<std::string>& allowed_origins);
+[[nodiscard]] Result<Protocol> judge_upgrade(const UpgradeRequest& request);
 
 }  // namespace faultline::stream

@@ -145,7 +145,7 @@ def start_site(caddy, page, chaosd_stub, exporter_stub, tmp_path_factory):
         home = tmp_path_factory.mktemp("caddy")
         process = Process("caddy", [caddy, "run", "--config", ROOT / "Caddyfile", "--adapter", "caddyfile"],
                           home / "caddy.log", env={
-            "FAULTLINE_SITE_ADDRESS": f"http://localhost:{port}, http://127.0.0.1:{port}",
+            "FAULTLINE_SITE_ADDRESS": f"http://:{port}",
             "FAULTLINE_PAGE": str(page), "FAULTLINE_RUNBOOKS": str(ROOT / "docs/runbooks"), "FAULTLINE_EXPORTER": exporter_stub.address,
             "FAULTLINE_CHAOSD": chaosd_stub.address, "FAULTLINE_CHAOS_TOKEN": "the-operators", "FAULTLINE_USER": None,
             "XDG_DATA_HOME": str(home), "XDG_CONFIG_HOME": str(home), **environment})

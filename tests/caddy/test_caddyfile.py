@@ -53,6 +53,7 @@ def test_without_configuration_it_listens_on_this_machine_only(caddy):
                           capture_output=True, text=True)
     for server in json.loads(done.stdout)["apps"]["http"]["servers"].values():
         assert server["listen"] == ["127.0.0.1:8088"]
+        assert '"host":' not in json.dumps(server), "other names would get an empty page"
 
 
 def test_the_page_and_any_view_of_it_are_the_index_and_are_asked_for_anew(site):
@@ -145,6 +146,23 @@ PAGE = {**BROWSER, "X-Faultline": "page"}
 def test_the_operators_token_is_added_only_to_what_another_site_cannot_send(site, chaosd_stub, headers, added):
     wire.call(site.url + "/api/chaos/node/stop?name=crdb-2", "POST", headers=headers)
     assert chaosd_stub.last()[2].get_all("Authorization") == (["Bearer the-operators"] if added else None)
+
+
+SIGN_ON = "; ".join(f"sso_{part}={'x' * 30_000}" for part in range(3))
+
+
+@pytest.mark.parametrize("cookies, ours", [
+    (SIGN_ON, ""),
+    (f"faultline_token=mine; {SIGN_ON}", "faultline_token=mine"),
+    (f"{SIGN_ON};faultline_token=mine; last=1", "faultline_token=mine"),
+    ("not_faultline_token=theirs", ""),
+], ids=["none", "first", "between", "similar"])
+def test_no_cookie_but_ours_reaches_a_daemon(site, exporter_stub, chaosd_stub, cookies, ours):
+    headers = {**BROWSER, "Cookie": cookies}
+    assert wire.call(site.url + "/api/v1/state", headers=headers).status == 200
+    assert exporter_stub.last()[2].get("Cookie", "") == ours
+    wire.call(site.url + "/api/chaos/v1/targets", headers=headers)
+    assert "Cookie" not in chaosd_stub.last()[2]
 
 
 def test_no_connection_to_chaosd_is_used_twice(site, chaosd_stub):

@@ -133,6 +133,8 @@ INSTANTIATE_TEST_SUITE_P(
         SourceRow{"localhost:8096", "https://console.example", true},
         SourceRow{"localhost:8096", "http://console.example", false},
         SourceRow{"localhost:8096", "https://console.example.evil", false},
+        SourceRow{"console.example:8443", "https://console.example", true},
+        SourceRow{"console.example", "https://console.example:8443", false},
         SourceRow{"localhost:8096", "null", false}, SourceRow{"localhost:8096", "", false}));
 
 TEST(SourceCheck, ARequestWithoutHostIsRefused) { EXPECT_FALSE(AccessRules{}.check_source({})); }

@@ -42,33 +42,28 @@ TEST(Origin, AllowedWhenItIsOnTheList) {
 }
 
 UpgradeRequest good_upgrade() {
-  return {.host = "localhost:8095",
-          .origin = std::nullopt,
-          .key = "dGhlIHNhbXBsZSBub25jZQ==",
+  return {.key = "dGhlIHNhbXBsZSBub25jZQ==",
           .version = "13",
           .subprotocols = {}};
 }
 
 TEST(Upgrade, TheSubprotocolDecidesWhatIsSent) {
   UpgradeRequest request = good_upgrade();
-  EXPECT_EQ(judge_upgrade(request, {}).value(), Protocol::bare);
+  EXPECT_EQ(judge_upgrade(request).value(), Protocol::bare);
   request.subprotocols = "graphql-ws ,\tfaultline.v1";
-  EXPECT_EQ(judge_upgrade(request, {}).value(), Protocol::faultline_v1);
+  EXPECT_EQ(judge_upgrade(request).value(), Protocol::faultline_v1);
 }
 
 TEST(Upgrade, EachThingThatIsWrongIsNamed) {
   UpgradeRequest request = good_upgrade();
   request.subprotocols = "faultline.v2";
-  EXPECT_EQ(judge_upgrade(request, {}).error().field, "Sec-WebSocket-Protocol");
+  EXPECT_EQ(judge_upgrade(request).error().field, "Sec-WebSocket-Protocol");
   request = good_upgrade();
   request.key = "short";
-  EXPECT_EQ(judge_upgrade(request, {}).error().field, "Sec-WebSocket-Key");
+  EXPECT_EQ(judge_upgrade(request).error().field, "Sec-WebSocket-Key");
   request = good_upgrade();
   request.version = "8";
-  EXPECT_EQ(judge_upgrade(request, {}).error().code, ErrorCode::unsupported);
-  request = good_upgrade();
-  request.origin = "http://evil.example";
-  EXPECT_EQ(judge_upgrade(request, {}).error().code, ErrorCode::forbidden);
+  EXPECT_EQ(judge_upgrade(request).error().code, ErrorCode::unsupported);
 }
 
 TEST(Gzip, IsAcceptedWhenNamedOrCoveredAndNotRefused) {
