@@ -137,6 +137,7 @@ export function fakeFetch(...answers: (Response | Error)[]) {
   const calls: Call[] = [];
   const fetcher = (async (url: string, init: RequestInit) => {
     if (url.startsWith('/api/v1/recording')) return new Response('');
+    if (url === '/ws') return new Response('', { status: 502 });
     if (url.endsWith('/lesson')) return json(200, kFirstStep);
     calls.push({
       method: init.method ?? 'GET',

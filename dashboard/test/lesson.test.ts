@@ -3,14 +3,14 @@ import { afterEach, expect, test, vi } from 'vitest';
 import type { LessonRecord } from '../src/api/chaos_api';
 import type { Counter, CounterResult } from '../src/api/exporter_api';
 import { Lesson } from '../src/state/lesson.svelte';
-import type { Fault, Rebuild, Snapshot } from '../src/stream/types';
+import type { Fault, Rebuild, Snapshot, StoryLine } from '../src/stream/types';
 import { placeToCut } from '../src/view/lesson';
 import { kStep } from '../src/view/lesson_state';
 import { regionsOf } from '../src/view/map';
 import { isOpen } from '../src/view/words';
 import { accept, capabilities, deskWith, json, kFirstStep, node } from './fixtures';
 import { accounts, five, probeOnly, split } from './map_scenes';
-import { down, kill, rangesOn } from './scenes';
+import { down, incident, kill, rangesOn } from './scenes';
 
 const kPlan = {
   plan_hash: 'h1',
@@ -77,7 +77,7 @@ async function browser(chaosd: Chaosd, snapshot = five(), ranges = accounts()) {
   const lesson = desk.addLesson(Lesson);
   stops.push(lesson.poll());
   const isLoaded = () =>
-    desk.chaosd.capabilities !== null && lesson.changedAtMs === (chaosd.record.changed_at_ms ?? 0);
+    desk.chaosd.capabilities !== null && lesson.isKnown && lesson.changedAtMs === (chaosd.record.changed_at_ms ?? 0);
   await vi.waitFor(() => expect(isLoaded()).toBe(true), kWaitMs);
   await lesson.clients.read();
   /** Waits for the plan of the fault that is offered now. */
@@ -107,6 +107,16 @@ function n2Killed(stage: Rebuild['stage'], change: (it: Snapshot) => void = () =
     Object.assign(it.judgement?.headline ?? {}, { code: 'node_down', tone: 'risk' });
     change(it);
   }, seconds);
+}
+
+/** Gives a snapshot these faults, and a story with these lines. */
+function told(faults: Fault[], ...codes: StoryLine['code'][]) {
+  return (it: Snapshot) => {
+    const line = { at_ms: it.timestamp, tone: 'none', sentence: '', nodes: [] };
+    const story = codes.map((code) => ({ ...line, code }) as StoryLine);
+    it.faults = faults;
+    Object.assign(it.judgement ?? {}, { incident: incident({ story }) });
+  };
 }
 
 const withN4Leading = () => accounts({ state: 'underreplicated', leaseholder: 4 });
@@ -177,8 +187,8 @@ test('a refused fault is offered again at once', async () => {
 test.each([
   [{ checking: true }, /checking that the other nodes are live/],
   [
-    { answer: 'no', risks: [{ needs_acceptance: true, sentence: 'n3 is catching up' }] },
-    /n3 is catching up/,
+    { answer: 'no', risks: [{ needs_acceptance: true, sentence: '8 ranges would lose quorum' }] },
+    /^the cluster recovers$/,
   ],
   [{ targets: [{ obstacle: 'n2 is starting' }] }, /n2 is starting/],
 ])('with the plan %j, a fault is not offered, and the lesson says why', async (plan, why) => {
@@ -238,12 +248,15 @@ test('the second chapter kills as many nodes as the quorum takes, and then start
   desk.listener.snapshot(
     n2Killed('no_quorum', (it) => it.faults.push(kill(3, 0, 300), kill(4, 0, 300)), 2),
   );
+  expect([lesson.page?.action, lesson.page?.skip?.button]).toEqual([null, 'Start n2, n3 and n4']);
+  const faults = [2, 3, 4].map((id) => kill(id, 0, 300));
+  desk.listener.snapshot(n2Killed('no_quorum', told(faults, 'quorum_lost'), 3));
   expect(lesson.page?.button).toBe('Start n2, n3 and n4');
 });
 
 test.each([
-  ['waiting', 'The cluster waits', 'Start n2 and finish'],
-  ['copying', 'has stopped waiting', 'Start n2 and finish'],
+  ['waiting', 'The cluster waits', 'Waiting for re-replication…'],
+  ['copying', 'has stopped waiting', 'Re-replicating…'],
   ['rebuilt', 'no operator had to step in', 'Start n2 and finish'],
   ['partly', 'no node has taken the rest', 'Start n2 and finish'],
   ['nowhere', 'this cluster has none', 'Start n2 and finish'],
@@ -251,6 +264,51 @@ test.each([
 ] as const)('the stage %s has its own words, and a way on', async (stage, words, button) => {
   const { lesson } = await atStep(kStep.rebuild, n2Killed(stage));
   expect([textOf(lesson), lesson.page?.button]).toEqual([expect.stringContaining(words), button]);
+});
+
+test('only a lesser link ends the last chapter before its re-replication', async () => {
+  const before = (it: Snapshot) => Object.assign(it.judgement?.rebuild ?? {}, { nodes: [3] });
+  for (const snapshot of [n2Killed('waiting'), n2Killed('copying'), n2Killed('rebuilt', before)]) {
+    const { page } = (await atStep(kStep.rebuild, snapshot)).lesson;
+    expect([page?.action, page?.skip?.button]).toEqual([null, 'Start n2 and finish']);
+  }
+});
+
+test.each([
+  [kStep.lose, [], /no range was seen to lose quorum/, /^Kill n4$/],
+  [kStep.lose, ['quorum_lost', 'quorum_back'], /has its \*quorum\* again/, /^Next/],
+  [kStep.rebuild, [], /before the cluster declared it dead/, /^Kill n4 and leave/],
+  [kStep.rebuild, ['node_dead'], /catches up/, /^Finish$/],
+] as const)('at step %i after %j, the lesson tells only that', async (step, codes, text, button) => {
+  const { desk, lesson } = await atStep(step, five());
+  desk.listener.snapshot(five(told([kill(2, 1, 3, true), kill(5, 2, 3, true)], ...codes), 4));
+  expect(textOf(lesson)).toMatch(text);
+  expect(lesson.page?.button).toMatch(button);
+});
+
+test.each([kStep.write, kStep.lose, kStep.cut, kStep.rebuild])(
+  'at step %i, the button first ends a fault that no chapter explains',
+  async (step) => {
+    const slow = five(told([{ ...kill(3, 0, 300), kind: 'net.latency' }]), 1);
+    const { chaosd, controls, lesson } = await atStep(step, slow);
+    expect(textOf(lesson)).toContain('Latency on n3');
+    await lesson.act(controls, lesson.page?.action ?? expect.fail());
+    expect([chaosd.orders, lesson.step]).toEqual([['DELETE faults/f-3'], step]);
+  },
+);
+
+test('a partition is not healed by the main button before its sides are known', async () => {
+  const faults = [{ ...kill(5, 1, 300), kind: 'net.partition' } as const];
+  const { desk, lesson } = await atStep(kStep.cut, five(told(faults), 2));
+  expect([lesson.page?.action, lesson.page?.skip?.button]).toEqual([null, 'Heal the partition']);
+  desk.listener.snapshot(five(told(faults), 40));
+  expect(lesson.page?.button, 'the wait has a deadline').toBe('Heal the partition');
+});
+
+test('nothing is told before chaosd has said where the lesson is', () => {
+  const { desk } = deskWith(five());
+  const lesson = desk.addLesson(Lesson);
+  expect([lesson.isKnown, lesson.banner]).toEqual([false, null]);
 });
 
 test('a chapter that needs all nodes offers to start the one that is down', async () => {
@@ -297,6 +355,23 @@ test('a write reaches the leaseholder before the followers, and commits at the f
     (id) => lesson.trip?.discs.get(id)?.was?.untilS,
   );
   expect([first < second, second < third, lesson.trip?.commitS]).toEqual([true, true, second]);
+});
+
+test('the result of Add 1 is there when its button is free, however slow reads are', async () => {
+  const chaosd = new Chaosd({ step: kStep.write });
+  chaosd.counter = counterAfter([]);
+  const { controls, lesson } = await browser(chaosd, five(), probeOnly([2, 3, 4]));
+  const add = lesson.page?.action ?? expect.fail();
+  const [value = expect.fail()] = counterAfter([[1, 'add', 42]]).results;
+  let outdated = Promise.resolve();
+  vi.spyOn(controls, 'sendToCounter').mockImplementation(async () => {
+    outdated = lesson.clients.read();
+    return { ok: true, value };
+  });
+  await lesson.act(controls, add);
+  expect([add.does, lesson.state]).toEqual(['press', 'written']);
+  await outdated;
+  expect([lesson.state, lesson.clients.counter?.value]).toEqual(['written', 42]);
 });
 
 /** Returns the lesson in a cut after these presses. Without any list, there is no counter. */

@@ -274,6 +274,23 @@ test('without chaosd there is nothing to break, and a question instead', async (
   button('Can I stop a node?').click();
   await tick();
   expect(screen.getByTestId('answer').textContent).toContain('Choose a node or a zone');
+  button(/^Watch only/).click();
+  await tick();
+  expect(screen.getByTestId('why-watching').textContent).toContain('--containers');
+  expect(screen.queryByText(/Heal everything|Break something/)).toBeNull();
+});
+
+test('an order without a reply may still act, and its notice hides no other', async () => {
+  const { desk } = open(healthySnapshot());
+  const timeout = { ok: false, sentence: 'no reply', status: null, body: null } as const;
+  await desk.controls?.order('Start n2', async () => timeout);
+  desk.listener.status({ phase: 'reconnecting', retryAt: 0 });
+  await tick();
+  expect(screen.getByTestId('error').textContent).toContain('may still take effect');
+  expect(screen.getByTestId('why-not').textContent).toContain('Faults are disabled');
+  button('Dismiss').click();
+  await tick();
+  expect(screen.queryByTestId('error')).toBeNull();
 });
 
 test('the keyboard opens panels, and leaves fields alone', async () => {

@@ -2,6 +2,7 @@
 import { strict as assert } from 'node:assert';
 import { Clients } from './lib/clients.mjs';
 import { Page } from './lib/page.mjs';
+import { slowDown } from './lib/slow_down.mjs';
 import { until } from './lib/stage.mjs';
 import { kDesk, kLaptop } from './looks.mjs';
 import { stop } from './stop_and_start.mjs';
@@ -17,7 +18,7 @@ const idsIn = (text) => [...text.matchAll(/\bn(\d+)/g)].map(([, id]) => Number(i
 const secondsSince = (ms) => Math.round((Date.now() - ms) / 1_000);
 
 /** Returns the lesson and the map of the same moment. */
-function look(page) {
+export function look(page) {
   return page.tab.locator('body').evaluate((body) => {
     const textOf = (one) => one?.textContent.replace(/\s+/g, ' ').trim() ?? '';
     const all = (selector) => [...body.querySelectorAll(selector)];
@@ -159,9 +160,8 @@ class Play {
   }
 
   /** Returns the number that a SQL client of our own reads through the node. */
-  async counterAt(node, statement = 'SELECT n FROM counter') {
-    const read = () =>
-      this.clients.ask(node, statement.replace('counter', 'faultline_probe.counter'));
+  async counterAt(node, statement = 'SELECT n FROM faultline_probe.counter') {
+    const read = () => this.clients.ask(node, statement);
     return Number(/\d+/.exec(await until(`n${node} reads the counter`, read, kStepMs))[0]);
   }
 
@@ -361,7 +361,8 @@ class Play {
     const began = Date.now();
     const ending = kEndings[this.nodes.length] ?? /no operator had to step in/;
     const [countdown, rebuilt] = [new Set(), new Set()];
-    await untilShown(page, `the lesson says ${ending}`, ({ text, bar }) => {
+    await untilShown(page, `the lesson says ${ending}`, ({ text, bar, button }) => {
+      if (/cluster waits|stopped waiting/.test(text)) assert.doesNotMatch(button, /finish/i);
       const [left, some] = [
         /starts in about (\d:\d\d)/.exec(bar),
         /([1-9]\d*) of \d+ replicas/.exec(bar),
@@ -408,6 +409,17 @@ class Play {
     await page.untilHeadline(/^All is well/, kStepMs);
   }
 
+  /** Slows a node down with "Break…". The lesson's button ends that, and the chapter goes on. */
+  async otherFault() {
+    const { page, stage } = this;
+    await slowDown(page, this.nodes.at(-1), kStepMs);
+    await lessonSays(page, /^Latency on n\d+ is not part of this chapter/);
+    await this.next('End that fault');
+    await untilShown(page, 'the chapter goes on', ({ button }) => /^Isolate/.test(button));
+    assert.deepEqual(await openFaults(stage), []);
+    await page.untilHeadline(/^All is well/, kStepMs);
+  }
+
   /** Stops a node on its card during the first chapter, and leaves for the third while it is down. */
   async ownNode() {
     const { page } = this;
@@ -436,6 +448,8 @@ export async function lessonOn(page, stage, clients = null) {
     ['the first screen is short', () => play.firstScreen()],
     ['chapters open out of order', () => play.outOfOrder()],
     ['the lesson follows a node of one’s own choice', () => play.ownNode()],
+    // Only the demo has latency on every kernel.
+    ...(clients ? [] : [['its button ends a fault that is in its way', () => play.otherFault()]]),
     ['a write travels to the replicas of the counter', () => play.followWrite()],
     ['without a majority, writes wait', () => play.loseMajority()],
     ['the majority counts on, and the minority has only old data', () => play.cutNetwork()],

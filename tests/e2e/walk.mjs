@@ -3,6 +3,7 @@
 import { mkdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { Page } from './lib/page.mjs';
+import { slowDown } from './lib/slow_down.mjs';
 import { Stage, until } from './lib/stage.mjs';
 import { differenceOf, hiddenSubject, instrument, kRules } from './walk_rules.mjs';
 
@@ -248,7 +249,29 @@ class Walk {
     for (let count = 0; count < presses; count += 1) await this.press();
   }
 
+  /** "Break…" is used during a chapter, and the lesson's button ends that fault at any size. */
+  async breakInLesson() {
+    const { page, tab } = this;
+    await this.visit('', 'open');
+    await this.resize('1366x650');
+    await this.step('a chapter opens', async () => {
+      const chapters = tab.locator('.lesson button.title[aria-disabled=false]');
+      const chapter = chapters.nth(random(3));
+      const title = await chapter.textContent({ timeout: kClusterMs });
+      await chapter.click();
+      await tab.locator('.lesson .open').getByText(title).waitFor({ timeout: kClusterMs });
+    });
+    await this.step('latency through Break…', () => slowDown(page, 1 + random(6), kClusterMs));
+    await this.resize();
+    await this.step('the lesson ends it', async () => {
+      const button = tab.locator('#lesson-next[aria-disabled=false]');
+      await button.filter({ hasText: 'End that fault' }).click({ timeout: kClusterMs });
+      await this.untilState('no fault is left', ({ faults }) => faults.every((one) => one.ended_at_ms));
+    });
+  }
+
   async round() {
+    await this.breakInLesson();
     await this.crash();
     await this.partition();
     await this.wander();

@@ -83,7 +83,8 @@ step(gcc-syntax COMPUTES IDLE NEEDS packages AFTER oracle-build COMMAND tools/ch
 set(tier release)
 step(e2e-rest GROUP e2e STARTS demo LOAD 3 ${after_quick} AFTER e2e-main e2e-walk
   COMMAND env "FAULTLINE_E2E_JOURNEYS=^(?!.*(${main_in_browser}))" ${browser})
-step(e2e-long-walk GROUP e2e STARTS demo LOAD 3 ${after_quick} AFTER e2e-rest COMMAND bash -c
+step(e2e-main-button GROUP e2e STARTS demo LOAD 3 ${after_quick} AFTER e2e-rest COMMAND npm --prefix tests/e2e run main-button)
+step(e2e-long-walk GROUP e2e STARTS demo LOAD 3 ${after_quick} AFTER e2e-main-button COMMAND bash -c
   "FAULTLINE_E2E_SEED=\${FAULTLINE_E2E_SEED:-$SRANDOM} npm --prefix tests/e2e run walk -- 4 8")
 step(e2e-saved-scenario GROUP e2e STARTS demo LOAD 3 COMMAND npm --prefix tests/e2e run saved-scenario)
 compile_step(asan-build asan tests NEEDS packages npm AFTER release-build)

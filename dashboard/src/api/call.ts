@@ -17,6 +17,7 @@ export interface Request {
   /** Sent as JSON, unless it is a file. */
   body?: unknown;
   deadlineMs?: number;
+  headers?: Record<string, string>;
   /** The program that answers, for the texts of errors. */
   program: string;
 }
@@ -25,12 +26,12 @@ const kDeadlineMs = 10_000;
 
 export async function call<T>(
   fetcher: typeof fetch,
-  { method = 'GET', url, body, program, deadlineMs = kDeadlineMs }: Request,
+  { method = 'GET', url, body, program, deadlineMs = kDeadlineMs, headers: own }: Request,
   read: (answer: Response) => Promise<T | null>,
 ): Promise<Outcome<T>> {
   // Caddy adds the operator's token only where a page of another site cannot send this header.
   // Reads from the exporter have none, or the browser would not use what index.html preloads.
-  const headers: Record<string, string> = program === 'chaosd' || method !== 'GET' ? { 'X-Faultline': 'page' } : {};
+  const headers: Record<string, string> = program === 'chaosd' || method !== 'GET' ? { ...own, 'X-Faultline': 'page' } : { ...own };
   const init: RequestInit = { method, headers, signal: AbortSignal.timeout(deadlineMs) };
   if (body instanceof Blob) init.body = body;
   else if (body !== undefined) {

@@ -157,6 +157,12 @@ export class ExporterApi {
     return this.#get('/api/v1/overview', json<Overview>(hasList('nodes')));
   }
 
+  /** Asks whether this page would get the stream. */
+  admits(): Promise<Outcome<unknown>> {
+    const headers = { 'X-Faultline-Origin': location.origin };
+    return call(this.#fetch, { url: '/ws', headers, program: 'the exporter' }, json());
+  }
+
   /** Fails with status 404 if the exporter has no counter. */
   counter(): Promise<Outcome<Counter>> {
     return this.#get('/api/v1/counter', json<Counter>(hasList('results')));

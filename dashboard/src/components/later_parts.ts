@@ -1,4 +1,5 @@
 // The components of the second script. Neither the first picture nor a report may need them.
+export { default as AskPanel } from './panels/AskPanel.svelte';
 export { default as BreakPanel } from './panels/BreakPanel.svelte';
 export { Lesson } from '../state/lesson.svelte';
 export { default as LessonCard } from './lesson/LessonCard.svelte';

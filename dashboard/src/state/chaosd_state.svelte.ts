@@ -10,6 +10,8 @@ export class ChaosdState {
   capabilities = $state.raw<Capabilities | null>(null);
   /** chaosd lets this browser change nothing. */
   needsToken = $state.raw(false);
+  /** Why chaosd refuses every call of this page, as it does under an unknown host name. */
+  refusal = $state.raw<string | null>(null);
   /** The id of the experiment that runs, and its definition once chaosd has sent that. */
   running = $state.raw<string | null>(null);
   definition = $state.raw<ExperimentOrder | null>(null);
@@ -46,6 +48,8 @@ export class ChaosdState {
   async loadCapabilities(): Promise<void> {
     const outcome = await this.api.capabilities();
     this.needsToken = outcome.ok ? outcome.value.role === 'viewer' : outcome.status === 401;
+    const isRefused = !outcome.ok && (outcome.status === 403 || outcome.status === 431);
+    this.refusal = isRefused ? `You cannot inject faults here: ${outcome.sentence}.` : null;
     if (outcome.ok) this.capabilities = outcome.value;
     else setTimeout(() => (this.#boot = null), kAfterFailureMs); // The next snapshot asks again.
   }

@@ -117,7 +117,18 @@ export class CutClients {
     this.#pressedAt = Date.now();
     this.problem = outcome.ok ? '' : outcome.sentence;
     this.isRefused = !outcome.ok && (outcome.status === 401 || outcome.status === 403);
-    await this.read();
+    if (outcome.ok && this.counter) this.#keep(this.counter, outcome.value);
+    else await this.read();
     this.waiting = { ...this.waiting, [node]: null };
+  }
+
+  /** Shows a result before its button is free again. Reads that are on their way may lack it. */
+  #keep(counter: Counter, result: CounterResult): void {
+    this.#readsCount += 1;
+    const isSame = (one: CounterResult) =>
+      one.node_id === result.node_id && one.sent_at_ms === result.sent_at_ms;
+    if (counter.results.some(isSame)) return;
+    const value = (result.action === 'read_old' ? null : result.value) ?? counter.value;
+    this.counter = { ...counter, value, results: [...counter.results, result] };
   }
 }

@@ -21,11 +21,12 @@ import {
   whyNoFaults,
   type Scene,
 } from '../view/scene';
-import { isWatchLink } from '../view/watch_link';
+import { isWatchLink, kWhyWatching } from '../view/watch_link';
 import { Announcer } from './announcer.svelte';
 import { ChaosdState } from './chaosd_state.svelte';
 import { ClusterState } from './cluster_state.svelte';
 import { Controls } from './controls.svelte';
+import { Diagnosis } from './diagnosis.svelte';
 import { Followed } from './followed.svelte';
 import type { Lesson } from './lesson.svelte';
 import { LiveHistory } from './live_history.svelte';
@@ -48,6 +49,7 @@ export class Desk {
   readonly replay: Replay;
   readonly chaosd: ChaosdState;
   readonly #controls: Controls;
+  readonly #diagnosis: Diagnosis;
   readonly #switches: NodeSwitches;
   readonly followed: Followed = new Followed(this);
   /** null until the second script has arrived, and always in a report. */
@@ -83,6 +85,7 @@ export class Desk {
     this.cluster = new ClusterState(now());
     this.recorded = new LiveHistory(exporter);
     this.replay = new Replay(exporter, this.recorded);
+    this.#diagnosis = new Diagnosis(exporter);
     this.chaosd = new ChaosdState(chaos);
     this.#controls = new Controls(this, chaos, exporter, (text) => this.announcer.say(text));
     this.#switches = new NodeSwitches(this, this.#controls);
@@ -119,7 +122,7 @@ export class Desk {
     if (this.replay.missing !== null) return notRecorded(this.replay.missing, scene !== null);
     if (scene?.past) return headlineOf(scene);
     if (!scene && this.mode === 'past' && cluster.retryInMs === null) return kOpening;
-    if (!scene || cluster.stale) return contactHeadline(cluster);
+    if (!scene || cluster.stale) return contactHeadline(cluster, this.#diagnosis.cause);
     if (scene.snapshot.nodes.length === 0) return withoutNodes(scene.snapshot);
     if (this.view.tab === 'tests') return forTester(headlineOf(scene), scene);
     return this.#operates ? forOperator(headlineOf(scene), scene) : headlineOf(scene);
@@ -133,15 +136,18 @@ export class Desk {
     const { snapshot } = this.scene ?? this.cluster;
     return snapshot !== null && isWatchOnly(snapshot);
   });
-  /** The page offers nothing that changes the cluster: it monitors, may not, or its address says so. */
-  readonly watchOnly: boolean = $derived.by(
-    () => isWatchLink(location.search) || this.monitors || this.chaosd.needsToken,
-  );
+  /** Why the page offers nothing that changes the cluster; null if it does. */
+  readonly whyWatching: string | null = $derived.by(() => {
+    if (this.monitors) return kWhyWatching.chaosd;
+    if (isWatchLink(location.search)) return kWhyWatching.link;
+    return this.chaosd.needsToken ? kWhyWatching.token : null;
+  });
+  readonly watchOnly: boolean = $derived(this.whyWatching !== null);
   /** Why even a live page can break nothing now; null if it can. */
   readonly whyNoFaults: string | null = $derived.by(() => {
     return !this.cluster.live || this.cluster.stale
       ? 'Faults are disabled, because the web UI has no current data to show their effects.'
-      : whyNoFaults(this.cluster.snapshot, this.chaosd.capabilities);
+      : (this.chaosd.refusal ?? whyNoFaults(this.cluster.snapshot, this.chaosd.capabilities));
   });
 
   /** No run can begin now. One that began before the last is judged would cut its report short. */
@@ -221,6 +227,7 @@ export class Desk {
       if (status.phase === 'live') void this.recorded.load();
       else if (status.phase !== 'connecting') this.recorded.expire();
       this.cluster.setStatus(status, this.#now());
+      void this.#diagnosis.observe(status);
       this.announcer.connection(status.phase);
     },
     snapshot: (snapshot) => {

@@ -7,37 +7,47 @@ interface Key {
   keys: string[];
   name: string;
   does: string;
-  /** It needs a server. */
-  live?: boolean;
+  /** Whether it does anything on this page; always, if omitted. */
+  works?: (desk: Desk) => boolean;
   /** It opens or closes a panel. The focus follows. */
   panel?: boolean;
   run: (desk: Desk, key: string) => void;
 }
+
+const hasServer = (desk: Desk) => !desk.offline;
 
 /** One list for the keyboard and for its help. */
 const kKeys: Key[] = [
   {
     keys: ['b'],
     name: 'B',
-    does: 'Break something, or ask which nodes are safe to stop',
-    live: true,
+    does: 'Break something',
+    works: (desk) => desk.controls !== null,
     panel: true,
-    run: (desk) => desk.toggle(desk.controls ? 'break' : 'ask'),
+    run: (desk) => desk.toggle('break'),
+  },
+  {
+    keys: ['b'],
+    name: 'B',
+    does: 'Ask which nodes are safe to stop',
+    works: (desk) => hasServer(desk) && !desk.controls,
+    panel: true,
+    run: (desk) => desk.toggle('ask'),
   },
   {
     keys: ['H'],
     name: 'Shift H',
     does: 'Heal everything',
-    live: true,
+    works: (desk) => desk.controls !== null,
     run: (desk) => void desk.controls?.healAll(),
   },
   {
     keys: ['n'],
     name: 'N',
     does: 'Go to the lesson’s next button',
-    live: true,
+    works: (desk) => desk.hasLesson,
     run: (desk) => {
-      if (desk.hasLesson) desk.openLesson();
+      desk.openLesson();
       void tick().then(() => document.getElementById('lesson-next')?.focus());
     },
   },
@@ -47,7 +57,7 @@ const kKeys: Key[] = [
     keys: ['s', 'r'],
     name: 'S, R',
     does: 'Tests: scenarios and reports',
-    live: true,
+    works: hasServer,
     run: (desk) => toggleTab(desk, 'tests'),
   },
   {
@@ -79,7 +89,7 @@ const kKeys: Key[] = [
     keys: ['l'],
     name: 'L',
     does: 'Back to live',
-    live: true,
+    works: hasServer,
     run: (desk) => desk.backToLive(),
   },
   {
@@ -129,8 +139,8 @@ export function toggleFullScreen(): void {
     : document.documentElement.requestFullscreen());
 }
 
-export function keysFor({ offline }: Desk): Key[] {
-  return kKeys.filter((key) => !(key.live && offline));
+export function keysFor(desk: Desk): Key[] {
+  return kKeys.filter((key) => key.works?.(desk) ?? true);
 }
 
 /** Keys that an element with the focus uses itself. */

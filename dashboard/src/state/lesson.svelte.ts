@@ -1,10 +1,11 @@
 import { untrack } from 'svelte';
 import { duration, nodeNames } from '../view/format';
-import { awaitedBy, invitationOf, kPages, lastOfQuorum } from '../view/lesson';
+import { awaitedBy, invitationOf, lastOfQuorum, pageOf } from '../view/lesson';
 import { placeToCut, weakestOf } from '../view/lesson';
 import { clientsToRead } from '../view/lesson_cap';
 import type { Action, Injection, Page, Seen } from '../view/lesson_page';
-import { advance, isCut, kStep, kSteps, stateAfter, type State } from '../view/lesson_state';
+import { advance, isCut, isTaught, kStep, kSteps } from '../view/lesson_state';
+import { stateAfter, type State } from '../view/lesson_state';
 import { membersOf } from '../view/node_state';
 import { switchOf } from '../view/node_switch';
 import { awaitsRemoval } from '../view/operate';
@@ -37,6 +38,8 @@ export class Lesson {
   readonly plans: ReturnType<typeof watchPlan>;
   /** A click is being carried out. */
   #isActing = $state.raw(false);
+  /** Nodes return one by one. Until all have, the text stays that of the click. */
+  #heldText = $state.raw<string[] | null>(null);
 
   constructor(desk: Desk) {
     this.#desk = desk;
@@ -46,6 +49,10 @@ export class Lesson {
     this.clients = new CutClients(desk);
   }
 
+  /** chaosd and the recorder have answered or failed. Until then, any state would be a guess. */
+  readonly isKnown: boolean = $derived.by(
+    () => !!(this.shared.record ?? this.shared.failure) && this.#desk.recorded.isRead,
+  );
   readonly changedAtMs: number = $derived.by(() => this.shared.record?.changed_at_ms ?? 0);
   /** The state after all that has happened. The map chooses its table by it. */
   readonly #told: State = $derived.by(() => {
@@ -94,13 +101,17 @@ export class Lesson {
   });
 
   readonly #seen: Seen | null = $derived.by(() => {
-    const { followed, chaosd } = this.#desk;
+    const { followed, chaosd, recorded } = this.#desk;
     const { snapshot, ranges, regions, writes } = followed;
     if (!snapshot) return null;
     const { counter, cut, results, isRefused, voters } = this.clients;
     const [down, [write], sinceMs] = [this.#down, writes, this.changedAtMs];
     const holders = voters.length > 0 ? voters : (write?.voters ?? []);
+    const { incidents, faults } = recorded.history;
+    const taught = [...faults.values()].filter(isTaught);
     return {
+      story: [...incidents.values()].flatMap(({ story }) => story),
+      brokenAtMs: Math.max(0, ...taught.map((one) => one.created_at_ms)),
       ...{ snapshot, down, write, cut, results, guess: this.guess, maxS: chaosd.maxDurationS },
       place: chaosd.supports('net.partition')
         ? placeToCut(regions, holders, ranges?.ranges ?? [])
@@ -113,13 +124,14 @@ export class Lesson {
   /** The last write to the counter in this chapter. */
   readonly added = $derived(this.#seen?.added);
 
-  readonly #offered: Page | null = $derived(this.#seen && kPages[this.state](this.#seen));
+  readonly #offered: Page | null = $derived(this.#seen && pageOf(this.state, this.#seen));
   /** What the open chapter says; null if none is open. Its button waits until the cluster is ready. */
   readonly page: Page | null = $derived.by(() => {
     const [seen, page] = [this.#seen, this.#offered];
     if (!page || !seen) return null;
+    const text = this.#heldText ?? page.text;
     if (this.#isActing || seen.snapshot.faults.some(({ state }) => /queued|injecting/.test(state)))
-      return { ...page, button: 'Wait a moment…', action: null };
+      return { ...page, text, button: 'Wait a moment…', action: null, skip: undefined };
     const waits =
       page.action?.does === 'inject' && awaitedBy(page.action, this.plans.value, seen.snapshot);
     return waits ? { ...page, action: null, waits } : page;
@@ -136,7 +148,7 @@ export class Lesson {
   readonly banner: { title?: string; text: string } | null = $derived.by(() => {
     const { snapshot, order, tables, ranges } = this.#desk.followed;
     const { headline, partition } = snapshot?.judgement ?? {};
-    if (!this.hasBegun && headline?.code === 'all_well' && !headline.unsure) {
+    if (this.isKnown && !this.hasBegun && headline?.code === 'all_well' && !headline.unsure) {
       const ownRanges = tables.map(({ name }) => worstRange(ranges, name));
       return invitationOf(
         order.length,
@@ -168,12 +180,14 @@ export class Lesson {
     controls.error = null;
     if (action.does === 'open') return void (await this.shared.move(controls, action.step));
     this.#isActing = true;
-    if (action.does === 'end') await controls.undo(...action.faults);
-    else if (action.does === 'inject') await this.#inject(controls, action);
-    else await Promise.all(action.nodes.map((id) => this.#desk.switches?.press(id)));
+    if (action.does === 'start') this.#heldText = this.#offered?.text ?? null;
+    if (action.does === 'inject') await this.#inject(controls, action);
+    if ('faults' in action) await controls.undo(...action.faults);
+    if ('nodes' in action && !controls.error)
+      await Promise.all(action.nodes.map((id) => this.#desk.switches?.press(id)));
     if (action.does === 'finish' && !controls.error)
       await this.shared.move(controls, kStep.finished);
-    this.#isActing = false;
+    [this.#isActing, this.#heldText] = [false, null];
   }
 
   /** Opens the chapter of a fault, and only then injects it. */

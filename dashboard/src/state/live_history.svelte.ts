@@ -22,6 +22,8 @@ export class LiveHistory {
   #summary: Promise<void> | null = null;
   #asksNodes = true;
   #step = kStepMs;
+  /** The first reading of the summary has ended, even if it failed. */
+  isRead = $state.raw(false);
 
   constructor(api: ExporterApi) {
     this.#api = api;
@@ -67,6 +69,7 @@ export class LiveHistory {
     const recorded = (await read(outcome, 0)) ?? new History();
     if (this.#meanwhile !== meanwhile) return;
     this.#meanwhile = null;
+    this.isRead = true;
     if (!outcome.ok) return this.expire();
     recorded.keepMs = kKeepMs;
     for (const one of meanwhile) if (one.timestamp >= (recorded.to ?? 0)) recorded.add(one);

@@ -34,13 +34,11 @@ export const kNotRead: Headline = {
   text: 'Reload the page to try again.',
 };
 
-/** Instead of the sentence about the cluster, while the page has no current data. */
-export function contactHeadline({
-  status,
-  everConnected,
-  dataAgeMs,
-  retryInMs,
-}: Contact): Headline {
+/** Instead of the sentence about the cluster, while the page has no current data for `cause`. */
+export function contactHeadline(
+  { status, everConnected, dataAgeMs, retryInMs }: Contact,
+  cause: string | null = null,
+): Headline {
   const retry = retryInMs === null ? '' : ` Next attempt in ${countdown(retryInMs)}.`;
   if (dataAgeMs !== null)
     return {
@@ -49,7 +47,7 @@ export function contactHeadline({
         status.phase === 'live'
           ? `The exporter's data is ${duration(dataAgeMs)} old`
           : `No contact with the exporter for ${duration(dataAgeMs)}`,
-      text: `The cluster itself may be fine. Everything below shows the last known state.${retry}`,
+      text: `${cause ?? 'The cluster itself may be fine.'} Everything below shows the last known state.${retry}`,
     };
   if (status.phase === 'live')
     return {
@@ -57,12 +55,12 @@ export function contactHeadline({
       title: 'Waiting for data',
       text: 'The exporter has not read the cluster yet.',
     };
-  if (status.phase === 'connecting' && !everConnected)
+  if (status.phase === 'connecting' && !everConnected && !cause)
     return { ...kUnsure, title: 'Connecting', text: 'Connecting to the exporter.' };
   return {
     ...kUnsure,
     title: 'Cannot connect to the exporter',
-    text: `Check that faultline-exporter is running and that the web server forwards /ws to it.${retry}`,
+    text: `${cause ?? 'Check that faultline-exporter is running and that the web server forwards /ws to it.'}${retry}`,
   };
 }
 

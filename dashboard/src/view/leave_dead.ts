@@ -31,7 +31,7 @@ export function leaveDeadOf(snapshot: Snapshot, nodes: number[], maxS = Infinity
   const limit = `chaosd ends every fault after ${duration(durationS * 1_000)}`;
   const waits = `${duration(untilDeadMs)}${setting === null ? ' by default' : ''}`;
   if (!fits) {
-    const caveat = `The cluster declares a node dead after ${waits}, but ${limit}. Raise --fault.max-duration, or lower server.time_until_store_dead.`;
+    const caveat = `The cluster declares a node dead after ${waits}, but ${limit}. Raise FAULTLINE_FAULT_MAX_DURATION, or lower server.time_until_store_dead.`;
     return { durationS, fits, caveat };
   }
   const caveats = [

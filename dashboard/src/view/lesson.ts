@@ -1,11 +1,11 @@
 // The page of each of the lesson's states.
-import type { Range, Ranges, Snapshot } from '../stream/types';
-import { kNoChoices, orderOf } from './catalogue';
+import type { Fault, Range, Ranges, Snapshot } from '../stream/types';
+import { entryOf, kNoChoices, orderOf } from './catalogue';
 import { nodeNames } from './format';
 import { leaveDeadOf } from './leave_dead';
 import { afterCut, duringCut } from './lesson_cap';
-import type { Injection, Offer, Page, Seen } from './lesson_page';
-import { isCut, kStep, type State } from './lesson_state';
+import { afterEffect, type Injection, type Offer, type Page, type Seen } from './lesson_page';
+import { isCut, isTaught, kStep, type State } from './lesson_state';
 import type { Region } from './map';
 import { goneNodes, membersOf } from './node_state';
 import { isCounted } from './operate';
@@ -19,6 +19,7 @@ const kNumbers = 'no one two three four five six seven eight nine'.split(' ');
 const kCutS = 1_200;
 /** A doubt that outlasts the healing by this time will not go away, so the reader must decide. */
 const kDoubtMsMax = 30_000;
+const kRecovers = 'the cluster recovers';
 
 /** Returns the first of the tables with the fewest replicas left while `down` are stopped. */
 export function weakestOf(tables: string[], ranges: Ranges | null, down: number[]): string | null {
@@ -61,13 +62,19 @@ function start(nodes: number[]): Offer {
   return { button: `Start ${nodeNames(nodes)}`, action: { does: 'start', nodes } };
 }
 
+/** Returns the button that ends these faults, or one that waits for their end. */
+function end(open: Fault[], button: string, awaited: string): Offer {
+  const faults = open.filter(({ state }) => state !== 'reverting');
+  return faults.length > 0
+    ? { button, action: { does: 'end', faults } }
+    : { button: `Waiting for ${awaited}…`, action: null };
+}
+
 /** Returns the button that ends a partition, or null if there is none. */
 function healing({ snapshot }: Seen): Offer | null {
   const faults = snapshot.faults.filter((one) => isOpen(one) && isCut(one));
-  if (faults.some(({ state }) => state !== 'reverting'))
-    return { button: 'Heal the partition', action: { does: 'end', faults } };
   const isLeft = faults.length > 0 || snapshot.judgement?.partition;
-  return isLeft ? { button: 'Waiting for the network…', action: null } : null;
+  return isLeft ? end(faults, 'Heal the partition', 'the network') : null;
 }
 
 /** Returns the button that leads to a cluster with all its nodes, or null if it has them. */
@@ -76,10 +83,9 @@ function repair(seen: Seen): Offer | null {
   if (down.length > 0) return start(down);
   const [heal, faults] = [healing(seen), snapshot.faults.filter(isOpen)];
   const away = snapshot.nodes.filter((node) => isCounted(node) && node.status?.gone);
-  if (heal || away.length === 0) return heal;
-  if (faults.some(({ state }) => state === 'active'))
-    return { button: 'End all faults', action: { does: 'end', faults } };
-  return { button: `Waiting for ${nodeNames(away.map((one) => one.node_id))}…`, action: null };
+  if (heal || away.length + faults.length === 0) return heal;
+  const awaited = away.length > 0 ? nodeNames(away.map((one) => one.node_id)) : 'the cluster';
+  return end(faults, 'End all faults', awaited);
 }
 
 /** Returns the action that isolates `place` in the chapter of the partition, or else kills it. */
@@ -102,15 +108,23 @@ function firstFault(step: number, seen: Seen): Offer | null {
   return { button: action.title + (step === kStep.rebuild ? ' and leave it down' : ''), action };
 }
 
-/** Returns what a fault must wait for, or nothing if its plan shows that the cluster is ready. */
+/**
+ * Returns what a fault must wait for, or nothing if its plan shows that the cluster is ready. A plan
+ * for a cluster that still recovers is soon outdated, so its objections are not told.
+ */
 export function awaitedBy(action: Injection, planned: Planned | null, snapshot: Snapshot): string {
-  if (planned?.state === 'refused') return planned.sentence;
-  if (planned?.state !== 'ready' || planned.plan.checking) return kChecking;
   const { healed, incident, not_healed: missing } = snapshot.judgement ?? {};
+  const isEarly = snapshot.faults.some(
+    ({ ended_at_ms: at }) => snapshot.timestamp - (at ?? 0) < kDoubtMsMax,
+  );
+  const orRecovery = (objection: string) =>
+    action.isRisky || !missing ? objection : isEarly ? kRecovers : missing;
+  if (planned?.state === 'refused') return orRecovery(planned.sentence);
+  if (planned?.state !== 'ready' || planned.plan.checking) return orRecovery(kChecking);
   const isLasting = healed && snapshot.timestamp - (incident?.healed_at_ms ?? 0) > kDoubtMsMax;
   const isReady = planned.plan.answer === 'yes' || action.isRisky || isLasting;
-  const risk = planned.plan.risks.find((one) => one.needs_acceptance)?.sentence;
-  return obstacleOf(planned.plan) || (isReady ? '' : missing || risk || 'the cluster recovers');
+  const objection = obstacleOf(planned.plan) || (isReady ? '' : kRecovers);
+  return objection && orRecovery(objection);
 }
 
 /** Returns the button that leads on from the chapter before `step`. */
@@ -121,9 +135,11 @@ function next(step: number, seen: Seen): Offer {
   return { ...offer, button: `Next: ${offer.button.replace(/^./, (one) => one.toLowerCase())}` };
 }
 
-function finish({ down: nodes }: Seen): Offer {
+/** Returns the button that ends the lesson, and leaves no fault behind. */
+function finish({ down: nodes, snapshot }: Seen): Offer {
   const button = nodes.length > 0 ? `Start ${nodeNames(nodes)} and finish` : 'Finish';
-  return { button, action: { does: 'finish', nodes } };
+  const faults = snapshot.faults.filter((one) => isOpen(one) && !nodes.includes(one.node_id ?? 0));
+  return { button, action: { does: 'finish', nodes, faults } };
 }
 
 const kQuestions = {
@@ -153,8 +169,11 @@ function followWrite(seen: Seen, isWritten: boolean): Page {
     'It commits as soon as a *quorum*, a majority of the replicas, has it.',
   ];
   const [heal, node] = [healing(seen), write?.gateway];
-  if (heal || counter === null || isWritten || !node)
-    return { text, ...(heal ?? next(kStep.lose, seen)) };
+  if (heal || counter === null || isWritten) return { text, ...(heal ?? next(kStep.lose, seen)) };
+  if (!counter || !node) {
+    const skip: Offer = { button: 'Next chapter', action: { does: 'open', step: kStep.lose } };
+    return { text, button: 'Waiting for the counter…', action: null, skip };
+  }
   return { text, button: 'Add 1', action: { does: 'press', node, action: 'add' } };
 }
 
@@ -164,6 +183,12 @@ export function lastOfQuorum({ down, write }: Seen): number[] {
   return voters.filter((id) => !down.includes(id)).slice(Math.floor(voters.length / 2));
 }
 
+/** Returns whether the exporter has seen some range without quorum since the last fault. */
+function hasLostQuorum({ story, brokenAtMs }: Seen): boolean {
+  const last = story.findLast(({ code }) => code === 'quorum_lost' || code === 'quorum_back');
+  return last !== undefined && (last.code === 'quorum_lost' || last.at_ms >= brokenAtMs);
+}
+
 /** Returns the page while nodes are down, with or without a quorum. */
 function nodesDown(seen: Seen): Page {
   const { down, write, snapshot } = seen;
@@ -171,7 +196,10 @@ function nodesDown(seen: Seen): Page {
   const [voters, nodes] = [write?.voters ?? [], lastOfQuorum(seen)];
   const rule =
     'A minority cannot know whether its data is current, so the range *stops responding*.';
-  if (nodes.length === 0) return { text: [write ? `${names} ${rule}` : names], ...start(down) };
+  if (nodes.length === 0) {
+    const offer = hasLostQuorum(seen) ? start(down) : afterEffect(seen, 'the outage', start(down));
+    return { text: [write ? `${names} ${rule}` : names], ...offer };
+  }
   const left = voters.filter((id) => !down.includes(id));
   const effect = /copying|rebuilt|partly/.test(snapshot.judgement?.rebuild?.stage ?? '')
     ? 'That has lasted so long that the cluster *re-replicates* on other nodes.'
@@ -207,35 +235,75 @@ function rebuilding(seen: Seen): Page {
     ],
     no_quorum: ['A range without quorum *cannot be re-replicated*. It waits until a node returns.'],
   };
-  const stage = snapshot.judgement?.rebuild?.stage ?? 'unknown';
-  const offer = stage === 'no_quorum' ? start(down.slice(-1)) : finish(seen);
-  return { text: texts[stage] ?? waits, ...offer };
+  // For a moment, the judge may still speak of nodes that were down before.
+  const { rebuild } = snapshot.judgement ?? {};
+  const stage = rebuild?.nodes.some((id) => down.includes(id)) ? rebuild.stage : 'unknown';
+  const text = texts[stage] ?? waits;
+  if (stage === 'no_quorum') return { text, ...start(down.slice(-1)) };
+  const isOver = /rebuilt|partly|nowhere/.test(stage) || (!leaveDead.fits && stage !== 'copying');
+  if (isOver) return { text, ...finish(seen) };
+  const button = stage === 'copying' ? 'Re-replicating…' : 'Waiting for re-replication…';
+  return { text, button, action: null, skip: finish(seen) };
 }
 
 function ending(text: string[], step: number, seen: Seen): Page {
   return { text, ...((step <= kStep.rebuild && repair(seen)) || next(step, seen)) };
 }
 
-const kQuorumBack = 'As soon as a second replica is back, a range has its *quorum* again.';
-const kReturned = 'A node that returns *catches up* from the other replicas.';
+/** Returns the page of a chapter whose nodes were back too soon. Its button begins it again. */
+function missed(why: string, step: keyof typeof kQuestions, seen: Seen): Page {
+  const skip: Offer =
+    step === kStep.rebuild
+      ? finish(seen)
+      : { button: 'Next chapter', action: { does: 'open', step: step + 1 } };
+  return { ...opening(step, seen), text: [why, kQuestions[step]], skip };
+}
+
+function quorumBack(seen: Seen): Page {
+  const text = 'As soon as most of its replicas are back, a range has its *quorum* again.';
+  if (hasLostQuorum(seen)) return ending([text], kStep.cut, seen);
+  return missed('While those nodes were down, no range was seen to lose quorum.', kStep.lose, seen);
+}
+
+function returned(seen: Seen): Page {
+  const text = 'A node that returns *catches up* from the other replicas.';
+  if (seen.story.some(({ code, at_ms: at }) => /node_dead|copying/.test(code) && at >= seen.brokenAtMs))
+    return ending([text], kStep.finished, seen);
+  return missed('The node was started before the cluster declared it dead.', kStep.rebuild, seen);
+}
 
 /** The page of each state; null where no chapter is open. */
-export const kPages: Record<State, (seen: Seen) => Page | null> = {
+const kPages: Record<State, (seen: Seen) => Page | null> = {
   start: () => null,
   write: (seen) => followWrite(seen, false),
   written: (seen) => followWrite(seen, true),
   before_loss: (seen) => opening(kStep.lose, seen),
   one_down: nodesDown,
   no_quorum: nodesDown,
-  quorum_back: (seen) => ending([kQuorumBack], kStep.cut, seen),
+  quorum_back: quorumBack,
   before_cut: (seen) => opening(kStep.cut, seen),
   cut: (seen) => duringCut(seen, healing(seen) ?? next(kStep.rebuild, seen)),
   healed: (seen) => ending(afterCut(seen), kStep.rebuild, seen),
   before_rebuild: (seen) => opening(kStep.rebuild, seen),
   rebuilding,
-  returned: (seen) => ending([kReturned], kStep.finished, seen),
+  returned,
   finished: () => null,
 };
+
+/** Returns the page of a state. A fault that no chapter explains would spoil it, and must end first. */
+export function pageOf(state: State, seen: Seen): Page | null {
+  const page = kPages[state](seen);
+  const others = seen.snapshot.faults.filter((one) => isOpen(one) && !isTaught(one));
+  const [first] = others;
+  if (!page || !first) return page;
+  const name = `${entryOf(first.kind).word} ${first.node_id ? `n${first.node_id}` : first.target}`;
+  const [subject, object] =
+    others.length > 1 ? [`*${others.length} faults* are`, 'them'] : [`*${name}* is`, 'that fault'];
+  return {
+    text: [`${subject} not part of this chapter, and would change what it shows.`],
+    ...end(others, `End ${object}`, 'the cluster'),
+  };
+}
 
 export const kChapters = [
   { step: kStep.write, title: 'Follow a write' },

@@ -2,7 +2,7 @@
 import type { CounterAction, CounterResult } from '../api/exporter_api';
 import { kActionNames, resultsOf, staleRead, type CutClient } from './cut_clients';
 import { count, nodeNames } from './format';
-import type { Offer, Page, Seen } from './lesson_page';
+import { afterEffect, type Offer, type Page, type Seen } from './lesson_page';
 import { goneNodes } from './node_state';
 import { capital } from './words';
 
@@ -40,12 +40,16 @@ export function duringCut(seen: Seen, heal: Offer): Page {
       ...heal,
     };
   }
-  if (!counter || !partition || !large || !small)
-    return { text: ['Only a side with *a quorum of the replicas* can keep working.'], ...heal };
+  if (!counter || !partition || !large || !small) {
+    const text = ['In a *partition*, only a side with a quorum of the replicas can keep working.'];
+    return { text, ...afterEffect(seen, 'both sides', heal) };
+  }
   if (resultsOf(results, large, 'add').length > 0) return tryBothSides(seen, large, small, heal);
   const isSettled = serves || snapshot.timestamp - partition.since_ms > kSettleMsMax;
   return {
-    text: [`Suppose you add 1 ${large.where}. Guess: *what will Read return ${small.where}?*`],
+    text: [
+      `A *partition* has cut off ${small.name}. Suppose you add 1 ${large.where}. Guess: *what will Read return ${small.where}?*`,
+    ],
     choices: kGuesses,
     ...(isSettled
       ? press(large, 'add')

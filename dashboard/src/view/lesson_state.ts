@@ -39,6 +39,11 @@ export function isCut({ kind }: Fault): boolean {
   return kind === 'net.partition' || kind === 'net.isolate';
 }
 
+/** Returns whether a chapter explains this kind of fault. */
+export function isTaught(fault: Fault): boolean {
+  return isCut(fault) || (entryOf(fault.kind).stopsNode && fault.kind !== 'restart');
+}
+
 /** Returns the state after an event. A fault opens the chapter that explains it. */
 export function advance(state: State, event: LessonEvent): State {
   const step = kSteps[state];
@@ -71,7 +76,7 @@ export function stateAfter(record: LessonRecord, faults: Fault[], snapshot: Snap
   const { started_at_ms: from = Infinity, ended_at_ms: to } = snapshot.judgement?.maintenance ?? {};
   const endOf = (fault: Fault) => fault.ended_at_ms ?? Infinity;
   const manual = faults
-    .filter((one) => isCut(one) || (entryOf(one.kind).stopsNode && one.kind !== 'restart'))
+    .filter(isTaught)
     .filter(
       (one) =>
         !one.experiment && one.state !== 'failed' && endOf(one) > snapshot.timestamp - memoryMs,

@@ -50,8 +50,10 @@ def test_it_watches_is_found_without_flags_and_keeps_its_recording(launch, healt
     family = up.family()
     assert up.stop() == 0
     assert still_running(family) == [] and list(up.temporary.iterdir()) == []
+    up.variables["FAULTLINE_COLLECTOR_TABLES"] = "true"  # As the web UI advises.
     up.start()
     until(lambda: http_status(up.url + "/api/v1/state") == 200, 30, "it has a snapshot")
+    until(lambda: up.state()["table_checks"], 60, "it checks the tables")
     assert up.state()["boot"] != boot
     assert boot in wire.call(up.url + "/api/v1/recording?from=0").text
 

@@ -2,12 +2,13 @@
   import { tick } from 'svelte';
   import { useDesk } from '../../state/context';
   import { idByHand } from '../../view/scene';
-  import { isWatchLink } from '../../view/watch_link';
-  import AskPanel from '../panels/AskPanel.svelte';
+  import { isWatchLink, kWhyWatching } from '../../view/watch_link';
   import HelpPanel from '../panels/HelpPanel.svelte';
   import { later } from '../later.svelte';
   import NodePanel from '../panels/NodePanel.svelte';
   import Overview from '../panels/Overview.svelte';
+  import Icon from '../shared/Icon.svelte';
+  import WithCode from '../shared/WithCode.svelte';
 
   /** The side column: the lesson and the story, or the panel that was opened in their place. */
   const desk = useDesk();
@@ -45,6 +46,10 @@
     if (panel === 'story') details?.blur();
     else details?.focus();
   }
+  function dismiss(): void {
+    details?.focus({ preventScroll: true });
+    if (controls) controls.error = null;
+  }
   function closeLesson(): void {
     details?.focus({ preventScroll: true });
     desk.closeLesson();
@@ -53,17 +58,19 @@
 
 <aside aria-label="Lesson, timeline and details">
   {#if controls?.error}
-    <p class="notice t hurt" role="alert" data-testid="error">{controls.error}</p>
-  {:else if later.hasFailed}
+    <div class="notice row t hurt" role="alert">
+      <p data-testid="error">{controls.error}</p>
+      <button class="bare" type="button" aria-label="Dismiss" onclick={dismiss}>
+        <Icon name="no" />
+      </button>
+    </div>
+  {/if}
+  {#if later.hasFailed}
     <p class="notice t hurt" role="alert">
       Part of the web UI did not load. Reload it in your browser.
     </p>
   {:else if chaosd.needsToken && !isWatchLink(location.search)}
-    <p class="notice t plain" data-testid="needs-token">
-      You can only watch. To inject faults, open the link with a token that <code>
-        faultline up
-      </code>, Helm or the Debian package printed. It ends in <code>#token=…</code>
-    </p>
+    <p class="notice t plain" data-testid="needs-token"><WithCode text={kWhyWatching.token} /></p>
   {:else if controls && desk.whyNoFaults && cluster.snapshot}
     <p class="notice t plain" id="why-not" data-testid="why-not">{desk.whyNoFaults}</p>
   {/if}
@@ -96,7 +103,7 @@
         {#if panel === 'break'}{#if later.parts && controls}<later.parts.BreakPanel
               {controls}
             />{/if}
-        {:else if panel === 'ask'}<AskPanel />
+        {:else if panel === 'ask'}{#if later.parts}<later.parts.AskPanel />{/if}
         {:else if panel === 'node'}<NodePanel />
         {:else}<HelpPanel />{/if}
       </section>
@@ -153,6 +160,15 @@
     background: var(--soft);
     font-size: var(--small);
     overflow-wrap: anywhere;
+  }
+  .notice.row {
+    align-items: start;
+    justify-content: space-between;
+    gap: 0.5rem;
+  }
+  .notice button {
+    flex: none;
+    min-width: 1.5rem;
   }
   /* In one column, what was just opened comes before the picture, and the story comes last. */
   @media (max-width: 1100px) {

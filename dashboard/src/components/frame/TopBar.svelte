@@ -64,7 +64,13 @@
     {#if isSimulated}<span title="This is Faultline’s simulator, not a real CockroachDB cluster">
         Simulated
       </span>{/if}
-    {#if desk.watchOnly}<span class="say plain"><Icon name="eye" />Watch only</span>{/if}
+    {#if desk.watchOnly}<button
+        class="bare watches"
+        type="button"
+        onclick={() => desk.toggle('help')}
+      >
+        <Icon name="eye" />Watch only: why?
+      </button>{/if}
     <span class="row mode" hidden={desk.teaches && mode === 'Live'}>
       <i class={['dot', { off: mode !== 'Live' }]}></i>
       <span data-testid="mode">{mode}</span>
@@ -158,6 +164,9 @@
   .file {
     overflow: hidden;
     text-overflow: ellipsis;
+  }
+  .watches {
+    font-size: inherit;
   }
   .mode {
     gap: 0.375rem;

@@ -43,7 +43,7 @@
       <div class="sql quiet wide">
         <p>{cut ? 'Each client sends' : 'It sends'}</p>
         {#each counter?.statements.slice(0, actions.length) ?? [] as statement, at (at)}
-          <code>{statement.replace(' AS OF', '\nAS OF')}</code>
+          <code>{statement.replace(/ (?=SET|AS OF)/, '\n')};</code>
         {/each}
       </div>
     {/if}

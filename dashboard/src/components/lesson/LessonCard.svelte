@@ -19,11 +19,13 @@
   const { controls } = $derived(desk);
   const { page, step, hasBegun } = $derived(lesson);
   const isFinished = $derived(lesson.state === 'finished');
-  const isRead = restAfter(() => page?.button);
+  const isRead = restAfter(() => [page?.button, page?.skip?.button]);
   const isListRead = restAfter(() => step);
   let isShared = $state.raw(false);
   /** A phone shows only the open chapter, unless the reader asks for all. */
   let showsAll = $state.raw(false);
+  const isFolded = $derived(hasBegun && !showsAll && (innerWidth.current ?? 0) <= 1100);
+  const hasFaults = $derived(desk.followed.snapshot?.faults.some(({ state }) => state === 'active'));
   let next = $state.raw<HTMLElement>();
   let height = $state.raw(0);
 
@@ -39,7 +41,8 @@
 
   function allows(action: Action | null): action is Action {
     if (action === null || controls?.busy || desk.isOld) return false;
-    if (!(action === page?.action ? isRead() : isListRead())) return false;
+    const isOffered = action === page?.action || action === page?.skip?.action;
+    if (!(isOffered ? isRead() : isListRead())) return false;
     return action.does !== 'press' || !lesson.clients.waiting[action.node];
   }
 
@@ -54,12 +57,12 @@
 </script>
 
 <section
-  class={['lesson', { begun: hasBegun, folded: hasBegun && !showsAll }]}
+  class={['lesson', { begun: hasBegun, folded: isFolded }]}
   aria-label="Lesson"
   bind:offsetHeight={height}
 >
   <div class="cap">
-    <h2>Lesson</h2>
+    <h2>{isFolded ? kChapters.find((one) => one.step === step)?.title : 'Lesson'}</h2>
     {#if hasBegun && (innerWidth.current ?? 0) <= 1100}
       <button
         class="bare"
@@ -92,7 +95,7 @@
   </div>
   {#if isShared}<WatchLink />{/if}
   <ol>
-    {#each kChapters as chapter, index (chapter.step)}
+    {#each lesson.isKnown ? kChapters : [] as chapter, index (chapter.step)}
       {const isFirst = $derived(!hasBegun && index === 0)}
       <li class={{ open: chapter.step === step }}>
         {#if !controls || chapter.step === step}
@@ -139,7 +142,7 @@
                 </div>
               {/if}
               <button
-                class={['next', { go: page.action?.does !== 'finish' }]}
+                class="next go"
                 type="button"
                 id="lesson-next"
                 title="Press N to jump to this button"
@@ -149,6 +152,17 @@
               >
                 {page.button}
               </button>
+              {#if page.skip}
+                {const { button, action } = $derived(page.skip)}
+                <button
+                  class="bare skip-link"
+                  type="button"
+                  aria-disabled={!allows(action)}
+                  onclick={() => press(action)}
+                >
+                  Skip: {button.replace(/^./, (one) => one.toLowerCase())}
+                </button>
+              {/if}
               <p class="waits small" role="status" data-testid="waits">
                 {page.waits && stop(`Waiting: ${page.waits}`)}
               </p>
@@ -161,6 +175,9 @@
       </li>
     {/each}
   </ol>
+  {#if controls && hasFaults && !hasBegun && (innerWidth.current ?? 0) <= 700}
+    <button class="heal" type="button" onclick={() => controls.healAll()}>Heal everything</button>
+  {/if}
   {#if lesson.shared.failure}
     <p class="t hurt" role="alert">The lesson cannot be read: {lesson.shared.failure}.</p>
   {/if}
@@ -253,6 +270,16 @@
     padding: 0;
     font-size: var(--text);
   }
+  .skip-link {
+    justify-self: center;
+    font-size: var(--small);
+    text-decoration: underline;
+  }
+  .heal {
+    width: 100%;
+    height: 2.625rem;
+    margin-bottom: 0.5rem;
+  }
   .waits:empty {
     position: absolute;
   }
@@ -286,6 +313,9 @@
     }
     .next {
       order: 1;
+    }
+    .folded h2 {
+      color: var(--ink);
     }
     .folded .open {
       background: none;

@@ -43,7 +43,8 @@
       <h2 class="cap">Tables</h2>
     {/if}
     {#if !checks}<p class="quiet">
-        Table checks are off. Turn them on with <code>--collector.tables</code>.
+        Table checks are off. To turn them on, start Faultline with
+        <code>FAULTLINE_COLLECTOR_TABLES=true</code>.
       </p>
     {:else if isPartly}<p class="quiet">{stop(capital(checks.sentence))}</p>{/if}
     {#each [checks?.problem, checks?.disagreement] as text, index (index)}

@@ -1,6 +1,7 @@
 <script lang="ts">
   import { useDesk } from '../../state/context';
   import { keysFor, toggleFullScreen } from '../../state/keys';
+  import WithCode from '../shared/WithCode.svelte';
   import Legend from './Legend.svelte';
 
   const desk = useDesk();
@@ -12,6 +13,10 @@
   }
 </script>
 
+{#if desk.whyWatching && !desk.offline}
+  <h2>Watch only</h2>
+  <p class="small" data-testid="why-watching"><WithCode text={desk.whyWatching} /></p>
+{/if}
 <h2>View</h2>
 <div class="chips">
   <button class="chip" type="button" onclick={() => desk.preferences.nextTheme()}
