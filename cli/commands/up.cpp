@@ -347,8 +347,9 @@ void add_up(Program& program) {
   auto& command = program.add_offline("up", "Run Faultline for your own cluster, until Ctrl-C",
                                       [flags, &cluster] { return run_up(*flags, cluster); });
   cluster.add_cluster_to(command, "The cluster");
+  // The second name is the exporter's, which reports and the web UI advise.
   command.add_flag(
-      "--probe", flags->probe,
+      "--probe,--collector.probe", flags->probe,
       "Measure what clients see: write and read through every node, in a separate database");
   command
       .add_flag("--no-probe", flags->no_probe,

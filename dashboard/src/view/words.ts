@@ -94,7 +94,7 @@ export const kGlossary = {
   probe:
     'The exporter continuously sends test writes through every node to a separate table, so this says nothing about your tables. Unresponsive nodes are left out, because a load balancer avoids them. Isolated nodes are included.',
   cluster:
-    'All SQL statements, as the nodes count them. To measure test writes instead, use faultline up --probe, or set FAULTLINE_COLLECTOR_PROBE=true for the exporter.',
+    'All SQL statements, as the nodes count them. Turn on --collector.probe to measure test writes instead.',
 } as const;
 
 export type Term = keyof typeof kGlossary;
