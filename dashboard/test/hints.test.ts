@@ -3,7 +3,11 @@ import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 
 const surface = readFileSync('../tests/promises/surface.txt', 'utf8').split('\n');
-const namesOf = (line: RegExp) => surface.filter((one) => line.test(one)).join(' ').split(' ');
+const namesOf = (line: RegExp) =>
+  surface
+    .filter((one) => line.test(one))
+    .join(' ')
+    .split(' ');
 const shown = globSync('src/**/*.{ts,svelte}')
   .filter((file) => !file.endsWith('types.ts'))
   .map((file) => readFileSync(file, 'utf8').replace(/\/\*[^]*?\*\/|\/\/ .*/g, ''))

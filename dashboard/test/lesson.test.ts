@@ -77,7 +77,9 @@ async function browser(chaosd: Chaosd, snapshot = five(), ranges = accounts()) {
   const lesson = desk.addLesson(Lesson);
   stops.push(lesson.poll());
   const isLoaded = () =>
-    desk.chaosd.capabilities !== null && lesson.isKnown && lesson.changedAtMs === (chaosd.record.changed_at_ms ?? 0);
+    desk.chaosd.capabilities !== null &&
+    lesson.isKnown &&
+    lesson.changedAtMs === (chaosd.record.changed_at_ms ?? 0);
   await vi.waitFor(() => expect(isLoaded()).toBe(true), kWaitMs);
   await lesson.clients.read();
   /** Waits for the plan of the fault that is offered now. */
@@ -112,8 +114,8 @@ function n2Killed(stage: Rebuild['stage'], change: (it: Snapshot) => void = () =
 /** Gives a snapshot these faults, and a story with these lines. */
 function told(faults: Fault[], ...codes: StoryLine['code'][]) {
   return (it: Snapshot) => {
-    const line = { at_ms: it.timestamp, tone: 'none', sentence: '', nodes: [] };
-    const story = codes.map((code) => ({ ...line, code }) as StoryLine);
+    const line = { at_ms: it.timestamp, sentence: '', nodes: [], faults: [], count: null };
+    const story = codes.map((code): StoryLine => ({ ...line, code, tone: 'none' }));
     it.faults = faults;
     Object.assign(it.judgement ?? {}, { incident: incident({ story }) });
   };
@@ -279,12 +281,15 @@ test.each([
   [kStep.lose, ['quorum_lost', 'quorum_back'], /has its \*quorum\* again/, /^Next/],
   [kStep.rebuild, [], /before the cluster declared it dead/, /^Kill n4 and leave/],
   [kStep.rebuild, ['node_dead'], /catches up/, /^Finish$/],
-] as const)('at step %i after %j, the lesson tells only that', async (step, codes, text, button) => {
-  const { desk, lesson } = await atStep(step, five());
-  desk.listener.snapshot(five(told([kill(2, 1, 3, true), kill(5, 2, 3, true)], ...codes), 4));
-  expect(textOf(lesson)).toMatch(text);
-  expect(lesson.page?.button).toMatch(button);
-});
+] as const)(
+  'at step %i after %j, the lesson tells only that',
+  async (step, codes, text, button) => {
+    const { desk, lesson } = await atStep(step, five());
+    desk.listener.snapshot(five(told([kill(2, 1, 3, true), kill(5, 2, 3, true)], ...codes), 4));
+    expect(textOf(lesson)).toMatch(text);
+    expect(lesson.page?.button).toMatch(button);
+  },
+);
 
 test.each([kStep.write, kStep.lose, kStep.cut, kStep.rebuild])(
   'at step %i, the button first ends a fault that no chapter explains',

@@ -266,7 +266,9 @@ class Walk {
     await this.step('the lesson ends it', async () => {
       const button = tab.locator('#lesson-next[aria-disabled=false]');
       await button.filter({ hasText: 'End that fault' }).click({ timeout: kClusterMs });
-      await this.untilState('no fault is left', ({ faults }) => faults.every((one) => one.ended_at_ms));
+      await this.untilState('no fault is left', ({ faults }) =>
+        faults.every((one) => one.ended_at_ms),
+      );
     });
   }
 

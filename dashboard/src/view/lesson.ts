@@ -267,7 +267,11 @@ function quorumBack(seen: Seen): Page {
 
 function returned(seen: Seen): Page {
   const text = 'A node that returns *catches up* from the other replicas.';
-  if (seen.story.some(({ code, at_ms: at }) => /node_dead|copying/.test(code) && at >= seen.brokenAtMs))
+  if (
+    seen.story.some(
+      ({ code, at_ms: at }) => /node_dead|copying/.test(code) && at >= seen.brokenAtMs,
+    )
+  )
     return ending([text], kStep.finished, seen);
   return missed('The node was started before the cluster declared it dead.', kStep.rebuild, seen);
 }

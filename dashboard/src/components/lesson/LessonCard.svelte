@@ -25,7 +25,9 @@
   /** A phone shows only the open chapter, unless the reader asks for all. */
   let showsAll = $state.raw(false);
   const isFolded = $derived(hasBegun && !showsAll && (innerWidth.current ?? 0) <= 1100);
-  const hasFaults = $derived(desk.followed.snapshot?.faults.some(({ state }) => state === 'active'));
+  const hasFaults = $derived(
+    desk.followed.snapshot?.faults.some(({ state }) => state === 'active'),
+  );
   let next = $state.raw<HTMLElement>();
   let height = $state.raw(0);
 
