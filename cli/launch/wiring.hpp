@@ -41,7 +41,7 @@ struct Wiring {
   int exporter_port = 0;
   int chaosd_port = 0;
   Tokens tokens = {};
-  bool is_open = false;  ///< Whoever reaches the web UI is an operator.
+  bool is_open = false;                        ///< Whoever reaches the web UI is an operator.
   std::vector<std::string> access_flags = {};  ///< Further origins and hosts, for both daemons.
 
   [[nodiscard]] Child exporter() const;

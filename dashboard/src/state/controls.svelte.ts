@@ -106,7 +106,7 @@ export class Controls {
     this.failuresCount += 1;
     return this.fail(
       isUnknown(outcome)
-        ? `${title}: the result is unknown (${outcome.sentence}). It may still take effect, so watch the cluster before you try again`
+        ? `${title}: the result is unknown (${outcome.sentence}). It may still take effect. Check that chaosd is running`
         : `${title} failed: ${outcome.sentence}`,
     );
   }
