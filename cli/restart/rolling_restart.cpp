@@ -21,7 +21,7 @@ using Lasts = Obstacle::Lasts;
 
 constexpr milliseconds kRestartLookEvery{500};
 constexpr milliseconds kRenewEvery{3'000};
-/// If a run dies while it watches a canary, that reservation ends after this time.
+/// If a run dies while it watches a canary, that reservation may end after this time.
 constexpr milliseconds kCanaryIsHeldFor = 5 * kRenewEvery;
 /// No command starts on a yes that is older than this, as it otherwise would after Ctrl-Z.
 constexpr milliseconds kYesServesFor{5'000};

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <cstddef>
 #include <memory>
+#include <ranges>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -363,7 +364,7 @@ std::optional<seconds> EvictionGate::retry_after(const Case& one) const {
 
 void EvictionGate::tidy_up() {
   const auto pods = kubernetes_.pods();
-  end_unused_reservations(pods);
+  end_reservations(pods);
   const auto now = cluster_.clock().wall();
   const ReplicaNote own{options_.replica_name(), now, is_ready_, why_it_cannot_decide(),
                         history_.own_waiting()};
@@ -384,17 +385,30 @@ void EvictionGate::tidy_up() {
   history_.set_problems(std::move(problems));
 }
 
+/// A restart is the approved one only if the pod is gone. In the same pod, it was a crash.
+///
 /// The gate never learns whether a disruption budget or another webhook has refused after its yes.
 /// It is sure of that only when the yes is too old to act, and the pod is still there afterwards.
-void EvictionGate::end_unused_reservations(const poll::Reading<PodList>& pods) {
+void EvictionGate::end_reservations(const poll::Reading<PodList>& pods) {
   const auto now = cluster_.clock().steady();
+  const auto basis = cluster_.board().basis();
   const auto before = std::exchange(granted_, {});
   for (const auto& record : cluster_.reservations().table().standing()) {
     if (!record.pod_uid) continue;
     const auto same = std::ranges::find(before, record, &Granted::record);
-    const auto check_at = same != before.end() ? same->check_at : now + kYesIsUsedWithin;
-    granted_.push_back({record, check_at});
-    if (pods.health.began >= check_at) {
+    const auto seen_at = same != before.end() ? same->seen_at : now;
+    granted_.push_back({record, seen_at});
+    const questions::StoppedStarts approved{
+        std::from_range, std::views::zip(record.reservation.nodes, record.started)};
+    if (basis && questions::is_work_done(record.reservation, approved, *basis)) {
+      if (pods.health.began >= seen_at &&
+          !std::ranges::contains(pods.part->pods, *record.pod_uid, &Pod::uid)) {
+        cluster_.reservations().end({record, "restarted"});
+        continue;
+      }
+      want_pods(pods);
+    }
+    if (const auto check_at = seen_at + kYesIsUsedWithin; pods.health.began >= check_at) {
       if (pods.part->stays(*record.pod_uid)) cluster_.reservations().end({record, "unused"});
     } else if (now >= check_at) {
       want_pods(pods);

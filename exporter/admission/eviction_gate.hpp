@@ -76,7 +76,7 @@ class EvictionGate {
  private:
   struct Granted {
     questions::ReservationRecord record;
-    SteadyTime check_at;
+    SteadyTime seen_at;  ///< When this replica first saw it. The yes is no younger.
   };
 
   [[nodiscard]] std::optional<Finding> look_at_pod(Case& one);
@@ -87,7 +87,7 @@ class EvictionGate {
   [[nodiscard]] std::optional<Reservation> reservation_of(const std::string& pod_uid) const;
   [[nodiscard]] bool is_surely_down(NodeId id) const;
   [[nodiscard]] std::string why_it_cannot_decide() const;
-  void end_unused_reservations(const poll::Reading<PodList>& pods);
+  void end_reservations(const poll::Reading<PodList>& pods);
   void follow_readiness(bool can_decide, const std::vector<ReplicaNote>& others);
   void want_pods(const poll::Reading<PodList>& pods);
   [[nodiscard]] SnapshotPtr latest() const;

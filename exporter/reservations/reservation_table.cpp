@@ -52,17 +52,6 @@ bool has_stop_begun(const ReservationRecord& record, const ImpactBasis& basis) {
   return false;
 }
 
-bool is_work_done(const ReservationRecord& record, const DrainedStarts& drained,
-                  const ImpactBasis& basis) {
-  const auto& nodes = record.reservation.nodes;
-  for (std::size_t i = 0; i < nodes.size(); ++i) {
-    auto started = drained.contains(nodes[i]) ? std::optional{drained.at(nodes[i])} : std::nullopt;
-    if (record.held_until || record.pod_uid) started = record.started.at(i);
-    if (!needs_no_reservation(basis, nodes[i], started)) return false;
-  }
-  return !nodes.empty();
-}
-
 bool has_one_of(const Reservation& reservation, const std::vector<NodeId>& nodes) {
   return std::ranges::find_first_of(reservation.nodes, nodes) != reservation.nodes.end();
 }
@@ -86,6 +75,15 @@ void set_refusal(const Reservation& other, const ImpactBasis& basis, auto& answe
 }
 
 }  // namespace
+
+bool is_work_done(const Reservation& reservation, const StoppedStarts& stopped,
+                  const ImpactBasis& basis) {
+  const auto is_done = [&](NodeId id) {
+    return needs_no_reservation(
+        basis, id, stopped.contains(id) ? std::optional{stopped.at(id)} : std::nullopt);
+  };
+  return !reservation.nodes.empty() && std::ranges::all_of(reservation.nodes, is_done);
+}
 
 std::string reserved_by(const Reservation& other) {
   return std::format("{} already reserved by {} ({})", nodes_with_verb(other.nodes, "is", "are"),
@@ -275,14 +273,15 @@ void ReservationTable::bar_return_of(const std::string& id) {
 }
 
 std::vector<ReservationTable::Ending> ReservationTable::endings(
-    const ImpactBasis& basis, const std::map<std::string, DrainedStarts>& drains) const {
+    const ImpactBasis& basis, const std::map<std::string, StoppedStarts>& drains) const {
   std::vector<Ending> over;
   for (const auto& [record, ends, hold_ends, is_stored] : held_) {
     const auto& id = record.reservation.id;
+    const auto drained = drains.contains(id) && !record.pod_uid ? drains.at(id) : StoppedStarts{};
     if (clock_->steady() >= ends) {
       over.push_back({record, "expired"});
     } else if (clock_->steady() >= hold_ends && is_ours(record) &&
-               is_work_done(record, drains.contains(id) ? drains.at(id) : DrainedStarts{}, basis)) {
+               is_work_done(record.reservation, drained, basis)) {
       over.push_back({record, "restarted"});
     }
   }

@@ -12,15 +12,15 @@
 
 namespace faultline::questions {
 
-/// Holds for some nodes when the process had started that was seen to drain.
-using DrainedStarts = std::map<NodeId, ClusterTime>;
+/// Holds for some nodes when the process had started that their holder has stopped.
+using StoppedStarts = std::map<NodeId, ClusterTime>;
 
 /// Holds the reservations and applies their rules, as a plain value without locks or storage.
 ///
 /// A reservation ends when it is released, when it expires by the steady clock, or when its holder
 /// has restarted all its nodes and they have caught up. A restart is the holder's if it follows a
-/// drain, because any other may be a crash. Only the gate and a request with a `hold` know better:
-/// their nodes are told to stop at once, so every restart after the hold counts.
+/// drain, because any other may be a crash. A rolling restart and the gate see their own stops, and
+/// so end their reservations themselves.
 class ReservationTable {
  public:
   static constexpr std::size_t kCountMax = 100;
@@ -65,7 +65,7 @@ class ReservationTable {
   /// Returns the reservations that have expired, or whose work is done. `drains` has, by id, what
   /// was seen during each reservation.
   [[nodiscard]] std::vector<Ending> endings(
-      const ImpactBasis& basis, const std::map<std::string, DrainedStarts>& drains) const;
+      const ImpactBasis& basis, const std::map<std::string, StoppedStarts>& drains) const;
   /// Returns a reservation of one of the nodes that is not the holder's.
   [[nodiscard]] std::optional<Reservation> held_against(const std::string& holder,
                                                         const std::vector<NodeId>& nodes) const;
@@ -100,6 +100,11 @@ class ReservationTable {
 /// Returns `basis` with the reserved nodes counted as gone.
 [[nodiscard]] ImpactBasis with_reservations(ImpactBasis basis,
                                             const std::vector<Reservation>& reservations);
+
+/// Returns whether each node has left the cluster, or has restarted after the process in `stopped`
+/// and has caught up.
+[[nodiscard]] bool is_work_done(const Reservation& reservation, const StoppedStarts& stopped,
+                                const ImpactBasis& basis);
 
 /// Turns an answer into a no, because `other` has reserved one of its nodes.
 void refuse_for(const Reservation& other, const ImpactBasis& basis, Impact& answer);

@@ -89,7 +89,7 @@ class Reservations {
   std::shared_ptr<ReservationStore> earlier_;
   std::vector<std::string> moved_;  // The ids to remove from `earlier_`, once `store_` has them.
   SteadyTime check_due_;            // Only `follow` uses this and the next.
-  std::map<std::string, DrainedStarts> drains_;
+  std::map<std::string, StoppedStarts> drains_;
   poll::Wakeup wanted_;
   std::jthread synchronizer_;
 };

@@ -62,6 +62,7 @@ void RestartOperator::work() {
     if (!is_colleague_ || history.colleague == Colleague::runs_too) restart_until_done();
     if (is_colleague_ && history.colleague == Colleague::reserves_and_restarts)
       reserve_and_restart();
+    if (is_colleague_) release_when_done();
   } catch (const HistoryIsOver&) {
     say("leaves before the end");
   }
@@ -133,14 +134,25 @@ void RestartOperator::check_end(const RestartSummary& summary, const std::string
 
 void RestartOperator::reserve_and_restart() {
   const int host = around_.dice.between(1, around_.history.cluster.hosts);
-  // The command does not drain its node, so the request says that any restart is the colleague's.
-  const api::ReserveRequest request{
-      {NodeId{host}}, std::chrono::minutes{10}, name_, "r-c011ea6e", milliseconds{0}};
+  const api::ReserveRequest request{{NodeId{host}}, std::chrono::minutes{10}, name_, "r-c011ea6e"};
   for (;; pause(std::chrono::seconds{1})) {
     if (const auto answer = exporter_.reserve(request); answer && answer->reservation) break;
     around_.findings.counts["a colleague waits"] = 1;
   }
   around_.machines.run(Habit::acts_late, host, name_);
+}
+
+/// The commands do not drain their nodes, so the manual asks their owner to release them.
+void RestartOperator::release_when_done() {
+  for (bool holds_one = true; holds_one; pause(std::chrono::seconds{1})) {
+    if (around_.machines.is_busy_for(name_)) continue;
+    const auto list = exporter_.reservations();
+    if (!list) continue;
+    holds_one = false;
+    for (const auto& one : list->reservations) {
+      if (one.holder.starts_with(name_) && !exporter_.release(one.id)) holds_one = true;
+    }
+  }
 }
 
 void RestartOperator::pause(milliseconds duration) {

@@ -40,6 +40,7 @@ class RestartOperator final : private cli::RestartHost {
   std::optional<RestartSummary> run_once(cli::RestartOptions& options);
   void check_end(const RestartSummary& summary, const std::string& user);
   void reserve_and_restart();
+  void release_when_done();
   void await_step();
   void hand_over(bool to_operator);
 

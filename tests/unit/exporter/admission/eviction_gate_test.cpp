@@ -75,6 +75,21 @@ TEST_F(GatedCluster, AReservationStaysIfItsPodTerminatesOrIsGoneOrCannotBeRead) 
   EXPECT_EQ(store.records.size(), 1U);
 }
 
+TEST_F(GatedCluster, ACrashInTheApprovedPodDoesNotEndItsReservation) {
+  ASSERT_EQ(evict("db-1"), allowed);
+  running["db-1"].is_terminating = true;
+  auto restarted = nodes.toy.basis;
+  *restarted.nodes[0].started_at += 1min;
+  const auto stands_after_restart = [&] {
+    watch(1s);
+    show(restarted);
+    return !reservations().list().empty();
+  };
+  EXPECT_TRUE(stands_after_restart());
+  add_pod("db-1").uid = "successor";
+  EXPECT_FALSE(stands_after_restart());
+}
+
 TEST_F(GatedCluster, APodCanGoAfterSomebodyHasReleasedItsReservation) {
   ASSERT_EQ(evict("db-1"), allowed);
   ASSERT_TRUE(reservations().release(reservations().list().at(0).id));

@@ -80,13 +80,17 @@ class GatedCluster : public testing::Test,
                            : "db-" + std::to_string(id) + ".db.crdb.svc.cluster.local";
         node.address += ":26257";
       }
-      board_.set_basis(std::make_shared<const observe::ImpactBasis>(nodes.toy.basis));
       board_.publish(snapshot, {});
-      reservations_->follow(nodes.toy.basis);
-      list_pods();
-      gate_->tidy_up();
-      reservations_->synchronize();
+      show(nodes.toy.basis);
     }
+  }
+  /// Lets the reservations and the gate see the nodes like this, and the pods as they are.
+  void show(const observe::ImpactBasis& basis) {
+    board_.set_basis(std::make_shared<const observe::ImpactBasis>(basis));
+    reservations_->follow(basis);
+    list_pods();
+    gate_->tidy_up();
+    reservations_->synchronize();
   }
   /// Skips the time for which the gate watches a pod before it relies on it.
   void trust_pods() {

@@ -326,14 +326,24 @@ TEST_F(Reserving, ARunSharesItsNodeWithNobody) {
   EXPECT_EQ(send(of_run)->impact.answer, YesNo::no);
 }
 
-TEST_F(Reserving, NoRestartEndsItWhileItIsHeld) {
+TEST_F(Reserving, NoRestartEndsItWhileItIsHeldAndNoCrashAfterwards) {
   ASSERT_TRUE(send(of_run)->reservation);
-  auto back = cluster.toy.basis;
-  *back.nodes[2].started_at += 1min;
   restart_exporter();
+  auto back = cluster.toy.basis;
+  const auto hold_for = [&](milliseconds time) {
+    of_run.hold = time;
+    ASSERT_TRUE(all->renew(back, of_run));
+  };
+  hold_for(0s);
+  *back.nodes[2].started_at += 1min;
+  EXPECT_EQ(all->follow(back).size(), 1U) << "the run's command may still stop the node";
+  hold_for(5min);
+  auto draining = back;
+  draining.nodes[2].liveness = Liveness::draining;
+  all->follow(draining);
+  *back.nodes[2].started_at += 1min;
   EXPECT_EQ(all->follow(back).size(), 1U);
-  of_run.hold = 0s;
-  ASSERT_TRUE(all->renew(back, of_run));
+  hold_for(0s);
   EXPECT_TRUE(all->follow(back).empty());
 }
 
