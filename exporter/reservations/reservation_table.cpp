@@ -315,7 +315,7 @@ std::map<std::string, std::string> ReservationTable::objections(const ImpactBasi
         (has_stop_begun(record, seen) || (list.pending && !has_failed)))
       continue;
     auto& why = found[record.reservation.id] = list.obstacle->sentence;
-    for (const auto& [code, gone] : list.nodes.gone) why += "; " + gone_sentence(code, gone, basis);
+    for (const auto& gone : list.nodes.gone | std::views::values) why += "; " + words_of(gone);
   }
   return found;
 }

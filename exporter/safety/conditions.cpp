@@ -9,7 +9,6 @@
 #include "common/base/text.hpp"
 #include "exporter/observe/healing/places.hpp"
 #include "exporter/observe/problems/problems.hpp"
-#include "exporter/safety/finding.hpp"
 #include "exporter/tables/table_checker.hpp"
 #include "judge/advice/steps.hpp"
 
@@ -47,7 +46,7 @@ struct Inquiry {
   }
 
   /// Returns the first risk that moving replicas bring to a batch. Needs the range descriptors.
-  [[nodiscard]] std::optional<MoveRisk> risk_with(const std::set<NodeId>& up) {
+  [[nodiscard]] std::optional<Finding> risk_with(const std::set<NodeId>& up) {
     if (!moves) moves = std::make_shared<ReplicaMoves>(basis, question);
     for (const auto& batch : reliance.batches) {
       if (auto risk = moves->risk_of(batch, up)) return risk;
@@ -161,11 +160,11 @@ Finding quorum_lasts(Inquiry& in) {
   if (in.reliance.batches.empty()) return {};
   if (!in.placement_doubt.empty()) return {needs_placement};
   if (in.counts_ranges() && in.reliance.ranges_lost(in.nodes.possible) > 0) return {not_awaited};
-  const auto risk = in.risk_with(in.nodes.possible);
+  auto risk = in.risk_with(in.nodes.possible);
   if (!risk) return {in.moves->assumes_single_voters_stay() ? single_voters_stay : moves_harmless};
-  if (risk->why_not_apart.empty()) return {.code = may_move_to, .nodes = risk->nodes};
-  const auto step = when_back(in.nodes, {std::from_range, risk->nodes}, kOneByOne);
-  return {.code = may_gather, .nodes = risk->nodes, .quote = risk->why_not_apart, .step = step};
+  if (risk->code == may_gather)
+    risk->step = words_of(when_back(in.nodes, {std::from_range, risk->nodes}, too_many_stop));
+  return *risk;
 }
 
 Finding voters_are_live(Inquiry& in) {
@@ -290,11 +289,10 @@ Finding voters_are_not_reserved(Inquiry& in) {
   if (reserved == in.nodes.gone.end())
     return {in.question.sees_reservations ? none_reserved : reservations_unseen};
   auto with_them = in.nodes.possible;
-  with_them.insert_range(reserved->second);
+  with_them.insert_range(reserved->second.nodes);
   const bool are_needed = in.counts_ranges() && in.reliance.ranges_lost(with_them) <
                                                     in.reliance.ranges_lost(in.nodes.possible);
-  return {.code = are_needed ? reserved_are_needed : seen,
-          .quote = gone_sentence(ReasonCode::reserved, reserved->second, in.basis)};
+  return {.code = are_needed ? reserved_are_needed : seen, .quote = words_of(reserved->second)};
 }
 
 Finding faults_are_known(Inquiry& in) {
@@ -425,30 +423,32 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
     if (is_named_too) add_sentence(list.obstacle->sentence, words);
     if (is_named_too || !list.obstacle) {
       only_waits = kind.state == cannot_tell;
-      advice = found.step.empty() ? kind.advice : found.step;
+      advice = advice_of(found);
     }
     if (std::exchange(in.has_obstacle, true)) continue;
     list.obstacle = {kind.reason, words, found.nodes, found.ranges};
     list.is_no = kind.reason == ReasonCode::quorum_lost || found.code == shrinks_unsafely;
     awaits_moves = check == quorum_lasts || check == shrinking_is_safe;
     list.pending = pending;
-    list.remedy.waiting_is_useless = found.code == placement_refused;
+    list.remedy.is_lasting = found.code == placement_refused;
   }
-  auto& wait_for = list.remedy.advice;
-  if (list.obstacle) wait_for = advice.empty() ? kAskAgain : advice;
+  auto& remedy = list.remedy;
+  if (list.obstacle) remedy.step = advice.empty() ? kAskAgain : advice;
   if (is_outage && list.allows_no) list.pending = false;
   if (!reliance.wants_steps) return list;
-  if (is_outage && list.allows_no) {
-    wait_for = with_step("Ask again when all ranges have quorum", basis, question.nodes);
-  } else if (basis.verdict.state == VerdictState::unavailable && list.obstacle && advice.empty()) {
-    // An outage hides evidence, such as node liveness, for as long as it lasts.
-    wait_for = with_step("Ask again when the cluster is available", basis, question.nodes);
-  } else if (basis.verdict.state == VerdictState::unreachable && list.obstacle && advice.empty()) {
-    wait_for = "Check whether the nodes are running; if they are, run `faultline doctor`";
-  } else if (const auto leaving = basis.absent_for(ReasonCode::decommissioning);
-             awaits_moves && list.nodes.gone.contains(ReasonCode::decommissioning)) {
+  const auto state = list.obstacle && advice.empty() ? basis.verdict.state : VerdictState::unknown;
+  // An outage hides evidence, such as node liveness, for as long as it lasts.
+  if (const bool is_sure = is_outage && list.allows_no;
+      is_sure || state == VerdictState::unavailable) {
+    remedy.code = nodes_awaited;
+    remedy.quote = is_sure ? "all ranges have quorum" : "the cluster is available";
+    remedy.step = next_step(basis, question.nodes);
+  } else if (state == VerdictState::unreachable) {
+    remedy.step = "Check whether the nodes are running; if they are, run `faultline doctor`";
+  } else if (awaits_moves && list.nodes.gone.contains(ReasonCode::decommissioning)) {
     // The step says whether the decommissioning can end.
-    wait_for = with_step(wait_for, basis, question.nodes, leaving);
+    add_sentence(remedy.step,
+                 next_step(basis, question.nodes, basis.absent_for(ReasonCode::decommissioning)));
   }
   return list;
 }
@@ -466,8 +466,7 @@ std::optional<Checklist> begin_advice(Advice& advice, const ImpactBasis& basis,
     return std::nullopt;
   }
   advice.conditions = list.conditions;
-  for (const auto& [code, gone] : list.nodes.gone)
-    add_item(advice.note, "; ", gone_sentence(code, gone, basis));
+  for (const auto& [code, gone] : list.nodes.gone) add_item(advice.note, "; ", words_of(gone));
   return list;
 }
 

@@ -40,7 +40,7 @@ struct Checklist {
   std::optional<ImpactReason> obstacle = {};
   bool is_no = false;     ///< The obstacle is sure, and so refuses a stop.
   bool allows_no = true;  ///< Enough is known for a no, whatever prevents a yes.
-  Remedy remedy = {};
+  Finding remedy = {};
   bool pending = false;   ///< Evidence is on its way that may change the result.
   std::string note = {};  ///< The assumptions that every yes must mention.
 };

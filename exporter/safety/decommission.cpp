@@ -10,13 +10,13 @@
 #include "exporter/observe/problems/problems.hpp"
 #include "exporter/safety/conditions.hpp"
 #include "exporter/safety/lost_goals.hpp"
-#include "exporter/safety/remedy.hpp"
 #include "judge/advice/steps.hpp"
 
 namespace faultline::questions {
 
 namespace {
 
+using enum FindingCode;
 using observe::kVotersOfSystemRanges;
 
 std::string size_words(double bytes) {
@@ -36,12 +36,9 @@ struct Taker {
 /// Sums up what leaves the nodes. Where it can go is decided by observe::ReplicaPlaces.
 struct Moves {
   std::map<NodeId, Taker> takers;
-  // The integers count ranges, except `reduced_to` and `replicas_needed`.
-  std::int64_t too_few_nodes = 0;  ///< They have no place, whatever their constraints are.
-  std::int64_t reduced = 0;        ///< System ranges that go on with fewer replicas.
-  std::int64_t users_reduced = 0;  ///< Other ranges that go on with fewer replicas.
-  std::int64_t reduced_to = 0;     ///< The most replicas that any of `users_reduced` keeps.
-  std::int64_t replicas_needed = 0;
+  Finding users{users_reduced};          ///< Users' ranges that go on with fewer replicas.
+  Finding system{system_reduced};        ///< System ranges that do so.
+  Finding too_few{too_few_takers};       ///< They have no place, whatever their constraints are.
   std::int64_t constrained = 0;          ///< Their constraints rule out the nodes that are free.
   observe::ZonedRanges one_constrained;  ///< It is of a user's table, if any is.
   bool relies_on_hidden = false;         ///< Some move, and their configuration is hidden.
@@ -69,21 +66,20 @@ void spread(Moves& moves, double bytes, std::int64_t copies, const std::vector<N
 void count_shortfall(Moves& moves, const sources::PlacementPart& placement,
                      const observe::ZonedRanges& some, const observe::RangePlaces& range) {
   const bool is_system = some.table == sources::kSystemRanges;
+  const auto add_to = [&](Finding& found) {
+    found.ranges = found.ranges.value_or(0) + some.ranges;
+    found.count =
+        found.code == system_reduced ? *found.ranges : std::max(found.count, range.wanted);
+  };
   // A range that is between two sizes drops a replica, and still has all that it wants.
-  if (range.dropped > 0 && range.wanted != range.config->replicas) {
-    (is_system ? moves.reduced : moves.users_reduced) += some.ranges;
-    if (!is_system) moves.reduced_to = std::max(moves.reduced_to, range.wanted);
-  }
+  if (range.dropped > 0 && range.wanted != range.config->replicas)
+    add_to(is_system ? moves.system : moves.users);
   if (range.without_place == 0) return;
-  if (range.is_constrained) {
-    const bool is_users = !is_system && placement.database_of(some.table) != sql::kProbeDatabase;
-    if (moves.constrained == 0 || is_users)
-      moves.one_constrained = {some.table, 0, 0, {range.config}};
-    moves.constrained += some.ranges;
-  } else {
-    moves.too_few_nodes += some.ranges;
-    moves.replicas_needed = std::max(moves.replicas_needed, range.wanted);
-  }
+  if (!range.is_constrained) return add_to(moves.too_few);
+  const bool is_users = !is_system && placement.database_of(some.table) != sql::kProbeDatabase;
+  if (moves.constrained == 0 || is_users)
+    moves.one_constrained = {some.table, 0, 0, {range.config}};
+  moves.constrained += some.ranges;
 }
 
 /// Works out the `Moves` of the leaving nodes, one group of ranges at a time.
@@ -122,12 +118,6 @@ Moves count_moves(const ImpactBasis& basis, const observe::ReplicaPlaces& places
   places.visit([&](const auto& group) { return observe::replicas_among(group, leaves) > 0; }, add);
   return moves;
 }
-
-struct Conclusion {
-  YesNo answer = YesNo::cannot_tell;
-  std::string reason;
-  std::string wait_for = {};
-};
 
 std::string step_to_add(const std::string& what) {
   return judge::step_text({ProblemCode::no_room_to_leave, {}, what});
@@ -172,7 +162,7 @@ bool may_grow_and_shrink(const ImpactBasis& basis, const observe::ReplicaPlaces&
     return false;
   const auto up = places.seating().attendance(places.roles().up);
   const bool others_grow = may_be_growing(basis.placement->groups);
-  bool may_grow = false;
+  bool grows = false;
   places.visit(
       [&](const auto& group) {
         return std::ssize(group.voters) == observe::kVotersLeast &&
@@ -180,144 +170,107 @@ bool may_grow_and_shrink(const ImpactBasis& basis, const observe::ReplicaPlaces&
       },
       [&](const auto& /*some*/, const observe::RangePlaces& range) {
         const auto asked = range.config->voters;
-        may_grow = may_grow || (asked == 0 ? others_grow : asked > range.voters);
+        grows = grows || (asked == 0 ? others_grow : asked > range.voters);
       });
-  return may_grow;
+  return grows;
 }
 
 /// Says which constraint leaves ranges without a place.
-std::string why_constrained(const Moves& moves, const observe::ReplicaPlaces& places) {
+Finding why_constrained(const Moves& moves, const observe::ReplicaPlaces& places) {
   const auto& one = moves.one_constrained;
   const auto owner = places.rules().owner_of(one.table);
   const auto shortage = places.rules().shortage(*one.zones.config, places.roles().takers, true);
-  const auto ranges = counted(moves.constrained, "range");
   if (shortage.empty())
-    return "no node that the zone configuration of " + owner + " allows can take " + ranges;
-  return owner + " needs " + shortage + ", so " + ranges + " could not move";
+    return {.code = no_store_allowed, .ranges = moves.constrained, .quote = owner};
+  return {
+      .code = constraint_unmet, .ranges = moves.constrained, .quote = owner + " needs " + shortage};
 }
 
 /// Says why the place of some ranges is not known.
-std::string why_in_doubt(const ImpactBasis& basis, const observe::NodePlaces& found) {
-  const auto table = basis.placement->table_name(found.doubted->table);
-  const auto whether = "whether the other nodes may take " + counted(found.in_doubt, "range");
-  if (!found.doubted->zones.is_hidden) {
-    return whether + " depends on what is not known of " + table +
-           ": the index or partition of each range, or the locality of a lost store";
-  }
-  const auto depends = whether + " depends on zone configurations such as that of " + table;
-  if (!basis.looks.zones_error.empty())
-    return depends + ", which cannot be read (" + basis.looks.zones_error + ")";
-  const bool is_admin = basis.zones && basis.zones->is_complete;
-  return depends + (is_admin ? ", which the cluster does not show"
-                             : ", which Faultline's SQL user may not see");
+Finding why_in_doubt(const ImpactBasis& basis, const observe::NodePlaces& placed,
+                     std::string step) {
+  const bool is_hidden = placed.doubted->zones.is_hidden;
+  const auto why = !basis.looks.zones_error.empty()          ? zones_unread
+                   : basis.zones && basis.zones->is_complete ? zones_not_shown
+                                                             : zones_hidden;
+  if (is_hidden && why == zones_hidden) step = words_of({.code = as_admin, .quote = step});
+  return {.code = is_hidden ? zones_in_doubt : partition_unknown,
+          .ranges = placed.in_doubt,
+          .quote = basis.placement->table_name(placed.doubted->table),
+          .parts = {{.code = why, .quote = basis.looks.zones_error}},
+          .step = step};
 }
 
-Conclusion by_space(const Moves& moves, const std::string& replicas, const std::string& names) {
-  using enum YesNo;
-  if (!moves.space_known) {
-    return {cannot_tell,
-            "there are enough nodes for the " + replicas + " of " + names +
-                ", but not every store's space is known",
-            "`faultline doctor` says whether crdb_internal.kv_store_status can be read"};
+Finding by_space(const Moves& moves, std::int64_t replicas, const std::vector<NodeId>& leaving) {
+  if (!moves.space_known) return {.code = space_unknown, .nodes = leaving, .count = replicas};
+  const Finding load{moved_load, leaving, {}, replicas, {}, size_words(moves.bytes)};
+  Finding found{.code = takers_suffice,
+                .count = std::ssize(moves.takers),
+                .quote = size_words(moves.room),
+                .parts = {load}};
+  for (const auto& [code, share] :
+       {std::pair{only_full_takers, &Taker::forced}, {may_fill, &Taker::expected}}) {
+    for (const auto& [id, taker] : moves.takers) {
+      if (taker.*share <= taker.room || (found.code != takers_suffice && found.code != code))
+        continue;
+      found.code = code;
+      found.nodes.push_back(id);
+    }
   }
-  const auto load = "the " + replicas + " (" + size_words(moves.bytes) + ") of " + names;
-  const auto free = size_words(moves.room) + " free below 95 % of their disks";
-  std::vector<NodeId> overfull;
-  std::vector<NodeId> tight;
-  for (const auto& [id, taker] : moves.takers) {
-    if (taker.forced > taker.room) overfull.push_back(id);
-    if (taker.expected > taker.room) tight.push_back(id);
-  }
-  const auto add = step_to_add("a node or disk space");
-  if (moves.copied > moves.room)
-    return {no, load + " do not fit: the other nodes have " + free, add};
-  if (!overfull.empty()) {
-    const auto full = node_names(overfull) + ", where there is not enough space";
-    return {no, "some of " + load + " can only go to " + full, add};
-  }
-  if (!tight.empty()) return {cannot_tell, load + " may fill " + node_names(tight), add};
-  return {yes, "the other " + counted(std::ssize(moves.takers), "node") + " can take " + load +
-                   ", and have " + free};
+  if (moves.copied > moves.room) found.code = no_space;
+  if (found.code != takers_suffice) found.step = step_to_add("a node or disk space");
+  return found;
 }
 
 /// Returns whether the nodes are enough, and if every replica has a place, whether the space is.
-Conclusion conclude(const ImpactBasis& basis, const observe::NodePlaces& found, const Moves& moves,
-                    const observe::ReplicaPlaces& places, const std::vector<NodeId>& leaving) {
-  using enum YesNo;
+Finding by_places(const ImpactBasis& basis, const observe::NodePlaces& placed, const Moves& moves,
+                  const observe::ReplicaPlaces& places, const std::vector<NodeId>& leaving) {
   const auto& roles = places.roles();
-  const auto names = node_names(leaving);
-  if (found.replicas == 0) return {yes, "no replica is on " + names};
+  if (placed.replicas == 0) return {nothing_to_move, leaving};
+  if (placed.without_quorum > 0)
+    return {.code = cannot_move,
+            .nodes = leaving,
+            .ranges = placed.without_quorum,
+            .step = next_step(basis, leaving)};
   const auto left =
-      (moves.takers.empty() ? "no node" : "only " + counted(std::ssize(moves.takers), "node")) +
-      " would be left to take replicas";
-  const auto add = how_to_make_room(found, roles);
-  const auto check_zones = how_to_check_zones(leaving);
-  const std::vector full_nodes{std::from_range, roles.full};
-  const auto full =
-      roles.full.empty() ? "" : "; " + nodes_with_verb(full_nodes, "is", "are") + " full";
-  if (found.without_quorum > 0) {
-    return {
-        no,
-        "there is no quorum to move " + counted(found.without_quorum, "range") + " off " + names,
-        with_step("Ask again when all ranges have quorum", basis, leaving)};
+      moves.takers.empty() ? "no node" : "only " + counted(std::ssize(moves.takers), "node");
+  auto lacking = moves.too_few;
+  lacking.quote = left;
+  if (!lacking.ranges && moves.constrained > 0) lacking = why_constrained(moves, places);
+  if (placed.shrink_unsafely > 0)
+    lacking = {.code = would_shrink, .ranges = placed.shrink_unsafely};
+  if (lacking.ranges) {
+    if (!roles.full.empty()) lacking.parts = {{some_are_full, {std::from_range, roles.full}}};
+    lacking.step = how_to_make_room(placed, roles);
+    return lacking;
   }
-  if (found.shrink_unsafely > 0) {
-    return {no,
-            counted(found.shrink_unsafely, "range") +
-                " would shrink with no live voter to spare, and would lose quorum if CockroachDB "
-                "removed a live voter first",
-            add};
+  if (may_grow_and_shrink(basis, places)) return {may_grow};
+  const auto check = how_to_check_zones(leaving);
+  if (placed.stalled > 0) {
+    const auto add = step_to_add("a node with the locality of " + node_names(leaving));
+    return {.code = takers_unused, .ranges = placed.stalled, .step = add + ". " + check};
   }
-  if (moves.too_few_nodes > 0) {
-    const auto ranges = counted(moves.too_few_nodes, "range") + " with up to " +
-                        counted(moves.replicas_needed, "replica");
-    return {no, left + ", too few for " + ranges + full, add};
-  }
-  if (moves.constrained > 0) return {no, why_constrained(moves, places) + full, add};
-  if (may_grow_and_shrink(basis, places)) {
-    return {cannot_tell,
-            "ranges may still be growing to five voters, and would then shrink with no live voter "
-            "to spare",
-            "Ask again when the replicas of the nodes that are down are re-replicated"};
-  }
-  if (found.stalled > 0) {
-    return {cannot_tell,
-            "the cluster does not use the nodes that could take " + counted(found.stalled, "range"),
-            step_to_add("a node with the locality of " + names) + ". " + check_zones};
-  }
-  if (found.in_doubt > 0) {
-    const auto* as_admin =
-        "Ask once as an admin, with --url and --no-exporter, or `GRANT admin` to Faultline's SQL "
-        "user. ";
-    const bool helps = found.doubted->zones.is_hidden && basis.zones && !basis.zones->is_complete;
-    return {cannot_tell, why_in_doubt(basis, found), (helps ? as_admin : "") + check_zones};
-  }
-  if (const auto& table = basis.differences.unsplit; !table.empty()) {
-    return {cannot_tell,
-            table + " still shares a range with a table whose zone configuration differs",
-            "Ask again in a minute. " + check_zones};
-  }
+  if (placed.in_doubt > 0) return why_in_doubt(basis, placed, check);
+  if (!basis.differences.unsplit.empty())
+    return {.code = still_unsplit, .quote = basis.differences.unsplit, .step = check};
   if (std::ssize(roles.takers) + std::ssize(roles.full) >= observe::kVotersLeast ||
       (basis.zones && basis.zones->is_complete))
-    return by_space(moves, counted(found.replicas, "replica"), names);
-  return {cannot_tell, left + ", which is enough only if num_replicas is below 3 everywhere",
-          check_zones};
+    return by_space(moves, placed.replicas, leaving);
+  return {.code = replicas_unseen, .quote = left, .step = check};
 }
 
 /// Returns a no if the replicas of nodes that are down could only have gone to the `asked` nodes.
-std::optional<Conclusion> by_absent_nodes(const ImpactBasis& basis, const std::set<NodeId>& asked) {
+std::optional<Finding> by_absent_nodes(const ImpactBasis& basis, const std::set<NodeId>& asked) {
   const auto down = basis.nodes_where(
       [&](auto& node) { return node.is_member() && !node.runs() && !asked.contains(node.id); });
   if (down.empty()) return std::nullopt;
   const auto before = observe::ReplicaPlaces{basis, {.recommissioned = asked}}.of_nodes(down);
   const auto after = observe::ReplicaPlaces{basis, {.decommissioned = asked}}.of_nodes(down);
   if (after.without_place <= before.without_place) return std::nullopt;
-  return Conclusion{YesNo::no,
-                    nodes_with_verb({down.begin(), down.end()}, "is", "are") +
-                        " down, and no node would be left to take " +
-                        counted(after.replicas_without_place, "replica"),
-                    with_step("Ask again when all ranges are fully replicated", basis,
-                              {asked.begin(), asked.end()}, down)};
+  return Finding{.code = needed_by_others,
+                 .nodes = {std::from_range, down},
+                 .count = after.replicas_without_place,
+                 .step = next_step(basis, {std::from_range, asked}, down)};
 }
 
 /// Returns the doubts that apply to a yes for which replicas move.
@@ -339,15 +292,8 @@ std::vector<std::string> what_cannot_be_known(const ImpactBasis& basis, const Mo
 }
 
 void add_consequences(Decommission& found, const ImpactBasis& basis, const Moves& moves) {
-  if (moves.users_reduced > 0) {
-    add_item(found.note, "; ",
-             counted(moves.users_reduced, "range") +
-                 " of your tables would continue with fewer replicas: only " +
-                 std::to_string(moves.reduced_to) + ", whatever num_replicas says");
-  }
-  if (moves.reduced > 0) {
-    add_item(found.note, "; ",
-             counted(moves.reduced, "system range") + " would continue with fewer replicas");
+  for (const auto& reduced : {moves.users, moves.system}) {
+    if (reduced.ranges) add_item(found.note, "; ", words_of(reduced));
   }
   const auto warning = observe::upgrade_warning(basis, "you decommission");
   if (!warning.empty() && std::ranges::includes(found.nodes, observe::older_nodes(basis)))
@@ -368,8 +314,7 @@ Result<Decommission> decommission(const ImpactBasis& known, const ImpactQuestion
   if (!list) return found;
   if (basis.looks.awaits_zones(question.asked, question.waited)) {
     found.pending = true;
-    found.reason = "the zone configurations are still being read";
-    found.wait_for = judge::step_text({ProblemCode::not_read});
+    conclude(found, {.code = zones_awaited, .step = judge::step_text({ProblemCode::not_read})});
     return found;
   }
   auto leaving = basis.absent_for(ReasonCode::decommissioning);
@@ -381,26 +326,23 @@ Result<Decommission> decommission(const ImpactBasis& known, const ImpactQuestion
   found.takers.assign(places.roles().takers.begin(), places.roles().takers.end());
   const auto placed = places.of_nodes(leaving);
   const auto moves = count_moves(basis, places);
-  auto conclusion = conclude(basis, placed, moves, places, {leaving.begin(), leaving.end()});
-  if (conclusion.answer == YesNo::yes) {
-    conclusion.reason.insert(0, "decommissioning cannot be undone, but ");
-    conclusion =
-        by_absent_nodes(basis, {question.nodes.begin(), question.nodes.end()}).value_or(conclusion);
+  conclude(found, by_places(basis, placed, moves, places, {std::from_range, leaving}));
+  if (found.answer == YesNo::yes) {
+    if (const auto needed = by_absent_nodes(basis, {std::from_range, question.nodes}))
+      conclude(found, *needed);
   }
-  found.answer = conclusion.answer;
-  found.reason = std::move(conclusion.reason);
   // Waiting helps only while a node may return, or something is under way.
   const auto& roles = places.roles();
   const bool is_at_rest = std::ssize(roles.takers) + std::ssize(roles.full) == roles.counted &&
                           placed.without_quorum == 0 && basis.zones &&
                           basis.differences.unsplit.empty();
-  advise(found, {conclusion.wait_for, found.answer != YesNo::yes && is_at_rest});
+  found.waiting_is_useless = found.answer != YesNo::yes && is_at_rest;
   if (found.answer == YesNo::yes && confirm_advice(found, *list)) {
     add_consequences(found, basis, moves);
     if (placed.replicas > 0) found.cannot_know = what_cannot_be_known(basis, moves, places.rules());
   }
   if (found.answer != YesNo::no) {
-    for (const auto& loss : lost_goals(basis, places)) add_item(found.note, "; ", loss);
+    for (const auto& loss : lost_goals(basis, places)) add_item(found.note, "; ", words_of(loss));
   }
   found.replicas_to_move = placed.replicas;
   found.ranges_without_place = placed.without_place;

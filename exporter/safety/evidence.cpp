@@ -2,21 +2,11 @@
 
 #include <algorithm>
 
-#include "common/base/text.hpp"
 #include "exporter/observe/healing/intent.hpp"
 
 namespace faultline::questions {
 
 namespace {
-
-std::string holders_of(const std::vector<NodeId>& nodes, const ImpactBasis& basis) {
-  std::set<std::string> holders;
-  for (const auto& one : basis.absences) {
-    if (one.code == ReasonCode::reserved && std::ranges::contains(nodes, one.node))
-      holders.insert(one.holder);
-  }
-  return observe::few_names(holders);
-}
 
 /// A node that has just been cut off still answers us, and is live until its record expires. But it
 /// cannot renew that record, because that takes a majority of the liveness range. We learn of
@@ -45,7 +35,8 @@ NodesByEvidence witness_nodes(const ImpactBasis& basis, const ImpactQuestion& qu
     const auto* absence = absence_of(basis, question, node.id);
     if (absence != nullptr || !node.may_be_up()) {
       const auto why = absence != nullptr ? absence->code : ReasonCode::down;
-      if (node.is_member() && !is_asked) nodes.gone[why].push_back(node.id);
+      if (node.is_member() && !is_asked)
+        nodes.gone.try_emplace(why, code_of_absence(why)).first->second.nodes.push_back(node.id);
       continue;
     }
     nodes.possible.insert(node.id);
@@ -56,21 +47,15 @@ NodesByEvidence witness_nodes(const ImpactBasis& basis, const ImpactQuestion& qu
       nodes.unheard.push_back(node.id);
     }
   }
+  if (const auto held = nodes.gone.find(ReasonCode::reserved); held != nodes.gone.end()) {
+    std::set<std::string> holders;
+    for (const auto& one : basis.absences) {
+      if (one.code == held->first && std::ranges::contains(held->second.nodes, one.node))
+        holders.insert(one.holder);
+    }
+    held->second.quote = observe::few_names(holders);
+  }
   return nodes;
-}
-
-std::string gone_sentence(ReasonCode code, const std::vector<NodeId>& nodes,
-                          const ImpactBasis& basis) {
-  const auto are = nodes_with_verb(nodes, "is", "are");
-  if (code == ReasonCode::down) return are + " down";
-  const std::string gone =
-      nodes.size() == 1 ? " and counts as unavailable" : " and count as unavailable";
-  if (code == ReasonCode::draining) return are + " draining" + gone;
-  if (code == ReasonCode::decommissioning) return are + " being decommissioned" + gone;
-  if (code == ReasonCode::next_in_scenario) return are + " next in a running scenario" + gone;
-  if (code == ReasonCode::pod_may_stop) return node_names(nodes) + " may still be stopped";
-  if (code == ReasonCode::reserved) return are + " reserved by " + holders_of(nodes, basis) + gone;
-  return nodes_with_verb(nodes, "has an active fault", "have active faults") + gone;
 }
 
 }  // namespace faultline::questions

@@ -2,9 +2,9 @@
 
 #include <map>
 #include <set>
-#include <string>
 #include <vector>
 
+#include "exporter/safety/finding.hpp"
 #include "exporter/safety/impact.hpp"
 
 namespace faultline::questions {
@@ -17,16 +17,12 @@ struct NodesByEvidence {
   std::set<NodeId> proven;    ///< Nodes that are up, and have shown life since the question.
   std::set<NodeId> awaited;   ///< Also the nodes that may still show life.
   std::set<NodeId> possible;  ///< Also the nodes that hang, unnoticed by the cluster so far.
-  std::map<ReasonCode, std::vector<NodeId>> gone;  ///< All other nodes, except those asked about.
-  std::vector<NodeId> unheard;  ///< Possible but not proven, except those to stop.
-  std::vector<NodeId> hanging;  ///< All nodes that hang, whether gone or not.
+  std::map<ReasonCode, Finding> gone;  ///< All other nodes, except those asked about.
+  std::vector<NodeId> unheard;         ///< Possible but not proven, except those to stop.
+  std::vector<NodeId> hanging;         ///< All nodes that hang, whether gone or not.
 };
 /// Sorts the nodes by the evidence that they are alive.
 [[nodiscard]] NodesByEvidence witness_nodes(const ImpactBasis& basis,
                                             const ImpactQuestion& question);
-
-/// Returns a sentence such as "n2 is draining and counts as gone".
-[[nodiscard]] std::string gone_sentence(ReasonCode code, const std::vector<NodeId>& nodes,
-                                        const ImpactBasis& basis);
 
 }  // namespace faultline::questions

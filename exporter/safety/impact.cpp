@@ -14,12 +14,12 @@
 #include "exporter/observe/problems/problems.hpp"
 #include "exporter/safety/conditions.hpp"
 #include "exporter/safety/rebuild_forecast.hpp"
-#include "exporter/safety/remedy.hpp"
 
 namespace faultline::questions {
 
 namespace {
 
+using enum FindingCode;
 using NodeSet = std::set<NodeId>;
 
 NodeSet minus(NodeSet nodes, const NodeSet& without) {
@@ -71,11 +71,12 @@ class Aftermath {
     return 2 * voters_left(group) > std::ssize(group.voters);
   }
 
-  /// Returns whether every voter that may hold the lease of such a range still sees a quorum.
+  /// Returns whether every voter that may hold the lease of a serving range still sees a quorum.
   [[nodiscard]] bool any_keeps(const sources::VoterGroup& group) const {
-    return std::ranges::all_of(group.voters, [&](sources::Slot leader) {
-      return after_[leader] == 0 || observe::has_quorum(group, seen_by(leader));
-    });
+    return !observe::has_quorum(group, before_) ||
+           std::ranges::all_of(group.voters, [&](sources::Slot leader) {
+             return after_[leader] == 0 || observe::has_quorum(group, seen_by(leader));
+           });
   }
 
   /// Returns the worst that happens to a group that has its quorum now; empty if nothing happens.
@@ -119,89 +120,59 @@ class Aftermath {
   std::vector<observe::Attendance> sides_;
 };
 
-/// Returns how many ranges have no quorum after the fault, if only the nodes in `up` are up before
-/// it. Needs descriptors.
-std::int64_t ranges_lost(const ImpactBasis& basis, const ImpactQuestion& question,
-                         const std::set<NodeId>& up) {
-  const Aftermath after{basis, question, up, up};
-  std::int64_t lost = 0;
-  const auto& groups = basis.placement->groups;
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    const auto group = groups[i];
-    lost += after.keeps_quorum(group) ? 0 : group.ranges;
-  }
-  return lost;
-}
-
-/// Sets the answer's counts. Returns false if a node that sees no quorum may hold some lease.
-bool count_losses(Impact& answer, const sources::VoterGroups& groups, const Aftermath& after) {
-  answer.quorum_lost = answer.quorum_lost_already = answer.under_replicated = 0;
-  bool leases_stay = true;
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    const auto group = groups[i];
-    if (!observe::has_quorum(group, after.before())) {
-      *answer.quorum_lost_already += group.ranges;
-      continue;
-    }
-    if (after.is_partial() && !after.any_keeps(group)) leases_stay = false;
-    if (const auto loss = after.loss_of(group)) {
-      *(loss == RangeLoss::quorum ? answer.quorum_lost : answer.under_replicated) += group.ranges;
-    }
-  }
-  return leases_stay;
-}
-
-/// Names the ranges that are hit, and the tables that lose a quorum.
-void name_losses(Impact& answer, const sources::PlacementPart& placement, const Aftermath& after) {
+/// Counts and names the ranges that are hit, the worst first and system ranges before others.
+void list_losses(Impact& answer, const ImpactBasis& basis, const Aftermath& after) {
+  const auto& placement = *basis.placement;
   const auto& groups = placement.groups;
+  const auto count = [&](RangeLoss loss) {
+    return ranges_where(basis, [&](auto& group) { return after.loss_of(group) == loss; });
+  };
+  answer.quorum_lost = count(RangeLoss::quorum);
+  answer.under_replicated = count(RangeLoss::replica);
+  answer.quorum_lost_already =
+      ranges_where(basis, [&](auto& group) { return !observe::has_quorum(group, after.before()); });
+  std::set<std::string> system;
   const auto list = [&](const sources::KnownRange& range) {
     const auto group = groups[range.group];
     const auto loss = after.loss_of(group);
     if (!loss) return;
+    if (loss == RangeLoss::quorum) system.insert(observe::system_range(range));
     answer.ranges.push_back(
         {range.id, range.name, *loss, std::ssize(group.voters), after.voters_left(group),
          range.table == sources::kSystemRanges ? "" : placement.table_name(range.table)});
   };
-  std::ranges::for_each(groups.named(), list);
-  if (answer.quorum_lost == 0) return;
   const auto is_lost = [&](std::int64_t /*table*/, std::size_t group) {
     return after.loss_of(groups[group]) == RangeLoss::quorum;
   };
-  std::ranges::for_each(groups.examples(is_lost, kImpactRangesMax), list);
-  auto hit = placement.tables_in([&](std::size_t group) { return is_lost(0, group); });
-  answer.tables = std::move(hit.names);
-  if (constexpr auto kMost = sources::PlacementPart::kTablesMax; answer.tables.size() > kMost) {
-    answer.note = "Only " + std::to_string(kMost) + " of these " +
-                  counted(std::ssize(answer.tables), "table") + " are named";
-    answer.tables.resize(kMost);
-  } else if (!hit.total) {
-    answer.note = "Tables whose names could not be read may share these ranges";
-  }
-}
-
-std::string system_part(const RangeImpact& range) {
-  return range.table.empty() ? observe::system_range(range.name) : "";
-}
-
-/// Sorts the ranges, the worst first and system ranges before others, and limits their number.
-void tidy(Impact& answer) {
-  std::set<std::string> system;
-  for (const auto& range : answer.ranges) {
-    if (range.loses == RangeLoss::quorum) system.insert(system_part(range));
-  }
+  std::ranges::for_each(groups.named(), list);
+  if (answer.quorum_lost > 0)
+    std::ranges::for_each(groups.examples(is_lost, kImpactRangesMax), list);
   system.erase("");
-  answer.system_ranges.assign(system.begin(), system.end());
+  answer.system_ranges.assign_range(system);
   std::ranges::sort(answer.ranges, {}, [](const RangeImpact& range) {
-    return std::tuple{range.loses, system_part(range).empty(), range.range_id};
+    const bool is_users = !range.table.empty() || observe::system_range(range.name).empty();
+    return std::tuple{range.loses, is_users, range.range_id};
   });
   if (answer.ranges.size() > kImpactRangesMax) answer.ranges.resize(kImpactRangesMax);
-  const auto hit = *answer.quorum_lost + *answer.under_replicated;
-  answer.truncated = hit > static_cast<std::int64_t>(answer.ranges.size());
+  answer.truncated = *answer.quorum_lost + *answer.under_replicated > std::ssize(answer.ranges);
+  if (answer.quorum_lost == 0) return;
+  auto hit = placement.tables_in(std::bind_front(is_lost, 0));
+  answer.tables = std::move(hit.names);
+  if (constexpr auto kMost = sources::PlacementPart::kTablesMax; answer.tables.size() > kMost) {
+    answer.note = words_of({.code = some_tables_named,
+                            .count = std::ssize(answer.tables),
+                            .quote = std::to_string(kMost)});
+    answer.tables.resize(kMost);
+  } else if (!hit.total) {
+    answer.note = words_of({tables_unnamed});
+  }
 }
 
 /// Counts the leases of the nodes that are up now and do not serve after the fault. Returns nothing
-/// if the count of one of these nodes is not known.
+/// if the count of one of these nodes is not known, or a node that sees no quorum may hold a lease.
 std::optional<std::int64_t> leases_of_lost(const ImpactBasis& basis, const Aftermath& after) {
+  const auto may_move = [&](auto& group) { return !after.any_keeps(group); };
+  if (after.is_partial() && ranges_where(basis, may_move) > 0) return std::nullopt;
   std::int64_t sum = 0;
   for (const auto& node : basis.nodes) {
     if (!node.may_be_up() || after.left().contains(node.id)) continue;
@@ -245,11 +216,9 @@ std::string without_asked(const auto& asked) {
 
 ImpactReason reason_for_no(const Impact& impact) {
   if (*impact.quorum_lost == 0) {
-    const auto already = *impact.quorum_lost_already;
-    return {ReasonCode::outage,
-            counted(already, "range") + (already == 1 ? " has" : " have") +
-                " no quorum now, and the outage can last longer" + without_asked(impact),
-            impact.nodes, already};
+    const Finding lasts{
+        .code = outage_lasts, .ranges = impact.quorum_lost_already, .quote = without_asked(impact)};
+    return {ReasonCode::outage, words_of(lasts), impact.nodes, lasts.ranges};
   }
   const auto sentence =
       report::ranges_would(report::quorum_loss_of(impact), "lose quorum" + without_asked(impact),
@@ -260,7 +229,10 @@ ImpactReason reason_for_no(const Impact& impact) {
 
 Checklist check_fault(const ImpactBasis& basis, const ImpactQuestion& question, WallTime now,
                       bool wants_steps) {
-  const Reliance reliance{.ranges_lost = [&](auto& up) { return ranges_lost(basis, question, up); },
+  const auto lost = [&](auto& up) {
+    return ranges_where(basis, loses_quorum(basis, question, up));
+  };
+  const Reliance reliance{.ranges_lost = lost,
                           .without = without_asked(question),
                           .batches = {question.nodes},
                           .wants_steps = wants_steps};
@@ -271,37 +243,38 @@ Checklist check_fault(const ImpactBasis& basis, const ImpactQuestion& question, 
 /// nodes in doubt up, and yes if no condition fails or is unknown. Otherwise it is `cannot_tell`.
 Impact with_answer(Impact impact, const Checklist& list, const ImpactBasis& basis,
                    const ImpactQuestion& question) {
-  const auto& nodes = list.nodes;
-  Remedy remedy = list.remedy;
+  advise(impact, list.remedy);
   if (!list.obstacle) {
     impact.answer = YesNo::yes;
-    const auto all = "all " + counted(*impact.ranges_total, "range") + " keep quorum";
-    impact.reasons = {
-        {ReasonCode::quorum_kept, all + without_asked(impact), impact.nodes, impact.ranges_total}};
+    const Finding safe{
+        .code = stop_is_safe, .ranges = impact.ranges_total, .quote = without_asked(impact)};
+    impact.reasons = {{ReasonCode::quorum_kept, words_of(safe), impact.nodes, safe.ranges}};
     const auto older = observe::older_nodes(basis);
     if (!older.empty() && std::ranges::includes(impact.nodes, older))
       impact.note = observe::upgrade_warning(basis);
     if (impact.can_lose_nodes_after == 0)
-      add_item(
-          impact.note, ". ",
-          "Do not stop another node until " + nodes_with_verb(impact.nodes, "is", "are") + " back");
-    if (!list.note.empty()) add_item(impact.note, ". ", list.note);
+      add_sentence(impact.note, words_of({no_spare_left, impact.nodes}));
+    add_sentence(impact.note, list.note);
   } else if (list.obstacle->code == ReasonCode::quorum_lost &&
              *impact.quorum_lost + *impact.quorum_lost_already > 0) {
     impact.answer = YesNo::no;
     impact.reasons = {reason_for_no(impact)};
-    remedy = remedy_for(basis, question, nodes);
+    advise(impact, remedy_for(basis, question, list.nodes));
   } else {
     if (list.is_no && list.obstacle->code != ReasonCode::quorum_lost) impact.answer = YesNo::no;
     impact.reasons = {*list.obstacle};
   }
-  if (list.obstacle && impact.valid && !remedy.waiting_is_useless)
-    remedy = remedy_for_batch(basis, question).value_or(remedy);
-  impact.wait_for = std::move(remedy.advice);
-  impact.waiting_is_useless = remedy.waiting_is_useless;
+  // Several nodes may be unable to stop together even in a healthy cluster.
+  if (list.obstacle && impact.valid && !impact.waiting_is_useless && impact.nodes.size() > 1) {
+    const auto members = basis.nodes_where(&observe::NodeRecord::is_member);
+    const auto risk = ReplicaMoves{basis, question}.risk_of(impact.nodes, members);
+    const auto more = what_it_takes(basis, SurvivalLevel::node, std::ssize(impact.nodes));
+    if (risk && risk->is_lasting)
+      advise(impact, {.code = never_together, .parts = {{too_many_stop}}, .step = words_of(more)});
+  }
   impact.answer_sentence = impact.reasons.front().sentence;
-  for (const auto& [code, gone] : nodes.gone) {
-    impact.reasons.push_back({code, gone_sentence(code, gone, basis), gone});
+  for (const auto& [code, gone] : list.nodes.gone) {
+    impact.reasons.push_back({code, words_of(gone), gone.nodes});
     impact.answer_sentence += "; " + impact.reasons.back().sentence;
   }
   return impact;
@@ -352,15 +325,13 @@ Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, 
   auto present = up;
   std::erase_if(present, [&](NodeId id) { return absence_of(basis, question, id) != nullptr; });
   const Aftermath after{basis, question, up, present};
-  const bool leases_stay = count_losses(answer, basis.placement->groups, after);
+  list_losses(answer, basis, after);
   if (question.fault != ImpactFault::partition) present.insert_range(question.nodes);
   if (!std::ranges::includes(present, up)) {
-    const auto lost = ranges_lost(basis, question, up) - *answer.quorum_lost_already;
-    answer.quorum_lost_min = std::min(lost, *answer.quorum_lost);
+    const auto lost = ranges_where(basis, loses_quorum(basis, question, up));
+    answer.quorum_lost_min = std::min(lost - *answer.quorum_lost_already, *answer.quorum_lost);
   }
-  name_losses(answer, *basis.placement, after);
-  tidy(answer);
-  if (leases_stay) answer.lease_lost = leases_of_lost(basis, after);
+  answer.lease_lost = leases_of_lost(basis, after);
   if (basis.liveness_known && after.stores_known() && !after.is_partial()) {
     answer.can_lose_nodes_after =
         observe::count_quorum(*basis.placement, basis.stores, [&](NodeId id) {

@@ -126,17 +126,16 @@ class Prover {
       });
     };
     Trade trade{id};
-    for (std::size_t i = 0; i < groups.size(); ++i) {
-      const auto group = groups[i];
-      const bool may_have_quorum = observe::has_quorum(group, possibly);
-      if (std::ranges::any_of(group.voters, is_missing) && !observe::has_quorum(group, surely))
-        trade.needing += group.ranges;
-      if (observe::voters_up(group, is_here) == 0 || observe::has_quorum(group, surely)) continue;
-      if (may_have_quorum) trade.cost_now += group.ranges;
+    for (const auto group : each_of(groups)) {
+      if (observe::has_quorum(group, surely)) continue;
+      if (std::ranges::any_of(group.voters, is_missing)) trade.needing += group.ranges;
+      if (observe::voters_up(group, is_here) == 0) continue;
       if (!observe::has_quorum(group, then) && observe::has_quorum(group, all))
         trade.cost_then += group.ranges;
+      if (!observe::has_quorum(group, possibly)) continue;
+      trade.cost_now += group.ranges;
       for (const auto slot : group.voters) {
-        if (may_have_quorum && then[slot] > surely[slot]) trade.awaited.insert(*seating.node(slot));
+        if (then[slot] > surely[slot]) trade.awaited.insert(*seating.node(slot));
       }
     }
     return trade;

@@ -8,6 +8,14 @@
 
 namespace faultline::questions {
 
+namespace {
+
+std::size_t shared_tiers(const auto& one, const auto& other) {
+  return static_cast<std::size_t>(std::ranges::mismatch(one, other).in1 - one.begin());
+}
+
+}  // namespace
+
 ReplicaMoves::ReplicaMoves(const ImpactBasis& basis, const ImpactQuestion& question)
     : basis_(basis),
       seating_(basis.placement->groups, basis.stores),
@@ -30,19 +38,14 @@ ReplicaMoves::ReplicaMoves(const ImpactBasis& basis, const ImpactQuestion& quest
     if (2 * count * std::ssize(voters) >= total) well_filled_.insert(node);
   }
   for (const auto& node : basis.nodes) {
-    auto& own = localities_[node.id];
-    std::string locality;
-    for (const auto tier : split(node.locality, ',')) {
-      if (tier.empty()) continue;
-      add_item(locality, ",", tier);
-      own.push_back(locality);
-    }
+    localities_[node.id] = split(node.locality, ',');
+    std::erase(localities_[node.id], "");
   }
 }
 
-std::optional<MoveRisk> ReplicaMoves::risk_of(const std::vector<NodeId>& batch,
-                                              const std::set<NodeId>& relied_on) {
-  MoveRisk risk;
+std::optional<Finding> ReplicaMoves::risk_of(const std::vector<NodeId>& batch,
+                                             const std::set<NodeId>& relied_on) {
+  Finding risk{FindingCode::may_move_to};
   std::set<NodeId> holders;
   std::set<NodeId> takers;
   for (const auto& node : basis_.nodes) {
@@ -55,76 +58,99 @@ std::optional<MoveRisk> ReplicaMoves::risk_of(const std::vector<NodeId>& batch,
     risk.nodes.push_back(node.id);
     (takes ? takers : holders).insert(node.id);
   }
-  const auto others = stores_beside(holders, takers);
+  auto others = seating_.attendance([&](NodeId id) { return !holders.contains(id); });
+  // A range has one voter on a node at most, so a taker's missing store must not count twice.
+  for (auto [store, is_other] : std::views::zip(basis_.placement->groups.stores(), others)) {
+    for (const auto& missing : basis_.missing_stores) {
+      if (missing.node && takers.contains(*missing.node) && missing.id == store.id) is_other = 1;
+    }
+  }
   const bool attracts =
       !std::ranges::includes(well_filled_, takers) ||
       (basis_.underreplicated > 0 && holders.empty() && basis_.missing_stores.empty());
-  if (takers.empty() || std::ssize(takers) <= least_to_spare(others, 0, attracts))
+  if (takers.empty() || std::ssize(takers) <= least_to_spare(others, {}, attracts))
     return std::nullopt;
   if (risk.nodes.size() == 1) return risk;
 
-  const auto& first = localities_.at(risk.nodes.front());
-  auto shared_end = first.end();
-  for (const auto id : risk.nodes) {
-    const auto& own = localities_.at(id);
-    shared_end = std::mismatch(first.begin(), shared_end, own.begin(), own.end()).first;
+  auto place = localities_.at(risk.nodes.front());
+  for (const auto id : risk.nodes) place.resize(shared_tiers(place, localities_.at(id)));
+  std::set<Tiers> places;
+  for (const auto& own : localities_ | std::views::values) {
+    if (own.size() >= place.size()) places.emplace(own.begin(), own.begin() + std::ssize(place));
   }
-  const auto tiers = static_cast<std::size_t>(shared_end - first.begin());
-  std::set<std::string> places;
-  for (const auto& [id, own] : localities_) {
-    if (tiers > 0 && own.size() >= tiers) places.insert(own[tiers - 1]);
-  }
+  risk.code = FindingCode::may_gather;
   risk.is_lasting = std::ssize(places) < observe::kVotersLeast && basis_.underreplicated == 0;
-  risk.why_not_apart =
-      tiers == 0 ? "these nodes share no locality" : why_localities_may_not_hold(holders);
-  if (!risk.why_not_apart.empty()) return risk;
-  if (std::ssize(takers) <= least_to_spare(others, tiers, attracts)) return std::nullopt;
-  risk.why_not_apart = "nothing keeps its voters from gathering in " + first[tiers - 1];
+  auto& why = risk.parts.emplace_back(place.empty() ? Finding{FindingCode::no_shared_locality}
+                                                    : why_localities_may_not_hold(holders));
+  for (const auto tier : place) add_item(why.quote, ",", tier);
+  if (why.code == FindingCode::not_apart &&
+      std::ssize(takers) <= least_to_spare(others, place, attracts))
+    return std::nullopt;
   return risk;
 }
 
 bool ReplicaMoves::assumes_single_voters_stay() {
   const auto all = seating_.attendance([](NodeId /*id*/) { return true; });
-  return !stops_at_once_ && least_to_spare(all, 0, true) < least_to_spare(all, 0, false);
+  return !stops_at_once_ && least_to_spare(all, {}, true) < least_to_spare(all, {}, false);
 }
 
-observe::Attendance ReplicaMoves::stores_beside(const std::set<NodeId>& holders,
-                                                const std::set<NodeId>& takers) const {
-  auto others = seating_.attendance([&](NodeId id) { return !holders.contains(id); });
-  // A range has one voter on a node at most, so a taker's missing store must not count twice.
-  const auto& stores = basis_.placement->groups.stores();
-  for (const auto& missing : basis_.missing_stores) {
-    for (std::size_t slot = 0; slot < stores.size(); ++slot) {
-      if (missing.node && takers.contains(*missing.node) && missing.id == stores[slot].id)
-        others[slot] = 1;
-    }
+// Localities are nested, so it is best to put each voter as far from the earlier ones as it can be.
+std::size_t ReplicaMoves::closeness_if_gathered(const Tiers& place, std::size_t voters) const {
+  std::map<NodeId, std::size_t> costs;
+  for (const auto& [id, own] : localities_) {
+    if (own.size() != localities_.begin()->second.size()) return 0;
+    costs[id] = 0;
   }
-  return others;
+  std::size_t sum = 0;
+  for (std::size_t i = 0; i < std::min(voters, localities_.size()); ++i) {
+    const auto [best, cost] = *std::ranges::min_element(costs, {}, [&](const auto& one) {
+      const bool is_outside = shared_tiers(place, localities_.at(one.first)) < place.size();
+      return std::pair{2 * i < voters && is_outside, one.second};
+    });
+    sum += cost;
+    costs.erase(best);
+    for (auto& [id, more] : costs) more += shared_tiers(localities_.at(id), localities_.at(best));
+  }
+  return sum;
 }
 
-std::int64_t ReplicaMoves::least_to_spare(const observe::Attendance& others, std::size_t tiers,
+std::int64_t ReplicaMoves::least_to_spare(const observe::Attendance& others, const Tiers& place,
                                           bool with_single_voters) {
-  const auto [known, is_new] = counted_.try_emplace({others, tiers, with_single_voters},
+  const auto [known, is_new] = counted_.try_emplace({others, place, with_single_voters},
                                                     std::numeric_limits<std::int64_t>::max());
   auto& least = known->second;
   if (!is_new) return least;
-  const auto all = seating_.attendance([](NodeId /*id*/) { return true; });
-  // The localities of so many tiers have numbers. A node with fewer tiers is a place of its own.
-  const auto places_at = [&](std::size_t depth) {
-    std::map<std::string, std::size_t> numbers;
-    std::vector<std::size_t> places;
-    for (const auto& node : seating_.nodes()) {
-      const auto own = node ? localities_.find(*node) : localities_.end();
-      const bool is_named = own != localities_.end() && depth > 0 && own->second.size() >= depth;
-      const auto name = is_named ? own->second[depth - 1] : node_name(node.value_or(NodeId{}));
-      places.push_back(numbers.try_emplace(name, numbers.size()).first->second);
+  // The tiers that each two stores share. A node is a tier too, and a lost store is close to all.
+  constexpr std::size_t kSameNode = 1000;
+  std::vector<std::vector<std::size_t>> shared;
+  for (const auto& one : seating_.nodes()) {
+    shared.emplace_back(std::from_range,
+                        seating_.nodes() | std::views::transform([&](auto& other) {
+                          const bool are_two = one && other && one != other && !place.empty();
+                          return are_two ? shared_tiers(localities_[*one], localities_[*other])
+                                         : kSameNode;
+                        }));
+  }
+  std::map<std::size_t, std::size_t> gathered;  // By the number of voters.
+  const auto stays_spread = [&](std::span<const sources::Slot> voters, std::int64_t spare) {
+    bool is_apart = true;
+    std::size_t closeness = 0;
+    for (const auto [i, slot] : voters | std::views::enumerate) {
+      std::int64_t beside = 1;
+      for (const auto earlier : voters | std::views::take(i)) {
+        closeness += shared[slot][earlier];
+        beside += shared[slot][earlier] >= place.size() ? 1 : 0;
+        is_apart = is_apart && shared[slot][earlier] <= place.size();
+      }
+      is_apart = is_apart && beside <= spare;
     }
-    return places;
+    if (is_apart || std::ssize(voters) != (2 * spare) + 1) return is_apart;
+    if (!gathered.contains(voters.size()))
+      gathered[voters.size()] = closeness_if_gathered(place, voters.size());
+    return closeness < gathered[voters.size()];
   };
-  const auto places = places_at(tiers);
-  const auto finer = places_at(tiers + 1);
   const auto& groups = basis_.placement->groups;
-  const bool are_alike = tiers == 0 && std::ranges::count(others, 0) == 0;
+  const bool are_alike = place.empty() && std::ranges::count(others, 0) == 0;
   for (std::size_t i = 0; i < (are_alike ? groups.samples().size() : groups.size()); ++i) {
     const auto group = groups[are_alike ? groups.samples()[i] : i];
     const auto voters = std::ssize(group.voters);
@@ -132,32 +158,28 @@ std::int64_t ReplicaMoves::least_to_spare(const observe::Attendance& others, std
     // A range shrinks when too few nodes stay, and any of its voters may be the one to go.
     const auto spare = (observe::voters_wanted(voters, nodes_staying_) - 1) / 2;
     const auto left = spare - (voters - observe::voters_up(group, others));
-    if (left >= least) continue;
-    const auto is_apart = [&](sources::Slot slot) {
-      return observe::voters_beside(group, all, places, slot) <= spare &&
-             observe::voters_beside(group, all, finer, slot) == 1;
-    };
-    if (tiers == 0 || !std::ranges::all_of(group.voters, is_apart)) least = left;
+    if (left < least && (place.empty() || !stays_spread(group.voters, spare))) least = left;
   }
   return least;
 }
 
-std::string ReplicaMoves::why_localities_may_not_hold(const std::set<NodeId>& holders) const {
-  if (basis_.localities) return "the nodes' localities have different tiers";
+Finding ReplicaMoves::why_localities_may_not_hold(const std::set<NodeId>& holders) const {
+  using enum FindingCode;
+  if (basis_.localities) return {tiers_differ};
   const auto roles = observe::roles_of(basis_);
   for (const auto& node : basis_.nodes) {
     if (!node.is_member()) continue;
     if (roles.leaving.contains(node.id) || (node.is_dead() && with_voters_.contains(node.id)))
-      return "the replicas of " + node_name(node.id) + " are being replaced";
+      return {being_replaced, {node.id}};
     if (roles.full.contains(node.id) ||
         std::ranges::contains(node.health.facts, ProblemCode::disk_full, observe::problem_of))
-      return "a store of " + node_name(node.id) + " is full";
+      return {store_is_full, {node.id}};
   }
   // A node that is down explains missing replicas. Otherwise some ranges are about to get more.
   const bool is_one_down = std::ranges::any_of(basis_.nodes, [&](const auto& node) {
     return with_voters_.contains(node.id) && (!node.runs() || holders.contains(node.id));
   });
-  return basis_.underreplicated > 0 && !is_one_down ? "some ranges are under-replicated" : "";
+  return {basis_.underreplicated > 0 && !is_one_down ? replicas_missing : not_apart};
 }
 
 }  // namespace faultline::questions

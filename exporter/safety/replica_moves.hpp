@@ -5,20 +5,14 @@
 #include <map>
 #include <optional>
 #include <set>
-#include <string>
+#include <string_view>
 #include <tuple>
 #include <vector>
 
+#include "exporter/safety/finding.hpp"
 #include "exporter/safety/impact.hpp"
 
 namespace faultline::questions {
-
-/// Says why a stop may cost a range its quorum once replicas have moved.
-struct MoveRisk {
-  std::vector<NodeId> nodes;  ///< The nodes that such a range may lack, sorted.
-  std::string why_not_apart;  ///< Why localities do not rule it out. Empty for a single node.
-  bool is_lasting = false;    ///< No move and no new replica can end it.
-};
 
 /// Decides whether a stop stays safe wherever CockroachDB moves replicas before it happens.
 ///
@@ -27,9 +21,9 @@ struct MoveRisk {
 /// if the nodes share a locality that the allocator cannot give more voters than it can spare.
 ///
 /// The allocator never lowers the distances between a range's voters, but accepts ties. So three
-/// voters in three localities stay apart. Five stay spread 2-2-1 over regions unless two share a
-/// zone: one of those is as close in a third zone of another region. This needs equal tiers on all
-/// nodes, and that no store is full and no replica is being replaced or added.
+/// voters in three localities stay apart, and five stay spread 2-2-1 over regions. If two of them
+/// share a zone, that holds only where a third voter in the region would be closer still. This
+/// needs equal tiers on all nodes, and that no store is full and no replica is replaced or added.
 ///
 /// Nothing can protect a range with one voter, whose owner wants no spare. It prevents a stop only
 /// where it is likely to move: to a node with few replicas, or while ranges get more replicas.
@@ -41,21 +35,23 @@ class ReplicaMoves {
   /// questions, and of a partition, go at once and so get no more replicas.
   ReplicaMoves(const ImpactBasis& basis, const ImpactQuestion& question);
 
-  /// Returns the risk of stopping `batch` if only `relied_on` can be relied on, or nothing.
-  [[nodiscard]] std::optional<MoveRisk> risk_of(const std::vector<NodeId>& batch,
-                                                const std::set<NodeId>& relied_on);
+  /// Returns the risk of stopping `batch` if only `relied_on` can be relied on, or nothing. It is
+  /// `is_lasting` if no move and no new replica can end it.
+  [[nodiscard]] std::optional<Finding> risk_of(const std::vector<NodeId>& batch,
+                                               const std::set<NodeId>& relied_on);
   /// Returns whether `risk_of` assumes that ranges with one voter stay where they are.
   [[nodiscard]] bool assumes_single_voters_stay();
 
  private:
-  /// Returns, by slot, whether a voter there is neither on one of `holders` nor lost.
-  [[nodiscard]] observe::Attendance stores_beside(const std::set<NodeId>& holders,
-                                                  const std::set<NodeId>& takers) const;
+  using Tiers = std::vector<std::string_view>;
+
   /// Returns the fewest voters that a range can spare, if it has only those in `others`. Ranges
-  /// that stay spread over the localities of `tiers` tiers are left out; with 0, none is.
-  [[nodiscard]] std::int64_t least_to_spare(const observe::Attendance& others, std::size_t tiers,
+  /// that cannot gather in `place` are left out; without a place, none is.
+  [[nodiscard]] std::int64_t least_to_spare(const observe::Attendance& others, const Tiers& place,
                                             bool with_single_voters);
-  [[nodiscard]] std::string why_localities_may_not_hold(const std::set<NodeId>& holders) const;
+  /// Returns the fewest tiers that all pairs of so many voters share, if most are in `place`.
+  [[nodiscard]] std::size_t closeness_if_gathered(const Tiers& place, std::size_t voters) const;
+  [[nodiscard]] Finding why_localities_may_not_hold(const std::set<NodeId>& holders) const;
 
   const ImpactBasis& basis_;
   observe::Seating seating_;
@@ -64,9 +60,9 @@ class ReplicaMoves {
   std::set<NodeId> with_voters_;
   std::set<NodeId> well_filled_;  ///< They have at least half of the average number of voters.
   std::set<NodeId> reserved_;
-  std::set<NodeId> shedding_;  ///< They drain or are being decommissioned.
-  std::map<NodeId, std::vector<std::string>> localities_;  ///< By node, the widest first.
-  std::map<std::tuple<observe::Attendance, std::size_t, bool>, std::int64_t> counted_;
+  std::set<NodeId> shedding_;           ///< They drain or are being decommissioned.
+  std::map<NodeId, Tiers> localities_;  ///< By node, the widest tier first.
+  std::map<std::tuple<observe::Attendance, Tiers, bool>, std::int64_t> counted_;
 };
 
 }  // namespace faultline::questions

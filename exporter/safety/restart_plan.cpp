@@ -1,17 +1,14 @@
 #include "exporter/safety/restart_plan.hpp"
 
 #include <algorithm>
-#include <cstdint>
 #include <memory>
 #include <ranges>
 #include <set>
 #include <utility>
 
-#include "common/base/text.hpp"
 #include "common/cluster/identity.hpp"
 #include "common/cluster/node_names.hpp"
 #include "exporter/safety/conditions.hpp"
-#include "exporter/safety/remedy.hpp"
 
 namespace faultline::questions {
 
@@ -51,21 +48,6 @@ RestartBatch described(const Batch& batch, const ImpactBasis& basis) {
   return found;
 }
 
-void conclude_plan(RestartPlan& plan, std::int64_t without_quorum) {
-  plan.answer = plan.blocked.empty() && without_quorum == 0 ? YesNo::yes : YesNo::no;
-  if (plan.answer == YesNo::yes) {
-    const auto batches = plan.batches.size();
-    plan.reason = "all " + counted(plan.ranges_total.value_or(0), "range") + " keep quorum in " +
-                  std::to_string(batches) + (batches == 1 ? " batch" : " batches");
-    return;
-  }
-  plan.reason = without_quorum > 0
-                    ? counted(without_quorum, "range") + (without_quorum == 1 ? " has" : " have") +
-                          " no quorum without the nodes that are unavailable"
-                    : nodes_with_verb(plan.blocked, "is", "are") +
-                          " in no batch: even stopping one alone would cause a loss of quorum";
-}
-
 }  // namespace
 
 Dependence count_dependence(const ImpactBasis& basis, const std::set<NodeId>& up) {
@@ -74,8 +56,7 @@ Dependence count_dependence(const ImpactBasis& basis, const std::set<NodeId>& up
   const auto present = seating.attendance(up);
   const auto node_at = [&](sources::Slot slot) { return seating.node(slot); };
   Dependence count;
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    const auto group = groups[i];
+  for (const auto group : each_of(groups)) {
     const auto spare = observe::voters_to_spare(group, present);
     if (spare < 0) count.lost += group.ranges;
     for (const auto slot : group.voters) {
@@ -123,13 +104,19 @@ RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& questio
   if (!batches.empty() && !confirm_advice(plan, check_conditions(basis, asked, reliance, now)))
     return plan;
   for (const auto& batch : batches) plan.batches.push_back(described(batch, basis));
-  conclude_plan(plan, lost);
-  if (plan.answer == YesNo::no) {
-    // What the first of these nodes needs is needed anyway.
-    const ImpactQuestion first{
-        {std::from_range, plan.blocked | std::views::take(1)}, ImpactFault::stop, {}};
-    advise(plan, remedy_for(basis, first, list->nodes));
+  using enum FindingCode;
+  if (plan.blocked.empty() && lost == 0) {
+    conclude(plan, {.code = plan_is_safe,
+                    .ranges = plan.ranges_total,
+                    .count = std::ssize(batches),
+                    .quote = batches.size() == 1 ? "batch" : "batches"});
+    return plan;
   }
+  conclude(plan, {lost > 0 ? plan_lacks_quorum : plan_is_blocked, plan.blocked, lost});
+  // What the first of these nodes needs is needed anyway.
+  const ImpactQuestion first{
+      {std::from_range, plan.blocked | std::views::take(1)}, ImpactFault::stop, {}};
+  advise(plan, remedy_for(basis, first, list->nodes));
   return plan;
 }
 

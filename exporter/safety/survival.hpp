@@ -12,6 +12,15 @@ namespace faultline::questions {
 inline constexpr std::array kSurvivalLevels{SurvivalLevel::node, SurvivalLevel::zone,
                                             SurvivalLevel::region};
 
+/// Returns the members' places at `level`, each with whether a locality names it.
+[[nodiscard]] std::set<std::pair<std::string, bool>> places_of(const ImpactBasis& basis,
+                                                               SurvivalLevel level);
+
+/// Returns which losses each database survives, on top of the loss of the nodes that are not in
+/// `up`. The list is sorted by name, and omits the probe's database. Needs descriptors.
+[[nodiscard]] std::vector<DatabaseSurvival> survival_of(const ImpactBasis& basis,
+                                                        const std::set<NodeId>& up);
+
 /// Returns whether all databases survive a loss at `level`; `unknown` if there are no databases.
 [[nodiscard]] YesNo all_survive(const std::vector<DatabaseSurvival>& databases,
                                 SurvivalLevel level);

@@ -60,7 +60,7 @@ TEST(Remedy, NodesThatCanNeverStopTogetherAreNotWaitedFor) {
   auto apart = with_range(5, {1, 2, 3});
   for (const int other : {2, 4}) {
     EXPECT_TRUE(stop(apart, {1, other}).waiting_is_useless);
-    EXPECT_THAT(stop(apart, {1, other}).wait_for, HasSubstr("they need 5 replicas"));
+    EXPECT_THAT(stop(apart, {1, other}).wait_for, HasSubstr("Set num_replicas = 5"));
   }
   apart.known.underreplicated = 1;
   EXPECT_FALSE(stop(apart, {1, 2}).waiting_is_useless) << "the range may be growing to five";

@@ -1,5 +1,8 @@
 #include "exporter/safety/replica_moves.hpp"
 
+#include <format>
+#include <ranges>
+
 #include <gmock/gmock.h>
 
 #include "exporter/safety/restart_plan.hpp"
@@ -119,18 +122,71 @@ TEST(ReplicaMoves, AZoneMayStopOnlyWhileTheAllocatorKeepsTheVotersSpread) {
               HasSubstr("replaced"));
 }
 
-TEST(ReplicaMoves, RegionsKeepFiveVotersSpreadUnlessTwoShareAZone) {
-  std::vector<std::string> localities(9);
-  for (std::size_t i = 0; i < localities.size(); ++i)
-    localities[i] = "region=r" + std::to_string(i % 3) + ",zone=z" + std::to_string(i / 6);
-  LaidOut cluster{localities};
-  cluster.add("/Table/106", {7, 8, 9});
-  EXPECT_EQ(stop(cluster, {1, 4, 7}).answer, yes);
-  cluster.add("/Table/107", {1, 7, 2, 8, 3});
-  EXPECT_EQ(stop(cluster, {1, 4, 7}).answer, yes);
-  cluster.add("/Min", {1, 7, 2, 5, 3});
-  EXPECT_EQ(stop(cluster, {1, 4, 7}).answer, cannot_tell);
-  EXPECT_EQ(stop(cluster, {1, 7}).answer, yes);
+/// n1, n4 and n7 are in one region. Each digit is the zone of a node.
+LaidOut nine_in_three_regions(std::string_view zones) {
+  std::vector<std::string> localities;
+  for (const auto [i, zone] : zones | std::views::enumerate)
+    localities.push_back(std::format("region=r{},zone=z{}", i % 3, zone));
+  return LaidOut{localities};
+}
+
+TEST(ReplicaMoves, ARegionMayStopUnlessAThirdOfFiveVotersIsNoCloserThere) {
+  const auto answer_with = [](std::string_view zones, const std::vector<int>& voters) {
+    auto cluster = nine_in_three_regions(zones);
+    cluster.add("/Table/106", {7, 8, 9});
+    cluster.add("/Min", voters);
+    return stop(cluster, {1, 4, 7}).answer;
+  };
+  EXPECT_EQ(answer_with("000111222", {1, 4, 2, 5, 3}), yes);
+  EXPECT_EQ(answer_with("000000000", {1, 4, 2, 5, 3}), yes) << "each region is one zone";
+  EXPECT_EQ(answer_with("000000100", {1, 7, 2, 5, 3}), yes);
+  EXPECT_EQ(answer_with("000000100", {1, 4, 2, 5, 3}), cannot_tell) << "n7 is as close as n5";
+  EXPECT_EQ(answer_with("000100200", {1, 4, 2, 5, 3}), cannot_tell) << "so it is here";
+}
+
+/// Returns whether moves of one voter that bring the voters no closer can put three in region r0.
+bool can_gather(std::string_view zones, const std::set<int>& voters) {
+  const auto closeness = [&](const std::set<int>& on) {
+    int sum = 0;
+    for (const auto [a, b] : std::views::cartesian_product(on, on)) {
+      const bool share_zone = zones[std::size_t(a - 1)] == zones[std::size_t(b - 1)];
+      if (a < b && a % 3 == b % 3) sum += share_zone ? 2 : 1;
+    }
+    return sum;
+  };
+  std::set<std::set<int>> reached{voters};
+  for (std::vector open{voters}; !open.empty();) {
+    const auto now = open.back();
+    open.pop_back();
+    if (now.contains(1) && now.contains(4) && now.contains(7)) return true;
+    for (const auto [from, to] : std::views::cartesian_product(now, std::views::iota(1, 10))) {
+      auto next = now;
+      next.erase(from);
+      if (next.insert(to).second && closeness(next) <= closeness(now) &&
+          reached.insert(next).second)
+        open.push_back(next);
+    }
+  }
+  return false;
+}
+
+TEST(ReplicaMoves, NoMovesGatherAMajorityInARegionThatMayStop) {
+  std::map<bool, int> approved;
+  for (std::uint32_t seed = 1; seed <= 200; ++seed) {
+    std::mt19937 dice{seed};
+    std::string zones(9, '0');
+    for (auto& zone : zones) zone = "0012"[dice() % 4];
+    std::vector<int> voters{1, 2, 3, 4, 5, 6, 7, 8, 9};
+    std::ranges::shuffle(voters, dice);
+    voters.resize(5);
+    auto cluster = nine_in_three_regions(zones);
+    cluster.add("/Min", voters);
+    const bool is_approved = stop(cluster, {1, 4, 7}).answer == yes;
+    ++approved[is_approved];
+    EXPECT_FALSE(is_approved && can_gather(zones, {std::from_range, voters})) << seed;
+  }
+  EXPECT_GT(approved[true], 30);
+  EXPECT_GT(approved[false], 30);
 }
 
 TEST(ReplicaMoves, AFaultBeginsAtOnceButAReservedNodeStopsLater) {
