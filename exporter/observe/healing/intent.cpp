@@ -1,6 +1,7 @@
 #include "exporter/observe/healing/intent.hpp"
 
 #include <algorithm>
+#include <format>
 #include <set>
 #include <utility>
 #include <vector>
@@ -49,6 +50,8 @@ class ZoneComparison {
       if (range.table == sources::kSystemRanges)
         add_shortage(*rules_.of_system_range(range.name).config, sources::kSystemDatabase);
     }
+    for (const auto& [wish, fewest] : fewest_)
+      add_missing_replicas(wish.first, wish.second, fewest);
     found_.lasting = sentences(lasting_);
     found_.passing = sentences(passing_);
     return std::move(found_);
@@ -88,26 +91,32 @@ class ZoneComparison {
     // A cluster moves only towards its configuration, so a step back shows that ours is outdated.
     if (std::pair{fewest, meets_constraints} < best_[table.id]) return;
     best_[table.id] = {fewest, meets_constraints};
-    const auto wants = counted(config.replicas, "replica") + " and ";
-    const auto has = " " + std::to_string(fewest);
-    const auto possible = std::min(roles_.counted, voters_wanted(config.replicas, roles_.counted));
-    if (fewest < config.replicas && fewest >= possible) {
-      const auto why =
-          (roles_.counted == 1 ? ", because there is only " : ", because there are only ") +
-          counted(roles_.counted, "node");
-      lasting_[{"wants " + wants + "has" + has + why, "want " + wants + "have" + has + why}].insert(
-          owner);
-    } else if (zones.is_hidden) {
-      return;  // The table may have been told something else than its database.
-    } else if (fewest < config.replicas) {
-      passing_[{"wants " + wants + "has" + has + " so far",
-                "want " + wants + "have" + has + " so far"}]
-          .insert(owner);
-    } else if (!meets_constraints && constrained_replicas(config) <= config.replicas) {
+    // A hidden table may have been told something else than its database.
+    if (zones.is_hidden && fewest < possible_of(config.replicas)) return;
+    if (fewest < config.replicas) {
+      auto& of_owner = fewest_.try_emplace({owner, config.replicas}, fewest).first->second;
+      of_owner = std::min(of_owner, fewest);
+    } else if (!zones.is_hidden && !meets_constraints &&
+               constrained_replicas(config) <= config.replicas) {
       passing_[{"has replicas that are not yet where its constraints want them",
                 "have replicas that are not yet where their constraints want them"}]
           .insert(owner);
     }
+  }
+
+  [[nodiscard]] std::int64_t possible_of(std::int64_t wanted) const {
+    return std::min(roles_.counted, voters_wanted(wanted, roles_.counted));
+  }
+
+  void add_missing_replicas(const std::string& owner, std::int64_t wanted, std::int64_t fewest) {
+    const bool lasts = fewest >= possible_of(wanted);
+    const auto only = std::format(", because there {} only {}", roles_.counted == 1 ? "is" : "are",
+                                  counted(roles_.counted, "node"));
+    const auto words = [&](const char* wants, const char* has) {
+      return std::format("{} {} and {} {}{}", wants, counted(wanted, "replica"), has, fewest,
+                         lasts ? only : " so far");
+    };
+    (lasts ? lasting_ : passing_)[{words("wants", "has"), words("want", "have")}].insert(owner);
   }
 
   bool add_shortage(const ZoneConfig& config, const std::string& owner) {
@@ -138,6 +147,8 @@ class ZoneComparison {
   const NodeRoles roles_;
   const std::set<NodeId> nodes_;
   std::map<const ZoneConfig*, std::string> shortages_;
+  /// By owner and wanted number, the replicas of the range that lacks the most.
+  std::map<std::pair<std::string, std::int64_t>, std::int64_t> fewest_;
   Findings lasting_;
   Findings passing_;
   ZoneDifferences found_;

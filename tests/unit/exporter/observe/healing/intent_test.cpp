@@ -50,6 +50,16 @@ TEST(Intent, TooFewNodesAreNoCauseWhileTheyCouldTakeMoreReplicas) {
               ElementsAre("shop.orders wants 7 replicas and has 3 so far"));
 }
 
+TEST(Intent, ADatabaseIsNamedOnceHoweverFarEachOfItsTablesHasGrown) {
+  auto cluster = LaidOut::in_zones(6, 3);
+  cluster.add("/Table/106", {1, 2, 3, 4});
+  cluster.add("/Table/107", {1, 2, 3});
+  name_tables(cluster.part, {{106, "bank.accounts"}, {107, "bank.cards"}});
+  cluster.zones.databases["bank"] = zone_config({"num_replicas = 5"});
+  EXPECT_THAT(differences_of(cluster).passing,
+              ElementsAre("bank wants 5 replicas and has 3 so far"));
+}
+
 TEST(Intent, ATableThatMovesAwayFromItsConfigurationIsNotComparedUntilThatIsReadAgain) {
   const auto on = [](const std::vector<int>& nodes) {
     auto cluster = LaidOut::in_zones(6, 3);
