@@ -16,11 +16,27 @@ namespace {
 
 using nlohmann::json;
 
+/// Up to 0.8.0, a request could have an empty list of peers. That meant the same as no list.
+std::string without_empty_peers(const std::string& body) {
+  auto order = wire::parse_json(body);
+  if (!order || !wire::at(*order, "steps").is_array()) return body;
+  bool had_one = false;
+  for (auto& step : (*order)["steps"]) {
+    if (!wire::at(step, "faults").is_array()) continue;
+    for (auto& fault : step["faults"]) {
+      if (wire::at(fault, "peers") != json::array()) continue;
+      fault.erase("peers");
+      had_one = true;
+    }
+  }
+  return had_one ? wire::dump(*order) : body;
+}
+
 Result<Experiment> order_of(const json& object, const ReadExperiment& read) {
   wire::ObjectReader reader{object, "/asked"};
   Experiment experiment;
   experiment.id = reader.text("id");
-  experiment.body = reader.text("body");
+  experiment.body = without_empty_peers(reader.text("body"));
   experiment.accepted = reader.texts_or_empty("accepted");
   experiment.created_at = reader.time("created_at_ms");
   experiment.spec.name = reader.text("name");

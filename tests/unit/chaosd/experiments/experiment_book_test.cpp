@@ -202,6 +202,23 @@ TEST_F(Book, ARequestThatCannotBeReadAnyMoreIsAborted) {
   EXPECT_EQ(file.experiments[0].next_run_at, std::nullopt);
 }
 
+TEST_F(Book, AStoredRequestWithAnEmptyListOfPeersOpensWhole) {
+  const auto with = [](const std::string& peers) {
+    return body(R"({"faults":[{"kind":"net.loss","target":"n1","percent":5,"duration_s":5)" +
+                peers + "}]}");
+  };
+  create(two_steps());
+  pass(20s);
+  auto stored = read().experiments.at(0);
+  stored.body = with(R"(,"peers":[])");
+  ASSERT_FALSE(read_experiment(stored.body)) << "a new request may not have one";
+  const auto opened = read_experiment_file(lines_of(stored), read_experiment).experiments.at(0);
+  EXPECT_EQ(opened.state, State::done);
+  EXPECT_THAT(opened.runs, SizeIs(1));
+  EXPECT_THAT(opened.spec.steps, SizeIs(1));
+  EXPECT_TRUE(read_experiment(opened.body)) << "it can be run again";
+}
+
 TEST_F(Book, TooManyOpenExperimentsAreRefused) {
   const std::string later = two_steps(R"("schedule":{"every_s":60,"not_before_ms":1900000000000})");
   for (std::size_t i = 0; i < ExperimentBook::kOpenMax; ++i) create(later);
