@@ -38,3 +38,10 @@ def test_a_program_without_them_is_noticed(tmp_path):
     command = ["c++", *flags, "-xc++", "-", "-o", tmp_path / "plain"]
     subprocess.run(command, input=b"int main() {}", check=True)
     assert lacking(tmp_path / "plain") == list(PROTECTIONS)
+
+
+def test_the_units_let_the_daemons_ask_whose_socket_a_caller_has():
+    for daemon in ("exporter", "chaosd"):
+        unit = (ROOT / f"packaging/systemd/faultline-{daemon}.service").read_text()
+        families = re.findall(r"^RestrictAddressFamilies=(.*)", unit, re.MULTILINE)
+        assert "AF_NETLINK" in " ".join(families).split(), daemon
