@@ -1,20 +1,13 @@
 #include "cli/launch/cluster_access.hpp"
 
-#include <sys/mman.h>
-#include <unistd.h>
-
 #include <algorithm>
-#include <cerrno>
 #include <cstdlib>
-#include <cstring>
-#include <filesystem>
 #include <format>
 
 #include "cli/launch/folders.hpp"
-#include "common/base/files.hpp"
 #include "common/base/text.hpp"
 #include "common/base/url_secrets.hpp"
-#include "common/input/text.hpp"
+#include "common/input/secret.hpp"
 #include "exporter/config/cluster_config.hpp"
 #include "exporter/sql/connection_url.hpp"
 
@@ -37,17 +30,6 @@ Status read_as_exporter(config::Options& options, const std::vector<std::string>
   return read.exit_code ? Error{ErrorCode::invalid, read.error} : Status{kDone};
 }
 
-/// Copies a pipe to a file in this program's memory, and returns the path by which its children
-/// can read that as often as they like. The file lasts as long as the program.
-Result<std::string> copy_of_pipe(const std::string& flag, const std::string& path) {
-  const auto text = input::read_text_file(path);
-  if (!text) return Error{ErrorCode::invalid, flag + ": " + path + " " + text.error().message};
-  Descriptor copy{::memfd_create("secret", MFD_CLOEXEC)};
-  if (!copy || !write_all(copy, *text))
-    return Error{ErrorCode::unavailable, flag + ": cannot keep it: " + std::strerror(errno)};
-  return std::format("/proc/{}/fd/{}", ::getpid(), copy.release());
-}
-
 }  // namespace
 
 Status keep_secret_files(std::vector<std::string>& arguments) {
@@ -56,23 +38,29 @@ Status keep_secret_files(std::vector<std::string>& arguments) {
   exporter::add_cluster_flags(options, cluster);
   if (auto read = read_as_exporter(options, arguments); !read) return read;
   for (const auto& flag : exporter::cluster_flags()) {
-    if (!config::is_secret_file(flag.name)) continue;
+    const std::string_view plain{flag.name};
+    const bool is_url = plain == "url" || plain == "cockroach.sql";
+    if (!is_url && !config::is_secret_file(plain) && !plain.ends_with("key-file")) continue;
     const auto variable = config::Options::environment_name(flag.name);
-    if (!options.given(flag.name)) ::unsetenv(variable.c_str());
-    const auto name = std::format("--{}", flag.name);
-    auto path = own_variable(variable.c_str()).value_or("");
-    for (const auto& one : arguments) {
-      if (one.starts_with(name + "=")) path = one.substr(name.size() + 1);
+    if (!is_url && !options.given(flag.name)) ::unsetenv(variable.c_str());
+    const auto name = std::format("--{}=", plain);
+    const auto keep = [&](const std::string& value) -> Result<std::string> {
+      auto kept = is_url ? sql::with_pipes_kept(value) : input::keep_if_pipe(value);
+      if (kept) return kept;
+      return Error{ErrorCode::invalid,
+                   std::format("--{}: {} {}", plain, value, kept.error().message)};
+    };
+    for (auto& one : arguments) {
+      if (!one.starts_with(name)) continue;
+      const auto kept = keep(one.substr(name.size()));
+      if (!kept) return kept.error();
+      one = name + *kept;
     }
-    std::error_code ignored;
-    if (!std::filesystem::is_fifo(path, ignored)) continue;
-    const auto copy = copy_of_pipe(name, path);
-    if (!copy) return copy.error();
-    if (options.given_as_flag(flag.name)) {
-      arguments.push_back(name + "=" + *copy);  // The last one counts.
-    } else {
-      ::setenv(variable.c_str(), copy->c_str(), 1);
-    }
+    const auto value = own_variable(variable.c_str());
+    if (!value || options.given_as_flag(flag.name)) continue;
+    const auto kept = keep(*value);
+    if (!kept) return kept.error();
+    ::setenv(variable.c_str(), kept->c_str(), 1);
   }
   return kDone;
 }

@@ -1,10 +1,18 @@
 #include "common/input/secret.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <filesystem>
+#include <format>
+#include <map>
+#include <mutex>
 #include <string_view>
 #include <system_error>
 #include <utility>
+
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "common/base/files.hpp"
 #include "common/base/log.hpp"
@@ -56,6 +64,21 @@ Result<RenewedSecret> RenewedSecret::from_file(const std::string& flag, const st
 }  // namespace faultline
 
 namespace faultline::input {
+
+Result<std::string> keep_if_pipe(const std::string& path) {
+  std::error_code ignored;
+  if (!std::filesystem::is_fifo(path, ignored)) return path;
+  static std::mutex mutex;
+  static std::map<std::string, std::string> copies;
+  const std::scoped_lock lock{mutex};
+  if (copies.contains(path)) return copies.at(path);
+  const auto text = read_text_file(path);
+  if (!text) return text.error();
+  Descriptor copy{::memfd_create("secret", MFD_CLOEXEC)};
+  // libpq refuses a key that other users may read.
+  if (!copy || ::fchmod(copy.get(), 0600) != 0 || !write_all(copy, *text)) return unreadable(errno);
+  return copies[path] = std::format("/proc/{}/fd/{}", ::getpid(), copy.release());
+}
 
 std::string pem_problem(const std::string& path, const std::string& reported) {
   std::error_code no_regular_file;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <filesystem>
 
 #include "common/base/printable.hpp"
 #include "common/base/result.hpp"
@@ -102,7 +103,10 @@ void add_gate_flags(config::Options& options, GateOptions& to) {
   options.add("gate.listen-address", to.listen_address, "Where the gate listens", listen_complaint);
   options.add("gate.cert-file", to.cert_file, "The gate's certificate", is_readable_file());
   options.add("gate.key-file", to.key_file, "The key of the gate's certificate",
-              is_readable_file());
+              [](const std::string& path) {
+                std::error_code ignored;
+                return std::filesystem::is_fifo(path, ignored) ? "" : is_readable_file()(path);
+              });
   options.add("gate.client-ca-file", to.client_ca_file,
               "Accept only callers with a certificate from this CA", is_readable_file());
   options.add("gate.token-file", to.token_file,

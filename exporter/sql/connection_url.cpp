@@ -11,6 +11,7 @@
 #include "common/base/text.hpp"
 #include "common/base/url.hpp"
 #include "common/config/options.hpp"
+#include "common/input/secret.hpp"
 #include "common/input/text.hpp"
 #include "common/net/address_book.hpp"
 #include "common/net/http_service.hpp"
@@ -198,7 +199,10 @@ Status take_tls(const Parameters& rest, const std::filesystem::path& folder, con
     if (name == "sslrootcert" && value == "system") {  // libpq knows the word from version 16 on.
       tls[name] = net::find_system_ca_file();
     } else if (is_among(name, kTlsFileParameters)) {
-      tls[name] = input::path_from(folder, value);
+      const auto path = input::path_from(folder, value);
+      const auto kept = input::keep_if_pipe(path);
+      if (!kept) return bad_url("its " + name + ", " + path + ", " + kept.error().message);
+      tls[name] = *kept;
       if (config::is_readable_file()(tls[name]).empty()) continue;
       return bad_url("its " + name + ", " + tls[name] + ", does not exist or cannot be read");
     } else if (is_among(name, kOtherTlsParameters)) {
@@ -447,6 +451,16 @@ bool is_url(std::string_view text) {
 Result<ConnectionUrl> parse_connection_url(std::string_view text,
                                            const std::filesystem::path& folder) {
   return parse_url(text, folder, {});
+}
+
+std::string with_pipes_kept(std::string_view text) {
+  const auto url = parse_connection_url(text);
+  if (!url) return std::string{text};
+  UrlChanges copies;
+  for (const auto& [name, value] : url->tls) {
+    if (value.starts_with("/proc/")) copies[name] = value;
+  }
+  return copies.empty() ? std::string{text} : with_changes(text, copies, {});
 }
 
 Result<ConnectionUrl> parse_application_url(std::string_view text,

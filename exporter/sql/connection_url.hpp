@@ -41,6 +41,10 @@ struct ConnectionUrl {
 [[nodiscard]] Result<ConnectionUrl> parse_connection_url(std::string_view text,
                                                          const std::filesystem::path& folder = {});
 
+/// Returns the URL for a child process, in which a file that is a pipe gives way to this program's
+/// copy of it. A text that cannot be parsed stays as it is.
+[[nodiscard]] std::string with_pipes_kept(std::string_view text);
+
 /// Parses the URL of an application, which may name a driver in its scheme and have parameters for
 /// that driver. Drivers have another default port than CockroachDB has. Without a host, it means
 /// what it means to psql: PGHOST, or else the local server.

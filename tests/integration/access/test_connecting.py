@@ -4,6 +4,7 @@ import contextlib
 import os
 import pathlib
 import shutil
+import ssl
 import subprocess
 import urllib.parse
 
@@ -12,6 +13,8 @@ import pytest
 import picture
 import wire
 from cluster import BIN, HOST, Daemon, free_ports, until
+from launched import Launched
+from pipes import pipe_with
 from secure_cluster import SecureCluster
 
 PASSWORD = "planted/p@ss,wo:rd%"
@@ -100,6 +103,48 @@ def test_a_url_is_taken_wherever_an_address_is(secure):
         doctor("--url", url_of(secure, query="sslmode=require")),
     ):
         assert gets_in(done), done
+
+
+def test_the_key_of_a_url_may_be_a_pipe_also_for_the_exporter_of_up(secure, tmp_path):
+    def url_with_pipe(name):
+        key = pipe_with(tmp_path / name, (secure.certs / "client.mon.key").read_text())
+        files = f"sslrootcert={secure.certs}/ca.crt&sslcert={secure.certs}/client.mon.crt"
+        return url_of(secure, "mon", f"{files}&sslkey={key}")
+
+    assert gets_in(doctor("--url", url_with_pipe("for-doctor")))
+    for name, flags, variables in [
+        ("flag", [f"--url={url_with_pipe('for-flag')}"], {}),
+        ("variable", [], {"COCKROACH_URL": url_with_pipe("for-variable")}),
+    ]:
+        up = Launched(tmp_path / name, "up", *flags, HOME=tmp_path, **variables)
+        try:
+            up.start().await_line("It sees 1 node")
+        finally:
+            up.close()
+
+
+def test_the_key_of_the_gate_may_be_a_pipe(secure, tmp_path):
+    [port] = free_ports(1)
+    (tmp_path / "token").write_text("t" * 32)
+    (tmp_path / "kubeconfig").write_text(
+        "{current-context: c, contexts: [{name: c, context: {cluster: c, user: u}}],"
+        f" clusters: [{{name: c, cluster: {{server: 'http://{HOST}:1'}}}}],"
+        " users: [{name: u, user: {}}]}"
+    )
+    key = pipe_with(tmp_path / "key", (secure.certs / "node.key").read_text())
+    with exporter(
+        tmp_path,
+        f"--url={url_of(secure)}",
+        f"--kubernetes.config={tmp_path}/kubeconfig",
+        "--gate.mode=warn",
+        f"--gate.listen-address={HOST}:{port}",
+        f"--gate.token-file={tmp_path}/token",
+        f"--gate.cert-file={secure.certs}/node.crt",
+        f"--gate.key-file={key}",
+    ):
+        for _ in range(2):
+            shown = ssl.get_server_certificate((HOST, port), timeout=30)
+            assert shown.strip() in (secure.certs / "node.crt").read_text()
 
 
 def test_keywords_are_taken_wherever_a_url_is(secure, tmp_path):

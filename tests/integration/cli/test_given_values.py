@@ -1,24 +1,15 @@
 """A value may come from a pipe or in capitals, and is never empty."""
 
-import os
-import threading
-
 import pytest
 
 import wire
 from cluster import HOST, OPERATOR, Sleeper, chaosd, until
 from faultline_cli import faultline
 from launched import Launched
+from pipes import pipe_with
 from test_one_cluster import SECRET, Listener
 
 NOWHERE = {"FAULTLINE_EXPORTER": f"http://{HOST}:1", "FAULTLINE_CHAOSD": f"http://{HOST}:1"}
-
-
-def pipe_with(path, text):
-    """Returns a named pipe that can be read once."""
-    os.mkfifo(path)
-    threading.Thread(target=path.write_text, args=(text,), daemon=True).start()
-    return path
 
 
 def test_a_command_reads_the_sql_password_from_a_pipe(tmp_path):
