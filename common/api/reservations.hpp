@@ -38,7 +38,7 @@ struct ReserveRequest {
   std::string holder;  ///< If it has reserved the nodes already, that reservation is extended.
   /// With an id of the caller's choice, repeating the request makes no second reservation.
   std::string id = {};
-  /// For this long no restart ends the reservation, not even one after a drain.
+  /// For this long no restart ends the reservation. Then any does, unless it is for a `run`.
   std::optional<milliseconds> hold = {};
   std::string replaces = {};  ///< The id of a reservation to end atomically on a yes.
   /// Set only by the exporter's own gate, which has one reservation for each pod.

@@ -19,7 +19,7 @@ struct ReservationRecord {
   Reservation reservation;           ///< Has no nodes if the stored record cannot be read.
   std::vector<ClusterTime> started;  ///< When each node had last started.
   std::int64_t v = 1;                ///< The version of its stored format.
-  /// If set, no restart of its nodes ends the reservation before this time.
+  /// If set, no restart ends the reservation before this time. See ReservationTable.
   std::optional<WallTime> held_until = {};
   std::optional<std::string> pod_uid = {};     ///< Only the gate's reservations have one.
   std::optional<std::string> cluster_id = {};  ///< Without one, it counts for every cluster.

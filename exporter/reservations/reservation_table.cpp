@@ -277,11 +277,13 @@ std::vector<ReservationTable::Ending> ReservationTable::endings(
   std::vector<Ending> over;
   for (const auto& [record, ends, hold_ends, is_stored] : held_) {
     const auto& id = record.reservation.id;
-    const auto drained = drains.contains(id) && !record.pod_uid ? drains.at(id) : StoppedStarts{};
+    auto stopped = drains.contains(id) && !record.pod_uid ? drains.at(id) : StoppedStarts{};
+    if (record.held_until && !record.reservation.run)
+      stopped = {std::from_range, std::views::zip(record.reservation.nodes, record.started)};
     if (clock_->steady() >= ends) {
       over.push_back({record, "expired"});
     } else if (clock_->steady() >= hold_ends && is_ours(record) &&
-               is_work_done(record.reservation, drained, basis)) {
+               is_work_done(record.reservation, stopped, basis)) {
       over.push_back({record, "restarted"});
     }
   }

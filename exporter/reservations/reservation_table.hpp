@@ -20,7 +20,7 @@ using StoppedStarts = std::map<NodeId, ClusterTime>;
 /// A reservation ends when it is released, when it expires by the steady clock, or when its holder
 /// has restarted all its nodes and they have caught up. A restart is the holder's if it follows a
 /// drain, because any other may be a crash. A rolling restart and the gate see their own stops, and
-/// so end their reservations themselves.
+/// so end their reservations themselves. Any other request with a `hold` vouches for each restart.
 class ReservationTable {
  public:
   static constexpr std::size_t kCountMax = 100;

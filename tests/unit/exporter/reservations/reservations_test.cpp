@@ -327,6 +327,7 @@ TEST_F(Reserving, ARunSharesItsNodeWithNobody) {
 }
 
 TEST_F(Reserving, NoRestartEndsItWhileItIsHeldAndNoCrashAfterwards) {
+  of_run.run.emplace();
   ASSERT_TRUE(send(of_run)->reservation);
   restart_exporter();
   auto back = cluster.toy.basis;
