@@ -1,6 +1,8 @@
 #include "chaosd/targets/target_board.hpp"
 
 #include <algorithm>
+#include <ranges>
+#include <tuple>
 #include <utility>
 
 #include "common/base/text.hpp"
@@ -106,9 +108,26 @@ std::vector<TargetInfo> TargetBoard::merged(const Result<std::vector<TargetInfo>
   return targets;
 }
 
+/// Takes a list that has no news, without work on the targets of other hosts, which may be many.
+/// Returns false, and changes nothing, if it has news.
+bool TargetBoard::refresh(const std::vector<TargetInfo>& listed, WallTime now,
+                          const std::string& host) {
+  const auto news = [](const TargetInfo& one) {
+    return std::tie(one.id, one.name, one.state, one.state_since, one.instance, one.reason,
+                    one.addresses);
+  };
+  HostSight& sight = hosts_[host];
+  auto own = targets_ | std::views::filter([&](const auto& one) { return one.host == host; });
+  if (!sight.list_error.empty() || !std::ranges::equal(own, listed, {}, news, news)) return false;
+  std::ranges::copy(listed, own.begin());
+  sight.listed_at = now;
+  return true;
+}
+
 std::vector<std::string> TargetBoard::put_targets(const Result<std::vector<TargetInfo>>& listed,
                                                   WallTime now, const std::string& host) {
   const std::lock_guard lock(mutex_);
+  if (listed && refresh(*listed, now, host)) return {};
   std::vector<TargetInfo> before = std::exchange(targets_, merged(listed, now, host));
   node_ids_ = ids_among(known_nodes_);
   std::vector<std::string> changed;

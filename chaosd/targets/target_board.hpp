@@ -110,6 +110,8 @@ class TargetBoard {
 
   [[nodiscard]] Status check_host(const std::vector<TargetInfo>& listed,
                                   const std::string& host) const;
+  [[nodiscard]] bool refresh(const std::vector<TargetInfo>& listed, WallTime now,
+                             const std::string& host);
   [[nodiscard]] std::vector<TargetInfo> merged(const Result<std::vector<TargetInfo>>& listed,
                                                WallTime now, const std::string& host);
   /// Returns the ids of the nodes that run in targets, by the id of the target.
