@@ -26,7 +26,7 @@ def seconds_until_active(kind: str) -> float:
     fault = chaos.inject(kind, "db3", 60)["id"]
     until(lambda: chaos.fault(fault)["state"] == "active", 20, "it is active", every=0.01)
     took = time.perf_counter() - began
-    chaos.delete(f"/faults/{fault}")
+    assert chaos.delete(f"faults/{fault}").status < 300
     until(lambda: chaos.fault(fault)["state"] == "reverted", 60, "it is reverted")
     return took
 
