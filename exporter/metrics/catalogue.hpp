@@ -44,6 +44,7 @@ inline constexpr Metric kCatalogue[] = {
     {"faultline_cluster_nodes_up", Kind::gauge, "",
      "Nodes that the cluster reports as live, whether or not the exporter can connect to them."},
     {"faultline_verdict", Kind::states, "state", "The cluster state; 1 for the current state."},
+    {"faultline_verdict_checking", Kind::states, "state", "What the cluster state waits for."},
     {"faultline_verdict_can_lose_nodes", Kind::gauge, "",
      "How many more nodes can be lost, whichever they are, without a range losing quorum; absent "
      "when unknown."},

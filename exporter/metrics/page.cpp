@@ -54,6 +54,8 @@ void add_cluster(Families& page, const ClusterSnapshot& snapshot) {
     page.add("faultline_cluster_nodes_up", {}, cluster.nodes_up);
   }
   page.add_states("faultline_verdict", {}, snapshot.verdict.state);
+  if (const auto checking = snapshot.verdict.checking)
+    page.add_states("faultline_verdict_checking", {}, *checking);
   page.add("faultline_verdict_can_lose_nodes", {}, snapshot.verdict.can_lose_nodes);
   page.add("faultline_ranges_may_stall", {}, snapshot.verdict.ranges_may_stall);
   for (const auto& node : snapshot.nodes) {

@@ -27,7 +27,7 @@ groups:
 
       - record: cluster:faultline_verdict:settling
         expr: >-
-          max by (cluster) (faultline_verdict{state="settling"}) == 1
+          max by (cluster) (faultline_verdict{state="settling"} unless ignoring (state) faultline_verdict_checking{state="stability"} == 1) == 1
           unless (cluster:faultline_verdict:working or cluster:faultline_verdict:unavailable)
 
       - alert: FaultlineClusterUnavailable
@@ -231,7 +231,7 @@ groups:
             min by (cluster, job, instance) (faultline_scrape_collector_success{collector!~"containers|probe"}) == 0
             or instance:faultline_snapshot_timestamp_seconds:stale
             or max by (cluster, job, instance) (faultline_verdict{state=~"unavailable|unreachable|unknown"}) == 1
-            or max by (cluster, job, instance) (faultline_verdict{state="settling"}) == 1 and on (cluster) cluster:faultline_verdict:working
+            or max by (cluster, job, instance) (faultline_verdict{state="settling"} unless ignoring (state) faultline_verdict_checking{state="stability"} == 1) == 1 and on (cluster) cluster:faultline_verdict:working
           )
           unless on (cluster) cluster:faultline_verdict:unavailable
         for: 5s

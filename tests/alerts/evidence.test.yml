@@ -121,6 +121,20 @@ tests:
         exp_samples:
           - { labels: '{alertname="FaultlineClusterUnsettled",severity="warning"}', value: 1 }
 
+  - name: but not if it only waits to see whether a node that is up stays up
+    interval: 15s
+    input_series:
+      - *b_is_settling
+      - *b_is_new
+      - series: 'faultline_verdict_checking{cluster="prod",state="stability",instance="b",job="j"}'
+        values: "1x44 0x86"
+    promql_expr_test:
+      - { expr: *fired, eval_time: 15m, exp_samples: [] }
+      - expr: *fired
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="FaultlineClusterUnsettled",severity="warning"}', value: 1 }
+
   - name: also if it settles for a moment every 2 minutes
     interval: 60s
     input_series:
