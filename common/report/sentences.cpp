@@ -38,8 +38,9 @@ std::string name_in(const AnyFault& fault) {
 }  // namespace
 
 std::string capital(std::string text) {
-  const bool is_node = text.size() > 1 && text[0] == 'n' && text[1] >= '0' && text[1] <= '9';
-  if (!text.empty() && !is_node)
+  auto word = std::string_view{text}.substr(0, text.find(' '));
+  word = word.substr(0, word.find_last_not_of(".,:;") + 1);
+  if (!word.empty() && word.find_first_of("0123456789.:_/") == std::string_view::npos)
     text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
   return text;
 }

@@ -14,7 +14,7 @@ namespace faultline::report {
 
 // What reports say, in the words of CockroachDB.
 
-/// Returns `text` with a capital first letter, unless it begins with the name of a node.
+/// Returns `text` with a capital first letter, unless its first word is a name or an address.
 [[nodiscard]] std::string capital(std::string text);
 /// Shortens a name that the user has chosen to eight words.
 [[nodiscard]] std::string first_words(const std::string& name);

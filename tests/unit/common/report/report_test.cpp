@@ -7,6 +7,7 @@
 
 #include "common/recording/recording.hpp"
 #include "common/report/formats.hpp"
+#include "common/report/sentences.hpp"
 #include "judge/recorded.hpp"
 #include "tests/unit/judge/story.hpp"
 
@@ -46,6 +47,13 @@ Story one_killed() {
   story.underreplicated = 0;
   story.verdict = "available";
   return story;
+}
+
+TEST(Sentences, ANameOrAnAddressKeepsItsCase) {
+  for (const auto* text : {"n2 is down", "localhost:26257: wrong password", "db.example refuses"})
+    EXPECT_EQ(report::capital(text), text);
+  EXPECT_EQ(report::capital("done."), "Done.");
+  EXPECT_EQ(report::capital("settling: n2 is not live"), "Settling: n2 is not live");
 }
 
 TEST(Report, QuorumIsBackWhenTheDescriptorsSaySoIfTheGaugesAgreeLater) {
