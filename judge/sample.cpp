@@ -8,7 +8,6 @@
 #include "common/cluster/node_history.hpp"
 #include "common/cluster/node_status.hpp"
 #include "common/cluster/timings.hpp"
-#include "judge/nodes/partition.hpp"
 
 namespace faultline::judge {
 
@@ -85,9 +84,8 @@ bool is_not_live(const NodeView& node) {
 bool is_troubled(const NodeView& node, const ClusterSnapshot& snapshot) {
   const auto& writes = node.clients;
   const auto is_cut = [&](const Cut& cut) { return cut.a == node.id || cut.b == node.id; };
-  const auto process = node.process.state;
-  return process == ProcessState::unreachable || process == ProcessState::unresponsive ||
-         (is_not_live(node) && !is_live(node)) || node.connectivity.peers_lost > 0 ||
+  return is_silent(node.process) || (is_not_live(node) && !is_live(node)) ||
+         node.connectivity.peers_lost > 0 ||
          std::ranges::any_of(failing_links(snapshot.connectivity), is_cut) ||
          (writes.valid && (writes.errors > 0 || writes.rate <= 0));
 }
@@ -165,9 +163,10 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift) {
                          sample.underreplicated == 0 && sample.gone.empty();
   sample.available = snapshot.verdict.state == VerdictState::available || only_lost;
   sample.lacks = snapshot.verdict.lacks;
-  sample.calm = sample.is_at_its_best() &&
-                std::all_of(snapshot.faults.begin(), snapshot.faults.end(),
-                            [](const FaultView& fault) { return fault.ended_at.has_value(); });
+  sample.calm =
+      sample.is_at_its_best() && std::ranges::all_of(snapshot.faults, [](const FaultView& fault) {
+        return fault.ended_at.has_value();
+      });
   sample.load = row_of(snapshot, shift);
   const auto& cluster = snapshot.cluster;
   sample.cluster = {cluster.cluster_id, cluster.version, cluster.simulated, cluster.nodes_expected};

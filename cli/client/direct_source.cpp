@@ -274,7 +274,7 @@ bool is_read(const ClusterSnapshot& snapshot, const observe::ImpactBasis& basis)
     const auto state = node.process.state;
     const bool hangs = state == ProcessState::unresponsive && basis.looks.hangs > SteadyTime{};
     return is_member(node) && ((state == ProcessState::unknown && !node.process.read_at) ||
-                               (!node.up && observe::is_silent(node.process) && !hangs));
+                               (!node.up && is_silent(node.process) && !hangs));
   };
   // The first read includes the login, and may miss its deadline where the second does not.
   return health_of(snapshot, "gossip").ok && std::ranges::none_of(snapshot.nodes, is_open) &&

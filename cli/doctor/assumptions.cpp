@@ -181,7 +181,7 @@ Tested test_gauges_in_sql(const Answers& answers) {
   const auto& status = readings.kv_status;
   if (!status->health.ok) return after_failure(status->health);
   for (const auto& one : status->part->nodes) {
-    const auto* node = observe::find_node(snapshot->nodes, one.node);
+    const auto* node = find_node(snapshot->nodes, one.node);
     const auto who = "the status of " + node_name(one.node);
     if (auto why = node != nullptr ? lacks(who, one.gauges, node->version) : ""; !why.empty())
       return {YesNo::no, std::move(why)};
@@ -203,7 +203,7 @@ Tested test_liveness_pace(const Answers& answers) {
       continue;
     const auto& [expires_at, holds_most, apart_least] = seen->second;
     const auto name = node_name(node.id);
-    const auto* view = observe::find_node(answers.now.snapshot->nodes, node.id);
+    const auto* view = find_node(answers.now.snapshot->nodes, node.id);
     const auto assumed = observe::record_holds(view != nullptr ? view->version : "");
     if (holds_most > assumed + timings::kClockOffsetMax) {
       return {YesNo::no, "a record of " + name + " is valid for " + report::duration(holds_most) +

@@ -37,7 +37,6 @@ struct AlertExpectation {
   FAULTLINE_FIELDS(match, fires_within, resolves_within, silent, step, pages);
   /// Returns the match of its AlertSelection.
   [[nodiscard]] AlertLabels selected() const;
-  bool operator==(const AlertExpectation&) const = default;
 };
 
 FAULTLINE_ENUM(AlertState, pending, firing);
@@ -52,7 +51,6 @@ struct ActiveAlert {
   WallTime fires_at;     ///< The first evaluation after `hold`. It may lie in the future.
   milliseconds hold{0};  ///< The rule's `for`.
   FAULTLINE_FIELDS(name, severity, summary, state, active_at, fires_at, hold);
-  bool operator==(const ActiveAlert&) const = default;
 };
 
 /// Describes the rules of a selection that cannot fire, because their selectors have no series.
@@ -64,7 +62,6 @@ struct BlindRules {
   std::optional<milliseconds> fires_after = {};
   static constexpr std::array kLeftOutIfEmpty{"fires_after_ms"};
   FAULTLINE_FIELDS(count, needs, sentence, fires_after);
-  bool operator==(const BlindRules&) const = default;
 };
 
 /// Holds the alerts that have some labels, and the health of the rules that can produce them.
@@ -89,7 +86,6 @@ struct AlertSelection {
                                               "node_counts"};
   FAULTLINE_FIELDS(match, rules, unsure_label, digest, evaluated_at, interval, failure, stall,
                    active, cut_at, pages, blind, unchecked, keeps_firing, node_counts);
-  bool operator==(const AlertSelection&) const = default;
 };
 
 /// Holds the last good answer of Prometheus.
@@ -103,7 +99,6 @@ struct AlertsView {
   std::optional<milliseconds> evaluation_delay = {};  ///< How far the rules look into the past.
   static constexpr std::array kLeftOutIfEmpty{"evaluation_delay_ms"};
   FAULTLINE_FIELDS(read_at, error, scrape_interval, all, selections, evaluation_delay);
-  bool operator==(const AlertsView&) const = default;
 };
 
 /// A span of time in which an alert was pending or firing.
@@ -112,7 +107,6 @@ struct AlertSpan {
   WallTime from;
   std::optional<WallTime> to = {};  ///< Empty if it lasted until `AlertFindings::read_until`.
   FAULTLINE_FIELDS(state, from, to);
-  bool operator==(const AlertSpan&) const = default;
 };
 
 /// Holds what the alerts of one name and severity did in an incident.
@@ -124,14 +118,12 @@ struct AlertHistory {
   std::vector<AlertSpan> spans = {};
   std::string sentence = {};  ///< "fired after 21 s", "pending for 94 s of its 10 min".
   FAULTLINE_FIELDS(name, severity, summary, hold, spans, sentence);
-  bool operator==(const AlertHistory&) const = default;
 };
 
 struct TimeSpan {
   WallTime from;
   WallTime to;
   FAULTLINE_FIELDS(from, to);
-  bool operator==(const TimeSpan&) const = default;
 };
 
 /// Says whether an incident made an alert fire. `missed`: data was unavailable, and none fired.
@@ -150,7 +142,6 @@ struct AlertFindings {
   std::vector<TimeSpan> unseen = {};
   std::optional<WallTime> read_until = {};
   FAULTLINE_FIELDS(outcome, title, text, delay, unalerted, outages, alerts, unseen, read_until);
-  bool operator==(const AlertFindings&) const = default;
 };
 
 /// Says how far one entry of `expect.alerts` that names a step is decided. chaosd acts on it.
@@ -160,7 +151,6 @@ struct AlertProgress {
   bool needs_faults = true;  ///< The result may still depend on how long the faults last.
   bool needs_time = true;    ///< The next step would disturb the result, or inherit an alert.
   FAULTLINE_FIELDS(run, step, needs_faults, needs_time);
-  bool operator==(const AlertProgress&) const = default;
 };
 
 /// Lists the first `most` names, and counts the others: "A, B and 3 more".

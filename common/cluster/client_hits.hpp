@@ -25,7 +25,6 @@ struct ClientHits {
   static constexpr std::array kLeftOutIfEmpty{"idle", "unread", "applications", "bypassed"};
   static constexpr bool kLeavesOutEmptyLists = true;
   FAULTLINE_FIELDS(connections, commits, idle, unread, applications, bypassed);
-  bool operator==(const ClientHits&) const = default;
 };
 
 }  // namespace faultline

@@ -19,7 +19,6 @@ struct DurationSpan {
   std::optional<milliseconds> at_most = {};  ///< Empty if it goes on, or an end has no bound.
   std::string text = {};                     ///< "26 to 31 s", "at least 12 s", "up to 4 s".
   FAULTLINE_FIELDS(at_least, at_most, text);
-  bool operator==(const DurationSpan&) const = default;
 };
 
 /// Describes an outage that began between `began_after` and `from`, and ended between `to` and
@@ -30,7 +29,6 @@ struct OutagePeriod {
   WallTime to;
   std::optional<WallTime> ended_by = {};
   FAULTLINE_FIELDS(began_after, from, to, ended_by);
-  bool operator==(const OutagePeriod&) const = default;
 };
 
 /// Says how long one table did not serve, and how that is known.
@@ -41,7 +39,6 @@ struct TableDowntime {
   bool measured = false;                         ///< Its checks got no answer.
   bool computed = false;                         ///< One of its ranges had no quorum.
   FAULTLINE_FIELDS(name, unavailable, paused, measured, computed);
-  bool operator==(const TableDowntime&) const = default;
 };
 
 /// Sums up the outages and pauses of an incident.
@@ -57,7 +54,6 @@ struct Downtime {
   static constexpr bool kLeavesOutEmptyLists = true;
   static constexpr std::array kLeftOutIfEmpty{"periods", "tables"};
   FAULTLINE_FIELDS(unavailable, paused, sentence, basis, disagreement, periods, tables);
-  bool operator==(const Downtime&) const = default;
 };
 
 }  // namespace faultline

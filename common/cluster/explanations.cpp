@@ -5,6 +5,7 @@
 #include <initializer_list>
 
 #include "common/cluster/links.hpp"
+#include "common/cluster/membership.hpp"
 #include "common/cluster/node_status.hpp"
 #include "common/cluster/timings.hpp"
 
@@ -84,11 +85,6 @@ milliseconds lingers_for(Symptom symptom) {
   return std::chrono::seconds{1};
 }
 
-bool does_not_respond(const NodeView& node) {
-  return node.process.state == ProcessState::unreachable ||
-         node.process.state == ProcessState::unresponsive;
-}
-
 }  // namespace
 
 FaultRole role_in(const FaultView& fault, const NodeView& node) {
@@ -123,14 +119,10 @@ std::optional<Symptom> symptom_of(const NodeView& node, const ClusterSnapshot& s
   const auto container = node.container.state;
   if (code == NodeCode::paused) return Symptom::paused;
   if (code == NodeCode::restarting ||
-      ((code == NodeCode::down || code == NodeCode::dead) &&
-       (container == ContainerState::exited || container == ContainerState::removed)))
+      ((code == NodeCode::down || code == NodeCode::dead) && has_exited(container)))
     return Symptom::stopped;
   // Where nodes that are up do not respond to us either, our own connections prove nothing.
-  const auto is_out_of_reach = [](const NodeView& one) {
-    return one.up == true && does_not_respond(one);
-  };
-  if (node.up != true && code != NodeCode::starting && does_not_respond(node) &&
+  if (node.up != true && code != NodeCode::starting && is_silent(node.process) &&
       std::ranges::none_of(snapshot.nodes, is_out_of_reach)) {
     const bool has_ended = node.process.state == ProcessState::unreachable &&
                            container != ContainerState::running && code != NodeCode::cut_off;

@@ -21,7 +21,6 @@ namespace faultline {
 /// process of the demo. Written by chaosd only. Clients read it as api::Target.
 template <class Runtime, class State>
 struct BasicTarget {
-  bool operator==(const BasicTarget&) const = default;
   std::string name;          ///< Unique within one chaosd.
   std::string container_id;  ///< Full container id; "process:<name>" for a local process.
   Runtime runtime = {};
@@ -42,7 +41,6 @@ struct ExperimentMark {
   std::int64_t run = 1;
   std::int64_t step = 1;
   FAULTLINE_FIELDS(id, run, step);
-  bool operator==(const ExperimentMark&) const = default;
 };
 
 /// What the plan of a fault expects to happen to the ranges. An empty optional is unknown.
@@ -51,7 +49,6 @@ struct FaultForecast {
   std::optional<std::int64_t> lease_lost;
   std::optional<std::int64_t> under_replicated;
   FAULTLINE_FIELDS(quorum_lost, lease_lost, under_replicated);
-  bool operator==(const FaultForecast&) const = default;
 };
 
 /// A fault, from the request to the undoing. Written by chaosd only. Clients read it as
@@ -93,7 +90,6 @@ struct BasicFault {
     return !unconfirmed.empty() &&
            (state == FaultState::revert_failed || state == FaultState::failed);
   }
-  bool operator==(const BasicFault&) const = default;
 };
 using FaultView = BasicFault<FaultKind, FaultState>;
 
@@ -114,7 +110,6 @@ struct Expectations {
   FAULTLINE_FIELDS(ranges_without_quorum, writes_lost, clients_back_within, healed_within,
                    stale_reads, p99, writes_failed_percent, rebuilt_within, alerts,
                    tables_back_within);
-  bool operator==(const Expectations&) const = default;
 };
 
 /// An experiment and its last run, as far as a recording needs them. Written by chaosd only.
@@ -134,7 +129,6 @@ struct ExperimentView {
   static constexpr std::array kLeftOutIfEmpty{"checks", "scenario"};
   FAULTLINE_FIELDS(id, name, state, reason, run, step, steps_total, started_at, ended_at, expect,
                    checks, scenario);
-  bool operator==(const ExperimentView&) const = default;
 };
 
 /// What chaosd's event feed answers: everything it knows, as of `seq`.

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <algorithm>
-#include <concepts>
 #include <memory>
 #include <string>
 #include <type_traits>
@@ -13,51 +12,28 @@ namespace faultline {
 
 // These functions compare snapshots, and move their times, by the FAULTLINE_FIELDS of their parts.
 
-/// Matches a struct that is compared field by field, because its operator== is missing or would
-/// count the fields that can wait.
+/// Matches a struct whose list says which of its fields can wait.
 template <class T>
-concept IsSnapshotPart = requires {
-  T::kFields;
-  requires !std::equality_comparable<T> || T::kFields.contains("kTheRestCanWait");
-};
+concept IsSnapshotPart = T::kFields.contains("kTheRestCanWait");
 
 template <class T>
-concept IsList = requires(const T& item) {
-  item.begin();
-}
-&&!std::is_convertible_v<T, std::string>;
+concept IsList = std::ranges::range<T> && !std::is_convertible_v<T, std::string>;
 
-/// Calls `on_pair` with each field of `before` and the same field of `after`.
+/// Whether a reader would see a difference that is worth sending at once.
 template <class T>
-void each_pair(const T& before, const T& after, const auto& on_pair) {
-  before.with_fields([&](const auto&... was) {
-    after.with_fields([&](const auto&... is) { (on_pair(was, is), ...); });
-  });
-}
-
-/// Says which fields `differs` compares.
-enum class Compared : bool { sent_at_once, all };
-
-/// Whether a reader would see a difference; by default, one that is worth sending at once.
-template <class T>
-[[nodiscard]] bool differs(const T& before, const T& after,
-                           Compared fields = Compared::sent_at_once) {
+[[nodiscard]] bool differs(const T& before, const T& after) {
   if constexpr (IsSnapshotPart<T>) {
     bool counts = true;
     bool found = false;
     each_pair(before, after, [&]<class Field>(const Field& was, const Field& is) {
-      if constexpr (std::is_same_v<Field, TheRestCanWait>) {
-        counts = fields == Compared::all;
-      } else {
-        found = found || (counts && differs(was, is, fields));
-      }
+      counts = counts && !std::is_same_v<Field, TheRestCanWait>;
+      found = found || (counts && differs(was, is));
     });
     return found;
   } else if constexpr (std::is_same_v<T, std::optional<LedgerCounts>>) {
-    return before && after ? differs(*before, *after, fields) : before != after;
+    return before && after ? differs(*before, *after) : before != after;
   } else if constexpr (IsList<T>) {
-    const auto is_same = [=](const auto& a, const auto& b) { return !differs(a, b, fields); };
-    return !std::ranges::equal(before, after, is_same);
+    return !std::ranges::equal(before, after, [](auto& a, auto& b) { return !differs(a, b); });
   } else {
     return before != after;
   }

@@ -35,7 +35,6 @@ struct ClientsOfNode {
   std::optional<double> failed_share;
   bool left_out = false;  ///< These clients suffer, but the cluster's figures exclude them.
   FAULTLINE_FIELDS(code, failed_share, left_out);
-  bool operator==(const ClientsOfNode&) const = default;
 };
 
 /// Holds the judged state of one node.
@@ -50,7 +49,6 @@ struct NodeStatus {
   std::optional<WallTime> gone_since = {};  ///< When a node that is gone went, if that is known.
   static constexpr std::array kLeftOutIfEmpty{"clients", "clients_now", "stage", "gone_since_ms"};
   FAULTLINE_FIELDS(code, gone, unsure, ours, clients, clients_now, stage, gone_since);
-  bool operator==(const NodeStatus&) const = default;
 };
 
 /// Says how to highlight a text. `did`: a fault or its end. `risk`: one step from an outage.
@@ -72,7 +70,6 @@ struct Headline {
   std::string text;
   std::vector<NodeId> nodes;  ///< The nodes that the title names.
   FAULTLINE_FIELDS(code, tone, unsure, title, text, nodes);
-  bool operator==(const Headline&) const = default;
 };
 
 FAULTLINE_ENUM(LineCode, fault_began, fault_ended, fault_failed, fault_overdue, node_gone,
@@ -91,7 +88,6 @@ struct StoryLine {
   std::vector<FaultId> faults = {};
   std::optional<std::int64_t> count = {};  ///< Ranges, writes or percent, as in the sentence.
   FAULTLINE_FIELDS(at, code, tone, sentence, nodes, faults, count);
-  bool operator==(const StoryLine&) const = default;
 };
 
 /// Says where client figures come from: the probe's writes, or the statements that the nodes count.
@@ -104,7 +100,6 @@ struct ClientsNow {
   std::optional<double> rate;          ///< Successes per second.
   std::optional<double> p99_ms;
   FAULTLINE_FIELDS(source, failed_share, rate, p99_ms);
-  bool operator==(const ClientsNow&) const = default;
 };
 
 /// Like ClientsNow, but includes clients of cut-off nodes, whom no load balancer can move.
@@ -112,7 +107,6 @@ struct AllClientsNow {
   std::optional<double> failed_share;
   std::string where;  ///< "all in region us", "except n2", or empty.
   FAULTLINE_FIELDS(failed_share, where);
-  bool operator==(const AllClientsNow&) const = default;
 };
 
 /// Sums up all clients over the same few seconds as each node's `NodeStatus::clients`.
@@ -120,7 +114,6 @@ struct RecentClients {
   std::optional<double> failed_share;
   bool in_outage = false;  ///< Data is unavailable, so successes do not show that clients are well.
   FAULTLINE_FIELDS(failed_share, in_outage);
-  bool operator==(const RecentClients&) const = default;
 };
 
 /// Says how long the clients on one side of a partition failed, over the whole incident.
@@ -129,7 +122,6 @@ struct SideAffected {
   std::string where;  ///< "in region us", "on n5", "in the majority".
   milliseconds affected{0};
   FAULTLINE_FIELDS(nodes, where, affected);
-  bool operator==(const SideAffected&) const = default;
 };
 
 /// Sums up `AllClientsNow` over an incident with a partition.
@@ -140,7 +132,6 @@ struct AllClients {
   std::vector<SideAffected> sides;  ///< The side that was affected longest comes first.
   std::string sentence;             ///< "28 s in region us, 5 s in region eu".
   FAULTLINE_FIELDS(affected, failed_share, failed_share_max, sides, sentence);
-  bool operator==(const AllClients&) const = default;
 };
 
 /// Says whether all, some or none of the probe's writes succeed through the nodes of a side.
@@ -160,7 +151,6 @@ struct Side {
   std::string sentence;
   FAULTLINE_FIELDS(nodes, name, majority, state, clients, writes_succeeded, writes_failed,
                    reads_checked, stale_reads, sentence);
-  bool operator==(const Side&) const = default;
 };
 
 /// Describes how the running nodes are split into sides that cannot reach each other.
@@ -173,7 +163,6 @@ struct Partition {
   std::string sentence;  ///< What the sides do; has no number that changes with the clock.
   std::string evidence;  ///< "0 of 1,204 reads were stale"; empty if no read was checked.
   FAULTLINE_FIELDS(since, until, sides, reads_checked, stale_reads, sentence, evidence);
-  bool operator==(const Partition&) const = default;
 };
 
 FAULTLINE_ENUM(WriteOutcome, commits, waits, unsure);
@@ -184,7 +173,6 @@ struct WriteOutcomes {
   WriteOutcome with_quorum = WriteOutcome::unsure;
   WriteOutcome without_quorum = WriteOutcome::unsure;
   FAULTLINE_FIELDS(with_quorum, without_quorum);
-  bool operator==(const WriteOutcomes&) const = default;
 };
 
 /// Says whether a table is available. `one_side`: only through the majority side of a partition.
@@ -199,7 +187,6 @@ struct UnseenPeriod {
   UnseenPart what = UnseenPart::everything;
   std::string sentence;  ///< "nothing was recorded from +3 s to +24 s: the exporter was restarted".
   FAULTLINE_FIELDS(from, to, what, sentence);
-  bool operator==(const UnseenPeriod&) const = default;
 };
 
 /// Compares one expectation of a scenario with what was measured.
@@ -219,7 +206,6 @@ struct Expectation {
   static constexpr auto kYesNo = kExpectationWords;
   FAULTLINE_FIELDS(name, expected, actual, met, sentence, state, due, expected_exact, met_so_far,
                    title);
-  bool operator==(const Expectation&) const = default;
 };
 
 FAULTLINE_ENUM(PhaseCode, noticed, clients_back, node_back, caught_up, trusted_again);
@@ -236,7 +222,6 @@ struct RecoveryPhase {
   std::string text;                   ///< "+4.2 s", "not seen".
   std::string meaning;                ///< What the phase means, or why it has no time.
   FAULTLINE_FIELDS(code, state, after, name, text, meaning);
-  bool operator==(const RecoveryPhase&) const = default;
 };
 
 /// Describes an incident: faults that overlap in time and what followed, or trouble without a
@@ -281,7 +266,6 @@ struct IncidentView {
                    without_quorum_max, writes_lost, at_least, result, expectations, unseen, story,
                    reads_checked, stale_reads, writes_checked, all_clients, phases, alerts,
                    downtime, result_note, alert_progress, unplanned, of_run);
-  bool operator==(const IncidentView&) const = default;
 };
 
 /// Holds a short statement, and a sentence or two that explain it. Both may be empty.
@@ -290,7 +274,6 @@ struct Remark {
   std::string text = {};
 
   FAULTLINE_FIELDS(title, text);
-  bool operator==(const Remark&) const = default;
 };
 
 FAULTLINE_ENUM(ActionCode, wait, start_node, check_node, mend_network, remove_node, look_closer,
@@ -304,7 +287,6 @@ struct ActionStep {
   std::vector<NodeId> nodes = {};
 
   FAULTLINE_FIELDS(code, step, nodes);
-  bool operator==(const ActionStep&) const = default;
 };
 
 /// Tells an operator what to do while something is wrong, and why.
@@ -325,7 +307,6 @@ struct NextAction {
   static constexpr std::array kLeftOutIfEmpty{"steps", "survivors", "leave_alone"};
   FAULTLINE_FIELDS(code, step, nodes, unplanned, since, risk, outlook, outlook_at, steps, survivors,
                    leave_alone);
-  bool operator==(const NextAction&) const = default;
 };
 
 /// The cluster must stay healthy for this long to end an incident, or a step that waits for
@@ -358,7 +339,6 @@ struct Judgement {
   FAULTLINE_FIELDS(headline, clients, ranges_without_quorum, at_least, partitioned, next, incident,
                    partition, healed, not_healed, writes, tables_with_quorum, all_clients,
                    maintenance, rebuild, action, recent_clients);
-  bool operator==(const Judgement&) const = default;
 };
 
 }  // namespace faultline

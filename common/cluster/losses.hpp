@@ -21,7 +21,6 @@ struct PlaceLoss {
   std::string effect;  ///< What would stop, as a sentence; may be empty.
 
   FAULTLINE_FIELDS(level, name, survived, effect);
-  bool operator==(const PlaceLoss&) const = default;
 };
 
 }  // namespace faultline

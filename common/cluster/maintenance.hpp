@@ -23,7 +23,6 @@ struct RestartRun {
   WallTime started_before;    ///< A node that has started after this time needs no restart.
   milliseconds pause{0};      ///< The minimum wait between two batches.
   FAULTLINE_FIELDS(nodes, started_before, pause);
-  bool operator==(const RestartRun&) const = default;
 };
 
 /// A holder's permission to stop nodes. Until it ends, the nodes count as gone in other questions.
@@ -37,7 +36,6 @@ struct Reservation {
   std::string unsafe = {};  ///< If not empty: why the nodes are not safe to stop any more.
   static constexpr std::array kLeftOutIfEmpty{"run", "unsafe"};
   FAULTLINE_FIELDS(id, nodes, holder, since, until, run, unsafe);
-  bool operator==(const Reservation&) const = default;
 };
 
 /// A pod that Kubernetes wants to stop, and that the gate does not let go yet.
@@ -49,7 +47,6 @@ struct DelayedStop {
   std::string reason;    ///< A clause, such as "n2 is still catching up".
   bool enforced = true;  ///< False if the gate only warns, and has let the pod go.
   FAULTLINE_FIELDS(node_id, pod, holder, since, reason, enforced);
-  bool operator==(const DelayedStop&) const = default;
 };
 
 /// Says how far a node's restart has come.
@@ -65,7 +62,6 @@ struct MaintenanceNode {
   std::optional<WallTime> caught_up_at = {};
   std::string text = {};  ///< "restarted: 4 s down, 12 s catching up".
   FAULTLINE_FIELDS(node_id, stage, began_at, down_at, back_at, caught_up_at, text);
-  bool operator==(const MaintenanceNode&) const = default;
 };
 
 /// Describes a maintenance: restarts that belong together, such as a rolling restart. judge/ writes
@@ -78,7 +74,6 @@ struct MaintenanceView {
   bool is_main_story = false;          ///< False if the incident has another cause, or did harm.
   std::vector<MaintenanceNode> nodes;  ///< In the order in which they restart.
   FAULTLINE_FIELDS(started_at, ended_at, title, text, is_main_story, nodes);
-  bool operator==(const MaintenanceView&) const = default;
 };
 
 }  // namespace faultline

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
 
@@ -24,6 +25,15 @@ namespace faultline {
 [[nodiscard]] inline std::string one_or_many(std::string_view mark, bool is_one) {
   const auto bar = mark.find('|');
   return std::string{is_one ? mark.substr(0, bar) : mark.substr(bar + 1)};
+}
+
+using Marks = std::map<std::string_view, std::string>;
+
+/// Returns the words with these values for their marks. Any other mark is one such as {is|are}.
+[[nodiscard]] inline std::string worded(std::string_view words, bool is_one, const Marks& values) {
+  return fill_marks(words, [&](std::string_view mark) {
+    return values.contains(mark) ? values.at(mark) : one_or_many(mark, is_one);
+  });
 }
 
 }  // namespace faultline

@@ -37,7 +37,7 @@ constexpr std::array<ExpectationNeed, 5> kExpectationNeeds{{
 
 Measured measured_in(const ClusterSnapshot& snapshot) {
   const auto has_source = [&](std::string_view name) {
-    return std::ranges::any_of(snapshot.sources, [&](const auto& one) { return one.name == name; });
+    return std::ranges::contains(snapshot.sources, name, &SourceHealth::name);
   };
   const bool writes = snapshot.ledger.has_value();
   return {.ledger = writes,

@@ -7,10 +7,7 @@ namespace faultline {
 std::string why_no_members(const std::vector<NodeView>& nodes) {
   std::string text;
   const auto add = [&](NodeMembership membership, const char* of_one, const char* of_many) {
-    std::vector<NodeId> ids;
-    for (const auto& node : nodes) {
-      if (node.membership == membership) ids.push_back(node.id);
-    }
+    const auto ids = ids_where(nodes, [&](auto& node) { return node.membership == membership; });
     if (!ids.empty()) add_item(text, "; ", nodes_with_verb(ids, of_one, of_many));
   };
   add(NodeMembership::dead, "is dead and holds no replicas", "are dead and hold no replicas");

@@ -20,6 +20,11 @@ namespace faultline {
          node.membership != NodeMembership::decommissioned;
 }
 
+/// Returns whether the node is up, although it does not respond to us.
+[[nodiscard]] inline bool is_out_of_reach(const NodeView& node) {
+  return node.up == true && is_silent(node.process);
+}
+
 /// Returns why these nodes are no members, such as "n4 is dead and holds no replicas".
 [[nodiscard]] std::string why_no_members(const std::vector<NodeView>& nodes);
 

@@ -34,8 +34,24 @@ struct Renamed {
 /// Divides the FAULTLINE_FIELDS of a part of the snapshot. A change of a field before it is sent at
 /// once. Times of reading, latencies and sentences that name an age change all the time, so they
 /// come after it: they go out with the next frame, a second later at most.
-struct TheRestCanWait {};
-inline constexpr TheRestCanWait kTheRestCanWait;
+enum class TheRestCanWait : bool {};
+inline constexpr TheRestCanWait kTheRestCanWait{};
+
+/// Calls `on_pair` with each field of `before` and the same field of `after`.
+template <class T>
+void each_pair(const T& before, const T& after, const auto& on_pair) {
+  before.with_fields([&](const auto&... was) {
+    after.with_fields([&](const auto&... is) { (on_pair(was, is), ...); });
+  });
+}
+
+/// Two structs are equal if their FAULTLINE_FIELDS are, unless they have an operator of their own.
+template <class T, class = decltype(T::kFields)>
+[[nodiscard]] bool operator==(const T& one, const T& other) {
+  bool is_same = true;
+  each_pair(one, other, [&](const auto& a, const auto& b) { is_same = is_same && a == b; });
+  return is_same;
+}
 
 /// Takes the first name off a list such as "live, suspect".
 constexpr std::string_view take_name(std::string_view& names) {

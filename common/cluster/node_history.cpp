@@ -25,12 +25,9 @@ bool may_be_running(const NodeView& node) {
   const auto process = node.process.state;
   // A node that our fault has cut off stops being a member once its replicas are rebuilt.
   const bool counts = is_member(node) || (node.status.ours && process == ProcessState::reachable);
-  const auto container = node.container.state;
-  const bool has_ended =
-      container == ContainerState::exited || container == ContainerState::removed;
   return code != NodeCode::down && code != NodeCode::paused && code != NodeCode::restarting &&
-         (code != NodeCode::dead || !has_ended) && counts && process != ProcessState::unreachable &&
-         process != ProcessState::unresponsive;
+         (code != NodeCode::dead || !has_exited(node.container.state)) && counts &&
+         !is_silent(node.process);
 }
 
 }  // namespace faultline

@@ -64,9 +64,7 @@ NodeCode code_of(const NodeView& node, const ClusterSnapshot& snapshot) {
   const auto container = node.up == true ? ContainerState::unknown : node.container.state;
   if (container == ContainerState::paused) return NodeCode::paused;
   if (container == ContainerState::restarting) return NodeCode::restarting;
-  if (container == ContainerState::exited || container == ContainerState::removed) {
-    return NodeCode::down;
-  }
+  if (has_exited(container)) return NodeCode::down;
   if (is_cut_off(node, snapshot)) return NodeCode::cut_off;
   if (node.up == true) return by_liveness;
   if (has_just_started(node, snapshot) && node.process.state != ProcessState::unknown &&
@@ -134,8 +132,7 @@ bool may_hinder(const FaultView& fault, const NodeView& node, std::optional<bool
 }
 
 bool ends_as_planned(const FaultView& fault, const ClusterSnapshot& snapshot) {
-  const auto& sources = snapshot.sources;
-  const bool silent = std::any_of(sources.begin(), sources.end(), [](const SourceHealth& source) {
+  const bool silent = std::ranges::any_of(snapshot.sources, [](const SourceHealth& source) {
     return source.name == "containers" && (!source.ok || source.stale);
   });
   return !silent && !fault.overdue && fault.state != FaultState::revert_failed;
@@ -164,7 +161,9 @@ void set_statuses(ClusterSnapshot& snapshot) {
     // The others are cut off from the largest side, even if nodes that are down leave it too small.
     if (side.size() > sides[1].size()) continue;
     for (auto& node : snapshot.nodes) {
-      if (std::ranges::find(side, node.id) != side.end()) mark_cut_off(node);
+      if (!std::ranges::contains(side, node.id)) continue;
+      node.status.code = NodeCode::cut_off;
+      node.status.unsure = !node.status.gone;
     }
   }
 }
@@ -193,17 +192,10 @@ Sides sides_of(const ClusterSnapshot& snapshot) {
   return sides.size() < 2 ? Sides{} : sides;
 }
 
-void mark_cut_off(NodeView& node) {
-  node.status.code = NodeCode::cut_off;
-  node.status.unsure = !node.status.gone;
-}
-
 std::set<NodeId> nodes_out_of_reach(const ClusterSnapshot& snapshot) {
-  std::set<NodeId> nodes;
-  for (const auto& node : snapshot.nodes) {
-    if (node.status.gone || node.status.code == NodeCode::cut_off) nodes.insert(node.id);
-  }
-  return nodes;
+  return ids_where<std::set>(snapshot.nodes, [](const NodeView& node) {
+    return node.status.gone || node.status.code == NodeCode::cut_off;
+  });
 }
 
 std::set<NodeId> reserved_nodes(const ClusterSnapshot& snapshot) {

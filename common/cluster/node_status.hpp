@@ -24,8 +24,6 @@ using Sides = std::vector<std::vector<NodeId>>;
 /// not split, or if nodes within a side cannot reach each other. Needs node statuses. Pure.
 [[nodiscard]] Sides sides_of(const ClusterSnapshot& snapshot);
 
-void mark_cut_off(NodeView& node);
-
 /// Returns the nodes whose status says that they are gone or cut off.
 [[nodiscard]] std::set<NodeId> nodes_out_of_reach(const ClusterSnapshot& snapshot);
 

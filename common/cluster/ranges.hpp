@@ -30,7 +30,6 @@ struct RangeView {
   std::optional<std::vector<NodeId>> rebuilt_on = {};
   static constexpr std::array kLeftOutIfEmpty{"rebuilt_on"};
   FAULTLINE_FIELDS(id, table, replicas, leaseholder, state, voters, rebuilt_on);
-  bool operator==(const RangeView&) const = default;
 };
 
 /// The counts are of the ranges that begin in the table, so each range is counted once.
@@ -45,7 +44,6 @@ struct TableRanges {
   std::optional<RangeView> shared_range = {};
   FAULTLINE_FIELDS(name, ranges, underreplicated, unavailable, replicas, leases, shared_range);
   static constexpr std::array kLeftOutIfEmpty{"shared_range"};
-  bool operator==(const TableRanges&) const = default;
 };
 
 struct Ranges {
@@ -69,7 +67,6 @@ struct TableLeases {
     NodeId node_id;
     std::int64_t leases = 0;
     FAULTLINE_FIELDS(node_id, leases);
-    bool operator==(const Holder&) const = default;
   };
 
   std::string table;  ///< As database.schema.table.

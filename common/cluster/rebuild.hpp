@@ -29,7 +29,6 @@ struct LostNode {
   WallTime down_since = {};              ///< When the exporter first saw it down.
   std::optional<WallTime> back_at = {};  ///< When it was seen up again; empty while it is down.
   FAULTLINE_FIELDS(node_id, replicas, left, dead_at, down_since, back_at);
-  bool operator==(const LostNode&) const = default;
 };
 
 /// Counts the new replicas that one node has taken.
@@ -37,7 +36,6 @@ struct GainedReplicas {
   NodeId node_id;
   std::int64_t replicas = 0;
   FAULTLINE_FIELDS(node_id, replicas);
-  bool operator==(const GainedReplicas&) const = default;
 };
 
 /// Counts the replicas of the lost nodes: those that were replaced, and those that cannot be.
@@ -66,7 +64,6 @@ struct Replacement {
   FAULTLINE_FIELDS(counted_by, lost, gained, total, rebuilt, without_free_node, without_quorum,
                    not_taken, nodes_needed, needed_in, only_system_ranges, confirmed, done_at,
                    in_doubt);
-  bool operator==(const Replacement&) const = default;
 };
 
 /// Counts the nodes that must be added in one locality.
@@ -92,7 +89,6 @@ struct Rebuild {
   std::string advice;               ///< Which replicas have no place, and what would help.
   std::string evidence;             ///< "0 of 412 acknowledged writes were lost", once checked.
   FAULTLINE_FIELDS(stage, nodes, stays_down, dead_at, outlook, advice, evidence);
-  bool operator==(const Rebuild&) const = default;
 };
 
 }  // namespace faultline

@@ -20,7 +20,6 @@ struct CheckSpan {
   YesNo state = YesNo::cannot_tell;
   static constexpr auto kYesNo = kCheckWords;
   FAULTLINE_FIELDS(from, to, state);
-  bool operator==(const CheckSpan&) const = default;
 };
 
 /// The workload or a check that the client of a run has declared. It is `open` until the client
@@ -33,7 +32,6 @@ struct RunCheck {
   std::optional<milliseconds> longest_gap = {};
   static constexpr auto kYesNo = kCheckWords;
   FAULTLINE_FIELDS(name, kind, state, spans, longest_gap);
-  bool operator==(const RunCheck&) const = default;
 };
 
 /// The checks of a run. It is empty if the run has declared none.

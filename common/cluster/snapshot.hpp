@@ -1,8 +1,8 @@
 #pragma once
 
 #include <array>
-#include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -91,7 +91,6 @@ struct LedgerCounts {
   FAULTLINE_FIELDS(lost, phantom, stale_reads, kTheRestCanWait, acknowledged, refused, ambiguous,
                    landed, absent, unresolved, read_back, checked_from, checked_until,
                    reads_checked, stale_at, rate);
-  bool operator==(const LedgerCounts&) const = default;
 };
 
 // The cluster at one instant: plain data, built once by exporter/observe and then const, shared as
@@ -163,7 +162,6 @@ struct StoreView {
   static constexpr std::array kRenamed{Renamed{"id", "store_id"}};
   FAULTLINE_FIELDS(id, kTheRestCanWait, ranges, leases, capacity_bytes, available_bytes,
                    used_bytes);
-  bool operator==(const StoreView&) const = default;
 };
 
 struct PeerLink {
@@ -222,12 +220,12 @@ struct Connectivity {
 struct ClientLoad {
   bool valid = false;
   std::string reason = "never read";
-  std::optional<WallTime> at;  ///< End of the period.
-  std::optional<milliseconds> period;
-  std::optional<double> rate;    ///< Tried per second.
-  std::optional<double> errors;  ///< Failed per second, of these.
-  std::optional<double> p50_ms;  ///< Of those that succeeded.
-  std::optional<double> p99_ms;
+  std::optional<WallTime> at = {};  ///< End of the period.
+  std::optional<milliseconds> period = {};
+  std::optional<double> rate = {};    ///< Tried per second.
+  std::optional<double> errors = {};  ///< Failed per second, of these.
+  std::optional<double> p50_ms = {};  ///< Of those that succeeded.
+  std::optional<double> p99_ms = {};
   FAULTLINE_FIELDS(valid, kTheRestCanWait, reason, at, period, rate, errors, p50_ms, p99_ms);
 };
 
@@ -299,7 +297,7 @@ struct Verdict {
   bool has_remarks = false;  ///< The sentence says more than the state. Not in the stream.
   FAULTLINE_FIELDS(state, sentence, since, can_lose_nodes, native, computed, probe,
                    ranges_may_stall, stuck_nodes, cannot_serve, at_least, only_own_tables, lacks,
-                   has_cuts, checking);
+                   has_cuts, checking, kTheRestCanWait);
 };
 
 /// Nodes that are live, and may not have the writes that they missed yet.
@@ -335,7 +333,6 @@ struct Outage {
   std::vector<std::string> system;  ///< What the system's ranges among them stop.
   bool probe_table = false;
   FAULTLINE_FIELDS(tables_total, tables_unavailable, tables, system, probe_table);
-  bool operator==(const Outage&) const = default;
 };
 
 /// The ranges that are still affected when faults have ended as planned.
@@ -345,7 +342,6 @@ struct Outlook {
   std::int64_t ranges_unavailable = 0;
   std::int64_t ranges_underreplicated = 0;
   FAULTLINE_FIELDS(at, faults, ranges_unavailable, ranges_underreplicated);
-  bool operator==(const Outlook&) const = default;
 };
 
 /// A store that holds replicas, and that no running node has.
@@ -353,7 +349,7 @@ struct MissingStore {
   StoreId id;
   std::optional<NodeId> node;  ///< Empty: it is not known whose it was.
   static constexpr std::array kRenamed{Renamed{"id", "store_id"}, Renamed{"node", "node_id"}};
-  FAULTLINE_FIELDS(id, node);
+  FAULTLINE_FIELDS(id, node, kTheRestCanWait);
 };
 
 /// The user's tables, by the descriptors.
@@ -364,7 +360,6 @@ struct Contents {
   std::optional<std::int64_t> replicas_min;  ///< Of a range of these tables, voting or not.
   std::optional<std::int64_t> replicas_max;
   FAULTLINE_FIELDS(tables, databases, database, replicas_min, replicas_max);
-  bool operator==(const Contents&) const = default;
 };
 
 /// The cluster settings that decide whether a major upgrade finalizes itself. Empty: not known.
@@ -373,7 +368,6 @@ struct UpgradeSettings {
   std::optional<std::string> preserve_downgrade_option;  ///< "" if it is not set.
   std::optional<bool> auto_upgrade_enabled;              ///< There is none before v23.2.
   FAULTLINE_FIELDS(active_version, preserve_downgrade_option, auto_upgrade_enabled);
-  bool operator==(const UpgradeSettings&) const = default;
 };
 
 struct ClusterInfo {
@@ -400,7 +394,6 @@ struct MissingGrant {
   std::string user;       ///< As SQL wants it.
 
   FAULTLINE_FIELDS(refused, privilege, user);
-  bool operator==(const MissingGrant&) const = default;
 };
 
 struct SourceHealth {
@@ -463,5 +456,37 @@ struct ClusterSnapshot {
 };
 
 using SnapshotPtr = std::shared_ptr<const ClusterSnapshot>;
+
+/// Returns the node with that id, or null.
+[[nodiscard]] inline const NodeView* find_node(const std::vector<NodeView>& nodes, NodeId id) {
+  const auto found = std::ranges::find(nodes, id, &NodeView::id);
+  return found == nodes.end() ? nullptr : &*found;
+}
+
+/// Its process is known not to answer.
+[[nodiscard]] inline bool is_silent(const NodeProcess& process) {
+  return process.state == ProcessState::unreachable || process.state == ProcessState::unresponsive;
+}
+
+/// Returns the ids of the nodes that fit, of a list of records with an `id` or of a map by id.
+template <template <class...> class Ids = std::vector>
+[[nodiscard]] Ids<NodeId> ids_where(const auto& nodes, const auto& fits) {
+  Ids<NodeId> ids;
+  for (const auto& node : nodes) {
+    if constexpr (requires { node.id; }) {
+      if (std::invoke(fits, node)) ids.insert(ids.end(), node.id);
+    } else if (std::invoke(fits, node.second)) {
+      ids.insert(ids.end(), node.first);
+    }
+  }
+  return ids;
+}
+
+/// Adds up one count of each item.
+[[nodiscard]] std::int64_t sum_of(auto&& items, const auto& count) {
+  std::int64_t sum = 0;
+  for (const auto& item : items) sum += std::invoke(count, item);
+  return sum;
+}
 
 }  // namespace faultline

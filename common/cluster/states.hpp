@@ -22,6 +22,9 @@ FAULTLINE_ENUM(NodeMembership, member, dead, never_joined, decommissioning, deco
 
 /// A container or local process as its runtime sees it.
 FAULTLINE_ENUM(ContainerState, created, running, paused, restarting, exited, removed, unknown);
+[[nodiscard]] constexpr bool has_exited(ContainerState state) {
+  return state == ContainerState::exited || state == ContainerState::removed;
+}
 
 /// A node's process as the exporter itself reaches it. `unresponsive`: the kernel
 /// accepts the connection and the process says nothing (paused or stalled).

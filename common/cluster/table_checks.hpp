@@ -30,7 +30,6 @@ struct Silence {
   std::vector<NodeId> gateways = {};  ///< The nodes through which the table did not answer.
   bool is_outage = false;             ///< The table has been `silent`, and not only `paused`.
   FAULTLINE_FIELDS(answered_at, since, failed_at, back_at, gateways, is_outage);
-  bool operator==(const Silence&) const = default;
 };
 using TableSilence = Silence<WallTime>;
 
@@ -43,7 +42,6 @@ struct CheckedTable {
   std::optional<bool> has_quorum = {};       ///< Computed for the ranges that are asked.
   std::optional<TableSilence> silence = {};  ///< The present one, or else the last one.
   FAULTLINE_FIELDS(name, state, ranges, ranges_asked, has_quorum, silence);
-  bool operator==(const CheckedTable&) const = default;
 };
 
 /// Holds the results of all table checks, and says how much of the user's data they cover.
@@ -62,7 +60,6 @@ struct TableChecks {
   std::string disagreement = {};  ///< Says where measurement and computation have long differed.
   FAULTLINE_FIELDS(sentence, problem, tables_total, ranges_total, tables_measured, ranges_measured,
                    tables_paused, tables_silent, checked_at, tables, disagreement);
-  bool operator==(const TableChecks&) const = default;
 };
 
 }  // namespace faultline

@@ -1,7 +1,6 @@
 #include "common/cluster/upgrade.hpp"
 
-#include <algorithm>
-#include <compare>
+#include <format>
 #include <optional>
 #include <set>
 
@@ -11,16 +10,9 @@ namespace faultline {
 
 namespace {
 
-/// Identifies a major release. CockroachDB calls v25.2 and v25.3 different major releases.
-struct MajorRelease {
-  int year = 0;
-  int number = 0;  ///< 0: only the year was given.
-  auto operator<=>(const MajorRelease&) const = default;
-
-  [[nodiscard]] std::string text() const {
-    return std::to_string(year) + "." + std::to_string(number);
-  }
-};
+/// Holds the year and the number, which is 0 if only the year was given. CockroachDB calls v25.2
+/// and v25.3 different major releases.
+using MajorRelease = std::pair<int, int>;
 
 std::optional<MajorRelease> major_release_of(std::string_view version) {
   if (version.starts_with('v')) version.remove_prefix(1);
@@ -55,17 +47,17 @@ std::string finalization_warning(const UpgradeSettings& settings,
   if (const auto release = major_release_of(expected)) releases.insert(*release);
   if (is_finalizing(settings) || !active || releases.upper_bound(*active) == releases.end())
     return {};
-  const auto from = active->text();
+  const auto from = std::format("{}.{}", active->first, active->second);
   if (settings.preserve_downgrade_option == from || settings.auto_upgrade_enabled == false)
     return {};
   // The documentation prefers the first setting, which came with v23.2.
   const auto setting = *active >= MajorRelease{23, 2}
                            ? "cluster.auto_upgrade.enabled = false"
                            : "cluster.preserve_downgrade_option = '" + from + "'";
-  return "This major upgrade may finalize itself once all nodes run the new release, and then "
-         "there is no way back to v" +
-         from + "; to keep it, run `SET CLUSTER SETTING " + setting + ";` before " +
-         std::string{before};
+  return std::format(
+      "This major upgrade may finalize itself once all nodes run the new release, and then there "
+      "is no way back to v{}; to keep it, run `SET CLUSTER SETTING {};` before {}",
+      from, setting, before);
 }
 
 // CockroachDB refuses to set the version while the downgrade option is set.
@@ -81,7 +73,8 @@ std::string how_to_finalize(const UpgradeSettings& settings,
   if (is_behind(settings.preserve_downgrade_option))
     statements = "RESET CLUSTER SETTING cluster.preserve_downgrade_option";
   if (settings.auto_upgrade_enabled == false && is_behind(settings.active_version))
-    add_item(statements, " and then ", "SET CLUSTER SETTING version = '" + newest.text() + "'");
+    add_item(statements, " and then ",
+             std::format("SET CLUSTER SETTING version = '{}.{}'", newest.first, newest.second));
   return statements;
 }
 

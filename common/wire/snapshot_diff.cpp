@@ -72,7 +72,7 @@ json update_fields(json& held, const T& before, const T& after) {
       const auto member = take_name(members);
       if constexpr (!std::is_same_v<Field, std::vector<NodeView>> &&
                     !std::is_same_v<Field, TheRestCanWait>) {
-        if (!differs(was, is, Compared::all)) return;
+        if (was == is) return;
         const auto name = json_name<T, Field>(member);
         patch[name] = update_fields(held[name], was, is);
       }

@@ -100,9 +100,8 @@ std::vector<api::GateProblem> unseen_pods(const PodList& list, const DatabasePod
     if (is_overridden || pod.labels.contains(kOverrideLabel)) unchecked.push_back(node->id);
   }
   auto unplaced = database.unplaced;
-  std::erase_if(unplaced, [&](NodeId id) {
-    return !observe::is_up(*observe::find_node(snapshot.nodes, id));
-  });
+  std::erase_if(unplaced,
+                [&](NodeId id) { return !observe::is_up(*find_node(snapshot.nodes, id)); });
   for (auto* nodes : {&unnamed, &unchecked}) std::ranges::sort(*nodes);
   if (!unnamed.empty()) {
     add("the pods of " + node_names(unnamed) +

@@ -4,9 +4,8 @@
 #include <optional>
 #include <utility>
 
-#include "common/base/text.hpp"
+#include "common/base/maps.hpp"
 #include "common/cluster/fields.hpp"
-#include "common/cluster/links.hpp"
 #include "common/cluster/node_status.hpp"
 #include "exporter/observe/alerts.hpp"
 #include "exporter/observe/basis/outage.hpp"
@@ -74,11 +73,9 @@ void add_faults(ClusterSnapshot& snapshot, const Readings& readings,
   const auto& view = *readings.containers->part;
   const bool heard = fresh(readings.containers, now, containers_age_max(readings)) != nullptr;
   const auto node_of = [&](const std::optional<NodeId>& known, const std::string& target) {
-    auto found = known;
-    for (const auto& node : snapshot.nodes) {
-      if (!found && node.container.name == target) found = node.id;
-    }
-    return found;
+    const auto there =
+        ids_where(snapshot.nodes, [&](auto& node) { return node.container.name == target; });
+    return known || there.empty() ? known : there.front();
   };
   for (auto target : view.targets) {
     if (!heard) target.state = ContainerState::unknown;
@@ -166,10 +163,7 @@ ClusterSnapshot compose(const Inventory& inventory, const Nodes& nodes, const Qu
   if (!is_settling) snapshot.ranges_unavailable = opinions.worst();
   snapshot.ranges_underreplicated = quorum.underreplicated;
   snapshot.nodes = nodes.views;
-  for (auto& node : snapshot.nodes) {
-    const auto missing = quorum.stores_missing.find(node.id);
-    if (missing != quorum.stores_missing.end()) node.stores_missing = missing->second;
-  }
+  for (auto& node : snapshot.nodes) node.stores_missing = value_at(quorum.stores_missing, node.id);
   drop_unless_sum(snapshot.nodes, &NodeReplication::ranges_unavailable,
                   snapshot.ranges_unavailable);
   drop_unless_sum(snapshot.nodes, &NodeReplication::ranges_underreplicated,
@@ -179,21 +173,6 @@ ClusterSnapshot compose(const Inventory& inventory, const Nodes& nodes, const Qu
   snapshot.sources = sources_of(readings, now);
   if (readings.probe && readings.probe->part) snapshot.ledger = readings.probe->part->ledger;
   return snapshot;
-}
-
-/// Adds the forecast to the snapshot, and returns the pace one run later.
-CopyPace add_healing(ClusterSnapshot& snapshot, ImpactBasis& basis, const Inventory& inventory,
-                     const ReplacementMemory& replacement, const CopyPace& before) {
-  const auto plan = with_copies_made(
-      plan_healing(snapshot, basis, inventory.time_until_store_dead()), replacement.ahead);
-  if (snapshot.ranges_underreplicated) *snapshot.ranges_underreplicated -= plan.copied_by_gauges;
-  auto pace = follow_pace(before, plan, basis, snapshot.at);
-  snapshot.healing = forecast_healing(snapshot, plan, pace);
-  basis.not_replaced = nodes_not_replaced(plan, pace, snapshot.at);
-  if (auto counts = replacement_of(replacement, snapshot, basis.machine))
-    snapshot.healing.replacement = with_pace(std::move(*counts), plan, pace, snapshot.at);
-  show_counted_replicas(snapshot, basis);
-  return pace;
 }
 
 }  // namespace
@@ -233,9 +212,9 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   auto snapshot =
       with_load(compose(inventory, nodes, quorum, opinions, std::move(verdict), readings, now),
                 load, previous, now);
-  auto contents =
-      count_contents(before.contents, snapshot.ranges_total ? basis.placement : nullptr);
-  snapshot.cluster.contents = contents.contents;
+  const auto count = [&] { return count_contents(*basis.placement); };
+  if (snapshot.ranges_total)
+    snapshot.cluster.contents = before.contents->get(basis.placement, {}, {}, count);
   snapshot.outage = outage_of(snapshot, basis, tables.silent);
   snapshot.table_checks = std::move(tables.checks);
   basis.tables = std::move(tables.evidence);
@@ -251,11 +230,18 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   note_symptoms(basis, snapshot);
   snapshot.alerts = alerts_of(readings, snapshot, before.previous.get());
   snapshot.outlook = outlook_of(snapshot, basis);
-  auto pace = add_healing(snapshot, basis, inventory, replacement, before.pace);
-  snapshot.healing = with_catch_up(std::move(snapshot.healing), evidence.kept.catch_up.shown());
+  const auto plan =
+      plan_healing(snapshot, basis, inventory.time_until_store_dead(), replacement.ahead);
+  if (snapshot.ranges_underreplicated) *snapshot.ranges_underreplicated -= plan.copied_by_gauges;
+  auto pace = follow_pace(before.pace, plan, basis, snapshot.at);
+  basis.not_replaced = nodes_not_replaced(plan, pace, snapshot.at);
+  snapshot.healing.catch_up = evidence.kept.catch_up.shown();
+  snapshot.healing.replacement = replacement_of(replacement, snapshot, basis.machine);
+  snapshot.healing = forecast_healing(snapshot, plan, pace);
+  show_counted_replicas(snapshot, basis);
   return {std::move(snapshot),
           {before.previous, std::move(inventory), std::move(nodes.kept), std::move(quorum.kept),
-           std::move(load), std::move(pace), std::move(evidence.kept), std::move(contents),
+           std::move(load), std::move(pace), std::move(evidence.kept), before.contents,
            std::move(replacement), readings.machine, std::move(tables.kept), std::move(zones),
            opinions.claimed_since},
           std::move(basis),

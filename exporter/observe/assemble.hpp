@@ -23,7 +23,7 @@ struct Memory {
   LoadMemory load;
   CopyPace pace = {};
   EvidenceMemory evidence = {};
-  CountedContents contents = {};
+  std::shared_ptr<PlacementCache<Contents>> contents = std::make_shared<PlacementCache<Contents>>();
   ReplacementMemory replacement = {};
   MachineOffset machine = {};  ///< As it was when `previous` was made.
   TableMemory tables = {};

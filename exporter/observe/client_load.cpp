@@ -47,11 +47,7 @@ Samples samples_of(const sources::MetricsPart& part, MachineOffset machine) {
   return samples;
 }
 
-ClientLoad unknown(std::string reason) {
-  ClientLoad load;
-  load.reason = std::move(reason);
-  return load;
-}
+ClientLoad unknown(std::string reason) { return {.reason = std::move(reason)}; }
 
 ClientLoad load_of(const StatementCounts& counts, WallTime from, WallTime to) {
   const auto period = std::chrono::duration_cast<milliseconds>(to - from);
@@ -67,7 +63,8 @@ ClientLoad load_of(const StatementCounts& counts, WallTime from, WallTime to) {
 }
 
 /// Rates are added; quantiles are those of all statements together.
-ClientLoad sum_of(const std::map<NodeId, ClientLoad>& nodes, const StatementCounts& counts) {
+ClientLoad total_of(const std::map<NodeId, ClientLoad>& nodes,
+                    const sources::Latencies& latencies) {
   ClientLoad all = unknown("no node has measurements yet");
   for (const auto& [id, load] : nodes) {
     if (!load.valid) continue;
@@ -78,8 +75,8 @@ ClientLoad sum_of(const std::map<NodeId, ClientLoad>& nodes, const StatementCoun
     all.rate = all.rate.value_or(0) + *load.rate;
     all.errors = all.errors.value_or(0) + *load.errors;
   }
-  all.p50_ms = counts.latencies.quantile(0.5);
-  all.p99_ms = counts.latencies.quantile(0.99);
+  all.p50_ms = latencies.quantile(0.5);
+  all.p99_ms = latencies.quantile(0.99);
   return all;
 }
 
@@ -103,9 +100,9 @@ LoadTrack<Part> compare(const std::shared_ptr<const Part>& part, const Samples& 
       track.nodes.emplace(id, unknown("the node has restarted"));
     }
   }
-  StatementCounts all;
-  for (const auto& [id, latencies] : track.latencies) all.latencies += latencies;
-  track.all = sum_of(track.nodes, all);
+  sources::Latencies all;
+  for (const auto& [id, latencies] : track.latencies) all += latencies;
+  track.all = total_of(track.nodes, all);
   return track;
 }
 
@@ -167,7 +164,7 @@ ClientLoad balanced(const ClientLoad& all, const std::vector<NodeView>& nodes) {
   for (const auto& node : nodes) {
     if (node.serving) serving.emplace(node.id, node.clients);
   }
-  auto load = sum_of(serving, {});
+  auto load = total_of(serving, {});
   if (!load.valid) return all;
   load.p50_ms = all.p50_ms;
   load.p99_ms = all.p99_ms;
@@ -194,9 +191,6 @@ ClusterSnapshot with_load(ClusterSnapshot snapshot, const LoadMemory& load,
     node.ready_since = ready_since(node, before, now);
     node.serving = node.ready_since && now - *node.ready_since >= kServingAfter;
   }
-  const auto is_out_of_reach = [](const NodeView& node) {
-    return is_up(node) && is_silent(node.process);
-  };
   // Behind one address the probe's failures are its own, not the clients'.
   if (snapshot.clients.valid && std::ranges::all_of(snapshot.nodes, is_out_of_reach)) {
     snapshot.clients = unknown("the probe cannot connect to any node from here");

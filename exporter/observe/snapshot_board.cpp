@@ -21,21 +21,6 @@ void SnapshotBoard::publish(SnapshotPtr snapshot, const std::vector<ClusterEvent
   for (const auto& subscriber : subscribers_) subscriber(snapshot, events);
 }
 
-void SnapshotBoard::set_basis(std::shared_ptr<const ImpactBasis> basis) {
-  const std::lock_guard lock(mutex_);
-  basis_ = std::move(basis);
-}
-
-std::shared_ptr<const ImpactBasis> SnapshotBoard::basis() const {
-  const std::lock_guard lock(mutex_);
-  return basis_;
-}
-
-SnapshotPtr SnapshotBoard::latest() const {
-  const std::lock_guard lock(mutex_);
-  return latest_;
-}
-
 bool SnapshotBoard::is_frozen() const {
   const std::lock_guard lock(mutex_);
   return std::chrono::steady_clock::now() - published_at_ > std::chrono::seconds{20};
@@ -48,10 +33,8 @@ TimelinePage SnapshotBoard::timeline(std::int64_t since, std::size_t limit) cons
   const bool foreign = since > newest;
   if (foreign) since = 0;
   page.next = since;
-  page.gap = foreign;
-  if (events_.empty()) return page;
-  page.oldest = events_.front().id;
-  page.gap = foreign || since + 1 < events_.front().id;
+  if (!events_.empty()) page.oldest = events_.front().id;
+  page.gap = foreign || since + 1 < page.oldest;
   const auto first = std::ranges::upper_bound(events_, since, {}, &ClusterEvent::id);
   const auto count =
       std::min<std::size_t>(limit, static_cast<std::size_t>(std::distance(first, events_.end())));

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -29,11 +30,11 @@ class SnapshotBoard {
   void publish(SnapshotPtr snapshot, const std::vector<ClusterEvent>& events);
 
   /// What forecasts are made from; at least as new as the snapshot.
-  void set_basis(std::shared_ptr<const ImpactBasis> basis);
+  void set_basis(std::shared_ptr<const ImpactBasis> basis) { basis_ = std::move(basis); }
 
   /// Null until the first publication.
-  [[nodiscard]] SnapshotPtr latest() const;
-  [[nodiscard]] std::shared_ptr<const ImpactBasis> basis() const;  ///< The same.
+  [[nodiscard]] SnapshotPtr latest() const { return latest_; }
+  [[nodiscard]] std::shared_ptr<const ImpactBasis> basis() const { return basis_; }  ///< The same.
 
   /// Returns whether nothing was published for 20 s, which is twice the observer's longest pause.
   [[nodiscard]] bool is_frozen() const;
@@ -46,10 +47,10 @@ class SnapshotBoard {
                                                         std::int64_t last_id) const;
 
  private:
-  mutable std::mutex mutex_;  // Guards all but subscribers_.
-  SnapshotPtr latest_;
+  std::atomic<SnapshotPtr> latest_;
+  std::atomic<std::shared_ptr<const ImpactBasis>> basis_;
+  mutable std::mutex mutex_;  // Guards the next two.
   SteadyTime published_at_ = std::chrono::steady_clock::now();
-  std::shared_ptr<const ImpactBasis> basis_;
   std::deque<ClusterEvent> events_;  ///< The last `kEventsMax`.
   std::vector<Subscriber> subscribers_;
 };

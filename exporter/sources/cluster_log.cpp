@@ -86,12 +86,10 @@ ClusterLogSource::ClusterLogSource(GatewaySession& session, const Clock& clock)
 
 Result<ClusterLogPart> ClusterLogSource::read(Deadline deadline) {
   const auto node_rows = session_.query(node_log_statement(nodes_.from()), deadline);
-  if (!node_rows) return node_rows.error();
-  const auto range_rows = session_.query(range_log_statement(ranges_.from()), deadline);
-  if (!range_rows) return range_rows.error();
-  const auto nodes = parse_node_log(*node_rows);
+  const auto nodes = node_rows ? parse_node_log(*node_rows) : node_rows.error();
   if (!nodes) return nodes.error();
-  const auto ranges = parse_range_log(*range_rows);
+  const auto range_rows = session_.query(range_log_statement(ranges_.from()), deadline);
+  const auto ranges = range_rows ? parse_range_log(*range_rows) : range_rows.error();
   if (!ranges) return ranges.error();
   auto entries = nodes_.take(*nodes);
   entries.append_range(ranges_.take(*ranges));

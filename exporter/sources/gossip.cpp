@@ -32,13 +32,11 @@ Membership membership(CellReader& cells, std::size_t column) {
 
 /// An address or a text that says something.
 std::optional<std::string> filled(std::optional<std::string> text) {
-  if (text && text->empty()) return std::nullopt;
-  return text;
+  return text == "" ? std::nullopt : std::move(text);
 }
 
 std::optional<std::int64_t> not_negative(std::optional<std::int64_t> value) {
-  if (value && *value < 0) return std::nullopt;
-  return value;
+  return value >= 0 ? value : std::nullopt;
 }
 
 }  // namespace

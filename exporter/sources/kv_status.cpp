@@ -1,6 +1,7 @@
 #include "exporter/sources/kv_status.hpp"
 
 #include <algorithm>
+#include <format>
 
 #include "common/config/options.hpp"
 #include "common/wire/activity_json.hpp"
@@ -16,8 +17,7 @@ constexpr std::size_t kFirstGaugeColumn = 8;
 
 std::string gauge_columns(bool of_node) {
   std::string columns;
-  for (const auto name : status_gauges(of_node))
-    columns.append(", metrics->>'").append(name) += "'";
+  for (const auto name : status_gauges(of_node)) columns += std::format(", metrics->>'{}'", name);
   return columns;
 }
 
@@ -61,18 +61,16 @@ const std::string StatusTables::kGaugesStatement =
 
 ClusterSettings parse_settings(const Result<sql::Rows>& rows) {
   if (!rows) return {};
-  const auto text = [&](std::string_view name) -> sql::Cell {
-    for (const auto& row : *rows) {
-      if (row.size() == 2 && row.front() == name) return row.back();
-    }
-    return std::nullopt;
-  };
-  const auto duration = [&](std::string_view name) {
-    const auto parsed = config::parse_duration(text(name).value_or(""));
+  std::map<sql::Cell, sql::Cell> text;
+  for (const auto& row : *rows) {
+    if (row.size() == 2) text.emplace(row.front(), row.back());
+  }
+  const auto duration = [&](const char* name) {
+    const auto parsed = config::parse_duration(text[name].value_or(""));
     return parsed ? std::optional{*parsed} : std::nullopt;
   };
-  UpgradeSettings upgrade{text("version"), text("cluster.preserve_downgrade_option"), {}};
-  const auto enabled = text("cluster.auto_upgrade.enabled");
+  UpgradeSettings upgrade{text["version"], text["cluster.preserve_downgrade_option"], {}};
+  const auto enabled = text["cluster.auto_upgrade.enabled"];
   if (enabled == "true" || enabled == "false") upgrade.auto_upgrade_enabled = enabled == "true";
   return {duration("server.time_until_store_dead"), duration("server.time_after_store_suspect"),
           upgrade};
@@ -113,7 +111,7 @@ milliseconds StatusTables::until_turn_after(const Answer& last) const {
       std::max(milliseconds{0},
                std::chrono::ceil<milliseconds>(last.asked_at + read_every() - clock_.steady()));
   // A read shortly before the status is due would use up the turn of the one that is awaited.
-  const auto due_in = roster_.status_due().value_or(ObserverTime{}) - clock_.now();
+  const auto due_in = roster_.status_due() - clock_.now();
   return due_in < allowed_in + read_every() ? std::max(allowed_in, due_in) : allowed_in;
 }
 
@@ -187,10 +185,8 @@ Result<KvStatusPart> KvStatusSource::read(Deadline deadline) {
   if (!answer->nodes) return answer->nodes.error();
   auto stores = answer->stores ? parse_store_status(*answer->stores) : answer->stores.error();
   if (!stores) return stores.error();
-  const auto& settings = answer->settings;
-  KvStatusPart part{*answer->nodes, std::move(stores).value(), settings.time_until_store_dead,
-                    settings.time_after_store_suspect, settings.upgrade};
-  part.read_every = tables_.read_every();
+  KvStatusPart part{answer->settings, *answer->nodes, std::move(stores).value(),
+                    tables_.read_every()};
   for (auto& node : part.nodes) node.age += std::max(kept_for, milliseconds{0});
   std::erase_if(part.stores, [&](const StoreStatus& store) {
     return !std::ranges::contains(part.nodes, store.node, &NodeStatus::node);

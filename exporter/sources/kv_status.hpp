@@ -54,13 +54,9 @@ struct NodeStatus {
 
 /// Every node's and store's own account, without those of nodes that have stopped writing:
 /// their last rows stay for ever.
-struct KvStatusPart {
+struct KvStatusPart : ClusterSettings {
   std::vector<NodeStatus> nodes;
   std::vector<StoreStatus> stores;
-  // As in ClusterSettings.
-  std::optional<milliseconds> time_until_store_dead;
-  std::optional<milliseconds> time_after_store_suspect = std::nullopt;
-  UpgradeSettings upgrade = {};
   milliseconds read_every{0};  ///< The status is read no more often than this.
 };
 

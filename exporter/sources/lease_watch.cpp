@@ -38,20 +38,17 @@ void LeaseWatch::follow(const FollowedRanges& ranges) {
   unled_ = ranges.unled;
   if (ranges.all.empty() || now < follow_due_) return;
   if (!asked_at_) asked_at_ = now;
-  if (auto answer = desk_.ask(ranges.all)) take_followed(std::move(*answer));
-}
-
-void LeaseWatch::take_followed(LeaseholderDesk::Answer answer) {
-  const auto now = clock_.steady();
-  if (answer.part) {
-    followed_ = Reading{{std::move(answer.part->holders), answer.at}, now};
+  auto answer = desk_.ask(ranges.all);
+  if (!answer) return;
+  if (answer->part) {
+    followed_ = Reading{{std::move(answer->part->holders), answer->at}, now};
     combine();
-  } else if (const auto code = answer.part.error().code;
+  } else if (const auto code = answer->part.error().code;
              code == ErrorCode::forbidden || code == ErrorCode::unauthorized) {
     search_until_ = SteadyTime::min();
   }
-  const auto pause = answer.part ? kFollowEvery : kAfterFailure;
-  follow_due_ = now < search_until_ ? asked_at_.value_or(now) + kSearchEvery : now + pause;
+  const auto pause = answer->part ? kFollowEvery : kAfterFailure;
+  follow_due_ = now < search_until_ ? *asked_at_ + kSearchEvery : now + pause;
   asked_at_.reset();
 }
 

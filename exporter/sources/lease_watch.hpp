@@ -53,7 +53,6 @@ class LeaseWatch {
     RangeLeases leases;
     SteadyTime taken_at;
   };
-  void take_followed(LeaseholderDesk::Answer answer);
   void combine();
 
   LeaseholderDesk& desk_;

@@ -29,23 +29,15 @@ Error not_a_name(std::string_view why) {
 
 /// One part, taken off the front of `left`.
 Result<std::string> take_part(std::string_view& left) {
-  std::string part;
-  if (!left.starts_with('"')) {
-    part = left.substr(0, left.find('.'));
-    left.remove_prefix(part.size());
-    if (part.find('"') != std::string::npos) return not_a_name("a quote stands within a part");
-  } else {
-    left.remove_prefix(1);
-    for (;; left.remove_prefix(1)) {
-      if (left.empty()) return not_a_name("a quote is not closed");
-      if (left.starts_with("\"\"")) {
-        left.remove_prefix(1);
-      } else if (left.starts_with('"')) {
-        break;
-      }
-      part += left.front();
-    }
-    left.remove_prefix(1);
+  std::string part{left.starts_with('"') ? "" : left.substr(0, left.find('.'))};
+  left.remove_prefix(part.size());
+  if (part.contains('"')) return not_a_name("a quote stands within a part");
+  while (left.starts_with('"')) {
+    const auto close = left.find('"', 1);
+    if (close == std::string_view::npos) return not_a_name("a quote is not closed");
+    part += left.substr(1, close - 1);
+    left.remove_prefix(close + 1);
+    if (left.starts_with('"')) part += '"';
   }
   if (part.empty()) return not_a_name("a part is empty");
   return part;

@@ -2,6 +2,8 @@
 
 #include <filesystem>
 
+#include "common/base/maps.hpp"
+
 namespace faultline::sources {
 
 Result<net::HttpRequest> NodeHttp::request(const std::string& address, const std::string& target,
@@ -25,17 +27,12 @@ void NodeHttp::send(const std::string& source, net::Call call, net::Calls& calls
 
 bool NodeHttp::over_tls(const std::string& address) const {
   const std::lock_guard lock(mutex_);
-  return is_secure() && !in_clear_.contains(address);
+  return is_secure() && value_at(in_clear_, address) != true;
 }
 
-void NodeHttp::expect_clear(const std::string& address) {
+void NodeHttp::expect_clear(const std::string& address, bool is_clear) {
   const std::lock_guard lock(mutex_);
-  in_clear_.insert(address);
-}
-
-void NodeHttp::expect_tls(const std::string& address) {
-  const std::lock_guard lock(mutex_);
-  in_clear_.erase(address);
+  in_clear_[address] = is_clear;
 }
 
 Result<std::shared_ptr<const net::TlsTrust>> NodeHttp::trust() {

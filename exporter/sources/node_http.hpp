@@ -1,9 +1,9 @@
 #pragma once
 
 #include <atomic>
+#include <map>
 #include <memory>
 #include <mutex>
-#include <set>
 #include <string>
 
 #include "common/net/http_call.hpp"
@@ -38,11 +38,9 @@ class NodeHttp {
   /// Whether this address is asked over TLS.
   [[nodiscard]] bool over_tls(const std::string& address) const;
 
-  /// A secure node may serve HTTP in clear on its own machine. Call this only when the node itself
-  /// said so over SQL, which uses TLS: never after a failed handshake.
-  void expect_clear(const std::string& address);
-  /// It redirected us to https.
-  void expect_tls(const std::string& address);
+  /// A secure node may serve HTTP in clear on its own machine. Pass true only when the node itself
+  /// said so over SQL, which uses TLS: never after a failed handshake. Pass false on a redirect.
+  void expect_clear(const std::string& address, bool is_clear);
 
  private:
   static constexpr milliseconds kReadCaEvery{60'000};
@@ -57,7 +55,7 @@ class NodeHttp {
   mutable std::mutex mutex_;  // Guards the rest.
   Result<std::shared_ptr<const net::TlsTrust>> trust_ = std::shared_ptr<const net::TlsTrust>{};
   SteadyTime read_due_ = SteadyTime::min();
-  std::set<std::string> in_clear_;
+  std::map<std::string, bool> in_clear_;
 };
 
 }  // namespace faultline::sources

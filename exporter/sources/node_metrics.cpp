@@ -204,7 +204,8 @@ Status MetricsSource::ask_identity(const std::string& sql, Deadline deadline) {
   if (known.identity && known.identity->id == found->id && known.identity->http == found->http) {
     return kDone;
   }
-  if (found->http && nodes_.is_secure() && found->http_in_clear) nodes_.expect_clear(*found->http);
+  if (found->http && nodes_.is_secure() && found->http_in_clear)
+    nodes_.expect_clear(*found->http, true);
   known.identity = std::move(found).value();
   learnt_ = true;
   return kDone;

@@ -143,7 +143,7 @@ std::optional<NodePages::Closed> NodePages::closed_by(const Result<net::HttpResp
     if (!nodes_.is_secure()) {
       return Closed{reason + ", which needs --cockroach.certs-dir", SteadyTime::max()};
     }
-    nodes_.expect_tls(address);
+    nodes_.expect_clear(address, false);
     return Closed{reason, clock_.steady()};
   }
   if (answer) return std::nullopt;

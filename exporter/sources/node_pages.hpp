@@ -1,8 +1,8 @@
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <map>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <utility>
@@ -101,23 +101,15 @@ class Audience {
 
   /// Records a request for the state. A second request within `kAgainWithin` counts as watching.
   void look(SteadyTime now) {
-    const std::lock_guard lock(mutex_);
-    if (now <= std::exchange(again_until_, now + kAgainWithin)) until_ = now + kStaysFor;
+    if (now <= again_until_.exchange(now + kAgainWithin)) watch(now);
   }
   /// Counts the cluster as watched at once, because somebody is about to act on the answer.
-  void watch(SteadyTime now) {
-    const std::lock_guard lock(mutex_);
-    until_ = now + kStaysFor;
-  }
-  [[nodiscard]] bool is_there(SteadyTime now) const {
-    const std::lock_guard lock(mutex_);
-    return now < until_;
-  }
+  void watch(SteadyTime now) { until_ = now + kStaysFor; }
+  [[nodiscard]] bool is_there(SteadyTime now) const { return now < until_.load(); }
 
  private:
-  mutable std::mutex mutex_;  // Guards both times.
-  SteadyTime until_;
-  SteadyTime again_until_ = SteadyTime::min();
+  std::atomic<SteadyTime> until_;
+  std::atomic<SteadyTime> again_until_ = SteadyTime::min();
 };
 
 }  // namespace faultline::sources

@@ -239,6 +239,13 @@ Error PlacementSource::stay_off(std::int64_t above) {
 // Works out which tables lie in which ranges. CockroachDB keeps neighbouring tables with the same
 // zone configuration in one range, so a range holds every table up to the start of the next range.
 
+std::vector<std::size_t> UsersTable::groups() const {
+  std::vector<std::size_t> all;
+  if (own != nullptr) all.assign_range(own->shares | std::views::transform(&TableShare::group));
+  if (shared != nullptr) all.push_back(shared->group);
+  return all;
+}
+
 std::string PlacementPart::database_of(std::int64_t table) const {
   if (table == kSystemRanges) return kSystemDatabase;
   if (table >= kIdsPerTenant) return "virtual cluster " + std::to_string(table / kIdsPerTenant);
@@ -287,11 +294,8 @@ std::vector<UsersTable> PlacementPart::probes_tables() const {
 TablesHit PlacementPart::tables_in(const std::function<bool(std::size_t)>& is_hit) const {
   const auto tables = users_tables();
   TablesHit hit{{}, std::ssize(tables)};
-  for (const auto& [id, own, shared] : tables) {
-    if ((shared != nullptr && is_hit(shared->group)) ||
-        (own != nullptr && std::ranges::any_of(own->shares, is_hit, &TableShare::group))) {
-      hit.names.push_back(table_name(id));
-    }
+  for (const auto& table : tables) {
+    if (std::ranges::any_of(table.groups(), is_hit)) hit.names.push_back(table_name(table.id));
   }
   std::ranges::sort(hit.names);
   // Without names, an id that begins no range may be a table, or anything else.

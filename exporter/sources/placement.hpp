@@ -20,6 +20,9 @@ struct UsersTable {
   std::int64_t id = 0;
   const TableGroups* own = nullptr;    ///< The ranges that begin in it.
   const KnownRange* shared = nullptr;  ///< The range that begins before it.
+
+  /// Returns the groups of all these ranges.
+  [[nodiscard]] std::vector<std::size_t> groups() const;
 };
 
 /// The user's tables that have rows in certain ranges.

@@ -23,10 +23,7 @@ Sight sight_of_either(Sight one, Sight other) {
 }
 
 /// Takes the words and the selectors of a PromQL expression, from left to right.
-class PromqlTokens {
- protected:
-  explicit PromqlTokens(std::string_view text) : rest_(text) {}
-
+struct PromqlTokens {
   static bool is_any(std::string_view token, std::initializer_list<std::string_view> words) {
     return std::ranges::contains(words, lower(token));
   }
@@ -39,28 +36,28 @@ class PromqlTokens {
 
   /// Takes a word, a text in quotes or one other character. It is empty at the end.
   std::string_view take() {
-    const auto skip_to = [&](std::size_t at) { rest_.remove_prefix(std::min(at, rest_.size())); };
-    for (skip_to(rest_.find_first_not_of(kBlanks)); rest_.starts_with('#');) {
-      skip_to(rest_.find('\n'));
-      skip_to(rest_.find_first_not_of(kBlanks));
+    const auto skip_to = [&](std::size_t at) { rest.remove_prefix(std::min(at, rest.size())); };
+    for (skip_to(rest.find_first_not_of(kBlanks)); rest.starts_with('#');) {
+      skip_to(rest.find('\n'));
+      skip_to(rest.find_first_not_of(kBlanks));
     }
-    if (rest_.empty()) return {};
-    const char first = rest_.front();
+    if (rest.empty()) return {};
+    const char first = rest.front();
     std::size_t size = 1;
     if (first == '"' || first == '\'' || first == '`') {
-      while (size < rest_.size() && rest_[size] != first)
-        size += rest_[size] == '\\' && first != '`' ? 2U : 1U;
+      while (size < rest.size() && rest[size] != first)
+        size += rest[size] == '\\' && first != '`' ? 2U : 1U;
       ++size;
     }
-    while (is_of_word(first) && size < rest_.size() && is_of_word(rest_[size])) ++size;
-    const auto token = rest_.substr(0, size);
+    while (is_of_word(first) && size < rest.size() && is_of_word(rest[size])) ++size;
+    const auto token = rest.substr(0, size);
     skip_to(size);
     return token;
   }
   std::string_view peek() {
-    const auto before = rest_;
+    const auto before = rest;
     const auto token = take();
-    rest_ = before;
+    rest = before;
     return token;
   }
   bool take_if(std::string_view wanted) { return peek() == wanted && take() == wanted; }
@@ -98,14 +95,12 @@ class PromqlTokens {
   }
 
   static constexpr const char* kBlanks = " \t\r\n";
-  std::string_view rest_;
+  std::string_view rest;
 };
 
 /// Reads as much of PromQL's structure as says which selectors an expression needs.
-class PromqlReader : PromqlTokens {
- public:
-  PromqlReader(std::string_view text, LookAtSelector look)
-      : PromqlTokens(text), look_(std::move(look)) {}
+struct PromqlReader : PromqlTokens {
+  LookAtSelector look;
 
   /// Reads up to the parenthesis that closes the current one.
   Sight read(bool is_needed = true, int depth = 0) {
@@ -127,19 +122,18 @@ class PromqlReader : PromqlTokens {
       } else if (token == "(" || (token.starts_with("absent") && take_if("("))) {
         need(read(is_needed && !is_excluded && token == "(", depth + 1));
       } else if (token == "{" || is_metric(token)) {
-        need(look_(take_selector(token), is_needed && !is_excluded));
+        need(look(take_selector(token), is_needed && !is_excluded));
       }
     }
     return sight_of_either(earlier, operand);
   }
-
- private:
-  LookAtSelector look_;
 };
 
 /// Looks for a comparison that consists of one count of nodes and of numbers.
-class NodeCountReader : PromqlTokens {
- public:
+struct NodeCountReader : PromqlTokens {
+  const DefinitionOf& definition;
+  bool& is_found;
+
   /// Says what an operand of `or`, `and` or `unless` consists of.
   struct Terms {
     int counts = 0;           ///< Counts of nodes. The difference of two is one.
@@ -148,9 +142,6 @@ class NodeCountReader : PromqlTokens {
     bool has_number = false;  ///< It has a number that says more than "any" or "none".
     bool is_merged = false;   ///< Its series no longer stand for one node each.
   };
-
-  NodeCountReader(std::string_view text, const DefinitionOf& definition, bool& is_found)
-      : PromqlTokens(text), definition_(definition), is_found_(is_found) {}
 
   /// Reads up to the parenthesis that closes the current one, and returns the first operand.
   Terms read(int depth = 0) {
@@ -170,12 +161,11 @@ class NodeCountReader : PromqlTokens {
              all.is_merged || one.is_merged};
       operation.clear();
     }
-    is_found_ |= compares && all.has_number && all.counts == 1 && all.flags + all.others == 0;
+    is_found |= compares && all.has_number && all.counts == 1 && all.flags + all.others == 0;
     if (!is_any(token, {"", ")"})) (void)read(depth + 1);
     return all;
   }
 
- private:
   Terms read_term(std::string_view token, const std::string& operation, int depth) {
     if (token == "(") return read(depth + 1);
     if (token == "[") (void)take_until("]");
@@ -211,8 +201,8 @@ class NodeCountReader : PromqlTokens {
 
   Terms of_metric(const SeriesSelector& selector, int depth) {
     const auto name = "_" + selector.metric;
-    if (const auto query = definition_(selector.metric); !query.empty())
-      return NodeCountReader{query, definition_, is_found_}.read(depth + 1);
+    if (const auto query = definition(selector.metric); !query.empty())
+      return NodeCountReader{{query}, definition, is_found}.read(depth + 1);
     if ((name.contains("nodes") && !name.contains("can_lose")) ||
         name.contains("set_status_replicas"))
       return {.counts = 1};
@@ -220,9 +210,6 @@ class NodeCountReader : PromqlTokens {
                          name.contains("node_live") || name == "_probe_success";
     return is_flag ? Terms{.flags = 1} : Terms{.others = 1};
   }
-
-  const DefinitionOf& definition_;
-  bool& is_found_;
 };
 
 }  // namespace
@@ -234,12 +221,12 @@ std::string SeriesSelector::text() const {
 }
 
 Sight sight_of(std::string_view expression, const LookAtSelector& look) {
-  return PromqlReader{expression, look}.read();
+  return PromqlReader{{expression}, look}.read();
 }
 
 bool compares_node_count(std::string_view expression, const DefinitionOf& definition) {
   bool is_found = false;
-  (void)NodeCountReader{expression, definition, is_found}.read();
+  (void)NodeCountReader{{expression}, definition, is_found}.read();
   return is_found;
 }
 
@@ -249,7 +236,7 @@ std::vector<SeriesSelector> selectors_in(std::string_view expression) {
     all.push_back(selector);
     return Sight{};
   };
-  (void)PromqlReader{expression, note}.read();
+  (void)PromqlReader{{expression}, note}.read();
   return all;
 }
 

@@ -37,16 +37,6 @@ void Roster::set_out_of_reach(std::set<NodeId> nodes) {
   out_of_reach_ = std::move(nodes);
 }
 
-void Roster::set_status_due(std::optional<ObserverTime> due) {
-  const std::lock_guard lock(mutex_);
-  status_due_ = due;
-}
-
-std::optional<ObserverTime> Roster::status_due() const {
-  const std::lock_guard lock(mutex_);
-  return status_due_;
-}
-
 std::vector<Member> Roster::majority() const {
   const std::lock_guard lock(mutex_);
   auto found = members_;

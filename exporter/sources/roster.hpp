@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <map>
 #include <mutex>
@@ -56,8 +57,10 @@ class Roster {
   [[nodiscard]] std::vector<Member> majority() const;
 
   /// Notes when the nodes' status will have something that the observer waits for.
-  void set_status_due(std::optional<ObserverTime> due);
-  [[nodiscard]] std::optional<ObserverTime> status_due() const;
+  void set_status_due(std::optional<ObserverTime> due) {
+    status_due_ = due.value_or(ObserverTime{});
+  }
+  [[nodiscard]] ObserverTime status_due() const { return status_due_; }
 
   /// Members with an SQL address, those that answer best first. With an owner,
   /// without those that other owners hold, so that two witnesses are two nodes. An address of no
@@ -80,10 +83,10 @@ class Roster {
   [[nodiscard]] bool has_taken_over(const std::string& address) const;  // With mutex_ held.
 
   const std::vector<std::string> given_;
+  std::atomic<ObserverTime> status_due_;
   mutable std::mutex mutex_;  // Guards the rest.
   std::vector<Member> members_;
   std::set<NodeId> out_of_reach_;
-  std::optional<ObserverTime> status_due_;
   std::map<std::string, std::string> held_;  ///< Owner to address.
   std::string cluster_id_;
   std::set<std::string> unchecked_;

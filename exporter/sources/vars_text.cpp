@@ -24,13 +24,11 @@ constexpr std::size_t kVarsSeriesMax = 4096;
 
 constexpr std::string_view kLatency = "sql_service_latency_bucket";
 
-using Wanted = WantedGauge;
-
 constexpr char as_on_page(char letter) { return letter == '.' || letter == '-' ? '_' : letter; }
 
 /// Takes a name as in SQL or as on the page.
-const Wanted* find_wanted(std::string_view name) {
-  const auto* found = std::ranges::find_if(kWantedGauges, [&](const Wanted& item) {
+const WantedGauge* find_wanted(std::string_view name) {
+  const auto* found = std::ranges::find_if(kWantedGauges, [&](const WantedGauge& item) {
     return item.name.size() == name.size() &&
            std::ranges::equal(name, item.name, {}, as_on_page, as_on_page);
   });
@@ -92,32 +90,23 @@ struct Series {
   bool is_child = false;
 };
 
-void set_label(Series& series, std::string_view name, std::string_view value) {
-  if (name == "store") {
-    series.store = value;
-  } else if (name == "tenant") {
-    series.tenant = value;
-  } else if (name == "le") {
-    series.le = value;
-  } else if (name != "node_id") {
-    series.is_child = true;
-    if (name == "remote_node_id") series.remote_node_id = value;
-    if (name == "advertise_addr") series.advertise_addr = value;
-    if (name == "sql_addr") series.sql_addr = value;
-    if (name == "http_addr") series.http_addr = value;
-  }
-}
-
 std::optional<Series> parse_series(std::string_view rest) {
   Series series;
-  const auto value =
-      read_series(rest, [&](auto name, auto text) { set_label(series, name, text); });
-  if (!value) return std::nullopt;
-  series.value = *value;
-  return series;
+  const auto value = read_series(rest, [&](std::string_view name, std::string_view text) {
+    if (name == "store") series.store = text;
+    if (name == "tenant") series.tenant = text;
+    if (name == "le") series.le = text;
+    if (name == "remote_node_id") series.remote_node_id = text;
+    if (name == "advertise_addr") series.advertise_addr = text;
+    if (name == "sql_addr") series.sql_addr = text;
+    if (name == "http_addr") series.http_addr = text;
+    series.is_child |= name != "store" && name != "tenant" && name != "le" && name != "node_id";
+  });
+  series.value = value.value_or("");
+  return value ? std::optional{series} : std::nullopt;
 }
 
-std::optional<std::int64_t> count_of(std::string_view text, const Wanted* wanted = nullptr) {
+std::optional<std::int64_t> count_of(std::string_view text, const WantedGauge* wanted = nullptr) {
   const std::string owned{text};
   char* end = nullptr;
   double value = std::strtod(owned.c_str(), &end);
@@ -135,7 +124,7 @@ void add_count(std::optional<std::int64_t>& sum, std::int64_t count) {
   sum = std::min(sum.value_or(0) + count, kSumMax);
 }
 
-void add_wanted(NodeVars& vars, const Wanted& wanted, std::optional<StoreId> store,
+void add_wanted(NodeVars& vars, const WantedGauge& wanted, std::optional<StoreId> store,
                 std::int64_t count) {
   add_count(vars.*wanted.field, count);
   // Which stores a node has decides about quorum, so only its counts of ranges are asked.
@@ -189,9 +178,9 @@ struct VarsReader::Sums {
     [[nodiscard]] const Value& whole() const { return total ? *total : *children; }
   };
   /// The metric, the tenant, the store.
-  using Key = std::tuple<const Wanted*, std::string, std::optional<std::int64_t>>;
+  using Key = std::tuple<const WantedGauge*, std::string, std::optional<std::int64_t>>;
 
-  void take_count(const Wanted& wanted, const Series& series) {
+  void take_count(const WantedGauge& wanted, const Series& series) {
     const auto count = count_of(series.value, &wanted);
     if (!count) return;
     const Key key{&wanted, series.tenant, parse_integer(series.store)};
@@ -219,7 +208,7 @@ struct VarsReader::Sums {
     below = count;
   }
 
-  [[nodiscard]] bool counts_for_node(const Wanted& wanted, const std::string& tenant) const {
+  [[nodiscard]] bool counts_for_node(const WantedGauge& wanted, const std::string& tenant) const {
     return wanted.of_all_tenants || is_system_tenant(tenant) ||
            std::ranges::none_of(counts, [&](const auto& item) {
              return std::get<0>(item.first) == &wanted && is_system_tenant(std::get<1>(item.first));

@@ -56,6 +56,7 @@ struct StoreReplicas {
   StoreId id;
   std::int64_t voters = 0;
   std::int64_t others = 0;
+  [[nodiscard]] std::int64_t all() const { return voters + others; }
 };
 
 /// Counts the ranges of one table in one VoterGroup.

@@ -145,15 +145,11 @@ void add_cause(NextAction& action, const std::vector<Problem>& problems,
 /// restart.
 void add_survivors(NextAction& action, const std::vector<Problem>& problems,
                    const ClusterSnapshot& snapshot) {
-  std::vector<NodeId> survivors;
-  for (const auto& node : snapshot.nodes) {
-    const auto may_restart = [&](const Problem& one) {
-      const auto& nodes = one.proof ? one.proof->nodes() : one.nodes;
-      return (one.proof || one.code == ProblemCode::store_needed) &&
-             std::ranges::count(nodes, node.id) > 0;
-    };
-    if (is_member(node) && !node.status.gone && std::ranges::none_of(problems, may_restart))
-      survivors.push_back(node.id);
+  auto survivors =
+      ids_where(snapshot.nodes, [](auto& node) { return is_member(node) && !node.status.gone; });
+  for (const auto& one : problems) {
+    if (!one.proof && one.code != ProblemCode::store_needed) continue;
+    for (const auto id : one.proof ? one.proof->nodes() : one.nodes) std::erase(survivors, id);
   }
   if (survivors.empty()) return;
   action.leave_alone = {"Leave " + named_nodes(survivors, {}).name + " running",

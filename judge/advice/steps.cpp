@@ -14,25 +14,21 @@ constexpr std::string_view kAskBeforeRemoval =
     "Decommissioning cannot be undone. If {it is|they are} gone for good, ask "
     "`faultline can-i decommission {names}`.";
 
-std::string value_of_mark(std::string_view mark, const Problem& problem) {
-  const auto& nodes = problem.nodes;
-  if (mark == "detail") return problem.detail;
-  if (mark == "proviso") return problem.proof->proviso();
-  if (mark == "nodes") return nodes.empty() ? "the nodes" : named_nodes(nodes, {}).name;
-  if (mark == "ask") return with_marks_filled(kAskBeforeRemoval, problem);
-  if (mark == "ids" || mark == "names") {
-    std::string ids;
-    for (const auto id : nodes)
-      add_item(ids, " ", mark == "ids" ? std::to_string(id.value) : node_name(id));
-    return ids;
-  }
-  return one_or_many(mark, nodes.size() == 1);
-}
-
 }  // namespace
 
 std::string with_marks_filled(std::string_view words, const Problem& problem) {
-  return fill_marks(words, [&](std::string_view mark) { return value_of_mark(mark, problem); });
+  const auto& nodes = problem.nodes;
+  Marks marks{{"detail", problem.detail},
+              {"proviso", problem.proof ? problem.proof->proviso() : ""},
+              {"nodes", nodes.empty() ? "the nodes" : named_nodes(nodes, {}).name},
+              {"ids", ""},
+              {"names", ""}};
+  for (const auto id : nodes) {
+    add_item(marks["ids"], " ", std::to_string(id.value));
+    add_item(marks["names"], " ", node_name(id));
+  }
+  marks["ask"] = worded(kAskBeforeRemoval, nodes.size() == 1, marks);
+  return worded(words, nodes.size() == 1, marks);
 }
 
 ActionStep step_for(const Problem& problem) {

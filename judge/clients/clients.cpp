@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/maps.hpp"
+
 namespace faultline::judge {
 
 namespace {
@@ -76,11 +78,9 @@ std::optional<double> share_of_node(const NodeLoad& node, const Baseline& before
   const auto& load = node.load;
   std::optional<double> failed;
   if (load.rate > 0) failed = errors_beyond(load, before.failed);
-  const auto expected = before.nodes.find(node.node_id);
-  if (some_wait && expected != before.nodes.end() && expected->second > 0 &&
-      load.rate < kBackAt * expected->second) {
-    failed = std::max(failed.value_or(0), 1 - load.succeeded() / expected->second);
-  }
+  const double expected = value_at(before.nodes, node.node_id).value_or(0);
+  if (some_wait && expected > 0 && load.rate < kBackAt * expected)
+    failed = std::max(failed.value_or(0), 1 - load.succeeded() / expected);
   return failed ? std::optional{round_to(std::clamp(*failed, 0.0, 1.0), 3)} : std::nullopt;
 }
 
@@ -230,9 +230,7 @@ void NodeMeter::add(const LoadRow& row, bool during) {
 std::vector<report::NodeClients> NodeMeter::nodes(const Baseline& baseline) const {
   std::vector<report::NodeClients> all;
   for (const auto& [id, sums] : nodes_) {
-    const auto known = baseline.nodes_p99_ms.find(id);
-    const auto before =
-        known == baseline.nodes_p99_ms.end() ? std::nullopt : std::optional{known->second};
+    const auto before = value_at(baseline.nodes_p99_ms, id);
     const auto during = quantile(sums.p99_ms, 1 - kWorstLeftOut);
     all.push_back({id, std::llround(sums.errors), sums.gap, rounded(before), rounded(during),
                    during && before > 0 ? rounded(*during / *before) : std::nullopt,

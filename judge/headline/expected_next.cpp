@@ -6,6 +6,7 @@
 #include "common/cluster/node_names.hpp"
 #include "common/cluster/node_status.hpp"
 #include "common/report/sentences.hpp"
+#include "judge/headline/situation.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::judge {
@@ -20,8 +21,8 @@ void add_rebuilding(std::vector<StoryLine>& lines, const ClusterSnapshot& snapsh
   if (!snapshot.healing.replacement) return;
   const Replacement& counts = *snapshot.healing.replacement;
   for (const auto& lost : counts.lost) {
-    const auto node = std::ranges::find(snapshot.nodes, lost.node_id, &NodeView::id);
-    const bool is_dead = node != snapshot.nodes.end() && node->status.code == NodeCode::dead;
+    const auto* node = find_node(snapshot.nodes, lost.node_id);
+    const bool is_dead = node != nullptr && node->status.code == NodeCode::dead;
     if (lost.back_at || lost.dead_at <= snapshot.at || is_dead) continue;
     const auto name = node_name(lost.node_id);
     const auto add = [&](WallTime at, LineCode code, const std::string& text) {
@@ -45,10 +46,7 @@ void add_rebuilding(std::vector<StoryLine>& lines, const ClusterSnapshot& snapsh
 
 std::vector<StoryLine> expected_next(const ClusterSnapshot& snapshot) {
   std::vector<StoryLine> lines;
-  FaultGroup open;
-  for (const auto& fault : snapshot.faults) {
-    if (is_open(fault.state)) open.push_back(&fault);
-  }
+  auto open = open_faults(snapshot, {});
   std::ranges::stable_sort(open, {}, &FaultView::expires_at);
   auto lost = snapshot.ranges_unavailable.value_or(0);
   for (const auto& group : groups_of(open)) {

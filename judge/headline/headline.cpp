@@ -2,7 +2,6 @@
 
 #include <set>
 
-#include "common/cluster/node_status.hpp"
 #include "judge/nodes/maintenance.hpp"
 #include "judge/words.hpp"
 
@@ -12,9 +11,7 @@ namespace {
 /// Warns of reserved nodes that are not safe to stop. The warning replaces a headline of good news.
 Headline with_unsafe_reservations(Headline now, const ClusterSnapshot& snapshot) {
   std::set<NodeId> all;
-  for (const auto& one : snapshot.reservations) {
-    for (const auto id : unsafe_to_stop(one, snapshot)) all.insert(id);
-  }
+  for (const auto& one : snapshot.reservations) all.insert_range(unsafe_to_stop(one, snapshot));
   if (all.empty()) return now;
   const std::vector<NodeId> nodes{all.begin(), all.end()};
   const auto warning = nodes_with_verb(nodes, "is", "are") + " reserved, but not safe to stop";

@@ -209,12 +209,6 @@ struct Words {
     return named_nodes(nodes, snapshot.nodes).with("is", "are");
   }
 
-  [[nodiscard]] std::string returned() const {
-    const auto& nodes = sample.catch_up.nodes;
-    const auto subject = nodes.empty() ? "replicas are" : nodes_are(nodes);
-    return subject + (sample.catch_up.state == CatchUpState::behind ? " catching up" : " back");
-  }
-
   [[nodiscard]] std::string degradation() const {
     if (sample.underreplicated > 0) return "some ranges are under-replicated; " + tables();
     if (!snapshot.connectivity.sentence.empty()) return snapshot.connectivity.sentence;
@@ -240,7 +234,9 @@ struct Words {
     if (mark == "outage") return outage_title();
     if (mark == "Outage") return outage_text();
     if (mark == "Cause") return cause();
-    if (mark == "returned") return returned();
+    if (const auto& nodes = sample.catch_up.nodes; mark == "returned")
+      return (nodes.empty() ? "replicas are" : nodes_are(nodes)) +
+             (sample.catch_up.state == CatchUpState::behind ? " catching up" : " back");
     if (mark == "degraded") return degradation();
     if (mark == "unread") return unread();
     if (mark == "removal") return removal_sentence(snapshot);
@@ -339,11 +335,10 @@ Worded words_of(const Situation& situation, const ClusterSnapshot& snapshot, con
     now.code = Code::replicas_missing;
   if (situation.code == writes_stall && situation.clients_fail) now.code = Code::clients_fail;
   // The title calls such nodes down, while their own status says that they are starting.
-  auto starting = situation.missing;
-  std::erase_if(starting, [](const auto& node) { return node.second != NodeCode::starting; });
+  const auto starting =
+      ids_where(situation.missing, [](auto code) { return code == NodeCode::starting; });
   if (!starting.empty())
-    add_item(now.text, " ",
-             sentence(words.nodes_are(ids_of(starting)) + " starting, but not serving yet"));
+    add_item(now.text, " ", sentence(words.nodes_are(starting) + " starting, but not serving yet"));
   return {std::move(now), words.title(row.past_title)};
 }
 

@@ -26,10 +26,8 @@ bool will_be_dead(const LostNode& lost, const NodeView& node, const ClusterSnaps
       back_at = std::max(back_at, std::optional{fault.expires_at});
   }
   if (back_at) return *back_at > dead_at;
-  const bool is_reserved = std::ranges::any_of(snapshot.reservations, [&](const Reservation& one) {
-    return std::ranges::count(one.nodes, node.id) > 0;
-  });
-  return !is_reserved && snapshot.at - lost.down_since >= timings::kRecordExpiredAfter;
+  return !reserved_nodes(snapshot).contains(node.id) &&
+         snapshot.at - lost.down_since >= timings::kRecordExpiredAfter;
 }
 
 /// Returns whether the cluster treats the node as dead. It begins to replace the replicas some
@@ -45,13 +43,11 @@ RebuildStage stage_of(const Replacement& counts, bool any_down, bool awaits_deat
                       const ClusterSnapshot& snapshot) {
   if (!any_down) return RebuildStage::returned;
   if (!snapshot.verdict.computed.valid) return RebuildStage::unknown;
-  if (counts.to_come() > 0 || !counts.confirmed) {
+  if (counts.to_come() > 0 || !counts.confirmed)
     return awaits_death ? RebuildStage::waiting : RebuildStage::copying;
-  }
   if (counts.without_quorum > 0) return RebuildStage::no_quorum;
-  if (counts.rebuilt > 0) {
+  if (counts.rebuilt > 0)
     return counts.rebuilt == counts.total ? RebuildStage::rebuilt : RebuildStage::partly;
-  }
   // The cluster can also drop replicas without replacing them, if fewer are asked for by now.
   return counts.total > 0 ? RebuildStage::nowhere : RebuildStage::unknown;
 }
@@ -63,8 +59,8 @@ RebuildSample sample_from(const Replacement& counts, const ClusterSnapshot& snap
   std::optional<WallTime> next_dead_at;
   for (const auto& lost : counts.lost) {
     sample.began_at = std::min(sample.began_at, lost.down_since);
-    const auto node = std::ranges::find(snapshot.nodes, lost.node_id, &NodeView::id);
-    if (lost.back_at || node == snapshot.nodes.end()) continue;
+    const auto* node = find_node(snapshot.nodes, lost.node_id);
+    if (lost.back_at || node == nullptr) continue;
     rebuild.nodes.push_back(lost.node_id);
     const bool is_dead = is_given_up(lost, *node, snapshot.at);
     if (is_dead) sample.dead.insert(lost.node_id);

@@ -1,8 +1,6 @@
 #include "judge/headline/rebuild_headline.hpp"
 
-#include <utility>
-
-#include "common/base/text.hpp"
+#include "common/cluster/marks.hpp"
 #include "common/report/sentences.hpp"
 #include "judge/words.hpp"
 
@@ -19,66 +17,58 @@ std::string margin_sentence(const ClusterSnapshot& snapshot) {
   return "The cluster can lose another node.";
 }
 
+/// Returns the title and the text of the stage, with their marks. Not every stage has any.
+Remark words_of_stage(const RebuildSample& sample, bool has_begun, bool is_whole) {
+  constexpr auto kIsDown = "{who}; every table is available";
+  const auto stage = sample.rebuild.stage;
+  if (stage == RebuildStage::waiting && !has_begun) return {kIsDown, "{lacking}{placeless}"};
+  if (stage == RebuildStage::waiting || stage == RebuildStage::copying)
+    return {"The cluster is re-replicating the data of {begun}", "{tables}{placeless}"};
+  if (stage == RebuildStage::rebuilt && is_whole)
+    return {"Fully replicated again, without {nodes}"};
+  if (stage == RebuildStage::partly)
+    return {"{done} re-replicated; {rest} another node", "{tables}"};
+  if (stage != RebuildStage::nowhere) return {};
+  if (sample.dead.size() < sample.rebuild.nodes.size())
+    return {kIsDown, "Bring {nodes} back: no other node can take {its|their} replicas."};
+  return {"{nodes} {is|are} dead, and re-replication needs another node", "{tables}"};
+}
+
 }  // namespace
 
 std::optional<Headline> rebuild_headline(const RebuildSample& sample,
                                          const ClusterSnapshot& snapshot, const std::string& who) {
   const Replacement& counts = sample.counts;
-  const Rebuild& rebuild = sample.rebuild;
-  if (!rebuild.stays_down) return std::nullopt;
-  const auto nodes = named_nodes(rebuild.nodes, snapshot.nodes);
-  const auto headline = [&](Tone tone, std::string title, const std::string& state) {
-    const auto text = state + " " + margin_sentence(snapshot) + " " + sentence(rebuild.evidence);
-    return Headline{HeadlineCode::node_down,    tone, false, std::move(title),
-                    std::string{trimmed(text)}, {}};
-  };
-  const std::string tables_work = "Every table is available.";
-  const auto is_down = capital(who) + "; every table is available";
-  const auto ranges = snapshot.ranges_underreplicated.value_or(0);
-  const auto lacking =
-      ranges > 0 ? report::count(ranges, "range is missing", "ranges are missing") + " a replica."
-                 : "";
-  const auto placeless =
-      counts.without_free_node > 0 ? " " + no_free_node_words(counts.without_free_node) + "." : "";
-  switch (rebuild.stage) {
-    case RebuildStage::waiting:
-    case RebuildStage::copying: {
-      // A node that is being decommissioned loses its replicas before it is dead.
-      auto begun = sample.dead;
-      for (const auto& lost : counts.lost) {
-        if (!lost.back_at && lost.left < lost.replicas) begun.insert(lost.node_id);
-      }
-      if (rebuild.stage == RebuildStage::waiting && (counts.rebuilt == 0 || begun.empty()))
-        return headline(Tone::risk, is_down, lacking + placeless);
-      return headline(Tone::risk,
-                      "The cluster is re-replicating the data of " +
-                          named_nodes({begun.begin(), begun.end()}, snapshot.nodes).name,
-                      tables_work + placeless);
-    }
-    case RebuildStage::rebuilt:
-      if (snapshot.ranges_underreplicated != 0) return std::nullopt;
-      return headline(Tone::none, "Fully replicated again, without " + nodes.name, "");
-    case RebuildStage::partly:
-      return headline(
-          Tone::risk,
-          report::count(counts.rebuilt, "replica is", "replicas are") + " re-replicated; " +
-              report::count(counts.total - counts.rebuilt, "needs", "need") + " another node",
-          tables_work);
-    case RebuildStage::nowhere:
-      if (sample.dead.size() < rebuild.nodes.size()) {
-        return headline(Tone::risk, is_down,
-                        "Bring " + nodes.name + " back: no other node can take " +
-                            (nodes.is_one ? "its" : "their") + " replicas.");
-      }
-      return headline(
-          Tone::risk,
-          capital(nodes.with("is", "are")) + " dead, and re-replication needs another node",
-          tables_work);
-    case RebuildStage::unknown:
-    case RebuildStage::no_quorum:
-    case RebuildStage::returned: return std::nullopt;
+  // A node that is being decommissioned loses its replicas before it is dead.
+  auto begun = sample.dead;
+  for (const auto& lost : counts.lost) {
+    if (!lost.back_at && lost.left < lost.replicas) begun.insert(lost.node_id);
   }
-  return std::nullopt;
+  const auto& ranges = snapshot.ranges_underreplicated;
+  const auto words = words_of_stage(sample, counts.rebuilt != 0 && !begun.empty(), ranges == 0);
+  if (!sample.rebuild.stays_down || words.title.empty()) return std::nullopt;
+  const auto nodes = named_nodes(sample.rebuild.nodes, snapshot.nodes);
+  const Marks marks{
+      {"who", who},
+      {"nodes", nodes.name},
+      {"tables", "Every table is available."},
+      {"begun", named_nodes({std::from_range, begun}, snapshot.nodes).name},
+      {"done", report::count(counts.rebuilt, "replica is", "replicas are")},
+      {"rest", report::count(counts.total - counts.rebuilt, "needs", "need")},
+      {"lacking",
+       ranges > 0 ? report::count(*ranges, "range is", "ranges are") + " missing a replica." : ""},
+      {"placeless", counts.without_free_node > 0
+                        ? " " + no_free_node_words(counts.without_free_node) + "."
+                        : ""}};
+  const auto text = paragraph({worded(words.text, nodes.is_one, marks), margin_sentence(snapshot),
+                               sentence(sample.rebuild.evidence)});
+  const auto tone = sample.rebuild.stage == RebuildStage::rebuilt ? Tone::none : Tone::risk;
+  return Headline{HeadlineCode::node_down,
+                  tone,
+                  false,
+                  capital(worded(words.title, nodes.is_one, marks)),
+                  text,
+                  {}};
 }
 
 }  // namespace faultline::judge

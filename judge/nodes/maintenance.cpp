@@ -243,13 +243,10 @@ std::string stall_sentence(const std::vector<MaintenanceOwner>& owners) {
 
 std::vector<NodeId> unsafe_to_stop(const Reservation& reservation,
                                    const ClusterSnapshot& snapshot) {
-  std::vector<NodeId> nodes;
-  if (reservation.unsafe.empty()) return nodes;
-  for (const auto& node : snapshot.nodes) {
-    if (!node.status.gone && std::ranges::contains(reservation.nodes, node.id))
-      nodes.push_back(node.id);
-  }
-  return nodes;
+  return ids_where(snapshot.nodes, [&](const NodeView& node) {
+    return !reservation.unsafe.empty() && !node.status.gone &&
+           std::ranges::contains(reservation.nodes, node.id);
+  });
 }
 
 void MaintenanceStory::follow(ClusterSnapshot& snapshot) {
@@ -392,9 +389,8 @@ void MaintenanceStory::follow_turns(const ClusterSnapshot& snapshot) {
     if (is_given_back) turn.shown.began_at.reset();
     if (!is_member(node) || (is_given_back && turn.claim == TurnClaim::none)) turns_.erase(node.id);
   }
-  std::erase_if(turns_, [&](const auto& each) {
-    return !std::ranges::binary_search(snapshot.nodes, each.first, {}, &NodeView::id);
-  });
+  std::erase_if(turns_,
+                [&](auto& each) { return find_node(snapshot.nodes, each.first) == nullptr; });
 }
 
 void MaintenanceStory::find_end() {

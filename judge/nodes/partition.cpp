@@ -8,9 +8,7 @@
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "common/cluster/links.hpp"
 #include "common/cluster/marks.hpp"
-#include "common/cluster/membership.hpp"
 #include "common/cluster/node_status.hpp"
 #include "common/report/sentences.hpp"
 #include "judge/clients/clients.hpp"
@@ -108,9 +106,8 @@ std::optional<Partition> PartitionMeter::next(const ClusterSnapshot& snapshot, c
     partition.reads_checked = partition.reads_checked.value_or(0) + *side.reads_checked;
     partition.stale_reads = partition.stale_reads.value_or(0) + side.stale_reads.value_or(0);
   }
-  if (const auto checked = partition.reads_checked.value_or(0); checked > 0) {
-    partition.evidence = stale_words(partition.stale_reads.value_or(0), checked);
-  }
+  if (partition.reads_checked > 0)
+    partition.evidence = stale_words(*partition.stale_reads, *partition.reads_checked);
   return partition;
 }
 
@@ -187,8 +184,7 @@ Side PartitionMeter::side_at(std::size_t index, const ClusterSnapshot& snapshot,
   const auto words = std::format(
       "{{is|are}} {}{}", side.majority ? "on the majority side" : otherwise,
       words_of_side(side, is_isolated, any(&Counts::reads), has_quorum && !is_isolated));
-  const auto verb = [&](std::string_view mark) { return one_or_many(mark, subject.is_one); };
-  side.sentence = sentence(subject.name + " " + fill_marks(words, verb));
+  side.sentence = sentence(subject.name + " " + worded(words, subject.is_one, {}));
   return side;
 }
 

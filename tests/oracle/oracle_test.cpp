@@ -75,6 +75,10 @@ TEST(Oracle, ACountThatReliesOnNodesInDoubtIsALowerBound) {
     EXPECT_EQ(play(make_misleading_history(seed)).broken, std::vector<std::string>{}) << seed;
 }
 
+TEST(Oracle, AStatusReadThatHangsAfterAKillCastsNoDoubtOnUncountedLinks) {
+  EXPECT_EQ(play(make_history(725'681'168)).broken, std::vector<std::string>{});
+}
+
 TEST(Oracle, AnIsolatedWitnessIsNamedBesideTheNodeThatItCallsLost) {
   EXPECT_EQ(play(make_misleading_history(3'467'808'943)).broken, std::vector<std::string>{});
 }

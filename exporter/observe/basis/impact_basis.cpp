@@ -85,25 +85,6 @@ ReadingTimes looks_of(const Readings& readings, bool is_whole) {
   return looks;
 }
 
-/// Replicas move to a node that returns, so once it has had time for that, descriptors from before
-/// serve no later question.
-bool predate_a_return(const poll::ReadHealth& placement, ObserverTime returned_at,
-                      ObserverTime now) {
-  const auto settled_at = returned_at + (timings::kGaugesCountedEvery / 2);
-  return placement.read_at && now >= settled_at &&
-         *placement.read_at - time_taken(placement) < settled_at;
-}
-
-/// A node may have got replicas until it went down, which earlier descriptors do not show.
-bool predate_a_loss(const ImpactBasis& basis, const poll::ReadHealth& placement,
-                    const Nodes& nodes) {
-  if (!basis.cluster_clock || !placement.read_at) return false;
-  const auto began = basis.cluster_clock->time_at(*placement.read_at - time_taken(placement));
-  return std::ranges::any_of(nodes.views, [&](const NodeView& node) {
-    return is_member(node) && !may_be_up(node) && node.liveness.expires_at > began;
-  });
-}
-
 }  // namespace
 
 ImpactBasis basis_of(std::vector<NodeRecord> records, const GaugeTimes& gauges, const Nodes& nodes,
@@ -145,12 +126,20 @@ ImpactBasis basis_of(std::vector<NodeRecord> records, const GaugeTimes& gauges, 
     if (readings.metrics && answers && is_unread) basis.looks.pages_missing = true;
   }
   if (basis.placement == nullptr) return basis;
-  const auto& scan = readings.placement->health;
-  const bool is_outdated = predate_a_loss(basis, scan, nodes);
-  if (is_outdated) basis.looks.ranges_if_needed = SteadyTime::min();
-  if (basis.looks.ranges != SteadyTime::max() &&
-      (is_outdated || predate_a_return(scan, gauges.returned_at, now)))
-    basis.looks.ranges = scan.began;
+  const auto began = read_began(readings.placement);
+  // A node may have got replicas until it went down, which earlier descriptors do not show.
+  const bool predate_a_loss =
+      basis.cluster_clock && began && std::ranges::any_of(nodes.views, [&](auto& node) {
+        return is_member(node) && !may_be_up(node) &&
+               node.liveness.expires_at > basis.cluster_clock->time_at(*began);
+      });
+  // Replicas move to a node that returns, so once it has had time for that, descriptors from before
+  // serve no later question.
+  const auto settled_at = gauges.returned_at + (timings::kGaugesCountedEvery / 2);
+  const bool predate_a_return = began && *began < settled_at && now >= settled_at;
+  if (predate_a_loss) basis.looks.ranges_if_needed = SteadyTime::min();
+  if (basis.looks.ranges != SteadyTime::max() && (predate_a_loss || predate_a_return))
+    basis.looks.ranges = readings.placement->health.began;
   return basis;
 }
 
@@ -174,10 +163,8 @@ std::string doubt_of_all(const ImpactBasis& basis, WallTime now) {
            duration_text(basis.placement_age_max, DurationForm::seconds);
   }
   if (basis.placement_outdated) return kReplicasWereRemoved;
-  if (!basis.departed.empty()) {
-    return node_names(basis.departed) + " left after the range descriptors were read";
-  }
-  return "";
+  if (basis.departed.empty()) return "";
+  return node_names(basis.departed) + " left after the range descriptors were read";
 }
 
 std::set<NodeId> up_nodes(const ImpactBasis& basis) {
@@ -197,35 +184,28 @@ std::string system_range(const std::string& name) {
   return !key.tenant && key.table && *key.table <= sources::kSystemTableMax ? "system_tables" : "";
 }
 
-CountedContents count_contents(const CountedContents& before,
-                               const std::shared_ptr<const sources::PlacementPart>& placement) {
-  if (!placement) return {};
-  if (before.placement.lock() == placement) return before;
+Contents count_contents(const sources::PlacementPart& placement) {
   Contents contents;
-  const auto add_replicas = [&](std::size_t index) {
-    const auto group = placement->groups[index];
-    // A range that is moving has an extra replica for a moment.
-    if (group.moving) return;
-    const std::int64_t replicas = std::ssize(group.replicas());
-    contents.replicas_min = std::min(contents.replicas_min.value_or(replicas), replicas);
-    contents.replicas_max = std::max(contents.replicas_max.value_or(replicas), replicas);
-  };
-  const auto tables = placement->users_tables();
+  const auto tables = placement.users_tables();
   std::set<std::string> databases;
-  bool all_named = placement->names_known >= sources::NamesKnown::of_users;
-  for (const auto& [id, own, shared] : tables) {
-    all_named = all_named && placement->names->contains(id);
-    databases.insert(placement->database_of(id));
-    if (shared != nullptr) add_replicas(shared->group);
-    if (own == nullptr) continue;
-    for (const auto& share : own->shares) add_replicas(share.group);
+  bool all_named = placement.names_known >= sources::NamesKnown::of_users;
+  for (const auto& table : tables) {
+    all_named = all_named && placement.names->contains(table.id);
+    databases.insert(placement.database_of(table.id));
+    for (const auto index : table.groups()) {
+      const auto group = placement.groups[index];
+      // A range that is moving has an extra replica for a moment.
+      if (group.moving) continue;
+      const std::int64_t replicas = std::ssize(group.replicas());
+      contents.replicas_min = std::min(contents.replicas_min.value_or(replicas), replicas);
+      contents.replicas_max = std::max(contents.replicas_max.value_or(replicas), replicas);
+    }
   }
-  if (all_named) {
-    contents.tables = std::ssize(tables);
-    contents.databases = std::ssize(databases);
-    if (databases.size() == 1) contents.database = *databases.begin();
-  }
-  return {placement, contents};
+  if (!all_named) return contents;
+  contents.tables = std::ssize(tables);
+  contents.databases = std::ssize(databases);
+  if (databases.size() == 1) contents.database = *databases.begin();
+  return contents;
 }
 
 }  // namespace faultline::observe

@@ -128,8 +128,7 @@ struct ImpactBasis {
 
   /// Returns the nodes whose records match.
   [[nodiscard]] std::set<NodeId> nodes_where(const auto& matches) const {
-    return nodes | std::views::filter(matches) | std::views::transform(&NodeRecord::id) |
-           std::ranges::to<std::set>();
+    return ids_where<std::set>(nodes, matches);
   }
   /// Returns the nodes that count as gone for this reason.
   [[nodiscard]] std::set<NodeId> absent_for(ReasonCode code) const {
@@ -173,14 +172,7 @@ struct ImpactBasis {
   return range.table == sources::kSystemRanges ? system_range(range.name) : "";
 }
 
-/// Caches the count of the user's tables, which is made once for each read of the descriptors.
-struct CountedContents {
-  std::weak_ptr<const sources::PlacementPart> placement;
-  Contents contents;
-};
-
-/// Counts the user's tables. `placement` is null if the descriptors are missing or too old. Pure.
-[[nodiscard]] CountedContents count_contents(
-    const CountedContents& before, const std::shared_ptr<const sources::PlacementPart>& placement);
+/// Counts the user's tables. Pure.
+[[nodiscard]] Contents count_contents(const sources::PlacementPart& placement);
 
 }  // namespace faultline::observe

@@ -30,8 +30,7 @@ bool stops_probe(const sources::VoterGroups& groups, const sources::UsersTable& 
   const auto is_lost = [&](const auto& some) { return !has_quorum(groups[some.group], up); };
   if (ledger.own == nullptr) return is_lost(*ledger.shared);
   const auto& table = *ledger.own;
-  std::int64_t lost = 0;
-  for (const auto& share : table.shares) lost += is_lost(share) ? share.ranges : 0;
+  auto lost = sum_of(table.shares, [&](auto& share) { return is_lost(share) ? share.ranges : 0; });
   const bool has_own_start = ledger.shared == nullptr;
   const auto inner = table.ranges - (has_own_start ? 2 : 1);
   if (std::cmp_less(inner, sources::ProbeTable::kParts))

@@ -17,52 +17,48 @@ namespace {
 constexpr std::int64_t kOthers = std::numeric_limits<std::int64_t>::max();
 
 /// Collects the groups into tables, and into ranges if there are few.
-class Listing {
- public:
-  Listing(const ImpactBasis& basis, const sources::RangeLeases* leases)
-      : basis_(basis),
-        groups_(basis.placement->groups),
-        leases_(groups_.ranges() <= kRangesListed ? leases : nullptr),
-        up_(up_nodes(basis)),
-        seating_(groups_, basis.stores),
-        attendance_(seating_.attendance(up_)),
-        possible_(seating_.attendance(possible_nodes(basis.nodes))) {
-    for (const auto id : basis.placement->largest_tables()) {
-      tables_[id].name = basis.placement->table_name(id);
-    }
-  }
+struct Listing {
+  const ImpactBasis& basis;
+  const sources::RangeLeases* leases;  ///< Null if there are too many ranges to list.
+  const sources::VoterGroups& groups = basis.placement->groups;
+  const std::set<NodeId> up = up_nodes(basis);
+  const Seating seating{groups, basis.stores};
+  const Attendance attendance = seating.attendance(up);
+  const Attendance possible = seating.attendance(possible_nodes(basis.nodes));
+  std::map<std::int64_t, TableRanges> tables = {};  ///< By id, which is key order.
 
   void write(Ranges& into) {
-    for (const auto& [id, table] : groups_.tables()) count(table, entry_of(id));
-    if (groups_.ranges() <= kRangesListed) {
-      for (const auto& range : groups_.named()) {
+    for (const auto id : basis.placement->largest_tables())
+      tables[id].name = basis.placement->table_name(id);
+    for (const auto& [id, table] : groups.tables()) count(table, entry_of(id));
+    if (groups.ranges() <= kRangesListed) {
+      for (const auto& range : groups.named()) {
         const auto& view = into.ranges.emplace_back(view_of(range));
         auto& counts = entry_of(range.table).leases;
         if (view.leaseholder && counts) ++(*counts)[*view.leaseholder];
       }
     }
-    for (auto& [id, table] : tables_) {
-      const auto* shared = id == kOthers ? nullptr : groups_.shared_range(id);
+    for (auto& [id, table] : tables) {
+      const auto* shared = id == kOthers ? nullptr : groups.shared_range(id);
       if (shared != nullptr) table.shared_range = view_of(*shared);
+      into.tables.push_back(table);  // A later shared range needs its name.
     }
-    for (auto& [id, table] : tables_) into.tables.push_back(std::move(table));
   }
 
- private:
   /// Whether the nodes of unknown stores are up is not known: no reason for an alarm. Otherwise as
   /// count_quorum: the sums are the headline's.
   [[nodiscard]] RangeState state_of(const sources::VoterGroup& group) const {
-    if (voters_up(group, attendance_) == std::ssize(group.voters) || !seating_.is_known(group)) {
+    if (voters_up(group, attendance) == std::ssize(group.voters) || !seating.is_known(group)) {
       return group.moving ? RangeState::moving : RangeState::healthy;
     }
-    return basis_.lost_early || has_quorum(group, possible_) ? RangeState::underreplicated
-                                                             : RangeState::unavailable;
+    return basis.lost_early || has_quorum(group, possible) ? RangeState::underreplicated
+                                                           : RangeState::unavailable;
   }
 
   void count(const sources::TableGroups& table, TableRanges& into) const {
-    std::vector<std::int64_t> replicas(groups_.stores().size());
+    std::vector<std::int64_t> replicas(groups.stores().size());
     for (const auto& share : table.shares) {
-      const auto group = groups_[share.group];
+      const auto group = groups[share.group];
       const auto state = state_of(group);
       if (state == RangeState::unavailable) into.unavailable += share.ranges;
       if (state == RangeState::unavailable || state == RangeState::underreplicated)
@@ -71,52 +67,41 @@ class Listing {
     }
     into.ranges += table.ranges;
     for (std::size_t slot = 0; slot < replicas.size(); ++slot) {
-      const auto& node = seating_.nodes()[slot];
+      const auto& node = seating.nodes()[slot];
       if (node && replicas[slot] > 0) into.replicas[*node] += replicas[slot];
     }
-    if (leases_ != nullptr && leases_->read_at && !into.leases) into.leases.emplace();
+    if (leases != nullptr && leases->read_at && !into.leases) into.leases.emplace();
   }
 
   RangeView view_of(const sources::KnownRange& range) {
-    const auto group = groups_[range.group];
+    const auto group = groups[range.group];
     RangeView view{range.id,
                    entry_of(range.table).name,
-                   seating_.nodes_at(group.replicas()),
+                   seating.nodes_at(group.replicas()),
                    leaseholder_of(range.id),
                    state_of(group),
-                   seating_.nodes_at(group.voters)};
+                   seating.nodes_at(group.voters)};
     std::ranges::sort(view.replicas);
     std::ranges::sort(view.voters);
-    if (basis_.rebuilt_on != nullptr && basis_.rebuilt_on->contains(range.id))
-      view.rebuilt_on = basis_.rebuilt_on->at(range.id);
+    if (basis.rebuilt_on != nullptr && basis.rebuilt_on->contains(range.id))
+      view.rebuilt_on = basis.rebuilt_on->at(range.id);
     return view;
   }
 
   /// A lease of a node that is not up is worth nothing: another node has it, or soon will.
   [[nodiscard]] std::optional<NodeId> leaseholder_of(std::int64_t range) const {
-    if (leases_ == nullptr) return std::nullopt;
-    const auto holder = leases_->holders.find(range);
-    if (holder == leases_->holders.end()) return std::nullopt;
-    const auto node = node_of(holder->second, basis_.stores);
-    return node && up_.contains(*node) ? node : std::nullopt;
+    if (leases == nullptr || !leases->holders.contains(range)) return std::nullopt;
+    const auto node = node_of(leases->holders.at(range), basis.stores);
+    return node && up.contains(*node) ? node : std::nullopt;
   }
 
   TableRanges& entry_of(std::int64_t table) {
-    if (const auto listed = tables_.find(table); listed != tables_.end()) return listed->second;
+    if (const auto listed = tables.find(table); listed != tables.end()) return listed->second;
     const bool is_system = table == sources::kSystemRanges;
-    auto& entry = tables_[is_system ? table : kOthers];
+    auto& entry = tables[is_system ? table : kOthers];
     entry.name = is_system ? "system" : "other tables";
     return entry;
   }
-
-  const ImpactBasis& basis_;
-  const sources::VoterGroups& groups_;
-  const sources::RangeLeases* leases_;
-  const std::set<NodeId> up_;
-  const Seating seating_;
-  const Attendance attendance_;
-  const Attendance possible_;
-  std::map<std::int64_t, TableRanges> tables_;  ///< By id, which is key order.
 };
 
 }  // namespace
@@ -128,7 +113,8 @@ Ranges list_ranges(const ImpactBasis* basis, const sources::RangeLeases* leases,
   if (basis == nullptr || basis->placement == nullptr) return ranges;
   ranges.total = basis->placement->groups.ranges();
   ranges.read_at = basis->machine.time_at(basis->placement_read_at);
-  if (leases != nullptr && *ranges.total <= kRangesListed) ranges.leases_read_at = leases->read_at;
+  if (ranges.total > kRangesListed) leases = nullptr;
+  if (leases != nullptr) ranges.leases_read_at = leases->read_at;
   Listing{*basis, leases}.write(ranges);
   return ranges;
 }
@@ -167,26 +153,21 @@ TableLeases table_leases(const sources::TableName& table,
   TableLeases leases{.table = sources::to_string(table)};
   if (!answer) return leases;
   leases.read_at = answer->at;
-  leases.state = LeasesState::unknown;
-  if (!answer->part) {
-    leases.reason = answer->part.error().message;
-    return leases;
-  }
+  const auto unknown = [&](std::string reason) {
+    return TableLeases{leases.table, LeasesState::unknown, std::move(reason), answer->at};
+  };
+  if (!answer->part) return unknown(answer->part.error().message);
   const auto& part = *answer->part;
-  if (const auto silent = part.ranges - std::ssize(part.holders); silent > 0) {
-    // Of the rest one cannot say which node has the most.
-    leases.reason =
-        std::format("{} of {} ranges do not report their leaseholder", silent, part.ranges);
-    return leases;
-  }
+  // Of the rest one cannot say which node has the most.
+  if (const auto silent = part.ranges - std::ssize(part.holders); silent > 0)
+    return unknown(
+        std::format("{} of {} ranges do not report their leaseholder", silent, part.ranges));
   std::map<NodeId, std::int64_t> by_node;
   for (const auto& [range, store] : part.holders) {
     const auto owner = basis == nullptr ? std::nullopt : node_of(store, basis->stores);
-    if (!owner) {
-      leases.reason = std::format(
-          "store {} has leases of it, but the node of that store is unknown", store.value);
-      return leases;
-    }
+    if (!owner)
+      return unknown(std::format("store {} has leases of it, but the node of that store is unknown",
+                                 store.value));
     ++by_node[*owner];
   }
   leases.state = LeasesState::known;

@@ -1,15 +1,13 @@
 #include "exporter/observe/events/diff.hpp"
 
 #include <algorithm>
+#include <format>
 #include <string>
 
-#include "common/base/result.hpp"
 #include "common/base/text.hpp"
-#include "common/cluster/fault_kinds.hpp"
 #include "common/cluster/links.hpp"
 #include "common/report/subjects.hpp"
 #include "exporter/observe/nodes/liveness.hpp"
-#include "exporter/observe/nodes/standing.hpp"
 
 namespace faultline::observe {
 
@@ -76,14 +74,6 @@ void add_delays(EventList& list, const ClusterSnapshot& before, const ClusterSna
   }
 }
 
-/// Calls `compare` with each node that both snapshots have, as it was and as it is.
-template <class Compare>
-void compare_nodes(const ClusterSnapshot& before, const ClusterSnapshot& after, Compare compare) {
-  for (const auto& node : after.nodes) {
-    if (const auto* old = find_node(before.nodes, node.id)) compare(*old, node);
-  }
-}
-
 Severity severity_of(ContainerState state) {
   return state == ContainerState::running || state == ContainerState::created ? Severity::info
                                                                               : Severity::warning;
@@ -95,19 +85,11 @@ Severity severity_of(Liveness state) {
 }
 
 Severity severity_of(VerdictState state) {
-  switch (state) {
-    case VerdictState::unavailable:
-    case VerdictState::unreachable: return Severity::critical;
-    case VerdictState::degraded:
-    case VerdictState::settling: return Severity::warning;
-    case VerdictState::available:
-    case VerdictState::unknown: return Severity::info;
-  }
-  FAULTLINE_ENSURE(false, "the switch covers every verdict");
+  if (state == VerdictState::available || state == VerdictState::unknown) return Severity::info;
+  return state <= VerdictState::settling ? Severity::warning : Severity::critical;
 }
 
 void add_node(EventList& list, const NodeView& before, const NodeView& after, NodeHistory& known) {
-  const auto name = node_name(after.id);
   // What answered there has turned out to be a load balancer.
   if (before.sql_dial_address && !after.sql_dial_address && !before.process.ready)
     known.process = ProcessState::unknown;
@@ -116,25 +98,23 @@ void add_node(EventList& list, const NodeView& before, const NodeView& after, No
     using State = decltype(now);
     return old != now && old != State::unknown && now != State::unknown;
   };
-  if (is_change(before.container.state, after.container.state)) {
-    list.add_of_node(EventKind::container_state, severity_of(after.container.state), after.id,
-                     to_string(after.container.state),
-                     name + " container " + std::string{to_string(after.container.state)});
-  }
-  if (is_change(known.process, after.process.state)) {
-    const bool answers = after.process.state == ProcessState::reachable;
-    list.add_of_node(EventKind::process_state, answers ? Severity::info : Severity::warning,
-                     after.id, to_string(after.process.state),
-                     with_reason(name + " process " + std::string{to_string(after.process.state)},
-                                 after.process.reason));
-  }
-  const bool comes_back = is_back(after.liveness) && !is_back(before.liveness);
-  if (comes_back || is_change(known.liveness, after.liveness.state)) {
-    list.add_of_node(EventKind::liveness_state,
-                     comes_back ? Severity::info : severity_of(after.liveness.state), after.id,
-                     comes_back ? "back" : to_string(after.liveness.state),
-                     with_reason(name + " is " + std::string{to_string(after.liveness.state)},
-                                 after.liveness.reason));
+  const auto add = [&](EventKind kind, Severity severity, const char* what, auto state,
+                       const std::string& reason, const char* code = nullptr) {
+    const auto sentence = std::format("{} {} {}", node_name(after.id), what, to_string(state));
+    list.add_of_node(kind, severity, after.id, code == nullptr ? to_string(state) : code,
+                     with_reason(sentence, reason));
+  };
+  if (const auto state = after.container.state; is_change(before.container.state, state))
+    add(EventKind::container_state, severity_of(state), "container", state, "");
+  if (const auto state = after.process.state; is_change(known.process, state))
+    add(EventKind::process_state, is_silent(after.process) ? Severity::warning : Severity::info,
+        "process", state, after.process.reason);
+  const auto& liveness = after.liveness;
+  if (is_back(liveness) && !is_back(before.liveness)) {
+    add(EventKind::liveness_state, Severity::info, "is", liveness.state, liveness.reason, "back");
+  } else if (is_change(known.liveness, liveness.state)) {
+    add(EventKind::liveness_state, severity_of(liveness.state), "is", liveness.state,
+        liveness.reason);
   }
 }
 
@@ -155,18 +135,15 @@ bool disagree(const NodeView& node, WallTime at) {
   return node.liveness.disagreement_since && at - *node.liveness.disagreement_since >= kPassing;
 }
 
-void add_disagreement(EventList& list, const ClusterSnapshot& before,
-                      const ClusterSnapshot& after) {
-  compare_nodes(before, after, [&](const NodeView& old, const NodeView& node) {
-    const bool now = disagree(node, after.at);
-    // Without a witness there is no agreement either.
-    if (now == disagree(old, before.at) || (!now && !node.liveness.witness)) return;
-    const auto name = node_name(node.id);
-    list.add_of_node(EventKind::disagreement, now ? Severity::warning : Severity::info, node.id,
-                     now ? "disagree" : "agree",
-                     now ? "The gateways disagree on " + name + ": " + node.liveness.disagreement
-                         : "The gateways agree on " + name + " again");
-  });
+void add_disagreement(EventList& list, bool did_disagree, const NodeView& node, WallTime at) {
+  const bool now = disagree(node, at);
+  // Without a witness there is no agreement either.
+  if (now == did_disagree || (!now && !node.liveness.witness)) return;
+  const auto name = node_name(node.id);
+  list.add_of_node(EventKind::disagreement, now ? Severity::warning : Severity::info, node.id,
+                   now ? "disagree" : "agree",
+                   now ? "The gateways disagree on " + name + ": " + node.liveness.disagreement
+                       : "The gateways agree on " + name + " again");
 }
 
 /// A node that has lost all of its leases.
@@ -194,27 +171,19 @@ void add_membership(EventList& list, const ClusterSnapshot& before, const Cluste
   }
 }
 
-std::string fault_name(const FaultView& fault) {
-  return words_of(fault) + (fault.node_id ? " (" + node_name(*fault.node_id) + ")" : "");
-}
-
 void add_faults(EventList& list, const ClusterSnapshot& before, const ClusterSnapshot& after) {
   for (const auto& fault : after.faults) {
+    const auto add = [&](bool is_bad, std::string_view code, const std::string& what) {
+      const auto node = fault.node_id ? " (" + node_name(*fault.node_id) + ")" : "";
+      list.add(EventKind::fault, is_bad ? Severity::critical : Severity::info, fault.node_id,
+               &fault, code, std::format("Fault {}{} is {}", words_of(fault), node, what));
+    };
     const auto old = std::ranges::find(before.faults, fault.id, &FaultView::id);
     const bool is_new = old == before.faults.end();
-    if (is_new || old->state != fault.state) {
-      const bool bad =
-          fault.state == FaultState::failed || fault.state == FaultState::revert_failed;
-      list.add(
-          EventKind::fault, bad ? Severity::critical : Severity::info, fault.node_id, &fault,
-          to_string(fault.state),
-          with_reason("Fault " + fault_name(fault) + " is " + std::string{to_string(fault.state)},
-                      fault.reason));
-    }
-    if (fault.overdue && (is_new || !old->overdue)) {
-      list.add(EventKind::fault, Severity::critical, fault.node_id, &fault, "overdue",
-               "Fault " + fault_name(fault) + " is past its deadline and has not been reverted");
-    }
+    if (const auto state = to_string(fault.state); is_new || old->state != fault.state)
+      add(fault.state >= FaultState::failed, state, with_reason(std::string{state}, fault.reason));
+    if (fault.overdue && (is_new || !old->overdue))
+      add(true, "overdue", "past its deadline and has not been reverted");
   }
 }
 
@@ -264,14 +233,15 @@ std::vector<ClusterEvent> diff(const ClusterSnapshot* before, const ClusterSnaps
   add_faults(list, *before, after);
   add_delays(list, *before, after);
   add_membership(list, *before, after);
-  compare_nodes(*before, after, [&](const auto& old, const auto& node) {
-    auto& history = known[node.id];
-    history = follow_node(history, old);
-    add_node(list, old, node, history);
-  });
-  add_disagreement(list, *before, after);
-  compare_nodes(*before, after,
-                [&](const auto& old, const auto& node) { add_leases(list, old, node); });
+  std::vector<std::pair<const NodeView&, const NodeView&>> nodes;  // As they were, and as they are.
+  for (const auto& node : after.nodes) {
+    if (const auto* old = find_node(before->nodes, node.id)) nodes.emplace_back(*old, node);
+  }
+  for (const auto& [old, node] : nodes)
+    add_node(list, old, node, known[node.id] = follow_node(known[node.id], old));
+  for (const auto& [old, node] : nodes)
+    add_disagreement(list, disagree(old, before->at), node, after.at);
+  for (const auto& [old, node] : nodes) add_leases(list, old, node);
   add_connectivity(list, *before, after);
   if (before->verdict.state != after.verdict.state) {
     list.add_of_cluster(EventKind::verdict, severity_of(after.verdict.state),

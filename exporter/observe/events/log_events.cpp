@@ -1,7 +1,8 @@
 #include "exporter/observe/events/log_events.hpp"
 
 #include <algorithm>
-#include <array>
+#include <format>
+#include <ranges>
 #include <string>
 #include <string_view>
 
@@ -21,12 +22,8 @@ struct Group {
   std::vector<std::int64_t> ranges;
 };
 
-/// Holds the words for one type of entry.
-struct LogWords {
-  std::string_view type;
-  std::string_view words;
-};
-constexpr auto kLogWords = std::to_array<LogWords>({
+/// Holds the words for each type of entry.
+const std::map<std::string_view, std::string_view> kLogWords({
     {"node_join", "{node} joined the cluster for the first time"},
     {"node_restart", "{node} started again"},
     {"node_decommissioning", "{node} is being decommissioned"},
@@ -45,13 +42,12 @@ constexpr auto kLogWords = std::to_array<LogWords>({
 /// "r72", "3 ranges (r72, r80, r81)".
 std::string ranges_of(const Group& group) {
   constexpr std::size_t kNamed = 8;
-  if (group.ranges.size() == 1) return "r" + std::to_string(group.ranges.front());
   std::string names;
-  for (std::size_t i = 0; i < std::min(group.ranges.size(), kNamed); ++i) {
-    names += (i == 0 ? "r" : ", r") + std::to_string(group.ranges[i]);
-  }
-  if (group.ranges.size() > kNamed) names += ", …";
-  return std::to_string(group.ranges.size()) + " ranges (" + names + ")";
+  for (const auto id : group.ranges | std::views::take(kNamed))
+    add_item(names, ", ", std::format("r{}", id));
+  const auto count = group.ranges.size();
+  return count == 1 ? names
+                    : std::format("{} ranges ({}{})", count, names, count > kNamed ? ", …" : "");
 }
 
 std::string sentence_of(const Group& group) {
@@ -59,16 +55,14 @@ std::string sentence_of(const Group& group) {
   const bool is_one = group.ranges.size() == 1;
   const auto node = entry.node ? node_name(*entry.node) : "a node";
   const auto other = is_one && entry.other_range ? "r" + std::to_string(*entry.other_range) : "";
-  const auto* row = std::ranges::find(kLogWords, entry.type, &LogWords::type);
-  if (row == kLogWords.end()) return (entry.range ? ranges_of(group) : node) + ": " + entry.type;
-  return fill_marks(row->words, [&](std::string_view mark) -> std::string {
-    if (mark == "node") return node;
-    if (mark == "ranges") return ranges_of(group);
-    if (mark == "reason") return entry.reason.empty() ? "" : ": " + entry.reason;
-    if (mark == "new_range") return other.empty() ? "" : ": " + other + " begins";
-    if (mark == "neighbour") return other.empty() ? "their neighbours" : other;
-    return one_or_many(mark, is_one);
-  });
+  if (!kLogWords.contains(entry.type))
+    return (entry.range ? ranges_of(group) : node) + ": " + entry.type;
+  return worded(kLogWords.at(entry.type), is_one,
+                {{"node", node},
+                 {"ranges", ranges_of(group)},
+                 {"reason", entry.reason.empty() ? "" : ": " + entry.reason},
+                 {"new_range", other.empty() ? "" : ": " + other + " begins"},
+                 {"neighbour", other.empty() ? "their neighbours" : other}});
 }
 
 EventKind kind_of(const LogEntry& entry) {
@@ -82,18 +76,15 @@ bool belong_together(const LogEntry& a, const LogEntry& b) {
 
 ClusterEvent event_of(const Group& group, const ClusterSnapshot& snapshot) {
   const auto& entry = *group.first;
-  ClusterEvent event;
-  event.at = as_wall(group.at);
-  event.kind = kind_of(entry);
-  event.severity = entry.type == "unsafe_quorum_recovery" ? Severity::critical : Severity::info;
-  event.node_id = entry.node;
-  event.sentence = sentence_of(group);
+  const auto severity =
+      entry.type == "unsafe_quorum_recovery" ? Severity::critical : Severity::info;
+  ClusterEvent event{0,  as_wall(group.at), kind_of(entry), severity, entry.node,
+                     {}, sentence_of(group)};
   // The fault also explains replicas that other nodes give up.
   const FaultView* fault = entry.node ? fault_behind(snapshot, *entry.node) : nullptr;
   if (fault == nullptr && event.kind == EventKind::replica_change)
     fault = only_fault(snapshot, event.severity);
-  const bool in_time = fault != nullptr && fault->active_at.value_or(fault->created_at) <= event.at;
-  if (in_time) {
+  if (fault != nullptr && fault->active_at.value_or(fault->created_at) <= event.at) {
     event.fault_id = fault->id;
     event.cause = words_of(*fault);
   }

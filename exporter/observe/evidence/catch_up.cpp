@@ -120,8 +120,12 @@ void CatchUpWatch::follow(const Nodes& nodes, const Presence& presence, const Re
   // What the gauges show already needs no newer ones.
   const Wait seen_behind{.since = std::min(backlog_.counted_after, now)};
   for (const auto id : presence.nodes) {
-    const auto returned_at = nodes.kept.proofs.at(id).returned_at();
-    if (returned_at > proven_[id]) waits_[id] = {.since = proven_[id] = *returned_at};
+    const auto& proof = nodes.kept.proofs.at(id);
+    if (proof.returned_at() > proven_[id]) {
+      const bool is_lapse =
+          proof.disturbances.back().is_lapse() && (!waits_.contains(id) || waits_.at(id).is_lapse);
+      waits_[id] = {.since = proven_[id] = *proof.returned_at(), .is_lapse = is_lapse};
+    }
     const bool may_have_returned = now - presence.watched_since < kCatchUpWithoutEvidence;
     if (std::ranges::contains(backlog_.receivers, id) &&
         (backlog_.snapshots > 0 || may_have_returned))
@@ -165,10 +169,11 @@ void CatchUpWatch::describe(const Presence& presence, const CatchUpLimits& limit
     since = std::max(since, wait.since);
     is_behind = is_behind || wait.state == CatchUpState::behind;
   }
-  const auto receiving = std::ranges::count_if(fact.nodes, [&](NodeId id) {
+  const auto receives = [&](NodeId id) {
     return std::ranges::contains(backlog_.receivers, id) ||
            std::ranges::contains(backlog_.waiting, id);
-  });
+  };
+  const auto receiving = std::ranges::count_if(fact.nodes, receives);
   if (is_behind || fact.nodes.empty()) {
     fact.code = fact.nodes.empty() ? backlog_unnamed : FactCode::behind;
     fact.parts = found_;
@@ -183,6 +188,8 @@ void CatchUpWatch::describe(const Presence& presence, const CatchUpLimits& limit
                                  now - since, limits.wait);
   if (of_awaited_.allows_yes()) shown_.state = CatchUpState::unknown;
   if (of_awaited_.allows_yes() || (fact.nodes.empty() && !is_behind)) return;
+  std::erase_if(fact.nodes, [&](NodeId id) { return waits_.at(id).is_lapse && !receives(id); });
+  if (fact.nodes.empty()) fact.code = is_behind ? backlog_unnamed : lapsed;
   shown_ = {.state = is_behind ? CatchUpState::behind : CatchUpState::checking,
             .nodes = fact.nodes,
             .sentence = words_of(fact),
@@ -198,11 +205,7 @@ Observation CatchUpWatch::observation_of(NodeId id) const {
 }
 
 std::set<NodeId> CatchUpWatch::behind() const {
-  std::set<NodeId> nodes;
-  for (const auto& [id, wait] : waits_) {
-    if (wait.state == CatchUpState::behind) nodes.insert(id);
-  }
-  return nodes;
+  return ids_where<std::set>(waits_, [](auto& wait) { return wait.state == CatchUpState::behind; });
 }
 
 Observation unless_overruled(Observation seen, milliseconds lasted, milliseconds limit) {

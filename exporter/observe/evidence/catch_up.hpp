@@ -55,6 +55,7 @@ class CatchUpWatch {
     ObserverTime since;
     CatchUpState state = CatchUpState::checking;
     ObserverTime behind_at = {};  ///< When the gauges last showed a backlog.
+    bool is_lapse = false;  ///< The node may never have been away, so the status does not name it.
   };
   /// Stands for a backlog that no node explains.
   static constexpr NodeId kAnyNode{0};

@@ -2,10 +2,9 @@
 
 #include <algorithm>
 #include <chrono>
-#include <string>
 #include <utility>
 
-#include "common/base/text.hpp"
+#include "common/base/maps.hpp"
 #include "common/cluster/problem_kinds.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/nodes/standing.hpp"
@@ -34,10 +33,8 @@ bool has_full_store(const NodeView& node, const Readings& readings) {
     });
   }
   const auto* placement = last_good(readings.placement);
-  return placement != nullptr && std::ranges::any_of(placement->stores, [&](const auto& store) {
-           if (store.second != node.id) return false;
-           const auto space = placement->space.find(store.first);
-           return space != placement->space.end() && is_full(space->second);
+  return placement != nullptr && std::ranges::any_of(placement->space, [&](const auto& store) {
+           return value_at(placement->stores, store.first) == node.id && is_full(store.second);
          });
 }
 
@@ -96,23 +93,21 @@ void NodeHealth::follow(const std::vector<NodeView>& nodes, const Readings& read
     if (!std::exchange(watch.may_be_up, true)) watch = {};
     const auto gauges = gauges_of(node.id, readings, now);
     const auto* vars = gauges ? gauges->values : nullptr;
-    std::vector<ProblemCode> signs;
+    std::vector<Fact> signs;
+    const auto add = [&](ProblemCode code) {
+      signs.push_back({.code = FactCode::condition, .nodes = {node.id}, .problem = code});
+    };
     for (const auto& kind : problem_kinds()) {
       if (!kind.sign.gauge.empty() &&
           watch.shows(kind, vars, kind.code == ProblemCode::clock_off ? offset : 0, now))
-        signs.push_back(kind.code);
+        add(kind.code);
     }
-    if (has_full_store(node, readings)) signs.push_back(ProblemCode::disk_full);
+    if (has_full_store(node, readings)) add(ProblemCode::disk_full);
     const auto at = gauges ? gauges->counted_after : now;
-    const auto since = watch.seen.fails_since.value_or(at);
-    watch.seen = {YesNo::yes, at};
+    const auto since = std::exchange(watch.seen, {YesNo::yes, at}).fails_since.value_or(at);
     if (signs.empty() && gauges && is_up(node)) watch.trouble_seen_at.reset();
     if (signs.empty()) continue;
-    watch.seen = {YesNo::no, at, {}, since};
-    for (const auto code : signs)
-      watch.seen.facts.push_back(
-          {.code = FactCode::condition, .nodes = {node.id}, .problem = code});
-    watch.trouble = watch.seen;
+    watch.trouble = watch.seen = {YesNo::no, at, std::move(signs), since};
     watch.trouble_seen_at = now;
   }
 }

@@ -1,14 +1,12 @@
 #include "exporter/observe/evidence/node_record.hpp"
 
 #include <algorithm>
-#include <ranges>
 #include <tuple>
 
 namespace faultline::observe {
 
 std::set<NodeId> possible_nodes(const std::vector<NodeRecord>& records) {
-  return records | std::views::filter(&NodeRecord::may_be_up) |
-         std::views::transform(&NodeRecord::id) | std::ranges::to<std::set>();
+  return ids_where<std::set>(records, &NodeRecord::may_be_up);
 }
 
 std::vector<Fact> facts_of(const std::vector<NodeRecord>& records, const std::vector<NodeId>& nodes,

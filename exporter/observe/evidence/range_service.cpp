@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/base/text.hpp"
 #include "exporter/observe/nodes/standing.hpp"
 #include "exporter/observe/nodes/store_gauges.hpp"
 #include "exporter/observe/readings/readings.hpp"
@@ -69,9 +68,7 @@ void RangeService::follow(const std::vector<NodeView>& nodes, const Context& con
   const auto blame_all = [&](Fact fact, const Sign& sign) {
     of_cluster_ = {YesNo::no, sign.last, {std::move(fact)}, sign.first};
   };
-  const auto any = [&](bool Watch::*flag) {
-    return std::ranges::any_of(watches_, [&](const auto& each) { return each.second.*flag; });
-  };
+  const auto any = [&](bool Watch::*flag) { return !ids_where(watches_, flag).empty(); };
   // A refusal does not name its replica. A tripped breaker does, and is trouble of that node.
   const auto refused = nodes_with(&Watch::refusals, {});
   if (leaderless_) {
@@ -110,12 +107,10 @@ void RangeService::follow_sign(std::optional<Sign>& sign, bool shows, ObserverTi
 
 std::vector<NodeId> RangeService::nodes_with(std::optional<Sign> Watch::*sign,
                                              milliseconds least) const {
-  std::vector<NodeId> nodes;
-  for (const auto& [id, watch] : watches_) {
+  return ids_where(watches_, [&](const Watch& watch) {
     const auto& one = watch.*sign;
-    if (one && std::chrono::abs(one->last - one->first) >= least) nodes.push_back(id);
-  }
-  return nodes;
+    return one && std::chrono::abs(one->last - one->first) >= least;
+  });
 }
 
 Fact RangeService::missing_leaders() const {

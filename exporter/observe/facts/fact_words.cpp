@@ -5,8 +5,6 @@
 
 #include <algorithm>
 #include <array>
-#include <format>
-#include <ranges>
 
 namespace faultline::observe {
 // The short names stay in a namespace of their own.
@@ -24,7 +22,7 @@ constexpr auto kWhenCaughtUp =
 
 /// In the words, {nodes}, {parts} and {quote} stand for those fields, and {is|are} follows the
 /// number of nodes. {#} is `count` and {##} is `total`; {# range|ranges} adds the noun that fits,
-/// and {#is|are} gives only the verb. {time} is `count` as a duration.
+/// and {#is|are} gives only the verb. {time} is `count` as a duration. {parts,} has no "and".
 // clang-format off
 constexpr auto kKinds = std::to_array<FactKind>({
     {nothing_read, "Nothing read yet"},
@@ -79,6 +77,10 @@ constexpr auto kKinds = std::to_array<FactKind>({
                  "finds its targets"},
     {quoted, "{quote}"},
     {connections_fail, "some connections of {nodes} keep failing"},
+    {nodes_named, "{nodes}"},
+    {side_cut, "{nodes} cannot reach {parts}"},
+    {pairs_cut, "{parts,} cannot reach each other"},
+    {many_pairs_cut, "{parts,} and {# more pair|more pairs} cannot reach each other"},
     {condition, "", {}, "Ask again when that is fixed; if it is harmless, see --catch-up.limit"},
 
     {readiness_unread,
@@ -124,6 +126,7 @@ constexpr auto kKinds = std::to_array<FactKind>({
      "node until it is decommissioned)"},
     {just_returned, "{nodes} {has|have} just returned and may still be catching up: {parts}",
      Fix::catching_up, "Ask again when {nodes} {has|have} caught up"},
+    {lapsed, "some nodes were briefly not live, and may have missed writes: {parts}"},
     {behind, "{nodes} {is|are} still catching up: {parts}", Fix::catching_up, kWhenCaughtUp},
     {backlog_unnamed, "some nodes are still catching up: {parts}", Fix::catching_up,
      "Ask again when they have caught up. If that never happens, see --catch-up.backlog and "
@@ -171,29 +174,23 @@ static_assert(kKinds.size() == kNames<FactCode>.size() &&
                   std::ranges::is_sorted(kKinds, std::ranges::less_equal{}, &FactKind::code),
               "every FactCode needs one row, in the order of the codes");
 
-std::vector<std::string> each_in_words(const std::vector<Fact>& facts) {
-  std::vector<std::string> all;
-  all.reserve(facts.size());
-  for (const auto& fact : facts) all.push_back(words_of(fact));
-  return all;
-}
-
 std::string filled(std::string_view words, const Fact& fact) {
+  std::vector<std::string> parts;
+  for (const auto& part : fact.parts) parts.push_back(words_of(part));
+  const auto value_of = [&](std::string_view mark) {
+    if (mark == "nodes") return few_node_names(fact.nodes);
+    if (mark.starts_with("parts")) return listed(parts, mark == "parts" ? " and " : ", ");
+    if (mark == "quote") return fact.quote;
+    if (mark == "time") return report::duration(milliseconds{fact.count});
+    if (!mark.starts_with('#')) return one_or_many(mark, fact.nodes.size() == 1);
+    const auto number = mark.starts_with("##") ? fact.total : fact.count;
+    mark.remove_prefix(mark.rfind('#') + 1);
+    if (mark.empty()) return report::with_commas(number);
+    if (!mark.starts_with(' ')) return one_or_many(mark, number == 1);
+    return report::with_commas(number) + " " + one_or_many(mark.substr(1), number == 1);
+  };
   // A part may begin with a space, which joins it to the words before it.
-  const std::string space = words.starts_with(' ') ? " " : "";
-  return space + fill_marks(words, [&](std::string_view mark) {
-           if (mark == "nodes") return few_node_names(fact.nodes);
-           if (mark == "parts") return listed(each_in_words(fact.parts));
-           if (mark == "quote") return fact.quote;
-           if (mark == "time") return report::duration(milliseconds{fact.count});
-           if (!mark.starts_with('#')) return one_or_many(mark, fact.nodes.size() == 1);
-           const auto number = mark.starts_with("##") ? fact.total : fact.count;
-           mark.remove_prefix(mark.rfind('#') + 1);
-           if (mark.empty()) return report::with_commas(number);
-           if (!mark.starts_with(' ')) return one_or_many(mark, number == 1);
-           return std::format("{} {}", report::with_commas(number),
-                              one_or_many(mark.substr(1), number == 1));
-         });
+  return (words.starts_with(' ') ? " " : "") + fill_marks(words, value_of);
 }
 
 }  // namespace
@@ -207,8 +204,9 @@ std::string words_of(const Fact& fact) {
 }
 
 std::string words_of(const std::vector<Fact>& facts) {
-  return fact_words::each_in_words(facts) | std::views::join_with(std::string_view{"; "}) |
-         std::ranges::to<std::string>();
+  std::string text;
+  for (const auto& fact : facts) add_item(text, "; ", words_of(fact));
+  return text;
 }
 
 std::string advice_of(const Fact& fact) {

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cmath>
 #include <format>
+#include <ranges>
 #include <utility>
 
 #include "common/base/duration_text.hpp"
@@ -13,7 +14,6 @@
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/healing/places.hpp"
 #include "exporter/observe/nodes/explaining_faults.hpp"
-#include "exporter/observe/nodes/standing.hpp"
 
 namespace faultline::observe {
 
@@ -65,14 +65,6 @@ std::pair<Remedy, std::optional<WallTime>> remedy_of(Vacancy last, bool has_majo
   return {Remedy::copy, last.dead_at};
 }
 
-std::optional<std::int64_t> first_range_of(const sources::VoterGroups& groups,
-                                           const ZonedRanges& some) {
-  const auto found = std::ranges::find_if(groups.named(), [&](const sources::KnownRange& range) {
-    return range.group == some.group && range.table == some.table;
-  });
-  return found == groups.named().end() ? std::nullopt : std::optional{found->id};
-}
-
 /// At the default of kv.snapshot_rebalance.max_rate. A store's files are compressed, so this is
 /// rather too short.
 milliseconds time_of_snapshot(const sources::PlacementPart& placement) {
@@ -81,9 +73,8 @@ milliseconds time_of_snapshot(const sources::PlacementPart& placement) {
   double bytes = 0;
   std::int64_t replicas = 0;
   for (const auto& [store, space] : placement.space) {
-    const auto here = placement.groups.replicas_on(store);
     bytes += static_cast<double>(space.used);
-    replicas += here.voters + here.others;
+    replicas += placement.groups.replicas_on(store).all();
   }
   if (replicas == 0) return milliseconds{0};
   return milliseconds{
@@ -108,13 +99,16 @@ void add_remedies(HealingPlan& plan, const ImpactBasis& basis, std::map<NodeId, 
     const auto [remedy, at] =
         remedy_of(last, has_quorum(group, up), range.voters_without_place == 0);
     auto& remedied = plan.remedies[remedy];
-    if (remedied.ranges == 0) remedied.range = first_range_of(groups, some);
+    for (std::size_t i = 0; remedied.ranges == 0 && !remedied.range && i < groups.named().size();
+         ++i) {
+      const auto& one = groups.named()[i];
+      if (one.group == some.group && one.table == some.table) remedied.range = one.id;
+    }
     remedied.ranges += some.ranges;
     if (remedy == Remedy::copy && range.in_doubt) remedied.in_doubt += some.ranges;
     remedied.at = std::max(remedied.at, at);
-    for (const auto slot : group.voters) {
-      if (const auto& node = seating.node(slot); node && up[slot] == 0)
-        remedied.nodes.insert(*node);
+    for (const auto node : seating.nodes_at(group.voters)) {
+      if (!places.roles().up.contains(node)) remedied.nodes.insert(node);
     }
   };
   places.visit([&](const auto& group) { return voters_up(group, up) < std::ssize(group.voters); },
@@ -212,14 +206,13 @@ std::string clause(Remedy remedy, const Remedied& some, const ClusterSnapshot& s
 
 milliseconds scanner_pass(const ImpactBasis& basis) {
   std::int64_t most = 0;
-  for (const auto& store : basis.placement->groups.stores())
-    most = std::max(most, store.voters + store.others);
+  for (const auto& store : basis.placement->groups.stores()) most = std::max(most, store.all());
   return std::clamp(timings::kScannerPass, most * timings::kScannerPauseMin,
                     most * timings::kScannerPauseMax);
 }
 
 HealingPlan plan_healing(const ClusterSnapshot& snapshot, const ImpactBasis& basis,
-                         milliseconds time_until_store_dead) {
+                         milliseconds time_until_store_dead, std::int64_t copies_made) {
   HealingPlan plan;
   plan.machine = basis.machine;
   if (basis.placement == nullptr || snapshot.ranges_underreplicated == 0) return plan;
@@ -227,21 +220,15 @@ HealingPlan plan_healing(const ClusterSnapshot& snapshot, const ImpactBasis& bas
   std::map<NodeId, Vacancy> absent;
   for (const auto& node : snapshot.nodes) {
     if (up.contains(node.id)) continue;
-    auto& absence = absent[node.id];
-    absence.back_at = return_of(snapshot, node.id);
-    if (node.liveness.expires_at) {
-      absence.dead_at = as_wall(*node.liveness.expires_at) + time_until_store_dead;
-    }
+    const auto expires_at = as_wall(node.liveness.expires_at);
+    absent[node.id] = {return_of(snapshot, node.id),
+                       expires_at ? *expires_at + time_until_store_dead : kNotForeseen};
   }
   add_remedies(plan, basis, absent);
   plan.scanner_pass = scanner_pass(basis);
-  return plan;
-}
-
-HealingPlan with_copies_made(HealingPlan plan, std::int64_t copies) {
   const auto copied = plan.remedies.find(Remedy::copy);
   if (copied == plan.remedies.end()) return plan;
-  plan.copied_by_gauges = std::min(copies, copied->second.ranges - 1);
+  plan.copied_by_gauges = std::min(copies_made, copied->second.ranges - 1);
   copied->second.ranges -= plan.copied_by_gauges;
   copied->second.in_doubt = std::min(copied->second.in_doubt, copied->second.ranges);
   return plan;
@@ -278,35 +265,21 @@ std::set<NodeId> nodes_not_replaced(const HealingPlan& plan, const CopyPace& pac
   return copied == nullptr || is_copying(pace) ? std::set<NodeId>{} : copied->nodes;
 }
 
-Replacement with_pace(Replacement counts, const HealingPlan& plan, const CopyPace& pace,
-                      WallTime now) {
-  const auto* copied = copied_now(plan, now);
-  if (copied == nullptr || counts.to_come() == 0) return counts;
-  if (!is_copying(pace)) {
-    counts.not_taken = counts.to_come();
-  } else if (pace.is_measured && copied->in_doubt == 0) {
-    counts.done_at =
-        std::chrono::ceil<std::chrono::seconds>(copies_done_at(*copied, plan, pace, now));
-  }
-  return counts;
-}
-
-Healing with_catch_up(Healing healing, const CatchUp& catch_up) {
-  healing.catch_up = catch_up;
-  if (catch_up.is_awaited() && healing.state == HealingState::healed) {
-    healing.state = HealingState::waiting;
-    healing.sentence = catch_up.sentence;
-  }
-  return healing;
-}
-
 Healing forecast_healing(const ClusterSnapshot& snapshot, HealingPlan plan, const CopyPace& pace) {
   const auto now = snapshot.at;
   const auto missing = snapshot.ranges_underreplicated;
-  Healing healing;
+  Healing healing = snapshot.healing;
   healing.ranges = missing;
-  std::int64_t planned = 0;
-  for (const auto& each : plan.remedies) planned += each.second.ranges;
+  const auto* copied = copied_now(plan, now);
+  if (auto& counts = healing.replacement; counts && copied != nullptr && counts->to_come() != 0) {
+    if (!is_copying(pace)) {
+      counts->not_taken = counts->to_come();
+    } else if (pace.is_measured && copied->in_doubt == 0) {
+      counts->done_at =
+          std::chrono::ceil<std::chrono::seconds>(copies_done_at(*copied, plan, pace, now));
+    }
+  }
+  const auto planned = sum_of(plan.remedies | std::views::values, &Remedied::ranges);
   if (missing > planned && snapshot.verdict.computed.valid) {
     plan.remedies[Remedy::wants_more].ranges = *missing - planned;
   } else if (!missing || *missing != planned) {
@@ -316,10 +289,11 @@ Healing forecast_healing(const ClusterSnapshot& snapshot, HealingPlan plan, cons
     return healing;
   }
   if (*missing == 0) {
-    healing.state = HealingState::healed;
+    healing.state = healing.catch_up.is_awaited() ? HealingState::waiting : HealingState::healed;
+    healing.sentence = healing.catch_up.sentence;
     return healing;
   }
-  const bool copies = copied_now(plan, now) != nullptr;
+  const bool copies = copied != nullptr;
   if (copies && !is_copying(pace)) {
     auto stalled = plan.remedies.extract(Remedy::copy);
     stalled.key() = Remedy::not_taken;

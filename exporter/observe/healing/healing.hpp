@@ -35,7 +35,7 @@ struct Remedied {
 struct HealingPlan {
   std::map<Remedy, Remedied> remedies;
   milliseconds per_range{0};          ///< The pace that is expected until one has been seen.
-  std::int64_t copied_by_gauges = 0;  ///< The ranges that `with_copies_made` has taken off.
+  std::int64_t copied_by_gauges = 0;  ///< The ranges that were taken off for `copies_made`.
   milliseconds scanner_pass{0};
   MachineOffset machine = {};  ///< The plan is by the machine's clock, as the ends of faults are.
 };
@@ -45,13 +45,11 @@ struct HealingPlan {
 [[nodiscard]] milliseconds scanner_pass(const ImpactBasis& basis);
 
 /// Which range gets its missing replicas how. A node returns by itself only if a fault stopped it.
-/// Pure.
+/// `copies_made` are those that the nodes' gauges show since the descriptors were read. One range
+/// stays, because only the descriptors can show that none is left. Pure.
 [[nodiscard]] HealingPlan plan_healing(const ClusterSnapshot& snapshot, const ImpactBasis& basis,
-                                       milliseconds time_until_store_dead);
-
-/// Takes off the ranges that the nodes' gauges show to be copied since the descriptors were read.
-/// One range stays, because only the descriptors can show that none is left. Pure.
-[[nodiscard]] HealingPlan with_copies_made(HealingPlan plan, std::int64_t copies);
+                                       milliseconds time_until_store_dead,
+                                       std::int64_t copies_made = 0);
 
 /// The pace at which new replicas are made, seen from one read of the descriptors to the next.
 struct CopyPace {
@@ -79,16 +77,9 @@ struct CopyPace {
                                                   WallTime now);
 
 /// When all ranges will have all their replicas again, and what that waits for. `snapshot` is
-/// complete but for that. Pure.
+/// complete but for that. Its replacement gets a forecast once a rate was measured, and it is not
+/// healed while a node has to catch up. Pure.
 [[nodiscard]] Healing forecast_healing(const ClusterSnapshot& snapshot, HealingPlan plan,
                                        const CopyPace& pace);
-
-/// Adds what follows from the pace: the forecast once a rate was measured, or that the cluster does
-/// not take the free nodes. Pure.
-[[nodiscard]] Replacement with_pace(Replacement counts, const HealingPlan& plan,
-                                    const CopyPace& pace, WallTime now);
-
-/// Not healed while a node has to catch up. Pure.
-[[nodiscard]] Healing with_catch_up(Healing healing, const CatchUp& catch_up);
 
 }  // namespace faultline::observe

@@ -291,7 +291,7 @@ Replacement find_places(const ImpactBasis& basis, const std::set<NodeId>& lost) 
   if (found.in_doubt > 0) counts.in_doubt = found.replicas_in_doubt;
   if (counts.without_free_node == 0) return counts;
   counts.only_system_ranges = found.only_system_ranges;
-  for (const auto& one : found.needed) counts.nodes_needed += one.nodes;
+  counts.nodes_needed = sum_of(found.needed, &NodesNeeded::nodes);
   counts.needed_in = report::localities_of(found.needed);
   return counts;
 }

@@ -24,30 +24,15 @@ constexpr milliseconds kKeptAfterReturn{15'000};
 std::int64_t rebuilt_of(const NodeLoss& node) { return node.replicas - node.left; }
 
 std::int64_t rebuilt_by_descriptors(const ReplacementMemory& memory) {
-  std::int64_t sum = 0;
-  for (const auto& [id, node] : memory.lost) sum += rebuilt_of(node);
-  return sum;
+  return sum_of(memory.lost | std::views::values, rebuilt_of);
 }
 
 std::set<NodeId> still_down(const ReplacementMemory& memory) {
-  std::set<NodeId> down;
-  for (const auto& [id, node] : memory.lost) {
-    if (!node.back_at) down.insert(id);
-  }
-  return down;
+  return ids_where<std::set>(memory.lost, [](const NodeLoss& node) { return !node.back_at; });
 }
 
 bool is_large(const sources::PlacementPart& placement) {
   return placement.groups.ranges() > kRangesListed;
-}
-
-std::map<NodeId, std::int64_t> replicas_by_node(const ImpactBasis& basis) {
-  std::map<NodeId, std::int64_t> replicas;
-  for (const auto& store : basis.placement->groups.stores()) {
-    if (const auto node = node_of(store.id, basis.stores))
-      replicas[*node] += store.voters + store.others;
-  }
-  return replicas;
 }
 
 /// Compares one range with its previous descriptor. CockroachDB adds the new replica before it
@@ -112,7 +97,7 @@ void count_descriptors(ReplacementMemory& memory, const ImpactBasis& basis, Obse
   const bool is_too_soon = is_too_soon_to_rebuild(memory, basis.machine, now);
   const bool by_range = !is_large(*basis.placement) && !is_large(*memory.counted);
   if (by_range && !is_too_soon) compare_ranges(memory, basis);
-  auto replicas = replicas_by_node(basis);
+  auto replicas = replicas_by_node(basis.placement->groups, basis.stores);
   for (auto& [id, node] : memory.lost) {
     if (node.back_at) continue;
     const auto removed =
@@ -156,7 +141,7 @@ void begin_new_count(ReplacementMemory& memory) {
 /// Adds the nodes that have just gone down, and sets when each lost node is declared dead.
 void follow_losses(ReplacementMemory& memory, const ClusterSnapshot& snapshot,
                    const ImpactBasis& basis, const std::set<NodeId>& up, ObserverTime now) {
-  auto replicas = replicas_by_node(basis);
+  auto replicas = replicas_by_node(basis.placement->groups, basis.stores);
   const auto& dead_after = snapshot.cluster.time_until_store_dead;
   for (const auto& view : snapshot.nodes) {
     if (up.contains(view.id)) continue;
@@ -257,7 +242,7 @@ bool may_begin_to_copy(const ReplacementMemory& memory, ClusterTime now) {
 void show_counted_replicas(ClusterSnapshot& snapshot, const ImpactBasis& basis) {
   const auto& counts = snapshot.healing.replacement;
   if (!counts || counts->rebuilt == 0 || basis.placement == nullptr) return;
-  auto placed = replicas_by_node(basis);
+  auto placed = replicas_by_node(basis.placement->groups, basis.stores);
   for (auto& node : snapshot.nodes) {
     const auto lost = std::ranges::find(counts->lost, node.id, &LostNode::node_id);
     if (counts->counted_by == ReplicaCounter::descriptors) node.ranges = placed[node.id];

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/maps.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/node_names.hpp"
 #include "common/report/subjects.hpp"
@@ -21,8 +22,7 @@ const sources::ZoneConfig* config_or(const auto& configs, const auto& key,
 }
 
 std::vector<std::string> attributes_of(const auto& attributes, const auto& id) {
-  const auto found = attributes.find(id);
-  return found == attributes.end() ? std::vector<std::string>{} : found->second;
+  return value_at(attributes, id).value_or(std::vector<std::string>{});
 }
 
 }  // namespace
@@ -46,11 +46,8 @@ ZoneRules::ZoneRules(const ImpactBasis& basis)
       std::ranges::any_of(basis.nodes, [](const auto& node) { return !node.locality.empty(); });
   std::map<NodeId, std::vector<StoreId>> stores_on;
   for (const auto& [store, owner] : basis.stores) {
-    if (owner) {
-      stores_on[*owner].push_back(store);
-    } else if (const auto last = placement_.stores.find(store); last != placement_.stores.end()) {
-      stores_on[last->second].push_back(store);
-    }
+    if (const auto node = owner ? owner : value_at(placement_.stores, store))
+      stores_on[*node].push_back(store);
   }
   std::map<StoreId, std::size_t> kind_of;
   for (const auto& node : basis.nodes) {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
-#include "common/base/text.hpp"
+#include "common/base/maps.hpp"
 #include "exporter/observe/nodes/node_fields.hpp"
 #include "exporter/observe/nodes/nodes.hpp"
 
@@ -14,15 +14,15 @@ namespace {
 constexpr auto kUnclear = "the counts of lost connections do not show which nodes are isolated";
 constexpr std::size_t kWholeRowsMax = 16;  ///< Nodes; beyond, a row lists its problems only.
 
-bool is_gone(const NodeView& node) { return is_member(node) && !may_be_up(node); }
-
-using NodeStatuses = std::map<NodeId, const sources::NodeStatus*>;
+bool is_given_up(const NodeView& node) {
+  return node.liveness.state == Liveness::suspect || node.liveness.state == Liveness::dead;
+}
 
 struct Reports {
   std::map<NodeId, std::int64_t> lost;   ///< Peers lost that are not down, by who reported.
   std::set<LinkPair> named;              ///< Pairs of running nodes that one of them named itself.
   std::map<NodeId, WallTime> bad_since;  ///< Of those that report for how long.
-  std::string missing;                   ///< Which node has not reported.
+  std::optional<NodeId> missing;         ///< The first node that has not reported.
 };
 
 /// Takes what each node reports into its row, and all of it together without nodes that are down.
@@ -30,12 +30,10 @@ Reports read_reports(Nodes& nodes, const PeerCounter& counter, const Readings& r
                      ObserverTime now) {
   Reports reports;
   for (auto& node : nodes.views) {
-    if (!is_member(node) || is_gone(node)) continue;
+    if (!is_member(node) || !may_be_up(node)) continue;
     const auto page = gauges_on_page(node.id, readings, now);
     if (!page || !page->values->connections_good || !page->values->connections_bad) {
-      if (reports.missing.empty()) {
-        reports.missing = node_name(node.id) + " does not report its connections";
-      }
+      if (!reports.missing) reports.missing = node.id;
       continue;
     }
     const auto& vars = *page->values;
@@ -69,10 +67,7 @@ std::optional<std::vector<LinkPair>> explain(const Reports& reports,
   std::set<NodeId> live;
   std::set<NodeId> not_live;
   for (const auto& node : nodes) {
-    if (is_gone(node) || !reports.lost.contains(node.id)) continue;
-    (node.liveness.state == Liveness::suspect || node.liveness.state == Liveness::dead ? not_live
-                                                                                       : live)
-        .insert(node.id);
+    if (reports.lost.contains(node.id)) (is_given_up(node) ? not_live : live).insert(node.id);
   }
   return between(not_live, live, reports.lost);
 }
@@ -96,10 +91,9 @@ WallTime fails_since(const LinkPair& pair, const LinksByPair& before, const Repo
 /// unknown those that failed before and whose ends have not both reported that they reach all.
 LinksByPair follow_records(const Connectivity& counted, const LinksByPair& before,
                            const Nodes& nodes, const Readings& readings, ObserverTime now) {
-  RecentChanges recent{.changed = disturbed_after(nodes.kept.proofs, now - kCutHold)};
-  for (const auto& [id, contact] : nodes.kept.contacts) {
-    if (now - contact.woke_at < kCutHold) recent.returned.insert(id);
-  }
+  const auto has_woken = [&](const Contact& contact) { return now - contact.woke_at < kCutHold; };
+  const RecentChanges recent{.returned = ids_where<std::set>(nodes.kept.contacts, has_woken),
+                             .changed = disturbed_after(nodes.kept.proofs, now - kCutHold)};
   LinksByPair links;
   for (const auto& link : links_of(counted.cuts, nodes.views, faults_of(readings, now), recent,
                                    readings.machine.time_at(now)))
@@ -117,13 +111,17 @@ LinksByPair follow_records(const Connectivity& counted, const LinksByPair& befor
   return links;
 }
 
-void fill_row(NodeView& node, const std::vector<NodeView>& nodes, const NodeStatuses& statuses,
-              const LinksByPair& links, bool clear) {
+void fill_row(NodeView& node, const std::vector<NodeView>& nodes,
+              const sources::KvStatusPart* statuses, const LinksByPair& links, bool clear) {
   const bool whole = nodes.size() <= kWholeRowsMax;
+  std::map<NodeId, double> latencies;
+  for (std::size_t i = 0; whole && statuses != nullptr && i < statuses->nodes.size(); ++i) {
+    if (statuses->nodes[i].node == node.id) latencies = statuses->nodes[i].latency_ms;
+  }
   for (const auto& peer : nodes) {
     if (peer.id == node.id || !is_member(peer)) continue;
     PeerLink link{peer.id, LinkState::unknown, {}};
-    if (is_gone(peer)) {
+    if (!may_be_up(peer)) {
       link.state = LinkState::down;
     } else if (const auto record = links.find(std::minmax(node.id, peer.id));
                record != links.end()) {
@@ -131,11 +129,7 @@ void fill_row(NodeView& node, const std::vector<NodeView>& nodes, const NodeStat
     } else if (node.connectivity.peers_lost && (clear || *node.connectivity.peers_lost == 0)) {
       link.state = LinkState::connected;
     }
-    const auto status = statuses.find(node.id);
-    if (link.state == LinkState::connected && status != statuses.end()) {
-      const auto latency = status->second->latency_ms.find(peer.id);
-      if (latency != status->second->latency_ms.end()) link.latency_ms = latency->second;
-    }
+    if (link.state == LinkState::connected) link.latency_ms = value_at(latencies, peer.id);
     if (whole || link.state != LinkState::connected) node.connectivity.peers.push_back(link);
   }
 }
@@ -146,25 +140,15 @@ std::string words_of_cuts(const LinksByPair& links, const Reports& reports,
                           const std::vector<NodeView>& nodes) {
   const auto serves = [&](NodeId id) {
     const auto* node = find_node(nodes, id);
-    return node != nullptr && node->liveness.state != Liveness::suspect &&
-           node->liveness.state != Liveness::dead;
+    return node != nullptr && !is_given_up(*node);
   };
-  const auto misses_one = [&](NodeId id) {
-    return reports.lost.contains(id) && reports.lost.at(id) > 0;
-  };
+  const auto misses_one = [&](NodeId id) { return value_at(reports.lost, id) > 0; };
   std::vector<LinkPair> lasting;
   for (const auto& [pair, link] : links) {
     const bool goes_on = link.fails ? is_broken(link) : misses_one(link.a) && misses_one(link.b);
     if (goes_on && link.has_lasted && serves(link.a) && serves(link.b)) lasting.push_back(pair);
   }
-  return words_for(lasting);
-}
-
-/// A node that has lost all others, or none.
-auto settled(const std::map<NodeId, std::int64_t>& lost) {
-  const auto others = static_cast<std::int64_t>(lost.size()) - 1;
-  return std::find_if(lost.begin(), lost.end(),
-                      [&](const auto& item) { return item.second == others || item.second <= 0; });
+  return lasting.empty() ? "" : words_of(fact_of_cuts(lasting));
 }
 
 }  // namespace
@@ -174,18 +158,14 @@ Connectivity fill_connectivity(Nodes& nodes, const PeerCounter& counter,
                                ObserverTime now) {
   const auto wall = readings.machine.time_at(now);
   const auto reports = read_reports(nodes, counter, readings, now);
-  std::vector<LinkPair> cuts(reports.named.begin(), reports.named.end());
-  Connectivity connectivity;
-  connectivity.reason = reports.missing;
-  bool clear = reports.missing.empty();
-  if (reports.named.empty() && clear) {
-    const auto explained = explain(reports, nodes.views);
-    clear = explained.has_value();
-    if (explained) cuts = *explained;
-    if (!clear) connectivity.reason = kUnclear;
-  }
+  const auto cuts = reports.named.empty() && !reports.missing
+                        ? explain(reports, nodes.views)
+                        : std::vector(std::from_range, reports.named);
+  const bool clear = cuts && !reports.missing;
+  Connectivity connectivity{clear && !reports.lost.empty(), cuts ? "" : kUnclear, {}, ""};
+  if (reports.missing)
+    connectivity.reason = node_name(*reports.missing) + " does not report its connections";
   if (reports.lost.empty()) connectivity.reason = "no node reports its connections";
-  connectivity.valid = clear && !reports.lost.empty();
 
   LinksByPair links;
   for (const auto& link : before) links.emplace(LinkPair{link.a, link.b}, link);
@@ -194,14 +174,11 @@ Connectivity fill_connectivity(Nodes& nodes, const PeerCounter& counter,
     changed_at = std::max(
         {changed_at, node.liveness.since.value_or(wall), node.process.since.value_or(wall)});
   }
-  for (const auto& [a, b] : cuts)
+  for (const auto& [a, b] : cuts.value_or(std::vector<LinkPair>{}))
     connectivity.cuts.push_back({a, b, fails_since({a, b}, links, reports, changed_at, wall)});
   links = follow_records(connectivity, links, nodes, readings, now);
   connectivity.links = links | std::views::values | std::ranges::to<std::vector>();
-  NodeStatuses statuses;
-  if (const auto* part = fresh(readings.kv_status, now, kKvStatusAgeMax)) {
-    for (const auto& status : part->nodes) statuses.emplace(status.node, &status);
-  }
+  const auto* statuses = fresh(readings.kv_status, now, kKvStatusAgeMax);
   for (auto& node : nodes.views) fill_row(node, nodes.views, statuses, links, clear);
   connectivity.sentence = words_of_cuts(links, reports, nodes.views);
   return connectivity;
@@ -212,7 +189,9 @@ std::optional<std::vector<LinkPair>> only_explanation(std::map<NodeId, std::int6
   // joined to all that are left, or to none. Take it away and look again.
   std::vector<LinkPair> pairs;
   while (!lost.empty()) {
-    const auto node = settled(lost);
+    const auto node = std::ranges::find_if(lost, [&](const auto& one) {
+      return one.second == std::ssize(lost) - 1 || one.second <= 0;
+    });
     if (node == lost.end() || node->second < 0) return std::nullopt;
     const auto [id, count] = *node;
     lost.erase(node);
@@ -229,51 +208,34 @@ std::optional<std::vector<LinkPair>> only_explanation(std::map<NodeId, std::int6
 std::optional<std::vector<LinkPair>> between(const std::set<NodeId>& left,
                                              const std::set<NodeId>& right,
                                              const std::map<NodeId, std::int64_t>& lost) {
-  const auto all_lost = [&](const std::set<NodeId>& side, std::size_t count) {
-    return std::all_of(side.begin(), side.end(), [&](NodeId id) {
-      const auto found = lost.find(id);
-      return found != lost.end() && found->second == static_cast<std::int64_t>(count);
-    });
+  const auto all_miss = [&](const std::set<NodeId>& side, const std::set<NodeId>& other) {
+    return std::ranges::all_of(side,
+                               [&](NodeId id) { return value_at(lost, id) == std::ssize(other); });
   };
-  const bool fits = !left.empty() && !right.empty() && all_lost(left, right.size()) &&
-                    all_lost(right, left.size());
-  if (!fits) return std::nullopt;
+  if (left.empty() || right.empty() || !all_miss(left, right) || !all_miss(right, left))
+    return std::nullopt;
   std::vector<LinkPair> pairs;
-  for (const auto a : left) {
-    for (const auto b : right) pairs.emplace_back(std::minmax(a, b));
-  }
-  std::sort(pairs.begin(), pairs.end());
+  for (const auto [a, b] : std::views::cartesian_product(left, right))
+    pairs.emplace_back(std::minmax(a, b));
+  std::ranges::sort(pairs);
   return pairs;
 }
 
-std::string words_for(const std::vector<LinkPair>& pairs) {
-  if (pairs.empty()) return {};
+Fact fact_of_cuts(const std::vector<LinkPair>& pairs) {
+  constexpr std::size_t kNamedMax = 3;
   std::map<NodeId, std::set<NodeId>> unseen;
+  Fact each{.code = FactCode::pairs_cut, .count = std::ssize(pairs) - std::int64_t{kNamedMax}};
   for (const auto& [a, b] : pairs) {
     unseen[a].insert(b);
     unseen[b].insert(a);
+    if (each.parts.size() < kNamedMax) each.parts.push_back({FactCode::nodes_named, {a, b}});
   }
-  if (pairs.size() == 1)
-    return node_names({pairs[0].first, pairs[0].second}) + " cannot reach each other";
+  if (each.count > 0) each.code = FactCode::many_pairs_cut;
   // Nodes that miss the same nodes are one side.
-  const auto most =
-      std::ranges::max_element(unseen, {}, [](const auto& one) { return one.second.size(); });
-  const auto& missed = most->second;
-  std::set<NodeId> side;
-  for (const auto& [id, misses] : unseen) {
-    if (misses == missed) side.insert(id);
-  }
-  if (side.size() * missed.size() == pairs.size())
-    return node_names({side.begin(), side.end()}) + " cannot reach " +
-           node_names({missed.begin(), missed.end()});
-  constexpr std::size_t kNamed = 3;
-  std::string text;
-  for (std::size_t i = 0; i < std::min(pairs.size(), kNamed); ++i) {
-    add_item(text, ", ", node_names({pairs[i].first, pairs[i].second}));
-  }
-  const auto more = pairs.size() - std::min(pairs.size(), kNamed);
-  if (more > 0) text += " and " + std::to_string(more) + " more pairs";
-  return text + " cannot reach each other";
+  const auto missed = std::ranges::max(unseen | std::views::values, {}, std::ranges::size);
+  const auto side = ids_where(unseen, [&](const auto& misses) { return misses == missed; });
+  if (pairs.size() == 1 || side.size() * missed.size() != pairs.size()) return each;
+  return {FactCode::side_cut, side, 0, 0, {{FactCode::nodes_named, {std::from_range, missed}}}};
 }
 
 }  // namespace faultline::observe

@@ -3,12 +3,11 @@
 #include <map>
 #include <optional>
 #include <set>
-#include <string>
-#include <utility>
 #include <vector>
 
 #include "common/cluster/links.hpp"
 #include "common/cluster/snapshot.hpp"
+#include "exporter/observe/facts/fact.hpp"
 #include "exporter/observe/nodes/lost_peers.hpp"
 #include "exporter/observe/readings/readings.hpp"
 
@@ -34,7 +33,7 @@ struct Nodes;
     const std::set<NodeId>& left, const std::set<NodeId>& right,
     const std::map<NodeId, std::int64_t>& lost);
 
-/// "n2 and n4 cannot see each other", "n5 cannot see n1, n2 and n3". Empty for no pairs.
-[[nodiscard]] std::string words_for(const std::vector<LinkPair>& pairs);
+/// Says who cannot reach whom. `pairs` is not empty.
+[[nodiscard]] Fact fact_of_cuts(const std::vector<LinkPair>& pairs);
 
 }  // namespace faultline::observe

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "common/base/maps.hpp"
-#include "common/base/result.hpp"
 #include "common/cluster/identity.hpp"
 #include "exporter/sources/drains.hpp"
 
@@ -93,14 +92,9 @@ struct Book {
 };
 
 sources::Answering answering_of(const NodeProcess& process) {
-  switch (process.state) {
-    case ProcessState::reachable:
-      return process.ready == true ? sources::Answering::ready : sources::Answering::answers;
-    case ProcessState::unresponsive:
-    case ProcessState::unreachable: return sources::Answering::silent;
-    case ProcessState::unknown: return sources::Answering::unknown;
-  }
-  FAULTLINE_ENSURE(false, "the switch covers every process state");
+  using enum sources::Answering;
+  if (process.state != ProcessState::reachable) return is_silent(process) ? silent : unknown;
+  return process.ready == true ? ready : answers;
 }
 
 /// A node that advertises a load balancer is tried at its address for other nodes, which serves SQL
@@ -194,8 +188,7 @@ void add_metrics(Directory& known, Book& sql, Book& http, const sources::Metrics
 
 /// Decommissioned and stopped: it never comes back.
 bool has_left(const NodeView& node) {
-  return node.liveness.state == Liveness::decommissioned &&
-         answering_of(node.process) == sources::Answering::silent;
+  return node.liveness.state == Liveness::decommissioned && is_silent(node.process);
 }
 
 /// Marks each address that one node advertises but at which another has answered, so that it is
@@ -222,9 +215,7 @@ Directory learn(Directory known, const Readings& readings) {
   const auto* younger = &readings.second_gossip;
   if (time_of(*older) > time_of(*younger)) std::swap(older, younger);
   add_advertised(known, sql, http, {last_good(*older), last_good(*younger)}, time_of(*younger));
-  if (const auto* metrics = last_good(readings.metrics)) {
-    add_metrics(known, sql, http, *metrics);
-  }
+  if (const auto* metrics = last_good(readings.metrics)) add_metrics(known, sql, http, *metrics);
   for (const auto* reading : {older, younger}) {
     if (const auto* view = last_good(*reading)) add_gossip(known, sql, *view, time_of(*reading));
   }
@@ -285,22 +276,18 @@ Inventory take_inventory(Inventory known, const Readings& readings) {
 std::vector<sources::Member> members_of(const Directory& directory, const Seeds& seeds,
                                         const std::vector<NodeView>& nodes) {
   std::vector<sources::Member> members;
-  std::set<std::string> dialled;
-  std::set<NodeId> ids;
   for (const auto& node : nodes) {
     if (has_left(node)) continue;
     sources::Member member{node.id, value_at(directory.sql_dial, node.id).value_or(""),
                            value_at(directory.http_dial, node.id), answering_of(node.process)};
     if (member.sql.empty() && !member.http) continue;
-    dialled.insert(member.sql);
-    if (member.http) dialled.insert(*member.http);
-    ids.insert(node.id);
     members.push_back(std::move(member));
   }
   // A seed whose node is gone may belong to another node by now.
   const auto is_known = [&](const std::map<std::string, Owner>& owners, const std::string& seed) {
-    const auto owner = owner_of(owners, seed);
-    return dialled.contains(seed) || (owner && ids.contains(*owner));
+    return std::ranges::any_of(members, [&, owner = owner_of(owners, seed)](const auto& member) {
+      return member.id && (member.id == owner || member.sql == seed || member.http == seed);
+    });
   };
   for (const auto& seed : seeds.sql) {
     if (!is_known(directory.sql_owner, seed)) members.push_back({{}, seed, {}});

@@ -45,11 +45,9 @@ Split split_of(const Nodes& nodes, const std::set<LinkPair>& injected) {
   for (const auto& cut : failing_links(nodes.connectivity)) failing.emplace(cut.a, cut.b);
   if (failing.empty() || !nodes.connectivity.valid) return {};
   const auto beyond = one_end_of_each(failing);
-  Split split;
-  for (const auto& node : nodes.views) {
-    if (is_member(node) && may_be_up(node) && !beyond.contains(node.id))
-      split.larger_side.insert(node.id);
-  }
+  Split split{ids_where<std::set>(nodes.views, [&](const NodeView& node) {
+    return is_member(node) && may_be_up(node) && !beyond.contains(node.id);
+  })};
   const auto across = std::ranges::count_if(failing, [&](const LinkPair& link) {
     return beyond.contains(link.first) != beyond.contains(link.second);
   });
@@ -69,8 +67,7 @@ std::optional<FactCode> interpret(NodeId id, const LostPeers& lost, bool names_p
     if (split.is_certain || names_peers) return std::nullopt;
     return FactCode::links_may_be_partial;
   }
-  const bool sees_all = std::ranges::none_of(
-      nodes.views, [](const NodeView& node) { return is_up(node) && is_silent(node.process); });
+  const bool sees_all = std::ranges::none_of(nodes.views, is_out_of_reach);
   std::int64_t in_doubt = 0;
   bool may_run = false;
   for (const auto& node : nodes.views | std::views::filter(is_member)) {
@@ -149,6 +146,14 @@ Links follow_links(Links links, const Nodes& nodes, const PeerCounter& counter,
   links.status_hangs_since = status_hangs && is_settled
                                  ? std::optional{links.status_hangs_since.value_or(now)}
                                  : std::nullopt;
+  const auto has_just_stopped = [&](const NodeProof& proof) {
+    const auto& all = proof.disturbances;
+    return !all.empty() && all.back().was_down && now - all.back().from < timings::kCutShowsWithin;
+  };
+  const auto read = status_hangs ? readings.kv_status->reads : 0;
+  if (!links.explained_read)
+    links.explained_read = ids_where(nodes.kept.proofs, has_just_stopped).empty() ? 0 : read;
+  if (!status_hangs) links.explained_read.reset();
   const auto hangs_for = now - links.status_hangs_since.value_or(now);
   auto before = std::exchange(links.of_node, {});
   for (const auto& node : nodes.views | std::views::filter(may_be_up)) {
@@ -172,7 +177,8 @@ Links follow_links(Links links, const Nodes& nodes, const PeerCounter& counter,
     }
     // Without a count, status tables that time out are the only sign of a partial partition.
     if (!count.counted_at && status_hangs &&
-        (hangs_for >= kCutHold || count.found == FactCode::links_not_counted))
+        (hangs_for >= kCutHold ||
+         (count.found == FactCode::links_not_counted && read != links.explained_read)))
       links.doubted.insert(node.id);
     const bool goes_on = before.contains(node.id) && before.at(node.id).found == count.found;
     count.since = goes_on ? before.at(node.id).since : count.counted_at.value_or(now);

@@ -1,6 +1,7 @@
 #include "exporter/observe/nodes/liveness.hpp"
 
 #include <algorithm>
+#include <format>
 #include <set>
 
 #include "common/base/duration_text.hpp"
@@ -9,7 +10,6 @@
 #include "common/cluster/node_status.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/nodes/membership.hpp"
-#include "exporter/observe/nodes/standing.hpp"
 #include "exporter/sql/dialect.hpp"
 
 namespace faultline::observe {
@@ -30,32 +30,27 @@ std::string why_not(const sources::GossipView& view, const std::map<NodeId, Self
   return {};
 }
 
-std::string expired_text(milliseconds ago) {
-  if (ago < milliseconds{1000}) return "its liveness record has just expired";
-  return "its liveness record expired " + duration_text(ago, DurationForm::age) + " ago";
+/// Says when a record expires that has so much time `left`, which may be negative.
+std::string expiry_words(milliseconds left) {
+  const bool holds = left > milliseconds{0};
+  if (std::chrono::abs(left) < milliseconds{1000})
+    return holds ? "its liveness record is about to expire"
+                 : "its liveness record has just expired";
+  const auto time = duration_text(std::chrono::abs(left), DurationForm::age);
+  return "its liveness record " + (holds ? "expires in " + time : "expired " + time + " ago");
 }
 
-std::string expires_text(milliseconds left) {
-  if (left < milliseconds{1000}) return "its liveness record is about to expire";
-  return "its liveness record expires in " + duration_text(left, DurationForm::age);
+/// The later in this list, the more a state needs attention.
+auto badness(Liveness state) {
+  using enum Liveness;
+  static constexpr std::array kOrder{live,           decommissioning, draining,
+                                     decommissioned, suspect,         dead};
+  return std::ranges::find(kOrder, state);
 }
 
-/// The higher, the more it needs attention.
-int badness(Liveness state) {
-  switch (state) {
-    case Liveness::live: return 0;
-    case Liveness::decommissioning: return 1;
-    case Liveness::draining: return 2;
-    case Liveness::decommissioned: return 3;
-    case Liveness::suspect: return 4;
-    case Liveness::dead: return 5;
-    case Liveness::unknown: return 6;
-  }
-  FAULTLINE_ENSURE(false, "the switch covers every liveness");
-}
-
-NodeLiveness unknown_because(std::string reason) {
+NodeLiveness unproven(std::string reason, Liveness state = Liveness::unknown) {
   NodeLiveness liveness;
+  liveness.state = state;
   liveness.reason = std::move(reason);
   return liveness;
 }
@@ -73,28 +68,26 @@ NodeLiveness judge_liveness(NodeId id, const std::vector<Witness>& witnesses,
     if (row == nullptr) continue;
     auto liveness = liveness_of(*row, witness, time_until_store_dead);
     states.insert(liveness.state);
-    reports += (reports.empty() ? "n" : ", n") + std::to_string(witness.view->witness.value) +
-               " reports " + std::string{to_string(liveness.state)};
+    add_item(
+        reports, ", ",
+        std::format("{} reports {}", node_name(witness.view->witness), to_string(liveness.state)));
     if (!worst || badness(liveness.state) > badness(worst->state)) worst = std::move(liveness);
   }
   if (worst && states.size() > 1) worst->disagreement = std::move(reports);
   if (worst) return *worst;
-  if (any_valid(witnesses)) return unknown_because("no node has a liveness record for it");
-  if (report.answers && report.not_live()) {
-    auto liveness = unknown_because("it reports itself not live");
-    liveness.state = Liveness::suspect;
-    return liveness;
-  }
+  if (any_valid(witnesses)) return unproven("no node has a liveness record for it");
+  if (report.answers && report.not_live())
+    return unproven("it reports itself not live", Liveness::suspect);
   for (const auto& witness : witnesses) {
     const auto* row = row_of(*witness.view, id);
     if (row == nullptr || !report.silent) continue;
     auto liveness = liveness_of(*row, witness, time_until_store_dead);
-    if (liveness.state != Liveness::suspect && liveness.state != Liveness::dead) continue;
+    if (!is_lost(liveness)) continue;
     liveness.reason += ", and its process does not respond";
     return liveness;
   }
-  if (witnesses.empty()) return unknown_because("gossip was not read recently");
-  return unknown_because("gossip cannot be trusted: " + witnesses.front().reason);
+  if (witnesses.empty()) return unproven("gossip was not read recently");
+  return unproven("gossip cannot be trusted: " + witnesses.front().reason);
 }
 
 /// A witness that was just cut off sees the records of the others expire, some before its own. So
@@ -136,6 +129,10 @@ std::optional<bool> is_live_of(NodeId id, const std::vector<Witness>& witnesses)
   return is_live;
 }
 
+bool is_since_v23(const std::string& build_tag) {
+  return sql::parse_build_tag(build_tag) >= sql::ServerVersion{23, 1, 0};
+}
+
 bool is_cut_ordered(const Readings& readings) {
   if (!readings.containers || !readings.containers->part) return false;
   return std::ranges::any_of(readings.containers->part->faults, [](const FaultView& fault) {
@@ -157,7 +154,7 @@ bool is_wrongly_lost(const NodeView& node, const NodeView* before, const NodeLiv
   if (!report.live() || !is_lost(liveness)) return false;
   if (liveness.denied_record) {
     return liveness.expires_at > liveness.denied_record || is_cut_ordered(readings) ||
-           sql::parse_build_tag(node.version) >= sql::ServerVersion{23, 1, 0};
+           is_since_v23(node.version);
   }
   return before == nullptr || !is_lost(before->liveness) ||
          std::ranges::any_of(witnesses, [&](const Witness& witness) {
@@ -188,31 +185,12 @@ bool is_return_unproven(const NodeLiveness& before, const NodeLiveness& liveness
          liveness.expires_at <= before.expires_at;
 }
 
-NodeLiveness as_live(NodeLiveness liveness) {
-  liveness.state = Liveness::live;
-  liveness.reason.clear();
-  liveness.next_state.reset();
-  liveness.next_at.reset();
-  return liveness;
-}
-
-/// With the times since when it is as it is.
-NodeLiveness with_times(NodeLiveness liveness, const NodeView* before, WallTime now) {
-  const auto* old = before == nullptr ? nullptr : &before->liveness;
-  liveness.since = old != nullptr && old->state == liveness.state ? old->since : std::optional{now};
-  if (liveness.disagreement.empty()) return liveness;
-  const bool before_too = old != nullptr && old->disagreement_since;
-  liveness.disagreement_since = before_too ? old->disagreement_since : std::optional{now};
-  return liveness;
-}
-
 /// While no witness can be trusted, which lasts some seconds when the liveness range moves, the
 /// last answer stands: readers of the simple stream see one change of a node that dies, not three.
 std::optional<bool> last_is_live(const NodeView& node, const NodeView* before, bool settling) {
   const bool lost =
       node.liveness.state == Liveness::suspect || node.liveness.state == Liveness::dead;
-  if (lost && is_silent(node.process)) return false;
-  if (settling && before != nullptr) return before->is_live;
+  if (settling && before != nullptr && !(lost && is_silent(node.process))) return before->is_live;
   return lost ? std::optional{false} : std::nullopt;
 }
 
@@ -223,12 +201,20 @@ const sources::GossipRow* row_of(const sources::GossipView& view, NodeId id) {
   return found == view.rows.end() ? nullptr : &*found;
 }
 
+std::vector<Gossiped> rows_of(NodeId id, const Readings& readings) {
+  std::vector<Gossiped> rows;
+  for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
+    const auto* view = last_good(*reading);
+    if (const auto* row = view == nullptr ? nullptr : row_of(*view, id))
+      rows.push_back({*row, **reading});
+  }
+  return rows;
+}
+
 sources::Membership membership_of(NodeId id, const Readings& readings) {
   auto membership = sources::Membership::active;
-  for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
-    const auto* row = *reading && (*reading)->part ? row_of(*(*reading)->part, id) : nullptr;
-    if (row != nullptr) membership = std::max(membership, row->membership);
-  }
+  for (const auto& one : rows_of(id, readings))
+    membership = std::max(membership, one.row.membership);
   return membership;
 }
 
@@ -253,43 +239,35 @@ bool any_valid(const std::vector<Witness>& witnesses) {
 
 NodeLiveness liveness_of(const sources::GossipRow& row, const Witness& witness,
                          milliseconds time_until_store_dead) {
-  const auto now = witness.view->database_now;
+  using enum Liveness;
   NodeLiveness liveness;
   liveness.epoch = row.epoch;
   liveness.expires_at = row.expires_at;
   liveness.witness = witness.view->witness;
   liveness.read_at = witness.read_at;
-  const auto ago = now - row.expires_at;
-  const bool alive = ago < milliseconds{0};
-  const bool dead = row.epoch > 0 && ago > time_until_store_dead;
-  if (row.membership == sources::Membership::decommissioned) {
-    liveness.state = alive ? Liveness::decommissioning : Liveness::decommissioned;
-  } else if (!alive && !dead) {
-    liveness.state = Liveness::suspect;
-    liveness.reason = expired_text(ago);
-    liveness.next_state = Liveness::dead;
-    liveness.next_at = as_wall(row.expires_at) + time_until_store_dead;
-  } else if (dead) {
-    liveness.state = Liveness::dead;
-    liveness.reason = expired_text(ago);
-  } else if (row.membership == sources::Membership::decommissioning) {
-    liveness.state = Liveness::decommissioning;
-    liveness.reason = "its replicas are moving to other nodes";
-    liveness.next_state = Liveness::decommissioned;
-  } else if (row.is_live == false) {
+  const auto become = [&](Liveness state, std::string reason, std::optional<Liveness> next = {}) {
+    liveness.state = state;
+    liveness.reason = std::move(reason);
+    liveness.next_state = next;
+    if (next == dead) liveness.next_at = as_wall(row.expires_at) + time_until_store_dead;
+    return liveness;
+  };
+  const auto left = row.expires_at - witness.view->database_now;
+  const bool holds = left > milliseconds{0};
+  if (row.membership == sources::Membership::decommissioned)
+    return become(holds ? decommissioning : decommissioned, "");
+  if (row.epoch > 0 && -left > time_until_store_dead) return become(dead, expiry_words(left));
+  if (!holds) return become(suspect, expiry_words(left), dead);
+  if (row.membership == sources::Membership::decommissioning)
+    return become(decommissioning, "its replicas are moving to other nodes", decommissioned);
+  if (row.is_live == false) {
     liveness.denied_record = row.expires_at;
-    liveness.state = Liveness::suspect;
-    liveness.reason =
-        node_name(witness.view->witness) + " reports it not live; " + expires_text(-ago);
-    liveness.next_state = Liveness::dead;
-    liveness.next_at = as_wall(row.expires_at) + time_until_store_dead;
-  } else if (row.draining) {
-    liveness.state = Liveness::draining;
-    liveness.reason = "its leases and clients are moving to other nodes";
-  } else {
-    liveness.state = Liveness::live;
+    return become(suspect,
+                  node_name(*liveness.witness) + " reports it not live; " + expiry_words(left),
+                  dead);
   }
-  return liveness;
+  return row.draining ? become(draining, "its leases and clients are moving to other nodes")
+                      : become(live, "");
 }
 
 void fill_liveness(NodeView& node, const NodeView* before, const SelfReport& report,
@@ -301,7 +279,10 @@ void fill_liveness(NodeView& node, const NodeView* before, const SelfReport& rep
   if (liveness.denied_record && before != nullptr && before->liveness.denied_record)
     liveness.denied_record = before->liveness.denied_record;
   if (is_wrongly_lost(node, before, liveness, report, witnesses, readings)) {
-    liveness = as_live(std::move(liveness));
+    liveness.state = Liveness::live;
+    liveness.reason.clear();
+    liveness.next_state.reset();
+    liveness.next_at.reset();
     node.is_live = true;
   } else if (before != nullptr &&
              (is_loss_unproven(node, before->liveness, liveness, report, witnesses) ||
@@ -323,17 +304,19 @@ void fill_liveness(NodeView& node, const NodeView* before, const SelfReport& rep
       membership_of(node.id, readings) == sources::Membership::decommissioning &&
       has_ended_empty(node.id, liveness, inventory.directory, readings))
     liveness.state = Liveness::decommissioned;
-  liveness = with_return(std::move(liveness), before == nullptr ? nullptr : &before->liveness,
-                         node.version, inventory.time_after_store_suspect, wall);
-  node.liveness = with_times(std::move(liveness), before, wall);
+  const auto last = before == nullptr ? NodeLiveness{} : before->liveness;
+  liveness = with_return(std::move(liveness), &last, node.version,
+                         inventory.time_after_store_suspect, wall);
+  liveness.since = last.state == liveness.state ? last.since.value_or(wall) : wall;
+  if (!liveness.disagreement.empty())
+    liveness.disagreement_since = last.disagreement_since.value_or(wall);
+  node.liveness = std::move(liveness);
   if (!any_valid(witnesses) && !node.is_live)
     node.is_live = last_is_live(node, before, is_settling);
 }
 
 milliseconds record_holds(const std::string& build_tag) {
-  const auto version = sql::parse_build_tag(build_tag);
-  return version && *version >= sql::ServerVersion{23, 1, 0} ? timings::kRecordHolds
-                                                             : timings::kRecordHoldsMax;
+  return is_since_v23(build_tag) ? timings::kRecordHolds : timings::kRecordHoldsMax;
 }
 
 bool has_current_record(NodeId id, const std::vector<Witness>& witnesses, WallTime now) {
@@ -366,11 +349,8 @@ bool is_counted_on(const NodeLiveness& liveness) {
 
 NodeLiveness with_return(NodeLiveness liveness, const NodeLiveness* before,
                          const std::string& build_tag, milliseconds suspect_for, WallTime now) {
-  const auto version = sql::parse_build_tag(build_tag);
   const bool live = liveness.state == Liveness::live && liveness.witness;
-  if (!live || before == nullptr || !version || *version < sql::ServerVersion{23, 1, 0}) {
-    return liveness;
-  }
+  if (!live || before == nullptr || !is_since_v23(build_tag)) return liveness;
   const bool still = is_back(*before) && before->next_at && now < *before->next_at;
   // Only a node that the cluster has missed, not one that only we could not see.
   if (!is_lost(*before) && !still) return liveness;

@@ -34,6 +34,14 @@ struct Witness {
 /// The row of a node, if the view has one.
 [[nodiscard]] const sources::GossipRow* row_of(const sources::GossipView& view, NodeId id);
 
+/// Holds a node's row, and the reading of gossip that has it.
+struct Gossiped {
+  const sources::GossipRow& row;
+  const poll::Reading<sources::GossipView>& reading;
+};
+/// Returns the node's rows in the last good readings of any age, the first gateway's first.
+[[nodiscard]] std::vector<Gossiped> rows_of(NodeId id, const Readings& readings);
+
 /// Returns the offset of the cluster's clock; empty if gossip was not read.
 [[nodiscard]] std::optional<ClusterOffset> clock_offset(const Readings& readings);
 

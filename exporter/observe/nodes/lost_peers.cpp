@@ -5,7 +5,6 @@
 #include <chrono>
 #include <cmath>
 #include <functional>
-#include <utility>
 
 #include "common/cluster/membership.hpp"
 #include "common/cluster/timings.hpp"
@@ -58,11 +57,8 @@ bool may_be_dialled_in_vain(const NodeView& node) {
 /// Returns when the node was last known to run, or its liveness record expired if that is later.
 ObserverTime went_down_at(const NodeView& node, const Readings& readings, ObserverTime now) {
   auto at = std::max(node.liveness.expires_at, node.started_at);
-  for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
-    const auto* view = last_good(*reading);
-    if (const auto* row = view == nullptr ? nullptr : row_of(*view, node.id))
-      at = std::max(at, std::optional{row->expires_at});
-  }
+  for (const auto& one : rows_of(node.id, readings))
+    at = std::max(at, std::optional{one.row.expires_at});
   const auto offset = clock_offset(readings);
   return offset ? offset->to_observer(at).value_or(now) : now;
 }

@@ -6,41 +6,31 @@
 
 namespace faultline::observe {
 
-namespace {
-
-/// A node may have got its first replicas after descriptors that were read while it was live.
-bool were_read_after_its_end(const NodeLiveness& liveness, const Readings& readings) {
-  const auto offset = clock_offset(readings);
-  return offset && liveness.expires_at && readings.placement &&
-         readings.placement->health.read_at > offset->to_observer(*liveness.expires_at);
+std::optional<std::int64_t> replicas_placed(NodeId id, const Directory& directory,
+                                            const sources::PlacementPart& placement) {
+  std::optional<std::int64_t> replicas;
+  for (const auto& [store, owner] : directory.stores) {
+    if (owner == id) replicas = replicas.value_or(0) + placement.groups.replicas_on(store).all();
+  }
+  return replicas;
 }
-
-}  // namespace
 
 std::optional<bool> holds_replicas(NodeId id, const Directory& directory,
                                    const Readings& readings) {
   const auto* placement = last_good(readings.placement);
   if (placement == nullptr) return std::nullopt;
-  bool has_unknown_store = false;
-  for (const auto& store : placement->groups.stores()) {
-    if (store.voters + store.others == 0) continue;
-    const auto owner = directory.stores.find(store.id);
-    if (owner == directory.stores.end()) {
-      has_unknown_store = true;
-    } else if (owner->second == id) {
-      return true;
-    }
-  }
-  for (const auto& [store, owner] : directory.stores) {
-    if (owner == id) return false;
-  }
-  return has_unknown_store ? std::nullopt : std::optional{false};
+  if (const auto replicas = replicas_placed(id, directory, *placement)) return replicas > 0;
+  const auto is_known = [&](const auto& store) { return directory.stores.contains(store.id); };
+  return std::ranges::all_of(placement->groups.stores(), is_known) ? std::optional{false}
+                                                                   : std::nullopt;
 }
 
+// A node may have got its first replicas after descriptors that were read while it was live.
 bool has_ended_empty(NodeId id, const NodeLiveness& liveness, const Directory& directory,
                      const Readings& readings) {
-  return holds_replicas(id, directory, readings) == false &&
-         were_read_after_its_end(liveness, readings);
+  const auto offset = clock_offset(readings);
+  return holds_replicas(id, directory, readings) == false && offset && liveness.expires_at &&
+         readings.placement->health.read_at > offset->to_observer(*liveness.expires_at);
 }
 
 // Descriptors from before the mark prove nothing, because they name any node that has left since.

@@ -5,6 +5,10 @@
 
 namespace faultline::observe {
 
+/// Counts the replicas that the descriptors place on the node; nothing if it has no known store.
+[[nodiscard]] std::optional<std::int64_t> replicas_placed(NodeId id, const Directory& directory,
+                                                          const sources::PlacementPart& placement);
+
 /// Returns whether the descriptors place a replica on the node. Returns nothing if they were not
 /// read, or if the node's stores are not known and some replica is on a store of an unknown node.
 [[nodiscard]] std::optional<bool> holds_replicas(NodeId id, const Directory& directory,

@@ -1,10 +1,11 @@
 #include "exporter/observe/nodes/node_fields.hpp"
 
 #include <algorithm>
+#include <ranges>
 
-#include "common/base/text.hpp"
+#include "common/base/maps.hpp"
 #include "common/cluster/identity.hpp"
-#include "exporter/observe/nodes/standing.hpp"
+#include "exporter/observe/nodes/membership.hpp"
 
 namespace faultline::observe {
 
@@ -12,32 +13,6 @@ namespace {
 
 /// The reason of a process or probe that is unknown because its node is new here.
 constexpr auto kNotProbed = "not probed yet";
-
-/// Replicas on the node's stores by the descriptors; empty: those are too old, or no store
-/// of the node is known.
-std::optional<std::int64_t> replicas_placed(NodeId id, const Readings& readings,
-                                            const Directory& directory, ObserverTime now) {
-  const auto* part = fresh(readings.placement, now, placement_age_max(readings));
-  if (part == nullptr) return std::nullopt;
-  std::optional<std::int64_t> replicas;
-  for (const auto& [store, owner] : directory.stores) {
-    if (owner != id) continue;
-    const auto here = part->groups.replicas_on(store);
-    replicas = replicas.value_or(0) + here.voters + here.others;
-  }
-  return replicas;
-}
-
-/// Some node reports a liveness record of it that holds.
-bool has_record(NodeId id, const Readings& readings) {
-  for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
-    if (!*reading || !(*reading)->part) continue;
-    const auto& view = *(*reading)->part;
-    const auto* row = row_of(view, id);
-    if (row != nullptr && row->expires_at > view.database_now) return true;
-  }
-  return false;
-}
 
 /// Of a node that the sources do not dial.
 NodeProcess not_probed(NodeId id, const Readings& readings, const Directory& directory,
@@ -48,7 +23,10 @@ NodeProcess not_probed(NodeId id, const Readings& readings, const Directory& dir
   if (const auto other = directory.replaced_by.find(id); other != directory.replaced_by.end()) {
     process.reason = node_name(other->second) + " now uses its address";
     // While its record holds it runs somewhere else, at an address that we do not know.
-    if (has_record(id, readings)) return process;
+    const auto holds = [](const Gossiped& one) {
+      return one.row.expires_at > one.reading.part->database_now;
+    };
+    if (std::ranges::any_of(rows_of(id, readings), holds)) return process;
     process.state = ProcessState::unreachable;
     process.read_at = readings.machine.time_at(readings.process->health.read_at);
   } else if (before != nullptr && before->liveness.state == Liveness::decommissioned &&
@@ -79,22 +57,16 @@ NodeView describe(NodeId id, const Inventory& inventory, const Readings& reading
       if (!page.vars->sql_address.empty()) node.sql_address = page.vars->sql_address;
     }
   }
-  for (const auto* reading : {&readings.second_gossip, &readings.gossip}) {
-    const auto* row = *reading && (*reading)->part ? row_of(*(*reading)->part, id) : nullptr;
-    if (row == nullptr) continue;
-    if (row->address) node.address = *row->address;
-    if (row->sql_address) node.sql_address = *row->sql_address;
-    if (row->locality) node.locality = *row->locality;
-    if (row->build_tag) node.version = *row->build_tag;
-    if (row->started_at) node.started_at = row->started_at;
+  for (const auto& [row, reading] : rows_of(id, readings) | std::views::reverse) {
+    node.address = row.address.value_or(node.address);
+    node.sql_address = row.sql_address.value_or(node.sql_address);
+    node.locality = row.locality.value_or(node.locality);
+    node.version = row.build_tag.value_or(node.version);
+    if (row.started_at) node.started_at = row.started_at;
   }
-  const auto& dials = inventory.directory.http_dial;
-  if (const auto http = dials.find(id); http != dials.end()) node.http_address = http->second;
-  const auto& sql_dials = inventory.directory.sql_dial;
-  if (const auto sql = sql_dials.find(id);
-      sql != sql_dials.end() && sql->second != node.sql_address) {
-    node.sql_dial_address = sql->second;
-  }
+  node.http_address = value_at(inventory.directory.http_dial, id);
+  if (auto dial = value_at(inventory.directory.sql_dial, id); dial != node.sql_address)
+    node.sql_dial_address = std::move(dial);
   return node;
 }
 
@@ -102,16 +74,14 @@ const sources::ProcessProbe* process_probe_of(NodeId id, const Readings& reading
                                               const Directory& directory, ObserverTime now) {
   const auto* part = fresh(readings.process, now, kProcessAgeMax);
   if (part == nullptr) return nullptr;
-  const auto sql = directory.sql_dial.find(id);
-  const auto http = directory.http_dial.find(id);
+  const auto sql = value_at(directory.sql_dial, id);
+  const auto http = value_at(directory.http_dial, id);
   for (const auto& probe : part->probes) {
-    const bool same_sql = sql != directory.sql_dial.end() && probe.sql == sql->second;
-    const bool same_http = http != directory.http_dial.end() && probe.http == http->second;
-    if (same_sql) return &probe;
-    if (!probe.sql.empty() || !same_http) continue;
+    if (probe.sql == sql) return &probe;
+    if (!probe.sql.empty() || !http || probe.http != http) continue;
     // Its SQL address has passed to another node, as that of a load balancer does. An HTTP port
     // that never gave us a page may be hidden from us, so its silence shows nothing.
-    const bool may_be_hidden = !directory.http_owner.contains(http->second);
+    const bool may_be_hidden = !directory.http_owner.contains(*http);
     if (probe.state != ProcessState::unreachable || !may_be_hidden) return &probe;
   }
   return nullptr;
@@ -144,9 +114,8 @@ std::map<NodeId, NodeContainer> containers_of(const std::vector<NodeView>& nodes
   if (!readings.containers || !readings.containers->part) return containers;
   std::vector<AddressClaim> claims;
   claims.reserve(nodes.size());
-  for (const auto& node : nodes) {
+  for (const auto& node : nodes)
     claims.push_back({node.id, node.address, node.started_at, false, node.sql_address});
-  }
   const auto& targets = readings.containers->part->targets;
   const auto ids = match_targets(named_nodes(targets), claims);
   const bool is_fresh = fresh(readings.containers, now, containers_age_max(readings)) != nullptr;
@@ -212,52 +181,41 @@ std::optional<std::vector<StoreView>> stores_of(NodeId id, const Readings& readi
   return stores;
 }
 
-ReplicaCounts counts_of(const NodeView& node, const Readings& readings,
-                        const std::vector<Witness>& witnesses, const Directory& directory,
-                        ObserverTime now) {
-  ReplicaCounts counts;
+void fill_counts(NodeView& node, const Readings& readings, const std::vector<Witness>& witnesses,
+                 const Directory& directory, ObserverTime now) {
   const bool lost = is_lost(node.liveness);
   // What others remember of its leases is out of date once its record has expired.
   const bool expired = lost && node.liveness.expires_at &&
                        as_wall(*node.liveness.expires_at) <= readings.machine.time_at(now);
+  const auto take = [&](std::optional<std::int64_t> replicas, std::optional<std::int64_t> leases) {
+    if (!node.ranges) node.ranges = replicas;
+    if (!node.leader_ranges && !expired) node.leader_ranges = leases;
+  };
   // The node's own gauges first: gossip is up to a minute behind them.
-  if (const auto* page = page_of(node.id, readings, now);
-      page != nullptr && node.replication.valid) {
-    counts = {page->vars->replicas, page->vars->leaseholders};
-  }
+  if (const auto* page = page_of(node.id, readings, now); page != nullptr && node.replication.valid)
+    std::tie(node.ranges, node.leader_ranges) =
+        std::tie(page->vars->replicas, page->vars->leaseholders);
   // Gossip has only what a lost node sent last; the descriptors are still updated.
-  if (lost && !counts.replicas)
-    counts.replicas = replicas_placed(node.id, readings, directory, now);
+  const auto* placement = fresh(readings.placement, now, placement_age_max(readings));
+  if (lost && placement != nullptr) take(replicas_placed(node.id, directory, *placement), {});
   for (const auto& witness : witnesses) {
-    const auto* row = witness.valid ? row_of(*witness.view, node.id) : nullptr;
-    if (row == nullptr) continue;
     // Gossip forgets a dead node's stores after two minutes; its replicas are still there.
-    const bool forgotten = lost && row->ranges == 0;
-    if (!counts.replicas && !forgotten) counts.replicas = row->ranges;
-    if (!counts.leases && !expired) counts.leases = row->leases;
+    if (const auto* row = witness.valid ? row_of(*witness.view, node.id) : nullptr)
+      take(lost && row->ranges == 0 ? std::nullopt : row->ranges, row->leases);
   }
   // A process that does not run holds no lease. One that runs may hold leases although its record
   // has expired: leader leases do not depend on it.
-  if (expired && node.up == false) counts.leases = 0;
-  if (!node.stores || fresh(readings.kv_status, now, kMetricsAgeMax) == nullptr) return counts;
-  ReplicaCounts reported{0, 0};
-  for (const auto& store : *node.stores) {
-    *reported.replicas += store.ranges;
-    *reported.leases += store.leases;
-  }
-  if (!counts.replicas) counts.replicas = reported.replicas;
-  if (!counts.leases && !expired) counts.leases = reported.leases;
-  return counts;
+  if (expired && node.up == false) node.leader_ranges = 0;
+  if (node.stores && fresh(readings.kv_status, now, kMetricsAgeMax) != nullptr)
+    take(sum_of(*node.stores, &StoreView::ranges), sum_of(*node.stores, &StoreView::leases));
 }
 
 NodeProbe probe_of(NodeId id, const Readings& readings, ObserverTime now) {
-  NodeProbe unknown;
-  if (!readings.probe) return unknown;
-  unknown.reason = kNotProbed;
-  if (!readings.probe->part) return unknown;
-  const auto found = readings.probe->part->nodes.find(id);
-  if (found == readings.probe->part->nodes.end()) return unknown;
-  auto probe = found->second;
+  if (!readings.probe) return {};
+  NodeProbe probe;
+  probe.reason = kNotProbed;
+  if (!readings.probe->part || !readings.probe->part->nodes.contains(id)) return probe;
+  probe = readings.probe->part->nodes.at(id);
   if (!probe.read_at || readings.machine.time_at(now) - *probe.read_at > kProbeAgeMax) {
     probe.valid = false;
     probe.reason = "its last probe is too old";

@@ -42,14 +42,9 @@ namespace faultline::observe {
 [[nodiscard]] std::optional<std::vector<StoreView>> stores_of(NodeId id, const Readings& readings,
                                                               ObserverTime now);
 
-struct ReplicaCounts {
-  std::optional<std::int64_t> replicas;
-  std::optional<std::int64_t> leases;
-};
-/// Needs every other field of `node`.
-[[nodiscard]] ReplicaCounts counts_of(const NodeView& node, const Readings& readings,
-                                      const std::vector<Witness>& witnesses,
-                                      const Directory& directory, ObserverTime now);
+/// Sets `ranges` and `leader_ranges`. Needs every other field of `node`.
+void fill_counts(NodeView& node, const Readings& readings, const std::vector<Witness>& witnesses,
+                 const Directory& directory, ObserverTime now);
 
 /// What clients experience through the node, if it was probed lately.
 [[nodiscard]] NodeProbe probe_of(NodeId id, const Readings& readings, ObserverTime now);

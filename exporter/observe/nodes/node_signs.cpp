@@ -25,24 +25,22 @@ std::optional<ObserverTime> follow_starts(NodeId id, NodeStarts& starts, const R
   constexpr std::chrono::minutes kRecent{10};
   constexpr std::chrono::seconds kStartTogether{2};
   std::optional<ObserverTime> restarted_at;
-  for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
-    const auto* view = last_good(*reading);
-    const auto* row = view == nullptr ? nullptr : row_of(*view, id);
-    if (row == nullptr) continue;
-    const bool is_restart = has_restarted(starts.started_at, row->started_at);
-    if (is_restart || (starts.epoch && row->epoch > starts.epoch))
-      starts.suspected_at = (*reading)->health.began;
+  for (const auto& [row, reading] : rows_of(id, readings)) {
+    const bool is_restart = has_restarted(starts.started_at, row.started_at);
+    if (is_restart || (starts.epoch && row.epoch > starts.epoch))
+      starts.suspected_at = reading.health.began;
     if (is_restart) restarted_at = now;
     // Each start but the first raises the epoch.
-    if (!starts.started_at && row->started_at && row->epoch > 1) {
-      const auto age = std::max(milliseconds{0}, view->database_now - *row->started_at);
+    if (!starts.started_at && row.started_at && row.epoch > 1) {
+      const auto age = std::max(milliseconds{0}, reading.part->database_now - *row.started_at);
       const auto ran_before = [&](const sources::GossipRow& other) {
-        return other.started_at && *other.started_at + kStartTogether < row->started_at;
+        return other.started_at && *other.started_at + kStartTogether < row.started_at;
       };
-      if (age < kRecent && std::ranges::any_of(view->rows, ran_before)) restarted_at = now - age;
+      if (age < kRecent && std::ranges::any_of(reading.part->rows, ran_before))
+        restarted_at = now - age;
     }
-    starts.started_at = std::max(starts.started_at, row->started_at);
-    starts.epoch = std::max(starts.epoch, std::optional{row->epoch});
+    starts.started_at = std::max(starts.started_at, row.started_at);
+    starts.epoch = std::max(starts.epoch, std::optional{row.epoch});
   }
   return restarted_at;
 }

@@ -37,6 +37,7 @@ void follow_disturbances(NodeProof& proof, const NodeSigns& signs, ObserverTime 
     last.was_down = last.was_down || is_down(signs.shown);
   }
   if (is_disturbed) proof.record = signs.record;
+  if (is_disturbed && signs.shown != NodeState::not_live) all.back().has_responded = false;
   if (is_live(signs.shown)) proof.is_announced = signs.is_announced;
   proof.is_disturbed = is_disturbed;
   std::erase_if(all, [&](const Disturbance& one) {
@@ -113,11 +114,9 @@ std::optional<ObserverTime> NodeProof::returned_at() const {
 }
 
 std::set<NodeId> disturbed_after(const std::map<NodeId, NodeProof>& proofs, ObserverTime time) {
-  std::set<NodeId> nodes;
-  for (const auto& [id, proof] : proofs) {
-    if (!proof.disturbances.empty() && proof.disturbances.back().until > time) nodes.insert(id);
-  }
-  return nodes;
+  return ids_where<std::set>(proofs, [&](const NodeProof& proof) {
+    return !proof.disturbances.empty() && proof.disturbances.back().until > time;
+  });
 }
 
 NodeProof next_proof(NodeProof proof, const NodeSigns& signs, ObserverTime now) {

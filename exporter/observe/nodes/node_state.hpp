@@ -8,6 +8,7 @@
 
 #include "common/base/clock.hpp"
 #include "common/cluster/states.hpp"
+#include "common/cluster/timings.hpp"
 
 namespace faultline::observe {
 
@@ -65,13 +66,18 @@ struct Disturbance {
   bool is_planned = false;
   bool is_on_new_version = false;
   bool was_down = false;
-  bool has_start = false;  ///< A new process has started in it.
+  bool has_start = false;     ///< A new process has started in it.
+  bool has_responded = true;  ///< All along, the node responded, and was only not live.
 
   /// Returns whether it is too short to mean anything: a busy node may miss one of our probes.
   [[nodiscard]] bool is_blip() const { return !was_down && until - from < milliseconds{2'000}; }
   /// Returns whether it counts against the node. Every node is not live for some seconds when the
   /// lease of the liveness range moves, which does not.
   [[nodiscard]] bool is_failure() const;
+  /// Returns whether nothing tells it from such a lapse.
+  [[nodiscard]] bool is_lapse() const {
+    return has_responded && !was_down && until - from <= timings::kLivenessLapseMax;
+  }
 };
 
 /// Holds what is proven about one node. Only `next_proof` changes it, and these invariants hold:

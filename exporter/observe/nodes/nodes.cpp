@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "common/cluster/node_history.hpp"
+#include "common/base/maps.hpp"
 #include "exporter/observe/nodes/connectivity.hpp"
 #include "exporter/observe/nodes/membership.hpp"
 #include "exporter/observe/nodes/node_fields.hpp"
@@ -14,30 +14,22 @@ namespace faultline::observe {
 
 namespace {
 
-bool is_leaving(NodeId id, const Readings& readings) {
-  for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
-    const auto* row = *reading && (*reading)->part ? row_of(*(*reading)->part, id) : nullptr;
-    if (row == nullptr) continue;
-    if (row->draining || row->membership == sources::Membership::decommissioning) return true;
-  }
-  return false;
-}
-
 std::map<NodeId, SelfReport> self_reports(const std::vector<NodeView>& nodes,
                                           const std::set<NodeId>& heard, const Readings& readings,
                                           ObserverTime now) {
   std::map<NodeId, SelfReport> reports;
   for (const auto& node : nodes) {
-    SelfReport report;
+    auto& report = reports[node.id];
     report.answers = node.process.state == ProcessState::reachable;
     report.silent = is_silent(node.process) && !heard.contains(node.id);
     report.ready = node.process.ready;
-    report.leaving = is_leaving(node.id, readings);
+    report.leaving = std::ranges::any_of(rows_of(node.id, readings), [](const Gossiped& one) {
+      return one.row.draining || one.row.membership == sources::Membership::decommissioning;
+    });
     // Readiness is asked five times as often: a node that has just become ready is not called dead
     // by the page that it gave before.
     const auto* page = page_of(node.id, readings, now);
     if (page != nullptr && report.ready != true) report.live_nodes = page->vars->live_nodes;
-    reports.emplace(node.id, report);
   }
   return reports;
 }
@@ -88,14 +80,12 @@ NodeCounts count_nodes(const Nodes& nodes, const std::set<NodeId>& heard, const 
 }
 
 /// Some node answers and reports, or shows, that it is not live.
-bool is_denied(const std::vector<NodeView>& nodes, const std::vector<Witness>& witnesses,
-               const Readings& readings, ObserverTime now) {
+bool is_denied(const std::vector<Witness>& witnesses, const Readings& readings, ObserverTime now) {
   const auto* part = fresh(readings.process, now, kProcessAgeMax);
-  const auto not_ready = [](const auto& process) { return process.ready == false; };
+  // The readiness of every node comes from one of these probes.
   return !witnesses.empty() ||
-         (part != nullptr && std::any_of(part->probes.begin(), part->probes.end(), not_ready)) ||
-         std::any_of(nodes.begin(), nodes.end(),
-                     [&](const NodeView& node) { return not_ready(node.process); });
+         (part != nullptr &&
+          std::ranges::contains(part->probes, std::optional{false}, &sources::ProcessProbe::ready));
 }
 
 /// A node says that it cannot read its users. That is all that an exporter can see which starts
@@ -120,16 +110,6 @@ bool serve_without_liveness(const Nodes& nodes, const Readings& readings, Observ
          std::ranges::count_if(nodes.views, holds_leases) > 1;
 }
 
-std::vector<Fact> remarks_of(const std::vector<NodeView>& nodes, std::vector<NodeId> mismatched) {
-  std::vector<Fact> remarks{{FactCode::out_of_reach},
-                            {FactCode::mismatched, std::move(mismatched)}};
-  for (const auto& node : nodes) {
-    if (is_up(node) && is_silent(node.process)) remarks.front().nodes.push_back(node.id);
-  }
-  std::erase_if(remarks, [](const Fact& remark) { return remark.nodes.empty(); });
-  return remarks;
-}
-
 /// Counts the nodes, and says whether any of them is live.
 void count_all(Nodes& nodes, const Inventory& inventory, const Seeds& seeds, const Sight& sight,
                ObserverTime now) {
@@ -140,7 +120,7 @@ void count_all(Nodes& nodes, const Inventory& inventory, const Seeds& seeds, con
   counts.confirmed = any_valid(sight.witnesses) || std::ranges::any_of(nodes.views, [](auto& n) {
                        return n.process.ready == true;
                      });
-  const bool is_said = is_denied(nodes.views, sight.witnesses, readings, now);
+  const bool is_said = is_denied(sight.witnesses, readings, now);
   counts.logins_fail = !counts.confirmed && !is_said && cannot_look_up_user(readings);
   counts.denied = !counts.confirmed && (is_said || counts.logins_fail);
   counts.anything_read = !nodes.views.empty() || (readings.process && readings.process->reads > 0);
@@ -157,12 +137,11 @@ void follow_proofs(Nodes& nodes, const ClusterSnapshot* previous, const Readings
   nodes.connectivity = fill_connectivity(
       nodes, counter, last.connectivity.links.value_or(std::vector<LinkRecord>{}), readings, now);
   kept.links = follow_links(std::move(kept.links), nodes, counter, readings, now);
-  const auto before = std::exchange(kept.proofs, {});
+  auto before = std::exchange(kept.proofs, {});
   for (const auto& node : nodes.views) {
     const auto signs =
         read_signs(node, kept.starts[node.id], nodes, readings, last.reservations, now);
-    kept.proofs[node.id] =
-        next_proof(before.contains(node.id) ? before.at(node.id) : NodeProof{}, signs, now);
+    kept.proofs[node.id] = next_proof(std::move(before[node.id]), signs, now);
   }
 }
 
@@ -170,11 +149,9 @@ void follow_proofs(Nodes& nodes, const ClusterSnapshot* previous, const Readings
 
 std::set<NodeId> starting_nodes(const Nodes& nodes, bool is_outage, ObserverTime now) {
   const std::chrono::seconds start_takes{is_outage ? 15 : 120};
-  std::set<NodeId> starting;
-  for (const auto& [id, contact] : nodes.kept.contacts) {
-    if (contact.without_store_since > now - start_takes) starting.insert(id);
-  }
-  return starting;
+  return ids_where<std::set>(nodes.kept.contacts, [&](const Contact& contact) {
+    return contact.without_store_since > now - start_takes;
+  });
 }
 
 Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const Seeds& seeds,
@@ -211,9 +188,8 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
   std::vector<NodeId> mismatched;
   for (auto& node : nodes.views) {
     const auto* old = old_of(node.id);
-    const auto known = before.contacts.find(node.id);
     auto contact =
-        last_contact(node, known == before.contacts.end() ? Contact{} : known->second, sight);
+        last_contact(node, value_at(before.contacts, node.id).value_or(Contact{}), sight);
     auto& report = reports.at(node.id);
     report.was_in_reach = contact.answered && !contact.out_of_reach;
     fill_liveness(node, old, report, witnesses, settling, inventory, readings, now);
@@ -231,16 +207,16 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
     kept.contacts.emplace(node.id, std::move(standing.contact));
     node.replication = replication_of(node, report, readings, old, now);
     node.stores = stores_of(node.id, readings, now);
-    const auto counts = counts_of(node, readings, witnesses, inventory.directory, now);
-    node.ranges = counts.replicas;
-    node.leader_ranges = counts.leases;
+    fill_counts(node, readings, witnesses, inventory.directory, now);
     node.probe = probe_of(node.id, readings, now);
   }
   count_all(nodes, inventory, seeds, sight, now);
   follow_proofs(nodes, previous, readings, now);
   nodes.counts.on_leader_leases =
       nodes.counts.denied && serve_without_liveness(nodes, readings, now);
-  nodes.remarks = remarks_of(nodes.views, std::move(mismatched));
+  nodes.remarks = {{FactCode::out_of_reach, ids_where(nodes.views, is_out_of_reach)},
+                   {FactCode::mismatched, std::move(mismatched)}};
+  std::erase_if(nodes.remarks, [](const Fact& remark) { return remark.nodes.empty(); });
   return nodes;
 }
 

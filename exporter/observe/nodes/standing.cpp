@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/maps.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/nodes/node_fields.hpp"
 
@@ -17,25 +18,7 @@ constexpr milliseconds kLastRenewalTakes{2'000};
 constexpr milliseconds kOneRenewal = timings::kRenewalEveryMax + timings::kClockOffsetMax;
 
 bool has_ended(ContainerState state) {
-  switch (state) {
-    case ContainerState::created:
-    case ContainerState::paused:
-    case ContainerState::exited:
-    case ContainerState::removed: return true;
-    case ContainerState::running:
-    case ContainerState::restarting:
-    case ContainerState::unknown: return false;
-  }
-  return false;
-}
-
-bool shows_life(const NodeView& node) {
-  return node.process.state == ProcessState::reachable || is_counted_on(node.liveness);
-}
-
-bool has_just_ended(const Contact& contact, ObserverTime now) {
-  return contact.container_ended_at &&
-         now - *contact.container_ended_at < timings::kRecordExpiredAfter;
+  return has_exited(state) || state == ContainerState::created || state == ContainerState::paused;
 }
 
 Contact follow_process(Contact contact, const NodeView& node, MachineOffset machine,
@@ -92,14 +75,13 @@ Contact follow_life(Contact contact, const NodeView& node, bool answers, const R
   return contact;
 }
 
-bool is_mismatched(const NodeView& node, const Contact& contact, ObserverTime now) {
-  return has_ended(contact.container) && shows_life(node) && !has_just_ended(contact, now);
-}
-
-bool is_proven_down(const NodeView& node, const Contact& contact, ObserverTime now) {
-  if (has_ended(contact.container) && !is_mismatched(node, contact, now)) return true;
-  return node.liveness.state == Liveness::dead ||
-         (contact.without_store_since && !contact.out_of_reach);
+/// Returns whether the container shows that the node is down. It does not if the node still shows
+/// life when its liveness record should have expired.
+bool is_down_by_container(const NodeView& node, const Contact& contact, ObserverTime now) {
+  const bool shows_life =
+      node.process.state == ProcessState::reachable || is_counted_on(node.liveness);
+  return has_ended(contact.container) &&
+         (!shows_life || contact.container_ended_at > now - timings::kRecordExpiredAfter);
 }
 
 }  // namespace
@@ -116,8 +98,7 @@ Contact follow_contact(Contact contact, const NodeView& node, MachineOffset mach
 }
 
 std::optional<bool> judge_up(const NodeView& node, const Contact& contact, ObserverTime now) {
-  if (!is_member(node)) return false;
-  if (has_ended(contact.container) && !is_mismatched(node, contact, now)) return false;
+  if (!is_member(node) || is_down_by_container(node, contact, now)) return false;
   const bool dead = node.liveness.state == Liveness::dead;
   const bool counted_on = is_counted_on(node.liveness);
   if (is_silent(node.process) && (dead || !contact.out_of_reach)) {
@@ -153,8 +134,7 @@ Contact last_contact(const NodeView& node, Contact contact, const Sight& sight) 
   if (directory.shared.contains(contact.dial)) {  // It may have been another node that answered.
     contact.answered = directory.http_owner.contains(node.http_address.value_or(""));
   }
-  const auto dial = directory.sql_dial.find(node.id);
-  contact.dial = dial == directory.sql_dial.end() ? "" : dial->second;
+  contact.dial = value_at(directory.sql_dial, node.id).value_or("");
   if (contact.horizon) return contact;
   for (const auto& witness : sight.witnesses) {
     contact.horizon =
@@ -181,14 +161,15 @@ Standing decide_standing(const NodeView& node, const NodeView* before, const Sel
   contact.out_of_reach = contact.out_of_reach || sight.heard.contains(node.id);
 
   const bool is_witnessed = any_valid(sight.witnesses);
-  const bool is_proven = is_proven_down(node, contact, now);
+  const bool has_no_process = is_down_by_container(node, contact, now);
+  const bool is_proven = has_no_process || node.liveness.state == Liveness::dead ||
+                         (has_no_store && !contact.out_of_reach);
   auto up = judge_up(node, contact, now);
   // No witness is valid when both gateways are cut off. A node is then in doubt if it calls itself
   // not live while another is live, if a process at its address has never said which node it is,
   // or if it has never answered while a gateway is silent too.
-  const auto owner = sight.directory.sql_owner.find(contact.dial);
-  const bool is_unproven =
-      !sight.witnesses.empty() && !node.process.ready && owner == sight.directory.sql_owner.end();
+  const bool is_unproven = !sight.witnesses.empty() && !node.process.ready &&
+                           !sight.directory.sql_owner.contains(contact.dial);
   const bool is_left_out =
       up != false && ((sight.any_live && report.not_live()) || (report.answers && is_unproven)) &&
       !has_current_record(node.id, sight.witnesses, sight.readings.machine.time_at(now));
@@ -202,18 +183,13 @@ Standing decide_standing(const NodeView& node, const NodeView* before, const Sel
     contact.woke_at = std::clamp(offset->to_observer(*node.started_at), contact.woke_at, now);
   if (up == false || (!up && contact.answered && !report.answers && !contact.out_of_reach))
     contact.woke_at = now;
-  return {up, is_mismatched(node, contact, now), contact};
-}
-
-const NodeView* find_node(const std::vector<NodeView>& nodes, NodeId id) {
-  const auto found = std::ranges::find(nodes, id, &NodeView::id);
-  return found == nodes.end() ? nullptr : &*found;
+  return {up, has_ended(contact.container) && !has_no_process, contact};
 }
 
 bool any_answers(const ClusterSnapshot& snapshot) {
   // Seeds stand for nodes then, and one that answers counts as up.
   if (snapshot.nodes.empty()) return snapshot.cluster.nodes_up > 0;
-  return std::any_of(snapshot.nodes.begin(), snapshot.nodes.end(), [](const NodeView& node) {
+  return std::ranges::any_of(snapshot.nodes, [](const NodeView& node) {
     return node.process.state == ProcessState::reachable || is_up(node);
   });
 }

@@ -90,17 +90,9 @@ struct Standing {
 [[nodiscard]] std::optional<bool> judge_up(const NodeView& node, const Contact& contact,
                                            ObserverTime now);
 
-/// Null: there is none with that id.
-[[nodiscard]] const NodeView* find_node(const std::vector<NodeView>& nodes, NodeId id);
-
 [[nodiscard]] inline bool is_up(const NodeView& node) { return node.up == true; }
 /// Up, or in doubt.
 [[nodiscard]] inline bool may_be_up(const NodeView& node) { return node.up != false; }
-
-/// Its process is known not to answer.
-[[nodiscard]] inline bool is_silent(const NodeProcess& process) {
-  return process.state == ProcessState::unreachable || process.state == ProcessState::unresponsive;
-}
 
 /// Whether some node's process answers, or some seed while no node has been named yet.
 [[nodiscard]] bool any_answers(const ClusterSnapshot& snapshot);

@@ -12,20 +12,17 @@ namespace faultline::observe {
 
 std::optional<StoreGauges> gauges_on_page(NodeId id, const Readings& readings, ObserverTime now) {
   const auto* page = page_of(id, readings, now);
-  if (page != nullptr && page->vars) {
-    return StoreGauges{&*page->vars, page->read_at - timings::kGaugesCountedEvery};
-  }
-  return std::nullopt;
+  if (page == nullptr) return std::nullopt;
+  return StoreGauges{&*page->vars, page->read_at - timings::kGaugesCountedEvery};
 }
 
 std::optional<StoreGauges> gauges_in_status(NodeId id, const Readings& readings, ObserverTime now) {
   const auto* status = fresh(readings.kv_status, now, kKvStatusAgeMax);
-  if (status == nullptr || !readings.kv_status) return std::nullopt;
+  if (status == nullptr) return std::nullopt;
   const auto node = std::ranges::find(status->nodes, id, &sources::NodeStatus::node);
-  const auto& health = readings.kv_status->health;
-  const auto asked_at = health.read_at.value_or(now) - time_taken(health);
   if (node == status->nodes.end()) return std::nullopt;
-  return StoreGauges{&node->gauges, asked_at - node->age - timings::kGaugesCountedEvery, true,
+  const auto written_at = *read_began(readings.kv_status) - node->age;
+  return StoreGauges{&node->gauges, written_at - timings::kGaugesCountedEvery, true,
                      node->updated_at};
 }
 
@@ -62,10 +59,8 @@ double room_on(const sources::StoreSpace& space) {
 WantedReplicas follow_wanted_replicas(WantedReplicas wanted, std::int64_t computed,
                                       const std::vector<NodeView>& nodes, const Readings& readings,
                                       ObserverTime now) {
-  std::set<NodeId> not_live;
-  for (const auto& node : nodes) {
-    if (!may_be_up(node) || is_lost(node.liveness)) not_live.insert(node.id);
-  }
+  auto not_live = ids_where<std::set>(
+      nodes, [](auto& node) { return !may_be_up(node) || is_lost(node.liveness); });
   const bool were_replaced = !not_live.empty() && computed < wanted.computed;
   const bool came_or_went = wanted.not_live && wanted.not_live != not_live;
   if (were_replaced || came_or_went) wanted.changed_at = now;

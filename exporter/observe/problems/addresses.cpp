@@ -14,9 +14,8 @@ std::optional<Problem> problem_of_addresses(const Directory& directory, const Se
   const auto is_shared = [&](const std::string& seed) { return directory.shared.contains(seed); };
   const auto is_retired = [&](const std::string& seed) {
     const auto is_there = [&](const NodeView& node) {
-      const auto owner = directory.sql_owner.find(seed);
       return node.sql_address == seed ||
-             (owner != directory.sql_owner.end() && owner->second.id == node.id);
+             (directory.sql_owner.contains(seed) && directory.sql_owner.at(seed).id == node.id);
     };
     auto there = nodes.views | std::views::filter(is_there);
     return !is_shared(seed) && !there.empty() && std::ranges::none_of(there, is_member);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -99,9 +100,7 @@ std::vector<Problem> find_network_problems(std::vector<NodeRecord>& records,
   for (const auto& cut : cuts) {
     if (!cut_off.contains(cut.a) && !cut_off.contains(cut.b)) others.insert({cut.a, cut.b});
   }
-  for (const auto& [id, fit] : ends) {
-    if (cut_off.empty()) others.insert(id);
-  }
+  if (cut_off.empty()) others.insert_range(ends | std::views::keys);
   add({ProblemCode::links_fail, {others.begin(), others.end()}});
   return problems;
 }

@@ -10,7 +10,6 @@
 #include "common/base/text.hpp"
 #include "common/cluster/identity.hpp"
 #include "common/cluster/localities.hpp"
-#include "common/cluster/node_status.hpp"
 #include "common/report/subjects.hpp"
 #include "exporter/observe/healing/places.hpp"
 #include "exporter/observe/problems/network.hpp"
@@ -39,7 +38,6 @@ std::optional<ProblemCode> why_away(const NodeView& node, Symptom symptom) {
 class ProblemFinder {
  public:
   explicit ProblemFinder(const ImpactBasis& basis) : basis_(basis) {
-    for (const auto& one : basis.absences) absent_[one.code].insert(one.node);
     if (basis.placement != nullptr) seating_.emplace(basis.placement->groups, basis.stores);
     if ((is_outage_ || basis.verdict.only_own_tables) && seating_) find_lacking_voters();
   }
@@ -49,8 +47,7 @@ class ProblemFinder {
     if (basis_.addresses &&
         (is_unreachable_ || basis_.addresses->code == ProblemCode::addresses_retired))
       problems_.push_back(*basis_.addresses);
-    if (!is_unreachable_)
-      problems_.insert(problems_.end(), basis_.network.begin(), basis_.network.end());
+    if (!is_unreachable_) problems_.append_range(basis_.network);
     for (const auto& node : basis_.nodes) {
       if (node.is_member()) add_member(node);
       if (node.membership == NodeMembership::decommissioning && !is_outage_)
@@ -68,11 +65,16 @@ class ProblemFinder {
 
  private:
   [[nodiscard]] bool is(ReasonCode code, const NodeRecord& node) const {
-    const auto nodes = absent_.find(code);
-    return nodes != absent_.end() && nodes->second.contains(node.id);
+    return std::ranges::any_of(basis_.absences,
+                               [&](auto& one) { return one.code == code && one.node == node.id; });
   }
   [[nodiscard]] static bool is_away(const NodeRecord& node) {
     return node.away || !node.may_be_up();
+  }
+  /// Returns the members that fit, and are not away.
+  [[nodiscard]] std::set<NodeId> present_where(const auto& fits) const {
+    return basis_.nodes_where(
+        [&](auto& one) { return one.is_member() && !is_away(one) && fits(one); });
   }
   [[nodiscard]] static Fit fit_of(const NodeRecord& node, std::optional<Symptom> symptom) {
     return symptom && node.explained.contains(*symptom) ? node.explained.at(*symptom) : Fit::no;
@@ -87,7 +89,7 @@ class ProblemFinder {
     if (problem == problems_.end()) problem = problems_.insert(problem, like);
     problem->seen_at = std::min(problem->seen_at, like.seen_at);
     for (const auto id : nodes) {
-      if (std::ranges::count(problem->nodes, id) == 0) problem->nodes.push_back(id);
+      if (!std::ranges::contains(problem->nodes, id)) problem->nodes.push_back(id);
     }
     return *problem;
   }
@@ -121,11 +123,7 @@ class ProblemFinder {
   }
 
   void find_lacking_voters() {
-    std::set<NodeId> present;
-    for (const auto& node : basis_.nodes) {
-      if (!is_away(node)) present.insert(node.id);
-    }
-    const auto up = seating_->attendance(present);
+    const auto up = seating_->attendance(basis_.nodes_where(std::not_fn(is_away)));
     const auto& groups = basis_.placement->groups;
     for (std::size_t i = 0; i < groups.size(); ++i) {
       if (has_quorum(groups[i], up)) continue;
@@ -138,11 +136,7 @@ class ProblemFinder {
   /// Returns how many replicas the node holds, if that is known.
   [[nodiscard]] std::optional<std::int64_t> replicas_on(NodeId id) const {
     if (!seating_ || !seating_->is_known()) return std::nullopt;
-    std::int64_t replicas = 0;
-    for (const auto& store : basis_.placement->groups.stores()) {
-      if (node_of(store.id, basis_.stores) == id) replicas += store.voters + store.others;
-    }
-    return replicas;
+    return replicas_by_node(basis_.placement->groups, basis_.stores)[id];
   }
 
   void add_member(const NodeRecord& node) {
@@ -240,20 +234,15 @@ class ProblemFinder {
     if (unseen == problems_.end() || unseen->code != ProblemCode::gone_unseen ||
         basis_.liveness_known)
       return;
-    for (const auto& node : basis_.nodes) {
-      if (node.is_member() && !is_away(node) && !node.runs()) unseen->nodes.push_back(node.id);
-    }
+    unseen->nodes.append_range(present_where([](auto& node) { return !node.runs(); }));
     std::ranges::sort(unseen->nodes);
   }
 
   /// Most nodes respond and none is live. If they count no links, a partition shows in no other
   /// way.
   void add_uncounted_links() {
-    std::set<NodeId> nodes;
-    for (const auto& node : basis_.nodes) {
-      if (node.is_member() && !is_away(node) && node.links.has(FactCode::links_not_counted))
-        nodes.insert(node.id);
-    }
+    const auto nodes =
+        present_where([](auto& node) { return node.links.has(FactCode::links_not_counted); });
     const auto members = std::ranges::count_if(basis_.nodes, &NodeRecord::is_member);
     if (!basis_.liveness_known && 2 * std::ssize(nodes) > members)
       add(ProblemCode::links_unseen, nodes);
@@ -279,11 +268,10 @@ class ProblemFinder {
     const bool is_explained =
         std::ranges::any_of(problems_, is_a_cause) || std::ranges::any_of(basis_.nodes, has_fault);
     if (std::ranges::none_of(basis_.nodes, &NodeRecord::gives_metrics)) return;
-    for (const auto& node : basis_.nodes) {
-      if (is_away(node) || (is_explained && !node.links.has(FactCode::links_unanswered))) continue;
-      if (node.is_member() && !node.is_sound() && !node.gives_metrics)
-        doubted_stores_.insert(node.id);
-    }
+    doubted_stores_.merge(present_where([&](const NodeRecord& node) {
+      return !node.is_sound() && !node.gives_metrics &&
+             (!is_explained || node.links.has(FactCode::links_unanswered));
+    }));
   }
 
   /// Adds the nodes whose missing stores may be the cause of the outage. A partition can look the
@@ -291,11 +279,9 @@ class ProblemFinder {
   void add_doubted_stores() {
     find_unfinished_starts();
     if (doubted_stores_.empty()) return;
-    auto nodes = doubted_stores_;
-    for (const auto& node : basis_.nodes) {
-      const bool may_be_cut_off = !basis_.liveness_known && node.links.state != YesNo::yes;
-      if (node.is_member() && !is_away(node) && may_be_cut_off) nodes.insert(node.id);
-    }
+    auto nodes = present_where(
+        [&](auto& node) { return !basis_.liveness_known && node.links.state != YesNo::yes; });
+    nodes.insert_range(doubted_stores_);
     std::erase_if(problems_, [&](const Problem& one) { return may_be_no_cut(one); });
     add(ProblemCode::store_doubted, nodes).detail =
         "A store may be missing on " +
@@ -336,7 +322,6 @@ class ProblemFinder {
   const bool is_unreachable_ = basis_.verdict.state == VerdictState::unreachable;
   const bool is_outage_ = is_unreachable_ || basis_.verdict.state == VerdictState::unavailable;
   std::optional<Seating> seating_;  ///< Empty if there are no range descriptors.
-  std::map<ReasonCode, std::set<NodeId>> absent_;
   /// The nodes that the ranges without quorum lack. An empty entry stands for a missing store.
   std::set<std::optional<NodeId>> lacking_;
   std::set<NodeId> doubted_stores_;  ///< The nodes that may lack a store which the outage needs.
@@ -346,26 +331,22 @@ class ProblemFinder {
 };
 
 std::vector<std::string> versions_of(const ImpactBasis& basis) {
-  std::vector<std::string> versions;
-  for (const auto& node : basis.nodes) {
-    if (node.is_member()) versions.push_back(node.version);
-  }
-  return versions;
+  return {std::from_range, basis.nodes | std::views::filter(&NodeRecord::is_member) |
+                               std::views::transform(&NodeRecord::version)};
 }
 
 /// A dead node counts for CockroachDB until it is decommissioned, also when it is empty. Adds such
 /// nodes if they keep the cluster from something. Returns whether there are any.
 bool add_dead_members(std::vector<Problem>& problems, const ImpactBasis& basis) {
-  Problem dead{ProblemCode::dead_member};
-  std::int64_t members = 0;
-  for (const auto& node : basis.nodes) {
-    members += node.is_member() ? 1 : 0;
-    // A node that a fault keeps down returns by itself.
-    const bool is_dead =
-        node.membership == NodeMembership::dead || node.membership == NodeMembership::never_joined;
-    if (is_dead && !node.explained.contains(Symptom::stopped)) dead.nodes.push_back(node.id);
-  }
+  // A node that a fault keeps down returns by itself.
+  const auto stays_dead = [](const NodeRecord& node) {
+    return (node.membership == NodeMembership::dead ||
+            node.membership == NodeMembership::never_joined) &&
+           !node.explained.contains(Symptom::stopped);
+  };
+  Problem dead{ProblemCode::dead_member, ids_where(basis.nodes, stays_dead)};
   if (dead.nodes.empty()) return false;
+  const auto members = std::ranges::count_if(basis.nodes, &NodeRecord::is_member);
   if (basis.underreplicated > 0 && members >= kVotersLeast && members < kVotersOfSystemRanges &&
       members + std::ssize(dead.nodes) >= kVotersOfSystemRanges)
     dead.detail = "system ranges want five voters, and only another node would give them that";
@@ -389,8 +370,7 @@ void note_symptoms(ImpactBasis& basis, const ClusterSnapshot& snapshot) {
       if (fit != Fit::no) record.explained[symptom] = fit;
     }
   }
-  for (auto& problem : find_network_problems(basis.nodes, snapshot))
-    basis.network.push_back(std::move(problem));
+  basis.network.append_range(find_network_problems(basis.nodes, snapshot));
   basis.localities = problem_of_localities(snapshot.nodes);
 }
 
@@ -418,11 +398,7 @@ std::vector<NodeId> older_nodes(const ImpactBasis& basis) {
     const auto version = sql::parse_build_tag(node.version);
     if (version && node.is_member()) newest = std::max(newest, versions[node.id] = *version);
   }
-  std::vector<NodeId> older;
-  for (const auto& [id, version] : versions) {
-    if (version < newest) older.push_back(id);
-  }
-  return older;
+  return ids_where(versions, [&](const auto& version) { return version < newest; });
 }
 
 std::string upgrade_warning(const ImpactBasis& basis, std::string_view before) {

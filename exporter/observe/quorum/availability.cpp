@@ -1,20 +1,14 @@
 #include "exporter/observe/quorum/availability.hpp"
 
-#include <algorithm>
-#include <ranges>
+#include "common/cluster/snapshot.hpp"
 
 namespace faultline::observe {
-
-std::set<NodeId> nodes_that(const NodeStates& states, const std::function<bool(NodeState)>& fits) {
-  return states | std::views::filter([&](const auto& node) { return fits(node.second); }) |
-         std::views::keys | std::ranges::to<std::set>();
-}
 
 QuorumResult count_both_ways(
     const NodeStates& states,
     const std::function<std::int64_t(const std::set<NodeId>&)>& ranges_lost) {
   const auto lost_if_settled = [&](Checking doubts) {
-    return ranges_lost(nodes_that(
+    return ranges_lost(ids_where<std::set>(
         states, [&](NodeState state) { return !is_down(state) && checking_for(state) <= doubts; }));
   };
   QuorumResult result{.better = lost_if_settled(Checking::members),
@@ -23,19 +17,19 @@ QuorumResult count_both_ways(
   while (lost_if_settled(result.checking) > result.better)
     result.checking = static_cast<Checking>(std::to_underlying(result.checking) + 1);
   if (result.checking == Checking::nothing) return result;
-  result.awaited.assign_range(
-      nodes_that(states, [&](NodeState state) { return checking_for(state) == result.checking; }));
+  result.awaited =
+      ids_where(states, [&](auto state) { return checking_for(state) == result.checking; });
   return result;
 }
 
 QuorumResult count_without_descriptors(const NodeStates& members, std::int64_t dead) {
-  const auto away = nodes_that(members, [](NodeState state) { return state != NodeState::up; });
-  const auto may_be_up = std::ssize(nodes_that(members, std::not_fn(is_down)));
+  const auto away = ids_where(members, [](NodeState state) { return state != NodeState::up; });
+  const auto may_be_up = std::ssize(ids_where(members, std::not_fn(is_down)));
   if (away.empty()) return {};
   return {.better = 2 * may_be_up <= std::ssize(members) - dead ? 1 : 0,
           .worse = 1,
           .checking = Checking::placement,
-          .awaited = {away.begin(), away.end()}};
+          .awaited = away};
 }
 
 }  // namespace faultline::observe

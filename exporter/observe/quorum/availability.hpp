@@ -25,10 +25,6 @@ struct QuorumResult {
 
 using NodeStates = std::map<NodeId, NodeState>;
 
-/// Returns the nodes whose state fits.
-[[nodiscard]] std::set<NodeId> nodes_that(const NodeStates& states,
-                                          const std::function<bool(NodeState)>& fits);
-
 /// Counts quorum both ways. `ranges_lost` counts the ranges without quorum if only the given nodes
 /// are up. Pure.
 [[nodiscard]] QuorumResult count_both_ways(

@@ -1,13 +1,9 @@
 #pragma once
 
-#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
-#include <vector>
 
-#include "common/cluster/snapshot.hpp"
 #include "exporter/observe/quorum/quorum.hpp"
 #include "exporter/observe/readings/readings.hpp"
 
@@ -26,7 +22,6 @@ struct Descriptors {
   bool expired = false;
   std::optional<ObserverTime> outdated_at = {};  ///< When the nodes first counted fewer replicas.
 };
-[[nodiscard]] Descriptors take_descriptors(const Descriptors& before, const Readings& readings);
 /// `outage`: now, by these descriptors or by what nodes report of themselves.
 [[nodiscard]] Descriptors age_descriptors(Descriptors descriptors, const Readings& readings,
                                           bool outage, ObserverTime now);

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <format>
+#include <ranges>
 #include <set>
 
 #include "common/base/text.hpp"
@@ -31,10 +33,7 @@ std::map<NodeId, StoreGauges> reported_stores(const std::vector<NodeView>& nodes
 std::optional<NodeId> deduce_owner(StoreId store, const sources::VoterGroups& groups,
                                    const std::vector<NodeView>& nodes,
                                    const std::map<StoreId, NodeId>& owners) {
-  std::set<NodeId> left;
-  for (const auto& node : nodes) {
-    if (!awaits_removal(node)) left.insert(node.id);
-  }
+  auto left = ids_where<std::set>(nodes, std::not_fn(awaits_removal));
   const auto id_of = [&](sources::Slot slot) { return groups.stores()[slot].id; };
   for (std::size_t i = 0; i < groups.size(); ++i) {
     const auto voters = groups[i].voters;
@@ -51,12 +50,11 @@ std::optional<NodeId> deduce_owner(StoreId store, const sources::VoterGroups& gr
 /// starts. Returns nothing if some node has not reported its stores.
 std::optional<WallTime> stores_fixed_since(const std::vector<NodeView>& nodes,
                                            const std::map<StoreId, NodeId>& owners, WallTime now) {
-  std::set<NodeId> told;
-  for (const auto& [store, node] : owners) told.insert(node);
   std::optional<WallTime> since;
   for (const auto& node : nodes) {
     if (!is_member(node)) continue;
-    if (!told.contains(node.id) || !node.started_at) return std::nullopt;
+    if (!node.started_at || !std::ranges::contains(owners | std::views::values, node.id))
+      return std::nullopt;
     since = std::max(since, std::optional{std::min(as_wall(*node.started_at), now)});
   }
   return since;
@@ -116,17 +114,9 @@ std::map<NodeId, std::int64_t> count_lost_stores(const std::vector<NodeView>& no
   return counts;
 }
 
-StoreOwners owners_left(const std::map<StoreId, NodeId>& owners,
-                        const std::vector<MissingStore>& missing) {
-  StoreOwners left{owners.begin(), owners.end()};
-  for (const auto& store : missing) left[store.id].reset();
-  return left;
-}
-
 bool lists_stores(NodeId node, const sources::PlacementPart* placement) {
-  return placement != nullptr && std::ranges::any_of(placement->stores, [&](const auto& one) {
-           return one.second == node;
-         });
+  return placement != nullptr &&
+         std::ranges::contains(placement->stores | std::views::values, node);
 }
 
 bool lacks_store(NodeId node, const sources::PlacementPart* placement, const StoreOwners& owners) {
@@ -139,14 +129,11 @@ bool lacks_store(NodeId node, const sources::PlacementPart* placement, const Sto
 std::string words_of_lost(const std::vector<MissingStore>& missing) {
   constexpr std::size_t kNamed = 4;
   std::string list;
-  for (std::size_t i = 0; i < std::min(missing.size(), kNamed); ++i) {
-    const auto& [id, node] = missing[i];
+  for (const auto& [id, node] : missing | std::views::take(kNamed))
     add_item(list, ", ", std::to_string(id.value) + (node ? " of " + node_name(*node) : ""));
-  }
-  if (missing.empty()) return {};
   if (missing.size() == 1) return "store " + list + " is missing";
-  if (missing.size() > kNamed) list += ", …";
-  return std::to_string(missing.size()) + " stores are missing: " + list;
+  return std::format("{} stores are missing: {}{}", missing.size(), list,
+                     missing.size() > kNamed ? ", …" : "");
 }
 
 }  // namespace faultline::observe

@@ -38,16 +38,13 @@ using LostStores = std::map<StoreId, LostStore>;
 [[nodiscard]] std::map<NodeId, std::int64_t> count_lost_stores(
     const std::vector<NodeView>& nodes, const Readings& readings,
     const std::vector<MissingStore>& missing, ObserverTime now);
-/// Returns the node of each store. A missing store has no node.
-[[nodiscard]] StoreOwners owners_left(const std::map<StoreId, NodeId>& owners,
-                                      const std::vector<MissingStore>& missing);
 /// Returns whether the node's status, which is read with the descriptors, lists any store.
 [[nodiscard]] bool lists_stores(NodeId node, const sources::PlacementPart* placement);
 /// Returns whether that status lacks a store that has voters. The node's metrics page may be older
 /// than its last start, or out of reach.
 [[nodiscard]] bool lacks_store(NodeId node, const sources::PlacementPart* placement,
                                const StoreOwners& owners);
-/// Returns "store 6 of n2 is missing", "2 stores are missing: 6 of n2, 8 of n3", or "" for none.
+/// Returns "store 6 of n2 is missing", or "2 stores are missing: 6 of n2, 8 of n3".
 [[nodiscard]] std::string words_of_lost(const std::vector<MissingStore>& missing);
 
 }  // namespace faultline::observe

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <format>
+#include <ranges>
 
 namespace faultline::observe {
 namespace {
@@ -18,31 +19,6 @@ Opinion computed_opinion(const QuorumView& quorum, const Readings& readings) {
   if (!quorum.result.is_decided())
     return invalid("quorum depends on nodes that are not proven to be up or down", read_at);
   return {true, quorum.ranges->better.without_quorum, "", read_at};
-}
-
-/// What the probe's writes show of its own ranges.
-struct Writes {
-  bool work = false;                  ///< Through some node, lately.
-  std::optional<WallTime> worked_at;  ///< The last one.
-  bool failing = false;               ///< A range takes none.
-  bool lasting = false;               ///< One has taken none for `kHold`, however often tried.
-  std::string hindrance;              ///< Why failures show nothing; empty: they do.
-};
-
-Writes check_writes(const sources::ProbePart& part, WallTime now) {
-  Writes writes;
-  for (const auto& range : part.parts) {
-    writes.worked_at = std::max(writes.worked_at, range.worked_at);
-    if (!range.failing_since || now - *range.failed_at > 2 * kHold) continue;
-    writes.failing = true;
-    if (range.failing_for >= kHold) writes.lasting = true;
-  }
-  for (const auto& [id, probe] : part.nodes) {
-    if (!probe.hindrance.empty()) writes.hindrance = probe.hindrance;
-    if (probe.of(ProbeOperation::write).ok == true) writes.work = true;
-  }
-  writes.work = writes.work && now - part.counted_at <= kProbeAgeMax;
-  return writes;
 }
 
 /// Decides how far to believe gauges that count more than the descriptors explain. They may be left
@@ -108,16 +84,26 @@ void add_gauges(Opinions& opinions, const QuorumView& quorum, const Nodes& nodes
 
 Opinion probe_opinion(const Readings& readings, const Opinion& computed, ObserverTime now) {
   if (!readings.probe) return invalid("the probe is off", {});
-  const auto* part = readings.probe->part.get();
-  const auto writes =
-      part == nullptr ? Writes{} : check_writes(*part, readings.machine.time_at(now));
-  const auto worked_at = writes.worked_at;
-  if (!writes.hindrance.empty() && (writes.failing || !writes.work)) {
-    return invalid("the probe cannot write: " + writes.hindrance, worked_at);
+  const sources::ProbePart none{};
+  const auto& part = readings.probe->part ? *readings.probe->part : none;
+  const auto wall = readings.machine.time_at(now);
+  std::optional<WallTime> worked_at;
+  std::optional<SteadyTime::duration> failing_for;  // The longest of any range.
+  for (const auto& range : part.parts) {
+    worked_at = std::max(worked_at, range.worked_at);
+    if (range.failing_since && wall - *range.failed_at <= 2 * kHold)
+      failing_for = std::max(failing_for, std::optional{range.failing_for});
   }
-  if (writes.lasting) return {true, 1, "", worked_at};  // At least, and only suspected.
-  if (writes.failing) return invalid("some writes have just begun to fail", worked_at);
-  if (!writes.work) {
+  const auto writes = [](const NodeProbe& one) { return one.of(ProbeOperation::write).ok == true; };
+  const bool works = wall - part.counted_at <= kProbeAgeMax &&
+                     std::ranges::any_of(part.nodes | std::views::values, writes);
+  for (const auto& [id, probe] : part.nodes | std::views::reverse) {
+    if (!probe.hindrance.empty() && (failing_for || !works))
+      return invalid("the probe cannot write: " + probe.hindrance, worked_at);
+  }
+  if (failing_for >= kHold) return {true, 1, "", worked_at};  // At least, and only suspected.
+  if (failing_for) return invalid("some writes have just begun to fail", worked_at);
+  if (!works) {
     // Nodes that cannot be reached from here may serve others.
     const auto& error = readings.probe->health.error;
     return invalid(error.empty() ? "the probe has not written recently" : error, worked_at);

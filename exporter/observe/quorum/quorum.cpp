@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <limits>
+#include <ranges>
+
+#include "common/base/maps.hpp"
 
 namespace faultline::observe {
 
@@ -53,21 +56,23 @@ std::int64_t losses_survived(const sources::VoterGroup& group, const Seating& se
   for (const auto slot : group.voters) {
     if (up[slot] != 0) ++voters_of_node[*seating.node(slot)];
   }
-  std::vector<std::int64_t> counts;
-  for (const auto& [node, count] : voters_of_node) counts.push_back(count);
-  std::sort(counts.rbegin(), counts.rend());
-  std::int64_t survived = 0;
-  for (const auto count : counts) {
-    spare -= count;
-    if (spare < 0) break;
-    ++survived;
-  }
-  return survived;
+  auto counts = voters_of_node | std::views::values | std::ranges::to<std::vector>();
+  std::ranges::sort(counts, std::greater{});
+  return std::ranges::find_if(counts, [&](auto count) { return (spare -= count) < 0; }) -
+         counts.begin();
 }
 
 std::optional<NodeId> node_of(StoreId store, const StoreOwners& stores) {
-  const auto node = stores.find(store);
-  return node == stores.end() ? std::nullopt : node->second;
+  return value_at(stores, store).value_or(std::nullopt);
+}
+
+std::map<NodeId, std::int64_t> replicas_by_node(const sources::VoterGroups& groups,
+                                                const StoreOwners& stores) {
+  std::map<NodeId, std::int64_t> replicas;
+  for (const auto& store : groups.stores()) {
+    if (const auto node = node_of(store.id, stores)) replicas[*node] += store.all();
+  }
+  return replicas;
 }
 
 Seating::Seating(const sources::VoterGroups& groups, const StoreOwners& stores) {
@@ -112,7 +117,7 @@ Quorum count_quorum(const sources::PlacementPart& placement, const StoreOwners& 
 }
 
 Quorum QuorumCounts::count(const std::shared_ptr<const sources::PlacementPart>& placement,
-                           const StoreOwners& stores, const IsUp& is_up) {
+                           const StoreOwners& stores, const std::set<NodeId>& up) {
   constexpr std::size_t kKeptMax = 16;
   const Seating seating{placement->groups, stores};
   if (placement_.lock() != placement || seating_ != seating || counted_.size() == kKeptMax) {
@@ -120,7 +125,7 @@ Quorum QuorumCounts::count(const std::shared_ptr<const sources::PlacementPart>& 
     placement_ = placement;
     seating_ = seating;
   }
-  const auto [counted, is_new] = counted_.try_emplace(seating.attendance(is_up));
+  const auto [counted, is_new] = counted_.try_emplace(seating.attendance(up));
   if (is_new) counted->second = count_seated(*placement, seating, counted->first);
   return counted->second;
 }

@@ -19,6 +19,10 @@ using StoreOwners = std::map<StoreId, std::optional<NodeId>>;
 /// Empty also if the store is unknown.
 [[nodiscard]] std::optional<NodeId> node_of(StoreId store, const StoreOwners& stores);
 
+/// Counts the replicas on each node that has any.
+[[nodiscard]] std::map<NodeId, std::int64_t> replicas_by_node(const sources::VoterGroups& groups,
+                                                              const StoreOwners& stores);
+
 /// By slot, whether the store is on a node that is up.
 using Attendance = std::vector<std::uint8_t>;
 
@@ -101,7 +105,7 @@ struct Quorum {
 class QuorumCounts {
  public:
   [[nodiscard]] Quorum count(const std::shared_ptr<const sources::PlacementPart>& placement,
-                             const StoreOwners& stores, const IsUp& is_up);
+                             const StoreOwners& stores, const std::set<NodeId>& up);
 
  private:
   std::weak_ptr<const sources::PlacementPart> placement_;

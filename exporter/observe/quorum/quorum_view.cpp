@@ -11,27 +11,22 @@ namespace {
 /// Returns the nodes whose replicas count when ranges are called under-replicated. After the loss
 /// of one node, others are often not live for some seconds, which must not make a new peak.
 std::set<NodeId> serving_nodes(const Nodes& nodes, const NodeStates& members, ObserverTime now) {
-  const bool any_down = !nodes_that(members, is_down).empty();
-  std::set<NodeId> serving;
-  for (const auto& node : nodes.views) {
+  const bool any_down = std::ranges::any_of(members | std::views::values, is_down);
+  return ids_where<std::set>(nodes.views, [&](const NodeView& node) {
     const auto& proof = nodes.kept.proofs.at(node.id);
     const bool may_lapse = any_down && now - proof.since < timings::kLivenessLapseMax;
-    if (!is_down(proof.state) && (is_up(node) || may_lapse || proof.state == NodeState::leaving))
-      serving.insert(node.id);
-  }
-  return serving;
+    return !is_down(proof.state) && (is_up(node) || may_lapse || proof.state == NodeState::leaving);
+  });
 }
 
 /// Returns the nodes that have just gone down, if only ranges with one or two replicas seem lost,
 /// by descriptors from before. Such ranges may just have been created, and have more by now.
 std::vector<NodeId> lost_too_early(const Quorum& better, const Nodes& nodes,
                                    const Readings& readings, ObserverTime now) {
-  std::vector<NodeId> lost;
-  for (const auto& [id, proof] : nodes.kept.proofs) {
-    if (is_down(proof.state) && readings.placement->health.read_at < proof.since &&
-        now - proof.since < kHold)
-      lost.push_back(id);
-  }
+  auto lost = ids_where(nodes.kept.proofs, [&](const NodeProof& proof) {
+    return is_down(proof.state) && readings.placement->health.read_at < proof.since &&
+           now - proof.since < kHold;
+  });
   const bool are_most_left = 2 * std::ssize(lost) < nodes.counts.expected;
   if (better.lost_when_small < better.without_quorum || !are_most_left) lost.clear();
   return lost;
@@ -57,18 +52,19 @@ void follow_replicas(QuorumView& view, const Nodes& nodes, ObserverTime now) {
 void count_ranges(QuorumView& view, const NodeStates& states, const std::set<NodeId>& serving,
                   const Nodes& nodes, const Readings& readings, ObserverTime now) {
   auto& kept = view.kept;
-  kept.descriptors = take_descriptors(kept.descriptors, readings);
+  if (const auto part = readings.placement ? readings.placement->part : nullptr;
+      part != kept.descriptors.part)
+    kept.descriptors = {.part = part};
   view.why_no_ranges = readings.placement ? "the range descriptors were never read"
                                           : "the placement collector is off";
   if (kept.descriptors.part == nullptr || states.empty()) return;
   const auto count = [&](const std::set<NodeId>& up) {
-    return kept.counts.count(kept.descriptors.part, view.owners,
-                             [&](NodeId id) { return up.contains(id); });
+    return kept.counts.count(kept.descriptors.part, view.owners, up);
   };
-  const RangeQuorums ranges{
-      .better = count(nodes_that(states, std::not_fn(is_down))),
-      .live = count(serving),
-      .worse = count(nodes_that(states, [](NodeState state) { return state == NodeState::up; }))};
+  const RangeQuorums ranges{.better = count(ids_where<std::set>(states, std::not_fn(is_down))),
+                            .live = count(serving),
+                            .worse = count(ids_where<std::set>(
+                                states, [](NodeState state) { return state == NodeState::up; }))};
   const bool is_outage =
       !nodes.counts.confirmed || (ranges.live.stores_known && ranges.live.without_quorum > 0);
   kept.descriptors = age_descriptors(std::move(kept.descriptors), readings, is_outage, now);
@@ -130,13 +126,14 @@ QuorumView view_quorum(const Inventory& inventory, const Nodes& nodes, const Rea
     if (is_member(node)) members[node.id] = states[node.id];
     view.changed_at = std::max(view.changed_at, nodes.kept.proofs.at(node.id).changed_at());
   }
-  kept.leaving.assign_range(nodes_that(states, [](auto one) { return one == NodeState::leaving; }));
+  kept.leaving = ids_where(states, [](auto one) { return one == NodeState::leaving; });
   view.descriptors_wanted = !std::ranges::includes(before.leaving, kept.leaving);
 
   const auto& stores = inventory.directory.stores;
   kept.lost_stores = find_lost_stores(nodes.views, readings, stores, before.lost_stores, now);
   view.missing_stores = surely_lost(kept.lost_stores, now);
-  view.owners = owners_left(stores, view.missing_stores);
+  view.owners.insert_range(stores);
+  for (const auto& store : view.missing_stores) view.owners[store.id].reset();
   const auto serving = serving_nodes(nodes, members, now);
   count_ranges(view, states, serving, nodes, readings, now);
   follow_replicas(view, nodes, now);
@@ -149,14 +146,12 @@ QuorumView view_quorum(const Inventory& inventory, const Nodes& nodes, const Rea
 
   // What we do not know is an input too.
   if (!view.ranges) view.result = count_without_descriptors(members, nodes.counts.dead);
-  const auto unseen =
-      nodes_that(members, [](NodeState state) { return state == NodeState::unseen; });
+  const auto unseen = ids_where(members, [](auto state) { return state == NodeState::unseen; });
   if (!unseen.empty() && !view.result.is_unavailable())
-    view.result = {
-        .worse = 1, .checking = Checking::nodes, .awaited = {unseen.begin(), unseen.end()}};
+    view.result = {.worse = 1, .checking = Checking::nodes, .awaited = unseen};
   if (!inventory.named) view.result = {.worse = 1, .checking = Checking::members};
 
-  for (const auto id : nodes_that(states, std::not_fn(is_down))) {
+  for (const auto id : ids_where(states, std::not_fn(is_down))) {
     if (view.result.is_decided() && !serving.contains(id)) view.not_serving.insert(id);
   }
   kept.was_lost = view.result.is_unavailable();

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/text.hpp"
+#include "common/cluster/marks.hpp"
 #include "common/report/sentences.hpp"
 #include "common/report/subjects.hpp"
 #include "exporter/observe/readings/readings.hpp"
@@ -136,28 +137,21 @@ std::vector<std::string> tables_of_keys(const sources::KeyChoice& choice, KeySet
   return names;
 }
 
-std::string table_list(const std::vector<std::string>& names) {
-  return report::table_words(names, std::ssize(names));
-}
-
-/// Returns words such as "bank.accounts does" or "3 tables do".
-std::string tables_with_verb(const std::vector<std::string>& names, const char* one,
-                             const char* many) {
-  return table_list(names) + " " + (names.size() == 1 ? one : many);
-}
-
-std::string disagreement_of(const sources::KeyChoice& choice, KeySet silent, KeySet answering) {
-  std::string text;
-  if (silent.any()) {
-    text = tables_with_verb(tables_of_keys(choice, silent), "does", "do") +
-           " not respond, although replica placement indicates quorum";
-  }
-  if (answering.none()) return text;
+/// Adds a clause about the tables of `keys` to `text`, unless there are none.
+void say(std::string& text, const sources::KeyChoice& choice, KeySet keys, std::string_view words,
+         const std::string& quote = "") {
+  if (keys.none()) return;
+  const auto names = tables_of_keys(choice, keys);
   add_item(text, "; ",
-           tables_with_verb(tables_of_keys(choice, answering), "still responds", "still respond") +
-               ", although replica placement indicates a loss of quorum; a leaseholder can respond "
-               "while writes wait");
-  return text;
+           worded(words, names.size() == 1,
+                  {{"tables", report::table_words(names, std::ssize(names))}, {"quote", quote}}));
+}
+
+/// Returns the keys that fit, of a list with one item for each.
+KeySet keys_where(const auto& items, const auto& fits) {
+  KeySet keys;
+  for (std::size_t i = 0; i < items.size(); ++i) keys[i] = std::invoke(fits, items[i]);
+  return keys;
 }
 
 /// Says why tables that should be measured are not.
@@ -166,22 +160,17 @@ std::string why_unchecked(const poll::Reading<sources::TablesPart>& reading) {
   if (!reading.health.ok) return reading.health.took_ms ? reading.health.error : "";
   const auto& [choice, results] = *reading.part;
   std::string text;
-  KeySet never;
-  KeySet refused;
+  std::string error;
   std::string refusal;
-  for (std::size_t i = 0; i < results.size(); ++i) {
-    refused[i] = !results[i].refusal.empty();
-    if (refused[i]) refusal = results[i].refusal;
-    if (results[i].answered_at || results[i].error.empty()) continue;
-    never.set(i);
-    text = " not responded since the checks began (" + results[i].error + ")";
+  for (const auto& one : results) {
+    if (!one.refusal.empty()) refusal = one.refusal;
+    if (!one.answered_at && !one.error.empty()) error = one.error;
   }
-  if (never.any()) text.insert(0, tables_with_verb(tables_of_keys(*choice, never), "has", "have"));
-  if (refused.any()) {
-    add_item(text, "; ",
-             "the server refuses the checks of " + table_list(tables_of_keys(*choice, refused)) +
-                 " (" + refusal + ")");
-  }
+  say(text, *choice,
+      keys_where(results, [](auto& one) { return !one.answered_at && !one.error.empty(); }),
+      "{tables} {has|have} not responded since the checks began ({quote})", error);
+  say(text, *choice, keys_where(results, [](auto& one) { return !one.refusal.empty(); }),
+      "the server refuses the checks of {tables} ({quote})", refusal);
   if (choice->not_found.empty()) return text;
   add_item(text, "; ",
            "--tables.include names " + listed(choice->not_found) +
@@ -213,20 +202,13 @@ void sum_up_tables(const sources::KeyChoice& choice, const std::vector<JudgedKey
                    MachineOffset machine, MeasuredTables& measured) {
   constexpr std::size_t kListedMax = 2 * sources::kTableKeysMax;
   auto& checks = *measured.checks;
-  KeySet known;
-  KeySet paused;
-  KeySet silent;
-  KeySet disagreeing;
-  KeySet outdated;
-  std::set<NodeId> witnesses;
-  for (std::size_t i = 0; i < keys.size(); ++i) {
-    known[i] = keys[i].state != TableState::unknown;
-    paused[i] = keys[i].state == TableState::paused;
-    silent[i] = keys[i].state == TableState::silent;
-    disagreeing[i] = keys[i].disagrees;
-    outdated[i] = keys[i].is_outdated;
-    if (silent[i]) witnesses.insert(keys[i].witnesses.begin(), keys[i].witnesses.end());
-  }
+  const auto in_state = [&](TableState state) {
+    return keys_where(keys, [&](const JudgedKey& key) { return key.state == state; });
+  };
+  const auto paused = in_state(TableState::paused);
+  const auto silent = in_state(TableState::silent);
+  const auto known = paused | silent | in_state(TableState::answers);
+  const auto outdated = keys_where(keys, &JudgedKey::is_outdated);
   std::int64_t tables_outdated = 0;
   for (const auto& table : choice.tables) {
     if ((table.keys & outdated).any() && (table.keys & (paused | silent)).none()) {
@@ -245,17 +227,21 @@ void sum_up_tables(const sources::KeyChoice& choice, const std::vector<JudgedKey
   checks.ranges_total = choice.ranges_total;
   checks.ranges_measured = static_cast<std::int64_t>(known.count());
   checks.sentence = coverage_of(checks, tables_outdated);
-  checks.disagreement = disagreement_of(choice, disagreeing & silent, disagreeing & ~silent);
-  if (paused.any()) {
-    measured.evidence.paused =
-        tables_with_verb(tables_of_keys(choice, paused), "has", "have") + " not responded just now";
-  }
-  if (silent.none()) return;
+  const auto disagreeing = keys_where(keys, &JudgedKey::disagrees);
+  say(checks.disagreement, choice, disagreeing & silent,
+      "{tables} {does|do} not respond, although replica placement indicates quorum");
+  say(checks.disagreement, choice, disagreeing & ~silent,
+      "{tables} still {responds|respond}, although replica placement indicates a loss of quorum; a "
+      "leaseholder can respond while writes wait");
+  say(measured.evidence.paused, choice, paused, "{tables} {has|have} not responded just now");
   measured.silent = tables_of_keys(choice, silent);
   checks.tables_silent = std::ssize(measured.silent);
-  measured.evidence.silent = tables_with_verb(measured.silent, "does", "do") + " not respond";
-  if (!witnesses.empty())
-    measured.evidence.silent += " through " + node_names({witnesses.begin(), witnesses.end()});
+  std::set<NodeId> witnesses;
+  for (const auto& key : keys) {
+    if (key.state == TableState::silent) witnesses.insert_range(key.witnesses);
+  }
+  say(measured.evidence.silent, choice, silent, "{tables} {does|do} not respond {quote}",
+      witnesses.empty() ? "" : "through " + node_names({std::from_range, witnesses}));
 }
 
 }  // namespace

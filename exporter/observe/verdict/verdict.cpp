@@ -125,16 +125,12 @@ struct Trouble {
 Trouble find_trouble(const Findings& in, bool has_cuts) {
   using enum FactCode;
   const auto& records = in.evidence.records;
-  const auto those = [&](const auto& fits) {
-    return records | std::views::filter(fits) | std::views::transform(&NodeRecord::id) |
-           std::ranges::to<std::vector>();
-  };
-  const auto ends =
-      those([](auto& node) { return is_live(node.state) && node.links.has_failed_for(kHold); });
-  const auto unseen =
-      those([](auto& node) { return node.runs() && node.links.has(links_unanswered); });
-  const auto ailing =
-      those([](auto& node) { return node.may_be_up() && node.health.has_failed_for(kHold); });
+  const auto ends = ids_where(
+      records, [](auto& node) { return is_live(node.state) && node.links.has_failed_for(kHold); });
+  const auto unseen = ids_where(
+      records, [](auto& node) { return node.runs() && node.links.has(links_unanswered); });
+  const auto ailing = ids_where(
+      records, [](auto& node) { return node.may_be_up() && node.health.has_failed_for(kHold); });
   Trouble trouble;
   for (const auto& problem : in.closed_ports | std::views::filter(is_about_certificate))
     trouble.cuts.push_back({.code = quoted, .quote = problem.detail});
@@ -147,7 +143,7 @@ Trouble find_trouble(const Findings& in, bool has_cuts) {
         {.code = FactCode::condition, .nodes = unseen, .problem = ProblemCode::links_unseen});
   }
   // A cut makes requests wait on nodes that are well.
-  trouble.stuck = those([&](const NodeRecord& node) {
+  trouble.stuck = ids_where(records, [&](const NodeRecord& node) {
     return node.writes.has(writes_stuck) ||
            (!has_cuts && node.writes.has_failed_for(kHold) && !node.writes.has(counts_unavailable));
   });

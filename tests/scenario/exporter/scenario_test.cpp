@@ -89,7 +89,7 @@ class Player {
     const auto& snapshot = *cluster_->memory.previous;
     std::string lines;
     for (const auto& link : snapshot.connectivity.links.value()) {
-      const auto& row = observe::find_node(snapshot.nodes, link.a)->connectivity.peers;
+      const auto& row = find_node(snapshot.nodes, link.a)->connectivity.peers;
       lines += "n" + std::to_string(link.a.value) + "-n" + std::to_string(link.b.value) + " " +
                std::string{to_string(link.state)} + ", shown as " +
                std::string{to_string(std::ranges::find(row, link.b, &PeerLink::peer)->state)} +

@@ -72,12 +72,9 @@ TEST_F(SharedRanges, TheUsersTablesAreCountedOnlyIfAllHaveNames) {
   name(107, 100, "small");
   name(108, 102, "probe");
   read({"/Table/106", "/Table/106/1/5", "/Table/108"}, "/Table/106/1/5");
-  const auto counted = count_contents({}, cluster.basis().placement);
-  EXPECT_EQ(counted.contents, (Contents{2, 1, "a", 1, 3}));
+  EXPECT_EQ(count_contents(*cluster.basis().placement), (Contents{2, 1, "a", 1, 3}));
   cluster.part.names_known = sources::NamesKnown::visible;
-  EXPECT_EQ(count_contents(counted, cluster.basis().placement).contents,
-            (Contents{{}, {}, "", 1, 3}));
-  EXPECT_EQ(count_contents(counted, nullptr).contents, Contents{});
+  EXPECT_EQ(count_contents(*cluster.basis().placement), (Contents{{}, {}, "", 1, 3}));
 }
 
 TEST_F(SharedRanges, AnOutageSaysWhatALostSystemRangeStops) {
@@ -122,7 +119,7 @@ TEST_F(SharedRanges, TheCounterIsListedWithItsSharedRangeAmongAnyNumberOfTables)
   EXPECT_EQ(counter->ranges, 0);
   EXPECT_EQ(counter->shared_range.value().id, 3);
   EXPECT_EQ(counter->shared_range.value().table, "faultline_probe.ledger");
-  EXPECT_EQ(count_contents({}, cluster.basis().placement).contents.tables, 94);
+  EXPECT_EQ(count_contents(*cluster.basis().placement).tables, 94);
 }
 
 TEST_F(SharedRanges, EveryTableOfARangeCountsAndTheRangeOnce) {

@@ -109,19 +109,19 @@ TEST_F(Tier, ARefusedLoginIsAFailureAndNoReasonToBeOff) {
 
 TEST_F(Tier, ThreeFailuresInARowOpenTheBreakerAndItsPauseGrows) {
   inner.error = Error{ErrorCode::timeout, "no response"};
-  for (int i = 0; i < Breaker::kFailuresMax; ++i) {
+  for (int i = 0; i < KvTier<int>::kFailuresMax; ++i) {
     EXPECT_FALSE(read());
     EXPECT_EQ(tier.off(), "") << "it was asked";
   }
   EXPECT_FALSE(read());
   EXPECT_THAT(tier.off(), HasSubstr("paused for 15 s after 3 failures in a row"));
   EXPECT_EQ(inner.reads, 3);
-  clock.advance(Breaker::kPause);
+  clock.advance(KvTier<int>::kPause);
   EXPECT_FALSE(read());
   EXPECT_EQ(inner.reads, 4) << "one try";
   EXPECT_FALSE(read());
   EXPECT_THAT(tier.off(), HasSubstr("30 s"));
-  clock.advance(Breaker::kPauseMax);
+  clock.advance(KvTier<int>::kPauseMax);
   inner.error.reset();
   EXPECT_TRUE(read());
   EXPECT_TRUE(read());

@@ -91,6 +91,23 @@ TEST_P(CatchUpAfter, GaugesThatMayBeOlderThanTheReturnProveNothing) {
   EXPECT_EQ(cluster.snapshot().healing.catch_up.state, CatchUpState::caught_up);
 }
 
+TEST(CatchingUp, ALapseOfLivenessIsCheckedAndNamesNoNode) {
+  LoadedCluster cluster;
+  cluster.show([](auto /*node*/, Vars& vars) { vars.connections_bad = 0; });
+  cluster.watch(11s);
+  cluster.toy.set(2, ToyCluster::State::isolated);
+  for (int i = 0; i < 20 && cluster.snapshot().nodes[1].liveness.state == Liveness::live; ++i)
+    cluster.watch(1s);
+  cluster.watch(3s);
+  cluster.toy.set(2, ToyCluster::State::up);
+  cluster.watch(5s);
+  const auto catch_up = cluster.snapshot().healing.catch_up;
+  EXPECT_EQ(catch_up.state, CatchUpState::checking);
+  EXPECT_EQ(catch_up.nodes, std::vector<NodeId>{});
+  EXPECT_THAT(catch_up.sentence, HasSubstr("some nodes were briefly not live"));
+  EXPECT_FALSE(cluster.toy.basis.nodes[1].caught_up.allows_yes());
+}
+
 TEST(CatchingUp, LoadAndRebalancingGetAYes) {
   LoadedCluster cluster;
   cluster.leader_shows(2, 8'000);

@@ -90,7 +90,7 @@ TEST(Links, OnePairAndOneIsolatedNodeHaveOneExplanation) {
   EXPECT_THAT(*only_explanation({{n(1), 0}, {n(2), 1}, {n(3), 0}, {n(4), 1}}),
               ElementsAre(LinkPair{n(2), n(4)}));
   const auto star = only_explanation({{n(1), 1}, {n(2), 1}, {n(3), 1}, {n(4), 3}});
-  EXPECT_EQ(words_for(*star), "n4 cannot reach n1, n2 and n3");
+  EXPECT_EQ(words_of(fact_of_cuts(*star)), "n4 cannot reach n1, n2 and n3");
   EXPECT_TRUE(only_explanation({{n(1), 0}, {n(2), 0}})->empty());
 }
 
@@ -141,11 +141,12 @@ TEST(Links, ASplitIsNamedBySides) {
   const std::map<NodeId, std::int64_t> lost{{n(1), 3}, {n(2), 3}, {n(3), 2}, {n(4), 2}, {n(5), 2}};
   const auto pairs = between({n(1), n(2)}, {n(3), n(4), n(5)}, lost);
   ASSERT_TRUE(pairs);
-  EXPECT_EQ(words_for(*pairs), "n1 and n2 cannot reach n3, n4 and n5");
+  EXPECT_EQ(words_of(fact_of_cuts(*pairs)), "n1 and n2 cannot reach n3, n4 and n5");
   EXPECT_EQ(between({n(1)}, {n(3), n(4)}, lost), std::nullopt);
-  EXPECT_EQ(words_for({{n(1), n(2)}, {n(3), n(4)}}),
+  EXPECT_EQ(words_of(fact_of_cuts({{n(1), n(2)}, {n(3), n(4)}})),
             "n1 and n2, n3 and n4 cannot reach each other");
-  EXPECT_EQ(words_for({}), "");
+  EXPECT_EQ(words_of(fact_of_cuts({{n(1), n(2)}, {n(3), n(4)}, {n(5), n(6)}, {n(7), n(8)}})),
+            "n1 and n2, n3 and n4, n5 and n6 and 1 more pair cannot reach each other");
 }
 
 TEST(Connectivity, TwoNodesThatCannotSeeEachOtherAreNamedAfterTheHold) {
