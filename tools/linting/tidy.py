@@ -44,7 +44,8 @@ def compiler_flags() -> list[str]:
     entries = json.loads((CONFIGURED / "compile_commands.json").read_text())
     options = {entry["command"].split(" -o ")[0] for entry in entries}
     words = (shlex.split(text.replace("-isystem ", "-isystem")) for text in options)
-    flags = {word for some in words for word in some if re.match("-(D|I|isystem|std=|-gcc)", word)}
+    wanted = re.compile("-(D|I|iquote|isystem|std=|-gcc)")
+    flags = {word for some in words for word in some if wanted.match(word)}
     # Warnings are the compiler's business.
     return [*sorted(flags, key=lambda flag: flag.replace(str(ROOT), "")), "-w"]
 

@@ -42,9 +42,7 @@ TEST(Origin, AllowedWhenItIsOnTheList) {
 }
 
 UpgradeRequest good_upgrade() {
-  return {.key = "dGhlIHNhbXBsZSBub25jZQ==",
-          .version = "13",
-          .subprotocols = {}};
+  return {.key = "dGhlIHNhbXBsZSBub25jZQ==", .version = "13", .subprotocols = {}};
 }
 
 TEST(Upgrade, TheSubprotocolDecidesWhatIsSent) {
