@@ -36,7 +36,7 @@ void add_access_flag(CLI::App& command, const std::string& flag, const std::stri
   const auto read = [flag, check = std::move(check), &given](const std::vector<std::string>& all) {
     for (const auto& value : all) {
       if (const auto complaint = check(value); !complaint.empty()) {
-        throw CLI::ValidationError{"--" + flag + " is not valid; " + complaint};
+        throw CLI::ValidationError{std::format("--{} is not valid; {}", flag, complaint)};
       }
       given.push_back(std::format("--{}={}", flag, value));
     }

@@ -86,6 +86,7 @@ Result<std::vector<NodeUnit>> find_units(const UnitChoice& choice, const Cluster
   const auto units = systemd::make_units(addresses);
   {
     std::vector<std::jthread> threads;
+    threads.reserve(kLoginsAtOnce);
     for (std::size_t first = 0; first < kLoginsAtOnce; ++first) {
       threads.emplace_back([&, first] {
         for (std::size_t i = first; i < units.size(); i += kLoginsAtOnce)

@@ -6,6 +6,7 @@
 #include "common/base/text.hpp"
 #include "common/base/url.hpp"
 #include "common/cluster/membership.hpp"
+#include "common/net/address_book.hpp"
 #include "common/net/names_file.hpp"
 
 namespace faultline::cli::workload {

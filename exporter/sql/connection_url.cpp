@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdlib>
+#include <format>
 #include <memory>
 #include <optional>
 #include <set>
@@ -201,7 +202,7 @@ Status take_tls(const Parameters& rest, const std::filesystem::path& folder, con
     } else if (is_among(name, kTlsFileParameters)) {
       const auto path = input::path_from(folder, value);
       const auto kept = input::keep_if_pipe(path);
-      if (!kept) return bad_url("its " + name + ", " + path + ", " + kept.error().message);
+      if (!kept) return bad_url(std::format("its {}, {}, {}", name, path, kept.error().message));
       tls[name] = *kept;
       if (config::is_readable_file()(tls[name]).empty()) continue;
       return bad_url("its " + name + ", " + tls[name] + ", does not exist or cannot be read");

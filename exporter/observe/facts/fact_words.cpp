@@ -176,6 +176,7 @@ static_assert(kKinds.size() == kNames<FactCode>.size() &&
 
 std::string filled(std::string_view words, const Fact& fact) {
   std::vector<std::string> parts;
+  parts.reserve(fact.parts.size());
   for (const auto& part : fact.parts) parts.push_back(words_of(part));
   const auto value_of = [&](std::string_view mark) {
     if (mark == "nodes") return few_node_names(fact.nodes);
