@@ -43,7 +43,7 @@ struct TableDowntime {
 
 /// Sums up the outages and pauses of an incident.
 struct Downtime {
-  /// Of any data. Without `periods`, no node responded, and the outage is only possible.
+  /// Of any data. Without `periods`, quorum was not seen, and the outage is only possible.
   std::optional<DurationSpan> unavailable = {};
   std::optional<DurationSpan> paused = {};  ///< The longest pause of a table.
   std::string sentence = {};                ///< States both; empty if there is neither.

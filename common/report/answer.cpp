@@ -128,7 +128,8 @@ Fate fate_of(const Report& report) {
     add_item(harm, " ", what + " unavailable" + (time.empty() ? "" : " for " + time) + ".");
   }
   if (!harm.empty()) return {false, harm};
-  if (const auto* span = outage_span(report)) return {std::nullopt, silence_words(*span) + "."};
+  if (const auto* span = outage_span(report))
+    return {std::nullopt, possible_outage_words(*span) + ", in which quorum was not seen."};
   if (report.state == State::running)
     return {std::nullopt,
             is_unplanned(report) ? "The incident is not over." : "The test is not over."};
@@ -270,7 +271,7 @@ std::string unplanned_headline(const Report& report, std::optional<bool> survive
     const auto time = outage_time(report);
     return "Data was unavailable" + (time.empty() ? "" : " for " + time) + meanwhile;
   }
-  if (const auto* span = outage_span(report)) return silence_words(*span);
+  if (const auto* span = outage_span(report)) return possible_outage_words(*span) + meanwhile;
   if (report.state == State::running) return "No outage has been seen so far" + meanwhile;
   return (survived ? "All data stayed available" : "Cannot tell whether data stayed available") +
          meanwhile;

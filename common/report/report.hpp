@@ -292,8 +292,8 @@ struct Report {
   return report.expectations.empty() ? YesNo::nothing_checked : YesNo::cannot_tell;
 }
 
-/// Returns how long data was unavailable, or may have been while no node responded. Returns null if
-/// neither happened, or the report has no such span.
+/// Returns how long data was unavailable, or may have been while quorum was not seen. Returns null
+/// if neither happened, or the report has no such span.
 [[nodiscard]] inline const DurationSpan* outage_span(const Report& report) {
   return report.downtime && report.downtime->unavailable ? &*report.downtime->unavailable : nullptr;
 }

@@ -128,8 +128,8 @@ std::string_view statements(ClientSource source) {
   return source == ClientSource::probe ? "writes" : "statements";
 }
 
-std::string silence_words(const DurationSpan& outage) {
-  return "No node responded, so data may have been unavailable for " + outage.text;
+std::string possible_outage_words(const DurationSpan& outage) {
+  return "Data may have been unavailable for " + outage.text;
 }
 
 std::string doubt_in(const Report& report) {

@@ -54,8 +54,8 @@ namespace faultline::report {
 /// Statements, as the source counts them: "writes" of the probe.
 [[nodiscard]] std::string_view statements(ClientSource source);
 
-/// Says what is known of an outage during which the exporter heard from no node.
-[[nodiscard]] std::string silence_words(const DurationSpan& outage);
+/// Says what is known of a time in which the exporter could not see whether there was quorum.
+[[nodiscard]] std::string possible_outage_words(const DurationSpan& outage);
 
 /// Why one of its faults says nothing about the cluster; empty if all had their effect.
 [[nodiscard]] std::string doubt_in(const Report& report);

@@ -63,7 +63,7 @@ bool names_all_tables(const Sample& sample) {
 std::string downtime_sentence(const Downtime& downtime) {
   std::string text;
   if (const auto& time = downtime.unavailable; time && downtime.periods.empty()) {
-    text = report::silence_words(*time) + ".";
+    text = report::possible_outage_words(*time) + ".";
   } else if (time) {
     text = (downtime.periods.back().ended_by ? "Data was" : "Data has been") +
            (" unavailable for " + time->text) + (downtime.periods.size() > 1 ? " in all." : ".");
@@ -259,12 +259,14 @@ std::string DowntimeMeter::basis() const {
          computed;
 }
 
-Outages DowntimeMeter::result(const std::vector<UnseenPeriod>& unseen) const {
+Outages DowntimeMeter::result(const std::vector<UnseenPeriod>& unseen, bool bounds_unseen) const {
   Outages all{{.basis = basis(), .disagreement = disagreement_}, ranges_.all(), {}, {}};
   all.all_measured = all_measured_ && most_;
   OutageTimes unknown;
+  bool is_possible = silences_.latest.has_value();
   for (const auto& [from, to, what, why] : unseen) {
     if (what != UnseenPart::quorum && what != UnseenPart::everything) continue;
+    is_possible |= bounds_unseen;
     unknown.add_unseen(
         {earliest_start(from, from), all.all_measured ? to : to + kServesAgainWithin});
   }
@@ -297,7 +299,7 @@ Outages DowntimeMeter::result(const std::vector<UnseenPeriod>& unseen) const {
     downtime.tables.push_back(std::move(row));
   }
   all.of_data.add(all.of_tables);
-  if (all.of_data.any() || silences_.latest) downtime.unavailable = all.of_data.total();
+  if (all.of_data.any() || is_possible) downtime.unavailable = all.of_data.total();
   downtime.periods = all.of_data.periods();
   downtime.sentence = downtime_sentence(downtime);
   return all;

@@ -33,7 +33,8 @@ class DowntimeMeter {
   /// Takes a sample of the incident. `has_other_cause`: its faults do not explain all trouble.
   void add(const Sample& sample, const Incident& incident, bool after_gap, bool has_other_cause);
 
-  [[nodiscard]] Outages result(const std::vector<UnseenPeriod>& unseen) const;
+  /// With `bounds_unseen`, time in which quorum was not seen is a possible outage of its own.
+  [[nodiscard]] Outages result(const std::vector<UnseenPeriod>& unseen, bool bounds_unseen) const;
 
  private:
   /// Holds the periods of one kind: the latest, which may still change, and those before it.

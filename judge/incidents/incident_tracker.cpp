@@ -212,7 +212,7 @@ void IncidentTracker::measure(const Sample& sample, const std::vector<NodeView>&
   measure_faults(sample, row, after_gap, nodes);
   tell(sample, nodes);
   downtime_.add(sample, incident_, after_gap, other_causes_.since().has_value());
-  outages_ = downtime_.result(coverage_.unseen());
+  outages_ = downtime_.result(coverage_.unseen(), false);
   for (auto& line : alerts_.add(sample, incident_, outages_)) story_.append(std::move(line));
   expected_alerts_.add(sample, incident_);
   // Nothing more can be learnt of a run that has ended early.
@@ -280,7 +280,8 @@ void IncidentTracker::measure_faults(const Sample& sample, const ClientRow* row,
 void IncidentTracker::close(WallTime at) {
   closed_at_ = at;
   coverage_.finish(window_.to, window_.well_since.value_or(window_.to), source_);
-  outages_ = downtime_.result(coverage_.unseen());
+  // A test can be repeated, but a post-mortem needs a bound.
+  outages_ = downtime_.result(coverage_.unseen(), !incident_.is_planned());
   write_check_.finish(incident_.started_at, window_.to, coverage_);
   if (!incident_.is_planned()) return;  // It may go on, and no line of its story may then be gone.
   story_.add_unseen(coverage_.unseen());

@@ -6,7 +6,7 @@
 
 #include <gtest/gtest.h>
 
-#include "common/report/answer.hpp"
+#include "common/report/report.hpp"
 #include "tests/oracle/history.hpp"
 #include "tests/oracle/seeds.hpp"
 #include "tests/oracle/stage.hpp"
@@ -60,9 +60,9 @@ void check_outage(const History& history, const Stage& stage, const report::Repo
   if (is_total) ++counts["every node away"];
   const auto* said = report::outage_span(made);
   if (said == nullptr) {
-    EXPECT_TRUE(lost.count() == 0 || report::answer_of(made).survived != true) << made.title;
+    EXPECT_EQ(lost.count(), 0) << made.title;
     EXPECT_FALSE(is_total) << made.title;
-    ++counts[lost.count() > 0 ? "outage, cannot tell" : "no outage"];
+    ++counts["no outage"];
     return;
   }
   ++counts["outage compared"];

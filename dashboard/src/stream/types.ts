@@ -1871,7 +1871,7 @@ export interface Downtime {
    */
   disagreement: string;
   /**
-   * The outages that were seen, in order. Omitted if there is none: unavailable is then only the time for which data may have been unavailable while no node responded.
+   * The outages that were seen, in order. Omitted if there is none: unavailable is then only the time for which data may have been unavailable while quorum was not seen.
    */
   periods?: OutagePeriod[];
   /**

@@ -109,8 +109,8 @@ TEST_F(IncidentsTest, WhileNoNodeRespondsAnOutageIsOnlyPossibleAndHasAnUpperBoun
   script.more["ranges_unavailable"] = nullptr;
   for (auto& node : script.nodes) node.live = false;
   const auto meanwhile = make_report(script.run(20).text).value();
-  EXPECT_EQ(report::answer_of(meanwhile).headline,
-            "No node responded, so data may have been unavailable for an unknown time");
+  EXPECT_THAT(report::answer_of(meanwhile).headline,
+              testing::StartsWith("Data may have been unavailable for an unknown time"));
   script.run(40).verdict = "available";
   script.more.clear();
   for (auto& node : script.nodes) node.live = true;
@@ -120,7 +120,7 @@ TEST_F(IncidentsTest, WhileNoNodeRespondsAnOutageIsOnlyPossibleAndHasAnUpperBoun
   EXPECT_GE(outage_span(made)->at_most, milliseconds{41'000});
   const auto answer = report::answer_of(made);
   EXPECT_EQ(answer.survived, std::nullopt);
-  EXPECT_THAT(answer.headline, HasSubstr("data may have been unavailable for up to "));
+  EXPECT_THAT(answer.headline, HasSubstr("Data may have been unavailable for up to "));
   EXPECT_THAT(made.title, HasSubstr("may have made data unavailable for up to "));
 }
 
