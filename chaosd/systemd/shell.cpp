@@ -140,13 +140,10 @@ Status Shell::open() {
                                          .group = SpawnRequest::Group::own_session,
                                          .default_signals = {SIGPIPE},
                                          .unblocks_signals = true,
+                                         .input = theirs.get(),
                                          .output = theirs.get(),
                                          .errors = theirs.get(),
-                                         .closes_other_files = true,
-                                         .before_exec = [&theirs]() -> const char* {
-                                           const int input = ::dup2(theirs.get(), STDIN_FILENO);
-                                           return input < 0 ? "cannot set up its input" : nullptr;
-                                         }});
+                                         .closes_other_files = true});
   child_ = spawned.pid;
   if (spawned.error != 0)
     return lose(std::format("cannot run {}: {}", command.front(), std::strerror(spawned.error)));

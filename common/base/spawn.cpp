@@ -29,7 +29,7 @@ bool becomes_stream(int file, int stream) {
 bool set_up_streams(const SpawnRequest& request) {
   if (!becomes_stream(request.output, STDOUT_FILENO)) return false;
   if (!becomes_stream(request.errors, STDERR_FILENO)) return false;
-  if (request.has_input) return true;
+  if (request.has_input) return becomes_stream(request.input, STDIN_FILENO);
   const int nothing = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
   return nothing >= 0 && becomes_stream(nothing, STDIN_FILENO);
 }

@@ -58,6 +58,7 @@ struct SpawnRequest {
   std::vector<int> default_signals = {};  ///< These are no longer ignored.
   bool unblocks_signals = false;
   bool has_input = true;  ///< Otherwise stdin is /dev/null.
+  int input = -1;         ///< The descriptor that becomes stdin, if any.
   int output = -1;        ///< The descriptor that becomes stdout, if any.
   int errors = -1;        ///< The descriptor that becomes stderr, if any.
   bool closes_other_files = false;

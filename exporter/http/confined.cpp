@@ -76,15 +76,12 @@ Result<std::string> run_confined(std::vector<std::string> arguments, const Descr
   std::array<int, 2> ends{};
   if (::pipe2(ends.data(), O_CLOEXEC) != 0) return cannot_run;
   const Descriptor pipe{ends[0]};
-  const auto take_input = [&] {
-    return ::dup2(input.get(), STDIN_FILENO) < 0 ? "cannot set up its input" : nullptr;
-  };
   const pid_t child = spawn_program({.argv = ExecList{std::move(arguments)},
                                      .file = "/proc/self/exe",
                                      .signal_when_orphaned = SIGKILL,
+                                     .input = input.get(),
                                      .output = ends[1],
-                                     .closes_other_files = true,
-                                     .before_exec = take_input})
+                                     .closes_other_files = true})
                           .pid;
   ::close(ends[1]);
   if (child == 0) return cannot_run;
