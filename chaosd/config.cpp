@@ -167,10 +167,7 @@ std::string read_closed_list(ChaosdConfig& config, const RawFlags& raw,
   if (config.runtime != RuntimeKind::docker) return "--docker.containers needs --runtime docker";
   config.docker_containers.ids = {raw.containers.begin(), raw.containers.end()};
   if (options.given("docker.label")) return "";
-  std::error_code ignored;
-  const auto journal = std::filesystem::absolute(config.state_dir, ignored) / "journal";
-  config.docker_label =
-      "io.faultline.list-" + sha256_hex(journal.lexically_normal().string()).substr(0, 12);
+  config.docker_label = "io.faultline.list-" + sha256_hex(journal_name(config)).substr(0, 12);
   return "";
 }
 
@@ -203,6 +200,11 @@ std::string read_access(ChaosdConfig& config, const std::string& token_file) {
 }
 
 }  // namespace
+
+std::string journal_name(const ChaosdConfig& config) {
+  std::error_code ignored;
+  return (std::filesystem::absolute(config.state_dir, ignored) / "journal").lexically_normal();
+}
 
 std::variant<ChaosdConfig, int> read_config(int argc, const char* const* argv) {
   ChaosdConfig config;

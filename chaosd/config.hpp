@@ -42,6 +42,9 @@ struct ChaosdConfig {
   LogOptions log;
 };
 
+/// Returns the path of the state folder in one spelling, by which a chaosd knows its own marks.
+[[nodiscard]] std::string journal_name(const ChaosdConfig& config);
+
 /// The configuration, or the exit code of main: 0 after --help or --version, 2 after an error on
 /// stderr.
 [[nodiscard]] std::variant<ChaosdConfig, int> read_config(int argc, const char* const* argv);

@@ -3,7 +3,6 @@
 #include <unistd.h>
 
 #include <array>
-#include <filesystem>
 
 #include "chaosd/kubernetes/kubernetes_runtime.hpp"
 #include "chaosd/lifecycle/mark_folder.hpp"
@@ -17,12 +16,10 @@ namespace faultline::chaos {
 namespace {
 
 /// Returns a word for this chaosd that is the same at its next start, even if its journal is lost.
-std::string owner_of(const std::string& state_dir) {
+std::string owner_of(const ChaosdConfig& config) {
   std::array<char, 256> machine{};
   ::gethostname(machine.data(), machine.size() - 1);
-  std::error_code ignored;
-  const auto journal = std::filesystem::absolute(state_dir, ignored) / "journal";
-  return sha256_hex(machine.data() + journal.lexically_normal().string()).substr(0, 12);
+  return sha256_hex(machine.data() + journal_name(config)).substr(0, 12);
 }
 
 }  // namespace
@@ -41,7 +38,7 @@ Result<Runtimes> Runtimes::create(const ChaosdConfig& config, net::AddressBook& 
   }
   if (config.runtime == RuntimeKind::systemd) {
     for (const auto& unit : systemd::make_units(config.units)) {
-      made.hosts_.push_back({unit->address.name, [unit, owner = owner_of(config.state_dir)](bool) {
+      made.hosts_.push_back({unit->address.name, [unit, owner = owner_of(config)](bool) {
                                return std::make_unique<systemd::SystemdRuntime>(unit, owner);
                              }});
     }

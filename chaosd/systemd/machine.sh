@@ -230,7 +230,7 @@ remove_drop_in() {
   rm -f "$drop_in"
   rmdir "${drop_in%/*}" 2>/dev/null
   restore_control_files && ctl daemon-reload && read_unit || return
-  if has_process && [[ ! -e $dir/during || $(kernel_shows) == "$(<"$dir/during")" ]]; then
+  if has_process && { [[ ! -e $dir/during ]] || is_applied; }; then
     # Any setting makes systemd apply all of them again, but it leaves a firewall without rules alone.
     nudge=TasksAccounting=${is[TasksAccounting]}
     [[ $effect != network ]] || nudge=IPAddressDeny=0.0.0.1

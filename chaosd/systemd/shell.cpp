@@ -12,6 +12,7 @@
 #include <format>
 
 #include "common/base/printable.hpp"
+#include "common/base/shell_word.hpp"
 #include "common/base/spawn.hpp"
 #include "common/base/text.hpp"
 
@@ -25,12 +26,6 @@ constexpr auto kSilenceLimit = 30s;  // The script gives each of its commands 15
 constexpr auto kRetryAfter = 1s;
 constexpr auto kRetryAfterRefusal = 60s;  // Many refused logins could get this machine banned.
 constexpr std::size_t kReplyBytesMax = 1U << 20U;
-
-std::string as_one_word(std::string_view word) {
-  std::string text = "'";
-  for (const char one : word) text += one == '\'' ? std::string{"'\\''"} : std::string{one};
-  return text + "'";
-}
 
 bool is_refusal(std::string_view text) {
   return text.contains("Permission denied") || text.contains("sudo");
@@ -82,7 +77,7 @@ std::vector<std::string> shell_command(const std::string& destination) {
           "-oServerAliveCountMax=3",
           "--",
           destination,
-          "sh -c " + as_one_word(as_root)};
+          "sh -c " + shell_word(as_root)};
 }
 
 std::string explain_refusal(const std::string& destination, std::string_view printed) {
@@ -118,7 +113,7 @@ Result<Reply> Shell::call(const std::vector<std::string>& words, Deadline deadli
     if (auto earlier = receive(deadline); !earlier) return earlier;
   }
   std::string line = std::format("call {}", ++calls_);
-  for (const auto& word : words) line += " " + as_one_word(word);
+  for (const auto& word : words) line += " " + shell_word(word);
   if (auto sent = send(line + "\n"); !sent) return sent.error();
   return receive(deadline);
 }
