@@ -104,11 +104,13 @@ Status SystemdRuntime::repeat(Deadline deadline, const std::function<Status()>& 
   }
 }
 
-Status SystemdRuntime::undo(const FaultId& fault, Deadline deadline) {
+Status SystemdRuntime::undo(const FaultId& fault, bool awaits_node, Deadline deadline) {
   return repeat(deadline, [&]() -> Status {
     const auto state = unit->run({"act", "undo", fault.value}, deadline);
     if (!state) return state.error();
     const std::string status = state->reply["status"];
+    if (status == "0" && awaits_node && state->target.state == ContainerState::restarting)
+      return Error{ErrorCode::conflict, unit->address.unit + " has not started its node yet"};
     if (status == "0") return kDone;
     return Error{status == "2" ? ErrorCode::conflict : ErrorCode::upstream,
                  printable(state->reply["said"])};

@@ -36,8 +36,9 @@ class SystemdRuntime final : public Runtime, private OwnershipMarks {
 
   /// Returns the state with the reply to `examine` of machine.sh.
   [[nodiscard]] Result<UnitState> examined(Deadline deadline);
-  /// Has the machine undo a fault, and waits until its node is whole.
-  [[nodiscard]] Status undo(const FaultId& fault, Deadline deadline);
+  /// Has the machine undo a fault, and waits until its unit is whole. `awaits_node` also waits
+  /// while the unit runs only a script that has not started the node yet.
+  [[nodiscard]] Status undo(const FaultId& fault, bool awaits_node, Deadline deadline);
   /// Returns the text that the machine keeps of a fault, from which find_marks() reads it.
   [[nodiscard]] static std::string mark_text(FaultKind kind, const FaultOrder& order);
 
@@ -54,7 +55,7 @@ class SystemdRuntime final : public Runtime, private OwnershipMarks {
   Status put_mark(const Mark& /*mark*/, Deadline /*deadline*/) override { return kDone; }
   Status take_mark(const FaultId& fault, const std::string& /*target_id*/,
                    Deadline deadline) override {
-    return undo(fault, deadline);
+    return undo(fault, false, deadline);
   }
   Result<FoundMarks> find_marks(Deadline deadline) override;
 };

@@ -68,7 +68,7 @@ class UnitFault final : public Fault {
   Result<std::string> keep(Runtime& runtime, const FaultOrder& order,
                            Deadline deadline) const override;
   Status undo(Runtime& runtime, const FaultOrder& order, Deadline deadline) const override {
-    return as_systemd(runtime).undo(order.fault, deadline);
+    return as_systemd(runtime).undo(order.fault, row.may_end_process, deadline);
   }
 
  private:

@@ -38,9 +38,11 @@ std::string problem_of(systemd::Unit& unit, const NodeView& node) {
                        target.addresses.empty() ? "no address" : target.addresses.front(),
                        node.address);
   }
-  if (node.is_live == true && node.process.state == ProcessState::reachable &&
-      !chaos::is_up(target))
-    return on + unit.address.unit + " is stopped, so the node runs outside it";
+  if (node.is_live == true && !chaos::is_up(target)) {
+    return on + unit.address.unit +
+           " is stopped, although the node is live; correct --unit, or try again if it has just "
+           "stopped";
+  }
   return "";
 }
 

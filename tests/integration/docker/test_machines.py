@@ -194,6 +194,16 @@ def test_a_killed_node_stays_down_although_systemd_restarts_at_once(lab):
         assert lab.faults()[0]["reason"].startswith("its deadline passed")
 
 
+def test_a_kill_is_reverted_only_once_a_script_has_started_the_node(lab):
+    start = re.search(r"^ExecStart=(.*)$", SERVICE, re.MULTILINE)[1].replace("%", "%%")
+    script = f'ExecStart=\\nExecStart=/bin/sh -c "sleep 6; exec {start}"\\nType=simple'
+    with lab.with_setting(script):
+        lab.start_chaosd()
+        lab.inject("kill db3")
+        lab.faultline("heal")
+        assert lab.target.run("pgrep -cx crdbsim || true").strip() == "1"
+
+
 def test_one_of_two_partitions_ends_alone(lab):
     lab.start_chaosd()
     lab.inject("net.partition db3 --set peers=db1")
