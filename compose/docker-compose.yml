@@ -213,6 +213,7 @@ services:
       FAULTLINE_WEB_TOKEN_FILE: /run/faultline/tokens
       FAULTLINE_WEB_ALLOW_HOST: exporter
       FAULTLINE_WEB_ALLOW_ORIGIN: "http://localhost:${FAULTLINE_PORT:-8088},http://127.0.0.1:${FAULTLINE_PORT:-8088},${FAULTLINE_ORIGIN:-http://localhost:8088}"
+      FAULTLINE_ORIGIN_SETTING: FAULTLINE_ORIGIN
       FAULTLINE_COCKROACH_SQL: "crdb-1:26257,crdb-2:26257,crdb-3:26257"
       FAULTLINE_COCKROACH_HTTP: "crdb-1:8080,crdb-2:8080,crdb-3:8080"
       FAULTLINE_COLLECTOR_PROBE: "true"
@@ -263,6 +264,7 @@ services:
       FAULTLINE_WEB_TOKEN_FILE: /run/faultline/tokens
       FAULTLINE_WEB_ALLOW_HOST: "chaosd:8096,localhost:${FAULTLINE_PORT:-8088},127.0.0.1:${FAULTLINE_PORT:-8088},${FAULTLINE_HOST:-localhost:8088}"
       FAULTLINE_WEB_ALLOW_ORIGIN: "http://localhost:${FAULTLINE_PORT:-8088},http://127.0.0.1:${FAULTLINE_PORT:-8088},${FAULTLINE_ORIGIN:-http://localhost:8088}"
+      FAULTLINE_ORIGIN_SETTING: FAULTLINE_ORIGIN
       FAULTLINE_RUNTIME: docker
       FAULTLINE_DOCKER_HOST: unix:///var/run/docker.sock
       FAULTLINE_DOCKER_LABEL: &label io.faultline.${FAULTLINE_NAME_PREFIX:-}compose-target

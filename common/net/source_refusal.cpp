@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <cstdlib>
 #include <format>
 
 #include "common/base/text.hpp"
@@ -28,8 +29,12 @@ std::string refusal(std::string_view program, std::string_view kind, std::string
   if (!is_address(address)) {
     return std::format("{} does not allow this {}; see --web.allow-{}", program, kind, kind);
   }
-  return std::format("{0} does not allow the {1} {2}; if it is yours, add --web.allow-{1}={2}",
-                     program, kind, address);
+  // make, compose and Helm take no flags, so each names its own setting.
+  const char* const setting = std::getenv("FAULTLINE_ORIGIN_SETTING");
+  return std::format(
+      "{0} does not allow the {1} {2}; if it is yours, add --web.allow-{1}={2}{3}", program, kind,
+      address,
+      setting == nullptr ? "" : std::format(" by putting the web UI's address into {}", setting));
 }
 
 }  // namespace

@@ -163,7 +163,7 @@ def test_the_default_address_is_in_the_namespace_of_the_nodes():
 
 def test_a_url_comes_from_a_secret_and_no_flag_contradicts_it():
     container, _ = exporter_of("cockroachdb.urlSecret=db")
-    assert container["env"][1:] == [
+    assert container["env"][2:] == [
         {"name": "COCKROACH_URL", "valueFrom": {"secretKeyRef": {"name": "db", "key": "url"}}}
     ]
     assert not [flag for flag in container["args"] if flag.startswith("--cockroach.")]

@@ -48,6 +48,7 @@ spec:
             - {{ . | quote }}
             {{- end }}
           env:
+            - {name: FAULTLINE_ORIGIN_SETTING, value: page.host}
             - name: POD_IP
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
             {{- with .Values.exporter.loginSecret }}

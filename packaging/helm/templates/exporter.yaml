@@ -127,8 +127,8 @@ spec:
             {{- if $second }}
             - --no-collector.probe
             {{- end }}
-          {{- if or $reservations $gate $crdb.urlSecret $prometheus.loginSecret .Values.exporter.extraEnv }}
           env:
+            - {name: FAULTLINE_ORIGIN_SETTING, value: page.host}
             {{- with $reservations }}
             - {name: FAULTLINE_RESERVATIONS_CONFIGMAP, value: {{ quote . }}}
             {{- end }}
@@ -149,7 +149,6 @@ spec:
             {{- with .Values.exporter.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
-          {{- end }}
           ports:
             - {name: http, containerPort: 8095}
             {{- if $gate }}

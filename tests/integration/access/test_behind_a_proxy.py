@@ -5,7 +5,7 @@ import re
 import pytest
 
 import wire
-from cluster import until
+from cluster import ROOT, until
 from launched import launcher
 
 NAME = "ops.example"
@@ -51,6 +51,16 @@ def test_a_refusal_names_the_flag_that_lets_the_page_in(launch):
     for host in (NAME, f"{NAME}:8443", "127.0.0.1:8088", "other.example"):
         assert all(answer.status < 300 for answer in ask(demo, host).values()), host
         assert all(answer.status == 403 for answer in ask(demo, host, "http://x.example").values())
+
+
+def test_under_make_demo_a_refusal_names_the_variable_that_lets_the_page_in(launch):
+    [variable] = re.findall(r'ORIGIN_SETTING"] = "(\w+)"', (ROOT / "tools/demo").read_text())
+    demo = launch(FAULTLINE_ORIGIN_SETTING=variable).start()
+    for answer in ask(demo, NAME).values():
+        assert wire.problem(answer, 403)["detail"].endswith(f"address into {variable}")
+    demo.stop()
+    demo = launch(**{variable: ORIGIN}).start()
+    assert all(answer.status < 300 for answer in ask(demo, NAME).values())
 
 
 def test_a_wrong_origin_is_a_usage_error(launch):
