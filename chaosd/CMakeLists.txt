@@ -46,7 +46,7 @@ faultline_library(chaosd_core
     planning/exporter_client.cpp planning/fault_check.cpp planning/plan.cpp planning/plan_desk.cpp planning/rehearsal.cpp
     store/audit.cpp store/durable_file.cpp store/event_feed.cpp store/queued_file.cpp store/saved_lines.cpp
     targets/selection.cpp targets/target_board.cpp
-  LINKS chaosd_engine)
+  LINKS chaosd_engine faultline_metrics)
 
 # What talks to others: the runtimes, and the API.
 faultline_library(faultline_chaosd
@@ -63,7 +63,7 @@ faultline_library(faultline_chaosd
     process/simulator_holds.cpp process/supervisor.cpp
     systemd/systemd_runtime.cpp systemd/unit_change.cpp systemd/unit_faults.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp
-  LINKS chaosd_core chaosd_units PkgConfig::PISTACHE prometheus-cpp::core faultline_kubernetes)
+  LINKS chaosd_core chaosd_units PkgConfig::PISTACHE faultline_kubernetes)
 
 add_subdirectory(nethold)
 

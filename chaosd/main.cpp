@@ -27,6 +27,7 @@
 #include "common/base/shutdown_limit.hpp"
 #include "common/base/standard_output.hpp"
 #include "common/base/url_secrets.hpp"
+#include "common/metrics/registry.hpp"
 
 namespace {
 
@@ -193,10 +194,12 @@ int serve(const ChaosdConfig& config, const std::vector<std::string>& arguments,
   const auto check_disk = [&] {
     return disk.run([&config] { return check_room(config.state_dir); }, kIoWaitOfAnswer);
   };
-  const Api api{
-      {service, feed, *audit, clock, make_logger("chaosd.http"), guard, desk, experiment_service,
-       opened->contents.corrupt_lines + (opened->contents.unreadable ? 1 : 0), check_disk},
-      config.access};
+  metrics::gauge("faultline_chaosd_journal_corrupt_lines")
+      .Set(static_cast<double>(opened->contents.corrupt_lines +
+                               (opened->contents.unreadable ? 1 : 0)));
+  const Api api{{service, feed, *audit, clock, make_logger("chaosd.http"), guard, desk,
+                 experiment_service, check_disk},
+                config.access};
   const auto server = HttpServer::start({config.listen_address, 2, connections_max()}, api,
                                         make_logger("chaosd.http"));
   if (!server) return complain(server.error());

@@ -41,6 +41,9 @@ faultline_library(faultline_server
   SOURCES net/http_server.cpp net/server_request.cpp net/server_stream.cpp net/server_tls.cpp net/websocket.cpp
   LINKS faultline_common)
 
+# Apart, so that the helper and the simulator do not load prometheus-cpp.
+faultline_library(faultline_metrics SOURCES metrics/families.cpp metrics/registry.cpp LINKS faultline_common prometheus-cpp::core)
+
 # Apart, so that only the helper and the command line carry it.
 faultline_library(faultline_relay SOURCES pgwire/relay.cpp LINKS faultline_common)
 

@@ -39,9 +39,9 @@ faultline_library(faultline_exporter
     admission/pod_watch.cpp admission/replica_notes.cpp admission/review.cpp config/cluster_config.cpp config/config.cpp config/targets_file.cpp http/confined.cpp http/gate.cpp
     http/http_session.cpp http/pages.cpp http/query.cpp http/question_pages.cpp http/question_queue.cpp
     http/reservation_access.cpp http/routes.cpp http/stream_server.cpp http/web.cpp http/web_config.cpp metrics/page.cpp
-    metrics/families.cpp metrics/self_stats.cpp recorder/recorder.cpp recorder/segment_files.cpp reports/reports.cpp reports/shelf.cpp
+    metrics/self_stats.cpp recorder/recorder.cpp recorder/segment_files.cpp reports/reports.cpp reports/shelf.cpp
     reservations/reservation_config_map.cpp reservations/reservation_files.cpp websocket/hub.cpp websocket/outbox.cpp
     websocket/publication.cpp websocket/ranges_news.cpp websocket/ws_client.cpp websocket/ws_upgrade.cpp
-  LINKS faultline_exporter_observe prometheus-cpp::core faultline_kubernetes faultline_server crypt)
+  LINKS faultline_exporter_observe faultline_metrics faultline_kubernetes faultline_server crypt)
 
 faultline_program(exporter OUTPUT faultline-exporter SOURCES main.cpp LINKS faultline_exporter)

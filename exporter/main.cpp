@@ -77,24 +77,15 @@ Result<std::unique_ptr<exporter::GateServer>> open_gate(const exporter::Config& 
       std::bind_front(&exporter::WatchedCluster::show_delayed_stops, &cluster));
 }
 
-metrics::SelfStats self_stats(const stream::StreamStats& stats, const recorder::Recorder& recorder,
-                              metrics::GateStats gate) {
+metrics::SelfStats self_stats(const recorder::Recorder& recorder,
+                              const exporter::GateServer* gate) {
   const auto recorded = recorder.stats();
-  return {std::string{config::program_version()},
-          "gcc " __VERSION__,
-          stats.clients,
-          stats.dropped_total,
-          stats.messages_total,
-          stats.bytes_total,
-          stats.has_reload_failed,
-          stats.loaded_at,
-          metrics::read_process_stats(),
-          recorded.memory_bytes,
-          recorded.disk_bytes,
-          static_cast<std::uint64_t>(recorded.disk_errors_total),
-          static_cast<std::uint64_t>(recorded.damaged_segments_total),
-          std::move(gate),
-          dropped_log_lines()};
+  return {.version = std::string{config::program_version()},
+          .compiler = "gcc " __VERSION__,
+          .process = metrics::read_process_stats(),
+          .recorder_memory_bytes = recorded.memory_bytes,
+          .recorder_disk_bytes = recorded.disk_bytes,
+          .gate = gate != nullptr ? std::optional{gate->stats()} : std::nullopt};
 }
 
 int complain(const Error& error) {
@@ -164,9 +155,8 @@ int main(int argc, char** argv) {
   if (!gate) return complain(gate.error());
   const auto gate_stats = [&] { return *gate ? (*gate)->stats() : metrics::GateStats{}; };
   metrics::LastScrape last_scrape;
-  const auto render = [&](const stream::StreamStats& stats, const stream::Collect& collect) {
-    const auto page =
-        metrics::render_exporter(self_stats(stats, **recorder, gate_stats()), &last_scrape);
+  const auto render = [&](const stream::Collect& collect) {
+    const auto page = metrics::render_exporter(self_stats(**recorder, gate->get()), &last_scrape);
     return config.watch_main ? main_cluster.render_metrics(collect) + page : page;
   };
   const auto gate_status = [&] { return api::GateStatus{config.gate.mode, gate_stats().problems}; };

@@ -1,4 +1,4 @@
-faultline_library(faultline_test_main SOURCES support/test_main.cpp LINKS GTest::gmock faultline_common)
+faultline_library(faultline_test_main SOURCES support/test_main.cpp LINKS GTest::gmock faultline_metrics)
 
 # Unit, scenario and contract tests: one binary per part, only for parts that are built.
 add_subdirectory(unit/common)

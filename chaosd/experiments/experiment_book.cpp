@@ -6,6 +6,7 @@
 #include "chaosd/runtime/fault_point.hpp"
 #include "chaosd/store/drop_ended.hpp"
 #include "common/base/log_field.hpp"
+#include "common/metrics/registry.hpp"
 
 namespace faultline::chaos {
 
@@ -26,6 +27,20 @@ std::string point_of(const Experiment& experiment) {
   if (run == nullptr) return std::string{to_string(experiment.state)};
   return "run-" + std::to_string(run->number) + "-" + std::string{to_string(run->state)} + "-" +
          std::to_string(run->step + 1);
+}
+
+prometheus::Counter& runs_with(std::string_view outcome) {
+  return metrics::counter("faultline_chaosd_experiment_runs_total",
+                          {{"outcome", std::string{outcome}}});
+}
+
+void count(const Experiment& before, const Experiment& after) {
+  runs_with("missed").Increment(static_cast<double>(after.missed - before.missed));
+  const ExperimentRun* const run = after.last_run();
+  if (run == nullptr || !is_over(run->state)) return;
+  const ExperimentRun* const last = before.last_run();
+  const bool was_over = last != nullptr && last->number == run->number && is_over(last->state);
+  if (!was_over) runs_with(to_string(run->state)).Increment();
 }
 
 }  // namespace
@@ -50,8 +65,14 @@ ExperimentBook::ExperimentBook(Opened opened, const ChaosClock& clock, EventFeed
     : clock_(clock),
       feed_(feed),
       log_(std::move(log)),
-      file_(std::move(opened.file), log_, disk_wait),
+      file_(std::move(opened.file), log_, disk_wait,
+            metrics::counter("faultline_chaosd_experiment_failures_total")),
       entries_(std::move(opened.contents.experiments)) {
+  // Each outcome is served as 0 before its first run, so that an alert sees that run.
+  runs_with("missed");
+  for (const auto state : kNames<ExperimentState>) {
+    if (is_over(*parse_enum<ExperimentState>(state))) runs_with(state);
+  }
   log_damage(opened.contents, "experiments.jsonl", log_);
   for (const auto& experiment : entries_) {
     if (experiment.is_open() || !experiment.reason.empty()) publish(experiment);
@@ -179,24 +200,9 @@ std::vector<Experiment> ExperimentBook::open_ones() const {
   return open;
 }
 
-void ExperimentBook::count(const Experiment& before, const Experiment& after) {
-  counted_.missed += after.missed - before.missed;
-  const ExperimentRun* const run = after.last_run();
-  if (run == nullptr || !is_over(run->state)) return;
-  const ExperimentRun* const last = before.last_run();
-  const bool was_over = last != nullptr && last->number == run->number && is_over(last->state);
-  if (!was_over) counted_.runs[run->state] += 1;
-}
-
 ExperimentStats ExperimentBook::stats() const {
   const std::lock_guard lock(mutex_);
-  ExperimentStats stats = counted_;
-  stats.failures = file_.failures();
-  for (std::size_t i = 0; i < kNames<ExperimentState>.size(); ++i) {
-    const auto state = static_cast<ExperimentState>(i);
-    stats.by_state[state] += 0;
-    if (is_over(state)) stats.runs[state] += 0;
-  }
+  ExperimentStats stats;
   for (const auto& entry : entries_) {
     stats.by_state[entry.state] += 1;
     const auto& next = entry.next_run_at;

@@ -19,11 +19,7 @@ namespace faultline::chaos {
 
 /// For the metrics.
 struct ExperimentStats {
-  std::map<ExperimentState, std::int64_t> by_state;  ///< Every state, also those with none.
-  /// Runs that ended since chaosd started, by their last state.
-  std::map<ExperimentState, std::int64_t> runs;
-  std::int64_t missed = 0;    ///< Runs that were missed since chaosd started.
-  std::int64_t failures = 0;  ///< Lines that could not be written.
+  std::map<ExperimentState, std::int64_t> by_state;
   std::optional<WallTime> next_run_at;
 };
 
@@ -70,7 +66,6 @@ class ExperimentBook {
   Status append(const std::string& lines, const std::string& point,
                 std::unique_lock<std::mutex>* released = nullptr);
   void publish(const Experiment& experiment);
-  void count(const Experiment& before, const Experiment& after);
   void clean_up();
 
   const ChaosClock& clock_;
@@ -80,7 +75,6 @@ class ExperimentBook {
   std::condition_variable_any changed_;
   QueuedFile file_;
   std::vector<Experiment> entries_;  ///< In order of creation.
-  ExperimentStats counted_;          ///< The counters: runs and missed.
   std::uint64_t version_ = 0;        ///< Grows with each change by an API call.
   std::uint64_t seen_version_ = 0;   ///< When wait() returned last.
 };

@@ -10,6 +10,7 @@
 #include "chaosd/store/digest.hpp"
 #include "common/base/text.hpp"
 #include "common/base/url.hpp"
+#include "common/metrics/registry.hpp"
 
 namespace faultline::chaos {
 
@@ -52,6 +53,11 @@ bool is_visible(const std::string& text) {
 std::string shortened(std::string text) {
   if (text.size() > kAuditTextMax) text = text.substr(0, kAuditTextMax) + "…";
   return text;
+}
+
+void count_reply(const Reply& reply) {
+  metrics::counter("faultline_chaosd_http_requests_total", {{"code", std::to_string(reply.status)}})
+      .Increment();
 }
 
 }  // namespace
@@ -150,7 +156,7 @@ std::optional<Reply> Api::dispatch(const HttpRequestIn& request, const Responder
   const auto match = router_.find(request.method == "HEAD" ? "GET" : request.method, request.path);
   if (!match) return no_route_reply(request);
   const Route& route = routes_.at(match->route);
-  Call call{parts_, counts_, lesson_, request, percent_decoded(match->id).value_or("")};
+  Call call{parts_, lesson_, request, percent_decoded(match->id).value_or("")};
   if (route.needs != Role::anyone) {
     const auto who = access_.identify(request);
     if (!who) return error_reply(who.error());
@@ -173,7 +179,7 @@ std::optional<Reply> Api::dispatch(const HttpRequestIn& request, const Responder
 void Api::finish(Handling& handling, Reply reply, const Responder& respond) const {
   if (handling.answered.exchange(true)) return;
   if (handling.once) book_.finish(*handling.once, reply);
-  counts_.count(reply.status);
+  count_reply(reply);
   if (changes_something(handling.request.method) && !reply.is_routine) write_audit(handling, reply);
   parts_.log->debug("request request_id={} method={} path={} status={}", handling.id,
                     handling.request.method, handling.request.path, reply.status);
@@ -186,7 +192,7 @@ std::string Api::next_id() const {
 }
 
 void Api::refuse(Reply reply, const Responder& respond) const {
-  counts_.count(reply.status);
+  count_reply(reply);
   add_request_id(reply, next_id());
   respond(std::move(reply));
 }

@@ -3,8 +3,6 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
-#include <map>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
@@ -25,25 +23,6 @@
 
 namespace faultline::chaos {
 
-/// How many replies had which status, and connections that were refused. Any thread.
-class RequestCounts {
- public:
-  void count(int status) {
-    const std::lock_guard lock(mutex_);
-    counts_[status] += 1;
-  }
-  [[nodiscard]] std::map<int, std::int64_t> by_status() const {
-    const std::lock_guard lock(mutex_);
-    return counts_;
-  }
-
-  std::atomic<std::int64_t> refused_connections = 0;
-
- private:
-  mutable std::mutex mutex_;  // Guards counts_.
-  std::map<int, std::int64_t> counts_;
-};
-
 /// What a route that is no GET does to the world; decides in which mode it is served.
 enum class Effect {
   none,    ///< Changes nothing: always.
@@ -61,15 +40,13 @@ struct ApiParts {
   Guard& guard;
   PlanDesk& desk;
   ExperimentService& experiments;
-  std::int64_t journal_corrupt_lines = 0;  ///< Found when chaosd began.
   /// Fails if the state folder has no room.
   std::function<Status()> check_disk = [] { return Status{kDone}; };
 };
 
 /// What a handler is given: everything decoded, the caller let through.
 struct Call {
-  const ApiParts& parts;  ///< Outlives the call, as do `counts` and `lesson`.
-  const RequestCounts& counts;
+  const ApiParts& parts;  ///< Outlives the call, as does `lesson`.
   LessonStore& lesson;
   const HttpRequestIn& request;
   std::string id = {};               ///< What stands for "{id}" in the path.
@@ -123,7 +100,6 @@ class Api {
   void refuse(Reply reply, const Responder& respond) const;
 
   [[nodiscard]] const std::vector<Route>& routes() const { return routes_; }
-  [[nodiscard]] RequestCounts& counts() const { return counts_; }
 
  private:
   struct Handling;
@@ -142,7 +118,6 @@ class Api {
   const ApiParts parts_;
   const AccessRules access_;
   mutable IdempotencyBook book_;
-  mutable RequestCounts counts_;
   mutable LessonStore lesson_;
   mutable net::LoggedRefusals refusals_;
   mutable std::atomic<std::int64_t> next_request_ = 1;

@@ -20,6 +20,7 @@
 #include "chaosd/http/reply.hpp"
 #include "chaosd/http/request_reader.hpp"
 #include "common/base/descriptor.hpp"
+#include "common/metrics/registry.hpp"
 #include "common/net/tcp_socket.hpp"
 
 namespace faultline::chaos {
@@ -117,8 +118,7 @@ class Client {
 /// Everyone who is connected. Any thread; `run` on one of its own.
 class Clients : public std::enable_shared_from_this<Clients> {
  public:
-  Clients(std::size_t most, RequestCounts& counts, Logger log)
-      : most_(most), counts_(counts), log_(std::move(log)) {}
+  Clients(std::size_t most, Logger log) : most_(most), log_(std::move(log)) {}
 
   /// Null when there are too many.
   std::shared_ptr<Client> admit(int socket);
@@ -138,7 +138,8 @@ class Clients : public std::enable_shared_from_this<Clients> {
   void leave();
 
   const std::size_t most_;
-  RequestCounts& counts_;
+  prometheus::Counter& refused_ =
+      metrics::counter("faultline_chaosd_http_refused_connections_total");
   const Logger log_;
   std::mutex mutex_;  // Guards all below.
   std::condition_variable_any changed_;
@@ -158,7 +159,7 @@ std::shared_ptr<Client> Clients::admit(int socket) {
   }
   const bool is_first = !std::exchange(is_refusing_, true);
   lock.unlock();
-  counts_.refused_connections += 1;
+  refused_.Increment();
   if (is_first) log_->warn("too many connections, refusing new ones connections_max={}", most_);
   return nullptr;
 }
@@ -278,7 +279,7 @@ HttpServer::~HttpServer() { stop(milliseconds{0}); }
 Result<std::unique_ptr<HttpServer>> HttpServer::start(const ServerOptions& options, const Api& api,
                                                       Logger log) {
   try {
-    auto clients = std::make_shared<Clients>(options.connections_max, api.counts(), log);
+    auto clients = std::make_shared<Clients>(options.connections_max, log);
     auto impl = std::make_unique<Impl>(options.listen_address, clients);
     impl->endpoint.init(Http::Endpoint::options()
                             .threads(options.threads)

@@ -65,14 +65,8 @@ Reply get_openapi(const Call& /*call*/) {
 
 Reply get_metrics(const Call& call) {
   const ApiParts& parts = call.parts;
-  const metrics::Sources sources{parts.service,
-                                 parts.experiments,
-                                 parts.guard,
-                                 parts.audit,
-                                 parts.journal_corrupt_lines,
-                                 call.counts.by_status(),
-                                 call.counts.refused_connections};
-  return {200, metrics::render_page(sources), "text/plain; version=0.0.4; charset=utf-8"};
+  return {200, render_metrics(parts.service, parts.experiments, parts.audit),
+          "text/plain; version=0.0.4; charset=utf-8"};
 }
 
 }  // namespace

@@ -287,7 +287,7 @@ Result<Injection> Guard::inject(const InjectOrder& asked) {
     const bool accepted = order->accept_plan == injection.plan.plan_hash ||
                           (!agreed.empty() && new_risks(injection.plan, agreed).empty());
     if (injection.plan.guard.verdict == GuardVerdict::needs_acceptance && !accepted) {
-      asked_to_accept_ += 1;
+      plans_to_accept_.Increment();
       return injection;
     }
     note = note_of(injection.plan, accepted);

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <mutex>
 #include <optional>
@@ -10,6 +9,7 @@
 
 #include "chaosd/lifecycle/chaos_service.hpp"
 #include "chaosd/planning/plan.hpp"
+#include "common/metrics/registry.hpp"
 
 namespace faultline::chaos {
 
@@ -40,8 +40,6 @@ class Guard {
   [[nodiscard]] GuardMode mode() const { return mode_; }
   [[nodiscard]] bool has_exporter() const { return is_present(exporter_); }
   [[nodiscard]] std::optional<std::string> cluster_id() const { return board_.cluster_id(); }
-  /// How many injections were answered with a plan to accept.
-  [[nodiscard]] std::int64_t asked_to_accept() const { return asked_to_accept_; }
 
   /// Which evidence a plan waits for. A yes needs liveness records that were renewed after the
   /// question, which takes seconds. So that a fault begins at once when it is confirmed, the same
@@ -106,7 +104,8 @@ class Guard {
                                    const std::optional<FaultId>& itself) const;
   [[nodiscard]] Result<Impact> later_impact(ImpactQuestion question) const;
 
-  std::atomic<std::int64_t> asked_to_accept_ = 0;
+  prometheus::Counter& plans_to_accept_ =
+      metrics::counter("faultline_chaosd_guard_plans_to_accept_total");
   /// One order at a time, so that each plan counts the faults of those before it. Held while the
   /// exporter is asked, which has a deadline; callers of inject() hold no mutex.
   std::mutex one_order_;

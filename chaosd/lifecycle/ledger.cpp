@@ -6,6 +6,7 @@
 #include "chaosd/lifecycle/outcome.hpp"
 #include "chaosd/runtime/fault_point.hpp"
 #include "chaosd/store/drop_ended.hpp"
+#include "common/metrics/registry.hpp"
 
 namespace faultline::chaos {
 
@@ -30,7 +31,9 @@ Ledger::Ledger(Journal journal, const ChaosClock& clock, EventFeed& feed, Logger
       feed_(feed),
       log_(std::move(log)),
       folder_lock_(std::move(journal.lock)),
-      journal_(std::move(journal.file), log_, disk_wait) {}
+      journal_(std::move(journal.file), log_, disk_wait,
+               metrics::counter("faultline_chaosd_journal_failures_total"),
+               &metrics::counter("faultline_chaosd_journal_lines_total")) {}
 
 void Ledger::adopt(std::vector<Recovered> recovered) {
   const std::lock_guard lock(mutex_);
@@ -301,14 +304,11 @@ Status Ledger::check_conflicts(const FaultRecord& record) const {
 LedgerStats Ledger::stats() const {
   const std::lock_guard lock(mutex_);
   LedgerStats stats;
-  for (const auto name : kNames<FaultState>) stats.by_state[*parse_enum<FaultState>(name)] = 0;
   for (const auto& entry : entries_) {
     stats.by_state[entry.record.view.state] += 1;
     stats.overdue += entry.record.view.overdue ? 1 : 0;
   }
   stats.targets_worked_on = static_cast<std::int64_t>(busy_targets_.size());
-  stats.journal_lines = journal_.lines_written();
-  stats.journal_failures = journal_.failures();
   stats.journal_problem = journal_.problem();
   return stats;
 }

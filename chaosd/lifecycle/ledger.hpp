@@ -61,12 +61,10 @@ struct Progress {
 
 /// For the metrics.
 struct LedgerStats {
-  std::map<FaultState, std::int64_t> by_state;  ///< Every state, also those with none.
+  std::map<FaultState, std::int64_t> by_state;
   std::int64_t overdue = 0;
   std::int64_t targets_worked_on = 0;
-  std::int64_t journal_lines = 0;     ///< Written by this run.
-  std::int64_t journal_failures = 0;  ///< Lines that could not be written.
-  std::string journal_problem = {};   ///< Why the last one could not; empty if it could.
+  std::string journal_problem = {};  ///< Why the last line could not be written; empty if it could.
 };
 
 /// A fault of an earlier run, and how to continue with it.

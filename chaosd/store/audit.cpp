@@ -179,12 +179,12 @@ void Audit::append(AuditEntry entry) {
       log_->error("cannot write the audit log error={}", std::strerror(errno));
     }
     failing_ = failed;
-    failures_ += failed ? 1 : 0;
+    if (failed) failures_.Increment();
     return kDone;
   };
   auto pending = disk_.post(work, line.size());
   lock.unlock();
-  if (!pending.result.valid()) failures_ += 1;
+  if (!pending.result.valid()) failures_.Increment();
   if (!pending.await(disk_wait_)) log_->warn("the disk is slow, the audit log is behind");
 }
 

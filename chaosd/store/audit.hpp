@@ -1,6 +1,5 @@
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <deque>
 #include <mutex>
@@ -13,6 +12,7 @@
 #include "common/base/io_queue.hpp"
 #include "common/base/log.hpp"
 #include "common/base/result.hpp"
+#include "common/metrics/registry.hpp"
 #include "common/wire/json_write.hpp"
 
 namespace faultline::chaos {
@@ -49,8 +49,6 @@ class Audit {
   [[nodiscard]] std::vector<AuditEntry> last(std::size_t limit,
                                              std::optional<std::int64_t> before = {}) const;
   [[nodiscard]] std::int64_t newest_seq() const;
-  /// Entries that this run could not write.
-  [[nodiscard]] std::int64_t failures() const { return failures_; }
 
   static constexpr std::size_t kEntriesKept = 1000;
   static constexpr std::int64_t kBytesMax = 8 << 20;
@@ -70,7 +68,7 @@ class Audit {
   const Logger log_;
   const std::int64_t bytes_max_;
   const milliseconds disk_wait_;
-  std::atomic<std::int64_t> failures_ = 0;
+  prometheus::Counter& failures_ = metrics::counter("faultline_chaosd_audit_failures_total");
   mutable std::once_flag older_read_;
   mutable std::mutex mutex_;  // Guards the next two, and the order of writes.
   std::int64_t newest_seq_ = 0;

@@ -49,16 +49,18 @@ void QueuedFile::replace(std::string lines) {
 /// The refused lines come first: a fault whose end is missing in the journal is reverted again
 /// after a restart, which would also revert a newer fault on the same target.
 Status QueuedFile::write(const std::string& lines) {
-  auto written = file_.append(refused_lines_ + lines);
-  if (written)
-    lines_written_ += std::ranges::count(std::exchange(refused_lines_, {}) + lines, '\n');
+  const auto all = refused_lines_ + lines;
+  auto written = file_.append(all);
+  if (written) refused_lines_.clear();
+  if (written && lines_written_ != nullptr)
+    lines_written_->Increment(static_cast<double>(std::ranges::count(all, '\n')));
   is_long_ = file_.wants_compaction();
   problem_ = std::make_shared<const std::string>(written ? "" : written.error().message);
   return written;
 }
 
 Status QueuedFile::count_failure(const Error& error) {
-  failures_ += 1;
+  failures_.Increment();
   log_->error("cannot write a record path={} error={}", file_.path(), error.message);
   return error;
 }

@@ -4,6 +4,7 @@
 
 #include "chaosd/store/durable_file.hpp"
 #include "common/base/io_queue.hpp"
+#include "common/metrics/registry.hpp"
 
 namespace faultline::chaos {
 
@@ -11,9 +12,14 @@ namespace faultline::chaos {
 /// owner holds one mutex during every call.
 class QueuedFile {
  public:
-  /// `patience` is how long `append` and `replace` wait for the disk.
-  QueuedFile(DurableFile file, Logger log, milliseconds patience)
-      : log_(std::move(log)), patience_(patience), file_(std::move(file)) {}
+  /// `patience` is how long `append` and `replace` wait for the disk. `lines` may be null.
+  QueuedFile(DurableFile file, Logger log, milliseconds patience, prometheus::Counter& failures,
+             prometheus::Counter* lines = nullptr)
+      : log_(std::move(log)),
+        patience_(patience),
+        failures_(failures),
+        lines_written_(lines),
+        file_(std::move(file)) {}
 
   /// Records what has happened. If the disk is late, this succeeds and the lines follow. If the
   /// disk refuses, this fails, and the lines are written before the next ones.
@@ -24,8 +30,6 @@ class QueuedFile {
   void replace(std::string lines);
   /// It is false while `append_first` waits, because the owner does not have those lines yet.
   [[nodiscard]] bool wants_compaction() const { return awaited_ == 0 && is_long_; }
-  [[nodiscard]] std::int64_t lines_written() const { return lines_written_; }
-  [[nodiscard]] std::int64_t failures() const { return failures_; }
   /// Returns why the last write has failed, or an empty string if it has not.
   [[nodiscard]] std::string problem() const { return *problem_.load(); }
 
@@ -35,10 +39,10 @@ class QueuedFile {
 
   const Logger log_;
   const milliseconds patience_;
+  prometheus::Counter& failures_;
+  prometheus::Counter* const lines_written_;
   int awaited_ = 0;
   std::atomic<bool> is_long_ = false;
-  std::atomic<std::int64_t> lines_written_ = 0;
-  std::atomic<std::int64_t> failures_ = 0;
   std::atomic<std::shared_ptr<const std::string>> problem_{std::make_shared<std::string>()};
   DurableFile file_;  // Only the queue's thread changes this and the next.
   std::string refused_lines_;

@@ -6,6 +6,8 @@
 #include <cstddef>
 #include <utility>
 
+#include "common/metrics/registry.hpp"
+
 namespace faultline::exporter {
 
 namespace {
@@ -27,18 +29,25 @@ milliseconds retries_within(GateOperation operation, milliseconds waited) {
   return std::clamp<milliseconds>(waited - std::chrono::minutes{8}, kOfDrains, kOfRollouts);
 }
 
+prometheus::Counter& reviews(GateOperation operation, std::string_view result) {
+  return metrics::counter(
+      "faultline_gate_reviews_total",
+      {{"operation", std::string{to_string(operation)}}, {"result", std::string{result}}});
+}
+
 }  // namespace
 
 GateHistory::GateHistory(const Clock& clock, std::string space, Show show, Logger log)
     : clock_(clock), space_(std::move(space)), show_(std::move(show)), log_(std::move(log)) {
+  // Each series is served as 0 before its first review, so that an alert sees that review.
   for (const auto operation : {GateOperation::eviction, GateOperation::deletion}) {
-    for (const auto result : kNames<GateResult>) stats_.reviews[{to_string(operation), result}] = 0;
+    for (const auto result : kNames<GateResult>) reviews(operation, result);
   }
 }
 
 void GateHistory::add(const Review& review, GateResult result, WaitingPod pod) {
   const std::scoped_lock lock{mutex_};
-  ++stats_.reviews[{to_string(review.operation), to_string(result)}];
+  reviews(review.operation, to_string(result)).Increment();
   if (review.space != space_) return;
   const auto now = clock_.wall();
   const auto all = all_waiting();
@@ -89,9 +98,9 @@ void GateHistory::follow(const std::vector<ReplicaNote>& others, const PodList* 
 
 void GateHistory::set_problems(std::vector<api::GateProblem> problems) {
   const std::scoped_lock lock{mutex_};
-  stats_.problems = std::move(problems);
+  problems_ = std::move(problems);
   if (clock_.steady() < started_ + kStartTakes) return;
-  const auto before = std::exchange(logged_, stats_.problems);
+  const auto before = std::exchange(logged_, problems_);
   for (const auto& [kind, sentence] : logged_) {
     if (std::ranges::count(before, kind, &api::GateProblem::kind) == 0)
       log_->error("gate does not protect kind={} reason={}", kind, sentence);
@@ -118,7 +127,7 @@ std::vector<WaitingPod> GateHistory::own_waiting() const {
 metrics::GateStats GateHistory::stats() const {
   const std::scoped_lock lock{mutex_};
   const auto now = clock_.wall();
-  auto stats = stats_;
+  metrics::GateStats stats{.problems = problems_};
   for (const auto& [name, pod] : all_waiting()) {
     if (!pod.stop.enforced) continue;
     const bool is_abandoned = pod.is_only_eviction && now >= pod.forget_at;

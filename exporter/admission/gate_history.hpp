@@ -55,7 +55,7 @@ class GateHistory {
   std::vector<WaitingPod> of_others_;
   std::vector<DelayedStop> shown_;
   std::vector<api::GateProblem> logged_;
-  metrics::GateStats stats_;
+  std::vector<api::GateProblem> problems_;
 };
 
 }  // namespace faultline::exporter

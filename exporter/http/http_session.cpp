@@ -235,7 +235,7 @@ class HttpSession final : public std::enable_shared_from_this<HttpSession> {
 
   void open_stream(const Request& page) {
     if (!is_origin_allowed(page)) return refuse(foreign_origin());
-    if (context_.hub.stats().clients >= context_.options.clients_max) {
+    if (context_.hub.client_count() >= context_.options.clients_max) {
       return refuse(problem(503, "too_many_clients", "too many clients are connected",
                             {{"Retry-After", "10"}}));
     }

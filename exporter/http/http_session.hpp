@@ -11,7 +11,7 @@
 #include "exporter/http/routes.hpp"
 #include "exporter/http/web.hpp"
 #include "exporter/websocket/hub.hpp"
-#include "exporter/websocket/options_and_stats.hpp"
+#include "exporter/websocket/hub_options.hpp"
 
 namespace faultline::stream {
 

@@ -94,11 +94,10 @@ std::string page_paragraph(const StreamOptions& options) {
 }  // namespace
 
 Routes::Routes(const StreamOptions& options, Clusters clusters, RenderMetrics render_metrics,
-               const StreamStats& stats, Logger log, Reload reload, History history)
+               Logger log, Reload reload, History history)
     : options_(options),
       clusters_(std::move(clusters)),
       render_metrics_(std::move(render_metrics)),
-      stats_(stats),
       log_(std::move(log)),
       reload_(std::move(reload)),
       history_(history) {
@@ -232,7 +231,7 @@ Reply Routes::metrics(Query& query) const {
   const auto collect = query.all("collect[]");
   const auto known = check_collectors(collect, clusters_.main);
   if (!known) return problem(known.error());
-  return {.content_type = kMetrics, .body = render_metrics_(stats_, collect)};
+  return {.content_type = kMetrics, .body = render_metrics_(collect)};
 }
 
 Reply Routes::state(Cluster& cluster, std::string_view if_none_match) {

@@ -32,9 +32,9 @@ class Routes {
  public:
   using Reload = std::function<Status()>;
 
-  /// `options` and `stats` outlive this, as do the clusters and the history.
-  Routes(const StreamOptions& options, Clusters clusters, RenderMetrics render_metrics,
-         const StreamStats& stats, Logger log, Reload reload = {}, History history = {});
+  /// `options` outlives this, as do the clusters and the history.
+  Routes(const StreamOptions& options, Clusters clusters, RenderMetrics render_metrics, Logger log,
+         Reload reload = {}, History history = {});
 
   [[nodiscard]] Reply answer(const Request& request);
   /// Whether a page is made from the recording, which takes too long for the server's thread. Any
@@ -75,7 +75,6 @@ class Routes {
   std::vector<std::string> hosts_;
   const Clusters clusters_;
   const RenderMetrics render_metrics_;
-  const StreamStats& stats_;
   const Logger log_;
   const Reload reload_;
   const History history_;

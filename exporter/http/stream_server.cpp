@@ -7,6 +7,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 
+#include "common/metrics/registry.hpp"
 #include "common/net/http_server.hpp"
 #include "exporter/http/http_session.hpp"
 #include "exporter/http/web.hpp"
@@ -14,6 +15,18 @@
 namespace faultline::stream {
 
 namespace asio = boost::asio;
+
+namespace {
+
+/// Shows in the metrics whether the files were loaded, at the start or by a reload.
+void show_load(bool has_worked) {
+  metrics::gauge("faultline_config_last_reload_successful").Set(has_worked ? 1 : 0);
+  if (!has_worked) return;
+  metrics::gauge("faultline_config_last_reload_success_timestamp_seconds")
+      .Set(static_cast<double>(to_ms(SystemClock{}.wall())) / 1000);
+}
+
+}  // namespace
 
 class StreamServer::Impl {
  public:
@@ -24,8 +37,8 @@ class StreamServer::Impl {
         clusters_(std::move(clusters)),
         hub_(io_, options_, clusters_.main, history.recorder, log),
         routes_(
-            options_, clusters_, std::move(render_metrics), hub_.stats(), log,
-            [this] { return reload(); }, history) {}
+            options_, clusters_, std::move(render_metrics), log, [this] { return reload(); },
+            history) {}
 
   ~Impl() {
     asio::post(io_, [this] {
@@ -41,6 +54,7 @@ class StreamServer::Impl {
     auto web = watch_web(options_.web_config_file);
     if (!web) return web.error();
     web_ = std::move(web).value();
+    show_load(true);
     with_tls_ = web_.current()->tls != nullptr;
     if (auto open = server_.open("--web.listen-address", options_.listen_addresses); !open)
       return open;
@@ -55,9 +69,8 @@ class StreamServer::Impl {
 
   Status reload() {
     auto status = load_files();
-    hub_.stats().has_reload_failed = !status;
+    show_load(static_cast<bool>(status));
     if (status) {
-      hub_.stats().loaded_at = SystemClock{}.wall();
       log_->info("reloaded");
     } else {
       log_->error("reload failed error={}", status.error().message);
@@ -66,7 +79,6 @@ class StreamServer::Impl {
   }
 
   [[nodiscard]] std::uint16_t port(std::size_t index) const { return server_.port(index); }
-  [[nodiscard]] const StreamStats& stats() { return hub_.stats(); }
 
  private:
   Status load_files() {
@@ -125,6 +137,5 @@ StreamServer::~StreamServer() = default;
 
 void StreamServer::reload() { (void)impl_->reload(); }
 std::uint16_t StreamServer::port(std::size_t index) const { return impl_->port(index); }
-const StreamStats& StreamServer::stats() const { return impl_->stats(); }
 
 }  // namespace faultline::stream

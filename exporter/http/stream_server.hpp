@@ -15,7 +15,7 @@
 #include "exporter/questions/clusters.hpp"
 #include "exporter/recorder/recorder.hpp"
 #include "exporter/reports/reports.hpp"
-#include "exporter/websocket/options_and_stats.hpp"
+#include "exporter/websocket/hub_options.hpp"
 
 namespace faultline::stream {
 
@@ -42,8 +42,8 @@ struct StreamOptions : HubOptions {
 };
 
 /// The text of GET /metrics. Called on the server's thread, so it must answer from
-/// memory. The stats are passed in, because it exists before the server does.
-using RenderMetrics = std::function<std::string(const StreamStats&, const Collect&)>;
+/// memory.
+using RenderMetrics = std::function<std::string(const Collect&)>;
 
 /// What is kept of the stream, and made from it. Both or neither; they outlive the server.
 struct History {
@@ -71,12 +71,11 @@ class StreamServer {
 
   /// Reloads the targets file, and the web config even if it protects less than before (see
   /// watch_web). Open connections stay, and a failure leaves all as it was. The result goes to the
-  /// log and to the stats. Any thread.
+  /// log and to the metrics. Any thread.
   void reload();
 
   /// Returns the port of one of the addresses: the real one if 0 was asked for.
   [[nodiscard]] std::uint16_t port(std::size_t index = 0) const;
-  [[nodiscard]] const StreamStats& stats() const;
 
  private:
   class Impl;

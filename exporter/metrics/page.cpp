@@ -6,10 +6,11 @@
 #include <set>
 #include <string>
 
+#include "common/base/standard_output.hpp"
 #include "common/cluster/links.hpp"
 #include "common/cluster/membership.hpp"
 #include "common/cluster/node_names.hpp"
-#include "exporter/metrics/families.hpp"
+#include "common/metrics/families.hpp"
 #include "exporter/observe/nodes/standing.hpp"
 #include "exporter/safety/survival.hpp"
 
@@ -189,12 +190,12 @@ void add_table_checks(Families& page, const TableChecks& checks, WallTime now) {
 }
 
 void add_faults(Families& page, const ClusterSnapshot& snapshot) {
-  std::map<std::string_view, std::int64_t> by_state;
+  std::map<FaultState, std::int64_t> by_state;
   // Two faults of one kind on one target, as one that ended and the next, are one series.
   std::map<std::pair<FaultKind, std::string>, const FaultView*> active;
   std::map<std::pair<FaultKind, std::string>, const FaultView*> overdue;
   for (const auto& fault : snapshot.faults) {
-    ++by_state[to_string(fault.state)];
+    ++by_state[fault.state];
     if (fault.state == FaultState::active && !fault.overdue)
       active[{fault.kind, fault.target}] = &fault;
     if (fault.overdue) overdue[{fault.kind, fault.target}] = &fault;
@@ -210,9 +211,7 @@ void add_faults(Families& page, const ClusterSnapshot& snapshot) {
     page.add("faultline_fault_overdue",
              {{"kind", std::string{to_string(key.first)}}, {"target", key.second}}, 1);
   }
-  for (const auto state : kNames<FaultState>) {
-    page.add("faultline_faults", {{"state", std::string{state}}}, by_state[state]);
-  }
+  page.add_by_state("faultline_faults", by_state);
 }
 
 void add_reservations(Families& page, const ClusterSnapshot& snapshot) {
@@ -262,32 +261,22 @@ void add_all(Families& page, const ClusterSnapshot* snapshot, const observe::Eve
   add_reservations(page, *snapshot);
 }
 
-void add_exporter(Families& page, const SelfStats& self) {
-  page.add("faultline_build_info", {{"version", self.version}, {"compiler", self.compiler}}, 1);
-  page.add("faultline_config_last_reload_successful", {}, !self.has_reload_failed);
-  page.add("faultline_config_last_reload_success_timestamp_seconds", {}, seconds(self.loaded_at));
-  page.add("faultline_stream_clients", {}, self.stream_clients);
-  page.add("faultline_stream_clients_dropped_total", {}, self.stream_dropped_total);
-  page.add("faultline_stream_messages_sent_total", {}, self.stream_messages_total);
-  page.add("faultline_stream_bytes_sent_total", {}, self.stream_bytes_total);
-  page.add("faultline_log_lines_dropped_total", {}, self.log_lines_dropped_total);
-  page.add("faultline_recorder_memory_bytes", {}, self.recorder_memory_bytes);
-  if (self.recorder_disk_bytes) {
-    page.add("faultline_recorder_disk_bytes", {}, *self.recorder_disk_bytes);
-    page.add("faultline_recorder_disk_errors_total", {}, self.recorder_disk_errors_total);
-    page.add("faultline_recorder_damaged_segments_total", {}, self.recorder_damaged_segments_total);
-  }
-  for (const auto& [kind, count] : self.gate.reviews) {
-    page.add("faultline_gate_reviews_total",
-             {{"operation", std::string{kind.first}}, {"result", std::string{kind.second}}}, count);
-  }
-  for (const auto& [pod, seconds] : self.gate.waiting_seconds)
+void add_gate(Families& page, const GateStats& gate) {
+  for (const auto& [pod, seconds] : gate.waiting_seconds)
     page.add("faultline_gate_waiting_seconds", {{"waiting_pod", pod}}, seconds);
   for (const auto kind : kNames<api::GateProblemKind>) {
-    if (self.gate.reviews.empty()) break;  // The gate is off.
     page.add("faultline_gate_problems", {{"kind", std::string{kind}}},
-             std::ranges::count(self.gate.problems, kind, &api::GateProblem::kind));
+             std::ranges::count(gate.problems, kind, &api::GateProblem::kind));
   }
+}
+
+void add_exporter(Families& page, const SelfStats& self) {
+  page.add("faultline_build_info", {{"version", self.version}, {"compiler", self.compiler}}, 1);
+  page.add_registry();
+  page.add("faultline_log_lines_dropped_total", {}, dropped_log_lines());
+  page.add("faultline_recorder_memory_bytes", {}, self.recorder_memory_bytes);
+  page.add("faultline_recorder_disk_bytes", {}, self.recorder_disk_bytes);
+  if (self.gate) add_gate(page, *self.gate);
   page.add("process_cpu_seconds_total", {}, self.process.cpu_seconds);
   page.add("process_resident_memory_bytes", {}, self.process.resident_bytes);
   page.add("process_virtual_memory_bytes", {}, self.process.virtual_bytes);

@@ -99,7 +99,7 @@ void Recorder::write_file(std::string bytes, std::optional<SegmentId> begun) {
   if (!files_) return;
   is_cut_ = disk_.is_late(kIoWaitMax);
   if (is_cut_) {
-    cuts_ += 1;
+    files_->errors().Increment();
     return log_->warn("the disk does not respond, recording in memory only dir={}", options_.dir);
   }
   disk_.post([this, &files = *files_, bytes = std::move(bytes), begun] {
@@ -124,7 +124,6 @@ Status Recorder::copy_from(const SegmentFiles& files, bool with_ids) {
   const std::lock_guard lock(mutex_);
   if (with_ids) stored_ = files.ids();
   disk_bytes_ = files.bytes();
-  disk_errors_ = files.errors();
   return kDone;
 }
 
@@ -223,6 +222,7 @@ void Recorder::note_damage(const std::string& path) {
   std::unique_lock lock(mutex_);
   if (!damaged_.insert(path).second) return;
   lock.unlock();
+  files_->damaged().Increment();
   log_->warn("a file of the recording is damaged, and is read as far as it can be path={}", path);
 }
 
@@ -306,11 +306,7 @@ RecorderStats Recorder::stats() const {
   RecorderStats stats;
   stats.segments_read_total = segments_read_;
   stats.memory_bytes = bytes_ + summary_.bytes();
-  if (files_) {
-    stats.disk_bytes = disk_bytes_;
-    stats.disk_errors_total = disk_errors_ + cuts_;
-    stats.damaged_segments_total = static_cast<std::int64_t>(damaged_.size());
-  }
+  if (files_) stats.disk_bytes = disk_bytes_;
   return stats;
 }
 

@@ -36,9 +36,7 @@ struct RecorderOptions {
 struct RecorderStats {
   std::size_t memory_bytes = 0;
   std::optional<std::size_t> disk_bytes;  ///< Empty without files.
-  std::int64_t disk_errors_total = 0;
-  std::int64_t damaged_segments_total = 0;  ///< Each file once, when it is first read.
-  std::int64_t segments_read_total = 0;     ///< How often one was unpacked to be read.
+  std::int64_t segments_read_total = 0;   ///< How often one was unpacked to be read.
 };
 
 /// Keeps what the stream sends: the frames of faultline.v1 as lines, compressed, in segments of a
@@ -143,10 +141,8 @@ class Recorder {
   std::set<std::string> damaged_;  ///< Paths.
   std::set<std::string> newer_;    ///< Paths.
   std::set<SegmentId> quiet_;      ///< Ended segments that are known to have no events.
-  std::vector<SegmentId> stored_;  ///< This and the next two are copies from files_.
+  std::vector<SegmentId> stored_;  ///< This and the next are copies from files_.
   std::size_t disk_bytes_ = 0;
-  std::int64_t disk_errors_ = 0;
-  std::int64_t cuts_ = 0;
   bool is_cut_ = false;                ///< The disk hung, so the current file gets no more bytes.
   std::optional<SegmentFiles> files_;  ///< Only the queue's thread changes it.
   IoQueue disk_;

@@ -132,7 +132,7 @@ void SegmentFiles::remove_old(WallTime now, WallTime confirmed) {
 }
 
 void SegmentFiles::failed(const char* what) {
-  ++errors_;
+  errors_.Increment();
   if (std::exchange(failing_, true)) return;
   log_->warn("cannot record to disk, recording in memory only dir={} call={} error={}", folder_,
              what, std::strerror(errno));

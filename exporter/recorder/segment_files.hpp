@@ -14,6 +14,7 @@
 #include "common/base/descriptor.hpp"
 #include "common/base/log.hpp"
 #include "common/base/result.hpp"
+#include "common/metrics/registry.hpp"
 
 namespace faultline::recorder {
 
@@ -67,7 +68,9 @@ class SegmentFiles {
   [[nodiscard]] std::vector<SegmentId> ids() const;
   [[nodiscard]] std::string path_of(const SegmentId& id) const;
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
-  [[nodiscard]] std::int64_t errors() const { return errors_; }
+  /// These count failed writes, and files that were found damaged. Any thread.
+  [[nodiscard]] prometheus::Counter& errors() const { return errors_; }
+  [[nodiscard]] prometheus::Counter& damaged() const { return damaged_; }
 
  private:
   SegmentFiles(std::string folder, Descriptor lock, Limits limits, Logger log);
@@ -79,7 +82,8 @@ class SegmentFiles {
   Logger log_;
   std::map<SegmentId, std::size_t> sizes_;  ///< Of the files.
   std::size_t bytes_ = 0;
-  std::int64_t errors_ = 0;
+  prometheus::Counter& errors_ = metrics::counter("faultline_recorder_disk_errors_total");
+  prometheus::Counter& damaged_ = metrics::counter("faultline_recorder_damaged_segments_total");
   SegmentId current_;     ///< Of the file that is written.
   Descriptor file_;       ///< None while the disk fails.
   bool failing_ = false;  ///< Logged once.

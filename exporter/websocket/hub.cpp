@@ -96,7 +96,7 @@ void Hub::join(net::ServerRequest& request, Protocol protocol) {
   auto client = std::make_shared<WsClient>(protocol, *this);
   client->start(request);
   clients_.push_back(client);
-  ++stats_.clients;
+  connected_.Increment();
   if (!ticking_) await_tick();
   greet(*client);
 }
@@ -112,18 +112,18 @@ Frame Hub::heartbeat() const {
 }
 
 void Hub::count_sent(std::size_t bytes) {
-  stats_.bytes_total.fetch_add(bytes, std::memory_order_relaxed);
-  stats_.messages_total.fetch_add(1, std::memory_order_relaxed);
+  bytes_sent_.Increment(static_cast<double>(bytes));
+  messages_sent_.Increment();
 }
 
 void Hub::count_dropped(std::string_view why) {
-  ++stats_.dropped_total;
-  log_->warn("client dropped clients={} reason={}", stats_.clients.load() - 1, why);
+  dropped_.Increment();
+  log_->warn("client dropped clients={} reason={}", client_count() - 1, why);
 }
 
 void Hub::left() {
   ++gone_;
-  --stats_.clients;
+  connected_.Decrement();
 }
 
 // The judge has seen each of them, and must come to the same over the recording.
@@ -230,7 +230,7 @@ void Hub::await_tick() {
 
 void Hub::tick() {
   const SteadyTime now = std::chrono::steady_clock::now();
-  if (stats_.clients > 0) cluster_.look();
+  if (client_count() > 0) cluster_.look();
   for (const auto& client : clients_) client->look_after(now);
   if (round_.active) return;
   remove_gone();

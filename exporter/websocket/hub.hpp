@@ -11,10 +11,11 @@
 
 #include "common/base/clock.hpp"
 #include "common/base/log.hpp"
+#include "common/metrics/registry.hpp"
 #include "exporter/observe/snapshot_board.hpp"
 #include "exporter/questions/clusters.hpp"
 #include "exporter/recorder/recorder.hpp"
-#include "exporter/websocket/options_and_stats.hpp"
+#include "exporter/websocket/hub_options.hpp"
 #include "exporter/websocket/publication.hpp"
 #include "exporter/websocket/ranges_news.hpp"
 #include "exporter/websocket/ws_client.hpp"
@@ -33,7 +34,7 @@ class Hub {
   /// Has it broadcast. If the stream falls behind, snapshots replace one another and events add up.
   /// Any thread.
   void publish(const SnapshotPtr& snapshot, const std::vector<ClusterEvent>& events);
-  [[nodiscard]] StreamStats& stats() { return stats_; }
+  [[nodiscard]] std::size_t client_count() const { return clients_.size() - gone_; }
   /// Accepts a request to upgrade.
   void join(net::ServerRequest& request, Protocol protocol);
   void say_goodbye();
@@ -83,7 +84,10 @@ class Hub {
   Cluster& cluster_;
   recorder::Recorder* recorder_;
   Logger log_;
-  StreamStats stats_;
+  prometheus::Gauge& connected_ = metrics::gauge("faultline_stream_clients");
+  prometheus::Counter& dropped_ = metrics::counter("faultline_stream_clients_dropped_total");
+  prometheus::Counter& messages_sent_ = metrics::counter("faultline_stream_messages_sent_total");
+  prometheus::Counter& bytes_sent_ = metrics::counter("faultline_stream_bytes_sent_total");
   std::mutex mutex_;  // Guards news_.
   News news_;
   std::unique_ptr<Publication> current_;

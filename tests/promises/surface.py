@@ -161,13 +161,11 @@ def of_document(value: Any, path: str) -> Iterator[Item]:
 
 
 def of_metrics(root: pathlib.Path) -> Iterator[Item]:
-    """Other tests hold these tables and this page to the programs."""
-    for name in ("docs/reference/metrics.md", "chaosd/metrics/README.md"):
-        for row in re.findall(r"^\| (`.*)\| [^|]*\|$", (root / name).read_text(), re.M):
-            metrics, *kind, labels = row.split("|")
-            for metric in re.findall(r"`(\w+)`", metrics):
-                yield from each(f"metric {metric}", ["exists", *(one.strip() for one in kind)])
-                yield from each(f"label {metric}", re.findall(r"`(\w+)`", labels))
+    """Other tests hold this table and this page to the programs."""
+    table = (root / "docs/reference/metrics.md").read_text()
+    for metric, kind, labels in re.findall(r"^\| `(\w+)` \| (\w+) \|([^|]*)\|", table, re.M):
+        yield from each(f"metric {metric}", ["exists", kind])
+        yield from each(f"label {metric}", re.findall(r"`(\w+)`", labels))
     page = (root / "schema/fixtures/metrics.prom").read_text()
     for metric, labels in re.findall(r"^(\w+)\{(.*)\}", page, re.M):
         for label, value in re.findall(r'\b(state|result|operation)="(\w+)"', labels):

@@ -4,10 +4,13 @@
 #include <cstdio>
 #include <cstdlib>
 #include <fstream>
+#include <memory>
 #include <string>
 #include <string_view>
 
 #include <gmock/gmock.h>
+
+#include "common/metrics/registry.hpp"
 
 namespace {
 
@@ -22,6 +25,15 @@ class SkipLog : public testing::EmptyTestEventListener {
     if (path == nullptr || !part.skipped()) return;
     std::ofstream{path, std::ios::app} << "NOT RUN  " << part.file_name() << ": " << part.message()
                                        << '\n';
+  }
+};
+
+/// Lets each test count from 0, as a program does.
+class FreshCounters : public testing::EmptyTestEventListener {
+  void OnTestStart(const testing::TestInfo& /*test*/) override {
+    auto* registry = &faultline::metrics::registry();
+    std::destroy_at(registry);
+    std::construct_at(registry);
   }
 };
 
@@ -52,6 +64,8 @@ int main(int argc, char** argv) {
     std::fprintf(stderr, "%s\n", problem.c_str());
     return 2;
   }
-  testing::UnitTest::GetInstance()->listeners().Append(new SkipLog);  // GoogleTest owns it.
+  auto& listeners = testing::UnitTest::GetInstance()->listeners();  // It owns what it is given.
+  listeners.Append(new SkipLog);
+  listeners.Append(new FreshCounters);
   return RUN_ALL_TESTS();
 }

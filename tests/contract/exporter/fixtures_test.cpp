@@ -8,9 +8,10 @@
 #include <nlohmann/json.hpp>
 
 #include "common/cluster/ranges.hpp"
+#include "common/metrics/catalogue.hpp"
+#include "common/metrics/registry.hpp"
 #include "common/wire/json_read.hpp"
 #include "common/wire/json_write.hpp"
-#include "exporter/metrics/catalogue.hpp"
 #include "exporter/metrics/page.hpp"
 #include "exporter/safety/impact.hpp"
 #include "tests/unit/exporter/toy_cluster.hpp"
@@ -136,10 +137,12 @@ TEST(Fixtures, TheMetricsPage) {
   self.compiler = "gcc 12.2.0";
   observe::EventCounts events{};
   events[static_cast<std::size_t>(EventKind::process_state)] = 1;
-  self.stream_clients = 2;
-  self.stream_messages_total = 4711;
-  self.stream_bytes_total = 1'000'000;
-  self.loaded_at = from_ms(1'795'423'000'000);
+  metrics::gauge("faultline_stream_clients").Set(2);
+  metrics::counter("faultline_stream_clients_dropped_total");
+  metrics::counter("faultline_stream_messages_sent_total").Increment(4711);
+  metrics::counter("faultline_stream_bytes_sent_total").Increment(1'000'000);
+  metrics::gauge("faultline_config_last_reload_successful").Set(1);
+  metrics::gauge("faultline_config_last_reload_success_timestamp_seconds").Set(1'795'423'000);
   self.process = {12.5, 13e6, 240e6, 42, 20'000, 1'795'423'000};
   const Fixed fixed;
   expect_file("schema/fixtures/metrics.prom",
@@ -185,19 +188,20 @@ std::string label_names(std::string_view labels) {
 /// Returns docs/reference/metrics.md, as the catalogue has it.
 std::string render_documentation() {
   std::string text =
-      "# Metrics of faultline-exporter\n\n"
-      "This page lists every metric of the exporter. A value that is not known is left out, and "
-      "is\n"
+      "# Metrics\n\n"
+      "This page lists every metric of the exporter and of chaosd. An unknown value is left out, "
+      "and is\n"
       "never reported as 0. Prometheus then marks the series as stale. The kind *info* is a gauge\n"
       "that is always 1, and has its information in the labels. The kind *states* is one gauge "
       "for\n"
       "each state, which is 1 for the current state and 0 for the others.\n\n"
-      "`/metrics` has all of them, for the main cluster. `/probe?target=NAME` has those of one\n"
+      "chaosd serves those named `faultline_chaosd_…` at its own `/metrics`. The exporter's "
+      "`/metrics` has\n"
+      "all others, for the main cluster. `/probe?target=NAME` has those of one\n"
       "cluster of `--targets.file`, without the metrics about the exporter itself\n"
       "(`faultline_build_info`, `faultline_stream_…` and `process_…`). What other exporters call\n"
-      "`probe_success` is `faultline_up`. chaosd has [metrics of its own]"
-      "(../../chaosd/metrics/README.md).\n\n"
-      "<!-- A test writes this page from exporter/metrics/catalogue.hpp. -->\n\n"
+      "`probe_success` is `faultline_up`.\n\n"
+      "<!-- A test writes this page from common/metrics/catalogue.hpp. -->\n\n"
       "| Metric | Kind | Labels | What it says |\n|---|---|---|---|\n";
   for (const auto& metric : metrics::kCatalogue) {
     text += "| `" + std::string{metric.name} + "` | " + std::string{to_string(metric.kind)} +

@@ -17,8 +17,7 @@ int main() {
   options.server = "faultline-exporter 0.1.0";
   options.heartbeat = milliseconds{300};
   const auto server = stream::StreamServer::create(
-      options, {cluster},
-      [](const stream::StreamStats&, const stream::Collect&) { return std::string{"up 1\n"}; },
+      options, {cluster}, [](const stream::Collect&) { return std::string{"up 1\n"}; },
       make_logger("contract"));
   if (!server) return 1;
   std::printf("%d\n", (*server)->port());

@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "common/metrics/registry.hpp"
 #include "tests/unit/chaosd/experiments/experiment_under_test.hpp"
 
 namespace faultline::chaos {
@@ -47,6 +48,10 @@ TEST_F(RunnerSchedules, AnAbortedRunDoesNotEndTheSchedule) {
 }
 
 TEST_F(RunnerSchedules, TheStatsHaveTheRunsByStateAndTheNextRun) {
+  const auto runs = [](const std::string& outcome) {
+    return static_cast<std::int64_t>(
+        metrics::counter("faultline_chaosd_experiment_runs_total", {{"outcome", outcome}}).Value());
+  };
   EXPECT_FALSE(life->book.stats().next_run_at);
   const auto id =
       create(two_steps(R"("schedule":{"every_s":60},"abort":[{"verdict":"unavailable"}])"));
@@ -54,25 +59,25 @@ TEST_F(RunnerSchedules, TheStatsHaveTheRunsByStateAndTheNextRun) {
   EXPECT_EQ(life->book.stats().by_state.at(State::running), 1);
   EXPECT_EQ(life->book.stats().next_run_at, get(id).created_at + 60s);
   pass(29s);
-  EXPECT_EQ(life->book.stats().runs.at(State::done), 1);
+  EXPECT_EQ(runs("done"), 1);
   pass(31s);
   exporter.state_answer.value().verdict = VerdictState::unavailable;
   pass(59s);
   auto stats = life->book.stats();
-  EXPECT_EQ(stats.runs.at(State::aborted), 1);
+  EXPECT_EQ(runs("aborted"), 1);
   EXPECT_EQ(stats.by_state.at(State::scheduled), 1);
   pass(2s);
-  EXPECT_EQ(life->book.stats().runs.at(State::refused), 1);
+  EXPECT_EQ(runs("refused"), 1);
   clock.step_wall(10min);
   pass(1s);
-  EXPECT_EQ(life->book.stats().missed, get(id).missed);
-  EXPECT_GT(life->book.stats().missed, 0);
+  EXPECT_EQ(runs("missed"), get(id).missed);
+  EXPECT_GT(runs("missed"), 0);
   ASSERT_TRUE(service->stop(id, "enough"));
   stats = life->book.stats();
   EXPECT_FALSE(stats.next_run_at);
   EXPECT_EQ(stats.by_state.at(State::stopped), 1);
-  EXPECT_EQ(stats.runs.at(State::stopped), 0) << "no run was under way";
-  EXPECT_EQ(stats.failures, 0);
+  EXPECT_EQ(runs("stopped"), 0) << "no run was under way";
+  EXPECT_EQ(metrics::counter("faultline_chaosd_experiment_failures_total").Value(), 0);
 }
 
 TEST_F(RunnerSchedules, AfterAStepOfTheWallClockMissedRunsAreNotRepeated) {

@@ -32,7 +32,7 @@ class ApiTest : public ChaosdTest {
         std::string{"viewer "} + kViewer + "\noperator " + kOperator + "\nadmin " + kAdmin + "\n";
     api = std::make_unique<Api>(
         ApiParts{life->service, life->feed, *audit, clock, silent_logger(), life->guard, life->desk,
-                 life->experiments, 0},
+                 life->experiments},
         AccessRules{
             TokenBook::parse(tokens).value(), {"chaosd:8096"}, {"https://console.example"}});
   }

@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "chaosd/http/request_reader.hpp"
+#include "common/metrics/registry.hpp"
 #include "common/net/http_call.hpp"
 #include "tests/unit/chaosd/http/api_under_test.hpp"
 
@@ -379,7 +380,7 @@ TEST_F(Served, MoreConnectionsThanAllowedAreAnswered503AndClosed) {
     idle.erase(refused);
   }
   EXPECT_EQ(::poll(idle.data(), idle.size(), 0), 0);
-  EXPECT_EQ(api->counts().refused_connections, 4);
+  EXPECT_EQ(metrics::counter("faultline_chaosd_http_refused_connections_total").Value(), 4);
   for (const pollfd& one : idle) ::close(one.fd);
 }
 

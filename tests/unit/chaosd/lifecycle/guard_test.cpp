@@ -29,7 +29,7 @@ class Guarded : public ApiTest {
                                     only_host(world), has_exporter ? &exporter : nullptr, clock);
     api = std::make_unique<Api>(
         ApiParts{life->service, life->feed, *audit, clock, silent_logger(), *guard, life->desk,
-                 life->experiments, 0},
+                 life->experiments},
         AccessRules{TokenBook::parse(std::string{"operator "} + kOperator).value(), {}, {}});
     worker = std::make_unique<FaultWorker>(Lane::any, only_host(world), life->ledger(), life->feed,
                                            clock, silent_logger(), guard.get());

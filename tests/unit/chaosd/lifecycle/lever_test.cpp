@@ -111,7 +111,7 @@ class Modes : public ApiTest {
                                     only_host(world), nullptr, clock);
     api = std::make_unique<Api>(
         ApiParts{*service, life->feed, *audit, clock, silent_logger(), *guard, life->desk,
-                 life->experiments, 0},
+                 life->experiments},
         AccessRules{TokenBook::parse(std::string{"admin "} + kOperator).value(), {}, {}});
   }
   std::unique_ptr<ChaosService> service;

@@ -1,5 +1,8 @@
 #include "chaosd/metrics/page.hpp"
 
+#include <format>
+#include <string>
+
 #include <gmock/gmock.h>
 
 #include "tests/unit/chaosd/http/api_under_test.hpp"
@@ -30,6 +33,19 @@ TEST_F(ChaosdMetrics, CountFaultsByStateIncludingZero) {
   EXPECT_THAT(text, HasSubstr("faultline_chaosd_faults{state=\"queued\"} 1\n"));
   EXPECT_THAT(text, HasSubstr("faultline_chaosd_faults{state=\"revert_failed\"} 0\n"));
   EXPECT_THAT(text, HasSubstr("faultline_chaosd_journal_lines_total 4\n"));
+}
+
+TEST_F(ChaosdMetrics, ServeCountersAsZeroBeforeAnythingIsCounted) {
+  const auto text = page();
+  for (const std::string name :
+       {"journal_lines_total", "journal_failures_total", "experiment_failures_total",
+        "audit_failures_total", "guard_plans_to_accept_total"}) {
+    EXPECT_THAT(text, HasSubstr(std::format(
+                          "# TYPE faultline_chaosd_{0} counter\nfaultline_chaosd_{0} 0\n", name)));
+  }
+  EXPECT_THAT(text, HasSubstr("faultline_chaosd_experiment_runs_total{outcome=\"aborted\"} 0\n"));
+  EXPECT_THAT(text, HasSubstr("faultline_chaosd_experiment_runs_total{outcome=\"missed\"} 0\n"));
+  EXPECT_THAT(text, Not(HasSubstr("outcome=\"running\"")));
 }
 
 TEST_F(ChaosdMetrics, CountResponsesByStatus) {

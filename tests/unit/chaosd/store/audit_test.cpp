@@ -5,6 +5,7 @@
 
 #include <gtest/gtest.h>
 
+#include "common/metrics/registry.hpp"
 #include "tests/unit/chaosd/chaosd_under_test.hpp"
 #include "tests/unit/chaosd/full_disk.hpp"
 
@@ -14,6 +15,8 @@ namespace {
 AuditEntry entry_of(int status) {
   return {from_ms(1000), "operator", "127.0.0.1", "POST", "/api/chaos/v1/heal", status, "said"};
 }
+
+double failures() { return metrics::counter("faultline_chaosd_audit_failures_total").Value(); }
 
 class AuditLog : public ::testing::Test {
  protected:
@@ -47,7 +50,7 @@ TEST_F(AuditLog, CountsAnEntryThatCannotBeWritten) {
     audit.append(entry_of(201));
   }
   audit.append(entry_of(202));
-  EXPECT_EQ(audit.failures(), 1);
+  EXPECT_EQ(failures(), 1);
 }
 
 TEST_F(AuditLog, ContinuesAfterARestartWithoutALineThatACrashCutShort) {
@@ -81,7 +84,7 @@ TEST_F(AuditLog, ARotatedFileIsKeptAndTheNumbersContinue) {
   {
     Audit audit = open();
     for (int i = 0; i < 12; ++i) audit.append(large);
-    EXPECT_EQ(audit.failures(), 0);
+    EXPECT_EQ(failures(), 0);
   }
   EXPECT_TRUE(std::filesystem::exists(path() + ".4"));
   EXPECT_FALSE(std::filesystem::exists(path() + ".5")) << "refused calls cannot fill the disk";
@@ -124,9 +127,9 @@ TEST_F(AuditLog, AFullDiskIsCountedAndTheNextEntryIsWritten) {
     const FullDisk full;
     audit.append(entry_of(209));
   }
-  EXPECT_EQ(audit.failures(), 1);
+  EXPECT_EQ(failures(), 1);
   audit.append(entry_of(210));
-  EXPECT_EQ(audit.failures(), 1);
+  EXPECT_EQ(failures(), 1);
   EXPECT_EQ(open().last(10).size(), 1U);
 }
 

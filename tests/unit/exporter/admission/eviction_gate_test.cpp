@@ -1,5 +1,7 @@
 #include <gmock/gmock.h>
 
+#include "common/metrics/families.hpp"
+#include "common/metrics/registry.hpp"
 #include "tests/unit/exporter/admission/gated_cluster.hpp"
 
 namespace faultline::test::gating {
@@ -8,6 +10,12 @@ namespace {
 using enum exporter::GateResult;
 using testing::ElementsAre;
 using testing::HasSubstr;
+
+std::string all_counters() {
+  metrics::Families page;
+  page.add_registry();
+  return page.text();
+}
 
 TEST_F(GatedCluster, OfThreeEvictionsAtOnceOnePassesEvenIfTheExporterRestarts) {
   EXPECT_THAT(evict_all({"db-1", "db-2", "db-3"}), ElementsAre(allowed, denied, denied));
@@ -150,12 +158,12 @@ TEST_F(GatedCluster, OfTwoPodsWithAWrongProbeOneCanBeRolledBack) {
 }
 
 TEST_F(GatedCluster, AReviewWithoutTheTokenChangesNothingAndNeedsAFreshReservation) {
-  const auto counted = history.stats().reviews;
+  const auto counted = all_counters();
   without_token = {0};
   EXPECT_EQ(evict("db-1"), denied);
   EXPECT_EQ(store.version, 0);
   EXPECT_TRUE(shown.empty());
-  EXPECT_EQ(history.stats().reviews, counted);
+  EXPECT_EQ(all_counters(), counted);
 
   EXPECT_THAT(evict_all({"db-1", "db-1"}), ElementsAre(allowed, allowed));
   watch(20s);
@@ -178,7 +186,10 @@ TEST_F(GatedCluster, ADeniedDeletionIsRepeatedForAControllerOrARunButNotForAPers
 TEST_F(GatedCluster, AReviewThatIsNotDecidedInTimeIsCountedAndShown) {
   does_store_hang = true;
   EXPECT_EQ(evict("db-1"), denied);
-  EXPECT_EQ(history.stats().reviews.at({"eviction", "denied"}), 1U);
+  EXPECT_EQ(metrics::counter("faultline_gate_reviews_total",
+                             {{"operation", "eviction"}, {"result", "denied"}})
+                .Value(),
+            1);
   EXPECT_THAT(shown.at(0).reason, HasSubstr("could not decide in time"));
 }
 
@@ -195,13 +206,13 @@ TEST_F(GatedCluster, ADenialNamesAPodThatIsDownAndSaysWhetherWaitingCanHelp) {
 
 TEST_F(GatedCluster, ADryRunChangesNothing) {
   is_dry_run = true;
-  const auto counted = history.stats().reviews;
+  const auto counted = all_counters();
   EXPECT_EQ(evict("db-1"), allowed);
   running["db-1"].is_terminating = true;
   EXPECT_EQ(evict("db-2"), denied);
   EXPECT_EQ(store.version, 0);
   EXPECT_TRUE(shown.empty());
-  EXPECT_EQ(history.stats().reviews, counted);
+  EXPECT_EQ(all_counters(), counted);
 }
 
 TEST_F(GatedCluster, WarningShowsWhatWouldHaveWaitedAndReservesNothing) {

@@ -87,16 +87,14 @@ class RoutesTest : public testing::Test {
   Reply timeline(std::string_view query) { return ask("/api/v1/timeline", query); }
 
   StreamOptions options_;
-  StreamStats stats_;
   FakeCluster cluster_;
   observe::SnapshotBoard& board_ = cluster_.board();
   std::string metrics_ = std::string(4000, '#');
   Routes routes_{options_,
                  {cluster_},
-                 [this](const StreamStats&, const Collect& collect) {
+                 [this](const Collect& collect) {
                    return collect.empty() ? metrics_ : "only " + collect.front();
                  },
-                 stats_,
                  make_logger("test")};
 };
 
@@ -202,8 +200,7 @@ TEST_F(RoutesTest, ReloadIsForPostAndForWhoAllowedIt) {
   Status result = kDone;
   Routes routes{options_,
                 {cluster_},
-                [](const StreamStats&, const Collect&) { return std::string{}; },
-                stats_,
+                [](const Collect&) { return std::string{}; },
                 make_logger("test"),
                 [&] {
                   ++reloads;
@@ -286,12 +283,10 @@ TEST_F(RoutesTest, OtherMethodsAreToldWhatIsAllowedAndOtherPathsThatTheyAreNot) 
 }
 
 TEST_F(RoutesTest, AnExceptionInOnePageIsA500WithoutItsWords) {
-  Routes routes{
-      options_,
-      {cluster_},
-      [](const StreamStats&, const Collect&) -> std::string { throw std::runtime_error("secret"); },
-      stats_,
-      make_logger("test")};
+  Routes routes{options_,
+                {cluster_},
+                [](const Collect&) -> std::string { throw std::runtime_error("secret"); },
+                make_logger("test")};
   const Reply reply = routes.answer({.method = "GET", .path = "/metrics"});
   EXPECT_EQ(reply.status, 500);
   EXPECT_EQ(reply.body.find("secret"), std::string::npos);

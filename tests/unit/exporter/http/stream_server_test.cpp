@@ -1,9 +1,11 @@
 #include "exporter/http/stream_server.hpp"
 
 #include <gtest/gtest.h>
+#include <format>
 
 #include <nlohmann/json.hpp>
 
+#include "common/metrics/registry.hpp"
 #include "tests/unit/exporter/http/fake_cluster.hpp"
 #include "tests/unit/exporter/websocket/stream_peer.hpp"
 #include "tests/unit/exporter/websocket/stream_samples.hpp"
@@ -16,6 +18,8 @@ using nlohmann::json;
 constexpr const char* kV1 = "Sec-WebSocket-Protocol: faultline.v1\r\n";
 
 /// A server on a free port of loopback, with its cluster.
+double dropped() { return metrics::counter("faultline_stream_clients_dropped_total").Value(); }
+
 class StreamServerTest : public testing::Test {
  protected:
   StreamServerTest() {
@@ -26,8 +30,8 @@ class StreamServerTest : public testing::Test {
   void start() {
     auto made = StreamServer::create(
         options_, {cluster_},
-        [](const StreamStats& stats, const Collect&) {
-          return "clients " + std::to_string(stats.clients) + "\n";
+        [](const Collect&) {
+          return std::format("clients {}\n", metrics::gauge("faultline_stream_clients").Value());
         },
         make_logger("test"));
     ASSERT_TRUE(made) << made.error().message;
@@ -329,7 +333,7 @@ TEST_F(StreamServerTest, AClientThatReadsNothingIsDroppedAndDelaysNobody) {
   ASSERT_EQ(stalled.upgrade().status, 101);
   ASSERT_EQ(reading.upgrade().status, 101);
   std::int64_t seq = 0;
-  while (server_->stats().dropped_total == 0 && seq < 200'000) {
+  while (dropped() == 0 && seq < 200'000) {
     publish(++seq, {}, 40);
     std::int64_t seen = 0;  // Snapshots replace one another, so some may be skipped.
     while (seen < seq) {
@@ -338,10 +342,11 @@ TEST_F(StreamServerTest, AClientThatReadsNothingIsDroppedAndDelaysNobody) {
       seen = json::parse(message->payload).at("seq");
     }
   }
-  EXPECT_EQ(server_->stats().dropped_total, 1U);
+  EXPECT_EQ(dropped(), 1);
   EXPECT_TRUE(clients_become("1")) << "it is counted as dropped first, and gone a moment later";
-  EXPECT_GT(server_->stats().messages_total, 0U);
-  EXPECT_GT(server_->stats().bytes_total, server_->stats().messages_total * 1000);
+  const auto messages = metrics::counter("faultline_stream_messages_sent_total").Value();
+  EXPECT_GT(messages, 0);
+  EXPECT_GT(metrics::counter("faultline_stream_bytes_sent_total").Value(), messages * 1000);
 }
 
 TEST_F(StreamServerTest, TooManyEventsForAClientThatReadsNothingDropIt) {
@@ -351,12 +356,12 @@ TEST_F(StreamServerTest, TooManyEventsForAClientThatReadsNothingDropIt) {
   Peer stalled{port(), 4096};
   ASSERT_EQ(stalled.upgrade(kV1).status, 101);
   std::int64_t seq = 0;
-  while (server_->stats().dropped_total == 0 && seq < 50'000) {
+  while (dropped() == 0 && seq < 50'000) {
     ++seq;
     publish(seq, {sample_event(seq)}, 1);
   }
   EXPECT_TRUE(clients_become("0"));
-  EXPECT_EQ(server_->stats().dropped_total, 1U);
+  EXPECT_EQ(dropped(), 1);
 }
 
 TEST_F(StreamServerTest, WhoLeavesIsCountedOut) {
@@ -393,7 +398,7 @@ TEST_F(StreamServerTest, WithoutAHostItListensOnEveryAddress) {
 
 TEST_F(StreamServerTest, AnAddressInUseOrUnreadableIsAnErrorThatNamesTheFlag) {
   start();
-  const auto render = [](const StreamStats&, const Collect&) { return std::string{}; };
+  const auto render = [](const Collect&) { return std::string{}; };
   StreamOptions taken = options_;
   taken.listen_addresses = {"127.0.0.1:" + std::to_string(port())};
   const auto second = StreamServer::create(taken, {cluster_}, render, make_logger("test"));

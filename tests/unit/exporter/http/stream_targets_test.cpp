@@ -25,11 +25,9 @@ class TargetRoutes : public testing::Test {
   }
 
   Reply get(std::string_view path, std::string_view query = {}, bool main = true) {
-    const StreamStats stats;
     Routes routes{options_,
                   {.main = main_, .has_main = main, .targets = [this] { return targets_; }},
-                  [](const StreamStats&, const Collect&) { return std::string{"main"}; },
-                  stats,
+                  [](const Collect&) { return std::string{"main"}; },
                   make_logger("test")};
     return routes.answer({.method = "GET", .path = path, .query = query, .host = "exporter:8095"});
   }

@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 
 #include "common/base/text.hpp"
-#include "exporter/metrics/catalogue.hpp"
+#include "common/metrics/catalogue.hpp"
 #include "tests/unit/exporter/toy_cluster.hpp"
 
 namespace faultline::metrics {

@@ -9,12 +9,17 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/files.hpp"
+#include "common/metrics/registry.hpp"
 
 namespace faultline::recorder {
 namespace {
 
 using nlohmann::json;
 namespace fs = std::filesystem;
+
+double damaged_files() {
+  return metrics::counter("faultline_recorder_damaged_segments_total").Value();
+}
 
 class RecorderTest : public testing::Test {
  protected:
@@ -210,7 +215,7 @@ TEST_F(RecorderTest, TimesThatCameTwiceAreReadInTheOrderOfRecordingAlsoAfterARes
   record(*next, 131, 140);
   EXPECT_EQ(span_of(*next->read({from_ms(120'000), from_ms(180'000)})),
             (Span{120, 140, 61 + 61 + 10}));
-  EXPECT_EQ(next->stats().damaged_segments_total, 0);
+  EXPECT_EQ(damaged_files(), 0);
 }
 
 TEST_F(RecorderTest, AfterAJumpBackTheFilesThatWereWrittenFirstGoFirst) {
@@ -237,7 +242,7 @@ TEST_F(RecorderTest, ADamagedFileIsCountedOnceAndTheOthersAreRead) {
     const auto lines = *next->read({from_ms(0), from_ms(300'000)});
     EXPECT_NE(lines.find(R"("timestamp":60000)"), std::string::npos);
     EXPECT_NE(lines.find(R"("timestamp":290000)"), std::string::npos);
-    EXPECT_EQ(next->stats().damaged_segments_total, 3);
+    EXPECT_EQ(damaged_files(), 3);
   }
 }
 
@@ -252,7 +257,7 @@ TEST_F(RecorderTest, AFileOfANewerVersionIsNeitherReadNorRemoved) {
   const auto recorder = make(options);
   record(*recorder, 1, 10);
   EXPECT_EQ(span_of(*recorder->read({from_ms(0), from_ms(10'000)})), (Span{1, 10, 10}));
-  EXPECT_EQ(recorder->stats().damaged_segments_total, 0);
+  EXPECT_EQ(damaged_files(), 0);
   record(*recorder, 11, 600);
   EXPECT_FALSE(fs::exists(folder_ + "/1000.ndjson.gz"));
   EXPECT_EQ(*read_file(folder_ + "/500.ndjson.gz"), newer);
@@ -273,7 +278,7 @@ TEST_F(RecorderTest, TheFilesOfEveryReleaseAreReadWhole) {
     const auto recorder = make(options);
     EXPECT_GT(lines, 0);
     EXPECT_EQ(span_of(*recorder->read({from_ms(0), from_ms(4'000'000'000'000)}))[2], lines);
-    EXPECT_EQ(recorder->stats().damaged_segments_total, 0);
+    EXPECT_EQ(damaged_files(), 0);
   }
   EXPECT_GT(sets, 0);
 }
@@ -365,7 +370,7 @@ TEST_F(RecorderTest, AFolderThatGoesAwayCostsOnlyWhatIsOnDisk) {
   record(*recorder, 1, 10);
   fs::remove_all(options.dir);
   record(*recorder, 11, 100);
-  EXPECT_GE(recorder->stats().disk_errors_total, 1);
+  EXPECT_GE(metrics::counter("faultline_recorder_disk_errors_total").Value(), 1);
   EXPECT_EQ(span_of(*recorder->read({from_ms(1'000), from_ms(100'000)})), (Span{1, 100, 100}));
 }
 

@@ -44,8 +44,7 @@ TEST(StreamRanges, GoToThoseWhoSubscribedAndLeasesAreReadWhileSomeoneAsks) {
   auto& board = cluster.board();
   board.set_basis(one_range({1, 2, 3}));
   const auto server = StreamServer::create(
-      options, {cluster}, [](const StreamStats&, const Collect&) { return std::string{}; },
-      make_logger("test"));
+      options, {cluster}, [](const Collect&) { return std::string{}; }, make_logger("test"));
   ASSERT_TRUE(server);
   board.publish(share(sample_snapshot(1)), {});
   Peer peer{(*server)->port()};

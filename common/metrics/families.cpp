@@ -1,11 +1,13 @@
-#include "exporter/metrics/families.hpp"
+#include "common/metrics/families.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include <prometheus/text_serializer.h>
 
 #include "common/base/utf8.hpp"
+#include "common/metrics/registry.hpp"
 
 namespace faultline::metrics {
 
@@ -39,9 +41,22 @@ bool Families::is_wanted(const Metric& metric, const Labels& labels) const {
          (!is_left_out(metric.collector) && std::ranges::none_of(labels, names_other));
 }
 
-void Families::put(MetricName name, const Labels& labels, double value, const Buckets& buckets) {
-  if (!is_wanted(kCatalogue[name.position], labels)) return;
-  auto& family = families_[name.position];
+void Families::add_registry() {
+  for (auto& family : registry().Collect()) {
+    const auto* metric = std::ranges::find(kCatalogue, family.name, &Metric::name);
+    // The registry keeps the series of a family in no order.
+    std::ranges::sort(family.metric, std::less{}, &prometheus::ClientMetric::label);
+    for (const auto& sample : family.metric) {
+      const auto value = metric->kind == Kind::counter ? sample.counter.value : sample.gauge.value;
+      put(static_cast<std::size_t>(metric - kCatalogue), sample.label, value, {});
+    }
+  }
+}
+
+void Families::put(std::size_t position, const Labels& labels, double value,
+                   const Buckets& buckets) {
+  if (!is_wanted(kCatalogue[position], labels)) return;
+  auto& family = families_[position];
   const bool is_new = family.added == family.samples.size();
   auto& sample = is_new ? family.samples.emplace_back() : family.samples[family.added];
   family.added += 1;

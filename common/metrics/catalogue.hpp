@@ -21,7 +21,7 @@ struct Metric {
   std::string_view collector = {};
 };
 
-/// Every metric that the exporter can write, in the order in which the page and
+/// Every metric of the exporter, and then those of chaosd, in the order in which their pages and
 /// docs/reference/metrics.md, which is printed from it, list them.
 inline constexpr Metric kCatalogue[] = {
     {"faultline_up", Kind::gauge, "",
@@ -208,6 +208,38 @@ inline constexpr Metric kCatalogue[] = {
      "Maximum number of file descriptors that the exporter may open."},
     {"process_start_time_seconds", Kind::gauge, "",
      "When the exporter started, in seconds since the epoch."},
+
+    {"faultline_chaosd_faults", Kind::gauge, "state", "Faults in memory, by state."},
+    {"faultline_chaosd_faults_overdue", Kind::gauge, "", "Active faults past their deadline."},
+    {"faultline_chaosd_targets_worked_on", Kind::gauge, "",
+     "Targets that a worker is acting on now."},
+    {"faultline_chaosd_journal_lines_total", Kind::counter, "", "Lines written to the journal."},
+    {"faultline_chaosd_journal_failures_total", Kind::counter, "", "Failed writes to the journal."},
+    {"faultline_chaosd_journal_corrupt_lines", Kind::gauge, "",
+     "Unreadable lines in the journal when chaosd started."},
+    {"faultline_chaosd_experiments", Kind::gauge, "state", "Experiments in memory, by state."},
+    {"faultline_chaosd_experiment_runs_total", Kind::counter, "outcome",
+     "Runs of experiments by how they ended; missed: they did not begin in time."},
+    {"faultline_chaosd_experiment_failures_total", Kind::counter, "",
+     "Failed writes to experiments.jsonl; no run begins while they fail."},
+    {"faultline_chaosd_experiment_next_run_timestamp_seconds", Kind::gauge, "",
+     "When the next scheduled run is due; absent if none is scheduled."},
+    {"faultline_chaosd_audit_seq", Kind::gauge, "", "Number of the newest entry of the audit log."},
+    {"faultline_chaosd_audit_failures_total", Kind::counter, "", "Failed writes to the audit log."},
+    {"faultline_chaosd_log_lines_dropped_total", Kind::counter, "",
+     "Log lines that could not be written."},
+    {"faultline_chaosd_http_requests_total", Kind::counter, "code",
+     "HTTP responses by status code."},
+    {"faultline_chaosd_http_refused_connections_total", Kind::counter, "",
+     "Connections that were refused because there were too many."},
+    {"faultline_chaosd_guard_plans_to_accept_total", Kind::counter, "",
+     "Injections that were refused until their plan is accepted."},
+    {"faultline_chaosd_lever_engaged", Kind::gauge, "",
+     "1 while the emergency stop is engaged and no new fault is accepted."},
+    {"faultline_chaosd_runtime_up", Kind::gauge, "",
+     "1 while the targets can be listed, on at least one Docker host if there are several."},
+    {"faultline_chaosd_docker_host_up", Kind::gauge, "docker_host",
+     "1 while the containers of this Docker host can be listed."},
 };
 
 /// A metric by its name. One that is not in the catalogue does not compile.

@@ -9,8 +9,8 @@
 
 #include <prometheus/metric_family.h>
 
-#include "common/cluster/states.hpp"
-#include "exporter/metrics/catalogue.hpp"
+#include "common/cluster/names.hpp"
+#include "common/metrics/catalogue.hpp"
 
 namespace faultline::metrics {
 
@@ -26,7 +26,7 @@ class Families {
 
   template <class Number>
   void add(MetricName name, const Labels& labels, Number value) {
-    put(name, labels, static_cast<double>(value), {});
+    put(name.position, labels, static_cast<double>(value), {});
   }
   /// Unknown is absent.
   template <class Number>
@@ -45,7 +45,7 @@ class Families {
       const auto limit = i < limits.size() ? limits[i] : std::numeric_limits<double>::infinity();
       buckets.push_back({below, limit});
     }
-    put(name, labels, sum, buckets);
+    put(name.position, labels, sum, buckets);
   }
 
   /// Adds one series for each state of `Enum`, with the value 1 for the current one.
@@ -57,6 +57,18 @@ class Families {
       add(name, labels, state == to_string(current));
     }
   }
+
+  /// Adds one series for each state of `Enum`, with its count, or 0 if it has none.
+  template <class Enum>
+  void add_by_state(MetricName name, const std::map<Enum, std::int64_t>& counts) {
+    for (const auto state : kNames<Enum>) {
+      const auto count = counts.find(*parse_enum<Enum>(state));
+      add(name, {{"state", std::string{state}}}, count == counts.end() ? 0 : count->second);
+    }
+  }
+
+  /// Adds every series of `registry()`.
+  void add_registry();
 
   /// Returns what was added since `begin`, in format 0.0.4.
   [[nodiscard]] std::string text();
@@ -71,7 +83,7 @@ class Families {
   };
 
   /// `value` is the sum of a histogram.
-  void put(MetricName name, const Labels& labels, double value, const Buckets& buckets);
+  void put(std::size_t position, const Labels& labels, double value, const Buckets& buckets);
   [[nodiscard]] bool is_wanted(const Metric& metric, const Labels& labels) const;
 
   std::vector<std::string> collect_;
