@@ -5,24 +5,23 @@ import json
 import os
 import pathlib
 import re
-import statistics
 import subprocess
 import tempfile
 import time
 import types
 from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor, wait
+from concurrent.futures import ThreadPoolExecutor
 from urllib.request import urlopen
 
 from cluster import Daemon, exporter
 from local.parts import HOST
 from local.processes import wait_until
 from server import BIN
-from wire import Scraper, state
+from wire import state
 
 from .figure import Figure
 from .fleet import all_counted, fleet
-from .system import cpu_s, exporter_like
+from .system import cpu_s, longest_scrape_s
 
 QUESTIONS = {
     "can-i": ["can-i", "stop", "n3"],
@@ -48,10 +47,11 @@ def most_memory_mb(pid: int) -> float:
 
 
 @contextlib.contextmanager
-def exporter_of_fleet(nodes: int, ranges: int) -> Iterator[tuple[Daemon, range]]:
+def exporter_of_fleet(quick: bool) -> Iterator[tuple[Daemon, list[int]]]:
     """Yields an exporter that has yet to start, and the nodes' SQL ports."""
+    nodes, ranges = (20, 100_000) if quick else (200, 1_000_000)
     with (
-        fleet(nodes, ranges) as (sql, http),
+        fleet(nodes, ranges) as (_, sql, http),
         tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as directory,
     ):
         seeds = [
@@ -70,21 +70,10 @@ def seconds_to_read(daemon: Daemon, nodes: int) -> float:
     return float(read["took_ms"]) / 1000
 
 
-def reading_in_turns(name: str, model: Daemon, nodes: int, builds: list[pathlib.Path]) -> Figure:
-    """Compares how long the exporters of two builds take to read the same descriptors."""
-    times: list[list[float]] = [[], []]
-    for side in (0, 1, 1, 0, 0, 1):
-        with exporter_like(model, builds[side]) as daemon:
-            times[side].append(seconds_to_read(daemon, nodes))
-    ours, theirs = map(statistics.median, times)
-    note = f"medians of 3: {ours:.1f} and {theirs:.1f} s"
-    return Figure(f"{name}: reading the descriptors / the other build", ours / theirs, "", 1, note)
-
-
 def crowd(name: str, daemon: Daemon, nodes: list[int]) -> Iterator[Figure]:
     """Asks about each of `nodes`, a hundred times a second, and scrapes until all have answers."""
     assert daemon.process
-    scraper, longest, used = Scraper(daemon), 0.0, -cpu_s(daemon.process.pid)
+    used = -cpu_s(daemon.process.pid)
 
     def ask(turn: int) -> bool:
         time.sleep(turn / 100)
@@ -93,8 +82,7 @@ def crowd(name: str, daemon: Daemon, nodes: list[int]) -> Iterator[Figure]:
 
     with ThreadPoolExecutor(len(nodes)) as pool:
         answers = [pool.submit(ask, turn) for turn in range(len(nodes))]
-        while wait(answers, timeout=0.2).not_done:
-            longest = max(longest, scraper.scrape()[2])
+        longest = longest_scrape_s(daemon, answers)
     used += cpu_s(daemon.process.pid)
     note = f"{sum(one.result() for one in answers)} approved"
     yield Figure(f"{name}: the longest scrape", 1000 * longest, "ms", 50)
@@ -102,7 +90,7 @@ def crowd(name: str, daemon: Daemon, nodes: list[int]) -> Iterator[Figure]:
 
 
 def measure_crowd(build: pathlib.Path, quick: bool = False) -> Iterator[Figure]:
-    with exporter_of_fleet(20 if quick else 200, 100_000 if quick else 1_000_000) as (daemon, sql):
+    with exporter_of_fleet(quick) as (daemon, sql):
         daemon.start(ready="/-/ready", seconds=60)
         try:
             seconds_to_read(daemon, len(sql))
@@ -132,17 +120,11 @@ def of_exporter(name: str, daemon: Daemon, nodes: int, times: int) -> Iterator[F
         daemon.stop()
 
 
-def measure(
-    build: pathlib.Path, quick: bool = False, against: pathlib.Path | None = None
-) -> Iterator[Figure]:
-    for ranges in (100_000,) if quick else (100_000, 1_000_000):
-        name = f"{ranges:,} ranges"
-        with exporter_of_fleet(20 if quick else 200, ranges) as (daemon, sql):
-            yield from of_exporter(name, daemon, len(sql), 2 if quick else 10)
-            if against:
-                yield reading_in_turns(name, daemon, len(sql), [build, against])
-            for what, words in QUESTIONS.items():
-                seconds, memory, _ = asked([*words, f"--cockroach.sql={HOST}:{sql[0]}"])
-                alone = f"{name}: {what} without an exporter"
-                yield Figure(alone, seconds, "s", note="with reading the descriptors")
-                yield Figure(f"{alone}, most memory", memory, "MB", 100)
+def measure(build: pathlib.Path, quick: bool = False) -> Iterator[Figure]:
+    with exporter_of_fleet(quick) as (daemon, sql):
+        name = f"{len(sql)} nodes"
+        yield from of_exporter(name, daemon, len(sql), 2 if quick else 10)
+        for what, words in QUESTIONS.items():
+            seconds, memory, _ = asked([*words, f"--cockroach.sql={HOST}:{sql[0]}"])
+            alone = f"{name}: {what} without an exporter, most memory"
+            yield Figure(alone, memory, "MB", 100, f"{seconds:.1f} s, with reading the descriptors")

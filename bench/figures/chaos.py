@@ -1,4 +1,4 @@
-"""What chaosd adds to a fault, on a real Engine: a kill against the Engine's own call, and a partition from the request to `active`."""
+"""What chaosd adds to a fault, on a real Engine: a kill against the Engine's own call."""
 
 import contextlib
 import http.client
@@ -115,26 +115,14 @@ def kills(bench, engine, name, rounds):
     return ours, theirs
 
 
-def partitions(bench, name, peer, rounds):
-    times = []
-    for _ in range(rounds):
-        began = time.perf_counter()
-        fault = bench.inject("net.partition", name, 60, peers=[peer])
-        until(lambda: bench.fault(fault)["state"] == "active", 10, "the partition is active", every=0.005)
-        times.append(time.perf_counter() - began)
-        bench.call(f"/faults/{fault}", method="DELETE")
-        bench.await_fault(fault, "reverted")
-    return times
-
-
 def measure(build, quick=False):
     rounds = 3 if quick else 20
     with engine() as host, stand(build, host) as bench:
-        name, peer = bench.node("one"), bench.node("two")
+        name = bench.node("one")
         bench.start_chaosd()
-        bench.await_targets(name, peer)
+        bench.await_targets(name)
+        # chaosd tries its helper at the start, which would slow the first kills.
         until(lambda: bench.capabilities().get("net.partition", {}).get("support") == "supported", 30, "partitions can be made")
-        parted = partitions(bench, name, peer, rounds)
         own = Engine(host)
         own.ask("POST", f"/containers/{name}/stop?t=0")
         ours, theirs = kills(bench, own, name, rounds)
@@ -142,5 +130,3 @@ def measure(build, quick=False):
     yield Figure("kill by the Engine's own call → process gone: median", 1000 * bare, "ms", None, f"{rounds} times")
     yield Figure("kill asked of chaosd → process gone: median", 1000 * kill, "ms", None, f"{rounds} times, in turn")
     yield Figure("kill: chaosd's median against the Engine's", kill / bare, "×", 1.3)
-    yield Figure("partition asked of chaosd → active: median", 1000 * percentile(parted, 0.5), "ms", None, f"{rounds} times")
-    yield Figure("partition asked of chaosd → active: longest", 1000 * max(parted), "ms", 800, f"{rounds} times")

@@ -7,10 +7,8 @@ import itertools
 import os
 import pathlib
 import shutil
-import statistics
 import subprocess
 import tempfile
-import time
 import urllib.parse
 from collections.abc import Callable, Iterator
 from typing import Any
@@ -168,62 +166,6 @@ def compare(build: pathlib.Path, servers: list[Server], ours: str, turns: int) -
     yield Figure(f"{ours}: RSS", resident[0], "MB", 30, f"Toxiproxy {resident[1]:.1f} MB")
 
 
-def milliseconds_of(act: Callable[[], object]) -> float:
-    began = time.monotonic()
-    act()
-    return (time.monotonic() - began) * 1000
-
-
-def measure_switching(proxy: Proxy, host: str) -> Figure:
-    toxics = f"http://{host}:8474/proxies/sql/toxics"
-
-    def toxic() -> None:
-        order = {"name": "cut", "type": "limit_data"}
-        assert wire.call(toxics, method="POST", json_body=order).status == 200
-        assert wire.call(f"{toxics}/cut", method="DELETE").status == 204
-
-    def fault() -> None:
-        proxy.arm(count=1)
-        proxy.disarm()
-
-    turns = [(milliseconds_of(fault), milliseconds_of(toxic)) for _ in range(200)]
-    ours, theirs = map(statistics.median, zip(*turns, strict=True))
-    return Figure(
-        "the proxy: a fault on and off",
-        ours / theirs,
-        "× Toxiproxy",
-        1,
-        f"{ours:.2f} and {theirs:.2f} ms",
-    )
-
-
-def measure_sweep(build: pathlib.Path, url: str) -> Figure:
-    """The command makes ten commits, each on a new connection, so every try does all the work."""
-    write = f'{BINARIES}/psql -qc "INSERT INTO pgbench_history DEFAULT VALUES" "$DATABASE_URL"'
-    # Two runs without faults, five tries for each of the first two commits, and one that recurs.
-    command, runs = ["sh", "-c", f"{write};" * 10 + "true"], 13
-    variables = {**os.environ, "DATABASE_URL": url}
-
-    def time_of(words: list[str]) -> float:
-        return milliseconds_of(
-            lambda: subprocess.run(words, env=variables, check=True, capture_output=True)
-        )
-
-    alone = sum(time_of(command) for _ in range(runs))
-    sweep = [
-        str(build / "bin/faultline"),
-        "proxy",
-        "--each-commit",
-        "--before=true",
-        "--check=true",
-        "--",
-    ]
-    added = (time_of([*sweep, *command]) - alone) / runs
-    return Figure(
-        "a sweep adds to each try", added, "ms", 50, f"the command takes {alone / runs:.0f} ms"
-    )
-
-
 def measure(build: pathlib.Path, quick: bool = False) -> Iterator[Figure]:
     tools = build / "toxiproxy"
     subprocess.run(
@@ -231,13 +173,7 @@ def measure(build: pathlib.Path, quick: bool = False) -> Iterator[Figure]:
     )
     source = pathlib.Path(__file__).with_name("bare_relay.c")
     subprocess.run(["cc", "-O2", "-o", tools / "bare", source], check=True)
-    with contextlib.closing(Network(4)) as network, contextlib.ExitStack() as stack:
-        with on_one_core():
-            servers = [stack.enter_context(running_server(network, one)) for one in range(1, 5)]
-            for ours in ("the relay", "the proxy"):
-                yield from compare(build, servers, ours, turns=4 if quick else 48)
-        server = servers[0]
-        with server.network():
-            with toxiproxy(build, server), Proxy(server.url, build / "bin/faultline") as proxy:
-                yield measure_switching(proxy, server.host)
-            yield measure_sweep(build, server.url)
+    with contextlib.closing(Network(4)) as network, contextlib.ExitStack() as stack, on_one_core():
+        servers = [stack.enter_context(running_server(network, one)) for one in range(1, 5)]
+        for ours in ("the relay", "the proxy"):
+            yield from compare(build, servers, ours, turns=4 if quick else 48)

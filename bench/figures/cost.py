@@ -62,25 +62,27 @@ def over(doors, seconds):
     return {key: (value - before[key]) * 60 / seconds / NODES for key, value in doors.totals().items()}
 
 
-def figures(when, rates, statements_at_most=None):
+def figures(when, doors, seconds, statements_at_most=None):
+    rates = over(doors, seconds)
     yield Figure(f"{when}: SQL statements per node and minute", rates["sql", "asked"], "", statements_at_most)
     yield Figure(f"{when}: HTTP requests per node and minute", rates["http", "asked"], "")
     yield Figure(f"{when}: SQL sent per node and minute", rates["sql", "sent"] / 1000, "kB")
     yield Figure(f"{when}: SQL received per node and minute", rates["sql", "received"] / 1000, "kB")
     yield Figure(f"{when}: HTTP received per node and minute", rates["http", "received"] / 1000, "kB")
     # Two scans come together, so a span can hold one pair more than its share.
-    yield Figure(f"{when}: scans of the liveness range per minute", rates["sql", "liveness_scans"] * NODES, "", note="12 in the long run at most")
+    yield Figure(f"{when}: scans of the liveness range per minute", rates["sql", "liveness_scans"] * NODES, "", 12 + 2 * 60 / seconds,
+                 "12 in the long run")
 
 
 def measure(build, quick=False):
     with watched(NODES) as (cluster, doors, daemon):
         # For 30 s after an event, such as the start, the exporter polls more often.
         wait_until(lambda: False, 45)
-        yield from figures("at rest", over(doors, 30 if quick else 120), statements_at_most=60)
+        yield from figures("at rest", doors, 30 if quick else 120, statements_at_most=60)
         waiting = [BIN / "faultline", "can-i", "stop", "n3", "--wait=10m", "--stable=9m", f"--exporter={daemon.url}"]
         with subprocess.Popen(waiting, stdout=subprocess.DEVNULL) as asker:
-            rates = over(doors, 20 if quick else 60)
+            found = list(figures("somebody waits for a yes", doors, 20 if quick else 60))
             asker.terminate()
-        yield from figures("somebody waits for a yes", rates)
+        yield from found
         cluster.kill(NODES)
-        yield from figures("one node killed", over(doors, 15 if quick else 30))
+        yield from figures("one node killed", doors, 15 if quick else 30)

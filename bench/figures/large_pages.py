@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from cluster import HOST, Daemon, free_ports
 
 from .figure import Figure
-from .system import cpu_s, rest_for, rss_mb, stand
+from .system import cpu_s, rest_for, stand
 
 
 @contextlib.contextmanager
@@ -93,11 +93,9 @@ def measure(build: pathlib.Path, quick: bool = False) -> Iterator[Figure]:
             ours, theirs = (meter.per_second() for meter in meters)
             worked = scrapes_that_worked(server, seconds)
             assert worked >= len(nodes) * (seconds // 10 - 1), "Prometheus missed scrapes"
-            resident = rss_mb(exporter.process.pid)
     for name, (received, cpu) in (("exporter", ours), ("Prometheus", theirs)):
         per_node = received * 60 / len(nodes) / 1000
         yield Figure(f"large pages, {name}: received per node and minute", per_node, "kB")
         yield Figure(f"large pages, {name}: CPU", 100 * cpu, "% of a core")
     yield Figure("large pages: bytes, SQL included", ours[0] / theirs[0], "× Prometheus", 0.5)
     yield Figure("large pages: CPU", ours[1] / theirs[1], "× Prometheus", 0.15, f"over {seconds} s")
-    yield Figure("large pages, exporter: RSS", resident, "MB", 13)

@@ -1,10 +1,7 @@
 // usage: page.mjs BUILD DIRECTORY ROUNDS SECONDS. The last line of stdout is JSON, in milliseconds:
 //   page_ms     from `kill -9` of a node of the demo to its row changed, for each round
-//   rest_core   the share of a core that the page's process uses for the map while nothing happens
 //   history_ms  from opening the page during an outage to 15 minutes of the exporter's history drawn
-//   new_tab_ms  the same from an empty tab, for which the browser must start a process
-//   tasks_ms    the tasks over 50 ms while 200 nodes change 10 times a second for SECONDS
-//   core        the share of a core that the page's process uses meanwhile
+//   large       for each view, the tasks over 50 ms while 200 nodes change 10 times a second for SECONDS
 import { mkdir, mkdtemp, writeFile } from 'node:fs/promises';
 import { gzipSync } from 'node:zlib';
 import { Page } from '../../tests/e2e/lib/page.mjs';
@@ -22,6 +19,8 @@ setTimeout(() => {
 const kUndisturbedMs = 300;
 
 async function flips(page, stage) {
+  await page.untilHeadline(/^All is well/, 90_000);
+  await stage.closedIncident(90_000);
   const took = [];
   for (let round = 0; round < Number(rounds); round += 1) {
     await page.untilWord(2, 'Live', 90_000);
@@ -86,39 +85,16 @@ async function history(page, stage) {
     };
     look();
   });
-  const open = async (before) => {
-    await page.tab.goto(before);
+  const open = async () => {
+    await page.tab.goto(stage.url);
     await pause(1_000);
     await page.tab.goto(stage.url, { waitUntil: 'commit' });
     await pause(1_500);
     return page.until('it is drawn', () => page.tab.evaluate(() => window.drawn));
   };
-  const [history_ms, new_tab_ms] = [[], []];
-  for (let round = 0; round < 9; round += 1) history_ms.push(await open(stage.url));
-  for (let round = 0; round < 5; round += 1) new_tab_ms.push(await open('about:blank'));
-  return { history_ms, new_tab_ms };
-}
-
-async function coreOf(tab) {
-  const devtools = await tab.context().newCDPSession(tab);
-  await devtools.send('Performance.enable', { timeDomain: 'threadTicks' });
-  const used = async () => {
-    const { metrics } = await devtools.send('Performance.getMetrics');
-    return metrics.find((metric) => metric.name === 'ProcessTime').value;
-  };
-  const [before, began] = [await used(), Date.now()];
-  await pause(Number(seconds) * 1_000);
-  const core = (1_000 * ((await used()) - before)) / (Date.now() - began);
-  await devtools.detach();
-  return core;
-}
-
-async function rest(page, stage) {
-  await page.untilHeadline(/^All is well/, 90_000);
-  await page.untilText(page.tab.getByTestId('count'), /commits/);
-  await stage.closedIncident(90_000);
-  await pause(5_000);
-  return coreOf(page.tab);
+  const took = [];
+  for (let round = 0; round < 9; round += 1) took.push(await open());
+  return took;
 }
 
 /** Passes on what the exporter says first. Then each node of the fleet, which stands still, changes once a second. */
@@ -162,13 +138,13 @@ async function loadOf(page, stage, view) {
       window.tasks.push(...list.getEntries().map((entry) => Math.round(entry.duration))),
     ).observe({ entryTypes: ['longtask'] });
   });
-  const core = await coreOf(tab);
+  await pause(Number(seconds) * 1_000);
   const tasks = await tab.evaluate(() => window.tasks);
   const shown = await tab.locator('main').textContent();
   const mode = await tab.getByTestId('mode').textContent();
   if (!/200 nodes/.test(shown) || mode !== 'Live') throw new Error(`the page says ${mode}: ${shown}`);
   await tab.close();
-  return { core, tasks };
+  return tasks;
 }
 
 async function onNewDemo(measure) {
@@ -184,13 +160,10 @@ async function onNewDemo(measure) {
 }
 
 // After so many kills a node counts as in a crash loop, so the history needs another cluster.
-const first = await onNewDemo(async (page, stage) => ({
-  rest_core: await rest(page, stage),
-  page_ms: await flips(page, stage),
-}));
+const page_ms = await onNewDemo(flips);
 const second = await onNewDemo(async (page, stage) => {
-  const opened = await history(page, stage);
+  const history_ms = await history(page, stage);
   await page.tab.goto('about:blank');
-  return { ...opened, large: await load(page, stage) };
+  return { history_ms, large: await load(page, stage) };
 });
-console.log(JSON.stringify({ ...first, ...second }));
+console.log(JSON.stringify({ page_ms, ...second }));

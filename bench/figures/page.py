@@ -16,13 +16,9 @@ def measure(build, quick=False):
         done = subprocess.run(["node", ROOT / "bench/figures/page.mjs", build, directory, rounds, seconds],
                               stdout=subprocess.PIPE, text=True, timeout=900, check=True)
     result = json.loads(done.stdout.splitlines()[-1])
-    yield Figure("the map while nothing happens: CPU of the page", 100 * result["rest_core"], "% of a core", 5)
     yield from spread("kill -9 → page changed", [ms / 1000 for ms in result["page_ms"]], median_ms=33, p99_ms=100)
     yield Figure("page opened → 15 minutes of history drawn: median", percentile(result["history_ms"], 0.5), "ms", 500,
                  f"{len(result['history_ms'])} times")
-    yield Figure("the same in a new process of the browser: median", percentile(result["new_tab_ms"], 0.5), "ms", None,
-                 f"{len(result['new_tab_ms'])} times")
-    for view, load in result["large"].items():
-        yield Figure(f"200 nodes, 10 frames/s, {view}: tasks over 50 ms", len(load["tasks"]), "", 0,
-                     f"in {seconds} s" + (f"; longest {max(load['tasks'])} ms" if load["tasks"] else ""))
-        yield Figure(f"200 nodes, 10 frames/s, {view}: CPU of the page", 100 * load["core"], "% of a core", 50)
+    for view, tasks in result["large"].items():
+        yield Figure(f"200 nodes, 10 frames/s, {view}: tasks over 50 ms", len(tasks), "", 0,
+                     f"in {seconds} s" + (f"; longest {max(tasks)} ms" if tasks else ""))

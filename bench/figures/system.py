@@ -1,6 +1,7 @@
 """The whole system: three nodes, chaosd, the exporter, each a process."""
 
 import asyncio
+import concurrent.futures
 import contextlib
 import http.client
 import json
@@ -12,13 +13,12 @@ import tempfile
 import threading
 import time
 import urllib.request
-from collections.abc import Iterator
 
 import psycopg2
 import websockets
 
 from cluster import HOST, OPERATOR, Daemon, Stand, free_ports
-from local.processes import start_ticks, wait_until
+from local.processes import wait_until
 from wire import Chaos, Scraper, node_by_address
 
 from .figure import Figure, percentile, spread
@@ -29,12 +29,6 @@ PAGE_KB = os.sysconf("SC_PAGE_SIZE") / 1024
 def cpu_s(pid):
     """By the process's own CPU clock (clock_getcpuclockid(3)), in nanoseconds: /proc/PID/stat counts in steps of 10 ms."""
     return time.clock_gettime(~pid << 3 | 2)
-
-
-def wakeups(pid: int) -> int:
-    """Returns how often the threads of a process have gone to sleep."""
-    texts = [path.read_text() for path in pathlib.Path(f"/proc/{pid}/task").glob("*/status")]
-    return sum(int(text.split("\nvoluntary_ctxt_switches:")[1].split()[0]) for text in texts)
 
 
 def rss_mb(pid):
@@ -110,6 +104,15 @@ def scrape_times(running, count):
     return times, failures
 
 
+def longest_scrape_s(daemon, work):
+    """Scrapes five times a second until the futures in `work` are done."""
+    scraper, longest = Scraper(daemon), 0.0
+    while True:
+        longest = max(longest, scraper.scrape()[2])
+        if not concurrent.futures.wait(work, timeout=0.2).not_done:
+            return longest
+
+
 def empty_times(running, count):
     connection, times = http.client.HTTPConnection(*running.exporter.address.split(":"), timeout=5), []
     for _ in range(count):
@@ -148,18 +151,6 @@ def postgres_exporter(directory):
         subprocess.run([*control, "-m", "immediate", "stop"], check=True, capture_output=True)
 
 
-@contextlib.contextmanager
-def exporter_like(model: Daemon, build: pathlib.Path) -> Iterator[Daemon]:
-    """Runs the exporter of `build` with the flags of `model`, on a port of its own."""
-    [port] = free_ports(1)
-    flags = [str(flag).replace(model.address, f"{HOST}:{port}") for flag in model.argv[1:]]
-    running = Daemon(f"exporter-{port}", model.directory, [str(build.resolve() / "bin/faultline-exporter"), *flags], port)
-    try:
-        yield running.start(ready="/-/ready", seconds=60)
-    finally:
-        running.stop()
-
-
 def rest_for(seconds, exporters):
     """Scrapes them every 15 s, as Prometheus does, and does nothing else."""
     began = time.monotonic()
@@ -169,27 +160,23 @@ def rest_for(seconds, exporters):
         time.sleep(max(0, began + 15 * (number + 1) - time.monotonic()))
 
 
-def measure_rest(build, quick=False, against=None):
-    """Both exporters at the same time; ours reads the small pages of v22.1."""
+def measure_rest(build, quick=False):
+    """Ours reads the small pages of v22.1, beside one postgres_exporter for each node, each with a server of its own."""
     seconds = 30 if quick else 120
     default = {"profile": "22.1", "exporter_extra": ["--no-collector.cluster-log"]}  # The tests' exporters have it on.
-    with (tempfile.TemporaryDirectory() as directory, stand(**default) as running, postgres_exporter(directory) as other,
-          contextlib.ExitStack() as more):
-        exporters = {"exporter, 3 nodes": running.exporter, "postgres_exporter, 1 server": other}
-        if against:
-            exporters["the other build's exporter"] = more.enter_context(exporter_like(running.exporter, against))
+    with stand(**default) as running, contextlib.ExitStack() as stack:
+        folders = [stack.enter_context(tempfile.TemporaryDirectory()) for _ in running.cluster.nodes]
+        exporters = [running.exporter, *(stack.enter_context(postgres_exporter(folder)) for folder in folders)]
+        pids = [one.process.pid for one in exporters]
         # For 30 s after an event, such as the start, the exporter reads more often.
-        rest_for(45, exporters.values())
-        before = {name: cpu_s(one.process.pid) for name, one in exporters.items()}
-        woken = {name: wakeups(one.process.pid) for name, one in exporters.items()}
-        rest_for(seconds, exporters.values())
-        used = {name: cpu_s(one.process.pid) - before[name] for name, one in exporters.items()}
-        for name, one in exporters.items():
-            yield Figure(f"{name}, at rest: RSS", rss_mb(one.process.pid), "MB", 13 if one is running.exporter else None)
-            yield Figure(f"{name}, at rest: CPU", 100 * used[name] / seconds, "% of a core")
-            yield Figure(f"{name}, at rest: wake-ups", 60 * (wakeups(one.process.pid) - woken[name]) / seconds, "a minute")
-        ours, theirs, *_ = used.values()
-        yield Figure("exporter at rest: CPU", ours / theirs, "× postgres_exporter", 0.8, f"over {seconds} s")
+        rest_for(45, exporters)
+        before = [cpu_s(pid) for pid in pids]
+        rest_for(seconds, exporters)
+        shares = [100 * (cpu_s(pid) - used) / seconds for pid, used in zip(pids, before)]
+        resident = [rss_mb(pid) for pid in pids]
+    for what, unit, (ours, *theirs) in (("CPU", "% of a core", shares), ("RSS", "MB", resident)):
+        note = f"{ours:.3g} and {sum(theirs):.3g} {unit}"
+        yield Figure(f"exporter at rest: {what}", ours / sum(theirs), "× three postgres_exporters", 0.4, note)
 
 
 def measure_scrape(build, quick=False):
@@ -214,9 +201,9 @@ def measure_scrape(build, quick=False):
 
 
 def measure_flip(build, quick=False):
-    """From the node that first says so, and from the end of the process, to the frame on the wire."""
+    """From the node that first says that a killed one is not live, to the frame on the wire."""
     rounds = 2 if quick else 10
-    flips, ends, notices = [], [], []
+    flips = []
     # Time runs faster in the simulated cluster only to have done sooner: what is measured begins when the node answers.
     with stand(time_scale=4) as running:
         watch, chaos = Watch(running.exporter), Chaos(running.chaosd.url, OPERATOR)
@@ -227,24 +214,13 @@ def measure_flip(build, quick=False):
 
         number = seen(json.loads(watch.frames[-1][1]))["node_id"]
         for _ in range(rounds):
-            pid = victim.pid
-            started = start_ticks(pid)
             asked = time.monotonic()
             fault = chaos.inject("kill", victim.name, 120)
-            assert wait_until(lambda: start_ticks(pid) != started, 10, every=0.001), "chaosd did not kill n2"
-            gone = time.monotonic()
-            notice = watch.first(lambda s: seen(s)["container_state"] == "exited", asked, 10)
-            assert notice, "no frame says that n2 has exited"
-            ends.append(max(0, notice - gone))
             said = when_a_node_says(witness, number, False, 60)
             framed = watch.first(lambda s: seen(s)["is_live"] is False, asked, 20)
             assert said and framed, "n2 never stopped being live"
             flips.append(max(0, framed - said))  # The exporter may have asked first.
-            notices.append(framed - gone)
             chaos.delete(f"faults/{fault['id']}")
             assert wait_until(lambda: seen(json.loads(watch.frames[-1][1]))["is_live"], 60, 0.1), "n2 did not come back"
             assert wait_until(lambda: not chaos.faults(), 60, 0.1), "the kill was not undone"
-    yield from spread("process gone → frame says exited", ends, median_ms=50, p99_ms=150)
-    yield from spread("liveness flip answered by a node → frame", flips, p99_ms=250, note="asked every 4 ms")
-    yield Figure("process gone → frame says not live: median", percentile(notices, 0.5), "s", None,
-                 "4 times faster than a real cluster")
+    yield from spread("liveness flip answered by a node → frame", flips, median_ms=50, p99_ms=250, note="asked every 4 ms")

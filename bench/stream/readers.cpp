@@ -3,7 +3,6 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <cstdlib>
 #include <string>
 #include <string_view>
@@ -11,7 +10,6 @@
 #include <vector>
 
 #include "bench/stream/shared.hpp"
-#include "common/base/clock.hpp"
 #include "common/base/result.hpp"
 
 namespace faultline::bench {
@@ -36,8 +34,6 @@ class Readers {
  public:
   Readers(Kind kind, const Load& load, Shared& shared)
       : shared_(shared), upgrades_(kind != Kind::loop), greeting_(kind == Kind::loop) {
-    latencies_us_.reserve(static_cast<std::size_t>(load.clients) *
-                          static_cast<std::size_t>(load.messages));
     while (shared_.port == 0) std::this_thread::yield();
     readers_.resize(static_cast<std::size_t>(load.clients));
     for (std::size_t i = 0; i < readers_.size(); ++i) connect(i, kind);
@@ -49,13 +45,13 @@ class Readers {
   Readers(const Readers&) = delete;
   Readers& operator=(const Readers&) = delete;
 
-  ReaderFigures run() {
+  std::int64_t run() {
     std::vector<epoll_event> events(512);
     std::string bytes(1U << 16U, '\0');
     for (;;) {
       const bool over = shared_.over;
       const int count = ::epoll_wait(epoll_, events.data(), static_cast<int>(events.size()), 100);
-      if (over && count == 0) return figures();
+      if (over && count == 0) return messages_;
       for (int i = 0; i < count; ++i) {
         Reader& reader = readers_[events[static_cast<std::size_t>(i)].data.u64];
         const auto size = ::recv(reader.socket, bytes.data(), bytes.size(), MSG_DONTWAIT);
@@ -134,22 +130,7 @@ class Readers {
       reader.greeted = reader.greeted || last;
       return;
     }
-    ++figures_.messages;
-    figures_.bytes += static_cast<std::int64_t>(frame.size());
-    latencies_us_.push_back(now_us() - shared_.sent_at_us.at(seq));
-  }
-
-  ReaderFigures figures() {
-    if (latencies_us_.empty()) return figures_;
-    std::sort(latencies_us_.begin(), latencies_us_.end());
-    const auto at = [&](double share) {
-      const auto last = static_cast<double>(latencies_us_.size() - 1);
-      return static_cast<double>(latencies_us_[static_cast<std::size_t>(share * last)]) / 1000;
-    };
-    figures_.p50_ms = at(0.5);
-    figures_.p99_ms = at(0.99);
-    figures_.max_ms = at(1);
-    return figures_;
+    ++messages_;
   }
 
   Shared& shared_;
@@ -157,13 +138,12 @@ class Readers {
   bool greeting_;
   int epoll_ = ::epoll_create1(0);
   std::vector<Reader> readers_;
-  std::vector<std::int64_t> latencies_us_;
-  ReaderFigures figures_;
+  std::int64_t messages_ = 0;
 };
 
 }  // namespace
 
-ReaderFigures read_all(Kind kind, const Load& load, Shared& shared) {
+std::int64_t read_all(Kind kind, const Load& load, Shared& shared) {
   return Readers{kind, load, shared}.run();
 }
 

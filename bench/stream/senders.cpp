@@ -4,7 +4,6 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include <fstream>
 #include <string>
 #include <thread>
 #include <vector>
@@ -31,19 +30,11 @@ double cpu_now() {
   return seconds(usage.ru_utime) + seconds(usage.ru_stime);
 }
 
-long rss_kb() {
-  std::ifstream file{"/proc/self/statm"};
-  long size = 0;
-  long resident = 0;
-  file >> size >> resident;
-  return resident * (::sysconf(_SC_PAGESIZE) / 1024);
-}
-
 void pause_until(SteadyTime time) { std::this_thread::sleep_until(time); }
 
 /// Waits for all readers, calls `send` with each seq in its turn, measures.
 template <class Send>
-SenderFigures paced(const Load& load, Shared& shared, Send send) {
+double paced(const Load& load, Shared& shared, Send send) {
   while (shared.greeted < load.clients) {
     pause_until(std::chrono::steady_clock::now() + milliseconds{10});
   }
@@ -52,18 +43,17 @@ SenderFigures paced(const Load& load, Shared& shared, Send send) {
   for (int seq = 1; seq <= load.messages; ++seq) {
     next += milliseconds{load.period_ms};
     pause_until(next);
-    shared.sent_at_us[static_cast<std::size_t>(seq)] = now_us();
     send(seq);
   }
   pause_until(next + milliseconds{500});  // The last one is on its way.
-  const SenderFigures figures{.cpu_s = cpu_now() - begin, .rss_kb = rss_kb()};
+  const double used = cpu_now() - begin;
   shared.over = true;
-  return figures;
+  return used;
 }
 
 ClusterSnapshot snapshot_of(int seq) { return stream::sample_snapshot(seq, kNodes); }
 
-SenderFigures send_in_a_loop(const Load& load, Shared& shared) {
+double send_in_a_loop(const Load& load, Shared& shared) {
   const int listener = ::socket(AF_INET, SOCK_STREAM, 0);
   sockaddr_in address{};
   address.sin_family = AF_INET;
@@ -80,7 +70,7 @@ SenderFigures send_in_a_loop(const Load& load, Shared& shared) {
     const int on = 1;
     ::setsockopt(sockets.back(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
   }
-  const auto figures = paced(load, shared, [&](int seq) {
+  const auto used = paced(load, shared, [&](int seq) {
     const stream::Publication publication{stream::share(snapshot_of(seq)), {}, nullptr};
     const std::string& text = *publication.bare();
     // The header of a WebSocket frame with 126 to 65,535 bytes of text.
@@ -93,10 +83,10 @@ SenderFigures send_in_a_loop(const Load& load, Shared& shared) {
   });
   for (const int socket : sockets) ::close(socket);
   ::close(listener);
-  return figures;
+  return used;
 }
 
-SenderFigures send_by_the_stream(const Load& load, Shared& shared) {
+double send_by_the_stream(const Load& load, Shared& shared) {
   stream::FakeCluster cluster;
   auto& board = cluster.board();
   stream::StreamOptions options;
@@ -112,7 +102,7 @@ SenderFigures send_by_the_stream(const Load& load, Shared& shared) {
 
 }  // namespace
 
-SenderFigures send_all(Kind kind, const Load& load, Shared& shared) {
+double send_all(Kind kind, const Load& load, Shared& shared) {
   return kind == Kind::loop ? send_in_a_loop(load, shared) : send_by_the_stream(load, shared);
 }
 

@@ -1,4 +1,4 @@
-"""Generates the large inputs of the tests and benchmarks: history, uploads and an audit log."""
+"""Generates the large inputs of the tests and benchmarks: history and uploads."""
 
 import contextlib
 import gzip
@@ -82,18 +82,6 @@ def write_segments(folder: pathlib.Path, segments: Iterator[tuple[int, str]]) ->
     folder.mkdir(exist_ok=True)
     for at, text in segments:
         (folder / f"{at}.ndjson.gz").write_bytes(gzip.compress(text.encode(), 6))
-
-
-def write_full_audit_log(folder: pathlib.Path, path: str = "/api/chaos/v1/faults") -> int:
-    """Writes five files of 8 MiB, and returns the number of the last entry."""
-    entry = {"at_ms": RUN_BEGINS, "role": "none", "remote": "127.0.0.1", "method": "POST"}
-    line = line_of({"seq": "SEQ", **entry, "path": path, "status": 401, "outcome": "no token"})
-    count = (8 << 20) // (len(line) + 2)
-    for i, ending in enumerate([".4", ".3", ".2", ".1", ""]):
-        numbers = range(i * count + 1, (i + 1) * count + 1)
-        text = "".join(line.replace('"SEQ"', str(seq)) for seq in numbers)
-        (folder / f"audit.jsonl{ending}").write_text(text)
-    return 5 * count
 
 
 def small_snapshot(**fields: Any) -> bytes:

@@ -32,7 +32,7 @@ def test_a_killed_node_is_reported_by_every_source_and_comes_back(stand):
 
     stand.cluster.kill(victim.number)
 
-    # The process. How soon: `bench/run flip`.
+    # The process. How soon: `bench/run page`.
     gone = picture.state_when(stand.exporter, lambda s: reported(s)["process"]["state"] == "unreachable", 20,
                               "the killed process is unreachable")
     assert wire.node(gone, node_id)["process"]["reason"]
