@@ -30,9 +30,8 @@ struct FaultParams {
   NetPath path = NetPath::all;
   LostReply reply = LostReply::close;
   std::map<std::string, std::int64_t> numbers;  ///< By name, as in the request: "percent".
-  static constexpr std::array kLeftOutIfEmpty{"peers", "path",
-                                              "reply"};  ///< Earlier versions lack them.
-  FAULTLINE_FIELDS(peers, direction, on_restart, path, reply);
+  // Earlier versions lack the last three.
+  FAULTLINE_FIELDS(direction, on_restart, kOnlyIfSet, peers, path, reply);
 
   [[nodiscard]] std::int64_t number(const std::string& name) const {
     const auto found = numbers.find(name);

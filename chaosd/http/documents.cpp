@@ -1,7 +1,7 @@
 #include "chaosd/http/documents.hpp"
 
 #include <algorithm>
-#include <tuple>
+#include <type_traits>
 
 #include "chaosd/http/reply.hpp"
 #include "chaosd/lifecycle/outcome.hpp"
@@ -19,9 +19,11 @@ using nlohmann::json;
 template <class To, class From>
 To with_fields_of(const From& from) {
   To to;
+  const auto copy = []<class Field>(Field& field, const auto& value) {
+    if constexpr (!std::is_const_v<Field>) field = value;  // Only a mark is const.
+  };
   to.with_fields([&](auto&... field) {
-    auto fields = std::tie(field...);
-    from.with_fields([&](const auto&... value) { fields = std::tie(value...); });
+    from.with_fields([&](const auto&... value) { (copy(field, value), ...); });
   });
   return to;
 }

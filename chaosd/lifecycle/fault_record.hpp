@@ -58,9 +58,9 @@ struct FaultRecord {
   std::string saved;  ///< What undoing must know of the state before; see Fault::save.
   /// Of a pause whose target chaosd has woken: until when its exit counts as the pause's doing.
   std::optional<WallTime> watched_until = {};
-  /// Earlier versions lack these fields.
-  static constexpr std::array kLeftOutIfEmpty{"params", "saved", "watched_until_ms"};
-  FAULTLINE_FIELDS(target_id, instance, touched_instance, grace, params, saved, watched_until);
+  // Earlier versions lack the last three.
+  FAULTLINE_FIELDS(target_id, instance, touched_instance, grace, kOnlyIfSet, params, saved,
+                   watched_until);
 };
 
 /// By CLOCK_BOOTTIME within the boot in which the fault was requested, so that a step of the wall

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <optional>
 #include <string>
 #include <vector>
@@ -41,9 +40,8 @@ struct TargetSelector {
   std::optional<wire::RawJson> locality = {};  ///< A text or a list of tiers.
   std::vector<std::string> names = {};
   std::vector<NodeId> node_ids = {};
-  static constexpr std::array kLeftOutIfEmpty{"role", "table", "locality", "names", "node_ids"};
   static constexpr bool kLeavesOutEmptyLists = true;
-  FAULTLINE_FIELDS(mode, role, table, locality, names, node_ids);
+  FAULTLINE_FIELDS(mode, kOnlyIfSet, role, table, locality, names, node_ids);
 };
 
 struct TargetChoice : api::FaultRequest {

@@ -1,7 +1,6 @@
 #include "cli/launch/run_record.hpp"
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
 
 #include "cli/launch/folders.hpp"
@@ -39,8 +38,7 @@ struct StoredRun {
   std::optional<StoredId> demo = {};
   std::optional<StoredId> up = {};
   std::vector<StoredProcess> processes = {};
-  static constexpr std::array kLeftOutIfEmpty{"demo", "up"};
-  FAULTLINE_FIELDS(port, folder, boot, demo, up, processes);
+  FAULTLINE_FIELDS(port, folder, boot, processes, kOnlyIfSet, demo, up);
 };
 
 /// Returns the kernel's boot id, which changes with each reboot, or "" if it is not known.

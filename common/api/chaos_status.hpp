@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -37,9 +36,8 @@ struct FaultSupport {
   std::string reason;
   std::optional<bool> simulated = {};
   std::vector<std::string> paths_unsupported = {};
-  static constexpr std::array kLeftOutIfEmpty{"simulated", "paths_unsupported"};
   static constexpr bool kLeavesOutEmptyLists = true;
-  FAULTLINE_FIELDS(kind, support, reason, simulated, paths_unsupported);
+  FAULTLINE_FIELDS(kind, support, reason, kOnlyIfSet, simulated, paths_unsupported);
 };
 
 struct HostHealth {
@@ -64,9 +62,8 @@ struct Capabilities {
   std::optional<bool> has_exporter = {};
   std::optional<std::string> cluster_id = {};
   std::string disk_problem = {};  ///< Why the journal may take no further line.
-  static constexpr std::array kLeftOutIfEmpty{"has_exporter", "cluster_id", "disk_problem"};
   FAULTLINE_FIELDS(runtime, runtime_ok, runtime_detail, max_duration, mode, guard, lever_engaged,
-                   hosts, faults, role, has_exporter, cluster_id, disk_problem);
+                   hosts, faults, role, kOnlyIfSet, has_exporter, cluster_id, disk_problem);
 };
 
 /// The request to engage or release the emergency stop.

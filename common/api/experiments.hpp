@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -37,8 +36,7 @@ struct ExperimentStep {
 /// the run it declares them.
 struct Heartbeat {
   RunChecks checks = {};
-  static constexpr std::array kLeftOutIfEmpty{"checks"};
-  FAULTLINE_FIELDS(checks);
+  FAULTLINE_FIELDS(kOnlyIfSet, checks);
 };
 /// A run that has a client ends if chaosd has not heard from it for this long.
 inline constexpr std::chrono::seconds kClientGoneAfter{10};
@@ -67,8 +65,8 @@ struct ExpandedStep {
   std::optional<std::chrono::seconds> timeout;
   std::chrono::seconds longest{0};
   std::optional<std::string> revert_when = {};
-  static constexpr std::array kLeftOutIfEmpty{"revert_when"};
-  FAULTLINE_FIELDS(written_as, turn, faults, wait, until, timeout, longest, revert_when);
+  FAULTLINE_FIELDS(written_as, turn, faults, wait, until, timeout, longest, kOnlyIfSet,
+                   revert_when);
 };
 
 struct PlannedStep : ExpandedStep {
@@ -116,9 +114,8 @@ struct Experiment {
   std::optional<ExperimentRun> last_run;
   wire::RawJson definition = {};
   RunChecks checks = {};
-  static constexpr std::array kLeftOutIfEmpty{"checks"};
   FAULTLINE_FIELDS(id, name, desired, state, reason, created_at, ended_at, next_run_at, runs_total,
-                   runs_missed, steps_total, expect, last_run, definition, checks);
+                   runs_missed, steps_total, expect, last_run, definition, kOnlyIfSet, checks);
 };
 
 /// An experiment together with its steps and its runs.

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -24,8 +23,7 @@ struct FaultRequest {
   std::chrono::seconds duration{0};
   std::optional<std::chrono::seconds> grace = {};
   std::optional<std::chrono::seconds> after = {};
-  static constexpr std::array kLeftOutIfEmpty{"target", "node_id", "grace_s", "after_s"};
-  FAULTLINE_FIELDS(kind, target, node_id, duration, grace, after);
+  FAULTLINE_FIELDS(kind, duration, kOnlyIfSet, target, node_id, grace, after);
 };
 
 using Fault = BasicFault<wire::OpenEnum<FaultKind>, wire::OpenEnum<FaultState>>;
@@ -55,9 +53,6 @@ struct FaultRecord : Fault {
   std::optional<KeptForecast> forecast;  ///< Replaces the shorter forecast in Fault.
   std::optional<Outcome> outcome;
   std::optional<std::string> score;
-  static constexpr std::array kLeftOutIfEmpty{"detail",    "experiment", "degraded",    "peers",
-                                              "simulated", "killed",     "unconfirmed", "hits",
-                                              "delay_ms",  "parameters"};
   FAULTLINE_FIELDS(forecast, outcome, score);
 };
 

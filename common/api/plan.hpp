@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -48,9 +47,8 @@ struct Forecast : KeptForecast {
   std::optional<milliseconds> time_until_store_dead = {};
   std::string rebuild = {};
   std::optional<std::int64_t> quorum_lost_min = {};  ///< Set if the forecast takes a precaution.
-  static constexpr std::array kLeftOutIfEmpty{"quorum_lost_min"};
   FAULTLINE_FIELDS(ranges_total, system_ranges, without_free_node, time_until_store_dead, rebuild,
-                   quorum_lost_min);
+                   kOnlyIfSet, quorum_lost_min);
 };
 
 struct PlannedTarget {
@@ -61,9 +59,8 @@ struct PlannedTarget {
   wire::OpenEnum<ContainerState> state;
   std::string obstacle;
   std::vector<wire::RawJson> manifests = {};
-  static constexpr std::array kLeftOutIfEmpty{"manifests"};
   static constexpr bool kLeavesOutEmptyLists = true;
-  FAULTLINE_FIELDS(kind, target, container_id, node_id, state, obstacle, manifests);
+  FAULTLINE_FIELDS(kind, target, container_id, node_id, state, obstacle, kOnlyIfSet, manifests);
 };
 
 struct PlannedRisk {
@@ -107,8 +104,7 @@ struct Acceptance {
   std::optional<std::string> accept_plan;
   /// Only for faults: the holder whose reserved nodes they may break.
   std::optional<std::string> reserved_by = {};
-  static constexpr std::array kLeftOutIfEmpty{"reserved_by"};
-  FAULTLINE_FIELDS(accept_plan, reserved_by);
+  FAULTLINE_FIELDS(accept_plan, kOnlyIfSet, reserved_by);
 };
 
 /// Has the holder in the commands of a rolling restart, which may restart a node through chaosd.
@@ -121,8 +117,7 @@ struct PlanNotAccepted : Problem {
   std::optional<Plan> plan = {};
   std::string plan_hash = {};
   std::vector<Plan> plans = {};
-  static constexpr std::array kLeftOutIfEmpty{"errors", "request_id", "plan", "plan_hash", "plans"};
-  FAULTLINE_FIELDS(plan, plan_hash, plans);
+  FAULTLINE_FIELDS(kOnlyIfSet, plan, plan_hash, plans);
 };
 
 /// Summarizes the plan under which a fault was injected.

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -24,9 +23,8 @@ struct Problem {
   std::string code;
   std::vector<FieldError> errors = {};
   std::string request_id = {};
-  static constexpr std::array kLeftOutIfEmpty{"errors", "request_id"};
   static constexpr bool kLeavesOutEmptyLists = true;
-  FAULTLINE_FIELDS(type, title, status, detail, code, errors, request_id);
+  FAULTLINE_FIELDS(type, title, status, detail, code, kOnlyIfSet, errors, request_id);
 };
 
 /// The code of a problem that comes with plans: see PlanNotAccepted.

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <chrono>
 #include <cstddef>
 #include <optional>
@@ -55,8 +54,7 @@ struct ReservationList {
   std::vector<Reservation> reservations;
   std::string disk_problem = {};  ///< Why no further one may be stored.
   static constexpr int kVersion = 1;
-  static constexpr std::array kLeftOutIfEmpty{"disk_problem"};
-  FAULTLINE_FIELDS(reservations, disk_problem);
+  FAULTLINE_FIELDS(reservations, kOnlyIfSet, disk_problem);
 };
 
 }  // namespace faultline::api

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -30,7 +29,6 @@ struct Advice {
   std::optional<AnswerOrigin> origin = {};
   bool waiting_is_useless = false;  ///< The answer stays the same until somebody acts.
   static constexpr auto kYesNo = kAdviceWords;
-  static constexpr std::array kLeftOutIfEmpty{"origin"};
   static constexpr int kVersion = 1;
 };
 
@@ -47,7 +45,7 @@ struct RestartPlan : Advice {
   std::vector<NodeId> blocked;   ///< Stopping any one of these would cost a range its quorum.
   std::vector<NodeId> left_out;  ///< These nodes already count as gone.
   FAULTLINE_FIELDS(answer, reason, wait_for, note, ranges_total, placement_age, pending, conditions,
-                   origin, waiting_is_useless, batches, blocked, left_out);
+                   waiting_is_useless, batches, blocked, left_out, kOnlyIfSet, origin);
 };
 
 /// A range that would lose its quorum with a single node, zone or region.
@@ -98,7 +96,8 @@ struct Survival : Advice {
   std::optional<std::int64_t> require_nodes = {};
   std::vector<SurvivalLevel> undivided = {};  ///< All nodes are in one zone, or in one region.
   FAULTLINE_FIELDS(answer, reason, wait_for, note, ranges_total, placement_age, pending, conditions,
-                   origin, waiting_is_useless, require, databases, require_nodes, undivided);
+                   waiting_is_useless, require, databases, require_nodes, undivided, kOnlyIfSet,
+                   origin);
 };
 
 /// Says whether the other nodes can take the replicas of `nodes`.
@@ -111,8 +110,8 @@ struct Decommission : Advice {
   std::optional<std::int64_t> bytes_free;
   std::vector<std::string> cannot_know;
   FAULTLINE_FIELDS(answer, reason, wait_for, note, ranges_total, placement_age, pending, conditions,
-                   origin, waiting_is_useless, nodes, takers, replicas_to_move,
-                   ranges_without_place, bytes_to_move, bytes_free, cannot_know);
+                   waiting_is_useless, nodes, takers, replicas_to_move, ranges_without_place,
+                   bytes_to_move, bytes_free, cannot_know, kOnlyIfSet, origin);
 };
 
 /// Says whether one node could stop, if no other did.
@@ -134,9 +133,8 @@ struct Overview {
   Survival survival = {};
   std::optional<AnswerOrigin> origin = {};
 
-  static constexpr std::array kLeftOutIfEmpty{"origin"};
   static constexpr int kVersion = 1;
-  FAULTLINE_FIELDS(at, evidence_age, nodes, restart_plan, survival, origin);
+  FAULTLINE_FIELDS(at, evidence_age, nodes, restart_plan, survival, kOnlyIfSet, origin);
 };
 
 }  // namespace faultline

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <chrono>
 #include <cstdint>
 #include <map>
@@ -32,9 +31,7 @@ struct AlertExpectation {
   std::optional<bool> silent = {};
   std::optional<std::int64_t> step = {};  ///< Only this step's faults count. It counts from 1.
   std::optional<bool> pages = {};         ///< It is about the alerts that page somebody.
-  static constexpr std::array kLeftOutIfEmpty{"fires_within_s", "resolves_within_s", "silent",
-                                              "step", "pages"};
-  FAULTLINE_FIELDS(match, fires_within, resolves_within, silent, step, pages);
+  FAULTLINE_FIELDS(match, kOnlyIfSet, fires_within, resolves_within, silent, step, pages);
   /// Returns the match of its AlertSelection.
   [[nodiscard]] AlertLabels selected() const;
 };
@@ -60,8 +57,7 @@ struct BlindRules {
   std::string sentence = {};  ///< Names the first of them, and the labels that do exist.
   /// With series, none of them would fire sooner after a fault began.
   std::optional<milliseconds> fires_after = {};
-  static constexpr std::array kLeftOutIfEmpty{"fires_after_ms"};
-  FAULTLINE_FIELDS(count, needs, sentence, fires_after);
+  FAULTLINE_FIELDS(count, needs, sentence, kOnlyIfSet, fires_after);
 };
 
 /// Holds the alerts that have some labels, and the health of the rules that can produce them.
@@ -82,10 +78,8 @@ struct AlertSelection {
   /// How long its alerts may keep firing after their cause has ended, up to `kAlertsAwaitedMax`.
   std::optional<milliseconds> keeps_firing = {};
   std::string node_counts = {};  ///< Names the rules that compare a count of nodes with a number.
-  static constexpr std::array kLeftOutIfEmpty{"pages", "blind", "unchecked", "keeps_firing_ms",
-                                              "node_counts"};
   FAULTLINE_FIELDS(match, rules, unsure_label, digest, evaluated_at, interval, failure, stall,
-                   active, cut_at, pages, blind, unchecked, keeps_firing, node_counts);
+                   active, cut_at, kOnlyIfSet, pages, blind, unchecked, keeps_firing, node_counts);
 };
 
 /// Holds the last good answer of Prometheus.
@@ -97,8 +91,7 @@ struct AlertsView {
   AlertSelection all = {};
   std::vector<AlertSelection> selections = {};        ///< One for each match that a run expects.
   std::optional<milliseconds> evaluation_delay = {};  ///< How far the rules look into the past.
-  static constexpr std::array kLeftOutIfEmpty{"evaluation_delay_ms"};
-  FAULTLINE_FIELDS(read_at, error, scrape_interval, all, selections, evaluation_delay);
+  FAULTLINE_FIELDS(read_at, error, scrape_interval, all, selections, kOnlyIfSet, evaluation_delay);
 };
 
 /// A span of time in which an alert was pending or firing.

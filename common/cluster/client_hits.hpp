@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -22,9 +21,8 @@ struct ClientHits {
   std::vector<std::string> applications = {};  ///< Each application_name that was hit, up to 16.
   /// Connections that reached the node past the relay, although it was in place.
   std::optional<std::int64_t> bypassed = {};
-  static constexpr std::array kLeftOutIfEmpty{"idle", "unread", "applications", "bypassed"};
   static constexpr bool kLeavesOutEmptyLists = true;
-  FAULTLINE_FIELDS(connections, commits, idle, unread, applications, bypassed);
+  FAULTLINE_FIELDS(connections, commits, kOnlyIfSet, idle, unread, applications, bypassed);
 };
 
 }  // namespace faultline

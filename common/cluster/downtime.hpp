@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <optional>
 #include <string>
 #include <vector>
@@ -52,8 +51,7 @@ struct Downtime {
   std::vector<OutagePeriod> periods = {};
   std::vector<TableDowntime> tables = {};  ///< By name. Only a report has them.
   static constexpr bool kLeavesOutEmptyLists = true;
-  static constexpr std::array kLeftOutIfEmpty{"periods", "tables"};
-  FAULTLINE_FIELDS(unavailable, paused, sentence, basis, disagreement, periods, tables);
+  FAULTLINE_FIELDS(unavailable, paused, sentence, basis, disagreement, kOnlyIfSet, periods, tables);
 };
 
 }  // namespace faultline

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -30,8 +29,8 @@ struct BasicTarget {
   std::optional<NodeId>
       node_id;              ///< Resolved by the advertised address; empty when nothing matches.
   std::string reason = {};  ///< Why its state is unknown; empty otherwise.
-  static constexpr std::array kLeftOutIfEmpty{"reason"};
-  FAULTLINE_FIELDS(name, container_id, runtime, state, state_since, addresses, node_id, reason);
+  FAULTLINE_FIELDS(name, container_id, runtime, state, state_since, addresses, node_id, kOnlyIfSet,
+                   reason);
 };
 using TargetView = BasicTarget<RuntimeKind, ContainerState>;
 
@@ -78,12 +77,9 @@ struct BasicFault {
   std::optional<ClientHits> hits = {};     ///< Empty: not counted.
   std::optional<milliseconds> delay = {};  ///< What a `net.latency` adds; empty for other kinds.
   std::optional<RawJson> parameters = {};  ///< As a request for the same fault has them.
-  static constexpr std::array kLeftOutIfEmpty{"detail", "experiment", "forecast",  "degraded",
-                                              "peers",  "simulated",  "killed",    "unconfirmed",
-                                              "hits",   "delay_ms",   "parameters"};
-  FAULTLINE_FIELDS(id, kind, state, target, detail, node_id, reason, created_at, active_at,
-                   expires_at, ended_at, overdue, experiment, forecast, degraded, peers, simulated,
-                   killed, unconfirmed, hits, delay, parameters);
+  FAULTLINE_FIELDS(id, kind, state, target, node_id, reason, created_at, active_at, expires_at,
+                   ended_at, overdue, kOnlyIfSet, detail, experiment, forecast, degraded, peers,
+                   simulated, killed, unconfirmed, hits, delay, parameters);
 
   /// Whether it was removed, and its node has failed to come back.
   [[nodiscard]] bool has_lost_node() const {
@@ -105,10 +101,8 @@ struct Expectations {
   std::optional<std::chrono::seconds> rebuilt_within = {};    ///< After the first fault.
   std::optional<std::vector<AlertExpectation>> alerts = {};
   std::optional<std::chrono::seconds> tables_back_within = {};  ///< After each has stopped.
-  static constexpr std::array kLeftOutIfEmpty{"stale_reads",      "p99_ms", "writes_failed_percent",
-                                              "rebuilt_within_s", "alerts", "tables_back_within_s"};
   FAULTLINE_FIELDS(ranges_without_quorum, writes_lost, clients_back_within, healed_within,
-                   stale_reads, p99, writes_failed_percent, rebuilt_within, alerts,
+                   kOnlyIfSet, stale_reads, p99, writes_failed_percent, rebuilt_within, alerts,
                    tables_back_within);
 };
 
@@ -126,9 +120,8 @@ struct ExperimentView {
   Expectations expect;
   RunChecks checks = {};
   std::optional<RawJson> scenario = {};  ///< The request with which it can be run again.
-  static constexpr std::array kLeftOutIfEmpty{"checks", "scenario"};
   FAULTLINE_FIELDS(id, name, state, reason, run, step, steps_total, started_at, ended_at, expect,
-                   checks, scenario);
+                   kOnlyIfSet, checks, scenario);
 };
 
 /// What chaosd's event feed answers: everything it knows, as of `seq`.

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -27,8 +26,7 @@ struct RangeImpact {
   std::int64_t voters = 0;
   std::int64_t left = 0;   ///< Voters that would still be there.
   std::string table = {};  ///< "database.table"; empty for the system's, or if it is not known.
-  FAULTLINE_FIELDS(range_id, name, loses, voters, left, table);
-  static constexpr std::array kLeftOutIfEmpty{"table"};
+  FAULTLINE_FIELDS(range_id, name, loses, voters, left, kOnlyIfSet, table);
 };
 
 /// The first seven decide the answer. The others name nodes that count as gone.
@@ -55,9 +53,8 @@ struct SafetyCondition {
   std::string evidence = {};             ///< What was seen, or what is assumed and why.
   std::optional<milliseconds> age = {};  ///< Of the oldest evidence; empty if it has no time.
   std::optional<bool> checked = {};      ///< False if the answer was decided without it.
-  static constexpr std::array kLeftOutIfEmpty{"checked"};
   static constexpr auto kYesNo = kConditionWords;
-  FAULTLINE_FIELDS(name, claim, state, evidence, age, checked);
+  FAULTLINE_FIELDS(name, claim, state, evidence, age, kOnlyIfSet, checked);
 };
 
 /// Says which cluster an answer is about, and where it was read.
@@ -65,8 +62,7 @@ struct AnswerOrigin {
   std::optional<std::string> cluster_id = {};
   std::string address = {};   ///< An SQL address of the cluster, without a login.
   std::string exporter = {};  ///< The URL of the exporter that the command line has asked, if any.
-  static constexpr std::array kLeftOutIfEmpty{"exporter"};
-  FAULTLINE_FIELDS(cluster_id, address, exporter);
+  FAULTLINE_FIELDS(cluster_id, address, kOnlyIfSet, exporter);
 };
 
 /// What would become of the ranges: the answer of GET /api/v1/impact, field by field
@@ -108,15 +104,14 @@ struct Impact {
   std::optional<milliseconds> scanner_pass = {};
   std::optional<AnswerOrigin> origin = {};
   std::optional<std::int64_t> quorum_lost_min = {};  ///< Set if running nodes count as lost.
-  static constexpr std::array kLeftOutIfEmpty{"origin", "quorum_lost_min"};
   static constexpr int kVersion = 1;
   static constexpr auto kYesNo = kImpactWords;
   FAULTLINE_FIELDS(boot, at, valid, reason, placement_age, nodes, fault, from, ranges_total,
                    lease_lost, quorum_lost, quorum_lost_already, under_replicated, system_ranges,
                    ranges, truncated, can_lose_nodes_after, sentence, tables, answer,
                    answer_sentence, reasons, wait_for, note, pending, conditions, without_free_node,
-                   time_until_store_dead, rebuild, waiting_is_useless, scanner_pass, origin,
-                   quorum_lost_min);
+                   time_until_store_dead, rebuild, waiting_is_useless, scanner_pass, kOnlyIfSet,
+                   origin, quorum_lost_min);
 };
 
 }  // namespace faultline

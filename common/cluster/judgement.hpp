@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -47,8 +46,7 @@ struct NodeStatus {
   std::optional<ClientsOfNode> clients_now = {};  ///< This node's part of Judgement::all_clients.
   NodeStage stage = NodeStage::none;        ///< Outside a maintenance: `none` or `catching_up`.
   std::optional<WallTime> gone_since = {};  ///< When a node that is gone went, if that is known.
-  static constexpr std::array kLeftOutIfEmpty{"clients", "clients_now", "stage", "gone_since_ms"};
-  FAULTLINE_FIELDS(code, gone, unsure, ours, clients, clients_now, stage, gone_since);
+  FAULTLINE_FIELDS(code, gone, unsure, ours, kOnlyIfSet, clients, clients_now, stage, gone_since);
 };
 
 /// Says how to highlight a text. `did`: a fault or its end. `risk`: one step from an outage.
@@ -201,11 +199,9 @@ struct Expectation {
   std::optional<double> expected_exact = {};  ///< Set if fractional; `expected` is rounded up.
   std::optional<bool> met_so_far = {};  ///< Set while it is open, once what it waits for was seen.
   std::string title = {};               ///< What is expected, if `name` alone does not say it.
-  static constexpr std::array kLeftOutIfEmpty{"state", "due_ms", "expected_exact", "met_so_far",
-                                              "title"};
   static constexpr auto kYesNo = kExpectationWords;
-  FAULTLINE_FIELDS(name, expected, actual, met, sentence, state, due, expected_exact, met_so_far,
-                   title);
+  FAULTLINE_FIELDS(name, expected, actual, met, sentence, kOnlyIfSet, state, due, expected_exact,
+                   met_so_far, title);
 };
 
 FAULTLINE_ENUM(PhaseCode, noticed, clients_back, node_back, caught_up, trusted_again);
@@ -257,15 +253,12 @@ struct IncidentView {
   std::optional<std::vector<AlertProgress>> alert_progress = {};
   std::optional<bool> unplanned = {};  ///< Set if no fault or run is part of it.
   std::optional<bool> of_run = {};     ///< Set if a run is part of it.
-  static constexpr std::array kLeftOutIfEmpty{"phases",    "all_clients", "alerts",
-                                              "downtime",  "result_note", "alert_progress",
-                                              "unplanned", "of_run"};
   static constexpr auto kYesNo = kResultWords;
   FAULTLINE_FIELDS(id, has_report, started_at, healed_at, closed_at, title, summary,
                    clients_affected, clients_back, failed_share_max, p99_before_ms, without_quorum,
                    without_quorum_max, writes_lost, at_least, result, expectations, unseen, story,
-                   reads_checked, stale_reads, writes_checked, all_clients, phases, alerts,
-                   downtime, result_note, alert_progress, unplanned, of_run);
+                   reads_checked, stale_reads, writes_checked, kOnlyIfSet, all_clients, phases,
+                   alerts, downtime, result_note, alert_progress, unplanned, of_run);
 };
 
 /// Holds a short statement, and a sentence or two that explain it. Both may be empty.
@@ -304,9 +297,8 @@ struct NextAction {
   std::optional<std::vector<NodeId>> survivors = {};  ///< In an outage, these must keep running.
   std::optional<Remark> leave_alone = {};             ///< Says that in words.
 
-  static constexpr std::array kLeftOutIfEmpty{"steps", "survivors", "leave_alone"};
-  FAULTLINE_FIELDS(code, step, nodes, unplanned, since, risk, outlook, outlook_at, steps, survivors,
-                   leave_alone);
+  FAULTLINE_FIELDS(code, step, nodes, unplanned, since, risk, outlook, outlook_at, kOnlyIfSet,
+                   steps, survivors, leave_alone);
 };
 
 /// The cluster must stay healthy for this long to end an incident, or a step that waits for
@@ -333,12 +325,9 @@ struct Judgement {
   std::optional<Rebuild> rebuild = {};    ///< Empty while no node that held replicas is down.
   std::optional<NextAction> action = {};  ///< Empty while nothing is wrong.
   std::optional<RecentClients> recent_clients = {};
-  static constexpr std::array kLeftOutIfEmpty{
-      "healed",      "not_healed", "writes", "tables_with_quorum", "all_clients",
-      "maintenance", "rebuild",    "action", "recent_clients"};
   FAULTLINE_FIELDS(headline, clients, ranges_without_quorum, at_least, partitioned, next, incident,
-                   partition, healed, not_healed, writes, tables_with_quorum, all_clients,
-                   maintenance, rebuild, action, recent_clients);
+                   partition, kOnlyIfSet, healed, not_healed, writes, tables_with_quorum,
+                   all_clients, maintenance, rebuild, action, recent_clients);
 };
 
 }  // namespace faultline

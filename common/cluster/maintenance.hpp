@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -34,8 +33,7 @@ struct Reservation {
   WallTime until;  ///< The reservation ends earlier if its nodes have restarted and caught up.
   std::optional<RestartRun> run = {};
   std::string unsafe = {};  ///< If not empty: why the nodes are not safe to stop any more.
-  static constexpr std::array kLeftOutIfEmpty{"run", "unsafe"};
-  FAULTLINE_FIELDS(id, nodes, holder, since, until, run, unsafe);
+  FAULTLINE_FIELDS(id, nodes, holder, since, until, kOnlyIfSet, run, unsafe);
 };
 
 /// A pod that Kubernetes wants to stop, and that the gate does not let go yet.

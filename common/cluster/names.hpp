@@ -37,6 +37,11 @@ struct Renamed {
 enum class TheRestCanWait : bool {};
 inline constexpr TheRestCanWait kTheRestCanWait{};
 
+/// The FAULTLINE_FIELDS after this mark may be missing in JSON, and are not written while they are
+/// null or "". Nor are empty lists, if the struct has `kLeavesOutEmptyLists`.
+enum class OnlyIfSet : bool {};
+inline constexpr OnlyIfSet kOnlyIfSet{};
+
 /// Calls `on_pair` with each field of `before` and the same field of `after`.
 template <class T>
 void each_pair(const T& before, const T& after, const auto& on_pair) {

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -28,8 +27,7 @@ struct RangeView {
   std::vector<NodeId> voters = {};  ///< Those of `replicas` that count for quorum. Sorted.
   /// Those of `replicas` that were made in place of a node that is still down. Sorted.
   std::optional<std::vector<NodeId>> rebuilt_on = {};
-  static constexpr std::array kLeftOutIfEmpty{"rebuilt_on"};
-  FAULTLINE_FIELDS(id, table, replicas, leaseholder, state, voters, rebuilt_on);
+  FAULTLINE_FIELDS(id, table, replicas, leaseholder, state, voters, kOnlyIfSet, rebuilt_on);
 };
 
 /// The counts are of the ranges that begin in the table, so each range is counted once.
@@ -42,8 +40,8 @@ struct TableRanges {
   std::optional<std::map<NodeId, std::int64_t>> leases = {};
   /// The range that begins before the table and holds its first rows, or all of them.
   std::optional<RangeView> shared_range = {};
-  FAULTLINE_FIELDS(name, ranges, underreplicated, unavailable, replicas, leases, shared_range);
-  static constexpr std::array kLeftOutIfEmpty{"shared_range"};
+  FAULTLINE_FIELDS(name, ranges, underreplicated, unavailable, replicas, leases, kOnlyIfSet,
+                   shared_range);
 };
 
 struct Ranges {

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -60,10 +59,9 @@ struct Replacement {
   [[nodiscard]] std::int64_t to_come() const {
     return total - rebuilt - without_free_node - without_quorum - not_taken;
   }
-  static constexpr std::array kLeftOutIfEmpty{"in_doubt"};
   FAULTLINE_FIELDS(counted_by, lost, gained, total, rebuilt, without_free_node, without_quorum,
                    not_taken, nodes_needed, needed_in, only_system_ranges, confirmed, done_at,
-                   in_doubt);
+                   kOnlyIfSet, in_doubt);
 };
 
 /// Counts the nodes that must be added in one locality.

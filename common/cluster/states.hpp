@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -109,9 +108,8 @@ struct ClusterEvent {
   /// What happened, within its kind: the state that was reached, or a word such as "quorum_lost".
   std::string code = {};
   std::optional<std::int64_t> count = {};  ///< The number of ranges or leases in the sentence.
-  static constexpr std::array kLeftOutIfEmpty{"code", "count"};
-  FAULTLINE_FIELDS(id, at, kind, severity, node_id, fault_id, sentence, cause, cause_id, code,
-                   count);
+  FAULTLINE_FIELDS(id, at, kind, severity, node_id, fault_id, sentence, cause, cause_id, kOnlyIfSet,
+                   code, count);
 };
 
 /// A stretch of the timeline, for who reads it bit by bit: the answer of GET /api/v1/timeline.

@@ -153,13 +153,13 @@ std::string to_json_text(const Report& report) {
   auto document = wire::to_json(report);
   if (report.result) return wire::dump(document);
   // One that an earlier release has stored is served as it was, without the lists that it lacks.
-  const auto leave_out = [](nlohmann::json& object, const auto& names) {
-    for (const char* name : names) {
-      if (object[name].empty()) object.erase(name);
-    }
+  const auto leave_out = [](nlohmann::json& object, const auto& part) {
+    wire::each_field(part, [&](const std::string& name, const auto&, bool only_if_set) {
+      if (only_if_set && object[name].empty()) object.erase(name);
+    });
   };
-  leave_out(document, Report::kLeftOutIfEmpty);
-  leave_out(document[wire::key_of<&Report::ranges>()], Ranges::kLeftOutIfEmpty);
+  leave_out(document, report);
+  leave_out(document[wire::key_of<&Report::ranges>()], report.ranges);
   return wire::dump(document);
 }
 

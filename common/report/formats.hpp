@@ -77,9 +77,8 @@ struct Entry {
   std::string headline = {};  ///< Whether the cluster survived, and what was lost.
   std::string result_note = {};
   std::optional<bool> unplanned = {};
-  static constexpr std::array kLeftOutIfEmpty{"result_note", "unplanned"};
   static constexpr auto kYesNo = kResultWords;
-  FAULTLINE_FIELDS(id, title, state, started_at, ended_at, experiment, result, headline,
+  FAULTLINE_FIELDS(id, title, state, started_at, ended_at, experiment, result, headline, kOnlyIfSet,
                    result_note, unplanned);
 };
 [[nodiscard]] Entry entry_of(const Report& report);

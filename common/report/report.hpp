@@ -1,7 +1,6 @@
 #pragma once
 
 #include <algorithm>
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -52,8 +51,7 @@ struct Run {
   std::string reason;
   std::optional<Stage> stage = {};
   std::optional<RawJson> scenario = {};  ///< The request with which chaosd runs it again.
-  static constexpr std::array kLeftOutIfEmpty{"stage", "scenario"};
-  FAULTLINE_FIELDS(id, name, run, state, reason, stage, scenario);
+  FAULTLINE_FIELDS(id, name, run, state, reason, kOnlyIfSet, stage, scenario);
 };
 
 /// Ranges without quorum: by the fault's plan, and until it ended or the next fault began.
@@ -84,10 +82,9 @@ struct Fault {
   std::optional<WallTime> active_at = {};
   std::optional<std::vector<std::string>> peers = {};
   std::optional<RawJson> parameters = {};
-  static constexpr std::array kLeftOutIfEmpty{"simulated",    "doubt", "hits",      "foreign",
-                                              "active_at_ms", "peers", "parameters"};
   FAULTLINE_FIELDS(id, kind, target, node_id, started_at, planned_end, ended_at, state, reason,
-                   effect, forecast, simulated, doubt, hits, foreign, active_at, peers, parameters);
+                   effect, forecast, kOnlyIfSet, simulated, doubt, hits, foreign, active_at, peers,
+                   parameters);
 };
 
 /// After the start of the first fault; 0: it never was otherwise.
@@ -108,9 +105,8 @@ struct NodeClients {
   std::optional<double> p99_during_ms;
   std::optional<double> p99_ratio;
   std::optional<double> p99_worst_ms = {};  ///< In the worst second, which `p99_during_ms` omits.
-  static constexpr std::array kLeftOutIfEmpty{"p99_worst_ms"};
   FAULTLINE_FIELDS(node_id, errors, longest_gap, p99_before_ms, p99_during_ms, p99_ratio,
-                   p99_worst_ms);
+                   kOnlyIfSet, p99_worst_ms);
 };
 
 struct Clients {
@@ -123,9 +119,8 @@ struct Clients {
   std::optional<double> p99_max_ms;
   std::vector<NodeClients> nodes;
   std::optional<AllClients> all = {};  ///< Empty: there was no partition.
-  static constexpr std::array kLeftOutIfEmpty{"all"};
   FAULTLINE_FIELDS(source, failed_share, failed_share_max, affected, rate_before, p99_before_ms,
-                   p99_max_ms, nodes, all);
+                   p99_max_ms, nodes, kOnlyIfSet, all);
 };
 
 struct Ranges {
@@ -135,8 +130,8 @@ struct Ranges {
   std::optional<milliseconds> without_quorum = {};  ///< How long some had none.
   std::vector<std::string> tables = {};             ///< The user's that were unavailable.
   std::vector<std::string> system = {};             ///< What the system's ranges stopped.
-  static constexpr std::array kLeftOutIfEmpty{"without_quorum_ms", "tables", "system"};
-  FAULTLINE_FIELDS(total, without_quorum_max, underreplicated_max, without_quorum, tables, system);
+  FAULTLINE_FIELDS(total, without_quorum_max, underreplicated_max, kOnlyIfSet, without_quorum,
+                   tables, system);
 };
 
 /// What became of the probe's writes in the time that the report covers.
@@ -146,8 +141,7 @@ struct Writes {
   std::int64_t phantom = 0;
   std::int64_t ambiguous = 0;
   std::optional<bool> read_back = {};  ///< All that were acknowledged have been looked for.
-  static constexpr std::array kLeftOutIfEmpty{"read_back"};
-  FAULTLINE_FIELDS(acknowledged, lost, phantom, ambiguous, read_back);
+  FAULTLINE_FIELDS(acknowledged, lost, phantom, ambiguous, kOnlyIfSet, read_back);
 };
 
 /// The probe's reads of what another node had acknowledged, from the first fault on.
@@ -206,8 +200,7 @@ struct LayoutNode {
   std::optional<std::int64_t> replicas;
   bool up = true;
   std::optional<bool> failed = {};  ///< Set if it failed during the test, but not by a fault.
-  static constexpr std::array kLeftOutIfEmpty{"failed"};
-  FAULTLINE_FIELDS(node_id, locality, replicas, up, failed);
+  FAULTLINE_FIELDS(node_id, locality, replicas, up, kOnlyIfSet, failed);
 };
 
 /// The cluster as it was before the first fault.
@@ -217,8 +210,7 @@ struct Layout {
   std::string other_causes = {};       ///< What no fault explains, such as "n1 was down".
   std::optional<std::int64_t> replicas_min = {};  ///< Of a range of the user's tables.
   std::optional<std::int64_t> replicas_max = {};
-  static constexpr std::array kLeftOutIfEmpty{"replicas_min", "replicas_max"};
-  FAULTLINE_FIELDS(nodes, losses, other_causes, replicas_min, replicas_max);
+  FAULTLINE_FIELDS(nodes, losses, other_causes, kOnlyIfSet, replicas_min, replicas_max);
 };
 
 /// A time in which a node was seen to be out of service, in an unplanned incident.
@@ -265,14 +257,11 @@ struct Report {
   std::optional<AlertFindings> alerts = {};  ///< Empty if the exporter read no alerts.
   std::optional<Downtime> downtime = {};
   std::optional<std::vector<Absence>> absences = {};  ///< By their start.
-  static constexpr std::array kLeftOutIfEmpty{
-      "result", "checks", "closed_at_ms", "unseen",   "story",   "reads",   "partitions",
-      "phases", "layout", "alerts",       "downtime", "outcome", "absences"};
   static constexpr int kVersion = 1;
   static constexpr auto kYesNo = kResultWords;
-  FAULTLINE_FIELDS(id, title, summary, state, reason, outcome, cluster, from, to, started_at,
-                   healed_at, experiment, faults, times, clients, ranges, writes, expectations,
-                   series, events, notes, result, closed_at, unseen, story, reads, partitions,
+  FAULTLINE_FIELDS(id, title, summary, state, reason, cluster, from, to, started_at, healed_at,
+                   experiment, faults, times, clients, ranges, writes, expectations, series, events,
+                   notes, kOnlyIfSet, outcome, result, closed_at, unseen, story, reads, partitions,
                    checks, phases, layout, alerts, downtime, absences);
 };
 

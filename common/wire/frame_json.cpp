@@ -27,8 +27,7 @@ struct FrameEnvelope : FrameHead {
   std::optional<FrameType> type;
   std::optional<std::int64_t> base_seq;
   std::int64_t v = kFrameVersion;
-  static constexpr std::array kLeftOutIfEmpty{"base_seq"};
-  FAULTLINE_FIELDS(type, base_seq, v);
+  FAULTLINE_FIELDS(type, v, kOnlyIfSet, base_seq);
 };
 
 json frame(const FrameHead& head, FrameType type, std::optional<std::int64_t> base_seq = {}) {

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <algorithm>
 #include <chrono>
 #include <optional>
 #include <string>
@@ -58,8 +57,8 @@ template <class T, class Field>
   return std::string{member}.append(kUnit<Field>);
 }
 
-/// Calls `on_field` with the name in JSON and the value of each field. A struct that names its base
-/// class `Extends` has the fields of that as well.
+/// Calls `on_field` for each field with its name in JSON, its value, and whether it comes after
+/// `kOnlyIfSet`. A struct that names its base class `Extends` has the fields of that as well.
 template <class T, class OnField>
 void each_field(T& item, const OnField& on_field) {
   if constexpr (requires { typename T::Extends; }) {
@@ -67,26 +66,20 @@ void each_field(T& item, const OnField& on_field) {
     each_field<std::conditional_t<std::is_const_v<T>, const Base, Base>>(item, on_field);
   }
   std::string_view names = T::kFields;
+  bool only_if_set = false;
   const auto visit = [&](auto& field) {
     using Field = std::remove_cvref_t<decltype(field)>;
     const auto name = json_name<T, Field>(take_name(names));
     if constexpr (std::is_same_v<Field, YesNo> || std::is_same_v<Field, std::optional<YesNo>>) {
-      SpelledYesNo<std::remove_const_t<T>>::visit(field, [&](auto& word) { on_field(name, word); });
+      SpelledYesNo<std::remove_const_t<T>>::visit(
+          field, [&](auto& word) { on_field(name, word, only_if_set); });
+    } else if constexpr (std::is_same_v<Field, OnlyIfSet>) {
+      only_if_set = true;
     } else if constexpr (!std::is_same_v<Field, TheRestCanWait>) {
-      on_field(name, field);
+      on_field(name, field, only_if_set);
     }
   };
   item.with_fields([&](auto&... field) { (visit(field), ...); });
-}
-
-template <class T>
-[[nodiscard]] bool is_left_out_if_empty(std::string_view field) {
-  if constexpr (requires { T::kLeftOutIfEmpty; }) {
-    const auto& names = T::kLeftOutIfEmpty;
-    return std::find(names.begin(), names.end(), field) != names.end();
-  } else {
-    return false;
-  }
 }
 
 }  // namespace faultline::wire

@@ -32,7 +32,7 @@ class LenientReader {
   template <class T>
   bool take(const nlohmann::json& from, T& to) const {
     if constexpr (requires { T::kFields; }) {
-      each_field(to, [&](const std::string& name, auto& field) {
+      each_field(to, [&](const std::string& name, auto& field, bool) {
         if (const auto found = from.find(name); found != from.end()) this->take(*found, field);
       });
       if constexpr (std::is_base_of_v<RawJson, T>) take(from, static_cast<RawJson&>(to));

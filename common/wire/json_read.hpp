@@ -67,9 +67,9 @@ class ObjectReader {
   /// Every field of a struct with FAULTLINE_FIELDS.
   template <class T>
   void read_fields(T& to) {
-    each_field(to, [&](const std::string& name, auto& field) {
+    each_field(to, [&](const std::string& name, auto& field, bool only_if_set) {
       const auto* item = find(name.c_str());
-      if (item == nullptr && is_left_out_if_empty<T>(name)) return;
+      if (item == nullptr && only_if_set) return;
       read(item, name.c_str(), field);
     });
   }
@@ -100,7 +100,7 @@ class ObjectReader {
       for (const auto& one : *item) read(&one, name, to.emplace_back());
     } else if constexpr (requires { T::kIsRow; }) {
       std::size_t column = 0;
-      each_field(to, [&](const std::string&, auto& field) {
+      each_field(to, [&](const std::string&, auto& field, bool) {
         const bool has = item != nullptr && item->is_array() && column < item->size();
         read(has ? &(*item)[column++] : nullptr, name, field);
       });

@@ -29,13 +29,13 @@ template <class T>
     return json::parse(value.json_text, nullptr, false);
   } else if constexpr (requires { T::kIsRow; }) {
     json row = json::array();
-    each_field(value, [&](const auto&, const auto& field) { row.push_back(to_json(field)); });
+    each_field(value, [&](const auto&, const auto& field, bool) { row.push_back(to_json(field)); });
     return row;
   } else if constexpr (requires { T::kFields; }) {
     json object = json::object();
-    each_field(value, [&](const std::string& name, const auto& field) {
+    each_field(value, [&](const std::string& name, const auto& field, bool only_if_set) {
       json part = to_json(field);
-      if (is_left_out_if_empty<T>(name)) {
+      if (only_if_set) {
         constexpr bool kAlsoLists = requires { T::kLeavesOutEmptyLists; };
         if (part.is_null() || part == "" || (kAlsoLists && part.empty())) return;
       }
@@ -96,7 +96,7 @@ template <class Struct, class Field>
 [[nodiscard]] std::string find_key(Field Struct::*member) {
   const Struct item{};
   std::string key;
-  each_field(item, [&](const std::string& name, const auto& field) {
+  each_field(item, [&](const std::string& name, const auto& field, bool) {
     if (static_cast<const void*>(&field) == &(item.*member)) key = name;
   });
   FAULTLINE_ENSURE(!key.empty(), "the member is one of the fields that are written");

@@ -41,7 +41,7 @@ void take_rest(const json& from, T& link) {
 template <class T>
 requires IsSnapshotPart<T> || IsLink<T>
 void take(const json& object, T& to) {
-  each_field(to, [&]<class Field>(const std::string& name, Field& field) {
+  each_field(to, [&]<class Field>(const std::string& name, Field& field, bool) {
     // Nothing needs the latencies of the probe's last round.
     if constexpr (!std::is_same_v<Field, std::optional<std::chrono::microseconds>>)
       take_field(object, name.c_str(), field);

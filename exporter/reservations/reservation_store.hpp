@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -23,8 +22,7 @@ struct ReservationRecord {
   std::optional<WallTime> held_until = {};
   std::optional<std::string> pod_uid = {};     ///< Only the gate's reservations have one.
   std::optional<std::string> cluster_id = {};  ///< Without one, it counts for every cluster.
-  static constexpr std::array kLeftOutIfEmpty{"cluster_id"};
-  FAULTLINE_FIELDS(reservation, started, v, held_until, pod_uid, cluster_id);
+  FAULTLINE_FIELDS(reservation, started, v, held_until, pod_uid, kOnlyIfSet, cluster_id);
   bool operator==(const ReservationRecord&) const = default;
 };
 

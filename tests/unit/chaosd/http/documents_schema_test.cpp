@@ -73,7 +73,7 @@ class DocumentSchema : public ::testing::Test {
     [[maybe_unused]] T value{};
     if constexpr (requires { T::kFields; }) {
       std::map<std::string, Comparison> ours;
-      wire::each_field(value, [&]<class Field>(const std::string& name, Field&) {
+      wire::each_field(value, [&]<class Field>(const std::string& name, Field&, bool) {
         ours[name] = &DocumentSchema::compare<Field>;
       });
       compare_fields(ours, !std::is_base_of_v<wire::RawJson, T>, schema, place);
