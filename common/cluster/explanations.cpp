@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
-#include <initializer_list>
+#include <set>
 
 #include "common/cluster/links.hpp"
 #include "common/cluster/membership.hpp"
@@ -13,35 +13,18 @@ namespace faultline {
 
 namespace {
 
-/// Is a set of symptoms.
-class Symptoms {
- public:
-  constexpr Symptoms(std::initializer_list<Symptom> all) {
-    for (const auto one : all) bits_ |= 1U << static_cast<unsigned>(one);
-  }
-  [[nodiscard]] constexpr bool has(Symptom one) const {
-    return (bits_ & (1U << static_cast<unsigned>(one))) != 0;
-  }
-
- private:
-  unsigned bits_ = 0;
-};
-
 /// Lists what a cause does to its own node, what it may do to it, and what it does to its peers.
 struct Effects {
-  Symptoms causes = {};
-  Symptoms may_cause = {};
-  Symptoms on_peers = {};
+  std::set<Symptom> causes = {};
+  std::set<Symptom> may_cause = {};
+  std::set<Symptom> on_peers = {};
 };
-
-constexpr Symptoms kOfMaintenance{Symptom::drained, Symptom::stopped, Symptom::silent,
-                                  Symptom::not_live};
 
 Effects effects_of(const FaultView& fault) {
   using enum Symptom;
   // A heartbeat takes several round trips, and fails only after seconds.
   constexpr milliseconds kDelayThatHinders{500};
-  constexpr Effects kOfBadLink{{}, {silent, not_live, cut, stuck_writes}, {stuck_writes}};
+  static const Effects kOfBadLink{{}, {silent, not_live, cut, stuck_writes}, {stuck_writes}};
   switch (fault.kind) {
     case FaultKind::stop:
     case FaultKind::restart: return {{drained, stopped, silent, not_live, cut}};
@@ -98,11 +81,11 @@ Fit explains(const FaultView& fault, FaultRole role, Symptom symptom, WallTime a
   const auto effects = effects_of(fault);
   const auto sure = is_open(fault.state) ? Fit::yes : Fit::ended;
   if (role == FaultRole::target) {
-    if (effects.causes.has(symptom)) return sure;
-    return effects.may_cause.has(symptom) ? Fit::maybe : Fit::no;
+    if (effects.causes.contains(symptom)) return sure;
+    return effects.may_cause.contains(symptom) ? Fit::maybe : Fit::no;
   }
-  if (!effects.on_peers.has(symptom)) return Fit::no;
-  return role == FaultRole::peer && effects.causes.has(symptom) ? sure : Fit::maybe;
+  if (!effects.on_peers.contains(symptom)) return Fit::no;
+  return role == FaultRole::peer && effects.causes.contains(symptom) ? sure : Fit::maybe;
 }
 
 Fit faults_explain(const ClusterSnapshot& snapshot, const NodeView& node, Symptom symptom) {
@@ -112,7 +95,10 @@ Fit faults_explain(const ClusterSnapshot& snapshot, const NodeView& node, Sympto
   return best;
 }
 
-bool maintenance_explains(Symptom symptom) { return kOfMaintenance.has(symptom); }
+bool maintenance_explains(Symptom symptom) {
+  using enum Symptom;
+  return symptom == drained || symptom == stopped || symptom == silent || symptom == not_live;
+}
 
 std::optional<Symptom> symptom_of(const NodeView& node, const ClusterSnapshot& snapshot) {
   const auto code = node.status.code;

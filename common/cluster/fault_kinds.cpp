@@ -1,7 +1,6 @@
 #include "common/cluster/fault_kinds.hpp"
 
-#include <algorithm>
-#include <iterator>
+#include <ranges>
 #include <utility>
 
 #include "common/base/result.hpp"
@@ -113,11 +112,8 @@ FaultRow make_row(FaultKind kind) {
 }  // namespace
 
 const FaultRow& row_of(FaultKind kind) {
-  static const auto rows = [] {
-    std::vector<FaultRow> all;
-    std::ranges::transform(fault_kinds(), std::back_inserter(all), make_row);
-    return all;
-  }();
+  static const auto rows =
+      fault_kinds() | std::views::transform(make_row) | std::ranges::to<std::vector>();
   return rows.at(static_cast<std::size_t>(kind));
 }
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <array>
-#include <functional>
+#include <ranges>
 
 #include <arpa/inet.h>
 
@@ -49,10 +49,8 @@ SpelledAddress spell_address(std::string_view text) {
 }
 
 std::vector<SpelledAddress> spelled_addresses(const NamedNode& node) {
-  std::vector<SpelledAddress> all;
-  for (const auto& text : node.addresses) {
-    if (auto address = spell_address(text); !address.host.empty()) all.push_back(address);
-  }
+  auto all = node.addresses | std::views::transform(spell_address) | std::ranges::to<std::vector>();
+  std::erase_if(all, [](const auto& address) { return address.host.empty(); });
   return all;
 }
 
@@ -111,9 +109,7 @@ bool takes_name_of(const NamedNode& node, const NamedNode& other) {
   return has_replaced(claim_of(node, first_address(node)), claim_of(other, first_address(other)));
 }
 
-using NodeFits = std::function<bool(const NamedNode&)>;
-
-std::vector<std::size_t> fitting_nodes(const std::vector<NamedNode>& nodes, const NodeFits& fits) {
+std::vector<std::size_t> fitting_nodes(const std::vector<NamedNode>& nodes, const auto& fits) {
   std::vector<std::size_t> all;
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     if (fits(nodes[i])) all.push_back(i);

@@ -356,14 +356,6 @@ constexpr auto kProblemKinds = std::to_array<ProblemKind>({
 });
 // clang-format on
 
-/// Holds the row of each code.
-constexpr auto kRowOfCode = [] {
-  std::array<std::size_t, kNames<Code>.size()> rows{};
-  for (std::size_t i = 0; i < kProblemKinds.size(); ++i)
-    rows.at(static_cast<std::size_t>(kProblemKinds.at(i).code)) = i;
-  return rows;
-}();
-
 constexpr bool is_sound(const ProblemKind& kind) {
   const auto action = kind.step.action;
   const bool refuses = kind.stop != kByCount || kind.removal != kMayRemove;
@@ -382,7 +374,7 @@ static_assert(std::ranges::all_of(kProblemKinds, is_sound),
 std::span<const ProblemKind> problem_kinds() { return kinds::kProblemKinds; }
 
 const ProblemKind& kind_of(ProblemCode code) {
-  return kinds::kProblemKinds.at(kinds::kRowOfCode.at(static_cast<std::size_t>(code)));
+  return *std::ranges::find(kinds::kProblemKinds, code, &ProblemKind::code);
 }
 
 const ProblemKind::Step& step_of(const Problem& problem) {
