@@ -121,7 +121,8 @@ sources::Counter* WatchedCluster::counter() {
 observe::Readings WatchedCluster::readings() const { return collectors_->readings(); }
 
 std::vector<NodeId> WatchedCluster::next_nodes() const {
-  return collectors_->containers_source.next_nodes();
+  const auto feed = collectors_->containers.reading();
+  return feed && feed->part ? feed->part->next_nodes : std::vector<NodeId>{};
 }
 
 bool WatchedCluster::over_tls(const std::string& address) const {

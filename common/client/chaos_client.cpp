@@ -153,12 +153,15 @@ void order_on_behalf(json& order, const std::string& holder) {
   order.update(api::encode(api::Acceptance{std::nullopt, holder}));
 }
 
-Result<ChaosFeed> read_chaos_feed(const nlohmann::json& document) {
+Result<ChaosView> read_chaos_feed(const nlohmann::json& document) {
   auto state = wire::read<api::FeedState<TargetView, FaultView>>(document);
   if (!state) return state.error();
   const auto events = api::decode<api::Events>(document, wire::Texts::verbatim);
-  ChaosFeed feed{{state->boot, state->seq, std::move(state->targets), std::move(state->faults)},
-                 events.next_node_ids};
+  ChaosView feed{.boot = state->boot,
+                 .seq = state->seq,
+                 .targets = std::move(state->targets),
+                 .faults = std::move(state->faults),
+                 .next_nodes = events.next_node_ids};
   for (const auto& one : events.experiments) feed.experiments.push_back(experiment_view(one));
   return feed;
 }

@@ -73,13 +73,8 @@ void add_client(nlohmann::json& order, const api::Heartbeat& declared);
 /// Lets an order of faults break the nodes that `holder` has reserved.
 void order_on_behalf(nlohmann::json& order, const std::string& holder);
 
-/// Holds what the exporter reads from chaosd's event feed.
-struct ChaosFeed : ChaosView {
-  std::vector<NodeId> next_nodes;  ///< The targets of the next steps of running experiments.
-};
-
 /// Reads api::Events for the exporter. A fault or a target that does not fit into a snapshot must
 /// not go unnoticed, so it fails with `invalid` and the JSON pointer of the field.
-[[nodiscard]] Result<ChaosFeed> read_chaos_feed(const nlohmann::json& document);
+[[nodiscard]] Result<ChaosView> read_chaos_feed(const nlohmann::json& document);
 
 }  // namespace faultline::client

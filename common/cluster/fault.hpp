@@ -131,6 +131,7 @@ struct ChaosView {
   std::vector<TargetView> targets;
   std::vector<FaultView> faults;
   std::vector<ExperimentView> experiments = {};
+  std::vector<NodeId> next_nodes = {};  ///< The targets of the next steps of running experiments.
 };
 
 }  // namespace faultline

@@ -43,12 +43,14 @@ class Source {
   [[nodiscard]] virtual Result<Part> resume(Deadline deadline) { return read(deadline); }
   /// The address that the last read asked, to be shown.
   [[nodiscard]] virtual std::optional<std::string> gateway() const { return std::nullopt; }
-  /// Why the last read did not ask; empty when it did.
-  [[nodiscard]] virtual std::string off() const { return {}; }
   /// Idle connections to what is read: when one is closed, the next read follows at once.
   [[nodiscard]] virtual std::vector<int> idle_sockets() const { return {}; }
-  /// The least pause before the next read, whatever the cadence says.
-  [[nodiscard]] virtual milliseconds pause_least() const { return milliseconds{0}; }
+  [[nodiscard]] const std::string& off() const { return off_; }
+  [[nodiscard]] milliseconds pause_least() const { return pause_; }
+
+ protected:
+  std::string off_;        ///< Why the last read did not ask; empty when it did.
+  milliseconds pause_{0};  ///< The least pause before the next read, whatever the cadence says.
 };
 
 /// How a source is doing.

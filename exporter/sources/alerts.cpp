@@ -128,12 +128,13 @@ Result<AlertsPart> AlertsSource::read(Deadline deadline) {
   part.evaluation_delay =
       std::max({evaluation_delay_, answer->delay, times_.query_offset.value_or(milliseconds{0})});
   if (is_in_incident) checks_until_ = now + 3 * kQuickly;  // One slow read does not end it.
-  if (now < checks_until_) {
-    part.sights =
-        checker_.check(queries_to_check(part.rules), part.prometheus.time_at(now), deadline);
-  } else {
-    checker_.forget();
+  if (now >= checks_until_) {
+    checker_.reset();
+    return part;
   }
+  if (!checker_) checker_.emplace(prometheus_, clock_.machine());
+  part.sights =
+      checker_->check(queries_to_check(part.rules), part.prometheus.time_at(now), deadline);
   return part;
 }
 

@@ -68,7 +68,6 @@ class AlertsSource final : public poll::Source<AlertsPart> {
   [[nodiscard]] std::optional<std::string> gateway() const override {
     return prometheus_.endpoint();
   }
-  [[nodiscard]] milliseconds pause_least() const override { return pause_; }
   /// Notes the queries of the rules that a run is about to depend on. Their series are looked up
   /// first, and also in a Prometheus that has too many rules to look up all. Any thread.
   void expect(const std::vector<std::string>& queries);
@@ -85,11 +84,10 @@ class AlertsSource final : public poll::Source<AlertsPart> {
   const ObserverClock& clock_;
   bool are_matchers_checked_ = false;
   ClockDifference difference_;
-  milliseconds pause_{0};
   std::optional<ObserverTime> asked_at_;
   ObserverTime configuration_due_;
   client::PrometheusTimes times_;
-  SightChecker checker_{prometheus_, clock_.machine()};
+  std::optional<SightChecker> checker_;  ///< It lasts as long as an incident.
   ObserverTime checks_until_;
   std::mutex expected_mutex_;          ///< It guards `expected_`.
   std::vector<std::string> expected_;  ///< The newest first.

@@ -1,6 +1,7 @@
 #include "exporter/sources/containers.hpp"
 
 #include <algorithm>
+#include <format>
 
 #include "common/client/chaos_client.hpp"
 #include "common/wire/json_read.hpp"
@@ -12,9 +13,9 @@ Result<ChaosView> ContainersSource::read(Deadline deadline) {
       .endpoint = endpoint_, .target = "/api/chaos/v1/events", .keep_open = true};
   const auto wait = is_quiet_ && is_unwatched_ && is_unwatched_() ? kWaitUnwatched : kWait;
   // The first time, and after a failure, we want to know what is, not wait for news.
-  request.target += seq_ < 0 ? std::string{"?wait_ms=0"}
-                             : "?after=" + std::to_string(seq_) + "&boot=" + view_.boot +
-                                   "&wait_ms=" + std::to_string(wait.count());
+  request.target +=
+      seq_ < 0 ? "?wait_ms=0"
+               : std::format("?after={}&boot={}&wait_ms={}", seq_, view_.boot, wait.count());
   if (seq_ >= 0) request.held = wait;
   if (const auto token = token_.current(); !token.empty()) {
     request.headers.emplace_back("Authorization", "Bearer " + token.reveal());
@@ -32,13 +33,10 @@ Result<ChaosView> ContainersSource::read(Deadline deadline) {
   // Mostly the same again, which need not be parsed.
   if (!is_quiet_) {
     const auto document = wire::parse_json(answer->body);
-    if (!document) return Error{ErrorCode::upstream, "chaosd: " + document.error().message};
-    auto view = client::read_chaos_feed(*document);
+    auto view = document ? client::read_chaos_feed(*document) : document.error();
     if (!view) return Error{ErrorCode::upstream, "chaosd: " + view.error().message};
-    view_ = *view;
+    view_ = std::move(view).value();
     body_ = answer->body;
-    const std::lock_guard lock(mutex_);
-    next_nodes_ = std::move(view->next_nodes);
   }
   seq_ = view_.seq;
   return view_;

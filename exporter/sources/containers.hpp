@@ -1,11 +1,9 @@
 #pragma once
 
 #include <functional>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <tuple>
-#include <vector>
 
 #include "common/base/renewed.hpp"
 #include "common/cluster/fault.hpp"
@@ -43,11 +41,6 @@ class ContainersSource final : public poll::Source<ChaosView> {
 
   [[nodiscard]] Result<ChaosView> read(Deadline deadline) override;
   [[nodiscard]] std::optional<std::string> gateway() const override { return endpoint_; }
-  /// The targets of the next steps of running scenarios, as last heard. Any thread.
-  [[nodiscard]] std::vector<NodeId> next_nodes() const {
-    const std::lock_guard lock(mutex_);
-    return next_nodes_;
-  }
 
  private:
   std::string endpoint_;
@@ -58,8 +51,6 @@ class ContainersSource final : public poll::Source<ChaosView> {
   std::string body_;       ///< Of the last good answer.
   ChaosView view_;         ///< What it says.
   std::int64_t seq_ = -1;
-  mutable std::mutex mutex_;  // Guards next_nodes_.
-  std::vector<NodeId> next_nodes_;
 };
 
 }  // namespace faultline::sources

@@ -138,16 +138,12 @@ class KvStatusSource final : public poll::Source<KvStatusPart> {
 
   [[nodiscard]] Result<KvStatusPart> read(Deadline deadline) override;
   [[nodiscard]] std::optional<std::string> gateway() const override { return session_.gateway(); }
-  [[nodiscard]] std::string off() const override { return off_; }
-  [[nodiscard]] milliseconds pause_least() const override { return pause_; }
 
  private:
   GatewaySession& session_;
   StatusTables& tables_;
   const Roster& roster_;
   const Clock& clock_;
-  std::string off_;
-  milliseconds pause_{0};
 };
 
 }  // namespace faultline::sources

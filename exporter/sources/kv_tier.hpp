@@ -26,40 +26,38 @@ class KvTier final : public poll::Source<Part> {
       : source_(source), session_(session), clock_(clock) {}
 
   [[nodiscard]] Result<Part> read(Deadline deadline) override {
-    if (clock_.steady() < retry_at_) return Error{ErrorCode::unavailable, off_ = why_paused_};
-    off_.clear();
+    if (clock_.steady() < retry_at_) return Error{ErrorCode::unavailable, this->off_ = why_paused_};
+    this->off_.clear();
     if (const auto passed = was_answered_ ? Status{kDone} : check_kv_layer(session_, deadline);
         !passed) {
-      if (passed.error().code != ErrorCode::unauthorized) off_ = passed.error().message;
+      if (passed.error().code != ErrorCode::unauthorized) this->off_ = passed.error().message;
       return passed.error();
     }
     auto part = source_.read(deadline);
     was_answered_ = part.has_value();
-    off_ = source_.off();
+    this->off_ = source_.off();
+    this->pause_ = source_.pause_least();
     if (part) failures_ = 0;
-    if (!part && off_.empty() && ++failures_ >= kFailuresMax) {
-      pause_ = failures_ == kFailuresMax ? kPause : std::min(2 * pause_, kPauseMax);
-      retry_at_ = clock_.steady() + pause_;
-      why_paused_ = std::format("paused for {} after {} failures in a row, the last: {}",
-                                duration_text(pause_, DurationForm::seconds), failures_,
-                                part.error().message);
+    if (!part && this->off_.empty() && ++failures_ >= kFailuresMax) {
+      rest_ = failures_ == kFailuresMax ? kPause : std::min(2 * rest_, kPauseMax);
+      retry_at_ = clock_.steady() + rest_;
+      why_paused_ =
+          std::format("paused for {} after {} failures in a row, the last: {}",
+                      duration_text(rest_, DurationForm::seconds), failures_, part.error().message);
     }
     return part;
   }
   [[nodiscard]] std::optional<std::string> gateway() const override { return source_.gateway(); }
-  [[nodiscard]] std::string off() const override { return off_; }
-  [[nodiscard]] milliseconds pause_least() const override { return source_.pause_least(); }
 
  private:
   poll::Source<Part>& source_;
   GatewaySession& session_;
   const Clock& clock_;
   int failures_ = 0;
-  milliseconds pause_{0};
+  milliseconds rest_{0};
   SteadyTime retry_at_ = SteadyTime::min();
   std::string why_paused_;
   bool was_answered_ = false;  ///< Then the next read needs no check.
-  std::string off_;
 };
 
 }  // namespace faultline::sources

@@ -103,8 +103,6 @@ class PlacementSource final : public poll::Source<PlacementPart> {
 
   [[nodiscard]] Result<PlacementPart> read(Deadline deadline) override;
   [[nodiscard]] std::optional<std::string> gateway() const override { return session_.gateway(); }
-  [[nodiscard]] std::string off() const override { return off_; }
-  [[nodiscard]] milliseconds pause_least() const override { return pause_; }
 
  private:
   struct KeptStores {
@@ -136,8 +134,6 @@ class PlacementSource final : public poll::Source<PlacementPart> {
   /// Of the session, while its last read found few ranges: there is no need to guess then.
   std::optional<std::int64_t> few_in_generation_;
   bool were_many_ = false;  ///< Known to users who may not read gossip, too.
-  std::string off_;
-  milliseconds pause_{0};
 };
 
 }  // namespace faultline::sources

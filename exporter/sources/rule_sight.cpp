@@ -165,12 +165,6 @@ Sight sight_of_rule(const std::string& query, const SeriesIndex& index) {
   return sight;
 }
 
-void SightChecker::forget() {
-  answers_.clear();
-  recorded_.reset();
-  recorded_due_ = {};
-}
-
 std::map<std::string, Sight> SightChecker::check(const std::vector<std::string>& queries,
                                                  WallTime now, Deadline deadline) {
   constexpr int kRequestsMax = 20;

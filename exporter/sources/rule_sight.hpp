@@ -35,7 +35,6 @@ class SightChecker {
   /// Returns the sight of each query, and asks for the first ones first. `now` is Prometheus' time.
   [[nodiscard]] std::map<std::string, Sight> check(const std::vector<std::string>& queries,
                                                    WallTime now, Deadline deadline);
-  void forget();
 
  private:
   struct Answer {

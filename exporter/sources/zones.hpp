@@ -58,13 +58,11 @@ class ZonesSource final : public poll::Source<ZonesPart> {
 
   [[nodiscard]] Result<ZonesPart> read(Deadline deadline) override;
   [[nodiscard]] std::optional<std::string> gateway() const override { return session_.gateway(); }
-  [[nodiscard]] milliseconds pause_least() const override { return pause_; }
 
  private:
   GatewaySession& session_;
   const Clock& clock_;
   milliseconds took_{0};
-  milliseconds pause_{0};
 };
 
 }  // namespace faultline::sources
