@@ -22,6 +22,7 @@ struct LogEntry {
   std::optional<std::int64_t> other_range;
   std::optional<NodeId> node;  ///< Whose replica it is, or the node itself.
   std::string reason;
+  std::string key;  ///< Identifies its row.
 };
 
 /// The newest lines, oldest first. Each read adds to them, so that none is lost between
@@ -34,14 +35,8 @@ struct ClusterLogPart {
          (before.entries.empty() || before.entries.back().serial != now.entries.back().serial);
 }
 
-/// A row with what identifies it, for reading on where we were.
-struct LogRow {
-  LogEntry entry;
-  std::string key;
-};
-
-[[nodiscard]] Result<std::vector<LogRow>> parse_range_log(const sql::Rows& rows);
-[[nodiscard]] Result<std::vector<LogRow>> parse_node_log(const sql::Rows& rows);
+[[nodiscard]] Result<std::vector<LogEntry>> parse_range_log(const sql::Rows& rows);
+[[nodiscard]] Result<std::vector<LogEntry>> parse_node_log(const sql::Rows& rows);
 
 /// Where the reading of one table stands. Rows are written with the time at which their
 /// transaction began: some come late, so the last seconds are read again. Pure.
@@ -55,7 +50,7 @@ class LogCursor {
   /// The literal to read from, "2026-11-23 08:40:54.911".
   [[nodiscard]] std::string from() const;
   /// Those of `rows`, which are in order of time, that are new.
-  [[nodiscard]] std::vector<LogEntry> take(const std::vector<LogRow>& rows);
+  [[nodiscard]] std::vector<LogEntry> take(const std::vector<LogEntry>& rows);
 
  private:
   ClusterTime since_;
@@ -70,7 +65,8 @@ class ClusterLogSource final : public poll::Source<ClusterLogPart> {
   static constexpr milliseconds kFirstLook{600'000};  ///< How far back the first read goes.
 
   /// Both outlive this.
-  ClusterLogSource(GatewaySession& session, const Clock& clock);
+  ClusterLogSource(GatewaySession& session, const Clock& clock)
+      : session_(session), ranges_(as_cluster(clock.wall()) - kFirstLook), nodes_(ranges_) {}
 
   [[nodiscard]] Result<ClusterLogPart> read(Deadline deadline) override;
   [[nodiscard]] std::optional<std::string> gateway() const override { return session_.gateway(); }
@@ -80,7 +76,6 @@ class ClusterLogSource final : public poll::Source<ClusterLogPart> {
   LogCursor ranges_;
   LogCursor nodes_;
   ClusterLogPart part_;
-  std::int64_t last_serial_ = 0;
 };
 
 }  // namespace faultline::sources

@@ -20,7 +20,6 @@ const std::string GossipSource::kIdentityStatement =
 
 namespace {
 
-constexpr std::size_t kNowColumn = 5;
 constexpr milliseconds kDoubtEvery{10'000};
 
 Membership membership(CellReader& cells, std::size_t column) {
@@ -55,14 +54,17 @@ bool is_news(const GossipView& before, const GossipView& now) {
          !std::ranges::equal(before.rows, now.rows, same);
 }
 
-Result<std::vector<GossipRow>> parse_gossip(const sql::Rows& rows) {
-  return read_rows<std::vector<GossipRow>>(rows, "gossip", [](CellReader& cells, auto& found) {
-    GossipRow& row = found.emplace_back();
+Result<GossipView> parse_gossip(const sql::Rows& rows) {
+  if (rows.empty())
+    return Error{ErrorCode::upstream, "gossip lists no node yet; is the cluster initialised?"};
+  return read_rows<GossipView>(rows, "gossip", [](CellReader& cells, GossipView& view) {
+    GossipRow& row = view.rows.emplace_back();
     row.id = NodeId{cells.integer(0, "node_id")};
     row.epoch = cells.integer(1, "epoch");
     row.expires_at = cells.seconds(2, "expiration");
     row.draining = cells.boolean(3, "draining");
     row.membership = membership(cells, 4);
+    view.database_now = cells.seconds(5, "now_s");
     row.is_live = cells.maybe_boolean(6, "is_live");
     row.address = filled(cells.maybe_text(7));
     row.sql_address = filled(cells.maybe_text(8));
@@ -73,16 +75,6 @@ Result<std::vector<GossipRow>> parse_gossip(const sql::Rows& rows) {
     row.leases = not_negative(cells.maybe_integer(13, "leases"));
     if (row.id.value < 1) cells.fail("node_id", std::to_string(row.id.value), "1 or more");
   });
-}
-
-Result<ClusterTime> parse_database_now(const sql::Rows& rows) {
-  if (rows.empty()) {
-    return Error{ErrorCode::upstream, "gossip lists no node yet; is the cluster initialised?"};
-  }
-  CellReader cells{rows.front(), "gossip row 1"};
-  const auto now = cells.seconds(kNowColumn, "now_s");
-  if (cells.error()) return *cells.error();
-  return now;
 }
 
 Result<NodeInfo> parse_node_info(const sql::Rows& rows, const std::string& table,
@@ -105,36 +97,32 @@ Result<GatewayIdentity> parse_identity(const sql::Rows& rows) {
 Result<GossipView> GossipSource::read(Deadline deadline) {
   const auto rows = session_.query(kStatement, deadline);
   if (!rows) return rows.error();
-  if (!identity_ || identity_generation_ != session_.generation()) {
-    const auto generation = session_.generation();
+  if (const auto generation = session_.generation(); identity_generation_ != generation) {
     const auto info = session_.query_here(kIdentityStatement, deadline);
-    if (!info) return info.error();
+    auto identity = info ? parse_identity(*info) : info.error();
+    if (!identity) return identity.error();
     // Behind a load balancer, the rows may then be another node's.
     if (session_.generation() != generation)
       return Error{ErrorCode::unavailable, "the connection broke"};
-    auto identity = parse_identity(*info);
-    if (!identity) return identity.error();
     identity_ = std::move(identity).value();
-    identity_generation_ = session_.generation();
+    identity_generation_ = generation;
   }
-  if (const auto ours = session_.check_cluster(identity_->cluster_id); !ours) return ours.error();
-  const auto now = parse_database_now(*rows);
-  if (!now) return now.error();
-  auto nodes = parse_gossip(*rows);
-  if (!nodes) return nodes.error();
+  if (const auto ours = session_.check_cluster(identity_.cluster_id); !ours) return ours.error();
+  auto view = parse_gossip(*rows);
+  if (!view) return view;
+  const auto now = view->database_now;
   // A node that is cut off calls every node lost, however well the others are doing.
-  const auto own = std::ranges::find(*nodes, identity_->node_id, &GossipRow::id);
-  if (own != nodes->end() && own->expires_at < *now &&
-      (!doubted_at_ || std::chrono::abs(*now - *doubted_at_) >= kDoubtEvery)) {
-    doubted_at_ = *now;
+  const auto own = std::ranges::find(view->rows, identity_.node_id, &GossipRow::id);
+  if (own != view->rows.end() && own->expires_at < now &&
+      (!doubted_at_ || std::chrono::abs(now - *doubted_at_) >= kDoubtEvery)) {
+    doubted_at_ = now;
     session_.doubt_gateway();
   }
-  return GossipView{session_.gateway().value_or(""),
-                    identity_->node_id,
-                    identity_->cluster_id,
-                    identity_->version,
-                    *now,
-                    std::move(nodes).value()};
+  view->gateway = session_.gateway().value_or("");
+  view->witness = identity_.node_id;
+  view->cluster_id = identity_.cluster_id;
+  view->version = identity_.version;
+  return view;
 }
 
 Status check_kv_layer(GatewaySession& session, Deadline deadline) {
@@ -150,11 +138,9 @@ Status check_kv_layer(GatewaySession& session, Deadline deadline) {
     why.message.insert(0, off);
     return why;
   }
-  const auto now = parse_database_now(*rows);
-  const auto records = parse_gossip(*rows);
-  if (!now || !records) return kDone;
-  if (std::ranges::any_of(*records, [&](const auto& one) { return one.expires_at > *now; }))
-    return kDone;
+  const auto view = parse_gossip(*rows);
+  const auto holds = [&](const GossipRow& row) { return row.expires_at > view->database_now; };
+  if (!view || std::ranges::any_of(view->rows, holds)) return kDone;
   session.move_on();  // It may be cut off from nodes that do answer.
   return Error{ErrorCode::unavailable, off + "all liveness records have expired"};
 }

@@ -60,9 +60,8 @@ struct NodeInfo {
 /// Parses such a table. The value follows the column `field_column`.
 [[nodiscard]] Result<NodeInfo> parse_node_info(const sql::Rows& rows, const std::string& table,
                                                std::size_t field_column);
-[[nodiscard]] Result<std::vector<GossipRow>> parse_gossip(const sql::Rows& rows);
-/// The database's clock in the first row.
-[[nodiscard]] Result<ClusterTime> parse_database_now(const sql::Rows& rows);
+/// Sets `rows` and `database_now`. Fails if there is no node.
+[[nodiscard]] Result<GossipView> parse_gossip(const sql::Rows& rows);
 [[nodiscard]] Result<GatewayIdentity> parse_identity(const sql::Rows& rows);
 
 /// Tier T2: nodes, liveness records, membership. Both tables are in the gateway's
@@ -80,8 +79,8 @@ class GossipSource final : public poll::Source<GossipView> {
 
  private:
   GatewaySession& session_;
-  std::optional<GatewayIdentity> identity_;
-  std::int64_t identity_generation_ = -1;
+  GatewayIdentity identity_;
+  std::optional<std::int64_t> identity_generation_;  ///< Of the connection that gave it.
   std::optional<ClusterTime> doubted_at_;
 };
 

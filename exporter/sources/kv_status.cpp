@@ -5,6 +5,7 @@
 
 #include "common/config/options.hpp"
 #include "common/wire/activity_json.hpp"
+#include "exporter/sources/zone_config.hpp"
 #include "exporter/sql/cells.hpp"
 
 namespace faultline::sources {
@@ -13,7 +14,6 @@ namespace {
 
 constexpr std::string_view kStoreColumns =
     "SELECT node_id, store_id, capacity, available, used, range_count, lease_count, attrs";
-constexpr std::size_t kFirstGaugeColumn = 8;
 
 std::string gauge_columns(bool of_node) {
   std::string columns;
@@ -26,18 +26,6 @@ void add_gauge_columns(NodeVars& vars, std::optional<StoreId> store, CellReader&
                        std::size_t column) {
   for (const auto name : status_gauges(!store))
     add_gauge(vars, name, store, cells.maybe_text(column++).value_or(""));
-}
-
-/// What cannot be read stays unknown.
-void add_store_gauges(std::vector<NodeStatus>& nodes, const sql::Rows& rows) {
-  for (const auto& row : rows) {
-    CellReader cells{row, "kv_store_status"};
-    const auto node =
-        std::ranges::find(nodes, NodeId{cells.integer(0, "node_id")}, &NodeStatus::node);
-    const StoreId store{cells.integer(1, "store_id")};
-    if (cells.error() || node == nodes.end() || row.size() <= kFirstGaugeColumn) continue;
-    add_gauge_columns(node->gauges, store, cells, kFirstGaugeColumn);
-  }
 }
 
 /// A statement that did not reach a node, or that the user may not send, has scanned nothing.
@@ -96,14 +84,19 @@ Result<std::vector<NodeStatus>> parse_node_status(const sql::Rows& rows) {
   });
 }
 
-Result<std::vector<StoreStatus>> parse_store_status(const sql::Rows& rows) {
-  return read_rows<std::vector<StoreStatus>>(rows, "kv_store_status", [](auto& cells, auto& found) {
-    const NodeId node{cells.integer(0, "node_id")};
-    const StoreId store{cells.integer(1, "store_id")};
-    found.push_back({node, store, cells.integer(5, "range_count"), cells.integer(6, "lease_count"),
-                     cells.integer(2, "capacity"), cells.integer(3, "available"),
-                     cells.integer(4, "used")});
-  });
+Result<std::vector<StoreStatus>> parse_store_status(const sql::Rows& rows,
+                                                    std::span<NodeStatus> nodes) {
+  return read_rows<std::vector<StoreStatus>>(
+      rows, "kv_store_status", [&](auto& cells, auto& found) {
+        const NodeId node{cells.integer(0, "node_id")};
+        const StoreId store{cells.integer(1, "store_id")};
+        found.push_back({node, store, cells.integer(5, "range_count"),
+                         cells.integer(6, "lease_count"), cells.integer(2, "capacity"),
+                         cells.integer(3, "available"), cells.integer(4, "used"),
+                         parse_attributes(cells.maybe_text(7).value_or(""))});
+        const auto owner = std::ranges::find(nodes, node, &NodeStatus::node);
+        if (owner != nodes.end()) add_gauge_columns(owner->gauges, store, cells, 8);
+      });
 }
 
 milliseconds StatusTables::until_turn_after(const Answer& last) const {
@@ -145,10 +138,11 @@ StatusTables::Answer StatusTables::ask(GatewaySession& session, Gateway gateway,
   const auto asked_at = clock_.steady();
   const auto members = roster_.members();
   if (!options_.reads_nodes || members.size() > kTooManyNodes) {
+    const auto rows = ask_first(kStoresStatement);
     return {asked_at, Error{ErrorCode::unavailable, "the status of the nodes was not read"},
-            ask_first(kStoresStatement)};
+            rows ? parse_store_status(*rows) : rows.error()};
   }
-  const auto rows = ask_first(kNodesStatement);
+  auto rows = ask_first(kNodesStatement);
   if (!rows) return {asked_at, rows.error(), rows.error()};
   auto nodes = parse_node_status(*rows);
   const auto gives_its_page = [&](const NodeStatus& node) {
@@ -159,8 +153,9 @@ StatusTables::Answer StatusTables::ask(GatewaySession& session, Gateway gateway,
   // Behind a load balancer there is no other way to the gauges of most nodes.
   const bool needs_gauges =
       nodes && (options_.always_gauges || !std::ranges::all_of(*nodes, gives_its_page));
-  auto stores = session.query_here(needs_gauges ? kGaugesStatement : kStoresStatement, deadline);
-  if (nodes && stores) add_store_gauges(nodes.value(), *stores);
+  rows = session.query_here(needs_gauges ? kGaugesStatement : kStoresStatement, deadline);
+  auto stores = rows ? parse_store_status(*rows, needs_gauges ? *nodes : std::span<NodeStatus>{})
+                     : rows.error();
   return {asked_at, std::move(nodes), std::move(stores),
           parse_settings(session.query_here(ClusterSettings::kStatement, deadline))};
 }
@@ -183,10 +178,8 @@ Result<KvStatusPart> KvStatusSource::read(Deadline deadline) {
     pause_ = std::max(pause_, took + tables_.until_turn_after(*answer));
   }
   if (!answer->nodes) return answer->nodes.error();
-  auto stores = answer->stores ? parse_store_status(*answer->stores) : answer->stores.error();
-  if (!stores) return stores.error();
-  KvStatusPart part{answer->settings, *answer->nodes, std::move(stores).value(),
-                    tables_.read_every()};
+  if (!answer->stores) return answer->stores.error();
+  KvStatusPart part{answer->settings, *answer->nodes, *answer->stores, tables_.read_every()};
   for (auto& node : part.nodes) node.age += std::max(kept_for, milliseconds{0});
   std::erase_if(part.stores, [&](const StoreStatus& store) {
     return !std::ranges::contains(part.nodes, store.node, &NodeStatus::node);

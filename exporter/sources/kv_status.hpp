@@ -5,6 +5,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -41,6 +42,7 @@ struct StoreStatus {
   std::int64_t capacity_bytes = 0;
   std::int64_t available_bytes = 0;
   std::int64_t used_bytes = 0;
+  std::vector<std::string> attributes = {};
 };
 
 /// What a node last wrote about itself.
@@ -67,7 +69,9 @@ struct KvStatusPart : ClusterSettings {
 
 /// `rows` as of the database's clock in their fourth column.
 [[nodiscard]] Result<std::vector<NodeStatus>> parse_node_status(const sql::Rows& rows);
-[[nodiscard]] Result<std::vector<StoreStatus>> parse_store_status(const sql::Rows& rows);
+/// Adds the gauges of each store, if the rows have them, to its node among `nodes`.
+[[nodiscard]] Result<std::vector<StoreStatus>> parse_store_status(const sql::Rows& rows,
+                                                                  std::span<NodeStatus> nodes = {});
 
 /// Reads kv_node_status and kv_store_status for all sources of a cluster. For each of these two
 /// statements a node scans the status of all nodes, and also the liveness range (`nodesHelper` in
@@ -85,7 +89,7 @@ class StatusTables {
   struct Answer {
     SteadyTime asked_at;
     Result<std::vector<NodeStatus>> nodes;
-    Result<sql::Rows> stores;
+    Result<std::vector<StoreStatus>> stores;
     ClusterSettings settings = {};  ///< Read only with the nodes.
   };
   /// `current`: the session is in the middle of another read, and must stay with its node.

@@ -4,10 +4,8 @@
 #include <ranges>
 #include <utility>
 
-#include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/sources/voter_groups.hpp"
-#include "exporter/sources/zone_config.hpp"
 #include "exporter/sql/cells.hpp"
 #include "exporter/sql/dialect.hpp"
 
@@ -95,36 +93,14 @@ Result<PlacementPart> parse_placement(const sql::Rows& rows, VoterGroups groups)
   return placement_of(std::move(groups), keys);
 }
 
-Status parse_stores(const sql::Rows& rows, PlacementPart& into) {
-  std::map<StoreId, NodeId> stores;
-  std::map<StoreId, StoreSpace> space;
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    CellReader cells{rows[i], "kv_store_status row " + std::to_string(i + 1)};
-    const NodeId node{cells.integer(0, "node_id")};
-    const StoreId store{cells.integer(1, "store_id")};
-    const StoreSpace bytes{cells.maybe_integer(2, "capacity").value_or(0),
-                           cells.maybe_integer(3, "available").value_or(0),
-                           cells.maybe_integer(4, "used").value_or(0)};
-    if (cells.error()) return *cells.error();
-    stores.insert_or_assign(store, node);
-    into.store_attributes[store] = parse_attributes(cells.maybe_text(7).value_or(""));
-    if (bytes.capacity > 0) space.insert_or_assign(store, bytes);
-  }
-  into.stores = std::move(stores);
-  into.space = std::move(space);
-  return kDone;
-}
-
 Result<std::int64_t> PlacementSource::guess_ranges(Deadline deadline) {
   constexpr std::int64_t kReplication = 3;
   const auto rows = session_.query(kReplicasStatement, deadline);
   if (!rows) return rows.error();
-  std::int64_t replicas = 0;
-  for (const auto& row : *rows) {
-    CellReader cells{row, "gossip_nodes"};
-    replicas += std::max<std::int64_t>(cells.maybe_integer(0, "ranges").value_or(0), 0);
-  }
-  return replicas / kReplication;
+  const auto replicas = [](const sql::Row& row) {
+    return std::max<std::int64_t>(CellReader{row, {}}.maybe_integer(0, "ranges").value_or(0), 0);
+  };
+  return sum_of(*rows, replicas) / kReplication;
 }
 
 Result<PlacementPart> PlacementSource::read_descriptors(const std::string& statement, bool are_many,
@@ -189,9 +165,14 @@ void PlacementSource::add_details(PlacementPart& part, Deadline deadline) {
   if (!can_keep_stores(part.groups, deadline)) {
     const auto status = status_.read(session_, StatusTables::Gateway::current, deadline);
     stores_.read_at = status->asked_at;
-    stores_.rows = status->stores ? *status->stores : sql::Rows{};
+    stores_.all = status->stores ? *status->stores : std::vector<StoreStatus>{};
   }
-  (void)parse_stores(stores_.rows, part);
+  for (const auto& one : stores_.all) {
+    part.stores[one.store] = one.node;
+    part.store_attributes[one.store] = one.attributes;
+    if (one.capacity_bytes > 0)
+      part.space[one.store] = {one.capacity_bytes, one.available_bytes, one.used_bytes};
+  }
   const auto settings = parse_settings(session_.query_here(ClusterSettings::kStatement, deadline));
   part.time_until_store_dead = settings.time_until_store_dead;
   part.upgrade = settings.upgrade;
@@ -211,7 +192,7 @@ bool PlacementSource::can_keep_stores(const VoterGroups& groups, Deadline deadli
   if (!starts || starts->size() <= KvStatusSource::kManyNodes) return false;
   const auto now = clock_.steady();
   if (std::exchange(stores_.starts, *starts) != *starts) stores_.started_at = now;
-  return !stores_.rows.empty() && stores_.read_at >= stores_.started_at + kStatusWritten &&
+  return !stores_.all.empty() && stores_.read_at >= stores_.started_at + kStatusWritten &&
          now < stores_.read_at + kPauseOfMany;
 }
 

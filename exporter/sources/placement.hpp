@@ -73,8 +73,6 @@ struct PlacementPart {
 };
 
 [[nodiscard]] Result<PlacementPart> parse_placement(const sql::Rows& rows, VoterGroups groups = {});
-/// Sets `stores`, `space` and `store_attributes`.
-[[nodiscard]] Status parse_stores(const sql::Rows& rows, PlacementPart& into);
 
 /// Tier T4: range descriptors (a scan of meta2; no RPC per range). Fails for as long
 /// as the ranges that it reads have no lease, and that is fine. That is one row a range: below
@@ -106,7 +104,7 @@ class PlacementSource final : public poll::Source<PlacementPart> {
 
  private:
   struct KeptStores {
-    sql::Rows rows;
+    std::vector<StoreStatus> all;
     SteadyTime read_at;
     sql::Rows starts;       ///< Of the nodes.
     SteadyTime started_at;  ///< When those were seen to change.

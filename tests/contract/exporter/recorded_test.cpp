@@ -71,8 +71,8 @@ sql::Rows joined_gossip() {
 TEST(Recorded, GossipOfAHealthyCluster) {
   const auto rows = parse_gossip(joined_gossip());
   ASSERT_TRUE(rows) << rows.error().message;
-  ASSERT_EQ(rows->size(), 3U);
-  const auto& second = rows->at(1);
+  ASSERT_EQ(rows->rows.size(), 3U);
+  const auto& second = rows->rows.at(1);
   EXPECT_EQ(second.id, NodeId{2});
   EXPECT_EQ(second.epoch, 12);
   EXPECT_EQ(second.expires_at, as_cluster(from_ms(1795425217281)));

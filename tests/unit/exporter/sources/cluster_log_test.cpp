@@ -25,18 +25,18 @@ TEST(ClusterLog, RowsAsTheRealServerHasThem) {
       {"2026-11-23 09:30:00", "80", "split", "81", std::nullopt, std::nullopt, std::nullopt, "3"},
   });
   ASSERT_TRUE(rows) << rows.error().message;
-  EXPECT_EQ(rows->at(0).entry.at, as_cluster(from_ms(1795426129249)));
-  EXPECT_EQ(rows->at(0).entry.node, NodeId{3});
-  EXPECT_EQ(rows->at(1).entry.node, NodeId{4});
-  EXPECT_EQ(rows->at(2).entry.other_range, 81);
+  EXPECT_EQ(rows->at(0).at, as_cluster(from_ms(1795426129249)));
+  EXPECT_EQ(rows->at(0).node, NodeId{3});
+  EXPECT_EQ(rows->at(1).node, NodeId{4});
+  EXPECT_EQ(rows->at(2).other_range, 81);
   const auto nodes = parse_node_log({
       {"2026-11-23 09:38:36.510012", "node_decommissioned", "5", std::nullopt, "a"},
       {"2026-11-23 09:36:53.976715", "node_restart", std::nullopt, "4", "b"},
   });
   ASSERT_TRUE(nodes);
-  EXPECT_EQ(nodes->at(0).entry.node, NodeId{5});
-  EXPECT_EQ(nodes->at(1).entry.node, NodeId{4});
-  EXPECT_EQ(nodes->at(1).entry.range, std::nullopt);
+  EXPECT_EQ(nodes->at(0).node, NodeId{5});
+  EXPECT_EQ(nodes->at(1).node, NodeId{4});
+  EXPECT_EQ(nodes->at(1).range, std::nullopt);
 }
 
 TEST(ClusterLog, ACellThatIsNoneOfThemIsNamed) {
@@ -48,9 +48,9 @@ TEST(ClusterLog, ACellThatIsNoneOfThemIsNamed) {
   EXPECT_FALSE(parse_node_log({{std::nullopt, "node_join", "1", "1", "a"}}));
 }
 
-LogRow row_at(ClusterTime at, const std::string& key) {
-  LogRow row;
-  row.entry.at = at;
+LogEntry row_at(ClusterTime at, const std::string& key) {
+  LogEntry row;
+  row.at = at;
   row.key = key;
   return row;
 }
@@ -73,7 +73,7 @@ TEST(LogCursor, ReadsTheLastSecondsAgainAndTellsEachRowOnce) {
 TEST(LogCursor, AFullAnswerIsReadOnFromItsEnd) {
   const auto start = as_cluster(from_ms(1795426129249));
   LogCursor cursor{start};
-  std::vector<LogRow> rows;
+  std::vector<LogEntry> rows;
   for (std::size_t i = 0; i < LogCursor::kRowsMax; ++i) {
     rows.push_back(row_at(start + milliseconds{static_cast<int>(i)}, std::to_string(i)));
   }

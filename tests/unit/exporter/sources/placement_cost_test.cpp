@@ -97,7 +97,7 @@ TEST_F(PlacementCost, TheStoresOfManyNodesAreReadAgainAfterAStartOrTenMinutes) {
   for (int node = 1; node <= 30; ++node) {
     const auto id = std::to_string(node);
     database.tables[PlacementSource::kStatement].push_back({id, id, "/Table/106"});
-    database.tables[StatusTables::kStoresStatement].push_back({id, id, "9", "5", "4"});
+    database.tables[StatusTables::kStoresStatement].push_back({id, id, "9", "5", "4", "1", "1"});
     database.tables[PlacementSource::kStartsStatement].push_back({id, "yesterday"});
   }
   const auto reads_within = [&](int minutes) {

@@ -81,7 +81,7 @@ TEST_F(SqlSources, PlacementDoesWithoutStoresAndSetting) {
   ASSERT_TRUE(part);
   EXPECT_TRUE(part->stores.empty());
   EXPECT_EQ(part->time_until_store_dead, std::nullopt);
-  database.tables[StatusTables::kStoresStatement] = {{"7", "1"}};
+  database.tables[StatusTables::kStoresStatement] = {{"7", "1", "9", "5", "4", "1", "1"}};
   clock.advance(StatusTables::kReadEvery);
   database.tables[ClusterSettings::kStatement] = {{"server.time_until_store_dead", "1m15s"}};
   const auto more = source.read(soon());

@@ -52,13 +52,13 @@ sql::Row gossip_row() {
 TEST(Gossip, ARowBecomesANode) {
   const auto rows = parse_gossip({gossip_row()});
   ASSERT_TRUE(rows);
-  const auto& row = rows->front();
+  const auto& row = rows->rows.front();
   EXPECT_EQ(row.id, NodeId{2});
   EXPECT_EQ(row.expires_at, as_cluster(from_ms(1795423340543)));
   EXPECT_EQ(row.is_live, true);
   EXPECT_EQ(row.sql_address, "a:2");
   EXPECT_EQ(row.leases, 17);
-  EXPECT_EQ(parse_database_now({gossip_row()}).value(), as_cluster(from_ms(1795423334100)));
+  EXPECT_EQ(rows->database_now, as_cluster(from_ms(1795423334100)));
 }
 
 TEST(Gossip, ANodeWhoseDescriptorIsGoneKeepsItsRecord) {
@@ -66,14 +66,14 @@ TEST(Gossip, ANodeWhoseDescriptorIsGoneKeepsItsRecord) {
   for (std::size_t i = 6; i < cells.size(); ++i) cells[i].reset();
   const auto rows = parse_gossip({cells});
   ASSERT_TRUE(rows);
-  EXPECT_EQ(rows->front().is_live, std::nullopt);
-  EXPECT_EQ(rows->front().address, std::nullopt);
+  EXPECT_EQ(rows->rows.front().is_live, std::nullopt);
+  EXPECT_EQ(rows->rows.front().address, std::nullopt);
 }
 
 TEST(Gossip, NegativeLeasesAreUnknown) {
   auto cells = gossip_row();
   cells[13] = "-5";
-  EXPECT_EQ(parse_gossip({cells})->front().leases, std::nullopt);
+  EXPECT_EQ(parse_gossip({cells})->rows.front().leases, std::nullopt);
 }
 
 TEST(Gossip, AWrongCellIsNamedWithWhatWasExpected) {
@@ -91,7 +91,7 @@ TEST(Gossip, AWrongCellIsNamedWithWhatWasExpected) {
   cells[0] = "0";
   EXPECT_FALSE(parse_gossip({cells}));
   EXPECT_FALSE(parse_gossip({sql::Row{}}));
-  EXPECT_THAT(parse_database_now({}).error().message, HasSubstr("initialised"));
+  EXPECT_THAT(parse_gossip({}).error().message, HasSubstr("initialised"));
 }
 
 TEST(Gossip, IdentityNeedsANodeId) {
@@ -157,8 +157,7 @@ TEST(Placement, NoRangesIsAnErrorAndNotZero) {
   EXPECT_FALSE(parse_placement({}));
   EXPECT_FALSE(parse_placement({{"1", ""}}));
   EXPECT_THAT(parse_placement({{"1", "a"}}).error().message, HasSubstr("voting_replicas"));
-  PlacementPart part;
-  EXPECT_FALSE(parse_stores({{"1", std::nullopt}}, part));
+  EXPECT_FALSE(parse_store_status({{"1", std::nullopt}}));
 }
 
 TEST(RuntimeInfo, AWildcardHostIsTheHostThatWasDialled) {

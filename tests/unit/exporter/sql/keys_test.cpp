@@ -58,7 +58,7 @@ TEST(Keys, TheCauseOfAnErrorIsKept) {
 TEST(Keys, TheRangeLogHasNoValues) {
   const auto rows = parse_range_log(
       {{"2026-11-23 08:40:54.9", "7", "split", "8", "load at /Table/106/1/4711", {}, {}, "1"}});
-  EXPECT_EQ(rows.value().at(0).entry.reason, "load at /Table/106/1 [values left out]");
+  EXPECT_EQ(rows.value().at(0).reason, "load at /Table/106/1 [values left out]");
 }
 
 }  // namespace
