@@ -257,12 +257,10 @@ struct Collectors {
   sources::GatewaySession lease_session{"leaseholders", lease_gateways,
                                         dial("leaseholders", kLeaseStatement, {}),
                                         sources::LeaseholderDesk::kBudget, false};
-  sources::LeaseholdersSource lease_source{lease_session};
   sources::LeaseholderDesk lease_desk{
       [this](const sources::LeaseSubject& subject, Deadline deadline) {
         lease_gateways.set(roster.majority());
-        return std::visit([&](const auto& one) { return lease_source.read(one, deadline); },
-                          subject);
+        return sources::read_leaseholders(lease_session, subject, deadline);
       },
       clock};
   sources::LeaseWatch lease_watch{lease_desk, clock};

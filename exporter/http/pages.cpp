@@ -151,7 +151,7 @@ Reply ranges_page(const Subject& subject, Query& query) {
   const auto basis = subject.cluster->board().basis();
   // They are only read while someone asks: the next answer has them.
   const bool read = wants_leases && basis && basis->placement &&
-                    basis->placement->groups.ranges() <= sources::LeaseholdersSource::kRangesMax;
+                    basis->placement->groups.ranges() <= sources::LeaseholdersPart::kRangesMax;
   const auto leases = subject.name.empty() ? subject.cluster->range_leases(read) : nullptr;
   return json_page(
       wire::to_json(observe::list_ranges(basis.get(), leases.get(), SystemClock{}.wall())));

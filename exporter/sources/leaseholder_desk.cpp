@@ -7,34 +7,21 @@
 
 namespace faultline::sources {
 
-namespace {
-
-std::string subject_key(const LeaseSubject& subject) {
-  return std::visit([](const auto& one) { return in_sql(one); }, subject);
-}
-
-}  // namespace
-
 std::optional<LeaseholderDesk::Answer> LeaseholderDesk::ask(const LeaseSubject& subject) {
   const std::lock_guard lock(mutex_);
-  const auto name = subject_key(subject);
   const auto now = clock_.steady();
-  auto found = entries_.find(name);
-  if (found == entries_.end()) {
-    if (entries_.size() >= kTablesMax) {
-      // An answer that is not asked for now makes room.
-      const auto idle =
-          std::ranges::find_if(entries_, [](const auto& one) { return !one.second.asked_at; });
-      if (idle == entries_.end()) {
-        const auto why =
-            std::format("as many as {} tables are being read; try again in a second", kTablesMax);
-        return Answer{Error{ErrorCode::unavailable, why}, clock_.wall()};
-      }
-      entries_.erase(idle);
+  if (!entries_.contains(subject) && entries_.size() >= kTablesMax) {
+    // An answer that is not asked for now makes room.
+    const auto idle =
+        std::ranges::find_if(entries_, [](const auto& one) { return !one.second.asked_at; });
+    if (idle == entries_.end()) {
+      const auto why =
+          std::format("as many as {} tables are being read; try again in a second", kTablesMax);
+      return Answer{Error{ErrorCode::unavailable, why}, clock_.wall()};
     }
-    found = entries_.emplace(name, Entry{subject, {}, {}, {}}).first;
+    entries_.erase(idle);
   }
-  Entry& entry = found->second;
+  Entry& entry = entries_[subject];
   if (entry.read_at && now - *entry.read_at < kFresh) {
     if (std::holds_alternative<RangeIds>(subject)) entry.read_at.reset();
     return entry.answer;
@@ -49,28 +36,21 @@ std::optional<LeaseholderDesk::Answer> LeaseholderDesk::ask(const LeaseSubject& 
   return std::nullopt;
 }
 
-LeaseholderDesk::Entry* LeaseholderDesk::next() {
+LeaseholderDesk::Entries::iterator LeaseholderDesk::next() {
   const auto longest = std::ranges::min_element(entries_, {}, [](const auto& one) {
     return one.second.asked_at.value_or(SteadyTime::max());
   });
-  return longest != entries_.end() && longest->second.asked_at ? &longest->second : nullptr;
+  return longest != entries_.end() && longest->second.asked_at ? longest : entries_.end();
 }
 
 bool LeaseholderDesk::step() {
-  LeaseSubject subject;
-  {
-    const std::lock_guard lock(mutex_);
-    const Entry* const entry = next();
-    if (entry == nullptr) return false;
-    subject = entry->subject;
-  }
-  auto part = read_(subject, clock_.steady() + kBudget);
-  const std::lock_guard lock(mutex_);
-  // It is there still: one that is asked for is not forgotten.
-  Entry& entry = entries_.at(subject_key(subject));
-  entry.asked_at.reset();
-  entry.read_at = clock_.steady();
-  entry.answer = Answer{std::move(part), clock_.wall()};
+  std::unique_lock lock(mutex_);
+  const auto entry = next();
+  if (entry == entries_.end()) return false;
+  lock.unlock();  // The entry stays meanwhile, because it is asked for.
+  auto part = read_(entry->first, clock_.steady() + kBudget);
+  lock.lock();
+  entry->second = {.read_at = clock_.steady(), .answer = Answer{std::move(part), clock_.wall()}};
   return true;
 }
 
@@ -89,7 +69,7 @@ void LeaseholderDesk::run(const std::stop_token& stop) {
   while (!stop.stop_requested()) {
     if (step()) continue;
     std::unique_lock lock(mutex_);
-    asked_.wait(lock, stop, [this] { return next() != nullptr; });
+    asked_.wait(lock, stop, [this] { return next() != entries_.end(); });
   }
 }
 

@@ -5,7 +5,6 @@
 #include <map>
 #include <mutex>
 #include <optional>
-#include <string>
 #include <thread>
 
 #include "exporter/sources/leaseholders.hpp"
@@ -44,12 +43,14 @@ class LeaseholderDesk {
 
  private:
   struct Entry {
-    LeaseSubject subject;
-    std::optional<SteadyTime> asked_at;  ///< Until the answer is read.
+    std::optional<SteadyTime> asked_at = {};  ///< Until the answer is read.
     std::optional<SteadyTime> read_at;
     std::optional<Answer> answer;
   };
-  [[nodiscard]] Entry* next();
+  using Entries = std::map<LeaseSubject, Entry>;
+
+  /// Returns the entry that has been asked for longest, or the end.
+  [[nodiscard]] Entries::iterator next();
   void run(const std::stop_token& stop);
 
   const Read read_;
@@ -57,8 +58,8 @@ class LeaseholderDesk {
   std::mutex mutex_;  // Guards the rest; not held while reading.
   bool is_started_ = false;
   std::condition_variable_any asked_;
-  std::map<std::string, Entry> entries_;  ///< By in_sql().
-  std::jthread thread_;                   // Last: ends before the rest goes.
+  Entries entries_;
+  std::jthread thread_;  // Last: ends before the rest goes.
 };
 
 }  // namespace faultline::sources

@@ -4,17 +4,11 @@
 #include <format>
 #include <vector>
 
-#include "common/base/text.hpp"
 #include "exporter/sources/gossip.hpp"
 #include "exporter/sql/cells.hpp"
 #include "exporter/sql/dialect.hpp"
 
 namespace faultline::sources {
-
-// All versions have these two columns, and the view asks only for what is selected.
-const std::string LeaseholdersSource::kEveryStatement =
-    "SELECT range_id, lease_holder FROM crdb_internal.ranges LIMIT " +
-    std::to_string(LeaseholdersSource::kRangesMax + 1);
 
 namespace {
 
@@ -43,10 +37,13 @@ Result<std::string> take_part(std::string_view& left) {
   return part;
 }
 
+// All versions have these two columns, and the view asks only for what is selected.
+const std::string kLeases = "SELECT range_id, lease_holder FROM crdb_internal.ranges";
+
 /// The optimizer applies the filter before the view asks for leases. Up to v22.2, SHOW RANGES FROM
 /// TABLE is such a filter of the same view.
-std::string leases_statement(const std::string& ids) {
-  return "SELECT range_id, lease_holder FROM crdb_internal.ranges WHERE range_id IN (" + ids + ")";
+std::string leases_statement(const RangeIds& ranges) {
+  return std::format("{} WHERE range_id IN ({:n})", kLeases, ranges);
 }
 
 }  // namespace
@@ -75,12 +72,6 @@ std::string in_sql(const TableName& name) {
          sql::quoted_identifier(name.table);
 }
 
-std::string in_sql(const RangeIds& ranges) {
-  std::string ids;
-  for (const auto id : ranges) add_item(ids, ", ", std::to_string(id));
-  return ids;
-}
-
 std::string to_string(const TableName& name) {
   return sql::identifier(name.database) + "." + sql::identifier(name.schema) + "." +
          sql::identifier(name.table);
@@ -94,32 +85,31 @@ Result<LeaseholdersPart> parse_leaseholders(const sql::Rows& rows) {
     if (holder.value_or(0) > 0) part.holders.emplace(range, StoreId{*holder});
     ++part.ranges;
   });
-  if (!read || read->ranges <= LeaseholdersSource::kRangesMax) return read;
+  if (!read || read->ranges <= LeaseholdersPart::kRangesMax) return read;
   return Error{ErrorCode::too_large,
                std::format("there are more than {} ranges, which would be too expensive to ask",
-                           LeaseholdersSource::kRangesMax)};
+                           LeaseholdersPart::kRangesMax)};
 }
 
-Result<LeaseholdersPart> LeaseholdersSource::read(const TableName& table, Deadline deadline) {
-  if (const auto passed = check_kv_layer(session_, deadline); !passed) return passed.error();
-  const auto rows =
-      session_.query(table == kEveryTable
-                         ? kEveryStatement
-                         : sql::ranges_of(in_sql(table), kRangesMax + 1, session_.server_version()),
-                     deadline);
-  if (!rows) return rows.error();
-  auto part = parse_leaseholders(*rows);
+Result<LeaseholdersPart> read_leaseholders(GatewaySession& session, const LeaseSubject& subject,
+                                           Deadline deadline) {
+  if (const auto* ranges = std::get_if<RangeIds>(&subject)) {
+    const auto rows = session.query(leases_statement(*ranges), deadline);
+    return rows ? parse_leaseholders(*rows) : rows.error();
+  }
+  if (const auto passed = check_kv_layer(session, deadline); !passed) return passed.error();
+  constexpr auto kLimit = LeaseholdersPart::kRangesMax + 1;
+  const auto& table = std::get<TableName>(subject);
+  const auto statement = table == kEveryTable
+                             ? std::format("{} LIMIT {}", kLeases, kLimit)
+                             : sql::ranges_of(in_sql(table), kLimit, session.server_version());
+  auto rows = session.query(statement, deadline);
+  auto part = rows ? parse_leaseholders(*rows) : rows.error();
   if (!part || rows->empty() || rows->front().size() > 1) return part;
-  std::string ids;  // The parser has found them to be numbers, and few enough.
-  for (const auto& row : *rows) add_item(ids, ", ", row.front().value_or(""));
-  const auto leases = session_.query_here(leases_statement(ids), deadline);
-  return leases ? parse_leaseholders(*leases) : leases.error();
-}
-
-Result<LeaseholdersPart> LeaseholdersSource::read(const RangeIds& ranges, Deadline deadline) {
-  const auto rows = session_.query(leases_statement(in_sql(ranges)), deadline);
-  if (!rows) return rows.error();
-  return parse_leaseholders(*rows);
+  RangeIds ranges;  // The parser has found them to be numbers, and few enough.
+  for (const auto& row : *rows) ranges.insert(CellReader{row, {}}.integer(0, "range_id"));
+  rows = session.query_here(leases_statement(ranges), deadline);
+  return rows ? parse_leaseholders(*rows) : rows.error();
 }
 
 }  // namespace faultline::sources

@@ -15,7 +15,7 @@ struct TableName {
   std::string database;
   std::string schema = "public";
   std::string table;
-  bool operator==(const TableName&) const = default;
+  auto operator<=>(const TableName&) const = default;
 };
 
 /// "database.table" or "database.schema.table"; a part with a dot in it, or with what else
@@ -33,34 +33,22 @@ using RangeIds = std::set<std::int64_t>;
 /// Whose leaseholders are asked for.
 using LeaseSubject = std::variant<TableName, RangeIds>;
 
-/// The ids as a list in SQL.
-[[nodiscard]] std::string in_sql(const RangeIds& ranges);
-
 /// Which store holds the lease of each range. Ranges that do not say are missing in `holders`.
 struct LeaseholdersPart {
+  static constexpr std::int64_t kRangesMax = 1000;
+
   std::map<std::int64_t, StoreId> holders;  ///< By range.
   std::int64_t ranges = 0;
 };
 
-/// Fails with `too_large` above `LeaseholdersSource::kRangesMax`.
+/// Fails with `too_large` above `LeaseholdersPart::kRangesMax`.
 [[nodiscard]] Result<LeaseholdersPart> parse_leaseholders(const sql::Rows& rows);
 
-/// Tier T5, on demand only: the leaseholders of one table, or of all, which costs the cluster a
-/// lease question per range. Only while the key-value layer answers, within the deadline, and of
-/// no more ranges than kRangesMax. One thread.
-class LeaseholdersSource {
- public:
-  static constexpr std::int64_t kRangesMax = 1000;
-  static const std::string kEveryStatement;  ///< Of `kEveryTable`.
-
-  /// `session` outlives this.
-  explicit LeaseholdersSource(GatewaySession& session) : session_(session) {}
-  [[nodiscard]] Result<LeaseholdersPart> read(const TableName& table, Deadline deadline);
-  /// Asks no other range, so it is answered while others have no quorum.
-  [[nodiscard]] Result<LeaseholdersPart> read(const RangeIds& ranges, Deadline deadline);
-
- private:
-  GatewaySession& session_;
-};
+/// Tier T5, on demand only: it costs the cluster a lease question per range. A table, or all of
+/// them, is read only while the key-value layer answers. A read of single ranges asks no other
+/// range, so it is answered while others have no quorum.
+[[nodiscard]] Result<LeaseholdersPart> read_leaseholders(GatewaySession& session,
+                                                         const LeaseSubject& subject,
+                                                         Deadline deadline);
 
 }  // namespace faultline::sources

@@ -19,7 +19,7 @@ bool RangesNews::update(Basis basis, wire::FrameHead head, WallTime at, SteadyTi
                        observe::same_ranges(*basis_.cluster, *basis.cluster);
   if (is_same) return false;
   auto listed = observe::list_ranges(basis.cluster.get(), basis.leases.get(), at);
-  may_read_leases_ = listed.total && *listed.total <= sources::LeaseholdersSource::kRangesMax;
+  may_read_leases_ = listed.total && *listed.total <= sources::LeaseholdersPart::kRangesMax;
   json ranges = wire::to_json(listed);
   listed_ = may_read_leases_ ? std::move(listed.ranges) : std::vector<RangeView>{};
   basis_ = std::move(basis);

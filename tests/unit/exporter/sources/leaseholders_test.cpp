@@ -55,7 +55,7 @@ TEST(Leaseholders, OfRangesThatDoNotReportThemAreLeftOut) {
   EXPECT_EQ(part->holders,
             (std::map<std::int64_t, StoreId>{{1, StoreId{3}}, {2, StoreId{1}}, {7, StoreId{3}}}));
   EXPECT_FALSE(parse_leaseholders({{"1", "three"}}));
-  const sql::Rows many(LeaseholdersSource::kRangesMax + 1, {"1", "1"});
+  const sql::Rows many(LeaseholdersPart::kRangesMax + 1, {"1", "1"});
   EXPECT_EQ(parse_leaseholders(many).error().code, ErrorCode::too_large);
 }
 

@@ -113,7 +113,7 @@ TEST_F(PlacementCost, TheStoresOfManyNodesAreReadAgainAfterAStartOrTenMinutes) {
 
 TEST_F(PlacementCost, LeasesAreAskedByRangeAndNotAtAllOfALargeTable) {
   database.tables[GossipSource::kStatement] = {};
-  LeaseholdersSource leases{session};
+  const TableName table{"a", "public", "t"};
   auto& ranges =
       database
           .tables[R"(SELECT range_id FROM [SHOW RANGES FROM TABLE "a"."public"."t"] LIMIT 1001)"];
@@ -121,9 +121,9 @@ TEST_F(PlacementCost, LeasesAreAskedByRangeAndNotAtAllOfALargeTable) {
   database
       .tables["SELECT range_id, lease_holder FROM crdb_internal.ranges WHERE range_id IN (7, 9)"] =
       {{"7", "1"}, {"9", "3"}};
-  EXPECT_EQ(leases.read({"a", "public", "t"}, test::soon())->holders.at(9), StoreId{3});
+  EXPECT_EQ(read_leaseholders(session, table, test::soon())->holders.at(9), StoreId{3});
   ranges.resize(1001, sql::Row{"8"});
-  EXPECT_EQ(leases.read({"a", "public", "t"}, test::soon()).error().code, ErrorCode::too_large);
+  EXPECT_EQ(read_leaseholders(session, table, test::soon()).error().code, ErrorCode::too_large);
   EXPECT_EQ(sent("lease_holder"), 1);
 }
 
