@@ -1,6 +1,7 @@
 #include "exporter/sources/node_metrics.hpp"
 
 #include <algorithm>
+#include <format>
 #include <set>
 #include <utility>
 
@@ -33,11 +34,7 @@ const std::string MetricsSource::kRuntimeStatement =
 // All names of all versions: those that a version lacks have no rows.
 const std::string MetricsSource::kGaugesStatement = [] {
   std::string names;
-  for (const auto status : {InStatus::no, InStatus::node, InStatus::store}) {
-    for (const auto& gauge : kWantedGauges) {
-      if (gauge.status == status) add_item(names, ", ", std::string{"'"}.append(gauge.name) + "'");
-    }
-  }
+  for (const auto& gauge : kWantedGauges) add_item(names, ", ", std::format("'{}'", gauge.name));
   return "SELECT store_id, name, value FROM crdb_internal.node_metrics WHERE name IN (" + names +
          ")";
 }();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <charconv>
 #include <cmath>
 #include <cstdlib>
@@ -24,56 +25,47 @@ constexpr std::size_t kVarsSeriesMax = 4096;
 
 constexpr std::string_view kLatency = "sql_service_latency_bucket";
 
-constexpr char as_on_page(char letter) { return letter == '.' || letter == '-' ? '_' : letter; }
+/// Has a bit for each name that is read: those of `kWantedGauges` in their order, and two more.
+using NameBits = std::uint64_t;
+static_assert(kWantedGauges.size() + 2 <= std::numeric_limits<NameBits>::digits);
 
-/// Takes a name as in SQL or as on the page.
-const WantedGauge* find_wanted(std::string_view name) {
-  const auto* found = std::ranges::find_if(kWantedGauges, [&](const WantedGauge& item) {
-    return item.name.size() == name.size() &&
-           std::ranges::equal(name, item.name, {}, as_on_page, as_on_page);
-  });
-  return found == kWantedGauges.end() ? nullptr : found;
-}
+constexpr std::size_t kLetters = 128;
 
-/// Holds one letter in a tree of all names that are read. The links are indexes, and 0 is none.
-struct NameLetter {
-  char letter = 0;
-  std::uint16_t next = 0;   ///< The first letter that may follow it.
-  std::uint16_t other = 0;  ///< Another letter that may stand in its place.
-};
-
-/// Each name ends with a space. The tree does not compile if it needs more letters than it has.
-constexpr auto kNameTree = [] {
-  std::array<NameLetter, 2048> tree{};
-  std::uint16_t used = 0;
+/// Holds, for each place in a name and each letter, the names that have this letter there. A name
+/// may be spelled as in SQL or as on the page, and ends with a space.
+constexpr auto kNamesByLetter = [] {
+  std::array<NameBits, 56 * kLetters> table{};  // A longer name does not compile.
+  NameBits bit = 1;
   const auto add = [&](std::string_view name) {
-    auto* link = &tree.front().next;
     for (std::size_t i = 0; i <= name.size(); ++i) {
-      const char letter = i < name.size() ? as_on_page(name[i]) : ' ';
-      while (*link != 0 && tree.at(*link).letter != letter) link = &tree.at(*link).other;
-      if (*link == 0) tree.at(*link = ++used).letter = letter;
-      link = &tree.at(*link).next;
+      const char letter = i < name.size() ? name[i] : ' ';
+      table.at((i * kLetters) + static_cast<std::size_t>(letter)) |= bit;
+      if (letter == '.' || letter == '-') table.at((i * kLetters) + '_') |= bit;
     }
+    bit <<= 1U;
   };
   for (const auto& gauge : kWantedGauges) add(gauge.name);
   add(kLatency);
   add("node_id");
-  return tree;
+  return table;
 }();
 
-/// The first letters rule out nearly all of a page's 15,000 lines. Plain pointers, because the
-/// demo runs this without optimisation.
-bool may_be_wanted(const char* line, std::size_t size) {
-  if (size == 0 || *line == '#') return false;
-  constexpr const NameLetter* kTree = kNameTree.data();
-  std::uint16_t at = 0;
-  for (std::size_t i = 0; i < size; ++i) {
-    const char letter = line[i] == '{' ? ' ' : line[i];
-    at = kTree[at].next;
-    while (at != 0 && kTree[at].letter != letter) at = kTree[at].other;
-    if (at == 0 || letter == ' ') break;
+/// Returns the bit of the name with which a line begins, or 0. The first letters rule out nearly
+/// all of a page's 15,000 lines. Plain pointers, because the demo runs this without optimisation.
+NameBits name_in(const char* line, std::size_t size) {
+  constexpr const NameBits* kTable = kNamesByLetter.data();
+  NameBits names = ~NameBits{0};
+  for (std::size_t i = 0; names != 0; ++i) {
+    const auto letter = static_cast<unsigned char>(i == size || line[i] == '{' ? ' ' : line[i]);
+    names &= letter < kLetters ? kTable[(i * kLetters) + letter] : 0;
+    if (letter == ' ') break;
   }
-  return at != 0;
+  return names;
+}
+
+const WantedGauge* find_wanted(std::string_view name) {
+  const auto at = static_cast<std::size_t>(std::countr_zero(name_in(name.data(), name.size())));
+  return at < kWantedGauges.size() ? &kWantedGauges.at(at) : nullptr;
 }
 
 /// One line. Label values are as on the page, with their escapes.
@@ -85,7 +77,6 @@ struct Series {
   std::string_view remote_node_id;
   std::string_view advertise_addr;
   std::string_view sql_addr;
-  std::string_view http_addr;
   /// It is a part of a total: of one application, database, peer or whatever else a release adds.
   bool is_child = false;
 };
@@ -99,7 +90,6 @@ std::optional<Series> parse_series(std::string_view rest) {
     if (name == "remote_node_id") series.remote_node_id = text;
     if (name == "advertise_addr") series.advertise_addr = text;
     if (name == "sql_addr") series.sql_addr = text;
-    if (name == "http_addr") series.http_addr = text;
     series.is_child |= name != "store" && name != "tenant" && name != "le" && name != "node_id";
   });
   series.value = value.value_or("");
@@ -144,9 +134,7 @@ std::vector<std::string_view> status_gauges(bool of_node) {
   return names;
 }
 
-bool is_read_from_page(std::string_view name) {
-  return find_wanted(name) != nullptr || name == kLatency || name == "node_id";
-}
+bool is_read_from_page(std::string_view name) { return name_in(name.data(), name.size()) != 0; }
 
 // Clients choose the name of their application: it may contain anything.
 std::optional<std::string_view> read_series(std::string_view rest, const OnLabel& on_label) {
@@ -186,9 +174,8 @@ struct VarsReader::Sums {
     const Key key{&wanted, series.tenant, parse_integer(series.store)};
     add_count(counts[key].of(series), *count);
     const auto peer = parse_integer(series.remote_node_id).value_or(0);
-    if (peer >= 1 && wanted.field == &NodeVars::connections_bad) {
-      add_count(bad_by_peer[{std::string{series.tenant}, peer}], *count);
-    }
+    if (peer >= 1 && wanted.field == &NodeVars::connections_bad && is_system_tenant(series.tenant))
+      add_count(bad_by_peer[NodeId{peer}], *count);
   }
 
   /// A bucket counts what is below its limit; those of one series follow each other.
@@ -216,7 +203,7 @@ struct VarsReader::Sums {
   }
 
   std::map<Key, Both<std::int64_t>> counts;
-  std::map<std::pair<std::string, std::int64_t>, std::optional<std::int64_t>> bad_by_peer;
+  std::map<NodeId, std::optional<std::int64_t>> bad_by_peer;
   std::map<std::string, Both<Latencies>> latencies;  ///< By tenant.
   double last_limit = 0;
   std::int64_t below = 0;
@@ -240,7 +227,7 @@ void VarsReader::put(std::string_view text) {
       if (line_end == nullptr) return;
       take_line(std::exchange(begun_, {}));
       continues = false;
-    } else if (may_be_wanted(at, size)) {
+    } else if (name_in(at, size) != 0) {
       take_line({at, size});
     }
     at = line_end + 1;
@@ -249,8 +236,7 @@ void VarsReader::put(std::string_view text) {
 
 void VarsReader::take_line(std::string_view line) {
   const auto name = line.substr(0, line.find_first_of("{ "));
-  const auto* wanted = find_wanted(name);
-  if (!too_much_.empty() || (wanted == nullptr && !is_read_from_page(name))) return;
+  if (!too_much_.empty() || !is_read_from_page(name)) return;
   const auto held = sums_->counts.size() + sums_->bad_by_peer.size() + sums_->latencies.size();
   if (line.size() > kVarsLineMax) {
     too_much_ = std::format("a line of {} over {} bytes", name, kVarsLineMax);
@@ -262,14 +248,13 @@ void VarsReader::take_line(std::string_view line) {
   }
   const auto series = parse_series(line.substr(name.size()));
   if (!series) return;
-  if (wanted != nullptr) return sums_->take_count(*wanted, *series);
+  if (const auto* wanted = find_wanted(name)) return sums_->take_count(*wanted, *series);
   if (name == kLatency) return sums_->take_bucket(*series);
   const auto id = count_of(series->value).value_or(0);
   if (id < 1 || (vars_.node_id && !is_system_tenant(series->tenant))) return;
   vars_.node_id = NodeId{id};
   vars_.advertise_address = series->advertise_addr;
   vars_.sql_address = series->sql_addr;
-  vars_.http_address = series->http_addr;
 }
 
 Result<NodeVars> VarsReader::finish() {
@@ -291,9 +276,8 @@ Result<NodeVars> VarsReader::finish() {
     if (!sums_->counts_for_node(*wanted, tenant)) continue;
     add_wanted(vars_, *wanted, store ? std::optional{StoreId{*store}} : std::nullopt, both.whole());
   }
-  for (const auto& [key, count] : sums_->bad_by_peer) {
-    const NodeId peer{key.second};
-    if (peer != vars_.node_id && is_system_tenant(key.first)) vars_.bad_by_peer[peer] += *count;
+  for (const auto& [peer, count] : sums_->bad_by_peer) {
+    if (peer != vars_.node_id) vars_.bad_by_peer[peer] = *count;
   }
   for (const auto& [tenant, both] : sums_->latencies) vars_.latencies += both.whole();
   return std::move(vars_);

@@ -22,7 +22,6 @@ struct NodeVars {
   std::optional<NodeId> node_id;
   std::string advertise_address;
   std::string sql_address;
-  std::string http_address;
   std::optional<std::int64_t> live_nodes;
   std::optional<std::int64_t> ranges;
   std::optional<std::int64_t> ranges_unavailable;

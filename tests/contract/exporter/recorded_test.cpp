@@ -121,7 +121,6 @@ TEST(Recorded, VarsOfAHealthyNode) {
   EXPECT_EQ(vars->ranges_unavailable, 0);
   EXPECT_EQ(vars->replicas, 67);
   EXPECT_EQ(vars->leaseholders, 18);
-  EXPECT_EQ(vars->http_address, "127.0.0.1:18481");
   EXPECT_THAT(vars->stores, ElementsAre(StoreId{1}));
 }
 

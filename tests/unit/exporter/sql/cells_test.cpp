@@ -190,7 +190,6 @@ TEST(Vars, StoreGaugesAreSummedAndStoresListed) {
   EXPECT_EQ(vars->ranges_unavailable, 1);
   EXPECT_EQ(vars->ranges_underreplicated, std::nullopt) << "absent is unknown";
   EXPECT_EQ(vars->live_nodes, 3);
-  EXPECT_EQ(vars->http_address, "h:2");
   EXPECT_EQ(vars->sql_address, "h:3");
   EXPECT_THAT(vars->stores, ElementsAre(StoreId{1}, StoreId{2}));
 }
