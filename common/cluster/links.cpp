@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "common/cluster/membership.hpp"
 #include "common/cluster/node_status.hpp"
 #include "common/cluster/timings.hpp"
 

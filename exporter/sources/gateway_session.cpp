@@ -1,10 +1,9 @@
 #include "exporter/sources/gateway_session.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <tuple>
 #include <utility>
-
-#include "common/base/maps.hpp"
 
 namespace faultline::sources {
 
@@ -44,10 +43,8 @@ Result<sql::Rows> GatewaySession::query(const std::string& statement, Deadline d
                                       .message = "there is no other node to ask",
                                       .cause = ErrorCause::no_other_node});
   const auto members = order();
-  const auto may_answer = [&](const Member& member) {
-    return member.answering != Answering::silent || is_slow(member);
-  };
-  const bool is_only_one = std::ranges::count_if(members, may_answer) == 1;
+  const bool is_only_one =
+      std::ranges::count_if(members, [this](const Member& one) { return may_answer(one); }) == 1;
   const bool may_be_balancer = is_only_one || (!members.empty() && !members.front().id);
   renew(deadline, std::exchange(is_doubted_, false) && may_be_balancer);
   hear_late_logins();
@@ -158,18 +155,14 @@ Result<sql::Rows> GatewaySession::ask(const std::string& statement, milliseconds
   return rows;
 }
 
-GatewaySession::Trouble GatewaySession::trouble_with(const Member& member) const {
-  return value_at(troubles_, member.sql).value_or(Trouble{});
+bool GatewaySession::may_answer(const Member& member) {
+  return member.answering != Answering::silent || troubles_[member.sql].login_took > kSlowLogin;
 }
 
-bool GatewaySession::is_slow(const Member& member) const {
-  return trouble_with(member).login_took > kSlowLogin;
-}
-
-milliseconds GatewaySession::limit(const Member& member) const {
+milliseconds GatewaySession::limit(const Member& member) {
   const bool connected = session_->generation() > 0;
   if (connected || member.answering == Answering::silent) return attempt_;
-  return attempt_ * (1 << trouble_with(member).late_openings);
+  return attempt_ * (1 << troubles_[member.sql].late_openings);
 }
 
 void GatewaySession::prefer_faster_than(milliseconds took) {
@@ -203,10 +196,9 @@ Status GatewaySession::check_cluster(const std::string& cluster_id) {
 }
 
 void GatewaySession::move_on() {
-  for (const auto& [address, trouble] : troubles_) {
-    auto& failures = troubles_.at(asked_).failures;
-    failures = std::max(failures, trouble.failures + 1);
-  }
+  auto& own = troubles_[asked_];
+  own.failures =
+      1 + std::ranges::max(troubles_ | std::views::values, {}, &Trouble::failures).failures;
   leave();
 }
 
@@ -231,17 +223,16 @@ std::vector<Member> GatewaySession::order() {
   const auto current = std::ranges::find(members, address_, &Member::sql);
   // Leave a node that is silent, or does not consider itself live, before it costs an attempt or
   // reports something wrong.
-  const bool stay =
-      current != members.end() && (current->answering == Answering::unknown ||
-                                   (current->answering == Answering::silent && is_slow(*current)) ||
-                                   current->answering <= members.front().answering);
+  const bool stay = current != members.end() &&
+                    (current->answering == Answering::unknown ||
+                     (current->answering == Answering::silent && may_answer(*current)) ||
+                     current->answering <= members.front().answering);
   if (!stay) leave();
   // Who failed more often is tried after the others, so that each has its turn, also where one
   // attempt may take the whole read.
   const auto rank = [&](const Member& member) {
-    const auto trouble = trouble_with(member);
-    return std::tuple{member.sql != address_,
-                      member.answering == Answering::silent && !is_slow(member), trouble.failures,
+    const auto& trouble = troubles_[member.sql];
+    return std::tuple{member.sql != address_, !may_answer(member), trouble.failures,
                       trouble.slow_read};
   };
   std::ranges::stable_sort(members, {}, rank);

@@ -87,9 +87,10 @@ class GatewaySession {
   [[nodiscard]] Result<sql::Rows> ask(const std::string& statement, milliseconds limit,
                                       Deadline deadline, milliseconds extra = {});
   /// How long the attempt that comes may take.
-  [[nodiscard]] milliseconds limit(const Member& member) const;
-  [[nodiscard]] Trouble trouble_with(const Member& member) const;
-  [[nodiscard]] bool is_slow(const Member& member) const;
+  [[nodiscard]] milliseconds limit(const Member& member);
+  /// Whether it is worth asking: a node whose login was slow only seems silent to the process
+  /// probe.
+  [[nodiscard]] bool may_answer(const Member& member);
   /// Whom to ask, in order: the one we are with unless a better one is to be had.
   [[nodiscard]] std::vector<Member> order();
 

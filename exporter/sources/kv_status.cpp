@@ -89,13 +89,13 @@ Result<std::vector<StoreStatus>> parse_store_status(const sql::Rows& rows,
   return read_rows<std::vector<StoreStatus>>(
       rows, "kv_store_status", [&](auto& cells, auto& found) {
         const NodeId node{cells.integer(0, "node_id")};
-        const StoreId store{cells.integer(1, "store_id")};
-        found.push_back({node, store, cells.integer(5, "range_count"),
-                         cells.integer(6, "lease_count"), cells.integer(2, "capacity"),
-                         cells.integer(3, "available"), cells.integer(4, "used"),
-                         parse_attributes(cells.maybe_text(7).value_or(""))});
+        const StoreView store{
+            StoreId{cells.integer(1, "store_id")}, cells.integer(5, "range_count"),
+            cells.integer(6, "lease_count"),       cells.integer(2, "capacity"),
+            cells.integer(3, "available"),         cells.integer(4, "used")};
+        found.push_back({store, node, parse_attributes(cells.maybe_text(7).value_or(""))});
         const auto owner = std::ranges::find(nodes, node, &NodeStatus::node);
-        if (owner != nodes.end()) add_gauge_columns(owner->gauges, store, cells, 8);
+        if (owner != nodes.end()) add_gauge_columns(owner->gauges, store.id, cells, 8);
       });
 }
 

@@ -34,14 +34,8 @@ struct ClusterSettings {
 /// Parses the rows of `kStatement`. A failure gives empty settings, as the privilege is optional.
 [[nodiscard]] ClusterSettings parse_settings(const Result<sql::Rows>& rows);
 
-struct StoreStatus {
+struct StoreStatus : StoreView {
   NodeId node;
-  StoreId store;
-  std::int64_t ranges = 0;
-  std::int64_t leases = 0;
-  std::int64_t capacity_bytes = 0;
-  std::int64_t available_bytes = 0;
-  std::int64_t used_bytes = 0;
   std::vector<std::string> attributes = {};
 };
 

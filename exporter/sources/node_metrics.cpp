@@ -70,14 +70,11 @@ Result<MetricsPart> MetricsSource::read(Deadline deadline) {
   const auto members = roster_.members();
   learnt_ = false;
   forget(members);
-  std::set<std::string> late;  // In an earlier read.
-  for (auto& [sql, known] : known_) {
-    if (std::exchange(known.late, false)) late.insert(sql);
-  }
+  for (auto& [sql, known] : known_) known.was_late = std::exchange(known.late, false);
   identify(members, deadline);
   read_pages(members, deadline);
   over_sql_.clear();
-  read_over_sql(members, late, deadline);
+  read_over_sql(members, deadline);
   return collected();
 }
 
@@ -243,8 +240,7 @@ bool MetricsSource::is_good(const std::optional<std::string>& http) const {
   return http && pages_.why_closed(*http) == nullptr;
 }
 
-void MetricsSource::read_over_sql(const std::vector<Member>& members,
-                                  const std::set<std::string>& late, Deadline deadline) {
+void MetricsSource::read_over_sql(const std::vector<Member>& members, Deadline deadline) {
   std::set<std::string> asked;
   // Behind a load balancer the nodes count as silent, so their pages are neither awaited nor given
   // up.
@@ -272,16 +268,15 @@ void MetricsSource::read_over_sql(const std::vector<Member>& members,
     if (next == asked.end()) next = asked.begin();
     const auto now = std::chrono::steady_clock::now();
     if (now >= deadline) break;
-    const bool was_late = late.contains(*next);
     const bool is_alone = all_fail && asked.size() == 1;  // As behind a load balancer.
     auto& known = known_.at(*next);
-    const bool gets_all = was_late || is_alone || known.is_slow;
+    const bool gets_all = known.was_late || is_alone || known.is_slow;
     auto vars = over_sql(*next, gets_all ? deadline : std::min(deadline, now + kIdentifyBudget));
     known.is_slow = vars ? std::chrono::steady_clock::now() - now > kIdentifyBudget / 2
                          : vars.error().code == ErrorCode::timeout;
     last_read_over_sql_ = *next;
     NodeMetrics page{{}, {}, {}, clock_.now()};
-    if (was_late) known.late = false;
+    if (known.was_late) known.late = false;
     if (vars) {
       page.vars = std::move(vars).value();
     } else {

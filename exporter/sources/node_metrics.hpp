@@ -4,7 +4,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -75,6 +74,7 @@ class MetricsSource final : public poll::Source<MetricsPart> {
     std::unique_ptr<sql::Session> session;
     std::int64_t generation = 0;  ///< Of the session, when it said who it is.
     bool late = false;            ///< The last try ended before it was connected.
+    bool was_late = false;        ///< That was in the last read, so it gets all of this one's time.
     /// It has neither said who it is nor refused to, so its login goes on in every read.
     bool is_awaited = false;
     bool is_slow = false;  ///< Its gauges took long over SQL, so they get all of a read's time.
@@ -90,9 +90,7 @@ class MetricsSource final : public poll::Source<MetricsPart> {
   [[nodiscard]] Result<sql::Rows> ask_runtime_info(const std::string& sql, Deadline deadline);
   void drop_foreign(std::vector<NodeMetrics>& pages) const;
   void read_pages(const std::vector<Member>& members, Deadline deadline);
-  /// `late`: those that get all the time that is left, once.
-  void read_over_sql(const std::vector<Member>& members, const std::set<std::string>& late,
-                     Deadline deadline);
+  void read_over_sql(const std::vector<Member>& members, Deadline deadline);
   [[nodiscard]] Result<NodeVars> over_sql(const std::string& sql, Deadline deadline);
   /// What is known by now.
   [[nodiscard]] Result<MetricsPart> collected();

@@ -85,7 +85,8 @@ void add_located(std::vector<UsersTable>& tables, const VoterGroups& groups, std
 
 }  // namespace
 
-Result<PlacementPart> parse_placement(const sql::Rows& rows, VoterGroups groups) {
+Result<PlacementPart> parse_placement(const sql::Rows& rows) {
+  VoterGroups groups;
   KeyCoverage keys;
   for (const auto& row : rows) {
     if (const auto added = add_descriptor(groups, keys, row); !added) return added.error();
@@ -105,11 +106,11 @@ Result<std::int64_t> PlacementSource::guess_ranges(Deadline deadline) {
 
 Result<PlacementPart> PlacementSource::read_descriptors(const std::string& statement, bool are_many,
                                                         Deadline deadline) {
-  VoterGroups groups{kOldSystemTableMax};
   if (!are_many) {
     const auto rows = session_.query(statement, deadline, deadline, extra_time_);
-    return rows ? parse_placement(*rows, std::move(groups)) : rows.error();
+    return rows ? parse_placement(*rows) : rows.error();
   }
+  VoterGroups groups;
   KeyCoverage keys;
   const auto scanned =
       session_.scan(statement, deadline, deadline + kLongRead,
@@ -168,10 +169,10 @@ void PlacementSource::add_details(PlacementPart& part, Deadline deadline) {
     stores_.all = status->stores ? *status->stores : std::vector<StoreStatus>{};
   }
   for (const auto& one : stores_.all) {
-    part.stores[one.store] = one.node;
-    part.store_attributes[one.store] = one.attributes;
+    part.stores[one.id] = one.node;
+    part.store_attributes[one.id] = one.attributes;
     if (one.capacity_bytes > 0)
-      part.space[one.store] = {one.capacity_bytes, one.available_bytes, one.used_bytes};
+      part.space[one.id] = {one.capacity_bytes, one.available_bytes, one.used_bytes};
   }
   const auto settings = parse_settings(session_.query_here(ClusterSettings::kStatement, deadline));
   part.time_until_store_dead = settings.time_until_store_dead;

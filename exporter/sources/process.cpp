@@ -4,8 +4,6 @@
 #include <array>
 #include <cerrno>
 
-#include "common/base/text.hpp"
-
 namespace faultline::sources {
 
 namespace {

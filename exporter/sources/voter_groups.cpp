@@ -38,7 +38,7 @@ bool VoterGroups::add(RangeRow range) {
     samples_.push_back(group);
 
   const auto start = key_prefix(range.name);
-  const bool is_users = start.table > (start.tenant ? kSystemTableMax : system_table_max_);
+  const bool is_users = start.table > (start.tenant ? kSystemTableMax : kOldSystemTableMax);
   const auto key =
       (start.tenant.value_or(0) * kIdsPerTenant) + (is_users ? *start.table : kSystemRanges);
   const bool is_named = ++ranges_ <= kNamedMax;
@@ -73,9 +73,8 @@ void VoterGroups::note_index_start(IndexStart start, bool is_exact) {
 }
 
 std::vector<IndexStart> VoterGroups::index_starts(std::int64_t table) const {
-  auto own = std::ranges::lower_bound(index_starts_, table, {}, &IndexStart::table);
-  std::vector<IndexStart> starts;
-  for (; own != index_starts_.end() && own->table == table; ++own) starts.push_back(*own);
+  std::vector starts(std::from_range,
+                     std::ranges::equal_range(index_starts_, table, {}, &IndexStart::table));
   const auto* shared = shared_range(table);
   if (shared != nullptr && (starts.empty() || starts.front().index != 1))
     starts.insert(starts.begin(),
@@ -88,7 +87,7 @@ void VoterGroups::give_to_system(std::int64_t table) {
   if (!given) return;
   auto& system = tables_[kSystemRanges];
   system.ranges += given.mapped().ranges;
-  std::ranges::copy(given.mapped().shares, std::back_inserter(system.shares));
+  system.shares.append_range(given.mapped().shares);
   ends_.at(table).last.table = kSystemRanges;
   for (auto& range : named_) {
     if (range.table == table) range.table = kSystemRanges;

@@ -1,7 +1,6 @@
 #include "exporter/sources/zones.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include "exporter/sql/cells.hpp"
 

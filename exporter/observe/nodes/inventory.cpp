@@ -227,7 +227,7 @@ Directory learn(Directory known, const Readings& readings) {
     for (const auto& [store, node] : placement->stores) known.stores.try_emplace(store, node);
   }
   if (const auto* status = last_good(readings.kv_status)) {
-    for (const auto& store : status->stores) known.stores.try_emplace(store.store, store.node);
+    for (const auto& store : status->stores) known.stores.try_emplace(store.id, store.node);
   }
   return known;
 }

@@ -172,9 +172,7 @@ std::optional<std::vector<StoreView>> stores_of(NodeId id, const Readings& readi
   if (part == nullptr) return std::nullopt;
   std::vector<StoreView> stores;
   for (const auto& store : part->stores) {
-    if (store.node != id) continue;
-    stores.push_back({store.store, store.ranges, store.leases, store.capacity_bytes,
-                      store.available_bytes, store.used_bytes});
+    if (store.node == id) stores.push_back(store);
   }
   if (stores.empty()) return std::nullopt;
   std::ranges::sort(stores, {}, &StoreView::id);

@@ -64,7 +64,7 @@ TEST_F(KvStatus, WhatADeadNodeWroteLastIsNotTold) {
   EXPECT_EQ(part->nodes[0].latency_ms.size(), 1U);
   EXPECT_DOUBLE_EQ(part->nodes[0].latency_ms.at(NodeId{2}), 0.412345);
   ASSERT_EQ(part->stores.size(), 2U);
-  EXPECT_EQ(part->stores[1].store, StoreId{4});
+  EXPECT_EQ(part->stores[1].id, StoreId{4});
   EXPECT_EQ(part->stores[1].leases, 20);
 }
 
