@@ -45,10 +45,8 @@ Reply list_audit(const Call& call) {
       call.parts.audit.last(most + 1, *before);  // One more tells whether there is another page.
   const bool more = page.size() > most;
   if (more) page.pop_back();
-  json entries = json::array();
-  for (const auto& entry : page) entries.push_back(to_json(entry));
-  return json_reply(
-      200, {{"entries", entries}, {"next_cursor", more ? json(page.back().seq) : json(nullptr)}});
+  return json_reply(200, {{"entries", wire::to_json(page)},
+                          {"next_cursor", more ? json(page.back().seq) : json(nullptr)}});
 }
 
 constexpr std::int64_t kWaitMaxMs = 30'000;

@@ -19,17 +19,12 @@ namespace faultline::chaos {
 
 namespace {
 
-std::optional<AuditEntry> from_line(std::string_view line) {
-  const auto document = wire::parse_json(line);
-  if (!document) return std::nullopt;
-  wire::ObjectReader reader{*document, ""};
-  AuditEntry entry{reader.time("at_ms"),   reader.text("role"),
-                   reader.text("remote"),  reader.text("method"),
-                   reader.text("path"),    static_cast<int>(reader.integer("status")),
-                   reader.text("outcome"), reader.text_or("request_id", ""),
-                   reader.integer("seq")};
-  if (reader.error()) return std::nullopt;
-  return entry;
+Result<AuditEntry> from_line(std::string_view line) {
+  auto document = wire::parse_json(line);
+  if (!document) return document.error();
+  // Earlier releases wrote none.
+  if (document->is_object()) document->emplace(wire::key_of<&AuditEntry::request_id>(), "");
+  return wire::read<AuditEntry>(*document);
 }
 
 /// Holds the last lines of a file, as they were saved.
@@ -89,12 +84,6 @@ Status mend(const std::string& path, off_t bytes = kTailBytes) {
 }
 
 }  // namespace
-
-nlohmann::json to_json(const AuditEntry& entry) {
-  return {{"seq", entry.seq},       {"at_ms", to_ms(entry.at)}, {"role", entry.role},
-          {"remote", entry.remote}, {"method", entry.method},   {"path", entry.path},
-          {"status", entry.status}, {"outcome", entry.outcome}, {"request_id", entry.request_id}};
-}
 
 Audit::Audit(const std::string& directory, Logger log, std::int64_t bytes_max,
              milliseconds disk_wait)
@@ -171,7 +160,7 @@ bool Audit::write(const std::string& line) {
 void Audit::append(AuditEntry entry) {
   std::unique_lock lock(mutex_);
   entry.seq = newest_seq_ + 1;
-  const std::string line = wire::dump(to_json(entry)) + "\n";
+  const std::string line = wire::dump(wire::to_json(entry)) + "\n";
   remember(std::move(entry));
   const auto work = [this, line] {
     const bool failed = !write(line);

@@ -25,14 +25,12 @@ struct AuditEntry {
   std::string remote;  ///< Address of the caller, or of the proxy in front.
   std::string method;
   std::string path;  ///< With its query.
-  int status = 0;
+  std::int64_t status = 0;
   std::string outcome;          ///< The answer, as a sentence.
   std::string request_id = {};  ///< As in the log and in the answer.
   std::int64_t seq = 0;         ///< Set by the audit log; the first entry ever is 1.
+  FAULTLINE_FIELDS(at, role, remote, method, path, status, outcome, request_id, seq);
 };
-
-/// As in the audit log and in schema/chaos-api.yaml.
-[[nodiscard]] nlohmann::json to_json(const AuditEntry& entry);
 
 /// The audit log, audit.jsonl: one line for each entry. A file of `bytes_max` becomes
 /// audit.jsonl.1, that one .2, and so on, so that refused calls cannot fill the disk. Any thread.

@@ -107,7 +107,7 @@ TEST_F(AuditLog, AStartReadsOnlyTheEndAndOlderEntriesComeWhenTheyAreAskedFor) {
     std::ofstream out{file};
     for (int i = 0; i < count; ++i) {
       entry.seq += 1;
-      out << wire::dump(to_json(entry)) << '\n';
+      out << wire::dump(wire::to_json(entry)) << '\n';
     }
   }
   std::ofstream{path(), std::ios::app} << R"({"seq":1301,"at)";
