@@ -10,7 +10,7 @@ test-all:    ; @tools/install_deps demo build test && FAULTLINE_WERROR=ON tools/
 lint:        ; @tools/install_deps build test && tools/lint
 bench:       ; @tools/bench
 fuzz:        ; @tools/install_deps build test && tools/fuzz
-fuzz-api:    ; @tools/install_deps build test && tools/build programs && tools/fuzz_api
+fuzz-api:    ; @tools/install_deps build test && tools/build programs && tools/testing/fuzz_api
 integration: ; @$(RELEASE) tools/test --only release-build journeys integration docker
 kubernetes:  ; @tools/kubernetes check && tools/install_deps build && tools/build programs page && exec setpriv --pdeathsig TERM tools/kubernetes test
 matrix:      ; @tools/matrix
@@ -19,10 +19,10 @@ pictures:    ; @tools/install_deps build test && tools/build programs page e2e &
 states:      ; @tools/install_deps build test && tools/build programs && FAULTLINE_STATES=all tools/python -m pytest -q -p no:cacheprovider tests/states
 tsan:        ; @tools/test --only tsan
 podman:      ; @tools/test --only podman
-rehearsal:   ; @tools/rehearse 25.4 && tools/rehearse 22.2 compose
-soak:        ; @tools/soak
-release:     ; @tools/container --for release 'exec tools/release' && exec tools/debian_13 packages
-debian-13:   ; @tools/debian_13 demo
+rehearsal:   ; @tools/testing/rehearse 25.4 && tools/testing/rehearse 22.2 compose
+soak:        ; @tools/testing/soak
+release:     ; @tools/container --for release 'exec tools/release' && exec tools/engine/debian_13 packages
+debian-13:   ; @tools/engine/debian_13 demo
 current-linux: ; @tests/guest/run
 installations: ; @tools/install_deps build test && tools/build programs page && tools/python -m pytest -q -p no:cacheprovider -m installation tests/integration
 first-start: ; @bench/first_start

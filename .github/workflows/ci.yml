@@ -94,9 +94,9 @@ jobs:
           sudo systemctl restart docker
       - name: Check that the tests get those versions
         run: |
-          tools/in_debian docker version --format '{{.Server.Version}}' | grep '^29\.'
-          tools/in_debian docker compose version --short | grep -E '^v?5\.'
-      - run: tools/in_debian tools/test --only docker compose-from-source
+          tools/engine/in_debian docker version --format '{{.Server.Version}}' | grep '^29\.'
+          tools/engine/in_debian docker compose version --short | grep -E '^v?5\.'
+      - run: tools/engine/in_debian tools/test --only docker compose-from-source
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: failure()
         with:
@@ -203,7 +203,7 @@ jobs:
       - run: tools/version --tag "$GITHUB_REF_NAME"
         if: github.ref_type == 'tag'
       - run: |
-          DOCKER_HOST=$(tools/dockerd start build/docker)
+          DOCKER_HOST=$(tools/engine/dockerd start build/docker)
           export DOCKER_HOST
           make release
           tools/sources build/release-artifacts
@@ -235,7 +235,7 @@ jobs:
         with:
           name: release-amd64
           path: build/release-artifacts
-      - run: tools/real_kubernetes build/release-artifacts
+      - run: tools/kube/kind build/release-artifacts
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: always()
         with:

@@ -46,10 +46,10 @@ class Engine(http.client.HTTPConnection):
 @contextlib.contextmanager
 def engine():
     folder = ROOT / "build/docker"
-    host = subprocess.run([ROOT / "tools/dockerd", "start", folder], check=True, capture_output=True, text=True).stdout.split()[-1]
+    host = subprocess.run([ROOT / "tools/engine/dockerd", "start", folder], check=True, capture_output=True, text=True).stdout.split()[-1]
     before, os.environ["DOCKER_HOST"] = os.environ.get("DOCKER_HOST"), host
     try:
-        subprocess.run([ROOT / "tools/base_image"], check=True, stdout=subprocess.DEVNULL)
+        subprocess.run([ROOT / "tools/engine/base_image"], check=True, stdout=subprocess.DEVNULL)
         yield host
     finally:
         if before is None:
@@ -57,7 +57,7 @@ def engine():
         else:
             os.environ["DOCKER_HOST"] = before
         if host != before:
-            subprocess.run([ROOT / "tools/dockerd", "stop", folder], check=True)
+            subprocess.run([ROOT / "tools/engine/dockerd", "stop", folder], check=True)
 
 
 @contextlib.contextmanager

@@ -1,4 +1,4 @@
-# Generated from faultline.rules.yml by tools/check_alerts --write: the same alerts, with seconds instead of minutes. Do not edit.
+# Generated from faultline.rules.yml by tools/checks/check_alerts --write: the same alerts, with seconds instead of minutes. Do not edit.
 groups:
   - name: faultline-demo
     rules:

@@ -1,7 +1,7 @@
 # Alerts about the cluster as faultline-exporter sees it. docs/PRODUCTION.md explains how to use them.
 # Every scrape job sets the label `cluster`; no rule depends on the name of a job. Severity: critical is a page, warning a ticket.
 # chaos_expected marks what a running fault explains: `node` on the fault's own node, `cluster` anywhere in its cluster.
-# rules/demo.rules.yml is made from this file (tools/check_alerts --write): seconds instead of minutes.
+# rules/demo.rules.yml is made from this file (tools/checks/check_alerts --write): seconds instead of minutes.
 groups:
   - name: faultline
     rules:

@@ -17,7 +17,7 @@ ALL = ["chaosd.enabled=true", "serviceMonitor.enabled=true", "prometheusRule.ena
 @pytest.fixture(autouse=True)
 def has_helm():
     if not HELM.exists():
-        pytest.skip(f"{HELM} does not exist; run tools/conda_tools")
+        pytest.skip(f"{HELM} does not exist; run tools/testing/conda_tools")
 
 
 @pytest.mark.parametrize("values", [[], ALL])

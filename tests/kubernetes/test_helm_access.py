@@ -20,7 +20,7 @@ from server import ROOT
 
 pytestmark = pytest.mark.skipif(
     not HELM.exists() or not shutil.which("caddy"),
-    reason="Helm or Caddy is missing; run tools/conda_tools and tools/install_deps test",
+    reason="Helm or Caddy is missing; run tools/testing/conda_tools and tools/install_deps test",
 )
 
 FORWARDED, POD = "127.0.0.1", "127.0.0.2"

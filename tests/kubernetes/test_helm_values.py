@@ -12,7 +12,7 @@ from manual_pages import assert_printed_as_shown, examples
 from server import ROOT
 
 pytestmark = pytest.mark.skipif(
-    not HELM.exists(), reason=f"{HELM} does not exist; run tools/conda_tools"
+    not HELM.exists(), reason=f"{HELM} does not exist; run tools/testing/conda_tools"
 )
 
 WORKLOADS = {"exporter": "Deployment", "chaosd": "StatefulSet", "page": "Deployment"}

@@ -1,5 +1,5 @@
 """A real kube-apiserver over etcd, with roles and with Chaos Mesh's definitions: it checks each object against its schema as any
-cluster does. No controller and no kubelet runs. tools/conda_tools installs it; FAULTLINE_CHAOS_MESH_CRDS names the folder of the
+cluster does. No controller and no kubelet runs. tools/testing/conda_tools installs it; FAULTLINE_CHAOS_MESH_CRDS names the folder of the
 definitions, which are not part of this repository."""
 
 import http.client
@@ -34,7 +34,7 @@ def missing():
         return ("FAULTLINE_CHAOS_MESH_CRDS names no folder with the definitions of Chaos Mesh, so no object was checked against its "
                 "schema; see tests/kubernetes/README.md")
     if not PROGRAM.exists():
-        return f"{PROGRAM} does not exist; run tools/conda_tools"
+        return f"{PROGRAM} does not exist; run tools/testing/conda_tools"
     return None if shutil.which("etcd") else "etcd is not installed; run tools/install_deps test"
 
 

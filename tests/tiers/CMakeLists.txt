@@ -24,7 +24,7 @@ set(tier preparation)
 step(basic-packages COMMAND tools/install_deps demo basic)
 step(packages AFTER basic-packages COMMAND tools/install_deps build test)
 step(npm NEEDS basic-packages AFTER packages COMMAND tools/build page npm e2e)
-step(conda-tools IF "command -v micromamba || ! echo micromamba is not installed" COMMAND tools/conda_tools)
+step(conda-tools IF "command -v micromamba || ! echo micromamba is not installed" COMMAND tools/testing/conda_tools)
 step(demo-build COMPUTES NEEDS basic-packages AFTER packages COMMAND tools/build demo)
 compile_step(helper-build demo "nethold chaosd_crashing" NEEDS ctest-build)
 compile_step(oracle-build demo oracle NEEDS ctest-build AFTER helper-build ctest)
@@ -33,8 +33,8 @@ compile_step(oracle-build demo oracle NEEDS ctest-build AFTER helper-build ctest
 step(release-build COMPUTES IDLE LOAD 3 NEEDS packages npm AFTER demo-build ctest engine
   COMMAND sh -c "cmake --preset release -DFAULTLINE_TESTS=ON && tools/build programs")
 step(fresh-oracle-build COMPUTES IDLE NEEDS release-build COMMAND cmake --build build/release --parallel ${compilers} --target oracle)
-step(engine ENGINE NEEDS packages COMMAND tools/base_image)
-step(engine-stop COMMAND tools/dockerd stop build/docker)
+step(engine ENGINE NEEDS packages COMMAND tools/engine/base_image)
+step(engine-stop COMMAND tools/engine/dockerd stop build/docker)
 set_tests_properties(engine-stop PROPERTIES FIXTURES_CLEANUP engine)
 
 set(tier quick)
@@ -43,7 +43,7 @@ step(e2e-main GROUP e2e STARTS demo LOAD 3 COMMAND env "FAULTLINE_E2E_JOURNEYS=$
 pytest_steps(OPTIONS ${journey} FILES
   integration/cli/test_demo.py integration/cli/test_cli.py integration/outages/test_quorum_loss.py integration/cli/test_up.py)
 step(ctest COMPUTES LOAD 9 NEEDS ctest-build COMMAND ${ctest} build/demo -E ${slow_in_ctest})
-step(alerts IDLE NEEDS basic-packages AFTER demo-build COMMAND tools/check_alerts)
+step(alerts IDLE NEEDS basic-packages AFTER demo-build COMMAND tools/checks/check_alerts)
 step(page LOAD 4 NEEDS npm AFTER ctest-build COMMAND ${vitest})
 
 # Each area has one journey with the real programs here, and the oracle tests its rules in virtual time. The longest come first.
@@ -77,7 +77,7 @@ area_step(packaging integration/packaging/test_install.py integration/packaging/
 step(promises LOAD 3 NEEDS ctest-build ${after_quick} COMMAND ${ctest} build/demo/tests -R ${slow_in_ctest} -LE oracle)
 step(oracle IDLE NEEDS oracle-build COMMAND ${ctest} build/demo/tests/oracle --parallel 1)
 step(rules-together COMPUTES IDLE NEEDS packages npm conda-tools AFTER oracle-build COMMAND tools/lint --together)
-step(gcc-syntax COMPUTES IDLE NEEDS packages AFTER oracle-build COMMAND tools/check_gcc)
+step(gcc-syntax COMPUTES IDLE NEEDS packages AFTER oracle-build COMMAND tools/checks/check_gcc)
 
 # This tier runs every file of tests that `quick` does not, on the programs of a release.
 set(tier release)
@@ -127,7 +127,7 @@ pytest_steps(OPTIONS ${on_release} FILES
   integration/outages/test_*.py integration/maintenance/test_*.py integration/*/test_*.py integration/test_*.py)
 
 set(tier on-request)
-step(unit NEEDS packages COMMAND tools/unit_tests)
+step(unit NEEDS packages COMMAND tools/testing/unit_tests)
 step(changed-page NEEDS npm COMMAND ${vitest} --changed)
 compile_step(tsan-build tsan tests NEEDS packages)
 step(tsan NEEDS tsan-build COMMAND ${ctest} build/tsan -L "unit|scenario")

@@ -79,8 +79,8 @@ def test_tests_need_no_types_and_exempt_modules_may_be_called(findings):
 
 
 def test_an_exempt_file_is_left_alone(copy):
-    (copy / "tools/check_sizes.py").write_text("import os\ndef one( ): pass\n")
-    assert lint(copy, "tools/check_sizes.py").returncode == 0
+    (copy / "tools/checks/check_sizes.py").write_text("import os\ndef one( ): pass\n")
+    assert lint(copy, "tools/checks/check_sizes.py").returncode == 0
 
 
 def test_a_file_that_passed_is_checked_again_when_what_it_includes_changes(copy):

@@ -18,7 +18,7 @@ def test_no_shipped_file_makes_the_simulator_pose_as_a_real_server():
     assert files == [
         "simulator/cluster/profile.cpp",
         "simulator/cluster/profile.hpp",
-        "tools/rehearse",
+        "tools/testing/rehearse",
     ]
 
 
@@ -40,8 +40,12 @@ def test_a_test_that_is_left_out_by_accident_fails_the_job(tmp_path, mark, code)
     test += "def test_two(tmp_path):\n    (tmp_path / 'n1.log').touch()\n"
     (tmp_path / "tests/states/test_one.py").write_text(test)
     # Docker only has to hand over the image's program, which only has to say its version.
-    programs = {"docker": r"printf '#!/bin/sh\necho Build Tag: v25.4.11\n'", "dockerd": "echo none"}
-    programs["python"] = f'exec "{sys.executable}" "$@"'
+    programs = {
+        "docker": r"printf '#!/bin/sh\necho Build Tag: v25.4.11\n'",
+        "python": f'exec "{sys.executable}" "$@"',
+    }
+    programs["engine/dockerd"] = "echo none"
+    (tmp_path / "tools/engine").mkdir()
     for name, line in programs.items():
         (tmp_path / "tools" / name).write_text(f"#!/bin/sh\n{line}\n")
         (tmp_path / "tools" / name).chmod(0o755)

@@ -34,7 +34,7 @@ add_dependencies(faultline faultline-exporter faultline-chaosd crdbsim)
 """
 STEPS = """
 step(tools COMMAND ${pytest} tests/tools)
-step(unit COMMAND tools/unit_tests)
+step(unit COMMAND tools/testing/unit_tests)
 step(demo-build IDLE COMMAND nice)
 step(live STARTS demo COMMAND sh -c "echo $(nice) $FAULTLINE_BUILD $FAULTLINE_TEST_PORTS")
 step(release-build IDLE COMMAND false)

@@ -54,5 +54,6 @@ def test_ci_builds_the_product_once_and_has_gcc_check_it(steps_of):
         "demo"
     }
     assert (
-        "tools/check_gcc" in commands and "tests/integration/packaging/test_install.py" in commands
+        "tools/checks/check_gcc" in commands
+        and "tests/integration/packaging/test_install.py" in commands
     )

@@ -1,5 +1,5 @@
 name: Toolchain
-description: Installs micromamba, which tools/conda_tools and a release also need, and with it GCC, CMake, Python and Node.js.
+description: Installs micromamba, which tools/testing/conda_tools and a release also need, and with it GCC, CMake, Python and Node.js.
 runs:
   using: composite
   steps:

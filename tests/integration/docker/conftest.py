@@ -22,7 +22,7 @@ def read_or_nothing(path):
 @pytest.fixture(scope="session")
 def engine():
     folder = ROOT / "build/docker"
-    began = subprocess.run([ROOT / "tools/dockerd", "start", folder], capture_output=True, text=True)
+    began = subprocess.run([ROOT / "tools/engine/dockerd", "start", folder], capture_output=True, text=True)
     if began.returncode != 0:
         why = (began.stderr.strip().splitlines() or ["no reason given"])[-1]
         if os.environ.get("CI", "").lower() == "true":
@@ -32,11 +32,11 @@ def engine():
     before = os.environ.get("DOCKER_HOST")
     os.environ["DOCKER_HOST"] = host
     if "FAULTLINE_TEST_IMAGE" not in os.environ:
-        subprocess.run([ROOT / "tools/base_image"], check=True)
+        subprocess.run([ROOT / "tools/engine/base_image"], check=True)
     yield host
     if host != before:
         # Stops only what was started in this folder; another Engine is not touched.
-        subprocess.run([ROOT / "tools/dockerd", "stop", folder], check=True)
+        subprocess.run([ROOT / "tools/engine/dockerd", "stop", folder], check=True)
         left = [line for line in pathlib.Path("/proc/mounts").read_text().splitlines() if f" {folder}/" in line]
         left += [f"process {path.parent.name}" for path in pathlib.Path("/proc").glob("[0-9]*/cmdline")
                  if f"{folder}/".encode() in read_or_nothing(path)]
@@ -59,6 +59,6 @@ def packages(tmp_path_factory):
     from support.cluster import BUILD
 
     folder = tmp_path_factory.mktemp("packages")
-    made = subprocess.run([ROOT / "tools/packages", BUILD, folder], capture_output=True, text=True)
+    made = subprocess.run([ROOT / "tools/bundling/packages", BUILD, folder], capture_output=True, text=True)
     assert made.returncode == 0, made.stderr
     return folder

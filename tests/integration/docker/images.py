@@ -25,5 +25,5 @@ def run(*command, cwd=ROOT, **environment):
 def build():
     if not (ROOT / "dashboard/dist/index.html").exists():
         run("tools/build", "page")
-    run("tools/images", "--quick", "test", FAULTLINE_BUILD=str(BUILD))
+    run("tools/engine/images", "--quick", "test", FAULTLINE_BUILD=str(BUILD))
     return NAMES

@@ -46,7 +46,7 @@ def write_caddy_context(folder):
 def stand_ins(engine, tmp_path_factory):
     """Returns compose's variables for those images of other makers that cannot be pulled."""
     compose_file = (ROOT / "compose/docker-compose.yml").read_text()
-    run("tools/base_image", "micromamba")
+    run("tools/engine/base_image", "micromamba")
     variables = {}
     for name, write_context in (("node", write_node_context), ("caddy", write_caddy_context)):
         variable = f"{name.upper()}_IMAGE"

@@ -46,7 +46,7 @@ def demo(log, **how):
 
 
 def test_the_demo_is_served_on_loopback_stops_and_starts_again(engine, checkout, tmp_path):
-    subprocess.run([ROOT / "tools/base_image", "micromamba"], check=True)
+    subprocess.run([ROOT / "tools/engine/base_image", "micromamba"], check=True)
     [port] = free_ports(1)
     variables = {name: text for name, text in os.environ.items() if "FAULTLINE" not in name}
     variables |= {"FAULTLINE_CONTAINER": "docker", "FAULTLINE_DEMO_PORT": str(port)}

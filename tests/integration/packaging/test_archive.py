@@ -148,7 +148,7 @@ def test_a_release_has_a_current_caddy_and_the_licence_of_each_module(released, 
 @needs_root
 @pytest.mark.installation
 def test_the_archive_in_a_bare_debian_13(released, tmp_path):
-    files = subprocess.check_output([ROOT / "tools/debian_13", "bare"])
+    files = subprocess.check_output([ROOT / "tools/engine/debian_13", "bare"])
     subprocess.run(["tar", "-x", "--one-top-level=root"], cwd=tmp_path, input=files, check=True)
     with OtherMachine(unpack(released, tmp_path / "root"), tmp_path) as machine:
         done = try_the_demo(machine, "/faultline")

@@ -24,7 +24,7 @@ def lacking(program):
 
 
 def test_every_program_in_the_packages_has_every_protection(tmp_path):
-    subprocess.run([ROOT / "tools/packages", BUILD, tmp_path], check=True)
+    subprocess.run([ROOT / "tools/bundling/packages", BUILD, tmp_path], check=True)
     for package in tmp_path.glob("*.deb"):
         subprocess.run(["dpkg-deb", "--extract", package, tmp_path / "root"], check=True)
     files = [path for path in (tmp_path / "root").rglob("*") if path.is_file()]

@@ -10,5 +10,5 @@ faultline_test(unit_cli LABEL unit
     client/cluster_identity_test.cpp client/evidence_wait_test.cpp restart/batch_choice_test.cpp view/advice_text_test.cpp
   LINKS faultline_cli)
 
-add_test(NAME scenario_schema COMMAND ${PROJECT_SOURCE_DIR}/tools/python ${PROJECT_SOURCE_DIR}/tools/scenario_schema --check)
+add_test(NAME scenario_schema COMMAND ${PROJECT_SOURCE_DIR}/tools/python ${PROJECT_SOURCE_DIR}/tools/checks/scenario_schema --check)
 set_tests_properties(scenario_schema PROPERTIES LABELS unit)

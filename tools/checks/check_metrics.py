@@ -8,7 +8,7 @@ import sys
 
 from board_colours import colour_faults
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent
+ROOT = pathlib.Path(__file__).resolve().parents[2]
 CATALOGUE = ROOT / "common/metrics/catalogue.hpp"
 BOARDS = ROOT / "grafana/dashboards"
 NAME = re.compile(r"\bfaultline_[a-z_]+")
