@@ -1,34 +1,40 @@
-# The front door. Each line is one command; what it does is in tools/.
+# The front door. Each line is one command; what it does is in tools/. `make help` prints the lines that begin with ##.
 
-demo:        ; @exec tools/container --for demo 'tools/build --install demo page && exec tools/demo'
-helper:      ; @tools/build helper && build/demo/bin/faultline helper-image
-build:       ; @tools/install_deps build && tools/build programs page
-install:     ; @tools/install
-check:       ; @tools/test --only rules unit changed-page
-test:        ; @exec tools/container --for test 'exec tools/test quick$(WITH_TIER:%=,%)'
-test-all:    ; @tools/install_deps demo build test && FAULTLINE_WERROR=ON tools/test quick,submission release
-lint:        ; @tools/install_deps build test && tools/lint
-bench:       ; @tools/bench
-fuzz:        ; @tools/install_deps build test && tools/fuzz
-fuzz-api:    ; @tools/install_deps build test && tools/build programs && tools/testing/fuzz_api
-integration: ; @$(RELEASE) tools/test --only release-build journeys integration docker
-kubernetes:  ; @tools/kubernetes check && tools/install_deps build && tools/build programs page && exec setpriv --pdeathsig TERM tools/kubernetes test
-matrix:      ; @tools/matrix
-e2e:         ; @$(RELEASE) tools/test --only release-build e2e
-pictures:    ; @tools/install_deps build test && tools/build programs page e2e && node tests/e2e/pictures.mjs
-states:      ; @tools/install_deps build test && tools/build programs && FAULTLINE_STATES=all tools/python -m pytest -q -p no:cacheprovider tests/states
-tsan:        ; @tools/test --only tsan
-podman:      ; @tools/test --only podman
-rehearsal:   ; @tools/testing/rehearse 25.4 && tools/testing/rehearse 22.2 compose
-soak:        ; @tools/testing/soak
-release:     ; @tools/container --for release 'exec tools/release' && exec tools/engine/debian_13 packages
-debian-13:   ; @tools/engine/debian_13 demo
+## make demo           start a simulated cluster and the web UI
+demo:          ; @exec tools/container --for demo 'tools/build page --install demo && exec tools/demo'
+## make helper         build the image that injects faults into containers
+helper:        ; @tools/build helper && build/demo/bin/faultline helper-image
+## make build          build the programs and the web UI
+build:         ; @tools/install_deps build && tools/build programs page
+## make install        install the programs and the web UI
+install:       ; @tools/install
+##
+## make check          run the linters and the unit tests of the parts with uncommitted changes
+check:         ; @tools/test --only rules unit changed-page
+## make test           run all unit tests and one journey in a browser
+test:          ; @exec tools/container --for test 'exec tools/test quick'
+## make lint           run the linters and the type checkers
+lint:          ; @tools/install_deps build test && tools/lint
+## make kubernetes     run the tests with real pods (needs root)
+kubernetes:    ; @tools/kubernetes check && tools/install_deps build && tools/build programs page && exec setpriv --pdeathsig TERM tools/kubernetes test
+## make soak           run the long tests, with new seeds
+soak:          ; @tools/testing/soak
+## make bench          run the benchmarks
+bench:         ; @tools/install_deps build test docker && tools/build bench page e2e && exec bench/run
+##
+## make test-all       run everything that a release must pass
+test-all:      ; @tools/install_deps demo build test && FAULTLINE_WERROR=ON tools/test quick,submission release
+## make rehearsal      rehearse the tests for real servers with the simulator
+rehearsal:     ; @tools/testing/rehearse 25.4 && tools/testing/rehearse 22.2 compose
+## make current-linux  run the tests in a virtual machine with a current kernel
 current-linux: ; @tests/guest/run
-installations: ; @tools/install_deps build test && tools/build programs page && tools/python -m pytest -q -p no:cacheprovider -m installation tests/integration
-first-start: ; @bench/first_start
-clean:       ; @tools/container --stop; [ ! -d build/demo ] || tools/demo stop; [ ! -d build/kubernetes ] || tools/kubernetes down; rm -rf build .demo dashboard/dist
-help:        ; @cat tools/make_help.txt
+## make release        build the archive, the images and the packages
+release:       ; @tools/container --for release 'exec tools/release' && exec tools/engine/debian_13 packages
+##
+## make clean          stop the demo, and remove everything that was built
+clean:         ; @tools/container --stop; [ ! -x build/demo/bin/faultline ] || tools/demo stop; [ ! -d build/kubernetes ] || tools/kubernetes down; rm -rf build .demo dashboard/dist
+##
+## `tools/test --list` names the other tests, and `tools/test --only NAME` runs one of them.
+help:          ; @sed -n 's/^## \{0,1\}//p' Makefile
 
-RELEASE = FAULTLINE_BUILD="$${FAULTLINE_BUILD:-$(CURDIR)/build/release}"
-
-.PHONY: demo helper build install check test test-all lint bench fuzz fuzz-api rehearsal soak podman tsan states integration kubernetes matrix e2e pictures first-start release debian-13 current-linux installations clean help
+.PHONY: demo helper build install check test lint kubernetes soak bench test-all rehearsal current-linux release clean help

@@ -16,8 +16,8 @@ LEFT_OUT = pytest.StashKey()
 
 def commands_by_mark():
     """The marks that are left out of this run, each with what runs it."""
-    commands = {"soak": "`make soak`", "podman": "`make podman`"}
-    commands["installation"] = "`make installations`"
+    commands = {"soak": "`make soak`", "podman": "`tools/test --only podman`"}
+    commands["installation"] = "`tools/test --only installations`"
     if is_simulated():
         commands["real_server"] = "`make test-all` with COCKROACH_BINARY or COCKROACH_IMAGE"
     return commands

@@ -133,8 +133,8 @@ jobs:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: ./.github/actions/toolchain
-      - run: make debian-13
-      - run: make installations
+      - run: tools/engine/debian_13 demo
+      - run: tools/test --only installations
       - run: make current-linux
         if: github.event_name != 'pull_request'
 

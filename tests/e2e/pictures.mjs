@@ -1,5 +1,5 @@
 // Pictures of the page in every state, from the running product: in both themes, for a wall, a desk, a laptop and a phone.
-//   make pictures, or npm run pictures -- [BUILD [PATTERN]]     build/release, or FAULTLINE_BUILD; only matching parts
+//   npm run pictures -- [BUILD [PATTERN]]     build/release, or FAULTLINE_BUILD; only matching parts
 // They are in build/e2e/pictures; the README's moving picture is docs/rebuilding.webp.
 import { mkdir, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";

@@ -46,10 +46,10 @@ class Stage:
         self.dir = pathlib.Path(directory).resolve()
         simulator = {name: value for name, value in os.environ.items() if name.startswith("CRDBSIM_")}
         nodes = os.environ.get("FAULTLINE_E2E_NODES", "5")
-        program = [ROOT / "tools/demo", f"--build={BIN.parent}"] if nodes == "as-make-demo" else None
-        self.demo = Launched(self.dir, "demo", f"--dir={self.dir}", page=os.environ.get("FAULTLINE_E2E_PAGE", ROOT / "dashboard/dist"),
-                             nodes=NODES_MAX if program else int(nodes), program=program, **simulator)
-        if program:
+        self.demo = Launched(self.dir, "demo", page=os.environ.get("FAULTLINE_E2E_PAGE", ROOT / "dashboard/dist"),
+                             nodes=NODES_MAX if nodes == "as-make-demo" else int(nodes), program=[ROOT / "tools/demo"],
+                             FAULTLINE_BUILD=BIN.parent, FAULTLINE_DEMO_DIR=self.dir, **simulator)
+        if nodes == "as-make-demo":
             self.demo.argv.remove(f"--nodes={NODES_MAX}")
         self.own = []
 

@@ -31,7 +31,7 @@ compile_step(oracle-build demo oracle NEEDS ctest-build AFTER helper-build ctest
 # It turns the tests on for the oracle, because configuring the folder later would disturb the tests that install from it. So would
 # packages that `engine` installs later.
 step(release-build COMPUTES IDLE LOAD 3 NEEDS packages npm AFTER demo-build ctest engine
-  COMMAND sh -c "cmake --preset release -DFAULTLINE_TESTS=ON && tools/build programs")
+  COMMAND sh -c "cmake --preset release ${with_tests} && tools/build programs")
 step(fresh-oracle-build COMPUTES IDLE NEEDS release-build COMMAND cmake --build build/release --parallel ${compilers} --target oracle)
 step(engine ENGINE NEEDS packages COMMAND tools/engine/base_image)
 step(engine-stop COMMAND tools/engine/dockerd stop build/docker)
@@ -132,3 +132,15 @@ step(changed-page NEEDS npm COMMAND ${vitest} --changed)
 compile_step(tsan-build tsan tests NEEDS packages)
 step(tsan NEEDS tsan-build COMMAND ${ctest} build/tsan -L "unit|scenario")
 step(podman STARTS release ENGINE NEEDS engine COMMAND ${pytest} -m podman tests/integration/docker)
+step(matrix STARTS release ENGINE NEEDS engine COMMAND env FAULTLINE_MATRIX=all ${pytest} tests/integration/docker/test_crash_matrix.py)
+step(states STARTS release NEEDS packages COMMAND env FAULTLINE_STATES=all ${pytest} tests/states)
+step(installations STARTS release NEEDS packages COMMAND ${pytest} -m installation tests/integration/packaging)
+step(pictures STARTS release COMMAND npm --prefix tests/e2e run pictures)
+step(fuzz-api STARTS release COMMAND tools/testing/fuzz_api)
+compile_step(fuzz-build fuzz fuzzers NEEDS packages)
+# New inputs and crashes stay in build/fuzz; copy the interesting ones into tests/fuzz/corpus.
+foreach(name journal docker kubernetes body selector input relay)
+  step(fuzz-${name} GROUP fuzz COMPUTES NEEDS fuzz-build COMMAND sh -c "mkdir -p build/fuzz/corpus/${name} &&
+    build/fuzz/bin/fuzz_${name} -max_total_time=\${FAULTLINE_FUZZ_SECONDS:-600} -max_len=4096 -timeout=10 -print_final_stats=1 \
+      -artifact_prefix=build/fuzz/${name}- build/fuzz/corpus/${name} tests/fuzz/corpus/${name}")
+endforeach()

@@ -1,9 +1,10 @@
 # The functions with which CMakeLists.txt describes steps. CTest schedules them, and `run_step` runs each.
 
 set(pytest ${root}/tools/python -m pytest -q -rsfE --durations=10 -p no:cacheprovider)
-execute_process(COMMAND python3 -c "from local.machine import *; print(cores(), compilers(), sep=';', end='')"
-  WORKING_DIRECTORY ${root}/tools OUTPUT_VARIABLE machine COMMAND_ERROR_IS_FATAL ANY)
-list(POP_FRONT machine cores compilers)
+execute_process(COMMAND nproc OUTPUT_VARIABLE cores OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+execute_process(COMMAND ${root}/tools/local/compilers OUTPUT_VARIABLE compilers OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+# The options with which a step configures a preset. FAULTLINE_WERROR=ON makes warnings errors.
+set(with_tests "-DFAULTLINE_TESTS=ON \${FAULTLINE_WERROR:+-DFAULTLINE_WERROR=$FAULTLINE_WERROR}")
 
 # step(name [options] COMMAND ...) adds a step to the tier that the variable `tier` names.
 #
@@ -78,6 +79,5 @@ endfunction()
 # compile_step(name preset "target..." [options of step]) compiles tests of a preset.
 function(compile_step name preset targets)
   step(${name} COMPUTES IDLE ${ARGN} COMMAND sh -c
-    "cmake --preset ${preset} -DFAULTLINE_TESTS=ON \${FAULTLINE_WERROR:+-DFAULTLINE_WERROR=$FAULTLINE_WERROR} &&
-     cmake --build build/${preset} --parallel ${compilers} --target ${targets}")
+    "cmake --preset ${preset} ${with_tests} && cmake --build build/${preset} --parallel ${compilers} --target ${targets}")
 endfunction()

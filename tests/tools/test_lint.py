@@ -36,7 +36,7 @@ GOOD = {
     "exporter/bad_null.cpp": '#include "exporter/bad_null.hpp"\n',
     "cli/bad_pair.cpp": '#include "cli/bad_pair.hpp"\n',
     "tests/support/good_without_types.py": "def one():\n    return 1\n",
-    "tools/good_caller.py": "from local.machine import cores\n\nprint(cores())\n",
+    "tools/good_caller.py": "from local.processes import start_ticks\n\nprint(start_ticks(1))\n",
 }
 
 

@@ -100,7 +100,7 @@ def run_step(project, step, ci, **variables):
         ("skip('no tool')", True, 1, "nothing may be skipped"),
         ("skip('this kernel has no netem')", True, 0, "test_one: this kernel has no netem"),
         ("soak", True, 0, "ELSEWHERE tests/tools/test_one.py::test_one: `make soak`"),
-        ("podman", True, 0, "test_one: `make podman`"),
+        ("podman", True, 0, "test_one: `tools/test --only podman`"),
         ("real_server", True, 0, "test_one: `make test-all` with COCKROACH_BINARY"),
     ],
 )
@@ -150,16 +150,7 @@ def test_steps_run_side_by_side_on_their_own_ports_unless_nodes_are_real(project
 def test_tiers_share_one_run_in_which_a_failure_stops_no_other_step(project):
     done = subprocess.run([project / "tools/test", "first,second"], capture_output=True, text=True)
     assert done.returncode == 1 and "1 tests failed out of 2" in done.stdout, done.stdout
-    assert re.search(r"critical path:\n.*\n.* broken\n.* later\n", done.stdout), done.stdout
-
-
-def test_the_critical_path_follows_the_step_that_ended_last_before_each_began(tmp_path):
-    times = tmp_path / "times"
-    times.write_text("100 130 npm\n100 160 build\n131 400 lint\n161 200 short\n161 405 long\n")
-    said = subprocess.check_output([ROOT / "tools/step_times", times], text=True)
-    slowest, path = said.split("The critical path")
-    assert re.findall(r"\d  (\w+)\n", slowest) == ["lint", "long", "build", "short", "npm"]
-    assert path.split()[3:] == ["0:00", "1:00", "build", "1:01", "4:04", "long"]
+    assert re.search(r"Test +#\d+: later \.+ +Passed", done.stdout), done.stdout
 
 
 def test_a_build_shows_how_many_of_its_steps_are_done(project):

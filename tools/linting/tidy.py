@@ -10,11 +10,11 @@ import json
 import pathlib
 import re
 import shlex
+import subprocess
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 
 from linting.tree import ROOT, WORK, Receipt, program_identity, run
-from local.machine import compilers
 
 PROGRAM = "clang-tidy-22"
 COMPILER = "clang++-22"
@@ -149,7 +149,8 @@ def check(files: list[str], also_alone: bool) -> str:
         suspected = suspects([n for n in group if not together[n].exists()], headers, flags)
         return "".join(check_one(name, name not in suspected) for name in group)
 
-    with tempfile.TemporaryDirectory() as folder, ThreadPoolExecutor(compilers()) as pool:
+    compilers = int(subprocess.check_output(ROOT / "tools/local/compilers"))
+    with tempfile.TemporaryDirectory() as folder, ThreadPoolExecutor(compilers) as pool:
         if len(waiting) >= PRECOMPILE_FROM:
             compiled = pathlib.Path(folder) / "common.pch"
             header = ["-xc++-header", "-fpch-instantiate-templates", "cmake/precompiled.hpp"]

@@ -54,7 +54,7 @@ def test_a_refusal_names_the_flag_that_lets_the_page_in(launch):
 
 
 def test_under_make_demo_a_refusal_names_the_variable_that_lets_the_page_in(launch):
-    [variable] = re.findall(r'ORIGIN_SETTING"] = "(\w+)"', (ROOT / "tools/demo").read_text())
+    [variable] = re.findall(r"ORIGIN_SETTING=(\w+)", (ROOT / "tools/demo").read_text())
     demo = launch(FAULTLINE_ORIGIN_SETTING=variable).start()
     for answer in ask(demo, NAME).values():
         assert wire.problem(answer, 403)["detail"].endswith(f"address into {variable}")

@@ -24,8 +24,8 @@ def launch(tmp_path):
 @pytest.fixture
 def front(launch, tmp_path):
     """Through tools/demo, as `make demo` runs it."""
-    program = [ROOT / "tools/demo", f"--build={BUILD}"]
-    return launch(f"--dir={tmp_path / 'the demo'}", program=program, nodes=3)
+    folders = {"FAULTLINE_BUILD": BUILD, "FAULTLINE_DEMO_DIR": tmp_path / "the demo"}
+    return launch(program=[ROOT / "tools/demo"], nodes=3, **folders)
 
 
 def node(demo, number):
@@ -85,7 +85,11 @@ def test_the_tour_works_without_flags_and_ctrl_c_leaves_nothing(launch):
     assert folder.parent == demo.temporary
     for path in (folder, folder / "chaosd.tokens", folder / "exporter.token"):
         assert path.stat().st_mode & 0o077 == 0
-    readable = [demo.said(), *still_running(family), *map(pathlib.Path.read_text, folder.glob("*.log"))]
+    readable = [
+        demo.said(),
+        *still_running(family),
+        *map(pathlib.Path.read_text, folder.glob("*.log")),
+    ]
     for token in (folder / "chaosd.tokens").read_text().split()[1::2]:
         assert not any(token in text for text in readable)
 
@@ -104,8 +108,8 @@ def test_the_tour_works_without_flags_and_ctrl_c_leaves_nothing(launch):
 def test_make_demo_has_six_nodes_and_says_when_one_is_dead(
     launch, tmp_path, variables, regions, seconds, shown
 ):
-    program = [ROOT / "tools/demo", f"--build={BUILD}"]
-    demo = launch(f"--dir={tmp_path / 'demo'}", program=program, nodes=6, **variables)
+    folders = {"FAULTLINE_BUILD": BUILD, "FAULTLINE_DEMO_DIR": tmp_path / "demo"}
+    demo = launch(program=[ROOT / "tools/demo"], nodes=6, **folders, **variables)
     demo.argv.remove("--nodes=6")
     demo.start()
     assert [one["locality"][7:9] for one in demo.state()["nodes"]] == regions.split()

@@ -1,6 +1,6 @@
 """Every fault x every step at which chaosd may die x what becomes of the target meanwhile, on a real Engine.
 
-One seeded cell of each kind, with FAULTLINE_MATRIX=sample 60 cells, or with FAULTLINE_MATRIX=all every one (`make matrix`).
+One seeded cell of each kind, with FAULTLINE_MATRIX=sample 60 cells, or with FAULTLINE_MATRIX=all every one (`tools/test --only matrix`).
 FAULTLINE_MATRIX_SEED chooses another sample; it is printed. FAULTLINE_MATRIX_SHARE=1/2 is every second cell of it, for runs side by side. The program is faultline-chaosd-crashing: chaosd linked with fault points (chaosd/runtime/fault_point.hpp)."""
 
 import contextlib
