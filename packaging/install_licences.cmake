@@ -2,7 +2,7 @@
 cmake_path(ABSOLUTE_PATH licence_dir BASE_DIRECTORY "${CMAKE_INSTALL_PREFIX}/")
 file(INSTALL "${source_dir}/LICENSE" DESTINATION "${licence_dir}")
 set(copyright "${licence_dir}/copyright")
-execute_process(COMMAND "${source_dir}/tools/licences" programs page
+execute_process(COMMAND "${source_dir}/tools/bundle" licences programs page
   OUTPUT_FILE "$ENV{DESTDIR}${copyright}" RESULT_VARIABLE failed)
 if(failed)
   # They are read from Debian's packages. On another distribution you can still install for yourself.

@@ -8,7 +8,7 @@
 // stay as they are.
 //
 // The starter has no C library, which would claim the thread before the program's C library starts.
-// tools/archive compiles it.
+// tools/bundle archive compiles it.
 
 #include <array>
 #include <cstddef>

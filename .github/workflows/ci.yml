@@ -206,7 +206,7 @@ jobs:
           DOCKER_HOST=$(tools/engine/dockerd start build/docker)
           export DOCKER_HOST
           make release
-          tools/sources build/release-artifacts
+          tools/bundle sources build/release-artifacts
       - name: Test on arm64, which no other job does
         if: matrix.architecture == 'arm64'
         run: |
@@ -262,7 +262,7 @@ jobs:
           path: build
       - run: |
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
-          tools/publish "ghcr.io/${GITHUB_REPOSITORY,,}" build/release-{amd64,arm64} --to build/published
+          tools/bundle publish "ghcr.io/${GITHUB_REPOSITORY,,}" build/release-{amd64,arm64} --to build/published
           mv build/published/RELEASE_NOTES.md notes.md
           gh release create "$GITHUB_REF_NAME" --verify-tag --title "Faultline ${GITHUB_REF_NAME#v}" --notes-file notes.md build/published/*
         env:

@@ -1,4 +1,4 @@
-# What the page's image of a release is built on. Context: the folder of `tools/image_roots … caddy`.
+# What the page's image of a release is built on. Context: the folder of `tools/bundle roots … caddy`.
 # It starts as Caddy's own image does, and has the licence of everything in it.
 FROM scratch
 COPY caddy/ /

@@ -11,9 +11,6 @@ from bundling.licences import Parts
 
 # This machine's CA bundle is not used, because it also has the CAs that the machine's owner added.
 PUBLIC_CAS = pathlib.Path("/usr/share/ca-certificates/mozilla")
-QUICK_HELP = (
-    "for tests: downloads nothing, and so takes Debian's Caddy without its modules' licences"
-)
 
 
 def install(build: pathlib.Path, prefix: pathlib.Path, quick: bool) -> Parts:

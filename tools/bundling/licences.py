@@ -5,6 +5,8 @@ import pathlib
 import re
 import shutil
 import subprocess
+import sys
+from collections.abc import Callable
 from typing import NamedTuple
 
 from bundling import gcc
@@ -31,6 +33,13 @@ common-licenses here. You may replace a shared library with another build.
 The source of the parts that are listed in SOURCES is published with each release, in the file
 faultline-VERSION-sources-ARCHITECTURE.tar.
 
+"""
+COPYRIGHT = b"""\
+Faultline
+Copyright 2026 The Faultline authors
+
+Faultline is under the Apache License 2.0. On Debian systems, the text of this licence is in
+/usr/share/common-licenses/Apache-2.0. Faultline includes code of the software below.
 """
 
 
@@ -97,3 +106,14 @@ def write(to: pathlib.Path, parts: Parts) -> None:
     (to / "README").write_text(PREFACE + listed)
     sources = sorted(f"{part.source}\n" for part in parts.values() if part.source)
     (to / "SOURCES").write_text("".join(sources))
+
+
+OF: dict[str, Callable[[], Parts]] = {"programs": of_headers, "page": of_page, "gcc": of_gcc}
+
+
+def print_copyright(of: list[str]) -> None:
+    """Prints the copyright file of an installation or a Debian package that has these parts."""
+    parts = {name: part for what in of for name, part in OF[what]().items()}
+    sys.stdout.buffer.write(COPYRIGHT)
+    for name, part in sorted(parts.items()):
+        sys.stdout.buffer.write(f"\n==== {name} {part.version} ====\n\n".encode() + part.licence)

@@ -36,6 +36,8 @@ def image_file(folder: pathlib.Path, name: str, version: str) -> pathlib.Path:
 def check_complete(folder: pathlib.Path, version: str) -> None:
     for name in IMAGES:
         image_file(folder, name, version)
-    only_file(folder, f"faultline-{version}-debian-13-*.tar", "run `tools/engine/debian_13 packages`")
-    only_file(folder, f"faultline-{version}-sources-*.tar", "run tools/sources")
+    only_file(
+        folder, f"faultline-{version}-debian-13-*.tar", "run `tools/engine/debian_13 packages`"
+    )
+    only_file(folder, f"faultline-{version}-sources-*.tar", "run tools/bundle sources")
     run("sha256sum", "--check", "--quiet", SUMS, folder=folder)

@@ -1,4 +1,5 @@
-"""Finds and downloads the source code that must be published with the archive and the images."""
+"""Finds and downloads the source code that the GPL, the LGPL and the MPL require of whoever
+publishes the archive and the images."""
 
 import json
 import pathlib
@@ -7,10 +8,15 @@ import shutil
 import tarfile
 import tempfile
 
-from bundling import caddy, gcc, licences
-from bundling.commands import Failed, run
+from bundling import caddy, gcc, licences, release_files
+from bundling.commands import Failed, architecture, pack, run, version
 
 DPKG_STATUS = "var/lib/dpkg/status"
+PREFACE = """\
+This is the source of the other software in Faultline's archive and images. Unpack a Debian package
+with `dpkg-source -x NAME.dsc`. The zip files are Go modules that are part of Caddy.
+
+"""
 
 
 def lists_in(tar: pathlib.Path) -> dict[str, str]:
@@ -40,8 +46,8 @@ def of_dpkg_status(status: str) -> set[str]:
     for entry in status.strip().split("\n\n"):
         fields = dict(re.findall(r"^(\w+): (.*)", entry, re.M))
         if fields["Status"].endswith(" installed"):
-            name, _, version = fields.get("Source", fields["Package"]).partition(" ")
-            found.add(f"debian {name}={version.strip('()') or fields['Version']}")
+            name, _, built_from = fields.get("Source", fields["Package"]).partition(" ")
+            found.add(f"debian {name}={built_from.strip('()') or fields['Version']}")
     return found
 
 
@@ -93,3 +99,21 @@ def download(sources: set[str], to: pathlib.Path) -> None:
     for module in caddy.download_modules(named("go")) if named("go") else []:
         name = f"{module['Path']}_{module['Version']}.zip".replace("/", "-")
         shutil.copyfile(module["Zip"], to / name)
+
+
+def add_to(folder: pathlib.Path) -> None:
+    """Adds faultline-VERSION-sources-ARCHITECTURE.tar to a FOLDER that `make release` made here.
+    This downloads several hundred megabytes."""
+    artefacts = [*folder.glob("*-image*.tar.gz"), *folder.glob("*-linux-*.tar.gz")]
+    if not artefacts:
+        raise Failed(f"{folder} has no archive and no image; run `make release`")
+    needed = {source for artefact in artefacts for source in needed_by(artefact)}
+    name = f"faultline-{version()}-sources-{architecture()}"
+    with tempfile.TemporaryDirectory() as work:
+        files = pathlib.Path(work, name)
+        files.mkdir()
+        download(needed, files)
+        (files / "README").write_text(PREFACE + "\n".join(sorted(needed)) + "\n")
+        pack(files.parent, [name], folder / f"{name}.tar", "cat")
+    release_files.write_sums(folder)
+    print(folder / f"{name}.tar")

@@ -14,7 +14,7 @@ NAME = "faultline-test-archive-image"
 
 
 def test_its_demo_is_reached_from_the_host_and_stops(engine, tmp_path):
-    tool("archive_image", BUILD, tmp_path / "image.tar", "--quick", f"--tag={IMAGE}")
+    tool("bundle", "image", BUILD, tmp_path / "image.tar", "--quick", f"--tag={IMAGE}")
     docker("load", "-i", tmp_path / "image.tar")
     [port] = free_ports(1)
     published = f"127.0.0.1:{port}:{port}"

@@ -38,7 +38,7 @@ def write_node_context(folder):
 
 
 def write_caddy_context(folder):
-    run("tools/image_roots", "--quick", BUILD, folder, "caddy")
+    run("tools/bundle", "roots", "--quick", BUILD, folder, "caddy")
     shutil.copy(ROOT / "compose/images/caddy.Dockerfile", folder / "Dockerfile")
 
 

@@ -1,4 +1,4 @@
-"""The archive of tools/archive, on machines that have nothing of what it was built with."""
+"""The archive of tools/bundle archive, on machines that have nothing of what it was built with."""
 
 import os
 import re
@@ -23,13 +23,13 @@ pytestmark = pytest.mark.skipif(
 
 @pytest.fixture(scope="module")
 def archive(tmp_path_factory):
-    return tool("archive", BUILD, tmp_path_factory.mktemp("archive"), "--quick")
+    return tool("bundle", "archive", BUILD, tmp_path_factory.mktemp("archive"), "--quick")
 
 
 @pytest.fixture(scope="module")
 def released(tmp_path_factory):
     """As a release has it, which takes downloads."""
-    return tool("archive", BUILD, tmp_path_factory.mktemp("released"))
+    return tool("bundle", "archive", BUILD, tmp_path_factory.mktemp("released"))
 
 
 def unpack(archive, root):

@@ -20,7 +20,8 @@ from local.processes import Process, http_status
 VERSION = version()
 LIST = "usr/share/faultline/licences/SOURCES"
 needs_helm = pytest.mark.skipif(
-    not (api_server.TOOLS / "helm").exists(), reason="Helm is missing; run tools/testing/conda_tools"
+    not (api_server.TOOLS / "helm").exists(),
+    reason="Helm is missing; run tools/testing/conda_tools",
 )
 
 
@@ -88,7 +89,7 @@ def registry(tmp_path):
         server.stop()
 
 
-PUBLISH = (ROOT / "tools/publish", "--plain-http", "--to=out")
+PUBLISH = (ROOT / "tools/bundle", "publish", "--plain-http", "--to=out")
 
 
 @needs_helm
@@ -124,7 +125,7 @@ def test_the_published_chart_names_images_that_exist_for_both_architectures(
 @pytest.mark.parametrize(
     ("damage", "said"),
     [
-        ("rm arm64/*-sources-*", "run tools/sources"),
+        ("rm arm64/*-sources-*", "run tools/bundle sources"),
         ("rm arm64/*-debian-13-*", "tools/engine/debian_13 packages"),
         ("rm arm64/faultline-page-*", f"arm64 must have one file faultline-page-{VERSION}-image"),
         ("truncate -s 9 arm64/faultline-page-*", "did NOT match"),

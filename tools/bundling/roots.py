@@ -1,14 +1,10 @@
-#!/usr/bin/env python3
-"""Writes the files that the Dockerfiles of compose/images copy to TO/IMAGE, with their licences."""
+"""Collects the files of the images in compose/images."""
 
-import argparse
-import os
 import pathlib
 import shutil
-import sys
 
 from bundling import caddy, contents, licences
-from bundling.commands import Failed, run
+from bundling.commands import run
 from bundling.licences import Parts
 
 
@@ -51,20 +47,7 @@ def fill(root: pathlib.Path, build: pathlib.Path, quick: bool) -> None:
     licences.write(root / "usr" / licences.FOLDER, parts)
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(prog="tools/image_roots", description=__doc__)
-    parser.add_argument("build", metavar="BUILD", type=pathlib.Path, help="such as build/release")
-    parser.add_argument("to", metavar="TO", type=pathlib.Path, help="a folder")
-    parser.add_argument("images", nargs="+", choices=["nethold", "exporter", "caddy", "runtime"])
-    parser.add_argument("--quick", action="store_true", help=contents.QUICK_HELP)
-    chosen = parser.parse_args()
-    os.umask(0o022)  # The programs run as other users.
-    try:
-        for image in chosen.images:
-            fill(chosen.to / image, chosen.build, chosen.quick)
-    except (Failed, OSError) as error:
-        sys.exit(f"image_roots: {error}")
-
-
-if __name__ == "__main__":
-    main()
+def make(build: pathlib.Path, to: pathlib.Path, images: list[str], quick: bool) -> None:
+    """Writes the files that a Dockerfile of compose/images copies to TO/IMAGE, with licences."""
+    for image in images:
+        fill(to / image, build, quick)

@@ -1,12 +1,7 @@
-#!/usr/bin/env python3
-"""Pushes the images and the Helm chart of a release to a registry, and gathers its files.
+"""Publishes a release. It needs skopeo and Helm, and no Docker Engine."""
 
-Nothing is pushed unless every folder is complete. It needs skopeo and Helm, and no Docker Engine."""
-
-import argparse
 import pathlib
 import shutil
-import sys
 import tempfile
 
 from bundling import release_files
@@ -32,7 +27,13 @@ def gather(folders: list[pathlib.Path], to: pathlib.Path) -> None:
         shutil.copytree(folder, to, dirs_exist_ok=True)
 
 
-def publish(registry: Registry, folders: list[pathlib.Path], to: pathlib.Path) -> None:
+def publish(address: str, folders: list[pathlib.Path], to: pathlib.Path, plain_http: bool) -> None:
+    """Pushes the images and the Helm chart to a registry, and gathers the release's files. Each
+    architecture has one FOLDER of `make release`. Nothing is pushed unless all are complete."""
+    for program in ("skopeo", "helm"):
+        if not shutil.which(program):
+            raise Failed(f"{program} is not installed")
+    registry = Registry(address, plain_http)
     number = version()
     if to.exists() and any(to.iterdir()):
         raise Failed(f"{to} is not empty; remove it, or choose another --to")
@@ -52,29 +53,3 @@ def publish(registry: Registry, folders: list[pathlib.Path], to: pathlib.Path) -
         notes.write(WHERE.format(address=registry.address, version=number))
     release_files.write_sums(to)
     print(f"Pushed the chart. The files of the release are in {to}.")
-
-
-def main() -> None:
-    parser = argparse.ArgumentParser(prog="tools/publish", description=__doc__)
-    parser.add_argument("address", metavar="HOST/PATH", help="where the images and the chart go")
-    parser.add_argument(
-        "folders",
-        metavar="FOLDER",
-        nargs="+",
-        type=pathlib.Path,
-        help="made by `make release` and tools/sources, one for each architecture",
-    )
-    parser.add_argument("--to", type=pathlib.Path, required=True, help="a folder for the files")
-    parser.add_argument("--plain-http", action="store_true", help="for a registry without TLS")
-    chosen = parser.parse_args()
-    for program in ("skopeo", "helm"):
-        if not shutil.which(program):
-            sys.exit(f"publish: {program} is not installed")
-    try:
-        publish(Registry(chosen.address, chosen.plain_http), chosen.folders, chosen.to)
-    except (Failed, OSError) as error:
-        sys.exit(f"publish: {error}")
-
-
-if __name__ == "__main__":
-    main()

@@ -1,21 +1,16 @@
-#!/usr/bin/env python3
-"""Makes TO/faultline-VERSION-linux-amd64.tar.gz, which runs on any x86-64 Linux, and prints its path.
+"""Makes the archive, which runs on any x86-64 Linux.
 
 It has what `cmake --install BUILD` installs, Caddy, their libraries with the loader, and the
 licences. Each program is in lib/faultline, and packaging/starter.cpp is in its place."""
 
-import argparse
 import os
 import pathlib
 import shutil
-import sys
 import tempfile
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
-
-from bundling import licences  # noqa: E402
-from bundling.commands import ROOT, Failed, pack, run, version  # noqa: E402
-from bundling.contents import QUICK_HELP, add_libraries, install  # noqa: E402
+from bundling import licences
+from bundling.commands import ROOT, Failed, pack, run, version
+from bundling.contents import add_libraries, install
 
 STARTER_FLAGS = (
     "-std=c++23 -Os -s -static-pie -fPIE -nostdlib -fno-builtin -fno-exceptions "
@@ -36,7 +31,8 @@ def bundle(prefix: pathlib.Path, work: pathlib.Path) -> licences.Parts:
     return libraries
 
 
-def make(build: pathlib.Path, to: pathlib.Path, quick: bool) -> pathlib.Path:
+def make(build: pathlib.Path, to: pathlib.Path, quick: bool) -> None:
+    """Makes TO/faultline-VERSION-linux-amd64.tar.gz, and prints its path."""
     if os.uname().machine != "x86_64":
         raise Failed("the archive is for x86-64, and can only be made there")
     name = f"faultline-{version()}-linux-amd64"
@@ -48,20 +44,4 @@ def make(build: pathlib.Path, to: pathlib.Path, quick: bool) -> pathlib.Path:
         run("chmod", "-R", "u=rwX,go=rX,g-s", work / name)
         to.mkdir(parents=True, exist_ok=True)
         pack(work, [name], to / f"{name}.tar.gz", "gzip -1n" if quick else "gzip -9n")
-    return to / f"{name}.tar.gz"
-
-
-def main() -> None:
-    parser = argparse.ArgumentParser(prog="tools/archive", description=__doc__)
-    parser.add_argument("build", metavar="BUILD", type=pathlib.Path, help="such as build/release")
-    parser.add_argument("to", metavar="TO", type=pathlib.Path, help="a folder")
-    parser.add_argument("--quick", action="store_true", help=QUICK_HELP)
-    chosen = parser.parse_args()
-    try:
-        print(make(chosen.build, chosen.to, chosen.quick))
-    except (Failed, OSError) as error:
-        sys.exit(f"archive: {error}")
-
-
-if __name__ == "__main__":
-    main()
+    print(to / f"{name}.tar.gz")
