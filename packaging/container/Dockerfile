@@ -16,6 +16,7 @@ RUN install_deps container demo && apt-get clean
 FROM demo AS test
 RUN install_deps basic && apt-get clean
 
-# A release takes its libraries from this image, so it gets Debian's updates.
+# A release takes its libraries from this image, so it gets Debian's updates. Its Caddy comes from conda-forge.
 FROM demo AS release
+ENV PATH=$PATH:/opt/micromamba MAMBA_SSL_VERIFY=/opt/micromamba/ca-certificates.crt SSL_CERT_FILE=/opt/micromamba/ca-certificates.crt
 RUN install_deps build run && DEBIAN_FRONTEND=noninteractive apt-get upgrade -y -qq && apt-get clean

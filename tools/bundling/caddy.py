@@ -4,8 +4,6 @@ import json
 import pathlib
 import re
 import shutil
-import sys
-import tempfile
 
 from bundling.commands import ROOT, Failed, run
 from bundling.licences import Part, Parts, of_installed
@@ -14,7 +12,6 @@ from bundling.licences import Part, Parts, of_installed
 CONDA_PACKAGES = ["caddy=2.11", "go"]
 CONDA = ROOT / "build/caddy"
 DEBIANS = pathlib.Path("/usr/bin/caddy")
-DOWNLOADED = ROOT / "build/licences"
 LICENCE_FILE = re.compile(r"((un)?licen[cs]e|copying|notice|patents)(?!.*\.go$)", re.I)
 ASKS_FOR_SOURCE = re.compile(rb"(Mozilla|General|Eclipse)\s+Public\s+License", re.I)
 
@@ -22,14 +19,11 @@ ASKS_FOR_SOURCE = re.compile(rb"(Mozilla|General|Eclipse)\s+Public\s+License", r
 def to_ship(quick: bool) -> tuple[pathlib.Path, Parts]:
     """Returns the Caddy program to ship, and its licences. With `quick`, nothing is downloaded: the
     result is Debian's Caddy, without the licences of its modules."""
-    if not quick and shutil.which("micromamba"):
+    if not quick:
         return from_conda("caddy"), current_modules()
     if not DEBIANS.exists():
         raise Failed(f"{DEBIANS} is missing; run `tools/install_deps run`")
-    if quick:
-        return DEBIANS, of_installed({DEBIANS})
-    print("Using Debian's old Caddy. Install micromamba to get a current one.", file=sys.stderr)
-    return DEBIANS, debians_modules() | of_installed({DEBIANS})
+    return DEBIANS, of_installed({DEBIANS})
 
 
 def from_conda(program: str) -> pathlib.Path:
@@ -47,7 +41,7 @@ def go(*arguments: str) -> str:
 
 def download_modules(modules: list[str]) -> list[dict[str, str]]:
     """Downloads each MODULE@VERSION, and returns its Path, Version, and local Dir and Zip."""
-    answers = go("mod", "download", "-json", *modules)
+    answers = go("mod", "download", "-modcacherw", "-json", *modules)
     return [json.loads(one) for one in re.findall(r"^{.*?^}", answers, re.M | re.S)]
 
 
@@ -73,40 +67,3 @@ def current_modules() -> Parts:
         name = "caddy" if "/caddyserver/caddy/" in path else "go-" + path.replace("/", "-")
         found[name] = Part(version, licence, source)
     return found
-
-
-def smallest_packages(sources: set[str]) -> dict[str, str]:
-    """Returns the smallest binary package of each source package, according to apt's lists."""
-    sizes: dict[str, list[tuple[int, str]]] = {source: [] for source in sources}
-    for entry in run("apt-cache", "dumpavail").split("\n\n"):
-        fields = dict(re.findall(r"^(Package|Source|Size): (\S+)", entry, re.M))
-        if (source := fields.get("Source", fields.get("Package", ""))) in sizes:
-            sizes[source].append((int(fields["Size"]), fields["Package"]))
-    if unknown := sorted(source for source, packages in sizes.items() if not packages):
-        raise Failed(f"apt does not know {unknown[0]}, a part of Caddy; run `apt-get update`")
-    return {source: min(packages)[1] for source, packages in sizes.items()}
-
-
-def debians_modules() -> Parts:
-    """Returns the licences of the Go modules in Debian's Caddy. Go links statically, so their
-    packages are not installed and are downloaded once."""
-    built_using = run("dpkg-query", "-Wf", "${Built-Using}, ${Static-Built-Using}", "caddy")
-    found = {
-        source: (version, DOWNLOADED / f"{source}_{version}")
-        for source, version in re.findall(r"(\S+) \(= (\S+)\)", built_using)
-    }
-    if not found:
-        raise Failed("the package caddy does not say what it is built of; install Debian's")
-    if missing := {source for source, (_, file) in found.items() if not file.exists()}:
-        DOWNLOADED.mkdir(parents=True, exist_ok=True)
-        packages = smallest_packages(missing)
-        with tempfile.TemporaryDirectory() as folder:
-            work = pathlib.Path(folder)
-            run("apt-get", "download", *packages.values(), folder=work)
-            for source, package in packages.items():
-                run("dpkg-deb", "-x", next(work.glob(f"{package}_*.deb")), work / package)
-                shutil.copy(work / package / f"usr/share/doc/{package}/copyright", found[source][1])
-    return {
-        source: Part(version, file.read_bytes(), f"debian {source}={version}")
-        for source, (version, file) in found.items()
-    }
