@@ -103,8 +103,7 @@ _package(chaosd NAME faultline-chaosd TARGET chaosd DEPENDS "adduser, ca-certifi
     acceptable.")
 _find_libraries_in(nethold ../faultline-chaosd)
 install(TARGETS nethold DESTINATION ${helpers} COMPONENT chaosd)
-install(PROGRAMS debian/helper_image ${PROJECT_SOURCE_DIR}/compose/images/closure ${PROJECT_SOURCE_DIR}/compose/images/import_nethold
-  DESTINATION ${helpers} COMPONENT chaosd)
+install(PROGRAMS debian/helper_image DESTINATION ${helpers} COMPONENT chaosd)
 # Where `faultline` looks for the helper.
 file(CREATE_LINK ../../${helpers}/faultline-nethold ${CMAKE_CURRENT_BINARY_DIR}/faultline-nethold SYMBOLIC)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/faultline-nethold DESTINATION libexec/faultline COMPONENT chaosd)

@@ -63,9 +63,7 @@ def engine():
 @contextlib.contextmanager
 def stand(build, host):
     from test_network_faults import NetBench
-    tag = "faultline-nethold:test"
-    subprocess.run([ROOT / "tools/nethold_image", tag], check=True, stdout=subprocess.DEVNULL,
-                   env={**os.environ, "NETHOLD": str(build / "bin/faultline-nethold")})
+    tag = subprocess.check_output([build / "bin/faultline", "helper-image"], text=True).strip()
     with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as directory:
         bench = NetBench(pathlib.Path(directory), host, tag)
         try:

@@ -110,6 +110,8 @@ endforeach()
 pytest_steps(OPTIONS STARTS release COMPUTES LOAD 11 ENGINE NEEDS engine FILES integration/docker/test_container.py)
 pytest_steps(OPTIONS GROUP compose-from-source STARTS release COMPUTES LOAD 11 ENGINE NEEDS engine
   FILES integration/docker/test_compose_from_source.py)
+# It breaks the helper's image on purpose, so no other test may use the Engine meanwhile.
+pytest_steps(OPTIONS GROUP docker STARTS release LOAD 11 ENGINE NEEDS engine FILES integration/docker/test_package_unit.py)
 # Its cgroup comes before other programs, so only steps without deadlines run meanwhile.
 step(pods STARTS release COMPUTES LOAD 12 ENGINE NEEDS engine conda-tools IF "tools/kubernetes check"
   COMMAND setpriv --pdeathsig TERM tools/kubernetes test tests/pods)

@@ -22,7 +22,7 @@ def install(build: pathlib.Path, prefix: pathlib.Path, quick: bool) -> Parts:
     # Installing by component leaves the file list that `make install` wrote unchanged.
     for component in re.findall(r'CPACK_COMPONENTS_ALL "(.*)"', config.read_text())[0].split(";"):
         run("cmake", "--install", build, "--prefix", prefix, "--strip", "--component", component)
-    # faultline-nethold only runs in its image. The scripts beside it are for the Debian package.
+    # faultline-nethold only runs in its image. The script beside it is for the Debian package.
     helper = prefix / "libexec/faultline/faultline-nethold"
     helper.resolve().replace(helper)
     shutil.rmtree(prefix / "lib/faultline-chaosd")

@@ -1,6 +1,5 @@
 """Network and resource faults against a real Engine and real connections: they bite, they end, nothing is left."""
 
-import os
 import re
 import shutil
 import socket
@@ -13,7 +12,7 @@ import pytest
 import netns
 from bench import Bench, docker, engine_api
 from support import wire
-from support.cluster import BUILD, ROOT, until
+from support.cluster import BIN, until
 from support.retransmission import await_long_pause
 
 PORT = 26257
@@ -22,10 +21,7 @@ CONSOLE = 8080
 
 @pytest.fixture(scope="session")
 def helper(engine):
-    tag = "faultline-nethold:imported"  # images.py makes :test at the same time, with other files.
-    subprocess.run([ROOT / "tools/nethold_image", tag], check=True, stdout=subprocess.DEVNULL,
-                   env={**os.environ, "NETHOLD": str(BUILD / "bin/faultline-nethold")})
-    return tag
+    return subprocess.check_output([BIN / "faultline", "helper-image"], text=True, timeout=600).strip()
 
 
 class NetBench(Bench):
