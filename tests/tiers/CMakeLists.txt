@@ -9,8 +9,7 @@ set(ctest ctest --output-on-failure --no-tests=error --no-label-summary --parall
 set(browser npm --prefix tests/e2e test)
 set(vitest npm --prefix dashboard test --)
 set(main_in_browser "healthy cluster|node is killed|loss of quorum")
-set(slow_in_ctest "^(tests/oracle/|promises_|captures_live)")
-set(journey GROUP journeys STARTS demo LOAD 3)
+set(units "^(unit|scenario)$")
 # These two steps of the quick tier fill every core, and would never find room among a hundred small steps. So those wait for them.
 set(after_quick AFTER ctest page)
 set(integration LOAD 2 NEEDS conda-tools ${after_quick})
@@ -39,17 +38,18 @@ set_tests_properties(engine-stop PROPERTIES FIXTURES_CLEANUP engine)
 
 set(tier quick)
 compile_step(ctest-build demo quick_tests NEEDS demo-build npm)
-step(e2e-main GROUP e2e STARTS demo LOAD 3 COMMAND env "FAULTLINE_E2E_JOURNEYS=${main_in_browser}|browser reported" ${browser})
-pytest_steps(OPTIONS ${journey} FILES
-  integration/cli/test_demo.py integration/cli/test_cli.py integration/outages/test_quorum_loss.py integration/cli/test_up.py)
-step(ctest COMPUTES LOAD 9 NEEDS ctest-build COMMAND ${ctest} build/demo -E ${slow_in_ctest})
-step(alerts IDLE NEEDS basic-packages AFTER demo-build COMMAND tools/checks/check_alerts)
+step(e2e-main GROUP e2e STARTS demo LOAD 3 COMMAND env "FAULTLINE_E2E_JOURNEYS=node is killed|browser reported" ${browser})
+step(ctest COMPUTES LOAD 9 NEEDS ctest-build COMMAND ${ctest} build/demo -L ${units})
 step(page LOAD 4 NEEDS npm AFTER ctest-build COMMAND ${vitest})
 
 # Each area has one journey with the real programs here, and the oracle tests its rules in virtual time. The longest come first.
 set(tier submission)
-step(e2e-lesson GROUP e2e STARTS demo LOAD 3 ${after_quick} COMMAND npm --prefix tests/e2e run lesson)
+step(e2e-quorum GROUP e2e STARTS demo LOAD 3 AFTER e2e-main
+  COMMAND env "FAULTLINE_E2E_JOURNEYS=healthy cluster|loss of quorum|browser reported" ${browser})
+pytest_steps(OPTIONS GROUP journeys STARTS demo LOAD 3 FILES
+  integration/cli/test_demo.py integration/cli/test_cli.py integration/outages/test_quorum_loss.py integration/cli/test_up.py)
 # A browser takes more than a core, so two at once would starve the programs that they watch.
+step(e2e-lesson GROUP e2e STARTS demo LOAD 3 ${after_quick} AFTER e2e-quorum COMMAND npm --prefix tests/e2e run lesson)
 step(e2e-walk GROUP e2e STARTS demo LOAD 3 ${after_quick} AFTER e2e-lesson COMMAND npm --prefix tests/e2e run walk)
 set(in_docker GROUP areas STARTS demo ${with_engine} NEEDS helper-build)
 set(area GROUP areas STARTS demo ${integration})
@@ -74,12 +74,13 @@ area_step(manual integration/manual/test_manual.py integration/manual/test_manua
 # It installs from the folder in which the other steps compile.
 area_step(packaging integration/packaging/test_install.py integration/packaging/test_compose_file.py
   OPTIONS ${area} NEEDS helper-build AFTER oracle-build)
-step(promises LOAD 3 NEEDS ctest-build ${after_quick} COMMAND ${ctest} build/demo/tests -R ${slow_in_ctest} -LE oracle)
+step(contracts LOAD 3 NEEDS ctest-build ${after_quick} COMMAND ${ctest} build/demo/tests -LE "${units}|^oracle$")
+step(alerts IDLE NEEDS packages AFTER demo-build COMMAND tools/checks/check_alerts)
 step(oracle IDLE NEEDS oracle-build COMMAND ${ctest} build/demo/tests/oracle --parallel 1)
 step(rules-together COMPUTES IDLE NEEDS packages npm conda-tools AFTER oracle-build COMMAND tools/lint --together)
 step(gcc-syntax COMPUTES IDLE NEEDS packages AFTER oracle-build COMMAND tools/checks/check_gcc)
 
-# This tier runs every file of tests that `quick` does not, on the programs of a release.
+# This tier runs every other file of tests, on the programs of a release.
 set(tier release)
 step(e2e-rest GROUP e2e STARTS demo LOAD 3 ${after_quick} AFTER e2e-main e2e-walk
   COMMAND env "FAULTLINE_E2E_JOURNEYS=^(?!.*(${main_in_browser}))" ${browser})

@@ -32,7 +32,7 @@ def steps_of(tmp_path_factory):
 def test_each_file_of_tests_is_in_one_step_of_test_all_or_in_a_guest(steps_of):
     by_ctest = [ROOT / "tests/promises", ROOT / "tests/captures"]
     runs = collections.Counter(path for folder in by_ctest for path in folder.glob("test_*.py"))
-    steps = steps_of("quick|release").values()
+    steps = steps_of("quick|submission|release").values()
     last_words = {step["command"][-1] for step in steps if "sanitized-proxy" not in step["LABELS"]}
     for path in (ROOT / word for word in last_words if word.startswith("tests/")):
         runs.update(path.rglob("test_*.py") if path.is_dir() else [path])
