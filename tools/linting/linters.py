@@ -1,6 +1,5 @@
 """Installs and runs the linters. Each picks its files and returns its findings, or "" if none."""
 
-import ast
 import functools
 import os
 import pathlib
@@ -56,25 +55,12 @@ def clang_tidy(files: list[str], also_alone: bool = True) -> str:
 
 
 def shellcheck(files: list[str]) -> str:
-    scripts = new(files, "shell")
-    # A script may source another, so they pass together.
-    receipt = Receipt([program_identity("shellcheck")], [__file__, *written_in(files, "shell")])
-    if not scripts or receipt.exists():
-        return ""
-    found = run("shellcheck", "--external-sources", *scripts)
-    if not found:
-        receipt.write()
-    return found
+    return each_alone(new(files, "shell"), functools.partial(run, "shellcheck"), "shellcheck")
 
 
 def python_syntax(files: list[str]) -> str:
-    found = ""
-    for name in written_in(files, "python"):
-        try:
-            ast.parse((ROOT / name).read_bytes(), name)
-        except SyntaxError as error:
-            found += f"{name}:{error.lineno}: {error.msg}\n"
-    return found
+    chosen = written_in(files, "python")
+    return python_tool("ruff", "check", "--quiet", "--select=E9", *chosen) if chosen else ""
 
 
 def ruff(files: list[str]) -> str:
@@ -101,14 +87,11 @@ def mypy(files: list[str]) -> str:
     return found
 
 
-def run_eslint(*arguments: str) -> str:
-    options = ["--config=dashboard/eslint.config.js", "--max-warnings=0"]
-    return npm_tool("eslint", *options, *arguments, folder=ROOT)
-
-
 def eslint(files: list[str]) -> str:
-    settings = [NPM_LOCK, "dashboard/eslint.config.js"]
-    return each_alone(new(files, "script"), run_eslint, "eslint", settings)
+    config = "dashboard/eslint.config.js"
+    options = [f"--config={config}", "--max-warnings=0"]
+    check = functools.partial(npm_tool, "eslint", *options, folder=ROOT)
+    return each_alone(new(files, "script"), check, "eslint", [NPM_LOCK, config])
 
 
 def run_prettier(action: str, *files: str) -> str:
@@ -132,13 +115,8 @@ def svelte_check(files: list[str]) -> str:
     if not any(name.startswith("dashboard/") for name in written_in(files, "script")):
         return ""
     inputs = [name for name in all_files() if name.startswith(("dashboard/", "schema/"))]
-    receipt = Receipt(["svelte-check"], [__file__, *inputs])
-    if receipt.exists():
-        return ""
-    found = npm_tool("svelte-check", "--tsconfig=./tsconfig.json", "--fail-on-warnings")
-    if not found:
-        receipt.write()
-    return found
+    check = functools.partial(npm_tool, "svelte-check", "--fail-on-warnings", "--tsconfig")
+    return each_alone([str(DASHBOARD / "tsconfig.json")], check, "svelte-check", inputs)
 
 
 def fix(files: list[str]) -> None:

@@ -109,16 +109,10 @@ def pid_of(pid_file, must_mention):
     return pid
 
 
-def kill_pid(pid, grace=0.0):
+def kill_pid(pid):
     """Ends a process that is not our child, because chaosd restarted it."""
     started = start_ticks(pid)
-    if started is None:
-        return
-    if grace:
-        os.kill(pid, signal.SIGCONT)
-        os.kill(pid, signal.SIGTERM)
-        wait_until(lambda: start_ticks(pid) != started, grace)
-    if start_ticks(pid) == started:
+    if started is not None:
         try:
             os.kill(pid, signal.SIGKILL)
         except ProcessLookupError:
