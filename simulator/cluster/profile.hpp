@@ -82,8 +82,8 @@ struct Profile {
 /// The release that is simulated unless another is named.
 constexpr Release kDefaultRelease = Release::v25_4;
 
-/// Returns whether CRDBSIM_AS_REAL=1 is set, which only tools/testing/rehearse does. The simulator then
-/// hides its name, refuses what a real server lacks, and has no kindness left.
+/// Returns whether CRDBSIM_AS_REAL=1 is set, which only tools/testing/rehearse does. The simulator
+/// then hides its name, refuses what a real server lacks, and has no kindness left.
 [[nodiscard]] bool poses_as_real();
 
 [[nodiscard]] const std::vector<Profile>& profiles();

@@ -8,7 +8,9 @@ import yaml
 
 from chart import HELM, helm, rendered
 
-pytestmark = pytest.mark.skipif(not HELM.exists(), reason="Helm is missing; run tools/testing/conda_tools")
+pytestmark = pytest.mark.skipif(
+    not HELM.exists(), reason="Helm is missing; run tools/testing/conda_tools"
+)
 
 ENFORCE = "gate.mode=enforce"
 WEBHOOKS = "ValidatingWebhookConfiguration", "faultline-gate.tools"

@@ -50,9 +50,8 @@ def test_ci_builds_the_product_once_and_has_gcc_check_it(steps_of):
     steps = steps_of("quick|submission")
     commands = " ".join(word for step in steps.values() for word in step["command"])
     environments = " ".join(one for step in steps.values() for one in step.get("ENVIRONMENT", ()))
-    assert set(re.findall(r"(?:--preset |build/(?!docker))(\w+)", commands + environments)) == {
-        "demo"
-    }
+    named = (commands + environments).replace(str(ROOT), "")
+    assert set(re.findall(r"(?:--preset |build/(?!docker))(\w+)", named)) == {"demo"}
     assert (
         "tools/checks/check_gcc" in commands
         and "tests/integration/packaging/test_install.py" in commands
