@@ -17,12 +17,12 @@ faultline_library(faultline_exporter_observe
     observe/nodes/lost_peers.cpp observe/nodes/membership.cpp observe/nodes/node_fields.cpp observe/nodes/nodes.cpp
     observe/facts/fact_words.cpp observe/nodes/link_counts.cpp observe/nodes/node_signs.cpp observe/nodes/node_state.cpp
     observe/problems/addresses.cpp observe/quorum/availability.cpp observe/quorum/quorum_view.cpp
-    observe/nodes/standing.cpp observe/quorum/descriptors.cpp observe/quorum/lost_stores.cpp observe/quorum/opinions.cpp
+    observe/nodes/standing.cpp observe/quorum/lost_stores.cpp observe/quorum/opinions.cpp
     observe/quorum/quorum.cpp observe/basis/outage.cpp observe/verdict/verdict.cpp observe/verdict/measured_tables.cpp probe/counter.cpp
     probe/probe.cpp probe/probe_ledger.cpp probe/probe_table.cpp questions/ask.cpp reservations/reservation_store.cpp
     reservations/reservation_table.cpp reservations/reservations.cpp safety/conditions.cpp safety/decommission.cpp safety/evidence.cpp
     safety/impact.cpp safety/restart_plan.cpp safety/survival.cpp safety/overview.cpp safety/rebuild_forecast.cpp safety/remedy.cpp
-    safety/finding.cpp safety/lost_goals.cpp safety/replica_moves.cpp
+    safety/lost_goals.cpp safety/replica_moves.cpp
     sources/cluster_log.cpp sources/containers.cpp sources/drains.cpp sources/gateway_session.cpp sources/gossip.cpp sources/kv_status.cpp
     sources/lease_watch.cpp sources/leaseholder_desk.cpp sources/leaseholders.cpp sources/node_http.cpp sources/node_metrics.cpp
     sources/node_pages.cpp sources/placement.cpp sources/process.cpp sources/roster.cpp sources/statement_counts.cpp sources/table_names.cpp

@@ -103,8 +103,8 @@ bool differ(std::int64_t one, std::int64_t other) {
 
 Tested test_range_counts(const Answers& answers) {
   const auto& [snapshot, basis, readings] = answers.now;
-  if (auto why = observe::doubt_of_all(*basis, snapshot->at); !why.empty())
-    return {YesNo::cannot_tell, std::move(why)};
+  if (const auto why = observe::doubt_of_all(*basis, snapshot->at))
+    return {YesNo::cannot_tell, observe::words_of(*why)};
   auto placed = placed_replicas(*basis);
   const bool are_moving = std::ranges::any_of(placed, [&](const auto& each) {
     const auto first = answers.placed_at_first.find(each.first);
@@ -281,8 +281,8 @@ Tested test_zones(const Answers& answers) {
   if (!reading || reading->reads == 0)
     return {YesNo::cannot_tell, "they were not read in time", true};
   if (!reading->health.ok) return after_failure(reading->health);
-  if (auto why = observe::doubt_of_all(*basis, snapshot->at); !why.empty())
-    return {YesNo::cannot_tell, std::move(why)};
+  if (const auto why = observe::doubt_of_all(*basis, snapshot->at))
+    return {YesNo::cannot_tell, observe::words_of(*why)};
   if (snapshot->ranges_underreplicated != 0)
     return {YesNo::cannot_tell, "some ranges may be under-replicated"};
   std::int64_t hidden = 0;

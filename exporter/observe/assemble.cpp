@@ -215,7 +215,7 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   const auto count = [&] { return count_contents(*basis.placement); };
   if (snapshot.ranges_total)
     snapshot.cluster.contents = before.contents->get(basis.placement, {}, {}, count);
-  snapshot.outage = outage_of(snapshot, basis, tables.silent);
+  snapshot.outage = outage_of(snapshot, basis, tables.evidence.silent.value_or(Fact{}).names);
   snapshot.table_checks = std::move(tables.checks);
   basis.tables = std::move(tables.evidence);
   auto replacement = follow_replacement(before.replacement, snapshot, basis, readings);

@@ -6,7 +6,6 @@
 #include <ranges>
 #include <utility>
 
-#include "common/base/text.hpp"
 #include "exporter/observe/healing/places.hpp"
 #include "exporter/observe/problems/problems.hpp"
 #include "exporter/tables/table_checker.hpp"
@@ -16,14 +15,10 @@ namespace faultline::questions {
 
 namespace {
 
-using enum FindingCode;
+using enum FactCode;
 using enum YesNo;
 using observe::NodeRecord;
 using observe::Observation;
-
-/// The advice of a check that knows of nothing to mend.
-constexpr auto kAskAgain =
-    "Ask again in a few seconds; if that does not help, run `faultline doctor`";
 
 /// Holds the inputs of the checks, and the nodes that the checks so far have left to rely on.
 struct Inquiry {
@@ -32,7 +27,7 @@ struct Inquiry {
   const Reliance& reliance;
   const NodesByEvidence& nodes;
   const WallTime now;
-  const std::string placement_doubt = doubt_of_all(basis, now);
+  const std::optional<Fact> placement_doubt = doubt_of_all(basis, now);
   const std::optional<milliseconds> placement_age = basis.age_of(basis.placement_read_at, now);
   std::set<NodeId> trusted = nodes.possible;
   std::shared_ptr<ReplicaMoves> moves = reliance.moves;
@@ -41,12 +36,10 @@ struct Inquiry {
   [[nodiscard]] bool remains(NodeId id) const {
     return question.fault == ImpactFault::partition || !std::ranges::contains(question.nodes, id);
   }
-  [[nodiscard]] bool counts_ranges() const {
-    return reliance.ranges_lost && placement_doubt.empty();
-  }
+  [[nodiscard]] bool counts_ranges() const { return reliance.ranges_lost && !placement_doubt; }
 
   /// Returns the first risk that moving replicas bring to a batch. Needs the range descriptors.
-  [[nodiscard]] std::optional<Finding> risk_with(const std::set<NodeId>& up) {
+  [[nodiscard]] std::optional<Fact> risk_with(const std::set<NodeId>& up) {
     if (!moves) moves = std::make_shared<ReplicaMoves>(basis, question);
     for (const auto& batch : reliance.batches) {
       if (auto risk = moves->risk_of(batch, up)) return risk;
@@ -71,29 +64,29 @@ struct Inquiry {
 
   /// Stops relying on `doubted`. Returns whether the answer needs them, and then says in `found`
   /// how many ranges are at stake.
-  bool needs(const std::vector<NodeId>& doubted, Finding& found) {
+  bool needs(const std::vector<NodeId>& doubted, Fact& found) {
     if (std::ranges::none_of(doubted, [&](NodeId id) { return remains(id); })) return false;
     for (const auto id : doubted) trusted.erase(id);
     if (!counts_ranges()) return true;
     auto stake = moves_at_stake;
     if (const auto lost = reliance.ranges_lost(trusted); lost > 0) {
-      found.ranges = lost;
+      found.count = lost;
       stake = found.code == lags || found.code == may_lag ? writes_at_stake : quorum_at_stake;
     }
-    found.parts = {{.code = stake, .ranges = found.ranges, .quote = reliance.without}};
-    return found.ranges.has_value() || risk_with(trusted).has_value();
+    found.parts.push_back(
+        {.code = stake, .count = found.count, .parts = {without_asked(question)}});
+    return found.count > 0 || risk_with(trusted).has_value();
   }
 
   /// Completes what a check has `found` to hold of the nodes that are still relied on. If it has
   /// parts, or one of the `observations` is only assumed, the result lists those assumptions.
-  [[nodiscard]] Finding of_trusted(
-      Finding found, std::initializer_list<Observation NodeRecord::*> observations) const {
+  [[nodiscard]] Fact of_trusted(
+      Fact found, std::initializer_list<Observation NodeRecord::*> observations) const {
     found.nodes = those([](const NodeRecord&) { return true; });
     if (found.nodes.empty()) return {none_left};
     for (const auto observation : observations) {
       const auto some = those([&](auto& node) { return (node.*observation).state == assumed; });
-      for (const auto& fact : facts_of(basis.nodes, some, observation))
-        found.parts.push_back({.code = seen, .quote = words_of(fact)});
+      found.parts.append_range(facts_of(basis.nodes, some, observation));
     }
     if (!found.parts.empty()) found.code = assumptions;
     return found;
@@ -108,12 +101,12 @@ bool awaits_gauges(const Inquiry& in) {
   return (are_old || gauges.first_pages_due) && in.question.waited < kGaugesTake;
 }
 
-Finding placement_is_known(Inquiry& in) {
+Fact placement_is_known(Inquiry& in) {
   const auto& basis = in.basis;
   const auto age = in.placement_age;
-  if (in.placement_doubt.empty())
-    return {.code = ranges_listed, .ranges = basis.placement->groups.ranges(), .age = age};
-  Finding found{.code = in_doubt, .quote = in.placement_doubt, .age = age};
+  if (!in.placement_doubt)
+    return {.code = ranges_listed, .count = basis.placement->groups.ranges(), .time = age};
+  Fact found{.code = in_doubt, .parts = {*in.placement_doubt}, .time = age};
   found.is_lasting = basis.verdict.state == VerdictState::unavailable ||
                      basis.verdict.state == VerdictState::unreachable;
   if (basis.looks.ranges_refused) found.code = placement_refused;
@@ -122,11 +115,11 @@ Finding placement_is_known(Inquiry& in) {
   if (in.nodes.hanging.empty() ||
       2 * std::ssize(left) > std::ranges::count_if(basis.nodes, &NodeRecord::is_member))
     return found;
-  return {.code = placement_hangs, .nodes = in.nodes.hanging, .quote = found.quote, .age = age};
+  return {.code = placement_hangs, .nodes = in.nodes.hanging, .parts = found.parts, .time = age};
 }
 
 /// This counts on every node that may be up, so its failure is a no.
-Finding quorum_remains(Inquiry& in) {
+Fact quorum_remains(Inquiry& in) {
   if (!in.reliance.ranges_lost) return {};
   if (!in.counts_ranges()) return {needs_placement};
   const auto lost = in.reliance.ranges_lost(in.nodes.possible);
@@ -134,13 +127,14 @@ Finding quorum_remains(Inquiry& in) {
   // A node that runs may count as gone only as a precaution.
   if (lost > 0 && in.reliance.ranges_lost(observe::possible_nodes(in.basis.nodes)) < lost)
     code = may_be_lost;
-  return {.code = code, .ranges = lost, .quote = in.reliance.without, .age = in.placement_age};
+  return {
+      .code = code, .count = lost, .parts = {without_asked(in.question)}, .time = in.placement_age};
 }
 
 /// The next action asks to recommission once shrinking ranges have no voter to spare, so no stop
 /// may lead there. This has no part otherwise.
-Finding shrinking_is_safe(Inquiry& in) {
-  if (!in.placement_doubt.empty() || in.question.fault == ImpactFault::partition ||
+Fact shrinking_is_safe(Inquiry& in) {
+  if (in.placement_doubt || in.question.fault == ImpactFault::partition ||
       in.basis.absent_for(ReasonCode::decommissioning).empty())
     return {};
   const auto at_risk_without = [&](const std::vector<NodeId>& down) {
@@ -150,31 +144,31 @@ Finding shrinking_is_safe(Inquiry& in) {
   for (const auto& batch : in.reliance.batches) {
     const auto ranges = at_risk_without(batch);
     if (ranges > 0 && ranges > at_risk_without({}))
-      return {.code = shrinks_unsafely, .nodes = batch, .ranges = ranges, .age = in.placement_age};
+      return {.code = shrinks_unsafely, .nodes = batch, .count = ranges, .time = in.placement_age};
   }
   return {};
 }
 
 /// An approval is used for minutes, so it must not rest on where the replicas happen to be.
-Finding quorum_lasts(Inquiry& in) {
+Fact quorum_lasts(Inquiry& in) {
   if (in.reliance.batches.empty()) return {};
-  if (!in.placement_doubt.empty()) return {needs_placement};
+  if (in.placement_doubt) return {needs_placement};
   if (in.counts_ranges() && in.reliance.ranges_lost(in.nodes.possible) > 0) return {not_awaited};
   auto risk = in.risk_with(in.nodes.possible);
   if (!risk) return {in.moves->assumes_single_voters_stay() ? single_voters_stay : moves_harmless};
   if (risk->code == may_gather)
-    risk->step = words_of(when_back(in.nodes, {std::from_range, risk->nodes}, too_many_stop));
+    risk->steps = {when_back(in.nodes, {std::from_range, risk->nodes}, too_many_stop)};
   return *risk;
 }
 
-Finding voters_are_live(Inquiry& in) {
+Fact voters_are_live(Inquiry& in) {
   const auto& nodes = in.nodes;
   const auto hangs = [&](const NodeRecord& node) { return !nodes.awaited.contains(node.id); };
   const bool is_worth_waiting =
       nodes.hanging.empty() ||
       (in.counts_ranges() ? in.suffice(nodes.awaited) : in.those(hangs).empty());
-  auto found = is_worth_waiting ? Finding{.code = not_heard_yet, .nodes = nodes.unheard}
-                                : Finding{.code = nodes_hang, .nodes = nodes.hanging};
+  auto found = is_worth_waiting ? Fact{.code = not_heard_yet, .nodes = nodes.unheard}
+                                : Fact{.code = nodes_hang, .nodes = nodes.hanging};
   if (in.needs(nodes.unheard, found)) return found;
 
   const bool must_renew = needs_renewal(in.basis, in.question);
@@ -182,7 +176,7 @@ Finding voters_are_live(Inquiry& in) {
   auto oldest = now;
   for (const auto& node : in.relied_on())
     oldest = std::min(oldest, must_renew ? node.renewed_at : node.alive_at);
-  Finding live{.code = all_live, .age = std::chrono::ceil<milliseconds>(now - oldest)};
+  Fact live{.code = all_live, .time = std::chrono::ceil<milliseconds>(now - oldest)};
   if (!must_renew) live.parts.push_back({renewal_waived});
   return in.of_trusted(std::move(live), {&NodeRecord::ready, &NodeRecord::stores});
 }
@@ -197,31 +191,32 @@ bool others_may_suffice(Inquiry& in, Observation NodeRecord::*observation) {
 
 /// Checks one observation of the nodes that are still relied on. It stops relying on those for
 /// which the observation fails or is unknown, and objects if the ranges need them.
-template <Observation NodeRecord::*observation, FindingCode holds, FindingCode fails,
-          FindingCode is_unknown>
-Finding by_records(Inquiry& in) {
-  Finding held{holds};
+template <Observation NodeRecord::*observation, FactCode holds, FactCode fails, FactCode is_unknown>
+Fact by_records(Inquiry& in) {
+  Fact held{holds};
   for (const auto& node : in.relied_on())
-    held.age = std::max(held.age, in.basis.age_of((node.*observation).at, in.now));
+    held.time = std::max(held.time, in.basis.age_of((node.*observation).at, in.now));
   for (const auto code : {fails, is_unknown}) {
     const auto state = kind_of(code).state;
     const auto nodes = in.those([&](auto& node) { return (node.*observation).state == state; });
     if (nodes.empty()) continue;
     const auto facts = facts_of(in.basis.nodes, nodes, observation);
-    Finding found{.code = code, .nodes = nodes, .quote = words_of(facts), .age = held.age};
+    Fact found{.code = code,
+               .nodes = nodes,
+               .parts = {{.code = all_of, .parts = facts}},
+               .time = held.time};
     // A yes also names the bad health of nodes that it can do without.
     if (observation == &NodeRecord::health && state == no)
-      held.parts.push_back({.code = not_relied_on, .nodes = nodes, .quote = found.quote});
+      held.parts.push_back({.code = not_relied_on, .nodes = nodes, .parts = facts});
     if (!in.needs(nodes, found)) continue;
     std::erase_if(found.nodes, [&](NodeId id) {
       return std::ranges::none_of(
           facts, [&](auto& fact) { return std::ranges::contains(fact.nodes, id); });
     });
-    found.step = advice_on_records(in.basis, nodes, observation);
+    found.steps = advice_on_records(in.basis, nodes, observation);
     // The counts of connections also fail for some seconds when a node comes or goes.
-    const bool can_come =
-        (state == cannot_tell || observation == &NodeRecord::links) &&
-        std::ranges::none_of(facts, [](auto& fact) { return kind_of(fact.code).is_lasting; });
+    const bool can_come = (state == cannot_tell || observation == &NodeRecord::links) &&
+                          std::ranges::none_of(facts, observe::is_lasting);
     found.is_lasting = !can_come && !awaits_gauges(in) && !others_may_suffice(in, observation);
     return found;
   }
@@ -230,7 +225,7 @@ Finding by_records(Inquiry& in) {
 
 /// Objects with the first problem whose kind forbids the answer, or makes nodes that it needs
 /// unreliable. It has no part otherwise.
-Finding by_kinds(Inquiry& in, const std::vector<Problem>& problems) {
+Fact by_kinds(Inquiry& in, const std::vector<Problem>& problems) {
   using enum ProblemKind::Stop;
   for (auto problem : problems) {
     const auto& kind = kind_of(problem.code);
@@ -239,19 +234,19 @@ Finding by_kinds(Inquiry& in, const std::vector<Problem>& problems) {
     if (kind.stop == by_count && !bars_removal) continue;
     const auto has_it = [&](auto& node) { return std::ranges::contains(problem.nodes, node.id); };
     if (kind.stop != forbidden) problem.nodes = in.those(has_it);
-    Finding found{.code = problem_objects,
-                  .nodes = problem.nodes,
-                  .quote = judge::with_marks_filled(kind.sentence, problem),
-                  .step = judge::step_text(problem)};
+    Fact found{.code = problem_objects,
+               .nodes = problem.nodes,
+               .quote = judge::with_marks_filled(kind.sentence, problem),
+               .steps = {step_against(problem)}};
     if (kind.stop == forbidden || in.needs(problem.nodes, found)) return found;
   }
   return {};
 }
 
-Finding certificates_are_accepted(Inquiry& in) { return by_kinds(in, in.basis.closed_ports); }
+Fact certificates_are_accepted(Inquiry& in) { return by_kinds(in, in.basis.closed_ports); }
 
 /// Whatever `status` shows as a problem counts here too, as its kind declares.
-Finding no_problem_objects(Inquiry& in) {
+Fact no_problem_objects(Inquiry& in) {
   if (in.has_obstacle) return {};
   if (in.reliance.problems != nullptr) return by_kinds(in, *in.reliance.problems);
   return by_kinds(in, observe::find_problems(in.basis));
@@ -259,22 +254,21 @@ Finding no_problem_objects(Inquiry& in) {
 
 /// An answer proves nothing about quorum, so this can only prevent a yes. It has no part while no
 /// table is measured. During a fault leases move, so chaosd's plans do not wait for a pause to end.
-Finding tables_answer(Inquiry& in) {
+Fact tables_answer(Inquiry& in) {
   using sources::TableChecker;
   const auto& tables = in.basis.tables;
-  if (tables.measured.empty()) return {};
-  if (!tables.silent.empty()) {
-    const auto step = judge::step_text({ProblemCode::ranges_do_not_serve});
-    return {.code = problem_objects, .quote = tables.silent, .step = step};
+  if (!tables.measured) return {};
+  if (tables.silent) {
+    const auto step = step_against({ProblemCode::ranges_do_not_serve});
+    return {.code = problem_objects, .parts = {*tables.silent}, .steps = {step}};
   }
   if (!needs_renewal(in.basis, in.question)) return {};
-  if (!tables.paused.empty()) return {.code = tables_paused, .quote = tables.paused};
-  if (tables.checked_at >= in.question.asked - TableChecker::kFast)
-    return {.code = seen, .quote = tables.measured};
+  if (tables.paused) return *tables.paused;
+  if (tables.checked_at >= in.question.asked - TableChecker::kFast) return *tables.measured;
   return {in.question.waited > TableChecker::kDeadline ? tables_late : tables_awaited};
 }
 
-Finding cluster_is_settled(Inquiry& in) {
+Fact cluster_is_settled(Inquiry& in) {
   const auto state = in.basis.verdict.state;
   if (state == VerdictState::available || state == VerdictState::degraded)
     return {.code = state_known, .quote = std::string{to_string(state)}};
@@ -282,9 +276,9 @@ Finding cluster_is_settled(Inquiry& in) {
           .quote = in.basis.verdict.sentence};
 }
 
-Finding voters_are_not_reserved(Inquiry& in) {
+Fact voters_are_not_reserved(Inquiry& in) {
   if (!in.basis.reservations_unknown.empty())
-    return {.code = in_doubt, .quote = in.basis.reservations_unknown};
+    return {.code = reservations_unread, .quote = in.basis.reservations_unknown};
   const auto reserved = in.nodes.gone.find(ReasonCode::reserved);
   if (reserved == in.nodes.gone.end())
     return {in.question.sees_reservations ? none_reserved : reservations_unseen};
@@ -292,42 +286,43 @@ Finding voters_are_not_reserved(Inquiry& in) {
   with_them.insert_range(reserved->second.nodes);
   const bool are_needed = in.counts_ranges() && in.reliance.ranges_lost(with_them) <
                                                     in.reliance.ranges_lost(in.nodes.possible);
-  return {.code = are_needed ? reserved_are_needed : seen, .quote = words_of(reserved->second)};
+  return {.code = are_needed ? reserved_are_needed : only_reserved, .parts = {reserved->second}};
 }
 
-Finding faults_are_known(Inquiry& in) {
+Fact faults_are_known(Inquiry& in) {
   const auto& looks = in.basis.looks;
   if (!looks.has_chaosd || in.question.ignores_chaosd) return {};
   const auto age = in.basis.age_of(looks.chaosd_read_at, in.now);
-  if (looks.chaosd_error.empty()) return {.code = age ? faults_listed : faults_awaited, .age = age};
+  if (looks.chaosd_error.empty())
+    return {.code = age ? faults_listed : faults_awaited, .time = age};
   // A chaosd that answers with an error runs, and may begin a fault.
   const auto code = looks.chaosd_answers ? faults_refused : faults_unread;
-  return {.code = code, .quote = looks.chaosd_error, .age = age};
+  return {.code = code, .quote = looks.chaosd_error, .time = age};
 }
 
-Finding readings_are_current(Inquiry& in) {
+Fact readings_are_current(Inquiry& in) {
   const auto& looks = in.basis.looks;
   const auto asked = in.question.asked;
   if (!in.placement_age || looks.ranges < asked ||
       (looks.ranges_stale && needs_renewal(in.basis, in.question)))
-    return {.code = ranges_late, .age = in.placement_age};
+    return {.code = ranges_late, .time = in.placement_age};
   if (looks.gossip < asked) return {liveness_late};
   const bool are_old = looks.ranges == SteadyTime::max() && looks.ranges_if_needed < asked;
-  return {.code = are_old ? ranges_not_reread : all_current, .age = in.placement_age};
+  return {.code = are_old ? ranges_not_reread : all_current, .time = in.placement_age};
 }
 
 /// One node beside healthy ones needs only the number of voters, for which old descriptors do. Any
 /// other stop depends on where the voters are. This has no part unless it waits for a scan.
-Finding placement_is_current(Inquiry& in) {
+Fact placement_is_current(Inquiry& in) {
   const auto& looks = in.basis.looks;
   const auto& batches = in.reliance.batches;
   const bool stops_several = std::ranges::any_of(batches, [](auto& one) { return one.size() > 1; });
   const auto needed = in.question.only_proposes ? SteadyTime{} : in.question.asked;
   if (batches.empty() || (!stops_several && in.nodes.gone.empty()) ||
-      looks.ranges != SteadyTime::max() || looks.ranges_if_needed >= needed ||
-      !in.placement_doubt.empty() || !needs_renewal(in.basis, in.question))
+      looks.ranges != SteadyTime::max() || looks.ranges_if_needed >= needed || in.placement_doubt ||
+      !needs_renewal(in.basis, in.question))
     return {};
-  return {.code = looks.ranges_fail ? scan_fails : scan_awaited, .age = in.placement_age};
+  return {.code = looks.ranges_fail ? scan_fails : scan_awaited, .time = in.placement_age};
 }
 
 /// Says which answers of those that rely on all nodes need a condition.
@@ -340,7 +335,7 @@ enum class Needed : std::uint8_t {
 struct Requirement {
   const char* name;
   const char* claim;
-  Finding (*check)(Inquiry&);
+  Fact (*check)(Inquiry&);
   Needed needed = Needed::for_yes;
 };
 
@@ -380,7 +375,7 @@ bool is_explained_outage(const Inquiry& in) {
   const auto is_up = [up = observe::possible_nodes(in.basis.nodes)](NodeId id) {
     return up.contains(id);
   };
-  return in.placement_doubt.empty() && in.basis.verdict.state == VerdictState::unavailable &&
+  return !in.placement_doubt && in.basis.verdict.state == VerdictState::unavailable &&
          observe::count_quorum(*in.basis.placement, in.basis.stores, is_up).without_quorum > 0;
 }
 
@@ -396,22 +391,25 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
   list.pending = awaits_gauges(in) || (basis.looks.pages_missing && question.waited < kPagesTake);
   bool only_waits = false;
   bool awaits_moves = false;
-  std::string advice;
+  Fact advised;
   for (const auto& [name, claim, check, needed] : kRequirements) {
     const auto trusted = in.trusted;
     const auto found = check(in);
     if (found.code == no_part) continue;
     const auto& kind = kind_of(found.code);
     const auto words = words_of(found);
-    const bool pending = !found.is_lasting && !kind.is_lasting;
-    auto& shown = list.conditions.emplace_back(name, claim, kind.state, words, found.age);
+    const bool pending = !is_lasting(found);
+    auto& shown = list.conditions.emplace_back(name, claim, kind.state, words, found.time);
     // Evidence that is on its way is no sign of trouble, if the answer does not wait for it.
     const bool is_skipped = kind.state == cannot_tell && pending && list.obstacle && !list.pending;
-    if (is_skipped) shown = {name, claim, cannot_tell, words_of(Finding{not_awaited})};
+    if (is_skipped) shown = {name, claim, cannot_tell, words_of(Fact{not_awaited})};
     if (is_skipped || found.code == not_awaited || found.code == needs_placement)
       shown.checked = false;
-    if (kind.state == assumed && (needed == Needed::for_yes || found.code == faults_unread))
-      add_sentence(list.note, words);
+    if (kind.state == assumed && (needed == Needed::for_yes || found.code == faults_unread)) {
+      for (const auto& one : found.code == assumptions ? found.parts : std::vector{found}) {
+        if (!std::ranges::contains(list.assumed, one)) list.assumed.push_back(one);
+      }
+    }
     if (kind.state == yes || kind.state == assumed) continue;
     // There is no yes now, and the later conditions speak of these nodes too.
     in.trusted = trusted;
@@ -420,35 +418,37 @@ Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& quest
     // Waiting for evidence does not help beside trouble that was seen, so the answer names that
     // too.
     const bool is_named_too = only_waits && kind.state == no && needed == Needed::for_yes;
-    if (is_named_too) add_sentence(list.obstacle->sentence, words);
+    if (is_named_too) add_words(list.obstacle->sentence, ". ", found);
     if (is_named_too || !list.obstacle) {
       only_waits = kind.state == cannot_tell;
-      advice = advice_of(found);
+      advised = found;
     }
     if (std::exchange(in.has_obstacle, true)) continue;
-    list.obstacle = {kind.reason, words, found.nodes, found.ranges};
+    list.obstacle = {kind.reason, words, found.nodes};
+    if (found.count > 0) list.obstacle->count = found.count;
     list.is_no = kind.reason == ReasonCode::quorum_lost || found.code == shrinks_unsafely;
     awaits_moves = check == quorum_lasts || check == shrinking_is_safe;
     list.pending = pending;
     list.remedy.is_lasting = found.code == placement_refused;
   }
   auto& remedy = list.remedy;
-  if (list.obstacle) remedy.step = advice.empty() ? kAskAgain : advice;
+  if (list.obstacle)
+    remedy.steps = {{.code = has_advice(advised) ? advice_on : ask_again, .parts = {advised}}};
   if (is_outage && list.allows_no) list.pending = false;
   if (!reliance.wants_steps) return list;
-  const auto state = list.obstacle && advice.empty() ? basis.verdict.state : VerdictState::unknown;
+  const auto state =
+      list.obstacle && !has_advice(advised) ? basis.verdict.state : VerdictState::unknown;
   // An outage hides evidence, such as node liveness, for as long as it lasts.
   if (const bool is_sure = is_outage && list.allows_no;
       is_sure || state == VerdictState::unavailable) {
-    remedy.code = nodes_awaited;
-    remedy.quote = is_sure ? "all ranges have quorum" : "the cluster is available";
-    remedy.step = next_step(basis, question.nodes);
+    remedy.code = is_sure ? quorum_awaited : outage_end_awaited;
+    remedy.steps = next_step(basis, question.nodes);
   } else if (state == VerdictState::unreachable) {
-    remedy.step = "Check whether the nodes are running; if they are, run `faultline doctor`";
+    remedy.steps = {{nodes_to_check}};
   } else if (awaits_moves && list.nodes.gone.contains(ReasonCode::decommissioning)) {
     // The step says whether the decommissioning can end.
-    add_sentence(remedy.step,
-                 next_step(basis, question.nodes, basis.absent_for(ReasonCode::decommissioning)));
+    remedy.steps.append_range(
+        next_step(basis, question.nodes, basis.absent_for(ReasonCode::decommissioning)));
   }
   return list;
 }
@@ -466,7 +466,7 @@ std::optional<Checklist> begin_advice(Advice& advice, const ImpactBasis& basis,
     return std::nullopt;
   }
   advice.conditions = list.conditions;
-  for (const auto& [code, gone] : list.nodes.gone) add_item(advice.note, "; ", words_of(gone));
+  for (const auto& [code, gone] : list.nodes.gone) add_words(advice.note, "; ", gone);
   return list;
 }
 
@@ -474,7 +474,7 @@ bool confirm_advice(Advice& advice, const Checklist& list) {
   advice.conditions = list.conditions;
   advice.pending = list.pending;
   if (!list.obstacle) {
-    add_sentence(advice.note, list.note);
+    for (const auto& one : list.assumed) add_words(advice.note, ". ", one);
     return true;
   }
   advice.answer = YesNo::cannot_tell;

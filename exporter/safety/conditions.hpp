@@ -5,7 +5,6 @@
 #include <memory>
 #include <optional>
 #include <set>
-#include <string>
 #include <vector>
 
 #include "common/cluster/advice.hpp"
@@ -24,7 +23,6 @@ inline constexpr auto kNotReserved = "not_reserved";
 struct Reliance {
   /// Counts the ranges that have no quorum afterwards, if only these nodes are relied on.
   std::function<std::int64_t(const std::set<NodeId>&)> ranges_lost = {};
-  std::string without = {};                       ///< The end of a sentence, such as " without n3".
   std::vector<std::vector<NodeId>> batches = {};  ///< The nodes that stop together.
   std::shared_ptr<ReplicaMoves> moves = {};       ///< May be given, to share it among many answers.
   const std::vector<Problem>* problems = nullptr;  ///< The same for those of `find_problems`.
@@ -40,9 +38,9 @@ struct Checklist {
   std::optional<ImpactReason> obstacle = {};
   bool is_no = false;     ///< The obstacle is sure, and so refuses a stop.
   bool allows_no = true;  ///< Enough is known for a no, whatever prevents a yes.
-  Finding remedy = {};
-  bool pending = false;   ///< Evidence is on its way that may change the result.
-  std::string note = {};  ///< The assumptions that every yes must mention.
+  Fact remedy = {};
+  bool pending = false;            ///< Evidence is on its way that may change the result.
+  std::vector<Fact> assumed = {};  ///< The assumptions that every yes must mention.
 };
 
 [[nodiscard]] Checklist check_conditions(const ImpactBasis& basis, const ImpactQuestion& question,

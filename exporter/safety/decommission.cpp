@@ -4,19 +4,17 @@
 #include <map>
 #include <utility>
 
-#include "common/base/text.hpp"
 #include "common/report/subjects.hpp"
 #include "exporter/observe/healing/places.hpp"
 #include "exporter/observe/problems/problems.hpp"
 #include "exporter/safety/conditions.hpp"
 #include "exporter/safety/lost_goals.hpp"
-#include "judge/advice/steps.hpp"
 
 namespace faultline::questions {
 
 namespace {
 
-using enum FindingCode;
+using enum FactCode;
 using observe::kVotersOfSystemRanges;
 
 std::string size_words(double bytes) {
@@ -36,10 +34,10 @@ struct Taker {
 /// Sums up what leaves the nodes. Where it can go is decided by observe::ReplicaPlaces.
 struct Moves {
   std::map<NodeId, Taker> takers;
-  Finding users{users_reduced};          ///< Users' ranges that go on with fewer replicas.
-  Finding system{system_reduced};        ///< System ranges that do so.
-  Finding too_few{too_few_takers};       ///< They have no place, whatever their constraints are.
-  std::int64_t constrained = 0;          ///< Their constraints rule out the nodes that are free.
+  Fact users{users_reduced};             ///< Users' ranges that go on with fewer replicas.
+  Fact system{system_reduced};           ///< System ranges that do so.
+  Fact too_few{too_few_takers};          ///< They have no place, and no constraints.
+  std::int64_t constrained = 0;          ///< They have no place that their constraints allow.
   observe::ZonedRanges one_constrained;  ///< It is of a user's table, if any is.
   bool relies_on_hidden = false;         ///< Some move, and their configuration is hidden.
   // The sizes are in bytes, and assume that all replicas of a store are equally large.
@@ -66,16 +64,15 @@ void spread(Moves& moves, double bytes, std::int64_t copies, const std::vector<N
 void count_shortfall(Moves& moves, const sources::PlacementPart& placement,
                      const observe::ZonedRanges& some, const observe::RangePlaces& range) {
   const bool is_system = some.table == sources::kSystemRanges;
-  const auto add_to = [&](Finding& found) {
-    found.ranges = found.ranges.value_or(0) + some.ranges;
-    found.count =
-        found.code == system_reduced ? *found.ranges : std::max(found.count, range.wanted);
+  const auto add_to = [&](Fact& found) {
+    found.count += some.ranges;
+    found.total = std::max(found.total, range.wanted);
   };
   // A range that is between two sizes drops a replica, and still has all that it wants.
   if (range.dropped > 0 && range.wanted != range.config->replicas)
     add_to(is_system ? moves.system : moves.users);
   if (range.without_place == 0) return;
-  if (!range.is_constrained) return add_to(moves.too_few);
+  if (range.config->constraints.empty()) return add_to(moves.too_few);
   const bool is_users = !is_system && placement.database_of(some.table) != sql::kProbeDatabase;
   if (moves.constrained == 0 || is_users)
     moves.one_constrained = {some.table, 0, 0, {range.config}};
@@ -119,25 +116,17 @@ Moves count_moves(const ImpactBasis& basis, const observe::ReplicaPlaces& places
   return moves;
 }
 
-std::string step_to_add(const std::string& what) {
-  return judge::step_text({ProblemCode::no_room_to_leave, {}, what});
+Fact step_to_add(const Fact& what) {
+  return step_against({ProblemCode::no_room_to_leave, {}, words_of(what)});
 }
 
 /// Says how to give every replica a place. Lowering num_replicas is not offered, because it shrinks
 /// ranges with the same risk as a decommissioning (cockroach#152604).
-std::string how_to_make_room(const observe::NodePlaces& found, const observe::NodeRoles& roles) {
-  auto text = report::more_nodes(found.needed);
-  if (!roles.full.empty())
-    text += ", or disk space on " + node_names({roles.full.begin(), roles.full.end()});
-  if (std::ssize(roles.takers) + std::ssize(roles.full) < roles.counted)
-    text += ", or bring the other nodes back into service";
-  return step_to_add(text);
-}
-
-std::string how_to_check_zones(const std::vector<NodeId>& leaving) {
-  std::string command = "`cockroach node decommission";
-  for (const auto id : leaving) command += " " + std::to_string(id.value);
-  return command + " --dry-run` checks the zone constraints";
+Fact how_to_make_room(const observe::NodePlaces& found, const observe::NodeRoles& roles) {
+  Fact room{.code = room_needed, .quote = report::more_nodes(found.needed)};
+  if (!roles.full.empty()) room.parts.push_back({or_disk_space, {std::from_range, roles.full}});
+  if (roles.lacks_a_member()) room.parts.push_back({or_others_back});
+  return step_to_add(room);
 }
 
 /// Returns whether ranges whose num_replicas is not seen may still be growing to five voters. By
@@ -176,38 +165,38 @@ bool may_grow_and_shrink(const ImpactBasis& basis, const observe::ReplicaPlaces&
 }
 
 /// Says which constraint leaves ranges without a place.
-Finding why_constrained(const Moves& moves, const observe::ReplicaPlaces& places) {
+Fact why_constrained(const Moves& moves, const observe::ReplicaPlaces& places) {
   const auto& one = moves.one_constrained;
-  const auto owner = places.rules().owner_of(one.table);
-  const auto shortage = places.rules().shortage(*one.zones.config, places.roles().takers, true);
-  if (shortage.empty())
-    return {.code = no_store_allowed, .ranges = moves.constrained, .quote = owner};
-  return {
-      .code = constraint_unmet, .ranges = moves.constrained, .quote = owner + " needs " + shortage};
+  const auto shortage = places.rules().shortage(*one.zones.config, places.roles().takers);
+  auto why = shortage.value_or(Fact{});
+  why.code = shortage ? constraint_unmet : no_store_allowed;
+  why.total = moves.constrained;
+  why.names = {places.rules().owner_of(one.table)};
+  return why;
 }
 
 /// Says why the place of some ranges is not known.
-Finding why_in_doubt(const ImpactBasis& basis, const observe::NodePlaces& placed,
-                     std::string step) {
+Fact why_in_doubt(const ImpactBasis& basis, const observe::NodePlaces& placed,
+                  std::vector<Fact> steps) {
   const bool is_hidden = placed.doubted->zones.is_hidden;
   const auto why = !basis.looks.zones_error.empty()          ? zones_unread
                    : basis.zones && basis.zones->is_complete ? zones_not_shown
                                                              : zones_hidden;
-  if (is_hidden && why == zones_hidden) step = words_of({.code = as_admin, .quote = step});
+  if (is_hidden && why == zones_hidden) steps.insert(steps.begin(), {as_admin});
   return {.code = is_hidden ? zones_in_doubt : partition_unknown,
-          .ranges = placed.in_doubt,
-          .quote = basis.placement->table_name(placed.doubted->table),
+          .count = placed.in_doubt,
           .parts = {{.code = why, .quote = basis.looks.zones_error}},
-          .step = step};
+          .quote = basis.placement->table_name(placed.doubted->table),
+          .steps = steps};
 }
 
-Finding by_space(const Moves& moves, std::int64_t replicas, const std::vector<NodeId>& leaving) {
-  if (!moves.space_known) return {.code = space_unknown, .nodes = leaving, .count = replicas};
-  const Finding load{moved_load, leaving, {}, replicas, {}, size_words(moves.bytes)};
-  Finding found{.code = takers_suffice,
-                .count = std::ssize(moves.takers),
-                .quote = size_words(moves.room),
-                .parts = {load}};
+Fact by_space(const Moves& moves, std::int64_t replicas, const std::vector<NodeId>& leaving) {
+  if (!moves.space_known) return {.code = space_unknown, .nodes = leaving, .total = replicas};
+  const Fact load{moved_load, leaving, 0, replicas, {}, size_words(moves.bytes)};
+  Fact found{.code = takers_suffice,
+             .total = std::ssize(moves.takers),
+             .parts = {load},
+             .quote = size_words(moves.room)};
   for (const auto& [code, share] :
        {std::pair{only_full_takers, &Taker::forced}, {may_fill, &Taker::expected}}) {
     for (const auto& [id, taker] : moves.takers) {
@@ -218,59 +207,60 @@ Finding by_space(const Moves& moves, std::int64_t replicas, const std::vector<No
     }
   }
   if (moves.copied > moves.room) found.code = no_space;
-  if (found.code != takers_suffice) found.step = step_to_add("a node or disk space");
+  if (found.code != takers_suffice) found.steps = {step_to_add({node_or_space})};
   return found;
 }
 
 /// Returns whether the nodes are enough, and if every replica has a place, whether the space is.
-Finding by_places(const ImpactBasis& basis, const observe::NodePlaces& placed, const Moves& moves,
-                  const observe::ReplicaPlaces& places, const std::vector<NodeId>& leaving) {
+Fact by_places(const ImpactBasis& basis, const observe::NodePlaces& placed, const Moves& moves,
+               const observe::ReplicaPlaces& places, const std::vector<NodeId>& leaving) {
   const auto& roles = places.roles();
   if (placed.replicas == 0) return {nothing_to_move, leaving};
   if (placed.without_quorum > 0)
     return {.code = cannot_move,
             .nodes = leaving,
-            .ranges = placed.without_quorum,
-            .step = next_step(basis, leaving)};
-  const auto left =
-      moves.takers.empty() ? "no node" : "only " + counted(std::ssize(moves.takers), "node");
-  auto lacking = moves.too_few;
-  lacking.quote = left;
-  if (!lacking.ranges && moves.constrained > 0) lacking = why_constrained(moves, places);
-  if (placed.shrink_unsafely > 0)
-    lacking = {.code = would_shrink, .ranges = placed.shrink_unsafely};
-  if (lacking.ranges) {
-    if (!roles.full.empty()) lacking.parts = {{some_are_full, {std::from_range, roles.full}}};
-    lacking.step = how_to_make_room(placed, roles);
+            .count = placed.without_quorum,
+            .steps = next_step(basis, leaving)};
+  const Fact left{.code = moves.takers.empty() ? no_node : only_nodes,
+                  .count = std::ssize(moves.takers)};
+  if (placed.without_place + placed.shrink_unsafely > 0) {
+    auto lacking = moves.too_few;
+    lacking.parts = {left};
+    if (lacking.count == 0 && moves.constrained > 0) lacking = why_constrained(moves, places);
+    if (placed.shrink_unsafely > 0)
+      lacking = {.code = would_shrink, .count = placed.shrink_unsafely};
+    if (!roles.full.empty())
+      lacking.parts.push_back({some_are_full, {std::from_range, roles.full}});
+    lacking.steps = {how_to_make_room(placed, roles)};
     return lacking;
   }
   if (may_grow_and_shrink(basis, places)) return {may_grow};
-  const auto check = how_to_check_zones(leaving);
+  const Fact check{dry_run, leaving};
   if (placed.stalled > 0) {
-    const auto add = step_to_add("a node with the locality of " + node_names(leaving));
-    return {.code = takers_unused, .ranges = placed.stalled, .step = add + ". " + check};
+    const auto add = step_to_add({node_of_their_kind, leaving});
+    return {.code = takers_unused, .count = placed.stalled, .steps = {add, check}};
   }
-  if (placed.in_doubt > 0) return why_in_doubt(basis, placed, check);
+  if (placed.in_doubt > 0) return why_in_doubt(basis, placed, {check});
   if (!basis.differences.unsplit.empty())
-    return {.code = still_unsplit, .quote = basis.differences.unsplit, .step = check};
+    return {.code = still_unsplit, .quote = basis.differences.unsplit, .steps = {check}};
   if (std::ssize(roles.takers) + std::ssize(roles.full) >= observe::kVotersLeast ||
       (basis.zones && basis.zones->is_complete))
     return by_space(moves, placed.replicas, leaving);
-  return {.code = replicas_unseen, .quote = left, .step = check};
+  return {.code = replicas_unseen, .parts = {left}, .steps = {check}};
 }
 
 /// Returns a no if the replicas of nodes that are down could only have gone to the `asked` nodes.
-std::optional<Finding> by_absent_nodes(const ImpactBasis& basis, const std::set<NodeId>& asked) {
+std::optional<Fact> by_absent_nodes(const ImpactBasis& basis, const std::set<NodeId>& asked) {
   const auto down = basis.nodes_where(
       [&](auto& node) { return node.is_member() && !node.runs() && !asked.contains(node.id); });
   if (down.empty()) return std::nullopt;
   const auto before = observe::ReplicaPlaces{basis, {.recommissioned = asked}}.of_nodes(down);
   const auto after = observe::ReplicaPlaces{basis, {.decommissioned = asked}}.of_nodes(down);
   if (after.without_place <= before.without_place) return std::nullopt;
-  return Finding{.code = needed_by_others,
-                 .nodes = {std::from_range, down},
-                 .count = after.replicas_without_place,
-                 .step = next_step(basis, {std::from_range, asked}, down)};
+  return Fact{.code = needed_by_others,
+              .nodes = {std::from_range, down},
+              .total = after.replicas_without_place,
+              .steps = next_step(basis, {std::from_range, asked}, down)};
 }
 
 /// Returns the doubts that apply to a yes for which replicas move.
@@ -278,26 +268,21 @@ std::vector<std::string> what_cannot_be_known(const ImpactBasis& basis, const Mo
                                               const observe::ZoneRules& rules) {
   std::vector<std::string> doubts;
   // The first kind stands for unknown stores. No constraint can tell the stores of one kind apart.
-  if (rules.kinds().size() > 2) {
-    if (moves.relies_on_hidden)
-      doubts.emplace_back("whether a replica already breaks the hidden constraints of its table");
-    if (!basis.zones || !basis.zones->is_complete)
-      doubts.emplace_back(
-          "whether the system database has constraints; it is assumed to have none");
-  }
-  if (2 * moves.copied > moves.room)
-    doubts.emplace_back(
-        "whether the space still suffices if the data grows or ranges differ in size");
+  const bool kinds_differ = rules.kinds().size() > 2;
+  if (kinds_differ && moves.relies_on_hidden) doubts.push_back(words_of({hidden_may_be_broken}));
+  if (kinds_differ && (!basis.zones || !basis.zones->is_complete))
+    doubts.push_back(words_of({system_unconstrained}));
+  if (2 * moves.copied > moves.room) doubts.push_back(words_of({data_may_grow}));
   return doubts;
 }
 
 void add_consequences(Decommission& found, const ImpactBasis& basis, const Moves& moves) {
   for (const auto& reduced : {moves.users, moves.system}) {
-    if (reduced.ranges) add_item(found.note, "; ", words_of(reduced));
+    if (reduced.count > 0) add_words(found.note, "; ", reduced);
   }
-  const auto warning = observe::upgrade_warning(basis, "you decommission");
-  if (!warning.empty() && std::ranges::includes(found.nodes, observe::older_nodes(basis)))
-    found.note = warning + (found.note.empty() ? "" : ". " + found.note);
+  if (std::ranges::includes(found.nodes, observe::older_nodes(basis)))
+    add_words(found.note, ". ",
+              {.code = quoted, .quote = observe::upgrade_warning(basis, "you decommission")});
 }
 
 }  // namespace
@@ -314,7 +299,7 @@ Result<Decommission> decommission(const ImpactBasis& known, const ImpactQuestion
   if (!list) return found;
   if (basis.looks.awaits_zones(question.asked, question.waited)) {
     found.pending = true;
-    conclude(found, {.code = zones_awaited, .step = judge::step_text({ProblemCode::not_read})});
+    conclude(found, {.code = zones_awaited, .steps = {step_against({ProblemCode::not_read})}});
     return found;
   }
   auto leaving = basis.absent_for(ReasonCode::decommissioning);
@@ -332,17 +317,15 @@ Result<Decommission> decommission(const ImpactBasis& known, const ImpactQuestion
       conclude(found, *needed);
   }
   // Waiting helps only while a node may return, or something is under way.
-  const auto& roles = places.roles();
-  const bool is_at_rest = std::ssize(roles.takers) + std::ssize(roles.full) == roles.counted &&
-                          placed.without_quorum == 0 && basis.zones &&
-                          basis.differences.unsplit.empty();
+  const bool is_at_rest = !places.roles().lacks_a_member() && placed.without_quorum == 0 &&
+                          basis.zones && basis.differences.unsplit.empty();
   found.waiting_is_useless = found.answer != YesNo::yes && is_at_rest;
   if (found.answer == YesNo::yes && confirm_advice(found, *list)) {
     add_consequences(found, basis, moves);
     if (placed.replicas > 0) found.cannot_know = what_cannot_be_known(basis, moves, places.rules());
   }
   if (found.answer != YesNo::no) {
-    for (const auto& loss : lost_goals(basis, places)) add_item(found.note, "; ", words_of(loss));
+    for (const auto& loss : lost_goals(basis, places)) add_words(found.note, "; ", loss);
   }
   found.replicas_to_move = placed.replicas;
   found.ranges_without_place = placed.without_place;

@@ -1,12 +1,18 @@
 #include "exporter/safety/evidence.hpp"
 
 #include <algorithm>
-
-#include "exporter/observe/healing/intent.hpp"
+#include <utility>
 
 namespace faultline::questions {
 
 namespace {
+
+/// Returns the code of nodes that count as gone for this reason.
+FactCode code_of_absence(ReasonCode reason) {
+  auto code = FactCode::gone_down;
+  while (kind_of(code).reason != reason) code = FactCode(std::to_underlying(code) + 1);
+  return code;
+}
 
 /// A node that has just been cut off still answers us, and is live until its record expires. But it
 /// cannot renew that record, because that takes a majority of the liveness range. We learn of
@@ -53,7 +59,8 @@ NodesByEvidence witness_nodes(const ImpactBasis& basis, const ImpactQuestion& qu
       if (one.code == held->first && std::ranges::contains(held->second.nodes, one.node))
         holders.insert(one.holder);
     }
-    held->second.quote = observe::few_names(holders);
+    holders.erase("");
+    held->second.parts = {{.code = FactCode::things_named, .names = {std::from_range, holders}}};
   }
   return nodes;
 }

@@ -19,7 +19,7 @@ namespace faultline::questions {
 
 namespace {
 
-using enum FindingCode;
+using enum FactCode;
 using NodeSet = std::set<NodeId>;
 
 NodeSet minus(NodeSet nodes, const NodeSet& without) {
@@ -159,9 +159,7 @@ void list_losses(Impact& answer, const ImpactBasis& basis, const Aftermath& afte
   auto hit = placement.tables_in(std::bind_front(is_lost, 0));
   answer.tables = std::move(hit.names);
   if (constexpr auto kMost = sources::PlacementPart::kTablesMax; answer.tables.size() > kMost) {
-    answer.note = words_of({.code = some_tables_named,
-                            .count = std::ssize(answer.tables),
-                            .quote = std::to_string(kMost)});
+    answer.note = words_of({some_tables_named, {}, kMost, std::ssize(answer.tables)});
     answer.tables.resize(kMost);
   } else if (!hit.total) {
     answer.note = words_of({tables_unnamed});
@@ -208,21 +206,14 @@ Status check(const ImpactBasis& basis, const ImpactQuestion& question) {
 /// How long any answer waits for readings that are newer than the question.
 constexpr milliseconds kFirstLook{300};
 
-std::string without_asked(const auto& asked) {
-  const auto names = node_names(asked.nodes);
-  return asked.fault == ImpactFault::partition ? " with " + names + " partitioned"
-                                               : " without " + names;
-}
-
-ImpactReason reason_for_no(const Impact& impact) {
-  if (*impact.quorum_lost == 0) {
-    const Finding lasts{
-        .code = outage_lasts, .ranges = impact.quorum_lost_already, .quote = without_asked(impact)};
-    return {ReasonCode::outage, words_of(lasts), impact.nodes, lasts.ranges};
-  }
+ImpactReason reason_for_no(const Impact& impact, const Fact& without) {
+  const auto already = *impact.quorum_lost_already;
+  if (*impact.quorum_lost == 0)
+    return {ReasonCode::outage, words_of({outage_lasts, {}, already, 0, {without}}), impact.nodes,
+            already};
+  const auto lose = words_of({.code = lose_quorum, .parts = {without}});
   const auto sentence =
-      report::ranges_would(report::quorum_loss_of(impact), "lose quorum" + without_asked(impact),
-                           impact.ranges_total) +
+      report::ranges_would(report::quorum_loss_of(impact), lose, impact.ranges_total) +
       including_system_ranges(impact.system_ranges);
   return {ReasonCode::quorum_lost, sentence, impact.nodes, impact.quorum_lost};
 }
@@ -232,10 +223,8 @@ Checklist check_fault(const ImpactBasis& basis, const ImpactQuestion& question, 
   const auto lost = [&](auto& up) {
     return ranges_where(basis, loses_quorum(basis, question, up));
   };
-  const Reliance reliance{.ranges_lost = lost,
-                          .without = without_asked(question),
-                          .batches = {question.nodes},
-                          .wants_steps = wants_steps};
+  const Reliance reliance{
+      .ranges_lost = lost, .batches = {question.nodes}, .wants_steps = wants_steps};
   return check_conditions(basis, question, reliance, now);
 }
 
@@ -246,19 +235,18 @@ Impact with_answer(Impact impact, const Checklist& list, const ImpactBasis& basi
   advise(impact, list.remedy);
   if (!list.obstacle) {
     impact.answer = YesNo::yes;
-    const Finding safe{
-        .code = stop_is_safe, .ranges = impact.ranges_total, .quote = without_asked(impact)};
-    impact.reasons = {{ReasonCode::quorum_kept, words_of(safe), impact.nodes, safe.ranges}};
+    const Fact safe{stop_is_safe, {}, *impact.ranges_total, 0, {without_asked(question)}};
+    impact.reasons = {{ReasonCode::quorum_kept, words_of(safe), impact.nodes, safe.count}};
     const auto older = observe::older_nodes(basis);
     if (!older.empty() && std::ranges::includes(impact.nodes, older))
       impact.note = observe::upgrade_warning(basis);
     if (impact.can_lose_nodes_after == 0)
-      add_sentence(impact.note, words_of({no_spare_left, impact.nodes}));
-    add_sentence(impact.note, list.note);
+      add_words(impact.note, ". ", {no_spare_left, impact.nodes});
+    for (const auto& one : list.assumed) add_words(impact.note, ". ", one);
   } else if (list.obstacle->code == ReasonCode::quorum_lost &&
              *impact.quorum_lost + *impact.quorum_lost_already > 0) {
     impact.answer = YesNo::no;
-    impact.reasons = {reason_for_no(impact)};
+    impact.reasons = {reason_for_no(impact, without_asked(question))};
     advise(impact, remedy_for(basis, question, list.nodes));
   } else {
     if (list.is_no && list.obstacle->code != ReasonCode::quorum_lost) impact.answer = YesNo::no;
@@ -270,12 +258,12 @@ Impact with_answer(Impact impact, const Checklist& list, const ImpactBasis& basi
     const auto risk = ReplicaMoves{basis, question}.risk_of(impact.nodes, members);
     const auto more = what_it_takes(basis, SurvivalLevel::node, std::ssize(impact.nodes));
     if (risk && risk->is_lasting)
-      advise(impact, {.code = never_together, .parts = {{too_many_stop}}, .step = words_of(more)});
+      advise(impact, {.code = never_together, .parts = {{too_many_stop}}, .steps = {more}});
   }
   impact.answer_sentence = impact.reasons.front().sentence;
   for (const auto& [code, gone] : list.nodes.gone) {
     impact.reasons.push_back({code, words_of(gone), gone.nodes});
-    impact.answer_sentence += "; " + impact.reasons.back().sentence;
+    add_words(impact.answer_sentence, "; ", gone);
   }
   return impact;
 }
@@ -314,12 +302,13 @@ Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, 
   answer.pending = list.pending || (is_old && list.obstacle && question.waited < kFirstLook);
   if (answer.pending && question.may_wait) return answer;
   const auto up = observe::possible_nodes(basis.nodes);
-  answer.reason = doubt_of_all(basis, now);
+  const auto doubt = doubt_of_all(basis, now);
+  answer.valid = !doubt;
+  if (doubt) answer.reason = words_of(*doubt);
   if (basis.placement == nullptr) {
     answer.sentence = report::impact_sentence(answer, up);
     return with_answer(with_rebuild_forecast(std::move(answer), basis), list, basis, question);
   }
-  answer.valid = answer.reason.empty();
   answer.placement_age = basis.age_of(basis.placement_read_at, now);
   answer.ranges_total = basis.placement->groups.ranges();
   auto present = up;
@@ -342,8 +331,8 @@ Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, 
   const auto& groups = basis.placement->groups;
   const auto is_lost = [&](std::size_t i) { return after.loss_of(groups[i]) == RangeLoss::quorum; };
   if (answer.quorum_lost > 0 && basis.placement->hits_only_own_tables(is_lost)) {
-    answer.note = "Only Faultline's own tables would lose quorum";
-    answer.sentence += ". " + answer.note;
+    answer.note = words_of({own_tables_at_stake});
+    add_words(answer.sentence, ". ", {own_tables_at_stake});
   }
   return with_answer(with_rebuild_forecast(std::move(answer), basis), list, basis, question);
 }

@@ -11,7 +11,11 @@
 
 namespace faultline::questions {
 
+using observe::add_words;
+using observe::Fact;
+using observe::FactCode;
 using observe::ImpactBasis;
+using observe::words_of;
 
 /// Asks what a fault on some nodes would do, and says how recent the evidence must be.
 struct ImpactQuestion {
@@ -72,6 +76,11 @@ using GroupTest = std::function<bool(const sources::VoterGroup&)>;
 /// question with `ignores_chaosd` while chaosd has open faults. These may keep all nodes from the
 /// liveness range for some seconds, and the next fault of a scenario cannot wait for that.
 [[nodiscard]] bool needs_renewal(const ImpactBasis& basis, const ImpactQuestion& question);
+/// Returns what the question supposes, as the end of a sentence.
+[[nodiscard]] inline Fact without_asked(const ImpactQuestion& asked) {
+  const bool is_cut = asked.fault == ImpactFault::partition;
+  return {is_cut ? FactCode::with_nodes_cut : FactCode::without_nodes, asked.nodes};
+}
 /// Returns why the node counts as gone for this question, or null if it has no such absence.
 [[nodiscard]] const observe::Absence* absence_of(const ImpactBasis& basis,
                                                  const ImpactQuestion& question, NodeId id);

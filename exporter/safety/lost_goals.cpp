@@ -5,7 +5,6 @@
 #include <set>
 #include <string_view>
 
-#include "exporter/observe/healing/intent.hpp"
 #include "exporter/safety/survival.hpp"
 
 namespace faultline::questions {
@@ -27,10 +26,10 @@ bool can_be_spread(const observe::RangePlaces& range, const observe::ZoneRules& 
 
 }  // namespace
 
-std::vector<Finding> lost_goals(const ImpactBasis& basis, const observe::ReplicaPlaces& places) {
+std::vector<Fact> lost_goals(const ImpactBasis& basis, const observe::ReplicaPlaces& places) {
   const auto& placement = *basis.placement;
   const auto leaves = places.seating().attendance(places.roles().leaving);
-  std::vector<Finding> lost;
+  std::vector<Fact> lost;
   for (const auto level : {SurvivalLevel::region, SurvivalLevel::zone}) {
     std::map<std::int64_t, std::set<std::size_t>> losing;  // The groups, by table.
     places.visit([&](const auto& group) { return observe::voters_up(group, leaves) > 0; },
@@ -49,10 +48,10 @@ std::vector<Finding> lost_goals(const ImpactBasis& basis, const observe::Replica
          survival_of(basis, basis.nodes_where(&observe::NodeRecord::is_member))) {
       if (today.at(level).survives != YesNo::yes) names.erase(today.name);
     }
-    if (names.erase("") > 0) names.insert("tables of unknown name");
-    if (!names.empty())
-      lost.push_back(
-          {.code = FindingCode::goal_lost, .level = level, .quote = observe::few_names(names)});
+    if (names.empty()) continue;
+    lost.push_back({.code = FactCode::goal_lost,
+                    .quote = std::string{to_string(level)},
+                    .names = {std::from_range, names}});
   }
   return lost;
 }

@@ -5,7 +5,6 @@
 #include <memory>
 #include <set>
 
-#include "common/base/text.hpp"
 #include "exporter/observe/problems/problems.hpp"
 #include "exporter/safety/conditions.hpp"
 #include "exporter/safety/restart_plan.hpp"
@@ -36,9 +35,8 @@ Result<Overview> overview(const ImpactBasis& basis, const ImpactQuestion& given,
     auto asked = question;
     asked.nodes = {node.id};
     asked.fault = ImpactFault::stop;
-    const auto list = check_conditions(
-        basis, asked,
-        {lost_with, " without " + node_name(node.id), {asked.nodes}, moves, &problems, false}, now);
+    const auto list =
+        check_conditions(basis, asked, {lost_with, {asked.nodes}, moves, &problems, false}, now);
     for (const auto& condition : list.conditions)
       all.evidence_age = std::max(all.evidence_age, condition.age);
     auto& answer = all.nodes.emplace_back(NodeAnswer{node.id, YesNo::yes});

@@ -1,7 +1,6 @@
 #include "exporter/safety/proofs.hpp"
 
 #include <algorithm>
-#include <format>
 #include <optional>
 #include <set>
 #include <string>
@@ -36,6 +35,8 @@ class Prover {
   }
 
  private:
+  using enum FactCode;
+
   /// Holds what a restart of one node does in an outage, in ranges.
   struct Trade {
     NodeId node;
@@ -50,22 +51,9 @@ class Prover {
     return {std::move(nodes), std::move(proviso)};
   }
 
-  /// Returns why the node cannot stop now, or nothing if it can.
-  std::optional<std::string> obstacle_to_stop(NodeId id) {
-    if (is_outage_) {
-      const bool is_free =
-          !cannot_rejoin_ && seen_.placement != nullptr && trade_of(id).cost_now == 0;
-      if (is_free) return std::nullopt;
-      return "more ranges may lose quorum without " + node_name(id);
-    }
-    return check_stop(seen_, {id}, seen_.made_at).obstacle.transform([](const auto& obstacle) {
-      return obstacle.sentence;
-    });
-  }
-
   /// A drained node still votes, but nothing shows whether somebody is about to stop it. So no
   /// answer counts on it. Says what a person can do if only such nodes are in the way.
-  std::optional<std::string> way_past_drains(NodeId id) {
+  std::optional<Fact> way_past_drains(NodeId id) {
     auto drained = seen_.absent_for(ReasonCode::draining);
     drained.erase(id);
     if (drained.empty() || has_way_) return std::nullopt;
@@ -76,26 +64,28 @@ class Prover {
     }
     has_way_ = !check_stop(supposed, {id}, seen_.made_at).obstacle;
     if (!has_way_) return std::nullopt;
-    return std::format("somebody may be about to stop {}. If you know that nobody will, restart {}",
-                       node_names({std::from_range, drained}), node_name(id));
+    return Fact{.code = drains_in_the_way,
+                .nodes = {std::from_range, drained},
+                .parts = {{nodes_named, {id}}}};
   }
 
   /// Moves the first of the problem's nodes that can stop into a problem with a proof.
   void add_restart(Problem& problem) {
     constexpr std::size_t kTriedMax = 5;  // Each try visits all ranges.
-    std::string obstacle = is_outage_ ? "a restart would not end the outage" : "";
+    Fact obstacle{is_outage_ ? restart_is_useless : no_part};
     for (std::size_t i = 0; i < std::min(problem.nodes.size(), kTriedMax); ++i) {
       if (has_step_ || is_outage_) break;
       const auto id = problem.nodes[i];
-      if (auto found = obstacle_to_stop(id)) {
-        obstacle = way_past_drains(id).value_or(obstacle.empty() ? *found : obstacle);
+      if (const auto found = check_stop(seen_, {id}, seen_.made_at).obstacle) {
+        if (i == 0) obstacle = {.code = quoted, .quote = found->sentence};
+        obstacle = way_past_drains(id).value_or(obstacle);
         continue;
       }
       added_.push_back({problem.code, {id}, "", 0, problem.seen_at});
       added_.back().proof = proof_of({id});
       std::erase(problem.nodes, id);
     }
-    problem.detail = has_step_ ? "only one node can be restarted at a time" : obstacle;
+    problem.detail = words_of(has_step_ ? Fact{restart_must_wait} : obstacle);
   }
 
   /// Counts what a restart of the node does. Needs the range descriptors.
@@ -154,22 +144,15 @@ class Prover {
     std::erase(problem.nodes, best.node);
     auto& needed = added_.emplace_back(Problem{ProblemCode::store_needed, {best.node}});
     needed.seen_at = problem.seen_at;
-    const auto cost = "up to " + counted(best.cost_now, "more range") + " would be unavailable";
-    const std::vector<NodeId> awaited{best.awaited.begin(), best.awaited.end()};
+    Fact cost{restart_has_a_cost, {std::from_range, best.awaited}, best.cost_now, best.needing};
     if (best.cost_now == 0) {
-      needed.detail = "No other range loses quorum meanwhile.";
+      cost.code = restart_is_free;
       needed.proof = proof_of(needed.nodes);
-    } else if (best.cost_then == 0 && !awaited.empty()) {
-      const auto are = nodes_with_verb(awaited, "is", "are");
-      needed.detail = "While " + are + " not back, " + cost +
-                      " during the restart. Accept that only if " + are +
-                      " lost: it is then the only way to bring back a missing replica of " +
-                      counted(best.needing, "unavailable range") + ".";
-      needed.proof = proof_of(needed.nodes, ", once " + are + " back");
-    } else {
-      needed.detail = "It has replicas of " + counted(best.needing, "unavailable range") +
-                      ". Only a restart brings a store back, but " + cost + " meanwhile.";
+    } else if (best.cost_then == 0 && !cost.nodes.empty()) {
+      cost.code = restart_after_return;
+      needed.proof = proof_of(needed.nodes, words_of({once_back, cost.nodes}));
     }
+    needed.detail = words_of(cost);
   }
 
   /// Ranges get voters on a node that has just joined. Returns whether the descriptors were read
@@ -191,8 +174,9 @@ class Prover {
     const auto id = problem.nodes.front();
     const auto node = std::ranges::find(seen_.nodes, id, &observe::NodeRecord::id);
     const auto* taker = node->is_banned ? nullptr : observe::taker_of_address(*node, seen_);
-    if (taker == nullptr) return;
-    if (taker->id > id && has_settled(*taker) && !obstacle_to_stop(taker->id)) {
+    if (taker == nullptr || !has_settled(*taker)) return;
+    if (is_outage_ ? !cannot_rejoin_ && trade_of(taker->id).cost_now == 0
+                   : !check_stop(seen_, {taker->id}, seen_.made_at).obstacle) {
       added_.push_back({problem.code, {id}, node_name(taker->id)});
       added_.back().proof = proof_of({taker->id});
     }

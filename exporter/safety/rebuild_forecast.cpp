@@ -1,37 +1,27 @@
 #include "exporter/safety/rebuild_forecast.hpp"
 
-#include <string>
-
-#include "common/base/text.hpp"
-#include "common/report/sentences.hpp"
 #include "exporter/observe/healing/healing.hpp"
 #include "exporter/observe/healing/places.hpp"
+#include "exporter/safety/impact.hpp"
 #include "judge/headline/rebuild.hpp"
 
 namespace faultline::questions {
 
 namespace {
 
-std::string rebuild_sentences(const Impact& impact, const Replacement& places) {
-  const bool is_one = impact.nodes.size() == 1;
-  const auto names = node_names(impact.nodes);
-  if (places.total == 0)
-    return names + (is_one ? " holds" : " hold") + " no replicas to re-replicate.";
-  const auto& dead_after = impact.time_until_store_dead;
-  const auto its_copies = (is_one ? "its " : "their ") + judge::copies(places.total);
-  std::string text = "If " + names + (is_one ? " stays" : " stay") + " down";
-  if (places.to_come() == 0) {
-    text += ", the cluster cannot re-replicate " + its_copies + ".";
-  } else {
-    text +=
-        " for " + (dead_after ? report::duration(*dead_after) : "5 minutes by default") +
-        ", the cluster declares " + (is_one ? "it" : "them") + " dead and " +
-        judge::re_replicates(places) +
-        (places.to_come() < places.total ? report::with_commas(places.to_come()) + " of " : "") +
-        its_copies + " to other nodes.";
-  }
-  const auto advice = judge::advice_on_places(places);
-  return advice.empty() ? text : text + " " + advice;
+using enum FactCode;
+
+Fact rebuild_of(const Impact& impact, const Replacement& places) {
+  if (places.total == 0) return {nothing_to_rebuild, impact.nodes};
+  const auto& time = impact.time_until_store_dead;
+  const auto count = places.to_come();
+  return {.code = count == 0 ? cannot_rebuild : would_rebuild,
+          .nodes = impact.nodes,
+          .total = places.total,
+          .parts = {{.code = time ? dead_after : dead_by_default, .time = time},
+                    {places.in_doubt ? tries_to_re_replicate : re_replicates},
+                    {.code = count < places.total ? so_many_of : no_part, .count = count}},
+          .quote = judge::advice_on_places(places)};
 }
 
 }  // namespace
@@ -40,14 +30,13 @@ Impact with_rebuild_forecast(Impact impact, const observe::ImpactBasis& basis) {
   impact.time_until_store_dead = basis.time_until_store_dead;
   if (impact.fault == ImpactFault::partition) return impact;
   if (!impact.valid) {
-    impact.rebuild =
-        "It is not known whether re-replication would be possible: " + impact.reason + ".";
+    impact.rebuild = words_of({.code = rebuild_unknown, .quote = impact.reason});
     return impact;
   }
   const auto places = observe::find_places(basis, {impact.nodes.begin(), impact.nodes.end()});
   impact.without_free_node = places.total - places.to_come();
   impact.scanner_pass = observe::scanner_pass(basis);
-  impact.rebuild = rebuild_sentences(impact, places);
+  impact.rebuild = words_of(rebuild_of(impact, places));
   return impact;
 }
 

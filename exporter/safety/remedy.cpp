@@ -4,7 +4,6 @@
 #include <map>
 #include <utility>
 
-#include "common/base/text.hpp"
 #include "common/report/subjects.hpp"
 #include "exporter/observe/healing/places.hpp"
 #include "exporter/observe/problems/problems.hpp"
@@ -16,12 +15,12 @@ namespace faultline::questions {
 
 namespace {
 
-using enum FindingCode;
+using enum FactCode;
 
 /// Says why a group stands in the way even when all nodes are back. `voters` counts those that are
 /// there or can return, and `free` the nodes that could take one.
-FindingCode shortage_of(const sources::VoterGroup& group, std::int64_t voters, std::int64_t free,
-                        const ImpactQuestion& question, const ImpactBasis& basis) {
+FactCode shortage_of(const sources::VoterGroup& group, std::int64_t voters, std::int64_t free,
+                     const ImpactQuestion& question, const ImpactBasis& basis) {
   if (2 * voters <= std::ssize(group.voters)) return voters_gone;
   if (voters + free < observe::kVotersLeast) return no_taker;
   if (voters < std::ssize(group.voters)) return free > 0 ? voter_lost : no_taker;
@@ -40,8 +39,19 @@ bool only_passes(const Problem& one) { return kind_of(one.code).is(ProblemKind::
 
 }  // namespace
 
-Finding remedy_for(const ImpactBasis& basis, const ImpactQuestion& question,
-                   const NodesByEvidence& nodes) {
+void conclude(Advice& answer, const Fact& found) {
+  answer.answer = kind_of(found.code).state;
+  answer.reason = words_of(found);
+  answer.wait_for = advice_of(found);
+  answer.waiting_is_useless = is_lasting(found);
+}
+
+Fact step_against(const Problem& problem) {
+  return {.code = quoted, .quote = judge::step_text(problem)};
+}
+
+Fact remedy_for(const ImpactBasis& basis, const ImpactQuestion& question,
+                const NodesByEvidence& nodes) {
   const auto& groups = basis.placement->groups;
   const observe::ReplicaPlaces places{basis};
   // The nodes that are there or can return. One whose address another node has taken cannot.
@@ -74,64 +84,62 @@ Finding remedy_for(const ImpactBasis& basis, const ImpactQuestion& question,
         to_add = {std::max<std::int64_t>(1, observe::kVotersLeast - voters - room.nodes),
                   room.locality};
       });
-  Finding remedy{.code = worst, .is_lasting = kind_of(worst).is_lasting};
+  Fact remedy{.code = worst, .is_lasting = kind_of(worst).is_lasting};
   // The replicas of a missing store count as lost, although a restart may bring them back.
   if ((worst <= no_taker || worst == voter_lost) &&
       std::ranges::any_of(basis.nodes, &observe::NodeRecord::lacks_a_store))
     remedy.code = store_awaited;
   if (worst == nodes_awaited) remedy = when_back(nodes, needed, service_awaited);
   if (remedy.code == voters_gone) {
-    remedy.step = judge::step_text({ProblemCode::quorum_gone, {std::from_range, lost}});
+    remedy.steps = {step_against({ProblemCode::quorum_gone, {std::from_range, lost}})};
   } else if (remedy.code == no_taker) {
-    remedy.step = judge::step_text({ProblemCode::no_free_node, {}, report::more_nodes({to_add})});
+    remedy.steps = {step_against({ProblemCode::no_free_node, {}, report::more_nodes({to_add})})};
   } else if (worst == too_few_asked) {
-    remedy.step = judge::step_text({ProblemCode::few_replicas});
+    remedy.steps = {step_against({ProblemCode::few_replicas})};
   } else if (worst == voter_lost || remedy.code >= nodes_awaited) {
-    remedy.step =
+    remedy.steps =
         next_step(basis, question.nodes, worst == nodes_awaited ? needed : decltype(needed){});
   }
   return remedy;
 }
 
-Finding what_it_takes(const ImpactBasis& basis, SurvivalLevel level, std::int64_t lost) {
+Fact what_it_takes(const ImpactBasis& basis, SurvivalLevel level, std::int64_t lost) {
   const auto voters = needed_to_survive(lost);
   if (level != SurvivalLevel::node && std::ssize(places_of(basis, level)) < needed_to_survive(1))
-    return {.code = third_place, .level = level};
+    return {.code = third_place, .quote = std::string{to_string(level)}};
   const auto more = voters - std::ranges::count_if(basis.nodes, &observe::NodeRecord::is_member);
-  if (more <= 0) return {.code = more_replicas, .count = voters};
-  return {.code = too_few_members, .count = voters, .quote = counted(more, "node")};
+  return {.code = more > 0 ? too_few_members : more_replicas, .count = more, .total = voters};
 }
 
-Finding when_back(const NodesByEvidence& nodes, const std::set<NodeId>& needed,
-                  FindingCode otherwise) {
-  std::vector<std::string> events;
+Fact when_back(const NodesByEvidence& nodes, const std::set<NodeId>& needed, FactCode otherwise) {
+  std::vector<Fact> events;
   for (auto gone : nodes.gone | std::views::values) {
     std::erase_if(gone.nodes, [&](NodeId id) { return !needed.contains(id); });
-    if (!gone.nodes.empty()) events.push_back(advice_of(gone));
+    if (!gone.nodes.empty()) events.push_back(std::move(gone));
   }
-  return {.code = events.empty() ? otherwise : nodes_awaited, .quote = listed(events)};
+  return {.code = events.empty() ? otherwise : nodes_awaited, .parts = events};
 }
 
-std::string advice_on_records(const ImpactBasis& basis, const std::vector<NodeId>& nodes,
-                              observe::Observation observe::NodeRecord::*observation) {
-  std::string advice;
+std::vector<Fact> advice_on_records(const ImpactBasis& basis, const std::vector<NodeId>& nodes,
+                                    observe::Observation observe::NodeRecord::*observation) {
+  std::vector<Fact> advice;
   std::map<ProblemCode, Problem> problems;
   for (const auto& node : basis.nodes) {
     if (!std::ranges::binary_search(nodes, node.id)) continue;
     for (const auto& fact : (node.*observation).facts) {
-      if (!kind_of(fact.code).advice.empty()) advice = advice_of(fact);
+      if (has_advice(fact)) advice = {{.code = advice_on, .parts = {fact}}};
       if (const auto code = problem_of(fact))
         problems.try_emplace(*code, *code).first->second.nodes.push_back(node.id);
     }
   }
   auto all = in_order({std::from_range, problems | std::views::values});
   if (!advice.empty()) std::erase_if(all, only_passes);
-  if (!all.empty()) add_sentence(advice, judge::step_text(all.front()));
+  if (!all.empty()) advice.push_back(step_against(all.front()));
   return advice;
 }
 
-std::string next_step(const ImpactBasis& basis, const std::vector<NodeId>& asked,
-                      const std::set<NodeId>& needed) {
+std::vector<Fact> next_step(const ImpactBasis& basis, const std::vector<NodeId>& asked,
+                            const std::set<NodeId>& needed) {
   auto problems = problems_with_proofs(basis);
   const auto restarts = std::erase_if(problems, [&](const Problem& one) {
     return one.proof && has_any(one.proof->nodes(), asked);
@@ -139,10 +147,10 @@ std::string next_step(const ImpactBasis& basis, const std::vector<NodeId>& asked
   std::erase_if(problems, [&](const Problem& one) {
     return only_passes(one) || (!needed.empty() && !has_any(one.nodes, needed));
   });
-  auto step = problems.empty() ? "" : judge::step_text(problems.front());
-  if (problems.size() > 1 || restarts > 0)
-    add_sentence(step, "`faultline status` has the other steps");
-  return step;
+  std::vector<Fact> steps;
+  if (!problems.empty()) steps.push_back(step_against(problems.front()));
+  if (problems.size() > 1 || restarts > 0) steps.push_back({more_steps});
+  return steps;
 }
 
 }  // namespace faultline::questions

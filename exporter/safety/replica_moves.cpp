@@ -43,9 +43,9 @@ ReplicaMoves::ReplicaMoves(const ImpactBasis& basis, const ImpactQuestion& quest
   }
 }
 
-std::optional<Finding> ReplicaMoves::risk_of(const std::vector<NodeId>& batch,
-                                             const std::set<NodeId>& relied_on) {
-  Finding risk{FindingCode::may_move_to};
+std::optional<Fact> ReplicaMoves::risk_of(const std::vector<NodeId>& batch,
+                                          const std::set<NodeId>& relied_on) {
+  Fact risk{FactCode::may_move_to};
   std::set<NodeId> holders;
   std::set<NodeId> takers;
   for (const auto& node : basis_.nodes) {
@@ -78,12 +78,12 @@ std::optional<Finding> ReplicaMoves::risk_of(const std::vector<NodeId>& batch,
   for (const auto& own : localities_ | std::views::values) {
     if (own.size() >= place.size()) places.emplace(own.begin(), own.begin() + std::ssize(place));
   }
-  risk.code = FindingCode::may_gather;
+  risk.code = FactCode::may_gather;
   risk.is_lasting = std::ssize(places) < observe::kVotersLeast && basis_.underreplicated == 0;
-  auto& why = risk.parts.emplace_back(place.empty() ? Finding{FindingCode::no_shared_locality}
+  auto& why = risk.parts.emplace_back(place.empty() ? Fact{FactCode::no_shared_locality}
                                                     : why_localities_may_not_hold(holders));
   for (const auto tier : place) add_item(why.quote, ",", tier);
-  if (why.code == FindingCode::not_apart &&
+  if (why.code == FactCode::not_apart &&
       std::ssize(takers) <= least_to_spare(others, place, attracts))
     return std::nullopt;
   return risk;
@@ -163,8 +163,8 @@ std::int64_t ReplicaMoves::least_to_spare(const observe::Attendance& others, con
   return least;
 }
 
-Finding ReplicaMoves::why_localities_may_not_hold(const std::set<NodeId>& holders) const {
-  using enum FindingCode;
+Fact ReplicaMoves::why_localities_may_not_hold(const std::set<NodeId>& holders) const {
+  using enum FactCode;
   if (basis_.localities) return {tiers_differ};
   const auto roles = observe::roles_of(basis_);
   for (const auto& node : basis_.nodes) {

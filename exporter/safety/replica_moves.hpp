@@ -9,7 +9,6 @@
 #include <tuple>
 #include <vector>
 
-#include "exporter/safety/finding.hpp"
 #include "exporter/safety/impact.hpp"
 
 namespace faultline::questions {
@@ -37,8 +36,8 @@ class ReplicaMoves {
 
   /// Returns the risk of stopping `batch` if only `relied_on` can be relied on, or nothing. It is
   /// `is_lasting` if no move and no new replica can end it.
-  [[nodiscard]] std::optional<Finding> risk_of(const std::vector<NodeId>& batch,
-                                               const std::set<NodeId>& relied_on);
+  [[nodiscard]] std::optional<Fact> risk_of(const std::vector<NodeId>& batch,
+                                            const std::set<NodeId>& relied_on);
   /// Returns whether `risk_of` assumes that ranges with one voter stay where they are.
   [[nodiscard]] bool assumes_single_voters_stay();
 
@@ -51,7 +50,7 @@ class ReplicaMoves {
                                             bool with_single_voters);
   /// Returns the fewest tiers that all pairs of so many voters share, if most are in `place`.
   [[nodiscard]] std::size_t closeness_if_gathered(const Tiers& place, std::size_t voters) const;
-  [[nodiscard]] Finding why_localities_may_not_hold(const std::set<NodeId>& holders) const;
+  [[nodiscard]] Fact why_localities_may_not_hold(const std::set<NodeId>& holders) const;
 
   const ImpactBasis& basis_;
   observe::Seating seating_;

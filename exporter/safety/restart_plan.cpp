@@ -97,19 +97,19 @@ RestartPlan restart_plan(const ImpactBasis& basis, const ImpactQuestion& questio
     return !plan.blocked.empty() && (!plan.left_out.empty() || moves->risk_of({node->id}, proven));
   });
   const auto batches = batches_of(std::move(free), *moves, proven, max_parallel);
-  if (!plan.left_out.empty()) plan.note = "Left out: " + plan.note;
+  if (!plan.left_out.empty())
+    plan.note = words_of({.code = FactCode::left_out,
+                          .parts = {std::from_range, list->nodes.gone | std::views::values}});
   auto asked = question;
   asked.only_proposes = question.only_proposes || question.renewed_within.count() > 0;
   const Reliance reliance{.batches = batches, .moves = moves};
   if (!batches.empty() && !confirm_advice(plan, check_conditions(basis, asked, reliance, now)))
     return plan;
   for (const auto& batch : batches) plan.batches.push_back(described(batch, basis));
-  using enum FindingCode;
+  using enum FactCode;
   if (plan.blocked.empty() && lost == 0) {
-    conclude(plan, {.code = plan_is_safe,
-                    .ranges = plan.ranges_total,
-                    .count = std::ssize(batches),
-                    .quote = batches.size() == 1 ? "batch" : "batches"});
+    conclude(plan,
+             {.code = plan_is_safe, .count = *plan.ranges_total, .total = std::ssize(batches)});
     return plan;
   }
   conclude(plan, {lost > 0 ? plan_lacks_quorum : plan_is_blocked, plan.blocked, lost});

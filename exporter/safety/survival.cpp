@@ -16,7 +16,7 @@ namespace faultline::questions {
 
 namespace {
 
-using enum FindingCode;
+using enum FactCode;
 
 /// Holds the tables and ranges that a database needs.
 struct Holdings {
@@ -133,17 +133,18 @@ class Losses {
         return is_weak_[group] && std::ranges::contains(needed_by(groups_[group]), place);
       };
       const bool is_fatal = fatal_.contains(place) && !placement_.hits_only_own_tables(is_lost);
-      rows.push_back({level, place_name(names_[place]), !is_fatal,
-                      is_fatal && fatal_.size() <= kExplainedMax ? effect_of(is_lost) : ""});
+      rows.push_back(
+          {level, place_name(names_[place]), !is_fatal,
+           is_fatal && fatal_.size() <= kExplainedMax ? words_of(effect_of(is_lost)) : ""});
     }
   }
 
  private:
-  [[nodiscard]] std::string effect_of(const std::function<bool(std::size_t)>& is_lost) const {
+  [[nodiscard]] Fact effect_of(const std::function<bool(std::size_t)>& is_lost) const {
     const auto stops_all = [&](auto& range) { return is_lost(range.group) && is_vital(range); };
-    if (std::ranges::any_of(groups_.named(), stops_all)) return "Every table would stop.";
+    if (std::ranges::any_of(groups_.named(), stops_all)) return {all_would_stop};
     const auto tables = std::ssize(placement_.tables_in(is_lost).names);
-    return (tables > 0 ? counted(tables, "table") : "Parts of the cluster") + " would stop.";
+    return {.code = tables > 0 ? tables_would_stop : parts_would_stop, .count = tables};
   }
 
   /// Returns the places without which the group would lose the quorum that it has.
@@ -181,21 +182,19 @@ class Losses {
   std::map<std::int64_t, std::vector<const sources::KnownRange*>> weak_;  ///< By table.
 };
 
-/// Names the databases that match, as in "bank and shop", or gives their number if there are many.
-std::string names_where(const std::vector<DatabaseSurvival>& databases, const auto& matches) {
-  constexpr std::size_t kNamedMax = 10;
-  std::vector<std::string> names;
-  for (const auto& one : databases | std::views::filter(matches))
-    names.push_back(one.name.empty() ? "tables of unknown name" : one.name);
-  return names.size() > kNamedMax ? counted(std::ssize(names), "database") : listed(names);
+/// Names the databases that match.
+std::vector<std::string> names_where(const std::vector<DatabaseSurvival>& databases,
+                                     const auto& matches) {
+  return {std::from_range,
+          databases | std::views::filter(matches) | std::views::transform(&DatabaseSurvival::name)};
 }
 
 bool is_any(const DatabaseSurvival& /*one*/) { return true; }
 
 /// Leaves only the `wanted` databases, and names each weak range once. Returns why it cannot, if
 /// one of them may be among those whose names are unknown.
-Result<FindingCode> choose_databases(Survival& found, const sources::PlacementPart& placement,
-                                     const std::vector<std::string>& wanted) {
+Result<FactCode> choose_databases(Survival& found, const sources::PlacementPart& placement,
+                                  const std::vector<std::string>& wanted) {
   auto& databases = found.databases;
   const auto has = [&](const std::string& name) {
     return std::ranges::contains(databases, name, &DatabaseSurvival::name);
@@ -209,11 +208,10 @@ Result<FindingCode> choose_databases(Survival& found, const sources::PlacementPa
     if (!name.empty() && may_lack_names) return has_tenants ? tenants_unnamed : names_unread;
     return Error{ErrorCode::invalid,
                  "is \"" + name + "\", of which no table is known; the cluster has " +
-                     names_where(databases, is_any),
+                     words_of({.code = things_named, .names = names_where(databases, is_any)}),
                  "database"};
   }
-  if (has_tenants && !wanted.empty())
-    add_item(found.note, "; ", "a database of the same name in a virtual cluster is not meant");
+  if (has_tenants && !wanted.empty()) add_words(found.note, "; ", {tenants_not_meant});
   std::erase_if(databases, [&](auto& one) {
     return !wanted.empty() && !std::ranges::contains(wanted, one.name);
   });
@@ -246,15 +244,16 @@ void weigh_goal(Survival& found, const Checklist& list, const ImpactBasis& basis
       names_where(found.databases, [&](auto& one) { return one.can_lose_nodes < lost; });
   const auto failing =
       names_where(found.databases, [&](auto& one) { return one.at(level).survives == YesNo::no; });
-  const auto answer = [&](FindingCode code, const std::string& names) {
-    conclude(found, {.code = code, .count = lost, .level = level, .quote = names});
+  const auto answer = [&](FactCode code, const std::vector<std::string>& names) {
+    conclude(found,
+             {.code = code, .total = lost, .quote = std::string{to_string(level)}, .names = names});
   };
   if (found.require && !failing.empty()) {
     answer(fails_level, failing);
   } else if (!too_few.empty()) {
     answer(fails_number, too_few);
   } else if (all_survive(found.databases, level) != YesNo::yes) {
-    return answer(place_unnamed, "");
+    return answer(place_unnamed, {});
   } else {
     answer(!found.require_nodes ? survives_level
            : found.require      ? survives_both
@@ -265,7 +264,7 @@ void weigh_goal(Survival& found, const Checklist& list, const ImpactBasis& basis
   }
   auto remedy = what_it_takes(basis, level, lost);
   if (remedy.code == more_replicas && !list.nodes.gone.empty())
-    remedy = {.code = service_awaited, .step = next_step(basis, {})};
+    remedy = {.code = service_awaited, .steps = next_step(basis, {})};
   if (remedy.code == more_replicas &&
       (too_few.empty() || basis.underreplicated > 0 || !basis.differences.passing.empty()))
     remedy = {moves_awaited};
@@ -314,9 +313,8 @@ Result<Survival> weigh_survival(const ImpactBasis& basis, const ImpactQuestion& 
   Survival found{{}, goal.require, {}, goal.require_nodes, undivided_levels(basis)};
   const auto list = begin_advice(found, basis, question, now);
   if (!list) return found;
-  for (const auto* sentences : {&basis.differences.lasting, &basis.differences.passing}) {
-    for (const auto& sentence : *sentences) add_item(found.note, "; ", sentence);
-  }
+  for (const auto& one : basis.differences.lasting) add_words(found.note, "; ", one);
+  for (const auto& one : basis.differences.passing) add_words(found.note, "; ", one);
   found.databases = survival_of(basis, list->nodes.proven);
   const auto unnamed = choose_databases(found, *basis.placement, goal.databases);
   if (!unnamed) return unnamed.error();
@@ -326,7 +324,7 @@ Result<Survival> weigh_survival(const ImpactBasis& basis, const ImpactQuestion& 
   } else if (goal.require || goal.require_nodes) {
     weigh_goal(found, *list, basis);
   } else {
-    conclude(found, {.code = placement_seen, .ranges = found.ranges_total});
+    conclude(found, {.code = placement_seen, .count = *found.ranges_total});
     // The list says yes of each database that survives.
     const auto survives = [](const auto& one) { return one.node.survives == YesNo::yes; };
     if (basis.verdict.state != VerdictState::unavailable &&
@@ -384,7 +382,7 @@ std::vector<PlaceLoss> forecast_losses(const ImpactBasis& basis) {
 }
 
 Survival survival_gauges(const ImpactBasis* basis, WallTime now) {
-  if (basis == nullptr || !doubt_of_all(*basis, now).empty()) return {};
+  if (basis == nullptr || doubt_of_all(*basis, now)) return {};
   // A scrape does not wait for signs of life: what has been seen until now is all there is.
   ImpactQuestion question;
   question.asked = SteadyTime::min();

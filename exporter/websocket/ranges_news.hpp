@@ -47,7 +47,7 @@ class RangesNews {
   const milliseconds every_;
   Basis basis_;
   wire::FrameHead head_;
-  std::string doubt_;  ///< What makes the basis uncertain; depends on the time.
+  std::optional<observe::Fact> doubt_;  ///< What makes the basis uncertain; depends on the time.
   nlohmann::json ranges_;
   std::vector<RangeView> listed_;
   std::optional<SteadyTime> updated_at_;

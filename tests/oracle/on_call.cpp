@@ -105,7 +105,7 @@ class OnCall {
     for (const auto& node : basis->nodes) {
       text += "\n  " + node_name(node.id) + " " + std::string{to_string(node.membership)};
       for (const auto* seen : {&node.stores, &node.caught_up, &node.writes, &node.links}) {
-        if (!seen->allows_yes() && !seen->facts.empty()) text += "; " + words_of(seen->facts);
+        if (!seen->allows_yes() && !seen->facts.empty()) text += "; " + words_of(seen->facts, "; ");
       }
     }
     return text + ranges_without_leaseholder(world_);

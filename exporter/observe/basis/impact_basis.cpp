@@ -5,7 +5,6 @@
 #include <string>
 #include <utility>
 
-#include "common/base/duration_text.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/node_status.hpp"
 #include "common/cluster/timings.hpp"
@@ -104,8 +103,10 @@ ImpactBasis basis_of(std::vector<NodeRecord> records, const GaugeTimes& gauges, 
   }
   if (readings.zones) basis.zones = readings.zones->part;
   basis.placement_age_max = placement_age_max(readings);
-  if (quorum.ranges) basis.departed = quorum.kept.leaving;
-  basis.placement_outdated = quorum.kept.descriptors.expired && quorum.kept.descriptors.outdated_at;
+  if (quorum.why_no_ranges.code == FactCode::replicas_removed)
+    basis.placement_outdated = quorum.why_no_ranges;
+  if (quorum.ranges && !quorum.kept.leaving.empty())
+    basis.placement_outdated = {FactCode::nodes_departed, quorum.kept.leaving};
   basis.lost_early = quorum.is_early;
   basis.not_serving = quorum.not_serving;
   basis.stores = quorum.owners;
@@ -151,20 +152,16 @@ bool ImpactBasis::awaits_gauges() const {
          });
 }
 
-std::string doubt_of_all(const ImpactBasis& basis, WallTime now) {
-  if (!basis.placement_on) return "the placement collector is off";
-  if (basis.placement == nullptr) return "the range descriptors were never read";
-  if (!basis.liveness_known) return kStatusUnknown;
-  if (!Seating{basis.placement->groups, basis.stores}.is_known())
-    return "some replicas are on stores of unknown nodes";
+std::optional<Fact> doubt_of_all(const ImpactBasis& basis, WallTime now) {
+  using enum FactCode;
+  if (!basis.placement_on) return Fact{placement_off};
+  if (basis.placement == nullptr) return Fact{placement_unread};
+  if (!basis.liveness_known) return Fact{status_unknown};
+  if (!Seating{basis.placement->groups, basis.stores}.is_known()) return Fact{stores_unknown};
   if (!basis.placement_read_at ||
-      basis.age_of(basis.placement_read_at, now) > basis.placement_age_max) {
-    return "the range descriptors are older than " +
-           duration_text(basis.placement_age_max, DurationForm::seconds);
-  }
-  if (basis.placement_outdated) return kReplicasWereRemoved;
-  if (basis.departed.empty()) return "";
-  return node_names(basis.departed) + " left after the range descriptors were read";
+      basis.age_of(basis.placement_read_at, now) > basis.placement_age_max)
+    return Fact{.code = placement_old, .time = basis.placement_age_max};
+  return basis.placement_outdated;
 }
 
 std::set<NodeId> up_nodes(const ImpactBasis& basis) {

@@ -68,10 +68,10 @@ struct ReadingTimes {
   }
 };
 
-/// Says where the cluster differs from its zone configurations, in sentences without a full stop.
+/// Says where the cluster differs from its zone configurations.
 struct ZoneDifferences {
-  std::vector<std::string> lasting = {};  ///< The nodes are too few for a configuration.
-  std::vector<std::string> passing = {};  ///< The nodes suffice, and replicas have yet to move.
+  std::vector<Fact> lasting = {};  ///< The nodes are too few for a configuration.
+  std::vector<Fact> passing = {};  ///< The nodes suffice, and replicas have yet to move.
   std::string unsplit = {};  ///< Names a table that still shares a range with one that differs.
 };
 
@@ -88,8 +88,7 @@ struct ImpactBasis {
   std::shared_ptr<const sources::PlacementPart> placement;  ///< Null: never read.
   std::optional<ObserverTime> placement_read_at;
   milliseconds placement_age_max{300'000};  ///< Older ones are unusable; higher in big clusters.
-  std::vector<NodeId> departed = {};        ///< Nodes with replicas that left after that read.
-  bool placement_outdated = false;  ///< The nodes have counted fewer replicas since it was read.
+  std::optional<Fact> placement_outdated = {};  ///< What has changed since that read.
   /// Ranges of one or two replicas that seem lost may have more by now.
   bool lost_early = false;
   StoreOwners stores;
@@ -162,8 +161,8 @@ struct ImpactBasis {
                                    const Nodes& nodes, const QuorumView& quorum,
                                    const Readings& readings, ObserverTime now);
 
-/// Returns why answers computed from `basis` cannot be trusted, or an empty string if they can.
-[[nodiscard]] std::string doubt_of_all(const ImpactBasis& basis, WallTime now);
+/// Returns why answers computed from `basis` cannot be trusted, or nothing if they can.
+[[nodiscard]] std::optional<Fact> doubt_of_all(const ImpactBasis& basis, WallTime now);
 
 /// Returns the kind of the range whose start_pretty is `name`: meta, liveness, timeseries, system
 /// (other system keys) or system_tables. Returns an empty string for a user's range.

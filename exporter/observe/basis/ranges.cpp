@@ -108,8 +108,8 @@ struct Listing {
 
 Ranges list_ranges(const ImpactBasis* basis, const sources::RangeLeases* leases, WallTime now) {
   Ranges ranges;
-  ranges.reason =
-      basis == nullptr ? "no node of the cluster is known yet" : doubt_of_all(*basis, now);
+  ranges.reason = basis == nullptr ? "no node of the cluster is known yet"
+                                   : words_of(doubt_of_all(*basis, now).value_or(Fact{}));
   if (basis == nullptr || basis->placement == nullptr) return ranges;
   ranges.total = basis->placement->groups.ranges();
   ranges.read_at = basis->machine.time_at(basis->placement_read_at);
@@ -141,10 +141,9 @@ bool same_ranges(const ImpactBasis& a, const ImpactBasis& b) {
     return one.id == other.id && one.may_be_up() == other.may_be_up();
   };
   return a.placement == b.placement && a.placement_on == b.placement_on &&
-         a.liveness_known == b.liveness_known && a.departed == b.departed &&
-         a.placement_outdated == b.placement_outdated && a.lost_early == b.lost_early &&
-         a.not_serving == b.not_serving && a.stores == b.stores && a.rebuilt_on == b.rebuilt_on &&
-         std::ranges::equal(a.nodes, b.nodes, same_node);
+         a.liveness_known == b.liveness_known && a.placement_outdated == b.placement_outdated &&
+         a.lost_early == b.lost_early && a.not_serving == b.not_serving && a.stores == b.stores &&
+         a.rebuilt_on == b.rebuilt_on && std::ranges::equal(a.nodes, b.nodes, same_node);
 }
 
 TableLeases table_leases(const sources::TableName& table,

@@ -212,7 +212,7 @@ Observation unless_overruled(Observation seen, milliseconds lasted, milliseconds
   if (limit.count() == 0 || lasted < limit || seen.allows_yes()) return seen;
   return {YesNo::assumed,
           seen.at,
-          {{.code = FactCode::overruled, .count = limit.count(), .parts = std::move(seen.facts)}}};
+          {{.code = FactCode::overruled, .parts = std::move(seen.facts), .time = limit}}};
 }
 
 Observation observe_unread(Fact unread, milliseconds lasted, milliseconds limit) {

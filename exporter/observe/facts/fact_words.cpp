@@ -1,10 +1,14 @@
+#include "common/base/duration_text.hpp"
 #include "common/cluster/marks.hpp"
 #include "common/cluster/problem_kinds.hpp"
 #include "common/report/sentences.hpp"
+#include "common/report/subjects.hpp"
 #include "exporter/observe/facts/fact.hpp"
 
 #include <algorithm>
 #include <array>
+#include <ranges>
+#include <utility>
 
 namespace faultline::observe {
 // The short names stay in a namespace of their own.
@@ -12,47 +16,61 @@ namespace fact_words {
 namespace {
 
 using enum FactCode;
+using enum ReasonCode;
+using enum YesNo;
 using Fix = ProblemCode;
+constexpr bool kLasts = true;
 
-constexpr auto kRiskIt =
-    "To go on without that evidence at your own risk, check the DB Console's Network page, and "
-    "give --catch-up.limit=10m to the exporter, or to a command with --url";
-constexpr auto kWhenCaughtUp =
-    "Ask again when {nodes} {has|have} caught up. If that never happens, see --catch-up.limit";
+struct Row {
+  FactCode code;
+  std::string_view words;
+  FactKind kind = {};
+  std::string_view advice = {};  ///< When to ask again, or how to go on without it.
+};
 
-/// In the words, {nodes}, {parts} and {quote} stand for those fields, and {is|are} follows the
-/// number of nodes. {#} is `count` and {##} is `total`; {# range|ranges} adds the noun that fits,
-/// and {#is|are} gives only the verb. {time} is `count` as a duration. {parts,} has no "and".
+/// {nodes}, {names} and {quote} stand for those fields, and {is|are} follows the number of nodes or
+/// names. {#} is `count` and {##} is `total`; {# range} adds the noun, and {#is|are} is only the
+/// verb. {parts} lists the parts, {parts; } joins them with "; ", and {1} is the first, if any.
+/// `value_of` has the other marks.
 // clang-format off
-constexpr auto kKinds = std::to_array<FactKind>({
+constexpr auto kRows = std::to_array<Row>({
+    // Parts of other facts.
+    {no_part, "", {yes}},
+    {without_nodes, " without {all nodes}"},
+    {with_nodes_cut, " with {all nodes} partitioned"},
+    {quoted, "{quote}", {yes}},
+    {all_of, "{parts; }"},
+    {advice_on, "{advice}"},
+
+    // The state of the cluster.
     {nothing_read, "Nothing read yet"},
     {address_silent, "Cluster unreachable: {#its only known address does|its known addresses do} "
-                     "not respond{parts}"},
-    {all_silent, "Cluster unreachable: 0 of {## node|nodes} respond{parts}"},
-    {ranges_lost, "{# range|ranges} without quorum: {parts}"},
-    {ranges_lost_at_least, "At least {# range|ranges} without quorum: {parts}"},
+     "not respond{parts}"},
+    {all_silent, "Cluster unreachable: 0 of {## node} respond{parts}"},
+    {ranges_lost, "{# range} without quorum: {parts}"},
+    {ranges_lost_at_least, "At least {# range} without quorum: {parts}"},
     {majority_down, "No quorum: {parts}"},
     {test_writes_hang,
      "Test writes get no response: at least one range is suspected to have no quorum"},
     {none_live,
-     "Unavailable: {#} of {## node|nodes} {#responds|respond}, but no node reports itself live"},
-    {logins_fail, "Unavailable: {#} of {## node|nodes} {#responds|respond}, but logins fail as "
-                  "they do without quorum"},
-    {gauges_count_ranges, "{# range|ranges} without quorum, as the nodes report"},
+     "Unavailable: {#} of {## node} {#responds|respond}, but no node reports itself live"},
+    {logins_fail, "Unavailable: {#} of {## node} {#responds|respond}, but logins fail as they do "
+     "without quorum"},
+    {gauges_count_ranges, "{# range} without quorum, as the nodes report"},
     {signs_of_outage, "Unavailable: {parts}"},
     {all_up, "Available: {parts}"},
     {own_tables_lost, "Available, but Faultline's own tables have no quorum"},
-    {may_stall, "Degraded: writes may stall in up to {# range|ranges}"},
+    {may_stall, "Degraded: writes may stall in up to {# range}"},
     {stuck_with_quorum, "Degraded, although every range has quorum"},
     {one_more_may_stall, "Available, but losing one more node may stall writes"},
     {single_node, "Available, with a single node"},
-    {no_redundancy,
-     "Available, but no redundancy is left: {# range|ranges} cannot lose another replica"},
+    {no_redundancy, "Available, but no redundancy is left: {# range} cannot lose another replica"},
     {margin_in_doubt, "Available, but not counting on {nodes}"},
-    {margin, "Available, can lose {# more node|more nodes}"},
+    {margin, "Available, can lose {# more node}"},
     {links_in_doubt, "Another node may not be safe to stop"},
 
-    {checking_gauges, "Settling: nodes report {# range|ranges} without quorum"},
+    // What Faultline is checking.
+    {checking_gauges, "Settling: nodes report {# range} without quorum"},
     {checking_stability, "Settling: checking whether {nodes} {stays|stay} up"},
     {checking_liveness, "Settling: checking whether {nodes} {is|are} live"},
     {checking_moves, "Settling: checking whether the replicas of {nodes} have moved"},
@@ -60,75 +78,94 @@ constexpr auto kKinds = std::to_array<FactKind>({
     {checking_faults, "Settling: checking whether {nodes} {works|work} in spite of a fault"},
     {checking_links, "Settling: checking whether {nodes} can reach the other nodes"},
     {checking_none_live,
-     "Settling: {#} of {## node|nodes} {#responds|respond}, but none is known to be live"},
-    {placement_unknown, "Cluster status unknown: {parts}, and it is not known which ranges need "
-                        "{nodes}, because {quote}"},
+     "Settling: {#} of {## node} {#responds|respond}, but none is known to be live"},
+    {placement_unknown,
+     "Cluster status unknown: {1}, and it is not known which ranges need {nodes}, because {2}"},
     {members_unknown, "Cluster status unknown: Faultline has not read the list of nodes"},
 
-    {nodes_up, "{#} of {## node|nodes} {#is|are} up"},
+    // Why the range descriptors are of no use.
+    {placement_off, "the placement collector is off"},
+    {placement_unread, "the range descriptors were never read"},
+    {status_unknown, "no node reports itself live, so node status is unknown"},
+    {stores_unknown, "some replicas are on stores of unknown nodes"},
+    {placement_old, "the range descriptors are older than {seconds}"},
+    {replicas_removed, "replicas were removed after the range descriptors were read"},
+    {nodes_departed, "{nodes} left after the range descriptors were read"},
+    {rereading_fails, "{1}; reading them again fails: {quote}"},
+
+    // Remarks on the state.
+    {nodes_up, "{#} of {## node} {#is|are} up"},
     {nodes_may_be_up, "{parts}, {#} more may be"},
-    {none_known_up, "{#} of {## node|nodes} may be up"},
+    {none_known_up, "{#} of {## node} may be up"},
     {accept_only, " ({# accepts|accept} connections but {#does|do} not respond)"},
-    {underreplicated, "{# range|ranges} under-replicated"},
-    {one_node_counts, "only {nodes} reports {# range|ranges} without quorum"},
+    {underreplicated, "{# range} under-replicated"},
+    {one_node_counts, "only {nodes} reports {# range} without quorum"},
     {writes_lost, "{# acknowledged test write was|acknowledged test writes were} lost"},
     {out_of_reach, "cannot connect to {nodes} from here"},
     {mismatched, "chaosd reports {nodes} as stopped, but the cluster does not: check how chaosd "
-                 "finds its targets"},
-    {quoted, "{quote}"},
+     "finds its targets"},
     {connections_fail, "some connections of {nodes} keep failing"},
     {nodes_named, "{nodes}"},
+    {things_named, "{names}"},
     {side_cut, "{nodes} cannot reach {parts}"},
-    {pairs_cut, "{parts,} cannot reach each other"},
-    {many_pairs_cut, "{parts,} and {# more pair|more pairs} cannot reach each other"},
+    {pairs_cut, "{parts, } cannot reach each other"},
+    {many_pairs_cut, "{parts, } and {# more pair} cannot reach each other"},
     {condition, "", {}, "Ask again when that is fixed; if it is harmless, see --catch-up.limit"},
 
+    // The evidence about one node.
     {readiness_unread,
      "A drain may not be visible yet, because the readiness of {nodes} could not be read"},
     {stores_unread,
      "A missing store would go undetected, because the stores of {nodes} could not be read"},
-    {gauges_unread, "the Raft metrics of {nodes} could not be read{parts}", Fix::not_read},
-    {gauges_overdue, "{parts}", {},
+    {gauges_unread, "the Raft metrics of {nodes} could not be read{parts}",
+     {.problem = Fix::not_read}},
+    {gauges_overdue, "{parts}", {.is_lasting = true},
      "Run `faultline doctor` to find out why. To go on without these metrics at your own risk, "
-     "give --catch-up.limit to the exporter, or to a command with --url", true},
+     "give --catch-up.limit to the exporter, or to a command with --url"},
     {gauges_absent, " ({quote} {#is|are} absent)"},
     {gauges_old, "the metrics of {nodes} are from before the last time that a node came back",
-     Fix::not_read},
+     {.problem = Fix::not_read}},
     {first_look, "Faultline has just started, and is waiting for newer Raft metrics",
-     Fix::not_read},
-    {overruled, "This answer relies on --catch-up.limit, which ends the wait after {time}, "
-                "although {parts}"},
+     {.problem = Fix::not_read}},
+    {overruled,
+     "This answer relies on --catch-up.limit, which ends the wait after {time}, although {parts}"},
     {relies_on_limit, "This answer relies on --catch-up.limit, although {parts}"},
-    {went_down_before, "This answer assumes that {nodes} will stay up, after being away "
-                       "repeatedly in the last 15 minutes"},
+    {went_down_before, "This answer assumes that {nodes} will stay up, after being away repeatedly "
+     "in the last 15 minutes"},
     {links_explained, "The links of {nodes} are assumed to work, because the nodes that are down "
-                      "explain their failed connections (with server.child_metrics.enabled, the "
-                      "nodes name their peers)"},
+     "explain their failed connections (with server.child_metrics.enabled, the nodes name their "
+     "peers)"},
     {links_presumed, "it is not certain that {nodes} can reach each other, because their failed "
-                     "connections may not be those to a node that is not live", {},
+     "connections may not be those to a node that is not live", {},
      "Ask again when every node is live or dead, or turn on server.child_metrics.enabled, so that "
      "the nodes name the peers that they have lost"},
     {links_not_counted, "it is not certain that {nodes} can reach the other nodes, because v23.1 "
-                        "has no gauge of failed connections", {}, kRiskIt, true},
+     "has no gauge of failed connections", {.is_lasting = true},
+     "To go on without that evidence at your own risk, check the DB Console's Network page, and "
+     "give --catch-up.limit=10m to the exporter, or to a command with --url"},
     {links_out_of_reach, "it is not certain that {nodes} can reach the other nodes, because their "
-                         "metrics are out of reach, and no status table is read", {}, kRiskIt, true},
+     "metrics are out of reach, and no status table is read", {.is_lasting = true},
+     "To go on without that evidence at your own risk, check the DB Console's Network page, and "
+     "give --catch-up.limit=10m to the exporter, or to a command with --url"},
     {links_no_count, "no recent count of connections shows that {nodes} can reach the other nodes",
-     Fix::not_read},
+     {.problem = Fix::not_read}},
     {links_unanswered,
      "no recent count of connections shows that {nodes} can reach the other nodes",
-     Fix::links_unseen},
+     {.problem = Fix::links_unseen}},
     {links_may_be_partial, "it is not certain that {nodes} can reach each other, because the "
-                           "failed connections fit both a complete and a partial partition", {},
-     "Ask again when the partition has ended, or turn on server.child_metrics.enabled, so that "
-     "the nodes name the peers that they have lost"},
-    {links_broken, "{nodes} cannot connect to some of the nodes that are up", Fix::cut_off,
+     "failed connections fit both a complete and a partial partition", {},
+     "Ask again when the partition has ended, or turn on server.child_metrics.enabled, so that the "
+     "nodes name the peers that they have lost"},
+    {links_broken, "{nodes} cannot connect to some of the nodes that are up",
+     {.problem = Fix::cut_off},
      "Ask again when the nodes can reach each other (they may keep trying to connect to a dead "
      "node until it is decommissioned)"},
     {just_returned, "{nodes} {has|have} just returned and may still be catching up: {parts}",
-     Fix::catching_up, "Ask again when {nodes} {has|have} caught up"},
+     {.problem = Fix::catching_up}, "Ask again when {nodes} {has|have} caught up"},
     {lapsed, "some nodes were briefly not live, and may have missed writes: {parts}"},
-    {behind, "{nodes} {is|are} still catching up: {parts}", Fix::catching_up, kWhenCaughtUp},
-    {backlog_unnamed, "some nodes are still catching up: {parts}", Fix::catching_up,
+    {behind, "{nodes} {is|are} still catching up: {parts}", {.problem = Fix::catching_up},
+     "Ask again when {nodes} {has|have} caught up. If that never happens, see --catch-up.limit"},
+    {backlog_unnamed, "some nodes are still catching up: {parts}", {.problem = Fix::catching_up},
      "Ask again when they have caught up. If that never happens, see --catch-up.backlog and "
      "--catch-up.limit"},
     {gauges_take_time, "the Raft metrics take 10 s to show that"},
@@ -137,81 +174,404 @@ constexpr auto kKinds = std::to_array<FactKind>({
     {snapshots_awaited, "{# replica is|replicas are} waiting for a snapshot"},
     {replicas_stalled, "{# replica is|replicas are} not accepting writes"},
     {entries_outstanding, "{# Raft log entry is|Raft log entries are} outstanding"},
-    {writes_held_back, "flow control is delaying writes (kvflowcontrol.send_queue.bytes on {nodes})"},
+    {writes_held_back,
+     "flow control is delaying writes (kvflowcontrol.send_queue.bytes on {nodes})"},
     {overloaded, "the storage of {nodes} is overloaded (admission.io.overload)"},
     {behind_before_loss, "the Raft metrics showed that before another node went down"},
     {hidden_assumed, "It is not certain that all replicas have caught up, because the Raft metrics "
-                     "also count replicas that are down; this answer relies on liveness, and on "
-                     "waiting for a minute after a node has returned"},
+     "also count replicas that are down; this answer relies on liveness, and on waiting for a "
+     "minute after a node has returned"},
     {no_flow_gauges, "The catch-up check relies on raftlog_behind and the snapshot queue, because "
-                     "this release has no raft_flows metrics"},
-    {snapshots_assumed, "This answer treats {# pending snapshot|pending snapshots} as rebalancing"},
+     "this release has no raft_flows metrics"},
+    {snapshots_assumed, "This answer treats {# pending snapshot} as rebalancing"},
     {backlog_assumed, "This answer treats a backlog of {#} Raft log entries as writes in flight"},
     {writes_stuck,
      "{nodes} {reports|report} stuck writes (slow Raft requests or tripped circuit breakers)",
-     Fix::writes_stuck,
+     {.problem = Fix::writes_stuck},
      "Ask again when no writes are stuck, or the count of tripped breakers has not changed for 2 "
      "minutes, which only an exporter or --wait can observe. If that never happens, see "
      "--catch-up.limit"},
-    {breakers_left_over, "This answer treats {# tripped circuit breaker|tripped circuit breakers} "
-                         "on {nodes} as stale, because the count has not changed and nothing else "
-                         "shows stuck writes"},
+    {breakers_left_over, "This answer treats {# tripped circuit breaker} on {nodes} as stale, "
+     "because the count has not changed and nothing else shows stuck writes"},
     {slow_leases, "requests on {nodes} are waiting for a lease (requests.slow.lease)",
-     Fix::writes_stuck},
+     {.problem = Fix::writes_stuck}},
     {requests_refused,
      "replicas refuse the requests of {nodes} (distsender.rpc.err.replicaunavailableerrtype)",
-     Fix::ranges_do_not_serve},
+     {.problem = Fix::ranges_do_not_serve}},
     {refusals_undecided, "only the next reading can show whether replicas still refuse requests",
-     Fix::not_read},
-    {leaderless, "some ranges have no Raft leader (replicas.leaders)", Fix::ranges_do_not_serve},
-    {leaderless_of_all, "only {#} of {## range|ranges} have a Raft leader (replicas.leaders)",
-     Fix::ranges_do_not_serve},
+     {.problem = Fix::not_read}},
+    {leaderless, "some ranges have no Raft leader (replicas.leaders)",
+     {.problem = Fix::ranges_do_not_serve}},
+    {leaderless_of_all, "only {#} of {## range} have a Raft leader (replicas.leaders)",
+     {.problem = Fix::ranges_do_not_serve}},
     {counts_unavailable, "{nodes} reports ranges without quorum (ranges.unavailable)",
-     Fix::writes_stuck},
+     {.problem = Fix::writes_stuck}},
+
+    // How the cluster differs from its zone configurations.
+    {nodes_too_few, "{names} {needs|need} {quote}, and {#none} {#is|are} left"},
+    {replicas_impossible,
+     "{names} {wants|want} {## replica} and {has|have} {#}, because there {1}"},
+    {only_so_many, "{#is|are} only {# node}"},
+    {replicas_to_come, "{names} {wants|want} {## replica} and {has|have} {#} so far"},
+    {replicas_to_move,
+     "{names} {has|have} replicas that are not yet where {its|their} constraints want them"},
+    {more_differences, "and more"},
+
+    // The checks of the tables.
+    {tables_silent, "{tables} {does|do} not respond{1}"},
+    {through_nodes, " through {nodes}"},
+    {silent_with_quorum,
+     "{tables} {does|do} not respond, although replica placement indicates quorum"},
+    {answers_without_quorum, "{tables} still {responds|respond}, although replica placement "
+     "indicates a loss of quorum; a leaseholder can respond while writes wait"},
+    {never_responded, "{tables} {has|have} not responded since the checks began ({quote})"},
+    {checks_refused, "the server refuses the checks of {tables} ({quote})"},
+    {tables_not_found,
+     "--tables.include names {names}, but the exporter's user sees no such table"},
+    {no_table_to_measure, "There is no table of yours to measure", {yes}},
+    {no_table_measured, "No table is measured", {yes}},
+    {tables_measured, "{1} {#is|are} measured, in {2}{3}", {yes}},
+    {so_many_tables, "{# table}"},
+    {some_of_tables, "{#} of {## table}"},
+    {some_of_ranges, "{#} of {## range}"},
+    {tables_outdated, ", but {# table has|tables have} not been checked since the outage began"},
+
+    // The conditions of a yes.
+    {not_awaited, "not checked, because the answer was decided without this evidence"},
+    {needs_placement, "not checked, because the replica placement is not known"},
+    {in_doubt, "{1}{2}"},
+    {assumptions, "{parts. }", {assumed}},
+    {problem_objects, "{quote}{parts}", {no, unsettled, kLasts}},
+    {ranges_listed, "the range descriptors list {# range}", {yes}},
+    {placement_refused, "{1}", {cannot_tell, not_known, kLasts},
+     "`faultline doctor` prints the GRANT or the flag that is missing"},
+    {placement_hangs, "{nodes} {does|do} not respond, and {1}", {cannot_tell, not_heard, kLasts}},
+    {none_lost, "no range would lose quorum{1}", {yes}},
+    {some_lost, "{# range} would lose quorum{1}", {no, quorum_lost, kLasts}},
+    {may_be_lost, "up to {# range} may lose quorum{1}", {no, quorum_lost, kLasts}},
+    {shrinks_unsafely,
+     "a decommissioning shrinks {# range}, which would have no live voter to spare without {nodes}",
+     {no, unsettled, kLasts}, "Ask again when the decommissioning has ended"},
+    {single_voters_stay, "Ranges with only one replica are assumed to stay where they are",
+     {assumed}},
+    {moves_harmless, "no move of a replica gives these nodes a range's majority", {yes}},
+    {may_move_to, "some ranges have no voter to spare, and their replicas can move to {nodes}",
+     {cannot_tell, unsettled, kLasts},
+     "Raise their num_replicas to 3, or ask again when replicas have stopped moving"},
+    {may_gather, "replicas can move, so that a range may lose quorum without {nodes} ({parts})",
+     {cannot_tell, unsettled, kLasts}},
+    {quorum_at_stake, ", and {# range} may lose quorum{1}"},
+    {writes_at_stake, "; writes to up to {# range} may stall{1}"},
+    {moves_at_stake, ", and replicas can move, so that a range may lose quorum{1}"},
+    {none_left, "no other node is left", {yes}},
+    {not_heard_yet, "it is not certain that {nodes} {is|are} live and healthy{parts}",
+     {cannot_tell, not_heard}},
+    {nodes_hang, "{nodes} {does|do} not respond{parts}", {cannot_tell, not_heard, kLasts}},
+    {renewal_waived, "During a fault, a node that responds counts as live", {assumed}},
+    {all_live, "these nodes have renewed their liveness records, are ready, and have all their "
+     "stores: {nodes}", {yes}},
+    {lags, "{1}{2}", {no, catching_up}},
+    {may_lag, "{1}{2}", {cannot_tell, catching_up}},
+    {in_trouble, "{1}{2}", {no, not_heard}},
+    {not_relied_on, "This answer does not rely on {nodes}: {parts; }", {assumed}},
+    {all_caught_up, "the Raft metrics show no missing writes on {nodes}", {yes}},
+    {none_stuck, "no Raft request is slow and no circuit breaker is tripped on {nodes}", {yes}},
+    {all_connected, "no connection that a quorum could need has failed on {nodes}", {yes}},
+    {all_healthy, "no overload, full disk, clock offset or repeated failure was found on {nodes}",
+     {yes}},
+    {tables_paused, "{tables} {has|have} not responded just now", {cannot_tell, unsettled}},
+    {tables_awaited, "not all tables could be checked again in time"},
+    {tables_late, "not all tables could be checked again in time", {assumed}},
+    {state_known, "the cluster is {quote}", {yes}},
+    {state_in_doubt, "the cluster's state is not certain ({quote})", {cannot_tell, unsettled}},
+    {state_is_outage, "the cluster's state is not certain ({quote})", {no, unsettled}},
+    {reservations_unseen, "without an exporter, only your own reservations are known", {assumed}},
+    {none_reserved, "no remaining node has a reservation", {yes}},
+    {reserved_are_needed, "{1}", {no}},
+    {faults_listed, "chaosd has listed its faults and scenarios", {yes}},
+    {faults_awaited, "chaosd has not responded yet"},
+    {faults_refused, "chaosd's faults and scenarios are not known ({quote})", {},
+     "Check the exporter's address and token for chaosd"},
+    {faults_unread, "chaosd's faults and scenarios are not known ({quote})", {assumed}},
+    {ranges_late, "the range descriptors could not be read in time"},
+    {liveness_late, "the liveness records could not be read in time"},
+    {ranges_not_reread, "the range descriptors could not be read again, or are too many for that",
+     {assumed}},
+    {all_current, "the liveness records were read after the question, and the range descriptors "
+     "then or shortly before", {yes}},
+    {scan_awaited, "the answer depends on where the replicas are, and the range descriptors must "
+     "be read again first", {}, "Ask again in a minute, or with --wait"},
+    {scan_fails,
+     "the answer depends on where the replicas are, and the range descriptors cannot be read again",
+     {cannot_tell, not_known, kLasts}},
+    {reservations_unread, "{quote}"},
+    {only_reserved, "{1}", {yes}},
+
+    // The advice of an absence is the event that ends it.
+    {gone_down, "{nodes} {is|are} down", {no, down}, "{nodes} {is|are} up again"},
+    {gone_draining, "{nodes} {is|are} draining and {counts|count} as unavailable", {no, draining},
+     "{nodes} {has|have} been restarted"},
+    {gone_leaving, "{nodes} {is|are} being decommissioned and {counts|count} as unavailable",
+     {no, decommissioning}, "{nodes} {has|have} no replicas left"},
+    {gone_in_fault,
+     "{nodes} {has an active fault and counts|have active faults and count} as unavailable",
+     {no, fault_open}, "{nodes} {is|are} up again"},
+    {gone_next, "{nodes} {is|are} next in a running scenario and {counts|count} as unavailable",
+     {no, next_in_scenario}, "the scenario has ended"},
+    {gone_reserved, "{nodes} {is|are} reserved by {1} and {counts|count} as unavailable",
+     {no, reserved}, "the reservation of {nodes} has ended"},
+    {gone_pod, "{nodes} may still be stopped", {no, pod_may_stop}, "{nodes} {is|are} up again"},
+
+    // Why voters may gather.
+    {no_shared_locality, "these nodes share no locality", {no}},
+    {tiers_differ, "the nodes' localities have different tiers", {no}},
+    {being_replaced, "the replicas of {nodes} are being replaced", {no}},
+    {store_is_full, "a store of {nodes} is full", {no}},
+    {replicas_missing, "some ranges are under-replicated", {no}},
+    {not_apart, "nothing keeps its voters from gathering in {quote}", {no}},
+
+    // The answers about stops and restarts.
+    {stop_is_safe, "all {# range} keep quorum{1}", {yes}},
+    {outage_lasts, "{# range has|ranges have} no quorum now, and the outage can last longer{1}",
+     {no}},
+    {no_spare_left, "Do not stop another node until {nodes} {is|are} back", {yes}},
+    {some_tables_named, "Only {#} of these {## table} are named"},
+    {tables_unnamed, "Tables whose names could not be read may share these ranges", {no}},
+    {plan_is_safe, "all {# range} keep quorum in {## batch|batches}", {yes}},
+    {plan_lacks_quorum,
+     "{# range has|ranges have} no quorum without the nodes that are unavailable", {no}},
+    {plan_is_blocked,
+     "{nodes} {is|are} in no batch: even stopping one alone would cause a loss of quorum", {no}},
+    {left_out, "Left out: {parts; }"},
+    {lose_quorum, "lose quorum{1}"},
+    {own_tables_at_stake, "Only Faultline's own tables would lose quorum"},
+    {rebuild_unknown, "It is not known whether re-replication would be possible: {quote}."},
+    {nothing_to_rebuild, "{nodes} {holds|hold} no replicas to re-replicate."},
+    {cannot_rebuild, "If {nodes} {stays|stay} down, the cluster cannot re-replicate {its|their} "
+     "{## replica}. {quote}"},
+    {would_rebuild, "If {nodes} {stays|stay} down for {1}, the cluster declares {it|them} dead and "
+     "{2}{3} {its|their} {## replica} to other nodes. {quote}"},
+    {dead_after, "{time}"},
+    {dead_by_default, "5 minutes by default"},
+    {re_replicates, "re-replicates"},
+    {tries_to_re_replicate, "tries to re-replicate"},
+    {so_many_of, " {#} of"},
+
+    // Why a restart is advised, or is not.
+    {restart_is_useless, "a restart would not end the outage"},
+    {restart_must_wait, "only one node can be restarted at a time"},
+    {drains_in_the_way,
+     "somebody may be about to stop {all nodes}. If you know that nobody will, restart {1}"},
+    {restart_is_free, "No other range loses quorum meanwhile."},
+    {restart_after_return, "While {nodes} {is|are} not back, up to {# more range} would be "
+     "unavailable during the restart. Accept that only if {nodes} {is|are} lost: it is then the "
+     "only way to bring back a missing replica of {## unavailable range}."},
+    {once_back, ", once {nodes} {is|are} back"},
+    {restart_has_a_cost, "It has replicas of {## unavailable range}. Only a restart brings a store "
+     "back, but up to {# more range} would be unavailable meanwhile."},
+
+    // The remedies. Those up to `nodes_awaited` are for ranges in the way, the worst first.
+    {voters_gone,
+     "Waiting will not help: most replicas of some ranges are on stores that no node runs on",
+     {no, not_known, kLasts}},
+    {no_taker,
+     "Waiting will not help: these ranges need more replicas, and no node that is up can take one",
+     {no, not_known, kLasts}},
+    {too_few_asked, "Waiting will not help: these ranges need more replicas on other nodes",
+     {no, not_known, kLasts}},
+    {too_many_stop, "Stop them one after another, and ask before each one", {no}},
+    {single_voter, "Some of these ranges have only one replica. Raise their num_replicas to 3, or "
+     "ask again in a minute if it is already 3 or more", {no}},
+    {voter_lost, "Ask again when these ranges have been re-replicated to other nodes", {no}},
+    {being_copied, "Ask again in a minute: some of these ranges are being re-replicated", {no}},
+    {nodes_awaited, "Ask again when {advice}"},
+    {store_awaited, "Ask again when the missing replicas are back", {no}},
+    {never_together, "{parts}. To stop together, they must share one of three or more zones or "
+     "regions, or the ranges need more replicas", {no, not_known, kLasts}},
+    {third_place, "That takes three {quote}s, so add nodes up to a third {quote}",
+     {no, not_known, kLasts}},
+    {too_few_members, "Add {# node}, and give each range {## replica}", {no, not_known, kLasts}},
+    {more_replicas, "Set num_replicas = {##}, also for the meta and liveness ranges",
+     {no, not_known, kLasts}},
+    {service_awaited, "Ask again when all nodes are in service", {no}},
+    {moves_awaited, "Wait for the replicas to be added and rebalanced, with --wait. If they do not "
+     "move, check the constraints of their zone configurations", {no}},
+    {quorum_awaited, "Ask again when all ranges have quorum"},
+    {outage_end_awaited, "Ask again when the cluster is available"},
+    {nodes_to_check, "Check whether the nodes are running; if they are, run `faultline doctor`"},
+    {ask_again, "Ask again in a few seconds; if that does not help, run `faultline doctor`"},
+    {more_steps, "`faultline status` has the other steps"},
+
+    // The answers about survival.
+    {placement_seen, "the replica placement of all {# range} is known", {yes}},
+    {survives_level, "{names} would survive the loss of any one {quote}", {yes}},
+    {survives_number, "{names} can lose any {## node}", {yes}},
+    {survives_both, "{names} would survive the loss of any one {quote}, or of any {## node}",
+     {yes}},
+    {fails_level, "{names} would not survive the loss of some {quote}", {no}},
+    {fails_number, "{names} cannot lose {## node}", {no}},
+    {place_unnamed, "the locality of some nodes names no {quote}, or has other tiers",
+     {cannot_tell, not_known, kLasts},
+     "Start each node with --locality=region=NAME,zone=NAME, in this order. `faultline doctor` "
+     "names the nodes that differ"},
+    {tenants_unnamed, "the names of the databases in virtual clusters are not known",
+     {cannot_tell, not_known, kLasts},
+     "Ask without --database, which lists each virtual cluster as a whole"},
+    {names_unread, "the names of some databases or tables could not be read",
+     {cannot_tell, not_known, kLasts},
+     "Check the name, and grant CONNECT on the database, or VIEWSYSTEMTABLE"},
+    {tenants_not_meant, "a database of the same name in a virtual cluster is not meant"},
+    {all_would_stop, "Every table would stop."},
+    {tables_would_stop, "{# table} would stop."},
+    {parts_would_stop, "Parts of the cluster would stop."},
+
+    // The answers about a decommissioning.
+    {zones_awaited, "the zone configurations are still being read"},
+    {nothing_to_move, "decommissioning cannot be undone, but no replica is on {nodes}", {yes}},
+    {cannot_move, "there is no quorum to move {# range} off {nodes}", {no},
+     "Ask again when all ranges have quorum"},
+    {would_shrink, "{# range} would shrink with no live voter to spare, and would lose quorum if "
+     "CockroachDB removed a live voter first", {no}},
+    {too_few_takers,
+     "{1} would be left to take replicas, too few for {# range} with up to {## replica}{2}", {no}},
+    {constraint_unmet,
+     "{names} needs {quote}, and {#none} would be left, so {## range} could not move{1}", {no}},
+    {no_store_allowed,
+     "no node that the zone configuration of {names} allows can take {## range}{1}", {no}},
+    {some_are_full, "; {nodes} {is|are} full", {no}},
+    {may_grow, "ranges may still be growing to five voters, and would then shrink with no live "
+     "voter to spare", {},
+     "Ask again when the replicas of the nodes that are down are re-replicated"},
+    {takers_unused, "the cluster does not use the nodes that could take {# range}"},
+    {partition_unknown, "whether the other nodes may take {# range} depends on what is not known "
+     "of {quote}: the index or partition of each range, or the locality of a lost store"},
+    {zones_in_doubt, "whether the other nodes may take {# range} depends on zone configurations "
+     "such as that of {quote}, which {parts}"},
+    {zones_unread, "cannot be read ({quote})"},
+    {zones_not_shown, "the cluster does not show"},
+    {zones_hidden, "Faultline's SQL user may not see"},
+    {as_admin, "Ask once as an admin, with --url and --no-exporter, or `GRANT admin` to "
+     "Faultline's SQL user"},
+    {still_unsplit, "{quote} still shares a range with a table whose zone configuration differs",
+     {}, "Ask again in a minute"},
+    {replicas_unseen, "{1} would be left to take replicas, which is enough only if num_replicas is "
+     "below 3 everywhere"},
+    {needed_by_others, "{nodes} {is|are} down, and no node would be left to take {## replica}",
+     {no}, "Ask again when all ranges are fully replicated"},
+    {moved_load, "the {## replica} ({quote}) of {nodes}", {no}},
+    {space_unknown,
+     "there are enough nodes for the {## replica} of {nodes}, but not every store's space is known",
+     {}, "`faultline doctor` says whether crdb_internal.kv_store_status can be read"},
+    {no_space, "{parts} do not fit: the other nodes have {quote} free below 95 % of their disks",
+     {no}},
+    {only_full_takers, "some of {parts} can only go to {nodes}, where there is not enough space",
+     {no}},
+    {may_fill, "{parts} may fill {nodes}"},
+    {takers_suffice, "decommissioning cannot be undone, but the other {## node} can take {parts}, "
+     "and have {quote} free below 95 % of their disks", {yes}},
+    {users_reduced, "{# range} of your tables would continue with fewer replicas: only {##}, "
+     "whatever num_replicas says", {yes}},
+    {system_reduced, "{# system range} would continue with fewer replicas"},
+    {goal_lost, "{names} would no longer survive the loss of a {quote}"},
+    {no_node, "no node"},
+    {only_nodes, "only {# node}"},
+    {room_needed, "{quote}{1}{2}"},
+    {or_disk_space, ", or disk space on {nodes}"},
+    {or_others_back, ", or bring the other nodes back into service"},
+    {node_or_space, "a node or disk space"},
+    {node_of_their_kind, "a node with the locality of {nodes}"},
+    {dry_run, "`cockroach node decommission {ids} --dry-run` checks the zone constraints"},
+    {hidden_may_be_broken, "whether a replica already breaks the hidden constraints of its table"},
+    {system_unconstrained,
+     "whether the system database has constraints; it is assumed to have none"},
+    {data_may_grow, "whether the space still suffices if the data grows or ranges differ in size"},
 });
 // clang-format on
-static_assert(kKinds.size() == kNames<FactCode>.size() &&
-                  std::ranges::is_sorted(kKinds, std::ranges::less_equal{}, &FactKind::code),
+static_assert(kRows.size() == std::to_underlying(FactCode::number_of_codes) &&
+                  std::ranges::is_sorted(kRows, std::ranges::less_equal{}, &Row::code),
               "every FactCode needs one row, in the order of the codes");
 
-std::string filled(std::string_view words, const Fact& fact) {
-  std::vector<std::string> parts;
-  parts.reserve(fact.parts.size());
-  for (const auto& part : fact.parts) parts.push_back(words_of(part));
-  const auto value_of = [&](std::string_view mark) {
-    if (mark == "nodes") return few_node_names(fact.nodes);
-    if (mark.starts_with("parts")) return listed(parts, mark == "parts" ? " and " : ", ");
-    if (mark == "quote") return fact.quote;
-    if (mark == "time") return report::duration(milliseconds{fact.count});
-    if (!mark.starts_with('#')) return one_or_many(mark, fact.nodes.size() == 1);
-    const auto number = mark.starts_with("##") ? fact.total : fact.count;
-    mark.remove_prefix(mark.rfind('#') + 1);
-    if (mark.empty()) return report::with_commas(number);
-    if (!mark.starts_with(' ')) return one_or_many(mark, number == 1);
-    return report::with_commas(number) + " " + one_or_many(mark.substr(1), number == 1);
+const Row& row_of(FactCode code) { return kRows.at(std::to_underlying(code)); }
+
+/// Returns "bank and shop", or "a, b, c and 12 others". Only a database can lack its name.
+std::string few_names(std::vector<std::string> names) {
+  constexpr std::size_t kNamedMax = 10;
+  std::ranges::replace(names, "", "tables of unknown name");
+  if (const auto others = std::ssize(names) - 3; names.size() > kNamedMax) {
+    names.resize(3);
+    names.push_back(counted(others, "other"));
+  }
+  return listed(names);
+}
+
+std::string number_words(std::string_view form, std::int64_t number) {
+  if (form.empty()) return report::with_commas(number);
+  if (form == "none") return number == 0 ? "none" : report::with_commas(number);
+  if (!form.starts_with(' ')) return one_or_many(form, number == 1);
+  return report::with_commas(number) + " " + one_or_many(form.substr(1), number == 1) +
+         (number == 1 || form.contains('|') ? "" : "s");
+}
+
+std::string value_of(std::string_view mark, const Fact& fact) {
+  const auto list_of = [&](std::string (*say)(const Fact&)) {
+    return listed({std::from_range, fact.parts | std::views::transform(say)});
   };
+  if (mark == "nodes") return few_node_names(fact.nodes);
+  if (mark == "all nodes") return node_names(fact.nodes);
+  if (mark == "ids") {
+    std::string ids;
+    for (const auto id : fact.nodes) add_item(ids, " ", std::to_string(id.value));
+    return ids;
+  }
+  if (mark == "names") return few_names(fact.names);
+  if (mark == "tables") return report::table_words(fact.names, std::ssize(fact.names));
+  if (mark == "quote") return fact.quote;
+  if (mark == "time") return report::duration(*fact.time);
+  if (mark == "seconds") return duration_text(*fact.time, DurationForm::seconds);
+  if (mark == "advice") return list_of(advice_of);
+  if (mark == "parts") return list_of(words_of);
+  if (mark.starts_with("parts")) return words_of(fact.parts, mark.substr(5));
+  if (const auto nth = parse_integer<std::size_t>(mark))
+    return *nth <= fact.parts.size() ? words_of(fact.parts[*nth - 1]) : "";
+  if (mark.starts_with("##")) return number_words(mark.substr(2), fact.total);
+  if (mark.starts_with('#')) return number_words(mark.substr(1), fact.count);
+  return one_or_many(mark, fact.nodes.size() + fact.names.size() == 1);
+}
+
+std::string filled(std::string_view words, const Fact& fact) {
   // A part may begin with a space, which joins it to the words before it.
-  return (words.starts_with(' ') ? " " : "") + fill_marks(words, value_of);
+  return (words.starts_with(' ') ? " " : "") +
+         fill_marks(words, [&](std::string_view mark) { return value_of(mark, fact); });
 }
 
 }  // namespace
 }  // namespace fact_words
 
-const FactKind& kind_of(FactCode code) { return fact_words::kKinds.at(std::to_underlying(code)); }
+const FactKind& kind_of(FactCode code) { return fact_words::row_of(code).kind; }
 
-std::string words_of(const Fact& fact) {
-  const auto words = fact.problem ? kind_of(*fact.problem).sentence : kind_of(fact.code).words;
-  return fact_words::filled(words, fact);
+bool has_advice(const Fact& fact) {
+  return !fact_words::row_of(fact.code).advice.empty() || !fact.steps.empty();
 }
 
-std::string words_of(const std::vector<Fact>& facts) {
+std::string words_of(const Fact& fact) {
+  return fact_words::filled(
+      fact.problem ? kind_of(*fact.problem).sentence : fact_words::row_of(fact.code).words, fact);
+}
+
+std::string words_of(const std::vector<Fact>& facts, std::string_view separator) {
   std::string text;
-  for (const auto& fact : facts) add_item(text, "; ", words_of(fact));
+  for (const auto& fact : facts) add_words(text, separator, fact);
   return text;
 }
 
 std::string advice_of(const Fact& fact) {
-  return fact_words::filled(kind_of(fact.code).advice, fact);
+  auto advice = fact_words::filled(fact_words::row_of(fact.code).advice, fact);
+  for (const auto& step : fact.steps) add_words(advice, ". ", step);
+  return advice;
+}
+
+void add_words(std::string& text, std::string_view separator, const Fact& fact) {
+  if (const auto words = words_of(fact); !words.empty()) add_item(text, separator, words);
 }
 
 std::string few_node_names(const std::vector<NodeId>& nodes) {

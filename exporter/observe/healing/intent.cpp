@@ -1,12 +1,11 @@
 #include "exporter/observe/healing/intent.hpp"
 
 #include <algorithm>
-#include <format>
+#include <ranges>
 #include <set>
 #include <utility>
 #include <vector>
 
-#include "common/base/text.hpp"
 #include "exporter/observe/healing/places.hpp"
 #include "exporter/observe/healing/zone_rules.hpp"
 
@@ -15,17 +14,6 @@ namespace faultline::observe {
 namespace {
 
 using sources::ZoneConfig;
-
-/// Returns the members that can hold replicas. One that is down counts until it is declared dead,
-/// so that a restart makes no difference.
-std::set<NodeId> lasting_members(const ImpactBasis& basis, const NodeRoles& roles) {
-  std::set<NodeId> nodes;
-  for (const auto& node : basis.nodes) {
-    if (node.is_member() && (node.runs() || !node.is_dead()) && !roles.leaving.contains(node.id))
-      nodes.insert(node.id);
-  }
-  return nodes;
-}
 
 /// Inherited constraints can ask for more replicas than a table has, and are then never met.
 std::int64_t constrained_replicas(const ZoneConfig& config) {
@@ -36,12 +24,14 @@ std::int64_t constrained_replicas(const ZoneConfig& config) {
 
 class ZoneComparison {
  public:
-  ZoneComparison(const ImpactBasis& basis, TableProgress& best)
+  /// `nodes` can hold replicas, and `members` is the count by which ranges choose their size.
+  ZoneComparison(const ImpactBasis& basis, std::set<NodeId> nodes, std::int64_t members,
+                 TableProgress& best)
       : best_(best),
         placement_(*basis.placement),
         rules_(basis),
-        roles_(roles_of(basis)),
-        nodes_(lasting_members(basis, roles_)) {}
+        nodes_(std::move(nodes)),
+        members_(members) {}
 
   [[nodiscard]] ZoneDifferences compare() && {
     for (const auto& table : placement_.users_tables()) add_table(table);
@@ -50,17 +40,34 @@ class ZoneComparison {
       if (range.table == sources::kSystemRanges)
         add_shortage(*rules_.of_system_range(range.name).config, sources::kSystemDatabase);
     }
-    for (const auto& [wish, fewest] : fewest_)
-      add_missing_replicas(wish.first, wish.second, fewest);
-    found_.lasting = sentences(lasting_);
-    found_.passing = sentences(passing_);
+    for (const auto& [wish, fewest] : fewest_) {
+      const auto& [owner, wanted] = wish;
+      if (fewest < possible_of(wanted)) {
+        add(found_.passing, {replicas_to_come, {}, fewest, wanted}, owner);
+      } else {
+        add(found_.lasting,
+            {replicas_impossible, {}, fewest, wanted, {{only_so_many, {}, members_}}}, owner);
+      }
+    }
     return std::move(found_);
   }
 
  private:
-  /// Holds a sentence without its subject: for one subject, and for several.
-  using Predicate = std::pair<std::string, std::string>;
-  using Findings = std::map<Predicate, std::set<std::string>>;
+  using enum FactCode;
+
+  /// Adds the owner to the difference that is the same in all else. Only so many are told.
+  static void add(std::vector<Fact>& all, const Fact& difference, const std::string& owner) {
+    constexpr std::size_t kToldMax = 10;
+    auto same = std::ranges::find_if(all, [&](const Fact& one) {
+      return one.code == difference.code && one.count == difference.count &&
+             one.total == difference.total && one.quote == difference.quote;
+    });
+    if (same == all.end() && all.size() >= kToldMax)
+      return all.resize(kToldMax + 1, {more_differences});
+    if (same == all.end()) same = all.insert(same, difference);
+    const auto place = std::ranges::lower_bound(same->names, owner);
+    if (place == same->names.end() || *place != owner) same->names.insert(place, owner);
+  }
 
   void add_table(const sources::UsersTable& table) {
     const auto zones = rules_.of_table(table.id);
@@ -98,88 +105,51 @@ class ZoneComparison {
       of_owner = std::min(of_owner, fewest);
     } else if (!zones.is_hidden && !meets_constraints &&
                constrained_replicas(config) <= config.replicas) {
-      passing_[{"has replicas that are not yet where its constraints want them",
-                "have replicas that are not yet where their constraints want them"}]
-          .insert(owner);
+      add(found_.passing, {replicas_to_move}, owner);
     }
   }
 
   [[nodiscard]] std::int64_t possible_of(std::int64_t wanted) const {
-    return std::min(roles_.counted, voters_wanted(wanted, roles_.counted));
-  }
-
-  void add_missing_replicas(const std::string& owner, std::int64_t wanted, std::int64_t fewest) {
-    const bool lasts = fewest >= possible_of(wanted);
-    const auto only = std::format(", because there {} only {}", roles_.counted == 1 ? "is" : "are",
-                                  counted(roles_.counted, "node"));
-    const auto words = [&](const char* wants, const char* has) {
-      return std::format("{} {} and {} {}{}", wants, counted(wanted, "replica"), has, fewest,
-                         lasts ? only : " so far");
-    };
-    (lasts ? lasting_ : passing_)[{words("wants", "has"), words("want", "have")}].insert(owner);
+    return std::min(members_, voters_wanted(wanted, members_));
   }
 
   bool add_shortage(const ZoneConfig& config, const std::string& owner) {
     const auto [known, is_new] = shortages_.try_emplace(&config);
     if (is_new) known->second = rules_.shortage(config, nodes_);
-    if (known->second.empty()) return false;
-    lasting_[{"needs " + known->second, "need " + known->second}].insert(owner);
-    return true;
-  }
-
-  static std::vector<std::string> sentences(const Findings& findings) {
-    constexpr std::size_t kSentencesMax = 10;
-    std::vector<std::string> all;
-    for (const auto& [predicate, owners] : findings) {
-      if (all.size() == kSentencesMax) {
-        all.push_back("and " + counted(std::ssize(findings) - std::ssize(all), "more difference"));
-        break;
-      }
-      all.push_back(few_names(owners) + " " +
-                    (owners.size() == 1 ? predicate.first : predicate.second));
-    }
-    return all;
+    if (known->second) add(found_.lasting, *known->second, owner);
+    return known->second.has_value();
   }
 
   TableProgress& best_;
   const sources::PlacementPart& placement_;
   const ZoneRules rules_;
-  const NodeRoles roles_;
   const std::set<NodeId> nodes_;
-  std::map<const ZoneConfig*, std::string> shortages_;
+  const std::int64_t members_;
+  std::map<const ZoneConfig*, std::optional<Fact>> shortages_;
   /// By owner and wanted number, the replicas of the range that lacks the most.
   std::map<std::pair<std::string, std::int64_t>, std::int64_t> fewest_;
-  Findings lasting_;
-  Findings passing_;
   ZoneDifferences found_;
 };
 
 }  // namespace
 
-std::string few_names(const std::set<std::string>& names) {
-  constexpr std::size_t kNamedMax = 3;
-  std::vector<std::string> first{names.begin(), names.end()};
-  if (first.size() > kNamedMax + 1) {
-    first.resize(kNamedMax);
-    first.push_back(std::to_string(names.size() - kNamedMax) + " others");
-  }
-  return listed(first);
-}
-
 ComparedZones follow_zones(const ComparedZones& before, const ImpactBasis& basis) {
   if (!basis.placement || !basis.zones || !basis.liveness_known) return {};
   const auto roles = roles_of(basis);
-  const auto lasting = lasting_members(basis, roles);
+  // A member that is down counts until it is declared dead, so that a restart makes no difference.
   std::map<NodeId, std::string> nodes;
   for (const auto& node : basis.nodes) {
-    if (lasting.contains(node.id)) nodes[node.id] = node.locality;
+    if (node.is_member() && (node.runs() || !node.is_dead()) && !roles.leaving.contains(node.id))
+      nodes[node.id] = node.locality;
   }
   if (before.placement.lock() == basis.placement && before.zones.lock() == basis.zones &&
       before.nodes == nodes && before.members == roles.counted)
     return before;
   const bool is_same = before.zones.lock() == basis.zones && before.members == roles.counted;
   auto best = std::make_shared<TableProgress>(is_same ? *before.best : TableProgress{});
-  auto differences = ZoneComparison{basis, *best}.compare();
+  auto differences =
+      ZoneComparison{basis, {std::from_range, nodes | std::views::keys}, roles.counted, *best}
+          .compare();
   return {basis.placement, basis.zones, nodes, roles.counted, std::move(differences), best};
 }
 

@@ -2,15 +2,11 @@
 
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
 
 #include "exporter/observe/basis/impact_basis.hpp"
 
 namespace faultline::observe {
-
-/// Returns "bank and shop", or "a, b, c and 12 others".
-[[nodiscard]] std::string few_names(const std::set<std::string>& names);
 
 /// Holds by table id how many of the wanted replicas it has, and whether they meet the constraints.
 using TableProgress = std::map<std::int64_t, std::pair<std::int64_t, bool>>;

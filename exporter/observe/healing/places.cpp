@@ -127,9 +127,6 @@ RangePlaces ReplicaPlaces::under(const sources::VoterGroup& group,
                                  const sources::ZoneConfig& config) const {
   RangePlaces places{allocator_.allocate(group, config)};
   places.config = &config;
-  places.is_constrained = places.without_place > 0 && !config.constraints.empty() &&
-                          (config.replicas != std::ssize(group.replicas()) ||
-                           allocator_.allocate(group, kUnconstrained).without_place == 0);
   return places;
 }
 
@@ -161,7 +158,7 @@ RangePlaces ReplicaPlaces::under_one_of(const sources::VoterGroup& group,
   if (std::ranges::any_of(configs, is_met)) {
     std::erase_if(configs, [&](const auto* one) {
       const auto [known, is_new] = cannot_be_met_.try_emplace(one);
-      if (is_new) known->second = !rules_.shortage(*one, roles_.up).empty();
+      if (is_new) known->second = rules_.shortage(*one, roles_.up).has_value();
       return !is_met(one) && !known->second;
     });
   }

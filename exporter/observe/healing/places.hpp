@@ -38,6 +38,11 @@ struct NodeRoles {
   std::set<NodeId> takers;   ///< They are up, and are not drained, leaving or full.
   std::set<NodeId> full;     ///< They would be takers if one of their stores had room.
   std::int64_t counted = 0;  ///< The nodes that are not leaving. The dead ones count too.
+
+  /// Returns whether a node that counts takes no replicas, although it has room.
+  [[nodiscard]] bool lacks_a_member() const {
+    return std::ssize(takers) + std::ssize(full) < counted;
+  }
   bool operator==(const NodeRoles&) const = default;
 };
 
@@ -50,7 +55,6 @@ struct RangePlaces : Allocation {
   std::int64_t dropped = 0;  ///< The replicas that go without a replacement.
   /// The configuration that `Allocation` follows. It has no count of replicas if that is not seen.
   const sources::ZoneConfig* config = &kUnconstrained;
-  bool is_constrained = false;    ///< Without its constraints, all replicas would have a place.
   bool in_doubt = false;          ///< Nodes are free, but some configuration would rule them out.
   bool shrinks_unsafely = false;  ///< It is to have fewer voters, and has no live one to spare.
 };

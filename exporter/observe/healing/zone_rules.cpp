@@ -175,8 +175,8 @@ bool ZoneRules::meets_constraints(const sources::VoterGroup& group,
   return true;
 }
 
-std::string ZoneRules::shortage(const sources::ZoneConfig& config, const std::set<NodeId>& nodes,
-                                bool is_supposed) const {
+std::optional<Fact> ZoneRules::shortage(const sources::ZoneConfig& config,
+                                        const std::set<NodeId>& nodes) const {
   const auto& by_kind = matches(config);
   for (std::size_t i = 0; i < config.constraints.size(); ++i) {
     const auto& one = config.constraints[i];
@@ -188,11 +188,11 @@ std::string ZoneRules::shortage(const sources::ZoneConfig& config, const std::se
     const auto needed = one.replicas > 0 ? one.replicas : all;
     // A list that all nodes match asks for no more than the number of replicas does.
     if (left >= needed || (one.replicas == 0 && left == std::ssize(nodes))) continue;
-    const auto* verb = left > 1 ? " are left" : " is left";
-    return report::nodes_in(needed, report::locality_words(locality_of(one.terms))) + ", and " +
-           (left == 0 ? "none" : std::to_string(left)) + (is_supposed ? " would be left" : verb);
+    const auto where = report::locality_words(locality_of(one.terms));
+    return Fact{
+        .code = FactCode::nodes_too_few, .count = left, .quote = report::nodes_in(needed, where)};
   }
-  return "";
+  return std::nullopt;
 }
 
 }  // namespace faultline::observe

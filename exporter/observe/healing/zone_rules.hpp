@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -77,10 +78,9 @@ class ZoneRules {
   [[nodiscard]] bool meets_constraints(const sources::VoterGroup& group,
                                        const sources::ZoneConfig& config) const;
 
-  /// Says which constraint `nodes` are too few for, as in "2 nodes in region eu, and 1 is left", or
-  /// returns nothing. With `is_supposed`, it ends in "would be left".
-  [[nodiscard]] std::string shortage(const sources::ZoneConfig& config,
-                                     const std::set<NodeId>& nodes, bool is_supposed = false) const;
+  /// Says which constraint `nodes` are too few for, and how many of them match it.
+  [[nodiscard]] std::optional<Fact> shortage(const sources::ZoneConfig& config,
+                                             const std::set<NodeId>& nodes) const;
 
  private:
   [[nodiscard]] RangeZones with_own(RangeZones inherited, std::int64_t table) const;

@@ -425,8 +425,7 @@ std::vector<Problem> find_problems(const ImpactBasis& basis) {
   }
   if (const auto& lasting = basis.differences.lasting;
       !lasting.empty() && (state == VerdictState::available || state == VerdictState::degraded)) {
-    auto& unmet = problems.emplace_back(Problem{ProblemCode::zones_unmet});
-    for (const auto& sentence : lasting) add_item(unmet.detail, "; ", sentence);
+    problems.push_back({ProblemCode::zones_unmet, {}, words_of(lasting, "; ")});
   }
   return in_order(std::move(problems));
 }

@@ -15,7 +15,13 @@ Opinion computed_opinion(const QuorumView& quorum, const Readings& readings) {
   const auto read_at = readings.placement
                            ? readings.machine.time_at(readings.placement->health.read_at)
                            : std::nullopt;
-  if (!quorum.ranges) return invalid(quorum.why_no_ranges, read_at);
+  auto why = quorum.why_no_ranges;
+  // The headline gives the same reason without the error, which the source's own health shows too.
+  if (quorum.kept.descriptors.expired && !readings.placement->health.ok)
+    why = {.code = FactCode::rereading_fails,
+           .parts = {why},
+           .quote = readings.placement->health.error};
+  if (!quorum.ranges) return invalid(words_of(why), read_at);
   if (!quorum.result.is_decided())
     return invalid("quorum depends on nodes that are not proven to be up or down", read_at);
   return {true, quorum.ranges->better.without_quorum, "", read_at};

@@ -113,7 +113,4 @@ class QuorumCounts {
   std::map<Attendance, Quorum> counted_;
 };
 
-/// The reason that is given for withholding anything that depends on which nodes are up.
-inline constexpr auto kStatusUnknown = "no node reports itself live, so node status is unknown";
-
 }  // namespace faultline::observe

@@ -51,15 +51,15 @@ void follow_replicas(QuorumView& view, const Nodes& nodes, ObserverTime now) {
 /// Finds out whether the descriptors are of any use, and if so, counts the ranges by them.
 void count_ranges(QuorumView& view, const NodeStates& states, const std::set<NodeId>& serving,
                   const Nodes& nodes, const Readings& readings, ObserverTime now) {
+  constexpr milliseconds kReadTakes{2'000};
   auto& kept = view.kept;
-  if (const auto part = readings.placement ? readings.placement->part : nullptr;
-      part != kept.descriptors.part)
-    kept.descriptors = {.part = part};
-  view.why_no_ranges = readings.placement ? "the range descriptors were never read"
-                                          : "the placement collector is off";
-  if (kept.descriptors.part == nullptr || states.empty()) return;
+  auto& [part, expired, outdated_at] = kept.descriptors;
+  if (const auto last = readings.placement ? readings.placement->part : nullptr; last != part)
+    kept.descriptors = {.part = last};
+  view.why_no_ranges = {readings.placement ? FactCode::placement_unread : FactCode::placement_off};
+  if (part == nullptr || states.empty()) return;
   const auto count = [&](const std::set<NodeId>& up) {
-    return kept.counts.count(kept.descriptors.part, view.owners, up);
+    return kept.counts.count(part, view.owners, up);
   };
   const RangeQuorums ranges{.better = count(ids_where<std::set>(states, std::not_fn(is_down))),
                             .live = count(serving),
@@ -67,10 +67,12 @@ void count_ranges(QuorumView& view, const NodeStates& states, const std::set<Nod
                                 states, [](NodeState state) { return state == NodeState::up; }))};
   const bool is_outage =
       !nodes.counts.confirmed || (ranges.live.stores_known && ranges.live.without_quorum > 0);
-  kept.descriptors = age_descriptors(std::move(kept.descriptors), readings, is_outage, now);
-  view.why_no_ranges = kept.descriptors.expired ? why_expired(kept.descriptors, readings)
-                                                : "some replicas are on stores of unknown nodes";
-  if (kept.descriptors.expired || !ranges.better.stores_known) return;
+  const auto age_max = placement_age_max(readings);
+  expired = expired || (!is_outage && (fresh(readings.placement, now, age_max) == nullptr ||
+                                       now - outdated_at.value_or(now) >= kReadTakes));
+  const auto why = outdated_at ? FactCode::replicas_removed : FactCode::placement_old;
+  view.why_no_ranges = {.code = expired ? why : FactCode::stores_unknown, .time = age_max};
+  if (expired || !ranges.better.stores_known) return;
   view.ranges = ranges;
   // No replica on a missing store is replaced without quorum, so somebody must end that outage.
   const auto is_own = [&](const Quorum& lost) {

@@ -1,18 +1,27 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
-#include <string>
 #include <vector>
 
 #include "exporter/observe/nodes/nodes.hpp"
 #include "exporter/observe/nodes/store_gauges.hpp"
 #include "exporter/observe/quorum/availability.hpp"
-#include "exporter/observe/quorum/descriptors.hpp"
 #include "exporter/observe/quorum/lost_stores.hpp"
 #include "exporter/observe/quorum/quorum.hpp"
 
 namespace faultline::observe {
+
+/// Holds the last range descriptors. Through an outage they are kept on purpose: nothing can be
+/// read then, and no replica moves. In a cluster that goes on while they cannot be read, they soon
+/// name nodes that hold none of those replicas any more.
+struct Descriptors {
+  std::shared_ptr<const sources::PlacementPart> part;
+  /// Too old while there was no outage: no use until they are read again, whatever happens later.
+  bool expired = false;
+  std::optional<ObserverTime> outdated_at = {};  ///< When the nodes first counted fewer replicas.
+};
 
 /// Holds what is kept of the ranges from one run of the observer to the next.
 struct QuorumMemory {
@@ -37,7 +46,7 @@ struct RangeQuorums {
 struct QuorumView {
   QuorumResult result;  ///< It leaves out ranges that hold only Faultline's own tables.
   std::optional<RangeQuorums> ranges = {};  ///< Empty without usable descriptors.
-  std::string why_no_ranges = {};
+  Fact why_no_ranges = {};
   bool only_own_tables = false;  ///< Ranges have no quorum, and all of them are Faultline's own.
   bool is_early = false;  ///< Ranges seem lost by descriptors from when they had few replicas.
   std::optional<std::int64_t> underreplicated = {};

@@ -45,7 +45,7 @@ struct Readings {
 inline constexpr milliseconds kHold = timings::kGaugesCountedEvery * 3 / 2;
 
 // How old a part may be and still count as current. Placement is kept past its limit through an
-// outage, where it is all there is: see descriptors.hpp.
+// outage, where it is all there is: see quorum_view.hpp.
 inline constexpr milliseconds kProcessAgeMax{5'000};
 inline constexpr milliseconds kMetricsAgeMax{45'000};  ///< Every 30 s at least; 10 s to arrive.
 inline constexpr milliseconds kGossipAgeMax{10'000};

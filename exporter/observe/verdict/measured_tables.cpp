@@ -5,10 +5,6 @@
 #include <tuple>
 #include <utility>
 
-#include "common/base/text.hpp"
-#include "common/cluster/marks.hpp"
-#include "common/report/sentences.hpp"
-#include "common/report/subjects.hpp"
 #include "exporter/observe/readings/readings.hpp"
 
 namespace faultline::observe {
@@ -128,23 +124,14 @@ CheckedTable checked_table(const sources::CoveredTable& covered, const std::vect
   return table;
 }
 
-std::vector<std::string> tables_of_keys(const sources::KeyChoice& choice, KeySet keys) {
-  std::vector<std::string> names;
+/// Returns the fact with the sorted names of the tables that have one of `keys`, if any has.
+std::optional<Fact> about_tables(Fact fact, const sources::KeyChoice& choice, KeySet keys) {
+  if (keys.none()) return std::nullopt;
   for (const auto& table : choice.tables) {
-    if ((table.keys & keys).any()) names.push_back(choice.placement->table_name(table.id));
+    if ((table.keys & keys).any()) fact.names.push_back(choice.placement->table_name(table.id));
   }
-  std::ranges::sort(names);
-  return names;
-}
-
-/// Adds a clause about the tables of `keys` to `text`, unless there are none.
-void say(std::string& text, const sources::KeyChoice& choice, KeySet keys, std::string_view words,
-         const std::string& quote = "") {
-  if (keys.none()) return;
-  const auto names = tables_of_keys(choice, keys);
-  add_item(text, "; ",
-           worded(words, names.size() == 1,
-                  {{"tables", report::table_words(names, std::ssize(names))}, {"quote", quote}}));
+  std::ranges::sort(fact.names);
+  return fact;
 }
 
 /// Returns the keys that fit, of a list with one item for each.
@@ -159,42 +146,36 @@ std::string why_unchecked(const poll::Reading<sources::TablesPart>& reading) {
   if (!reading.health.off.empty()) return reading.health.off;
   if (!reading.health.ok) return reading.health.took_ms ? reading.health.error : "";
   const auto& [choice, results] = *reading.part;
-  std::string text;
-  std::string error;
-  std::string refusal;
-  for (const auto& one : results) {
-    if (!one.refusal.empty()) refusal = one.refusal;
-    if (!one.answered_at && !one.error.empty()) error = one.error;
+  Fact mute{FactCode::never_responded};
+  Fact refused{FactCode::checks_refused};
+  KeySet mute_keys;
+  KeySet refused_keys;
+  for (std::size_t i = 0; i < results.size(); ++i) {
+    mute_keys[i] = !results[i].answered_at && !results[i].error.empty();
+    refused_keys[i] = !results[i].refusal.empty();
+    if (mute_keys[i]) mute.quote = results[i].error;
+    if (refused_keys[i]) refused.quote = results[i].refusal;
   }
-  say(text, *choice,
-      keys_where(results, [](auto& one) { return !one.answered_at && !one.error.empty(); }),
-      "{tables} {has|have} not responded since the checks began ({quote})", error);
-  say(text, *choice, keys_where(results, [](auto& one) { return !one.refusal.empty(); }),
-      "the server refuses the checks of {tables} ({quote})", refusal);
-  if (choice->not_found.empty()) return text;
-  add_item(text, "; ",
-           "--tables.include names " + listed(choice->not_found) +
-               ", but the exporter's user sees no such table");
-  return text;
+  return words_of(
+      {about_tables(mute, *choice, mute_keys).value_or(Fact{}),
+       about_tables(refused, *choice, refused_keys).value_or(Fact{}),
+       {.code = choice->not_found.empty() ? FactCode::no_part : FactCode::tables_not_found,
+        .names = choice->not_found}},
+      "; ");
 }
 
 /// Says how much is measured. The `outdated` tables are among that, although their state is
 /// unknown.
-std::string coverage_of(const TableChecks& checks, std::int64_t outdated) {
+Fact coverage_of(const TableChecks& checks, std::int64_t outdated) {
+  using enum FactCode;
   const auto tables = checks.tables_measured + outdated;
-  if (checks.tables_total == 0) return "There is no table of yours to measure";
-  if (tables == 0) return "No table is measured";
-  const auto part_of = [](std::int64_t part, std::optional<std::int64_t> all, const char* one,
-                          const char* many) {
-    return (all ? report::with_commas(part) + " of " : "") +
-           report::count(all.value_or(part), one, many);
-  };
-  auto text = part_of(tables, checks.tables_total, "table", "tables") +
-              (tables == 1 ? " is" : " are") + " measured, in " +
-              part_of(checks.ranges_measured, checks.ranges_total, "range", "ranges");
-  if (outdated == 0) return text;
-  return text + ", but " + report::count(outdated, "table has", "tables have") +
-         " not been checked since the outage began";
+  const auto& all = checks.tables_total;
+  if (all == 0 || tables == 0) return {all == 0 ? no_table_to_measure : no_table_measured};
+  return {.code = tables_measured,
+          .count = tables,
+          .parts = {{all ? some_of_tables : so_many_tables, {}, tables, all.value_or(0)},
+                    {some_of_ranges, {}, checks.ranges_measured, *checks.ranges_total},
+                    {outdated > 0 ? tables_outdated : no_part, {}, outdated}}};
 }
 
 /// Adds the tables and their counts to `measured`.
@@ -209,10 +190,10 @@ void sum_up_tables(const sources::KeyChoice& choice, const std::vector<JudgedKey
   const auto silent = in_state(TableState::silent);
   const auto known = paused | silent | in_state(TableState::answers);
   const auto outdated = keys_where(keys, &JudgedKey::is_outdated);
-  std::int64_t tables_outdated = 0;
+  std::int64_t unchecked = 0;
   for (const auto& table : choice.tables) {
     if ((table.keys & outdated).any() && (table.keys & (paused | silent)).none()) {
-      ++tables_outdated;
+      ++unchecked;
     } else if ((table.keys & known).any()) {
       ++checks.tables_measured;
     }
@@ -226,22 +207,26 @@ void sum_up_tables(const sources::KeyChoice& choice, const std::vector<JudgedKey
     checks.tables_total = choice.tables_total;
   checks.ranges_total = choice.ranges_total;
   checks.ranges_measured = static_cast<std::int64_t>(known.count());
-  checks.sentence = coverage_of(checks, tables_outdated);
+  const auto coverage = coverage_of(checks, unchecked);
+  checks.sentence = words_of(coverage);
+  auto& evidence = measured.evidence;
+  if (known.any()) evidence.measured = coverage;
   const auto disagreeing = keys_where(keys, &JudgedKey::disagrees);
-  say(checks.disagreement, choice, disagreeing & silent,
-      "{tables} {does|do} not respond, although replica placement indicates quorum");
-  say(checks.disagreement, choice, disagreeing & ~silent,
-      "{tables} still {responds|respond}, although replica placement indicates a loss of quorum; a "
-      "leaseholder can respond while writes wait");
-  say(measured.evidence.paused, choice, paused, "{tables} {has|have} not responded just now");
-  measured.silent = tables_of_keys(choice, silent);
-  checks.tables_silent = std::ssize(measured.silent);
+  checks.disagreement = words_of(
+      {about_tables({FactCode::silent_with_quorum}, choice, disagreeing & silent).value_or(Fact{}),
+       about_tables({FactCode::answers_without_quorum}, choice, disagreeing & ~silent)
+           .value_or(Fact{})},
+      "; ");
+  evidence.paused = about_tables({FactCode::tables_paused}, choice, paused);
   std::set<NodeId> witnesses;
   for (const auto& key : keys) {
     if (key.state == TableState::silent) witnesses.insert_range(key.witnesses);
   }
-  say(measured.evidence.silent, choice, silent, "{tables} {does|do} not respond {quote}",
-      witnesses.empty() ? "" : "through " + node_names({std::from_range, witnesses}));
+  const Fact through{witnesses.empty() ? FactCode::no_part : FactCode::through_nodes,
+                     {std::from_range, witnesses}};
+  evidence.silent =
+      about_tables({.code = FactCode::tables_silent, .parts = {through}}, choice, silent);
+  if (evidence.silent) checks.tables_silent = std::ssize(evidence.silent->names);
 }
 
 }  // namespace
@@ -253,7 +238,7 @@ MeasuredTables measure_tables(const TableMemory& before, const Readings& reading
   if (!readings.tables) return measured;
   auto& checks = measured.checks.emplace();
   checks.problem = why_unchecked(*readings.tables);
-  checks.sentence = coverage_of(checks, 0);
+  checks.sentence = words_of({FactCode::no_table_measured});
   if (const auto* part = last_good(readings.tables)) {
     const auto& choice = *part->choice;
     const bool is_asking = fresh(readings.tables, now, 4 * TableChecker::kDeadline) != nullptr;
@@ -283,7 +268,6 @@ MeasuredTables measure_tables(const TableMemory& before, const Readings& reading
     mark_outdated(keys, *part, measured.kept);
     sum_up_tables(choice, keys, readings.machine, measured);
   }
-  if (checks.ranges_measured > 0) measured.evidence.measured = checks.sentence;
   return measured;
 }
 

@@ -22,11 +22,11 @@ struct KeyMemory {
 };
 using TableMemory = std::map<std::string, KeyMemory>;
 
-/// Holds what the table checks mean for a safety answer. A text is empty if it concerns no table.
+/// Holds what the table checks mean for a safety answer. A fact is empty if it concerns no table.
 struct TableEvidence {
-  std::string measured = {};  ///< Says how many tables are measured.
-  std::string paused = {};    ///< Says which tables did not answer their last check.
-  std::string silent = {};    ///< "bank.accounts does not answer through n1 and n4".
+  std::optional<Fact> measured = {};  ///< Says how many tables are measured.
+  std::optional<Fact> paused = {};    ///< Says which tables did not answer their last check.
+  std::optional<Fact> silent = {};    ///< Says which have not for long, and through which nodes.
   SteadyTime checked_at = SteadyTime::max();  ///< As in `TableChecks`, but by the steady clock.
   std::set<std::string> keys_without_quorum = {};  ///< By the computation.
 };
@@ -34,7 +34,6 @@ struct TableEvidence {
 /// Holds the meaning of the table checks.
 struct MeasuredTables {
   std::optional<TableChecks> checks = {};  ///< Empty if the source is off.
-  std::vector<std::string> silent = {};    ///< The names of all silent tables, sorted.
   TableEvidence evidence = {};
   TableMemory kept = {};
 };

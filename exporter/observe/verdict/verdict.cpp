@@ -91,8 +91,7 @@ std::optional<Finding> find_outage(const Findings& in, bool none_live_for_long, 
   auto signs =
       has_cuts || !counts.confirmed ? std::vector<Fact>{} : in.evidence.kept.service.outage();
   // A measured answer proves nothing, because a leaseholder can answer without a quorum.
-  if (signs.empty() && !in.silent_tables.empty())
-    signs = {{.code = quoted, .quote = in.silent_tables}};
+  if (signs.empty() && in.silent_tables) signs = {*in.silent_tables};
   if (signs.empty()) return std::nullopt;
   return outage({.code = signs_of_outage, .parts = std::move(signs)}, true);
 }
@@ -105,7 +104,7 @@ Finding find_doubt(Checking checking, const Findings& in) {
   if (checking == Checking::members) return {VerdictState::unknown, {{members_unknown}}};
   if (checking == Checking::placement && !in.quorum.ranges) {
     return {VerdictState::unknown,
-            {{placement_unknown, awaited, 0, 0, {count_up(in.nodes)}, in.quorum.why_no_ranges}}};
+            {{placement_unknown, awaited, 0, 0, {count_up(in.nodes), in.quorum.why_no_ranges}}}};
   }
   constexpr std::array kCodes{nothing_read,      checking_gauges, checking_stability,
                               checking_liveness, checking_moves,  checking_nodes,
@@ -269,7 +268,7 @@ Verdict decide_verdict(const Findings& in, const Verdict* previous, MachineOffse
     if (in.probe->lost_lately) verdict.state = std::max(verdict.state, VerdictState::degraded);
     verdict.lacks.clear();
   }
-  verdict.sentence = words_of(facts);
+  verdict.sentence = words_of(facts, "; ");
   verdict.has_remarks = facts.size() > 1;
   if (previous != nullptr && previous->state == verdict.state) verdict.since = previous->since;
   return verdict;

@@ -1,7 +1,7 @@
 #pragma once
 
+#include <optional>
 #include <span>
-#include <string>
 
 #include "exporter/observe/evidence/records.hpp"
 
@@ -13,7 +13,7 @@ struct Findings {
   const QuorumView& quorum;
   const Opinions& opinions;
   const Evidence& evidence;
-  std::string silent_tables = {};  ///< Says which tables do not respond to their checks.
+  std::optional<Fact> silent_tables = {};  ///< Says which tables do not respond to their checks.
   std::span<const Problem> closed_ports = {};
   const sources::ProbePart* probe = nullptr;
 };

@@ -21,8 +21,21 @@ LaidOut shop() {
   return cluster;
 }
 
-observe::ZoneDifferences differences_of(LaidOut& cluster) {
-  return observe::follow_zones({}, cluster.basis()).differences;
+/// Holds the words for each difference.
+struct Said {
+  std::vector<std::string> lasting;
+  std::vector<std::string> passing;
+};
+
+Said said_of(const observe::ComparedZones& compared) {
+  Said said;
+  for (const auto& fact : compared.differences.lasting) said.lasting.push_back(words_of(fact));
+  for (const auto& fact : compared.differences.passing) said.passing.push_back(words_of(fact));
+  return said;
+}
+
+Said differences_of(LaidOut& cluster) {
+  return said_of(observe::follow_zones({}, cluster.basis()));
 }
 
 TEST(Intent, ADefaultClusterWithFewerThanFiveNodesMeetsIt) {
@@ -71,15 +84,15 @@ TEST(Intent, ATableThatMovesAwayFromItsConfigurationIsNotComparedUntilThatIsRead
   const auto grown = on({1, 2, 3, 4, 5});
   auto compared = observe::follow_zones({}, grown);
   EXPECT_THAT(
-      compared.differences.lasting,
+      said_of(compared).lasting,
       ElementsAre("shop.orders wants 7 replicas and has 5, because there are only 6 nodes"));
   for (auto shrunk : {on({1, 2, 3}), on({1, 2, 4})}) {
     shrunk.zones = grown.zones;
     compared = observe::follow_zones(compared, shrunk);
-    EXPECT_THAT(compared.differences.lasting, IsEmpty());
-    EXPECT_THAT(compared.differences.passing, IsEmpty());
+    EXPECT_THAT(said_of(compared).lasting, IsEmpty());
+    EXPECT_THAT(said_of(compared).passing, IsEmpty());
   }
-  EXPECT_THAT(observe::follow_zones(compared, on({1, 2, 3})).differences.passing,
+  EXPECT_THAT(said_of(observe::follow_zones(compared, on({1, 2, 3}))).passing,
               ElementsAre("shop.orders wants 7 replicas and has 3 so far"));
 }
 
@@ -119,7 +132,7 @@ TEST(Intent, ReplicasThatHaveYetToMoveAreToldOnlyIfTheirConfigurationIsSeen) {
 TEST(Intent, ATableThatHasNotGotItsOwnRangeYetPreventsAYes) {
   auto cluster = shop();
   cluster.configure(107, {"num_replicas = 3", "constraints = '{+region=eu: 2}'"});
-  cluster.known.differences = differences_of(cluster);
+  cluster.known.differences = observe::follow_zones({}, cluster.basis()).differences;
   const auto found = questions::decommission(cluster.basis(), {{NodeId{2}}, {}, {}}, LaidOut::kNow);
   EXPECT_THAT(found->reason, testing::StartsWith("shop.items still shares a range"));
 }

@@ -1,4 +1,4 @@
-#include "exporter/observe/quorum/descriptors.hpp"
+#include "exporter/observe/quorum/quorum_view.hpp"
 
 #include <gmock/gmock.h>
 
