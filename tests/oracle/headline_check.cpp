@@ -30,6 +30,7 @@ const std::vector<Phrase>& known_phrases() {
       {"# nodes run", {nodes}},
       {"# node runs", {nodes}},
       {"metrics take # s", {gauge_interval}},
+      {"descriptors are older than # s", {descriptors_age_max}},
       {"its # tables", {tables}},
       {"has # to # replicas", {replicas_min, replicas_max}},
       {"has # replica left to move", {replicas_on_node}},

@@ -454,6 +454,7 @@ TEST(Oracle, BehindOneAddressACutThatShowsOnlyAfterAFaultGivesNoPass) {
 TEST(Oracle, ANewExporterBehindOneAddressCallsNoNodeDownOnTheWordOfAnIsolatedOne) {
   expect_sound({1'906'115'210});
 }
+TEST(Oracle, AHeadlineQuotesNoErrorOfAFailedRead) { expect_sound({224'470'546}); }
 TEST(Oracle, AQuestionHasExpiredDescriptorsReadAgain) { expect_sound({794'036'129}); }
 TEST(Oracle, AQuestionFollowsALinkThatBeginsToFail) {
   EXPECT_EQ(play(make_cut_history(794'030'767)).broken, std::vector<std::string>{});

@@ -234,6 +234,7 @@ std::set<std::int64_t> TrueNumbers::values_of(Quantity quantity, std::int64_t sa
     case Quantity::delay: return {kMildDelay.count()};
     case Quantity::tables: return {std::ssize(kUserTables)};
     case Quantity::gauge_interval: return {10};
+    case Quantity::descriptors_age_max: return {300};
     case Quantity::suspected: return {most(Quantity::without_quorum) > 0 ? 1 : 0};
     case Quantity::ranges_counted:
     case Quantity::may_stall: return from_to(1, std::ssize(stage.world().ranges()));

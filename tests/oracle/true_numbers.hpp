@@ -18,7 +18,7 @@ FAULTLINE_ENUM(Quantity, node_id, nodes, nodes_up, nodes_up_least, nodes_in_doub
                step, pairs_unnamed, gauge_unavailable, gauge_snapshots, gauge_stalled,
                gauge_entries, gauge_interval, delay, suspected, may_stall, lost_table_id,
                lost_copies, writes, no_writes_lost, gauge_leaders, ranges_counted, replicas_on_node,
-               nodes_isolated);
+               nodes_isolated, descriptors_age_max);
 
 /// Computes the true values of each quantity. The exporter learns of each node at a different time,
 /// so a node may count in any state that it had in the last seconds in which it could be seen. If
