@@ -16,7 +16,7 @@ faultline_library(faultline_exporter_observe
     observe/healing/replacement.cpp observe/nodes/connectivity.cpp observe/nodes/inventory.cpp observe/nodes/liveness.cpp
     observe/nodes/lost_peers.cpp observe/nodes/membership.cpp observe/nodes/node_fields.cpp observe/nodes/nodes.cpp
     observe/facts/fact_words.cpp observe/nodes/link_counts.cpp observe/nodes/node_signs.cpp observe/nodes/node_state.cpp
-    observe/problems/addresses.cpp observe/quorum/availability.cpp observe/quorum/quorum_view.cpp
+    observe/problems/addresses.cpp observe/problems/closed_ports.cpp observe/quorum/availability.cpp observe/quorum/quorum_view.cpp
     observe/nodes/standing.cpp observe/quorum/lost_stores.cpp observe/quorum/opinions.cpp
     observe/quorum/quorum.cpp observe/basis/outage.cpp observe/verdict/verdict.cpp observe/verdict/measured_tables.cpp probe/counter.cpp
     probe/probe.cpp probe/probe_ledger.cpp probe/probe_table.cpp questions/ask.cpp reservations/reservation_store.cpp
@@ -29,7 +29,7 @@ faultline_library(faultline_exporter_observe
     sources/promql.cpp sources/rule_sight.cpp sources/alerts.cpp sources/label_matcher.cpp sources/vars_text.cpp sources/voter_groups.cpp
     sql/access.cpp sql/cells.cpp sql/connection_url.cpp sql/dialect.cpp sql/keys.cpp sql/login.cpp sql/open_connections.cpp
     sql/pqxx_connection.cpp sql/pqxx_session.cpp sql/session_options.cpp sql/session_pool.cpp sql/system_cluster.cpp
-    sources/closed_ports.cpp sql/certificates.cpp tables/check_gateways.cpp tables/table_checker.cpp tables/table_keys.cpp
+    sql/certificates.cpp tables/check_gateways.cpp tables/table_checker.cpp tables/table_keys.cpp
   LINKS faultline_judge faultline_http PkgConfig::PQXX)
 target_compile_options(faultline_exporter_observe PRIVATE -Wno-cpp)  # libpqxx 6 includes <ciso646>, which has a #warning.
 

@@ -12,7 +12,7 @@
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/fields.hpp"
-#include "common/report/sentences.hpp"
+#include "exporter/observe/facts/fact.hpp"
 
 namespace faultline::observe {
 
@@ -86,7 +86,7 @@ struct ChosenRules {
   Rules rules = {};
   std::optional<AlertLabels> labels = {};  ///< Empty for all alerts.
   Urgency urgency_min = Urgency::none;
-  std::string pages = {};
+  Fact pages = {};
 
   [[nodiscard]] bool has(const client::RuleAlert& alert) const {
     return !labels || (has_labels(alert.labels, *labels) &&
@@ -102,7 +102,8 @@ std::string rule_names(const Rules& rules, std::size_t most) {
 
 /// Keeps the rules of the highest urgency, and describes their alerts. A rule whose severity is a
 /// template stays, and each of its alerts is judged by the severity that it gets.
-std::string keep_most_urgent(ChosenRules& chosen) {
+Fact keep_most_urgent(ChosenRules& chosen) {
+  using enum FactCode;
   const auto severity_of = [](const AlertRule* rule) { return value_in(rule->labels, "severity"); };
   for (const auto* rule : chosen.rules) {
     const auto severity = severity_of(rule);
@@ -117,12 +118,12 @@ std::string keep_most_urgent(ChosenRules& chosen) {
   std::set<std::string> kinds;
   for (const auto* rule : chosen.rules) {
     const auto severity = printable(severity_of(rule).substr(0, kSeverityBytesMax));
-    kinds.insert(severity.empty()          ? "without a severity"
-                 : severity.contains("{{") ? "with a computed severity"
-                                           : "with the severity " + severity);
+    const auto code = severity.contains("{{") ? severity_computed : severity_stated;
+    kinds.insert(
+        words_of({.code = severity.empty() ? severity_unstated : code, .quote = severity}));
   }
-  return (chosen.urgency_min == Urgency::high ? "Alerts " : "No rule is critical, so alerts ") +
-         first_names({kinds.begin(), kinds.end()}, 4);
+  return {.code = chosen.urgency_min == Urgency::high ? alerts_critical : alerts_not_critical,
+          .quote = first_names({kinds.begin(), kinds.end()}, 4)};
 }
 
 /// A rule without any selector, such as vector(1), is a heartbeat, and no page.
@@ -137,11 +138,12 @@ ChosenRules choose_rules(const AlertsPart& part, AlertLabels match) {
     (is_heartbeat ? heartbeats : chosen.rules).push_back(&rule);
   }
   if (!wants_pages || chosen.rules.empty()) return chosen;
-  chosen.pages = match.empty() ? keep_most_urgent(chosen) : "The alerts that you chose";
-  chosen.pages += " count as paging alerts: " + rule_names(chosen.rules, kPagesNamedMax) + ".";
+  const auto which = match.empty() ? keep_most_urgent(chosen) : Fact{FactCode::alerts_chosen};
+  chosen.pages = {
+      FactCode::paging_alerts, {}, 0, 0, {which}, rule_names(chosen.rules, kPagesNamedMax)};
   if (!heartbeats.empty())
-    chosen.pages +=
-        " Heartbeats, which read no metric, are left out: " + rule_names(heartbeats, 3) + ".";
+    chosen.pages.parts.push_back(
+        {.code = FactCode::heartbeats_left_out, .quote = rule_names(heartbeats, 3)});
   return chosen;
 }
 
@@ -189,17 +191,19 @@ void note_blind(AlertSelection& to, const Rules& rules, const AlertsPart& part) 
   if (by_need.empty()) return;
   blind.needs = by_need.begin()->first;
   Rules others;
-  std::size_t explained = 0;
+  std::vector<Fact> facts;
   for (const auto& [need, rule] : by_need) {
-    if (++explained > kExplainedMax) {
-      others.push_back(rule);
-      continue;
-    }
     const auto& sight = part.sights.at(rule->query);
-    blind.sentence.append(explained > 1 ? "; " : "").append(sight.is_partial ? "a part of " : "");
-    blind.sentence += rule->name + " has no data, because " + sight.reason;
+    const auto code = sight.is_partial ? FactCode::rule_partly_blind : FactCode::rule_blind;
+    if (facts.size() == kExplainedMax) {
+      others.push_back(rule);
+    } else {
+      facts.push_back({.code = code, .quote = sight.reason, .names = {rule->name}});
+    }
   }
-  if (!others.empty()) blind.sentence += "; series are also missing for " + rule_names(others, 10);
+  if (!others.empty())
+    facts.push_back({.code = FactCode::more_rules_blind, .quote = rule_names(others, 10)});
+  blind.sentence = words_of(facts, "; ");
   to.blind = std::move(blind);
 }
 
@@ -214,13 +218,16 @@ std::string node_counts_in(const AlertsPart& part) {
   return rules.empty() ? "" : rule_names(rules, kNamedMax);
 }
 
-/// Says why the rule counts as not being evaluated, or returns an empty string.
-std::string stall_of(const AlertRule& rule, const AlertsPart& part) {
+/// Says why the first of the rules that is not being evaluated counts as that.
+Fact stall_of(const Rules& rules, const AlertsPart& part) {
   constexpr std::chrono::seconds kLateMax{5};
-  if (!rule.evaluated_at) return rule.name + " has not been evaluated since it was loaded";
-  const auto age = part.prometheus.time_at(part.asked_at) - *rule.evaluated_at;
-  if (age <= 2 * rule.interval + kLateMax) return "";
-  return rule.name + " was not evaluated every " + report::duration(rule.interval);
+  for (const auto* rule : rules) {
+    if (!rule->evaluated_at) return {.code = FactCode::rule_unevaluated, .names = {rule->name}};
+    if (part.prometheus.time_at(part.asked_at) - *rule->evaluated_at >
+        2 * rule->interval + kLateMax)
+      return {.code = FactCode::rule_late, .names = {rule->name}, .time = rule->interval};
+  }
+  return {};
 }
 
 /// Lists the newest `most` alerts of each state.
@@ -254,7 +261,9 @@ void list_active(AlertSelection& to, const ChosenRules& chosen, std::size_t most
 
 std::string failure_of(const Rules& rules) {
   const auto found = std::ranges::find_if(rules, [](auto* rule) { return !rule->error.empty(); });
-  return found == rules.end() ? "" : (*found)->name + " failed: " + (*found)->error;
+  if (found == rules.end()) return "";
+  return words_of(
+      {.code = FactCode::rule_failed, .quote = (*found)->error, .names = {(*found)->name}});
 }
 
 /// Returns how long the alerts that fire now may outlast their cause: until the cause has left the
@@ -284,7 +293,7 @@ AlertSelection selection_of(const AlertsPart& part, const AlertLabels& match) {
   AlertSelection selection{.match = match,
                            .rules = std::ssize(rules),
                            .failure = failure_of(rules),
-                           .pages = chosen.pages,
+                           .pages = words_of(chosen.pages),
                            .keeps_firing = longest_firing(chosen),
                            .node_counts = node_counts_in(part)};
   note_blind(selection, rules, part);
@@ -295,10 +304,10 @@ AlertSelection selection_of(const AlertsPart& part, const AlertLabels& match) {
         std::hash<std::string>{}(rule->name + rule->query + std::to_string(rule->hold.count()));
     oldest = std::min(oldest, rule->evaluated_at);
     selection.interval = std::max(selection.interval, rule->interval);
-    if (selection.stall.empty()) selection.stall = stall_of(*rule, part);
     if (rule == rules.front() || !selection.unsure_label.empty())
       selection.unsure_label = unsure_label(*rule, chosen.labels.value_or(match), part);
   }
+  selection.stall = words_of(stall_of(rules, part));
   selection.digest = std::to_string(digest);
   if (!rules.empty()) selection.evaluated_at = oldest;
   list_active(selection, chosen, kListedOfMatch);
@@ -316,7 +325,7 @@ AlertSelection selection_of_all(const AlertsPart& part) {
   list_active(selection, {rules}, kListedOfAll);
   const auto* last = std::ranges::max(rules, {}, &AlertRule::evaluated_at);
   selection.evaluated_at = last->evaluated_at;
-  selection.stall = stall_of(*last, part);
+  selection.stall = words_of(stall_of({last}, part));
   const auto middle = rules.begin() + std::ssize(rules) / 2;
   std::ranges::nth_element(rules, middle, {}, &AlertRule::interval);
   selection.interval = (*middle)->interval;

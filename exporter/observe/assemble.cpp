@@ -10,9 +10,9 @@
 #include "exporter/observe/alerts.hpp"
 #include "exporter/observe/basis/outage.hpp"
 #include "exporter/observe/problems/addresses.hpp"
+#include "exporter/observe/problems/closed_ports.hpp"
 #include "exporter/observe/problems/problems.hpp"
 #include "exporter/observe/verdict/verdict.hpp"
-#include "exporter/sources/closed_ports.hpp"
 #include "exporter/sql/access.hpp"
 
 namespace faultline::observe {
@@ -198,8 +198,8 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
       last_verdict != nullptr && (last_verdict->state == VerdictState::unavailable ||
                                   last_verdict->state == VerdictState::unreachable);
   auto closed_ports =
-      sources::find_closed_ports(fresh(readings.process, now, kProcessAgeMax), nodes.views,
-                                 sources_of(readings, now), starting_nodes(nodes, is_outage, now));
+      find_closed_ports(fresh(readings.process, now, kProcessAgeMax), nodes.views,
+                        sources_of(readings, now), starting_nodes(nodes, is_outage, now));
   auto verdict = decide_verdict({nodes, quorum, opinions, evidence, tables.evidence.silent,
                                  closed_ports, last_good(readings.probe)},
                                 last_verdict, readings.machine, now);

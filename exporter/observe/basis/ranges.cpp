@@ -1,10 +1,10 @@
 #include "exporter/observe/basis/ranges.hpp"
 
 #include <algorithm>
-#include <format>
 #include <functional>
 #include <limits>
 #include <set>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -152,21 +152,20 @@ TableLeases table_leases(const sources::TableName& table,
   TableLeases leases{.table = sources::to_string(table)};
   if (!answer) return leases;
   leases.read_at = answer->at;
-  const auto unknown = [&](std::string reason) {
-    return TableLeases{leases.table, LeasesState::unknown, std::move(reason), answer->at};
+  const auto unknown = [&](const Fact& why) {
+    return TableLeases{leases.table, LeasesState::unknown, words_of(why), answer->at};
   };
-  if (!answer->part) return unknown(answer->part.error().message);
+  if (!answer->part)
+    return unknown({.code = FactCode::quoted, .quote = answer->part.error().message});
   const auto& part = *answer->part;
   // Of the rest one cannot say which node has the most.
   if (const auto silent = part.ranges - std::ssize(part.holders); silent > 0)
-    return unknown(
-        std::format("{} of {} ranges do not report their leaseholder", silent, part.ranges));
+    return unknown({FactCode::leases_unreported, {}, silent, part.ranges});
   std::map<NodeId, std::int64_t> by_node;
   for (const auto& [range, store] : part.holders) {
     const auto owner = basis == nullptr ? std::nullopt : node_of(store, basis->stores);
     if (!owner)
-      return unknown(std::format("store {} has leases of it, but the node of that store is unknown",
-                                 store.value));
+      return unknown({.code = FactCode::lease_store_unknown, .quote = std::to_string(store.value)});
     ++by_node[*owner];
   }
   leases.state = LeasesState::known;

@@ -1,20 +1,20 @@
 #include "exporter/observe/events/diff.hpp"
 
 #include <algorithm>
-#include <format>
 #include <string>
 
-#include "common/base/text.hpp"
 #include "common/cluster/links.hpp"
 #include "common/report/subjects.hpp"
+#include "exporter/observe/facts/fact.hpp"
 #include "exporter/observe/nodes/liveness.hpp"
 
 namespace faultline::observe {
 
 namespace {
 
-std::string with_reason(std::string sentence, const std::string& reason) {
-  return reason.empty() ? sentence : sentence + ": " + reason;
+/// Returns a fact about something that has a name, such as a state or a source.
+Fact named(FactCode code, std::string_view name, const std::string& reason = "") {
+  return {.code = code, .quote = reason, .names = {std::string{name}}};
 }
 
 /// Whether a container's state may explain an event of this kind.
@@ -39,22 +39,22 @@ class EventList {
 
   /// `fault` explains it; null: none does.
   void add(EventKind kind, Severity severity, std::optional<NodeId> node, const FaultView* fault,
-           std::string_view code, std::string sentence) {
-    ClusterEvent event{0, after_.at, kind, severity, node, {}, std::move(sentence)};
+           std::string_view code, const Fact& fact) {
+    ClusterEvent event{0, after_.at, kind, severity, node, {}, words_of(fact)};
     event.code = code;
     if (fault != nullptr) event.fault_id = fault->id;
     if (fault != nullptr && kind != EventKind::fault) event.cause = words_of(*fault);
     events.push_back(std::move(event));
   }
   void add_of_node(EventKind kind, Severity severity, NodeId node, std::string_view code,
-                   std::string sentence) {
+                   Fact fact) {
+    fact.nodes = {node};
     const auto* view = find_node(after_.nodes, node);
     const auto symptom = severity == Severity::info ? std::nullopt : symptom_of(*view, after_);
-    add(kind, severity, node, fault_behind(after_, node, symptom), code, std::move(sentence));
+    add(kind, severity, node, fault_behind(after_, node, symptom), code, fact);
   }
-  void add_of_cluster(EventKind kind, Severity severity, std::string_view code,
-                      std::string sentence) {
-    add(kind, severity, {}, only_fault(after_, severity), code, std::move(sentence));
+  void add_of_cluster(EventKind kind, Severity severity, std::string_view code, const Fact& fact) {
+    add(kind, severity, {}, only_fault(after_, severity), code, fact);
   }
 
   std::vector<ClusterEvent> events;
@@ -69,7 +69,7 @@ void add_delays(EventList& list, const ClusterSnapshot& before, const ClusterSna
     if (std::ranges::count(before.delayed_stops, stop.pod, &DelayedStop::pod) > 0) continue;
     list.add(EventKind::delayed_stop, stop.enforced ? Severity::info : Severity::warning,
              stop.node_id, nullptr, stop.enforced ? "delayed" : "would_delay",
-             with_reason(report::delay_words(stop), stop.reason));
+             named(FactCode::stop_delayed, report::delay_words(stop), stop.reason));
     list.events.back().cause = stop.holder;
   }
 }
@@ -98,23 +98,23 @@ void add_node(EventList& list, const NodeView& before, const NodeView& after, No
     using State = decltype(now);
     return old != now && old != State::unknown && now != State::unknown;
   };
-  const auto add = [&](EventKind kind, Severity severity, const char* what, auto state,
+  const auto add = [&](EventKind kind, Severity severity, FactCode what, auto state,
                        const std::string& reason, const char* code = nullptr) {
-    const auto sentence = std::format("{} {} {}", node_name(after.id), what, to_string(state));
     list.add_of_node(kind, severity, after.id, code == nullptr ? to_string(state) : code,
-                     with_reason(sentence, reason));
+                     named(what, to_string(state), reason));
   };
   if (const auto state = after.container.state; is_change(before.container.state, state))
-    add(EventKind::container_state, severity_of(state), "container", state, "");
+    add(EventKind::container_state, severity_of(state), FactCode::container_changed, state, "");
   if (const auto state = after.process.state; is_change(known.process, state))
     add(EventKind::process_state, is_silent(after.process) ? Severity::warning : Severity::info,
-        "process", state, after.process.reason);
+        FactCode::process_changed, state, after.process.reason);
   const auto& liveness = after.liveness;
   if (is_back(liveness) && !is_back(before.liveness)) {
-    add(EventKind::liveness_state, Severity::info, "is", liveness.state, liveness.reason, "back");
+    add(EventKind::liveness_state, Severity::info, FactCode::liveness_changed, liveness.state,
+        liveness.reason, "back");
   } else if (is_change(known.liveness, liveness.state)) {
-    add(EventKind::liveness_state, severity_of(liveness.state), "is", liveness.state,
-        liveness.reason);
+    add(EventKind::liveness_state, severity_of(liveness.state), FactCode::liveness_changed,
+        liveness.state, liveness.reason);
   }
 }
 
@@ -125,8 +125,9 @@ void add_connectivity(EventList& list, const ClusterSnapshot& before,
   // What is no longer known for sure is not mended.
   if (cuts.empty() && !are_links_whole(after.connectivity)) return;
   const auto severity = cuts.empty() ? Severity::info : Severity::warning;
-  list.add_of_cluster(EventKind::connectivity, severity, cuts.empty() ? "mended" : "cut",
-                      cuts.empty() ? "All nodes can reach each other again" : cuts);
+  list.add_of_cluster(
+      EventKind::connectivity, severity, cuts.empty() ? "mended" : "cut",
+      {.code = cuts.empty() ? FactCode::links_mended : FactCode::quoted, .quote = cuts});
 }
 
 /// Two gateways have reported different states for longer than it takes to read both.
@@ -139,11 +140,10 @@ void add_disagreement(EventList& list, bool did_disagree, const NodeView& node, 
   const bool now = disagree(node, at);
   // Without a witness there is no agreement either.
   if (now == did_disagree || (!now && !node.liveness.witness)) return;
-  const auto name = node_name(node.id);
   list.add_of_node(EventKind::disagreement, now ? Severity::warning : Severity::info, node.id,
                    now ? "disagree" : "agree",
-                   now ? "The gateways disagree on " + name + ": " + node.liveness.disagreement
-                       : "The gateways agree on " + name + " again");
+                   {.code = now ? FactCode::gateways_disagree : FactCode::gateways_agree,
+                    .quote = node.liveness.disagreement});
 }
 
 /// A node that has lost all of its leases.
@@ -153,7 +153,7 @@ void add_leases(EventList& list, const NodeView& before, const NodeView& after) 
   const bool just_back = after.ready_since && !after.serving;
   if (had <= 0 || after.leader_ranges != 0 || just_back) return;
   list.add_of_node(EventKind::leases_moved, Severity::info, after.id, "",
-                   node_name(after.id) + " lost all of its leases; it had " + std::to_string(had));
+                   {FactCode::leases_lost, {}, had});
   list.events.back().count = had;
 }
 
@@ -162,28 +162,30 @@ void add_membership(EventList& list, const ClusterSnapshot& before, const Cluste
   for (const auto& node : after.nodes) {
     if (find_node(before.nodes, node.id) != nullptr) continue;
     list.add(EventKind::node_joined, Severity::info, node.id, nullptr, "",
-             node_name(node.id) + " joined" + (node.address.empty() ? "" : " at " + node.address));
+             {.code = FactCode::node_has_joined, .nodes = {node.id}, .quote = node.address});
   }
   for (const auto& node : before.nodes) {
     if (find_node(after.nodes, node.id) != nullptr) continue;
     list.add(EventKind::node_removed, Severity::info, node.id, nullptr, "",
-             node_name(node.id) + " left the cluster");
+             {FactCode::node_has_left, {node.id}});
   }
 }
 
 void add_faults(EventList& list, const ClusterSnapshot& before, const ClusterSnapshot& after) {
   for (const auto& fault : after.faults) {
-    const auto add = [&](bool is_bad, std::string_view code, const std::string& what) {
-      const auto node = fault.node_id ? " (" + node_name(*fault.node_id) + ")" : "";
+    const auto add = [&](bool is_bad, std::string_view code, Fact what) {
+      what.parts = {{.code = fault.node_id ? FactCode::fault_on_node : FactCode::quoted,
+                     .nodes = {fault.node_id.value_or(NodeId{})},
+                     .quote = words_of(fault)}};
       list.add(EventKind::fault, is_bad ? Severity::critical : Severity::info, fault.node_id,
-               &fault, code, std::format("Fault {}{} is {}", words_of(fault), node, what));
+               &fault, code, what);
     };
     const auto old = std::ranges::find(before.faults, fault.id, &FaultView::id);
     const bool is_new = old == before.faults.end();
     if (const auto state = to_string(fault.state); is_new || old->state != fault.state)
-      add(fault.state >= FaultState::failed, state, with_reason(std::string{state}, fault.reason));
-    if (fault.overdue && (is_new || !old->overdue))
-      add(true, "overdue", "past its deadline and has not been reverted");
+      add(fault.state >= FaultState::failed, state,
+          named(FactCode::fault_changed, state, fault.reason));
+    if (fault.overdue && (is_new || !old->overdue)) add(true, "overdue", {FactCode::fault_overdue});
   }
 }
 
@@ -194,10 +196,10 @@ void add_sources(EventList& list, const ClusterSnapshot& before, const ClusterSn
     // Not every failed read: only when the last good one is too old.
     if (source.stale) {
       list.add(EventKind::source, Severity::warning, {}, nullptr, "stale",
-               with_reason("Source " + source.name + " has no recent data", source.error));
+               named(FactCode::source_stale, source.name, source.error));
     } else if (old->read_at) {  // The first read is no change.
       list.add(EventKind::source, Severity::info, {}, nullptr, "fresh",
-               "Source " + source.name + " is up to date");
+               named(FactCode::source_fresh, source.name));
     }
   }
 }
@@ -245,18 +247,19 @@ std::vector<ClusterEvent> diff(const ClusterSnapshot* before, const ClusterSnaps
   add_connectivity(list, *before, after);
   if (before->verdict.state != after.verdict.state) {
     list.add_of_cluster(EventKind::verdict, severity_of(after.verdict.state),
-                        to_string(after.verdict.state), after.verdict.sentence);
+                        to_string(after.verdict.state),
+                        {.code = FactCode::quoted, .quote = after.verdict.sentence});
   }
   add_sources(list, *before, after);
   return std::move(list.events);
 }
 
 std::vector<ClusterEvent> range_events(RangeCounts& last, const ClusterSnapshot& snapshot) {
+  using enum FactCode;
   EventList list{snapshot};
-  const auto add = [&](Severity severity, const char* code, std::optional<std::int64_t> count,
-                       std::string sentence) {
-    list.add_of_cluster(EventKind::range_change, severity, code, std::move(sentence));
-    list.events.back().count = count;
+  const auto add = [&](Severity severity, const char* code, const Fact& fact) {
+    list.add_of_cluster(EventKind::range_change, severity, code, fact);
+    if (fact.count > 0) list.events.back().count = fact.count;
   };
   // Gauges and the probe count late, or only one range.
   const auto& computed = snapshot.verdict.computed;
@@ -264,22 +267,15 @@ std::vector<ClusterEvent> range_events(RangeCounts& last, const ClusterSnapshot&
   const auto missing = computed.valid ? snapshot.ranges_underreplicated : std::nullopt;
   const auto had_lost = last.unavailable.value_or(lost.value_or(0));
   const auto had_missing = last.underreplicated.value_or(missing.value_or(0));
-  if (missing > 0 && had_missing == 0) {
-    add(Severity::warning, "replicas_missing", missing,
-        counted(*missing, "range") + (missing == 1 ? " is missing" : " are missing") +
-            " a replica");
-  }
+  if (missing > 0 && had_missing == 0)
+    add(Severity::warning, "replicas_missing", {replicas_lost, {}, *missing});
   if (lost > had_lost) {
-    const auto more = *lost - had_lost;
-    add(Severity::critical, "quorum_lost", more,
-        (snapshot.verdict.at_least ? "At least " : "") +
-            counted(more, had_lost > 0 ? "more range" : "range") +
-            (more == 1 ? " loses quorum: its" : " lose quorum: their") + " writes fail");
+    const Fact more{had_lost > 0 ? more_quorums_end : quorum_ends, {}, *lost - had_lost};
+    add(Severity::critical, "quorum_lost",
+        snapshot.verdict.at_least ? Fact{at_least, {}, more.count, 0, {more}} : more);
   }
-  if (lost == 0 && had_lost > 0)
-    add(Severity::info, "quorum_back", {}, "All ranges have quorum again");
-  if (missing == 0 && had_missing > 0)
-    add(Severity::info, "replicas_back", {}, "All ranges are fully replicated again");
+  if (lost == 0 && had_lost > 0) add(Severity::info, "quorum_back", {quorum_back});
+  if (missing == 0 && had_missing > 0) add(Severity::info, "replicas_back", {replicas_back});
   if (lost) last.unavailable = lost;
   if (missing) last.underreplicated = missing;
   return std::move(list.events);

@@ -31,7 +31,7 @@ struct Row {
 /// {nodes}, {names} and {quote} stand for those fields, and {is|are} follows the number of nodes or
 /// names. {#} is `count` and {##} is `total`; {# range} adds the noun, and {#is|are} is only the
 /// verb. {parts} lists the parts, {parts; } joins them with "; ", and {1} is the first, if any.
-/// `value_of` has the other marks.
+/// {quote: } puts ": " before a quote that is not empty. `value_of` has the other marks.
 // clang-format off
 constexpr auto kRows = std::to_array<Row>({
     // Parts of other facts.
@@ -107,6 +107,10 @@ constexpr auto kRows = std::to_array<Row>({
     {connections_fail, "some connections of {nodes} keep failing"},
     {nodes_named, "{nodes}"},
     {things_named, "{names}"},
+    {one_store_missing, "store {1} is missing"},
+    {stores_missing, "{#} stores are missing: {parts, }"},
+    {store_of_node, "{quote} of {nodes}"},
+    {and_so_on, "…"},
     {side_cut, "{nodes} cannot reach {parts}"},
     {pairs_cut, "{parts, } cannot reach each other"},
     {many_pairs_cut, "{parts, } and {# more pair} cannot reach each other"},
@@ -235,6 +239,105 @@ constexpr auto kRows = std::to_array<Row>({
     {some_of_tables, "{#} of {## table}"},
     {some_of_ranges, "{#} of {## range}"},
     {tables_outdated, ", but {# table has|tables have} not been checked since the outage began"},
+
+    // What the cluster says of a node.
+    {witness_silent, "{nodes} does not respond"},
+    {witness_not_live, "{nodes} reports itself not live"},
+    {witness_unrecorded, "{nodes} has no liveness record for itself yet"},
+    {witness_expired, "the liveness record of {nodes} has expired"},
+    {gossip_untrusted, "gossip cannot be trusted: {1}"},
+    {witness_reports, "{nodes} reports {quote}"},
+    {record_expires, "its liveness record expires in {age}"},
+    {record_expires_now, "its liveness record is about to expire"},
+    {record_expired_now, "its liveness record has just expired"},
+    {record_expired, "its liveness record expired {age} ago"},
+    {called_not_live, "{nodes} reports it not live; {1}"},
+    {replicas_leave, "its replicas are moving to other nodes"},
+    {leases_leave, "its leases and clients are moving to other nodes"},
+    {also_silent, "{quote}, and its process does not respond"},
+    {back_without_leases, "it is back, and gets no leases for {age}"},
+    {address_reused, "{nodes} now uses its address"},
+    {connections_unreported, "{nodes} does not report its connections"},
+
+    // Why a count is not known.
+    {gauges_invalid, "{nodes}: {quote}"},
+    {probe_hindered, "the probe cannot write: {quote}"},
+    {leases_unreported, "{#} of {##} ranges do not report their leaseholder"},
+    {lease_store_unknown, "store {quote} has leases of it, but the node of that store is unknown"},
+
+    // How ranges get their missing replicas, the better ways first.
+    {node_returns, "{nodes} {returns|return}{1}, when {its fault ends|their faults end}"},
+    {node_starts, "{nodes} {is|are} starting"},
+    {copy_awaited, "{nodes} {is|are} declared dead{1}, then {# range is|ranges are} re-replicated"},
+    {copy_awaited_in_doubt, "{nodes} {is|are} declared dead{1}; {2}"},
+    {copy_under_way, "{# range is|ranges are} being re-replicated{1}"},
+    {copy_in_doubt, "{# range needs|ranges need} new replicas; {2}"},
+    {copy_unforeseen, "it is not known when {# range gets|ranges get} new replicas"},
+    {more_wanted,
+     "{# range has|ranges have} fewer live replicas than the zone configuration asks for"},
+    {no_room, "{# range waits|ranges wait} for {nodes}: no other node can take the replicas"},
+    {not_taken, "{# range waits|ranges wait}: the cluster does not use the free nodes"},
+    {no_quorum, "{# range has|ranges have} no quorum until {|one of }{nodes} returns"},
+    {in_time, " in {clock}"},
+    {time_left, ", about {clock} left"},
+    {place_in_doubt, "whether another node may take {# range} depends on zone configurations that "
+     "Faultline cannot see"},
+    {healing_unknown, "It is not known which ranges are under-replicated{quote: }"},
+
+    // The details of problems.
+    {certificate_flawed, "{quote} of {names} {1}"},
+    {no_store_yet,
+     "No store is loaded yet. That can take minutes, but a missing disk looks the same."},
+    {init_awaited, "the {node|nodes} at {names} {is|are} waiting for `cockroach init`"},
+    {join_awaited, "{names} {is|are} waiting to join a cluster"},
+    {clients_refused, "clients are refused by {names}, as after a drain"},
+    {logins_unfinished, "no login at {names} has finished"},
+    {address_taken, "{nodes} now has its address, so it needs another."},
+    {store_exchanged, "{nodes} now runs at the address of {1}, on another store."},
+    {store_may_be_missing, "A store may be missing on {nodes}."},
+    {fifth_voter_blocked,
+     "system ranges want five voters, and only another node would give them that"},
+    {upgrade_blocked, "the upgrade cannot be finalized"},
+    {side_of, "the side of {quote}"},
+
+    // The timeline.
+    {stop_delayed, "{names}{quote: }"},
+    {container_changed, "{nodes} container {names}"},
+    {process_changed, "{nodes} process {names}{quote: }"},
+    {liveness_changed, "{nodes} is {names}{quote: }"},
+    {links_mended, "All nodes can reach each other again"},
+    {gateways_disagree, "The gateways disagree on {nodes}: {quote}"},
+    {gateways_agree, "The gateways agree on {nodes} again"},
+    {leases_lost, "{nodes} lost all of its leases; it had {#}"},
+    {node_has_joined, "{nodes} joined{quote at }"},
+    {node_has_left, "{nodes} left the cluster"},
+    {fault_changed, "Fault {1} is {names}{quote: }"},
+    {fault_overdue, "Fault {1} is past its deadline and has not been reverted"},
+    {fault_on_node, "{quote} ({nodes})"},
+    {source_stale, "Source {names} has no recent data{quote: }"},
+    {source_fresh, "Source {names} is up to date"},
+    {replicas_lost, "{# range is|ranges are} missing a replica"},
+    {quorum_ends, "{# range loses|ranges lose} quorum: {#its|their} writes fail"},
+    {more_quorums_end, "{# more range loses|more ranges lose} quorum: {#its|their} writes fail"},
+    {at_least, "At least {1}"},
+    {quorum_back, "All ranges have quorum again"},
+    {replicas_back, "All ranges are fully replicated again"},
+
+    // The rules of Prometheus.
+    {paging_alerts, "{1} count as paging alerts: {quote}.{2}"},
+    {alerts_chosen, "The alerts that you chose"},
+    {alerts_critical, "Alerts {quote}"},
+    {alerts_not_critical, "No rule is critical, so alerts {quote}"},
+    {severity_unstated, "without a severity"},
+    {severity_computed, "with a computed severity"},
+    {severity_stated, "with the severity {quote}"},
+    {heartbeats_left_out, " Heartbeats, which read no metric, are left out: {quote}."},
+    {rule_blind, "{names} has no data, because {quote}"},
+    {rule_partly_blind, "a part of {names} has no data, because {quote}"},
+    {more_rules_blind, "series are also missing for {quote}"},
+    {rule_unevaluated, "{names} has not been evaluated since it was loaded"},
+    {rule_late, "{names} was not evaluated every {time}"},
+    {rule_failed, "{names} failed: {quote}"},
 
     // The conditions of a yes.
     {not_awaited, "not checked, because the answer was decided without this evidence"},
@@ -526,7 +629,11 @@ std::string value_of(std::string_view mark, const Fact& fact) {
   if (mark == "names") return few_names(fact.names);
   if (mark == "tables") return report::table_words(fact.names, std::ssize(fact.names));
   if (mark == "quote") return fact.quote;
+  if (mark.starts_with("quote"))
+    return fact.quote.empty() ? "" : std::string{mark.substr(5)} + fact.quote;
   if (mark == "time") return report::duration(*fact.time);
+  if (mark == "age") return duration_text(*fact.time, DurationForm::age);
+  if (mark == "clock") return duration_text(*fact.time, DurationForm::clock);
   if (mark == "seconds") return duration_text(*fact.time, DurationForm::seconds);
   if (mark == "advice") return list_of(advice_of);
   if (mark == "parts") return list_of(words_of);

@@ -3,13 +3,9 @@
 #include <algorithm>
 #include <chrono>
 #include <cmath>
-#include <format>
 #include <ranges>
 #include <utility>
 
-#include "common/base/duration_text.hpp"
-#include "common/base/text.hpp"
-#include "common/cluster/marks.hpp"
 #include "common/cluster/node_status.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/healing/places.hpp"
@@ -55,14 +51,14 @@ WallTime return_of(const ClusterSnapshot& snapshot, NodeId id) {
 }
 
 /// Returns the remedy for a range whose last vacancy ends at these times, and when it comes.
-std::pair<Remedy, std::optional<WallTime>> remedy_of(Vacancy last, bool has_majority,
-                                                     bool is_room) {
+std::pair<FactCode, std::optional<WallTime>> remedy_of(Vacancy last, bool has_majority,
+                                                       bool is_room) {
   if (last.back_at != kNotForeseen && (!has_majority || !is_room || last.back_at <= last.dead_at))
-    return {Remedy::node_returns, last.back_at};
-  if (!has_majority) return {Remedy::no_quorum, {}};
-  if (!is_room) return {Remedy::no_room, {}};
-  if (last.dead_at == kNotForeseen) return {Remedy::unknown, {}};
-  return {Remedy::copy, last.dead_at};
+    return {FactCode::node_returns, last.back_at};
+  if (!has_majority) return {FactCode::no_quorum, {}};
+  if (!is_room) return {FactCode::no_room, {}};
+  if (last.dead_at == kNotForeseen) return {FactCode::copy_unforeseen, {}};
+  return {FactCode::copy_awaited, last.dead_at};
 }
 
 /// At the default of kv.snapshot_rebalance.max_rate. A store's files are compressed, so this is
@@ -99,13 +95,8 @@ void add_remedies(HealingPlan& plan, const ImpactBasis& basis, std::map<NodeId, 
     const auto [remedy, at] =
         remedy_of(last, has_quorum(group, up), range.voters_without_place == 0);
     auto& remedied = plan.remedies[remedy];
-    for (std::size_t i = 0; remedied.ranges == 0 && !remedied.range && i < groups.named().size();
-         ++i) {
-      const auto& one = groups.named()[i];
-      if (one.group == some.group && one.table == some.table) remedied.range = one.id;
-    }
     remedied.ranges += some.ranges;
-    if (remedy == Remedy::copy && range.in_doubt) remedied.in_doubt += some.ranges;
+    if (remedy == FactCode::copy_awaited && range.in_doubt) remedied.in_doubt += some.ranges;
     remedied.at = std::max(remedied.at, at);
     for (const auto node : seating.nodes_at(group.voters)) {
       if (!places.roles().up.contains(node)) remedied.nodes.insert(node);
@@ -115,11 +106,11 @@ void add_remedies(HealingPlan& plan, const ImpactBasis& basis, std::map<NodeId, 
                add);
 }
 
-/// Whether new replicas are being made for `copied`, whose remedy is `copy`.
+/// Whether new replicas are being made for `copied`, whose remedy is `copy_awaited`.
 bool has_begun(const Remedied& copied, WallTime now) { return *copied.at - kBeginsBefore <= now; }
 
 const Remedied* copied_now(const HealingPlan& plan, WallTime now) {
-  const auto copied = plan.remedies.find(Remedy::copy);
+  const auto copied = plan.remedies.find(FactCode::copy_awaited);
   const bool any = copied != plan.remedies.end() && has_begun(copied->second, now);
   return any ? &copied->second : nullptr;
 }
@@ -155,51 +146,23 @@ bool is_held_down(const Remedied& some, const ClusterSnapshot& snapshot) {
   });
 }
 
-/// Returns the words for a remedy. {is|are} follows the nodes, and {#is|are} the ranges.
-std::string_view remedy_words(Remedy remedy, const Remedied& some,
-                              const ClusterSnapshot& snapshot) {
-  using enum Remedy;
-  const bool is_in_doubt = some.in_doubt > 0;
-  switch (remedy) {
-    case node_returns:
-      if (!is_held_down(some, snapshot)) return "{nodes} {is|are} starting";
-      return "{nodes} {returns|return}{in}, when {its fault ends|their faults end}";
-    case copy:
-      if (has_begun(some, snapshot.at)) {
-        return is_in_doubt ? "{ranges} {#needs|need} new replicas; {doubt}"
-                           : "{ranges} {#is|are} being re-replicated{left}";
-      }
-      if (is_in_doubt) return "{nodes} {is|are} declared dead{in}; {doubt}";
-      return "{nodes} {is|are} declared dead{in}, then {ranges} {#is|are} re-replicated";
-    case unknown: return "it is not known when {ranges} {#gets|get} new replicas";
-    case wants_more:
-      return "{ranges} {#has|have} fewer live replicas than the zone configuration asks for";
-    case no_room: return "{ranges} {#waits|wait} for {nodes}: no other node can take the replicas";
-    case not_taken: return "{ranges} {#waits|wait}: the cluster does not use the free nodes";
-    case no_quorum: return "{ranges} {#has|have} no quorum until {|one of }{nodes} returns";
-  }
-  return {};
-}
-
-/// Returns one remedy in words, such as "n2 counts as dead in 3:10, then 53 ranges are copied".
-std::string clause(Remedy remedy, const Remedied& some, const ClusterSnapshot& snapshot,
-                   const std::optional<WallTime>& done_at) {
-  const auto until = [&](WallTime at) {
-    return duration_text(at - snapshot.at, DurationForm::clock);
+/// Says how some ranges get their replicas, and when.
+Fact fact_of(FactCode remedy, const Remedied& some, const ClusterSnapshot& snapshot,
+             const std::optional<WallTime>& done_at) {
+  using enum FactCode;
+  const auto until = [&](FactCode code, const std::optional<WallTime>& at) {
+    return at > snapshot.at ? Fact{.code = code, .time = *at - snapshot.at} : Fact{};
   };
-  return fill_marks(remedy_words(remedy, some, snapshot), [&](std::string_view mark) {
-    if (mark == "nodes") return node_names({some.nodes.begin(), some.nodes.end()});
-    if (mark == "ranges" && some.ranges == 1 && some.range) return std::format("r{}", *some.range);
-    if (mark == "ranges") return counted(some.ranges, "range");
-    if (mark == "in") return some.at > snapshot.at ? " in " + until(*some.at) : "";
-    if (mark == "left") return done_at ? ", about " + until(*done_at) + " left" : "";
-    if (mark == "doubt") {
-      return "whether another node may take " + counted(some.in_doubt, "range") +
-             " depends on zone configurations that Faultline cannot see";
-    }
-    if (mark.starts_with('#')) return one_or_many(mark.substr(1), some.ranges == 1);
-    return one_or_many(mark, some.nodes.size() == 1);
-  });
+  const Fact doubt{.code = place_in_doubt, .count = some.in_doubt};
+  Fact fact{
+      remedy, {std::from_range, some.nodes}, some.ranges, 0, {until(in_time, some.at), doubt}};
+  if (remedy == node_returns && !is_held_down(some, snapshot)) fact.code = node_starts;
+  if (remedy == copy_awaited && some.in_doubt > 0) fact.code = copy_awaited_in_doubt;
+  if (remedy == copy_awaited && has_begun(some, snapshot.at)) {
+    fact.code = some.in_doubt > 0 ? copy_in_doubt : copy_under_way;
+    fact.parts.front() = until(time_left, done_at);
+  }
+  return fact;
 }
 
 }  // namespace
@@ -226,7 +189,7 @@ HealingPlan plan_healing(const ClusterSnapshot& snapshot, const ImpactBasis& bas
   }
   add_remedies(plan, basis, absent);
   plan.scanner_pass = scanner_pass(basis);
-  const auto copied = plan.remedies.find(Remedy::copy);
+  const auto copied = plan.remedies.find(FactCode::copy_awaited);
   if (copied == plan.remedies.end()) return plan;
   plan.copied_by_gauges = std::min(copies_made, copied->second.ranges - 1);
   copied->second.ranges -= plan.copied_by_gauges;
@@ -239,17 +202,13 @@ CopyPace follow_pace(CopyPace pace, const HealingPlan& plan, const ImpactBasis& 
   const auto now = plan.machine.to_observer(wall);
   const auto* copied = copied_now(plan, wall);
   const auto left = copied == nullptr ? 0 : copied->ranges;
-  if (left > pace.left) {
-    pace = {basis.placement, left, left, now, now, pace.per_range};
-  } else if (left < pace.left && plan.copied_by_gauges > 0) {
-    note_move(pace, left, now);
-  } else if (left < pace.left && basis.placement != pace.placement.lock()) {
-    note_move(pace, left, basis.placement_read_at.value_or(now));
-    pace.placement = basis.placement;
-  } else if (left < pace.left) {
-    pace = {pace.placement, left, left, now, now, pace.per_range};  // A node has returned.
+  const auto read_at = basis.placement_read_at.value_or(now);
+  if (left < pace.left && (plan.copied_by_gauges > 0 || read_at != pace.read_at)) {
+    note_move(pace, left, plan.copied_by_gauges > 0 ? now : read_at);
+  } else if (left != pace.left) {  // A node has died, or has returned.
+    pace = {left, left, now, now, pace.per_range};
   }
-  pace.read_at = basis.placement_read_at.value_or(now);
+  pace.read_at = read_at;
   pace.scanner_pass = plan.scanner_pass;
   return pace;
 }
@@ -281,11 +240,10 @@ Healing forecast_healing(const ClusterSnapshot& snapshot, HealingPlan plan, cons
   }
   const auto planned = sum_of(plan.remedies | std::views::values, &Remedied::ranges);
   if (missing > planned && snapshot.verdict.computed.valid) {
-    plan.remedies[Remedy::wants_more].ranges = *missing - planned;
+    plan.remedies[FactCode::more_wanted].ranges = *missing - planned;
   } else if (!missing || *missing != planned) {
-    const auto& reason = snapshot.verdict.computed.reason;
-    healing.sentence = "It is not known which ranges are under-replicated";
-    if (!reason.empty()) healing.sentence += ": " + reason;
+    healing.sentence =
+        words_of({.code = FactCode::healing_unknown, .quote = snapshot.verdict.computed.reason});
     return healing;
   }
   if (*missing == 0) {
@@ -295,25 +253,26 @@ Healing forecast_healing(const ClusterSnapshot& snapshot, HealingPlan plan, cons
   }
   const bool copies = copied != nullptr;
   if (copies && !is_copying(pace)) {
-    auto stalled = plan.remedies.extract(Remedy::copy);
-    stalled.key() = Remedy::not_taken;
+    auto stalled = plan.remedies.extract(FactCode::copy_awaited);
+    stalled.key() = FactCode::not_taken;
     plan.remedies.insert(std::move(stalled));
   }
-  const auto has = [&](Remedy remedy) { return plan.remedies.contains(remedy); };
-  if (has(Remedy::no_room) || has(Remedy::not_taken) || has(Remedy::no_quorum)) {
+  const auto has = [&](FactCode remedy) { return plan.remedies.contains(remedy); };
+  if (has(FactCode::no_room) || has(FactCode::not_taken) || has(FactCode::no_quorum)) {
     healing.state = HealingState::blocked;
-  } else if (!has(Remedy::unknown) && !has(Remedy::wants_more)) {
+  } else if (!has(FactCode::copy_unforeseen) && !has(FactCode::more_wanted)) {
     healing.state = copies ? HealingState::copying : HealingState::waiting;
     auto done_at = now;
     for (const auto& [remedy, some] : plan.remedies) {
-      done_at = std::max(done_at,
-                         remedy == Remedy::copy ? copies_done_at(some, plan, pace, now) : *some.at);
+      done_at =
+          std::max(done_at, remedy == FactCode::copy_awaited ? copies_done_at(some, plan, pace, now)
+                                                             : *some.at);
     }
-    if (!has(Remedy::copy) || plan.remedies.at(Remedy::copy).in_doubt == 0)
+    if (!has(FactCode::copy_awaited) || plan.remedies.at(FactCode::copy_awaited).in_doubt == 0)
       healing.done_at = std::chrono::ceil<std::chrono::seconds>(done_at);
   }
   for (const auto& [remedy, some] : plan.remedies)
-    add_item(healing.sentence, "; ", clause(remedy, some, snapshot, healing.done_at));
+    add_words(healing.sentence, "; ", fact_of(remedy, some, snapshot, healing.done_at));
   return healing;
 }
 

@@ -2,7 +2,6 @@
 
 #include <cstdint>
 #include <map>
-#include <memory>
 #include <optional>
 #include <set>
 #include <utility>
@@ -12,30 +11,18 @@
 
 namespace faultline::observe {
 
-/// How a range gets its missing replicas, the better ones first.
-enum class Remedy : std::uint8_t {
-  node_returns,  ///< The fault that stopped the node ends.
-  copy,          ///< CockroachDB makes new ones once the node counts as dead.
-  unknown,
-  wants_more,  ///< Unknown too: all its voters are up, and its zone configuration wants more.
-  no_room,     ///< None: there is no other node.
-  not_taken,   ///< None: there are other nodes, and CockroachDB does not use them.
-  no_quorum,   ///< None: a range without quorum cannot change its replicas.
-};
-
 /// The ranges with the same remedy.
 struct Remedied {
   std::int64_t ranges = 0;
   std::set<NodeId> nodes;      ///< Where the missing replicas are.
   std::optional<WallTime> at;  ///< When the last of these nodes returns, or counts as dead.
-  std::optional<std::int64_t> range = {};  ///< One of the ranges.
-  std::int64_t in_doubt = 0;  ///< Of the ranges to copy: a hidden configuration may forbid it.
+  std::int64_t in_doubt = 0;   ///< Of the ranges to copy: a hidden configuration may forbid it.
 };
 
 struct HealingPlan {
-  std::map<Remedy, Remedied> remedies;
-  milliseconds per_range{0};          ///< The pace that is expected until one has been seen.
-  std::int64_t copied_by_gauges = 0;  ///< The ranges that were taken off for `copies_made`.
+  std::map<FactCode, Remedied> remedies;  ///< By the way in which the ranges get their replicas.
+  milliseconds per_range{0};              ///< The pace that is expected until one has been seen.
+  std::int64_t copied_by_gauges = 0;      ///< The ranges that were taken off for `copies_made`.
   milliseconds scanner_pass{0};
   MachineOffset machine = {};  ///< The plan is by the machine's clock, as the ends of faults are.
 };
@@ -53,9 +40,8 @@ struct HealingPlan {
 
 /// The pace at which new replicas are made, seen from one read of the descriptors to the next.
 struct CopyPace {
-  std::weak_ptr<const sources::PlacementPart> placement;  ///< The last one that was counted.
   std::int64_t began_with = 0;  ///< Ranges to copy when it began; 0: none is copied.
-  std::int64_t left = 0;        ///< Of these, by `placement`.
+  std::int64_t left = 0;        ///< Of these, at the last count.
   ObserverTime began_at;
   ObserverTime moved_at;                       ///< When `left` last became less.
   std::optional<milliseconds> per_range = {};  ///< As last seen; kept for the next time.

@@ -14,10 +14,6 @@ namespace {
 constexpr auto kUnclear = "the counts of lost connections do not show which nodes are isolated";
 constexpr std::size_t kWholeRowsMax = 16;  ///< Nodes; beyond, a row lists its problems only.
 
-bool is_given_up(const NodeView& node) {
-  return node.liveness.state == Liveness::suspect || node.liveness.state == Liveness::dead;
-}
-
 struct Reports {
   std::map<NodeId, std::int64_t> lost;   ///< Peers lost that are not down, by who reported.
   std::set<LinkPair> named;              ///< Pairs of running nodes that one of them named itself.
@@ -135,9 +131,9 @@ void fill_row(NodeView& node, const std::vector<NodeView>& nodes,
 }
 
 /// The cuts that have lasted between nodes that the cluster counts on: one that is not live is
-/// reported as such. Only the counts of a link's own ends can end these words.
-std::string words_of_cuts(const LinksByPair& links, const Reports& reports,
-                          const std::vector<NodeView>& nodes) {
+/// reported as such. Only the counts of a link's own ends can end it.
+std::optional<Fact> lasting_cuts(const LinksByPair& links, const Reports& reports,
+                                 const std::vector<NodeView>& nodes) {
   const auto serves = [&](NodeId id) {
     const auto* node = find_node(nodes, id);
     return node != nullptr && !is_given_up(*node);
@@ -148,7 +144,7 @@ std::string words_of_cuts(const LinksByPair& links, const Reports& reports,
     const bool goes_on = link.fails ? is_broken(link) : misses_one(link.a) && misses_one(link.b);
     if (goes_on && link.has_lasted && serves(link.a) && serves(link.b)) lasting.push_back(pair);
   }
-  return lasting.empty() ? "" : words_of(fact_of_cuts(lasting));
+  return lasting.empty() ? std::nullopt : std::optional{fact_of_cuts(lasting)};
 }
 
 }  // namespace
@@ -164,7 +160,7 @@ Connectivity fill_connectivity(Nodes& nodes, const PeerCounter& counter,
   const bool clear = cuts && !reports.missing;
   Connectivity connectivity{clear && !reports.lost.empty(), cuts ? "" : kUnclear, {}, ""};
   if (reports.missing)
-    connectivity.reason = node_name(*reports.missing) + " does not report its connections";
+    connectivity.reason = words_of({FactCode::connections_unreported, {*reports.missing}});
   if (reports.lost.empty()) connectivity.reason = "no node reports its connections";
 
   LinksByPair links;
@@ -180,7 +176,8 @@ Connectivity fill_connectivity(Nodes& nodes, const PeerCounter& counter,
   connectivity.links = links | std::views::values | std::ranges::to<std::vector>();
   const auto* statuses = fresh(readings.kv_status, now, kKvStatusAgeMax);
   for (auto& node : nodes.views) fill_row(node, nodes.views, statuses, links, clear);
-  connectivity.sentence = words_of_cuts(links, reports, nodes.views);
+  nodes.cuts = lasting_cuts(links, reports, nodes.views);
+  if (nodes.cuts) connectivity.sentence = words_of(*nodes.cuts);
   return connectivity;
 }
 

@@ -1,12 +1,8 @@
 #include "exporter/observe/nodes/liveness.hpp"
 
 #include <algorithm>
-#include <format>
-#include <set>
 
-#include "common/base/duration_text.hpp"
 #include "common/base/result.hpp"
-#include "common/base/text.hpp"
 #include "common/cluster/node_status.hpp"
 #include "common/cluster/timings.hpp"
 #include "exporter/observe/nodes/membership.hpp"
@@ -16,28 +12,27 @@ namespace faultline::observe {
 
 namespace {
 
-std::string why_not(const sources::GossipView& view, const std::map<NodeId, SelfReport>& reports) {
-  const std::string name = node_name(view.witness);
+/// Returns why the node's gossip cannot be trusted, or nothing if it can.
+std::optional<FactCode> flaw_of(const sources::GossipView& view,
+                                const std::map<NodeId, SelfReport>& reports) {
   if (const auto found = reports.find(view.witness); found != reports.end()) {
     // What it said before it fell silent is recent, and may be wrong already.
-    if (found->second.silent) return name + " does not respond";
-    if (found->second.not_live()) return name + " reports itself not live";
+    if (found->second.silent) return FactCode::witness_silent;
+    if (found->second.not_live()) return FactCode::witness_not_live;
   }
   const auto* own = row_of(view, view.witness);
-  if (own == nullptr) return name + " has no liveness record for itself yet";
-  if (own->expires_at <= view.database_now)
-    return "the liveness record of " + name + " has expired";
-  return {};
+  if (own == nullptr) return FactCode::witness_unrecorded;
+  if (own->expires_at <= view.database_now) return FactCode::witness_expired;
+  return std::nullopt;
 }
 
 /// Says when a record expires that has so much time `left`, which may be negative.
-std::string expiry_words(milliseconds left) {
+Fact expiry_of(milliseconds left) {
+  using enum FactCode;
   const bool holds = left > milliseconds{0};
-  if (std::chrono::abs(left) < milliseconds{1000})
-    return holds ? "its liveness record is about to expire"
-                 : "its liveness record has just expired";
-  const auto time = duration_text(std::chrono::abs(left), DurationForm::age);
-  return "its liveness record " + (holds ? "expires in " + time : "expired " + time + " ago");
+  const auto time = std::chrono::abs(left);
+  if (time < milliseconds{1000}) return {holds ? record_expires_now : record_expired_now};
+  return {.code = holds ? record_expires : record_expired, .time = time};
 }
 
 /// The later in this list, the more a state needs attention.
@@ -61,19 +56,22 @@ NodeLiveness unproven(std::string reason, Liveness state = Liveness::unknown) {
 NodeLiveness judge_liveness(NodeId id, const std::vector<Witness>& witnesses,
                             const SelfReport& report, milliseconds time_until_store_dead) {
   std::optional<NodeLiveness> worst;
-  std::set<Liveness> states;
-  std::string reports;
+  std::vector<Fact> reports;
+  bool disagree = false;
   for (const auto& witness : witnesses) {
     const auto* row = witness.valid ? row_of(*witness.view, id) : nullptr;
     if (row == nullptr) continue;
     auto liveness = liveness_of(*row, witness, time_until_store_dead);
-    states.insert(liveness.state);
-    add_item(
-        reports, ", ",
-        std::format("{} reports {}", node_name(witness.view->witness), to_string(liveness.state)));
+    reports.push_back({.code = FactCode::witness_reports,
+                       .nodes = {witness.view->witness},
+                       .quote = std::string{to_string(liveness.state)}});
+    disagree = disagree || (worst && worst->state != liveness.state);
     if (!worst || badness(liveness.state) > badness(worst->state)) worst = std::move(liveness);
   }
-  if (worst && states.size() > 1) worst->disagreement = std::move(reports);
+  if (disagree) {
+    worst->disagreement = words_of(reports, ", ");
+    worst->disagreement_since = worst->read_at;
+  }
   if (worst) return *worst;
   if (any_valid(witnesses)) return unproven("no node has a liveness record for it");
   if (report.answers && report.not_live())
@@ -83,11 +81,12 @@ NodeLiveness judge_liveness(NodeId id, const std::vector<Witness>& witnesses,
     if (row == nullptr || !report.silent) continue;
     auto liveness = liveness_of(*row, witness, time_until_store_dead);
     if (!is_lost(liveness)) continue;
-    liveness.reason += ", and its process does not respond";
+    liveness.reason = words_of({.code = FactCode::also_silent, .quote = liveness.reason});
     return liveness;
   }
   if (witnesses.empty()) return unproven("gossip was not read recently");
-  return unproven("gossip cannot be trusted: " + witnesses.front().reason);
+  return unproven(
+      words_of({.code = FactCode::gossip_untrusted, .parts = {witnesses.front().flaw}}));
 }
 
 /// A witness that was just cut off sees the records of the others expire, some before its own. So
@@ -171,8 +170,8 @@ bool is_loss_unproven(const NodeView& node, const NodeLiveness& before,
                       const std::vector<Witness>& witnesses) {
   if (!is_counted_on(before) || !is_lost(liveness)) return false;
   // A node whose decommissioning gossip has yet to show is not ready either.
-  const bool confirms = (report.not_live() && liveness.disagreement.empty()) ||
-                        (report.silent && report.was_in_reach);
+  const bool confirms =
+      (report.not_live() && !liveness.disagreement_since) || (report.silent && report.was_in_reach);
   return !confirms && may_have_missed_renewal(node, witnesses);
 }
 
@@ -188,8 +187,7 @@ bool is_return_unproven(const NodeLiveness& before, const NodeLiveness& liveness
 /// While no witness can be trusted, which lasts some seconds when the liveness range moves, the
 /// last answer stands: readers of the simple stream see one change of a node that dies, not three.
 std::optional<bool> last_is_live(const NodeView& node, const NodeView* before, bool settling) {
-  const bool lost =
-      node.liveness.state == Liveness::suspect || node.liveness.state == Liveness::dead;
+  const bool lost = is_given_up(node);
   if (settling && before != nullptr && !(lost && is_silent(node.process))) return before->is_live;
   return lost ? std::optional{false} : std::nullopt;
 }
@@ -225,10 +223,11 @@ std::vector<Witness> judge_witnesses(const Readings& readings,
   for (const auto* reading : {&readings.gossip, &readings.second_gossip}) {
     const auto* view = fresh(*reading, now, kGossipAgeMax);
     if (view == nullptr) continue;
-    auto reason = why_not(*view, reports);
-    const bool valid = reason.empty();
-    witnesses.push_back(
-        {view, readings.machine.time_at(*(*reading)->health.read_at), valid, std::move(reason)});
+    const auto flaw = flaw_of(*view, reports);
+    witnesses.push_back({view,
+                         readings.machine.time_at(*(*reading)->health.read_at),
+                         !flaw,
+                         {flaw.value_or(FactCode::no_part), {view->witness}}});
   }
   return witnesses;
 }
@@ -245,9 +244,9 @@ NodeLiveness liveness_of(const sources::GossipRow& row, const Witness& witness,
   liveness.expires_at = row.expires_at;
   liveness.witness = witness.view->witness;
   liveness.read_at = witness.read_at;
-  const auto become = [&](Liveness state, std::string reason, std::optional<Liveness> next = {}) {
+  const auto become = [&](Liveness state, const Fact& reason, std::optional<Liveness> next = {}) {
     liveness.state = state;
-    liveness.reason = std::move(reason);
+    liveness.reason = words_of(reason);
     liveness.next_state = next;
     if (next == dead) liveness.next_at = as_wall(row.expires_at) + time_until_store_dead;
     return liveness;
@@ -255,19 +254,17 @@ NodeLiveness liveness_of(const sources::GossipRow& row, const Witness& witness,
   const auto left = row.expires_at - witness.view->database_now;
   const bool holds = left > milliseconds{0};
   if (row.membership == sources::Membership::decommissioned)
-    return become(holds ? decommissioning : decommissioned, "");
-  if (row.epoch > 0 && -left > time_until_store_dead) return become(dead, expiry_words(left));
-  if (!holds) return become(suspect, expiry_words(left), dead);
+    return become(holds ? decommissioning : decommissioned, {});
+  if (row.epoch > 0 && -left > time_until_store_dead) return become(dead, expiry_of(left));
+  if (!holds) return become(suspect, expiry_of(left), dead);
   if (row.membership == sources::Membership::decommissioning)
-    return become(decommissioning, "its replicas are moving to other nodes", decommissioned);
+    return become(decommissioning, {FactCode::replicas_leave}, decommissioned);
   if (row.is_live == false) {
     liveness.denied_record = row.expires_at;
     return become(suspect,
-                  node_name(*liveness.witness) + " reports it not live; " + expiry_words(left),
-                  dead);
+                  {FactCode::called_not_live, {*liveness.witness}, 0, 0, {expiry_of(left)}}, dead);
   }
-  return row.draining ? become(draining, "its leases and clients are moving to other nodes")
-                      : become(live, "");
+  return row.draining ? become(draining, {FactCode::leases_leave}) : become(live, {});
 }
 
 void fill_liveness(NodeView& node, const NodeView* before, const SelfReport& report,
@@ -308,7 +305,7 @@ void fill_liveness(NodeView& node, const NodeView* before, const SelfReport& rep
   liveness = with_return(std::move(liveness), &last, node.version,
                          inventory.time_after_store_suspect, wall);
   liveness.since = last.state == liveness.state ? last.since.value_or(wall) : wall;
-  if (!liveness.disagreement.empty())
+  if (liveness.disagreement_since)
     liveness.disagreement_since = last.disagreement_since.value_or(wall);
   node.liveness = std::move(liveness);
   if (!any_valid(witnesses) && !node.is_live)
@@ -328,9 +325,8 @@ bool has_current_record(NodeId id, const std::vector<Witness>& witnesses, WallTi
 }
 
 bool is_being_decommissioned(const NodeView& node, const Readings& readings) {
-  const auto state = node.liveness.state;
-  return state == Liveness::decommissioning ||
-         ((state == Liveness::suspect || state == Liveness::dead) &&
+  return node.liveness.state == Liveness::decommissioning ||
+         (is_given_up(node) &&
           membership_of(node.id, readings) == sources::Membership::decommissioning);
 }
 
@@ -357,8 +353,7 @@ NodeLiveness with_return(NodeLiveness liveness, const NodeLiveness* before,
   liveness.state = Liveness::suspect;
   liveness.next_state = Liveness::live;
   liveness.next_at = still ? *before->next_at : now + suspect_for;
-  liveness.reason =
-      "it is back, and gets no leases for " + duration_text(suspect_for, DurationForm::age);
+  liveness.reason = words_of({.code = FactCode::back_without_leases, .time = suspect_for});
   return liveness;
 }
 

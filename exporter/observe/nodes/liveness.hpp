@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "common/cluster/snapshot.hpp"
+#include "exporter/observe/facts/fact.hpp"
 #include "exporter/observe/nodes/inventory.hpp"
 
 namespace faultline::observe {
@@ -28,7 +29,7 @@ struct Witness {
   const sources::GossipView* view = nullptr;
   WallTime read_at;
   bool valid = false;
-  std::string reason;  ///< Why it is not valid.
+  Fact flaw;  ///< Why it is not valid.
 };
 
 /// The row of a node, if the view has one.
@@ -81,6 +82,11 @@ void fill_liveness(NodeView& node, const NodeView* before, const SelfReport& rep
 
 /// Suspect only because it has just come back: it serves all the same.
 [[nodiscard]] bool is_back(const NodeLiveness& liveness);
+
+/// Returns whether the node is suspect or dead, whoever says so.
+[[nodiscard]] inline bool is_given_up(const NodeView& node) {
+  return node.liveness.state == Liveness::suspect || node.liveness.state == Liveness::dead;
+}
 
 /// A valid witness calls it not live.
 [[nodiscard]] bool is_lost(const NodeLiveness& liveness);

@@ -21,7 +21,7 @@ NodeProcess not_probed(NodeId id, const Readings& readings, const Directory& dir
   if (before != nullptr) process.since = before->process.since;
   process.reason = kNotProbed;
   if (const auto other = directory.replaced_by.find(id); other != directory.replaced_by.end()) {
-    process.reason = node_name(other->second) + " now uses its address";
+    process.reason = words_of({FactCode::address_reused, {other->second}});
     // While its record holds it runs somewhere else, at an address that we do not know.
     const auto holds = [](const Gossiped& one) {
       return one.row.expires_at > one.reading.part->database_now;

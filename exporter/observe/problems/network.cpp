@@ -51,7 +51,9 @@ Problem problem_of_cut_off(const std::vector<NodeId>& nodes, const ClusterSnapsh
   if (std::ranges::count(sides, nodes) == 0 || !is_majority(sides.front(), snapshot))
     return {ProblemCode::cut_off, nodes};
   const auto side = report::named_nodes(nodes, snapshot.nodes);
-  return {ProblemCode::partitioned, nodes, (side.is_one ? "" : "the side of ") + side.name};
+  return {
+      ProblemCode::partitioned, nodes,
+      words_of({.code = side.is_one ? FactCode::quoted : FactCode::side_of, .quote = side.name})};
 }
 
 }  // namespace

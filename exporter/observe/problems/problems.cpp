@@ -7,7 +7,6 @@
 #include <string>
 #include <utility>
 
-#include "common/base/text.hpp"
 #include "common/cluster/identity.hpp"
 #include "common/cluster/localities.hpp"
 #include "common/report/subjects.hpp"
@@ -182,7 +181,7 @@ class ProblemFinder {
       for (const auto& other : basis_.nodes) {
         if (why == ProblemCode::stopped && other.runs() && !node.address.empty() &&
             other.address == node.address)
-          problem.detail = node_name(other.id) + " now has its address, so it needs another.";
+          problem.detail = words_of({FactCode::address_taken, {other.id}});
       }
       add_unexplained(problem, {node.id}, fit);
       if (kind_of(why).is(ProblemKind::loss) && fit == Fit::no) lost_.insert(node.id);
@@ -197,10 +196,9 @@ class ProblemFinder {
     lost_.insert(node.id);
     const auto* taker = node.is_banned ? nullptr : taker_of_address(node, basis_);
     Problem problem{is_needed ? ProblemCode::quorum_gone : ProblemCode::replaced};
-    if (taker != nullptr) {
-      problem.detail = node_name(taker->id) + " now runs at the address of " + node_name(node.id) +
-                       ", on another store.";
-    }
+    if (taker != nullptr)
+      problem.detail = words_of(
+          {FactCode::store_exchanged, {taker->id}, 0, 0, {{FactCode::nodes_named, {node.id}}}});
     if (is_needed || taker != nullptr) add(problem, {node.id});
   }
 
@@ -284,8 +282,7 @@ class ProblemFinder {
     nodes.insert_range(doubted_stores_);
     std::erase_if(problems_, [&](const Problem& one) { return may_be_no_cut(one); });
     add(ProblemCode::store_doubted, nodes).detail =
-        "A store may be missing on " +
-        few_node_names({doubted_stores_.begin(), doubted_stores_.end()}) + ".";
+        words_of({FactCode::store_may_be_missing, {std::from_range, doubted_stores_}});
   }
 
   /// Adds what becomes of the replicas on nodes that leave, were replaced, or may never return.
@@ -344,16 +341,18 @@ bool add_dead_members(std::vector<Problem>& problems, const ImpactBasis& basis) 
             node.membership == NodeMembership::never_joined) &&
            !node.explained.contains(Symptom::stopped);
   };
-  Problem dead{ProblemCode::dead_member, ids_where(basis.nodes, stays_dead)};
-  if (dead.nodes.empty()) return false;
+  const auto dead = ids_where(basis.nodes, stays_dead);
+  if (dead.empty()) return false;
+  std::vector<Fact> blocked;
   const auto members = std::ranges::count_if(basis.nodes, &NodeRecord::is_member);
   if (basis.underreplicated > 0 && members >= kVotersLeast && members < kVotersOfSystemRanges &&
-      members + std::ssize(dead.nodes) >= kVotersOfSystemRanges)
-    dead.detail = "system ranges want five voters, and only another node would give them that";
+      members + std::ssize(dead) >= kVotersOfSystemRanges)
+    blocked.push_back({FactCode::fifth_voter_blocked});
   if (!upgrade_warning(basis).empty() ||
       !how_to_finalize(basis.upgrade, versions_of(basis)).empty())
-    add_item(dead.detail, ", and ", "the upgrade cannot be finalized");
-  if (!dead.detail.empty()) problems.push_back(std::move(dead));
+    blocked.push_back({FactCode::upgrade_blocked});
+  if (!blocked.empty())
+    problems.push_back({ProblemCode::dead_member, dead, words_of(blocked, ", and ")});
   return true;
 }
 

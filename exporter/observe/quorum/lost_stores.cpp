@@ -2,11 +2,10 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <format>
 #include <ranges>
 #include <set>
+#include <string>
 
-#include "common/base/text.hpp"
 #include "common/cluster/node_history.hpp"
 #include "exporter/observe/nodes/standing.hpp"
 #include "exporter/observe/nodes/store_gauges.hpp"
@@ -126,14 +125,19 @@ bool lacks_store(NodeId node, const sources::PlacementPart* placement, const Sto
          });
 }
 
-std::string words_of_lost(const std::vector<MissingStore>& missing) {
+Fact fact_of_lost(const std::vector<MissingStore>& missing) {
+  using enum FactCode;
   constexpr std::size_t kNamed = 4;
-  std::string list;
+  Fact fact{missing.size() == 1 ? one_store_missing : stores_missing, {}, std::ssize(missing)};
   for (const auto& [id, node] : missing | std::views::take(kNamed))
-    add_item(list, ", ", std::to_string(id.value) + (node ? " of " + node_name(*node) : ""));
-  if (missing.size() == 1) return "store " + list + " is missing";
-  return std::format("{} stores are missing: {}{}", missing.size(), list,
-                     missing.size() > kNamed ? ", …" : "");
+    fact.parts.push_back({node ? store_of_node : quoted,
+                          {node.value_or(NodeId{})},
+                          0,
+                          0,
+                          {},
+                          std::to_string(id.value)});
+  if (missing.size() > kNamed) fact.parts.push_back({and_so_on});
+  return fact;
 }
 
 }  // namespace faultline::observe

@@ -3,11 +3,11 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <string>
 #include <vector>
 
 #include "common/cluster/snapshot.hpp"
 #include "common/cluster/timings.hpp"
+#include "exporter/observe/facts/fact.hpp"
 #include "exporter/observe/quorum/quorum.hpp"
 #include "exporter/observe/readings/readings.hpp"
 
@@ -44,7 +44,7 @@ using LostStores = std::map<StoreId, LostStore>;
 /// than its last start, or out of reach.
 [[nodiscard]] bool lacks_store(NodeId node, const sources::PlacementPart* placement,
                                const StoreOwners& owners);
-/// Returns "store 6 of n2 is missing", or "2 stores are missing: 6 of n2, 8 of n3".
-[[nodiscard]] std::string words_of_lost(const std::vector<MissingStore>& missing);
+/// Names the missing stores, of which there is at least one.
+[[nodiscard]] Fact fact_of_lost(const std::vector<MissingStore>& missing);
 
 }  // namespace faultline::observe

@@ -1,7 +1,6 @@
 #include "exporter/observe/quorum/opinions.hpp"
 
 #include <algorithm>
-#include <format>
 #include <ranges>
 
 namespace faultline::observe {
@@ -48,14 +47,15 @@ GaugeClaim weigh_claim(const Opinions& opinions, const QuorumView& quorum,
 /// replica, so the sum may always be too low.
 void add_gauges(Opinions& opinions, const QuorumView& quorum, const Nodes& nodes,
                 MachineOffset machine, ObserverTime now) {
-  std::string missing;
+  std::optional<Fact> missing;
   std::optional<WallTime> read_at;
   bool counts_ranges = false;
   auto counted_after = now;
   for (const auto& node : nodes.views) {
     const auto& gauges = node.replication;
     if (!gauges.valid || !gauges.ranges_unavailable) {
-      if (is_up(node)) missing = std::format("{}: {}", node_name(node.id), gauges.reason);
+      if (is_up(node))
+        missing = {.code = FactCode::gauges_invalid, .nodes = {node.id}, .quote = gauges.reason};
       continue;
     }
     read_at = std::max(read_at, gauges.read_at);
@@ -72,18 +72,17 @@ void add_gauges(Opinions& opinions, const QuorumView& quorum, const Nodes& nodes
           ? std::optional{std::max(opinions.claimed_since.value_or(now), quorum.changed_at)}
           : std::nullopt;
   opinions.claim = weigh_claim(opinions, quorum, counted_after, now);
-  const auto why_not = [&]() -> std::string {
-    if (opinions.claim == GaugeClaim::believed) return "";
-    if (opinions.claimed > computed)
-      return "the nodes report more than the range descriptors explain";
-    if (opinions.claimed == 0 && !missing.empty()) return missing;
-    if (opinions.claimed == 0 && !counts_ranges) return "no node reports any ranges";
-    if (opinions.claimed < computed || (opinions.claimed == 0 && !quorum.result.is_available()))
-      return "gauges are up to 10 s old, and miss ranges without a live replica";
-    return "";
+  opinions.native = [&] -> Opinion {
+    const auto claimed = opinions.claimed;
+    if (opinions.claim == GaugeClaim::believed) return {true, claimed, "", read_at};
+    if (claimed > computed)
+      return invalid("the nodes report more than the range descriptors explain", read_at);
+    if (claimed == 0 && missing) return invalid(words_of(*missing), read_at);
+    if (claimed == 0 && !counts_ranges) return invalid("no node reports any ranges", read_at);
+    if (claimed < computed || (claimed == 0 && !quorum.result.is_available()))
+      return invalid("gauges are up to 10 s old, and miss ranges without a live replica", read_at);
+    return {true, claimed, "", read_at};
   }();
-  opinions.native =
-      why_not.empty() ? Opinion{true, opinions.claimed, "", read_at} : invalid(why_not, read_at);
 }
 
 }  // namespace
@@ -105,7 +104,8 @@ Opinion probe_opinion(const Readings& readings, const Opinion& computed, Observe
                      std::ranges::any_of(part.nodes | std::views::values, writes);
   for (const auto& [id, probe] : part.nodes | std::views::reverse) {
     if (!probe.hindrance.empty() && (failing_for || !works))
-      return invalid("the probe cannot write: " + probe.hindrance, worked_at);
+      return invalid(words_of({.code = FactCode::probe_hindered, .quote = probe.hindrance}),
+                     worked_at);
   }
   if (failing_for >= kHold) return {true, 1, "", worked_at};  // At least, and only suspected.
   if (failing_for) return invalid("some writes have just begun to fail", worked_at);

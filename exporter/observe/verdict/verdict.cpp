@@ -12,7 +12,6 @@ namespace {
 struct Finding {
   VerdictState state = VerdictState::unknown;
   std::vector<Fact> facts;
-  bool cannot_serve = false;
 };
 
 /// Counts the members that are up, and those that may be.
@@ -67,33 +66,30 @@ bool outlasts_a_lapse(const Nodes& nodes, ObserverTime watched_since, ObserverTi
   return 2 * away > counts.expected || now - nodes.kept.confirmed_at >= kHold;
 }
 
-/// Returns the finding of an outage: by the rule, or else by the evidence that can make it worse.
-std::optional<Finding> find_outage(const Findings& in, bool none_live_for_long, bool has_cuts) {
+/// Returns the fact of an outage: by the rule, or else by the evidence that can make it worse.
+std::optional<Fact> find_outage(const Findings& in, bool none_live_for_long, bool has_cuts) {
   using enum FactCode;
-  const auto outage = [](Fact fact, bool cannot_serve = false) {
-    return Finding{VerdictState::unavailable, {std::move(fact)}, cannot_serve};
-  };
   const auto& result = in.quorum.result;
   const auto& counts = in.nodes.counts;
   if (result.is_unavailable()) {
-    if (!in.quorum.ranges) return outage({.code = majority_down, .parts = {count_up(in.nodes)}});
-    return outage({.code = result.worse > result.better ? ranges_lost_at_least : ranges_lost,
-                   .count = *in.opinions.worst(),
-                   .parts = {count_up(in.nodes)}});
+    if (!in.quorum.ranges) return Fact{.code = majority_down, .parts = {count_up(in.nodes)}};
+    return Fact{.code = result.worse > result.better ? ranges_lost_at_least : ranges_lost,
+                .count = *in.opinions.worst(),
+                .parts = {count_up(in.nodes)}};
   }
   if (in.opinions.probe.ranges_unavailable > 0 && !in.quorum.only_own_tables)
-    return outage({test_writes_hang});
+    return Fact{test_writes_hang};
   if (counts.denied && none_live_for_long && !counts.on_leader_leases)
-    return outage(of_responding(counts.logins_fail ? logins_fail : none_live, counts));
+    return of_responding(counts.logins_fail ? logins_fail : none_live, counts);
   if (in.opinions.claim == GaugeClaim::believed)
-    return outage({.code = gauges_count_ranges, .count = in.opinions.claimed});
+    return Fact{.code = gauges_count_ranges, .count = in.opinions.claimed};
   // A cut between nodes may explain the nodes' own signs of an outage, and has its own alarm.
   auto signs =
       has_cuts || !counts.confirmed ? std::vector<Fact>{} : in.evidence.kept.service.outage();
   // A measured answer proves nothing, because a leaseholder can answer without a quorum.
   if (signs.empty() && in.silent_tables) signs = {*in.silent_tables};
   if (signs.empty()) return std::nullopt;
-  return outage({.code = signs_of_outage, .parts = std::move(signs)}, true);
+  return Fact{.code = signs_of_outage, .parts = std::move(signs)};
 }
 
 Finding find_doubt(Checking checking, const Findings& in) {
@@ -133,8 +129,8 @@ Trouble find_trouble(const Findings& in, bool has_cuts) {
   Trouble trouble;
   for (const auto& problem : in.closed_ports | std::views::filter(is_about_certificate))
     trouble.cuts.push_back({.code = quoted, .quote = problem.detail});
-  if (const auto& named = in.nodes.connectivity.sentence; !named.empty()) {
-    trouble.cuts.push_back({.code = quoted, .quote = named});
+  if (in.nodes.cuts) {
+    trouble.cuts.push_back(*in.nodes.cuts);
   } else if (has_cuts && !ends.empty()) {
     trouble.cuts.push_back({connections_fail, ends});
   } else if (!unseen.empty()) {
@@ -247,19 +243,18 @@ Verdict decide_verdict(const Findings& in, const Verdict* previous, MachineOffse
     if (auto outage =
             find_outage(in, outlasts_a_lapse(in.nodes, in.evidence.kept.watched_since, now),
                         !in.nodes.kept.links.doubted.empty()))
-      return *outage;
+      return {VerdictState::unavailable, {*outage}};
     if (verdict.checking != Checking::nothing) return find_doubt(*verdict.checking, in);
     return find_health(in, trouble, verdict);
   }();
   verdict.state = finding.state;
-  verdict.cannot_serve = finding.cannot_serve;
   auto& facts = finding.facts;
+  verdict.cannot_serve = facts.front().code == FactCode::signs_of_outage;
   const bool is_outage = verdict.state == VerdictState::unavailable;
   if (is_outage) verdict.can_lose_nodes = 0;
   if (is_outage) verdict.only_own_tables = false;
   if (!is_outage || verdict.cannot_serve) facts.append_range(trouble.cuts);
-  if (!in.quorum.missing_stores.empty())
-    facts.push_back({.code = FactCode::quoted, .quote = words_of_lost(in.quorum.missing_stores)});
+  if (!in.quorum.missing_stores.empty()) facts.push_back(fact_of_lost(in.quorum.missing_stores));
   if (verdict.state <= VerdictState::settling) facts.append_range(trouble.others);
   if (verdict.state <= VerdictState::degraded) facts.append_range(in.nodes.remarks);
   if (in.probe != nullptr && in.probe->ledger.lost > 0) {

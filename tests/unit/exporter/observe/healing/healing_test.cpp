@@ -201,7 +201,7 @@ TEST_F(Copying, ThatDoesNotGoOnIsBlockedByAZoneConfiguration) {
   EXPECT_EQ(look(1, dead_at + seconds{10}, dead_at + seconds{10}).state, HealingState::copying);
   const auto stalled = look(1, dead_at + seconds{101}, dead_at + seconds{100});
   EXPECT_EQ(stalled.state, HealingState::blocked);
-  EXPECT_EQ(stalled.sentence, "r26 waits: the cluster does not use the free nodes");
+  EXPECT_EQ(stalled.sentence, "1 range waits: the cluster does not use the free nodes");
 }
 
 TEST_F(Copying, TakesOnePassOfTheScannerAndIsNotBlockedBeforeTwo) {

@@ -28,7 +28,7 @@ TEST_F(WitnessTest, ANodeThatIsNotReadyOrCountsNoLiveNodeIsNone) {
   reports[NodeId{1}].ready = false;
   reports[NodeId{2}].live_nodes = 0;
   EXPECT_FALSE(any_valid(judged()));
-  EXPECT_NE(judged()[0].reason, "");
+  EXPECT_NE(words_of(judged()[0].flaw), "");
 }
 
 // GET /health?ready=1 answers 503 for as long as a node is being decommissioned.

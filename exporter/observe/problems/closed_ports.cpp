@@ -1,4 +1,4 @@
-#include "exporter/sources/closed_ports.hpp"
+#include "exporter/observe/problems/closed_ports.hpp"
 
 #include <algorithm>
 #include <map>
@@ -7,28 +7,26 @@
 #include "common/base/text.hpp"
 #include "common/cluster/membership.hpp"
 #include "common/cluster/problem_kinds.hpp"
+#include "exporter/observe/facts/fact.hpp"
 
-namespace faultline::sources {
+namespace faultline::observe {
 
 namespace {
 
-using Probes = std::vector<const ProcessProbe*>;
+using sources::ProcessPart;
+using Probes = std::vector<const sources::ProcessProbe*>;
 
-/// Adds the nodes of `probes` to the problem with this code, and a clause about them to its detail.
-void add_closed(std::vector<Problem>& problems, ProblemCode code, const Probes& probes,
-                const std::string& before, const std::string& after) {
-  constexpr std::size_t kNamedMax = 5;
+/// Adds the nodes of `probes` to the problem with this code, and the fact about them to its detail.
+void add_closed(std::vector<Problem>& problems, ProblemCode code, const Probes& probes, Fact fact) {
   if (probes.empty()) return;
   auto problem = std::ranges::find(problems, code, &Problem::code);
   if (problem == problems.end()) problem = problems.insert(problem, {code});
-  std::vector<std::string> names;
   for (const auto* probe : probes) {
     if (probe->id) problem->nodes.push_back(*probe->id);
     const auto& address = probe->sql.empty() ? probe->http.value_or("") : probe->sql;
-    names.push_back(probe->id ? node_name(*probe->id) : address);
+    fact.names.push_back(probe->id ? node_name(*probe->id) : address);
   }
-  const auto who = names.size() > kNamedMax ? counted(std::ssize(names), "node") : listed(names);
-  add_item(problem->detail, "; ", before + who + after);
+  add_words(problem->detail, "; ", fact);
 }
 
 /// An address of no node counts only while it may stand for a node that we cannot connect to. A
@@ -50,7 +48,10 @@ void add_certificates(std::vector<Problem>& problems, const ProcessPart& process
   }
   for (const auto& [words, probes] : by_flaw) {
     const auto& flaw = *probes.front()->certificate;
-    add_closed(problems, flaw.code, probes, flaw.subject + " of ", " " + flaw.predicate);
+    add_closed(problems, flaw.code, probes,
+               {.code = FactCode::certificate_flawed,
+                .parts = {{.code = FactCode::quoted, .quote = flaw.predicate}},
+                .quote = flaw.subject});
   }
 }
 
@@ -58,12 +59,9 @@ void add_certificates(std::vector<Problem>& problems, const ProcessPart& process
 /// counts as new only if no node was ever seen, and every HTTP address says that it waits.
 void add_waiting(std::vector<Problem>& problems, const ProcessPart& processes,
                  const std::vector<NodeView>& nodes, const std::set<NodeId>& starting) {
-  if (!starting.empty()) {
-    problems.push_back({ProblemCode::starting,
-                        {starting.begin(), starting.end()},
-                        "No store is loaded yet. That can take minutes, but a missing disk looks "
-                        "the same."});
-  }
+  if (!starting.empty())
+    problems.push_back(
+        {ProblemCode::starting, {std::from_range, starting}, words_of({FactCode::no_store_yet})});
   Probes waiting;
   bool is_new = nodes.empty();
   for (const auto& probe : processes.probes) {
@@ -71,14 +69,8 @@ void add_waiting(std::vector<Problem>& problems, const ProcessPart& processes,
       waiting.push_back(&probe);
     is_new = is_new && (probe.awaits_init || !probe.http);
   }
-  const std::string waits = waiting.size() == 1 ? " is waiting" : " are waiting";
-  if (is_new) {
-    add_closed(problems, ProblemCode::awaits_init, waiting,
-               waiting.size() == 1 ? "the node at " : "the nodes at ",
-               waits + " for `cockroach init`");
-  } else {
-    add_closed(problems, ProblemCode::cannot_join, waiting, "", waits + " to join a cluster");
-  }
+  add_closed(problems, is_new ? ProblemCode::awaits_init : ProblemCode::cannot_join, waiting,
+             {is_new ? FactCode::init_awaited : FactCode::join_awaited});
 }
 
 /// Only lasting failures of gossip count, because that source tries every node.
@@ -93,8 +85,7 @@ void add_refusals(std::vector<Problem>& problems, const ProcessPart& processes,
     if (probe.is_draining || has_said_so) drained.push_back(&probe);
     if (!probe.http && probe.state != ProcessState::unreachable) mute.push_back(&probe);
   }
-  add_closed(problems, ProblemCode::accepts_no_clients, drained, "clients are refused by ",
-             ", as after a drain");
+  add_closed(problems, ProblemCode::accepts_no_clients, drained, {FactCode::clients_refused});
   if (gossip.cause == ErrorCause::login_refused) {
     problems.push_back({ProblemCode::cannot_log_in, {}, gossip.error});
   } else if (gossip.needs_change && problems.empty()) {
@@ -104,7 +95,7 @@ void add_refusals(std::vector<Problem>& problems, const ProcessPart& processes,
     problems.push_back({ProblemCode::logins_refused, {}, gossip.error});
   if (!gossip.read_at && mute.size() == processes.probes.size() && problems.empty() &&
       gossip.is_late)
-    add_closed(problems, ProblemCode::logins_hang, mute, "no login at ", " has finished");
+    add_closed(problems, ProblemCode::logins_hang, mute, {FactCode::logins_unfinished});
 }
 
 }  // namespace
@@ -122,4 +113,4 @@ std::vector<Problem> find_closed_ports(const ProcessPart* processes,
   return in_order(std::move(problems));
 }
 
-}  // namespace faultline::sources
+}  // namespace faultline::observe
