@@ -13,7 +13,6 @@ SUFFIXES = {".cpp", ".hpp", ".py", ".ts", ".svelte", ".mjs", ".css", ".sh", ""}
 EXCEPTIONS = {
     "tests/unit/simulator/sql/sql_fake_catalog.cpp": "one table of rows",
     "common/cluster/problem_kinds.cpp": "one table of rows",
-    "exporter/observe/facts/fact_words.cpp": "one table of rows",
     "dashboard/src/api/chaos_types.ts": "generated",
     "dashboard/src/stream/types.ts": "generated",
 }
