@@ -139,7 +139,7 @@ Fact shrinking_is_safe(Inquiry& in) {
     return {};
   const auto at_risk_without = [&](const std::vector<NodeId>& down) {
     const observe::ReplicaPlaces places{in.basis, {.down = {down.begin(), down.end()}}};
-    return places.of_nodes(places.roles().leaving).shrink_unsafely;
+    return places.of_leaving().shrink_unsafely;
   };
   for (const auto& batch : in.reliance.batches) {
     const auto ranges = at_risk_without(batch);
@@ -372,11 +372,9 @@ constexpr auto kRequirements = std::to_array<Requirement>({
 });
 
 bool is_explained_outage(const Inquiry& in) {
-  const auto is_up = [up = observe::possible_nodes(in.basis.nodes)](NodeId id) {
-    return up.contains(id);
-  };
+  const auto up = observe::possible_nodes(in.basis.nodes);
   return !in.placement_doubt && in.basis.verdict.state == VerdictState::unavailable &&
-         observe::count_quorum(*in.basis.placement, in.basis.stores, is_up).without_quorum > 0;
+         observe::count_quorum(*in.basis.placement, in.basis.stores, up).without_quorum > 0;
 }
 
 }  // namespace

@@ -215,7 +215,7 @@ Fact by_space(const Moves& moves, std::int64_t replicas, const std::vector<NodeI
 Fact by_places(const ImpactBasis& basis, const observe::NodePlaces& placed, const Moves& moves,
                const observe::ReplicaPlaces& places, const std::vector<NodeId>& leaving) {
   const auto& roles = places.roles();
-  if (placed.replicas == 0) return {nothing_to_move, leaving};
+  if (placed.replicas.total == 0) return {nothing_to_move, leaving};
   if (placed.without_quorum > 0)
     return {.code = cannot_move,
             .nodes = leaving,
@@ -245,7 +245,7 @@ Fact by_places(const ImpactBasis& basis, const observe::NodePlaces& placed, cons
     return {.code = still_unsplit, .quote = basis.differences.unsplit, .steps = {check}};
   if (std::ssize(roles.takers) + std::ssize(roles.full) >= observe::kVotersLeast ||
       (basis.zones && basis.zones->is_complete))
-    return by_space(moves, placed.replicas, leaving);
+    return by_space(moves, placed.replicas.total, leaving);
   return {.code = replicas_unseen, .parts = {left}, .steps = {check}};
 }
 
@@ -259,7 +259,7 @@ std::optional<Fact> by_absent_nodes(const ImpactBasis& basis, const std::set<Nod
   if (after.without_place <= before.without_place) return std::nullopt;
   return Fact{.code = needed_by_others,
               .nodes = {std::from_range, down},
-              .total = after.replicas_without_place,
+              .total = after.replicas.without_free_node,
               .steps = next_step(basis, {std::from_range, asked}, down)};
 }
 
@@ -322,12 +322,13 @@ Result<Decommission> decommission(const ImpactBasis& known, const ImpactQuestion
   found.waiting_is_useless = found.answer != YesNo::yes && is_at_rest;
   if (found.answer == YesNo::yes && confirm_advice(found, *list)) {
     add_consequences(found, basis, moves);
-    if (placed.replicas > 0) found.cannot_know = what_cannot_be_known(basis, moves, places.rules());
+    if (placed.replicas.total > 0)
+      found.cannot_know = what_cannot_be_known(basis, moves, places.rules());
   }
   if (found.answer != YesNo::no) {
     for (const auto& loss : lost_goals(basis, places)) add_words(found.note, "; ", loss);
   }
-  found.replicas_to_move = placed.replicas;
+  found.replicas_to_move = placed.replicas.total;
   found.ranges_without_place = placed.without_place;
   if (moves.space_known) {
     constexpr double kBytesMax = 1e18;  // A database may report any number.

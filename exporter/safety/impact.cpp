@@ -88,21 +88,15 @@ class Aftermath {
   }
 
  private:
-  /// Returns whether `nodes` have a quorum of every known liveness range; false if none is known.
-  [[nodiscard]] bool hold_liveness(const NodeSet& nodes) const {
+  /// Returns whether `nodes` lack a quorum of some known liveness range.
+  [[nodiscard]] bool lack_liveness(const NodeSet& nodes) const {
     const auto up = seating_.attendance(nodes);
-    bool found = false;
-    for (const auto& range : groups_.named()) {
-      if (observe::system_range(range.name) != "liveness") continue;
-      if (!observe::has_quorum(groups_[range.group], up)) return false;
-      found = true;
-    }
-    return found;
+    const auto is_lost = [&](std::size_t i) { return !observe::has_quorum(groups_[i], up); };
+    return observe::system_ranges_in(groups_, is_lost).contains("liveness");
   }
 
   [[nodiscard]] NodeSet surviving_side(const NodeSet& here, const NodeSet& there) const {
-    if (hold_liveness(here)) return here;
-    if (hold_liveness(there)) return there;
+    if (lack_liveness(here) != lack_liveness(there)) return lack_liveness(here) ? there : here;
     return here.size() > there.size() ? here : there;
   }
 
@@ -131,12 +125,10 @@ void list_losses(Impact& answer, const ImpactBasis& basis, const Aftermath& afte
   answer.under_replicated = count(RangeLoss::replica);
   answer.quorum_lost_already =
       ranges_where(basis, [&](auto& group) { return !observe::has_quorum(group, after.before()); });
-  std::set<std::string> system;
   const auto list = [&](const sources::KnownRange& range) {
     const auto group = groups[range.group];
     const auto loss = after.loss_of(group);
     if (!loss) return;
-    if (loss == RangeLoss::quorum) system.insert(observe::system_range(range));
     answer.ranges.push_back(
         {range.id, range.name, *loss, std::ssize(group.voters), after.voters_left(group),
          range.table == sources::kSystemRanges ? "" : placement.table_name(range.table)});
@@ -147,8 +139,7 @@ void list_losses(Impact& answer, const ImpactBasis& basis, const Aftermath& afte
   std::ranges::for_each(groups.named(), list);
   if (answer.quorum_lost > 0)
     std::ranges::for_each(groups.examples(is_lost, kImpactRangesMax), list);
-  system.erase("");
-  answer.system_ranges.assign_range(system);
+  answer.system_ranges.assign_range(observe::system_ranges_in(groups, std::bind_front(is_lost, 0)));
   std::ranges::sort(answer.ranges, {}, [](const RangeImpact& range) {
     const bool is_users = !range.table.empty() || observe::system_range(range.name).empty();
     return std::tuple{range.loses, is_users, range.range_id};
@@ -323,9 +314,7 @@ Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, 
   answer.lease_lost = leases_of_lost(basis, after);
   if (basis.liveness_known && after.stores_known() && !after.is_partial()) {
     answer.can_lose_nodes_after =
-        observe::count_quorum(*basis.placement, basis.stores, [&](NodeId id) {
-          return after.left().contains(id);
-        }).can_lose_nodes;
+        observe::count_quorum(*basis.placement, basis.stores, after.left()).can_lose_nodes;
   }
   answer.sentence = report::impact_sentence(answer, up);
   const auto& groups = basis.placement->groups;

@@ -54,17 +54,11 @@ Dependence count_dependence(const ImpactBasis& basis, const std::set<NodeId>& up
   const auto& groups = basis.placement->groups;
   const observe::Seating seating{groups, basis.stores};
   const auto present = seating.attendance(up);
-  const auto node_at = [&](sources::Slot slot) { return seating.node(slot); };
   Dependence count;
   for (const auto group : each_of(groups)) {
-    const auto spare = observe::voters_to_spare(group, present);
-    if (spare < 0) count.lost += group.ranges;
-    for (const auto slot : group.voters) {
-      // A node can have two voters of a range, which then counts once.
-      if (spare >= 0 && observe::voters_beside(group, present, seating.nodes(), slot) > spare &&
-          *std::ranges::find(group.voters, node_at(slot), node_at) == slot)
-        count.needing[*node_at(slot)] += group.ranges;
-    }
+    if (!observe::has_quorum(group, present)) count.lost += group.ranges;
+    for (const auto& node : observe::places_needed(group, present, seating.nodes()))
+      count.needing[*node] += group.ranges;
   }
   return count;
 }

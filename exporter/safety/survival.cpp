@@ -27,10 +27,6 @@ struct Holdings {
   std::map<std::int64_t, sources::KnownRange> borrowed;
 };
 
-bool is_vital(const sources::KnownRange& range) {
-  return can_stop_every_table(observe::system_range(range));
-}
-
 std::map<std::string, Holdings> holdings_of(const sources::PlacementPart& placement) {
   const auto& groups = placement.groups;
   std::map<std::string, Holdings> databases;
@@ -42,6 +38,9 @@ std::map<std::string, Holdings> holdings_of(const sources::PlacementPart& placem
     if (shared != nullptr && !holdings.tables.contains(shared->table))
       holdings.borrowed.try_emplace(shared->id, shared->id, shared->name, id, shared->group);
   }
+  const auto is_vital = [](auto& range) {
+    return can_stop_every_table(observe::system_range(range));
+  };
   const std::vector vital{std::from_range, groups.named() | std::views::filter(is_vital)};
   for (auto& [ranges, tables, borrowed] : databases | std::views::values) {
     ranges = std::ssize(borrowed);
@@ -85,7 +84,7 @@ class Losses {
     }
     // Tables refer to the groups in no order, so each group is examined here, once and in order.
     for (const auto group : each_of(groups_)) {
-      const auto needed = needed_by(group);
+      const auto needed = observe::places_needed(group, up_, places_);
       fatal_.insert_range(needed);
       is_weak_.push_back(!needed.empty() || !observe::has_quorum(group, up_));
     }
@@ -101,7 +100,8 @@ class Losses {
       if (!is_weak_[group]) return false;
       found.ranges_at_risk += ranges;
       // Once it has every fatal place, no group can add one.
-      if (fatal.size() < fatal_.size()) fatal.insert_range(needed_by(groups_[group]));
+      if (fatal.size() < fatal_.size())
+        fatal.insert_range(observe::places_needed(groups_[group], up_, places_));
       return true;
     };
     for (const auto& range : holdings.borrowed | std::views::values) {
@@ -130,7 +130,8 @@ class Losses {
     constexpr std::size_t kExplainedMax = 3;
     for (std::size_t place = 0; place < names_.size() && !is_vague_; ++place) {
       const auto is_lost = [&](std::size_t group) {
-        return is_weak_[group] && std::ranges::contains(needed_by(groups_[group]), place);
+        return is_weak_[group] &&
+               std::ranges::contains(observe::places_needed(groups_[group], up_, places_), place);
       };
       const bool is_fatal = fatal_.contains(place) && !placement_.hits_only_own_tables(is_lost);
       rows.push_back(
@@ -141,28 +142,17 @@ class Losses {
 
  private:
   [[nodiscard]] Fact effect_of(const std::function<bool(std::size_t)>& is_lost) const {
-    const auto stops_all = [&](auto& range) { return is_lost(range.group) && is_vital(range); };
-    if (std::ranges::any_of(groups_.named(), stops_all)) return {all_would_stop};
+    if (std::ranges::any_of(observe::system_ranges_in(groups_, is_lost), can_stop_every_table))
+      return {all_would_stop};
     const auto tables = std::ssize(placement_.tables_in(is_lost).names);
     return {.code = tables > 0 ? tables_would_stop : parts_would_stop, .count = tables};
-  }
-
-  /// Returns the places without which the group would lose the quorum that it has.
-  [[nodiscard]] std::vector<std::size_t> needed_by(const sources::VoterGroup& group) const {
-    const auto spare = observe::voters_to_spare(group, up_);
-    std::vector<std::size_t> needed;
-    for (const auto slot : group.voters) {
-      if (spare >= 0 && up_[slot] != 0 && observe::voters_beside(group, up_, places_, slot) > spare)
-        needed.push_back(places_[slot]);
-    }
-    return needed;
   }
 
   void list(LevelSurvival& found, const sources::KnownRange& range) const {
     constexpr std::size_t kWeakRangesMax = 10;
     if (found.ranges.size() == kWeakRangesMax) return;
     const auto group = groups_[range.group];
-    const auto needed = needed_by(group);
+    const auto needed = observe::places_needed(group, up_, places_);
     found.ranges.push_back(
         {range.id, range.name,
          range.table == sources::kSystemRanges ? "" : placement_.table_name(range.table),

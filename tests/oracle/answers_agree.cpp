@@ -34,8 +34,7 @@ std::string warning_against(NodeId id, const std::vector<ActionStep>& steps,
   std::ranges::find(after.nodes, id, &observe::NodeRecord::id)->state = observe::NodeState::down;
   if (has_unsafe_shrink(after) && !has_unsafe_shrink(basis)) return "it then says to recommission";
   const auto up = observe::up_nodes(after);
-  const auto is_up = [&](NodeId node) { return up.contains(node); };
-  return observe::count_quorum(*after.placement, after.stores, is_up).without_quorum > 0
+  return observe::count_quorum(*after.placement, after.stores, up).without_quorum > 0
              ? "it then reports ranges without quorum"
              : "";
 }

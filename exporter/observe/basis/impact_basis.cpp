@@ -181,6 +181,16 @@ std::string system_range(const std::string& name) {
   return !key.tenant && key.table && *key.table <= sources::kSystemTableMax ? "system_tables" : "";
 }
 
+std::set<std::string> system_ranges_in(const sources::VoterGroups& groups,
+                                       const std::function<bool(std::size_t)>& matches) {
+  std::set<std::string> kinds;
+  for (const auto& range : groups.named()) {
+    if (matches(range.group)) kinds.insert(system_range(range));
+  }
+  kinds.erase("");
+  return kinds;
+}
+
 Contents count_contents(const sources::PlacementPart& placement) {
   Contents contents;
   const auto tables = placement.users_tables();

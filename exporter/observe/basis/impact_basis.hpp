@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <map>
 #include <memory>
 #include <ranges>
@@ -170,6 +171,10 @@ struct ImpactBasis {
 [[nodiscard]] inline std::string system_range(const sources::KnownRange& range) {
   return range.table == sources::kSystemRanges ? system_range(range.name) : "";
 }
+
+/// Returns the kinds of the system ranges whose groups match.
+[[nodiscard]] std::set<std::string> system_ranges_in(
+    const sources::VoterGroups& groups, const std::function<bool(std::size_t)>& matches);
 
 /// Counts the user's tables. Pure.
 [[nodiscard]] Contents count_contents(const sources::PlacementPart& placement);

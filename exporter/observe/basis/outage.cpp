@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <iterator>
 #include <ranges>
-#include <set>
 #include <utility>
 
 #include "common/cluster/explanations.hpp"
@@ -48,11 +47,7 @@ Outage computed_outage(const ClusterSnapshot& snapshot, const ImpactBasis& basis
   const auto& groups = placement.groups;
   const auto up = Seating{groups, basis.stores}.attendance(possible_nodes(basis.nodes));
   const auto is_lost = [&](std::size_t group) { return !has_quorum(groups[group], up); };
-  std::set<std::string> kinds;
-  for (const auto& range : groups.named()) {
-    if (is_lost(range.group)) kinds.insert(system_range(range));
-  }
-  kinds.erase("");
+  auto kinds = system_ranges_in(groups, is_lost);
   // If the liveness range is lost, the other system ranges do not matter.
   if (kinds.contains("liveness")) kinds = {"liveness"};
   auto system = kinds | std::views::transform(stopped_by) | std::ranges::to<std::vector>();
@@ -110,8 +105,7 @@ std::vector<Outlook> outlook_of(const ClusterSnapshot& snapshot, const ImpactBas
                         node.container.state == ContainerState::running;
       if (!stays && (ends || runs)) up.insert(node.id);
     }
-    const auto quorum =
-        count_quorum(*basis.placement, basis.stores, [&](NodeId id) { return up.contains(id); });
+    const auto quorum = count_quorum(*basis.placement, basis.stores, up);
     step.ranges_unavailable = quorum.without_quorum;
     step.ranges_underreplicated = quorum.underreplicated;
   }

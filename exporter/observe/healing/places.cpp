@@ -15,13 +15,6 @@ namespace faultline::observe {
 
 namespace {
 
-/// Returns whether the meta or the liveness range has no quorum. No range can then be changed.
-bool cluster_stands_still(const sources::VoterGroups& groups, const Attendance& up) {
-  return std::ranges::any_of(groups.named(), [&](const sources::KnownRange& range) {
-    return !has_quorum(groups[range.group], up) && can_stop_every_table(system_range(range));
-  });
-}
-
 bool is_seen_to_lag(const NodeRecord& node) {
   const auto fails = [&](const Observation& seen) {
     return seen.state == YesNo::no && std::ranges::all_of(seen.facts, [&](const Fact& fact) {
@@ -119,9 +112,12 @@ ReplicaPlaces::ReplicaPlaces(const ImpactBasis& basis, const Supposed& supposed)
       steady_(seating_.attendance(roles_.steady)),
       stays_(seating_.attendance(
           [this](NodeId id) { return roles_.up.contains(id) && !roles_.leaving.contains(id); })),
-      stands_still_(cluster_stands_still(basis.placement->groups, up_)),
       rules_(basis),
-      allocator_(rules_, seating_, stays_, roles_.takers, roles_.counted) {}
+      allocator_(rules_, seating_, stays_, roles_.takers, roles_.counted) {
+  const auto& groups = basis.placement->groups;
+  const auto is_lost = [&](std::size_t i) { return !has_quorum(groups[i], up_); };
+  stands_still_ = std::ranges::any_of(system_ranges_in(groups, is_lost), can_stop_every_table);
+}
 
 RangePlaces ReplicaPlaces::under(const sources::VoterGroup& group,
                                  const sources::ZoneConfig& config) const {
@@ -247,50 +243,38 @@ NodePlaces ReplicaPlaces::of_nodes(const std::set<NodeId>& nodes) const {
   const auto add = [&](const ZonedRanges& some, const RangePlaces& range) {
     const auto group = basis_.placement->groups[some.group];
     const auto here = replicas_among(group, is_asked);
-    sum.replicas += here * some.ranges;
+    sum.replicas.total += here * some.ranges;
     if (!range.can_change) {
       sum.without_quorum += some.ranges;
-      sum.replicas_without_quorum += here * some.ranges;
+      sum.replicas.without_quorum += here * some.ranges;
       return;
     }
     if (range.shrinks_unsafely) sum.shrink_unsafely += some.ranges;
     add_lacking(range.in_doubt && !range.shrinks_unsafely ? to_end_doubt : needed, range.lacking);
     if (range.without_place > 0) {
       sum.without_place += some.ranges;
-      sum.replicas_without_place += std::min(range.without_place, here) * some.ranges;
+      sum.replicas.without_free_node += std::min(range.without_place, here) * some.ranges;
       if (some.table == sources::kSystemRanges) of_system += some.ranges;
       return;
     }
     if (range.copies > 0 && voters_up(group, is_stalled) > 0) sum.stalled += some.ranges;
     if (!range.in_doubt) return;
     sum.in_doubt += some.ranges;
-    sum.replicas_in_doubt += here * some.ranges;
+    sum.replicas.in_doubt = sum.replicas.in_doubt.value_or(0) + (here * some.ranges);
     if (!sum.doubted) sum.doubted = some;
   };
   visit([&](const auto& group) { return replicas_among(group, is_asked) > 0; }, add);
   sum.needed = fewest_nodes(needed);
   sum.to_end_doubt = fewest_nodes(to_end_doubt);
-  sum.only_system_ranges = of_system > 0 && of_system == sum.without_place;
+  if (sum.without_place == 0) return sum;
+  sum.replicas.only_system_ranges = of_system == sum.without_place;
+  sum.replicas.nodes_needed = sum_of(sum.needed, &NodesNeeded::nodes);
+  sum.replicas.needed_in = report::localities_of(sum.needed);
   return sum;
 }
 
-NodePlaces if_decommissioned(const ImpactBasis& basis, const std::set<NodeId>& nodes) {
-  const ReplicaPlaces places{basis, {.decommissioned = nodes}};
-  return places.of_nodes(places.roles().leaving);
-}
-
 Replacement find_places(const ImpactBasis& basis, const std::set<NodeId>& lost) {
-  const auto found = ReplicaPlaces{basis, {.down = lost}}.of_nodes(lost);
-  Replacement counts;
-  counts.total = found.replicas;
-  counts.without_quorum = found.replicas_without_quorum;
-  counts.without_free_node = found.replicas_without_place;
-  if (found.in_doubt > 0) counts.in_doubt = found.replicas_in_doubt;
-  if (counts.without_free_node == 0) return counts;
-  counts.only_system_ranges = found.only_system_ranges;
-  counts.nodes_needed = sum_of(found.needed, &NodesNeeded::nodes);
-  counts.needed_in = report::localities_of(found.needed);
-  return counts;
+  return ReplicaPlaces{basis, {.down = lost}}.of_nodes(lost).replicas;
 }
 
 }  // namespace faultline::observe

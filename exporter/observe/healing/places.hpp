@@ -61,11 +61,8 @@ struct RangePlaces : Allocation {
 
 /// Sums up `RangePlaces` over the ranges that have a replica on certain nodes.
 struct NodePlaces {
-  // These fields count the replicas on those nodes, whether they are replaced or dropped.
-  std::int64_t replicas = 0;
-  std::int64_t replicas_without_quorum = 0;
-  std::int64_t replicas_without_place = 0;
-  std::int64_t replicas_in_doubt = 0;
+  /// Counts the replicas on those nodes, whether they are replaced or dropped, but no progress.
+  Replacement replicas;
   // These fields count ranges.
   std::int64_t without_quorum = 0;
   std::int64_t without_place = 0;
@@ -73,9 +70,7 @@ struct NodePlaces {
   std::int64_t stalled = 0;   ///< They have a free node, which the cluster does not use.
   std::int64_t shrink_unsafely = 0;
 
-  bool only_system_ranges = false;  ///< All of `without_place` are system ranges.
-  std::vector<NodesNeeded>
-      needed;  ///< The nodes to add, so that no range lacks a place or shrinks.
+  std::vector<NodesNeeded> needed;        ///< With these nodes, no range lacks a place or shrinks.
   std::vector<NodesNeeded> to_end_doubt;  ///< Those that would do under any configuration.
   std::optional<ZonedRanges> doubted;     ///< Some of the ranges that are in doubt.
 };
@@ -97,6 +92,7 @@ class ReplicaPlaces {
              const std::function<void(const ZonedRanges&, const RangePlaces&)>& on_ranges) const;
   /// Sums up the ranges of nodes that are down or leaving, or are supposed to be.
   [[nodiscard]] NodePlaces of_nodes(const std::set<NodeId>& nodes) const;
+  [[nodiscard]] NodePlaces of_leaving() const { return of_nodes(roles_.leaving); }
   [[nodiscard]] const NodeRoles& roles() const { return roles_; }
   [[nodiscard]] const Seating& seating() const { return seating_; }
   [[nodiscard]] const ZoneRules& rules() const { return rules_; }
@@ -119,8 +115,8 @@ class ReplicaPlaces {
   Seating seating_;
   Attendance up_;
   Attendance steady_;
-  Attendance stays_;  ///< The store is on a node that is up and not leaving.
-  bool stands_still_;
+  Attendance stays_;           ///< The store is on a node that is up and not leaving.
+  bool stands_still_ = false;  ///< The meta or the liveness range has no quorum.
   ZoneRules rules_;
   Allocator allocator_;
   /// Caches whether the nodes that are up are too few for a configuration's constraints.
@@ -131,13 +127,8 @@ class ReplicaPlaces {
 [[nodiscard]] std::int64_t replicas_among(const sources::VoterGroup& group,
                                           const Attendance& stores);
 
-/// Returns what would become of the replicas if `nodes` were decommissioned, together with the
-/// nodes that are leaving already. `basis` must have range descriptors. Pure.
-[[nodiscard]] NodePlaces if_decommissioned(const ImpactBasis& basis, const std::set<NodeId>& nodes);
-
-/// Counts the replicas on the `lost` nodes as `total`, and those of them that could not be replaced
-/// while these nodes are down. The other fields keep their defaults. `basis` must have range
-/// descriptors. Pure.
+/// Says what would become of the replicas on the `lost` nodes while those are down. `basis` must
+/// have range descriptors. Pure.
 [[nodiscard]] Replacement find_places(const ImpactBasis& basis, const std::set<NodeId>& lost);
 
 }  // namespace faultline::observe

@@ -289,7 +289,7 @@ class ProblemFinder {
   void add_replicas_to_move() {
     Supposed after{.down = lost_};
     if (!leaving_.empty()) {
-      const auto places = seating_ ? if_decommissioned(basis_, leaving_) : NodePlaces{};
+      const auto places = seating_ ? ReplicaPlaces{basis_}.of_leaving() : NodePlaces{};
       if (places.shrink_unsafely + places.without_place > 0) after.recommissioned = leaving_;
       if (places.shrink_unsafely > 0) {
         add_of_ranges(ProblemCode::shrinks_unsafely, leaving_);
@@ -310,7 +310,7 @@ class ProblemFinder {
     } else if (places.in_doubt > 0) {
       add_of_ranges(ProblemCode::lost_in_doubt, lost_).detail =
           report::more_nodes(places.to_end_doubt);
-    } else if (places.without_quorum == 0 && places.replicas > 0) {
+    } else if (places.without_quorum == 0 && places.replicas.total > 0) {
       add_of_ranges(ProblemCode::lost_with_place, lost_);
     }
   }

@@ -8,40 +8,6 @@
 
 namespace faultline::observe {
 
-namespace {
-
-/// The least that CockroachDB gives every range soon after it was created.
-constexpr std::int64_t kSettledVoters = 3;
-
-Quorum count_seated(const sources::PlacementPart& placement, const Seating& seating,
-                    const Attendance& up) {
-  const auto& groups = placement.groups;
-  Quorum quorum;
-  quorum.ranges = groups.ranges();
-  quorum.stores_known = seating.is_known();
-  auto can_lose = std::numeric_limits<std::int64_t>::max();
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    const auto group = groups[i];
-    if (voters_up(group, up) < std::ssize(group.voters)) quorum.underreplicated += group.ranges;
-    if (!has_quorum(group, up)) {
-      quorum.without_quorum += group.ranges;
-      if (std::ssize(group.voters) < kSettledVoters) quorum.lost_when_small += group.ranges;
-      can_lose = 0;
-      continue;
-    }
-    const auto survived = losses_survived(group, seating, up);
-    if (survived == 0) quorum.at_risk += group.ranges;
-    can_lose = std::min(can_lose, survived);
-  }
-  quorum.can_lose_nodes = groups.size() == 0 ? 0 : can_lose;
-  quorum.only_own_tables =
-      quorum.without_quorum > 0 &&
-      placement.hits_only_own_tables([&](std::size_t i) { return !has_quorum(groups[i], up); });
-  return quorum;
-}
-
-}  // namespace
-
 // Takes the fullest nodes until too few are left.
 std::int64_t losses_survived(const sources::VoterGroup& group, const Seating& seating,
                              const Attendance& up) {
@@ -99,7 +65,7 @@ bool Seating::is_known(const sources::VoterGroup& group) const {
   return std::ranges::none_of(group.voters, [&](auto slot) { return unknown_.contains(slot); });
 }
 
-Attendance Seating::attendance(const IsUp& is_up) const {
+Attendance Seating::attendance(const std::function<bool(NodeId)>& is_up) const {
   Attendance up;
   up.reserve(nodes_.size());
   for (const auto& node : nodes_) up.push_back(node && is_up(*node) ? 1 : 0);
@@ -111,9 +77,34 @@ Attendance Seating::attendance(const std::set<NodeId>& up) const {
 }
 
 Quorum count_quorum(const sources::PlacementPart& placement, const StoreOwners& stores,
-                    const IsUp& is_up) {
-  const Seating seating{placement.groups, stores};
-  return count_seated(placement, seating, seating.attendance(is_up));
+                    const std::set<NodeId>& nodes_up) {
+  // The least that CockroachDB gives every range soon after it was created.
+  constexpr std::int64_t kSettledVoters = 3;
+  const auto& groups = placement.groups;
+  const Seating seating{groups, stores};
+  const auto up = seating.attendance(nodes_up);
+  Quorum quorum;
+  quorum.ranges = groups.ranges();
+  quorum.stores_known = seating.is_known();
+  auto can_lose = std::numeric_limits<std::int64_t>::max();
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    const auto group = groups[i];
+    if (voters_up(group, up) < std::ssize(group.voters)) quorum.underreplicated += group.ranges;
+    if (!has_quorum(group, up)) {
+      quorum.without_quorum += group.ranges;
+      if (std::ssize(group.voters) < kSettledVoters) quorum.lost_when_small += group.ranges;
+      can_lose = 0;
+      continue;
+    }
+    const auto survived = losses_survived(group, seating, up);
+    if (survived == 0) quorum.at_risk += group.ranges;
+    can_lose = std::min(can_lose, survived);
+  }
+  quorum.can_lose_nodes = groups.size() == 0 ? 0 : can_lose;
+  quorum.only_own_tables =
+      quorum.without_quorum > 0 &&
+      placement.hits_only_own_tables([&](std::size_t i) { return !has_quorum(groups[i], up); });
+  return quorum;
 }
 
 Quorum QuorumCounts::count(const std::shared_ptr<const sources::PlacementPart>& placement,
@@ -126,7 +117,7 @@ Quorum QuorumCounts::count(const std::shared_ptr<const sources::PlacementPart>& 
     seating_ = seating;
   }
   const auto [counted, is_new] = counted_.try_emplace(seating.attendance(up));
-  if (is_new) counted->second = count_seated(*placement, seating, counted->first);
+  if (is_new) counted->second = count_quorum(*placement, stores, up);
   return counted->second;
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <map>
 #include <memory>
@@ -11,8 +12,6 @@
 #include "exporter/sources/placement.hpp"
 
 namespace faultline::observe {
-
-using IsUp = std::function<bool(NodeId)>;
 
 /// Which node a store is on; empty: it is lost, and its node runs without it.
 using StoreOwners = std::map<StoreId, std::optional<NodeId>>;
@@ -40,7 +39,7 @@ class Seating {
   [[nodiscard]] bool is_known(const sources::VoterGroup& group) const;
   [[nodiscard]] bool is_known() const { return unknown_.empty(); }
   [[nodiscard]] bool has_node_with_two_stores() const { return has_node_with_two_stores_; }
-  [[nodiscard]] Attendance attendance(const IsUp& is_up) const;
+  [[nodiscard]] Attendance attendance(const std::function<bool(NodeId)>& is_up) const;
   [[nodiscard]] Attendance attendance(const std::set<NodeId>& up) const;
   bool operator==(const Seating&) const = default;
 
@@ -77,6 +76,21 @@ template <class Places>
   return count;
 }
 
+/// Returns the places without which the group would lose the quorum that it has.
+template <class Place>
+[[nodiscard]] std::vector<Place> places_needed(const sources::VoterGroup& group,
+                                               const Attendance& up,
+                                               const std::vector<Place>& places) {
+  const auto spare = voters_to_spare(group, up);
+  std::vector<Place> needed;
+  for (const auto slot : group.voters) {
+    if (spare >= 0 && voters_beside(group, up, places, slot) > spare &&
+        !std::ranges::contains(needed, places[slot]))
+      needed.push_back(places[slot]);
+  }
+  return needed;
+}
+
 /// How many more nodes can be lost, whichever they are, without the voters losing the quorum that
 /// they have.
 [[nodiscard]] std::int64_t losses_survived(const sources::VoterGroup& group, const Seating& seating,
@@ -99,7 +113,7 @@ struct Quorum {
 
 /// Pure. Voters are stores; learners and non-voters do not count.
 [[nodiscard]] Quorum count_quorum(const sources::PlacementPart& placement,
-                                  const StoreOwners& stores, const IsUp& is_up);
+                                  const StoreOwners& stores, const std::set<NodeId>& nodes_up);
 
 /// The last results of `count_quorum`, which the observer asks for many times a second.
 class QuorumCounts {

@@ -94,7 +94,8 @@ TEST(Survival, FaultlinesOwnTablesAreNoLossUnlessTheyShareARangeWithTheUsers) {
     cluster.add("/Table/106", {4});
     cluster.known.verdict.computed = {true, 0, "", {}};
     const auto quorum =
-        count_quorum(cluster.part, cluster.known.stores, [](NodeId id) { return id.value != 4; });
+        count_quorum(cluster.part, cluster.known.stores,
+                     cluster.known.nodes_where([](auto& node) { return node.id.value != 4; }));
     const auto losses = forecast_losses(cluster.basis());
     EXPECT_EQ(std::ranges::find(losses, "n4", &PlaceLoss::name)->survived, quorum.only_own_tables);
     return quorum.only_own_tables;

@@ -23,7 +23,8 @@ observe::NodePlaces places_without(LaidOut& cluster, const std::vector<int>& dow
 }
 
 bool can_leave(LaidOut& cluster, int node) {
-  const auto found = observe::if_decommissioned(cluster.basis(), {NodeId{node}});
+  const auto found =
+      observe::ReplicaPlaces{cluster.basis(), {.decommissioned = {NodeId{node}}}}.of_leaving();
   return found.without_quorum + found.without_place + found.in_doubt + found.shrink_unsafely == 0;
 }
 
@@ -78,7 +79,7 @@ TEST(ReplicaPlaces, EachSystemRangeFollowsItsOwnZone) {
 TEST(ReplicaPlaces, ANonVoterStaysInItsOwnRegion) {
   auto cluster = multi_region();
   const auto places = places_without(cluster, {3, 4, 6});
-  EXPECT_EQ(places.replicas_without_place, 2);
+  EXPECT_EQ(places.replicas.without_free_node, 2);
   EXPECT_EQ(report::more_nodes(places.needed), "a node in region ap and a node in region eu");
 }
 

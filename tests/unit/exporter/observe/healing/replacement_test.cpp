@@ -278,7 +278,8 @@ TEST(ReplacementInToyCluster, SaysWhenTheClusterDoesNotTakeItsFreeNodes) {
   EXPECT_EQ(cluster.look().healing.replacement.value_or(Replacement{}).to_come(), 30);
   cluster.advance(seconds{100});
   EXPECT_EQ(cluster.look().healing.replacement.value_or(Replacement{}).not_taken, 30);
-  EXPECT_EQ(if_decommissioned(cluster.basis, {NodeId{2}}).stalled, 30);
+  const ReplicaPlaces without_n2{cluster.basis, {.decommissioned = {NodeId{2}}}};
+  EXPECT_EQ(without_n2.of_leaving().stalled, 30);
 }
 
 TEST(ReplacementInToyCluster, FollowsTheGaugesOfALargeClusterUntilTheDescriptorsConfirmThem) {

@@ -26,9 +26,11 @@ const StoreOwners kStores{{StoreId{11}, NodeId{1}},
                           {StoreId{14}, NodeId{4}},
                           {StoreId{15}, NodeId{5}}};
 
-Quorum count(const sources::PlacementPart& part, std::set<std::int64_t> up,
+Quorum count(const sources::PlacementPart& part, const std::set<std::int64_t>& up,
              const StoreOwners& map = kStores) {
-  return count_quorum(part, map, [&](NodeId id) { return up.contains(id.value); });
+  std::set<NodeId> nodes;
+  for (const auto number : up) nodes.insert(NodeId{number});
+  return count_quorum(part, map, nodes);
 }
 
 TEST(QuorumCount, ThreeOfThree) {
