@@ -6,6 +6,7 @@
 
 #include "exporter/observe/evidence/node_record.hpp"
 #include "exporter/observe/evidence/raft_backlog.hpp"
+#include "exporter/observe/nodes/store_gauges.hpp"
 
 namespace faultline::observe {
 
@@ -17,10 +18,11 @@ struct CatchUpLimits {
 
 /// Describes the cluster for the detectors of this folder, in one run of the observer.
 struct Presence {
-  std::set<NodeId> nodes;      ///< The members that are not in a disturbance.
-  bool any_down = false;       ///< Some replicas are on another node, or on a lost store.
-  ObserverTime returned_at;    ///< When the last disturbance of any of `nodes` ended.
-  ObserverTime watched_since;  ///< Since when the cluster is watched without a gap.
+  std::set<NodeId> nodes = {};                ///< The members that are not in a disturbance.
+  std::map<NodeId, StoreGauges> gauges = {};  ///< Of those of `nodes` that have given any.
+  bool any_down = false;          ///< Some replicas are on another node, or on a lost store.
+  ObserverTime returned_at = {};  ///< When the last disturbance of any of `nodes` ended.
+  ObserverTime watched_since;     ///< Since when the cluster is watched without a gap.
 };
 
 /// Finds the nodes that are live, but may lack writes and so be unable to acknowledge new ones.

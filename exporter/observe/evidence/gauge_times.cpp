@@ -22,16 +22,14 @@ SteadyTime serves_until(const std::optional<poll::Reading<Part>>& reading) {
 
 /// Returns when all nodes will have written a status whose gauges were counted after `time`, or
 /// nothing if they have.
-std::optional<ObserverTime> status_counted_after(ObserverTime time, const Presence& presence,
-                                                 const Readings& readings, ObserverTime now) {
+std::optional<ObserverTime> status_counted_after(ObserverTime time, const Presence& presence) {
   std::optional<ObserverTime> due;
-  for (const auto id : presence.nodes) {
-    const auto gauges = gauges_of(id, readings, now);
-    if (!gauges || !gauges->is_from_status || gauges->counted_after >= time) continue;
+  for (const auto& gauges : presence.gauges | std::views::values) {
+    if (!gauges.is_from_status || gauges.counted_after >= time) continue;
     // The second status after that time is the first whose gauges were surely counted after it.
-    const bool is_first = gauges->reported_at() >= time;
+    const bool is_first = gauges.reported_at() >= time;
     const auto second =
-        is_first ? gauges->reported_at() + timings::kStatusWrittenEvery : time + kCountArrives;
+        is_first ? gauges.reported_at() + timings::kStatusWrittenEvery : time + kCountArrives;
     due = std::max(due, std::optional{second + timings::kClockOffsetMax});
   }
   return due;
@@ -55,8 +53,7 @@ GaugeTimes gauge_times(const Presence& presence, const CatchUpWatch& catch_up, c
                          std::ranges::any_of(nodes.views, lacks_its_page),
       .link_may_break =
           std::ranges::any_of(links.of_node | std::views::values, &LinkCount::may_be_breaking),
-      .status_due = status_counted_after(std::max(presence.returned_at, watched_since), presence,
-                                         readings, now),
+      .status_due = status_counted_after(std::max(presence.returned_at, watched_since), presence),
       .returned_at = presence.returned_at};
   if (backlog.uses_status || !backlog.unread.empty())
     times.status_until = serves_until(readings.kv_status);

@@ -77,8 +77,8 @@ bool NodeHealth::Watch::shows(const ProblemKind& kind, const sources::NodeVars* 
   return grew_at > now - kGrowthCountsFor;
 }
 
-void NodeHealth::follow(const std::vector<NodeView>& nodes, const Readings& readings,
-                        ObserverTime now) {
+Observations NodeHealth::follow(const std::vector<NodeView>& nodes, const Readings& readings,
+                                ObserverTime now) {
   auto before = std::exchange(watches_, {});
   const auto offset = seeming_offset(readings, now).count();
   for (const auto& node : nodes) {
@@ -110,11 +110,9 @@ void NodeHealth::follow(const std::vector<NodeView>& nodes, const Readings& read
     watch.trouble = watch.seen = {YesNo::no, at, std::move(signs), since};
     watch.trouble_seen_at = now;
   }
-}
-
-Observation NodeHealth::observation_of(NodeId id) const {
-  const auto watch = watches_.find(id);
-  return watch == watches_.end() ? Observation{YesNo::yes} : watch->second.seen;
+  Observations found;
+  for (const auto& [id, watch] : watches_) found[id] = watch.seen;
+  return found;
 }
 
 }  // namespace faultline::observe

@@ -18,8 +18,8 @@ namespace faultline::observe {
 /// It is a plain value, which the observer keeps between its runs.
 class NodeHealth {
  public:
-  void follow(const std::vector<NodeView>& nodes, const Readings& readings, ObserverTime now);
-  [[nodiscard]] Observation observation_of(NodeId id) const;
+  [[nodiscard]] Observations follow(const std::vector<NodeView>& nodes, const Readings& readings,
+                                    ObserverTime now);
 
  private:
   struct Watch {

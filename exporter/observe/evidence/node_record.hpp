@@ -33,6 +33,8 @@ struct Observation {
   }
 };
 
+using Observations = std::map<NodeId, Observation>;
+
 /// Holds all evidence about one node. Answers, plans and reservations read nothing else of a node.
 ///
 /// A yes relies on a node that is not down, has shown life since the question, and whose

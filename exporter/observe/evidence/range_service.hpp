@@ -3,12 +3,10 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <set>
-#include <string>
 #include <vector>
 
 #include "common/cluster/snapshot.hpp"
-#include "exporter/observe/evidence/node_record.hpp"
+#include "exporter/observe/evidence/catch_up.hpp"
 #include "exporter/observe/readings/readings.hpp"
 
 namespace faultline::observe {
@@ -18,7 +16,6 @@ struct LeaderCount {
   std::int64_t ranges = 0;
   std::int64_t leaders = 0;
   ObserverTime counted_after = ObserverTime::max();
-  bool has_descriptors = false;  ///< Without them, `ranges` can be more than the cluster has.
 
   /// Returns whether more leaders are missing than counts from different moments explain.
   [[nodiscard]] bool lacks_leaders() const { return ranges - leaders > 2 + (ranges / 10); }
@@ -44,44 +41,27 @@ struct LeaderCount {
 /// It is a plain value, which the observer keeps between its runs.
 class RangeService {
  public:
-  struct Context {
-    std::set<NodeId> present;  ///< The nodes whose gauges count.
-    std::vector<NodeId> catching_up;
-    ObserverTime explained_until;  ///< An outage or an absence explains gauges that are older.
-  };
+  /// Returns what speaks against relying on each node, if anything does. `outage_at` is when a
+  /// range
+  /// was last without quorum.
+  [[nodiscard]] Observations follow(const std::vector<NodeView>& nodes, const Presence& presence,
+                                    const std::vector<NodeId>& catching_up, ObserverTime outage_at,
+                                    const Readings& readings, ObserverTime now);
 
-  void follow(const std::vector<NodeView>& nodes, const Context& context, const Readings& readings,
-              ObserverTime now);
-
-  /// Returns what speaks against relying on the node, or nothing.
-  [[nodiscard]] std::optional<Observation> observation_of(NodeId id) const;
   /// Returns the signs that have lasted and show an outage, if there are any.
   [[nodiscard]] std::vector<Fact> outage() const;
 
  private:
-  /// Says from which gauges to which a sign has shown without a pause.
-  struct Sign {
-    ObserverTime first;
-    ObserverTime last;
-  };
   struct Watch {
-    std::optional<Sign> slow_leases;
-    std::optional<Sign> refusals;
+    Observation slow_leases;
+    Observation refusals;
     std::optional<std::int64_t> refused;  ///< The counter, as it was read at `refused_at`.
     ObserverTime refused_at;
     bool is_read_once = false;  ///< The counter is above zero, and may or may not be growing.
-    bool has_tripped = false;
   };
 
-  static void follow_sign(std::optional<Sign>& sign, bool shows, ObserverTime at);
-  [[nodiscard]] std::vector<NodeId> nodes_with(std::optional<Sign> Watch::*sign,
-                                               milliseconds least) const;
-  [[nodiscard]] Fact missing_leaders() const;
-
   std::map<NodeId, Watch> watches_;
-  std::optional<Sign> leaderless_;
-  LeaderCount count_;
-  std::optional<Observation> of_cluster_;  ///< What speaks against relying on any node.
+  Observation leaders_;
 };
 
 }  // namespace faultline::observe

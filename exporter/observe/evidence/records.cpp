@@ -4,6 +4,7 @@
 #include <ranges>
 #include <utility>
 
+#include "common/base/maps.hpp"
 #include "common/cluster/identity.hpp"
 #include "common/cluster/membership.hpp"
 
@@ -70,16 +71,15 @@ Observation observe_stores(const NodeView& node, const Nodes& nodes, const Quoru
 }
 
 /// Writes are known not to be stuck by the same gauges as `caught_up`, which objects if they lack.
-Observation observe_writes(const NodeView& node, const Opinions& opinions,
-                           const EvidenceMemory& memory, ObserverTime now) {
-  const auto stuck = memory.stuck.observation_of(node.id);
+Observation observe_writes(const NodeView& node, const std::optional<Observation>& stuck,
+                           const std::optional<Observation>& refusal, const Opinions& opinions,
+                           const CatchUpWatch& catch_up, ObserverTime now) {
   if (stuck && !stuck->allows_yes()) return *stuck;
-  if (auto refusal = memory.service.observation_of(node.id)) return *std::move(refusal);
+  if (refusal) return *refusal;
   if (opinions.claim == GaugeClaim::of_one_node && opinions.claimed_by.front() == node.id)
     return {YesNo::no, now, {{FactCode::counts_unavailable, {node.id}}}, opinions.claimed_since};
-  const auto& backlog = memory.catch_up.backlog();
-  if (!backlog.unread.empty() || backlog.stores == 0)
-    return memory.catch_up.observation_of(node.id);
+  const auto& backlog = catch_up.backlog();
+  if (!backlog.unread.empty() || backlog.stores == 0) return catch_up.observation_of(node.id);
   return stuck.value_or(Observation{YesNo::yes, backlog.counted_after});
 }
 
@@ -148,15 +148,13 @@ NodeRecord record_of(const NodeView& node, const Nodes& nodes, const QuorumView&
 /// Says which members are there. After a gap in our watching, any node may have left and returned.
 /// While a machine sleeps, only its wall clock goes on.
 Presence follow_presence(EvidenceMemory& memory, const Nodes& nodes, const QuorumView& quorum,
-                         MachineOffset machine, ObserverTime now) {
+                         const Readings& readings, ObserverTime now) {
   constexpr milliseconds kBetweenLooksMax{15'000};
   const auto gap = now - std::exchange(memory.looked_at, now);
-  const auto slept = machine.ahead - std::exchange(memory.machine, machine).ahead;
+  const auto slept = readings.machine.ahead - std::exchange(memory.machine, readings.machine).ahead;
   if (nodes.views.empty() || nodes.counts.answering == 0 || std::max(gap, slept) > kBetweenLooksMax)
     memory.watched_since = now;
-  Presence presence{.nodes = {},
-                    .any_down = !quorum.kept.lost_stores.empty(),
-                    .returned_at = {},
+  Presence presence{.any_down = !quorum.kept.lost_stores.empty(),
                     .watched_since = memory.watched_since};
   for (const auto& node : nodes.views | std::views::filter(is_member)) {
     const auto& proof = nodes.kept.proofs.at(node.id);
@@ -164,6 +162,7 @@ Presence follow_presence(EvidenceMemory& memory, const Nodes& nodes, const Quoru
       presence.any_down = presence.any_down || node.ranges != 0;
     } else {
       presence.nodes.insert(node.id);
+      if (const auto gauges = gauges_of(node.id, readings, now)) presence.gauges[node.id] = *gauges;
       presence.returned_at =
           std::max(presence.returned_at, proof.returned_at().value_or(ObserverTime{}));
     }
@@ -192,23 +191,20 @@ std::optional<std::int64_t> count_stalling(const CatchUpWatch& catch_up, const P
 Evidence gather_evidence(EvidenceMemory memory, const Nodes& nodes, const QuorumView& quorum,
                          const Opinions& opinions, const Readings& readings,
                          const CatchUpLimits& limits, ObserverTime now) {
-  const auto presence = follow_presence(memory, nodes, quorum, readings.machine, now);
+  const auto presence = follow_presence(memory, nodes, quorum, readings, now);
   const auto outage_at = opinions.worst() > 0 ? now : quorum.kept.outage_at;
   auto& catch_up = memory.catch_up;
   catch_up.follow(nodes, presence, readings, limits, now);
-  memory.stuck.follow(nodes, presence, outage_at, catch_up.lags(), readings, now);
-  memory.service.follow(nodes.views,
-                        {.present = presence.nodes,
-                         .catching_up = catch_up.shown().nodes,
-                         .explained_until = std::max(outage_at, presence.returned_at)},
-                        readings, now);
-  memory.health.follow(nodes.views, readings, now);
+  const auto stuck = memory.stuck.follow(nodes, presence, outage_at, catch_up.lags());
+  const auto refusals = memory.service.follow(nodes.views, presence, catch_up.shown().nodes,
+                                              outage_at, readings, now);
+  const auto health = memory.health.follow(nodes.views, readings, now);
 
   std::vector<NodeRecord> records;
   for (const auto& node : nodes.views) {
     const auto& proof = nodes.kept.proofs.at(node.id);
     auto& record = records.emplace_back(record_of(node, nodes, quorum));
-    record.health = memory.health.observation_of(node.id);
+    record.health = health.at(node.id);
     if (record.health.allows_yes())
       record.health = observe_stability(node.id, proof, now).value_or(record.health);
     if (!may_be_up(node)) continue;
@@ -216,7 +212,8 @@ Evidence gather_evidence(EvidenceMemory memory, const Nodes& nodes, const Quorum
     record.ready = observe_readiness(node, nodes, readings.machine);
     record.stores = observe_stores(node, nodes, quorum, readings);
     record.caught_up = catch_up.observation_of(node.id);
-    record.writes = observe_writes(node, opinions, memory, now);
+    record.writes = observe_writes(node, value_at(stuck, node.id), value_at(refusals, node.id),
+                                   opinions, catch_up, now);
     record.links = observe_links(node.id, nodes.kept.links, limits.wait, now);
     if (!proof.is_disturbed && !record.caught_up.has(FactCode::overruled))
       discard_old_evidence(record, proof.returned_at());

@@ -2,58 +2,51 @@
 
 #include <utility>
 
-#include "exporter/observe/nodes/store_gauges.hpp"
+#include "common/base/maps.hpp"
 
 namespace faultline::observe {
 
-void StuckWrites::follow(const Nodes& nodes, const Presence& presence, ObserverTime outage_at,
-                         std::optional<bool> lags, const Readings& readings, ObserverTime now) {
+Observations StuckWrites::follow(const Nodes& nodes, const Presence& presence,
+                                 ObserverTime outage_at, std::optional<bool> lags) {
   // A breaker's probe counts as slow after a minute, and we may see that 40 s later.
   constexpr std::chrono::minutes kLevelFor{2};
   lags_ = lags.value_or(lags_);
   bool range_fails = false;
-  for (const auto id : presence.nodes) {
-    const auto gauges = gauges_of(id, readings, now);
-    if (!gauges) continue;
-    const auto refused = std::exchange(watches_[id].refused, gauges->values->requests_refused);
+  for (const auto& [id, gauges] : presence.gauges) {
+    const auto refused = std::exchange(watches_[id].refused, gauges.values->requests_refused);
     // A node that returns may count ranges as unavailable until it has heard of the others.
     range_fails =
         range_fails || (refused && watches_[id].refused > refused) ||
-        (gauges->values->ranges_unavailable > 0 && gauges->counted_after > presence.returned_at);
+        (gauges.values->ranges_unavailable > 0 && gauges.counted_after > presence.returned_at);
   }
-  for (const auto id : presence.nodes) {
-    const auto gauges = gauges_of(id, readings, now);
+  for (const auto& [id, gauges] : presence.gauges) {
     auto& watch = watches_[id];
     // Gauges that go missing end nothing. They prevent a yes by themselves.
-    if (!gauges || (!gauges->values->writes_stuck && watch.seen)) continue;
-    const auto& vars = *gauges->values;
-    const auto at = gauges->counted_after;
+    if (!gauges.values->writes_stuck && seen_.contains(id)) continue;
+    const auto& vars = *gauges.values;
+    const auto at = gauges.counted_after;
     // An outage or an absence explains stuck writes, unless they were stuck before. Stuck writes
     // take a minute to show, so one update of the gauges after the outage is enough.
     const bool is_explained = at < outage_at || at < nodes.kept.proofs.at(id).returned_at();
     const bool has_more =
         vars.breakers_tripped > watch.tripped || vars.breaker_trips != watch.trips;
     const bool is_quiet = vars.writes_stuck == 0 && vars.leases_stuck == 0 && vars.breaker_trips;
-    const bool was_leftover = watch.seen && watch.seen->allows_yes();
+    const auto last = value_at(seen_, id).value_or(Observation{});
     if (has_more || range_fails || is_explained || !is_quiet) watch.sign_at = at;
     watch.tripped = vars.breakers_tripped.value_or(0);
     watch.trips = vars.breaker_trips;
 
-    const bool is_leftover = at - watch.sign_at >= kLevelFor && (was_leftover || !lags_);
-    const auto since = watch.seen ? watch.seen->fails_since : std::nullopt;
-    watch.seen.reset();
+    const bool is_leftover = at - watch.sign_at >= kLevelFor && (last.allows_yes() || !lags_);
+    const auto since = last.fails_since;
+    seen_.erase(id);
     if (vars.writes_stuck > 0 || (watch.tripped > 0 && !is_leftover)) {
       if (!is_explained || since)
-        watch.seen = {YesNo::no, at, {{FactCode::writes_stuck, {id}}}, since.value_or(at)};
+        seen_[id] = {YesNo::no, at, {{FactCode::writes_stuck, {id}}}, since.value_or(at)};
     } else if (watch.tripped > 0) {
-      watch.seen = {YesNo::assumed, at, {{FactCode::breakers_left_over, {id}, watch.tripped}}};
+      seen_[id] = {YesNo::assumed, at, {{FactCode::breakers_left_over, {id}, watch.tripped}}};
     }
   }
-}
-
-std::optional<Observation> StuckWrites::observation_of(NodeId id) const {
-  const auto watch = watches_.find(id);
-  return watch == watches_.end() ? std::nullopt : watch->second.seen;
+  return seen_;
 }
 
 }  // namespace faultline::observe

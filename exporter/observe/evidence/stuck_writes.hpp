@@ -19,12 +19,10 @@ namespace faultline::observe {
 /// It is a plain value, which the observer keeps between its runs.
 class StuckWrites {
  public:
+  /// Returns what speaks against relying on each node or is assumed of it, if anything does.
   /// `outage_at` is when a range was last without quorum. `lags` is `CatchUpWatch::lags`.
-  void follow(const Nodes& nodes, const Presence& presence, ObserverTime outage_at,
-              std::optional<bool> lags, const Readings& readings, ObserverTime now);
-
-  /// Returns what speaks against relying on the node or is assumed of it, or nothing.
-  [[nodiscard]] std::optional<Observation> observation_of(NodeId id) const;
+  [[nodiscard]] Observations follow(const Nodes& nodes, const Presence& presence,
+                                    ObserverTime outage_at, std::optional<bool> lags);
 
  private:
   /// Tracks the circuit breaker counters of one node.
@@ -33,10 +31,10 @@ class StuckWrites {
     std::optional<std::int64_t> trips;
     std::optional<std::int64_t> refused;
     ObserverTime sign_at;  ///< The time of the last gauges that spoke against a leftover.
-    std::optional<Observation> seen;
   };
 
   std::map<NodeId, Watch> watches_;
+  Observations seen_;
   bool lags_ = false;  ///< Its value when the gauges could last tell.
 };
 
