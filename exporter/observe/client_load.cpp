@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/maps.hpp"
 #include "exporter/observe/nodes/standing.hpp"
 
 namespace faultline::observe {
@@ -19,42 +20,37 @@ constexpr milliseconds kPeriodMin{900};
 /// Until then, the figures of a node that is back still have the writes that failed before.
 constexpr milliseconds kServingAfter{3'000};
 
-struct Sample {
-  StatementCounts counts;
-  WallTime at;
-};
-using Samples = std::map<NodeId, Sample>;
+using Samples = std::map<NodeId, LoadSample>;
 
-Samples samples_of(const sources::ProbePart& part, MachineOffset /*machine*/) {
+Samples samples_of(const sources::ProbePart& part, MachineOffset machine) {
   Samples samples;
   for (const auto& [id, probe] : part.nodes) {
     // Without a table or a privilege the failures are the probe's own, not the clients'.
     if (!probe.of(ProbeOperation::write).ok || !probe.hindrance.empty()) continue;
-    samples.emplace(id, Sample{part.writes.at(id), part.counted_at});
+    samples.emplace(id, LoadSample{part.writes.at(id), machine.to_observer(part.counted_at)});
   }
   return samples;
 }
 
-Samples samples_of(const sources::MetricsPart& part, MachineOffset machine) {
+Samples samples_of(const sources::MetricsPart& part, MachineOffset /*machine*/) {
   Samples samples;
   for (const auto& page : part.pages) {
     if (!page.vars || !page.vars->node_id || !page.vars->statements) continue;
     const auto& vars = *page.vars;
     const StatementCounts counts{*vars.statements, vars.statements_failed.value_or(0),
                                  vars.latencies};
-    samples.insert_or_assign(*vars.node_id, Sample{counts, machine.time_at(page.read_at)});
+    samples.insert_or_assign(*vars.node_id, LoadSample{counts, page.read_at});
   }
   return samples;
 }
 
 ClientLoad unknown(std::string reason) { return {.reason = std::move(reason)}; }
 
-ClientLoad load_of(const StatementCounts& counts, WallTime from, WallTime to) {
-  const auto period = std::chrono::duration_cast<milliseconds>(to - from);
+ClientLoad load_of(const StatementCounts& counts, milliseconds period) {
   const double seconds = static_cast<double>(period.count()) / 1000.0;
   return {true,
           "",
-          to,
+          {},
           period,
           static_cast<double>(counts.tried) / seconds,
           static_cast<double>(counts.failed) / seconds,
@@ -80,75 +76,56 @@ ClientLoad total_of(const std::map<NodeId, ClientLoad>& nodes,
   return all;
 }
 
-template <class Part>
-LoadTrack<Part> compare(const std::shared_ptr<const Part>& part, const Samples& before,
-                        const LoadTrack<Part>& last, MachineOffset machine) {
-  LoadTrack<Part> track{part, {}, {}};
-  for (const auto& [id, sample] : samples_of(*part, machine)) {
-    const auto earlier = before.find(id);
-    const bool is_known = earlier != before.end();
-    if (is_known && earlier->second.at == sample.at && last.latencies.contains(id)) {
+LoadTrack compare(LoadTrack track, const LoadTrack& last) {
+  sources::Latencies latencies;
+  for (auto& [id, sample] : track.samples) {
+    auto& load = track.nodes[id] = unknown("read only once yet");
+    const auto earlier = value_at(last.samples, id).value_or(sample);
+    if (earlier.at == sample.at && last.nodes.contains(id)) {
       // Not read again: it was not its turn, or its page is still on its way.
-      track.nodes.emplace(id, last.nodes.at(id));
-      track.latencies.emplace(id, last.latencies.at(id));
-    } else if (!is_known || earlier->second.at >= sample.at) {
-      track.nodes.emplace(id, unknown("read only once yet"));
-    } else if (const auto counts = sample.counts.since(earlier->second.counts)) {
-      track.nodes.emplace(id, load_of(*counts, earlier->second.at, sample.at));
-      track.latencies.emplace(id, counts->latencies);
-    } else {
-      track.nodes.emplace(id, unknown("the node has restarted"));
+      load = last.nodes.at(id);
+      sample = earlier;
+    } else if (earlier.at < sample.at) {
+      const auto counts = sample.counts.since(earlier.counts);
+      load = counts ? load_of(*counts, sample.at - earlier.at) : unknown("the node has restarted");
+      if (counts) sample.latencies = counts->latencies;
     }
+    latencies += sample.latencies;
   }
-  sources::Latencies all;
-  for (const auto& [id, latencies] : track.latencies) all += latencies;
-  track.all = total_of(track.nodes, all);
+  track.all = total_of(track.nodes, latencies);
   return track;
 }
 
-WallTime newest(const Samples& samples) {
-  WallTime at{};
+ObserverTime newest(const Samples& samples) {
+  ObserverTime at{};
   for (const auto& [id, sample] : samples) at = std::max(at, sample.at);
   return at;
 }
 
 template <class Part>
-LoadTrack<Part> follow(const std::optional<poll::Reading<Part>>& reading,
-                       const LoadTrack<Part>& before, const char* off, milliseconds age_max,
-                       MachineOffset machine, ObserverTime now) {
-  if (!reading) return {nullptr, {}, unknown(off)};
-  if (!reading->part) return {nullptr, {}, unknown("never read")};
-  if (reading->part == before.part) {
-    if (!before.all.at || machine.time_at(now) - *before.all.at <= age_max) return before;
-    return {reading->part, {}, unknown("the last measurements are too old")};
+LoadTrack follow(const std::optional<poll::Reading<Part>>& reading, LoadTrack track,
+                 const char* off, milliseconds age_max, MachineOffset machine, ObserverTime now) {
+  if (!reading || !reading->part) return {.all = unknown(reading ? "never read" : off)};
+  if (reading->part != track.part) {
+    LoadTrack next{reading->part, samples_of(*reading->part, machine)};
+    // It is negative if no node has figures.
+    const auto period = newest(next.samples) - newest(track.samples);
+    if (track.samples.empty() || period < milliseconds{0} || period >= kPeriodMin)
+      track = compare(std::move(next), track);
   }
-  const auto old = before.part ? samples_of(*before.part, machine) : Samples{};
-  const auto at = newest(samples_of(*reading->part, machine));
-  const auto period =
-      at - newest(old);  // Negative: the clock was set back, or no node has figures.
-  if (!old.empty() && period >= milliseconds{0} && period < kPeriodMin) return before;
-  return compare(reading->part, old, before, machine);
-}
-
-/// Dates the figures by their pages again, because the machine's clock may have been set since.
-LoadTrack<sources::MetricsPart> dated(LoadTrack<sources::MetricsPart> track,
-                                      MachineOffset machine) {
-  if (!track.all.valid) return track;
+  // The figures are dated in each run, because the machine's clock may have been set.
   track.all.at.reset();
-  for (const auto& [id, sample] : samples_of(*track.part, machine)) {
-    auto& load = track.nodes.at(id);
-    if (load.valid) load.at = sample.at;
+  for (auto& [id, load] : track.nodes) {
+    if (load.valid) load.at = machine.time_at(track.samples.at(id).at);
     track.all.at = std::max(track.all.at, load.at);
   }
-  return track;
+  if (!track.all.at || machine.time_at(now) - *track.all.at <= age_max) return track;
+  return {track.part, track.samples, {}, unknown("the last measurements are too old")};
 }
 
-template <class Part>
-ClientLoad load_at(NodeId id, const LoadTrack<Part>& track) {
-  const auto found = track.nodes.find(id);
-  if (found != track.nodes.end()) return found->second;
-  return unknown(track.all.valid ? "the last read had no measurements of this node"
-                                 : track.all.reason);
+ClientLoad load_at(NodeId id, const LoadTrack& track) {
+  const auto* absent = "the last read had no measurements of this node";
+  return value_at(track.nodes, id).value_or(unknown(track.all.valid ? absent : track.all.reason));
 }
 
 /// As a load balancer decides: by /health?ready=1, or by a connection that fails.
@@ -176,8 +153,8 @@ ClientLoad balanced(const ClientLoad& all, const std::vector<NodeView>& nodes) {
 LoadMemory measure_load(const Readings& readings, const LoadMemory& before, ObserverTime now) {
   return {follow(readings.probe, before.clients, "the probe is off", kProbeAgeMax, readings.machine,
                  now),
-          follow(readings.metrics, dated(before.traffic, readings.machine),
-                 "the metrics collector is off", kMetricsAgeMax, readings.machine, now)};
+          follow(readings.metrics, before.traffic, "the metrics collector is off", kMetricsAgeMax,
+                 readings.machine, now)};
 }
 
 ClusterSnapshot with_load(ClusterSnapshot snapshot, const LoadMemory& load,

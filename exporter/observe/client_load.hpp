@@ -8,19 +8,25 @@
 
 namespace faultline::observe {
 
+/// Holds the counters of one node at their last reading.
+struct LoadSample {
+  sources::StatementCounts counts;
+  ObserverTime at;
+  sources::Latencies latencies = {};  ///< Since the reading before.
+};
+
 /// The load that one source's counters show between its last two readings.
-template <class Part>
 struct LoadTrack {
-  std::shared_ptr<const Part> part;  ///< The later of the two.
-  std::map<NodeId, ClientLoad> nodes;
-  ClientLoad all;
-  std::map<NodeId, sources::Latencies> latencies = {};  ///< Behind the quantiles in `nodes`.
+  std::shared_ptr<const void> part = {};  ///< The later of the two.
+  std::map<NodeId, LoadSample> samples = {};
+  std::map<NodeId, ClientLoad> nodes = {};
+  ClientLoad all = {};
 };
 
 /// What is kept of the load from one run to the next.
 struct LoadMemory {
-  LoadTrack<sources::ProbePart> clients;
-  LoadTrack<sources::MetricsPart> traffic;
+  LoadTrack clients;
+  LoadTrack traffic;
 };
 
 /// Stage 6: what clients do and experience, by the probe and by the nodes' own counters.
