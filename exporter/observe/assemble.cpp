@@ -212,9 +212,9 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   auto snapshot =
       with_load(compose(inventory, nodes, quorum, opinions, std::move(verdict), readings, now),
                 load, previous, now);
-  const auto count = [&] { return count_contents(*basis.placement); };
-  if (snapshot.ranges_total)
-    snapshot.cluster.contents = before.contents->get(basis.placement, {}, {}, count);
+  const bool is_new_read = basis.placement && basis.placement != before.quorum.descriptors.part;
+  auto contents = is_new_read ? count_contents(*basis.placement) : before.contents;
+  if (snapshot.ranges_total) snapshot.cluster.contents = contents;
   snapshot.outage = outage_of(snapshot, basis, tables.evidence.silent.value_or(Fact{}).names);
   snapshot.table_checks = std::move(tables.checks);
   basis.tables = std::move(tables.evidence);
@@ -241,7 +241,7 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   show_counted_replicas(snapshot, basis);
   return {std::move(snapshot),
           {before.previous, std::move(inventory), std::move(nodes.kept), std::move(quorum.kept),
-           std::move(load), std::move(pace), std::move(evidence.kept), before.contents,
+           std::move(load), std::move(pace), std::move(evidence.kept), std::move(contents),
            std::move(replacement), readings.machine, std::move(tables.kept), std::move(zones),
            opinions.claimed_since},
           std::move(basis),

@@ -23,7 +23,7 @@ struct Memory {
   LoadMemory load;
   CopyPace pace = {};
   EvidenceMemory evidence = {};
-  std::shared_ptr<PlacementCache<Contents>> contents = std::make_shared<PlacementCache<Contents>>();
+  Contents contents = {};  ///< By the descriptors of `quorum`.
   ReplacementMemory replacement = {};
   MachineOffset machine = {};  ///< As it was when `previous` was made.
   TableMemory tables = {};

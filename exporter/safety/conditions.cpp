@@ -290,14 +290,14 @@ Fact voters_are_not_reserved(Inquiry& in) {
 }
 
 Fact faults_are_known(Inquiry& in) {
-  const auto& looks = in.basis.looks;
-  if (!looks.has_chaosd || in.question.ignores_chaosd) return {};
-  const auto age = in.basis.age_of(looks.chaosd_read_at, in.now);
-  if (looks.chaosd_error.empty())
+  const auto& read = in.basis.looks.chaosd;
+  if (!read || in.question.ignores_chaosd) return {};
+  const auto age = in.basis.age_of(read->read_at, in.now);
+  if (read->ok || !read->took_ms)
     return {.code = age ? faults_listed : faults_awaited, .time = age};
   // A chaosd that answers with an error runs, and may begin a fault.
-  const auto code = looks.chaosd_answers ? faults_refused : faults_unread;
-  return {.code = code, .quote = looks.chaosd_error, .time = age};
+  const auto code = read->code == ErrorCode::upstream ? faults_refused : faults_unread;
+  return {.code = code, .quote = read->error, .time = age};
 }
 
 Fact readings_are_current(Inquiry& in) {

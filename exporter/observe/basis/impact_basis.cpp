@@ -47,12 +47,7 @@ ReadingTimes looks_of(const Readings& readings, bool is_whole) {
   if (const auto* part = last_good(readings.process)) {
     looks.nothing_listens = part->probes.size() == 1 && part->probes.front().refused;
   }
-  if (const auto& chaosd = readings.containers; chaosd && chaosd->reads > 0 && !chaosd->health.ok) {
-    looks.chaosd_error = chaosd->health.error;
-    looks.chaosd_answers = chaosd->health.code == ErrorCode::upstream;
-  }
-  looks.has_chaosd = readings.containers.has_value();
-  if (looks.has_chaosd) looks.chaosd_read_at = readings.containers->health.read_at;
+  if (readings.containers) looks.chaosd = readings.containers->health;
   const auto& metrics = readings.metrics;
   looks.pages_missing = metrics && metrics->health.ok && metrics->part->in_turns;
   looks.zones_error = "the zones collector is off";

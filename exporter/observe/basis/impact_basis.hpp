@@ -48,12 +48,9 @@ struct ReadingTimes {
   bool ranges_refused = false;  ///< The descriptors are refused likewise, or not collected.
   /// The descriptors cannot be read now, and missing replicas may be re-created at any moment.
   bool ranges_stale = false;
-  std::string chaosd_error = {};  ///< Why chaosd's faults and scenarios cannot be read now.
-  bool chaosd_answers = false;    ///< chaosd sent that error, so it runs and may begin a fault.
-  bool nothing_listens = false;   ///< The only known address refuses connections.
+  bool nothing_listens = false;  ///< The only known address refuses connections.
   bool are_replicas_missing = false;
-  bool has_chaosd = false;
-  std::optional<ObserverTime> chaosd_read_at = {};
+  std::optional<poll::ReadHealth> chaosd = {};  ///< Empty if there is no chaosd.
   SteadyTime zones = SteadyTime::max();
   std::string zones_error = {};  ///< Why the zone configurations cannot be read now.
 

@@ -66,7 +66,6 @@ std::string value_of(std::string_view mark, const Fact& fact) {
   }
   if (mark == "names") return few_names(fact.names);
   if (mark == "tables") return report::table_words(fact.names, std::ssize(fact.names));
-  if (mark == "quote") return fact.quote;
   if (mark.starts_with("quote"))
     return fact.quote.empty() ? "" : std::string{mark.substr(5)} + fact.quote;
   if (mark == "time") return report::duration(*fact.time);

@@ -185,26 +185,20 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
       .has_one_seed = seeds.sql.size() <= 1,
       .is_new_chaosd = kept.chaosd != before.chaosd};
   auto containers = containers_of(nodes.views, readings, now);
-  std::vector<NodeId> mismatched;
   for (auto& node : nodes.views) {
     const auto* old = old_of(node.id);
-    auto contact =
+    auto& contact = kept.contacts[node.id] =
         last_contact(node, value_at(before.contacts, node.id).value_or(Contact{}), sight);
     auto& report = reports.at(node.id);
     report.was_in_reach = contact.answered && !contact.out_of_reach;
     fill_liveness(node, old, report, witnesses, settling, inventory, readings, now);
     node.membership = decide_membership(node, old, inventory.directory, readings);
     node.container = std::move(containers[node.id]);
-    auto standing = decide_standing(node, old, report, std::move(contact), sight, now);
-    node.up = standing.up;
+    node.up = decide_standing(node, old, report, contact, sight, now);
     if (membership_of(node.id, readings) != sources::Membership::active &&
         holds_replicas(node.id, inventory.directory, readings) == true)
       nodes.named_by_descriptors.insert(node.id);
-    if (standing.is_mismatched) {
-      node.container.state = ContainerState::unknown;
-      mismatched.push_back(node.id);
-    }
-    kept.contacts.emplace(node.id, std::move(standing.contact));
+    if (contact.is_mismatched) node.container.state = ContainerState::unknown;
     node.replication = replication_of(node, report, readings, old, now);
     node.stores = stores_of(node.id, readings, now);
     fill_counts(node, readings, witnesses, inventory.directory, now);
@@ -215,7 +209,7 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
   nodes.counts.on_leader_leases =
       nodes.counts.denied && serve_without_liveness(nodes, readings, now);
   nodes.remarks = {{FactCode::out_of_reach, ids_where(nodes.views, is_out_of_reach)},
-                   {FactCode::mismatched, std::move(mismatched)}};
+                   {FactCode::mismatched, ids_where(kept.contacts, &Contact::is_mismatched)}};
   std::erase_if(nodes.remarks, [](const Fact& remark) { return remark.nodes.empty(); });
   return nodes;
 }

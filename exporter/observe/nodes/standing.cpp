@@ -143,8 +143,9 @@ Contact last_contact(const NodeView& node, Contact contact, const Sight& sight) 
   return contact;
 }
 
-Standing decide_standing(const NodeView& node, const NodeView* before, const SelfReport& report,
-                         Contact contact, const Sight& sight, ObserverTime now) {
+std::optional<bool> decide_standing(const NodeView& node, const NodeView* before,
+                                    const SelfReport& report, Contact& contact, const Sight& sight,
+                                    ObserverTime now) {
   if (sight.is_new_chaosd) contact.container = ContainerState::unknown;
   const auto* probe = process_probe_of(node.id, sight.readings, sight.directory, now);
   const bool has_no_store = probe != nullptr && probe->awaits_init;
@@ -183,7 +184,8 @@ Standing decide_standing(const NodeView& node, const NodeView* before, const Sel
     contact.woke_at = std::clamp(offset->to_observer(*node.started_at), contact.woke_at, now);
   if (up == false || (!up && contact.answered && !report.answers && !contact.out_of_reach))
     contact.woke_at = now;
-  return {up, has_ended(contact.container) && !has_no_process, contact};
+  contact.is_mismatched = has_ended(contact.container) && !has_no_process;
+  return up;
 }
 
 bool any_answers(const ClusterSnapshot& snapshot) {

@@ -37,8 +37,9 @@ struct Contact {
   std::string dial;  ///< The SQL address at which it is probed.
   ContainerState container = ContainerState::unknown;
   std::optional<ObserverTime> container_ended_at;  ///< When we saw it end; empty: we did not.
-  SteadyTime alive_at = {};                        ///< It surely lived at this time, or later.
-  SteadyTime renewed_at = {};                      ///< The same by its liveness record alone.
+  bool is_mismatched = false;  ///< It shows life, although chaosd reports its container as ended.
+  SteadyTime alive_at = {};    ///< It surely lived at this time, or later.
+  SteadyTime renewed_at = {};  ///< The same by its liveness record alone.
   std::optional<ClusterTime> record;  ///< The latest expiration of its liveness record.
   /// It is down by proof, or by the word of a live node, and not merely out of our sight.
   bool is_surely_down = false;
@@ -59,13 +60,6 @@ struct Sight {
   bool is_new_chaosd = false;  ///< Another run of chaosd may match other containers.
 };
 
-/// Says whether a node counts as up.
-struct Standing {
-  std::optional<bool> up;      ///< Empty while that is in doubt.
-  bool is_mismatched = false;  ///< It shows life, although chaosd reports its container as ended.
-  Contact contact;             ///< For the next run.
-};
-
 /// Nodes that do not answer the process probe, and have answered a statement since: they are behind
 /// a load balancer, or so far away that the probe gives up. One that refuses connections where it
 /// still serves our session is neither: it is shutting down.
@@ -76,11 +70,12 @@ struct Standing {
 /// Returns what is remembered of the node, as far as it still holds.
 [[nodiscard]] Contact last_contact(const NodeView& node, Contact contact, const Sight& sight);
 
-/// Decides whether the node is up. All other code reads the result from `NodeView::up`. `node` has
-/// its process, liveness, membership and container, and `before` may be null. Pure.
-[[nodiscard]] Standing decide_standing(const NodeView& node, const NodeView* before,
-                                       const SelfReport& report, Contact contact,
-                                       const Sight& sight, ObserverTime now);
+/// Returns whether the node is up, or nothing while that is in doubt, and updates `contact`. All
+/// other code reads the result from `NodeView::up`. `node` has its process, liveness, membership
+/// and container, and `before` may be null.
+[[nodiscard]] std::optional<bool> decide_standing(const NodeView& node, const NodeView* before,
+                                                  const SelfReport& report, Contact& contact,
+                                                  const Sight& sight, ObserverTime now);
 
 /// One run later. Needs liveness, process and container of `node`. Pure.
 [[nodiscard]] Contact follow_contact(Contact contact, const NodeView& node, MachineOffset machine,

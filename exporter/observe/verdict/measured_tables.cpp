@@ -24,7 +24,6 @@ struct JudgedKey {
   std::optional<Silence<ObserverTime>> silence = {};
   std::vector<NodeId> witnesses = {};
   bool disagrees = false;
-  bool is_outdated = false;  ///< It has answered lately, but was not asked since an outage began.
 };
 
 /// Returns the gateways whose failures say something about the range. A node that is not up beside
@@ -77,20 +76,22 @@ void follow_loss(KeyMemory& kept, const Opinion& computed, const JudgedKey& key,
   if (!kept.loss_seen_at || (kept.is_lost && !was_lost)) kept.loss_seen_at = now;
 }
 
-/// Marks the answers that are older than the present outage. While many ranges hang, a key waits
-/// for its turn, and its last answer says nothing about the time since then.
-void mark_outdated(std::vector<JudgedKey>& keys, const sources::TablesPart& part,
-                   const TableMemory& kept) {
+/// Returns the keys whose answers are older than the present outage. While many ranges hang, a key
+/// waits for its turn, and its last answer says nothing about the time since then.
+KeySet outdated_keys(const std::vector<JudgedKey>& keys, const sources::TablesPart& part,
+                     const TableMemory& kept) {
   std::optional<ObserverTime> silent_since;
   for (const auto& key : keys) {
     if (key.state == TableState::silent)
       silent_since = std::min(silent_since.value_or(ObserverTime::max()), key.silence->since);
   }
+  KeySet outdated;
   for (std::size_t i = 0; i < keys.size(); ++i) {
     if (keys[i].state != TableState::answers) continue;
     const auto began = std::max(silent_since, kept.at(part.choice->keys[i].hex).loss_seen_at);
-    keys[i].is_outdated = began.has_value() && *part.results[i].answered_at < *began;
+    outdated[i] = part.results[i].answered_at < began;
   }
+  return outdated;
 }
 
 TableSilence published(const Silence<ObserverTime>& silence, MachineOffset machine) {
@@ -100,27 +101,23 @@ TableSilence published(const Silence<ObserverTime>& silence, MachineOffset machi
 }
 
 /// Gives a table the worst state of its keys, and the silence that matters most: one that goes on,
-/// the earliest outage first, and otherwise the one that ended last. A table does not count as
-/// answering while the answer of one of its keys is outdated.
+/// the earliest outage first, and otherwise the one that ended last.
 CheckedTable checked_table(const sources::CoveredTable& covered, const std::vector<JudgedKey>& keys,
                            MachineOffset machine) {
   const auto weight = [](const TableSilence& one) {
     return std::tuple{one.back_at.value_or(WallTime::max()), one.is_outage, -to_ms(one.since)};
   };
   CheckedTable table{.name = "", .ranges = covered.ranges};
-  bool is_outdated = false;
   for (std::size_t i = 0; i < keys.size(); ++i) {
     if (!covered.keys.test(i)) continue;
     const auto& key = keys[i];
     ++table.ranges_asked;
     table.state = std::max(table.state, key.state);
-    is_outdated = is_outdated || key.is_outdated;
     if (table.has_quorum != false) table.has_quorum = key.has_quorum;
     if (!key.silence) continue;
     const auto silence = published(*key.silence, machine);
     if (!table.silence || weight(silence) > weight(*table.silence)) table.silence = silence;
   }
-  if (is_outdated && table.state == TableState::answers) table.state = TableState::unknown;
   return table;
 }
 
@@ -179,9 +176,10 @@ Fact coverage_of(const TableChecks& checks, std::int64_t outdated) {
 }
 
 /// Adds the tables and their counts to `measured`.
-void sum_up_tables(const sources::KeyChoice& choice, const std::vector<JudgedKey>& keys,
+void sum_up_tables(const sources::TablesPart& part, const std::vector<JudgedKey>& keys,
                    MachineOffset machine, MeasuredTables& measured) {
   constexpr std::size_t kListedMax = 2 * sources::kTableKeysMax;
+  const auto& choice = *part.choice;
   auto& checks = *measured.checks;
   const auto in_state = [&](TableState state) {
     return keys_where(keys, [&](const JudgedKey& key) { return key.state == state; });
@@ -189,18 +187,20 @@ void sum_up_tables(const sources::KeyChoice& choice, const std::vector<JudgedKey
   const auto paused = in_state(TableState::paused);
   const auto silent = in_state(TableState::silent);
   const auto known = paused | silent | in_state(TableState::answers);
-  const auto outdated = keys_where(keys, &JudgedKey::is_outdated);
+  const auto outdated = outdated_keys(keys, part, measured.kept);
   std::int64_t unchecked = 0;
-  for (const auto& table : choice.tables) {
-    if ((table.keys & outdated).any() && (table.keys & (paused | silent)).none()) {
+  for (const auto& covered : choice.tables) {
+    auto table = checked_table(covered, keys, machine);
+    // A table does not count as answering while the answer of one of its keys is outdated.
+    if (table.state == TableState::answers && (covered.keys & outdated).any()) {
+      table.state = TableState::unknown;
       ++unchecked;
-    } else if ((table.keys & known).any()) {
-      ++checks.tables_measured;
     }
-    if ((table.keys & paused).any() && (table.keys & silent).none()) ++checks.tables_paused;
+    if (table.state != TableState::unknown) ++checks.tables_measured;
+    if (table.state == TableState::paused) ++checks.tables_paused;
     if (checks.tables.size() == kListedMax) continue;
-    checks.tables.push_back(checked_table(table, keys, machine));
-    checks.tables.back().name = choice.placement->table_name(table.id);
+    table.name = choice.placement->table_name(covered.id);
+    checks.tables.push_back(std::move(table));
   }
   std::ranges::sort(checks.tables, {}, &CheckedTable::name);
   if (choice.placement->names_known != sources::NamesKnown::some)
@@ -265,8 +265,7 @@ MeasuredTables measure_tables(const TableMemory& before, const Readings& reading
       checks.checked_at = readings.machine.time_at(results.is_failing() ? key.silence->failed_at
                                                                         : *results.answered_at);
     }
-    mark_outdated(keys, *part, measured.kept);
-    sum_up_tables(choice, keys, readings.machine, measured);
+    sum_up_tables(*part, keys, readings.machine, measured);
   }
   return measured;
 }

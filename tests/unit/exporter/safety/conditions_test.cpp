@@ -54,7 +54,7 @@ TEST(Conditions, WhatWasNeverReadPreventsEveryKindOfYes) {
   expect_no_yes("voters_caught_up", [](LaidOut& one) { one.node(2).caught_up = {}; });
   expect_no_yes("no_stuck_writes", [](LaidOut& one) { one.node(2).writes = {}; });
   expect_no_yes("voters_healthy", [](LaidOut& one) { one.node(2).health = {}; });
-  expect_no_yes("faults_known", [](LaidOut& one) { one.known.looks.has_chaosd = true; });
+  expect_no_yes("faults_known", [](LaidOut& one) { one.known.looks.chaosd = poll::ReadHealth{}; });
 }
 
 TEST(Conditions, CutsWhosePairsAreUnclearPreventAYes) {

@@ -173,9 +173,8 @@ TEST(Remedy, WhatOnlyTheUserCanChangeIsNotWaitedFor) {
   EXPECT_THAT(stop(refused, {1}).wait_for, StartsWith("`faultline doctor` prints the GRANT"));
   EXPECT_TRUE(stop(refused, {1}).waiting_is_useless);
   auto locked_out = with_range(3, {1, 2, 3});
-  auto& looks = locked_out.known.looks;
-  looks.has_chaosd = looks.chaosd_answers = true;
-  looks.chaosd_error = "chaosd returned 401";
+  locked_out.known.looks.chaosd =
+      poll::ReadHealth{.error = "chaosd returned 401", .took_ms = 1, .code = ErrorCode::upstream};
   EXPECT_THAT(stop(locked_out, {1}).wait_for, HasSubstr("token for chaosd"));
 }
 
