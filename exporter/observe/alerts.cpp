@@ -367,7 +367,7 @@ std::vector<std::string> queries_of(const Readings& readings, const AlertLabels&
 }
 
 std::optional<AlertsView> alerts_of(const Readings& readings, const ClusterSnapshot& snapshot,
-                                    const ClusterSnapshot* previous) {
+                                    const ClusterSnapshot& previous) {
   constexpr std::size_t kMatchesMax = 64;
   if (!readings.alerts) return std::nullopt;
   std::vector<AlertLabels> matches;
@@ -379,9 +379,9 @@ std::optional<AlertsView> alerts_of(const Readings& readings, const ClusterSnaps
     if (!run.expect.alerts) continue;
     for (const auto& expected : *run.expect.alerts) add(expected.selected());
   }
-  if (previous == nullptr || !previous->alerts) return select_alerts(readings, matches);
-  AlertsView view = *previous->alerts;
-  if (is_in_incident(*previous)) {
+  if (!previous.alerts) return select_alerts(readings, matches);
+  AlertsView view = *previous.alerts;
+  if (is_in_incident(previous)) {
     for (const auto& selection : view.selections) add(selection.match);
   }
   // The observer looks several times between two reads, and there may be thousands of rules.

@@ -21,10 +21,10 @@ namespace faultline::observe {
                                                   const AlertLabels& match);
 
 /// Returns the view for `snapshot`, with the matches that its runs expect. A match stays until its
-/// incident is closed, because chaosd soon stops listing a run. `previous` may be null.
+/// incident is closed, because chaosd soon stops listing a run.
 [[nodiscard]] std::optional<AlertsView> alerts_of(const Readings& readings,
                                                   const ClusterSnapshot& snapshot,
-                                                  const ClusterSnapshot* previous);
+                                                  const ClusterSnapshot& previous);
 
 /// Returns whether alerts must be read often: during a fault, a run or a young incident.
 [[nodiscard]] bool are_alerts_awaited(const ClusterSnapshot& judged);

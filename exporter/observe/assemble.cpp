@@ -57,18 +57,17 @@ FaultView aged(FaultView fault, bool heard, WallTime now) {
 }
 
 /// What ended long ago is left out, but not before its end was shown: chaosd's clock may be behind
-/// ours, and the judge would wait for that end. `shown`: those of the snapshot before, or null.
+/// ours, and the judge would wait for that end. `shown`: those of the snapshot before.
 template <class View>
-bool is_history(const View& view, const std::vector<View>* shown, WallTime now) {
+bool is_history(const View& view, const std::vector<View>& shown, WallTime now) {
   constexpr milliseconds kEndedFor{60'000};
   if (!view.ended_at || now - *view.ended_at <= kEndedFor) return false;
-  return shown == nullptr || std::ranges::none_of(*shown, [&](const View& before) {
-           return before.id == view.id && !before.ended_at;
-         });
+  return std::ranges::none_of(
+      shown, [&](const View& before) { return before.id == view.id && !before.ended_at; });
 }
 
 void add_faults(ClusterSnapshot& snapshot, const Readings& readings,
-                const ClusterSnapshot* previous, ObserverTime now) {
+                const ClusterSnapshot& previous, ObserverTime now) {
   if (!readings.containers || !readings.containers->part) return;
   const auto& view = *readings.containers->part;
   const bool heard = fresh(readings.containers, now, containers_age_max(readings)) != nullptr;
@@ -83,20 +82,18 @@ void add_faults(ClusterSnapshot& snapshot, const Readings& readings,
     snapshot.targets.push_back(std::move(target));
   }
   for (auto fault : view.faults) {
-    if (is_history(fault, previous != nullptr ? &previous->faults : nullptr, snapshot.at)) continue;
+    if (is_history(fault, previous.faults, snapshot.at)) continue;
     fault.node_id = node_of(fault.node_id, fault.target);
     snapshot.faults.push_back(aged(std::move(fault), heard, snapshot.at));
   }
   for (const auto& experiment : view.experiments) {
-    const auto* const shown = previous != nullptr ? &previous->experiments : nullptr;
     // Checks may report long after the last step. Their results are shown at least once.
     const auto awaits_checks = [&](const ExperimentView& one) {
       return one.id == experiment.id && has_check(one.checks, YesNo::open);
     };
-    const bool is_awaited =
-        heard && (awaits_checks(experiment) ||
-                  (shown != nullptr && std::ranges::any_of(*shown, awaits_checks)));
-    if (!is_awaited && is_history(experiment, shown, snapshot.at)) continue;
+    const bool is_awaited = heard && (awaits_checks(experiment) ||
+                                      std::ranges::any_of(previous.experiments, awaits_checks));
+    if (!is_awaited && is_history(experiment, previous.experiments, snapshot.at)) continue;
     if (experiment.run > 0) snapshot.experiments.push_back(experiment);
   }
 }
@@ -184,8 +181,8 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   const auto step = readings.machine.ahead - before.machine.ahead;
   const auto last =
       before.previous && step.count() != 0 ? shifted(*before.previous, step) : before.previous;
-  const auto* previous = last.get();
-  const auto* last_verdict = previous == nullptr ? nullptr : &previous->verdict;
+  const ClusterSnapshot none;
+  const auto& previous = last ? *last : none;
 
   auto inventory = take_inventory(before.inventory, readings);
   auto nodes = observe_nodes(inventory, readings, seeds, before.nodes, previous, now);
@@ -194,15 +191,13 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   auto evidence = gather_evidence(before.evidence, nodes, quorum, opinions, readings, limits, now);
   auto tables = measure_tables(before.tables, readings, opinions.computed, quorum.owners,
                                evidence.records, now);
-  const bool is_outage =
-      last_verdict != nullptr && (last_verdict->state == VerdictState::unavailable ||
-                                  last_verdict->state == VerdictState::unreachable);
-  auto closed_ports =
-      find_closed_ports(fresh(readings.process, now, kProcessAgeMax), nodes.views,
-                        sources_of(readings, now), starting_nodes(nodes, is_outage, now));
+  const bool is_outage = previous.verdict.state == VerdictState::unavailable ||
+                         previous.verdict.state == VerdictState::unreachable;
+  auto closed_ports = find_closed_ports(fresh(readings.process, now, kProcessAgeMax), nodes,
+                                        sources_of(readings, now), is_outage, now);
   auto verdict = decide_verdict({nodes, quorum, opinions, evidence, tables.evidence.silent,
                                  closed_ports, last_good(readings.probe)},
-                                last_verdict, readings.machine, now);
+                                last ? &previous.verdict : nullptr, readings.machine, now);
   overrule_lasting_trouble(evidence.records, limits.wait);
   auto basis = basis_of(std::move(evidence.records), evidence.times, nodes, quorum, readings, now);
   basis.verdict = verdict;
@@ -211,7 +206,7 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   auto load = measure_load(readings, before.load, now);
   auto snapshot =
       with_load(compose(inventory, nodes, quorum, opinions, std::move(verdict), readings, now),
-                load, previous, now);
+                load, last.get(), now);
   const bool is_new_read = basis.placement && basis.placement != before.quorum.descriptors.part;
   auto contents = is_new_read ? count_contents(*basis.placement) : before.contents;
   if (snapshot.ranges_total) snapshot.cluster.contents = contents;
@@ -228,7 +223,7 @@ Assembled assemble(const Readings& readings, const Memory& before, const Seeds& 
   add_faults(snapshot, readings, previous, now);
   set_statuses(snapshot);
   note_symptoms(basis, snapshot);
-  snapshot.alerts = alerts_of(readings, snapshot, before.previous.get());
+  snapshot.alerts = alerts_of(readings, snapshot, before.previous ? *before.previous : none);
   snapshot.outlook = outlook_of(snapshot, basis);
   const auto plan =
       plan_healing(snapshot, basis, inventory.time_until_store_dead(), replacement.ahead);

@@ -147,7 +147,7 @@ bool is_cut_ordered(const Readings& readings) {
 /// Before v23.1, `is_live` turns false seconds before the record expires. That is believed until
 /// the node renews its record, unless chaosd has cut some nodes off. It is not believed of a later
 /// release, whose healthy nodes a v22.2 gateway calls not live.
-bool is_wrongly_lost(const NodeView& node, const NodeView* before, const NodeLiveness& liveness,
+bool is_wrongly_lost(const NodeView& node, const NodeView& before, const NodeLiveness& liveness,
                      const SelfReport& report, const std::vector<Witness>& witnesses,
                      const Readings& readings) {
   if (!report.live() || !is_lost(liveness)) return false;
@@ -155,12 +155,11 @@ bool is_wrongly_lost(const NodeView& node, const NodeView* before, const NodeLiv
     return liveness.expires_at > liveness.denied_record || is_cut_ordered(readings) ||
            is_since_v23(node.version);
   }
-  return before == nullptr || !is_lost(before->liveness) ||
-         std::ranges::any_of(witnesses, [&](const Witness& witness) {
-           const auto* row = row_of(*witness.view, node.id);
-           return row != nullptr &&
-                  witness.view->database_now - row->expires_at < timings::kRecordExpiredAfter;
-         });
+  return !is_lost(before.liveness) || std::ranges::any_of(witnesses, [&](const Witness& witness) {
+    const auto* row = row_of(*witness.view, node.id);
+    return row != nullptr &&
+           witness.view->database_now - row->expires_at < timings::kRecordExpiredAfter;
+  });
 }
 
 /// The readiness of a node that is leaving, or out of our reach, cannot overrule such a witness. It
@@ -186,9 +185,9 @@ bool is_return_unproven(const NodeLiveness& before, const NodeLiveness& liveness
 
 /// While no witness can be trusted, which lasts some seconds when the liveness range moves, the
 /// last answer stands: readers of the simple stream see one change of a node that dies, not three.
-std::optional<bool> last_is_live(const NodeView& node, const NodeView* before, bool settling) {
+std::optional<bool> last_is_live(const NodeView& node, const NodeView& before, bool settling) {
   const bool lost = is_given_up(node);
-  if (settling && before != nullptr && !(lost && is_silent(node.process))) return before->is_live;
+  if (settling && !(lost && is_silent(node.process))) return before.is_live;
   return lost ? std::optional{false} : std::nullopt;
 }
 
@@ -267,31 +266,30 @@ NodeLiveness liveness_of(const sources::GossipRow& row, const Witness& witness,
   return row.draining ? become(draining, {FactCode::leases_leave}) : become(live, {});
 }
 
-void fill_liveness(NodeView& node, const NodeView* before, const SelfReport& report,
+void fill_liveness(NodeView& node, const NodeView& before, const SelfReport& report,
                    const std::vector<Witness>& witnesses, bool is_settling,
                    const Inventory& inventory, const Readings& readings, ObserverTime now) {
   const auto wall = readings.machine.time_at(now);
   auto liveness = judge_liveness(node.id, witnesses, report, inventory.time_until_store_dead());
   node.is_live = is_live_of(node.id, witnesses);
-  if (liveness.denied_record && before != nullptr && before->liveness.denied_record)
-    liveness.denied_record = before->liveness.denied_record;
+  if (liveness.denied_record && before.liveness.denied_record)
+    liveness.denied_record = before.liveness.denied_record;
   if (is_wrongly_lost(node, before, liveness, report, witnesses, readings)) {
     liveness.state = Liveness::live;
     liveness.reason.clear();
     liveness.next_state.reset();
     liveness.next_at.reset();
     node.is_live = true;
-  } else if (before != nullptr &&
-             (is_loss_unproven(node, before->liveness, liveness, report, witnesses) ||
-              is_return_unproven(before->liveness, liveness, report, wall))) {
-    liveness = before->liveness;
-    node.is_live = before->is_live;
+  } else if ((is_loss_unproven(node, before.liveness, liveness, report, witnesses) ||
+              is_return_unproven(before.liveness, liveness, report, wall))) {
+    liveness = before.liveness;
+    node.is_live = before.is_live;
     // The cluster's clock decides when a node is dead, however ours has been set since.
     if (liveness.next_state == Liveness::dead && liveness.expires_at)
       liveness.next_at = as_wall(*liveness.expires_at) + inventory.time_until_store_dead();
   }
-  if (liveness.state == Liveness::decommissioned && before != nullptr &&
-      is_named_despite_its_mark(*before, inventory.directory, readings)) {
+  if (liveness.state == Liveness::decommissioned &&
+      is_named_despite_its_mark(before, inventory.directory, readings)) {
     liveness.state = Liveness::dead;
     liveness.is_marked_but_named = true;
     liveness.reason = "it is marked as decommissioned, but ranges still have replicas on it";
@@ -301,8 +299,8 @@ void fill_liveness(NodeView& node, const NodeView* before, const SelfReport& rep
       membership_of(node.id, readings) == sources::Membership::decommissioning &&
       has_ended_empty(node.id, liveness, inventory.directory, readings))
     liveness.state = Liveness::decommissioned;
-  const auto last = before == nullptr ? NodeLiveness{} : before->liveness;
-  liveness = with_return(std::move(liveness), &last, node.version,
+  const auto& last = before.liveness;
+  liveness = with_return(std::move(liveness), last, node.version,
                          inventory.time_after_store_suspect, wall);
   liveness.since = last.state == liveness.state ? last.since.value_or(wall) : wall;
   if (liveness.disagreement_since)
@@ -343,16 +341,16 @@ bool is_counted_on(const NodeLiveness& liveness) {
   return liveness.witness && !is_lost(liveness) && liveness.state != Liveness::decommissioned;
 }
 
-NodeLiveness with_return(NodeLiveness liveness, const NodeLiveness* before,
+NodeLiveness with_return(NodeLiveness liveness, const NodeLiveness& before,
                          const std::string& build_tag, milliseconds suspect_for, WallTime now) {
   const bool live = liveness.state == Liveness::live && liveness.witness;
-  if (!live || before == nullptr || !is_since_v23(build_tag)) return liveness;
-  const bool still = is_back(*before) && before->next_at && now < *before->next_at;
+  if (!live || !is_since_v23(build_tag)) return liveness;
+  const bool still = is_back(before) && before.next_at && now < *before.next_at;
   // Only a node that the cluster has missed, not one that only we could not see.
-  if (!is_lost(*before) && !still) return liveness;
+  if (!is_lost(before) && !still) return liveness;
   liveness.state = Liveness::suspect;
   liveness.next_state = Liveness::live;
-  liveness.next_at = still ? *before->next_at : now + suspect_for;
+  liveness.next_at = still ? *before.next_at : now + suspect_for;
   liveness.reason = words_of({.code = FactCode::back_without_leases, .time = suspect_for});
   return liveness;
 }

@@ -65,8 +65,8 @@ struct Gossiped {
 
 /// Sets `liveness` and `is_live` of the node to what the cluster says of it. A witness that was
 /// just cut off is wrong about the others, so a change that nothing else confirms is not believed
-/// at once. `is_settling` says that a valid witness was there a moment ago. `before` may be null.
-void fill_liveness(NodeView& node, const NodeView* before, const SelfReport& report,
+/// at once. `is_settling` says that a valid witness was there a moment ago.
+void fill_liveness(NodeView& node, const NodeView& before, const SelfReport& report,
                    const std::vector<Witness>& witnesses, bool is_settling,
                    const Inventory& inventory, const Readings& readings, ObserverTime now);
 
@@ -76,7 +76,7 @@ void fill_liveness(NodeView& node, const NodeView* before, const SelfReport& rep
 /// From v23.1 on a node that comes back gets no leases for a while, and DB Console calls it suspect
 /// for as long: `suspect_for`, server.time_after_store_suspect. SQL does not show that, so it is
 /// derived from the state before. Pure.
-[[nodiscard]] NodeLiveness with_return(NodeLiveness liveness, const NodeLiveness* before,
+[[nodiscard]] NodeLiveness with_return(NodeLiveness liveness, const NodeLiveness& before,
                                        const std::string& build_tag, milliseconds suspect_for,
                                        WallTime now);
 

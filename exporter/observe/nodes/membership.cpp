@@ -44,14 +44,14 @@ bool is_named_despite_its_mark(const NodeView& before, const Directory& director
          readings.machine.time_at(health.read_at) > *liveness.since + time_taken(health);
 }
 
-NodeMembership decide_membership(const NodeView& node, const NodeView* before,
+NodeMembership decide_membership(const NodeView& node, const NodeView& before,
                                  const Directory& directory, const Readings& readings) {
   const auto& liveness = node.liveness;
   if (is_counted_on(liveness)) return NodeMembership::member;
   const bool is_marked = membership_of(node.id, readings) == sources::Membership::decommissioned;
   if (liveness.state == Liveness::decommissioned)
     return is_marked ? NodeMembership::decommissioned : NodeMembership::decommissioning;
-  const auto last = before == nullptr ? NodeMembership::member : before->membership;
+  const auto last = before.membership;
   if (last == NodeMembership::decommissioned && !liveness.is_marked_but_named) return last;
   if (holds_replicas(node.id, directory, readings) == true) return NodeMembership::member;
   if (liveness.epoch == 0) return NodeMembership::never_joined;

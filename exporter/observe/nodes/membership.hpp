@@ -24,9 +24,8 @@ namespace faultline::observe {
 /// CockroachDB lists a node until somebody decommissions it, which may be never. No range needs a
 /// node that holds no replica and is dead, or has stopped while it was being decommissioned, or has
 /// never written a liveness record. Such a node is no member until it renews its record. While
-/// nobody can be trusted about the node, the last decision stands. `node` has its liveness, and
-/// `before` may be null. Pure.
-[[nodiscard]] NodeMembership decide_membership(const NodeView& node, const NodeView* before,
+/// nobody can be trusted about the node, the last decision stands. `node` has its liveness. Pure.
+[[nodiscard]] NodeMembership decide_membership(const NodeView& node, const NodeView& before,
                                                const Directory& directory,
                                                const Readings& readings);
 

@@ -16,9 +16,8 @@ constexpr auto kNotProbed = "not probed yet";
 
 /// Of a node that the sources do not dial.
 NodeProcess not_probed(NodeId id, const Readings& readings, const Directory& directory,
-                       const NodeView* before) {
+                       const NodeView& before) {
   NodeProcess process;
-  if (before != nullptr) process.since = before->process.since;
   process.reason = kNotProbed;
   if (const auto other = directory.replaced_by.find(id); other != directory.replaced_by.end()) {
     process.reason = words_of({FactCode::address_reused, {other->second}});
@@ -29,9 +28,8 @@ NodeProcess not_probed(NodeId id, const Readings& readings, const Directory& dir
     if (std::ranges::any_of(rows_of(id, readings), holds)) return process;
     process.state = ProcessState::unreachable;
     process.read_at = readings.machine.time_at(readings.process->health.read_at);
-  } else if (before != nullptr && before->liveness.state == Liveness::decommissioned &&
-             is_silent(before->process)) {
-    process = before->process;
+  } else if (before.liveness.state == Liveness::decommissioned && is_silent(before.process)) {
+    process = before.process;
     process.reason = "decommissioned and stopped; not probed any more";
   }
   return process;
@@ -40,16 +38,14 @@ NodeProcess not_probed(NodeId id, const Readings& readings, const Directory& dir
 }  // namespace
 
 NodeView describe(NodeId id, const Inventory& inventory, const Readings& readings,
-                  const NodeView* before) {
+                  const NodeView& before) {
   NodeView node;
   node.id = id;
-  if (before != nullptr) {
-    node.address = before->address;
-    node.sql_address = before->sql_address;
-    node.locality = before->locality;
-    node.version = before->version;
-    node.started_at = before->started_at;
-  }
+  node.address = before.address;
+  node.sql_address = before.sql_address;
+  node.locality = before.locality;
+  node.version = before.version;
+  node.started_at = before.started_at;
   if (readings.metrics && readings.metrics->part) {
     for (const auto& page : readings.metrics->part->pages) {
       if (!page.vars || page.vars->node_id != id) continue;
@@ -88,9 +84,8 @@ const sources::ProcessProbe* process_probe_of(NodeId id, const Readings& reading
 }
 
 NodeProcess process_of(NodeId id, const Readings& readings, const Directory& directory,
-                       const NodeView* before, ObserverTime now) {
+                       const NodeView& before, ObserverTime now) {
   NodeProcess process;
-  if (before != nullptr) process.since = before->process.since;
   if (fresh(readings.process, now, kProcessAgeMax) == nullptr) {
     process.reason = readings.process ? "not probed recently" : "the process probe is off";
   } else if (const auto* probe = process_probe_of(id, readings, directory, now)) {
@@ -103,8 +98,9 @@ NodeProcess process_of(NodeId id, const Readings& readings, const Directory& dir
   } else {
     process = not_probed(id, readings, directory, before);
   }
-  if (before == nullptr || before->process.state != process.state)
-    process.since = readings.machine.time_at(now);
+  const auto wall = readings.machine.time_at(now);
+  process.since =
+      before.process.state == process.state ? before.process.since.value_or(wall) : wall;
   return process;
 }
 
@@ -141,9 +137,8 @@ const sources::NodeMetrics* page_of(NodeId id, const Readings& readings, Observe
 }
 
 NodeReplication replication_of(const NodeView& node, const SelfReport& report,
-                               const Readings& readings, const NodeView* before, ObserverTime now) {
-  NodeReplication replication;
-  if (before != nullptr) replication = before->replication;
+                               const Readings& readings, const NodeView& before, ObserverTime now) {
+  auto replication = before.replication;
   replication.valid = false;
   const auto* page = page_of(node.id, readings, now);
   if (page != nullptr) {

@@ -9,7 +9,7 @@
 namespace faultline::observe {
 
 // The fields of one node, each from its own source. All pure. `before` is the node in the previous
-// snapshot, or null.
+// snapshot, of which nothing is known if it is new.
 
 /// The youngest page of the node, if young enough.
 [[nodiscard]] const sources::NodeMetrics* page_of(NodeId id, const Readings& readings,
@@ -17,7 +17,7 @@ namespace faultline::observe {
 
 /// Address, locality, version: from gossip, or as they were.
 [[nodiscard]] NodeView describe(NodeId id, const Inventory& inventory, const Readings& readings,
-                                const NodeView* before);
+                                const NodeView& before);
 
 /// What its process answered lately; null: it was not asked.
 [[nodiscard]] const sources::ProcessProbe* process_probe_of(NodeId id, const Readings& readings,
@@ -25,7 +25,7 @@ namespace faultline::observe {
                                                             ObserverTime now);
 
 [[nodiscard]] NodeProcess process_of(NodeId id, const Readings& readings,
-                                     const Directory& directory, const NodeView* before,
+                                     const Directory& directory, const NodeView& before,
                                      ObserverTime now);
 
 /// Of the nodes that are targets of chaosd. Needs their addresses.
@@ -35,7 +35,7 @@ namespace faultline::observe {
 
 /// The node's own gauges.
 [[nodiscard]] NodeReplication replication_of(const NodeView& node, const SelfReport& report,
-                                             const Readings& readings, const NodeView* before,
+                                             const Readings& readings, const NodeView& before,
                                              ObserverTime now);
 
 /// Its stores as it last reported them; empty: unknown.

@@ -127,41 +127,35 @@ void count_all(Nodes& nodes, const Inventory& inventory, const Seeds& seeds, con
   if (counts.confirmed || nodes.kept.confirmed_at == ObserverTime{}) nodes.kept.confirmed_at = now;
 }
 
-/// Follows the links, and then what is proven about each node. `previous` may be null.
-void follow_proofs(Nodes& nodes, const ClusterSnapshot* previous, const Readings& readings,
+/// Follows the links, and then what is proven about each node.
+void follow_proofs(Nodes& nodes, const ClusterSnapshot& previous, const Readings& readings,
                    ObserverTime now) {
-  const ClusterSnapshot none;
-  const auto& last = previous == nullptr ? none : *previous;
   auto& kept = nodes.kept;
   const PeerCounter counter{nodes.views, kept.fewest_lost, readings, now};
   nodes.connectivity = fill_connectivity(
-      nodes, counter, last.connectivity.links.value_or(std::vector<LinkRecord>{}), readings, now);
+      nodes, counter, previous.connectivity.links.value_or(std::vector<LinkRecord>{}), readings,
+      now);
   kept.links = follow_links(std::move(kept.links), nodes, counter, readings, now);
   auto before = std::exchange(kept.proofs, {});
   for (const auto& node : nodes.views) {
     const auto signs =
-        read_signs(node, kept.starts[node.id], nodes, readings, last.reservations, now);
+        read_signs(node, kept.starts[node.id], nodes, readings, previous.reservations, now);
     kept.proofs[node.id] = next_proof(std::move(before[node.id]), signs, now);
   }
 }
 
 }  // namespace
 
-std::set<NodeId> starting_nodes(const Nodes& nodes, bool is_outage, ObserverTime now) {
-  const std::chrono::seconds start_takes{is_outage ? 15 : 120};
-  return ids_where<std::set>(nodes.kept.contacts, [&](const Contact& contact) {
-    return contact.without_store_since > now - start_takes;
-  });
-}
-
 Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const Seeds& seeds,
-                    const NodeMemory& before, const ClusterSnapshot* previous, ObserverTime now) {
-  const auto old_of = [&](NodeId id) {
-    return previous == nullptr ? nullptr : find_node(previous->nodes, id);
+                    const NodeMemory& before, const ClusterSnapshot& previous, ObserverTime now) {
+  const NodeView never_seen;
+  const auto old_of = [&](NodeId id) -> const NodeView& {
+    const auto* old = find_node(previous.nodes, id);
+    return old == nullptr ? never_seen : *old;
   };
   Nodes nodes;
   for (const auto id : inventory.nodes) {
-    const auto* old = old_of(id);
+    const auto& old = old_of(id);
     auto node = describe(id, inventory, readings, old);
     node.process = process_of(id, readings, inventory.directory, old, now);
     nodes.views.push_back(std::move(node));
@@ -186,7 +180,7 @@ Nodes observe_nodes(const Inventory& inventory, const Readings& readings, const 
       .is_new_chaosd = kept.chaosd != before.chaosd};
   auto containers = containers_of(nodes.views, readings, now);
   for (auto& node : nodes.views) {
-    const auto* old = old_of(node.id);
+    const auto& old = old_of(node.id);
     auto& contact = kept.contacts[node.id] =
         last_contact(node, value_at(before.contacts, node.id).value_or(Contact{}), sight);
     auto& report = reports.at(node.id);

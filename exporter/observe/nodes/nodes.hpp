@@ -58,13 +58,8 @@ struct Nodes {
   [[nodiscard]] NodeState state_of(NodeId id) const { return kept.proofs.at(id).state; }
 };
 
-/// Returns the nodes whose process has no store, but may still be loading it. That can take a large
-/// node minutes. An outage does not wait so long for the hint that a disk may be missing.
-[[nodiscard]] std::set<NodeId> starting_nodes(const Nodes& nodes, bool is_outage, ObserverTime now);
-
-/// `previous` may be null.
 [[nodiscard]] Nodes observe_nodes(const Inventory& inventory, const Readings& readings,
                                   const Seeds& seeds, const NodeMemory& before,
-                                  const ClusterSnapshot* previous, ObserverTime now);
+                                  const ClusterSnapshot& previous, ObserverTime now);
 
 }  // namespace faultline::observe

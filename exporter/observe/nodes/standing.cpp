@@ -143,7 +143,7 @@ Contact last_contact(const NodeView& node, Contact contact, const Sight& sight) 
   return contact;
 }
 
-std::optional<bool> decide_standing(const NodeView& node, const NodeView* before,
+std::optional<bool> decide_standing(const NodeView& node, const NodeView& before,
                                     const SelfReport& report, Contact& contact, const Sight& sight,
                                     ObserverTime now) {
   if (sight.is_new_chaosd) contact.container = ContainerState::unknown;
@@ -175,7 +175,7 @@ std::optional<bool> decide_standing(const NodeView& node, const NodeView* before
       up != false && ((sight.any_live && report.not_live()) || (report.answers && is_unproven)) &&
       !has_current_record(node.id, sight.witnesses, sight.readings.machine.time_at(now));
   const bool is_merely_unseen = up == false && is_member(node) && !is_proven && !contact.answered &&
-                                (before == nullptr || may_be_up(*before)) && !sight.heard.empty();
+                                (may_be_up(before)) && !sight.heard.empty();
   if (!is_witnessed && (is_left_out || is_merely_unseen)) up.reset();
   contact.is_surely_down =
       up == false && (is_proven || (is_witnessed && !is_counted_on(node.liveness)));

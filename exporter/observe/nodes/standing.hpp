@@ -72,8 +72,8 @@ struct Sight {
 
 /// Returns whether the node is up, or nothing while that is in doubt, and updates `contact`. All
 /// other code reads the result from `NodeView::up`. `node` has its process, liveness, membership
-/// and container, and `before` may be null.
-[[nodiscard]] std::optional<bool> decide_standing(const NodeView& node, const NodeView* before,
+/// and container.
+[[nodiscard]] std::optional<bool> decide_standing(const NodeView& node, const NodeView& before,
                                                   const SelfReport& report, Contact& contact,
                                                   const Sight& sight, ObserverTime now);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string>
 
 #include "common/base/text.hpp"
@@ -100,14 +101,18 @@ void add_refusals(std::vector<Problem>& problems, const ProcessPart& processes,
 
 }  // namespace
 
-std::vector<Problem> find_closed_ports(const ProcessPart* processes,
-                                       const std::vector<NodeView>& nodes,
-                                       const std::vector<SourceHealth>& sources,
-                                       const std::set<NodeId>& starting) {
+std::vector<Problem> find_closed_ports(const ProcessPart* processes, const Nodes& nodes,
+                                       const std::vector<SourceHealth>& sources, bool is_outage,
+                                       ObserverTime now) {
   std::vector<Problem> problems;
   if (processes == nullptr) return problems;
-  add_certificates(problems, *processes, nodes);
-  add_waiting(problems, *processes, nodes, starting);
+  add_certificates(problems, *processes, nodes.views);
+  // A large node can take minutes to load its store. An outage does not wait so long for the hint
+  // that a disk may be missing.
+  const auto started = now - std::chrono::seconds{is_outage ? 15 : 120};
+  const auto is_starting = [&](const Contact& one) { return one.without_store_since > started; };
+  add_waiting(problems, *processes, nodes.views,
+              ids_where<std::set>(nodes.kept.contacts, is_starting));
   const auto gossip = std::ranges::find(sources, "gossip", &SourceHealth::name);
   if (gossip != sources.end()) add_refusals(problems, *processes, *gossip);
   return in_order(std::move(problems));

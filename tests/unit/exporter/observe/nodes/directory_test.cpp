@@ -265,7 +265,8 @@ NodeProcess process_of_replaced(Readings& readings, const NodeView* before = nul
   Directory directory;
   directory.replaced_by[NodeId{3}] = NodeId{4};
   readings.process = good(sources::ProcessPart{}, at(40));
-  return process_of(NodeId{3}, readings, directory, before, test::observed(at(40)));
+  return process_of(NodeId{3}, readings, directory, before == nullptr ? NodeView{} : *before,
+                    test::observed(at(40)));
 }
 
 TEST(Directory, WhoseAddressIsAnothersIsUnreachableOnceTheClusterDoesNotCountOnIt) {
@@ -300,14 +301,14 @@ TEST(Members, ANodeThatLeftStaysWhatItWasWhenItWasAskedLast) {
   before.process.since = at(5);
   Readings readings;
   readings.process = good(sources::ProcessPart{}, at(40));
-  const auto process = process_of(NodeId{3}, readings, {}, &before, test::observed(at(40)));
+  const auto process = process_of(NodeId{3}, readings, {}, before, test::observed(at(40)));
   EXPECT_EQ(process.state, ProcessState::unreachable);
   EXPECT_EQ(process.read_at, at(10));
   EXPECT_EQ(process.since, at(5));
   EXPECT_THAT(process.reason, HasSubstr("decommissioned"));
   before.process = process;
   before.liveness.state = Liveness::dead;
-  EXPECT_EQ(process_of(NodeId{3}, readings, {}, &before, test::observed(at(41))).state,
+  EXPECT_EQ(process_of(NodeId{3}, readings, {}, before, test::observed(at(41))).state,
             ProcessState::unknown)
       << "who has not left for good is asked";
 }
@@ -320,7 +321,7 @@ TEST(Directory, AHiddenHttpPortDoesNotShowThatANodeWithoutAnSqlAddressHasStopped
       good(sources::ProcessPart{{{"", "hidden:2", ProcessState::unreachable, "refused", {}, true}}},
            at(1));
   const auto state = [&] {
-    return process_of(NodeId{3}, readings, directory, nullptr, test::observed(at(1))).state;
+    return process_of(NodeId{3}, readings, directory, {}, test::observed(at(1))).state;
   };
   EXPECT_EQ(state(), ProcessState::unknown);
   directory.http_owner["hidden:2"] = {NodeId{3}, test::observed(at(0))};

@@ -93,7 +93,8 @@ NodeLiveness live_now() {
 
 NodeLiveness returned(const NodeLiveness* before, const char* version, seconds suspect_for,
                       WallTime now) {
-  return with_return(live_now(), before, version, suspect_for, now);
+  return with_return(live_now(), before == nullptr ? NodeLiveness{} : *before, version, suspect_for,
+                     now);
 }
 
 TEST(Return, OnNewVersionsANodeIsSuspectForHalfAMinuteAfterItIsBack) {
