@@ -4,7 +4,6 @@
 #include <limits>
 
 #include "common/base/text.hpp"
-#include "exporter/observe/healing/places.hpp"
 
 namespace faultline::questions {
 
@@ -19,7 +18,7 @@ std::size_t shared_tiers(const auto& one, const auto& other) {
 ReplicaMoves::ReplicaMoves(const ImpactBasis& basis, const ImpactQuestion& question)
     : basis_(basis),
       seating_(basis.placement->groups, basis.stores),
-      nodes_staying_(observe::roles_of(basis).counted),
+      roles_(observe::roles_of(basis)),
       reserved_(basis.absent_for(ReasonCode::reserved)),
       shedding_(basis.absent_for(ReasonCode::decommissioning)) {
   // The replicas of a node that leaves are moving at this very moment.
@@ -156,7 +155,7 @@ std::int64_t ReplicaMoves::least_to_spare(const observe::Attendance& others, con
     const auto voters = std::ssize(group.voters);
     if (voters == 1 && !group.moving && !with_single_voters) continue;
     // A range shrinks when too few nodes stay, and any of its voters may be the one to go.
-    const auto spare = (observe::voters_wanted(voters, nodes_staying_) - 1) / 2;
+    const auto spare = (observe::voters_wanted(voters, roles_.counted) - 1) / 2;
     const auto left = spare - (voters - observe::voters_up(group, others));
     if (left < least && (place.empty() || !stays_spread(group.voters, spare))) least = left;
   }
@@ -166,12 +165,11 @@ std::int64_t ReplicaMoves::least_to_spare(const observe::Attendance& others, con
 Fact ReplicaMoves::why_localities_may_not_hold(const std::set<NodeId>& holders) const {
   using enum FactCode;
   if (basis_.localities) return {tiers_differ};
-  const auto roles = observe::roles_of(basis_);
   for (const auto& node : basis_.nodes) {
     if (!node.is_member()) continue;
-    if (roles.leaving.contains(node.id) || (node.is_dead() && with_voters_.contains(node.id)))
+    if (roles_.leaving.contains(node.id) || (node.is_dead() && with_voters_.contains(node.id)))
       return {being_replaced, {node.id}};
-    if (roles.full.contains(node.id) ||
+    if (roles_.full.contains(node.id) ||
         std::ranges::contains(node.health.facts, ProblemCode::disk_full, observe::problem_of))
       return {store_is_full, {node.id}};
   }

@@ -9,6 +9,7 @@
 #include <tuple>
 #include <vector>
 
+#include "exporter/observe/healing/places.hpp"
 #include "exporter/safety/impact.hpp"
 
 namespace faultline::questions {
@@ -54,7 +55,7 @@ class ReplicaMoves {
 
   const ImpactBasis& basis_;
   observe::Seating seating_;
-  std::int64_t nodes_staying_ = 0;
+  observe::NodeRoles roles_;
   bool stops_at_once_ = false;
   std::set<NodeId> with_voters_;
   std::set<NodeId> well_filled_;  ///< They have at least half of the average number of voters.

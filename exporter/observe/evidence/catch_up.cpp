@@ -112,7 +112,6 @@ void CatchUpWatch::follow(const Nodes& nodes, const Presence& presence, const Re
   const auto allowed = entries_allowed(progress_, backlog_, limits);
   const bool is_hidden = presence.any_down && (backlog_.entries > allowed || backlog_.probed > 0);
   found_ = find_backlog(allowed, presence.any_down);
-  lags_ = presence.any_down ? std::nullopt : std::optional{!found_.empty()};
 
   std::erase_if(waits_, [&](auto& one) {
     return one.first != kAnyNode && !presence.nodes.contains(one.first);

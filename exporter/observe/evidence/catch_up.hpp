@@ -46,8 +46,8 @@ class CatchUpWatch {
   [[nodiscard]] const RaftBacklog& backlog() const { return backlog_; }
   /// Returns the nodes that are seen to be behind.
   [[nodiscard]] std::set<NodeId> behind() const;
-  /// Returns whether some follower lacks writes, or nothing if a node that is down hides that.
-  [[nodiscard]] std::optional<bool> lags() const { return lags_; }
+  /// Returns whether some follower is seen to lack writes. A node that is down may hide that.
+  [[nodiscard]] bool lags() const { return !found_.empty(); }
   /// Returns whether the gauges cannot be believed yet, because a node may have returned just
   /// before we began to watch.
   [[nodiscard]] bool is_first_look() const { return is_first_look_; }
@@ -77,7 +77,6 @@ class CatchUpWatch {
   ObserverTime watched_since_;
   ObserverTime all_read_at_;  ///< When the gauges of all nodes were last available.
   bool is_first_look_ = true;
-  std::optional<bool> lags_;
   Observation of_awaited_;
   Observation of_others_;
   CatchUp shown_;

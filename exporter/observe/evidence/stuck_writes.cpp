@@ -7,10 +7,10 @@
 namespace faultline::observe {
 
 Observations StuckWrites::follow(const Nodes& nodes, const Presence& presence,
-                                 ObserverTime outage_at, std::optional<bool> lags) {
+                                 ObserverTime outage_at, bool lags) {
   // A breaker's probe counts as slow after a minute, and we may see that 40 s later.
   constexpr std::chrono::minutes kLevelFor{2};
-  lags_ = lags.value_or(lags_);
+  if (!presence.any_down) lags_ = lags;
   bool range_fails = false;
   for (const auto& [id, gauges] : presence.gauges) {
     const auto refused = std::exchange(watches_[id].refused, gauges.values->requests_refused);

@@ -22,7 +22,7 @@ class StuckWrites {
   /// Returns what speaks against relying on each node or is assumed of it, if anything does.
   /// `outage_at` is when a range was last without quorum. `lags` is `CatchUpWatch::lags`.
   [[nodiscard]] Observations follow(const Nodes& nodes, const Presence& presence,
-                                    ObserverTime outage_at, std::optional<bool> lags);
+                                    ObserverTime outage_at, bool lags);
 
  private:
   /// Tracks the circuit breaker counters of one node.

@@ -28,21 +28,18 @@ struct Row {
 
 constexpr auto kRows = std::to_array<Row>({
 #define FACT(code, ...) {__VA_ARGS__},
+#include "common/cluster/alerts.hpp"
 #include "exporter/observe/facts/facts.def"
 #undef FACT
 });
 
 const Row& row_of(FactCode code) { return kRows.at(std::to_underlying(code)); }
 
-/// Returns "bank and shop", or "a, b, c and 12 others". Only a database can lack its name.
+/// Returns "bank and shop", or "a, b, c and 12 more". Only a database can lack its name.
 std::string few_names(std::vector<std::string> names) {
   constexpr std::size_t kNamedMax = 10;
   std::ranges::replace(names, "", "tables of unknown name");
-  if (const auto others = std::ssize(names) - 3; names.size() > kNamedMax) {
-    names.resize(3);
-    names.push_back(counted(others, "other"));
-  }
-  return listed(names);
+  return first_names(names, names.size() > kNamedMax ? 3 : kNamedMax);
 }
 
 std::string number_words(std::string_view form, std::int64_t number) {

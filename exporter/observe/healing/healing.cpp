@@ -122,7 +122,7 @@ WallTime copies_done_at(const Remedied& copied, const HealingPlan& plan, const C
   const auto begins_at = *copied.at - kBeginsBefore;
   const auto from = begins_at <= now ? plan.machine.time_at(pace.moved_at) : begins_at;
   // A rate that was measured includes the wait for the scanner.
-  const auto found_at = pace.is_measured && begins_at <= now ? now : begins_at + plan.scanner_pass;
+  const auto found_at = pace.is_measured && begins_at <= now ? now : begins_at + pace.scanner_pass;
   return std::max({from + copied.ranges * per_range, now + per_range, found_at});
 }
 
@@ -188,7 +188,6 @@ HealingPlan plan_healing(const ClusterSnapshot& snapshot, const ImpactBasis& bas
                        expires_at ? *expires_at + time_until_store_dead : kNotForeseen};
   }
   add_remedies(plan, basis, absent);
-  plan.scanner_pass = scanner_pass(basis);
   const auto copied = plan.remedies.find(FactCode::copy_awaited);
   if (copied == plan.remedies.end()) return plan;
   plan.copied_by_gauges = std::min(copies_made, copied->second.ranges - 1);
@@ -209,7 +208,7 @@ CopyPace follow_pace(CopyPace pace, const HealingPlan& plan, const ImpactBasis& 
     pace = {left, left, now, now, pace.per_range};
   }
   pace.read_at = read_at;
-  pace.scanner_pass = plan.scanner_pass;
+  if (!plan.remedies.empty()) pace.scanner_pass = scanner_pass(basis);
   return pace;
 }
 

@@ -23,7 +23,6 @@ struct HealingPlan {
   std::map<FactCode, Remedied> remedies;  ///< By the way in which the ranges get their replicas.
   milliseconds per_range{0};              ///< The pace that is expected until one has been seen.
   std::int64_t copied_by_gauges = 0;      ///< The ranges that were taken off for `copies_made`.
-  milliseconds scanner_pass{0};
   MachineOffset machine = {};  ///< The plan is by the machine's clock, as the ends of faults are.
 };
 

@@ -50,7 +50,7 @@ class ProblemFinder {
     for (const auto& node : basis_.nodes) {
       if (node.is_member()) add_member(node);
       if (node.membership == NodeMembership::decommissioning && !is_outage_)
-        add(ProblemCode::decommissioning_done, {node.id});
+        add({ProblemCode::decommissioning_done}, {node.id});
     }
     if (!is_outage_) {
       add_replicas_to_move();
@@ -92,9 +92,6 @@ class ProblemFinder {
     }
     return *problem;
   }
-  Problem& add(ProblemCode code, const std::set<NodeId>& nodes) {
-    return add(Problem{code}, nodes);
-  }
 
   /// Adds a problem that rests on the range descriptors, which may be minutes old.
   Problem& add_of_ranges(ProblemCode code, const std::set<NodeId>& nodes) {
@@ -105,7 +102,7 @@ class ProblemFinder {
   void add_unexplained(Problem problem, const std::set<NodeId>& nodes, Fit fit) {
     problem.may_be_fault = fit == Fit::maybe;
     if (fit <= Fit::maybe) add(problem, nodes);
-    if (fit == Fit::ended && !nodes.empty()) add(ProblemCode::recovering, nodes);
+    if (fit == Fit::ended && !nodes.empty()) add({ProblemCode::recovering}, nodes);
   }
 
   void add_observed(const NodeRecord& node, const Observation& seen) {
@@ -172,7 +169,7 @@ class ProblemFinder {
     } else if (is(ReasonCode::reserved, node) && maintenance_explains(node.symptom) &&
                (!ends_maintenance || why == ProblemCode::stopped ||
                 why == ProblemCode::gone_unseen)) {
-      add(ends_maintenance ? ProblemCode::reserved_but_needed : ProblemCode::reserved, {node.id});
+      add({ends_maintenance ? ProblemCode::reserved_but_needed : ProblemCode::reserved}, {node.id});
     } else if (why == ProblemCode::not_live && is_outage_ && fit == Fit::no &&
                (node.lacks_a_store || !node.gives_metrics)) {
       doubted_stores_.insert(node.id);
@@ -186,7 +183,7 @@ class ProblemFinder {
       add_unexplained(problem, {node.id}, fit);
       if (kind_of(why).is(ProblemKind::loss) && fit == Fit::no) lost_.insert(node.id);
       if (is_outage_ && node.is_dead() && lost_.contains(node.id) && lacking_.contains(node.id))
-        add(ProblemCode::quorum_may_be_gone, {node.id});
+        add({ProblemCode::quorum_may_be_gone}, {node.id});
     }
   }
 
@@ -243,7 +240,7 @@ class ProblemFinder {
         present_where([](auto& node) { return node.links.has(FactCode::links_not_counted); });
     const auto members = std::ranges::count_if(basis_.nodes, &NodeRecord::is_member);
     if (!basis_.liveness_known && 2 * std::ssize(nodes) > members)
-      add(ProblemCode::links_unseen, nodes);
+      add({ProblemCode::links_unseen}, nodes);
   }
 
   /// Returns whether the problem may only be two nodes that each miss one which is still starting.
@@ -281,7 +278,7 @@ class ProblemFinder {
         [&](auto& node) { return !basis_.liveness_known && node.links.state != YesNo::yes; });
     nodes.insert_range(doubted_stores_);
     std::erase_if(problems_, [&](const Problem& one) { return may_be_no_cut(one); });
-    add(ProblemCode::store_doubted, nodes).detail =
+    add({ProblemCode::store_doubted}, nodes).detail =
         words_of({FactCode::store_may_be_missing, {std::from_range, doubted_stores_}});
   }
 

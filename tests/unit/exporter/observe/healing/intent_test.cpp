@@ -152,7 +152,7 @@ TEST(Intent, ThousandsOfDatabasesMakeOneSentence) {
   }
   name_tables(cluster.part, names);
   EXPECT_THAT(differences_of(cluster).lasting,
-              ElementsAre("db10000, db10001, db10002 and 4997 others want 5 replicas and have 3, "
+              ElementsAre("db10000, db10001, db10002 and 4997 more want 5 replicas and have 3, "
                           "because there are only 4 nodes"));
   const auto found = questions::decommission(cluster.basis(), {{NodeId{3}}, {}, {}}, LaidOut::kNow);
   EXPECT_EQ(found->answer, YesNo::yes) << found->reason;
