@@ -43,12 +43,4 @@ TimelinePage SnapshotBoard::timeline(std::int64_t since, std::size_t limit) cons
   return page;
 }
 
-std::vector<ClusterEvent> SnapshotBoard::latest_events(std::size_t count,
-                                                       std::int64_t last_id) const {
-  const std::lock_guard lock(mutex_);
-  const auto end = std::ranges::upper_bound(events_, last_id, {}, &ClusterEvent::id);
-  const auto have = static_cast<std::size_t>(std::distance(events_.begin(), end));
-  return {end - static_cast<std::ptrdiff_t>(std::min(count, have)), end};
-}
-
 }  // namespace faultline::observe

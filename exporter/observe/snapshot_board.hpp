@@ -42,9 +42,6 @@ class SnapshotBoard {
   /// At most `limit` events with an id greater than `since`. A `since` above the last id comes from
   /// another boot: then from the oldest on, with a gap.
   [[nodiscard]] TimelinePage timeline(std::int64_t since, std::size_t limit) const;
-  /// The last `count` events of those up to the event `last_id`, oldest first.
-  [[nodiscard]] std::vector<ClusterEvent> latest_events(std::size_t count,
-                                                        std::int64_t last_id) const;
 
  private:
   std::atomic<SnapshotPtr> latest_;

@@ -188,8 +188,9 @@ void Hub::greet(WsClient& client) {
     const wire::FrameHead head{cluster_.boot(), current_ ? current_->seq() : 0};
     client.offer_news(frame_of(wire::hello_frame(head, options_.server, options_.heartbeat)));
     // What has gone round; the rest comes with the next round.
-    for (const auto& event : cluster_.board().latest_events(kEventsOnConnect, last_event_id_)) {
-      client.offer_news(frame_of(wire::event_frame(head, event)));
+    const auto since = std::max<std::int64_t>(0, last_event_id_ - std::int64_t{kEventsOnConnect});
+    for (const auto& event : cluster_.board().timeline(since, kEventsOnConnect).events) {
+      if (event.id <= last_event_id_) client.offer_news(frame_of(wire::event_frame(head, event)));
     }
   }
   if (current_) client.offer_whole(*current_);

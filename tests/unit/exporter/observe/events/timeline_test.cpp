@@ -67,14 +67,6 @@ TEST(Timeline, ANumberThatWasNeverGivenOutIsOfAnotherBoot) {
   EXPECT_TRUE(SnapshotBoard{}.timeline(4711, 10).gap);
 }
 
-TEST(Timeline, LatestEndsWhereItIsTold) {
-  SnapshotBoard board;
-  board.publish(nullptr, numbered(1, 9));
-  EXPECT_THAT(ids(board.latest_events(2, 7)), ElementsAre(6, 7));
-  EXPECT_THAT(ids(board.latest_events(50, 3)), ElementsAre(1, 2, 3));
-  EXPECT_TRUE(board.latest_events(5, 0).empty());
-}
-
 ClusterEvent event_of(std::int64_t id, EventKind kind, Severity severity, int second,
                       std::int64_t node = 2) {
   ClusterEvent event;
