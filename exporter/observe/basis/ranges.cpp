@@ -140,10 +140,9 @@ bool same_ranges(const ImpactBasis& a, const ImpactBasis& b) {
   const auto same_node = [](const NodeRecord& one, const NodeRecord& other) {
     return one.id == other.id && one.may_be_up() == other.may_be_up();
   };
-  return a.placement == b.placement && a.placement_on == b.placement_on &&
-         a.liveness_known == b.liveness_known && a.placement_outdated == b.placement_outdated &&
-         a.lost_early == b.lost_early && a.not_serving == b.not_serving && a.stores == b.stores &&
-         a.rebuilt_on == b.rebuilt_on && std::ranges::equal(a.nodes, b.nodes, same_node);
+  return a.placement == b.placement && a.lost_early == b.lost_early &&
+         a.not_serving == b.not_serving && a.stores == b.stores && a.rebuilt_on == b.rebuilt_on &&
+         std::ranges::equal(a.nodes, b.nodes, same_node);
 }
 
 TableLeases table_leases(const sources::TableName& table,

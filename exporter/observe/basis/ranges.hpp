@@ -21,7 +21,7 @@ inline constexpr std::int64_t kRangesListed = 2'000;
                                                       const std::vector<RangeView>& listed,
                                                       const ClusterSnapshot& snapshot);
 
-/// Whether `list_ranges` gives the same for both, but for what depends on leases and on the time.
+/// Whether `list_ranges` gives the same for both, but for the leases and for `doubt_of_all`.
 [[nodiscard]] bool same_ranges(const ImpactBasis& a, const ImpactBasis& b);
 
 /// A table's leases by node. `basis` says which node has which store, and may be null: nothing

@@ -36,13 +36,10 @@ bool is_alarming(const RaftBacklog& backlog, std::int64_t allowed, const CatchUp
 }
 
 Fact unread_gauges(const RaftBacklog& backlog) {
-  constexpr std::size_t kNamedMax = 3;
   Fact unread{FactCode::gauges_unread, backlog.unread};
-  std::vector<std::string> names{backlog.missing.begin(), backlog.missing.end()};
-  const auto count = std::ssize(names);
-  if (names.size() > kNamedMax) names = {counted(count, "metric")};
-  if (count > 0)
-    unread.parts = {{.code = FactCode::gauges_absent, .count = count, .quote = listed(names)}};
+  if (!backlog.missing.empty())
+    unread.parts = {{.code = FactCode::gauges_absent,
+                     .names = {backlog.missing.begin(), backlog.missing.end()}}};
   return unread;
 }
 

@@ -12,8 +12,8 @@ std::set<NodeId> possible_nodes(const std::vector<NodeRecord>& records) {
 std::vector<Fact> facts_of(const std::vector<NodeRecord>& records, const std::vector<NodeId>& nodes,
                            Observation NodeRecord::*observation) {
   const auto all_but_nodes = [](const Fact& fact) {
-    return std::tie(fact.code, fact.count, fact.total, fact.parts, fact.quote, fact.time,
-                    fact.problem);
+    return std::tie(fact.code, fact.count, fact.total, fact.parts, fact.quote, fact.names,
+                    fact.time, fact.problem);
   };
   std::vector<Fact> facts;
   for (const auto& record : records) {

@@ -256,10 +256,10 @@ Healing forecast_healing(const ClusterSnapshot& snapshot, HealingPlan plan, cons
     stalled.key() = FactCode::not_taken;
     plan.remedies.insert(std::move(stalled));
   }
-  const auto has = [&](FactCode remedy) { return plan.remedies.contains(remedy); };
-  if (has(FactCode::no_room) || has(FactCode::not_taken) || has(FactCode::no_quorum)) {
+  const auto worst = plan.remedies.rbegin()->first;
+  if (worst >= FactCode::no_room) {
     healing.state = HealingState::blocked;
-  } else if (!has(FactCode::copy_unforeseen) && !has(FactCode::more_wanted)) {
+  } else if (worst <= FactCode::copy_awaited) {
     healing.state = copies ? HealingState::copying : HealingState::waiting;
     auto done_at = now;
     for (const auto& [remedy, some] : plan.remedies) {
@@ -267,7 +267,7 @@ Healing forecast_healing(const ClusterSnapshot& snapshot, HealingPlan plan, cons
           std::max(done_at, remedy == FactCode::copy_awaited ? copies_done_at(some, plan, pace, now)
                                                              : *some.at);
     }
-    if (!has(FactCode::copy_awaited) || plan.remedies.at(FactCode::copy_awaited).in_doubt == 0)
+    if (plan.remedies.at(worst).in_doubt == 0)
       healing.done_at = std::chrono::ceil<std::chrono::seconds>(done_at);
   }
   for (const auto& [remedy, some] : plan.remedies)

@@ -152,11 +152,8 @@ RangePlaces ReplicaPlaces::under_one_of(const sources::VoterGroup& group,
   for (const auto& subzone : zones.subzones) configs.push_back(subzone.get());
   const auto is_met = [&](const auto* one) { return rules_.meets_constraints(group, *one); };
   if (std::ranges::any_of(configs, is_met)) {
-    std::erase_if(configs, [&](const auto* one) {
-      const auto [known, is_new] = cannot_be_met_.try_emplace(one);
-      if (is_new) known->second = rules_.shortage(*one, roles_.up).has_value();
-      return !is_met(one) && !known->second;
-    });
+    std::erase_if(configs,
+                  [&](auto* one) { return !is_met(one) && !rules_.shortage(*one, roles_.up); });
   }
   auto all = configs | std::views::transform([&](const auto* one) { return under(group, *one); }) |
              std::ranges::to<std::vector>();

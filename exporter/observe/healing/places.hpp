@@ -119,8 +119,6 @@ class ReplicaPlaces {
   bool stands_still_ = false;  ///< The meta or the liveness range has no quorum.
   ZoneRules rules_;
   Allocator allocator_;
-  /// Caches whether the nodes that are up are too few for a configuration's constraints.
-  mutable std::map<const sources::ZoneConfig*, bool> cannot_be_met_;
 };
 
 /// Returns how many of the range's replicas are on these stores.

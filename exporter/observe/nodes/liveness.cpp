@@ -52,15 +52,17 @@ NodeLiveness unproven(std::string reason, Liveness state = Liveness::unknown) {
 
 /// The node's liveness from all witnesses: the worst state that a valid one reports. Without a
 /// valid witness, two kinds of evidence must agree: an expired record and a process that does not
-/// answer; or the node reports itself not live.
-NodeLiveness judge_liveness(NodeId id, const std::vector<Witness>& witnesses,
+/// answer; or the node reports itself not live. Sets `is_live` to false if any valid one says so.
+NodeLiveness judge_liveness(NodeView& node, const std::vector<Witness>& witnesses,
                             const SelfReport& report, milliseconds time_until_store_dead) {
   std::optional<NodeLiveness> worst;
   std::vector<Fact> reports;
   bool disagree = false;
   for (const auto& witness : witnesses) {
-    const auto* row = witness.valid ? row_of(*witness.view, id) : nullptr;
+    const auto* row = witness.valid ? row_of(*witness.view, node.id) : nullptr;
     if (row == nullptr) continue;
+    // A node without a gossip descriptor is not live.
+    node.is_live = node.is_live.value_or(true) && row->is_live.value_or(false);
     auto liveness = liveness_of(*row, witness, time_until_store_dead);
     reports.push_back({.code = FactCode::witness_reports,
                        .nodes = {witness.view->witness},
@@ -77,7 +79,7 @@ NodeLiveness judge_liveness(NodeId id, const std::vector<Witness>& witnesses,
   if (report.answers && report.not_live())
     return unproven("it reports itself not live", Liveness::suspect);
   for (const auto& witness : witnesses) {
-    const auto* row = row_of(*witness.view, id);
+    const auto* row = row_of(*witness.view, node.id);
     if (row == nullptr || !report.silent) continue;
     auto liveness = liveness_of(*row, witness, time_until_store_dead);
     if (!is_lost(liveness)) continue;
@@ -115,17 +117,6 @@ bool may_have_missed_renewal(const NodeView& node, const std::vector<Witness>& w
     if (overdue_at <= view.database_now && std::ranges::any_of(view.rows, is_later)) return false;
   }
   return any_expired;
-}
-
-/// gossip_nodes.is_live of valid witnesses; false if any reports false.
-std::optional<bool> is_live_of(NodeId id, const std::vector<Witness>& witnesses) {
-  std::optional<bool> is_live;
-  for (const auto& witness : witnesses) {
-    const auto* row = witness.valid ? row_of(*witness.view, id) : nullptr;
-    // A node without a gossip descriptor is not live.
-    if (row != nullptr) is_live = is_live.value_or(true) && row->is_live.value_or(false);
-  }
-  return is_live;
 }
 
 bool is_since_v23(const std::string& build_tag) {
@@ -270,8 +261,7 @@ void fill_liveness(NodeView& node, const NodeView& before, const SelfReport& rep
                    const std::vector<Witness>& witnesses, bool is_settling,
                    const Inventory& inventory, const Readings& readings, ObserverTime now) {
   const auto wall = readings.machine.time_at(now);
-  auto liveness = judge_liveness(node.id, witnesses, report, inventory.time_until_store_dead());
-  node.is_live = is_live_of(node.id, witnesses);
+  auto liveness = judge_liveness(node, witnesses, report, inventory.time_until_store_dead());
   if (liveness.denied_record && before.liveness.denied_record)
     liveness.denied_record = before.liveness.denied_record;
   if (is_wrongly_lost(node, before, liveness, report, witnesses, readings)) {

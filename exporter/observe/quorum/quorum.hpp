@@ -107,8 +107,6 @@ struct Quorum {
   std::int64_t can_lose_nodes = 0;   ///< More, whichever they are, and every range keeps quorum.
   bool stores_known = true;          ///< False: some voter's store belongs to no known node.
   bool only_own_tables = false;      ///< Those without quorum hold only Faultline's own tables.
-
-  bool operator==(const Quorum&) const = default;
 };
 
 /// Pure. Voters are stores; learners and non-voters do not count.
