@@ -271,7 +271,7 @@ Status check_nodes(const ImpactBasis& basis, const ImpactQuestion& question) {
       if (std::ranges::contains(known, id)) continue;
       return Error{ErrorCode::invalid,
                    "names " + node_name(id) + ", which the cluster does not have; it has " +
-                       observe::few_node_names({std::from_range, known}),
+                       words_of({nodes_named, {std::from_range, known}}),
                    list == &question.nodes ? "nodes" : "from"};
     }
   }

@@ -49,9 +49,7 @@ class EventList {
   void add_of_node(EventKind kind, Severity severity, NodeId node, std::string_view code,
                    Fact fact) {
     fact.nodes = {node};
-    const auto* view = find_node(after_.nodes, node);
-    const auto symptom = severity == Severity::info ? std::nullopt : symptom_of(*view, after_);
-    add(kind, severity, node, fault_behind(after_, node, symptom), code, fact);
+    add(kind, severity, node, fault_behind(after_, node, severity != Severity::info), code, fact);
   }
   void add_of_cluster(EventKind kind, Severity severity, std::string_view code, const Fact& fact) {
     add(kind, severity, {}, only_fault(after_, severity), code, fact);

@@ -81,7 +81,7 @@ ClusterEvent event_of(const Group& group, const ClusterSnapshot& snapshot) {
   ClusterEvent event{0,  as_wall(group.at), kind_of(entry), severity, entry.node,
                      {}, sentence_of(group)};
   // The fault also explains replicas that other nodes give up.
-  const FaultView* fault = entry.node ? fault_behind(snapshot, *entry.node) : nullptr;
+  const FaultView* fault = entry.node ? fault_behind(snapshot, *entry.node, false) : nullptr;
   if (fault == nullptr && event.kind == EventKind::replica_change)
     fault = only_fault(snapshot, event.severity);
   if (fault != nullptr && fault->active_at.value_or(fault->created_at) <= event.at) {

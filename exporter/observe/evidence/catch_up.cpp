@@ -94,7 +94,8 @@ void CatchUpWatch::follow_first_look(const Presence& presence, ObserverTime now)
       !backlog_.uses_status && backlog_.unread.empty() &&
       backlog_.counted_after >= since - timings::kGaugesCountedEvery - kPagesComeEarlier;
   const bool is_newer =
-      backlog_.counted_after >= since && (backlog_.has_every_node || now - since >= kCountArrives);
+      backlog_.counted_after >= since &&
+      (presence.gauges.size() == presence.nodes.size() || now - since >= kCountArrives);
   // A status may not show who receives a snapshot, so nobody would be awaited for it.
   const bool awaits_receiver =
       backlog_.uses_status && backlog_.snapshots > 0 && now - since < kCatchUpWithoutEvidence;

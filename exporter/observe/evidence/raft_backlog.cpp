@@ -83,7 +83,6 @@ RaftBacklog measure_backlog(const Nodes& nodes, const std::set<NodeId>& present,
     const auto gauges = gauges_of(id, readings, now);
     if (!gauges) {
       backlog.unread.push_back(id);
-      backlog.has_every_node = false;
       continue;
     }
     // A node that lacks a gauge counts as unread. Its other gauges can still show a backlog.

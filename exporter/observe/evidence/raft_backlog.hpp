@@ -39,7 +39,6 @@ struct RaftBacklog {
   std::vector<NodeId> overloaded = {};
   std::vector<NodeId> unread = {};          ///< Nodes with some or all Raft gauges unknown.
   std::set<std::string_view> missing = {};  ///< Gauges that a node lacks although it has others.
-  bool has_every_node = true;               ///< False if some node has given no gauges at all.
   bool has_flow_states = true;  ///< False if a release does not count followers by their state.
   bool uses_status = false;
   ObserverTime counted_after = ObserverTime::max();  ///< All gauges were updated after this time.

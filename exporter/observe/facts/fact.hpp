@@ -60,7 +60,4 @@ struct FactKind {
 /// Adds the fact's words to a text for display.
 void add_words(std::string& text, std::string_view separator, const Fact& fact);
 
-/// Returns "n1 and n2", or "12 nodes" if they are too many to name.
-[[nodiscard]] std::string few_node_names(const std::vector<NodeId>& nodes);
-
 }  // namespace faultline::observe

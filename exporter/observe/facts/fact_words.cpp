@@ -19,6 +19,7 @@ using enum ReasonCode;
 using enum YesNo;
 using Fix = ProblemCode;
 constexpr bool kLasts = true;
+constexpr std::size_t kNodesNamedMax = 8;
 
 struct Row {
   std::string_view words;
@@ -54,8 +55,9 @@ std::string value_of(std::string_view mark, const Fact& fact) {
   const auto list_of = [&](std::string (*say)(const Fact&)) {
     return listed({std::from_range, fact.parts | std::views::transform(say)});
   };
-  if (mark == "nodes") return few_node_names(fact.nodes);
-  if (mark == "all nodes") return node_names(fact.nodes);
+  if (mark == "nodes" && fact.nodes.size() > kNodesNamedMax)
+    return counted(std::ssize(fact.nodes), "node");
+  if (mark == "nodes" || mark == "all nodes") return node_names(fact.nodes);
   if (mark == "ids") {
     std::string ids;
     for (const auto id : fact.nodes) add_item(ids, " ", std::to_string(id.value));
@@ -113,11 +115,6 @@ std::string advice_of(const Fact& fact) {
 
 void add_words(std::string& text, std::string_view separator, const Fact& fact) {
   if (const auto words = words_of(fact); !words.empty()) add_item(text, separator, words);
-}
-
-std::string few_node_names(const std::vector<NodeId>& nodes) {
-  constexpr std::size_t kNamedMax = 8;
-  return nodes.size() > kNamedMax ? counted(std::ssize(nodes), "node") : node_names(nodes);
 }
 
 }  // namespace faultline::observe

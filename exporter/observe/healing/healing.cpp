@@ -36,14 +36,8 @@ struct Vacancy {
   WallTime dead_at = kNotForeseen;
 };
 
-/// Returns the fault that keeps the node down, or that did a moment ago. Null if there is none.
-const FaultView* fault_that_holds(const ClusterSnapshot& snapshot, NodeId id) {
-  const auto* node = find_node(snapshot.nodes, id);
-  return node == nullptr ? nullptr : fault_behind(snapshot, id, symptom_of(*node, snapshot));
-}
-
 WallTime return_of(const ClusterSnapshot& snapshot, NodeId id) {
-  const auto* fault = fault_that_holds(snapshot, id);
+  const auto* fault = fault_behind(snapshot, id, true);
   if (fault == nullptr) return kNotForeseen;
   if (is_open(fault->state) && !ends_as_planned(*fault, snapshot)) return kNotForeseen;
   const auto ends = fault->ended_at.value_or(fault->expires_at);
@@ -141,7 +135,7 @@ void note_move(CopyPace& pace, std::int64_t left, ObserverTime at) {
 /// By a fault that is still open.
 bool is_held_down(const Remedied& some, const ClusterSnapshot& snapshot) {
   return std::ranges::any_of(some.nodes, [&](NodeId id) {
-    const auto* fault = fault_that_holds(snapshot, id);
+    const auto* fault = fault_behind(snapshot, id, true);
     return fault != nullptr && is_open(fault->state);
   });
 }

@@ -16,8 +16,9 @@ bool lasting(const FaultView& fault, WallTime now) {
 
 }  // namespace
 
-const FaultView* fault_behind(const ClusterSnapshot& snapshot, NodeId id,
-                              std::optional<Symptom> symptom) {
+const FaultView* fault_behind(const ClusterSnapshot& snapshot, NodeId id, bool is_trouble) {
+  const auto* node = is_trouble ? find_node(snapshot.nodes, id) : nullptr;
+  const auto symptom = node == nullptr ? std::nullopt : symptom_of(*node, snapshot);
   const FaultView* found = nullptr;
   for (const auto& fault : snapshot.faults) {
     if (fault.node_id != id || spares_node(fault.kind) || !lasting(fault, snapshot.at)) continue;

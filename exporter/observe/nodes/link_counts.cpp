@@ -20,6 +20,21 @@ std::map<NodeId, std::int64_t> links_by_node(const std::set<LinkPair>& links) {
   return counts;
 }
 
+/// Returns one end of each link, and prefers the nodes with the most links. Of a partition into
+/// sides, that is every node but those of the largest side.
+std::set<NodeId> one_end_of_each(std::set<LinkPair> links) {
+  std::set<NodeId> ends;
+  while (!links.empty()) {
+    const auto counts = links_by_node(links);
+    const auto most = [](const auto& node) { return std::pair{node.second, node.first}; };
+    const auto end = std::ranges::max_element(counts, {}, most)->first;
+    ends.insert(end);
+    std::erase_if(links,
+                  [&](const LinkPair& link) { return link.first == end || link.second == end; });
+  }
+  return ends;
+}
+
 /// Returns how old a count can be: a status is written, waits for its turn, and is read.
 milliseconds count_age_max(std::size_t nodes, const Readings& readings) {
   constexpr milliseconds kReadTakes{5'000};
@@ -106,19 +121,6 @@ bool is_unaccounted(NodeId id, const LostPeers& lost, ObserverTime counted_at,
 }
 
 }  // namespace
-
-std::set<NodeId> one_end_of_each(std::set<LinkPair> links) {
-  std::set<NodeId> ends;
-  while (!links.empty()) {
-    const auto counts = links_by_node(links);
-    const auto most = [](const auto& node) { return std::pair{node.second, node.first}; };
-    const auto end = std::ranges::max_element(counts, {}, most)->first;
-    ends.insert(end);
-    std::erase_if(links,
-                  [&](const LinkPair& link) { return link.first == end || link.second == end; });
-  }
-  return ends;
-}
 
 Links follow_links(Links links, const Nodes& nodes, const PeerCounter& counter,
                    const Readings& readings, ObserverTime now) {

@@ -38,10 +38,6 @@ struct Links {
   std::optional<std::int64_t> explained_read = {};
 };
 
-/// Returns one end of each link, and prefers the nodes with the most links. Of a partition into
-/// sides, that is every node but those of the largest side. Pure.
-[[nodiscard]] std::set<NodeId> one_end_of_each(std::set<LinkPair> links);
-
 /// Returns the links one run later. `nodes` has its connectivity, and the proofs of the last run.
 [[nodiscard]] Links follow_links(Links links, const Nodes& nodes, const PeerCounter& counter,
                                  const Readings& readings, ObserverTime now);

@@ -64,8 +64,7 @@ class ProblemFinder {
 
  private:
   [[nodiscard]] bool is(ReasonCode code, const NodeRecord& node) const {
-    return std::ranges::any_of(basis_.absences,
-                               [&](auto& one) { return one.code == code && one.node == node.id; });
+    return basis_.absent_for(code).contains(node.id);
   }
   [[nodiscard]] static bool is_away(const NodeRecord& node) {
     return node.away || !node.may_be_up();
