@@ -1,7 +1,6 @@
 #include "exporter/observe/alerts.hpp"
 
 #include <algorithm>
-#include <array>
 #include <functional>
 #include <map>
 #include <set>
@@ -215,7 +214,7 @@ std::string node_counts_in(const AlertsPart& part) {
     const auto found = part.sights.find(rule.query);
     if (found != part.sights.end() && found->second.compares_nodes) rules.push_back(&rule);
   }
-  return rules.empty() ? "" : rule_names(rules, kNamedMax);
+  return rule_names(rules, kNamedMax);
 }
 
 /// Says why the first of the rules that is not being evaluated counts as that.

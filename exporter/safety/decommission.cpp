@@ -69,7 +69,8 @@ void count_shortfall(Moves& moves, const sources::PlacementPart& placement,
     found.total = std::max(found.total, range.wanted);
   };
   // A range that is between two sizes drops a replica, and still has all that it wants.
-  if (range.dropped > 0 && range.wanted != range.config->replicas)
+  const auto replicas = std::ssize(observe::placed_replicas(placement.groups[some.group]));
+  if (replicas > range.wanted && range.wanted != range.config->replicas)
     add_to(is_system ? moves.system : moves.users);
   if (range.without_place == 0) return;
   if (range.config->constraints.empty()) return add_to(moves.too_few);

@@ -5,7 +5,6 @@
 #include <limits>
 #include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "common/cluster/node_status.hpp"

@@ -28,6 +28,7 @@ bool is_bad(const ClusterEvent& event) {
 }
 
 bool led_to(const ClusterEvent& before, const ClusterEvent& event) {
+  constexpr milliseconds kComingBackTakes{60'000};
   if (is_bad(before) != is_bad(event) || event.at < before.at) return false;
   return is_bad(event) || event.at - before.at <= kComingBackTakes;
 }

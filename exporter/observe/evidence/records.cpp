@@ -178,10 +178,9 @@ std::optional<std::int64_t> count_stalling(const CatchUpWatch& catch_up, const P
   const auto behind = catch_up.behind();
   if (behind.empty() || !presence.any_down) return 0;
   if (!std::ranges::includes(presence.nodes, behind)) return quorum.ranges->live.at_risk;
-  auto counts = quorum.kept.counts;
   auto current = presence.nodes;
   for (const auto id : behind) current.erase(id);
-  const auto without_them = counts.count(quorum.kept.descriptors.part, quorum.owners, current);
+  const auto without_them = count_quorum(*quorum.kept.descriptors.part, quorum.owners, current);
   return std::max<std::int64_t>(0,
                                 without_them.without_quorum - quorum.ranges->worse.without_quorum);
 }

@@ -170,7 +170,6 @@ RangePlaces ReplicaPlaces::of_range(const sources::VoterGroup& group,
                 : zones.subzones.empty() ? under(group, *zones.config)
                                          : under_one_of(group, zones);
   places.can_change = !stands_still_ && has_quorum(group, up_);
-  places.dropped = std::ssize(placed_replicas(group)) - places.wanted;
   places.shrinks_unsafely =
       places.voters < std::ssize(group.voters) && voters_to_spare(group, steady_) <= 0;
   // The rules of a store whose locality is not known cannot be applied to its replica.

@@ -51,8 +51,7 @@ struct NodeRoles {
 
 /// Says what becomes of one range's replicas on nodes that are down or leaving.
 struct RangePlaces : Allocation {
-  bool can_change = false;   ///< The range has quorum, and so have the meta and liveness ranges.
-  std::int64_t dropped = 0;  ///< The replicas that go without a replacement.
+  bool can_change = false;  ///< The range has quorum, and so have the meta and liveness ranges.
   /// The configuration that `Allocation` follows. It has no count of replicas if that is not seen.
   const sources::ZoneConfig* config = &kUnconstrained;
   bool in_doubt = false;          ///< Nodes are free, but some configuration would rule them out.

@@ -181,11 +181,9 @@ void count_gauges(ReplacementMemory& memory, const ClusterSnapshot& snapshot,
   bool has_begun = rebuilt_by_descriptors(memory) > 0;
   ObserverTime last_loss;
   std::int64_t all_gained = 0;
-  for (const auto& view : snapshot.nodes) {
-    const auto lost = memory.lost.find(view.id);
-    if (lost == memory.lost.end() || lost->second.back_at) continue;
-    has_begun = has_begun || view.liveness.state == Liveness::dead;
-    last_loss = std::max(last_loss, lost->second.down_since);
+  for (const auto id : still_down(memory)) {
+    has_begun = has_begun || find_node(snapshot.nodes, id)->liveness.state == Liveness::dead;
+    last_loss = std::max(last_loss, memory.lost.at(id).down_since);
   }
   for (const auto& view : snapshot.nodes) {
     if (!memory.roles.up.contains(view.id) || !view.ranges) continue;

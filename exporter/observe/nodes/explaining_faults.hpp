@@ -4,9 +4,6 @@
 
 namespace faultline::observe {
 
-/// A fault or a container explains good news for this long after its end.
-inline constexpr milliseconds kComingBackTakes{60'000};
-
 /// The fault on that node that is open, or ended so recently that its effects last; the newest
 /// of them. For trouble, it must fit the node's symptom. Null when there is none.
 [[nodiscard]] const FaultView* fault_behind(const ClusterSnapshot& snapshot, NodeId id,

@@ -125,10 +125,8 @@ NodeSigns read_signs(const NodeView& node, NodeStarts& starts, const Nodes& node
                          return std::ranges::contains(one.nodes, node.id) &&
                                 readings.machine.to_observer(one.since) >= started_at;
                        });
-  const auto membership = membership_of(node.id, readings);
-  if (membership != sources::Membership::active && nodes.named_by_descriptors.contains(node.id))
-    signs.named_at = read_began(readings.placement);
-  signs.has_left = membership == sources::Membership::decommissioned;
+  if (nodes.named_by_descriptors.contains(node.id)) signs.named_at = read_began(readings.placement);
+  signs.has_left = membership_of(node.id, readings) == sources::Membership::decommissioned;
   return signs;
 }
 
