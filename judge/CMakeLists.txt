@@ -2,7 +2,7 @@ add_compile_options($<$<CONFIG:Release>:-O2>)  # As exporter/.
 
 faultline_library(faultline_judge
   SOURCES
-    alerts/alert_expectations.cpp alerts/alert_story.cpp alerts/alert_track.cpp incidents/downtime.cpp incidents/outage_times.cpp
+    alerts/alert_expectations.cpp alerts/alert_story.cpp alerts/alert_track.cpp alerts/alert_words.cpp incidents/downtime.cpp incidents/outage_times.cpp
     clients/all_clients.cpp clients/clients.cpp incidents/consistency.cpp incidents/coverage.cpp incidents/effect.cpp
     incidents/expectations.cpp headline/expected_next.cpp headline/headline.cpp incidents/incident.cpp incidents/incident_tracker.cpp
     judge.cpp nodes/maintenance.cpp advice/next_action.cpp clients/node_clients.cpp incidents/other_causes.cpp

@@ -38,9 +38,9 @@ std::string first_of(std::initializer_list<std::string> reasons) {
   return found == reasons.end() ? "" : *found;
 }
 
-std::string paragraph(std::initializer_list<std::string> sentences) {
+std::string joined(std::string_view separator, std::initializer_list<std::string> parts) {
   std::string text;
-  for (const auto& one : sentences) add_item(text, one.empty() ? "" : " ", one);
+  for (const auto& one : parts) add_item(text, one.empty() ? "" : separator, one);
   return text;
 }
 

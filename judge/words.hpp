@@ -3,6 +3,7 @@
 #include <initializer_list>
 #include <map>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -26,8 +27,9 @@ using report::table_words;
 [[nodiscard]] std::string sentence(std::string text);
 /// Returns the first of the reasons that is not empty, or else an empty string.
 [[nodiscard]] std::string first_of(std::initializer_list<std::string> reasons);
-/// Joins the sentences that are not empty with spaces.
-[[nodiscard]] std::string paragraph(std::initializer_list<std::string> sentences);
+/// Joins the parts that are not empty.
+[[nodiscard]] std::string joined(std::string_view separator,
+                                 std::initializer_list<std::string> parts);
 
 /// Says what state the nodes are in, such as "n2 and n3 are down, n4 is paused".
 [[nodiscard]] std::string gone_words(const std::map<NodeId, NodeCode>& gone,

@@ -10,6 +10,19 @@
 
 namespace faultline::judge {
 
+/// Holds the facts behind the outcome of an incident's alerts.
+struct AlertNotice {
+  const AlertTrack& track;
+  const Outages& outages;
+  bool is_over = false;
+  bool goes_on = false;  ///< The last outage has not ended.
+  bool has_gap = false;  ///< Alerts were not seen in a time that matters.
+  bool has_any_fired = false;
+  std::optional<AlertTrack::Firing> first = {};  ///< Of the first outage, or else of the incident.
+  std::int64_t missed = 0;                       ///< The outages for which no alert fired.
+  OutageTimes unalerted = outages.of_data;
+};
+
 /// Compares all alerts of an incident with its outages, whatever a scenario expects. Alerts with
 /// the severity `info` or `none` are shown, but do not count as a notice of an outage.
 class AlertStory {

@@ -1,11 +1,7 @@
 #include "judge/alerts/alert_track.hpp"
 
 #include <algorithm>
-#include <ranges>
 #include <utility>
-
-#include "common/report/sentences.hpp"
-#include "common/report/tables.hpp"
 
 namespace faultline::judge {
 
@@ -19,19 +15,11 @@ bool is_of(const ActiveAlert& active, const AlertHistory& alert) {
   return active.name == alert.name && active.severity == alert.severity;
 }
 
-milliseconds time_in(TimeSpan span) { return span.to - span.from; }
+}  // namespace
 
 std::optional<AlertState> state_of(const AlertHistory& alert) {
   if (alert.spans.empty() || alert.spans.back().to) return std::nullopt;
   return alert.spans.back().state;
-}
-
-}  // namespace
-
-std::string hold_words(const AlertHistory& alert) {
-  const auto hours = std::chrono::floor<std::chrono::hours>(alert.hold);
-  const bool has_whole_hours = hours.count() > 0 && hours == alert.hold;
-  return has_whole_hours ? std::to_string(hours.count()) + " h" : report::duration(alert.hold);
 }
 
 std::optional<WallTime> fired_at(const AlertHistory& alert) {
@@ -51,7 +39,7 @@ std::vector<AlertTrack::Change> AlertTrack::add(const AlertsView* view,
     add_gap(until, has_error ? view->error : "");
   if (!is_new) return {};
   if (!selection->stall.empty()) add_gap(until, selection->stall);
-  if (failure_.empty() && !selection->failure.empty()) failure_ = "the rule " + selection->failure;
+  if (failure_.empty()) failure_ = selection->failure;
   have_rules_changed_ |= rules_ && rules_->digest != selection->digest;
   for (const auto& active : selection->active) {
     if (active.active_at >= start_) {
@@ -134,13 +122,11 @@ void AlertTrack::follow(AlertHistory& alert, const AlertSelection& selection, Wa
   if (fires_at) enter(AlertState::firing, std::max(*fires_at, *active_at));
 }
 
-std::string AlertTrack::gap_in(TimeSpan period) const {
-  for (const auto& [time, why] : gaps_) {
-    if (time.to < period.from || time.from > period.to) continue;
-    return "alerts were not seen from " + report::offset_text(time.from - start_) + " to " +
-           report::offset_text(time.to - start_) + (why.empty() ? "" : ": " + why);
-  }
-  return rules_ ? "" : "no alerts were read from Prometheus";
+const AlertTrack::Gap* AlertTrack::gap_in(TimeSpan period) const {
+  const auto gap = std::ranges::find_if(gaps_, [&](const Gap& one) {
+    return one.time.to >= period.from && one.time.from <= period.to;
+  });
+  return gap == gaps_.end() ? nullptr : &*gap;
 }
 
 std::vector<AlertTrack::Firing> AlertTrack::firing() const {
@@ -163,27 +149,20 @@ bool AlertTrack::has_evaluated(WallTime at) const {
   return rules_ && (rules_->rules == 0 || rules_->evaluated_at >= at + lag() - rules_->interval);
 }
 
-TimeSpan AlertTrack::longest_pending(const AlertHistory& alert) const {
-  if (alert.spans.empty()) return {start_, start_};
-  const auto until_now = [&](const AlertSpan& span) {
-    return TimeSpan{span.from, span.to.value_or(seen_until_)};
-  };
-  return std::ranges::max(alert.spans | std::views::transform(until_now), {}, time_in);
+AlertTrack::Unfired AlertTrack::as_unfired(const AlertHistory& alert) const {
+  if (alert.spans.empty()) return {&alert, {}, alert.hold};
+  const auto length = [&](const AlertSpan& one) { return one.to.value_or(seen_until_) - one.from; };
+  const auto longest = std::ranges::max(alert.spans, {}, length);
+  return {&alert, length(longest), longest.from + alert.hold - start_};
 }
 
-std::string AlertTrack::pending_words(const AlertHistory& alert) const {
-  const auto whole = std::chrono::floor<std::chrono::seconds>(time_in(longest_pending(alert)));
-  return "pending for " + report::duration(whole) + " of its " + hold_words(alert);
-}
-
-milliseconds AlertTrack::would_fire_after(const AlertHistory& alert) const {
-  return longest_pending(alert).from + alert.hold - start_;
-}
-
-const AlertHistory* AlertTrack::closest() const {
-  auto unfired = alerts_ | std::views::filter([](const auto& alert) { return !fired_at(alert); });
-  const auto lack = [&](const auto& alert) { return alert.hold - time_in(longest_pending(alert)); };
-  return unfired.empty() ? nullptr : &*std::ranges::min_element(unfired, {}, lack);
+std::vector<AlertTrack::Unfired> AlertTrack::unfired() const {
+  std::vector<Unfired> all;
+  for (const auto& alert : alerts_) {
+    if (!fired_at(alert)) all.push_back(as_unfired(alert));
+  }
+  std::ranges::stable_sort(all, {}, &Unfired::fires_after);
+  return all;
 }
 
 }  // namespace faultline::judge

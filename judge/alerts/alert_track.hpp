@@ -35,6 +35,12 @@ class AlertTrack {
     WallTime to;
     const AlertHistory* alert;  ///< Valid until the next call of `add`.
   };
+  /// Says how close an alert came that never fired.
+  struct Unfired {
+    const AlertHistory* alert;
+    milliseconds pending_for;  ///< The longest time without a break.
+    milliseconds fires_after;  ///< How long after the start it would have fired, had that lasted.
+  };
 
   explicit AlertTrack(WallTime start) : start_(start), seen_until_(start) {}
 
@@ -43,6 +49,7 @@ class AlertTrack {
   std::vector<Change> add(const AlertsView* view, const AlertSelection* selection, WallTime now);
 
   [[nodiscard]] WallTime start() const { return start_; }
+  [[nodiscard]] TimeSpan always() const { return {start_, WallTime::max()}; }
   [[nodiscard]] WallTime seen_until() const { return seen_until_; }
   /// Returns the selection of the last good read, without its alerts; empty if there was none.
   [[nodiscard]] const std::optional<AlertSelection>& rules() const { return rules_; }
@@ -55,8 +62,9 @@ class AlertTrack {
   [[nodiscard]] const std::string& failure() const { return failure_; }
   [[nodiscard]] bool have_rules_changed() const { return have_rules_changed_; }
 
-  /// Returns why some time in `period` was not seen, or an empty string.
-  [[nodiscard]] std::string gap_in(TimeSpan period) const;
+  /// Returns the first gap within `period`, or null.
+  [[nodiscard]] const Gap* gap_in(TimeSpan period) const;
+  [[nodiscard]] bool has_seen(TimeSpan period) const { return rules_ && gap_in(period) == nullptr; }
   /// Returns the times in which alerts were firing, by their start.
   [[nodiscard]] std::vector<Firing> firing() const;
   /// Returns whether an alert is in this state now.
@@ -67,19 +75,15 @@ class AlertTrack {
   [[nodiscard]] milliseconds lag() const { return lag_; }
   /// Returns whether the rules were evaluated on all that happened until `at`.
   [[nodiscard]] bool has_evaluated(WallTime at) const;
-  /// Says how close an alert came that never fired: "pending for 94 s of its 10 min".
-  [[nodiscard]] std::string pending_words(const AlertHistory& alert) const;
-  /// Returns how long after the start such an alert would have fired, had it stayed pending.
-  [[nodiscard]] milliseconds would_fire_after(const AlertHistory& alert) const;
-  /// Returns the alert that came closest to firing among those that never did, or null.
-  [[nodiscard]] const AlertHistory* closest() const;
+  [[nodiscard]] Unfired as_unfired(const AlertHistory& alert) const;
+  /// Returns the alerts that never fired, by the time at which they would have.
+  [[nodiscard]] std::vector<Unfired> unfired() const;
 
  private:
   void add_gap(WallTime to, const std::string& why);
   void add_history(const ActiveAlert& active);
   void follow(AlertHistory& alert, const AlertSelection& selection, WallTime read_at,
               std::vector<Change>& changes) const;
-  [[nodiscard]] TimeSpan longest_pending(const AlertHistory& alert) const;
 
   WallTime start_;
   WallTime seen_until_;
@@ -94,8 +98,8 @@ class AlertTrack {
   bool have_rules_changed_ = false;
 };
 
-/// Returns the rule's `for`, such as "10 min" or "24 h".
-[[nodiscard]] std::string hold_words(const AlertHistory& alert);
+/// Returns the state that the alert is in now, or nothing if it is over.
+[[nodiscard]] std::optional<AlertState> state_of(const AlertHistory& alert);
 /// Returns when the alert first fired, or nothing if it never did.
 [[nodiscard]] std::optional<WallTime> fired_at(const AlertHistory& alert);
 

@@ -60,8 +60,8 @@ std::optional<Headline> rebuild_headline(const RebuildSample& sample,
       {"placeless", counts.without_free_node > 0
                         ? " " + no_free_node_words(counts.without_free_node) + "."
                         : ""}};
-  const auto text = paragraph({worded(words.text, nodes.is_one, marks), margin_sentence(snapshot),
-                               sentence(sample.rebuild.evidence)});
+  const auto text = joined(" ", {worded(words.text, nodes.is_one, marks), margin_sentence(snapshot),
+                                 sentence(sample.rebuild.evidence)});
   const auto tone = sample.rebuild.stage == RebuildStage::rebuilt ? Tone::none : Tone::risk;
   return Headline{HeadlineCode::node_down,
                   tone,

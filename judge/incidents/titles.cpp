@@ -275,18 +275,19 @@ std::string effect_text(const Effect& effect, const OutageTimes& outages, Client
 void write_title(Report& report, const Causes& causes, const Effect& effect,
                  const Outages& outages) {
   const Incident& incident = causes.incident;
-  report.summary = paragraph(
-      {now_sentence(report, effect), outage_sentence(report, outages.downtime),
-       sentence(report::doubt_in(report)), other_causes_sentence(causes), sides_sentence(report),
-       probe_limit_sentence(report, effect, outages), loss_sentence(report)});
+  report.summary =
+      joined(" ", {now_sentence(report, effect), outage_sentence(report, outages.downtime),
+                   sentence(report::doubt_in(report)), other_causes_sentence(causes),
+                   sides_sentence(report), probe_limit_sentence(report, effect, outages),
+                   loss_sentence(report)});
   if (report.state == report::State::running) {
     report.title = cause_of(causes) + ": in progress";
   } else if (incident.lacks_faults()) {
     const auto& run = incident.runs.front();
     report.title = cause_of(causes) + " injected no fault";
     report.summary =
-        paragraph({first_of({run.reason, "It shows nothing of what the cluster survives"}) + ".",
-                   outages.downtime.sentence});
+        joined(" ", {first_of({run.reason, "It shows nothing of what the cluster survives"}) + ".",
+                     outages.downtime.sentence});
   } else {
     report.title = cause_of(causes) + " " + did(report, effect, is_partly_seen(report.unseen));
     if (const auto exits = report::shutdowns_in(report); !exits.empty())

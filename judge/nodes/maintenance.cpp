@@ -277,8 +277,8 @@ void MaintenanceStory::follow(ClusterSnapshot& snapshot) {
   if (view.is_main_story) drop_forecast(snapshot.judgement, view);
   view.title = maintenance_title(view, owners_);
   const auto awaited = awaited_nodes_sentence(view);
-  view.text = paragraph(
-      {stall_sentence(owners_), awaited, delays_sentence(snapshot.delayed_stops, awaited.empty())});
+  view.text = joined(" ", {stall_sentence(owners_), awaited,
+                           delays_sentence(snapshot.delayed_stops, awaited.empty())});
   if (view.text.empty()) view.text = between_turns_sentence(owners_, snapshot);
 }
 
