@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <format>
+#include <ranges>
 #include <string>
 #include <utility>
 #include <vector>
@@ -24,7 +26,7 @@ constexpr milliseconds kNextTurnWithin = std::chrono::minutes{2};
 constexpr milliseconds kMaintenanceIsToldFor = std::chrono::minutes{15};
 /// A longer pause between snapshots is a gap, because even an idle exporter publishes more often.
 constexpr milliseconds kMaintenanceGap = std::chrono::seconds{15};
-constexpr std::size_t kOwnersMax = 100;
+constexpr std::size_t kHoldersMax = 100;
 
 /// Returns whether the node is up, but not yet known to have the writes that it missed.
 bool is_catching_up(const NodeView& node, const ClusterSnapshot& snapshot) {
@@ -91,27 +93,14 @@ MaintenanceTurn follow_turn(MaintenanceTurn turn, const NodeView& node,
   return turn;
 }
 
-/// Returns who holds the reservation. Older releases name their run only in the holder's text.
-MaintenanceOwner owner_of(const Reservation& reservation) {
-  const auto& holder = reservation.holder;
-  const auto mark = holder.rfind(RestartRun::kHolderMark);
-  MaintenanceOwner who{holder.substr(0, mark), reservation.run};
-  if (who.run || mark == std::string::npos) return who;
-  if (const auto before = read_time(holder.substr(mark + RestartRun::kHolderMark.size())))
-    who.run = RestartRun{{}, *before};
-  return who;
+bool shares_nodes(const Reservation& claim, const std::optional<MaintenanceRun>& run) {
+  return claim.run && run &&
+         std::ranges::find_first_of(claim.run->nodes, run->plan.nodes) != claim.run->nodes.end();
 }
 
-bool may_share_nodes(const MaintenanceOwner& a, const MaintenanceOwner& b) {
-  return a.run && b.run &&
-         (a.run->nodes.empty() || b.run->nodes.empty() ||
-          std::ranges::find_first_of(a.run->nodes, b.run->nodes) != a.run->nodes.end());
-}
-
-/// Compares runs by their nodes and start, not by name, because anybody can resume a run.
-bool is_same_owner(const MaintenanceOwner& a, const MaintenanceOwner& b) {
-  if (!a.run || !b.run) return !a.run && !b.run && a.name == b.name;
-  return may_share_nodes(a, b) && a.run->started_before == b.run->started_before;
+/// Knows a run by its nodes and its start, and not by its holder, because anybody can resume it.
+bool is_of(const Reservation& claim, const std::optional<MaintenanceRun>& run) {
+  return shares_nodes(claim, run) && claim.run->started_before == run->plan.started_before;
 }
 
 bool is_wanted_again(const MaintenanceTurn& turn, const Reservation& claim) {
@@ -164,27 +153,19 @@ std::vector<NodeId> nodes_at_stage(const MaintenanceView& view, NodeStage stage)
   return nodes;
 }
 
-std::string owner_names(const std::vector<MaintenanceOwner>& owners) {
-  constexpr std::size_t kNamedMax = 2;
-  std::vector<std::string> names;
-  for (const auto& who : owners) {
-    if (!std::ranges::contains(names, who.name)) names.push_back(who.name);
-  }
-  if (names.size() <= kNamedMax) return listed(names);
-  return names.front() + " and " + counted(std::ssize(names) - 1, "other");
-}
-
 /// Returns the title. It has a total only for a run, which knows how many nodes it will restart.
-std::string maintenance_title(const MaintenanceView& view,
-                              const std::vector<MaintenanceOwner>& owners) {
-  const auto is_run = [](const MaintenanceOwner& who) { return who.run.has_value(); };
-  const std::string what = std::ranges::all_of(owners, is_run) ? "Rolling restart" : "Maintenance";
-  auto title = what + " by " + owner_names(owners);
-  const auto done = nodes_at_stage(view, NodeStage::restarted);
-  if (std::ranges::any_of(owners, &MaintenanceOwner::has_total) && !view.nodes.empty()) {
-    return title + ": " + std::to_string(done.size()) + " of " +
-           counted(std::ssize(view.nodes), "node") + " restarted";
+std::string maintenance_title(const MaintenanceView& view, const std::vector<std::string>& holders,
+                              bool is_run) {
+  std::vector<std::string> names;
+  for (const auto& holder : holders) {
+    const auto name = holder.substr(0, holder.rfind(RestartRun::kHolderMark));
+    if (!std::ranges::contains(names, name)) names.push_back(name);
   }
+  auto title = (is_run ? "Rolling restart by " : "Maintenance by ") + first_names(names, 2);
+  const auto done = nodes_at_stage(view, NodeStage::restarted);
+  if (is_run && !view.nodes.empty())
+    return std::format("{}: {} of {} restarted", title, done.size(),
+                       counted(std::ssize(view.nodes), "node"));
   return done.empty() ? title : title + ": " + named_nodes(done, {}).name + " restarted";
 }
 
@@ -216,27 +197,21 @@ std::string delays_sentence(const std::vector<DelayedStop>& stops, bool with_rea
   return sentence(with_reason ? pods + ". At the last attempt, " + first.reason : pods);
 }
 
-std::string between_turns_sentence(const std::vector<MaintenanceOwner>& owners,
+std::string between_turns_sentence(const std::optional<MaintenanceRun>& run,
                                    const ClusterSnapshot& snapshot) {
-  if (std::ranges::all_of(owners, &MaintenanceOwner::is_done)) return "It is done.";
-  if (std::ranges::any_of(owners, &MaintenanceOwner::is_listed))
-    return "Waiting for the reservation to end.";
-  for (const auto& who : owners) {
-    if (!who.has_work_left()) continue;
-    if (who.run->pause.count() > 0 && snapshot.at - who.heard_at < who.run->pause)
-      return "It pauses for " + report::duration(who.run->pause) + " between batches.";
+  if (!snapshot.reservations.empty()) return "Waiting for the reservation to end.";
+  if (!run) return "No node is reserved now.";
+  if (run->is_done) return "It is done.";
+  if (snapshot.at - run->heard_at >= run->plan.pause)
     return "It has not reserved the next node yet.";
-  }
-  return "No node is reserved now.";
+  return "It pauses for " + report::duration(run->plan.pause) + " between batches.";
 }
 
-std::string stall_sentence(const std::vector<MaintenanceOwner>& owners) {
-  const auto silent = std::ranges::find_if(
-      owners, [](const MaintenanceOwner& who) { return who.is_silent && who.has_work_left(); });
-  if (silent == owners.end()) return "";
+std::string stall_sentence(const std::optional<MaintenanceRun>& run) {
+  if (!run || run->is_done || !run->is_silent) return "";
   return "The rolling restart has stalled. If its command has exited, resume it with "
          "--started-before " +
-         report::iso_time(silent->run->started_before) + ".";
+         report::iso_time(run->plan.started_before) + ".";
 }
 
 }  // namespace
@@ -256,7 +231,7 @@ void MaintenanceStory::follow(ClusterSnapshot& snapshot) {
   take_claims(snapshot);
   follow_turns(snapshot);
   find_end();
-  const bool is_over = ended_at_ && std::ranges::none_of(owners_, &MaintenanceOwner::has_work_left);
+  const bool is_over = ended_at_ && (!run_ || run_->is_done);
   for (auto& node : snapshot.nodes) {
     const auto turn = turns_.find(node.id);
     auto stage = turn == turns_.end() ? NodeStage::none : turn->second.shown.stage;
@@ -264,7 +239,7 @@ void MaintenanceStory::follow(ClusterSnapshot& snapshot) {
     node.status.stage = is_catching_up(node, snapshot) ? NodeStage::catching_up : stage;
     if (node.started_at) starts_[node.id] = std::max(starts_[node.id], *node.started_at);
   }
-  if (owners_.empty()) return;
+  if (holders_.empty()) return;
 
   auto& view = snapshot.judgement.maintenance.emplace();
   view.started_at = started_at_;
@@ -275,11 +250,11 @@ void MaintenanceStory::follow(ClusterSnapshot& snapshot) {
   });
   view.is_main_story = is_main_story(view, snapshot.judgement.incident);
   if (view.is_main_story) drop_forecast(snapshot.judgement, view);
-  view.title = maintenance_title(view, owners_);
+  view.title = maintenance_title(view, holders_, run_.has_value());
   const auto awaited = awaited_nodes_sentence(view);
-  view.text = joined(" ", {stall_sentence(owners_), awaited,
+  view.text = joined(" ", {stall_sentence(run_), awaited,
                            delays_sentence(snapshot.delayed_stops, awaited.empty())});
-  if (view.text.empty()) view.text = between_turns_sentence(owners_, snapshot);
+  if (view.text.empty()) view.text = between_turns_sentence(run_, snapshot);
 }
 
 void MaintenanceStory::notice_gap(const ClusterSnapshot& snapshot) {
@@ -292,9 +267,7 @@ void MaintenanceStory::notice_gap(const ClusterSnapshot& snapshot) {
     turn.shown.down_at = turn.shown.back_at = std::nullopt;
   }
   // Nobody can renew while the exporter is away.
-  for (auto& who : owners_) {
-    if (who.is_listed && !who.is_silent) who.heard_at = now_;
-  }
+  if (run_ && run_->is_listed && !run_->is_silent) run_->heard_at = now_;
 }
 
 void MaintenanceStory::take_claims(const ClusterSnapshot& snapshot) {
@@ -307,47 +280,43 @@ void MaintenanceStory::take_claims(const ClusterSnapshot& snapshot) {
     claims.emplace_back(Reservation{"", nodes, stop.holder, stop.since, now_},
                         stop.enforced ? TurnClaim::waits : TurnClaim::let_go);
   }
-  const auto begins_anew = [&](const auto& each) {
-    return is_another_story(owner_of(each.first), each.first);
-  };
-  if (std::ranges::any_of(claims, begins_anew)) {
-    owners_.clear();
+  if (std::ranges::any_of(claims, [&](auto& each) { return is_another_story(each.first); }))
+    holders_.clear();
+  if (holders_.empty()) {
+    started_at_ = now_;
+    claimed_at_ = {};
+    run_.reset();
     std::erase_if(turns_, [](const auto& each) {
       return each.second.claim < TurnClaim::let_go || each.second.shown.caught_up_at;
     });
   }
-  if (owners_.empty()) started_at_ = now_;
-  for (auto& who : owners_) who.is_listed = false;
+  if (run_) run_->is_listed = false;
   for (auto& [id, turn] : turns_) turn.claim = TurnClaim::none;
-  for (const auto& [claim, kind] : claims) take_claim(owner_of(claim), claim, kind);
+  // Of two runs, the story follows the newer one.
+  for (const auto& [claim, kind] : claims | std::views::reverse) take_claim(claim, kind);
 }
 
 /// Returns whether the claim begins a new story. While a run is at work, only another run on its
-/// nodes does. Otherwise so does a new run, a node's second turn, or a new owner after the end.
-bool MaintenanceStory::is_another_story(const MaintenanceOwner& who,
-                                        const Reservation& claim) const {
-  const auto anyone = [&](const auto& test) { return std::ranges::any_of(owners_, test); };
-  const bool is_known = anyone([&](const auto& one) { return is_same_owner(one, who); });
-  if (anyone([](const auto& one) { return one.run && !one.is_done && !one.is_silent; }))
-    return !is_known && anyone([&](const auto& one) { return may_share_nodes(one, who); });
-  if (who.run) return !is_known;
+/// nodes does. Otherwise so does a new run, a node's second turn, or a new holder after the end.
+bool MaintenanceStory::is_another_story(const Reservation& claim) const {
+  const bool is_known = is_of(claim, run_) || std::ranges::contains(holders_, claim.holder);
+  if (run_ && run_->is_at_work()) return !is_known && shares_nodes(claim, run_);
+  if (claim.run) return !is_known;
   return (!is_known && ended_at_) || std::ranges::any_of(claim.nodes, [&](NodeId id) {
            return turns_.contains(id) && is_wanted_again(turns_.at(id), claim);
          });
 }
 
-void MaintenanceStory::take_claim(const MaintenanceOwner& who, const Reservation& claim,
-                                  TurnClaim kind) {
-  auto known = std::ranges::find_if(
-      owners_, [&](const MaintenanceOwner& one) { return is_same_owner(one, who); });
-  if (known == owners_.end()) {
-    if (owners_.size() == kOwnersMax)
-      owners_.erase(std::ranges::min_element(owners_, {}, &MaintenanceOwner::heard_at));
-    known = owners_.insert(owners_.end(), who);
+void MaintenanceStory::take_claim(const Reservation& claim, TurnClaim kind) {
+  if (!std::ranges::contains(holders_, claim.holder) && holders_.size() < kHoldersMax)
+    holders_.push_back(claim.holder);
+  const bool is_renewed = is_of(claim, run_) && run_->reserved_until != claim.until;
+  if (is_renewed || (claim.run && (!run_ || run_->is_done))) run_ = {*claim.run, now_, claim.until};
+  if (is_of(claim, run_)) {
+    run_->is_listed = true;
+  } else {
+    claimed_at_ = now_;
   }
-  if (!who.has_total() || known->reserved_until != claim.until)
-    *known = {who.name, who.run, now_, claim.until};
-  known->is_listed = true;
   started_at_ = std::min(started_at_, claim.since);
 
   for (const auto id : claim.nodes) {
@@ -367,18 +336,16 @@ MaintenanceTurn& MaintenanceStory::turn_of(NodeId id, WallTime since) {
 }
 
 void MaintenanceStory::follow_turns(const ClusterSnapshot& snapshot) {
-  for (auto& who : owners_) {
-    const auto between_turns = kNextTurnWithin + (who.run ? who.run->pause : milliseconds{0});
-    who.is_silent =
-        who.is_silent || now_ - who.heard_at > (who.is_listed ? kRunRenewsWithin : between_turns);
+  if (run_) {
+    const auto patience = run_->is_listed ? kRunRenewsWithin : kNextTurnWithin + run_->plan.pause;
+    run_->is_silent |= now_ - run_->heard_at > patience;
   }
   for (const auto& node : snapshot.nodes) {
-    for (const auto& who : owners_) {
-      if (!who.run || !std::ranges::contains(who.run->nodes, node.id)) continue;
+    if (run_ && std::ranges::contains(run_->plan.nodes, node.id)) {
       auto& turn = turn_of(node.id, now_);
       if (!turn.shown.began_at)
-        turn.old_start = as_cluster(who.run->started_before) - milliseconds{1};
-      turn.claim = std::max(turn.claim, who.is_silent ? TurnClaim::left : TurnClaim::waits);
+        turn.old_start = as_cluster(run_->plan.started_before) - milliseconds{1};
+      turn.claim = std::max(turn.claim, run_->is_silent ? TurnClaim::left : TurnClaim::waits);
     }
     if (!turns_.contains(node.id)) continue;
     auto& turn = turns_.at(node.id);
@@ -397,23 +364,19 @@ void MaintenanceStory::find_end() {
   const auto needs_restart = [&](NodeId id) {
     return turns_.contains(id) && turns_.at(id).shown.stage != NodeStage::restarted;
   };
-  bool goes_on = false;
-  WallTime last{};
-  milliseconds pause{0};
-  for (auto& who : owners_) {
-    who.is_done = who.is_done || (who.has_total() && !who.is_listed &&
-                                  std::ranges::none_of(who.run->nodes, needs_restart));
-    goes_on = goes_on || (!who.is_done && !who.is_silent);
-    last = std::max(last, who.heard_at);
-    if (who.run && !who.is_done) pause = std::max(pause, who.run->pause);
-  }
+  if (run_ && !run_->is_listed)
+    run_->is_done |= std::ranges::none_of(run_->plan.nodes, needs_restart);
+  const bool goes_on = (run_ && run_->is_at_work()) || now_ - claimed_at_ <= kNextTurnWithin;
+  WallTime last = run_ ? std::max(run_->heard_at, claimed_at_) : claimed_at_;
   for (const auto& [id, turn] : turns_)
     last = std::max(last, turn.shown.caught_up_at.value_or(last));
   ended_at_ = goes_on ? std::nullopt : std::optional{last};
 
+  const auto pause = run_ && !run_->is_done ? run_->plan.pause : milliseconds{0};
+  const bool is_listed = claimed_at_ == now_ || (run_ && run_->is_listed);
   const bool is_old = !goes_on && now_ - last > pause + kMaintenanceIsToldFor;
-  if (std::ranges::none_of(owners_, &MaintenanceOwner::is_listed) && (is_old || turns_.empty())) {
-    owners_.clear();
+  if (!is_listed && (is_old || turns_.empty())) {
+    holders_.clear();
     turns_.clear();
   }
 }

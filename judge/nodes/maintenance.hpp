@@ -23,18 +23,16 @@ struct MaintenanceTurn {
   bool has_gap = false;  ///< Part of the turn was not seen, so it has no durations.
 };
 
-/// The person or program that has reserved a node, or whose pod the gate has delayed.
-struct MaintenanceOwner {
-  std::string name;
-  std::optional<RestartRun> run;  ///< Older releases name no nodes in it, and do not renew.
-  WallTime heard_at = {};         ///< When the owner was last seen to be at work.
-  WallTime reserved_until = {};   ///< Each renewal moves this time.
-  bool is_listed = false;         ///< The owner has a reservation or a delayed pod now.
-  bool is_done = false;           ///< All nodes of the owner's run have restarted.
-  bool is_silent = false;         ///< The owner's next renewal or reservation is overdue.
+/// Holds what is known of the rolling restart that a maintenance follows.
+struct MaintenanceRun {
+  RestartRun plan;
+  WallTime heard_at;        ///< When it last renewed its reservation.
+  WallTime reserved_until;  ///< Each renewal moves this time.
+  bool is_listed = false;   ///< It has a reservation now.
+  bool is_done = false;     ///< All of its nodes have restarted.
+  bool is_silent = false;   ///< Its next renewal or reservation is overdue.
 
-  [[nodiscard]] bool has_total() const { return run && !run->nodes.empty(); }
-  [[nodiscard]] bool has_work_left() const { return has_total() && !is_done; }
+  [[nodiscard]] bool is_at_work() const { return !is_done && !is_silent; }
 };
 
 /// Returns the nodes of the reservation that still run, if they are not safe to stop any more.
@@ -51,13 +49,15 @@ class MaintenanceStory {
  private:
   void notice_gap(const ClusterSnapshot& snapshot);
   void take_claims(const ClusterSnapshot& snapshot);
-  [[nodiscard]] bool is_another_story(const MaintenanceOwner& who, const Reservation& claim) const;
-  void take_claim(const MaintenanceOwner& who, const Reservation& claim, TurnClaim kind);
+  [[nodiscard]] bool is_another_story(const Reservation& claim) const;
+  void take_claim(const Reservation& claim, TurnClaim kind);
   MaintenanceTurn& turn_of(NodeId id, WallTime since);
   void follow_turns(const ClusterSnapshot& snapshot);
   void find_end();
 
-  std::vector<MaintenanceOwner> owners_;  ///< Empty if there is no maintenance.
+  std::vector<std::string> holders_;  ///< Empty if there is no maintenance.
+  std::optional<MaintenanceRun> run_;
+  WallTime claimed_at_;  ///< When a claim was last listed that is not of that run.
   std::map<NodeId, MaintenanceTurn> turns_;
   WallTime started_at_;
   std::optional<WallTime> ended_at_;

@@ -190,13 +190,21 @@ TEST_F(MaintenanceOfThree, AnotherRunOfTheSameNodesBeginsAtZero) {
   EXPECT_EQ(cards(), "waiting reserved waiting");
 }
 
-TEST_F(MaintenanceOfThree, ARunOfAnEarlierReleaseHasNoTotalAndNeedNotRenew) {
-  restart(1, run_holder());
-  pass(300);
-  reserve(2, run_holder());
-  pass(300);
-  EXPECT_EQ(line(), "Rolling restart by ops: n1 restarted. Waiting for n2 to restart.");
-  EXPECT_EQ(cards(), "restarted reserved none");
+TEST_F(MaintenanceOfThree, TheReservationOfAnEarlierRunDoesNotDisturbTheNextRun) {
+  reserve(1);
+  auto both = state.reservations;
+  run.started_before = state.at;
+  reserve(2);
+  both.push_back(state.reservations.at(0));
+  state.reservations = both;
+  stop(2);
+  pass(4);
+  start(2);
+  pass(1);
+  state.healing.catch_up = {};
+  pass(2);
+  EXPECT_EQ(told().title, "Rolling restart by ops: 1 of 3 nodes restarted");
+  EXPECT_EQ(told().nodes.at(1).text, "restarted: 4 s down, 1 s catching up");
 }
 
 TEST_F(MaintenanceOfThree, ReservationsInTurnAreOneStoryUntilASecondRound) {
