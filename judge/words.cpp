@@ -67,12 +67,12 @@ std::string past_gone_words(const std::map<NodeId, NodeCode>& gone) {
   return listed(parts);
 }
 
-std::vector<FaultGroup> groups_of(const FaultGroup& faults) {
+std::vector<FaultGroup> groups_of(const FaultGroup& faults, WallTime FaultView::*time) {
   std::vector<FaultGroup> groups;
   for (const auto* fault : faults) {
     const auto group = std::ranges::find_if(groups, [&](const FaultGroup& one) {
       return one.front()->kind == fault->kind &&
-             std::chrono::abs(one.front()->expires_at - fault->expires_at) < kTogether;
+             std::chrono::abs(one.front()->*time - fault->*time) < kTogether;
     });
     (group == groups.end() ? groups.emplace_back() : *group).push_back(fault);
   }
@@ -113,6 +113,10 @@ std::string client_words(ClientSource source) {
 
 std::string ranges_have(std::int64_t ranges, bool at_least) {
   return (at_least ? "at least " : "") + report::count(ranges, "range has", "ranges have");
+}
+
+std::string lacking_words(std::int64_t ranges) {
+  return report::count(ranges, "range is", "ranges are") + " missing a replica";
 }
 
 }  // namespace faultline::judge

@@ -47,8 +47,9 @@ inline constexpr milliseconds kGoodNewsAfter{3'000};
 
 /// A list of faults, usually of one kind, that begin or end together.
 using FaultGroup = std::vector<const FaultView*>;
-/// Groups the faults by their kind and their planned end.
-[[nodiscard]] std::vector<FaultGroup> groups_of(const FaultGroup& faults);
+/// Groups the faults by their kind and their planned end, or another `time`.
+[[nodiscard]] std::vector<FaultGroup> groups_of(const FaultGroup& faults,
+                                                WallTime FaultView::*time = &FaultView::expires_at);
 /// Returns the story line for a group of faults: "Kill n2 and n3" for `fault_began`, "n2 and n3
 /// start again" for `fault_ended`.
 [[nodiscard]] StoryLine line_of(const FaultGroup& group, LineCode code, WallTime at,
@@ -67,5 +68,7 @@ using FaultGroup = std::vector<const FaultView*>;
 [[nodiscard]] std::string client_words(ClientSource source);
 /// Counts the ranges without quorum as a sentence's start: "at least 3 ranges have", "1 range has".
 [[nodiscard]] std::string ranges_have(std::int64_t ranges, bool at_least);
+/// Returns "3 ranges are missing a replica".
+[[nodiscard]] std::string lacking_words(std::int64_t ranges);
 
 }  // namespace faultline::judge

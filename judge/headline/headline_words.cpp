@@ -10,7 +10,6 @@
 #include "common/cluster/membership.hpp"
 #include "common/cluster/node_names.hpp"
 #include "common/cluster/problem_kinds.hpp"
-#include "judge/headline/rebuild_headline.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::judge {
@@ -58,6 +57,17 @@ constexpr auto kRows = std::to_array<Row>({
     {clients_fail, Code::clients_fail, Tone::hurt, false, "{clients} failed just now", "{Cause}",
      "{clients} failed just now"},
     {checking, Code::not_known, Tone::none, true, "{who;}{doubt}", "{Verdict}{unread}"},
+    {awaits_death, Code::node_down, Tone::risk, false, "{who}; {tables}", "{Lacking}{Rebuild}"},
+    {awaits_return, Code::node_down, Tone::risk, false, "{who}; {tables}",
+     "Bring {lost} back.{Rebuild}"},
+    {re_replicating, Code::node_down, Tone::risk, false,
+     "The cluster is re-replicating the data of {begun}", "Every table is available.{Rebuild}"},
+    {partly_rebuilt, Code::node_down, Tone::risk, false, "{done}; {rest} another node",
+     "Every table is available.{Rebuild}"},
+    {needs_node, Code::node_down, Tone::risk, false,
+     "{who}, and re-replication needs another node", "Every table is available.{Rebuild}"},
+    {rebuilt_without, Code::node_down, Tone::none, false, "Fully replicated again, without {lost}",
+     "{Rebuild}{removal}"},
     {node_down, Code::node_down, Tone::risk, false, "{who}; {tables}", "{Verdict}"},
     {catching_up, Code::replicas_missing, Tone::risk, true, "{returned}; {tables}",
      "{Catch-up} Another node may not be safe to stop now."},
@@ -223,6 +233,19 @@ struct Words {
     return std::format(" The cluster cannot be read: {}.", gossip->error);
   }
 
+  /// Says which replicas have no place, and whether another node may be lost. It may not while any
+  /// node has yet to catch up.
+  [[nodiscard]] std::string rebuild_text() const {
+    const auto placeless = sample.rebuild->counts.without_free_node;
+    const auto& margin = snapshot.verdict.can_lose_nodes;
+    const auto* advice = margin == 0 ? "Do not stop another node."
+                         : !margin || sample.catch_up.is_awaited()
+                             ? "Another node may not be safe to stop yet."
+                             : "The cluster can lose another node.";
+    return joined(" ", {placeless > 0 ? no_free_node_words(placeless) + "." : "", advice,
+                        sentence(sample.rebuild->rebuild.evidence)});
+  }
+
   [[nodiscard]] std::string value_of(std::string_view mark) const {
     const auto& verdict = snapshot.verdict;
     const auto* problem = situation.problem;
@@ -238,6 +261,15 @@ struct Words {
       return (nodes.empty() ? "replicas are" : nodes_are(nodes)) +
              (sample.catch_up.state == CatchUpState::behind ? " catching up" : " back");
     if (mark == "degraded") return degradation();
+    const auto& rebuild = sample.rebuild;
+    if (mark == "Rebuild") return " " + rebuild_text();
+    if (mark == "lost") return named_nodes(rebuild->rebuild.nodes, snapshot.nodes).name;
+    if (mark == "begun") return named_nodes(rebuild->begun(), snapshot.nodes).name;
+    if (mark == "done") return are_rebuilt_words(rebuild->counts.rebuilt);
+    if (mark == "rest")
+      return report::count(rebuild->counts.total - rebuild->counts.rebuilt, "needs", "need");
+    if (mark == "Lacking")
+      return sample.underreplicated > 0 ? lacking_words(*sample.underreplicated) + "." : "";
     if (mark == "unread") return unread();
     if (mark == "removal") return removal_sentence(snapshot);
     if (mark == "Catch-up") return sentence(sample.catch_up.sentence);
@@ -283,32 +315,11 @@ struct Words {
   }
 };
 
-/// Returns the headline of a re-replication, while nodes stay down and nothing else needs to be
-/// said. A node stops being a member with its last replica, but it stays the story.
-std::optional<Headline> headline_of_rebuild(const Words& words) {
-  const auto& [situation, snapshot, sample, who] = words;
-  const auto is_well = [](const NodeView& node) {
-    const auto code = node.status.code;
-    return !is_member(node) ||
-           (!node.status.ours && (code == NodeCode::live || code == NodeCode::back));
-  };
-  if (!sample.rebuild || situation.code < node_down || !snapshot.cluster.missing_stores.empty() ||
-      snapshot.judgement.tables_with_quorum != Availability::available)
-    return std::nullopt;
-  const bool is_over = sample.rebuild->rebuild.stage == RebuildStage::rebuilt && sample.available &&
-                       situation.code > catching_up && std::ranges::all_of(snapshot.nodes, is_well);
-  if (situation.code != node_down && !is_over) return std::nullopt;
-  auto headline = rebuild_headline(*sample.rebuild, snapshot, who);
-  if (headline)
-    headline->nodes = is_over ? sample.rebuild->rebuild.nodes : ids_of(situation.missing);
-  if (headline && is_over) headline->text += removal_sentence(snapshot);
-  return headline;
-}
-
 /// Returns the nodes that the title names.
 std::vector<NodeId> nodes_of(const Situation& situation, const ClusterSnapshot& snapshot) {
   if (situation.code == not_serving) return situation.problem->nodes;
   if (situation.code == catching_up) return snapshot.healing.catch_up.nodes;
+  if (situation.code == rebuilt_without) return snapshot.judgement.rebuild->nodes;
   if (situation.code == node_leaving) return ids_of(leaving_nodes(snapshot));
   if (situation.code == writes_stall && situation.missing.empty())
     return snapshot.verdict.stuck_nodes;
@@ -321,7 +332,6 @@ std::vector<NodeId> nodes_of(const Situation& situation, const ClusterSnapshot& 
 Worded words_of(const Situation& situation, const ClusterSnapshot& snapshot, const Sample& sample) {
   using namespace headline_words;
   const Words words{situation, snapshot, sample};
-  if (auto rebuild = headline_of_rebuild(words)) return {*std::move(rebuild)};
   const auto& row = kRows.at(std::to_underlying(situation.code));
   Headline now{row.code,
                row.tone,

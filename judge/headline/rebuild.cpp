@@ -85,6 +85,14 @@ RebuildSample sample_from(const Replacement& counts, const ClusterSnapshot& snap
 
 }  // namespace
 
+std::vector<NodeId> RebuildSample::begun() const {
+  std::vector<NodeId> nodes{std::from_range, dead};
+  for (const auto& lost : counts.lost) {
+    if (!lost.back_at && lost.left < lost.replicas) nodes.push_back(lost.node_id);
+  }
+  return nodes;
+}
+
 std::optional<RebuildSample> Rebuilds::next(const ClusterSnapshot& snapshot, bool is_partitioned) {
   if (!snapshot.healing.replacement) {
     progress_.reset();
@@ -136,16 +144,8 @@ std::string Rebuilds::outlook_of(const RebuildSample& sample) const {
   const Replacement& counts = sample.counts;
   const auto nodes = named_nodes(sample.rebuild.nodes, {});
   switch (sample.rebuild.stage) {
-    case RebuildStage::unknown: return "";
-    case RebuildStage::waiting:
-      if (counts.rebuilt > 0) {
-        return report::with_commas(counts.rebuilt) + " of " + copies(counts.total) +
-               " already re-replicated";
-      }
-      return "then it " + re_replicates(counts) +
-             (counts.to_come() < counts.total ? report::with_commas(counts.to_come()) + " of "
-                                              : "") +
-             copies(counts.total);
+    case RebuildStage::unknown:
+    case RebuildStage::waiting: return "";
     case RebuildStage::copying:
       return counts.to_come() == 0 ? "waiting for the range descriptors to confirm it" : "";
     case RebuildStage::rebuilt:
@@ -175,6 +175,10 @@ void mark_dead_nodes(ClusterSnapshot& snapshot, const std::optional<RebuildSampl
 }
 
 std::string copies(std::int64_t number) { return report::count(number, "replica", "replicas"); }
+
+std::string are_rebuilt_words(std::int64_t number) {
+  return report::count(number, "replica is", "replicas are") + " re-replicated";
+}
 
 std::string no_free_node_words(std::int64_t number) {
   return report::count(number, "replica has", "replicas have") + " no node to move to";

@@ -16,6 +16,9 @@ struct RebuildSample {
   Rebuild rebuild;
   std::set<NodeId> dead;  ///< Those of the lost nodes that the cluster has declared dead.
   WallTime began_at;      ///< When the first of the lost nodes went down.
+
+  /// Returns the nodes whose replicas are being replaced. One that is leaving need not be dead.
+  [[nodiscard]] std::vector<NodeId> begun() const;
 };
 
 /// Decides how far the replicas of nodes that are down have been rebuilt. The judge owns it.
@@ -49,6 +52,9 @@ void mark_dead_nodes(ClusterSnapshot& snapshot, const std::optional<RebuildSampl
 
 /// Returns "1 copy" or "53 copies".
 [[nodiscard]] std::string copies(std::int64_t number);
+
+/// Returns "1 replica is re-replicated" or "53 replicas are re-replicated".
+[[nodiscard]] std::string are_rebuilt_words(std::int64_t number);
 
 /// Returns "1 copy has no free node" or "43 copies have no free node".
 [[nodiscard]] std::string no_free_node_words(std::int64_t number);

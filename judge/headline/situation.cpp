@@ -95,6 +95,36 @@ SituationCode code_of(const Situation& facts, const ClusterSnapshot& snapshot,
   return verdict.can_lose_nodes ? all_well : margin_unknown;
 }
 
+/// Returns the situation of a re-replication, while nodes stay down and nothing worse is to be
+/// said. A node stops being a member with its last replica, but it stays the story.
+std::optional<SituationCode> code_of_rebuild(SituationCode code, const ClusterSnapshot& snapshot,
+                                             const Sample& sample) {
+  using enum SituationCode;
+  const auto is_well = [](const NodeView& node) {
+    return !is_member(node) || (!node.status.ours && node.status.code <= NodeCode::back);
+  };
+  if (!sample.rebuild || !sample.rebuild->rebuild.stays_down ||
+      !snapshot.cluster.missing_stores.empty() ||
+      snapshot.judgement.tables_with_quorum != Availability::available)
+    return std::nullopt;
+  const auto& [counts, rebuild, dead, began_at] = *sample.rebuild;
+  const bool is_over =
+      code > catching_up && sample.available && std::ranges::all_of(snapshot.nodes, is_well);
+  if (rebuild.stage == RebuildStage::rebuilt && sample.underreplicated == 0 &&
+      (code == node_down || is_over))
+    return rebuilt_without;
+  if (code != node_down) return std::nullopt;
+  switch (rebuild.stage) {
+    case RebuildStage::waiting:
+      return counts.rebuilt == 0 || sample.rebuild->begun().empty() ? awaits_death : re_replicating;
+    case RebuildStage::copying: return re_replicating;
+    case RebuildStage::partly: return partly_rebuilt;
+    case RebuildStage::nowhere:
+      return dead.size() < rebuild.nodes.size() ? awaits_return : needs_node;
+    default: return std::nullopt;
+  }
+}
+
 }  // namespace
 
 Situation situation_of(const ClusterSnapshot& snapshot, const Sample& sample) {
@@ -104,7 +134,8 @@ Situation situation_of(const ClusterSnapshot& snapshot, const Sample& sample) {
   Situation situation{.missing = missing_nodes(snapshot),
                       .clients_fail = judgement.all_clients->failed_share > normal,
                       .problem = problem_with_headline(snapshot, sample)};
-  situation.code = code_of(situation, snapshot, sample);
+  const auto code = code_of(situation, snapshot, sample);
+  situation.code = code_of_rebuild(code, snapshot, sample).value_or(code);
   return situation;
 }
 

@@ -12,8 +12,9 @@ namespace faultline::judge {
 /// headline_words.cpp has one row for each.
 FAULTLINE_ENUM(SituationCode, unreachable, quorum_lost, tables_silent, not_serving, cannot_serve,
                quorum_suspected, stale_reads, own_tables_lost, one_side_writes, leases_move,
-               writes_stall, clients_fail, checking, node_down, catching_up, fault_open, degraded,
-               scenario_runs, node_leaving, margin_unknown, all_well);
+               writes_stall, clients_fail, checking, awaits_death, awaits_return, re_replicating,
+               partly_rebuilt, needs_node, rebuilt_without, node_down, catching_up, fault_open,
+               degraded, scenario_runs, node_leaving, margin_unknown, all_well);
 
 /// Holds a situation, and the nodes that it is about.
 struct Situation {
