@@ -13,7 +13,6 @@
 #include "common/cluster/timings.hpp"
 #include "common/report/sentences.hpp"
 #include "judge/advice/steps.hpp"
-#include "judge/headline/rebuild.hpp"
 #include "judge/nodes/maintenance.hpp"
 #include "judge/words.hpp"
 
@@ -178,43 +177,29 @@ Remark risk_in(const NextAction& action, const ClusterSnapshot& snapshot) {
             "Some ranges may lose quorum if another node fails."};
   }
   if (lacking == 0) return {};
-  Remark risk{report::count(lacking, "range is missing", "ranges are missing") + " a replica"};
+  Remark risk{lacking_words(lacking)};
   if (snapshot.verdict.can_lose_nodes == 0)
     risk.text = "No redundancy is left. If one more node fails, data can become unavailable.";
   return risk;
 }
 
-/// Says what the cluster does by itself. It promises only the copies that have a free node.
-void add_outlook(NextAction& action, const ClusterSnapshot& snapshot) {
-  const auto& judgement = snapshot.judgement;
-  const auto& counts = snapshot.healing.replacement;
-  const bool ends_by_itself =
-      action.code == ActionCode::wait || action.code == ActionCode::heal_fault;
+/// Says what the cluster does by itself.
+void add_outlook(NextAction& action, const Judgement& judgement) {
+  const auto stage = judgement.rebuild.value_or(Rebuild{}).stage;
   // Re-replication would read as the way out, although it brings no quorum back.
   const auto next = std::ranges::find_if(
       judgement.next, [](const StoryLine& line) { return line.code != LineCode::copying; });
-  if (ends_by_itself && next != judgement.next.end()) {
+  const bool has_next = next != judgement.next.end();
+  const bool ends_by_itself =
+      action.code == ActionCode::wait || (has_next && action.code == ActionCode::heal_fault);
+  if (!ends_by_itself && judgement.ranges_without_quorum > 0) {
+    if (action.code != ActionCode::look_closer)
+      action.outlook = {"The outage continues", "Ranges without quorum cannot be re-replicated."};
+  } else if (!ends_by_itself && (stage == RebuildStage::nowhere || stage == RebuildStage::partly)) {
+    action.outlook = {"The ranges stay under-replicated"};
+  } else if (has_next) {
     action.outlook = {next->sentence};
     action.outlook_at = next->at;
-  } else if (judgement.ranges_without_quorum > 0 && action.code != ActionCode::look_closer &&
-             action.code != ActionCode::wait) {
-    action.outlook = {"The outage continues", "Ranges without quorum cannot be re-replicated."};
-  } else if (judgement.rebuild && counts && !ends_by_itself) {
-    const auto& rebuild = *judgement.rebuild;
-    const auto copying = re_replicates(*counts) + copies(counts->to_come());
-    if (rebuild.stage == RebuildStage::waiting && counts->rebuilt == 0) {
-      const auto death = std::ranges::find(judgement.next, LineCode::node_dead, &StoryLine::code);
-      const auto who =
-          named_nodes(death != judgement.next.end() ? death->nodes : rebuild.nodes, {});
-      action.outlook = {capital(who.name) + " will be declared dead",
-                        "At about that time, the cluster " + copying + " to other nodes."};
-      action.outlook_at = rebuild.dead_at;
-    } else if (rebuild.stage == RebuildStage::waiting || rebuild.stage == RebuildStage::copying) {
-      action.outlook = {"The cluster " + copying};
-      action.outlook_at = counts->done_at;
-    } else if (rebuild.stage == RebuildStage::nowhere || rebuild.stage == RebuildStage::partly) {
-      action.outlook = {"The ranges stay under-replicated"};
-    }
   } else if (action.code == ActionCode::mend_network) {
     action.outlook = {"The nodes keep trying to connect", "No replica moves while they are live."};
   }
@@ -235,7 +220,7 @@ std::optional<NextAction> NextActions::next(const ClusterSnapshot& snapshot,
   const bool is_drain = problems.front().code == ProblemCode::accepts_no_clients;
   if (is_in_outage(snapshot) && !is_drain) add_survivors(action, problems, snapshot);
   action.risk = risk_in(action, snapshot);
-  add_outlook(action, snapshot);
+  add_outlook(action, snapshot.judgement);
   return action;
 }
 
