@@ -310,7 +310,8 @@ void Judge::continue_from(Judge& past) {
 std::vector<report::Entry> Judge::entries() const {
   const std::lock_guard lock(mutex_);
   std::vector all{std::from_range, state_->closed | std::views::transform(report::entry_of)};
-  for (const auto& tracker : state_->incidents.trackers) all.append_range(tracker.entries());
+  for (const auto& tracker : state_->incidents.trackers)
+    all.append_range(tracker.reports() | std::views::transform(report::entry_of));
   return all;
 }
 
@@ -320,7 +321,9 @@ std::optional<report::Report> Judge::report(std::string_view id) const {
     if (report::is_about(closed, id)) return closed;
   }
   for (const auto& tracker : state_->incidents.trackers) {
-    if (tracker.incident().has(id)) return tracker.report_of(id);
+    for (auto& open : tracker.reports()) {
+      if (report::is_about(open, id)) return std::move(open);
+    }
   }
   return std::nullopt;
 }

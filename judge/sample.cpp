@@ -122,9 +122,10 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift) {
       sample.without_quorum > 0 && (snapshot.verdict.checking > Checking::liveness ||
                                     (snapshot.verdict.native.valid && !computed.valid));
   sample.ranges = snapshot.ranges_total;
-  sample.losses = snapshot.cluster.losses;
-  sample.replicas_min = snapshot.cluster.contents.replicas_min;
-  sample.replicas_max = snapshot.cluster.contents.replicas_max;
+  const auto& cluster = snapshot.cluster;
+  sample.cluster = {cluster.cluster_id, cluster.version, cluster.simulated, cluster.nodes_expected};
+  sample.layout = {
+      {}, cluster.losses, "", cluster.contents.replicas_min, cluster.contents.replicas_max};
   if (snapshot.alerts) sample.alerts = shifted(*snapshot.alerts, shift);
   if (snapshot.table_checks) sample.checks = shifted(*snapshot.table_checks, shift);
   sample.underreplicated = snapshot.ranges_underreplicated;
@@ -133,6 +134,7 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift) {
     sample.not_live += is_not_live(node) ? 1 : 0;
     sample.has_stray = sample.has_stray || is_stray(node, snapshot);
     const auto& status = node.status;
+    sample.layout.nodes.push_back({node.id, node.locality, node.ranges, !status.gone});
     if (is_troubled(node, snapshot)) sample.troubled.insert(node.id);
     if (status.gone || as_wall(node.started_at) > snapshot.at - timings::kRecordExpiredAfter)
       sample.stopped.insert(node.id);
@@ -168,14 +170,7 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift) {
         return fault.ended_at.has_value();
       });
   sample.load = row_of(snapshot, shift);
-  const auto& cluster = snapshot.cluster;
-  sample.cluster = {cluster.cluster_id, cluster.version, cluster.simulated, cluster.nodes_expected};
   return sample;
-}
-
-LedgerCounts counted_before(const Sample* before, const Sample& sample) {
-  if (before == nullptr) return *sample.ledger;
-  return before->boot == sample.boot && before->ledger ? *before->ledger : LedgerCounts{};
 }
 
 }  // namespace faultline::judge

@@ -95,9 +95,7 @@ struct Sample {
   std::optional<LedgerCounts> ledger;
   std::optional<LoadRow> load;  ///< The probe's load if the probe is on, else the nodes' own.
   report::Cluster cluster;
-  std::vector<PlaceLoss> losses;
-  Count replicas_min;  ///< Of a range of the user's tables.
-  Count replicas_max;
+  report::Layout layout;
   std::shared_ptr<const AlertsView> alerts;   ///< Null if the exporter reads no alerts.
   std::optional<Partition> partition;         ///< Set by the judge.
   std::optional<RebuildSample> rebuild;       ///< Set by the judge.
@@ -126,9 +124,5 @@ struct Sample {
 /// on any node if its target is not known as one. Pure.
 [[nodiscard]] bool shows_effect(const Sample& sample, const FaultView& fault,
                                 const std::vector<NodeView>& nodes);
-
-/// Returns the probe's counts as of `before`, the previous sample, which may be null. The counts
-/// begin at 0 with each start of the exporter. `sample` must have a ledger. Pure.
-[[nodiscard]] LedgerCounts counted_before(const Sample* before, const Sample& sample);
 
 }  // namespace faultline::judge

@@ -3,9 +3,6 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "common/report/sentences.hpp"
-#include "judge/words.hpp"
-
 namespace faultline::judge {
 
 void WriteCheck::add(const Sample* before, const Sample& sample, WallTime started, bool in_window) {
@@ -23,11 +20,20 @@ void WriteCheck::add(const Sample* before, const Sample& sample, WallTime starte
   if (restarted_ && writes_) writes_->lost = std::max(writes_->lost, left_behind_);
   if (!sample.ledger) return;
   const LedgerCounts now = *sample.ledger;
-  const LedgerCounts base = counted_before(before, sample);
+  // The counts begin at 0 with each start of the exporter.
+  LedgerCounts base = before == nullptr ? now : before->ledger.value_or(LedgerCounts{});
+  if (restarted) base = {};
+  const auto added = [&](auto count) {
+    return std::max<std::int64_t>(0, now.*count - base.*count);
+  };
   ledger_ = now;
   const bool is_first = !writes_;
   if (is_first) writes_.emplace().read_back = false;
-  if (begun) writes_->lost += std::max<std::int64_t>(0, now.lost - base.lost);
+  if (begun) writes_->lost += added(&LedgerCounts::lost);
+  if (begun) reads_.stale += added(&LedgerCounts::stale_reads);
+  if (begun && in_window && before != nullptr && before->at >= started)
+    reads_.checked += added(&LedgerCounts::reads_checked);
+  reads_.checked = std::max(reads_.checked, reads_.stale);
   if (!in_window) return;
   if (!sample.calm) acknowledged_while_wrong_ = now.acknowledged;
   if (is_first) return;  // The counts since the previous sample are older than the report.
@@ -66,26 +72,7 @@ void WriteCheck::finish(WallTime started, WallTime to, Coverage& coverage) {
   }
 }
 
-std::optional<StoryLine> Consistency::add(const Sample* before, const Sample& sample,
-                                          WallTime started, bool in_window) {
-  if (sample.at < started) return std::nullopt;
-  if (in_window) add_partition(sample);
-  if (before == nullptr || !sample.ledger || sample.at == started) return std::nullopt;
-  const LedgerCounts base = counted_before(before, sample);
-  const auto stale = std::max<std::int64_t>(0, sample.ledger->stale_reads - base.stale_reads);
-  const bool is_first = reads.stale == 0 && stale > 0;
-  reads.stale += stale;
-  if (in_window && before->at >= started) {
-    reads.checked += std::max<std::int64_t>(0, sample.ledger->reads_checked - base.reads_checked);
-  }
-  reads.checked = std::max(reads.checked, reads.stale);
-  if (!is_first) return std::nullopt;
-  return line_with_count(
-      sample.at, LineCode::stale_reads, Tone::hurt, stale,
-      report::count(stale, "read", "reads") + " by the probe returned stale data");
-}
-
-void Consistency::add_partition(const Sample& sample) {
+void follow_partitions(std::vector<Partition>& partitions, const Sample& sample) {
   constexpr std::size_t kPartitionsMax = 20;
   // A shorter partition is dropped, because the faults of one request take effect one at a time.
   constexpr milliseconds kInPassing{1'000};

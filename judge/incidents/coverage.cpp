@@ -72,7 +72,6 @@ bool Coverage::add(const Sample* before, const Sample& sample, const Incident& i
   const bool is_suspected = sample.quorum == Quorum::suspected &&
                             !(is_in_outage_ && (sample.quorum_computed || sample.awaits_liveness));
   if (sample.quorum == Quorum::unseen || is_suspected) {
-    had_silence_ = (doubt_since_ && had_silence_) || sample.tables_silent() > 0;
     suspected_ = (doubt_since_ && suspected_) || is_suspected;
     const bool began_in_doubt =
         why.empty() && before->at <= started_ && before->quorum == Quorum::unseen;
@@ -135,9 +134,8 @@ void Coverage::finish(WallTime to, WallTime healed, ClientSource source) {
 void Coverage::end_doubt(WallTime to) {
   if (doubt_since_ && (suspected_ || to - *doubt_since_ > kBetweenLooks)) {
     add(*doubt_since_, to, UnseenPart::quorum,
-        suspected_ && had_silence_ ? "tables did not respond, but no loss of quorum was computed"
-        : suspected_               ? "there may have been an outage in that time"
-                     : "it was not known which nodes were up, or where the replicas were");
+        suspected_ ? "there may have been an outage in that time"
+                   : "it was not known which nodes were up, or where the replicas were");
   }
   doubt_since_.reset();
 }

@@ -51,7 +51,6 @@ class Coverage {
   WallTime clients_until_;
   std::optional<WallTime> doubt_since_;  ///< Since when quorum has been unknown.
   bool suspected_ = false;               ///< A loss of quorum was suspected in that time.
-  bool had_silence_ = false;             ///< A table was silent in that time.
   bool is_in_outage_ = false;            ///< Quorum is lost, or a table has been silent ever since.
   std::optional<WallTime> lapse_since_;  ///< Since when the verdict settles with no node live.
   std::optional<WallTime> unwitnessed_since_;  ///< The start of a lapse, until all nodes are live.

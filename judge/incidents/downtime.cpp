@@ -24,6 +24,15 @@ constexpr milliseconds kServesAgainWithin = timings::kRecordHolds;
 constexpr milliseconds kRetriedWithin{1'000};
 constexpr std::size_t kTablesFollowedMax = 100;
 
+bool goes_on(const std::vector<OutagePeriod>& periods) {
+  return !periods.empty() && !periods.back().ended_by;
+}
+
+/// Gives the period that goes on `at` as its latest possible end.
+void end_by(std::vector<OutagePeriod>& periods, WallTime at) {
+  if (goes_on(periods)) periods.back().ended_by = at;
+}
+
 /// Returns whether every range of the user's tables is asked. A range that waits for its turn in an
 /// outage counts too, because the age of the checks is allowed for separately.
 bool measures_everything(const Sample& sample) {
@@ -77,22 +86,6 @@ std::string downtime_sentence(const Downtime& downtime) {
 }
 
 }  // namespace
-
-void DowntimeMeter::Periods::begin(const OutagePeriod& period) {
-  end_by(period.from);
-  if (latest) earlier.add(*latest);
-  latest = period;
-}
-
-void DowntimeMeter::Periods::end_by(WallTime at) {
-  if (is_open()) latest->ended_by = at;
-}
-
-OutageTimes DowntimeMeter::Periods::all() const {
-  OutageTimes times = earlier;
-  if (latest) times.add(*latest);
-  return times;
-}
 
 void DowntimeMeter::add_earlier(const Sample& sample) {
   was_lost_before_ |= sample.without_quorum > 0;
@@ -169,17 +162,18 @@ WallTime DowntimeMeter::surely_lost_until(const Sample& sample) const {
 void DowntimeMeter::follow_quorum(const Sample& sample, bool after_gap) {
   const WallTime sure_until = surely_lost_until(sample);
   const auto note_loss = [&](Periods& periods, std::optional<WallTime> quorum_at) {
-    if (!periods.is_open()) {
+    if (!goes_on(periods)) {
       if (quorum_at) quorum_at = earliest_start(*quorum_at, sample.at);
-      periods.begin({quorum_at, sample.at, sample.at});
+      periods.push_back({quorum_at, sample.at, sample.at});
     } else if (is_interrupted_ && sample.without_quorum) {
-      periods.begin({sample.at, sample.at, sample.at});
+      end_by(periods, sample.at);
+      periods.push_back({sample.at, sample.at, sample.at});
     }
-    periods.latest->to = std::max(periods.latest->to, sure_until);
+    periods.back().to = std::max(periods.back().to, sure_until);
   };
   // Where a check will show when the range serves again, no time has to be allowed for that.
   const auto note_return = [&](Periods& periods, bool is_measured) {
-    periods.end_by(sample.at + (is_measured ? kRetriedWithin : kServesAgainWithin));
+    end_by(periods, sample.at + (is_measured ? kRetriedWithin : kServesAgainWithin));
   };
   is_interrupted_ |= after_gap;
   if (sample.without_quorum > 0) note_loss(ranges_, quorum_at_);
@@ -194,7 +188,7 @@ void DowntimeMeter::follow_quorum(const Sample& sample, bool after_gap) {
   for (auto& [name, table] : tables_) {
     if (lost.contains(name)) {
       note_loss(table.lost, named_at_);
-    } else if (table.lost.is_open() && names_all_tables(sample)) {
+    } else if (goes_on(table.lost) && names_all_tables(sample)) {
       note_return(table.lost, measures_table(sample, name));
     }
   }
@@ -222,8 +216,8 @@ void DowntimeMeter::follow_silence(const CheckedTable& checked, WallTime now, Wa
     // An exporter that was restarted has forgotten the silence.
     const auto known = tables_.find(checked.name);
     if (known == tables_.end() || checked.state != TableState::answers) return;
-    known->second.silent.end_by(now);
-    known->second.paused.end_by(now);
+    end_by(known->second.silent, now);
+    end_by(known->second.paused, now);
     return;
   }
   // A table at rest is asked rarely, so its last answer can be much older than the fault.
@@ -239,12 +233,12 @@ void DowntimeMeter::follow_silence(const CheckedTable& checked, WallTime now, Wa
   Table& table = tables_[checked.name];
   // This report of a silence replaces the previous one, which may have called it a pause.
   for (Periods* periods : {&table.silent, &table.paused}) {
-    if (periods->latest && periods->latest->from == period.from) periods->latest.reset();
-    periods->end_by(period.from);
+    if (!periods->empty() && periods->back().from == period.from) periods->pop_back();
+    end_by(*periods, period.from);
   }
   const bool is_outage =
-      silence->is_outage || table.lost.all().may_overlap({period.from, period.to});
-  (is_outage ? table.silent : table.paused).begin(period);
+      silence->is_outage || OutageTimes{table.lost}.may_overlap({period.from, period.to});
+  (is_outage ? table.silent : table.paused).push_back(period);
 }
 
 std::string DowntimeMeter::basis() const {
@@ -260,17 +254,17 @@ std::string DowntimeMeter::basis() const {
 }
 
 Outages DowntimeMeter::result(const std::vector<UnseenPeriod>& unseen, bool bounds_unseen) const {
-  Outages all{{.basis = basis(), .disagreement = disagreement_}, ranges_.all(), {}, {}};
+  Outages all{{.basis = basis(), .disagreement = disagreement_}, OutageTimes{ranges_}, {}, {}};
   all.all_measured = all_measured_ && most_;
   OutageTimes unknown;
-  bool is_possible = silences_.latest.has_value();
+  bool is_possible = !silences_.empty();
   for (const auto& [from, to, what, why] : unseen) {
     if (what != UnseenPart::quorum && what != UnseenPart::everything) continue;
     is_possible |= bounds_unseen;
     unknown.add_unseen(
         {earliest_start(from, from), all.all_measured ? to : to + kServesAgainWithin});
   }
-  for (const auto& one : silences_.all().periods()) {
+  for (const auto& one : OutageTimes{silences_}.periods()) {
     unknown.add_unseen(
         {one.began_after.value_or(WallTime::min()), one.ended_by.value_or(WallTime::max())});
   }
@@ -282,9 +276,9 @@ Outages DowntimeMeter::result(const std::vector<UnseenPeriod>& unseen, bool boun
       span_of({}, (all.all_measured ? unknown : all.of_data).longest().at_most));
   Downtime& downtime = all.downtime;
   for (const auto& [name, table] : tables_) {
-    auto times = table.silent.all();
-    const auto lost = table.lost.all();
-    const auto pauses = table.paused.all();
+    OutageTimes times{table.silent};
+    const OutageTimes lost{table.lost};
+    const OutageTimes pauses{table.paused};
     TableDowntime row{name, {}, {}, times.any() || (!lost.any() && pauses.any()), lost.any()};
     times.add(lost);
     all.of_tables.add(times);

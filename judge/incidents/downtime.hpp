@@ -37,17 +37,7 @@ class DowntimeMeter {
   [[nodiscard]] Outages result(const std::vector<UnseenPeriod>& unseen, bool bounds_unseen) const;
 
  private:
-  /// Holds the periods of one kind: the latest, which may still change, and those before it.
-  struct Periods {
-    OutageTimes earlier;
-    std::optional<OutagePeriod> latest;
-
-    void begin(const OutagePeriod& period);
-    /// Gives the open period `at` as its latest possible end.
-    void end_by(WallTime at);
-    [[nodiscard]] bool is_open() const { return latest && !latest->ended_by; }
-    [[nodiscard]] OutageTimes all() const;
-  };
+  using Periods = std::vector<OutagePeriod>;  ///< Only the last one may still change.
   /// Holds what is known of one table.
   struct Table {
     Periods lost;  ///< Computed.

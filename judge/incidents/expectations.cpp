@@ -9,7 +9,6 @@
 #include "common/report/checks.hpp"
 #include "common/report/sentences.hpp"
 #include "common/report/tables.hpp"
-#include "judge/incidents/phases.hpp"
 #include "judge/nodes/partition.hpp"
 #include "judge/words.hpp"
 
@@ -101,14 +100,8 @@ Finding clients_back(std::chrono::seconds limit, const Report& report, const Evi
             "there are no client measurements from before and after the first fault"};
   }
   const auto& [time, open_since] = *evidence.dip;
-  std::string since = " after a fault";
-  const auto in_full = time_of(PhaseCode::clients_back, report);
-  const bool one_step =
-      report.faults.empty() || report.faults.back().started_at - report.started_at < kTogether;
-  if (!report.clients.all && one_step && in_full > time && duration(*in_full) != duration(time)) {
-    since += ", and fully recovered at " + report::offset_text(*in_full);
-  }
-  auto finding = within(kName, limit, time, !open_since, "back at 80 % of their rate", since);
+  auto finding =
+      within(kName, limit, time, !open_since, "back at 80 % of their rate", " after a fault");
   // A dip may not have begun yet.
   finding.is_seen = !open_since && (time.count() > 0 || report.to - report.started_at > limit);
   if (open_since) finding.expectation.due = *open_since + limit;
@@ -149,24 +142,12 @@ Finding tables_back(std::chrono::seconds limit, const Report& report, const Evid
   return finding;
 }
 
-/// Names the phase that healing waited for, so that a reader sees that both times are the same.
-std::string last_phase_words(const Report& report, std::optional<WallTime> healed_at) {
-  for (const auto& [code, what] : {std::pair{PhaseCode::trusted_again, "node was trusted again"},
-                                   {PhaseCode::caught_up, "replica had caught up"}}) {
-    if (const auto time = time_of(code, report); time && healed_at == report.started_at + *time)
-      return std::format(" (at {}, when every {})", report::offset_text(*time), what);
-  }
-  return "";
-}
-
 Finding healed(std::chrono::seconds limit, const Report& report, const Evidence& evidence) {
   const auto& window = evidence.window;
   const WallTime end = evidence.last_end.value_or(window.to);
-  const auto since = evidence.waited ? window.fine_since : window.well_since;
+  const auto since = window.well_since ? window.fine_since : std::nullopt;
   auto finding = within("healed_within_s", limit, std::max(since.value_or(window.to), end) - end,
-                        since.has_value(), "healed",
-                        " after the last fault ended" + last_phase_words(report, since));
-  finding.is_seen = finding.is_seen && evidence.last_end;
+                        since.has_value(), "healed", " after the last fault ended");
   if (evidence.last_end) finding.expectation.due = end + limit;
   if (const auto gap = why_unseen(report, UnseenPart::everything); !gap.empty()) {
     finding.broken = finding.broken && window.wrong_at > end + limit;

@@ -25,7 +25,6 @@ struct Evidence {
   const Window& window;
   std::optional<Dips::Longest> dip;
   std::optional<WallTime> last_end;  ///< When the last fault ended; empty if it has not.
-  bool waited = false;               ///< The run went on after its last fault.
   const Effect& effect;
   const Outages& outages;
   RebuildResult rebuild = {};

@@ -53,25 +53,11 @@ std::string Incident::id() const {
   return std::string{kFailurePrefix} + std::to_string(to_ms(started_at));
 }
 
-bool Incident::has(std::string_view id) const {
-  return id == this->id() || std::ranges::contains(runs, id, id_of) ||
-         std::ranges::contains(faults, FaultId{std::string{id}}, &FaultView::id);
-}
-
 std::optional<WallTime> Incident::ended_at() const {
   WallTime last = started_at;
   for (const auto& fault : faults) last = std::max(last, fault.ended_at.value_or(WallTime::max()));
   for (const auto& run : runs) last = std::max(last, run.ended_at.value_or(WallTime::max()));
   return last == WallTime::max() ? std::nullopt : std::optional{last};
-}
-
-std::optional<WallTime> Incident::faults_ended_at() const {
-  // A run that does not wait ends with its last fault.
-  constexpr milliseconds kEndsWithFault{2'000};
-  const auto end = ended_at();
-  if (!end || faults.empty()) return end;
-  const auto last = std::ranges::max(changes());
-  return *end - last > kEndsWithFault ? last : end;
 }
 
 std::vector<WallTime> Incident::changes() const {

@@ -38,12 +38,8 @@ struct Incident {
   [[nodiscard]] bool lacks_faults() const { return faults.empty() && !runs.empty(); }
   /// Returns the id of the first run ("e-3.1"), else of the first fault, else "i-" and the start.
   [[nodiscard]] std::string id() const;
-  /// Returns whether this is the id of the incident, or of one of its faults or runs.
-  [[nodiscard]] bool has(std::string_view id) const;
   /// Returns when the last fault or run ended, or nothing while one goes on.
   [[nodiscard]] std::optional<WallTime> ended_at() const;
-  /// Returns `ended_at()` without the time in which a run only waited after its last fault.
-  [[nodiscard]] std::optional<WallTime> faults_ended_at() const;
   /// Returns the times at which faults began and ended.
   [[nodiscard]] std::vector<WallTime> changes() const;
 

@@ -2,14 +2,13 @@
 
 #include <algorithm>
 #include <format>
-#include <ranges>
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "common/cluster/membership.hpp"
 #include "common/cluster/timings.hpp"
 #include "common/report/checks.hpp"
 #include "common/report/sentences.hpp"
+#include "judge/incidents/absences.hpp"
 #include "judge/incidents/expectations.hpp"
 #include "judge/incidents/titles.hpp"
 #include "judge/words.hpp"
@@ -28,14 +27,13 @@ WallTime next_after(const FaultView& fault, const Incident& incident) {
   return WallTime::max();
 }
 
-/// Returns when the faults ended, or only those of `run` if another outlasted them.
+/// Returns when the faults of the report ended, or nothing while the incident goes on.
 std::optional<WallTime> last_end_of(const ExperimentView* run, const Incident& incident) {
-  const auto any_end = incident.faults_ended_at();
-  std::optional<WallTime> own_end;
+  std::optional<WallTime> last;
   for (const auto& fault : incident.faults) {
-    if (run != nullptr && belongs_to(fault, *run)) own_end = std::max(own_end, fault.ended_at);
+    if (run == nullptr || !is_beside(fault, *run, incident)) last = std::max(last, fault.ended_at);
   }
-  return any_end && own_end && own_end < std::ranges::max(incident.changes()) ? own_end : any_end;
+  return last && incident.ended_at() ? last : incident.ended_at();
 }
 
 /// Grades a forecast, which counts only the additional ranges that lose quorum. Faults that begin
@@ -99,16 +97,6 @@ bool awaits_application(const Incident& incident, WallTime now) {
   return !incident.faults.empty() && now < incident.ended_at().value_or(now) + longest;
 }
 
-/// Returns the cluster as it was at `sample`. `nodes` may be from a moment later.
-report::Layout layout_of(const Sample& sample, const std::vector<NodeView>& nodes) {
-  report::Layout layout{{}, sample.losses, "", sample.replicas_min, sample.replicas_max};
-  for (const auto& node : nodes) {
-    if (is_member(node))
-      layout.nodes.push_back({node.id, node.locality, node.ranges, !sample.gone.contains(node.id)});
-  }
-  return layout;
-}
-
 }  // namespace
 
 IncidentTracker::IncidentTracker(Incident incident, const std::deque<SampleWithEvents>& recent,
@@ -143,9 +131,9 @@ void IncidentTracker::add(const Sample& sample, const std::vector<NodeView>& nod
   if (is_open()) window_.check_end(sample, incident_);
   write_check_.add(before(), sample, incident_.started_at, is_open());
   if (is_open()) measure(sample, nodes);
-  if (write_check_.writes()) story_.add_losses(sample.at, write_check_.writes()->lost);
-  auto stale = consistency_.add(before(), sample, incident_.started_at, is_open());
-  if (stale) story_.append(std::move(*stale));
+  if (const auto& writes = write_check_.writes())
+    story_.add_findings(sample.at, writes->lost, write_check_.reads().stale);
+  if (is_open() && sample.at >= incident_.started_at) follow_partitions(partitions_, sample);
   last_ = sample;
   if (!is_open() && write_check_.is_done(window_.to, sample.at) && !incident_.awaits_checks())
     close(sample.at);
@@ -179,6 +167,7 @@ void IncidentTracker::measure(const Sample& sample, const std::vector<NodeView>&
   const bool after_gap = begun && coverage_.add(before(), sample, incident_);
   damaged_ |= sample.damaged;
   if (sample.cluster.nodes > 0) cluster_ = sample.cluster;
+  if (!begun || layout_.nodes.empty()) layout_ = sample.layout;
   if (sample.ranges) ranges_ = sample.ranges;
   if (after_gap || (clients_ && sample.at - clients_->at > kGap)) clients_.reset();
   if (sample.load) clients_ = compare(*sample.load, baseline_);
@@ -195,7 +184,6 @@ void IncidentTracker::measure(const Sample& sample, const std::vector<NodeView>&
     window_.add(sample, incident_, false, false);
     return;
   }
-  if (layout_.nodes.empty()) layout_ = layout_of(at_start_.value_or(sample), nodes);
   // No client was affected before the start, although the period began earlier.
   if (sample.load && clients_->at > started) clients_->from = std::max(clients_->from, started);
   const ClientRow* row = has_clients && sample.load->at > started ? &*clients_ : nullptr;
@@ -204,7 +192,7 @@ void IncidentTracker::measure(const Sample& sample, const std::vector<NodeView>&
     coverage_.add(*row);
     effect_.add(*row);
     dips_.add(*row);
-    phases_.add(*row, incident_);
+    phases_.add(*row);
     const auto ended = incident_.ended_at();
     node_meter_.add(*sample.load,
                     incident_.is_planned() ? !ended || row->at <= *ended : !sample.gone.empty());
@@ -240,7 +228,7 @@ void IncidentTracker::tell(const Sample& sample, const std::vector<NodeView>& no
   for (auto& line : other_causes_.add(before(), sample, incident_)) {
     if (incident_.is_planned()) story_.append(std::move(line));
   }
-  if (!incident_.is_planned()) absences_.add(sample);
+  if (!incident_.is_planned()) follow_absences(absences_, sample);
   const bool has_row = clients_ && clients_->at > incident_.started_at;
   story_.add(sample, effect_, has_row ? &*clients_ : nullptr, nodes);
   if (has_row) story_.add_slowness(*clients_, baseline_, incident_);
@@ -394,26 +382,24 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
   if (effect_.without_quorum_max) all.ranges.without_quorum = effect_.without_quorum();
   all.downtime = outages_.downtime;
   all.writes = write_check_.writes();
-  if (consistency_.reads.checked > 0) all.reads = consistency_.reads;
-  all.partitions = consistency_.partitions;
+  if (write_check_.reads().checked > 0) all.reads = write_check_.reads();
+  all.partitions = partitions_;
   all.story = story_.lines();
   const auto of_rules = run != nullptr ? expected_alerts_.notes_on(*run, cluster_) : "";
   all.alerts = alerts_.findings(outages_, !is_open(), of_rules);
   if (!incident_.lacks_faults()) all.phases = phases_.of(all, effect_);
-  const auto last_end = last_end_of(run, incident_);
   check_expectations(
       all, run != nullptr ? run->expect : Expectations{},
-      {window_, dip, last_end, last_end != incident_.ended_at(), effect_, outages_,
+      {window_, dip, last_end_of(run, incident_), effect_, outages_,
        rebuild_.result_for(incident_, run),
        run != nullptr ? expected_alerts_.findings_of(*run) : std::vector<Finding>{}});
   if (run != nullptr) report::add_checks(all, checks_of(*run));
-  write_title(all, {incident_, run, other_causes_, place_}, effect_, outages_);
-  all.summary += rebuild_.summary(started);
+  write_title(all, {incident_, other_causes_, place_}, effect_, outages_);
   return all;
 }
 
 IncidentView IncidentTracker::view() const {
-  auto all = figures(runs().front());
+  auto all = figures(incident_.runs.empty() ? nullptr : &incident_.runs.front());
   auto note = report::result_note(all);
   if (all.downtime) all.downtime->tables.clear();
   return {
@@ -473,25 +459,11 @@ std::vector<std::string> IncidentTracker::notes() const {
   return all;
 }
 
-std::vector<const ExperimentView*> IncidentTracker::runs() const {
-  if (incident_.runs.empty()) return {nullptr};
-  return {std::from_range, incident_.runs | std::views::transform([](auto& run) { return &run; })};
-}
-
 std::vector<report::Report> IncidentTracker::reports() const {
   std::vector<report::Report> all;
-  for (const auto* run : runs()) all.push_back(report(run));
-  return all;
-}
-
-report::Report IncidentTracker::report_of(std::string_view id) const {
-  const auto named = std::ranges::find(incident_.runs, id, id_of);
-  return report(named != incident_.runs.end() ? &*named : runs().front());
-}
-
-std::vector<report::Entry> IncidentTracker::entries() const {
-  std::vector<report::Entry> all;
-  for (const auto* run : runs()) all.push_back(report::entry_of(figures(run)));
+  all.reserve(incident_.runs.size());
+  for (const auto& run : incident_.runs) all.push_back(report(&run));
+  if (all.empty()) all.push_back(report(nullptr));
   return all;
 }
 
@@ -503,7 +475,9 @@ report::Report IncidentTracker::report(const ExperimentView* run) const {
   std::ranges::stable_sort(all.events, {}, &report::Event::at);
   all.notes = notes();
   if (run != nullptr && all.experiment) all.experiment->scenario = run->scenario;
-  if (!incident_.is_planned()) all.absences = absences_.of(other_causes_);
+  // Only the nodes that have failed by themselves count, and not those that others took with them.
+  const auto is_victim = [&](const auto& one) { return !other_causes_.includes(one.node_id); };
+  if (!incident_.is_planned()) std::erase_if(all.absences.emplace(absences_), is_victim);
   for (auto& node : all.layout->nodes) {
     if (other_causes_.includes(node.node_id)) node.failed = true;
   }

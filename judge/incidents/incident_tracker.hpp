@@ -9,7 +9,6 @@
 #include "common/report/formats.hpp"
 #include "judge/alerts/alert_expectations.hpp"
 #include "judge/alerts/alert_story.hpp"
-#include "judge/incidents/absences.hpp"
 #include "judge/incidents/consistency.hpp"
 #include "judge/incidents/downtime.hpp"
 #include "judge/incidents/effect.hpp"
@@ -64,10 +63,6 @@ class IncidentTracker {
   [[nodiscard]] IncidentView view() const;
   /// Returns a report for each run, with that run's expectations. The incident's own comes first.
   [[nodiscard]] std::vector<report::Report> reports() const;
-  /// Returns the report for the fault or run `id`, which must be part of the incident.
-  [[nodiscard]] report::Report report_of(std::string_view id) const;
-  /// Returns the list entry of each report.
-  [[nodiscard]] std::vector<report::Entry> entries() const;
 
  private:
   /// Holds a fault's effect until the next fault began. `lost_most` also stops at the fault's end.
@@ -84,8 +79,6 @@ class IncidentTracker {
   void tell(const Sample& sample, const std::vector<NodeView>& nodes);
   void close(WallTime at);
   [[nodiscard]] const Sample* before() const { return last_ ? &*last_ : nullptr; }
-  /// Returns the run of each report, which is null for a report without a run.
-  [[nodiscard]] std::vector<const ExperimentView*> runs() const;
   /// Returns the report without its long lists. `run` is null if there is no run.
   [[nodiscard]] report::Report figures(const ExperimentView* run) const;
   [[nodiscard]] report::Report report(const ExperimentView* run) const;
@@ -111,12 +104,12 @@ class IncidentTracker {
   Dips dips_;
   NodeMeter node_meter_;
   WriteCheck write_check_;
-  Consistency consistency_;
+  std::vector<Partition> partitions_;
   Story story_;
   Phases phases_;
   RebuildStory rebuild_;
   OtherCauses other_causes_;
-  Absences absences_;
+  std::vector<report::Absence> absences_;
   AlertStory alerts_{incident_.started_at};
   AlertExpectations expected_alerts_;
   std::string place_;  ///< See `Causes::place`.

@@ -59,11 +59,12 @@ DurationSpan longer_of(const DurationSpan& one, const DurationSpan& other) {
                                                              : std::nullopt);
 }
 
-void OutageTimes::add(const OutagePeriod& period) {
-  const WallTime to = std::max(period.from, period.to);
-  unite(sure_, {period.from, to});
-  unite(possible_, {std::min(period.from, period.began_after.value_or(WallTime::min())),
-                    std::max(to, period.ended_by.value_or(WallTime::max()))});
+OutageTimes::OutageTimes(const std::vector<OutagePeriod>& periods) {
+  for (const auto& [began_after, from, to, ended_by] : periods) {
+    unite(sure_, {from, std::max(from, to)});
+    unite(possible_, {std::min(from, began_after.value_or(WallTime::min())),
+                      std::max({from, to, ended_by.value_or(WallTime::max())})});
+  }
 }
 
 void OutageTimes::add(const OutageTimes& other) {

@@ -17,7 +17,9 @@ namespace faultline::judge {
 /// Periods that overlap count once.
 class OutageTimes {
  public:
-  void add(const OutagePeriod& period);
+  OutageTimes() = default;
+  explicit OutageTimes(const std::vector<OutagePeriod>& periods);
+
   void add(const OutageTimes& other);
   /// Adds a time of which nothing is known.
   void add_unseen(TimeSpan time);

@@ -78,7 +78,6 @@ void Phases::add(const Sample& sample) {
   for (const auto& node : sample.gone) {
     if (!away_before_.contains(node.first)) away_.insert(node.first);
   }
-  ever_away_.insert(away_.begin(), away_.end());
   const auto old = std::ranges::count_if(
       away_before_, [&](NodeId id) { return sample.out_of_service.contains(id); });
   if (!noticed_at_ && std::ssize(sample.out_of_service) > old) noticed_at_ = sample.at;
@@ -91,18 +90,9 @@ void Phases::add(const Sample& sample) {
   trust_.add(sample.at, suspect || (trust_.wrong_at && !away_.empty()), true);
 }
 
-/// Ignores a single bad second, unless a fault has just begun.
-void Phases::add(const ClientRow& row, const Incident& incident) {
-  constexpr milliseconds kOnePeriodMax{1'500};
-  constexpr milliseconds kFaultShowsWithin{5'000};
-  if (row.all_failed_share == 0 && clients_.wrong_at) clients_.fine_since = clients_.wrong_at;
+void Phases::add(const ClientRow& row) {
+  if (row.all_failed_share == 0) clients_.fine_since = clients_.wrong_at;
   if (row.all_failed_share.value_or(0) <= 0) return;
-  if (!failing_since_ || row.from - failing_until_ >= kGoodNewsAfter) failing_since_ = row.from;
-  failing_until_ = row.at;
-  const bool follows_fault = std::ranges::any_of(incident.faults, [&](const FaultView& fault) {
-    return fault.created_at < row.at && row.from - fault.created_at < kFaultShowsWithin;
-  });
-  if (!follows_fault && row.at - *failing_since_ < kOnePeriodMax) return;
   clients_.add(row.from, true, false);
   clients_.wrong_at = row.at;
 }
@@ -134,7 +124,6 @@ RecoveryPhase Phases::clients_back(const report::Report& report, const Effect& e
   if (std::ranges::any_of(report.faults, spares_node, &report::Fault::kind))
     phase.text = "none failed, apart from those that the faults hit";
   if (report.clients.all) phase.meaning += " on every side";
-  if (failing_since_) phase.text = "only single seconds had failures";
   Condition all = clients_;
   const auto also_wait_for = [&](const char* what, std::optional<WallTime> since) {
     phase.meaning += what;
@@ -146,18 +135,7 @@ RecoveryPhase Phases::clients_back(const report::Report& report, const Effect& e
     also_wait_for(" and every range had quorum", effect.quorum_since);
   if (effect.silent_at)
     also_wait_for(" and every table responded", effect.is_silent ? std::nullopt : effect.silent_at);
-  if (all.fine_since && failing_until_ > *all.fine_since) {
-    phase.meaning += ", apart from single seconds, the last at " +
-                     report::offset_text(failing_until_ - report.started_at);
-  }
-  phase = all.date(std::move(phase), report);
-  const auto& cut = report.clients.all;
-  const bool is_one_cut = cut && cut->sides.size() == 2 && all.times == 1;
-  if (phase.after && is_one_cut && effect.without_quorum_max == 0 && !effect.silent_at &&
-      cut->sides.front().affected - cut->sides.back().affected > kGoodNewsAfter) {
-    phase.text += " " + cut->sides.front().where;
-  }
-  return phase;
+  return all.date(std::move(phase), report);
 }
 
 RecoveryPhase Phases::caught_up(const report::Report& report) const {
@@ -170,22 +148,14 @@ RecoveryPhase Phases::caught_up(const report::Report& report) const {
 }
 
 std::vector<RecoveryPhase> Phases::of(const report::Report& report, const Effect& effect) const {
-  const auto who = ever_away_.empty() ? NamedNodes{"every node"}
-                                      : named_nodes({ever_away_.begin(), ever_away_.end()}, {});
   return {noticed(report), clients_back(report, effect),
-          nodes_.date(new_phase(PhaseCode::node_back, who.is_one ? "Node back" : "Nodes back",
-                                "none was down", "when " + who.with("was", "were") + " up again"),
+          nodes_.date(new_phase(PhaseCode::node_back, "Node back", "none was down",
+                                "when the nodes that were away were up again"),
                       report),
           caught_up(report),
           trust_.date(new_phase(PhaseCode::trusted_again, "Trusted again", "no node was suspect",
                                 "when no node was suspect any more; a suspect node gets no leases"),
                       report)};
-}
-
-std::optional<milliseconds> time_of(PhaseCode code, const report::Report& report) {
-  if (!report.phases) return std::nullopt;
-  const auto found = std::ranges::find(*report.phases, code, &RecoveryPhase::code);
-  return found == report.phases->end() ? std::nullopt : found->after;
 }
 
 }  // namespace faultline::judge

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "judge/incidents/effect.hpp"
-#include "judge/incidents/incident.hpp"
 
 namespace faultline::judge {
 
@@ -18,7 +17,7 @@ class Phases {
   /// Notes the nodes that were away before the incident, so that no phase waits for them.
   void begin_after(const Sample& before);
   void add(const Sample& sample);
-  void add(const ClientRow& row, const Incident& incident);
+  void add(const ClientRow& row);
 
   /// Returns all five phases. Needs the `state`, `clients` and `unseen` of `report`.
   [[nodiscard]] std::vector<RecoveryPhase> of(const report::Report& report,
@@ -44,18 +43,12 @@ class Phases {
 
   std::set<NodeId> away_before_;
   std::set<NodeId> away_;
-  std::set<NodeId> ever_away_;
   std::optional<WallTime> noticed_at_;
   Condition clients_;
-  std::optional<WallTime> failing_since_;  ///< When the latest series of failures began.
-  WallTime failing_until_;
   Condition nodes_;
   Condition replicas_;
   bool catch_up_seen_ = false;  ///< Raft metrics have shown the latest catch-up to be complete.
   Condition trust_;
 };
-
-/// Returns the time until that phase, or nothing if it was not reached or there are no phases.
-[[nodiscard]] std::optional<milliseconds> time_of(PhaseCode code, const report::Report& report);
 
 }  // namespace faultline::judge

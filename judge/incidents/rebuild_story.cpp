@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "common/report/sentences.hpp"
-#include "common/report/tables.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::judge {
@@ -22,14 +21,12 @@ std::vector<StoryLine> RebuildStory::add(const Sample& sample, const std::vector
       if (lost.back_at || dead_before_.contains(lost.node_id)) continue;
       NodeRecord& record = records_[lost.node_id];
       const auto rebuilt = lost.replicas - lost.left;
-      record.was_dead = record.was_dead || sample.rebuild->dead.contains(lost.node_id);
+      record.is_needed |= rebuilt > 0 || sample.rebuild->dead.contains(lost.node_id);
       if (lost.left == 0 && rebuilt > 0 && counts.confirmed) {
         if (!record.result.done_at) record.result.done_at = sample.at;
       } else {
         record.result = {std::nullopt, lost.left > 0 ? sample.at : record.result.unfinished_at};
       }
-      record.replicas = std::max(record.replicas, lost.replicas);
-      record.rebuilt = std::max(record.rebuilt, rebuilt);
     }
   }
   return lines_for(sample, nodes);
@@ -58,8 +55,7 @@ std::vector<StoryLine> RebuildStory::lines_for(const Sample& sample,
     lines.push_back({sample.at, code, tone, std::move(sentence), rebuild.nodes, {}, count});
   };
   const auto left = counts.total - counts.rebuilt;
-  const auto are_rebuilt =
-      report::count(counts.rebuilt, "replica is", "replicas are") + " re-replicated";
+  const auto are_rebuilt = are_rebuilt_words(counts.rebuilt);
   const auto stage = rebuild.stage;
   const bool runs = stage == RebuildStage::waiting || stage == RebuildStage::copying;
   const bool ran = std::exchange(is_running_, runs && sample.underreplicated != 0);
@@ -92,7 +88,7 @@ RebuildResult RebuildStory::result_for(const Incident& incident, const Experimen
     if (found == records_.end() || (run != nullptr && !belongs_to(fault, *run))) continue;
     const NodeRecord& record = found->second;
     last_down_at = std::max(last_down_at, record.result.unfinished_at);
-    if (!record.was_dead && record.rebuilt == 0) continue;
+    if (!record.is_needed) continue;
     all.done_at = std::max(all.done_at, record.result.done_at);
     all.unfinished_at = std::max(all.unfinished_at, record.result.unfinished_at);
     any_unfinished = any_unfinished || !record.result.done_at;
@@ -100,33 +96,6 @@ RebuildResult RebuildStory::result_for(const Incident& incident, const Experimen
   if (any_unfinished) all.done_at.reset();
   if (!all.unfinished_at) all.unfinished_at = last_down_at;
   return all;
-}
-
-std::string RebuildStory::summary(WallTime started_at) const {
-  std::vector<NodeId> dead;
-  NodeRecord sum;
-  bool is_done = true;
-  bool were_dead = true;
-  for (const auto& [id, record] : records_) {
-    if (!record.was_dead && !record.result.done_at) continue;
-    were_dead = were_dead && record.was_dead;
-    dead.push_back(id);
-    sum.replicas += record.replicas;
-    sum.rebuilt += record.rebuilt;
-    sum.result.done_at = std::max(sum.result.done_at, record.result.done_at);
-    is_done = is_done && record.result.done_at;
-  }
-  if (dead.empty()) return "";
-  const auto who = named_nodes(dead, {});
-  const std::string its = who.is_one ? " its " : " their ";
-  const std::string text = " " + who.with("was", "were") +
-                           (were_dead ? " declared dead" : " down") + ", and the cluster ";
-  if (!is_done) {
-    return text + "re-replicated " + (sum.rebuilt > 0 ? report::with_commas(sum.rebuilt) : "none") +
-           " of" + its + copies(sum.replicas) + ".";
-  }
-  return text + "had re-replicated" + its + copies(sum.rebuilt) + " to other nodes at " +
-         report::offset_text(*sum.result.done_at - started_at) + ".";
 }
 
 }  // namespace faultline::judge

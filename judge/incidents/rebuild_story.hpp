@@ -17,7 +17,7 @@ struct RebuildResult {
   std::optional<WallTime> unfinished_at;  ///< When some were last seen not to be rebuilt.
 };
 
-/// Follows the rebuilding of replicas within one incident, for its story, summary and expectations.
+/// Follows the rebuilding of replicas within one incident, for its story and expectations.
 class RebuildStory {
  public:
   /// Notes what had happened before the incident, so that the story does not report it as new.
@@ -29,15 +29,11 @@ class RebuildStory {
   /// Returns the result for the nodes of `run`, or of all faults if that is null. A node that
   /// returned before it was declared dead needs no rebuilding, but at least one must be rebuilt.
   [[nodiscard]] RebuildResult result_for(const Incident& incident, const ExperimentView* run) const;
-  /// Returns a sentence for the report's summary that begins with a space, or an empty string.
-  [[nodiscard]] std::string summary(WallTime started_at) const;
 
  private:
   /// Holds what became of the replicas of one node.
   struct NodeRecord {
-    bool was_dead = false;
-    std::int64_t replicas = 0;
-    std::int64_t rebuilt = 0;
+    bool is_needed = false;  ///< It was declared dead, or some of its replicas were replaced.
     RebuildResult result;
   };
 

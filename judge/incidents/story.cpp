@@ -35,10 +35,8 @@ void Story::append(StoryLine line) {
   if (!lines_.empty()) line.at = std::max(line.at, lines_.back().at);
   // Good news is delayed, so it may follow later lines. Add its true time, which the phases show.
   const bool is_phase = line.code == LineCode::clients_back || line.code == LineCode::node_back;
-  if (is_phase && !line.sentence.ends_with(')') &&
-      own_time != report::offset_text(line.at - started_)) {
+  if (is_phase && own_time != report::offset_text(line.at - started_))
     line.sentence += " (since " + own_time + ")";
-  }
   lines_.push_back(std::move(line));
 }
 
@@ -55,30 +53,12 @@ void Story::add_faults(const Incident& incident, WallTime now, const std::vector
   FaultGroup ending;
   for (const auto& fault : incident.faults) {
     if (fault.created_at > now) continue;
-    if (tells(fault, LineCode::fault_began)) begun.push_back(&fault);
+    begun.push_back(&fault);
     const bool told = told_.contains({fault.id.value, LineCode::fault_ended});
     if (!told && fault.state != FaultState::failed) ending.push_back(&fault);
   }
-  // The faults of one request may arrive in two snapshots, but still share one line.
-  const auto last =
-      std::ranges::find(lines_.rbegin(), lines_.rend(), LineCode::fault_began, &StoryLine::code);
-  std::vector<StoryLine> after_it;
-  if (!begun.empty() && last != lines_.rend()) {
-    FaultGroup all;
-    for (const auto& fault : incident.faults) {
-      if (std::ranges::count(last->faults, fault.id) > 0) all.push_back(&fault);
-    }
-    const auto told = all.size();
-    all.insert(all.end(), begun.begin(), begun.end());
-    const bool is_one_order = all.front()->experiment == begun.front()->experiment &&
-                              begun.front()->created_at - all.front()->created_at < kTogether;
-    if (told > 0 && is_one_order && groups_of(all).front().size() > told) {
-      after_it.assign(last.base(), lines_.end());
-      lines_.erase(std::prev(last.base()), lines_.end());
-      begun = std::move(all);
-    }
-  }
-  for (const auto& group : groups_of(begun)) {
+  for (const auto& group : groups_of(begun, &FaultView::created_at)) {
+    if (!tells(*group.back(), LineCode::fault_began)) continue;
     auto line = line_of(group, LineCode::fault_began, group.front()->created_at, nodes);
     if (const auto delay = delay_of(group); !delay.empty()) {
       const auto& peers = group.front()->peers;
@@ -89,9 +69,17 @@ void Story::add_faults(const Incident& incident, WallTime now, const std::vector
     if (incident.runs.size() == 1 && is_beside(*group.front(), incident.runs.front(), incident)) {
       line.sentence += " (not part of the run)";
     }
-    append(std::move(line));
+    // The faults of one request may arrive in two snapshots, but still share one line.
+    const auto earlier = std::ranges::find_if(lines_, [&](const StoryLine& one) {
+      return one.code == line.code && one.faults.front() == line.faults.front();
+    });
+    if (earlier == lines_.end()) {
+      append(std::move(line));
+    } else {
+      line.at = earlier->at;
+      *earlier = std::move(line);
+    }
   }
-  for (auto& line : after_it) append(std::move(line));
   for (auto group : groups_of(ending)) {
     const auto waiting = std::erase_if(group, [&](const FaultView* fault) {
       return fault->state != FaultState::reverted || fault->ended_at > now;
@@ -191,10 +179,8 @@ void Story::add_ranges(const Sample& sample, const Effect& effect) {
       (replicas_.severity == 0 || sample.gone.size() > gone_when_counted_)) {
     gone_when_counted_ = sample.gone.size();
     replicas_.severity = missing;
-    const auto text =
-        report::count(missing, "range is missing", "ranges are missing") + " a replica";
-    news_.push_back(
-        line_with_count(sample.at, LineCode::replicas_missing, Tone::risk, missing, text));
+    news_.push_back(line_with_count(sample.at, LineCode::replicas_missing, Tone::risk, missing,
+                                    lacking_words(missing)));
   }
   if (sample.without_quorum > quorum_.severity) {
     quorum_.severity = *sample.without_quorum;
@@ -257,31 +243,10 @@ void Story::add_clients(const Sample& sample, const Effect& effect, const Client
                                     capital(who) + " begin to fail"));
   }
   if (failed > 0) clients_failed_at_ = row.at;
-  const auto tell_success = [&](WallTime since, std::string through) {
-    if (effect.without_quorum_max > 0 && effect.quorum_since > since + kGoodNewsAfter) {
-      through += " (since " + report::offset_text(since - started_) + ")";
-    }
-    since = not_before_quorum(since, effect);
-    news_.push_back(
-        {since, LineCode::clients_back, Tone::none, capital(who) + " succeed again" + through});
-  };
   // The probe sees only its own ranges, so clients are back only when every range has quorum.
-  const bool has_quorum = sample.without_quorum == 0;
-  if (clients_.has_mended(failed == 0 && has_quorum, sample.at)) {
-    const bool of_all = std::exchange(told_of_one_side_, false) && sample.gone.empty();
-    tell_success(clients_failed_at_, of_all ? " through every node" : "");
-  }
-  if (clients_.severity == 0) majority_ = {};
-  if (!sample.partition || !sample.partition->sides.front().majority) return;
-  const Side& side = sample.partition->sides.front();
-  const bool fails_there = row.fails_on(side.nodes);
-  if (fails_there) {
-    majority_.severity = 1;
-    majority_failed_at_ = row.at;
-  }
-  if (majority_.has_mended(failed && !fails_there && has_quorum, sample.at)) {
-    told_of_one_side_ = true;
-    tell_success(majority_failed_at_, " through " + side.name);
+  if (clients_.has_mended(failed == 0 && sample.without_quorum == 0, sample.at)) {
+    news_.push_back({not_before_quorum(clients_failed_at_, effect), LineCode::clients_back,
+                     Tone::none, capital(who) + " succeed again"});
   }
 }
 
@@ -301,7 +266,11 @@ void Story::add_slowness(const ClientRow& clients, const Baseline& before,
                              report::latency(*p99)));
 }
 
-void Story::add_losses(WallTime at, std::int64_t lost) {
+void Story::add_findings(WallTime at, std::int64_t lost, std::int64_t stale) {
+  if (std::exchange(stale_, stale) == 0 && stale > 0) {
+    append(line_with_count(at, LineCode::stale_reads, Tone::hurt, stale,
+                           counted(stale, "read") + " by the probe returned stale data"));
+  }
   if (lost <= lost_) return;
   const std::string in_all = std::exchange(lost_, lost) > 0 ? " in all" : "";
   const auto writes =

@@ -29,8 +29,8 @@ class Story {
            const std::vector<NodeView>& nodes);
   /// Adds a line when clients are much slower than `before` while a fault delays a link.
   void add_slowness(const ClientRow& clients, const Baseline& before, const Incident& incident);
-  /// Adds a line if `lost`, the total of lost writes, has risen.
-  void add_losses(WallTime at, std::int64_t lost);
+  /// Adds a line if the total of `lost` writes has risen, and one for the first `stale` reads.
+  void add_findings(WallTime at, std::int64_t lost, std::int64_t stale);
   /// Adds a line for each period in `unseen` that the story does not have yet.
   void add_unseen(const std::vector<UnseenPeriod>& unseen);
   void append(StoryLine line);
@@ -69,12 +69,10 @@ class Story {
   std::size_t gone_when_counted_ = 0;  ///< Nodes gone at the last line about missing replicas.
   Topic clients_;
   WallTime clients_failed_at_;
-  Topic majority_;  ///< Clients of the nodes that are not cut off.
-  WallTime majority_failed_at_;
-  bool told_of_one_side_ = false;
   double slowest_ms_ = 0;        ///< The p99 in the last line about slow clients.
   std::vector<StoryLine> news_;  ///< The lines of one sample, until they are sorted by time.
   std::int64_t lost_ = 0;
+  std::int64_t stale_ = 0;
   std::size_t unseen_ = 0;
 };
 

@@ -2,13 +2,13 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 #include <set>
 
 #include "common/base/text.hpp"
 #include "common/cluster/node_status.hpp"
 #include "common/report/sentences.hpp"
 #include "judge/incidents/coverage.hpp"
-#include "judge/incidents/phases.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::judge {
@@ -71,25 +71,14 @@ std::string faults_as_cause(const FaultGroup& faults, const std::string& place) 
   return std::string{row_of(first.kind).words.subject} + " " + many + (at_once ? "" : " in turn");
 }
 
-/// Returns the faults of the report's run or, if `beside`, the faults that are not part of it.
-FaultGroup faults_in(const Causes& causes, bool beside) {
-  FaultGroup some;
-  for (const auto& fault : causes.incident.faults) {
-    if (beside == (causes.run != nullptr && is_beside(fault, *causes.run, causes.incident))) {
-      some.push_back(&fault);
-    }
-  }
-  return some;
-}
-
 /// Returns the start of a title: "Killing n2 and pausing n1", "Killing n2 while n1 was paused".
 std::string cause_of(const Causes& causes) {
   const Incident& incident = causes.incident;
   if (!incident.is_planned()) return "An unplanned failure";
   if (incident.lacks_faults()) return "Scenario " + incident.runs.front().name;
-  const auto beside = faults_in(causes, true);
-  std::string text = faults_as_cause(faults_in(causes, false), beside.empty() ? causes.place : "");
-  if (!beside.empty()) text = both_causes(text, faults_as_cause(beside, ""));
+  const FaultGroup faults{std::from_range,
+                          incident.faults | std::views::transform([](auto& one) { return &one; })};
+  std::string text = faults_as_cause(faults, causes.place);
   const auto since = causes.others.since();
   if (!since) return text;
   const bool overlaps = std::ranges::any_of(incident.faults, [&](const FaultView& fault) {
@@ -99,17 +88,11 @@ std::string cause_of(const Causes& causes) {
                   : text + " (after which " + causes.others.words() + ")";
 }
 
-std::string other_causes_sentence(const Causes& causes) {
-  if (!causes.incident.is_planned()) return sentence(causes.others.words());
-  std::string text;
-  if (const auto beside = faults_in(causes, true); !beside.empty()) {
-    const auto which = beside.size() == 1 ? "the " + report::describe(*beside.front())
-                                          : number_word(beside.size()) + " of the faults";
-    text = "This run did not inject " + which + ". ";
-  }
-  if (causes.others.since())
-    text += "No fault of this run explains why " + causes.others.words() + ". ";
-  return text.empty() ? text : text + "The figures show the effect of all causes together.";
+std::string other_causes_sentence(const Report& report) {
+  if (is_unplanned(report)) return sentence(report.layout->other_causes);
+  const auto text = report::disturbance_in(report);
+  return text.empty() ? ""
+                      : sentence(text) + " The figures show the effect of all causes together.";
 }
 
 std::string lasted(milliseconds time, bool partly) {
@@ -131,13 +114,6 @@ std::string share_words(const Effect& effect, ClientSource source) {
   const auto worst = report::percent(effect.failed_share_max.value_or(0));
   const bool even = worst == report::percent(effect.failed_share().value_or(0));
   return (even ? "" : "up to ") + worst + of_all;
-}
-
-/// Returns " in all" if a sum of seconds could be mistaken for the time until clients were back.
-std::string spread_words(const Report& report, milliseconds sum) {
-  constexpr milliseconds kOnePeriod{1'050};
-  const auto back = time_of(PhaseCode::clients_back, report);
-  return back && (sum > *back || *back - sum > kOnePeriod) ? " in all" : "";
 }
 
 /// Counts the ranges without quorum. `time` is " for 29 to 33 s", or empty.
@@ -167,8 +143,7 @@ std::string did(const Report& report, const Effect& effect, bool partly) {
     return (has_outage(report) ? "made" : "may have made") + (" data unavailable" + outage);
   if (effect.own_tables_lost && !partly) return "made only Faultline's own tables unavailable";
   if (const auto time = failed_for(effect); time.count() > 0) {
-    return "stopped " + share_words(effect, clients.source) + lasted(time, partly) +
-           spread_words(report, time);
+    return "stopped " + share_words(effect, clients.source) + lasted(time, partly);
   }
   ClientHits hits;
   for (const auto& fault : report.faults) {
@@ -205,14 +180,7 @@ std::string now_sentence(const Report& report, const Effect& effect) {
 std::string sides_sentence(const Report& report) {
   const auto& all = report.clients.all;
   if (!all || all->affected.count() == 0 || report.state == report::State::running) return "";
-  std::string text = "Test writes failed for " + all->sentence + ".";
-  if (report.partitions.empty()) return text;
-  const Side& side = report.partitions.front().sides.back();
-  const auto failed = side.writes_failed.value_or(0);
-  if (side.majority || failed == 0) return text;
-  return text + " During the partition, " + with_commas(failed) + " of " +
-         count(failed + side.writes_succeeded.value_or(0), "test write", "test writes") +
-         " through " + side.name + " failed.";
+  return "Test writes failed for " + all->sentence + ".";
 }
 
 /// Waits until the times are final, so that a summary does not change with every second.
@@ -277,7 +245,7 @@ void write_title(Report& report, const Causes& causes, const Effect& effect,
   const Incident& incident = causes.incident;
   report.summary =
       joined(" ", {now_sentence(report, effect), outage_sentence(report, outages.downtime),
-                   sentence(report::doubt_in(report)), other_causes_sentence(causes),
+                   sentence(report::doubt_in(report)), other_causes_sentence(report),
                    sides_sentence(report), probe_limit_sentence(report, effect, outages),
                    loss_sentence(report)});
   if (report.state == report::State::running) {

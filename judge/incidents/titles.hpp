@@ -19,7 +19,6 @@ namespace faultline::judge {
 /// Holds the causes that a report names for its effect.
 struct Causes {
   const Incident& incident;
-  const ExperimentView* run;  ///< The report's run, or null.
   const OtherCauses& others;
   const std::string& place;  ///< "region us", if the faults are on all of its nodes and no others.
 };

@@ -75,7 +75,6 @@ void Window::check_end(const Sample& sample, const Incident& incident) {
 
 void Window::add(const Sample& sample, const Incident& incident, bool clients_below,
                  bool after_gap) {
-  constexpr std::size_t kKept = 32;
   to = sample.at;
   const auto ended = incident.ended_at();
   const bool is_over = ended && sample.at >= *ended;
@@ -86,15 +85,12 @@ void Window::add(const Sample& sample, const Incident& incident, bool clients_be
       (incident.is_planned() || !sample.without_quorum)) {
     reason = "the exporter does not report the cluster as available";
   }
-  if (!reason.empty() || after_gap) well_but_open.clear();
-  if (well_but_open.empty() || !is_over) well_since.reset();
-  if (well_but_open.empty()) fine_since = reason.empty() ? std::optional{sample.at} : std::nullopt;
-  if (reason.empty()) well_but_open.push_back(sample.at);
-  if (well_but_open.size() > kKept) well_but_open.pop_front();
+  if (after_gap) fine_since.reset();
+  note_since(fine_since, reason.empty(), sample.at);
+  well_since = is_over && fine_since ? std::max(fine_since, ended) : std::nullopt;
   if (!is_over)
     reason = first_of({still_open(incident.faults, sample.at), "the scenario is running"});
   if (!reason.empty()) return;
-  if (!well_since) well_since = *std::ranges::lower_bound(well_but_open, *ended);
   reason = awaited.empty() ? "healed just now; waiting 10 s to be sure"
                            : "healed; waiting for " + awaited;
   if (awaited.empty() && !stays_open && sample.at - *well_since >= kWellFor) end(sample.at, "");

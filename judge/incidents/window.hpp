@@ -1,7 +1,6 @@
 #pragma once
 
 #include <chrono>
-#include <deque>
 #include <optional>
 #include <string>
 
@@ -39,8 +38,6 @@ struct Window {
   /// Since when nothing has been wrong, even if a fault was open or a run went on.
   std::optional<WallTime> fine_since = {};
   std::optional<WallTime> wrong_at = {};  ///< When something was last seen to be wrong.
-  /// The times of the last healthy samples, even with a fault open: a fault's end is reported late.
-  std::deque<WallTime> well_but_open = {};
   std::string awaited = {};  ///< What keeps the window open although the cluster may have healed.
   bool stays_open = false;   ///< Only a limit ends it.
 

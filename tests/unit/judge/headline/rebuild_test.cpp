@@ -91,7 +91,6 @@ TEST_F(NodeLeftDead, IsAwaitedThenRebuiltUntilTheClusterHasFullStrength) {
   kill_for(300);
   const auto waiting = at(20);
   EXPECT_EQ(rebuild_at(20).stage, RebuildStage::waiting);
-  EXPECT_EQ(rebuild_at(20).outlook, "then it re-replicates 40 replicas");
   EXPECT_EQ(waiting.headline.text, "40 ranges are missing a replica. Do not stop another node.");
   EXPECT_EQ(waiting.next.at(0).sentence, "Re-replication of n2 expected");
   EXPECT_EQ(waiting.next.at(1).sentence, "n2 will be declared dead");
@@ -118,7 +117,6 @@ TEST_F(NodeLeftDead, IsNotDeclaredDeadByACopyLongBeforeItsTime) {
   script.run(15);
   set_counts(3);
   EXPECT_EQ(rebuild_at(18).stage, RebuildStage::waiting);
-  EXPECT_EQ(rebuild_at(18).outlook, "3 of 40 replicas already re-replicated");
   EXPECT_THAT(story_at(18), ::testing::Not(::testing::Contains("n2 is declared dead")));
 }
 
@@ -173,7 +171,7 @@ TEST_F(NodeLeftDead, SaysFromTheStartThatNoNodeIsFree) {
   set_counts(0, 40);
   EXPECT_EQ(rebuild_at(10).stage, RebuildStage::nowhere);
   EXPECT_THAT(at(10).headline.text,
-              HasSubstr("Bring n2 back: no other node can take its replicas"));
+              HasSubstr("Bring n2 back. 40 replicas have no node to move to."));
   EXPECT_THAT(rebuild_at(10).advice, HasSubstr("To re-replicate them, add a node."));
   declare_dead();
   EXPECT_EQ(at(50).headline.title, "n2 is dead, and re-replication needs another node");
@@ -183,7 +181,7 @@ TEST_F(NodeLeftDead, SaysFromTheStartThatNoNodeIsFree) {
 TEST_F(NodeLeftDead, PromisesOnlyTheCopiesThatHaveAFreeNode) {
   kill_for(300);
   set_counts(0, 30);
-  EXPECT_EQ(rebuild_at(10).outlook, "then it re-replicates 10 of 40 replicas");
+  EXPECT_THAT(at(10).headline.text, HasSubstr("30 replicas have no node to move to."));
   declare_dead();
   set_counts(10, 30);
   EXPECT_EQ(at(50).headline.title, "10 replicas are re-replicated; 30 need another node");
@@ -205,7 +203,6 @@ TEST_F(NodeLeftDead, TellsHowFarItGotWhenTheNodeReturnsHalfway) {
   EXPECT_EQ(rebuild_at(57).stage, RebuildStage::returned);
   EXPECT_THAT(story_at(60),
               Contains("Re-replication stops after 15 of 40 replicas, because n2 is back"));
-  EXPECT_THAT(report_at(90).summary, HasSubstr("the cluster re-replicated 15 of its 40 replicas"));
 }
 
 TEST_F(NodeLeftDead, TellsOnceThatItStopsAlthoughTheCountsChangeLater) {
@@ -237,7 +234,7 @@ TEST_F(NodeLeftDead, MeetsItsExpectationWhenAllCopiesAreRebuiltInTime) {
   const auto report = report_at(100);
   EXPECT_EQ(report.result, YesNo::yes);
   EXPECT_EQ(report.expectations.at(0).actual, 70);
-  EXPECT_THAT(report.summary, HasSubstr("had re-replicated its 40 replicas to other nodes"));
+  EXPECT_THAT(report.expectations.at(0).sentence, HasSubstr("re-replicated 70 s after"));
 }
 
 TEST_F(NodeLeftDead, BreaksItsExpectationAsSoonAsTheLimitHasPassed) {

@@ -80,27 +80,24 @@ TEST_F(LoseOneNode, EveryFormatHasTheSameLineOfPhases) {
   EXPECT_EQ(judged(script.text).back().judgement.incident.value().phases, made.phases);
 }
 
-TEST_F(LoseOneNode, OtherTimesAgreeWithThePhasesOrSayHowTheyDiffer) {
+TEST_F(LoseOneNode, TheStoryAgreesWithThePhasesAndTheExpectationHasItsOwnThreshold) {
   kill();
   script.run(6);
   writes_fail(1, 7);
   const auto text = report::to_markdown(recover());
   for (const char* part :
-       {"for 5 s in all", "Clients back: +7 s", "+7 s | Test writes succeed again",
-        "4 s after a fault, and fully recovered at +7 s",
-        "ended (at +60 s, when every node was trusted again)"}) {
+       {"for 5 s", "Clients back: +7 s", "+7 s | Test writes succeed again",
+        "80 % of their rate 4 s after a fault", "healed 30 s after the last fault ended"}) {
     EXPECT_THAT(text, HasSubstr(part));
   }
   EXPECT_THAT(text, Not(HasSubstr("until fully replicated")));
 }
 
-TEST_F(LoseOneNode, OneBadSecondLaterIsNamedAndDoesNotUndoTheRecovery) {
+TEST_F(LoseOneNode, ClientsAreBackOnlyAfterTheirLastBadSecond) {
   kill();
   script.run(19);
   writes_fail(1, 20);
-  const auto clients = recover().phases.value().at(1);
-  EXPECT_EQ(clients.text, "+4 s");
-  EXPECT_THAT(clients.meaning, HasSubstr("the last at +20 s"));
+  EXPECT_EQ(recover().phases.value().at(1).text, "+20 s (last of 2 times)");
 }
 
 TEST_F(LoseOneNode, GoodNewsThatIsToldAfterALaterLineKeepsItsTime) {
@@ -116,14 +113,6 @@ TEST_F(LoseOneNode, MissingReplicasAreToldAgainWhenAnotherNodeIsGone) {
   script.underreplicated = 55;
   EXPECT_EQ(make_report(script.run(11).text)->story.back().sentence,
             "55 ranges are missing a replica");
-}
-
-TEST_F(LoseOneNode, OneBadSecondLongAfterAHarmlessFaultIsNoRecovery) {
-  script.run(0).fault("f-1", "stop", 2, 0, 30);
-  script.run(9);
-  writes_fail(1, 10);
-  EXPECT_THAT(make_report(script.run(14).text)->phases.value().at(1).text,
-              StartsWith("only single seconds had failures"));
 }
 
 TEST_F(LoseOneNode, ClientsAreNotBackWhileRangesHaveNoQuorum) {
@@ -210,7 +199,7 @@ TEST_F(LoseOneNode, SoIsAFaultThatIsNotOfTheRun) {
   script.end_fault(1, 20);
   const auto made = recover();
   EXPECT_THAT(made.title, StartsWith("Killing n2 and pausing n1 left"));
-  EXPECT_THAT(made.summary, HasSubstr("This run did not inject the pause of n1."));
+  EXPECT_THAT(made.summary, HasSubstr("disturbed: somebody injected the pause of n1."));
   EXPECT_THAT(report::to_markdown(made), HasSubstr("Pause n1 (not part of the run)"));
   EXPECT_EQ(made.result, YesNo::cannot_tell);
   EXPECT_THAT(report::entry_of(made).headline,

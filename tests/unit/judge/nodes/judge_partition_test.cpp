@@ -111,7 +111,7 @@ TEST_F(FiveNodes, TheMajorityGoesOnAndTheMinorityRefuses) {
   heal(11);
   EXPECT_EQ(at(12).judgement.partition, std::nullopt);
   EXPECT_THAT(at(40).judgement.incident.value().summary,
-              ::testing::HasSubstr("200 of 200 test writes through region us failed"));
+              ::testing::HasSubstr("Test writes failed for 11 s in region us"));
 }
 
 TEST_F(FiveNodes, TestWritesThatSucceedDoNotShowThatASideCanWrite) {
@@ -210,22 +210,6 @@ TEST(WhereWritesCommit, NoneIsSureToCommitWhileQuorumIsNotJudged) {
   EXPECT_EQ(outcome(), WriteOutcome::commits);
 }
 
-TEST_F(FiveNodes, TheStorySaysThroughWhichSideWritesSucceedAgain) {
-  cut_off_us();
-  script.nodes[0].errors = 5;
-  run(3);
-  script.nodes[0].errors = 0;
-  for (const std::size_t node : {4U, 5U}) {
-    set_down(script, node, true);  // In the cluster's view; the process runs.
-    script.nodes[node - 1].more["process"] = {{"state", "reachable"}, {"ready", false}};
-  }
-  std::vector<std::string> said;
-  const auto snapshot = at(20);
-  for (const auto& line : snapshot.judgement.incident.value().story) said.push_back(line.sentence);
-  EXPECT_THAT(said,
-              ::testing::Contains("Test writes succeed again through region eu (since +3 s)"));
-}
-
 TEST_F(FiveNodes, TitleSummaryStoryAndPhasesCountTheSideThatIsCutOff) {
   cut_off_us();
   call_the_cut_safe();
@@ -236,11 +220,10 @@ TEST_F(FiveNodes, TitleSummaryStoryAndPhasesCountTheSideThatIsCutOff) {
   const auto made = report_of_run();
   EXPECT_EQ(made.title, "Partitioning region us stopped 40 % of test writes for 30 s");
   EXPECT_THAT(made.summary, ::testing::HasSubstr("for 30 s in region us, 5 s in region eu."));
-  EXPECT_EQ(made.phases.value().at(1).text, "+30 s in region us");
+  EXPECT_EQ(made.phases.value().at(1).text, "+30 s");
   const auto text = report::to_markdown(made);
   for (const char* part : {"**40 %** of test writes", "**30 s** of failed test writes",
-                           "+5 s | Test writes succeed again through region eu",
-                           "+30 s | Test writes succeed again through every node"}) {
+                           "+30 s | Test writes succeed again"}) {
     EXPECT_THAT(text, ::testing::HasSubstr(part));
   }
 }
