@@ -2,7 +2,7 @@
 
 #include <array>
 #include <cstdint>
-#include <new>
+#include <expected>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -90,44 +90,27 @@ inline constexpr auto kCertificateProblem = "certificate problem: ";
 struct Done {};
 inline constexpr Done kDone{};
 
-/// A value or the reason why there is none. Member names as in std::expected, but an Error
-/// converts to it, and a wrong access always aborts.
-/// It is a plain union, because a std::variant for each T is a tenth of all that is compiled.
+/// A value or the reason why there is none. Unlike a bare std::expected, it can be made from an
+/// Error, and a wrong access always aborts.
 template <class T>
 class [[nodiscard]] Result {
  public:
   // NOLINTBEGIN(google-explicit-constructor)
-  Result(T value) : value_(std::move(value)), has_value_(true) {}
-  Result(Error error) : error_(std::move(error)), has_value_(false) {}
+  Result(T value) : held_(std::in_place, std::move(value)) {}
+  Result(Error error) : held_(std::unexpect, std::move(error)) {}
   // NOLINTEND(google-explicit-constructor)
 
-  Result(const Result& other) { construct_from(other); }
-  Result(Result&& other) noexcept { construct_from(std::move(other)); }
-  Result& operator=(Result other) noexcept {
-    destroy();
-    construct_from(std::move(other));
-    return *this;
-  }
-  ~Result() { destroy(); }
-
-  [[nodiscard]] bool has_value() const { return has_value_; }
+  [[nodiscard]] bool has_value() const { return held_.has_value(); }
   explicit operator bool() const { return has_value(); }
 
-  [[nodiscard]] const T& value() const& {
-    FAULTLINE_ENSURE(has_value(), "the caller checks before it takes the value");
-    return value_;
-  }
-  [[nodiscard]] T& value() & {
-    FAULTLINE_ENSURE(has_value(), "the caller checks before it takes the value");
-    return value_;
-  }
-  [[nodiscard]] T&& value() && {
-    FAULTLINE_ENSURE(has_value(), "the caller checks before it takes the value");
-    return std::move(value_);
+  template <class Self>
+  [[nodiscard]] auto&& value(this Self&& self) {
+    FAULTLINE_ENSURE(self.has_value(), "the caller checks before it takes the value");
+    return *std::forward<Self>(self).held_;
   }
   [[nodiscard]] const Error& error() const {
     FAULTLINE_ENSURE(!has_value(), "the caller checks before it takes the error");
-    return error_;
+    return held_.error();
   }
 
   const T& operator*() const& { return value(); }
@@ -136,29 +119,7 @@ class [[nodiscard]] Result {
   T* operator->() { return &value(); }
 
  private:
-  template <class Other>
-  void construct_from(Other&& other) {
-    has_value_ = other.has_value_;
-    if (has_value_) {
-      new (&value_) T(std::forward<Other>(other).value_);
-    } else {
-      new (&error_) Error(std::forward<Other>(other).error_);
-    }
-  }
-
-  void destroy() {
-    if (has_value_) {
-      value_.~T();
-    } else {
-      error_.~Error();
-    }
-  }
-
-  union {
-    T value_;
-    Error error_;
-  };
-  bool has_value_;
+  std::expected<T, Error> held_;
 };
 
 using Status = Result<Done>;
