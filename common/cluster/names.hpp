@@ -70,20 +70,13 @@ concept HasNames = requires(Enum value) {
   names_of(value);
 };
 
-/// Stands for the underscores of an enum outside of C++, as the dot does in "net.partition".
-template <class Enum>
-inline constexpr char kBetweenWords = '_';
-
 /// In order of declaration.
 template <HasNames Enum>
 inline constexpr auto kNames = [] {
-  static constexpr auto kAll = [] {
-    std::array<char, names_of(Enum{}).size()> text{};
-    std::ranges::replace_copy(names_of(Enum{}), text.begin(), '_', kBetweenWords<Enum>);
-    return text;
-  }();
-  std::array<std::string_view, static_cast<std::size_t>(std::ranges::count(kAll, ',')) + 1> names;
-  std::string_view rest{kAll};
+  constexpr std::string_view kAll = names_of(Enum{});
+  constexpr auto kCommas = std::count(kAll.begin(), kAll.end(), ',');
+  std::array<std::string_view, static_cast<std::size_t>(kCommas) + 1> names;
+  std::string_view rest = kAll;
   for (auto& name : names) name = take_name(rest);
   return names;
 }();
@@ -105,7 +98,6 @@ template <HasNames Enum>
 template <HasNames Enum>
 [[nodiscard]] std::string names_in_words() {
   std::string words{names_of(Enum{})};
-  std::ranges::replace(words, '_', kBetweenWords<Enum>);
   return words.replace(words.rfind(','), 1, " or");
 }
 

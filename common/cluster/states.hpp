@@ -38,11 +38,33 @@ FAULTLINE_ENUM(VerdictState, available, degraded, settling, unavailable, unreach
 FAULTLINE_ENUM(Checking, nothing, gauges, stability, liveness, placement, nodes, faults, links,
                members);
 
-FAULTLINE_ENUM(FaultKind, stop, kill, pause, restart, net_partition, net_isolate, net_loss,
-               net_latency, net_bandwidth, cpu_throttle, memory_pressure, disk_fill, disk_slow,
-               disk_stall, client_reset, client_silence, client_ambiguous);
-template <>
-inline constexpr char kBetweenWords<FaultKind> = '.';
+/// Those with an underscore are spelled with a dot outside of C++: "net.partition".
+enum class FaultKind : std::uint8_t {
+  stop,
+  kill,
+  pause,
+  restart,
+  net_partition,
+  net_isolate,
+  net_loss,
+  net_latency,
+  net_bandwidth,
+  cpu_throttle,
+  memory_pressure,
+  disk_fill,
+  disk_slow,
+  disk_stall,
+  client_reset,
+  client_silence,
+  client_ambiguous,
+};
+constexpr std::string_view names_of(FaultKind) {
+  return "stop, kill, pause, restart, net.partition, net.isolate, net.loss, net.latency, "
+         "net.bandwidth, cpu.throttle, memory.pressure, disk.fill, disk.slow, disk.stall, "
+         "client.reset, client.silence, client.ambiguous";
+}
+static_assert(static_cast<std::size_t>(FaultKind::client_ambiguous) + 1 ==
+              kNames<FaultKind>.size());
 
 /// queued -> injecting -> active -> reverting -> reverted; `failed` had no effect
 /// or was undone at once; `revert_failed` is retried for ever and alarms.
