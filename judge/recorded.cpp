@@ -1,13 +1,11 @@
 #include "judge/recorded.hpp"
 
-#include <set>
 #include <utility>
 
 #include "common/recording/recording.hpp"
 #include "common/wire/json_write.hpp"
 #include "common/wire/snapshot_diff.hpp"
 #include "common/wire/snapshot_read.hpp"
-#include "judge/incidents/incident.hpp"
 #include "judge/incidents/window.hpp"
 #include "judge/recorded_index.hpp"
 
@@ -20,9 +18,7 @@ namespace {
 /// Passes a recording to a judge, line by line.
 class Reader {
  public:
-  /// The faults and runs in `past` ended before the first line, and get no report.
-  explicit Reader(Judge& judge, std::set<std::string> past = {})
-      : judge_(judge), past_(std::move(past)) {}
+  explicit Reader(Judge& judge) : judge_(judge) {}
 
   /// Reads one line. If it completes a new snapshot, returns that snapshot with its judgement.
   std::optional<ClusterSnapshot> feed(std::string_view line) {
@@ -37,7 +33,6 @@ class Reader {
       // A segment may begin with the snapshot that ended the one before.
       const std::pair id{snapshot.boot, snapshot.seq};
       if (std::exchange(last_, id) == id) return std::nullopt;
-      hide_past(snapshot);
       judge_.see(snapshot);
       return snapshot;
     }
@@ -50,17 +45,7 @@ class Reader {
   [[nodiscard]] bool ends_damaged() const { return ends_damaged_; }
 
  private:
-  /// The judge itself passes over a past fault, unless it belongs to a run.
-  void hide_past(ClusterSnapshot& snapshot) const {
-    std::erase_if(snapshot.experiments,
-                  [&](const ExperimentView& run) { return past_.contains(id_of(run)); });
-    for (auto& fault : snapshot.faults) {
-      if (past_.contains(fault.id.value)) fault.experiment.reset();
-    }
-  }
-
   Judge& judge_;
-  const std::set<std::string> past_;
   recording::Replay replay_;
   std::optional<std::pair<std::string, std::int64_t>> last_;
   bool ends_damaged_ = false;
@@ -114,8 +99,6 @@ void add_judgement(const Lines& lines, const std::function<void(std::string_view
   });
 }
 
-using Mark = RecordingIndex::Mark;
-
 /// Holds what a part of a recording gives.
 struct Part {
   std::optional<report::Report> report;
@@ -127,10 +110,10 @@ struct Part {
 /// Judges from `start` until the report of `news` is final. The lines from the last mark on are
 /// read in any case, to see whether the end is damaged.
 Part judge_part(const Lines& lines, const RecordingIndex& index, const RecordingIndex::News* news,
-                const Mark& start, std::string_view id) {
-  Part part{{}, {start.line}};
+                std::size_t start, std::string_view id) {
+  Part part{{}, {start}};
   Judge judge;
-  Reader reader{judge, start.listed};
+  Reader reader{judge};
   Judge judge_of_end;
   Reader end{judge_of_end};
   bool is_final = news == nullptr && !index.may_miss(id);
@@ -143,7 +126,7 @@ Part judge_part(const Lines& lines, const RecordingIndex& index, const Recording
           report && report->closed_at &&
           (!is_unplanned(*report) || reader.replay().at() - *report->closed_at > kFlapsWithin);
     }
-    if (line < (is_final ? index.last_mark() : start.line)) return;
+    if (line < (is_final ? index.last_mark() : start)) return;
     (is_final ? end : reader).feed(text);
     part.judged.count += 1;
   });
@@ -172,9 +155,9 @@ void read_into(Judge& judge, const Lines& lines) {
 Result<report::Report> make_report(const Lines& lines, std::string_view id, JudgedLines* judged) {
   const RecordingIndex index{lines};
   const auto* news = index.find(id);
-  auto part = judge_part(lines, index, news, news ? index.start_for(*news) : Mark{}, id);
+  auto part = judge_part(lines, index, news, news ? index.start_for(*news) : 0, id);
   // The judge passes over some news, such as a fault in a damaged line.
-  if (!part.report && part.judged.first > 0) part = judge_part(lines, index, news, {}, id);
+  if (!part.report && part.judged.first > 0) part = judge_part(lines, index, news, 0, id);
   if (judged != nullptr) *judged = part.judged;
   if (!part.has_snapshot) {
     return Error{ErrorCode::malformed,

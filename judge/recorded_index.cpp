@@ -7,7 +7,6 @@
 #include "common/recording/recording.hpp"
 #include "common/wire/snapshot_diff.hpp"
 #include "common/wire/snapshot_read.hpp"
-#include "judge/incidents/window.hpp"
 
 namespace faultline::judge {
 
@@ -47,19 +46,14 @@ std::optional<RecordingIndex::News> failure_in(std::string_view line) {
   return std::nullopt;
 }
 
-/// A snapshot is calm if the cluster has healed, and every incident is over. The recorded judgement
-/// says so; without one, an incident may go on for `kLimit` after its last fault.
+/// A snapshot is calm if the cluster has healed, its incident is over, and it lists no fault or run
+/// any more, which is so a minute after their end.
 bool is_calm(ClusterSnapshot snapshot) {
-  const auto& recorded = snapshot.judgement;
-  if (recorded.incident && !recorded.incident->closed_at) return false;
-  const WallTime ended_by = recorded.incident ? snapshot.at : snapshot.at - kLimit;
-  const auto is_over = [&](const auto& one) { return one.ended_at && *one.ended_at < ended_by; };
-  const auto is_idle = [&](const ExperimentView& run) { return !run.started_at || is_over(run); };
-  if (!std::ranges::all_of(snapshot.faults, is_over) ||
-      !std::ranges::all_of(snapshot.experiments, is_idle)) {
+  const auto& incident = snapshot.judgement.incident;
+  const auto has_begun = [](const ExperimentView& run) { return run.started_at.has_value(); };
+  if ((incident && !incident->closed_at) || !snapshot.faults.empty() ||
+      std::ranges::any_of(snapshot.experiments, has_begun))
     return false;
-  }
-  snapshot.experiments.clear();
   Judge{}.see(snapshot);
   const auto is_back = [](const NodeView& node) { return node.status.code == NodeCode::back; };
   return snapshot.judgement.healed && !snapshot.judgement.rebuild &&
@@ -90,9 +84,7 @@ RecordingIndex::RecordingIndex(const Lines& lines) {
     if (is_whole && !frame->content.contains(wire::key_of<&ClusterSnapshot::judgement>()))
       names_failures_ = false;
     const auto known = std::ssize(news_);
-    std::set<std::string> listed;
     const auto note = [&](const std::string& id, WallTime began) {
-      listed.insert(id);
       const auto [last, is_first] = listed_at.try_emplace(id, at);
       if (at - std::exchange(last->second, at) > kRemembered || is_first)
         news_.push_back({line, std::min(began, at), id});
@@ -103,7 +95,7 @@ RecordingIndex::RecordingIndex(const Lines& lines) {
     for (const auto& fault : snapshot.faults) note(fault.id.value, fault.created_at);
     std::ranges::stable_sort(news_.begin() + known, news_.end(), {}, &News::began);
     if (may_mark && is_whole && wire::read_stamp(frame->content))
-      marks_.push_back({line, at, is_calm(std::move(snapshot)), std::move(listed)});
+      marks_.push_back({line, at, is_calm(std::move(snapshot))});
   });
 }
 
@@ -113,15 +105,15 @@ const RecordingIndex::News* RecordingIndex::find(std::string_view id) const {
   return found == news_.end() ? nullptr : &*found;
 }
 
-RecordingIndex::Mark RecordingIndex::start_for(const News& news) const {
+std::size_t RecordingIndex::start_for(const News& news) const {
   WallTime began = WallTime::max();  // Of all that is first listed after the mark.
   auto later = news_.rbegin();
   for (auto mark = marks_.rbegin(); mark != marks_.rend(); ++mark) {
     for (; later != news_.rend() && later->line > mark->line; ++later)
       began = std::min(began, later->began);
-    if (mark->is_calm && mark->line < news.line && mark->at + kLeadIn <= began) return *mark;
+    if (mark->is_calm && mark->line < news.line && mark->at + kLeadIn <= began) return mark->line;
   }
-  return {};
+  return 0;
 }
 
 bool RecordingIndex::has_mark(std::size_t line) const {

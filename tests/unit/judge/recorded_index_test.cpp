@@ -36,7 +36,8 @@ TEST(RecordingIndex, OnlyTheLinesAroundAnIncidentAreJudged) {
   kill_n2(story, "f-1", 0, 10);
   story.faults[0]["experiment"] = {{"id", "e-3"}, {"run", 1}, {"step", 1}};
   story.experiments[0].update({{"state", "done"}, {"ended_at_ms", Story::at(10)}});
-  story.run(60).skip(700);
+  story.run(60).skip(700).faults.clear();  // They are listed for a minute.
+  story.experiments.clear();
   kill_n2(story, "f-2", 950, 960);
   story.run(1200);
   Judge plain;
@@ -49,8 +50,9 @@ TEST(RecordingIndex, AFaultThatJoinsAnotherOrIsHeardLateIsJudgedFromBeforeIt) {
   story.run(100).fault("f-1", "latency", 1, 100, 300);
   kill_n2(story, "f-2", 280, 290);
   story.run(300).end_fault(0, 300);
-  story.run(340).skip(1000).run(1130).fault("f-3", "latency", 1, 1010, 1020);
-  story.end_fault(2, 1020);
+  story.run(340).faults.clear();
+  story.skip(1000).run(1130).fault("f-3", "latency", 1, 1010, 1020);
+  story.end_fault(0, 1020);
   story.run(1160);
   Judge plain;
   read_into(plain, lines_of(story.text));
