@@ -77,7 +77,9 @@ std::vector<StoryLine> expected_next(const ClusterSnapshot& snapshot) {
   const auto& healing = snapshot.healing;
   if (const auto& rebuild = snapshot.judgement.rebuild; rebuild && rebuild->stays_down) {
     add_rebuilding(lines, snapshot);
-  } else if (healing.state != HealingState::healed && healing.done_at > snapshot.at) {
+  } else if (healing.state != HealingState::healed && healing.done_at > snapshot.at &&
+             snapshot.reservations.empty()) {
+    // That forecast expects a node to stay away, which a reserved one does not.
     lines.push_back(
         {*healing.done_at, LineCode::replicas_back, Tone::none, "All replicas expected"});
   }

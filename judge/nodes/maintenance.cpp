@@ -136,14 +136,6 @@ bool is_main_story(const MaintenanceView& view, const std::optional<IncidentView
   return incident->expectations.empty() && std::ranges::all_of(incident->story, is_detail);
 }
 
-/// Drops the forecast of new replicas, which expects a node that is restarting to stay away.
-void drop_forecast(Judgement& judgement, const MaintenanceView& view) {
-  if (view.ended_at || !std::ranges::contains(view.nodes, NodeStage::down, &MaintenanceNode::stage))
-    return;
-  std::erase_if(judgement.next,
-                [](const StoryLine& line) { return line.code == LineCode::replicas_back; });
-}
-
 std::vector<NodeId> nodes_at_stage(const MaintenanceView& view, NodeStage stage) {
   std::vector<NodeId> nodes;
   for (const auto& node : view.nodes) {
@@ -185,13 +177,11 @@ std::string awaited_nodes_sentence(const MaintenanceView& view) {
   return parts.empty() ? "" : sentence((view.ended_at ? "" : "waiting ") + listed(parts));
 }
 
-/// Describes the pod that has waited longest, or else the last that was let go. The gate's reason
+/// Describes the pod that the gate has known longest. The gate's reason
 /// dates from the last attempt, so the caller omits it if it can name the nodes awaited now.
 std::string delays_sentence(const std::vector<DelayedStop>& stops, bool with_reason) {
   if (stops.empty()) return "";
-  const auto& first = *std::ranges::min_element(stops, [](const auto& a, const auto& b) {
-    return a.enforced ? a.since < b.since : a.since > b.since;
-  });
+  const auto& first = *std::ranges::min_element(stops, {}, &DelayedStop::since);
   const auto more = std::ssize(stops) - 1;
   const auto pods = delay_words(first) + (more > 0 ? " and " + counted(more, "other pod") : "");
   return sentence(with_reason ? pods + ". At the last attempt, " + first.reason : pods);
@@ -249,7 +239,6 @@ void MaintenanceStory::follow(ClusterSnapshot& snapshot) {
     return node.began_at.value_or(node.stage > NodeStage::down ? WallTime::min() : WallTime::max());
   });
   view.is_main_story = is_main_story(view, snapshot.judgement.incident);
-  if (view.is_main_story) drop_forecast(snapshot.judgement, view);
   view.title = maintenance_title(view, holders_, run_.has_value());
   const auto awaited = awaited_nodes_sentence(view);
   view.text = joined(" ", {stall_sentence(run_), awaited,

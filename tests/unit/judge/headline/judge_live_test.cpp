@@ -305,6 +305,15 @@ TEST(Next, NobodyIsPromisedToEndAFaultWhileChaosdDoesNotAnswer) {
             "Cannot tell when the kill of n2 ends: chaosd does not respond");
 }
 
+TEST(Next, NoNewReplicasAreForecastWhileANodeIsReserved) {
+  Script script;
+  set_down(script, 2, true);
+  script.more["healing"]["done_at_ms"] = Script::at(400);
+  EXPECT_EQ(last_of(script.skip(0).run(1)).next.at(0).code, LineCode::replicas_back);
+  script.more["reservations"] = {{{"id", "r-1"}, {"nodes", {2}}, {"holder", "ops"}}};
+  EXPECT_THAT(last_of(script.run(2)).next, ElementsAre());
+}
+
 ClientsOfNode clients_of(Script& script, std::size_t node) {
   return judged(script.text).back().nodes.at(node - 1).status.clients.value();
 }

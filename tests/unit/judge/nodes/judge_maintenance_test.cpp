@@ -274,10 +274,8 @@ TEST_F(MaintenanceOfThree, ARestartIsNoTroubleButANodeThatWasDeadBeforeStillIs) 
   auto& incident = state.judgement.incident.emplace();
   incident.started_at = state.at;
   incident.story = {{state.at, LineCode::node_gone, Tone::risk, "", {NodeId{1}}}, dead};
-  state.judgement.next = {{state.at, LineCode::replicas_back, Tone::none, ""}};
   pass(1);
   EXPECT_TRUE(told().is_main_story);
-  EXPECT_TRUE(state.judgement.next.empty());
 }
 
 TEST_F(MaintenanceOfThree, ADecommissionedNodeIsNotWaitedFor) {
