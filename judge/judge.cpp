@@ -56,7 +56,7 @@ class Judge::State {
 
   milliseconds shift_{0};  ///< How far the clock was set back while there were trackers.
   std::optional<WallTime> began_;
-  std::deque<SampleWithEvents> recent_;
+  std::deque<Sample> recent_;
   std::optional<ClientRow> clients_;
   std::map<std::string, WallTime> known_;  ///< When each fault and run was last listed.
   std::optional<WallTime> unheard_since_;  ///< See `JudgeTime`.
@@ -104,10 +104,10 @@ void Judge::State::follow_nodes(ClusterSnapshot& snapshot) {
 }
 
 Sample Judge::State::take_sample(const ClusterSnapshot& snapshot, const Sides& sides) {
-  const bool set_back = !recent_.empty() && snapshot.at + shift_ < recent_.back().sample.at;
+  const bool set_back = !recent_.empty() && snapshot.at + shift_ < recent_.back().at;
   const bool busy = !incidents.trackers.empty();
   if (set_back && busy) {
-    shift_ = recent_.back().sample.at + std::chrono::seconds{1} - snapshot.at;
+    shift_ = recent_.back().at + std::chrono::seconds{1} - snapshot.at;
   } else if (!busy && (set_back || shift_.count() > 0)) {
     shift_ = {};
     recent_.clear();
@@ -136,8 +136,8 @@ JudgeTime Judge::State::time_of(const Sample& sample, const ClusterSnapshot& sna
   if (recent_.empty()) {
     unheard_since_ = sample.at - milliseconds{1};
     gap_ended_at_ = sample.at;
-  } else if (is_gap(recent_.back().sample, sample)) {
-    if (!unheard_since_) unheard_since_ = recent_.back().sample.at;
+  } else if (is_gap(recent_.back(), sample)) {
+    if (!unheard_since_) unheard_since_ = recent_.back().at;
     gap_ended_at_ = sample.at;
   }
   const JudgeTime now{sample.at, shift_, unheard_since_};
@@ -167,7 +167,7 @@ std::vector<Incident> Judge::State::news_of(const ClusterSnapshot& snapshot, Jud
     if (listed.run == 0 || waits || !is_new(id_of(listed))) continue;
     auto run = as_of(listed, now);
     // The previous incident covers the part of the run's wait that is older than `recent_`.
-    const auto oldest = run.started_at >= began_ ? recent_.front().sample.at : WallTime{};
+    const auto oldest = run.started_at >= began_ ? recent_.front().at : WallTime{};
     news.push_back({{}, {run}, std::max(*run.started_at, oldest)});
   }
   for (const auto& listed : snapshot.faults) {
@@ -220,14 +220,14 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   }
   // A new tracker replays `recent_`. This order makes each tracker see this sample only once.
   const bool is_first = recent_.empty();
-  if (is_first) recent_.push_back({sample});
+  if (is_first) recent_.push_back(sample);
   for (auto& news : news_of(snapshot, now))
     incidents.take(std::move(news), recent_, snapshot.nodes);
   if (!is_first) {
-    incidents.add(recent_.back().sample, sample, snapshot.nodes);
-    recent_.push_back({sample});
+    incidents.add(recent_.back(), sample, snapshot.nodes);
+    recent_.push_back(sample);
   }
-  while (recent_.size() > 1 && recent_[1].sample.at <= sample.at - kBefore - kHeardLate) {
+  while (recent_.size() > 1 && recent_[1].at <= sample.at - kBefore - kHeardLate) {
     recent_.pop_front();
   }
   if (sample.load) {

@@ -100,6 +100,7 @@ struct Sample {
   std::optional<Partition> partition;         ///< Set by the judge.
   std::optional<RebuildSample> rebuild;       ///< Set by the judge.
   std::shared_ptr<const TableChecks> checks;  ///< Null if the exporter asks no tables.
+  std::vector<report::Event> events;          ///< Added by the judge as they are heard.
 
   /// Returns whether the cluster is as well as it can be.
   [[nodiscard]] bool is_at_its_best() const { return available || !lacks.empty(); }

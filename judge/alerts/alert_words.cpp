@@ -3,6 +3,7 @@
 #include <format>
 #include <ranges>
 
+#include "common/base/duration_text.hpp"
 #include "common/base/text.hpp"
 #include "common/report/sentences.hpp"
 #include "common/report/tables.hpp"
@@ -17,16 +18,9 @@ namespace {
 
 constexpr std::size_t kNamedMax = 3;
 
-/// Returns the rule's `for`, such as "10 min" or "24 h".
-std::string hold_words(const AlertHistory& alert) {
-  const auto hours = std::chrono::floor<std::chrono::hours>(alert.hold);
-  const bool has_whole_hours = hours.count() > 0 && hours == alert.hold;
-  return has_whole_hours ? std::format("{} h", hours.count()) : duration(alert.hold);
-}
-
 std::string pending_words(const AlertTrack::Unfired& one) {
   const auto whole = std::chrono::floor<std::chrono::seconds>(one.pending_for);
-  return std::format("pending for {} of its {}", duration(whole), hold_words(*one.alert));
+  return std::format("pending for {} of its {}", duration(whole), duration_text(one.alert->hold));
 }
 
 std::string unfired_words(const AlertTrack& track) {
@@ -149,7 +143,7 @@ std::string outcome_words(AlertOutcome outcome, const AlertNotice& notice) {
 std::string history_words(const AlertHistory& alert, const AlertNotice& notice) {
   if (const auto at = fired_at(alert)) return "fired at " + offset_text(*at - notice.track.start());
   // A number that grows would put the whole list of alerts into every frame of the stream.
-  if (!notice.is_over && state_of(alert)) return "pending, and needs " + hold_words(alert);
+  if (!notice.is_over && state_of(alert)) return "pending, and needs " + duration_text(alert.hold);
   const auto one = notice.track.as_unfired(alert);
   return pending_words(one) + "; it would have fired at " + offset_text(one.fires_after);
 }
@@ -163,7 +157,7 @@ StoryLine line_about(const AlertTrack::Change& change) {
   if (change.state == AlertState::firing)
     return {change.at, LineCode::alert_firing, Tone::none, name + " fires"};
   return {change.at, LineCode::alert_pending, Tone::none,
-          name + " is pending, and needs " + hold_words(change.alert)};
+          name + " is pending, and needs " + duration_text(change.alert.hold)};
 }
 
 Finding finding_of(const AlertResult& result, const AlertWatch& watch) {

@@ -13,7 +13,7 @@ void WriteCheck::add(const Sample* before, const Sample& sample, WallTime starte
   restarted_ |= restarted && begun;
   if (const auto& id = sample.cluster.cluster_id) {
     const bool is_other = begun && cluster_id_ && cluster_id_ != id;
-    if (is_other && writes_ && has_faults_) left_behind_ = writes_->acknowledged;
+    if (is_other && writes_) left_behind_ = writes_->acknowledged;
     cluster_id_ = id;
   }
   // Only a restarted probe needs this. Otherwise the probe itself counts the writes that it misses.

@@ -13,9 +13,6 @@ namespace faultline::judge {
 /// after a read has looked for all of them.
 class WriteCheck {
  public:
-  /// Without `has_faults`, a new cluster id after a restart is the user's choice and not a loss.
-  explicit WriteCheck(bool has_faults) : has_faults_(has_faults) {}
-
   /// Adds a sample. `before` is the previous sample, or null. Lost writes and stale reads count
   /// from `started` on, and also after the window has ended, because they are found late.
   void add(const Sample* before, const Sample& sample, WallTime started, bool in_window);
@@ -29,7 +26,6 @@ class WriteCheck {
   [[nodiscard]] const report::Reads& reads() const { return reads_; }
 
  private:
-  bool has_faults_;
   std::optional<report::Writes> writes_;
   report::Reads reads_;
   std::optional<LedgerCounts> ledger_;  ///< The probe's latest counts.

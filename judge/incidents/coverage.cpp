@@ -71,13 +71,12 @@ bool Coverage::add(const Sample* before, const Sample& sample, const Incident& i
   is_in_outage_ = sample.without_quorum > 0 || (is_in_outage_ && sample.has_outage());
   const bool is_suspected = sample.quorum == Quorum::suspected &&
                             !(is_in_outage_ && (sample.quorum_computed || sample.awaits_liveness));
+  suspected_ = (doubt_since_ && suspected_) || is_suspected;
   if (sample.quorum == Quorum::unseen || is_suspected) {
-    suspected_ = (doubt_since_ && suspected_) || is_suspected;
     const bool began_in_doubt =
         why.empty() && before->at <= started_ && before->quorum == Quorum::unseen;
     if (!doubt_since_) doubt_since_ = began_in_doubt ? started_ : sample.at;
   } else if (is_long_lapse) {
-    suspected_ = doubt_since_ && suspected_;
     if (!doubt_since_) doubt_since_ = lapse_since_;
   } else {
     end_doubt(sample.at);
@@ -99,15 +98,15 @@ void Coverage::follow_stray(const Sample& sample, WallTime before, const Inciden
   if (std::exchange(had_witness_, sample.has_witness) && !sample.has_witness && !unwitnessed_since_)
     unwitnessed_since_ = sample.at;
   if (sample.has_witness && !sample.has_stray) unwitnessed_since_.reset();
-  if (!sample.has_stray) return stray_.reset();
-  if (!stray_) stray_ = Stray{sample.at, sample.at};
-  if (sample.up.empty()) stray_->others_live_since = sample.at;
-  const bool outlasts_lapse = lapsed_for_ > kLapseMax;
-  if (stray_->is_told || (sample.at - stray_->others_live_since <= kAloneMax && !outlasts_lapse))
+  if (sample.up.empty()) none_up_at_ = sample.at;
+  note_since(stray_since_, sample.has_stray, sample.at);
+  is_stray_told_ &= sample.has_stray;
+  if (!stray_since_ || is_stray_told_) return;
+  if (sample.at - std::max(*stray_since_, none_up_at_) <= kAloneMax && lapsed_for_ <= kLapseMax)
     return;
-  stray_->is_told = true;
+  is_stray_told_ = true;
   // A lapse hides which record expired for another cause.
-  const WallTime expired_at = std::min(stray_->since, unwitnessed_since_.value_or(stray_->since));
+  const WallTime expired_at = std::min(*stray_since_, unwitnessed_since_.value_or(*stray_since_));
   const WallTime from = std::max(expired_at - timings::kRecordHoldsMax, started_);
   const auto was_open = [&](const FaultView& fault) {
     return fault.ended_at.value_or(sample.at) > from;

@@ -37,13 +37,6 @@ class Coverage {
   [[nodiscard]] const std::vector<UnseenPeriod>& unseen() const { return unseen_; }
 
  private:
-  /// Tracks a node that may run but is not live, although no fault explains that.
-  struct Stray {
-    WallTime since;
-    WallTime others_live_since;
-    bool is_told = false;
-  };
-
   void follow_stray(const Sample& sample, WallTime before, const Incident& incident);
   void end_doubt(WallTime to);
 
@@ -56,7 +49,9 @@ class Coverage {
   std::optional<WallTime> unwitnessed_since_;  ///< The start of a lapse, until all nodes are live.
   milliseconds lapsed_for_{};                  ///< The time since then in which a range had quorum.
   bool had_witness_ = false;
-  std::optional<Stray> stray_;
+  std::optional<WallTime> stray_since_;  ///< See `Sample::has_stray`.
+  bool is_stray_told_ = false;
+  WallTime none_up_at_;
   std::vector<UnseenPeriod> unseen_;
 };
 

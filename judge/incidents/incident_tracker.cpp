@@ -99,29 +99,26 @@ bool awaits_application(const Incident& incident, WallTime now) {
 
 }  // namespace
 
-IncidentTracker::IncidentTracker(Incident incident, const std::deque<SampleWithEvents>& recent,
+IncidentTracker::IncidentTracker(Incident incident, const std::deque<Sample>& recent,
                                  const std::vector<NodeView>& nodes)
-    : incident_(std::move(incident)),
-      coverage_(incident_.started_at),
-      write_check_(incident_.is_planned()) {
+    : incident_(std::move(incident)), coverage_(incident_.started_at) {
   const WallTime started = incident_.started_at;
-  window_.from = window_.to = std::max(started - kBefore, recent.front().sample.at);
+  window_.from = window_.to = std::max(started - kBefore, recent.front().at);
   // `first` gives the state at the window's start. Its load and events are older, so are skipped.
   auto first = recent.begin();
-  while (first + 1 != recent.end() && (first + 1)->sample.at <= window_.from) ++first;
+  while (first + 1 != recent.end() && (first + 1)->at <= window_.from) ++first;
   std::vector<const Sample*> earlier;
   for (auto moment = first + 1; moment != recent.end(); ++moment) {
-    const auto& load = moment->sample.load;
-    if (load && load->at <= started) earlier.push_back(&moment->sample);
+    if (moment->load && moment->load->at <= started) earlier.push_back(&*moment);
   }
   // An application's load may drop at any time, so without a fault only the probe has a baseline.
   const bool by_probe = !earlier.empty() && earlier.back()->load->source == ClientSource::probe;
   if (incident_.is_planned() || by_probe) baseline_ = baseline_of(earlier);
-  Sample oldest = first->sample;
+  Sample oldest = *first;
   oldest.load.reset();
   add(oldest, nodes);
   for (auto moment = first + 1; moment != recent.end(); ++moment) {
-    add(moment->sample, nodes);
+    add(*moment, nodes);
     for (const auto& event : moment->events) add(event);
   }
 }
@@ -233,12 +230,6 @@ void IncidentTracker::tell(const Sample& sample, const std::vector<NodeView>& no
   story_.add(sample, effect_, has_row ? &*clients_ : nullptr, nodes);
   if (has_row) story_.add_slowness(*clients_, baseline_, incident_);
   for (auto& line : rebuild_.add(sample, nodes)) story_.append(std::move(line));
-  if (nodes.empty() || incident_.faults.size() < 2) return;
-  std::vector<NodeId> targets;
-  targets.reserve(incident_.faults.size());
-  for (const auto& fault : incident_.faults) targets.push_back(fault.node_id.value_or(NodeId{}));
-  const auto subject = named_nodes(targets, nodes);
-  place_ = subject.is_one && !std::ranges::contains(targets, NodeId{}) ? subject.name : "";
 }
 
 void IncidentTracker::measure_faults(const Sample& sample, const ClientRow* row, bool after_gap,
@@ -247,7 +238,6 @@ void IncidentTracker::measure_faults(const Sample& sample, const ClientRow* row,
     const bool ranges_hit = sample.underreplicated > at_start_->underreplicated.value_or(0) ||
                             sample.without_quorum > at_start_->without_quorum.value_or(0);
     if (!ranges_hit_at_ && ranges_hit) ranges_hit_at_ = sample.at;
-    if (!not_live_at_ && sample.not_live > at_start_->not_live) not_live_at_ = sample.at;
   }
   for (const auto& fault : incident_.faults) {
     if (sample.at < fault.created_at) continue;
@@ -366,7 +356,7 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
   const auto dip = baseline_.total ? dips_.longest(started, incident_.changes()) : std::nullopt;
   if (dip && !dip->open_since && !partly) all.times.clients_back = dip->time;
   // The exporter counts a node's replicas as missing before the cluster calls the node not live.
-  if (const auto at = not_live_at_ ? not_live_at_ : ranges_hit_at_)
+  if (const auto at = phases_.noticed_at() ? phases_.noticed_at() : ranges_hit_at_)
     all.times.detected = *at - started;
   all.clients = {source_, effect_.failed_share(), effect_.failed_share_max, {},
                  {},      baseline_.p99_ms,       effect_.p99_max_ms,       {}};
@@ -394,7 +384,7 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
        rebuild_.result_for(incident_, run),
        run != nullptr ? expected_alerts_.findings_of(*run) : std::vector<Finding>{}});
   if (run != nullptr) report::add_checks(all, checks_of(*run));
-  write_title(all, {incident_, other_causes_, place_}, effect_, outages_);
+  write_title(all, incident_, other_causes_, effect_, outages_);
   return all;
 }
 

@@ -21,19 +21,13 @@
 
 namespace faultline::judge {
 
-/// Holds a sample and the events that came with it.
-struct SampleWithEvents {
-  Sample sample;
-  std::vector<report::Event> events = {};
-};
-
 /// Follows one incident until it has healed, the probe has read back its writes, and the checks of
 /// its runs have reported.
 class IncidentTracker {
  public:
   /// Starts by replaying `recent`, the latest samples, which may begin long before the incident.
   /// Here and below, `nodes` are all nodes of the cluster.
-  IncidentTracker(Incident incident, const std::deque<SampleWithEvents>& recent,
+  IncidentTracker(Incident incident, const std::deque<Sample>& recent,
                   const std::vector<NodeView>& nodes);
 
   void add(const Sample& sample, const std::vector<NodeView>& nodes);
@@ -94,7 +88,6 @@ class IncidentTracker {
   std::optional<Sample> at_start_;  ///< The last sample before the first fault.
   std::optional<ClientRow> clients_;
   Count lost_;  ///< Ranges without quorum, when they were last counted.
-  std::optional<WallTime> not_live_at_;
   std::optional<WallTime> ranges_hit_at_;
   Coverage coverage_;
   Effect effect_;
@@ -112,7 +105,6 @@ class IncidentTracker {
   std::vector<report::Absence> absences_;
   AlertStory alerts_{incident_.started_at};
   AlertExpectations expected_alerts_;
-  std::string place_;  ///< See `Causes::place`.
   Charts charts_;
   std::vector<report::Event> events_;
   std::int64_t events_seen_ = 0;

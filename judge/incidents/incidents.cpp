@@ -22,7 +22,7 @@ bool has_new_trouble(const Sample& before, const Sample& sample) {
 void Incidents::join(IncidentTracker& current, Incident news, const Recent& recent,
                      const std::vector<NodeView>& nodes) {
   Incident& incident = current.incident();
-  const Sample& last = recent.back().sample;
+  const Sample& last = recent.back();
   for (auto& fault : news.faults) {
     // No fault begins before its run, unless chaosd's clock was set back meanwhile.
     if (!fault.experiment || incident.runs.empty()) continue;
@@ -44,7 +44,7 @@ void Incidents::join(IncidentTracker& current, Incident news, const Recent& rece
 }
 
 void Incidents::take(Incident news, const Recent& recent, const std::vector<NodeView>& nodes) {
-  const WallTime now = recent.back().sample.at;
+  const WallTime now = recent.back().at;
   auto* current = open();
   if (current != nullptr && current->incident().is_planned()) {
     const auto ended = current->incident().ended_at();
@@ -62,7 +62,7 @@ void Incidents::take(Incident news, const Recent& recent, const std::vector<Node
     const Incident& incident = current->incident();
     const bool is_its_effect = !incident.is_planned() && !news.faults.empty() &&
                                news.started_at <= incident.started_at &&
-                               incident.started_at >= recent.front().sample.at;
+                               incident.started_at >= recent.front().at;
     const WallTime at = news.faults.empty() ? now : news.started_at;
     // What was seen since the next fault began is no figure of this incident.
     const auto before = std::ranges::lower_bound(before_trouble_, at, {}, &Copy::at);
@@ -77,7 +77,7 @@ void Incidents::take(Incident news, const Recent& recent, const std::vector<Node
 
 void Incidents::take_failure(WallTime since, const Recent& recent,
                              const std::vector<NodeView>& nodes) {
-  const auto& gone = recent.back().sample.gone;
+  const auto& gone = recent.back().gone;
   const auto is_gone = [&](const auto& node) { return gone.contains(node.first); };
   const bool is_same = failed_.empty() ? gone.empty() : std::ranges::any_of(failed_, is_gone);
   if (!may_recur_ || !is_same) {

@@ -13,7 +13,7 @@ namespace faultline::judge {
 /// not closed. `recent` are the latest samples, and `nodes` all nodes of the cluster.
 class Incidents {
  public:
-  using Recent = std::deque<SampleWithEvents>;
+  using Recent = std::deque<Sample>;
 
   /// Adds a newly listed fault or run to the open incident, or begins another with it.
   void take(Incident news, const Recent& recent, const std::vector<NodeView>& nodes);

@@ -19,6 +19,7 @@ class Phases {
   void add(const Sample& sample);
   void add(const ClientRow& row);
 
+  [[nodiscard]] std::optional<WallTime> noticed_at() const { return noticed_at_; }
   /// Returns all five phases. Needs the `state`, `clients` and `unseen` of `report`.
   [[nodiscard]] std::vector<RecoveryPhase> of(const report::Report& report,
                                               const Effect& effect) const;

@@ -149,7 +149,6 @@ void Story::add_nodes(const Sample& sample, const std::vector<NodeView>& nodes) 
   std::map<NodeId, NodeCode> gone;
   StoryLine line{sample.at, LineCode::node_gone, Tone::risk, ""};
   for (const auto& [id, code] : sample.gone) {
-    if (code != NodeCode::suspect) away_.insert(id);
     if (std::exchange(nodes_[id].severity, 1) > 0) continue;
     gone[id] = code;
     line.nodes.push_back(id);
@@ -157,19 +156,16 @@ void Story::add_nodes(const Sample& sample, const std::vector<NodeView>& nodes) 
   line.sentence = capital(gone_words(gone, nodes));
   if (!gone.empty()) news_.push_back(std::move(line));
   StoryLine back{{}, LineCode::node_back, Tone::none, ""};
-  bool all_were_away = true;
   for (auto& [id, topic] : nodes_) {
     const bool is_up = std::binary_search(sample.up.begin(), sample.up.end(), id) &&
                        !sample.out_of_service.contains(id);
     const auto at = topic.has_mended(is_up, sample.at);
     if (!at) continue;
     back.at = *at;
-    all_were_away &= away_.erase(id) > 0;
     back.nodes.push_back(id);
   }
   if (back.nodes.empty()) return;
-  back.sentence = capital(named_nodes(back.nodes, nodes).with("is", "are")) +
-                  (all_were_away ? " back" : " live again");
+  back.sentence = capital(named_nodes(back.nodes, nodes).with("is", "are")) + " back";
   news_.push_back(std::move(back));
 }
 

@@ -60,7 +60,6 @@ class Story {
   std::vector<StoryLine> lines_;
   std::set<std::pair<std::string, LineCode>> told_;
   std::map<NodeId, Topic> nodes_;
-  std::set<NodeId> away_;  ///< Those of `nodes_` that were gone, not merely suspect.
   Topic cuts_;
   Topic quorum_;
   Topic replicas_;

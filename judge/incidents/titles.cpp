@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <format>
 #include <ranges>
 #include <set>
 
@@ -45,47 +46,48 @@ std::string one_cause(const FaultView& fault) {
 }
 
 /// Names faults as a title's subject: "Killing n2", "Losing two nodes", "Partitioning region us".
-std::string faults_as_cause(const FaultGroup& faults, const std::string& place) {
-  std::set<std::string> nodes;
-  for (const auto* fault : faults) nodes.insert(report::node_name(*fault));
+std::string faults_as_cause(const FaultGroup& faults, const std::vector<NodeView>& all) {
   const FaultView& first = *faults.front();
-  const bool same = std::ranges::count(faults, first.kind, &FaultView::kind) == std::ssize(faults);
   if (faults.size() == 1) return one_cause(first);
-  if (same && nodes.size() == 1) {
-    return one_cause(first) + " " +
-           (faults.size() == 2 ? "twice" : number_word(faults.size()) + " times");
-  }
-  if (!same && faults.size() == 2) return both_causes(one_cause(first), one_cause(*faults.back()));
-  const auto later = std::ranges::find_if(faults, [&](const FaultView* fault) {
+  const auto later = std::ranges::find_if(faults.begin() + 1, faults.end(), [&](auto* fault) {
     return fault->created_at >= first.ended_at.value_or(WallTime::max());
   });
-  if (faults.size() > 2 && later != faults.begin() && later != faults.end() &&
-      all_at_once({later, faults.end()}))
-    return both_causes(faults_as_cause({faults.begin(), later}, ""),
-                       faults_as_cause({later, faults.end()}, ""), " and then ");
+  if (later != faults.end() && all_at_once({later, faults.end()}))
+    return both_causes(faults_as_cause({faults.begin(), later}, all),
+                       faults_as_cause({later, faults.end()}, all), " and then ");
+  const bool same = std::ranges::count(faults, first.kind, &FaultView::kind) == std::ssize(faults);
+  if (!same && faults.size() == 2) return both_causes(one_cause(first), one_cause(*faults.back()));
+  std::set<NodeId> nodes;
+  for (const auto* fault : faults) nodes.insert(fault->node_id.value_or(NodeId{}));
   const bool at_once = all_at_once(faults);
-  const std::string many = at_once && !place.empty() ? place : number_word(nodes.size()) + " nodes";
-  const bool down = std::ranges::all_of(faults, stops_node, &FaultView::kind);
-  if (down && nodes.size() > 1 && at_once) return "Losing " + many;
-  if (!same) return capital(number_word(faults.size())) + " faults";
-  return std::string{row_of(first.kind).words.subject} + " " + many + (at_once ? "" : " in turn");
+  const bool is_loss = at_once && std::ranges::all_of(faults, stops_node, &FaultView::kind);
+  if (nodes.size() < 2 || nodes.contains(NodeId{}) || !(same || is_loss))
+    return capital(number_word(faults.size())) + " faults";
+  const auto place = named_nodes({std::from_range, nodes}, all);
+  return std::format("{} {}{}", is_loss ? "Losing" : row_of(first.kind).words.subject,
+                     place.is_one ? place.name : number_word(nodes.size()) + " nodes",
+                     at_once ? "" : " in turn");
 }
 
 /// Returns the start of a title: "Killing n2 and pausing n1", "Killing n2 while n1 was paused".
-std::string cause_of(const Causes& causes) {
-  const Incident& incident = causes.incident;
+std::string cause_of(const Report& report, const Incident& incident, const OtherCauses& others) {
   if (!incident.is_planned()) return "An unplanned failure";
   if (incident.lacks_faults()) return "Scenario " + incident.runs.front().name;
   const FaultGroup faults{std::from_range,
                           incident.faults | std::views::transform([](auto& one) { return &one; })};
-  std::string text = faults_as_cause(faults, causes.place);
-  const auto since = causes.others.since();
+  std::vector<NodeView> nodes;
+  for (const auto& one : report.layout->nodes) {
+    nodes.emplace_back().id = one.node_id;
+    nodes.back().locality = one.locality;
+  }
+  std::string text = faults_as_cause(faults, nodes);
+  const auto since = others.since();
   if (!since) return text;
   const bool overlaps = std::ranges::any_of(incident.faults, [&](const FaultView& fault) {
     return fault.ended_at.value_or(*since) + kTogether > *since;
   });
-  return overlaps ? text + " while " + causes.others.words()
-                  : text + " (after which " + causes.others.words() + ")";
+  return overlaps ? text + " while " + others.words()
+                  : text + " (after which " + others.words() + ")";
 }
 
 std::string other_causes_sentence(const Report& report) {
@@ -240,24 +242,24 @@ std::string effect_text(const Effect& effect, const OutageTimes& outages, Client
   return partly ? "as far as observed, " + text : text;
 }
 
-void write_title(Report& report, const Causes& causes, const Effect& effect,
-                 const Outages& outages) {
-  const Incident& incident = causes.incident;
+void write_title(Report& report, const Incident& incident, const OtherCauses& others,
+                 const Effect& effect, const Outages& outages) {
+  const auto cause = cause_of(report, incident, others);
   report.summary =
       joined(" ", {now_sentence(report, effect), outage_sentence(report, outages.downtime),
                    sentence(report::doubt_in(report)), other_causes_sentence(report),
                    sides_sentence(report), probe_limit_sentence(report, effect, outages),
                    loss_sentence(report)});
   if (report.state == report::State::running) {
-    report.title = cause_of(causes) + ": in progress";
+    report.title = cause + ": in progress";
   } else if (incident.lacks_faults()) {
     const auto& run = incident.runs.front();
-    report.title = cause_of(causes) + " injected no fault";
+    report.title = cause + " injected no fault";
     report.summary =
         joined(" ", {first_of({run.reason, "It shows nothing of what the cluster survives"}) + ".",
                      outages.downtime.sentence});
   } else {
-    report.title = cause_of(causes) + " " + did(report, effect, is_partly_seen(report.unseen));
+    report.title = cause + " " + did(report, effect, is_partly_seen(report.unseen));
     if (const auto exits = report::shutdowns_in(report); !exits.empty())
       report.title += ", and " + exits;
   }

@@ -16,14 +16,8 @@ namespace faultline::judge {
 [[nodiscard]] std::string effect_text(const Effect& effect, const OutageTimes& outages,
                                       ClientSource source, bool partly);
 
-/// Holds the causes that a report names for its effect.
-struct Causes {
-  const Incident& incident;
-  const OtherCauses& others;
-  const std::string& place;  ///< "region us", if the faults are on all of its nodes and no others.
-};
 /// Sets the report's `title` and `summary` from its other fields.
-void write_title(report::Report& report, const Causes& causes, const Effect& effect,
-                 const Outages& outages);
+void write_title(report::Report& report, const Incident& incident, const OtherCauses& others,
+                 const Effect& effect, const Outages& outages);
 
 }  // namespace faultline::judge

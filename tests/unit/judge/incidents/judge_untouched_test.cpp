@@ -36,13 +36,13 @@ TEST(UntouchedNode, IsNotOneThatWasSilentUnseenOrRestarted) {
   EXPECT_EQ(word_after_expiry("reachable", 2), NodeCode::back);
 }
 
-TEST(UntouchedNode, IsLiveAgainInTheStoryAndNotBack) {
+TEST(UntouchedNode, IsOnlySuspectInTheStoryUntilItIsBack) {
   Script script;
   script.skip(-2).run(0).nodes[0].more = {{"up", false}, {"liveness", {{"state", "suspect"}}}};
   script.run(5).nodes[0] = {};
   const auto incident = judged(script.run(10).text).back().judgement.incident.value();
   EXPECT_EQ(incident.story.at(0).sentence, "n1 is suspect");
-  EXPECT_EQ(incident.story.at(1).sentence, "n1 is live again");
+  EXPECT_EQ(incident.story.at(1).sentence, "n1 is back");
 }
 
 TEST(RestartedNode, IsNotStartingOnceItHasRenewedItsLivenessRecord) {
