@@ -4,12 +4,11 @@
 #include <array>
 #include <format>
 #include <ranges>
-#include <set>
 
 #include "common/cluster/marks.hpp"
 #include "common/cluster/membership.hpp"
-#include "common/cluster/node_names.hpp"
 #include "common/cluster/problem_kinds.hpp"
+#include "common/report/answer.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::judge {
@@ -98,17 +97,12 @@ std::string removal_sentence(const ClusterSnapshot& snapshot) {
 }
 
 /// Returns words such as " in 2 regions", if every node names its place and there are several.
-std::string spread_words(const std::vector<NodeView>& nodes) {
-  std::set<std::string> regions;
-  std::set<std::string> zones;
-  for (const auto& node : nodes) {
-    if (!is_member(node)) continue;
-    regions.insert(region_of(node.locality));
-    zones.insert(zone_of(node.locality));
+std::string spread_words(const report::Layout& layout) {
+  for (const auto level : {SurvivalLevel::region, SurvivalLevel::zone}) {
+    if (const auto all = report::nodes_by_place(layout, level); all.size() > 1 && !all.contains(""))
+      return " in " + counted(std::ssize(all), to_string(level));
   }
-  const auto are_several = [](const auto& all) { return all.size() > 1 && !all.contains(""); };
-  if (are_several(regions)) return " in " + std::to_string(regions.size()) + " regions";
-  return are_several(zones) ? " in " + std::to_string(zones.size()) + " zones" : "";
+  return "";
 }
 
 std::string replication_sentence(const Contents& contents) {
@@ -127,13 +121,13 @@ std::string replication_sentence(const Contents& contents) {
 
 /// Describes the cluster, and leaves out what is not known. For example: "5 nodes in 2 regions run
 /// the database bank. Each of its 15 tables has 3 replicas." Pure.
-std::string description_of(const ClusterSnapshot& snapshot) {
+std::string description_of(const ClusterSnapshot& snapshot, const report::Layout& layout) {
   const auto nodes = snapshot.cluster.nodes_expected;
   const auto& contents = snapshot.cluster.contents;
   std::string what = "this cluster";
   if (contents.databases == 1) what = "the database " + contents.database;
   if (contents.databases > 1) what = report::with_commas(*contents.databases) + " databases";
-  return report::count(nodes, "node", "nodes") + spread_words(snapshot.nodes) +
+  return report::count(nodes, "node", "nodes") + spread_words(layout) +
          (nodes == 1 ? " runs " : " run ") + what + "." + replication_sentence(contents);
 }
 
@@ -299,7 +293,8 @@ struct Words {
       return std::format("{}, step {} of {}", run.name, run.step, run.steps_total);
     }
     if (mark == "cluster")
-      return description_of(snapshot) + (verdict.has_remarks ? " " + value_of("Verdict") : "");
+      return description_of(snapshot, sample.layout) +
+             (verdict.has_remarks ? " " + value_of("Verdict") : "");
     const auto margin = *verdict.can_lose_nodes;
     if (margin == 0) return ", but no node can fail";
     return std::format(": any {} can fail", margin == 1 ? "one node" : counted(margin, "node"));

@@ -174,8 +174,6 @@ void mark_dead_nodes(ClusterSnapshot& snapshot, const std::optional<RebuildSampl
   }
 }
 
-std::string copies(std::int64_t number) { return report::count(number, "replica", "replicas"); }
-
 std::string are_rebuilt_words(std::int64_t number) {
   return report::count(number, "replica is", "replicas are") + " re-replicated";
 }
@@ -185,6 +183,7 @@ std::string no_free_node_words(std::int64_t number) {
 }
 
 std::string advice_on_places(const Replacement& counts) {
+  const auto copies = [](std::int64_t all) { return report::count(all, "replica", "replicas"); };
   std::string text;
   if (counts.without_quorum > 0)
     return copies(counts.without_quorum) + " cannot be re-replicated without quorum.";

@@ -50,19 +50,11 @@ class Rebuilds {
 /// Gives the status `dead` to the nodes that are gone, and that the cluster treats as dead.
 void mark_dead_nodes(ClusterSnapshot& snapshot, const std::optional<RebuildSample>& rebuild);
 
-/// Returns "1 copy" or "53 copies".
-[[nodiscard]] std::string copies(std::int64_t number);
-
 /// Returns "1 replica is re-replicated" or "53 replicas are re-replicated".
 [[nodiscard]] std::string are_rebuilt_words(std::int64_t number);
 
-/// Returns "1 copy has no free node" or "43 copies have no free node".
+/// Returns "1 replica has no node to move to" or "43 replicas have no node to move to".
 [[nodiscard]] std::string no_free_node_words(std::int64_t number);
-
-/// Returns the verb for the replicas that are to come, followed by a space.
-[[nodiscard]] inline std::string re_replicates(const Replacement& counts) {
-  return counts.in_doubt ? "tries to re-replicate " : "re-replicates ";
-}
 
 /// Says in full sentences which replicas cannot be rebuilt and what would help, or returns an empty
 /// string if all can. What to do about the nodes that are down is left to the next action.

@@ -72,7 +72,7 @@ std::vector<StoryLine> RebuildStory::lines_for(const Sample& sample,
   } else if (stage == RebuildStage::returned && ran && left > 0) {
     write(LineCode::copying, Tone::none, counts.rebuilt,
           "Re-replication stops after " + report::with_commas(counts.rebuilt) + " of " +
-              copies(counts.total) + ", because " + rebuild.outlook);
+              report::count(counts.total, "replica", "replicas") + ", because " + rebuild.outlook);
   }
   if (!rebuild.evidence.empty() && sample.ledger && sample.ledger->lost == 0)
     write(LineCode::writes_proven, Tone::none, 0, rebuild.evidence);

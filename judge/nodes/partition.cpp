@@ -21,20 +21,13 @@ namespace {
 /// A side's state uses this many periods, because a statement that hangs fails only after 2 s.
 constexpr std::size_t kPeriodsOfState = 3;
 
-/// Says what one side does. With leader leases a minority serves the ranges of which it has most
-/// replicas. "Instead of answering with old data" is said only if none of its reads was stale.
-/// Test writes reach only some ranges, so a side keeps serving only if every range `has_quorum`
-/// there.
-std::string_view words_of_side(const Side& side, bool is_isolated, bool answers_reads,
-                               bool has_quorum) {
+/// Says what one side does. "Instead of answering with old data" is said only if none of its reads
+/// was stale. Test writes reach only some ranges, so a side keeps serving only if every range
+/// `has_quorum` there.
+std::string_view words_of_side(const Side& side, bool answers_reads, bool has_quorum) {
   if (side.stale_reads > 0) return " and {has|have} returned stale data";
   if (side.state == SideState::serves && has_quorum) return " and {keeps|keep} serving";
-  if (side.state == SideState::partly) {
-    if (has_quorum) return " and {keeps|keep} serving, but some writes fail";
-    if (!is_isolated) return ", and some writes fail there";
-    return " and {serves|serve} only some statements, rejecting the others instead of returning "
-           "stale data";
-  }
+  if (side.state == SideState::partly) return ", and some writes fail there";
   if (side.state != SideState::refuses) return "";
   if (answers_reads || side.majority) return ", and no write succeeds there";
   return " and {rejects|reject} requests instead of returning stale data";
@@ -181,9 +174,9 @@ Side PartitionMeter::side_at(std::size_t index, const ClusterSnapshot& snapshot,
     return node.status.code == NodeCode::cut_off && std::ranges::contains(side.nodes, node.id);
   });
   const auto* otherwise = is_isolated ? "isolated" : "on a side without a majority";
-  const auto words = std::format(
-      "{{is|are}} {}{}", side.majority ? "on the majority side" : otherwise,
-      words_of_side(side, is_isolated, any(&Counts::reads), has_quorum && !is_isolated));
+  const auto words =
+      std::format("{{is|are}} {}{}", side.majority ? "on the majority side" : otherwise,
+                  words_of_side(side, any(&Counts::reads), has_quorum && !is_isolated));
   side.sentence = sentence(subject.name + " " + worded(words, subject.is_one, {}));
   return side;
 }
