@@ -120,9 +120,6 @@ void DowntimeMeter::follow_faults(const Sample& sample, const Incident& incident
     auto& cause = causes_.try_emplace(fault.id.value, fresh).first->second;
     if (fault.state <= FaultState::active && sample.at <= fault.expires_at)
       cause.held_until = sample.at;
-    const bool is_counted = stops && sample.without_quorum == 0 && sample.quorum_computed &&
-                            sample.gone.contains(fault.node_id.value_or(NodeId{}));
-    if (is_counted) cause.survived_at = std::min(cause.survived_at, sample.at);
   }
 }
 
@@ -132,8 +129,6 @@ void DowntimeMeter::follow_faults(const Sample& sample, const Incident& incident
 WallTime DowntimeMeter::earliest_start(WallTime quorum_at, WallTime lost_at) const {
   std::optional<WallTime> first;
   for (const auto& [id, cause] : causes_) {
-    // A fault that cost no quorum may still have moved a lease, but checks would show that pause.
-    if (all_measured_ && cause.survived_at <= quorum_at) continue;
     if (cause.began_at <= lost_at && cause.began_at >= quorum_at - cause.shows_within &&
         cause.held_until >= quorum_at - kCountLagsBy)
       first = std::min(first.value_or(cause.began_at), cause.began_at);

@@ -49,7 +49,6 @@ class DowntimeMeter {
     WallTime began_at;
     milliseconds shows_within;
     WallTime held_until;  ///< The last sample at which it was not being reverted.
-    WallTime survived_at = WallTime::max();  ///< When all ranges first had quorum without its node.
   };
 
   void follow_faults(const Sample& sample, const Incident& incident);

@@ -5,13 +5,10 @@
 namespace faultline::judge {
 
 void Effect::add(const Sample& sample, bool after_gap) {
-  if (after_gap || sample.without_quorum == 0) {
-    if (!after_gap) last_ = sample.at;
-    lost_before_ = without_quorum();
-    lost_since_.reset();
-    if (after_gap) seems_back_.reset();
-  }
-  last_ = sample.at;
+  if (after_gap) lost_at_ = seems_back_ = std::nullopt;
+  if (lost_at_) without_quorum += sample.at - *lost_at_;
+  const bool is_lost = sample.without_quorum > 0 || (lost_at_ && !sample.seems_to_have_quorum());
+  lost_at_ = is_lost ? std::optional{sample.at} : std::nullopt;
   is_silent = sample.tables_silent() > 0;
   if (is_silent) silent_at = sample.at;
   if (sample.has_outage()) {
@@ -34,7 +31,6 @@ void Effect::add(const Sample& sample, bool after_gap) {
 }
 
 void Effect::add_loss(const Sample& sample) {
-  if (!lost_since_) lost_since_ = sample.at;
   quorum_since.reset();
   count_varied |= without_quorum_max > 0 && without_quorum_max != sample.without_quorum;
   if (sample.without_quorum > without_quorum_max) {
@@ -61,10 +57,6 @@ void Effect::add(const ClientRow& row) {
 std::optional<double> Effect::failed_share() const {
   if (!failed_share_max) return std::nullopt;
   return affected.count() > 0 ? round_to(failed_ms_ / static_cast<double>(affected.count()), 3) : 0;
-}
-
-milliseconds Effect::without_quorum() const {
-  return lost_since_ ? lost_before_ + (seems_back_.value_or(last_) - *lost_since_) : lost_before_;
 }
 
 }  // namespace faultline::judge

@@ -20,15 +20,14 @@ class Effect {
 
   /// Returns the mean failed share of the periods with failures, or nothing if it is unknown.
   [[nodiscard]] std::optional<double> failed_share() const;
-  /// Returns how long ranges were counted to have no quorum. `DowntimeMeter` has the bounds.
-  [[nodiscard]] milliseconds without_quorum() const;
 
   std::optional<double> failed_share_max;  ///< The failed share of the worst period.
   std::optional<double> p99_max_ms;
   milliseconds affected{0};  ///< How long some statements failed.
   std::int64_t tried = 0;    ///< The number of statements.
   std::int64_t failed = 0;
-  milliseconds without_p99{0};  ///< How long no statement succeeded, so no latency is known.
+  milliseconds without_p99{0};     ///< How long no statement succeeded, so no latency is known.
+  milliseconds without_quorum{0};  ///< As it was counted. `DowntimeMeter` has the bounds.
   Count without_quorum_max;
   Count ranges_at_peak;          ///< The total number of ranges at that peak.
   bool count_varied = false;     ///< The count changed, so the peak did not last the whole time.
@@ -51,9 +50,7 @@ class Effect {
   void add_loss(const Sample& sample);
 
   double failed_ms_ = 0;
-  WallTime last_;
-  milliseconds lost_before_{0};
-  std::optional<WallTime> lost_since_;
+  std::optional<WallTime> lost_at_;  ///< The previous sample, if quorum was not back by then.
   /// Since when the range descriptors have shown quorum while the nodes' gauges lag behind. If the
   /// gauges come to agree, quorum counts as back from this time.
   std::optional<WallTime> seems_back_;

@@ -369,7 +369,7 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
                 {},
                 {effect_.tables.begin(), effect_.tables.end()},
                 {effect_.system.begin(), effect_.system.end()}};
-  if (effect_.without_quorum_max) all.ranges.without_quorum = effect_.without_quorum();
+  if (effect_.without_quorum_max) all.ranges.without_quorum = effect_.without_quorum;
   all.downtime = outages_.downtime;
   all.writes = write_check_.writes();
   if (write_check_.reads().checked > 0) all.reads = write_check_.reads();

@@ -166,13 +166,13 @@ TEST_F(OneTable, ARangeThatIsNotMeasuredMayHavePaused) {
   EXPECT_EQ(play(5).result, YesNo::cannot_tell);
 }
 
-TEST_F(OneTable, AnEarlierKillCountsOnlyIfItsPauseWasNotMeasured) {
+TEST_F(OneTable, TheUpperEndBeginsWithAKillThatTheCountMayHaveMissed) {
   kind = "kill";
   second_kill = 8;
   lost = {9, 31};
   EXPECT_EQ(downtime().unavailable, span_of(21s, 37s));
   is_measured = true;
-  EXPECT_EQ(downtime().unavailable, span_of(21s, 24s));
+  EXPECT_EQ(downtime().unavailable, span_of(21s, 32s));
 }
 
 TEST_F(OneTable, AGapCountsOnlyForTheUpperEnd) {
