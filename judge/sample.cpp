@@ -37,11 +37,6 @@ std::optional<LoadRow> row_of(const ClusterSnapshot& snapshot, milliseconds shif
   return row;
 }
 
-/// Returns whether the fault targets the node, or cuts its target off from the node.
-bool concerns(const FaultView& fault, const NodeView& node) {
-  return is_on(fault, node) || (cuts_connections(fault) && names_as_peer(fault, node));
-}
-
 Quorum quorum_of(const ClusterSnapshot& snapshot) {
   const auto& verdict = snapshot.verdict;
   if (verdict.state == VerdictState::settling)
@@ -100,7 +95,8 @@ bool shows_effect(const Sample& sample, const FaultView& fault,
   return std::ranges::any_of(nodes, [&](const NodeView& node) {
     const bool shows =
         sample.troubled.contains(node.id) || (stops && sample.stopped.contains(node.id));
-    return shows && (!is_known || concerns(fault, node));
+    const bool is_cut_off = cuts_connections(fault) && names_as_peer(fault, node);
+    return shows && (!is_known || is_on(fault, node) || is_cut_off);
   });
 }
 

@@ -9,12 +9,6 @@ namespace faultline::judge {
 
 namespace {
 
-std::map<std::string, std::vector<NodeId>> nodes_by_word(const std::map<NodeId, NodeCode>& gone) {
-  std::map<std::string, std::vector<NodeId>> all;
-  for (const auto& [id, code] : gone) all[gone_word(code)].push_back(id);
-  return all;
-}
-
 std::string end_words(FaultKind kind, const NamedNodes& subject) {
   const FaultRow& row = row_of(kind);
   if (spares_node(kind)) return "the client fault on " + subject.name + " ends";
@@ -51,20 +45,17 @@ std::string gone_word(NodeCode code) {
   return code == NodeCode::unknown ? "not responding" : std::string{to_string(code)};
 }
 
-std::string gone_words(const std::map<NodeId, NodeCode>& gone, const std::vector<NodeView>& all) {
-  std::string text;
-  for (const auto& [word, nodes] : nodes_by_word(gone)) {
-    add_item(text, ", ", named_nodes(nodes, all).with("is", "are") + " " + word);
-  }
-  return text;
-}
-
-std::string past_gone_words(const std::map<NodeId, NodeCode>& gone) {
+std::string gone_words(const std::map<NodeId, NodeCode>& gone, const std::vector<NodeView>& all,
+                       bool is_past) {
+  std::map<std::string, std::vector<NodeId>> by_word;
+  for (const auto& [id, code] : gone) by_word[gone_word(code)].push_back(id);
   std::vector<std::string> parts;
-  for (const auto& [word, nodes] : nodes_by_word(gone)) {
-    parts.push_back(named_nodes(nodes, {}).with("was", "were") + " " + word);
+  parts.reserve(by_word.size());
+  for (const auto& [word, nodes] : by_word) {
+    const auto who = named_nodes(nodes, all);
+    parts.push_back((is_past ? who.with("was ", "were ") : who.with("is ", "are ")) + word);
   }
-  return listed(parts);
+  return listed(parts, is_past ? " and " : ", ");
 }
 
 std::vector<FaultGroup> groups_of(const FaultGroup& faults, WallTime FaultView::*time) {

@@ -31,14 +31,12 @@ using report::table_words;
 [[nodiscard]] std::string joined(std::string_view separator,
                                  std::initializer_list<std::string> parts);
 
-/// Says what state the nodes are in, such as "n2 and n3 are down, n4 is paused".
+/// Says what state the nodes are or were in, such as "n2 and n3 are down, n4 is paused".
 [[nodiscard]] std::string gone_words(const std::map<NodeId, NodeCode>& gone,
-                                     const std::vector<NodeView>& all);
+                                     const std::vector<NodeView>& all, bool is_past = false);
 
 /// Returns a word such as "down" for a node that is gone.
 [[nodiscard]] std::string gone_word(NodeCode code);
-/// Says what state the nodes were in, such as "n2 and n3 were down and n4 was paused".
-[[nodiscard]] std::string past_gone_words(const std::map<NodeId, NodeCode>& gone);
 
 /// The faults of one request begin, and end, within this time of each other.
 inline constexpr milliseconds kTogether{1'000};

@@ -43,11 +43,9 @@ Finding quorum_kept(std::int64_t most, const Report& report, const Evidence& evi
   auto finding = at_most("ranges_without_quorum", most, actual,
                          count(actual.value_or(0), "range", "ranges") + " without quorum");
   finding.is_seen = evidence.last_end.has_value();
-  finding.lacks = actual ? why_unseen(report, UnseenPart::quorum)
-                         : "the number of ranges without quorum is unknown";
-  if (finding.lacks.empty() && evidence.effect.uncounted) {
-    finding.lacks = "for a time, more ranges may have had no quorum than could be counted";
-  }
+  finding.lacks = first_of({actual ? "" : "the number of ranges without quorum is unknown",
+                            why_unseen(report, UnseenPart::quorum),
+                            evidence.effect.uncounted ? "some counts were only lower bounds" : ""});
   return finding;
 }
 

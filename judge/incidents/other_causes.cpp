@@ -90,7 +90,7 @@ std::vector<StoryLine> OtherCauses::add(const Sample* before, const Sample& samp
     absence.is_settled = true;
     nodes_.try_emplace(node.first, absence.code);
     lines.push_back(cause_line(absence.since, LineCode::node_gone,
-                               past_gone_words({{node.first, absence.code}})));
+                               gone_words({{node.first, absence.code}}, {}, true)));
     lines.back().nodes = {node.first};
   }
   if (!has_broken_link_ && finds_broken_link(sample, incident)) {
@@ -102,7 +102,7 @@ std::vector<StoryLine> OtherCauses::add(const Sample* before, const Sample& samp
 }
 
 std::string OtherCauses::words() const {
-  std::string text = past_gone_words(nodes_);
+  std::string text = gone_words(nodes_, {}, true);
   if (has_broken_link_) add_item(text, " and ", "a link between nodes was broken");
   return text;
 }

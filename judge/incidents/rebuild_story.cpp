@@ -55,25 +55,20 @@ std::vector<StoryLine> RebuildStory::lines_for(const Sample& sample,
     lines.push_back({sample.at, code, tone, std::move(sentence), rebuild.nodes, {}, count});
   };
   const auto left = counts.total - counts.rebuilt;
-  const auto are_rebuilt = are_rebuilt_words(counts.rebuilt);
   const auto stage = rebuild.stage;
   const bool runs = stage == RebuildStage::waiting || stage == RebuildStage::copying;
   const bool ran = std::exchange(is_running_, runs && sample.underreplicated != 0);
   if (runs && counts.rebuilt > 0) {
     write(LineCode::copying, Tone::none, counts.rebuilt, "The first replica is re-replicated");
-  } else if (stage == RebuildStage::rebuilt) {
-    write(LineCode::rebuilt, Tone::none, counts.rebuilt,
-          (counts.rebuilt > 1 ? "All " : "") + are_rebuilt);
-  } else if (stage == RebuildStage::partly) {
-    write(LineCode::rebuilt, Tone::none, counts.rebuilt, are_rebuilt);
-    write(LineCode::no_free_node, Tone::risk, left, no_free_node_words(left));
-  } else if (stage == RebuildStage::nowhere && !sample.rebuild->dead.empty()) {
-    write(LineCode::no_free_node, Tone::risk, left, "No node can take the replicas");
+  } else if (stage == RebuildStage::rebuilt || stage == RebuildStage::partly) {
+    write(LineCode::rebuilt, Tone::none, counts.rebuilt, are_rebuilt_words(counts.rebuilt));
   } else if (stage == RebuildStage::returned && ran && left > 0) {
     write(LineCode::copying, Tone::none, counts.rebuilt,
           "Re-replication stops after " + report::with_commas(counts.rebuilt) + " of " +
               report::count(counts.total, "replica", "replicas") + ", because " + rebuild.outlook);
   }
+  if (stage == RebuildStage::partly || (stage == RebuildStage::nowhere && !dead_.empty()))
+    write(LineCode::no_free_node, Tone::risk, left, no_free_node_words(left));
   if (!rebuild.evidence.empty() && sample.ledger && sample.ledger->lost == 0)
     write(LineCode::writes_proven, Tone::none, 0, rebuild.evidence);
   return lines;

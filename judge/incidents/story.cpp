@@ -171,10 +171,7 @@ void Story::add_nodes(const Sample& sample, const std::vector<NodeView>& nodes) 
 
 void Story::add_ranges(const Sample& sample, const Effect& effect) {
   const auto missing = sample.underreplicated.value_or(0);
-  if (missing > replicas_.severity &&
-      (replicas_.severity == 0 || sample.gone.size() > gone_when_counted_)) {
-    gone_when_counted_ = sample.gone.size();
-    replicas_.severity = missing;
+  if (missing > 0 && std::exchange(replicas_.severity, 1) == 0) {
     news_.push_back(line_with_count(sample.at, LineCode::replicas_missing, Tone::risk, missing,
                                     lacking_words(missing)));
   }

@@ -64,8 +64,7 @@ class Story {
   Topic quorum_;
   Topic replicas_;
   Topic tables_;  ///< Its severity is the worst `TableState` since all tables last answered.
-  std::set<std::string> waiting_;      ///< The tables that have not answered in that time.
-  std::size_t gone_when_counted_ = 0;  ///< Nodes gone at the last line about missing replicas.
+  std::set<std::string> waiting_;  ///< The tables that have not answered in that time.
   Topic clients_;
   WallTime clients_failed_at_;
   double slowest_ms_ = 0;        ///< The p99 in the last line about slow clients.

@@ -80,9 +80,8 @@ std::string text_of_turn(const MaintenanceTurn& turn) {
   return std::string{to_string(shown.stage)} + times;
 }
 
-/// Returns `turn`, updated with the state of `node` in `snapshot`. Pure.
-MaintenanceTurn follow_turn(MaintenanceTurn turn, const NodeView& node,
-                            const ClusterSnapshot& snapshot) {
+/// Updates `turn` with the state of `node` in `snapshot`.
+void follow_turn(MaintenanceTurn& turn, const NodeView& node, const ClusterSnapshot& snapshot) {
   if (!turn.restart_seen_at && has_restarted(turn.old_start, node.started_at))
     turn.restart_seen_at = snapshot.at;
   // A node may stop again while it is reserved. Later trouble is not part of the maintenance.
@@ -90,7 +89,6 @@ MaintenanceTurn follow_turn(MaintenanceTurn turn, const NodeView& node,
     time_turn(turn, node, snapshot);
   turn.shown.stage = stage_of_turn(turn, is_catching_up(node, snapshot));
   turn.shown.text = text_of_turn(turn);
-  return turn;
 }
 
 bool shares_nodes(const Reservation& claim, const std::optional<MaintenanceRun>& run) {
@@ -338,7 +336,7 @@ void MaintenanceStory::follow_turns(const ClusterSnapshot& snapshot) {
     }
     if (!turns_.contains(node.id)) continue;
     auto& turn = turns_.at(node.id);
-    turn = follow_turn(std::move(turn), node, snapshot);
+    follow_turn(turn, node, snapshot);
     const auto code = node.status.code;
     const bool is_given_back = turn.claim < TurnClaim::let_go && code != NodeCode::draining &&
                                turn.shown.stage <= NodeStage::waiting && node.up.has_value();

@@ -106,10 +106,10 @@ TEST_F(NodeLeftDead, IsAwaitedThenRebuiltUntilTheClusterHasFullStrength) {
   EXPECT_EQ(done.headline.text,
             "The cluster can lose another node. 0 of 1,650 acknowledged writes were lost.");
   EXPECT_EQ(rebuild_at(60).outlook, "done in 11 s");
-  EXPECT_THAT(story_at(60),
-              IsSupersetOf({"n2 is declared dead", "The first replica is re-replicated",
-                            "All 40 replicas are re-replicated",
-                            "0 of 1,650 acknowledged writes were lost"}));
+  EXPECT_THAT(
+      story_at(60),
+      IsSupersetOf({"n2 is declared dead", "The first replica is re-replicated",
+                    "40 replicas are re-replicated", "0 of 1,650 acknowledged writes were lost"}));
 }
 
 TEST_F(NodeLeftDead, IsNotDeclaredDeadByACopyLongBeforeItsTime) {
@@ -162,8 +162,7 @@ TEST_F(NodeLeftDead, IsFollowedWithoutAFaultOfOurs) {
   EXPECT_TRUE(rebuild_at(15).stays_down);
   declare_dead();
   set_counts(40);
-  EXPECT_THAT(story_at(50),
-              IsSupersetOf({"n2 is declared dead", "All 40 replicas are re-replicated"}));
+  EXPECT_THAT(story_at(50), IsSupersetOf({"n2 is declared dead", "40 replicas are re-replicated"}));
 }
 
 TEST_F(NodeLeftDead, SaysFromTheStartThatNoNodeIsFree) {
@@ -175,7 +174,7 @@ TEST_F(NodeLeftDead, SaysFromTheStartThatNoNodeIsFree) {
   EXPECT_THAT(rebuild_at(10).advice, HasSubstr("To re-replicate them, add a node."));
   declare_dead();
   EXPECT_EQ(at(50).headline.title, "n2 is dead, and re-replication needs another node");
-  EXPECT_THAT(story_at(50), Contains("No node can take the replicas"));
+  EXPECT_THAT(story_at(50), Contains("40 replicas have no node to move to"));
 }
 
 TEST_F(NodeLeftDead, PromisesOnlyTheCopiesThatHaveAFreeNode) {

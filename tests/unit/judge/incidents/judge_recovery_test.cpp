@@ -107,14 +107,6 @@ TEST_F(LoseOneNode, GoodNewsThatIsToldAfterALaterLineKeepsItsTime) {
             "Test writes succeed again (since +4 s)");
 }
 
-TEST_F(LoseOneNode, MissingReplicasAreToldAgainWhenAnotherNodeIsGone) {
-  kill();
-  set_down(script.run(10), 1, true);
-  script.underreplicated = 55;
-  EXPECT_EQ(make_report(script.run(11).text)->story.back().sentence,
-            "55 ranges are missing a replica");
-}
-
 TEST_F(LoseOneNode, ClientsAreNotBackWhileRangesHaveNoQuorum) {
   kill();
   lose_n1(paused);
