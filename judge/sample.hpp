@@ -117,6 +117,11 @@ struct Sample {
   }
 };
 
+[[nodiscard]] inline bool has_more_ranges_hit(const Sample& before, const Sample& sample) {
+  return sample.without_quorum > before.without_quorum.value_or(0) ||
+         sample.underreplicated > before.underreplicated.value_or(0);
+}
+
 /// Returns the sample of a snapshot whose nodes have their status. `shift` is added to its times.
 /// Pure.
 [[nodiscard]] Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift);

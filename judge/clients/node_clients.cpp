@@ -2,10 +2,11 @@
 
 #include <algorithm>
 #include <chrono>
-#include <numeric>
+#include <ranges>
 #include <string>
 #include <utility>
 
+#include "common/base/maps.hpp"
 #include "common/base/text.hpp"
 #include "judge/clients/clients.hpp"
 
@@ -31,10 +32,15 @@ ClientsOfNode clients_of_node(const NodeView& node, bool measured, const NodeSha
   return {code, share.failed, suffer && !share.counted};
 }
 
-std::optional<double> mean_share(const std::vector<double>& shares) {
-  if (shares.empty()) return std::nullopt;
-  const double sum = std::accumulate(shares.begin(), shares.end(), 0.0);
-  return round_to(sum / static_cast<double>(shares.size()), 3);
+/// Returns the mean of the shares that `share_in` knows for the rows.
+std::optional<double> mean_share(const std::vector<ClientRow>& rows, const auto& share_in) {
+  double sum = 0;
+  double known = 0;
+  for (const std::optional<double> share : rows | std::views::transform(share_in)) {
+    sum += share.value_or(0);
+    known += share ? 1 : 0;
+  }
+  return known > 0 ? std::optional{round_to(sum / known, 3)} : std::nullopt;
 }
 
 }  // namespace
@@ -58,16 +64,6 @@ void ClientsOfNodes::remember(ClientRow row, const Sample& sample) {
   recent_.push_back(std::move(row));
 }
 
-std::optional<double> ClientsOfNodes::failed_share(NodeId node, bool counted) const {
-  std::vector<double> shares;
-  for (const auto& row : recent_) {
-    const auto own = row.nodes.find(node);
-    if (own == row.nodes.end() || (counted && !own->second.counted)) continue;
-    if (const auto failed = own->second.failed) shares.push_back(*failed);
-  }
-  return mean_share(shares);
-}
-
 void ClientsOfNodes::judge(ClusterSnapshot& snapshot, const Sample& sample, ClientRow last) {
   snapshot.judgement.clients = last.figures;
   remember(std::move(last), sample);
@@ -75,10 +71,13 @@ void ClientsOfNodes::judge(ClusterSnapshot& snapshot, const Sample& sample, Clie
   const auto source = row.figures.source;
   for (auto& node : snapshot.nodes) {
     const bool counted = source != ClientSource::probe || !is_avoided(node, snapshot.nodes);
-    const auto own = row.nodes.find(node.id);
-    const bool measured = own != row.nodes.end();
-    const auto now = measured ? own->second : NodeShare{{}, counted};
-    const auto lately = measured ? failed_share(node.id, now.counted) : std::nullopt;
+    const bool measured = row.nodes.contains(node.id);
+    const auto now = value_at(row.nodes, node.id).value_or(NodeShare{{}, counted});
+    // A node that is counted omits the periods in which it was not, as the figure of all does.
+    const auto lately = mean_share(recent_, [&](const ClientRow& period) {
+      const auto own = value_at(period.nodes, node.id).value_or(NodeShare{});
+      return measured && (own.counted || !now.counted) ? own.failed : std::nullopt;
+    });
     node.status.clients_now = clients_of_node(node, measured, now);
     node.status.clients = clients_of_node(node, measured, {lately, now.counted});
     if (node.status.clients->code != ClientsCode::not_connected) continue;
@@ -103,16 +102,12 @@ AllClientsNow ClientsOfNodes::all_now(bool has_quorum) const {
 }
 
 RecentClients ClientsOfNodes::recent(const ClusterSnapshot& snapshot) const {
-  std::vector<double> shares;
-  for (const auto& row : recent_) {
-    if (row.all_failed_share) shares.push_back(*row.all_failed_share);
-  }
   const bool is_known = !recent_.empty() && recent_.back().all_failed_share;
   const auto& judgement = snapshot.judgement;
   const bool in_outage = snapshot.outage.tables_unavailable > 0 ||
                          judgement.ranges_without_quorum > 0 ||
                          judgement.headline.code == HeadlineCode::quorum_lost;
-  return {is_known ? mean_share(shares) : std::nullopt, in_outage};
+  return {is_known ? mean_share(recent_, &ClientRow::all_failed_share) : std::nullopt, in_outage};
 }
 
 }  // namespace faultline::judge

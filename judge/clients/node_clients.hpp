@@ -25,9 +25,6 @@ class ClientsOfNodes {
   /// Returns the share of all clients that failed in the last period, and where clients have failed
   /// lately. Unless every range `has_quorum`, no side counts as spared.
   [[nodiscard]] AllClientsNow all_now(bool has_quorum) const;
-  /// Returns the node's failed share over the last seconds, or nothing if no statement has ended.
-  /// A node that is `counted` omits the periods in which it was not, as the figure of all does.
-  [[nodiscard]] std::optional<double> failed_share(NodeId node, bool counted) const;
 
   std::vector<ClientRow> recent_;          ///< The periods of the last seconds, oldest first.
   std::optional<WallTime> trouble_since_;  ///< Since when earlier successes are out of date.

@@ -108,9 +108,9 @@ std::string spread_words(const report::Layout& layout) {
 std::string replication_sentence(const Contents& contents) {
   if (contents.tables == 0) return " It has no tables of yours yet.";
   if (!contents.replicas_min || !contents.replicas_max) return "";
-  const auto subject = contents.tables > 1
-                           ? "Each of its " + report::with_commas(*contents.tables) + " tables"
-                           : "Each table";
+  const std::string of = contents.databases > 1 ? "Each of their " : "Each of its ";
+  const auto subject =
+      contents.tables > 1 ? of + report::with_commas(*contents.tables) + " tables" : "Each table";
   const bool vary = contents.replicas_min != contents.replicas_max;
   return " " + subject + " has " + (vary ? std::to_string(*contents.replicas_min) + " to " : "") +
          report::count(*contents.replicas_max, "replica", "replicas") + ".";

@@ -193,8 +193,8 @@ void DowntimeMeter::follow_quorum(const Sample& sample, bool after_gap) {
 void DowntimeMeter::follow_checks(const Sample& sample, WallTime started) {
   if (!sample.checks) return;
   const TableChecks& checks = *sample.checks;
+  was_steady_ &= !most_ || checks.ranges_measured == most_->ranges_measured;
   if (!most_ || checks.ranges_measured >= most_->ranges_measured) most_ = sample.checks;
-  ranges_measured_min_ = std::min(ranges_measured_min_, checks.ranges_measured);
   // It may begin with the name of a table, which gets no capital letter.
   if (!checks.disagreement.empty()) disagreement_ = with_full_stop(checks.disagreement);
   for (const auto& [id, cause] : causes_) {
@@ -243,8 +243,7 @@ std::string DowntimeMeter::basis() const {
     return "No table was measured, so outages are " + computed +
            (most_->problem.empty() ? "" : " " + sentence(most_->problem));
   }
-  const bool was_steady = ranges_measured_min_ == most_->ranges_measured;
-  return sentence(most_->sentence + (was_steady ? "" : ", but not all the time")) + " Quorum is " +
+  return sentence(most_->sentence + (was_steady_ ? "" : ", but not all the time")) + " Quorum is " +
          computed;
 }
 

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <cstdint>
-#include <limits>
 #include <map>
 #include <memory>
 #include <optional>
@@ -70,7 +68,7 @@ class DowntimeMeter {
   std::optional<WallTime> named_at_;   ///< When all tables without quorum were last known by name.
   bool is_interrupted_ = false;        ///< Quorum was not counted since the previous count.
   std::shared_ptr<const TableChecks> most_;  ///< The checks that measured the most ranges.
-  std::int64_t ranges_measured_min_ = std::numeric_limits<std::int64_t>::max();
+  bool was_steady_ = true;                   ///< All checks measured as many.
   bool all_measured_ = true;
   milliseconds unasked_longest_{0};  ///< How old a table's latest check became during a fault.
   std::string disagreement_;

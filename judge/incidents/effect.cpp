@@ -17,6 +17,8 @@ void Effect::add(const Sample& sample, bool after_gap) {
       if (tables.size() < kTablesMax) tables.insert(table);
     }
   }
+  if (sample.ranges && (without_quorum_max <= 0 || sample.without_quorum > without_quorum_max))
+    ranges = sample.ranges;
   if (sample.without_quorum > 0) add_loss(sample);
   if (sample.without_quorum == 0 && !quorum_since) quorum_since = seems_back_.value_or(sample.at);
   note_since(seems_back_, !sample.without_quorum && sample.seems_to_have_quorum(), sample.at);
@@ -33,10 +35,7 @@ void Effect::add(const Sample& sample, bool after_gap) {
 void Effect::add_loss(const Sample& sample) {
   quorum_since.reset();
   count_varied |= without_quorum_max > 0 && without_quorum_max != sample.without_quorum;
-  if (sample.without_quorum > without_quorum_max) {
-    at_least = sample.at_least;
-    ranges_at_peak = sample.ranges;
-  }
+  if (sample.without_quorum > without_quorum_max) at_least = sample.at_least;
   uncounted |= sample.at_least;
   system.insert(sample.outage.system.begin(), sample.outage.system.end());
 }

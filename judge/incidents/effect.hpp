@@ -29,7 +29,7 @@ class Effect {
   milliseconds without_p99{0};     ///< How long no statement succeeded, so no latency is known.
   milliseconds without_quorum{0};  ///< As it was counted. `DowntimeMeter` has the bounds.
   Count without_quorum_max;
-  Count ranges_at_peak;          ///< The total number of ranges at that peak.
+  Count ranges;                  ///< Their total at that peak, or the latest without a loss.
   bool count_varied = false;     ///< The count changed, so the peak did not last the whole time.
   bool at_least = false;         ///< The peak is a lower bound.
   bool uncounted = false;        ///< Some count was a lower bound, so the true peak may be higher.

@@ -165,7 +165,6 @@ void IncidentTracker::measure(const Sample& sample, const std::vector<NodeView>&
   damaged_ |= sample.damaged;
   if (sample.cluster.nodes > 0) cluster_ = sample.cluster;
   if (!begun || layout_.nodes.empty()) layout_ = sample.layout;
-  if (sample.ranges) ranges_ = sample.ranges;
   if (after_gap || (clients_ && sample.at - clients_->at > kGap)) clients_.reset();
   if (sample.load) clients_ = compare(*sample.load, baseline_);
   // The probe is always a client. The nodes' own counts matter only if they show real clients.
@@ -234,11 +233,8 @@ void IncidentTracker::tell(const Sample& sample, const std::vector<NodeView>& no
 
 void IncidentTracker::measure_faults(const Sample& sample, const ClientRow* row, bool after_gap,
                                      const std::vector<NodeView>& nodes) {
-  if (at_start_) {
-    const bool ranges_hit = sample.underreplicated > at_start_->underreplicated.value_or(0) ||
-                            sample.without_quorum > at_start_->without_quorum.value_or(0);
-    if (!ranges_hit_at_ && ranges_hit) ranges_hit_at_ = sample.at;
-  }
+  if (at_start_ && !ranges_hit_at_ && has_more_ranges_hit(*at_start_, sample))
+    ranges_hit_at_ = sample.at;
   for (const auto& fault : incident_.faults) {
     if (sample.at < fault.created_at) continue;
     auto& own =
@@ -363,7 +359,7 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
   if (effect_.failed_share()) all.clients.affected = effect_.affected;
   all.clients.all = effect_.all_clients.result();
   if (baseline_.total) all.clients.rate_before = round_to(*baseline_.total, 1);
-  all.ranges = {effect_.ranges_at_peak ? effect_.ranges_at_peak : ranges_,
+  all.ranges = {effect_.ranges,
                 effect_.without_quorum_max,
                 effect_.underreplicated_max,
                 {},

@@ -111,7 +111,6 @@ class IncidentTracker {
   bool damaged_ = false;
   report::Cluster cluster_;
   report::Layout layout_;
-  Count ranges_;
   std::optional<WallTime> closed_at_;
 };
 

@@ -12,9 +12,7 @@ namespace {
 
 bool has_new_trouble(const Sample& before, const Sample& sample) {
   const auto is_new = [&](const auto& node) { return !before.gone.contains(node.first); };
-  return std::ranges::any_of(sample.gone, is_new) ||
-         sample.without_quorum > before.without_quorum.value_or(0) ||
-         sample.underreplicated > before.underreplicated.value_or(0);
+  return std::ranges::any_of(sample.gone, is_new) || has_more_ranges_hit(before, sample);
 }
 
 }  // namespace

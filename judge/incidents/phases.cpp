@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "common/cluster/fault_kinds.hpp"
-#include "common/report/sentences.hpp"
 #include "common/report/tables.hpp"
 #include "judge/words.hpp"
 

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -8,9 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "common/cluster/links.hpp"
 #include "common/cluster/node_status.hpp"
-#include "common/cluster/timings.hpp"
 #include "judge/sample.hpp"
 
 namespace faultline::judge {
