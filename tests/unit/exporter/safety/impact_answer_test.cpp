@@ -180,6 +180,7 @@ TEST(ImpactAnswer, IsNoYesWhileChaosdRunsAndDoesNotTellItsFaults) {
   AskedCluster cluster;
   poll::Reading<ChaosView> chaosd;
   chaosd.reads = 1;
+  chaosd.health.took_ms = 1;
   chaosd.health.code = ErrorCode::upstream;
   chaosd.health.error = "chaosd returned 401";
   cluster.bend = [&](Readings& all) { all.containers = chaosd; };
