@@ -216,9 +216,9 @@ void MaintenanceStory::follow(ClusterSnapshot& snapshot) {
   snapshot.judgement.maintenance.reset();
   if (!snapshot.cluster.nodes_known || snapshot.nodes.empty()) return;
   notice_gap(snapshot);
-  take_claims(snapshot);
+  const bool is_listed = take_claims(snapshot);
   follow_turns(snapshot);
-  find_end();
+  find_end(is_listed);
   const bool is_over = ended_at_ && (!run_ || run_->is_done);
   for (auto& node : snapshot.nodes) {
     const auto turn = turns_.find(node.id);
@@ -257,7 +257,8 @@ void MaintenanceStory::notice_gap(const ClusterSnapshot& snapshot) {
   if (run_ && run_->is_listed && !run_->is_silent) run_->heard_at = now_;
 }
 
-void MaintenanceStory::take_claims(const ClusterSnapshot& snapshot) {
+/// Returns whether there is any claim.
+bool MaintenanceStory::take_claims(const ClusterSnapshot& snapshot) {
   std::vector<std::pair<Reservation, TurnClaim>> claims;
   for (const auto& one : snapshot.reservations) {
     if (!one.nodes.empty()) claims.emplace_back(one, TurnClaim::reserved);
@@ -281,6 +282,7 @@ void MaintenanceStory::take_claims(const ClusterSnapshot& snapshot) {
   for (auto& [id, turn] : turns_) turn.claim = TurnClaim::none;
   // Of two runs, the story follows the newer one.
   for (const auto& [claim, kind] : claims | std::views::reverse) take_claim(claim, kind);
+  return !claims.empty();
 }
 
 /// Returns whether the claim begins a new story. While a run is at work, only another run on its
@@ -347,7 +349,7 @@ void MaintenanceStory::follow_turns(const ClusterSnapshot& snapshot) {
                 [&](auto& each) { return find_node(snapshot.nodes, each.first) == nullptr; });
 }
 
-void MaintenanceStory::find_end() {
+void MaintenanceStory::find_end(bool is_listed) {
   const auto needs_restart = [&](NodeId id) {
     return turns_.contains(id) && turns_.at(id).shown.stage != NodeStage::restarted;
   };
@@ -360,7 +362,6 @@ void MaintenanceStory::find_end() {
   ended_at_ = goes_on ? std::nullopt : std::optional{last};
 
   const auto pause = run_ && !run_->is_done ? run_->plan.pause : milliseconds{0};
-  const bool is_listed = claimed_at_ == now_ || (run_ && run_->is_listed);
   const bool is_old = !goes_on && now_ - last > pause + kMaintenanceIsToldFor;
   if (!is_listed && (is_old || turns_.empty())) {
     holders_.clear();

@@ -48,12 +48,12 @@ class MaintenanceStory {
 
  private:
   void notice_gap(const ClusterSnapshot& snapshot);
-  void take_claims(const ClusterSnapshot& snapshot);
+  bool take_claims(const ClusterSnapshot& snapshot);
   [[nodiscard]] bool is_another_story(const Reservation& claim) const;
   void take_claim(const Reservation& claim, TurnClaim kind);
   MaintenanceTurn& turn_of(NodeId id, WallTime since);
   void follow_turns(const ClusterSnapshot& snapshot);
-  void find_end();
+  void find_end(bool is_listed);
 
   std::vector<std::string> holders_;  ///< Empty if there is no maintenance.
   std::optional<MaintenanceRun> run_;
