@@ -310,7 +310,11 @@ TEST(Next, NoNewReplicasAreForecastWhileANodeIsReserved) {
   set_down(script, 2, true);
   script.more["healing"]["done_at_ms"] = Script::at(400);
   EXPECT_EQ(last_of(script.skip(0).run(1)).next.at(0).code, LineCode::replicas_back);
-  script.more["reservations"] = {{{"id", "r-1"}, {"nodes", {2}}, {"holder", "ops"}}};
+  script.more["reservations"] = {{{"id", "r-1"},
+                                  {"nodes", {2}},
+                                  {"holder", "ops"},
+                                  {"since_ms", Script::at(1)},
+                                  {"until_ms", Script::at(600)}}};
   EXPECT_THAT(last_of(script.run(2)).next, ElementsAre());
 }
 
