@@ -85,8 +85,7 @@ void add_located(std::vector<UsersTable>& tables, const VoterGroups& groups, std
 
 }  // namespace
 
-Result<PlacementPart> parse_placement(const sql::Rows& rows) {
-  VoterGroups groups;
+Result<PlacementPart> parse_placement(const sql::Rows& rows, VoterGroups groups) {
   KeyCoverage keys;
   for (const auto& row : rows) {
     if (const auto added = add_descriptor(groups, keys, row); !added) return added.error();
@@ -106,11 +105,11 @@ Result<std::int64_t> PlacementSource::guess_ranges(Deadline deadline) {
 
 Result<PlacementPart> PlacementSource::read_descriptors(const std::string& statement, bool are_many,
                                                         Deadline deadline) {
+  VoterGroups groups{kOldSystemTableMax};
   if (!are_many) {
     const auto rows = session_.query(statement, deadline, deadline, extra_time_);
-    return rows ? parse_placement(*rows) : rows.error();
+    return rows ? parse_placement(*rows, std::move(groups)) : rows.error();
   }
-  VoterGroups groups;
   KeyCoverage keys;
   const auto scanned =
       session_.scan(statement, deadline, deadline + kLongRead,

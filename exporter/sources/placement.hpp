@@ -72,7 +72,7 @@ struct PlacementPart {
   [[nodiscard]] std::vector<std::int64_t> largest_tables() const;
 };
 
-[[nodiscard]] Result<PlacementPart> parse_placement(const sql::Rows& rows);
+[[nodiscard]] Result<PlacementPart> parse_placement(const sql::Rows& rows, VoterGroups groups = {});
 
 /// Tier T4: range descriptors (a scan of meta2; no RPC per range). Fails for as long
 /// as the ranges that it reads have no lease, and that is fine. That is one row a range: below

@@ -38,7 +38,7 @@ bool VoterGroups::add(RangeRow range) {
     samples_.push_back(group);
 
   const auto start = key_prefix(range.name);
-  const bool is_users = start.table > (start.tenant ? kSystemTableMax : kOldSystemTableMax);
+  const bool is_users = start.table > (start.tenant ? kSystemTableMax : system_table_max_);
   const auto key =
       (start.tenant.value_or(0) * kIdsPerTenant) + (is_users ? *start.table : kSystemRanges);
   const bool is_named = ++ranges_ <= kNamedMax;

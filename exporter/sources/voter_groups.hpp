@@ -97,13 +97,16 @@ class VoterGroups {
   static constexpr std::int64_t kNamedMax = 10'000;
   static constexpr std::int64_t kRangesMax = 5'000'000;
 
+  VoterGroups() = default;
+  /// Tables with a higher id count as users' tables, until `give_to_system` is called for them.
+  explicit VoterGroups(std::int64_t system_table_max) : system_table_max_(system_table_max) {}
+
   /// Adds the next range in key order. Returns false if that would exceed `kRangesMax` ranges,
   /// 65,535 stores, or 255 replicas of the range.
   bool add(RangeRow range);
   /// Frees what only `add` needs.
   void shrink();
-  /// Counts the ranges that begin in `table` as system ranges, although its id is above
-  /// `kOldSystemTableMax`. Call it after the last `add`.
+  /// Counts the ranges that begin in `table` as system ranges. Call it after the last `add`.
   void give_to_system(std::int64_t table);
 
   [[nodiscard]] std::int64_t ranges() const { return ranges_; }
@@ -160,6 +163,7 @@ class VoterGroups {
   /// Returns the entry of `lookup_` that holds the group, or the free entry where it belongs.
   std::uint32_t& lookup_place(std::size_t group);
 
+  std::int64_t system_table_max_ = kSystemTableMax;
   std::int64_t ranges_ = 0;
   std::vector<Row> rows_;
   std::vector<Slot> slots_;

@@ -129,7 +129,7 @@ TEST(Placement, OnlyVotersVoteAndALearnerShowsThatARangeMoves) {
 }
 
 TEST(Placement, TheLargestTablesAreKnownAndNamedByTheirDatabase) {
-  sql::Rows rows{{"1", "1,2,3", "/Min"}, {"2", "1,2,3", "/Table/49"}};
+  sql::Rows rows{{"1", "1,2,3", "/Min"}, {"2", "1,2,3", "/Table/50"}};
   for (const auto* key : {"/Table/106", "/Table/106/1/5", "/Table/107"}) {
     rows.push_back({std::to_string(rows.size() + 1), "1,2,3", key});
   }
