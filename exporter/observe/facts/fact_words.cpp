@@ -1,4 +1,5 @@
 #include "common/base/duration_text.hpp"
+#include "common/cluster/alerts.hpp"
 #include "common/cluster/marks.hpp"
 #include "common/cluster/problem_kinds.hpp"
 #include "common/report/sentences.hpp"
@@ -29,7 +30,6 @@ struct Row {
 
 constexpr auto kRows = std::to_array<Row>({
 #define FACT(code, ...) {__VA_ARGS__},
-#include "common/cluster/alerts.hpp"
 #include "exporter/observe/facts/facts.def"
 #undef FACT
 });

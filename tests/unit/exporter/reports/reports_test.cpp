@@ -37,7 +37,7 @@ class ReportsTest : public testing::Test {
     options.dir = dir;
     options.memory_for = std::chrono::minutes{2};
     options.disk.age = std::chrono::minutes{3};
-    return std::move(recorder::Recorder::create(options, make_logger("test"))).value();
+    return recorder::Recorder::create(options, make_logger("test")).value();
   }
 
   void run(recorder::Recorder& recorder, judge::Judge& judge, Reports& reports, int until) {
