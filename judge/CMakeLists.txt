@@ -8,5 +8,5 @@ faultline_library(faultline_judge
     judge.cpp nodes/maintenance.cpp advice/next_action.cpp clients/node_clients.cpp incidents/other_causes.cpp
     nodes/partition.cpp incidents/phases.cpp headline/rebuild.cpp incidents/rebuild_story.cpp
     headline/situation.cpp headline/headline_words.cpp upgrade.cpp recorded.cpp recorded_index.cpp sample.cpp incidents/series.cpp incidents/story.cpp incidents/titles.cpp
-    incidents/absences.cpp incidents/incidents.cpp incidents/window.cpp words.cpp nodes/routine.cpp advice/steps.cpp
+    incidents/absences.cpp incidents/incidents.cpp incidents/window.cpp incidents/reason_words.cpp words.cpp nodes/routine.cpp advice/steps.cpp
   LINKS faultline_common)

@@ -16,6 +16,7 @@
 #include "judge/headline/rebuild.hpp"
 #include "judge/incidents/coverage.hpp"
 #include "judge/incidents/incidents.hpp"
+#include "judge/incidents/reason_words.hpp"
 #include "judge/nodes/maintenance.hpp"
 #include "judge/nodes/partition.hpp"
 #include "judge/nodes/routine.hpp"
@@ -187,7 +188,7 @@ void Judge::State::follow_trouble(const Sample& sample, const ClusterSnapshot& s
   const bool clients_fail = clients_ && clients_->is_below();
   // An application's statements also fail for reasons of its own.
   const bool probe_fails = clients_fail && clients_->figures.source == ClientSource::probe;
-  const bool wrong = !trouble_of(sample, clients_fail, false).empty() &&
+  const bool wrong = trouble_of(sample, clients_fail, false) &&
                      (trouble_since_ || routine_.sees_failure(sample, snapshot, probe_fails));
   note_since(trouble_since_, wrong && incidents.open() == nullptr, sample.at);
   if (!trouble_since_ || sample.at - *trouble_since_ < kTroubleFor) return;
@@ -253,7 +254,8 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   // The sample leaves out Faultline's own tables. The figure that is shown counts every range.
   if (sample.own_tables_lost) judgement.ranges_without_quorum = snapshot.ranges_unavailable;
   judgement.recent_clients = node_clients_.recent(snapshot);
-  judgement.not_healed = why_not_healed(sample, snapshot);
+  const auto obstacle = why_not_healed(sample, snapshot);
+  judgement.not_healed = obstacle ? obstacle_words(*obstacle, sample) : "";
   judgement.healed = judgement.not_healed.empty();
   judgement.next = expected_next(snapshot);
   judgement.incident = incident_;

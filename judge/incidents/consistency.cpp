@@ -53,20 +53,20 @@ bool WriteCheck::is_done(WallTime to, WallTime now) const {
 void WriteCheck::finish(WallTime started, WallTime to, Coverage& coverage) {
   if (!writes_) return;
   const auto ledger = ledger_.value_or(LedgerCounts{});
-  const auto missing = [&](WallTime from, WallTime until, const char* why) {
+  const auto missing = [&](WallTime from, WallTime until, UnseenCause why) {
     coverage.add(std::clamp(from, started, to), std::clamp(until, started, to), UnseenPart::writes,
                  why);
   };
   if (!ledger.checked_from) {
     writes_->read_back =
         !restarted_ && ledger.read_back + ledger.lost >= acknowledged_while_wrong_ && ledger_;
-    if (writes_->read_back == false) missing(started, to, "the recording does not show it");
+    if (writes_->read_back == false) missing(started, to, UnseenCause::not_in_recording);
   } else if (restarted_ || *ledger.checked_from > started) {
     // After a restart the probe's times prove nothing: the clock may have been set back meanwhile.
     missing(started, *ledger.checked_from > started ? *ledger.checked_from : to,
-            "the probe does not know what was written then");
+            UnseenCause::writes_unknown);
   } else if (ledger.checked_until < to) {
-    missing(ledger.checked_until.value_or(started), to, "the probe could not read its table");
+    missing(ledger.checked_until.value_or(started), to, UnseenCause::table_unread);
   } else {
     writes_->read_back = true;
   }

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "common/cluster/timings.hpp"
-#include "common/report/sentences.hpp"
+#include "judge/incidents/reason_words.hpp"
 
 namespace faultline::judge {
 
@@ -18,15 +18,15 @@ constexpr milliseconds kBetweenLooks{2'000};
 /// partition that nobody has reported.
 constexpr milliseconds kLapseMax = timings::kLivenessLapseMax;
 
-/// Returns why the time between two samples is a gap, or an empty string if it is not.
-std::string why_gap(const Sample& before, const Sample& sample, const Incident& incident) {
-  if (before.boot != sample.boot) return "the exporter was restarted";
+/// Returns why the time between two samples is a gap, if it is one.
+std::optional<UnseenCause> why_gap(const Sample& before, const Sample& sample,
+                                   const Incident& incident) {
+  if (before.boot != sample.boot) return UnseenCause::restarted;
   const auto& id = sample.cluster.cluster_id;
-  if (id && before.cluster.cluster_id.value_or(*id) != id)
-    return "a cluster with another id responded";
-  if (sample.set_back) return "the clock was set back";
+  if (id && before.cluster.cluster_id.value_or(*id) != id) return UnseenCause::other_cluster;
+  if (sample.set_back) return UnseenCause::clock_set_back;
   const auto pause = sample.at - before.at;
-  if (sample.damaged && pause > kBetweenLooks) return "the recording is damaged";
+  if (sample.damaged && pause > kBetweenLooks) return UnseenCause::damaged;
   // Without the probe, an idle exporter publishes rarely until a fault begins.
   WallTime busy = before.calm && !before.ledger ? sample.at : before.at;
   bool missed = false;
@@ -38,13 +38,13 @@ std::string why_gap(const Sample& before, const Sample& sample, const Incident& 
   const auto blind = sample.at - std::max(busy, incident.started_at);
   const bool gap = pause > kGap || blind > kGapWhileBusy ||
                    (before.ledger && blind >= kStoodStill) || (missed && pause > kBetweenLooks);
-  return gap ? "the exporter recorded nothing" : "";
+  return gap ? std::optional{UnseenCause::nothing_recorded} : std::nullopt;
 }
 
 }  // namespace
 
 bool is_gap(const Sample& before, const Sample& sample) {
-  return !why_gap(before, sample, Incident{}).empty();
+  return why_gap(before, sample, Incident{}).has_value();
 }
 
 bool is_partly_seen(const std::vector<UnseenPeriod>& unseen) {
@@ -52,14 +52,13 @@ bool is_partly_seen(const std::vector<UnseenPeriod>& unseen) {
 }
 
 bool Coverage::add(const Sample* before, const Sample& sample, const Incident& incident) {
-  const std::string why = before != nullptr ? why_gap(*before, sample, incident)
-                          : incident.faults.empty()
-                              ? "the recording begins after the start of the run"
-                              : "the recording begins after the first fault";
-  if (!why.empty()) {
+  const auto began_earlier =
+      incident.faults.empty() ? UnseenCause::run_began_earlier : UnseenCause::fault_began_earlier;
+  const auto why = before != nullptr ? why_gap(*before, sample, incident) : began_earlier;
+  if (why) {
     const WallTime from = before != nullptr ? std::max(before->at, started_) : started_;
     end_doubt(from);
-    add(from, sample.at, UnseenPart::everything, why);
+    add(from, sample.at, UnseenPart::everything, *why);
     clients_until_ = std::max(clients_until_, sample.at);
   }
   // If the doubt ends in a count of ranges without quorum, it was the start of that outage.
@@ -73,8 +72,7 @@ bool Coverage::add(const Sample* before, const Sample& sample, const Incident& i
                             !(is_in_outage_ && (sample.quorum_computed || sample.awaits_liveness));
   suspected_ = (doubt_since_ && suspected_) || is_suspected;
   if (sample.quorum == Quorum::unseen || is_suspected) {
-    const bool began_in_doubt =
-        why.empty() && before->at <= started_ && before->quorum == Quorum::unseen;
+    const bool began_in_doubt = !why && before->at <= started_ && before->quorum == Quorum::unseen;
     if (!doubt_since_) doubt_since_ = began_in_doubt ? started_ : sample.at;
   } else if (is_long_lapse) {
     if (!doubt_since_) doubt_since_ = lapse_since_;
@@ -82,7 +80,7 @@ bool Coverage::add(const Sample* before, const Sample& sample, const Incident& i
     end_doubt(sample.at);
   }
   follow_stray(sample, before != nullptr ? before->at : sample.at, incident);
-  return !why.empty();
+  return why.has_value();
 }
 
 /// Marks quorum as unseen if a node without a fault stays not live while others are live. When the
@@ -112,13 +110,13 @@ void Coverage::follow_stray(const Sample& sample, WallTime before, const Inciden
     return fault.ended_at.value_or(sample.at) > from;
   };
   if (std::ranges::none_of(incident.faults, was_open)) return;
-  add(from, sample.at, UnseenPart::quorum, "a node without a fault may have been isolated");
+  add(from, sample.at, UnseenPart::quorum, UnseenCause::stray_node);
 }
 
 void Coverage::add(const ClientRow& row) {
   if (!row.figures.failed_share) return;
   if (row.from - clients_until_ > kBetweenLooks) {
-    add(clients_until_, row.from, UnseenPart::clients, "there were no measurements");
+    add(clients_until_, row.from, UnseenPart::clients, UnseenCause::not_measured);
   }
   clients_until_ = std::max(clients_until_, row.at);
 }
@@ -126,29 +124,22 @@ void Coverage::add(const ClientRow& row) {
 void Coverage::finish(WallTime to, WallTime healed, ClientSource source) {
   end_doubt(to);
   if (source != ClientSource::none && healed - clients_until_ > kBetweenLooks) {
-    add(clients_until_, healed, UnseenPart::clients, "there were no measurements");
+    add(clients_until_, healed, UnseenPart::clients, UnseenCause::not_measured);
   }
 }
 
 void Coverage::end_doubt(WallTime to) {
   if (doubt_since_ && (suspected_ || to - *doubt_since_ > kBetweenLooks)) {
     add(*doubt_since_, to, UnseenPart::quorum,
-        suspected_ ? "there may have been an outage in that time"
-                   : "it was not known which nodes were up, or where the replicas were");
+        suspected_ ? UnseenCause::outage_suspected : UnseenCause::nodes_unknown);
   }
   doubt_since_.reset();
 }
 
-void Coverage::add(WallTime from, WallTime to, UnseenPart what, const std::string& why) {
+void Coverage::add(WallTime from, WallTime to, UnseenPart what, UnseenCause why) {
   const auto same = std::ranges::count(unseen_, what, &UnseenPeriod::what);
   if (static_cast<std::size_t>(same) >= kUnseenMax) return;
-  constexpr std::array kSubjects{"nothing was observed", "there was no data on quorum",
-                                 "clients were not measured", "writes were not verified"};
-  const auto after = [&](WallTime at) { return "+" + report::duration(at - started_); };
-  const auto when =
-      after(from) == after(to) ? " at " + after(to) : " from " + after(from) + " to " + after(to);
-  unseen_.push_back(
-      {from, to, what, kSubjects.at(static_cast<std::size_t>(what)) + when + ": " + why});
+  unseen_.push_back({from, to, what, unseen_words(what, why, from - started_, to - started_)});
 }
 
 }  // namespace faultline::judge

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <optional>
-#include <string>
 #include <vector>
 
 #include "judge/clients/clients.hpp"
@@ -14,6 +13,11 @@ inline constexpr milliseconds kGap{12'000};
 
 /// Only so many unseen periods of one kind are kept.
 inline constexpr std::size_t kUnseenMax = 50;
+
+/// Says why a part of an incident was not seen.
+FAULTLINE_ENUM(UnseenCause, restarted, other_cluster, clock_set_back, damaged, nothing_recorded,
+               run_began_earlier, fault_began_earlier, stray_node, outage_suspected, nodes_unknown,
+               not_measured, not_in_recording, writes_unknown, table_unread);
 
 /// Returns whether the time between two samples was not seen, whatever began in it.
 [[nodiscard]] bool is_gap(const Sample& before, const Sample& sample);
@@ -32,7 +36,7 @@ class Coverage {
   /// Ends the tracking at `to`. Figures of clients were needed only until `healed`.
   void finish(WallTime to, WallTime healed, ClientSource source);
   /// Records that `what` was not seen between `from` and `to`.
-  void add(WallTime from, WallTime to, UnseenPart what, const std::string& why);
+  void add(WallTime from, WallTime to, UnseenPart what, UnseenCause why);
 
   [[nodiscard]] const std::vector<UnseenPeriod>& unseen() const { return unseen_; }
 

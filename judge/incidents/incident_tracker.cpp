@@ -140,11 +140,11 @@ void IncidentTracker::add(const report::Event& event) {
   if (is_open() && ++events_seen_ <= kEventsMax) events_.push_back(event);
 }
 
-void IncidentTracker::interrupt(WallTime at, const std::string& why) {
+void IncidentTracker::interrupt(WallTime at, Ending why) {
   if (is_open()) window_.end(std::max({at, incident_.started_at, window_.to}), why);
 }
 
-void IncidentTracker::abandon(const std::string& why) {
+void IncidentTracker::abandon(Ending why) {
   interrupt(window_.to, why);
   if (!is_closed()) close(window_.to);
 }
@@ -204,9 +204,11 @@ void IncidentTracker::measure(const Sample& sample, const std::vector<NodeView>&
     return run.ended_at && run.state != "done";
   });
   const bool is_below = clients_ && clients_->is_below();
-  window_.awaited = is_below && awaits_application(incident_, sample.at) ? "clients" : "";
+  window_.awaited.reset();
+  if (is_below && awaits_application(incident_, sample.at))
+    window_.awaited = ObstacleCode::awaits_clients;
   if (alerts_.is_awaited(sample.at) || (!is_cut_short && expected_alerts_.is_awaited(sample.at)))
-    window_.awaited = "Prometheus alerts";
+    window_.awaited = ObstacleCode::awaits_alerts;
   window_.add(sample, incident_, is_below && source_ == ClientSource::probe, after_gap);
 }
 

@@ -33,9 +33,9 @@ class IncidentTracker {
   void add(const Sample& sample, const std::vector<NodeView>& nodes);
   void add(const report::Event& event);
   /// Ends the report's window early, at `at`.
-  void interrupt(WallTime at, const std::string& why);
+  void interrupt(WallTime at, Ending why);
   /// Closes the incident at once, because no more samples will come.
-  void abandon(const std::string& why);
+  void abandon(Ending why);
   /// Makes the window go on although the cluster has healed, or end as usual again.
   void keep_open(bool stays_open) { window_.stays_open = stays_open; }
   [[nodiscard]] bool has_healed() const { return window_.well_since.has_value(); }

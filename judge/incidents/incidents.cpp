@@ -53,7 +53,7 @@ void Incidents::take(Incident news, const Recent& recent, const std::vector<Node
   } else if (current != nullptr && news.faults.empty() && news.runs.front().state == "refused") {
     // A failure is often why a scheduled run is refused, so that must not end its report.
     trackers.emplace(trackers.end() - 1, std::move(news), recent, nodes)
-        ->interrupt(now, "an unplanned failure went on");
+        ->interrupt(now, Ending::failure_went_on);
     return;
   }
   if (current != nullptr) {
@@ -65,7 +65,7 @@ void Incidents::take(Incident news, const Recent& recent, const std::vector<Node
     // What was seen since the next fault began is no figure of this incident.
     const auto before = std::ranges::lower_bound(before_trouble_, at, {}, &Copy::at);
     if (before != before_trouble_.end()) *current = std::move(before->tracker);
-    current->interrupt(at, "another fault began before everything had healed");
+    current->interrupt(at, Ending::next_fault);
     if (is_its_effect) trackers.pop_back();
   }
   before_trouble_.clear();
@@ -117,7 +117,7 @@ void Incidents::add(const report::Event& event) {
 
 void Incidents::leave_cluster() {
   for (auto& tracker : trackers) {
-    if (!tracker.incident().is_planned()) tracker.abandon("a cluster with another id responded");
+    if (!tracker.incident().is_planned()) tracker.abandon(Ending::other_cluster);
   }
   before_trouble_.clear();
   may_recur_.reset();
