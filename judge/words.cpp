@@ -63,6 +63,7 @@ std::vector<FaultGroup> groups_of(const FaultGroup& faults, WallTime FaultView::
   for (const auto* fault : faults) {
     const auto group = std::ranges::find_if(groups, [&](const FaultGroup& one) {
       return one.front()->kind == fault->kind &&
+             std::chrono::abs(one.front()->expires_at - fault->expires_at) < kTogether &&
              std::chrono::abs(one.front()->*time - fault->*time) < kTogether;
     });
     (group == groups.end() ? groups.emplace_back() : *group).push_back(fault);

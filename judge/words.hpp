@@ -45,7 +45,7 @@ inline constexpr milliseconds kGoodNewsAfter{3'000};
 
 /// A list of faults, usually of one kind, that begin or end together.
 using FaultGroup = std::vector<const FaultView*>;
-/// Groups the faults by their kind and their planned end, or another `time`.
+/// Groups the faults by their kind and their planned end, and also by `time`.
 [[nodiscard]] std::vector<FaultGroup> groups_of(const FaultGroup& faults,
                                                 WallTime FaultView::*time = &FaultView::expires_at);
 /// Returns the story line for a group of faults: "Kill n2 and n3" for `fault_began`, "n2 and n3
