@@ -455,6 +455,10 @@ TEST(Oracle, ANewExporterBehindOneAddressCallsNoNodeDownOnTheWordOfAnIsolatedOne
   expect_sound({1'906'115'210});
 }
 TEST(Oracle, AHeadlineQuotesNoErrorOfAFailedRead) { expect_sound({224'470'546}); }
+TEST(Oracle, AReadThatHangsAfterAShortIsolationPutsNoLinkInDoubt) {
+  expect_sound({210'720'087, 210'720'384, 210'721'294});
+}
+TEST(Oracle, AFaultThatEndsLaterChangesNoLineOfTheStory) { expect_sound({5'245}); }
 TEST(Oracle, AQuestionHasExpiredDescriptorsReadAgain) { expect_sound({794'036'129}); }
 TEST(Oracle, AQuestionFollowsALinkThatBeginsToFail) {
   EXPECT_EQ(play(make_cut_history(794'030'767)).broken, std::vector<std::string>{});

@@ -148,13 +148,8 @@ Links follow_links(Links links, const Nodes& nodes, const PeerCounter& counter,
   links.status_hangs_since = status_hangs && is_settled
                                  ? std::optional{links.status_hangs_since.value_or(now)}
                                  : std::nullopt;
-  const auto has_just_stopped = [&](const NodeProof& proof) {
-    const auto& all = proof.disturbances;
-    return !all.empty() && all.back().was_down && now - all.back().from < timings::kCutShowsWithin;
-  };
   const auto read = status_hangs ? readings.kv_status->reads : 0;
-  if (!links.explained_read)
-    links.explained_read = ids_where(nodes.kept.proofs, has_just_stopped).empty() ? 0 : read;
+  if (!links.explained_read) links.explained_read = is_settled ? 0 : read;
   if (!status_hangs) links.explained_read.reset();
   const auto hangs_for = now - links.status_hangs_since.value_or(now);
   auto before = std::exchange(links.of_node, {});

@@ -34,7 +34,7 @@ struct Links {
   std::set<NodeId> cut_off;        ///< Those of both that have lost half of the nodes or more.
   std::set<NodeId> ends;           ///< Those of both that are chosen as the end of a known link.
   std::optional<ObserverTime> status_hangs_since = {};  ///< Reads of the status tables time out.
-  /// While they do: the number of the first such read, if a node's stop explains it, and else 0.
+  /// While they do: the number of the first such read, if a disturbance explains it, and else 0.
   std::optional<std::int64_t> explained_read = {};
 };
 
