@@ -84,12 +84,14 @@ void CatchUpWatch::follow_first_look(const Presence& presence, ObserverTime now)
   const auto since = presence.watched_since;
   if (std::exchange(watched_since_, since) != since) {
     is_first_look_ = true;
+    saw_signs_ = false;
     all_read_at_ = now;
     for (auto& wait : waits_ | std::views::values) wait.since = now;
   }
   if (!is_first_look_ || presence.nodes.empty()) return;
   const bool has_signs = backlog_.snapshots + backlog_.paused > 0 ||
                          (!presence.any_down && backlog_.probed + backlog_.underreplicated > 0);
+  saw_signs_ = saw_signs_ || (has_signs && backlog_.uses_status);
   const bool is_own =
       !backlog_.uses_status && backlog_.unread.empty() &&
       backlog_.counted_after >= since - timings::kGaugesCountedEvery - kPagesComeEarlier;
@@ -156,6 +158,8 @@ void CatchUpWatch::describe(const Presence& presence, const CatchUpLimits& limit
   const bool is_known = is_read && backlog_.unread.empty() && !is_hidden;
   shown_ = {};
   shown_.state = is_known ? CatchUpState::caught_up : CatchUpState::unknown;
+  if (is_first_look_ && saw_signs_)
+    shown_ = {.state = CatchUpState::checking, .sentence = words_of({first_look})};
   if (waits_.empty()) return;
 
   ObserverTime since;

@@ -77,6 +77,7 @@ class CatchUpWatch {
   ObserverTime watched_since_;
   ObserverTime all_read_at_;  ///< When the gauges of all nodes were last available.
   bool is_first_look_ = true;
+  bool saw_signs_ = false;  ///< A status has shown a backlog in it, and may hide a newer one.
   Observation of_awaited_;
   Observation of_others_;
   CatchUp shown_;
