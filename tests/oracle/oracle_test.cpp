@@ -459,6 +459,8 @@ TEST(Oracle, AReadThatHangsAfterAShortIsolationPutsNoLinkInDoubt) {
   expect_sound({210'720'087, 210'720'384, 210'721'294});
 }
 TEST(Oracle, AFaultThatEndsLaterChangesNoLineOfTheStory) { expect_sound({5'245}); }
+TEST(Oracle, AFirstLookThatHasSeenABacklogCallsNothingHealed) { expect_sound({210'722'470}); }
+TEST(Oracle, ACutThatTakesTheQuorumOfTestWritesIsRightlySuspected) { expect_sound({210'722'180}); }
 TEST(Oracle, AQuestionHasExpiredDescriptorsReadAgain) { expect_sound({794'036'129}); }
 TEST(Oracle, AQuestionFollowsALinkThatBeginsToFail) {
   EXPECT_EQ(play(make_cut_history(794'030'767)).broken, std::vector<std::string>{});

@@ -235,7 +235,13 @@ std::set<std::int64_t> TrueNumbers::values_of(Quantity quantity, std::int64_t sa
     case Quantity::tables: return {std::ssize(kUserTables)};
     case Quantity::gauge_interval: return {10};
     case Quantity::descriptors_age_max: return {300};
-    case Quantity::suspected: return {most(Quantity::without_quorum) > 0 ? 1 : 0};
+    // Cuts can take a quorum that the count by nodes does not see.
+    case Quantity::suspected: {
+      const bool was_lost = std::ranges::any_of(stage.moments(), [&](const Moment& moment) {
+        return moment.probe_without_quorum > 0 && stage.now() - moment.at <= kCountsFor;
+      });
+      return {was_lost || most(Quantity::without_quorum) > 0 ? 1 : 0};
+    }
     case Quantity::ranges_counted:
     case Quantity::may_stall: return from_to(1, std::ssize(stage.world().ranges()));
     case Quantity::step: return {1};
