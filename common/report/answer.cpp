@@ -138,7 +138,7 @@ Fate fate_of(const Report& report) {
   if (!doubt_in(report).empty()) return {std::nullopt, "A fault had no visible effect."};
   if (std::ranges::count(report.faults, FaultState::failed, &Fault::state) > 0)
     return {std::nullopt, "A fault could not be injected."};
-  if (!cut_short(report).empty()) return {std::nullopt, "The test was stopped early."};
+  if (is_cut_short(report)) return {std::nullopt, "The test was stopped early."};
   return {true, "All data stayed available."};
 }
 

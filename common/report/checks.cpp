@@ -17,7 +17,7 @@ YesNo result_with_checks(const Report& report) {
   const YesNo own = result_of(report);
   if (has(YesNo::no)) return YesNo::no;
   if (own != YesNo::yes && own != YesNo::nothing_checked) return own;
-  const bool is_whole = !has(YesNo::cannot_tell) && cut_short(report).empty();
+  const bool is_whole = !has(YesNo::cannot_tell) && !is_cut_short(report);
   return is_whole ? YesNo::yes : YesNo::cannot_tell;
 }
 

@@ -270,6 +270,13 @@ struct Report {
   return report.faults.empty() && !report.experiment;
 }
 
+/// Returns whether the run ended before its last step, or its end was not seen.
+[[nodiscard]] inline bool is_cut_short(const Report& report) {
+  const auto& run = report.experiment;
+  if (!run || run->state == "done") return false;
+  return report.state != State::running || (run->state != "running" && run->state != "stopping");
+}
+
 /// Also of a report of an earlier release, which only has `outcome`.
 [[nodiscard]] inline YesNo result_of(const Report& report) {
   if (report.result) return *report.result;

@@ -161,12 +161,10 @@ std::string shutdowns_in(const Report& report) {
 }
 
 std::string cut_short(const Report& report) {
-  const auto& run = report.experiment;
-  if (!run || run->state == "done") return "";
-  if (run->state == "running" || run->state == "stopping") {
-    return report.state == State::running ? "" : "the end of the run was not seen";
-  }
-  return ending_words(run->state, run->reason);
+  if (!is_cut_short(report)) return "";
+  const Run& run = *report.experiment;
+  return run.state == "running" || run.state == "stopping" ? "the end of the run was not seen"
+                                                           : ending_words(run.state, run.reason);
 }
 
 }  // namespace faultline::report

@@ -218,17 +218,24 @@ Table client_table(const Report& report) {
   return table;
 }
 
+const UnseenPeriod* first_unseen(const Report& report, UnseenPart part) {
+  for (const auto& one : report.unseen) {
+    if (one.what == part || one.what == UnseenPart::everything) return &one;
+  }
+  return nullptr;
+}
+
 }  // namespace
 
 std::string why_unseen(const Report& report, UnseenPart part) {
-  for (const auto& one : report.unseen) {
-    if (one.what == part || one.what == UnseenPart::everything)
-      return one.sentence.empty() ? "some of that time was not observed" : one.sentence;
-  }
-  return "";
+  const auto* period = first_unseen(report, part);
+  if (period == nullptr) return "";
+  return period->sentence.empty() ? "some of that time was not observed" : period->sentence;
 }
 
-bool is_unseen(const Report& report, UnseenPart part) { return !why_unseen(report, part).empty(); }
+bool is_unseen(const Report& report, UnseenPart part) {
+  return first_unseen(report, part) != nullptr;
+}
 
 std::string outage_label(const Report& report) {
   return has_outage(report) ? "with data unavailable" : "in which data may have been unavailable";
