@@ -256,7 +256,7 @@ void Judge::State::see(ClusterSnapshot& snapshot) {
   judgement.recent_clients = node_clients_.recent(snapshot);
   const auto obstacle = why_not_healed(sample, snapshot);
   judgement.not_healed = obstacle ? obstacle_words(*obstacle, sample) : "";
-  judgement.healed = judgement.not_healed.empty();
+  judgement.healed = !obstacle;
   judgement.next = expected_next(snapshot);
   judgement.incident = incident_;
   maintenance_.follow(snapshot);

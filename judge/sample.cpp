@@ -153,14 +153,15 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift) {
   sample.outage = snapshot.outage;
   sample.catch_up = snapshot.healing.catch_up;
   const auto& links = snapshot.connectivity;
-  if (!links.sentence.empty() || are_links_whole(links)) sample.cuts = links.sentence;
+  if (!links.sentence.empty()) sample.cuts = links.sentence;  // The stream has "" for none.
+  sample.links_whole = !sample.cuts && are_links_whole(links);
   sample.ledger = snapshot.ledger;
   if (sample.ledger && sample.ledger->checked_until) *sample.ledger->checked_until += shift;
   // Lost writes stay in the verdict for good, so they alone do not count against `available`.
   const bool only_lost = sample.ledger && sample.ledger->lost > 0 && sample.without_quorum == 0 &&
                          sample.underreplicated == 0 && sample.gone.empty();
   sample.available = snapshot.verdict.state == VerdictState::available || only_lost;
-  sample.lacks = snapshot.verdict.lacks;
+  if (!snapshot.verdict.lacks.empty()) sample.lacks = snapshot.verdict.lacks;
   sample.calm =
       sample.is_at_its_best() && std::ranges::all_of(snapshot.faults, [](const FaultView& fault) {
         return fault.ended_at.has_value();

@@ -72,7 +72,7 @@ struct Sample {
   bool quorum_computed = false;  ///< By the range descriptors, every range has quorum.
   bool awaits_liveness = false;  ///< They would show that, if the nodes that respond were live.
   bool own_tables_lost = false;  ///< Only Faultline's own tables lack quorum, which does not count.
-  std::string lacks;             ///< What keeps the cluster from being `available` for good.
+  std::optional<std::string> lacks;  ///< What keeps the cluster from being `available` for good.
   Count ranges;
   Count underreplicated;
   std::int64_t not_live = 0;        ///< Nodes that the cluster does not call live.
@@ -91,7 +91,8 @@ struct Sample {
   bool has_witness = true;     ///< Some node that answers is known by the word of a live one.
   Outage outage;
   CatchUp catch_up;
-  std::optional<std::string> cuts;  ///< Says who cannot connect to whom; nullopt if unknown.
+  std::optional<std::string> cuts;  ///< Says who cannot connect to whom, once that has lasted.
+  bool links_whole = false;         ///< All nodes are known to reach each other.
   std::optional<LedgerCounts> ledger;
   std::optional<LoadRow> load;  ///< The probe's load if the probe is on, else the nodes' own.
   report::Cluster cluster;
@@ -103,9 +104,9 @@ struct Sample {
   std::vector<report::Event> events;          ///< Added by the judge as they are heard.
 
   /// Returns whether the cluster is as well as it can be.
-  [[nodiscard]] bool is_at_its_best() const { return available || !lacks.empty(); }
+  [[nodiscard]] bool is_at_its_best() const { return available || lacks; }
   /// Returns how many ranges miss a replica that they can get.
-  [[nodiscard]] Count awaiting_replicas() const { return lacks.empty() ? underreplicated : 0; }
+  [[nodiscard]] Count awaiting_replicas() const { return lacks ? 0 : underreplicated; }
   [[nodiscard]] std::int64_t tables_silent() const { return checks ? checks->tables_silent : 0; }
   /// Returns whether data is computed or measured to be unavailable.
   [[nodiscard]] bool has_outage() const { return without_quorum > 0 || tables_silent() > 0; }

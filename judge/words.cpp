@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/base/text.hpp"
+#include "common/cluster/marks.hpp"
 #include "common/report/sentences.hpp"
 
 namespace faultline::judge {
@@ -26,11 +27,6 @@ std::string with_full_stop(std::string text) {
 }
 
 std::string sentence(std::string text) { return capital(with_full_stop(std::move(text))); }
-
-std::string first_of(std::initializer_list<std::string> reasons) {
-  const auto* found = std::ranges::find_if(reasons, [](auto& one) { return !one.empty(); });
-  return found == reasons.end() ? "" : *found;
-}
 
 std::string joined(std::string_view separator, std::initializer_list<std::string> parts) {
   std::string text;
@@ -103,12 +99,34 @@ std::string client_words(ClientSource source) {
   return source == ClientSource::probe ? "test writes" : "statements";
 }
 
-std::string ranges_have(std::int64_t ranges, bool at_least) {
-  return (at_least ? "at least " : "") + report::count(ranges, "range has", "ranges have");
+std::string no_quorum_words(std::int64_t ranges, bool at_least) {
+  return (at_least ? "at least " : "") + report::count(ranges, "range has", "ranges have") +
+         " no quorum";
 }
 
 std::string lacking_words(std::int64_t ranges) {
   return report::count(ranges, "range is", "ranges are") + " missing a replica";
+}
+
+std::string stale_words(std::int64_t stale, std::int64_t checked) {
+  return report::with_commas(stale) + " of " + report::count(checked, "read", "reads") +
+         (stale == 1 || checked == 1 ? " was stale" : " were stale");
+}
+
+std::string side_words(const Side& side, bool is_one, bool is_isolated, bool answers_reads,
+                       bool has_quorum) {
+  const auto* otherwise = is_isolated ? "isolated" : "on a side without a majority";
+  const auto told = [&](std::string_view does) {
+    return sentence(worded(
+        "{name} {is|are} {where}" + std::string{does}, is_one,
+        {{"name", side.name}, {"where", side.majority ? "on the majority side" : otherwise}}));
+  };
+  if (side.stale_reads > 0) return told(" and {has|have} returned stale data");
+  if (side.state == SideState::serves && has_quorum) return told(" and {keeps|keep} serving");
+  if (side.state == SideState::partly) return told(", and some writes fail there");
+  if (side.state != SideState::refuses) return told("");
+  if (answers_reads || side.majority) return told(", and no write succeeds there");
+  return told(" and {rejects|reject} requests instead of returning stale data");
 }
 
 }  // namespace faultline::judge

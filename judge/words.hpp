@@ -25,8 +25,6 @@ using report::table_words;
 [[nodiscard]] std::string with_full_stop(std::string text);
 /// Returns `text` capitalized as by `capital`, and ending in a full stop.
 [[nodiscard]] std::string sentence(std::string text);
-/// Returns the first of the reasons that is not empty, or else an empty string.
-[[nodiscard]] std::string first_of(std::initializer_list<std::string> reasons);
 /// Joins the parts that are not empty.
 [[nodiscard]] std::string joined(std::string_view separator,
                                  std::initializer_list<std::string> parts);
@@ -64,9 +62,16 @@ using FaultGroup = std::vector<const FaultView*>;
 
 /// Returns what the client figures count: "the probe's writes" or "statements".
 [[nodiscard]] std::string client_words(ClientSource source);
-/// Counts the ranges without quorum as a sentence's start: "at least 3 ranges have", "1 range has".
-[[nodiscard]] std::string ranges_have(std::int64_t ranges, bool at_least);
+/// Returns "at least 3 ranges have no quorum", or "1 range has no quorum".
+[[nodiscard]] std::string no_quorum_words(std::int64_t ranges, bool at_least);
 /// Returns "3 ranges are missing a replica".
 [[nodiscard]] std::string lacking_words(std::int64_t ranges);
+/// Says how many reads were stale, such as "0 of 1,204 reads were stale".
+[[nodiscard]] std::string stale_words(std::int64_t stale, std::int64_t checked);
+/// Says what one side of a partition does. "Instead of returning stale data" is said only if none
+/// of its reads was stale. Test writes reach only some ranges, so a side keeps serving only if
+/// every range `has_quorum` there.
+[[nodiscard]] std::string side_words(const Side& side, bool is_one, bool is_isolated,
+                                     bool answers_reads, bool has_quorum);
 
 }  // namespace faultline::judge

@@ -168,8 +168,7 @@ Remark risk_in(const NextAction& action, const ClusterSnapshot& snapshot) {
     if (!text.empty())
       text += outage.tables_unavailable == 1 ? " is unavailable. " : " are unavailable. ";
     if (!outage.system.empty()) text += "This stops " + listed(outage.system) + ".";
-    return {capital(ranges_have(*lost, judgement.at_least)) + " no quorum",
-            std::string{trimmed(text)}};
+    return {capital(no_quorum_words(*lost, judgement.at_least)), std::string{trimmed(text)}};
   }
   const auto lacking = snapshot.ranges_underreplicated.value_or(0);
   if (lacking == 0 && action.code == ActionCode::mend_network) {

@@ -104,9 +104,8 @@ AlertDoubt doubt_of(const AlertResult& result, const AlertWatch& watch,
 /// could have fired for a fault that lasts for `time`.
 bool is_blind(const AlertWatch& watch, milliseconds time) {
   const auto& rules = watch.track.rules();
-  return !watch.hopeless.empty() ||
-         (rules && rules->blind &&
-          (rules->blind->count >= rules->rules || rules->blind->needs <= time));
+  return watch.hopeless || (rules && rules->blind &&
+                            (rules->blind->count >= rules->rules || rules->blind->needs <= time));
 }
 
 /// Notes when the first alert fired, and returns whether one did.
@@ -193,7 +192,7 @@ AlertResult stays_silent(const AlertWatch& watch) {
 bool awaits(const AlertWatch& watch, WallTime now) {
   const auto& expected = watch.expected;
   const auto& track = watch.track;
-  if (watch.is_cut_off || (!watch.hopeless.empty() && track.alerts().empty())) return false;
+  if (watch.is_cut_off || (watch.hopeless && track.alerts().empty())) return false;
   const bool has_fired = !track.firing().empty();
   const auto is_before = [&](WallTime due) {
     return track.seen_until() < due + kShownWithin && now < due + kAwaitedFor;
@@ -215,7 +214,7 @@ bool awaits(const AlertWatch& watch, WallTime now) {
 /// no such time, because an alert may stay pending after the faults.
 bool needs_faults(const AlertWatch& watch) {
   const auto& track = watch.track;
-  if (!track.firing().empty() || !watch.hopeless.empty()) return false;
+  if (!track.firing().empty() || watch.hopeless) return false;
   if (!watch.expected.fires_within || watch.expected.resolves_within || !track.rules()) return true;
   const auto limit = *watch.expected.fires_within;
   const auto too_slow =

@@ -19,9 +19,9 @@ struct AlertWatch {
   AlertTrack track;
   std::optional<WallTime> ended_at = {};  ///< When the last of its faults, or their outage, ended.
   std::optional<WallTime> faults_ended_at = {};
-  bool is_cut_off = false;              ///< The faults of a later step have begun.
-  std::set<std::string> left_out = {};  ///< The pages that were firing before the faults.
-  std::string hopeless = {};            ///< Why none of the rules can fire, once that is sure.
+  bool is_cut_off = false;                   ///< The faults of a later step have begun.
+  std::set<std::string> left_out = {};       ///< The pages that were firing before the faults.
+  std::optional<std::string> hopeless = {};  ///< Why none of the rules can fire, once that is sure.
   milliseconds earlier_hold = milliseconds::max();  ///< The least `for` of earlier alerts.
 };
 

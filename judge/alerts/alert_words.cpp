@@ -51,18 +51,22 @@ std::string failure_words(const AlertTrack& track) {
   return track.failure().empty() ? "" : "the rule " + track.failure();
 }
 
+std::string why_not_fired(const AlertWatch& watch) {
+  const auto& track = watch.track;
+  if (!track.failure().empty()) return failure_words(track);
+  if (!track.unfired().empty()) return unfired_words(track);
+  if (!track.rules()) return "none was seen to fire";
+  const auto no_rule = why_no_rule(watch.expected, *track.rules());
+  return no_rule.empty() ? "it never became pending" : no_rule;
+}
+
 std::string course_words(const AlertResult& result, const AlertWatch& watch) {
   const auto& track = watch.track;
   const auto time = duration(result.time);
   switch (result.course) {
     case AlertCourse::fired:
       return std::format("{} fired {} after the fault", track.firing().front().alert->name, time);
-    case AlertCourse::not_fired:
-      return "did not fire: " +
-             first_of({failure_words(track), unfired_words(track),
-                       track.rules() ? why_no_rule(watch.expected, *track.rules())
-                                     : "none was seen to fire",
-                       "it never became pending"});
+    case AlertCourse::not_fired: return "did not fire: " + why_not_fired(watch);
     case AlertCourse::silent:
       return joined("; ", {"none fired", unfired_words(track),
                            names_were(watch.left_out, "firing before the fault")});
@@ -75,11 +79,11 @@ std::string course_words(const AlertResult& result, const AlertWatch& watch) {
   return "";
 }
 
-std::string doubt_words(const AlertResult& result, const AlertWatch& watch) {
+std::optional<std::string> doubt_words(const AlertResult& result, const AlertWatch& watch) {
   const auto& track = watch.track;
   const auto& rules = track.rules();
   switch (result.doubt) {
-    case AlertDoubt::none: return "";
+    case AlertDoubt::none: break;
     case AlertDoubt::not_injected: return "its faults were not injected";
     case AlertDoubt::unseen: return gap_words(track, track.gap_in(result.needed));
     case AlertDoubt::rules_changed: return "the rules were changed during the run";
@@ -88,7 +92,8 @@ std::string doubt_words(const AlertResult& result, const AlertWatch& watch) {
     case AlertDoubt::active_before:
       return names_were(track.earlier(), "active before the fault, which proves nothing");
     case AlertDoubt::left_out: return names_were(watch.left_out, "firing before the fault");
-    case AlertDoubt::blind: return rules->blind ? rules->blind->sentence : watch.hopeless;
+    case AlertDoubt::blind:
+      return rules->blind ? rules->blind->sentence : watch.hopeless.value_or("");
     case AlertDoubt::not_fired: return "it did not fire, so it could not resolve";
     case AlertDoubt::fault_open: return "a fault did not end";
     case AlertDoubt::too_early:
@@ -96,7 +101,7 @@ std::string doubt_words(const AlertResult& result, const AlertWatch& watch) {
                                 "step a longer wait_s"
                               : "the report ends before the alerts were decided";
   }
-  return "";
+  return std::nullopt;
 }
 
 std::string title_of(const AlertResult& result, const AlertExpectation& expected) {

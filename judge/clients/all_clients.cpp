@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <functional>
-#include <string>
 
 #include "common/base/text.hpp"
 #include "common/report/sentences.hpp"

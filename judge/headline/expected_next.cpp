@@ -3,9 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/cluster/node_names.hpp"
 #include "common/cluster/node_status.hpp"
-#include "common/report/sentences.hpp"
+#include "judge/headline/headline_words.hpp"
 #include "judge/headline/situation.hpp"
 #include "judge/words.hpp"
 
@@ -24,22 +23,15 @@ void add_rebuilding(std::vector<StoryLine>& lines, const ClusterSnapshot& snapsh
     const auto* node = find_node(snapshot.nodes, lost.node_id);
     const bool is_dead = node != nullptr && node->status.code == NodeCode::dead;
     if (lost.back_at || lost.dead_at <= snapshot.at || is_dead) continue;
-    const auto name = node_name(lost.node_id);
-    const auto add = [&](WallTime at, LineCode code, const std::string& text) {
-      lines.push_back({at, code, Tone::none, text, {lost.node_id}});
-    };
     const auto starts_at = *lost.dead_at - kTypicalHeadStart;
     if (starts_at > snapshot.at && lost.left == lost.replicas &&
         counts.to_come() > counts.in_doubt.value_or(0)) {
-      add(starts_at, LineCode::copying, "Re-replication of " + name + " expected");
+      lines.push_back({starts_at, LineCode::copying, Tone::none, "", {lost.node_id}});
     }
-    add(*lost.dead_at, LineCode::node_dead, name + " will be declared dead");
+    lines.push_back({*lost.dead_at, LineCode::node_dead, Tone::none, "", {lost.node_id}});
   }
-  if (counts.done_at > snapshot.at) {
-    const bool is_whole = counts.rebuilt + counts.to_come() == counts.total;
-    lines.push_back({*counts.done_at, LineCode::rebuilt, Tone::none,
-                     is_whole ? "Full replication expected" : "Re-replication will stall"});
-  }
+  if (counts.done_at > snapshot.at)
+    lines.push_back({*counts.done_at, LineCode::rebuilt, Tone::none, ""});
 }
 
 }  // namespace
@@ -52,25 +44,14 @@ std::vector<StoryLine> expected_next(const ClusterSnapshot& snapshot) {
   for (const auto& group : groups_of(open)) {
     const auto& last = *group.back();
     auto line = line_of(group, LineCode::fault_ended, last.expires_at, snapshot.nodes);
-    const bool stays_down = std::ranges::any_of(snapshot.nodes, [&](const NodeView& node) {
-      return std::ranges::contains(line.nodes, node.id) && node.status.gone && !node.status.ours;
-    });
-    // "Is connected again" would read as if that had happened.
-    if (cuts_connections(last) || stays_down)
-      line.sentence = "The " + std::string{row_of(last.kind).words.noun} + " ends";
     if (!ends_as_planned(last, snapshot)) {
       line.code = LineCode::fault_overdue;
       line.tone = Tone::risk;
-      line.sentence = "Cannot tell when the " + report::describe(last) +
-                      " ends: " + (last.reason.empty() ? "chaosd does not respond" : last.reason);
     }
     for (const auto& step : snapshot.outlook) {
       if (!std::ranges::contains(step.faults, last.id) || step.ranges_unavailable >= lost) continue;
       lost = step.ranges_unavailable;
       line.count = lost;
-      line.sentence +=
-          lost == 0 ? ", quorum expected"
-                    : ", " + report::count(lost, "range", "ranges") + " still without quorum";
     }
     lines.push_back(std::move(line));
   }
@@ -80,9 +61,9 @@ std::vector<StoryLine> expected_next(const ClusterSnapshot& snapshot) {
   } else if (healing.state != HealingState::healed && healing.done_at > snapshot.at &&
              snapshot.reservations.empty()) {
     // That forecast expects a node to stay away, which a reserved one does not.
-    lines.push_back(
-        {*healing.done_at, LineCode::replicas_back, Tone::none, "All replicas expected"});
+    lines.push_back({*healing.done_at, LineCode::replicas_back, Tone::none, ""});
   }
+  for (auto& line : lines) line.sentence = expected_words(line, snapshot);
   std::ranges::stable_sort(lines, {}, &StoryLine::at);
   return lines;
 }

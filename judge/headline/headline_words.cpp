@@ -26,7 +26,7 @@ struct Row {
   bool unsure;
   std::string_view title;
   std::string_view text;
-  std::string_view past_title = {};  ///< Only bad news has one, and only that is held.
+  std::optional<std::string_view> past_title = {};  ///< Only bad news has one, and is held.
 };
 
 /// `Words::value_of` has the marks. One that begins with a capital letter begins a sentence.
@@ -77,15 +77,14 @@ constexpr auto kRows = std::to_array<Row>({
      "Another node may not be safe to stop now."},
     {margin_unknown, Code::not_known, Tone::none, true, "Available, as far as is known", "{Verdict}"},
     {all_well, Code::all_well, Tone::none, false, "All is well{margin}", "{cluster}{removal}"},
+    {reserved_unsafe, Code::node_leaving, Tone::risk, false, "{unsafe}", "Every table is available."},
+    {writes_lost, Code::writes_lost, Tone::hurt, false, "{writes} lost",
+     "The database acknowledged these test writes, but a later read did not find them.{Now}"},
 });
 // clang-format on
 static_assert(kRows.size() == kNames<SituationCode>.size() &&
                   std::ranges::is_sorted(kRows, std::ranges::less_equal{}, &Row::situation),
               "every SituationCode needs one row, in the order of the codes");
-
-std::vector<NodeId> ids_of(const std::map<NodeId, NodeCode>& nodes) {
-  return nodes | std::views::keys | std::ranges::to<std::vector>();
-}
 
 /// Names the nodes that await their removal, except those that one of our faults keeps down.
 std::string removal_sentence(const ClusterSnapshot& snapshot) {
@@ -128,12 +127,18 @@ std::string description_of(const ClusterSnapshot& snapshot, const report::Layout
          (nodes == 1 ? " runs " : " run ") + what + "." + replication_sentence(contents);
 }
 
+std::string unsafe_words(const std::vector<NodeId>& nodes) {
+  return nodes_with_verb(nodes, "is", "are") + " reserved, but not safe to stop";
+}
+
 /// Gives the value of each mark for one snapshot.
 struct Words {
   const Situation& situation;
   const ClusterSnapshot& snapshot;
   const Sample& sample;
   const std::string who = gone_words(situation.missing, snapshot.nodes);
+  const std::string ranges_lost =
+      no_quorum_words(sample.without_quorum.value_or(0), snapshot.judgement.at_least);
 
   /// Names the open faults: "kill n2 and latency on n3".
   [[nodiscard]] std::string faults() const {
@@ -161,15 +166,10 @@ struct Words {
             (snapshot.judgement.at_least && outage.tables_unavailable < outage.tables_total));
   }
 
-  [[nodiscard]] std::string ranges_lost() const {
-    return ranges_have(sample.without_quorum.value_or(0), snapshot.judgement.at_least) +
-           " no quorum";
-  }
-
   /// The title counts the user's tables, and the list of them is in the snapshot.
   [[nodiscard]] std::string outage_title() const {
     const auto number = sample.outage.tables_unavailable;
-    if (number == 0) return capital(ranges_lost());
+    if (number == 0) return capital(ranges_lost);
     return std::format("{}{} {} unavailable", may_be_more() && number > 2 ? "At least " : "",
                        table_words(sample.outage.tables, number), number == 1 ? "is" : "are");
   }
@@ -178,7 +178,7 @@ struct Words {
     const auto& outage = sample.outage;
     const auto number = outage.tables_unavailable;
     std::string text = who;
-    if (number > 0) add_item(text, ": ", ranges_lost());
+    if (number > 0) add_item(text, ": ", ranges_lost);
     if (number > 0 && number <= 2 && !outage.tables_total)
       text += ", and other tables may share them";
     // Once every table is unavailable, it no longer matters what else has stopped.
@@ -212,7 +212,7 @@ struct Words {
 
   [[nodiscard]] std::string degradation() const {
     if (sample.underreplicated > 0) return "some ranges are under-replicated; " + tables();
-    if (!snapshot.connectivity.sentence.empty()) return snapshot.connectivity.sentence;
+    if (sample.cuts) return *sample.cuts;
     if (snapshot.verdict.has_cuts) return "checking the connections between nodes";
     return "available, but degraded";
   }
@@ -289,6 +289,15 @@ struct Words {
       const auto& run = *running_scenario(snapshot);
       return std::format("{}, step {} of {}", run.name, run.step, run.steps_total);
     }
+    if (mark == "unsafe") return unsafe_words(situation.unsafe);
+    if (mark == "writes")
+      return report::count(sample.ledger->lost, "acknowledged write was",
+                           "acknowledged writes were");
+    if (const auto* now = situation.covered; mark == "Now") {
+      if (now->code == Code::all_well) return "";
+      return std::format(" Now: {}. {}", now->title,
+                         now->code == Code::quorum_lost ? now->text : "");
+    }
     if (mark == "cluster")
       return description_of(snapshot, sample.layout) +
              (verdict.has_remarks ? " " + value_of("Verdict") : "");
@@ -310,12 +319,37 @@ struct Words {
 /// Returns the nodes that the title names.
 std::vector<NodeId> nodes_of(const Situation& situation, const ClusterSnapshot& snapshot) {
   if (situation.code == not_serving) return situation.problem->nodes;
+  if (situation.code == writes_lost) return situation.covered->nodes;
+  if (situation.code == reserved_unsafe) return situation.unsafe;
   if (situation.code == catching_up) return snapshot.healing.catch_up.nodes;
   if (situation.code == rebuilt_without) return snapshot.judgement.rebuild->nodes;
-  if (situation.code == node_leaving) return ids_of(leaving_nodes(snapshot));
+  if (situation.code == node_leaving)
+    return {std::from_range, std::views::keys(leaving_nodes(snapshot))};
   if (situation.code == writes_stall && situation.missing.empty())
     return snapshot.verdict.stuck_nodes;
-  return situation.code == unreachable ? std::vector<NodeId>{} : ids_of(situation.missing);
+  if (situation.code == unreachable) return {};
+  return {std::from_range, std::views::keys(situation.missing)};
+}
+
+std::string outlook_of(const RebuildSample& sample) {
+  const Replacement& counts = sample.counts;
+  const auto nodes = named_nodes(sample.rebuild.nodes, {});
+  switch (sample.rebuild.stage) {
+    case RebuildStage::unknown:
+    case RebuildStage::waiting: return "";
+    case RebuildStage::copying:
+      return counts.to_come() == 0 ? "waiting for the range descriptors to confirm it" : "";
+    case RebuildStage::rebuilt:
+      return sample.took ? "done in " + report::duration(*sample.took) : "done";
+    case RebuildStage::partly:
+      return report::count(counts.total - counts.rebuilt, "has", "have") + " no node to move to";
+    case RebuildStage::nowhere:
+      return "waits until " + nodes.with("returns", "return") +
+             (counts.nodes_needed > 1 ? " or nodes are added" : " or a node is added");
+    case RebuildStage::no_quorum: return "waits until a node returns";
+    case RebuildStage::returned: return nodes.with("is", "are") + " back";
+  }
+  return "";
 }
 
 }  // namespace
@@ -341,7 +375,94 @@ Worded words_of(const Situation& situation, const ClusterSnapshot& snapshot, con
       ids_where(situation.missing, [](auto code) { return code == NodeCode::starting; });
   if (!starting.empty())
     add_item(now.text, " ", sentence(words.nodes_are(starting) + " starting, but not serving yet"));
-  return {std::move(now), words.title(row.past_title)};
+  const auto past = row.past_title.transform([&](auto title) { return words.title(title); });
+  return {now, past, "Now: " + sentence(now.title)};
+}
+
+void add_remarks(Headline& headline, const std::vector<NodeId>& unsafe,
+                 const ClusterSnapshot& snapshot) {
+  for (const auto& node : snapshot.nodes) {
+    // The progress of a node that is down is its re-replication.
+    if (headline.tone == Tone::hurt || node.status.code != NodeCode::leaving || !node.ranges)
+      continue;
+    add_item(headline.text, " ",
+             std::format("{} has {} left to move.", node_name(node.id),
+                         report::count(*node.ranges, "replica", "replicas")));
+  }
+  if (!unsafe.empty()) add_item(headline.text, " ", headline_words::unsafe_words(unsafe) + ".");
+}
+
+std::string expected_words(const StoryLine& line, const ClusterSnapshot& snapshot) {
+  using enum LineCode;
+  if (line.code == copying) return "Re-replication of " + node_names(line.nodes) + " expected";
+  if (line.code == node_dead) return node_names(line.nodes) + " will be declared dead";
+  if (line.code == replicas_back) return "All replicas expected";
+  if (const auto& counts = snapshot.healing.replacement; line.code == rebuilt)
+    return counts->rebuilt + counts->to_come() == counts->total ? "Full replication expected"
+                                                                : "Re-replication will stall";
+  const auto& last = *std::ranges::find(snapshot.faults, line.faults.back(), &FaultView::id);
+  const bool stays_down = std::ranges::any_of(snapshot.nodes, [&](const NodeView& node) {
+    return std::ranges::contains(line.nodes, node.id) && node.status.gone && !node.status.ours;
+  });
+  auto text = line.sentence;
+  // "Is connected again" would read as if that had happened.
+  if (cuts_connections(last) || stays_down)
+    text = std::format("The {} ends", row_of(last.kind).words.noun);
+  if (line.code == fault_overdue)
+    text = "Cannot tell when the " + report::describe(last) +
+           " ends: " + (last.reason.empty() ? "chaosd does not respond" : last.reason);
+  if (line.count == 0) return text + ", quorum expected";
+  return line.count
+             ? text + ", " + report::count(*line.count, "range", "ranges") + " still without quorum"
+             : text;
+}
+
+void write_words(RebuildSample& sample) {
+  Rebuild& rebuild = sample.rebuild;
+  rebuild.outlook = headline_words::outlook_of(sample);
+  if (rebuild.stage != RebuildStage::returned && rebuild.stage != RebuildStage::unknown)
+    rebuild.advice = advice_on_places(sample.counts);
+  if (const auto& writes = sample.writes)
+    rebuild.evidence =
+        report::with_commas(writes->lost) + " of " +
+        report::count(writes->acknowledged, "acknowledged write", "acknowledged writes") +
+        (writes->lost == 1 ? " was lost" : " were lost");
+}
+
+std::string are_rebuilt_words(std::int64_t number) {
+  return report::count(number, "replica is", "replicas are") + " re-replicated";
+}
+
+std::string no_free_node_words(std::int64_t number) {
+  return report::count(number, "replica has", "replicas have") + " no node to move to";
+}
+
+std::string advice_on_places(const Replacement& counts) {
+  const auto copies = [](std::int64_t all) { return report::count(all, "replica", "replicas"); };
+  std::string text;
+  if (counts.without_quorum > 0)
+    return copies(counts.without_quorum) + " cannot be re-replicated without quorum.";
+  if (counts.without_free_node > 0) {
+    const bool is_one = counts.without_free_node == 1;
+    text = copies(counts.without_free_node) +
+           (counts.only_system_ranges ? " of system ranges" : "") + (is_one ? " has" : " have") +
+           " no node to move to, because " +
+           (counts.needed_in.empty()
+                ? "the replicas of a range must be on different nodes. "
+                : "the zone configuration needs a free node in " + counts.needed_in + ". ") +
+           (is_one ? "To re-replicate it, add " : "To re-replicate them, add ") +
+           report::nodes_in(counts.nodes_needed, counts.needed_in) + ".";
+  }
+  if (counts.in_doubt && counts.not_taken == 0) {
+    text += " Whether other nodes may take " + copies(*counts.in_doubt) +
+            " depends on zone configurations that Faultline cannot see.";
+  }
+  if (counts.not_taken > 0) {
+    text += " The cluster is not re-replicating " + copies(counts.not_taken) +
+            ", although other nodes have room. Check whether a zone configuration excludes these "
+            "nodes.";
+  }
+  return std::string{trimmed(text)};
 }
 
 }  // namespace faultline::judge

@@ -2,12 +2,9 @@
 
 #include <algorithm>
 
-#include "common/base/text.hpp"
 #include "common/cluster/explanations.hpp"
 #include "common/cluster/node_status.hpp"
 #include "common/cluster/timings.hpp"
-#include "common/report/sentences.hpp"
-#include "judge/words.hpp"
 
 namespace faultline::judge {
 
@@ -77,8 +74,6 @@ RebuildSample sample_from(const Replacement& counts, const ClusterSnapshot& snap
   if (is_partitioned) rebuild.stays_down = false;
   if (rebuild.stage == RebuildStage::returned) {
     for (const auto& lost : counts.lost) rebuild.nodes.push_back(lost.node_id);
-  } else if (rebuild.stage != RebuildStage::unknown) {
-    rebuild.advice = advice_on_places(counts);
   }
   return sample;
 }
@@ -103,8 +98,10 @@ std::optional<RebuildSample> Rebuilds::next(const ClusterSnapshot& snapshot, boo
   auto& dead_at = sample.rebuild.dead_at;
   if (sample.rebuild.stage != RebuildStage::waiting && progress_->copying_since)
     dead_at = std::min(dead_at, progress_->copying_since);
-  sample.rebuild.outlook = outlook_of(sample);
-  sample.rebuild.evidence = progress_->evidence;
+  if (progress_->copying_since && progress_->done_at > progress_->copying_since)
+    sample.took = *progress_->done_at - *progress_->copying_since;
+  sample.writes = progress_->writes;
+  write_words(sample);
   return sample;
 }
 
@@ -121,7 +118,7 @@ void Rebuilds::follow(const RebuildSample& sample, const ClusterSnapshot& snapsh
   if (stage == RebuildStage::copying || has_begun_early) {
     if (!progress.copying_since) progress.copying_since = snapshot.at;
     progress.done_at.reset();
-    progress.evidence.clear();
+    progress.writes.reset();
   }
   if ((stage == RebuildStage::rebuilt || stage == RebuildStage::partly) && !progress.done_at) {
     progress.done_at = snapshot.at;
@@ -134,33 +131,7 @@ void Rebuilds::follow(const RebuildSample& sample, const ClusterSnapshot& snapsh
   const bool is_checked = ledger->checked_from && ledger->checked_from <= sample.began_at &&
                           ledger->checked_until >= progress.done_at;
   const auto lost = ledger->lost - progress.ledger_before->lost;
-  if (written <= 0 || (!is_checked && lost == 0)) return;
-  progress.evidence = report::with_commas(lost) + " of " +
-                      report::count(written, "acknowledged write", "acknowledged writes") +
-                      (lost == 1 ? " was lost" : " were lost");
-}
-
-std::string Rebuilds::outlook_of(const RebuildSample& sample) const {
-  const Replacement& counts = sample.counts;
-  const auto nodes = named_nodes(sample.rebuild.nodes, {});
-  switch (sample.rebuild.stage) {
-    case RebuildStage::unknown:
-    case RebuildStage::waiting: return "";
-    case RebuildStage::copying:
-      return counts.to_come() == 0 ? "waiting for the range descriptors to confirm it" : "";
-    case RebuildStage::rebuilt:
-      return progress_->copying_since && progress_->done_at > progress_->copying_since
-                 ? "done in " + report::duration(*progress_->done_at - *progress_->copying_since)
-                 : "done";
-    case RebuildStage::partly:
-      return report::count(counts.total - counts.rebuilt, "has", "have") + " no node to move to";
-    case RebuildStage::nowhere:
-      return "waits until " + nodes.with("returns", "return") +
-             (counts.nodes_needed > 1 ? " or nodes are added" : " or a node is added");
-    case RebuildStage::no_quorum: return "waits until a node returns";
-    case RebuildStage::returned: return nodes.with("is", "are") + " back";
-  }
-  return "";
+  if (written > 0 && (is_checked || lost != 0)) progress.writes = report::Writes{written, lost};
 }
 
 void mark_dead_nodes(ClusterSnapshot& snapshot, const std::optional<RebuildSample>& rebuild) {
@@ -172,42 +143,6 @@ void mark_dead_nodes(ClusterSnapshot& snapshot, const std::optional<RebuildSampl
         (code == NodeCode::down || code == NodeCode::silent || code == NodeCode::suspect))
       code = NodeCode::dead;
   }
-}
-
-std::string are_rebuilt_words(std::int64_t number) {
-  return report::count(number, "replica is", "replicas are") + " re-replicated";
-}
-
-std::string no_free_node_words(std::int64_t number) {
-  return report::count(number, "replica has", "replicas have") + " no node to move to";
-}
-
-std::string advice_on_places(const Replacement& counts) {
-  const auto copies = [](std::int64_t all) { return report::count(all, "replica", "replicas"); };
-  std::string text;
-  if (counts.without_quorum > 0)
-    return copies(counts.without_quorum) + " cannot be re-replicated without quorum.";
-  if (counts.without_free_node > 0) {
-    const bool is_one = counts.without_free_node == 1;
-    text = copies(counts.without_free_node) +
-           (counts.only_system_ranges ? " of system ranges" : "") + (is_one ? " has" : " have") +
-           " no node to move to, because " +
-           (counts.needed_in.empty()
-                ? "the replicas of a range must be on different nodes. "
-                : "the zone configuration needs a free node in " + counts.needed_in + ". ") +
-           (is_one ? "To re-replicate it, add " : "To re-replicate them, add ") +
-           report::nodes_in(counts.nodes_needed, counts.needed_in) + ".";
-  }
-  if (counts.in_doubt && counts.not_taken == 0) {
-    text += " Whether other nodes may take " + copies(*counts.in_doubt) +
-            " depends on zone configurations that Faultline cannot see.";
-  }
-  if (counts.not_taken > 0) {
-    text += " The cluster is not re-replicating " + copies(counts.not_taken) +
-            ", although other nodes have room. Check whether a zone configuration excludes these "
-            "nodes.";
-  }
-  return std::string{trimmed(text)};
 }
 
 }  // namespace faultline::judge

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/cluster/snapshot.hpp"
+#include "common/report/report.hpp"
 
 namespace faultline::judge {
 
@@ -16,6 +17,8 @@ struct RebuildSample {
   Rebuild rebuild;
   std::set<NodeId> dead;  ///< Those of the lost nodes that the cluster has declared dead.
   WallTime began_at;      ///< When the first of the lost nodes went down.
+  std::optional<report::Writes> writes = {};  ///< The test writes meanwhile, once checked.
+  std::optional<milliseconds> took = {};      ///< How long the copying took, if it is done.
 
   /// Returns the nodes whose replicas are being replaced. One that is leaving need not be dead.
   [[nodiscard]] std::vector<NodeId> begun() const;
@@ -38,17 +41,19 @@ class Rebuilds {
     std::optional<WallTime> copying_since = {};
     std::optional<WallTime> done_at = {};  ///< When the last replica with a place was rebuilt.
     std::optional<LedgerCounts> ledger_when_done = {};
-    std::string evidence = {};
+    std::optional<report::Writes> writes = {};
   };
 
   void follow(const RebuildSample& sample, const ClusterSnapshot& snapshot);
-  [[nodiscard]] std::string outlook_of(const RebuildSample& sample) const;
 
   std::optional<Progress> progress_;
 };
 
 /// Gives the status `dead` to the nodes that are gone, and that the cluster treats as dead.
 void mark_dead_nodes(ClusterSnapshot& snapshot, const std::optional<RebuildSample>& rebuild);
+
+/// Writes `outlook`, `advice` and `evidence`. headline_words.cpp has this and the next three.
+void write_words(RebuildSample& sample);
 
 /// Returns "1 replica is re-replicated" or "53 replicas are re-replicated".
 [[nodiscard]] std::string are_rebuilt_words(std::int64_t number);

@@ -85,7 +85,7 @@ SituationCode code_of(const Situation& facts, const ClusterSnapshot& snapshot,
   if (!facts.missing.empty()) return node_down;
   if (sample.catch_up.is_awaited()) return catching_up;
   // Most faults show within a moment, and then have a situation of their own.
-  const bool has_done_harm = sample.underreplicated > 0 || !snapshot.connectivity.sentence.empty();
+  const bool has_done_harm = sample.underreplicated > 0 || sample.cuts;
   if (!has_done_harm &&
       !open_faults(snapshot, sample.available ? kGoodNewsAfter : milliseconds{0}).empty())
     return fault_open;
@@ -107,7 +107,7 @@ std::optional<SituationCode> code_of_rebuild(SituationCode code, const ClusterSn
       !snapshot.cluster.missing_stores.empty() ||
       snapshot.judgement.tables_with_quorum != Availability::available)
     return std::nullopt;
-  const auto& [counts, rebuild, dead, began_at] = *sample.rebuild;
+  const auto& [counts, rebuild, dead, began_at, writes, took] = *sample.rebuild;
   const bool is_over =
       code > catching_up && sample.available && std::ranges::all_of(snapshot.nodes, is_well);
   if (rebuild.stage == RebuildStage::rebuilt && sample.underreplicated == 0 &&

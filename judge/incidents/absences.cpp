@@ -6,7 +6,8 @@
 
 namespace faultline::judge {
 
-void follow_absences(std::vector<report::Absence>& all, const Sample& sample) {
+void follow_absences(std::vector<report::Absence>& all, std::map<NodeId, NodeCode>& codes,
+                     const Sample& sample) {
   constexpr std::size_t kListedMax = 1'000;
   for (auto& [id, state, from, to] : all) {
     // A node of which nothing is known has not returned.
@@ -17,12 +18,9 @@ void follow_absences(std::vector<report::Absence>& all, const Sample& sample) {
     const bool goes_on =
         last != all.end() &&
         (sample.at - last->to.value_or(sample.at) < kGoodNewsAfter || all.size() >= kListedMax);
-    if (goes_on) {
-      last->to.reset();
-      if (last->state == gone_word(NodeCode::suspect)) last->state = gone_word(code);
-    } else {
-      all.push_back({id, gone_word(code), sample.at});
-    }
+    if (!goes_on || codes[id] == NodeCode::suspect) codes[id] = code;
+    report::Absence& absence = goes_on ? *last : all.emplace_back();
+    absence = {id, gone_word(codes[id]), goes_on ? absence.from : sample.at};
   }
 }
 

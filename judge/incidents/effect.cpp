@@ -25,7 +25,7 @@ void Effect::add(const Sample& sample, bool after_gap) {
   without_quorum_max = std::max(without_quorum_max, sample.without_quorum);
   underreplicated_max = std::max(underreplicated_max, sample.underreplicated);
   own_tables_lost |= sample.own_tables_lost;
-  lacks = sample.underreplicated > 0 ? sample.lacks : "";
+  lacks = sample.underreplicated > 0 ? sample.lacks : std::nullopt;
   if (sample.underreplicated > 0) replicated_since.reset();
   if (sample.underreplicated == 0 && sample.quorum == Quorum::counted && !replicated_since) {
     replicated_since = sample.at;

@@ -35,7 +35,7 @@ class Effect {
   bool uncounted = false;        ///< Some count was a lower bound, so the true peak may be higher.
   bool own_tables_lost = false;  ///< For a time, only Faultline's own tables had no quorum.
   Count underreplicated_max;
-  std::string lacks;  ///< What the cluster lacks now to replicate every range, if anything.
+  std::optional<std::string> lacks;  ///< What the cluster lacks now to replicate every range.
   /// Since when all ranges have had quorum, and all replicas. Empty if they do not, or if unknown.
   std::optional<WallTime> quorum_since;
   std::optional<WallTime> replicated_since;

@@ -6,10 +6,8 @@
 #include <utility>
 
 #include "common/cluster/measured.hpp"
-#include "common/report/checks.hpp"
 #include "common/report/sentences.hpp"
 #include "common/report/tables.hpp"
-#include "judge/nodes/partition.hpp"
 #include "judge/words.hpp"
 
 namespace faultline::judge {
@@ -17,21 +15,24 @@ namespace faultline::judge {
 using report::count;
 using report::duration;
 using report::Report;
-using report::why_unseen;
 
 namespace {
 
-/// Returns why the run did not measure what the expectation needs, or an empty string if it did.
-std::string unmeasured(std::string_view name, const Report& report) {
+void doubt_if_unseen(Finding& finding, const Report& report, UnseenPart part) {
+  finding.doubt(report::is_unseen(report, part), report::why_unseen(report, part));
+}
+
+/// Returns the measurement that the expectation needs and the run did not take, or null.
+const ExpectationNeed* unmeasured(std::string_view name, const Report& report) {
   const auto source = report.clients.source;
-  const auto* need = unmet_need(name, {.ledger = report.writes.has_value(),
-                                       .probe_writes = source == ClientSource::probe,
-                                       .clients = source != ClientSource::none});
-  return need == nullptr ? "" : need->in_report;
+  return unmet_need(name, {.ledger = report.writes.has_value(),
+                           .probe_writes = source == ClientSource::probe,
+                           .clients = source != ClientSource::none});
 }
 
 Finding at_most(const char* name, std::int64_t most, Count actual, const std::string& found) {
   Finding finding{{name, most, {}, {}, ""}, actual > most};
+  finding.has_figure = actual.has_value();
   if (!actual) return finding;
   finding.expectation.actual = static_cast<double>(*actual);
   finding.expectation.sentence = found + "; expected at most " + report::with_commas(most);
@@ -43,9 +44,9 @@ Finding quorum_kept(std::int64_t most, const Report& report, const Evidence& evi
   auto finding = at_most("ranges_without_quorum", most, actual,
                          count(actual.value_or(0), "range", "ranges") + " without quorum");
   finding.is_seen = evidence.last_end.has_value();
-  finding.lacks = first_of({actual ? "" : "the number of ranges without quorum is unknown",
-                            why_unseen(report, UnseenPart::quorum),
-                            evidence.effect.uncounted ? "some counts were only lower bounds" : ""});
+  finding.doubt(!actual, "the number of ranges without quorum is unknown");
+  doubt_if_unseen(finding, report, UnseenPart::quorum);
+  finding.doubt(evidence.effect.uncounted, "some counts were only lower bounds");
   return finding;
 }
 
@@ -56,8 +57,8 @@ Finding writes_kept(std::int64_t most, const Report& report, const Evidence& evi
       at_most("writes_lost", most, actual,
               count(actual.value_or(0), "acknowledged write", "acknowledged writes") + " lost");
   finding.is_seen = evidence.last_end && writes && writes->read_back == true;
-  finding.lacks = writes && writes->acknowledged == 0 ? "no write was acknowledged"
-                                                      : why_unseen(report, UnseenPart::writes);
+  finding.doubt(writes && writes->acknowledged == 0, "no write was acknowledged");
+  doubt_if_unseen(finding, report, UnseenPart::writes);
   return finding;
 }
 
@@ -67,8 +68,8 @@ Finding reads_fresh(std::int64_t most, const Report& report) {
   const auto& reads = report.reads;
   auto finding = at_most("stale_reads", most, reads ? Count{reads->stale} : std::nullopt,
                          reads ? stale_words(reads->stale, reads->checked) : "");
-  finding.lacks = !reads ? "no acknowledged write was read through another node"
-                         : why_unseen(report, UnseenPart::writes);
+  finding.doubt(!reads, "no acknowledged write was read through another node");
+  doubt_if_unseen(finding, report, UnseenPart::writes);
   return finding;
 }
 
@@ -93,9 +94,9 @@ Finding within(const char* name, std::chrono::seconds limit, milliseconds time, 
 Finding clients_back(std::chrono::seconds limit, const Report& report, const Evidence& evidence) {
   constexpr auto kName = "clients_back_within_s";
   if (!report.clients.rate_before || !evidence.dip) {
-    return {{kName, limit.count(), {}, {}, ""},
-            false,
-            "there are no client measurements from before and after the first fault"};
+    return {.expectation = {kName, limit.count(), {}, {}, ""},
+            .lacks = "there are no client measurements from before and after the first fault",
+            .has_figure = false};
   }
   const auto& [time, open_since] = *evidence.dip;
   auto finding =
@@ -103,7 +104,7 @@ Finding clients_back(std::chrono::seconds limit, const Report& report, const Evi
   // A dip may not have begun yet.
   finding.is_seen = !open_since && (time.count() > 0 || report.to - report.started_at > limit);
   if (open_since) finding.expectation.due = *open_since + limit;
-  if (finding.lacks.empty()) finding.lacks = why_unseen(report, UnseenPart::clients);
+  doubt_if_unseen(finding, report, UnseenPart::clients);
   if (report.clients.source != ClientSource::probe) return finding;
   finding.expectation.sentence.insert(0, "test writes are ");
   if (time.count() == 0 && !open_since && report.clients.failed_share_max <= 1 - kBackAt) {
@@ -112,8 +113,8 @@ Finding clients_back(std::chrono::seconds limit, const Report& report, const Evi
   }
   if (report.clients.all) finding.expectation.sentence.insert(0, "behind a load balancer, ");
   const auto outage = evidence.outages.of_tables.longest();
-  if (finding.lacks.empty() && (!outage.at_most || outage.at_most > limit))
-    finding.lacks = "tables that get no test writes were unavailable for " + outage.text;
+  finding.doubt(!outage.at_most || outage.at_most > limit,
+                "tables that get no test writes were unavailable for " + outage.text);
   return finding;
 }
 
@@ -132,11 +133,10 @@ Finding tables_back(std::chrono::seconds limit, const Report& report, const Evid
       "; expected within " + duration(limit);
   finding.is_seen = evidence.last_end.has_value();
   const bool is_counted = report.ranges.without_quorum_max && report.unseen.size() < kUnseenMax;
-  finding.lacks = first_of(
-      {why_unseen(report, UnseenPart::everything),
-       is_counted ? "" : "too little is known about the ranges' quorum",
-       wait.at_most ? "" : "the start or the end of an outage was not seen",
-       wait.at_most > limit ? "the wait may have been shorter or longer than the limit" : ""});
+  doubt_if_unseen(finding, report, UnseenPart::everything);
+  finding.doubt(!is_counted, "too little is known about the ranges' quorum");
+  finding.doubt(!wait.at_most, "the start or the end of an outage was not seen");
+  finding.doubt(wait.at_most > limit, "the wait may have been shorter or longer than the limit");
   return finding;
 }
 
@@ -147,9 +147,9 @@ Finding healed(std::chrono::seconds limit, const Report& report, const Evidence&
   auto finding = within("healed_within_s", limit, std::max(since.value_or(window.to), end) - end,
                         since.has_value(), "healed", " after the last fault ended");
   if (evidence.last_end) finding.expectation.due = end + limit;
-  if (const auto gap = why_unseen(report, UnseenPart::everything); !gap.empty()) {
+  if (report::is_unseen(report, UnseenPart::everything)) {
     finding.broken = finding.broken && window.wrong_at > end + limit;
-    finding.lacks = gap;
+    finding.lacks = report::why_unseen(report, UnseenPart::everything);
   }
   return finding;
 }
@@ -166,7 +166,9 @@ Finding rebuilt(std::chrono::seconds limit, const Report& report, const Evidence
   finding.expectation.due = start + limit;
   const auto* why_not = unfinished_at ? "the node returned before its data was re-replicated"
                                       : "no node with replicas was seen to be down";
-  finding.lacks = first_of({why_unseen(report, UnseenPart::everything), done_at ? "" : why_not});
+  finding.lacks.reset();
+  doubt_if_unseen(finding, report, UnseenPart::everything);
+  finding.doubt(!done_at, why_not);
   // A rebuilding that was first seen after the limit may have ended before it.
   if (finding.broken && unfinished_at <= start + limit) {
     finding.broken = false;
@@ -178,13 +180,13 @@ Finding rebuilt(std::chrono::seconds limit, const Report& report, const Evidence
 /// Checks `p99_ms`. A second without a successful write has no latency, so it cannot pass.
 Finding fast_enough(milliseconds limit, const Report& report, const Evidence& evidence) {
   Finding finding{{"p99_ms", limit.count(), {}, {}, ""}};
-  if (!unmeasured(finding.expectation.name, report).empty()) return finding;
   const Effect& effect = evidence.effect;
-  finding.lacks = effect.without_p99.count() > 0
-                      ? "no write succeeded for " + duration(effect.without_p99)
-                  : !effect.p99_max_ms ? "no write was measured after the first fault"
-                                       : why_unseen(report, UnseenPart::clients);
-  if (!effect.p99_max_ms) return finding;
+  finding.doubt(effect.without_p99.count() > 0,
+                "no write succeeded for " + duration(effect.without_p99));
+  finding.doubt(!effect.p99_max_ms, "no write was measured after the first fault");
+  doubt_if_unseen(finding, report, UnseenPart::clients);
+  finding.has_figure = effect.p99_max_ms && unmeasured(finding.expectation.name, report) == nullptr;
+  if (!finding.has_figure) return finding;
   finding.broken = *effect.p99_max_ms > static_cast<double>(limit.count());
   finding.is_seen = evidence.last_end.has_value();
   finding.expectation.actual = effect.p99_max_ms;
@@ -200,15 +202,15 @@ Finding few_failed(double most, const Report& report, const Evidence& evidence) 
   const auto whole = static_cast<std::int64_t>(std::ceil(most));
   Finding finding{{"writes_failed_percent", whole, {}, {}, ""}};
   if (static_cast<double>(whole) > most) finding.expectation.expected_exact = most;
-  if (!unmeasured(finding.expectation.name, report).empty()) return finding;
   const Effect& effect = evidence.effect;
-  finding.lacks = effect.tried <= 0 ? "no write was measured after the first fault"
-                                    : why_unseen(report, UnseenPart::clients);
-  if (effect.tried <= 0) return finding;
+  finding.doubt(effect.tried <= 0, "no write was measured after the first fault");
+  doubt_if_unseen(finding, report, UnseenPart::clients);
+  finding.has_figure = effect.tried > 0 && unmeasured(finding.expectation.name, report) == nullptr;
+  if (!finding.has_figure) return finding;
   const double percent =
       100 * static_cast<double>(effect.failed) / static_cast<double>(effect.tried);
-  const bool is_final = report.state != report::State::running && finding.lacks.empty() &&
-                        report::cut_short(report).empty();
+  const bool is_final =
+      report.state != report::State::running && !finding.lacks && !report::is_cut_short(report);
   finding.broken = percent > most && (is_final || most <= 0);
   finding.is_seen = evidence.last_end && percent <= most;
   finding.expectation.actual = round_to(percent, 3);
@@ -229,7 +231,7 @@ Finding of_users_data(Finding finding, const Report& report, const Evidence& evi
   return finding;
 }
 
-Expectation decide(Finding finding, const Report& report) {
+Expectation decide(Finding finding, const Report& report, const Evidence& evidence) {
   Expectation& one = finding.expectation;
   auto cut = report::cut_short(report);
   // A long reason is not repeated for each expectation. The notes have it.
@@ -237,30 +239,34 @@ Expectation decide(Finding finding, const Report& report) {
   if (cut.size() > kRepeatedMax) cut = "the run was " + report.experiment->state;
   // Nothing excuses a lost write or a stale read. All else may be due to the disturbance.
   const bool has_no_excuse = one.name == "writes_lost" || one.name == "stale_reads";
-  const auto disturbance = has_no_excuse ? "" : report::disturbance_in(report);
-  if (!disturbance.empty()) finding.broken = false;
-  const auto lacks =
-      first_of({cut, report.faults.empty() ? "no fault was injected" : "", disturbance,
-                unmeasured(one.name, report), finding.lacks, report::doubt_in(report)});
+  const bool is_excused = evidence.is_disturbed && !has_no_excuse;
+  if (is_excused) finding.broken = false;
+  const auto own = std::exchange(finding.lacks, std::nullopt);
+  finding.doubt(report::is_cut_short(report), cut);
+  finding.doubt(report.faults.empty(), "no fault was injected");
+  finding.doubt(is_excused, report::disturbance_in(report));
+  if (const auto* need = unmeasured(one.name, report)) finding.doubt(true, need->in_report);
+  if (own) finding.doubt(true, *own);
+  finding.doubt(evidence.has_fault_in_doubt, report::doubt_in(report));
   const bool is_open = report.state == report::State::running;
-  one.state = finding.broken   ? YesNo::no
-              : is_open        ? YesNo::open
-              : !lacks.empty() ? YesNo::cannot_tell
-                               : YesNo::yes;
-  if (one.sentence.empty()) {
-    one.sentence = "cannot be checked: " + lacks;
+  one.state = finding.broken  ? YesNo::no
+              : is_open       ? YesNo::open
+              : finding.lacks ? YesNo::cannot_tell
+                              : YesNo::yes;
+  if (!finding.has_figure) {
+    one.sentence = "cannot be checked: " + finding.lacks.value_or("");
   } else if (one.state == YesNo::open) {
     one.sentence += "; the run is not over";
-    if (finding.is_seen && lacks.empty()) one.met_so_far = true;
+    if (finding.is_seen && !finding.lacks) one.met_so_far = true;
   } else if (one.state == YesNo::cannot_tell) {
-    one.sentence = "cannot tell: " + lacks + "; as far as observed, " + one.sentence;
+    one.sentence = "cannot tell: " + *finding.lacks + "; as far as observed, " + one.sentence;
   } else {
     one.met = !finding.broken;
   }
   return std::move(one);
 }
 
-YesNo result_by_expectations(const Report& report) {
+YesNo result_by_expectations(const Report& report, const Evidence& evidence) {
   const auto& all = report.expectations;
   const auto any = [&](YesNo state) {
     return std::ranges::contains(all, state, &Expectation::state);
@@ -273,7 +279,7 @@ YesNo result_by_expectations(const Report& report) {
   const bool stale = report.reads && report.reads->stale > 0 && !allows("stale_reads");
   if (lost || stale || any(YesNo::no)) return YesNo::no;
   if (report.state == report::State::running) return YesNo::open;
-  if (report.experiment && !(report::doubt_in(report) + report::disturbance_in(report)).empty())
+  if (report.experiment && (evidence.has_fault_in_doubt || evidence.is_disturbed))
     return YesNo::cannot_tell;
   if (all.empty()) return YesNo::nothing_checked;
   return any(YesNo::cannot_tell) ? YesNo::cannot_tell : YesNo::yes;
@@ -283,7 +289,7 @@ YesNo result_by_expectations(const Report& report) {
 
 void check_expectations(Report& report, const Expectations& expect, const Evidence& evidence) {
   const auto add = [&](Finding finding) {
-    report.expectations.push_back(decide(std::move(finding), report));
+    report.expectations.push_back(decide(std::move(finding), report, evidence));
   };
   const auto of_clients = [&](Finding one) {
     add(of_users_data(std::move(one), report, evidence));
@@ -300,7 +306,7 @@ void check_expectations(Report& report, const Expectations& expect, const Eviden
   if (const auto most = expect.writes_failed_percent)
     of_clients(few_failed(*most, report, evidence));
   for (const auto& finding : evidence.alerts) add(finding);
-  report.result = result_by_expectations(report);
+  report.result = result_by_expectations(report, evidence);
 }
 
 }  // namespace faultline::judge

@@ -16,8 +16,14 @@ namespace faultline::judge {
 struct Finding {
   Expectation expectation;
   bool broken = false;
-  std::string lacks = {};  ///< Why it cannot be called met; empty if it can.
+  std::optional<std::string> lacks = {};  ///< Why it cannot be called met, if it cannot.
   bool is_seen = false;    ///< What it waits for has happened, although the run may go on.
+  bool has_figure = true;  ///< Something was measured at all.
+
+  /// Notes a reason that `applies`, unless there is one already.
+  void doubt(bool applies, const std::string& why) {
+    if (applies && !lacks) lacks = why;
+  }
 };
 
 /// Holds the facts that expectations need and that the report does not contain.
@@ -27,6 +33,8 @@ struct Evidence {
   std::optional<WallTime> last_end;  ///< When the last fault ended; empty if it has not.
   const Effect& effect;
   const Outages& outages;
+  bool is_disturbed = false;  ///< There was trouble that the run did not cause.
+  bool has_fault_in_doubt = false;
   RebuildResult rebuild = {};
   std::vector<Finding> alerts = {};
 };

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <format>
+#include <set>
 #include <utility>
 
+#include "common/base/maps.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
 #include "common/report/checks.hpp"
@@ -18,6 +20,10 @@ namespace faultline::judge {
 namespace {
 
 constexpr std::int64_t kEventsMax = 300;
+
+/// Faults with the same kind and the same name of their node are told only once.
+using FaultSubject = std::pair<FaultKind, std::string>;
+FaultSubject subject_of(const FaultView& fault) { return {fault.kind, report::node_name(fault)}; }
 
 /// Returns the start of the next fault that did not begin together with `fault`.
 WallTime next_after(const FaultView& fault, const Incident& incident) {
@@ -46,34 +52,6 @@ std::string grade(const FaultView& fault, const report::Forecast& score, const I
            (!other.forecast || other.forecast->quorum_lost != score.expected);
   });
   return mixed ? "unknown" : (score.actual > score.expected ? "worse" : "better");
-}
-
-/// Returns why a fault that is over says nothing about the cluster, or an empty string.
-std::string doubt_about(const FaultView& fault, const Incident& incident, bool was_shown) {
-  if (!fault.active_at || !fault.ended_at) return "";
-  const FaultRow& row = row_of(fault.kind);
-  const auto name = "the " + report::describe(fault);
-  const auto planned = fault.expires_at - fault.created_at;
-  const auto left = std::max(fault.expires_at - *fault.active_at, milliseconds{0});
-  // A drain is part of its fault, although the fault is active only after it.
-  if (!row.drains && left * 3 < planned) {
-    return name + " took so long to inject that it was active for only " + report::duration(left) +
-           " of its " + report::duration(planned);
-  }
-  // An application need not use every node, so one hit counts for all faults of the kind. A
-  // session that was not in use, such as a forgotten psql, shows nothing about the application.
-  const auto has_hit = [&](const FaultView& one) {
-    return one.kind == fault.kind && one.hits && one.hits->connections > one.hits->idle.value_or(0);
-  };
-  if (spares_node(fault.kind) && std::ranges::none_of(incident.faults, has_hit))
-    return std::format("no {} was seen to hit a client of the application", to_string(fault.kind));
-  // A stall need not show before the liveness record of the node has expired.
-  const bool must_show = row.effect == NodeEffect::stops || row.effect == NodeEffect::cuts ||
-                         (row.effect == NodeEffect::stalls && left > timings::kRecordExpiredAfter);
-  if (was_shown || !must_show) return "";
-  return name +
-         " had no effect that was visible in the database: the node stayed live, and neither lost "
-         "a connection nor failed a write";
 }
 
 std::vector<report::Check> checks_of(const ExperimentView& run) {
@@ -226,7 +204,7 @@ void IncidentTracker::tell(const Sample& sample, const std::vector<NodeView>& no
   for (auto& line : other_causes_.add(before(), sample, incident_)) {
     if (incident_.is_planned()) story_.append(std::move(line));
   }
-  if (!incident_.is_planned()) follow_absences(absences_, sample);
+  if (!incident_.is_planned()) follow_absences(absences_, absence_codes_, sample);
   const bool has_row = clients_ && clients_->at > incident_.started_at;
   story_.add(sample, effect_, has_row ? &*clients_ : nullptr, nodes);
   if (has_row) story_.add_slowness(*clients_, baseline_, incident_);
@@ -268,9 +246,36 @@ void IncidentTracker::close(WallTime at) {
   }
 }
 
+std::optional<std::string> IncidentTracker::doubt_about(const FaultView& fault) const {
+  if (is_open() || !fault.active_at || !fault.ended_at) return std::nullopt;
+  const FaultRow& row = row_of(fault.kind);
+  const auto name = "the " + report::describe(fault);
+  const auto planned = fault.expires_at - fault.created_at;
+  const auto left = std::max(fault.expires_at - *fault.active_at, milliseconds{0});
+  // A drain is part of its fault, although the fault is active only after it.
+  if (!row.drains && left * 3 < planned) {
+    return name + " took so long to inject that it was active for only " + report::duration(left) +
+           " of its " + report::duration(planned);
+  }
+  // An application need not use every node, so one hit counts for all faults of the kind. A
+  // session that was not in use, such as a forgotten psql, shows nothing about the application.
+  const auto has_hit = [&](const FaultView& one) {
+    return one.kind == fault.kind && one.hits && one.hits->connections > one.hits->idle.value_or(0);
+  };
+  if (spares_node(fault.kind) && std::ranges::none_of(incident_.faults, has_hit))
+    return std::format("no {} was seen to hit a client of the application", to_string(fault.kind));
+  // A stall need not show before the liveness record of the node has expired.
+  const bool must_show = row.effect == NodeEffect::stops || row.effect == NodeEffect::cuts ||
+                         (row.effect == NodeEffect::stalls && left > timings::kRecordExpiredAfter);
+  const bool was_shown = value_at(fault_effects_, fault.id.value).value_or(FaultEffect{}).was_shown;
+  if (was_shown || !must_show || is_partly_seen(coverage_.unseen())) return std::nullopt;
+  return name +
+         " had no effect that was visible in the database: the node stayed live, and neither lost "
+         "a connection nor failed a write";
+}
+
 report::Fault IncidentTracker::fault_of(const FaultView& view) const {
-  const auto known = fault_effects_.find(view.id.value);
-  const FaultEffect own = known == fault_effects_.end() ? FaultEffect{} : known->second;
+  const auto own = value_at(fault_effects_, view.id.value).value_or(FaultEffect{});
   report::Forecast score;
   if (view.forecast) score.expected = view.forecast->quorum_lost;
   if (own.lost_most) {
@@ -301,7 +306,7 @@ report::Fault IncidentTracker::fault_of(const FaultView& view) const {
                     : effect_text(own.until_next, outages, source_, partly),
           score,
           view.simulated,
-          is_open() ? "" : doubt_about(view, incident_, partly || own.was_shown),
+          doubt_about(view).value_or(""),
           view.hits,
           {},
           view.active_at,
@@ -333,13 +338,15 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
   all.closed_at = closed_at_;
   if (run != nullptr) all.experiment = run_of(*run);
   auto& others = all.layout.emplace(layout_).other_causes = other_causes_.words();
+  std::set<FaultSubject> foreign;
+  bool has_doubt = false;
   for (const auto& fault : incident_.faults) {
     all.faults.push_back(fault_of(fault));
+    has_doubt |= doubt_about(fault).has_value();
     if (run == nullptr || !is_beside(fault, *run, incident_)) continue;
     all.faults.back().foreign = true;
-    const auto words = "somebody injected the " + report::describe(fault);
-    if (fault.state != FaultState::failed && !others.contains(words))
-      add_item(others, " and ", words);
+    if (fault.state != FaultState::failed && foreign.insert(subject_of(fault)).second)
+      add_item(others, " and ", "somebody injected the " + report::describe(fault));
   }
   all.unseen = coverage_.unseen();
   // A time of 0 says that nothing went wrong, which needs the whole incident to have been seen.
@@ -379,7 +386,7 @@ report::Report IncidentTracker::figures(const ExperimentView* run) const {
   check_expectations(
       all, run != nullptr ? run->expect : Expectations{},
       {window_, dip, last_end_of(run, incident_), effect_, outages_,
-       rebuild_.result_for(incident_, run),
+       other_causes_.since() || !foreign.empty(), has_doubt, rebuild_.result_for(incident_, run),
        run != nullptr ? expected_alerts_.findings_of(*run) : std::vector<Finding>{}});
   if (run != nullptr) report::add_checks(all, checks_of(*run));
   write_title(all, incident_, other_causes_, effect_, outages_);
@@ -427,11 +434,14 @@ std::vector<std::string> IncidentTracker::notes() const {
   std::vector<std::string> all;
   for (const auto& unseen : coverage_.unseen()) all.push_back(sentence(unseen.sentence));
   if (damaged_) all.emplace_back("A part of the recording is damaged and was left out.");
+  std::set<FaultSubject> told;
   for (const auto& fault : incident_.faults) {
     const auto name = report::describe(fault);
-    const auto simulated = spares_node(fault.kind) ? "The faults of clients were simulated."
-                                                   : "The " + name + " was simulated.";
-    if (fault.simulated == true && !std::ranges::contains(all, simulated)) all.push_back(simulated);
+    const bool is_of_clients = spares_node(fault.kind);
+    const auto subject = is_of_clients ? FaultSubject{} : subject_of(fault);
+    if (fault.simulated == true && told.insert(subject).second)
+      all.push_back(is_of_clients ? "The faults of clients were simulated."
+                                  : "The " + name + " was simulated.");
     if (!fault.degraded.empty())
       all.push_back(sentence("the " + name + " was degraded: " + fault.degraded));
     if (fault.ended_at && !fault.unconfirmed.empty())
@@ -469,7 +479,7 @@ report::Report IncidentTracker::report(const ExperimentView* run) const {
   for (auto& node : all.layout->nodes) {
     if (other_causes_.includes(node.node_id)) node.failed = true;
   }
-  if (const auto cut = report::cut_short(all); !cut.empty()) all.notes.push_back(sentence(cut));
+  if (report::is_cut_short(all)) all.notes.push_back(sentence(report::cut_short(all)));
   return all;
 }
 

@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "common/report/formats.hpp"
 #include "judge/alerts/alert_expectations.hpp"
 #include "judge/alerts/alert_story.hpp"
 #include "judge/incidents/consistency.hpp"
@@ -77,6 +76,8 @@ class IncidentTracker {
   [[nodiscard]] report::Report figures(const ExperimentView* run) const;
   [[nodiscard]] report::Report report(const ExperimentView* run) const;
   [[nodiscard]] report::Run run_of(const ExperimentView& run) const;
+  /// Returns why a fault that is over says nothing about the cluster, if so.
+  [[nodiscard]] std::optional<std::string> doubt_about(const FaultView& fault) const;
   [[nodiscard]] report::Fault fault_of(const FaultView& view) const;
   [[nodiscard]] std::vector<std::string> notes() const;
 
@@ -103,6 +104,7 @@ class IncidentTracker {
   RebuildStory rebuild_;
   OtherCauses other_causes_;
   std::vector<report::Absence> absences_;
+  std::map<NodeId, NodeCode> absence_codes_;
   AlertStory alerts_{incident_.started_at};
   AlertExpectations expected_alerts_;
   Charts charts_;

@@ -4,8 +4,6 @@
 #include <ranges>
 #include <utility>
 
-#include "judge/words.hpp"
-
 namespace faultline::judge {
 
 namespace {

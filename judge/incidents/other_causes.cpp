@@ -70,8 +70,8 @@ bool OtherCauses::finds_broken_link(const Sample& sample, const Incident& incide
     return stops_node(fault.kind) ||
            explains(fault, FaultRole::target, Symptom::cut, fault.created_at) == Fit::no;
   };
-  const bool is_broken = !sample.cuts.value_or("").empty() && nodes_.empty() &&
-                         std::ranges::all_of(incident.faults, spares_links);
+  const bool is_broken =
+      sample.cuts && nodes_.empty() && std::ranges::all_of(incident.faults, spares_links);
   note_since(link_broken_since_, is_broken, sample.at);
   return is_broken && sample.at - *link_broken_since_ > kEffectShowsWithin;
 }

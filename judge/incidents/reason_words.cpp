@@ -40,7 +40,7 @@ std::string obstacle_words(const Obstacle& obstacle, const Sample& sample) {
   using report::count;
   const auto& [code, number, node, fault, verdict] = obstacle;
   switch (code) {
-    case no_quorum: return ranges_have(number, sample.at_least) + " no quorum";
+    case no_quorum: return no_quorum_words(number, sample.at_least);
     case tables_silent: return count(number, "table does", "tables do") + " not respond";
     case quorum_suspected: return "at least one range seems to have no quorum";
     case clients_below: return "clients are below 80 % of their earlier rate";

@@ -50,8 +50,10 @@ std::vector<StoryLine> RebuildStory::lines_for(const Sample& sample,
     lines.push_back(
         {sample.at, LineCode::node_dead, Tone::none, who + " declared dead", newly_dead});
   }
-  const auto write = [&](LineCode code, Tone tone, std::int64_t count, std::string sentence) {
-    if (!written_.insert(sentence).second) return;
+  const auto write = [&](LineCode code, Tone tone, std::int64_t count, std::string sentence,
+                         const std::vector<std::int64_t>& values,
+                         const std::vector<NodeId>& named = {}) {
+    if (!written_.emplace(code, values, named).second) return;
     lines.push_back({sample.at, code, tone, std::move(sentence), rebuild.nodes, {}, count});
   };
   const auto left = counts.total - counts.rebuilt;
@@ -59,18 +61,22 @@ std::vector<StoryLine> RebuildStory::lines_for(const Sample& sample,
   const bool runs = stage == RebuildStage::waiting || stage == RebuildStage::copying;
   const bool ran = std::exchange(is_running_, runs && sample.underreplicated != 0);
   if (runs && counts.rebuilt > 0) {
-    write(LineCode::copying, Tone::none, counts.rebuilt, "The first replica is re-replicated");
+    write(LineCode::copying, Tone::none, counts.rebuilt, "The first replica is re-replicated", {});
   } else if (stage == RebuildStage::rebuilt || stage == RebuildStage::partly) {
-    write(LineCode::rebuilt, Tone::none, counts.rebuilt, are_rebuilt_words(counts.rebuilt));
+    write(LineCode::rebuilt, Tone::none, counts.rebuilt, are_rebuilt_words(counts.rebuilt),
+          {counts.rebuilt});
   } else if (stage == RebuildStage::returned && ran && left > 0) {
     write(LineCode::copying, Tone::none, counts.rebuilt,
           "Re-replication stops after " + report::with_commas(counts.rebuilt) + " of " +
-              report::count(counts.total, "replica", "replicas") + ", because " + rebuild.outlook);
+              report::count(counts.total, "replica", "replicas") + ", because " + rebuild.outlook,
+          {counts.rebuilt, counts.total}, rebuild.nodes);
   }
   if (stage == RebuildStage::partly || (stage == RebuildStage::nowhere && !dead_.empty()))
-    write(LineCode::no_free_node, Tone::risk, left, no_free_node_words(left));
-  if (!rebuild.evidence.empty() && sample.ledger && sample.ledger->lost == 0)
-    write(LineCode::writes_proven, Tone::none, 0, rebuild.evidence);
+    write(LineCode::no_free_node, Tone::risk, left, no_free_node_words(left), {left});
+  if (const auto& writes = sample.rebuild->writes;
+      writes && sample.ledger && sample.ledger->lost == 0)
+    write(LineCode::writes_proven, Tone::none, 0, rebuild.evidence,
+          {writes->lost, writes->acknowledged});
   return lines;
 }
 

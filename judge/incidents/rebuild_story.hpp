@@ -3,7 +3,7 @@
 #include <map>
 #include <optional>
 #include <set>
-#include <string>
+#include <tuple>
 #include <vector>
 
 #include "judge/incidents/incident.hpp"
@@ -42,9 +42,10 @@ class RebuildStory {
 
   std::map<NodeId, NodeRecord> records_;
   std::set<NodeId> dead_;
-  std::set<NodeId> dead_before_;   ///< The nodes that were dead before the incident.
-  std::set<std::string> written_;  ///< The lines since a node was last declared dead.
-  bool is_running_ = false;        ///< Replicas were being replaced, so that this can stop.
+  std::set<NodeId> dead_before_;  ///< The nodes that were dead before the incident.
+  /// The lines since a node was last declared dead, each by its code and the values in it.
+  std::set<std::tuple<LineCode, std::vector<std::int64_t>, std::vector<NodeId>>> written_;
+  bool is_running_ = false;  ///< Replicas were being replaced, so that this can stop.
 };
 
 }  // namespace faultline::judge

@@ -42,7 +42,7 @@ void Story::append(StoryLine line) {
 
 void Story::begin_after(const Sample& before) {
   for (const auto& gone : before.gone) nodes_[gone.first].severity = 1;
-  cuts_.severity = before.cuts.value_or("").empty() ? 0 : 1;
+  cuts_.severity = before.cuts ? 1 : 0;
   quorum_.severity = before.without_quorum.value_or(0);
   replicas_.severity = before.underreplicated.value_or(0);
 }
@@ -131,10 +131,10 @@ void Story::add_shutdowns(const Incident& incident, WallTime now,
 void Story::add(const Sample& sample, const Effect& effect, const ClientRow* clients,
                 const std::vector<NodeView>& nodes) {
   add_nodes(sample, nodes);
-  if (!sample.cuts.value_or("").empty() && std::exchange(cuts_.severity, 1) == 0) {
+  if (sample.cuts && std::exchange(cuts_.severity, 1) == 0) {
     news_.push_back({sample.at, LineCode::cut, Tone::risk, capital(*sample.cuts)});
   }
-  if (const auto at = cuts_.has_mended(sample.cuts == "", sample.at)) {
+  if (const auto at = cuts_.has_mended(sample.links_whole, sample.at)) {
     news_.push_back(
         {*at, LineCode::cut_mended, Tone::none, "All nodes can connect to each other again"});
   }
@@ -183,8 +183,7 @@ void Story::add_ranges(const Sample& sample, const Effect& effect) {
                                                  (number == 1 ? " is" : " are") + " unavailable";
     news_.push_back(
         line_with_count(sample.at, LineCode::quorum_lost, Tone::hurt, quorum_.severity,
-                        capital(ranges_have(sample.without_quorum.value_or(0), sample.at_least)) +
-                            " no quorum" + tables));
+                        capital(no_quorum_words(quorum_.severity, sample.at_least)) + tables));
   }
   const bool has_quorum = sample.without_quorum == 0;
   if (const auto at = quorum_.has_mended(has_quorum, sample.at)) {

@@ -174,9 +174,9 @@ std::string now_sentence(const Report& report, const Effect& effect) {
   if (report.state == report::State::incomplete) return "Incomplete: " + report.reason + ".";
   const auto& system = report.ranges.system;
   return (system.empty() ? "" : "The loss of quorum stopped " + listed(system) + ". ") +
-         (effect.lacks.empty()
-              ? "Every range has quorum and is fully replicated again."
-              : "Every range has quorum again. Full replication needs " + effect.lacks + ".");
+         (effect.lacks
+              ? "Every range has quorum again. Full replication needs " + *effect.lacks + "."
+              : "Every range has quorum and is fully replicated again.");
 }
 
 std::string sides_sentence(const Report& report) {
@@ -255,9 +255,9 @@ void write_title(Report& report, const Incident& incident, const OtherCauses& ot
   } else if (incident.lacks_faults()) {
     const auto& run = incident.runs.front();
     report.title = cause + " injected no fault";
-    report.summary =
-        joined(" ", {first_of({run.reason, "It shows nothing of what the cluster survives"}) + ".",
-                     outages.downtime.sentence});
+    const auto why =
+        run.reason.empty() ? "It shows nothing of what the cluster survives" : run.reason;
+    report.summary = joined(" ", {why + ".", outages.downtime.sentence});
   } else {
     report.title = cause + " " + did(report, effect, is_partly_seen(report.unseen));
     if (const auto exits = report::shutdowns_in(report); !exits.empty())

@@ -41,7 +41,7 @@ std::optional<Obstacle> why_not_healed(const Sample& sample, const ClusterSnapsh
     if (is_member(node) && (node.status.gone || node.status.unsure))
       return Obstacle{.code = node_unsure, .node = node.id};
   }
-  if (sample.cuts && !sample.cuts->empty()) return Obstacle{cut};
+  if (sample.cuts) return Obstacle{cut};
   if (sample.catch_up.is_awaited()) return Obstacle{catching_up};
   if (!sample.is_at_its_best())
     return Obstacle{.code = not_available, .verdict = &snapshot.verdict};

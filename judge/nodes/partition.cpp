@@ -3,14 +3,10 @@
 #include <algorithm>
 #include <chrono>
 #include <cmath>
-#include <format>
-#include <string>
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "common/cluster/marks.hpp"
 #include "common/cluster/node_status.hpp"
-#include "common/report/sentences.hpp"
 #include "judge/clients/clients.hpp"
 #include "judge/words.hpp"
 
@@ -20,18 +16,6 @@ namespace {
 
 /// A side's state uses this many periods, because a statement that hangs fails only after 2 s.
 constexpr std::size_t kPeriodsOfState = 3;
-
-/// Says what one side does. "Instead of answering with old data" is said only if none of its reads
-/// was stale. Test writes reach only some ranges, so a side keeps serving only if every range
-/// `has_quorum` there.
-std::string_view words_of_side(const Side& side, bool answers_reads, bool has_quorum) {
-  if (side.stale_reads > 0) return " and {has|have} returned stale data";
-  if (side.state == SideState::serves && has_quorum) return " and {keeps|keep} serving";
-  if (side.state == SideState::partly) return ", and some writes fail there";
-  if (side.state != SideState::refuses) return "";
-  if (answers_reads || side.majority) return ", and no write succeeds there";
-  return " and {rejects|reject} requests instead of returning stale data";
-}
 
 /// Returns whether a write commits if its range is listed with quorum. The list has the rule's
 /// better count, and a client's node may not reach a range if failing links form no sides.
@@ -67,11 +51,6 @@ Availability availability_by(const std::vector<WriteOutcomes>& sides) {
   const auto commit = std::ranges::count(sides, WriteOutcome::commits, &WriteOutcomes::with_quorum);
   if (commit == 0) return Availability::unknown;
   return commit == std::ssize(sides) ? Availability::available : Availability::one_side;
-}
-
-std::string stale_words(std::int64_t stale, std::int64_t checked) {
-  return report::with_commas(stale) + " of " + report::count(checked, "read", "reads") +
-         (stale == 1 || checked == 1 ? " was stale" : " were stale");
 }
 
 std::optional<Partition> PartitionMeter::next(const ClusterSnapshot& snapshot, const Sample& sample,
@@ -173,11 +152,8 @@ Side PartitionMeter::side_at(std::size_t index, const ClusterSnapshot& snapshot,
   const bool is_isolated = std::ranges::any_of(snapshot.nodes, [&](const NodeView& node) {
     return node.status.code == NodeCode::cut_off && std::ranges::contains(side.nodes, node.id);
   });
-  const auto* otherwise = is_isolated ? "isolated" : "on a side without a majority";
-  const auto words =
-      std::format("{{is|are}} {}{}", side.majority ? "on the majority side" : otherwise,
-                  words_of_side(side, any(&Counts::reads), has_quorum && !is_isolated));
-  side.sentence = sentence(subject.name + " " + worded(words, subject.is_one, {}));
+  side.sentence = side_words(side, subject.is_one, is_isolated, any(&Counts::reads),
+                             has_quorum && !is_isolated);
   return side;
 }
 

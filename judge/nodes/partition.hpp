@@ -4,7 +4,6 @@
 #include <deque>
 #include <map>
 #include <optional>
-#include <string>
 #include <vector>
 
 #include "common/cluster/node_status.hpp"
@@ -18,9 +17,6 @@ namespace faultline::judge {
 
 /// Returns the availability of a table whose ranges all have quorum.
 [[nodiscard]] Availability availability_by(const std::vector<WriteOutcomes>& sides);
-
-/// Says how many reads were stale, such as "0 of 1,204 reads were stale".
-[[nodiscard]] std::string stale_words(std::int64_t stale, std::int64_t checked);
 
 /// Tracks the writes and reads of the clients on each side of a partition.
 class PartitionMeter {

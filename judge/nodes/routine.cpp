@@ -30,7 +30,7 @@ bool RoutineWork::sees_failure(const Sample& sample, const ClusterSnapshot& snap
     return !nodes_.contains(gone.first) && !sample.replaced.contains(gone.first);
   };
   return sample.without_quorum > 0 || sample.quorum == Quorum::suspected ||
-         std::ranges::any_of(sample.gone, has_failed) || !snapshot.connectivity.sentence.empty() ||
+         std::ranges::any_of(sample.gone, has_failed) || sample.cuts ||
          !snapshot.cluster.missing_stores.empty() || !snapshot.verdict.stuck_nodes.empty() ||
          (probe_fails && nodes_.empty());
 }
