@@ -71,6 +71,13 @@ class Aftermath {
     return 2 * voters_left(group) > std::ssize(group.voters);
   }
 
+  /// Counts the ranges without quorum. A question that waits needs the same count many times.
+  [[nodiscard]] std::int64_t ranges_lost(const ImpactBasis& basis) const {
+    return basis.caches->ranges_lost.get(basis.placement, basis.stores, {after_, sides_}, [&] {
+      return ranges_where(basis, [&](auto& group) { return !keeps_quorum(group); });
+    });
+  }
+
   /// Returns whether every voter that may hold the lease of a serving range still sees a quorum.
   [[nodiscard]] bool any_keeps(const sources::VoterGroup& group) const {
     return !observe::has_quorum(group, before_) ||
@@ -118,13 +125,12 @@ class Aftermath {
 void list_losses(Impact& answer, const ImpactBasis& basis, const Aftermath& after) {
   const auto& placement = *basis.placement;
   const auto& groups = placement.groups;
-  const auto count = [&](RangeLoss loss) {
-    return ranges_where(basis, [&](auto& group) { return after.loss_of(group) == loss; });
-  };
-  answer.quorum_lost = count(RangeLoss::quorum);
-  answer.under_replicated = count(RangeLoss::replica);
-  answer.quorum_lost_already =
-      ranges_where(basis, [&](auto& group) { return !observe::has_quorum(group, after.before()); });
+  answer.quorum_lost = answer.under_replicated = answer.quorum_lost_already = 0;
+  for (const auto group : each_of(groups)) {
+    if (!observe::has_quorum(group, after.before())) *answer.quorum_lost_already += group.ranges;
+    if (const auto loss = after.loss_of(group))
+      *(loss == RangeLoss::quorum ? answer.quorum_lost : answer.under_replicated) += group.ranges;
+  }
   const auto list = [&](const sources::KnownRange& range) {
     const auto group = groups[range.group];
     const auto loss = after.loss_of(group);
@@ -211,9 +217,7 @@ ImpactReason reason_for_no(const Impact& impact, const Fact& without) {
 
 Checklist check_fault(const ImpactBasis& basis, const ImpactQuestion& question, WallTime now,
                       bool wants_steps) {
-  const auto lost = [&](auto& up) {
-    return ranges_where(basis, loses_quorum(basis, question, up));
-  };
+  const auto lost = [&](auto& up) { return Aftermath{basis, question, up, up}.ranges_lost(basis); };
   const Reliance reliance{
       .ranges_lost = lost, .batches = {question.nodes}, .wants_steps = wants_steps};
   return check_conditions(basis, question, reliance, now);
@@ -308,7 +312,7 @@ Result<Impact> impact(const ImpactBasis& basis, const ImpactQuestion& question, 
   list_losses(answer, basis, after);
   if (question.fault != ImpactFault::partition) present.insert_range(question.nodes);
   if (!std::ranges::includes(present, up)) {
-    const auto lost = ranges_where(basis, loses_quorum(basis, question, up));
+    const auto lost = Aftermath{basis, question, up, up}.ranges_lost(basis);
     answer.quorum_lost_min = std::min(lost - *answer.quorum_lost_already, *answer.quorum_lost);
   }
   answer.lease_lost = leases_of_lost(basis, after);

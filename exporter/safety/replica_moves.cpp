@@ -123,12 +123,13 @@ std::int64_t ReplicaMoves::least_to_spare(const observe::Attendance& others, con
   constexpr std::size_t kSameNode = 1000;
   std::vector<std::vector<std::size_t>> shared;
   for (const auto& one : seating_.nodes()) {
-    shared.emplace_back(std::from_range,
-                        seating_.nodes() | std::views::transform([&](auto& other) {
-                          const bool are_two = one && other && one != other && !place.empty();
-                          return are_two ? shared_tiers(localities_[*one], localities_[*other])
-                                         : kSameNode;
-                        }));
+    if (place.empty()) break;  // Only `stays_spread` reads them.
+    shared.emplace_back(std::from_range, seating_.nodes() | std::views::transform([&](auto& other) {
+                                           const bool are_two = one && other && one != other;
+                                           return are_two ? shared_tiers(localities_[*one],
+                                                                         localities_[*other])
+                                                          : kSameNode;
+                                         }));
   }
   std::map<std::size_t, std::size_t> gathered;  // By the number of voters.
   const auto stays_spread = [&](std::span<const sources::Slot> voters, std::int64_t spare) {

@@ -8,15 +8,16 @@
 #include <ranges>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/cluster/advice.hpp"
 #include "common/cluster/impact.hpp"
 #include "common/cluster/node_history.hpp"
 #include "common/cluster/snapshot.hpp"
-#include "exporter/observe/basis/placement_cache.hpp"
 #include "exporter/observe/evidence/gauge_times.hpp"
 #include "exporter/observe/evidence/node_record.hpp"
+#include "exporter/observe/quorum/placement_cache.hpp"
 #include "exporter/observe/quorum/quorum.hpp"
 #include "exporter/observe/quorum/quorum_view.hpp"
 #include "exporter/observe/verdict/measured_tables.hpp"
@@ -118,8 +119,10 @@ struct ImpactBasis {
   std::shared_ptr<const sources::ZonesPart> zones = {};  ///< The last ones read; null: none.
   ZoneDifferences differences = {};
   struct Caches {
-    PlacementCache<std::vector<DatabaseSurvival>> survival;
-    PlacementCache<std::vector<PlaceLoss>> losses;
+    using Localities = std::map<NodeId, std::string>;
+    PlacementCache<Localities, std::vector<DatabaseSurvival>> survival;
+    PlacementCache<Localities, std::vector<PlaceLoss>> losses;
+    PlacementCache<std::pair<Attendance, std::vector<Attendance>>, std::int64_t, 1024> ranges_lost;
   };
   std::shared_ptr<Caches> caches = std::make_shared<Caches>();  ///< The next basis inherits them.
 

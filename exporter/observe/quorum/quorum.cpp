@@ -107,18 +107,4 @@ Quorum count_quorum(const sources::PlacementPart& placement, const StoreOwners& 
   return quorum;
 }
 
-Quorum QuorumCounts::count(const std::shared_ptr<const sources::PlacementPart>& placement,
-                           const StoreOwners& stores, const std::set<NodeId>& up) {
-  constexpr std::size_t kKeptMax = 16;
-  const Seating seating{placement->groups, stores};
-  if (placement_.lock() != placement || seating_ != seating || counted_.size() == kKeptMax) {
-    counted_.clear();
-    placement_ = placement;
-    seating_ = seating;
-  }
-  const auto [counted, is_new] = counted_.try_emplace(seating.attendance(up));
-  if (is_new) counted->second = count_quorum(*placement, stores, up);
-  return counted->second;
-}
-
 }  // namespace faultline::observe

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <functional>
 #include <map>
-#include <memory>
 #include <optional>
 #include <set>
 #include <span>
@@ -41,7 +40,6 @@ class Seating {
   [[nodiscard]] bool has_node_with_two_stores() const { return has_node_with_two_stores_; }
   [[nodiscard]] Attendance attendance(const std::function<bool(NodeId)>& is_up) const;
   [[nodiscard]] Attendance attendance(const std::set<NodeId>& up) const;
-  bool operator==(const Seating&) const = default;
 
  private:
   std::vector<std::optional<NodeId>> nodes_;
@@ -112,17 +110,5 @@ struct Quorum {
 /// Pure. Voters are stores; learners and non-voters do not count.
 [[nodiscard]] Quorum count_quorum(const sources::PlacementPart& placement,
                                   const StoreOwners& stores, const std::set<NodeId>& nodes_up);
-
-/// The last results of `count_quorum`, which the observer asks for many times a second.
-class QuorumCounts {
- public:
-  [[nodiscard]] Quorum count(const std::shared_ptr<const sources::PlacementPart>& placement,
-                             const StoreOwners& stores, const std::set<NodeId>& up);
-
- private:
-  std::weak_ptr<const sources::PlacementPart> placement_;
-  std::optional<Seating> seating_;
-  std::map<Attendance, Quorum> counted_;
-};
 
 }  // namespace faultline::observe

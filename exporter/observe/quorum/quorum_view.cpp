@@ -59,7 +59,8 @@ void count_ranges(QuorumView& view, const NodeStates& states, const std::set<Nod
   view.why_no_ranges = {readings.placement ? FactCode::placement_unread : FactCode::placement_off};
   if (part == nullptr || states.empty()) return;
   const auto count = [&](const std::set<NodeId>& up) {
-    return kept.counts.count(part, view.owners, up);
+    return kept.counts->get(part, view.owners, up,
+                            [&] { return count_quorum(*part, view.owners, up); });
   };
   const RangeQuorums ranges{.better = count(ids_where<std::set>(states, std::not_fn(is_down))),
                             .live = count(serving),

@@ -9,6 +9,7 @@
 #include "exporter/observe/nodes/store_gauges.hpp"
 #include "exporter/observe/quorum/availability.hpp"
 #include "exporter/observe/quorum/lost_stores.hpp"
+#include "exporter/observe/quorum/placement_cache.hpp"
 #include "exporter/observe/quorum/quorum.hpp"
 
 namespace faultline::observe {
@@ -27,7 +28,8 @@ struct Descriptors {
 struct QuorumMemory {
   Descriptors descriptors;
   LostStores lost_stores;
-  QuorumCounts counts;
+  using Counts = PlacementCache<std::set<NodeId>, Quorum, 16>;  ///< By the nodes that are up.
+  std::shared_ptr<Counts> counts = std::make_shared<Counts>();
   WantedReplicas wanted;
   std::vector<NodeId> leaving;  ///< The nodes in that state.
   std::int64_t replicas = 0;    ///< As the nodes counted them at their last change.
